@@ -14,7 +14,8 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// In a skeleton, go test passes only if grade has passed the present code.
+// A skeleton's Go tests call the grade command. They must fail if grade is missing or fails, and go test must not
+// reuse a cached pass after any source file changes.
 func TestGoTestFollowsGrade(t *testing.T) {
 	tier.Long(t)
 	if runtime.GOOS == "windows" {
@@ -26,9 +27,12 @@ func TestGoTestFollowsGrade(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
+	// The mock of grade passes as long as util/deep/deep.go is unchanged.
 	withGrade := t.TempDir()
 	mock := "#!/bin/sh\nread line <../util/deep/deep.go\n[ \"$line\" = 'package deep' ]\n"
 	check(os.WriteFile(filepath.Join(withGrade, "grade"), []byte(mock), 0o777))
+
 	for name, pkg := range map[string]string{"raft": "raft", "kv": "kv", "lock": "lock", "kvlock": "lock", "shardkv": "shardctrler"} {
 		lab, _ := labs.Named(name)
 		files, err := labs.Skeleton(lab)
@@ -38,7 +42,8 @@ func TestGoTestFollowsGrade(t *testing.T) {
 		helper := filepath.Join(dir, "util", "deep", "deep.go")
 		check(os.MkdirAll(filepath.Dir(helper), 0o777))
 		check(os.WriteFile(helper, []byte("package deep\n"), 0o666))
-		// go test doesn't cache results that depend on new files.
+
+		// Backdate the files, because go test doesn't cache results that depend on recently modified files.
 		old := time.Now().Add(-time.Hour)
 		check(filepath.WalkDir(dir, func(p string, _ fs.DirEntry, _ error) error { return os.Chtimes(p, old, old) }))
 
@@ -50,6 +55,7 @@ func TestGoTestFollowsGrade(t *testing.T) {
 				t.Errorf("%s: expected %q, found %v\n%s", name, says, err, out)
 			}
 		}
+
 		goTest(t.TempDir(), false, "grade is not installed")
 		goTest(withGrade, true, "ok")
 		check(os.WriteFile(helper, []byte("package broken\n"), 0o666))

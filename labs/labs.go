@@ -1,6 +1,9 @@
-// Package labs contains the labs that come with the grader. Each is a folder with tests
-// (*.star), hints, and perhaps a handout, a skeleton and adapters. This package only knows
-// files; grader/script reads and runs them.
+// Package labs embeds the labs that come with the grader. It serves raftlab itself and is not meant for use by other
+// modules.
+//
+// Each lab is a folder with tests in Starlark (*.star) and hints. It may also contain a handout, a skeleton (the code
+// that students start from) and adapters (which connect a student's code to the simulator). This package only provides
+// the files. Package grader/script runs the tests.
 package labs
 
 import (
@@ -28,25 +31,29 @@ var Names = sortedNames()
 func sortedNames() []string {
 	declarations, _ := fs.Glob(files, "*/lab.star") // the pattern is valid
 	var names []string
-	sortKeys := make(map[string][]string) // the labs that each one builds on, the first one first, and itself
+
+	// A lab's sort key is the chain of labs that it builds on, followed by the lab itself, such as {"raft", "kv"}.
+	sortKeys := make(map[string][]string)
 	for _, f := range declarations {
 		name := path.Dir(f)
 		names = append(names, name)
 		for lab := name; lab != ""; {
 			a, err := fs.ReadFile(files, lab+"/skeleton.txtar")
 			if err != nil {
-				sortKeys[name] = []string{"~", name} // after all letters
+				// The lab has no skeleton, so it comes last: "~" sorts after all letters.
+				sortKeys[name] = []string{"~", name}
 				break
 			}
 			sortKeys[name] = append([]string{lab}, sortKeys[name]...)
 			lab = baseLabName(txtar.Parse(a))
 		}
 	}
+
 	slices.SortFunc(names, func(a, b string) int { return slices.Compare(sortKeys[a], sortKeys[b]) })
 	return names
 }
 
-// baseLabName returns the lab whose skeleton this one adds to, or "".
+// baseLabName returns the lab in a skeleton's line "On top of: LAB", or "" if there is no such line.
 func baseLabName(skeleton *txtar.Archive) string {
 	for line := range strings.Lines(string(skeleton.Comment)) {
 		if name, ok := strings.CutPrefix(strings.TrimSpace(line), "On top of: "); ok {
@@ -56,7 +63,8 @@ func baseLabName(skeleton *txtar.Archive) string {
 	return ""
 }
 
-// Named returns the files of a lab, and whether there is one with this name. "" is the Raft lab.
+// Named returns the files of the lab with the given name, and whether that lab exists. The empty name means the Raft
+// lab.
 func Named(name string) (fs.FS, bool) {
 	name = cmp.Or(name, "raft")
 	if !slices.Contains(Names, name) {
@@ -68,14 +76,13 @@ func Named(name string) (fs.FS, bool) {
 func labFS(name string) fs.FS {
 	sub, err := fs.Sub(files, name)
 	if err != nil {
-		panic(err) // the name is a constant
+		panic(err) // callers pass only the names of built-in labs
 	}
 	return sub
 }
 
-// Skeleton returns the folder that students start with, from the lab's skeleton.txtar. If that
-// has a line "On top of: LAB" before its first file, its files are added to those of that lab's
-// skeleton, or replace them.
+// Skeleton returns the folder that students start with, from the lab's skeleton.txtar. If the archive's comment has a
+// line "On top of: LAB", the folder also contains the files of LAB's skeleton, except those that the archive replaces.
 func Skeleton(lab fs.FS) (fs.FS, error) {
 	files, err := skeleton(lab)
 	if err != nil {
@@ -84,8 +91,8 @@ func Skeleton(lab fs.FS) (fs.FS, error) {
 	return txtar.FS(&txtar.Archive{Files: files})
 }
 
-// FirstFile returns the file of a lab's skeleton in which students begin; "" if the
-// lab has no skeleton.
+// FirstFile returns the path of the first Go file in a lab's skeleton.txtar, which is where students begin. It returns
+// "" if the lab has no skeleton.
 func FirstFile(lab fs.FS) string {
 	data, err := fs.ReadFile(lab, "skeleton.txtar")
 	if err != nil {
@@ -109,6 +116,7 @@ func skeleton(lab fs.FS) ([]txtar.File, error) {
 	if below == "" {
 		return a.Files, nil
 	}
+
 	base, ok := Named(below)
 	if !ok {
 		return nil, fmt.Errorf("skeleton.txtar: no lab is named %q; they are %s", below, strings.Join(Names, ", "))
@@ -117,6 +125,7 @@ func skeleton(lab fs.FS) ([]txtar.File, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	for _, f := range a.Files {
 		i := slices.IndexFunc(files, func(g txtar.File) bool { return g.Name == f.Name })
 		if i < 0 {

@@ -21,7 +21,7 @@ import (
 	"github.com/raftlab/raftlab/labs/kit"
 )
 
-// withSkeleton are the labs that grade init can begin.
+// withSkeleton lists the labs that have a skeleton, the starting code that "grade init" writes.
 var withSkeleton = []string{"raft", "kv", "kvlock", "lock", "shardkv"}
 
 func skeleton(t *testing.T, name string) fs.FS {
@@ -52,10 +52,10 @@ func TestSkeletonPassesVetOffline(t *testing.T) {
 	}
 }
 
-// What an editor shows of the framework is what the kit has: each exported
-// declaration of the skeleton's stubs stands in the kit with the same text.
+// A skeleton contains stubs of framework packages such as labrpc for the student's editor, but the grader builds with
+// the real packages in labs/kit. Each exported declaration of a stub must be identical in the kit.
 func TestSkeletonStubsAgreeWithKit(t *testing.T) {
-	for _, lab := range []string{"lock", "shardkv"} { // on top of all others
+	for _, lab := range []string{"lock", "shardkv"} { // these skeletons include those of the labs that they build on
 		stubs := skeleton(t, lab)
 		for _, pkg := range kit.Framework() {
 			if _, err := fs.Stat(stubs, pkg); err != nil {
@@ -71,15 +71,15 @@ func TestSkeletonStubsAgreeWithKit(t *testing.T) {
 	}
 }
 
-// exportedDecls returns the exported functions, methods and types of a package as
-// text without comments and bodies. Of a struct in which nothing is exported
-// only the name counts.
+// exportedDecls returns the source text of a package's exported functions, methods and types, by name. The text omits
+// comments and function bodies.
 func exportedDecls(t *testing.T, fsys fs.FS, pkg string) map[string]string {
 	t.Helper()
 	files, err := fs.Glob(fsys, path.Join(pkg, "*.go"))
 	if err != nil || len(files) == 0 {
 		t.Fatalf("package %s: %d files, %v", pkg, len(files), err)
 	}
+
 	decls := map[string]string{}
 	for _, file := range files {
 		data, err := fs.ReadFile(fsys, file)
@@ -91,14 +91,16 @@ func exportedDecls(t *testing.T, fsys fs.FS, pkg string) map[string]string {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		text := func(node any) string {
 			var b strings.Builder
 			if err := printer.Fprint(&b, fset, node); err != nil {
 				t.Fatal(err)
 			}
-			// The alignment of fields depends on the comments between them.
+			// Normalize whitespace, because the alignment of fields depends on the comments between them.
 			return strings.Join(strings.Fields(b.String()), " ")
 		}
+
 		for _, d := range f.Decls {
 			switch d := d.(type) {
 			case *ast.FuncDecl:
@@ -123,6 +125,7 @@ func exportedDecls(t *testing.T, fsys fs.FS, pkg string) map[string]string {
 	return decls
 }
 
+// typeText returns the source text of a type declaration. A struct without exported fields becomes "NAME struct".
 func typeText(s *ast.TypeSpec, text func(any) string) string {
 	if st, ok := s.Type.(*ast.StructType); ok && !slices.ContainsFunc(st.Fields.List, func(f *ast.Field) bool {
 		return slices.ContainsFunc(f.Names, func(n *ast.Ident) bool { return n.IsExported() })
@@ -134,8 +137,8 @@ func typeText(s *ast.TypeSpec, text func(any) string) string {
 
 var requires = regexp.MustCompile(`requires = \["(\w+)"\]`)
 
-// parts returns the names of a lab's parts that the skeleton can have. Others need functions that
-// only checkouts of the MIT course have.
+// parts returns the names of the lab's parts that apply to its skeleton. The other parts require functions that exist
+// only in checkouts of the MIT course.
 func parts(t *testing.T, lab string) (names []string) {
 	t.Helper()
 	files, err := fs.Glob(labFiles(lab), "*.star")
@@ -146,6 +149,7 @@ func parts(t *testing.T, lab string) (names []string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, file := range files {
 		src, err := fs.ReadFile(labFiles(lab), file)
 		if err != nil {
@@ -180,7 +184,7 @@ func labFiles(name string) fs.FS {
 	return lab
 }
 
-// Every lab has a handout in both languages, and each names the lab's parts.
+// Every lab with a skeleton has a handout in both languages, and each handout mentions all parts of the lab.
 func TestEveryLabHasHandouts(t *testing.T) {
 	for _, name := range withSkeleton {
 		for _, lang := range []string{"en", "zh"} {

@@ -14,7 +14,7 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// otherMeanings says where a string that is also a lab's name means something else.
+// otherMeanings lists the files in which a string such as "raft" doesn't refer to a lab, with its meaning there.
 var otherMeanings = map[string]string{
 	"cmd/grade/internal/student/flags.go":                     "the flag --raft",
 	"cmd/grade/internal/student/lab.go":                       "names of earlier releases",
@@ -46,13 +46,15 @@ var otherMeanings = map[string]string{
 	"wasm/cluster/session/script.go":                          "kinds of servers in the playground",
 }
 
-// What is special about a lab is in its folder, so no other Go code names a lab.
+// Lab-specific behavior belongs in the lab's folder. So outside labs/, no string literal in non-test Go code may equal
+// a lab's name, unless otherMeanings lists the file.
 func TestGoCodeNamesNoLab(t *testing.T) {
 	used := make(map[string]bool)
 	err := filepath.WalkDir("..", func(name string, e fs.DirEntry, err error) error {
 		if err != nil {
 			return err
 		}
+
 		rel := strings.TrimPrefix(filepath.ToSlash(name), "../")
 		if e.IsDir() && (rel == "labs" || e.Name() == "testdata" || e.Name() == "node_modules" || (strings.HasPrefix(e.Name(), ".") && rel != "..")) {
 			return fs.SkipDir
@@ -60,6 +62,7 @@ func TestGoCodeNamesNoLab(t *testing.T) {
 		if !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") {
 			return nil
 		}
+
 		fset := token.NewFileSet()
 		file, err := parser.ParseFile(fset, name, nil, parser.SkipObjectResolution)
 		if err != nil {
@@ -83,6 +86,7 @@ func TestGoCodeNamesNoLab(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for rel := range otherMeanings {
 		if !used[rel] {
 			t.Errorf("%s: no string here is a lab's name any more", rel)

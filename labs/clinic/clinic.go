@@ -1,5 +1,14 @@
-// Package clinic holds the cases of the bug clinic: broken Raft servers for
-// learners to diagnose and repair.
+// Package clinic contains the cases of the bug clinic: broken Raft servers for learners to diagnose and repair. It
+// serves raftlab itself and is not meant for use by other modules.
+//
+// Each file in the folder cases describes a [Case], which plants one bug in a correct server. The learner sees only
+// the function with the bug, so that nobody sees a finished lab by accident. The rest of the server is still compiled
+// from source, because precompiling it would need a custom linker.
+//
+// The folder runs contains a recording of each case's failing run, so that the website can open a case without the
+// compiler. To record the runs again:
+//
+//	go test -run TestClinicRuns ./grader/internal/acceptance -update
 package clinic
 
 import (
@@ -19,39 +28,38 @@ import (
 //go:embed cases/*.json server/*.txtar
 var files embed.FS
 
-// A Case is one broken server. The learner watches a failing run, names the
-// property that breaks, finds the moment that explains it, and chooses the fix.
-// The case ends with the rule from the paper.
+// A Case is one broken server. The learner watches a failing run, names the violated property, finds the timeline
+// event that caused the violation, and chooses the fix. The case ends with the relevant rule of the Raft paper.
 type Case struct {
-	Name string `json:"-"`   // of the file, without .json; the number gives the order
+	Name string `json:"-"`   // the file name without .json; its leading number orders the cases
 	Bug  string `json:"bug"` // the planted bug in grader/testdata/bugs
 
 	Title i18n.Text `json:"title"`
-	Story i18n.Text `json:"story"` // what the learner sees first
+	Story i18n.Text `json:"story"` // the introduction that the learner reads first
 
 	// The failing run: a test of the Raft lab, as PART/TEST, and its seed.
 	Test string `json:"test"`
 	Seed uint64 `json:"seed"`
 
-	Property string   `json:"property"` // the one that breaks
-	Others   []string `json:"others"`   // wrong answers
+	Property string   `json:"property"` // the property that the run violates
+	Others   []string `json:"others"`   // other properties, offered as wrong answers
 
-	// Clue finds the responsible moment among the steps that explain the failure.
+	// Clue identifies the event in the failure's timeline that the learner must find.
 	Clue   Clue      `json:"clue"`
-	Moment i18n.Text `json:"moment"` // why it is this one
+	Moment i18n.Text `json:"moment"` // explains why that event is the cause
 
-	// Broken is a piece of the server's code, whole lines of File. Each fix
-	// replaces it, and exactly one is correct.
+	// Broken is the buggy code, as whole lines of the server's source file File. Each of the Fixes is a replacement
+	// for those lines, and exactly one is correct.
 	File   string `json:"file"`
 	Broken string `json:"broken"`
 	Fixes  []Fix  `json:"fixes"`
 
-	Section string    `json:"section"` // of the paper
+	Section string    `json:"section"` // the section of the Raft paper that states Rule
 	Rule    i18n.Text `json:"rule"`
 }
 
-// A Clue is the Nth step whose English text matches a regular expression. If Nth is 0,
-// every such step is right.
+// A Clue selects the Nth timeline event whose English text matches the regular expression Match. Nth counts from 1. If
+// it is 0, every matching event is a correct answer.
 type Clue struct {
 	Match string `json:"match"`
 	Nth   int    `json:"nth,omitempty"`
@@ -61,10 +69,11 @@ type Clue struct {
 type Fix struct {
 	Code    string    `json:"code"`
 	Correct bool      `json:"correct,omitempty"`
-	Why     i18n.Text `json:"why"` // what this change does
+	Why     i18n.Text `json:"why"` // explains why the change works or fails
 }
 
-// Find returns the indexes of the steps that are right.
+// Find returns the indexes of the events that the clue selects. steps contains the English text of each timeline
+// event.
 func (c Clue) Find(steps []string) []int {
 	var found []int
 	for i, s := range steps {
@@ -72,6 +81,7 @@ func (c Clue) Find(steps []string) []int {
 			found = append(found, i)
 		}
 	}
+
 	if c.Nth == 0 {
 		return found
 	}
@@ -84,6 +94,7 @@ func Load() ([]Case, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var cases []Case
 	var errs []error
 	for _, name := range names {
@@ -94,12 +105,13 @@ func Load() ([]Case, error) {
 	return cases, errors.Join(errs...)
 }
 
-// Properties names the properties of the cases, and says in one sentence what each means.
+// Properties maps the name of each property in the cases to a one-sentence explanation.
 func Properties() (map[string]i18n.Text, error) {
 	var p map[string]i18n.Text
 	return p, readJSON("cases/properties.json", &p)
 }
 
+// readJSON decodes an embedded file into v. Unknown keys are an error.
 func readJSON(name string, v any) error {
 	data, err := fs.ReadFile(files, name)
 	if err != nil {

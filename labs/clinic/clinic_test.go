@@ -36,6 +36,7 @@ func TestServerIsFresh(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if *update {
 		if err := os.WriteFile(file, txtar.Format(&want), 0o666); err != nil {
 			t.Fatal(err)
@@ -58,11 +59,13 @@ func TestEveryCaseIsComplete(t *testing.T) {
 	if len(cases) != 20 {
 		t.Errorf("found %d cases, expected 20", len(cases))
 	}
+
 	for i, c := range cases {
 		t.Run(c.Name, func(t *testing.T) {
 			if !strings.HasPrefix(c.Name, fmt.Sprintf("%02d-", i+1)) {
 				t.Errorf("expected a name that starts with %02d-", i+1)
 			}
+
 			texts := []i18n.Text{c.Title, c.Story, c.Moment, c.Rule}
 			for _, f := range c.Fixes {
 				texts = append(texts, f.Why)
@@ -72,6 +75,7 @@ func TestEveryCaseIsComplete(t *testing.T) {
 					t.Errorf("a text is missing in one language: %+v", text)
 				}
 			}
+
 			if _, err := regexp.Compile(c.Clue.Match); err != nil || c.Clue.Match == "" {
 				t.Errorf("clue %q: %v", c.Clue.Match, err)
 			}
@@ -83,14 +87,15 @@ func TestEveryCaseIsComplete(t *testing.T) {
 					t.Errorf("cases/properties.json doesn't explain %s in both languages", p)
 				}
 			}
+
 			checkFixes(t, c)
 			checkRun(t, c)
 		})
 	}
 }
 
-// checkFixes compares a case with its planted bug: the broken code must be in the
-// buggy server, and the correct fix must give the correct server.
+// checkFixes compares a case with its planted bug. The buggy server must contain the case's broken code, and only the
+// correct fix may turn it back into the correct server.
 func checkFixes(t *testing.T, c Case) {
 	data, err := os.ReadFile("../../grader/testdata/bugs/" + c.Bug + ".txtar")
 	if err != nil {
@@ -103,6 +108,7 @@ func checkFixes(t *testing.T, c Case) {
 	if !slices.Contains(bug.Properties, check.Property(c.Property)) {
 		t.Errorf("%s breaks %v, not %s", c.Bug, bug.Properties, c.Property)
 	}
+
 	correct := os.DirFS("../../grader/testdata/correct")
 	buggy, err := bug.Apply(correct)
 	if err != nil {
@@ -113,6 +119,7 @@ func checkFixes(t *testing.T, c Case) {
 	if n := strings.Count(got, c.Broken+"\n"); n != 1 {
 		t.Fatalf("%s contains the broken code %d times, expected once", c.File, n)
 	}
+
 	right := 0
 	for _, f := range c.Fixes {
 		same := strings.Replace(got, c.Broken+"\n", f.Code+"\n", 1) == want
@@ -139,6 +146,7 @@ func checkRun(t *testing.T, c Case) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var run struct {
 		Failure struct {
 			Property string
@@ -152,6 +160,7 @@ func checkRun(t *testing.T, c Case) {
 	for _, s := range run.Failure.Steps {
 		steps = append(steps, s.What.En)
 	}
+
 	if run.Failure.Property != c.Property {
 		t.Errorf("the recorded run breaks %s, not %s", run.Failure.Property, c.Property)
 	}
@@ -160,7 +169,8 @@ func checkRun(t *testing.T, c Case) {
 	}
 }
 
-// correctEvents are the steps of each recorded run for which the case's Moment is true.
+// correctEvents lists, by case name, the indexes of the recorded timeline events that the explanation in Case.Moment
+// describes. The case's Clue must select exactly these events.
 var correctEvents = map[string][]int{
 	"01-no-patience":               {4},
 	"02-one-vote-for-life":         {1, 3},

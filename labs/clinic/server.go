@@ -10,17 +10,17 @@ import (
 	"golang.org/x/tools/txtar"
 )
 
-// The learner gets a Go file with one function. The rest of the server is the correct one
-// of grader/testdata/correct, which server/server.txtar copies. site/src/clinic/server.ts
-// does the same in the page.
+// This file assembles the source code of a case. The learner edits a Go file with one function. The rest of the server
+// comes from server/server.txtar, a copy of the correct server in grader/testdata/correct. site/src/clinic/server.ts
+// implements the same logic for the website.
 
-// Code returns the learner's file: the function that has the bug.
+// Code returns the initial text of the learner's file, which contains only the buggy function.
 func (c *Case) Code() (string, error) {
 	_, fn, err := c.split()
 	return "package raft\n\n" + fn, err
 }
 
-// Server returns the whole server as a folder, with the learner's file in it.
+// Server returns the whole server as a folder, with code as the text of the learner's file.
 func (c *Case) Server(code string) (fs.FS, error) {
 	server, _, err := c.split()
 	if err != nil {
@@ -32,14 +32,14 @@ func (c *Case) Server(code string) (fs.FS, error) {
 
 var functionName = regexp.MustCompile(`^func \(rf \*Raft\) \w+`)
 
-// split returns the correct server without the function that the case is about, and that
-// function with the bug. In the server, the function is called _, so that the imports of
-// its file are still used.
+// split returns the rest of the server, and the source of the buggy function. The server keeps the correct version of
+// that function under the name _, so that the imports of its file are still used.
 func (c *Case) split() (*txtar.Archive, string, error) {
 	data, err := fs.ReadFile(files, "server/server.txtar")
 	if err != nil {
 		return nil, "", err
 	}
+
 	server := txtar.Parse(data)
 	for i, f := range server.Files {
 		if f.Name != c.File {
@@ -49,11 +49,14 @@ func (c *Case) split() (*txtar.Archive, string, error) {
 			if !fix.Correct {
 				continue
 			}
+
+			// Find the correct code in the file, and then the bounds of the function that contains it.
 			before, after, ok := strings.Cut(string(f.Data), fix.Code+"\n")
 			start, end := strings.LastIndex(before, "\nfunc ")+1, strings.Index("\n"+after, "\n}\n")+len("}\n")
 			if !ok || start == 0 {
 				break
 			}
+
 			fn := before[start:] + c.Broken + "\n" + after[:end]
 			unused := functionName.ReplaceAllString(before[start:], "func (rf *Raft) _")
 			server.Files[i].Data = []byte(before[:start] + unused + fix.Code + "\n" + after)
@@ -65,8 +68,8 @@ func (c *Case) split() (*txtar.Archive, string, error) {
 
 var importLine = regexp.MustCompile(`(?m)^(?:import |\t)("[\w./]+")$`)
 
-// withImports imports the packages that code uses, if the server uses them too. The imports
-// are added to the first line, so that the compiler's line numbers stay right.
+// withImports returns code with its missing imports added. It considers only packages that the server imports too. The
+// imports go on the line of the package clause, so that the compiler's line numbers match the learner's file.
 func withImports(server *txtar.Archive, code string) string {
 	imports := ""
 	for _, f := range server.Files {

@@ -1,6 +1,8 @@
-// Package lessons holds the lessons, which FORMAT.md explains. The page reads and checks them with
-// site/src/lesson/schema.ts. [Load] and the types are for other modules: they were released, so they
-// stay. Nothing in this module uses them.
+// Package lessons embeds the website's lessons. It serves raftlab itself and is not meant for use by other modules.
+//
+// FORMAT.md in this folder specifies the lesson files, and explains the fields of the types below. The website reads
+// and validates the files with site/src/lesson/schema.ts, not with this package. [Load] and the types remain only
+// because they are released API.
 package lessons
 
 import (
@@ -22,10 +24,10 @@ import (
 var FS embed.FS
 
 type (
-	// Lesson is a lesson. Its name is that of its folder, and it has a page for each language.
+	// Lesson is the content of one lesson folder.
 	Lesson struct {
-		Name      string          `json:"-"`
-		Pages     map[string]Page `json:"-"`
+		Name      string          `json:"-"` // the folder's name, such as "03-majority"
+		Pages     map[string]Page `json:"-"` // by language: "en" and "zh"
 		Scenario  Scenario
 		Tasks     []Task
 		Questions []Question
@@ -39,7 +41,7 @@ type (
 	// Text is a text in English and Chinese.
 	Text struct{ EN, ZH string }
 
-	// Scenario is the cluster from which a lesson starts, or a task's changes to it.
+	// Scenario describes a lesson's initial cluster. In a Task, it contains only the differences from the lesson's.
 	Scenario struct {
 		Kind             string
 		Servers, Clients int
@@ -51,7 +53,7 @@ type (
 		Load             []ClientLoad
 		Actions          []Action
 	}
-	// Config contains the settings of a cluster. Those that a script doesn't set are nil or zero.
+	// Config contains the settings of a cluster. A setting that the scenario doesn't mention is nil or zero.
 	Config struct {
 		LatencyMs, ElectionMs                      *Range
 		Heartbeat                                  *float64 `json:"heartbeatMs"`
@@ -71,7 +73,8 @@ type (
 		Client, Op, Key, Value string
 		EveryMs                float64
 	}
-	// Action is an action at a virtual time, in ms.
+	// Action is a fault or a request, such as a crash. At is its virtual time in ms. Do is its verb, which determines
+	// the other fields that are used.
 	Action struct {
 		At                                    *float64
 		Do, Server, Between, From, To, Method string
@@ -92,16 +95,16 @@ type (
 		Goal              Goal
 		Solution          []Action
 	}
-	// Expect asks for a prediction. A challenge has none.
+	// Expect asks the learner to predict the outcome of a task. It is zero for a challenge, a lesson's optional task.
 	Expect struct {
 		Prompt  Text
 		Choices []Choice
 	}
-	// Won is what the page says when a task is solved.
+	// Won is the message that the website shows when a task is solved.
 	Won struct{ Title, Text Text }
-	// Goal is reached when all steps have matched.
+	// Goal is the condition for solving a task: all its subgoals must be reached, in order.
 	Goal struct{ Steps []Step }
-	// Step is a predicate of a goal with its modifiers.
+	// Step is a subgoal: a predicate with modifiers, such as a time limit. Say describes it to the learner.
 	Step struct {
 		Say Text
 		Predicate
@@ -109,7 +112,7 @@ type (
 		ForMs, WithinMs float64
 		Without, While  []Predicate
 	}
-	// Predicate is an event or a state.
+	// Predicate matches either an event, such as a crash, or a state of the cluster, such as having no leader.
 	Predicate struct {
 		Event, State, Server, Client, Op, Value, Result string
 		WasOn, Minority, Deaf, Mute, From, To, Name     string
@@ -124,10 +127,10 @@ type (
 	}
 	// Servers is a number of servers, or All.
 	Servers int
-	// Names is a list of names. In JSON, a single name may stand without brackets.
+	// Names is a list of names. In JSON, it is an array of strings or a single string.
 	Names []string
 
-	// Question is a question with explained answers.
+	// Question is a multiple-choice question.
 	Question struct {
 		ID      string
 		Prompt  Text
@@ -141,23 +144,25 @@ type (
 	}
 )
 
-// All stands for every server of the scenario; in JSON "all".
+// All means every server of the scenario. Its JSON form is "all".
 const All Servers = -1
 
 // Load reads all lessons, in order.
 func Load() ([]Lesson, error) { return LoadFS(FS) }
 
-// LoadFS reads the lessons in another folder.
+// LoadFS is like Load, but reads the lesson folders in fsys.
 func LoadFS(fsys fs.FS) ([]Lesson, error) {
 	files, err := fs.Glob(fsys, "*/lesson.json")
 	if err != nil || len(files) == 0 {
 		return nil, errors.Join(err, errors.New("lessons: no folder with a lesson.json here"))
 	}
+
 	all := make([]Lesson, len(files))
 	for i, file := range files {
 		l := &all[i]
 		l.Name = path.Dir(file)
 		l.Pages = map[string]Page{}
+
 		data, err := fs.ReadFile(fsys, file)
 		if err == nil {
 			err = json.Unmarshal(data, l)
@@ -168,6 +173,7 @@ func LoadFS(fsys fs.FS) ([]Lesson, error) {
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", file, err)
 		}
+
 		for _, lang := range []string{"en", "zh"} {
 			text, err := fs.ReadFile(fsys, l.Name+"/"+lang+".md")
 			if err != nil {
@@ -179,6 +185,7 @@ func LoadFS(fsys fs.FS) ([]Lesson, error) {
 	return all, nil
 }
 
+// parsePage splits a Markdown file into its front matter and its body.
 func parsePage(text string) (p Page) {
 	head, body, _ := strings.Cut(text, "\n---\n")
 	p.Body = body
@@ -198,10 +205,11 @@ func parsePage(text string) (p Page) {
 
 var directive = regexp.MustCompile(`(?m)^::.*$`)
 
-// Directives lists the directives of a page, in order.
+// Directives returns the page's directives in order. A directive is a line such as "::task{id=some-id}".
 func (p Page) Directives() []string { return directive.FindAllString(p.Body, -1) }
 
-// Patched returns s with the fields that p sets.
+// Patched returns a copy of s in which the non-zero fields of p override those of s. If p changes the kind of cluster,
+// the Config of s is discarded. p may be nil.
 func (s Scenario) Patched(p *Scenario) (Scenario, error) {
 	if p != nil {
 		if p.Kind != "" && p.Kind != s.Kind {
@@ -212,6 +220,7 @@ func (s Scenario) Patched(p *Scenario) (Scenario, error) {
 	return s, nil
 }
 
+// overlay copies the non-zero fields of one struct to another, and descends into nested structs.
 func overlay(to, from reflect.Value) {
 	for i := range from.NumField() {
 		if f := from.Field(i); f.Kind() == reflect.Struct {
@@ -222,13 +231,16 @@ func overlay(to, from reflect.Value) {
 	}
 }
 
-// UnmarshalJSON reads a scenario with a script, or one with a field for each line.
+// UnmarshalJSON accepts a scenario in script form, such as {"script": ["servers 3"]}, or in the object form of earlier
+// releases, such as {"servers": 3}.
 func (s *Scenario) UnmarshalJSON(data []byte) error {
-	type fields Scenario
+	type fields Scenario // has no UnmarshalJSON method, which avoids infinite recursion
 	var lines struct{ Script []string }
 	if err := json.Unmarshal(data, &lines); err != nil {
 		return err
 	}
+
+	// Convert the script's lines to the object form.
 	head := map[string]any{}
 	config := map[string]any{}
 	load := []any{}
@@ -248,13 +260,17 @@ func (s *Scenario) UnmarshalJSON(data []byte) error {
 	}
 	head["config"] = config
 	if len(load) > 0 || head["kind"] != nil {
+		// A script that sets the kind inherits nothing, so even an empty list must replace the lesson's in Patched.
 		head["load"] = load
 	}
+
+	// Decode the converted script first, and then the other keys of the original, such as "actions".
 	asObject, err := json.Marshal(head)
 	return errors.Join(err, json.Unmarshal(asObject, (*fields)(s)), json.Unmarshal(data, (*fields)(s)))
 }
 
-// jsonValue returns the words of a setting as a JSON value.
+// jsonValue converts the values of a setting to JSON. One word becomes a number, a boolean or a string, and two words
+// become an array.
 func jsonValue(words []string) any {
 	if len(words) > 1 {
 		return []any{jsonValue(words[:1]), jsonValue(words[1:])}
@@ -265,20 +281,23 @@ func jsonValue(words []string) any {
 	return words[0]
 }
 
-// actionFields lists the fields of each action's words.
+// actionFields maps an action's verb to the JSON keys of its arguments, in the order in which they appear in a line.
 var actionFields = map[string]string{
 	"crash": "server between", "restart": "server", "timeOut": "server", "cut": "from to", "heal": "from to",
 	"partition": "groups", "drop": "from to method", "delay": "from to ms method", "duplicate": "from to ms method",
 	"propose": "server times value", "client": "client op server value", "set": "name value",
 }
 
-// UnmarshalJSON reads a line such as "2000 crash leader", or an object with its fields.
+// UnmarshalJSON accepts a line such as "2000 crash leader", or the object form of earlier releases, such as {"at":
+// 2000, "do": "crash", "server": "leader"}.
 func (a *Action) UnmarshalJSON(data []byte) error {
-	type fields Action
+	type fields Action // has no UnmarshalJSON method, which avoids infinite recursion
 	var line string
 	if json.Unmarshal(data, &line) != nil {
 		return json.Unmarshal(data, (*fields)(a))
 	}
+
+	// Convert the line to the object form.
 	w := strings.Fields(line)
 	if len(w) < 2 {
 		return fmt.Errorf("action %q: expected a time and an action", line)
@@ -298,6 +317,7 @@ func (a *Action) UnmarshalJSON(data []byte) error {
 		case name == "value" && w[1] == "set":
 			object[name] = jsonValue(w[i+2:])
 		case name == "value" && (w[3] == "put" || w[3] == "get" || w[3] == "add"):
+			// The first argument of these client operations is a key, as in "50 client C1 put - x 1".
 			object["key"] = word
 			if len(w) > i+3 {
 				object[name] = strings.Join(w[i+3:], " ")
@@ -308,6 +328,7 @@ func (a *Action) UnmarshalJSON(data []byte) error {
 			object[name] = word
 		}
 	}
+
 	asObject, err := json.Marshal(object)
 	return errors.Join(err, json.Unmarshal(asObject, (*fields)(a)))
 }

@@ -44,7 +44,8 @@ func TestATaskHasTheScriptsThatItContinues(t *testing.T) {
 	}
 }
 
-// A lesson's lines fill the same fields as the objects of earlier releases.
+// Scenarios and actions written as text lines must decode to the same values as the JSON objects that earlier releases
+// used.
 func TestLinesAndObjectsAreEqual(t *testing.T) {
 	for _, c := range []struct {
 		into           any

@@ -1,5 +1,8 @@
 package lessons
 
+// This file resolves the key "from" in lesson.json. A lesson can define named scripts, each with a cluster's setup and
+// actions. With "from", a task or another script starts where a named script ends (FORMAT.md, section 8.1).
+
 import (
 	"encoding/json"
 	"fmt"
@@ -8,19 +11,21 @@ import (
 	"strings"
 )
 
-// A script is a named script of lesson.json, or the scenario of a task that continues one.
+// A script is either a named script or a task's scenario.
 type script struct {
-	From    string
-	Script  []string
+	From    string   // the script to continue: "NAME", or "NAME:N" to start after its Nth sentence
+	Script  []string // setup lines, such as "servers 5"
 	Actions []Action
-	Story   []struct {
+	// Story is the script's narrated animation, with one element per sentence. Until is the sentence's end in ms.
+	Story []struct {
 		Actions []Action
 		Until   float64
 	}
 }
 
-// expandScripts copies the named scripts of a lesson.json into the scenarios of the tasks that continue them,
-// so that [Scenario.Patched] returns a task's whole cluster. opening is the lesson's own actions.
+// expandScripts copies the named scripts in data, a lesson.json, into the scenarios of the tasks that continue them.
+// [Scenario.Patched] then returns a task's complete cluster. opening contains the actions of the lesson's own
+// scenario.
 func expandScripts(data []byte, tasks []Task, opening []Action) error {
 	var file struct {
 		Scripts map[string]script
@@ -51,7 +56,7 @@ func expandScripts(data []byte, tasks []Task, opening []Action) error {
 	return nil
 }
 
-// expand returns s with the lines and actions of all the scripts that it continues.
+// expand follows the chain of From references, and returns s with their setup lines and actions prepended.
 func (s script) expand(scripts map[string]script, opening []Action) (script, error) {
 	for depth := 0; s.From != ""; depth++ {
 		name, count, _ := strings.Cut(s.From, ":")
@@ -65,6 +70,7 @@ func (s script) expand(scripts map[string]script, opening []Action) (script, err
 
 		actions := base.Actions
 		if actions == nil && base.From == "" {
+			// The first script in the chain defines no actions, so it inherits the lesson's.
 			actions = opening
 		}
 		for _, sentence := range base.Story {
@@ -73,6 +79,7 @@ func (s script) expand(scripts map[string]script, opening []Action) (script, err
 
 		s.From = base.From
 		s.Actions = slices.Concat(actions, s.Actions)
+		// A script that begins with "kind" inherits no setup lines.
 		if len(s.Script) == 0 || !strings.HasPrefix(s.Script[0], "kind ") {
 			s.Script = slices.Concat(base.Script, s.Script)
 		}

@@ -1,17 +1,34 @@
-// Package steps contains the data of a path that builds a Raft in small steps.
+// Package steps contains the exercises in which a learner builds Raft a few lines at a time. Learners see them as
+// "Step 1", "Step 2" and so on. The package serves raftlab itself and is not meant for use by other modules.
 //
-//   - order.txt has a line for each step: its name, its lesson, and its tests.
-//     A whole part of the Raft lab is the exam after that step.
-//   - suspects.txt has a line for each property: the steps that can break it, the likeliest first.
-//     A failed exam names them.
-//   - en.md and zh.md have a section for each step.
-//   - program is the finished Raft. A step's solution stands between "//gap NAME" and "//end".
-//     There, lines that start with "//-" are the code that the learner finds instead.
-//     The code after "//from NAME" joins the learner's file at that step. With "//from NAME EARLIER",
-//     other code calls it from step EARLIER on, so it waits in the learner's later.go.
-//   - runs has a recording of each step's problem, which the website plays while its compiler loads.
-//   - checks adds tests for unfinished servers to those of the Raft lab. Each step's own check, own/NAME,
-//     calls its method on prepared states.
+// Its folder contains:
+//
+//   - order.txt, with one line per exercise: its name, its lesson and its tests. If the line names a whole part of the
+//     Raft lab, such as "election", that part is an exam after the exercise.
+//   - suspects.txt, with one line per property. The line lists the exercises in which a mistake can violate the
+//     property, the likeliest first. The report of a failed exam names them.
+//   - en.md and zh.md, with the instructions for each exercise.
+//   - program, the finished Raft, from which the code of each exercise is derived.
+//   - checks, which extends the Raft lab with tests for unfinished servers. The test own/NAME calls the method of
+//     exercise NAME directly, on prepared server states.
+//   - runs, with a recorded run for each exercise that shows the problem to solve. The website plays it while the
+//     compiler loads.
+//
+// # Markers in the program
+//
+// The solution of exercise NAME is between the lines "//gap NAME" and "//end". Within that range, lines that start
+// with "//-" are the placeholder code that the learner sees instead of the solution.
+//
+// The code after "//from NAME" is added to the learner's file when exercise NAME begins. "//from NAME EARLIER" marks
+// code that is already called in exercise EARLIER. From EARLIER until NAME, that code is kept in the learner's file
+// later.go.
+//
+// # Recorded runs
+//
+// Each recording needs a compilation, so the files are committed. "make test-site" repeats each run and fails if it
+// differs. To record the runs again:
+//
+//	make site && cd site && UPDATE=1 npx node --test tests/unit/recordings.test.ts
 package steps
 
 import (
@@ -19,20 +36,20 @@ import (
 	"io/fs"
 )
 
-// Files holds the texts and the program.
+// Files contains the exercises' order, suspects and instructions, and the finished program.
 //
 //go:embed order.txt suspects.txt en.md zh.md program
 var Files embed.FS
 
-// The checks are separate, so that the page's grader contains no solutions.
+// checks is embedded separately from Files, so that the website's grader can contain the tests without the solutions.
 //
 //go:embed checks
 var checks embed.FS
 
-// LabName is the name of the checks for --lab.
+// LabName is the value of the flag --lab that selects the exercises' tests.
 const LabName = "raft-steps"
 
-// Checks returns the tests as the files of a lab.
+// Checks returns the exercises' tests as the files of a lab.
 func Checks() fs.FS {
 	sub, _ := fs.Sub(checks, "checks") // the name is valid
 	return sub

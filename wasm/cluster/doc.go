@@ -1,5 +1,9 @@
 //go:build js && wasm
 
-// Command cluster is the live cluster of the page. It offers package session to JavaScript, and runs
-// in a Web Worker. site/src/cluster/api.ts contains the types of its API.
+// Command cluster runs the interactive cluster of the website's lessons and playground. It is compiled to WebAssembly
+// and runs in a web worker, where it exposes package session to JavaScript. It serves raftlab itself and is not meant
+// for use by other modules.
+//
+// At startup, the program calls the global JavaScript function raftlabReady with an object that contains its API.
+// site/src/cluster/api.ts declares the types. Virtual times are numbers of nanoseconds.
 package main

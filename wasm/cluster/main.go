@@ -2,6 +2,8 @@
 
 package main
 
+// This file defines the JavaScript API. The comment of each API function starts with its JavaScript signature.
+
 import (
 	"encoding/binary"
 	"math"
@@ -14,7 +16,7 @@ import (
 	"github.com/raftlab/raftlab/wasm/cluster/session"
 )
 
-// current is the current cluster. There is only one at a time.
+// current is the running cluster, or nil before the first call of create. There is only one at a time.
 var current *session.Session
 
 func main() {
@@ -34,12 +36,12 @@ func main() {
 	select {}
 }
 
-// jsFunc returns f as a JavaScript function. Errors are returned as {error: text}, because a Go
-// function cannot throw.
+// jsFunc wraps f as a JavaScript function.
 func jsFunc(f func([]js.Value) any) js.Func {
 	return js.FuncOf(func(_ js.Value, args []js.Value) any { return f(args) })
 }
 
+// errorValue returns the JavaScript object {error: text}. Errors are returned because a Go function can't throw.
 func errorValue(err error) any { return map[string]any{"error": err.Error()} }
 
 // create(script) creates the cluster of a script and runs the script. It returns the virtual time
@@ -52,11 +54,14 @@ func create(args []js.Value) any {
 	return startSession(script)
 }
 
+// startSession runs a script in a new cluster, which replaces the current one if the script succeeds. It returns the
+// virtual time in ns, or an errorValue.
 func startSession(script *session.Script) any {
 	s, err := session.New(script)
 	if err != nil {
 		return errorValue(err)
 	}
+
 	if current != nil {
 		current.Close()
 	}
@@ -64,8 +69,8 @@ func startSession(script *session.Script) any {
 	return float64(s.Now())
 }
 
-// rewind(t, n) goes back to the virtual time t. It repeats the first n actions up to then, and
-// removes the others.
+// rewind(t, n) goes back to virtual time t by running the script again from the start. It keeps at most the first n
+// actions, and none that comes after t.
 func rewind(args []js.Value) any {
 	script, err := session.ParseScript(current.Script())
 	if err != nil {
@@ -74,7 +79,8 @@ func rewind(args []js.Value) any {
 	return startSession(script.Before(sim.Time(args[0].Float()), args[1].Int()))
 }
 
-// act(action) executes an action. It returns {line}, the action with the names of nodes resolved.
+// act(action) executes an action such as "crash leader". It returns {line}, the action with roles replaced by node
+// names, such as "crash S2".
 func act(args []js.Value) any {
 	line, err := current.Act(args[0].String())
 	if err != nil {
@@ -91,11 +97,11 @@ func advance(args []js.Value) any {
 	return float64(current.Now())
 }
 
-// take() returns the records since the last call as bytes.
+// take() returns the simulator's records since the last call, encoded as in a trace file.
 func take([]js.Value) any { return bytesToJS(current.Take()) }
 
-// flights() returns the messages on their way, each as two float64: the ID and the time of
-// arrival in ns.
+// flights() returns the messages in flight as bytes. Each message is two little-endian float64 values: its ID and its
+// arrival time in ns.
 func flights([]js.Value) any {
 	var b []byte
 	for _, f := range current.Flights() {
@@ -110,8 +116,8 @@ func bytesToJS(b []byte) js.Value {
 	return a
 }
 
-// election(seed, minMs, maxMs, limitMs) runs one trial of Figure 16 in the paper. It returns how
-// long there was no leader, in ms, and at most the limit.
+// election(seed, minMs, maxMs, limitMs) runs one trial of the experiment in Figure 16 of the Raft paper, with election
+// timeouts between minMs and maxMs. It returns the time without a leader in ms, capped at limitMs.
 func election(args []js.Value) any {
 	ms := func(i int) time.Duration { return time.Duration(args[i].Float() * float64(time.Millisecond)) }
 	e := trial.Experiment{Min: ms(1), Max: ms(2), Network: trial.Broadcast, Down: 1, Behind: 2, Limit: ms(3)}

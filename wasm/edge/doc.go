@@ -1,6 +1,14 @@
 //go:build js && wasm
 
-// Command edge is the Cloudflare Worker of the published page. It stores shared runs under short
-// links, with the platform's key-value store and rate limits. The platform serves the files of the page
-// without it: see entry.mjs.
+// Command edge is the Cloudflare Worker of the published website. It stores shared runs under short links. It serves
+// raftlab itself and is not meant for use by other modules.
+//
+// Package share implements the HTTP routes. This command connects them to Cloudflare's key-value store (Workers KV)
+// and rate limiters, which wrangler.toml configures.
+//
+// The entry point is the JavaScript file entry.mjs, which starts Go only for paths below /api/ and /s/. Cloudflare
+// serves the website's static files without Go. The website can also be hosted without a Cloudflare Worker, and its
+// file share.json tells the browser whether there is one.
+//
+// The code must fit Cloudflare's free plan, so "make edge" checks that it stays below 2 MB when compressed.
 package main

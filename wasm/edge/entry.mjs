@@ -1,23 +1,25 @@
-// The Worker's front door. The platform serves the page's files by itself; what
-// it has no file for comes here, and only the routes that Go answers start Go,
-// because each request starts its own instance. ASSETS knows the 404 page.
+// This is the entry point of the Cloudflare Worker that stores shared runs. Cloudflare serves the website's static
+// files itself, and sends the other requests here. Each request that reaches Go starts a new Go instance, so only
+// paths below /api/ and /s/ go there. The rest go to env.ASSETS, which responds with the 404 page.
 import go from './worker.mjs';
 
-/** Go refuses a run of so many bytes: more of a body is of no use to it (MaxTrace in share/run.go). */
+/** The number of body bytes passed to Go: MaxTrace in share/run.go, plus one so that Go detects an oversized run. */
 const MAX_KEPT_BYTES = (1 << 20) + 1;
-/** After so many bytes nobody listens any more. */
+/** The number of body bytes after which bufferRequest stops reading. */
 const MAX_READ_BYTES = 16 << 20;
 
 const errorResponse = (status, code, error) => Response.json({ code, error },
   { status, headers: { 'cache-control': 'no-store', 'x-content-type-options': 'nosniff' } });
 
 /**
- * Hears a request out and keeps the beginning of its body. workerd closes the
- * connection of who is answered in the middle of a large body, so that the
- * answer may be lost, and with it the next request on the same connection.
+ * Reads the body of a request to its end, and returns a copy of the request with the first MAX_KEPT_BYTES of the body.
+ *
+ * Reading to the end matters because workerd, Cloudflare's runtime, closes the connection if we respond in the middle
+ * of a large upload. The client could then lose the response, and its next request on that connection.
  */
 async function bufferRequest(request) {
   if (!request.body) return request;
+
   const reader = request.body.getReader();
   const parts = [];
   let kept = 0;
@@ -30,7 +32,8 @@ async function bufferRequest(request) {
     kept += part.length;
   }
   void reader.cancel().catch(() => undefined);
-  // In one piece: for Go each piece is a turn of the event loop.
+
+  // Join the chunks, because Go needs one iteration of the event loop for each chunk that it reads.
   const body = new Uint8Array(kept);
   let at = 0;
   for (const part of parts) {
@@ -40,9 +43,9 @@ async function bufferRequest(request) {
   return new Request(request, { body: new ReadableStream({ start(c) { if (kept) c.enqueue(body); c.close(); } }) });
 }
 
-// github.com/syumai/workers waits for Go to say that it is ready, and then for its
-// answer. If Go dies before, neither comes, and workerd ends the request with a
-// 500: so the client is told that Go has ended.
+// github.com/syumai/workers waits until Go is ready, and then for Go's response. If Go exits first, the wait never
+// ends, and workerd aborts the request with status 500. So we wrap Go's run method, and reject the request's promise
+// when Go exits. rejectByContext maps each request's execution context to the reject function of that promise.
 const rejectByContext = new WeakMap();
 const { run } = Go.prototype;
 Go.prototype.run = function (instance, context) {
@@ -52,7 +55,7 @@ Go.prototype.run = function (instance, context) {
   return exited;
 };
 
-/** Lets Go answer. Throws if it cannot, or ends before it has. */
+/** Passes a request to Go. The promise is rejected if Go fails, or exits before it responds. */
 function callGo(request, env, ctx) {
   return new Promise((resolve, reject) => {
     rejectByContext.set(ctx, reject);
@@ -68,13 +71,16 @@ export default {
     } catch {
       return errorResponse(400, 'body', 'the body broke off');
     }
+
     const { pathname } = new URL(request.url);
     if (!/^\/(api|s)\//.test(pathname)) return env.ASSETS.fetch(buffered);
     try {
-      decodeURI(pathname); // github.com/syumai/workers fails on what is no address to Go
+      // Reject invalid percent-encoding here, because github.com/syumai/workers fails on a URL that Go can't parse.
+      decodeURI(pathname);
     } catch {
       return errorResponse(404, 'id', 'no ID of a run: the address has a % that begins no character');
     }
+
     try {
       return await callGo(buffered, env, ctx);
     } catch (e) {

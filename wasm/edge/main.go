@@ -17,7 +17,7 @@ import (
 	"github.com/raftlab/raftlab/wasm/edge/share"
 )
 
-// defaultDays is how long runs are stored, unless the variable LIFETIME_DAYS is set.
+// defaultDays is the number of days for which runs are stored, unless wrangler.toml sets LIFETIME_DAYS.
 const defaultDays = 180
 
 func main() {
@@ -25,6 +25,7 @@ func main() {
 	if v := cloudflare.GetBinding("LIFETIME_DAYS"); v.Type() == js.TypeNumber && v.Int() >= 1 {
 		days = v.Int()
 	}
+
 	workers.Serve(bufferedHandler{&share.Service{
 		Store:    kv{cloudflare.GetBinding("RUNS")},
 		Writes:   limiter{cloudflare.GetBinding("WRITES")},
@@ -35,13 +36,14 @@ func main() {
 	}})
 }
 
-// bufferedHandler sends responses in one piece. With the stream of github.com/syumai/workers, an instance
-// of Go would keep all its memory until the slowest client has received the last byte.
+// bufferedHandler passes each response to JavaScript in one piece. By default, github.com/syumai/workers streams the
+// response. The request's Go instance would then keep all its memory until a slow client received the last byte.
 type bufferedHandler struct{ handler http.Handler }
 
 func (h bufferedHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	a := &responseBuffer{header: w.Header(), status: http.StatusOK}
 	h.handler.ServeHTTP(a, r)
+
 	body := js.Null()
 	if a.body.Len() > 0 && r.Method != http.MethodHead {
 		body = js.Global().Get("Uint8Array").New(a.body.Len())
@@ -51,6 +53,7 @@ func (h bufferedHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.(interface{ WriteRawJSBody(js.Value) }).WriteRawJSBody(body)
 }
 
+// responseBuffer is an http.ResponseWriter that collects the response in memory.
 type responseBuffer struct {
 	header http.Header
 	status int
@@ -61,8 +64,8 @@ func (a *responseBuffer) Header() http.Header         { return a.header }
 func (a *responseBuffer) WriteHeader(status int)      { a.status = status }
 func (a *responseBuffer) Write(b []byte) (int, error) { return a.body.Write(b) }
 
-// kv is a namespace of Workers KV. It calls the platform directly, because the binding of
-// github.com/syumai/workers does not distinguish missing values from texts.
+// kv implements share.Store with a namespace of Workers KV. It calls the JavaScript API directly, because the wrapper
+// in github.com/syumai/workers can't distinguish a missing key from a stored string.
 type kv struct{ namespace js.Value }
 
 func (k kv) Get(_ context.Context, key string) ([]byte, error) {
@@ -88,7 +91,7 @@ func (k kv) Put(_ context.Context, key string, value []byte, lifetime time.Durat
 	return err
 }
 
-// limiter is a rate limit of the platform. It counts per key and location.
+// limiter implements share.Limiter with a Cloudflare rate limiter, which counts requests per key and data center.
 type limiter struct{ binding js.Value }
 
 func (l limiter) Allow(_ context.Context, key string) (bool, error) {
@@ -102,13 +105,15 @@ func (l limiter) Allow(_ context.Context, key string) (bool, error) {
 	return v.Get("success").Bool(), nil
 }
 
-// await waits for a promise. It also returns an error if start throws.
+// await calls start and waits for the JavaScript promise that it returns. await returns an error if the promise is
+// rejected or if start throws.
 func await(start func() js.Value) (value js.Value, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			err = fmt.Errorf("%v", p)
 		}
 	}()
+
 	type outcome struct {
 		value js.Value
 		err   error
@@ -124,6 +129,7 @@ func await(start func() js.Value) (value js.Value, err error) {
 		return nil
 	})
 	defer onRejected.Release()
+
 	start().Call("then", onFulfilled, onRejected)
 	o := <-done
 	return o.value, o.err

@@ -2,6 +2,9 @@
 
 package main
 
+// This file exposes the code editor's language features to JavaScript: completion, hover, go to definition, rename and
+// quick fixes. Package editor implements them.
+
 import (
 	"encoding/json"
 	"fmt"
@@ -15,14 +18,17 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
+// newWorkspace returns an editor workspace that knows the standard library and the files of all labs' skeletons. The
+// skeletons supply framework packages, such as labrpc, to folders that lack them.
 func newWorkspace(m *manifest, lib *importer) (*editor.Workspace, error) {
 	w := &editor.Workspace{Library: lib, Importable: slices.Sorted(maps.Keys(m.Export)), Stubs: make(editor.Files)}
 	for _, name := range labs.Names {
 		lab, _ := labs.Named(name)
 		skeleton, err := labs.Skeleton(lab)
 		if err != nil {
-			continue // the lab has none
+			continue // this lab has no skeleton
 		}
+
 		err = fs.WalkDir(skeleton, ".", func(name string, e fs.DirEntry, err error) error {
 			if err != nil || e.IsDir() {
 				return err
@@ -38,23 +44,25 @@ func newWorkspace(m *manifest, lib *importer) (*editor.Workspace, error) {
 	return w, nil
 }
 
-// loadDocs(json) takes in the comments of the standard library.
+// loadDocs implements the JavaScript function docs(json). It loads the doc comments of the standard library.
 func (a *app) loadDocs(args []js.Value) (any, error) {
 	return "{}", json.Unmarshal([]byte(args[0].String()), &a.editor.Docs)
 }
 
-// queryEditor(question) answers what the editor asks about a position in a folder.
+// queryEditor implements the JavaScript function ask(question). It runs one editor operation, such as completion, at a
+// position in the learner's files.
 func (a *app) queryEditor(args []js.Value) (any, error) {
 	var q struct {
 		Op    string       `json:"op"`
 		Files editor.Files `json:"files"`
 		File  string       `json:"file"`
-		At    int          `json:"at"` // in bytes
-		Name  string       `json:"name"`
+		At    int          `json:"at"`   // the byte offset in File
+		Name  string       `json:"name"` // the new name, for "rename"
 	}
 	if err := json.Unmarshal([]byte(args[0].String()), &q); err != nil {
 		return nil, fmt.Errorf("the question: %w", err)
 	}
+
 	switch q.Op {
 	case "complete":
 		from, items := a.editor.Complete(q.Files, q.File, q.At)

@@ -13,18 +13,19 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 )
 
-// manifest is what is read here of the toolchain's manifest.json.
+// manifest contains the fields that this program needs from manifest.json, which command wasm/toolchain writes.
 type manifest struct {
 	build.Library
+	// Export maps an import path to the byte range of the package's export data in the file export.pack.
 	Export map[string]struct{ At, Size int } `json:"export"`
 }
 
 // importer reads the types of the standard library from its export data.
 type importer struct {
 	m    *manifest
-	data []byte
+	data []byte // the contents of export.pack
 	fset *token.FileSet
-	pkgs map[string]*types.Package
+	pkgs map[string]*types.Package // the packages read so far, by import path
 }
 
 func newImporter(m *manifest, data []byte) *importer {
@@ -36,6 +37,7 @@ func (imp *importer) Import(path string) (*types.Package, error) {
 	if p := imp.pkgs[path]; p != nil && p.Complete() {
 		return p, nil
 	}
+
 	at, ok := imp.m.Export[path]
 	if !ok || at.At < 0 || at.Size < 0 || at.At+at.Size > len(imp.data) {
 		return nil, fmt.Errorf("package %s is not among those that a server may import", path)

@@ -2,6 +2,10 @@
 
 package main
 
+// This file exposes the live cluster to JavaScript. A live cluster is an interactive simulation of the learner's code,
+// in which the learner performs actions such as crashing a server. A scenario is a cluster's setup plus such actions.
+// The JavaScript API calls the live cluster "stage", and a scenario "story".
+
 import (
 	"context"
 	"encoding/json"
@@ -15,20 +19,32 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// liveRequest is what the page asks of the stage. Op says which fields count.
+// A liveRequest is one request to the live cluster.
 type liveRequest struct {
-	Op          string
-	Answers     map[string]string
+	// Op selects the operation, and so the fields that are used:
+	//
+	//	interpret  use Answers to decide which of the learner's variables to draw
+	//	new        return an empty scenario for Servers and Seed
+	//	story      return the current scenario up to Until
+	//	scenario   return the current scenario up to Until, as a file for "grade replay"
+	//	follow     prepare for an action at time Until, within Budget
+	//	play       start the scenario in Story, and fast-forward to From
+	//	watch      start test run number Run, which ends at Until; read variables from time From on
+	//	advance    run up to Until, within Budget
+	//	act        perform the action in Line
+	Op string
+
+	Answers     map[string]string // the variable that the learner chose for each piece of Raft state
 	Servers     int
 	Seed        uint64
 	Story       json.RawMessage
-	Run         int // index among the open runs
+	Run         int // an index into app.runs
 	Line        string
 	From, Until sim.Time
-	Budget      time.Duration // real ms; 0: no limit
+	Budget      time.Duration // a limit on real time, in milliseconds despite the type; 0 means no limit
 }
 
-// callLiveCluster(call) works with the open module as a live cluster.
+// callLiveCluster implements the JavaScript function stage(request). It executes a liveRequest.
 func (a *app) callLiveCluster(args []js.Value) (any, error) {
 	var c liveRequest
 	if err := json.Unmarshal([]byte(args[0].String()), &c); err != nil {
@@ -40,17 +56,19 @@ func (a *app) callLiveCluster(args []js.Value) (any, error) {
 	return a.liveHandler(c)
 }
 
-// openLiveCluster loads a module, and sets a.stage and a.closeLive. They are functions because the stage's type
-// is internal.
+// openLiveCluster loads a module as a live cluster, and sets a.liveHandler and a.closeLive. These fields are closures
+// because the cluster's type is in an internal package that this package can't import.
 func (a *app) openLiveCluster(lab *grader.Lab, m *build.Module) (*grader.Program, error) {
 	program, s, err := grader.LoadStage(context.Background(), lab, m)
 	if err != nil {
 		return nil, err
 	}
+
 	a.closeLive = s.Close
 	a.liveHandler = func(c liveRequest) (_ any, err error) {
 		begin := time.Now()
 		withinBudget := func() bool { return c.Budget == 0 || time.Since(begin) < c.Budget*time.Millisecond }
+
 		switch c.Op {
 		case "interpret":
 			return toJSON(s.Interpret(c.Answers)), nil
@@ -64,6 +82,7 @@ func (a *app) openLiveCluster(lab *grader.Lab, m *build.Module) (*grader.Program
 		case "follow":
 			return toJSON(s.Follow(c.Until, withinBudget)), nil
 		case "play":
+			// This package can't name the scenario's type, so get a scenario without actions and decode into it.
 			story := s.Story(-1)
 			if err = json.Unmarshal(c.Story, &story); err == nil {
 				err = s.Play(story, c.From)
@@ -82,6 +101,7 @@ func (a *app) openLiveCluster(lab *grader.Lab, m *build.Module) (*grader.Program
 			return nil, err
 		}
 
+		// The operation changed the simulation. Return the records that it produced.
 		f := s.Take()
 		f.Trace.Header.Module = a.program.ModuleHash()
 		records := sim.NewRecorder(true)
@@ -95,7 +115,8 @@ func (a *app) openLiveCluster(lab *grader.Lab, m *build.Module) (*grader.Program
 	return program, nil
 }
 
-// replay(scenario) returns the failure that grade replay finds with the open module, or null.
+// replay implements the JavaScript function replay(scenario). It runs a scenario file on the open module, as "grade
+// replay" does, and returns the failure or null.
 func (a *app) replay(args []js.Value) (any, error) {
 	if a.program == nil {
 		return nil, errNotOpen

@@ -2,6 +2,9 @@
 
 package main
 
+// This file registers the JavaScript API, and implements the functions that check, build and grade a folder. doc.go
+// explains the order in which the website calls them.
+
 import (
 	"cmp"
 	"context"
@@ -27,20 +30,25 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// app is what one worker knows.
+// app is the state that one web worker keeps between calls from JavaScript.
 type app struct {
-	lib      build.Library
-	types    submission.TypeChecker
-	editor   *editor.Workspace
-	files    map[string]string // the folder last prepared
-	labs     map[string]*grader.Lab
-	tree     *submission.Tree // made of it, nil if it is refused
-	program  *grader.Program  // nil until open
-	spec     grader.Spec
-	runs     []grader.Run
+	// loadLibrary sets these three fields.
+	lib    build.Library
+	types  submission.TypeChecker
+	editor *editor.Workspace
+
+	files map[string]string      // the folder last passed to prepare: file contents by path
+	labs  map[string]*grader.Lab // the labs opened so far, by name
+	tree  *submission.Tree       // files, laid out for the build; nil if prepare rejected the folder
+
+	program  *grader.Program // the open module, or nil
+	spec     grader.Spec     // the tests and seeds that open selected
+	runs     []grader.Run    // the runs of spec; JavaScript refers to them by index
 	progress trackers
 
-	liveHandler func(liveRequest) (any, error) // nil unless the order asks for it
+	// liveHandler executes requests to the live cluster, and closeLive releases the cluster. Both are nil unless the
+	// module was opened as a live cluster.
+	liveHandler func(liveRequest) (any, error)
 	closeLive   func()
 }
 
@@ -72,7 +80,7 @@ func main() {
 	select {}
 }
 
-// jsFunc makes a function of f that never throws.
+// jsFunc wraps f as a JavaScript function. If f fails or panics, that function returns the error as JSON.
 func jsFunc(f func(args []js.Value) (any, error)) js.Func {
 	return js.FuncOf(func(_ js.Value, args []js.Value) (out any) {
 		defer func() {
@@ -80,6 +88,7 @@ func jsFunc(f func(args []js.Value) (any, error)) js.Func {
 				out = errorJSON(fmt.Errorf("the grader failed: %v", r))
 			}
 		}()
+
 		v, err := f(args)
 		if err != nil {
 			return errorJSON(err)
@@ -88,7 +97,7 @@ func jsFunc(f func(args []js.Value) (any, error)) js.Func {
 	})
 }
 
-// errorJSON is an error for JavaScript.
+// errorJSON encodes err as a JSON string. If the learner's code was rejected, the JSON includes the list of problems.
 func errorJSON(err error) any {
 	var be *submission.Error
 	out := struct {
@@ -104,6 +113,7 @@ func errorJSON(err error) any {
 	return toJSON(out)
 }
 
+// toJSON encodes v as a JSON string. It panics if v can't be encoded.
 func toJSON(v any) any {
 	b, err := json.Marshal(v)
 	if err != nil {
@@ -124,7 +134,7 @@ func bytesFromJS(v js.Value) []byte {
 	return b
 }
 
-// openLab opens a built-in lab by its name, "" for the Raft lab.
+// openLab returns the built-in lab with the given name, and caches it. The empty name means the Raft lab.
 func (a *app) openLab(name string) (*grader.Lab, error) {
 	name = cmp.Or(name, labs.Names[0])
 	if lab, ok := a.labs[name]; ok {
@@ -137,7 +147,7 @@ func (a *app) openLab(name string) (*grader.Lab, error) {
 	return lab, err
 }
 
-// optionalString is an argument that may be left out.
+// optionalString returns args[i], or "" if that argument is missing or is not a string.
 func optionalString(args []js.Value, i int) string {
 	if i >= len(args) || args[i].Type() != js.TypeString {
 		return ""
@@ -145,7 +155,8 @@ func optionalString(args []js.Value, i int) string {
 	return args[i].String()
 }
 
-// lab(name) lists a lab's parts and tests, as they are for our own skeleton.
+// describeLab implements the JavaScript function lab(name). It lists the lab's parts and tests for raftlab's own
+// skeleton, as opposed to those of an MIT course year.
 func (a *app) describeLab(args []js.Value) (any, error) {
 	lab, err := a.openLab(optionalString(args, 0))
 	if err != nil {
@@ -154,12 +165,14 @@ func (a *app) describeLab(args []js.Value) (any, error) {
 	return string(report.LabJSON(lab.ForEdition("raftlab"))), nil
 }
 
-// loadLibrary(manifest, export) takes in the Go release that the page has.
+// loadLibrary implements the JavaScript function library(manifest, export). It loads the type information of Go's
+// standard library. The arguments are the files manifest.json and export.pack, which wasm/toolchain writes.
 func (a *app) loadLibrary(args []js.Value) (any, error) {
 	var m manifest
 	if err := json.Unmarshal([]byte(args[0].String()), &m); err != nil {
 		return nil, fmt.Errorf("the manifest of the Go toolchain: %w", err)
 	}
+
 	a.lib = m.Library
 	lib := newImporter(&m, bytesFromJS(args[1]))
 	a.types = submission.TypeChecker{GoVersion: m.Go, Library: lib}
@@ -168,13 +181,15 @@ func (a *app) loadLibrary(args []js.Value) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	return toJSON(struct {
 		Go string `json:"go"`
 	}{m.Go}), nil
 }
 
-// prepare reads a folder, {path: text} as JSON, for a lab, whose service stands on
-// the Raft of that name ("": the folder's).
+// prepare validates the learner's folder for a lab, and sets a.files and a.tree. files is a JSON object that maps
+// paths to file contents. raft selects the Raft implementation below a service such as the key/value store:
+// "reference" for raftlab's, or "" for the one in the folder.
 func (a *app) prepare(files, lab, raft string) error {
 	a.tree, a.files = nil, nil
 	if !grader.Raft(raft).Known() {
@@ -184,6 +199,7 @@ func (a *app) prepare(files, lab, raft string) error {
 	if err != nil {
 		return err
 	}
+
 	if err := json.Unmarshal([]byte(files), &a.files); err != nil {
 		return fmt.Errorf("the files: %w", err)
 	}
@@ -195,12 +211,13 @@ func (a *app) prepare(files, lab, raft string) error {
 	if err != nil {
 		return err
 	}
+
 	a.tree, err = submission.Prepare(submission.Source{Files: fsys, Dir: ".", GoVersion: a.lib.Go,
 		Lab: l.Submission(), OnReference: grader.Raft(raft).IsReference()})
 	return err
 }
 
-// check(files, lab, raft) says what is wrong with a folder, as far as that is known without
+// check implements the JavaScript function check(files, lab, raft). It validates and type-checks a folder without
 // compiling it.
 func (a *app) check(args []js.Value) (any, error) {
 	if err := a.prepare(args[0].String(), optionalString(args, 1), optionalString(args, 2)); err != nil {
@@ -212,7 +229,8 @@ func (a *app) check(args []js.Value) (any, error) {
 	return toJSON(struct{}{}), nil
 }
 
-// vet(files, lab, raft) says what the lab's checks suspect in a folder that compiles.
+// vet implements the JavaScript function vet(files, lab, raft). It returns the findings of the lab's static checks.
+// The folder must compile.
 func (a *app) vet(args []js.Value) (any, error) {
 	if err := a.prepare(args[0].String(), optionalString(args, 1), optionalString(args, 2)); err != nil {
 		return nil, err
@@ -226,7 +244,8 @@ func (a *app) vet(args []js.Value) (any, error) {
 	}{found}), nil
 }
 
-// decodeTrace(trace) says what a run's messages, disks and commands hold.
+// decodeTrace implements the JavaScript function decoded(trace). It decodes the binary messages, saved states and
+// commands in a trace for display.
 func decodeTrace(args []js.Value) (any, error) {
 	t, err := sim.DecodeTrace(bytesFromJS(args[0]))
 	if err != nil {
@@ -235,7 +254,7 @@ func decodeTrace(args []js.Value) (any, error) {
 	return toJSON(report.Decode(t)), nil
 }
 
-// format(text) is gofmt.
+// formatSource implements the JavaScript function format(text). It formats Go source as gofmt does.
 func formatSource(args []js.Value) (any, error) {
 	out, err := format.Source([]byte(args[0].String()))
 	var list scanner.ErrorList
@@ -257,7 +276,8 @@ func formatSource(args []js.Value) (any, error) {
 	}{string(out)}), nil
 }
 
-// plan(files, lab, raft) returns the commands that compile a folder.
+// plan implements the JavaScript function plan(files, lab, raft). It returns the compiler and linker commands that
+// build a folder.
 func (a *app) plan(args []js.Value) (any, error) {
 	if err := a.prepare(args[0].String(), optionalString(args, 1), optionalString(args, 2)); err != nil {
 		return nil, err
@@ -266,6 +286,7 @@ func (a *app) plan(args []js.Value) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	out := make([]any, len(commands))
 	for i, c := range commands {
 		files := make(map[string]any)
@@ -280,6 +301,7 @@ func (a *app) plan(args []js.Value) (any, error) {
 	return map[string]any{"commands": out}, nil
 }
 
+// stringsToJS converts list to []any, the only slice type that syscall/js turns into an array.
 func stringsToJS(list []string) []any {
 	out := make([]any, len(list))
 	for i, s := range list {
@@ -288,8 +310,8 @@ func stringsToJS(list []string) []any {
 	return out
 }
 
-// explain(output) turns what a tool printed into problems in the folder last
-// planned.
+// explain implements the JavaScript function explain(output). It converts the output of a failed compiler or linker
+// command into an error that lists the problems in the most recently prepared folder.
 func (a *app) explain(args []js.Value) (any, error) {
 	if a.tree == nil {
 		return nil, errors.New("there is no plan to explain the output of")
@@ -297,29 +319,30 @@ func (a *app) explain(args []js.Value) (any, error) {
 	return nil, build.Explain(a.tree, &a.lib, args[0].String())
 }
 
-// What open is told besides the module.
+// An openRequest is the first argument of open. It describes the module and selects the tests to run.
 type openRequest struct {
-	Hash  string            `json:"hash"` // of the module, if another worker has compiled it
-	Lab   string            `json:"lab"`  // by name, "" for the Raft lab
-	Raft  string            `json:"raft"` // what a service stands on, "" for the folder's
-	Go    string            `json:"go"`   // release that built it
-	Files map[string]string `json:"files"`
-	Parts []string          `json:"parts"`
-	Run   string            `json:"run"`
-	Seed  uint64            `json:"seed"`
-	Seeds int               `json:"seeds"`
-	// Scenario is a file that a hunt has written. It replaces the lab's tests.
+	Hash  string            `json:"hash"`  // the module's hash; open ignores it
+	Lab   string            `json:"lab"`   // the lab's name, or "" for the Raft lab
+	Raft  string            `json:"raft"`  // the Raft below a service: "reference", or "" for the learner's
+	Go    string            `json:"go"`    // the Go release that built the module
+	Files map[string]string `json:"files"` // the module's source by path, or nil if it is unavailable
+	Parts []string          `json:"parts"` // the parts of the lab to grade
+	Run   string            `json:"run"`   // a regular expression that selects tests
+	Seed  uint64            `json:"seed"`  // the first seed
+	Seeds int               `json:"seeds"` // the number of seeds per test
+	// Scenario is the text of a failing scenario that hunt found. If set, it replaces the lab's tests.
 	Scenario string `json:"scenario"`
-	Stage    bool   `json:"stage"` // it runs as a live cluster
+	Stage    bool   `json:"stage"` // whether to open the module as a live cluster
 }
 
-// open(order, module) makes a module ready to be graded and lists the runs, and in which order to
-// start them.
+// open implements the JavaScript function open(request, module). It closes the previous module and loads a new one for
+// grading. It returns the module's hash, the list of runs, and the order in which to start them.
 func (a *app) open(args []js.Value) (any, error) {
 	var o openRequest
 	if err := json.Unmarshal([]byte(args[0].String()), &o); err != nil {
 		return nil, fmt.Errorf("the order: %w", err)
 	}
+
 	if a.liveHandler != nil {
 		a.closeLive()
 		a.liveHandler, a.closeLive = nil, nil
@@ -328,6 +351,7 @@ func (a *app) open(args []js.Value) (any, error) {
 		a.program.Close()
 		a.program = nil
 	}
+
 	m := build.NewModule(bytesFromJS(args[1]), o.Go)
 	if o.Files != nil {
 		files, err := json.Marshal(o.Files)
@@ -339,6 +363,7 @@ func (a *app) open(args []js.Value) (any, error) {
 		}
 		m.Describe(a.tree)
 	}
+
 	lab, err := a.openLab(o.Lab)
 	if err != nil {
 		return nil, err
@@ -364,6 +389,7 @@ func (a *app) open(args []js.Value) (any, error) {
 	if err := a.spec.Check(lab); err != nil {
 		return nil, err
 	}
+
 	var program *grader.Program
 	if o.Stage {
 		program, err = a.openLiveCluster(lab, m)
@@ -373,6 +399,7 @@ func (a *app) open(args []js.Value) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	var startOrder []int
 	a.runs, err = program.Runs(a.spec)
 	if err == nil {
@@ -382,6 +409,7 @@ func (a *app) open(args []js.Value) (any, error) {
 		program.Close()
 		return nil, err
 	}
+
 	a.program = program
 	return toJSON(struct {
 		Module string       `json:"module"`
@@ -392,7 +420,7 @@ func (a *app) open(args []js.Value) (any, error) {
 
 var errNotOpen = errors.New("no module is open")
 
-// runAt returns one of the runs that open has listed.
+// runAt returns the run at index i in the list that open returned.
 func (a *app) runAt(i int) (grader.Run, error) {
 	if a.program == nil {
 		return grader.Run{}, errNotOpen
@@ -403,7 +431,8 @@ func (a *app) runAt(i int) (grader.Run, error) {
 	return a.runs[i], nil
 }
 
-// run(i) does a run; it returns {outcome, trace}, a trace only if it failed.
+// run implements the JavaScript function run(i). It executes run i and returns {outcome, trace}. The trace is present
+// only if the run failed.
 func (a *app) run(args []js.Value) (any, error) {
 	r, err := a.runAt(args[0].Int())
 	if err != nil {
@@ -413,6 +442,7 @@ func (a *app) run(args []js.Value) (any, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	v := map[string]any{"outcome": toJSON(out)}
 	if out.Failure != nil {
 		trace, err := out.Trace.Encode()
@@ -424,7 +454,8 @@ func (a *app) run(args []js.Value) (any, error) {
 	return v, nil
 }
 
-// cause(i, outcome) returns the failure of a run, with its first wrong step and lines if they can be found.
+// cause implements the JavaScript function cause(i, outcome). It analyzes the failure of run i, and returns the
+// failure with its cause if it finds one: the first step that Raft forbids, and the responsible source lines.
 func (a *app) cause(args []js.Value) (any, error) {
 	r, err := a.runAt(args[0].Int())
 	if err != nil {
@@ -434,6 +465,7 @@ func (a *app) cause(args []js.Value) (any, error) {
 	if err := json.Unmarshal([]byte(args[1].String()), &out); err != nil {
 		return nil, fmt.Errorf("the outcome: %w", err)
 	}
+
 	t := &grader.TestResult{Part: r.Part, Name: r.Test, Runs: []grader.RunResult{out.Run}, Failure: out.Failure}
 	if err := explain.Failures(context.Background(), a.program, explain.Alone(t), explain.Options{Causes: true, Vet: a.vetFindings}); err != nil {
 		return nil, err
@@ -441,7 +473,7 @@ func (a *app) cause(args []js.Value) (any, error) {
 	return toJSON(out.Failure), nil
 }
 
-// result(outcomes) is the verdict.
+// result implements the JavaScript function result(outcomes). It combines the outcomes of all runs into the verdict.
 func (a *app) result(args []js.Value) (any, error) {
 	res, err := a.verdictOf(args[0].String())
 	if err != nil {
@@ -450,7 +482,7 @@ func (a *app) result(args []js.Value) (any, error) {
 	return toJSON(res), nil
 }
 
-// verdictOf returns the verdict for the outcomes of all runs, as a JSON list.
+// verdictOf computes the verdict from list, a JSON array of the outcomes of all runs.
 func (a *app) verdictOf(list string) (*grader.Result, error) {
 	if a.program == nil {
 		return nil, errNotOpen
@@ -462,8 +494,8 @@ func (a *app) verdictOf(list string) (*grader.Result, error) {
 	return a.program.Verdict(a.spec, outcomes)
 }
 
-// hunt(i, shrinking) runs the random scenario with that index. If it fails, hunt shrinks it and
-// calls shrinking with the number of runs that this has taken so far.
+// hunt implements the JavaScript function hunt(i, shrinking). It runs random scenario number i. If the scenario fails,
+// hunt shrinks it, and reports progress by calling shrinking with the number of runs so far.
 func (a *app) hunt(args []js.Value) (any, error) {
 	if a.program == nil {
 		return nil, errNotOpen

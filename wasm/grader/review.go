@@ -11,19 +11,23 @@ import (
 	"github.com/raftlab/raftlab/internal/progress"
 )
 
-// trackers has the gradings of each lab. A service's gradings on its own Raft and on the reference Raft are kept apart.
+// trackers remembers earlier gradings, so that review can report the learner's progress. The key is "LAB RAFT", so
+// gradings of a service on the learner's Raft are not compared with gradings on the reference Raft.
 type trackers map[string]*progress.Tracker
 
-// review(outcomes, lang) returns the verdict with all its causes, and what has changed since the reviews of earlier
-// code. The page shows it next to the verdict from result, which stays as it is.
+// review implements the JavaScript function review(outcomes, lang). It returns the verdict with the causes of all
+// failures, and a summary of the changes since earlier reviews. The website shows this in addition to the verdict that
+// the function result returned.
 func (a *app) review(args []js.Value) (any, error) {
 	res, err := a.verdictOf(args[0].String())
 	if err != nil {
 		return nil, err
 	}
+
 	if err := explain.Failures(context.Background(), a.program, res, explain.Options{Causes: true, Vet: a.vetFindings}); err != nil {
 		return nil, err
 	}
+
 	key := res.Lab + " " + string(res.Raft)
 	if a.progress[key] == nil {
 		a.progress[key] = new(progress.Tracker)

@@ -14,8 +14,8 @@ import (
 	"github.com/raftlab/raftlab/grader/editor"
 )
 
-// writeDocs writes the comments on the exported names of all packages that submitted code may
-// import, for the editor.
+// writeDocs writes docs.json for the website's editor. The file maps exported names, such as "sync.Mutex.Lock", to
+// their doc comments. It covers all standard packages that submitted code may import.
 func (c *collector) writeDocs() error {
 	out, err := c.runGo("", append([]string{"list", "-f",
 		`{{$d := .}}{{range .GoFiles}}{{$d.ImportPath}}{{"\t"}}{{$d.Dir}}{{"\t"}}{{.}}{{"\n"}}{{end}}`},
@@ -23,8 +23,10 @@ func (c *collector) writeDocs() error {
 	if err != nil {
 		return err
 	}
+
 	docs := make(map[string]string)
 	for line := range strings.Lines(string(out)) {
+		// Each line describes one source file: import path, directory and file name.
 		file := strings.Split(strings.TrimSpace(line), "\t")
 		if len(file) != 3 {
 			continue // packages are separated by empty lines
@@ -34,6 +36,7 @@ func (c *collector) writeDocs() error {
 		if err != nil {
 			return err
 		}
+
 		all := make(map[string]string)
 		editor.AddDocs(all, "", tree)
 		for name, text := range all {
@@ -42,6 +45,7 @@ func (c *collector) writeDocs() error {
 			}
 		}
 	}
+
 	b, err := json.Marshal(docs)
 	if err != nil {
 		return err

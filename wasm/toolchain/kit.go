@@ -2,6 +2,9 @@
 
 package main
 
+// This file precompiles the kit, so that the browser only has to compile the learner's own code. The kit (labs/kit) is
+// the set of support packages, such as labrpc, that every learner's server links with.
+
 import (
 	"bytes"
 	"fmt"
@@ -18,8 +21,7 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// writeKit compiles the kit as a server begun from the lab's skeleton has it, so that
-// the page need not.
+// writeKit writes kit.pack. It plans a build of the Raft lab's skeleton, and runs the commands that compile the kit.
 func (c *collector) writeKit() error {
 	lab, err := grader.OpenLab("")
 	if err != nil {
@@ -38,16 +40,20 @@ func (c *collector) writeKit() error {
 	if err != nil {
 		return err
 	}
+
 	r, err := c.newRunner(commands)
 	if err != nil {
 		return err
 	}
 	defer r.close()
-	notKit := make(map[string]bool) // folders of the student's
+
+	// Skip the packages that the learner writes, and the main package, which depends on them.
+	notKit := make(map[string]bool)
 	for _, s := range t.Sources {
 		notKit[s.Module[:strings.LastIndexByte(s.Module, '/')]] = true
 	}
 	notKit[t.Module+"/"+t.Main] = true
+
 	var pack bytes.Buffer
 	c.manifest.Kit = make(map[string]Place)
 	for i := range commands {
@@ -64,12 +70,12 @@ func (c *collector) writeKit() error {
 	return c.write("kit", ".pack", pack.Bytes())
 }
 
-// runner runs commands of a plan with the installed tools, in a folder that
-// takes the place of the root.
+// A runner executes planned build commands with the installed compiler and linker. The commands use virtual paths such
+// as /src and /pkg, which the runner maps into a temporary folder.
 type runner struct {
-	root, toolDir string
-	planned       map[string]bool // packages that the plan makes
-	stdImportCfg  string          // the list of all others
+	root, toolDir string          // the temporary folder, and the folder of the installed tools
+	planned       map[string]bool // the import paths of the packages that the commands build
+	stdImportCfg  string          // importcfg lines that locate the standard library's archives
 }
 
 func (c *collector) newRunner(commands []build.Command) (*runner, error) {
@@ -77,10 +83,13 @@ func (c *collector) newRunner(commands []build.Command) (*runner, error) {
 	if err := c.runGoJSON(&env, "", "env", "-json", "GOTOOLDIR"); err != nil {
 		return nil, err
 	}
+
 	r := &runner{toolDir: env.GOTOOLDIR, planned: make(map[string]bool)}
 	for _, cmd := range commands {
 		r.planned[cmd.Package] = true
 	}
+
+	// The last command is the linker's. Any of its imports that no command builds is a standard package.
 	var std []string
 	for _, imp := range commands[len(commands)-1].Imports {
 		if !r.planned[imp] {
@@ -94,18 +103,23 @@ func (c *collector) newRunner(commands []build.Command) (*runner, error) {
 	for _, p := range slices.Sorted(maps.Keys(found)) {
 		r.stdImportCfg += fmt.Sprintf("packagefile %s=%s\n", p, found[p])
 	}
+
 	r.root, err = os.MkdirTemp("", "raftlab-")
 	return r, err
 }
 
 func (r *runner) close() { os.RemoveAll(r.root) }
 
-// run runs a command, those before it having run, and returns what it made.
+// run executes a command and returns the contents of its output file. All earlier commands that it depends on must
+// have run.
 func (r *runner) run(c *build.Command) ([]byte, error) {
 	toRealPaths := strings.NewReplacer("/src/", r.root+"/src/", "/pkg/", r.root+"/pkg/", "/importcfg", r.root+"/importcfg",
 		"/module.wasm", r.root+"/module.wasm")
+
 	for name, data := range c.Files {
 		if name == "/importcfg" {
+			// The importcfg file tells the tool where each package's archive is. Keep the lines of the planned
+			// packages, and point to the installed archives for the standard library.
 			var list strings.Builder
 			for line := range strings.Lines(string(data)) {
 				imp, _, _ := strings.Cut(strings.TrimPrefix(line, "packagefile "), "=")
@@ -122,6 +136,7 @@ func (r *runner) run(c *build.Command) ([]byte, error) {
 	if err := os.MkdirAll(filepath.Dir(r.root+c.Out), 0o777); err != nil {
 		return nil, err
 	}
+
 	args := make([]string, len(c.Args))
 	for i, a := range c.Args {
 		args[i] = toRealPaths.Replace(a)
@@ -129,6 +144,7 @@ func (r *runner) run(c *build.Command) ([]byte, error) {
 			args[i] = r.root + a
 		}
 	}
+
 	cmd := exec.Command(filepath.Join(r.toolDir, c.Tool), args...)
 	cmd.Env = append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm", "GOROOT=", "GOEXPERIMENT=")
 	if out, err := cmd.CombinedOutput(); err != nil {

@@ -16,11 +16,13 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// TestPlanMakesTheSameModule runs the planned commands with the installed
-// compiler and linker: what comes out is what go build makes.
+// TestPlanMakesTheSameModule runs the commands that build.Commands plans for the browser with the installed compiler
+// and linker. The module must equal the output of go build, byte for byte.
 func TestPlanMakesTheSameModule(t *testing.T) {
 	tier.Long(t)
 	c := collector{manifest: Manifest{Library: build.Library{Debug: map[int]string{}}}}
+
+	// old is a submission with a helper package, and with an old Go version in its go.mod.
 	old := fstest.MapFS{"util/util.go": {Data: []byte("package util\n\nimport \"sort\"\n\nfunc Sorted(x []int) { sort.Ints(x) }\n")}}
 	skeleton, err := labs.Skeleton(labs.Raft())
 	if err != nil {
@@ -42,11 +44,13 @@ func TestPlanMakesTheSameModule(t *testing.T) {
 	old["raft/raft.go"] = &fstest.MapFile{Data: src}
 	old["raft/more.go"] = &fstest.MapFile{Data: []byte("package raft\n\nimport \"raftlab.example/lab/util\"\n\nfunc more() { util.Sorted(nil) }\n\nvar _ = more\n")}
 	old["go.mod"] = &fstest.MapFile{Data: []byte("module raftlab.example/lab\n\ngo 1.17\n")}
+
 	vendored, err := corpus.Solution(os.DirFS("../../grader/testdata/correct"),
 		os.DirFS("../../grader/testdata/vendored"))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, tc := range []struct {
 		name string
 		lab  string
@@ -76,6 +80,7 @@ func TestPlanMakesTheSameModule(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
+
 			tc.o.GoVersion = want.Go
 			tree, err := submission.Prepare(tc.o)
 			if err != nil {
@@ -90,6 +95,7 @@ func TestPlanMakesTheSameModule(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer r.close()
+
 			var got []byte
 			seen := map[string]bool{}
 			for i := range commands {
@@ -102,6 +108,7 @@ func TestPlanMakesTheSameModule(t *testing.T) {
 				}
 				seen[commands[i].Key] = true
 			}
+
 			if string(got) != string(want.Wasm) {
 				t.Errorf("the planned commands make another module: %d bytes, go build's has %d",
 					len(got), len(want.Wasm))

@@ -11,9 +11,8 @@ import (
 	"strings"
 )
 
-// writeLicences writes licences.txt: Go's licence and patent grant, and each other
-// notice that stands at the head of a file of the tools or of the library that
-// is passed on, once, with the files that carry it.
+// writeLicences writes licences.txt. It contains Go's licence and patent grant, followed by the third-party notices in
+// the source of the compiler, the linker and commonPackages. Each notice appears once, with the files that carry it.
 func (c *collector) writeLicences() error {
 	var out bytes.Buffer
 	fmt.Fprintf(&out, "The Go compiler, the Go linker and the Go standard library of %s, unmodified,\nas compiled to WebAssembly for this page. Their licences and notices follow.\n", c.manifest.Go)
@@ -24,14 +23,16 @@ func (c *collector) writeLicences() error {
 		}
 		fmt.Fprintf(&out, "\n==== Go: %s\n\n%s", name, b)
 	}
+
 	sourceFiles, err := c.runGo("", append([]string{"list", "-deps", "-f",
 		"{{$d := .Dir}}{{range .GoFiles}}{{$d}}/{{.}}\n{{end}}{{range .SFiles}}{{$d}}/{{.}}\n{{end}}", "cmd/compile",
 		"cmd/link"}, strings.Fields(commonPackages)...)...)
 	if err != nil {
 		return err
 	}
-	notices := make(map[string][]string)
-	vendored := make(map[string]bool)
+
+	notices := make(map[string][]string) // maps the text of a notice to the paths that carry it
+	vendored := make(map[string]bool)    // the roots of vendored modules, such as cmd/vendor/golang.org/x/sys
 	for _, file := range strings.Fields(string(sourceFiles)) {
 		rel, err := filepath.Rel(filepath.Join(c.goroot, "src"), file)
 		if err != nil || strings.HasPrefix(rel, "..") {
@@ -43,6 +44,7 @@ func (c *collector) writeLicences() error {
 			vendored[strings.Join(append(strings.SplitN(rel, "/vendor/", 2)[:1], "vendor", words[0], words[1],
 				words[2]), "/")] = true
 		}
+
 		src, err := os.ReadFile(file)
 		if err != nil {
 			return err
@@ -51,6 +53,7 @@ func (c *collector) writeLicences() error {
 			notices[n] = append(notices[n], rel)
 		}
 	}
+
 	for v := range vendored {
 		for _, name := range []string{"LICENSE", "PATENTS"} {
 			if b, err := os.ReadFile(filepath.Join(c.goroot, "src", filepath.FromSlash(v), name)); err == nil {
@@ -58,6 +61,7 @@ func (c *collector) writeLicences() error {
 			}
 		}
 	}
+
 	texts := make([]string, 0, len(notices))
 	for n := range notices {
 		texts = append(texts, n)
@@ -70,10 +74,10 @@ func (c *collector) writeLicences() error {
 	return os.WriteFile(filepath.Join(c.dir, "licences.txt"), out.Bytes(), 0o666)
 }
 
-// thirdPartyNotices returns the comments of a source file that carry a copyright other
-// than that of the Go authors.
+// thirdPartyNotices returns the comments in a source file that state a copyright other than the Go authors'.
 func thirdPartyNotices(src string) []string {
 	var found, block []string
+	// flush ends the current block of comment lines, and keeps the block if it is such a notice.
 	flush := func() {
 		text := strings.Join(block, "\n")
 		own := strings.Contains(text, "The Go Authors. All rights reserved.") && strings.Count(text, "opyright") == 1
@@ -84,6 +88,7 @@ func thirdPartyNotices(src string) []string {
 		}
 		block = nil
 	}
+
 	for line := range strings.Lines(src) {
 		text, ok := strings.CutPrefix(strings.TrimRight(line, "\r\n"), "//")
 		if ok {

@@ -24,38 +24,40 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// Manifest tells a page what there is. The JSON is read by site/src/grader too.
+// Manifest is the content of manifest.json, the index of the collected files. site/src/grader reads it too.
 type Manifest struct {
 	build.Library
-	// Files are the pieces to fetch, by name: "compile", "link", "export",
-	// "objects", "more", "kit", "docs".
+	// Files lists the downloads by name: "compile", "link", "export", "objects", "more", "kit" and "docs".
 	Files map[string]File `json:"files"`
-	// Export and Objects place each package's archive: what the compiler reads
-	// of it, and what the linker does.
+	// Export and Objects locate the two halves of each standard package's archive, by import path. The compiler reads
+	// the export data, and the linker reads the object code.
 	Export  map[string]Place `json:"export"`
 	Objects map[string]Place `json:"objects"`
-	// Kit places archives of the kit, by the keys of the commands that made them.
+	// Kit locates the precompiled archives of labs/kit. The map key is the Key of the build.Command that compiles the
+	// package.
 	Kit map[string]Place `json:"kit"`
-	// Key names the release and what was collected; files of another key differ.
+	// Key is a hash of the Go release, the allowed packages and the code that collects them. While it stays the same,
+	// the tools and the standard library are not collected again.
 	Key string `json:"key"`
 }
 
-// File is one piece. It lies in one file; who publishes the site for a host that
-// limits sizes cuts it into several parts.
+// A File is one download.
 type File struct {
+	// Parts lists the files to concatenate. This command always writes a single part. "make edge" splits large files
+	// afterwards, because Cloudflare limits a file to 25 MiB.
 	Parts []string `json:"parts"`
-	Bytes int      `json:"bytes"`
+	Bytes int      `json:"bytes"` // the total size
 }
 
-// Place is where an archive lies in a file.
+// A Place is the byte range of a package archive within a download.
 type Place struct {
-	File string `json:"file"`
+	File string `json:"file"` // a key of Manifest.Files
 	At   int    `json:"at"`
 	Size int    `json:"size"`
 }
 
-// commonPackages are the packages that a Raft usually imports, and those of the kit.
-// The rest of what the rules allow lies in the file "more", fetched on demand.
+// commonPackages lists the standard packages that labs/kit or a typical Raft imports. The object code of the other
+// allowed packages goes into more.pack, which the browser downloads only on demand.
 const commonPackages = `bytes context encoding/binary encoding/gob errors fmt io log maps math math/bits
 	math/rand math/rand/v2 os reflect runtime runtime/debug slices sort strconv strings sync sync/atomic syscall time unicode/utf8 container/list container/heap cmp iter`
 
@@ -72,7 +74,8 @@ func main() {
 	}
 }
 
-// collect writes everything into dir, unless it is there.
+// collect writes the toolchain's files into dir. It reuses the tools and the standard library in dir if they are up to
+// date, and otherwise empties dir first.
 func collect(dir string) error {
 	c := collector{dir: dir}
 	var env struct{ GOVERSION, GOROOT string }
@@ -80,6 +83,7 @@ func collect(dir string) error {
 		return err
 	}
 	c.goroot = env.GOROOT
+
 	std, err := c.runGo("", "list", "std")
 	if err != nil {
 		return err
@@ -88,20 +92,24 @@ func collect(dir string) error {
 		ok, _, _ := submission.Allowed(p)
 		return !ok || p == "unsafe"
 	})
+
 	sum := sha256.Sum256(fmt.Appendln(nil, env.GOVERSION, c.allowed, mainSource, licencesSource))
 	c.manifest = Manifest{
 		Library: build.Library{Go: env.GOVERSION, Debug: make(map[int]string)},
 		Files:   make(map[string]File), Export: make(map[string]Place), Objects: make(map[string]Place),
 		Key: hex.EncodeToString(sum[:8]),
 	}
+
 	name := filepath.Join(dir, "manifest.json")
 	if b, err := os.ReadFile(name); err == nil {
 		var old Manifest
 		if json.Unmarshal(b, &old) == nil && old.Key == c.manifest.Key {
+			// The tools and the standard library are up to date, but labs/kit may have changed.
 			c.manifest = old
-			return c.finish() // the kit may be another
+			return c.finish()
 		}
 	}
+
 	if err := os.RemoveAll(dir); err != nil {
 		return err
 	}
@@ -116,7 +124,7 @@ func collect(dir string) error {
 	return c.finish()
 }
 
-// These files decide what is collected, so a change to them makes the collected files stale.
+// These source files determine the collected files, so Manifest.Key includes their text.
 var (
 	//go:embed main.go
 	mainSource string
@@ -124,10 +132,12 @@ var (
 	licencesSource string
 )
 
+// finish writes the files that are never reused: the compiled kit, the doc comments and the manifest.
 func (c *collector) finish() error {
 	if err := errors.Join(c.writeKit(), c.writeDocs()); err != nil {
 		return err
 	}
+
 	b, err := json.Marshal(&c.manifest)
 	if err != nil {
 		return err
@@ -135,18 +145,21 @@ func (c *collector) finish() error {
 	return os.WriteFile(filepath.Join(c.dir, "manifest.json"), b, 0o666)
 }
 
+// A collector writes the toolchain's files into dir, and records them in the manifest.
 type collector struct {
 	dir, goroot string
 	allowed     []string // the standard packages that a server may import
 	manifest    Manifest
 }
 
-// runGo runs the go command for the students' system.
+// runGo runs the go command in dir and returns its standard output. It targets wasip1/wasm, the platform of students'
+// servers, and ignores the user's Go settings.
 func (c *collector) runGo(dir string, args ...string) ([]byte, error) {
 	cmd := exec.Command("go", args...)
 	cmd.Dir = dir
 	cmd.Env = append(os.Environ(), "GOOS=wasip1", "GOARCH=wasm", "GOTOOLCHAIN=local", "GOFLAGS=", "GOWORK=off",
 		"GOEXPERIMENT=", "GOENV=off", "CGO_ENABLED=0")
+
 	var errs bytes.Buffer
 	cmd.Stderr = &errs
 	out, err := cmd.Output()
@@ -156,6 +169,7 @@ func (c *collector) runGo(dir string, args ...string) ([]byte, error) {
 	return out, nil
 }
 
+// runGoJSON runs the go command and decodes its JSON output into v.
 func (c *collector) runGoJSON(v any, dir string, args ...string) error {
 	out, err := c.runGo(dir, args...)
 	if err != nil {
@@ -164,7 +178,7 @@ func (c *collector) runGoJSON(v any, dir string, args ...string) error {
 	return json.Unmarshal(out, v)
 }
 
-// write puts data into the folder as the piece called name.
+// write stores data in the file name+ext, and lists it in the manifest under name.
 func (c *collector) write(name, ext string, data []byte) error {
 	file := name + ext
 	if err := os.WriteFile(filepath.Join(c.dir, file), data, 0o666); err != nil {
@@ -174,7 +188,7 @@ func (c *collector) write(name, ext string, data []byte) error {
 	return nil
 }
 
-// buildTools builds the compiler and the linker, as they are.
+// buildTools builds Go's unmodified compiler and linker for WebAssembly.
 func (c *collector) buildTools() error {
 	for _, tool := range []string{"compile", "link"} {
 		tmp := filepath.Join(c.dir, tool+".tmp")
@@ -192,8 +206,8 @@ func (c *collector) buildTools() error {
 	return nil
 }
 
-// writeLibrary writes the archives of the packages that submitted code may import
-// and of those that they need.
+// writeLibrary writes export.pack, objects.pack and more.pack. They contain the standard packages that submitted code
+// may import, and the object code of their dependencies.
 func (c *collector) writeLibrary() error {
 	base := strings.Fields(commonPackages)
 	rest := slices.DeleteFunc(slices.Clone(c.allowed), func(p string) bool { return slices.Contains(base, p) })
@@ -201,6 +215,7 @@ func (c *collector) writeLibrary() error {
 	for _, p := range append(slices.Clone(base), rest...) {
 		exports[p] = true
 	}
+
 	var export bytes.Buffer
 	for _, group := range []struct {
 		file  string
@@ -210,10 +225,11 @@ func (c *collector) writeLibrary() error {
 		if err != nil {
 			return err
 		}
+
 		var objects bytes.Buffer
 		for _, p := range slices.Sorted(maps.Keys(found)) {
 			if _, there := c.manifest.Objects[p]; there {
-				continue
+				continue // objects.pack already contains this dependency
 			}
 			b, err := os.ReadFile(found[p])
 			if err != nil {
@@ -223,6 +239,7 @@ func (c *collector) writeLibrary() error {
 			if err != nil {
 				return fmt.Errorf("%s: %w", p, err)
 			}
+
 			c.manifest.Objects[p] = Place{group.file, objects.Len(), len(object)}
 			objects.Write(object)
 			if exports[p] {
@@ -237,13 +254,15 @@ func (c *collector) writeLibrary() error {
 	return c.write("export", ".pack", export.Bytes())
 }
 
-// findArchives returns the archives of packages and of all that they import.
+// findArchives compiles the given packages and all their dependencies. It returns a map from import path to the
+// package's archive file in Go's build cache.
 func (c *collector) findArchives(roots []string) (map[string]string, error) {
 	out, err := c.runGo("", append([]string{"list", "-trimpath", "-export", "-deps", "-f",
 		"{{.ImportPath}}\t{{.Export}}"}, roots...)...)
 	if err != nil {
 		return nil, err
 	}
+
 	files := make(map[string]string)
 	for line := range strings.Lines(string(out)) {
 		p, file, _ := strings.Cut(strings.TrimSpace(line), "\t")
@@ -254,23 +273,26 @@ func (c *collector) findArchives(roots []string) (map[string]string, error) {
 	return files, nil
 }
 
-// splitArchive parts an archive into what the compiler reads of an imported package,
-// its first member, and what the linker reads.
+// splitArchive splits a package archive in Unix ar format into two archives. exportData contains the member __.PKGDEF,
+// which the compiler reads when it imports the package. object contains the other members, for the linker.
 func splitArchive(b []byte) (exportData, object []byte, err error) {
 	const magic, headerLen = "!<arch>\n", 60
 	if !bytes.HasPrefix(b, []byte(magic)) {
 		return nil, nil, errors.New("want an archive, found something else")
 	}
+
 	exportData, object = []byte(magic), []byte(magic)
 	for b = b[len(magic):]; len(b) > 0; {
 		if len(b) < headerLen {
 			return nil, nil, errors.New("the archive ends in a header")
 		}
+		// Bytes 48 to 57 of a member's header contain its size in decimal.
 		n, err := strconv.Atoi(strings.TrimSpace(string(b[48:58])))
 		if err != nil || headerLen+n > len(b) {
 			return nil, nil, fmt.Errorf("a member of the archive has the size %q", b[48:58])
 		}
-		end := min(headerLen+n+n&1, len(b))
+
+		end := min(headerLen+n+n&1, len(b)) // members are padded to an even length
 		if strings.HasPrefix(string(b), "__.PKGDEF ") {
 			exportData = append(exportData, b[:end]...)
 		} else {
@@ -281,14 +303,15 @@ func splitArchive(b []byte) (exportData, object []byte, err error) {
 	return exportData, object, nil
 }
 
-// collectGODEBUG asks the go command which settings of the runtime follow from go.mod's
-// go line.
+// collectGODEBUG records the default GODEBUG settings for each possible "go 1.N" line in a go.mod. The go command
+// links these settings into a program, so the build in the browser must do the same.
 func (c *collector) collectGODEBUG() error {
 	newest, _, _ := strings.Cut(strings.TrimPrefix(c.manifest.Go, "go1."), ".")
 	last, err := strconv.Atoi(newest)
 	if err != nil {
 		return fmt.Errorf("want a Go release, found %q", c.manifest.Go)
 	}
+
 	tmp, err := os.MkdirTemp("", "raftlab-")
 	if err != nil {
 		return err
@@ -298,6 +321,7 @@ func (c *collector) collectGODEBUG() error {
 		0o666); err != nil {
 		return err
 	}
+
 	for n := 1; n <= last; n++ {
 		if err := os.WriteFile(filepath.Join(tmp, "go.mod"), fmt.Appendf(nil, "module x\n\ngo 1.%d\n", n),
 			0o666); err != nil {

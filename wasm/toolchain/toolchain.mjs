@@ -1,9 +1,11 @@
-// Compiles and links with Go's archives tools, in memory. What is run, and with which
-// arguments, is planned by grader/build; here the plan is carried out, and what
-// came out before is not made again.
+// This module builds a learner's program in the browser, with Go's compiler and linker compiled to WebAssembly. The Go
+// package grader/build plans the commands. This module runs them in memory and caches their outputs. A pack is a
+// downloaded file of concatenated package archives, and the manifest locates each archive in its pack.
 import { run } from './wasi.mjs';
 
-/** Thrown when a tool refuses the code: output is what it printed. */
+/**
+ * Thrown when the compiler or the linker fails. `code` is its exit code, and `output` is the text that it printed.
+ */
 export class ToolError extends Error {
   constructor(tool, code, output) {
     super(`${tool} ended with code ${code}`);
@@ -21,22 +23,23 @@ export class ToolError extends Error {
 export class Toolchain {
   /**
    * @param {Manifest} manifest
-   * @param {(tool: string) => WebAssembly.Module} tool
-   * @param {(pack: string) => Uint8Array | undefined} pack the pack of that name, if it is here
+   * @param {(tool: string) => WebAssembly.Module} tool returns the module of "compile" or "link"
+   * @param {(pack: string) => Uint8Array | undefined} pack returns a pack, or undefined if it isn't downloaded
    */
   constructor(manifest, tool, pack) {
     this.manifest = manifest;
     this.tool = tool;
     this.pack = pack;
-    /** The kit's archives, by key. */
+    /** The precompiled archives of labs/kit, by the key of the command that would compile them. */
     this.kit = new Map();
-    /** What the last two builds have made, by key: a module takes megabytes. */
+    /** The outputs of the last two builds by command key, newest first. More would cost megabytes each. */
     this.recentBuilds = [new Map(), new Map()];
+
     const kit = pack('kit');
     for (const [key, { at, size }] of Object.entries(kit ? manifest.kit : {})) this.kit.set(key, kit.subarray(at, at + size));
   }
 
-  /** The packs that commands need: "more" is needed for rarer packages only. */
+  /** Returns the names of the packs needed to link a build. Only rarely used packages need the pack "more". */
   needs(commands) {
     const packs = new Set();
     for (const imp of commands.at(-1).imports) {
@@ -47,6 +50,7 @@ export class Toolchain {
   }
 
   /**
+   * Runs the commands in order, skipping those whose output is cached. The last command is the linker's.
    * @param {Command[]} commands
    * @param {(done: number, total: number) => void} [progress]
    * @returns {Uint8Array} the module
@@ -61,11 +65,15 @@ export class Toolchain {
       outputs.set(c.key, out);
       archives.set(c.package, out);
     });
+
+    // A repeat of the latest build must not evict the build before it.
     if (!this.recentBuilds[0].has(commands.at(-1).key)) this.recentBuilds = [outputs, this.recentBuilds[0]];
     return out;
   }
 
-  /** Runs one command; archives are the archives made before it. */
+  /**
+   * Runs one command and returns its output file. `archives` maps import paths to the outputs of earlier commands.
+   */
   run(command, archives) {
     const files = new Map(Object.entries(command.files));
     const link = command.tool === 'link';
@@ -74,13 +82,15 @@ export class Toolchain {
       if (!pack) throw new Error(`the pack ${place.file} is not here, and ${imp} lies in it`);
       files.set(`/pkg/${imp}.a`, pack.subarray(place.at, place.at + place.size));
     };
+
     for (const imp of command.imports) {
       const archive = archives.get(imp);
       if (archive) files.set(`/pkg/${imp}.a`, archive);
       else if (!link && this.manifest.export[imp]) add(imp, this.manifest.export[imp]);
     }
+
     if (link) {
-      // The linker looks also for what the library's packages import.
+      // The linker also needs the dependencies of standard packages, so give it every downloaded archive.
       let list = new TextDecoder().decode(files.get('/importcfg'));
       for (const [imp, place] of Object.entries(this.manifest.objects)) {
         if (!this.pack(place.file)) continue;
@@ -89,9 +99,10 @@ export class Toolchain {
       }
       files.set('/importcfg', new TextEncoder().encode(list));
     }
+
     const r = run(this.tool(command.tool), {
       args: [command.tool, ...command.args], files,
-      // Tools that end before a collection would pay need none.
+      // The tools exit too soon for garbage collection to pay off, so it runs only near the memory limit.
       env: { PWD: '/', TMPDIR: '/tmp', GOGC: 'off', GOMEMLIMIT: '1500MiB', GOROOT: '' },
     });
     const out = r.file(command.out);

@@ -1,14 +1,15 @@
-// A small operating system for one run of a Go tool built for wasip1: arguments,
-// a few variables, and files in memory. No network, no processes, no real time
-// to wait for.
+// This module implements the subset of WASI (preview 1) that Go's compiler and linker need in the browser: arguments,
+// environment variables and an in-memory file system. There is no network, there are no processes, and sleeps return
+// immediately. The constants and the byte offsets of structs come from the WASI specification.
 
-const OK = 0, BADF = 8, EXIST = 20, INVAL = 28, ISDIR = 31, NOENT = 44, NOSYS = 52, NOTDIR = 54, SPIPE = 70;
+const OK = 0, BADF = 8, EXIST = 20, INVAL = 28, ISDIR = 31, NOENT = 44, NOSYS = 52, NOTDIR = 54, SPIPE = 70; // errno
 const TYPE_CHAR = 2, TYPE_DIR = 3, TYPE_FILE = 4; // filetype
 const CREATE = 1, DIRECTORY = 2, EXCLUSIVE = 4, TRUNCATE = 8; // oflags
 const APPEND = 1; // fdflags
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
+/** Thrown by proc_exit to unwind the tool's stack. */
 class Exit extends Error {
   constructor(code) {
     super(`exit ${code}`);
@@ -16,7 +17,7 @@ class Exit extends Error {
   }
 }
 
-/** A file's bytes; those of an input are shared until somebody writes. */
+/** An in-memory file. It shares the caller's array until the first write, which makes a private copy. */
 class File {
   constructor(bytes) {
     this.bytes = bytes;
@@ -38,6 +39,7 @@ class File {
   }
 }
 
+/** Returns the absolute form of a path, without ".", ".." and empty elements. */
 function clean(path) {
   const out = [];
   for (const part of path.split('/')) {
@@ -48,7 +50,8 @@ function clean(path) {
 }
 
 /**
- * run runs a tool to its end. files holds what it may read, by absolute path.
+ * Runs a tool until it exits. `files` contains its input files by absolute path. The result has the exit code, the
+ * first `outputMax` bytes of stdout and stderr combined, and a function that reads files such as the tool's output.
  * @param {WebAssembly.Module} module
  * @param {{args: string[], env?: Record<string, string>, files: Map<string, Uint8Array>, outputMax?: number}} o
  * @returns {{code: number, output: string, file: (path: string) => Uint8Array | undefined}}
@@ -63,13 +66,16 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
     tree.set(path, new File(bytes));
     addFolders(path);
   }
-  addFolders('/tmp/x');
+  addFolders('/tmp/x'); // creates /tmp
 
+  // The open files, indexed by descriptor. 0 to 2 are the standard streams, and 3 is the preopened root folder.
   const open = [{ kind: TYPE_CHAR }, { kind: TYPE_CHAR }, { kind: TYPE_CHAR }, { kind: TYPE_DIR, path: '/' }];
   const variables = Object.entries(env).map(([k, v]) => `${k}=${v}`);
   const output = [];
   let printed = 0;
+
   let memory, buffer, u8, view;
+  /** Recreates the views of the tool's memory if needed. Growing the memory replaces its buffer. */
   const refreshViews = () => {
     if (memory.buffer !== buffer) {
       buffer = memory.buffer;
@@ -77,6 +83,7 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
       view = new DataView(buffer);
     }
   };
+  /** Reads a path of n bytes at address p, and resolves it relative to the folder fd. */
   const path = (fd, p, n) => clean(`${open[fd]?.path ?? ''}/${decoder.decode(u8.subarray(p, p + n))}`);
   const allocateFd = (entry) => {
     let fd = 4;
@@ -84,6 +91,7 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
     open[fd] = entry;
     return fd;
   };
+  /** Writes a filestat struct at address p. */
   const stat = (p, kind, size, inode) => {
     u8.fill(0, p, p + 64);
     view.setBigUint64(p + 8, BigInt(inode), true);
@@ -91,6 +99,7 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
     view.setBigUint64(p + 24, 1n, true);
     view.setBigUint64(p + 32, BigInt(size), true);
   };
+  /** Writes NUL-terminated strings at address `into`, and an array of pointers to them at address `at`. */
   const writeStrings = (list, at, into) => {
     for (const s of list) {
       view.setUint32(at, into, true);
@@ -101,12 +110,16 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
     }
     return OK;
   };
+  /** Writes the number of strings at address `count`, and their total size at address `bytes`. */
   const writeSizes = (list, count, bytes) => {
     view.setUint32(count, list.length, true);
     view.setUint32(bytes, list.reduce((n, s) => n + encoder.encode(s).length + 1, 0), true);
     return OK;
   };
-  /** Calls f with each piece of memory of a transferVector, until one is cut short. */
+  /**
+   * Calls f(address, size) for each of the n buffers in the iovec array at address iov. f returns the number of bytes
+   * that it transferred, and a short transfer ends the loop. Returns the total number of bytes.
+   */
   const transferVector = (iov, n, f) => {
     let total = 0;
     for (let i = 0; i < n; i++) {
@@ -117,6 +130,7 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
     }
     return total;
   };
+  // readAt and writeAt return callbacks for transferVector that start at file offset `at`.
   const readAt = (file, at) => (p, size) => {
     const n = Math.max(0, Math.min(size, file.size - at));
     u8.set(file.bytes.subarray(at, at + n), p);
@@ -132,13 +146,15 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
   };
   let clock = 1n;
 
+  // The system calls. Each returns an errno, and writes its results to addresses that the tool passes.
   const system = {
     args_sizes_get: (a, b) => writeSizes(args, a, b),
     args_get: (a, b) => writeStrings(args, a, b),
     environ_sizes_get: (a, b) => writeSizes(variables, a, b),
     environ_get: (a, b) => writeStrings(variables, a, b),
     clock_time_get: (_id, _precision, p) => {
-      clock = BigInt(Math.round(performance.now() * 1e6)) + 1n; // the tools only measure with it
+      // The tools only measure durations, so the clock doesn't need to know the date.
+      clock = BigInt(Math.round(performance.now() * 1e6)) + 1n;
       view.setBigUint64(p, clock, true);
       return OK;
     },
@@ -148,7 +164,7 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
     },
     sched_yield: () => OK,
     proc_exit: (code) => { throw new Exit(code); },
-    // Whatever is waited for has come: timers at once, files always.
+    // Report every subscription as ready: timers expire immediately, and files never block.
     poll_oneoff: (subs, events, n, p) => {
       u8.fill(0, events, events + 32 * n);
       for (let i = 0; i < n; i++) {
@@ -166,7 +182,7 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
     },
     fd_prestat_dir_name: (fd, p) => {
       if (fd !== 3) return BADF;
-      u8[p] = 47;
+      u8[p] = 47; // "/"
       return OK;
     },
     fd_fdstat_get: (fd, p) => {
@@ -175,6 +191,7 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
       u8.fill(0, p, p + 24);
       u8[p] = f.kind;
       view.setUint16(p + 2, f.flags ?? 0, true);
+      // Grant all rights.
       view.setBigUint64(p + 8, (1n << 29n) - 1n, true);
       view.setBigUint64(p + 16, (1n << 29n) - 1n, true);
       return OK;
@@ -248,6 +265,7 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
         done = transferVector(iov, n, writeAt(f.file, f.at));
         f.at += done;
       } else {
+        // The tool writes to stdout or stderr.
         done = transferVector(iov, n, (p, size) => {
           if (printed < outputMax) output.push(u8.slice(p, p + Math.min(size, outputMax - printed)));
           printed += size;
@@ -272,6 +290,7 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
       view.setBigUint64(to, BigInt(at), true);
       return OK;
     },
+    // Every folder appears empty.
     fd_readdir: (_fd, _p, _n, _cookie, to) => {
       view.setUint32(to, 0, true);
       return OK;
@@ -292,6 +311,7 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
     },
     path_filestat_set_times: () => OK,
   };
+
   const imports = {};
   for (const f of WebAssembly.Module.imports(module)) {
     const call = system[f.name] ?? (() => NOSYS);
@@ -299,16 +319,19 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
   }
   const { exports } = new WebAssembly.Instance(module, imports);
   memory = exports.memory;
+
   let code = 0;
   try {
     exports._start();
   } catch (e) {
     if (e instanceof Exit) code = e.code;
     else {
-      code = 2; // the tool's stack or memory is at its end
+      // The tool crashed, for example because it ran out of stack or memory.
+      code = 2;
       output.push(encoder.encode(`\n${e instanceof RangeError ? 'stack overflow' : e}\n`));
     }
   }
+
   let text = '';
   for (const b of output) text += decoder.decode(b, { stream: true });
   return {

@@ -1,5 +1,9 @@
 package toys
 
+// This file contains clientNode, which handles retries and timers for all kinds of simulated clients, and kvClient,
+// the client of a Raft cluster. An operation is a task such as "put x 1". To complete it, a client may send several
+// requests to servers.
+
 import (
 	"strconv"
 	"strings"
@@ -7,19 +11,20 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Messages between clients and servers are one-way, with text in them: a serial
-// number of the sender, which the answer repeats, and words.
+// Methods of the messages between clients and Raft servers. A request and its reply are separate one-way messages.
+// Their bodies are text that starts with the request's number: "7 put x 1" gets the reply "7 = ok".
 const (
 	methodPut   = "Put"
 	methodGet   = "Get"
 	methodReply = "Reply"
 )
 
+// message returns the effect that sends a one-way message to node to.
 func message(to int, method, body string) sim.Effect {
 	return sim.Effect{Kind: sim.Send, To: to, Msg: sim.Message{Kind: sim.MsgOneWay, Method: method, Body: []byte(body)}}
 }
 
-// firstServer returns the number in the name of node 0.
+// firstServer returns the number in the first server's name: 0 for S0, or 1 for S1.
 func (s *Settings) firstServer() int {
 	if s.FromZero {
 		return 0
@@ -31,7 +36,7 @@ func (s *Settings) serverName(node int) string { return "S" + strconv.Itoa(node+
 
 func clientName(node, servers int) string { return "C" + strconv.Itoa(node-servers+1) }
 
-// nodeOf returns the server with this name, or -1.
+// nodeOf returns the node ID for a server name such as "S2", or -1 if the name is malformed.
 func (s *Settings) nodeOf(name string) int {
 	n, err := strconv.Atoi(strings.TrimPrefix(name, "S"))
 	if err != nil || n < s.firstServer() || !strings.HasPrefix(name, "S") {
@@ -40,38 +45,39 @@ func (s *Settings) nodeOf(name string) int {
 	return n - s.firstServer()
 }
 
-// clientProtocol is what a client does with an operation: it asks servers, one
-// question at a time, by the methods of its caller.
+// A clientProtocol is the part of a client that depends on the kind of cluster. It sends one request at a time with
+// clientNode.call, and ends the operation with clientNode.finish.
 type clientProtocol interface {
-	// begin starts the operation op with its argument; hint is the server to
-	// ask first, or -1.
+	// begin starts the operation op with the argument arg. hint is the server to contact first, or -1.
 	begin(c *clientNode, op, arg string, hint int)
-	// onReply takes the answer to the last question.
+	// onReply handles the reply to the current request. words is the reply's body without the request number.
 	onReply(c *clientNode, words string)
-	// onAlarm is called when the caller's alarm goes off.
+	// onAlarm is called at the time that the protocol stored in c.alarmAt.
 	onAlarm(c *clientNode)
 }
 
-// clientNode is a client: one operation at a time, questions repeated until they
-// are answered, and an alarm.
+// A clientNode is a simulated client. It runs one operation at a time, resends unanswered requests, and provides a
+// timer (the alarm) to its protocol.
 type clientNode struct {
-	node, servers int
+	node, servers int // the client's node ID, and the number of servers
 	settings      *Settings
 	protocol      clientProtocol
-	now           sim.Time
-	fx            []sim.Effect
+	now           sim.Time     // the time of the current Step
+	fx            []sim.Effect // the effects of the current Step
 
-	operationID uint64 // the operation under way, 0 if none
-	serial      int    // of the last operation
-	// The question under way: sent again every interval until answered.
+	operationID uint64 // the simulator's ID for the operation in progress, or 0
+	serial      int    // the serial number of the latest operation, counting from 1
+
+	// The current request, which is resent every interval until its reply arrives.
 	awaitingReply bool
 	to            int
 	method        string
-	words         string
+	words         string // the body, without the request number
 	requestNumber int
 	resendAt      sim.Time
 	interval      sim.Time
-	alarmAt       sim.Time // alarm, or Never
+
+	alarmAt sim.Time // when to call protocol.onAlarm, or sim.Never
 }
 
 func newClientNode(node, servers int, set *Settings, p clientProtocol) *clientNode {
@@ -84,14 +90,16 @@ func (c *clientNode) Close() {}
 
 func (c *clientNode) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	c.now, c.fx = now, fx
+
 	switch ev.Kind {
 	case sim.RequestOp:
-		if c.operationID != 0 { // one operation at a time
+		if c.operationID != 0 { // another operation is still in progress
 			c.fx = append(c.fx, sim.Effect{Kind: sim.Respond, ID: ev.Req.ID, Data: []byte("busy")})
 			break
 		}
 		c.operationID = ev.Req.ID
 		c.serial++
+		// Req.Index is the node ID of the server to contact first plus 1, or 0 for no preference.
 		c.protocol.begin(c, ev.Req.Op, string(ev.Req.Data), int(ev.Req.Index)-1)
 	case sim.Receive:
 		number, words, _ := strings.Cut(string(ev.Msg.Body), " ")
@@ -112,7 +120,8 @@ func (c *clientNode) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.E
 	return c.fx, min(c.resendAt, c.alarmAt)
 }
 
-// call asks a server and repeats the question every interval; Never: not at all.
+// call sends a request to a server, and resends it every interval until the reply arrives. With an interval of
+// sim.Never, the request is sent only once.
 func (c *clientNode) call(to int, method, words string, interval sim.Time) {
 	c.requestNumber++
 	c.awaitingReply = true
@@ -123,8 +132,8 @@ func (c *clientNode) call(to int, method, words string, interval sim.Time) {
 	c.send()
 }
 
-// callWithSerial is ask with the operation's serial as the question's number, so that a
-// server knows the operation again when it is asked a second time.
+// callWithSerial is like call, but uses the operation's serial number as the request number. All attempts at one
+// operation then have the same number, so servers can detect duplicates.
 func (c *clientNode) callWithSerial(to int, method, words string, interval sim.Time) {
 	c.requestNumber = c.serial - 1
 	c.call(to, method, words, interval)
@@ -138,8 +147,10 @@ func (c *clientNode) send() {
 	}
 }
 
+// cancelCall abandons the current request. It is not resent, and a late reply is ignored.
 func (c *clientNode) cancelCall() { c.awaitingReply, c.resendAt = false, sim.Never }
 
+// finish ends the operation and returns its result to the simulator.
 func (c *clientNode) finish(result string) {
 	c.cancelCall()
 	c.alarmAt = sim.Never
@@ -147,12 +158,12 @@ func (c *clientNode) finish(result string) {
 	c.operationID = 0
 }
 
-// kvClient has its operations done by whatever server leads.
+// kvClient is the clientProtocol for a Raft cluster. It searches for the leader and sends it the operation.
 type kvClient struct {
-	leader int
-	op     string
+	leader int    // the node ID of the presumed leader
+	op     string // the current operation, such as "put x 1"
 	method string
-	token  string // of the last lease, which a write carries if Fencing is on
+	token  string // the fencing token of the last lease, sent with "write" if Settings.Fencing is set
 }
 
 func (k *kvClient) begin(c *clientNode, op, arg string, hint int) {
@@ -178,24 +189,24 @@ func (k *kvClient) callLeader(c *clientNode) {
 func (k *kvClient) onReply(c *clientNode, words string) {
 	verb, rest, _ := strings.Cut(words, " ")
 	switch verb {
-	case "=":
+	case "=": // the operation's result follows
 		if token, ok := strings.CutPrefix(rest, resultGranted+" "); ok {
 			k.token = token
 		}
 		c.finish(rest)
-	case "ask":
+	case "ask": // the leader's name follows
 		k.leader = max(c.settings.nodeOf(rest), 0)
 		k.callLeader(c)
-	case "nobody":
+	case "nobody": // the server knows no leader, so try the next server soon
 		k.leader = (k.leader + 1) % c.servers
 		c.alarmAt = c.now + 50*sim.Millisecond
-	default: // busy: the same server again
+	default: // the leader is busy, so try it again soon
 		c.alarmAt = c.now + 50*sim.Millisecond
 	}
 }
 
 func (k *kvClient) onAlarm(c *clientNode) {
-	if c.awaitingReply { // 500 ms of silence
+	if c.awaitingReply { // the server didn't reply within 500 ms
 		k.leader = (k.leader + 1) % c.servers
 	}
 	k.callLeader(c)

@@ -1,5 +1,9 @@
 package toys
 
+// This file implements the servers of KindDecider: small models of systems in which a single coordinator, the
+// "decider", makes all critical decisions. The decider is node 0 (S0). Lessons crash it to demonstrate a single point
+// of failure.
+
 import (
 	"strconv"
 	"strings"
@@ -7,11 +11,11 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// The services that lean on one decider, S0.
+// Values of Settings.Variant, which selects the system to model.
 const (
-	VariantMapReduce = "mapreduce" // S0 gives out the work
+	VariantMapReduce = "mapreduce" // S0 assigns tasks to the workers
 	VariantGFS       = "gfs"       // S0 knows where the chunks are
-	VariantVMFT      = "vmft"      // S0 decides which of S1 and S2 may go on alone
+	VariantVMFT      = "vmft"      // S0 decides whether the primary or the backup continues alone
 )
 
 const (
@@ -21,8 +25,8 @@ const (
 	methodWhere     = "Where"
 	methodRead      = "Read"
 	methodRequest   = "Request"
-	methodLog       = "Log" // primary to backup: this request
-	methodLogged    = "Logged"
+	methodLog       = "Log"    // the primary forwards a client's request to the backup
+	methodLogged    = "Logged" // the backup acknowledges methodLog
 	methodHeartbeat = "Heartbeat"
 )
 
@@ -37,31 +41,32 @@ func newDeciderServer(node, servers int, set *Settings) sim.Server {
 	}
 }
 
-// decider is S0: the master of MapReduce, the master of GFS and the
-// test-and-set of VM fault tolerance in one, for they differ only in what they
-// are asked. What it decided is on its disk, a line each.
+// decider is the coordinator. One type acts as the MapReduce master, the GFS master and the test-and-set server of
+// VMware FT, because they differ only in the requests that they receive. It saves its decisions to disk.
 type decider struct {
 	settings   *Settings
 	servers    int
 	jobs       []job
-	lastWorker int
-	winner     string // of the test-and-set; "" nobody yet
+	lastWorker int    // the worker that got the last task; tasks are assigned round-robin
+	winner     string // the name of the server that won the test-and-set, or "" if none has yet
 }
 
-// job is a client's job in hand.
+// A job is a MapReduce job that a client submitted. It consists of a single task.
 type job struct {
-	id         string // client and serial
+	id         string // the client's name and serial number, such as "C1.7"
 	client     string
 	serial     string
 	done       bool
 	worker     int
-	assignAt   sim.Time // when the next worker gets it
-	clientNode int      // the client's node
+	assignAt   sim.Time // when to assign the job to the next worker, unless it is done
+	clientNode int
 }
 
 const (
+	// taskTimeout is how long the decider waits for a worker before it reassigns the task.
 	taskTimeout = 300 * sim.Millisecond
-	// A job that is done is remembered as long as its client may ask again.
+	// maxJobs is the number of recent jobs that the decider remembers. It keeps finished jobs too, because their
+	// clients may resend the request.
 	maxJobs = 32
 )
 
@@ -94,6 +99,7 @@ func (d *decider) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effe
 			fx = append(fx, message(ev.From, methodReply, serial+" "+answer))
 		}
 	}
+
 	fx = d.assignJobs(now, fx)
 	next := sim.Never
 	for i := range d.jobs {
@@ -104,7 +110,8 @@ func (d *decider) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effe
 	return fx, next
 }
 
-// chunkServer says which worker a chunk's reader is sent to; every one holds it.
+// chunkServer returns the worker from which clients should read a chunk. Every worker stores every chunk, so a hash of
+// the chunk's name decides.
 func (d *decider) chunkServer(chunk string) int {
 	sum := 0
 	for _, b := range []byte(chunk) {
@@ -113,7 +120,8 @@ func (d *decider) chunkServer(chunk string) int {
 	return 1 + sum%max(1, d.servers-1)
 }
 
-// acceptJob takes in a job, which the client may have asked for before.
+// acceptJob adds and saves a client's job. A duplicate request adds nothing, but gets the reply again if the job is
+// done.
 func (d *decider) acceptJob(now sim.Time, from int, serial string, fx []sim.Effect) []sim.Effect {
 	client := clientName(from, d.servers)
 	id := client + "." + serial
@@ -126,6 +134,7 @@ func (d *decider) acceptJob(now sim.Time, from int, serial string, fx []sim.Effe
 		}
 		return fx
 	}
+
 	if len(d.jobs) >= maxJobs {
 		d.jobs = d.jobs[1:]
 	}
@@ -133,7 +142,7 @@ func (d *decider) acceptJob(now sim.Time, from int, serial string, fx []sim.Effe
 	return d.save(fx)
 }
 
-// assignJobs gives each job that is due to the next worker.
+// assignJobs sends each new or timed-out job to the next worker.
 func (d *decider) assignJobs(now sim.Time, fx []sim.Effect) []sim.Effect {
 	if d.servers < 2 {
 		return fx
@@ -151,6 +160,7 @@ func (d *decider) assignJobs(now sim.Time, fx []sim.Effect) []sim.Effect {
 	return fx
 }
 
+// completeJob marks a job as done and replies to its client.
 func (d *decider) completeJob(id string, fx []sim.Effect) []sim.Effect {
 	for i := range d.jobs {
 		if j := &d.jobs[i]; j.id == id && !j.done {
@@ -162,6 +172,8 @@ func (d *decider) completeJob(id string, fx []sim.Effect) []sim.Effect {
 	return fx
 }
 
+// save writes the state to disk. The first line is the winner of the test-and-set. Each further line is a job, such as
+// "C1 7" or "C1 7 done".
 func (d *decider) save(fx []sim.Effect) []sim.Effect {
 	var b strings.Builder
 	b.WriteString(d.winner)
@@ -174,6 +186,7 @@ func (d *decider) save(fx []sim.Effect) []sim.Effect {
 	return append(fx, sim.Effect{Kind: sim.Save, Data: []byte(b.String())})
 }
 
+// restore loads the state that save wrote. Unfinished jobs become due for assignment immediately.
 func (d *decider) restore(now sim.Time, state string) {
 	lines := strings.Split(state, "\n")
 	d.winner = lines[0]
@@ -182,17 +195,17 @@ func (d *decider) restore(now sim.Time, state string) {
 		if len(w) < 2 {
 			continue
 		}
-		// A client Ck is the node after the servers and the clients before it.
+		// Clients are numbered from C1, and their node IDs follow those of the servers.
 		number, _ := strconv.Atoi(strings.TrimPrefix(w[0], "C"))
 		d.jobs = append(d.jobs, job{id: w[0] + "." + w[1], client: w[0], serial: w[1], done: len(w) == 3,
 			clientNode: d.servers + number - 1, assignAt: now})
 	}
 }
 
-// worker needs 100 ms for a task, one after the other, and holds every chunk.
+// A worker is a MapReduce worker and a GFS chunk server. It runs one task at a time, and stores every chunk.
 type worker struct {
-	tasks  []string
-	doneAt sim.Time
+	tasks  []string // the queue of job IDs; the first one is running
+	doneAt sim.Time // when the running task finishes
 }
 
 const taskTime = 100 * sim.Millisecond
@@ -221,6 +234,7 @@ func (w *worker) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 			w.doneAt = now + taskTime
 		}
 	}
+
 	if len(w.tasks) == 0 {
 		return fx, sim.Never
 	}

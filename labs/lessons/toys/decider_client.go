@@ -4,14 +4,18 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// deciderClient asks for a job, a chunk or a request to be done, in the way of
-// the service's variant.
+// deciderClient is the clientProtocol for the systems with a single coordinator, the "decider" at node 0. It has one
+// operation for each system:
+//
+//   - "job" submits a MapReduce job to the decider.
+//   - "read" asks the decider for the location of a GFS chunk, and then reads the chunk from that worker.
+//   - "request" sends a request to the primary of VMware FT.
 type deciderClient struct {
 	op, arg   string
-	locations map[string]chunkLocation // chunks whose worker it remembers
-	target    int
-	reading   bool
-	primary   int // vmft: the twin it believes to serve
+	locations map[string]chunkLocation // GFS: the cached locations, by chunk name
+	target    int                      // GFS: the worker that the client is reading from
+	reading   bool                     // GFS: whether the client waits for a worker, not for the decider
+	primary   int                      // VMware FT: the presumed primary, 1 or 2; 0 before the first request
 }
 
 type chunkLocation struct {
@@ -20,14 +24,15 @@ type chunkLocation struct {
 }
 
 const (
-	locationLifetime = 2 * sim.Second
-	failoverTimeout  = 300 * sim.Millisecond
+	locationLifetime = 2 * sim.Second        // how long a chunk's location stays cached
+	failoverTimeout  = 300 * sim.Millisecond // how long to wait for a reply before trying another server
 )
 
 func (d *deciderClient) begin(c *clientNode, op, arg string, _ int) {
 	d.op = op
 	d.arg = arg
 	d.reading = false
+
 	switch op {
 	case "job":
 		c.callWithSerial(0, methodJob, arg, resendInterval)
@@ -61,6 +66,7 @@ func (d *deciderClient) request(c *clientNode) {
 
 func (d *deciderClient) onReply(c *clientNode, words string) {
 	if d.op == "read" && !d.reading {
+		// The decider replied with the name of the chunk's worker.
 		if d.locations == nil {
 			d.locations = map[string]chunkLocation{}
 		}
@@ -72,13 +78,13 @@ func (d *deciderClient) onReply(c *clientNode, words string) {
 	c.finish(words)
 }
 
-// onAlarm goes on to the next server after a silence.
+// onAlarm tries the next server, because the current one didn't reply within failoverTimeout.
 func (d *deciderClient) onAlarm(c *clientNode) {
 	switch d.op {
 	case "read":
 		d.read(c, 1+d.target%max(1, c.servers-1))
 	case "request":
-		d.primary = 3 - d.primary
+		d.primary = 3 - d.primary // switch between nodes 1 and 2
 		d.request(c)
 	}
 }

@@ -1,5 +1,9 @@
 package toys
 
+// This file implements KindLock, a lock service without consensus. The servers never talk to each other, so a client
+// must acquire the lock on each of them. If a server doesn't respond, the client either waits forever or, with
+// Settings.GoOnAlone, skips it. Skipping lets two clients hold the lock during a partition (split brain).
+
 import (
 	"strings"
 
@@ -11,7 +15,7 @@ const (
 	methodFree       = "Free"
 )
 
-// lockServer keeps one variable on its disk: who holds the lock, or nobody.
+// A lockServer stores one variable on its disk: the name of the client that holds the lock, or "" if the lock is free.
 type lockServer struct{ holder string }
 
 func (s *lockServer) Close() {}
@@ -43,16 +47,17 @@ func (s *lockServer) setHolder(fx []sim.Effect, holder string) []sim.Effect {
 	return s.noteHolder(fx)
 }
 
+// noteHolder appends a note with the lock's holder, which the website displays.
 func (s *lockServer) noteHolder(fx []sim.Effect) []sim.Effect {
 	return append(fx, sim.Effect{Kind: sim.Note, Text: "holder", Data: []byte(s.holder)})
 }
 
-// lockClient asks one lock server after the other.
+// lockClient is the clientProtocol that acquires or frees the lock on one server after the other.
 type lockClient struct {
-	freeing  bool
-	result   string // what unlock, or freeing after a refusal, returns
-	server   int    // the server now asked
-	acquired []bool // which servers said yes in this operation
+	freeing  bool   // whether the client is freeing the lock, for "unlock" or after a refusal
+	result   string // the operation's result once the freeing is complete
+	server   int    // the server that the client is contacting
+	acquired []bool // by server: whether it granted the lock during this operation
 }
 
 func (l *lockClient) begin(c *clientNode, op, _ string, _ int) {
@@ -61,19 +66,21 @@ func (l *lockClient) begin(c *clientNode, op, _ string, _ int) {
 	l.acquired = make([]bool, c.servers)
 	if l.freeing {
 		for i := range l.acquired {
-			l.acquired[i] = true // free them all
+			l.acquired[i] = true // "unlock" frees the lock on every server
 		}
 	}
+
 	l.server = -1
 	l.callNextServer(c)
 }
 
-// callNextServer asks the next server, or ends.
+// callNextServer sends a request to the next server, or finishes the operation after the last server.
 func (l *lockClient) callNextServer(c *clientNode) {
 	l.server++
 	for l.freeing && l.server < c.servers && !l.acquired[l.server] {
 		l.server++
 	}
+
 	method := methodTestAndSet
 	switch {
 	case l.server < c.servers && l.freeing:
@@ -89,8 +96,10 @@ func (l *lockClient) callNextServer(c *clientNode) {
 				return
 			}
 		}
-		l.server = 0 // everybody was passed over: begin again
+		// No server responded, so start over.
+		l.server = 0
 	}
+
 	c.call(l.server, method, clientName(c.node, c.servers), resendInterval)
 	c.alarmAt = sim.Never
 	if c.settings.GoOnAlone {
@@ -105,6 +114,7 @@ func (l *lockClient) onReply(c *clientNode, words string) {
 	case words == "yes":
 		l.acquired[l.server] = true
 	default:
+		// Another client holds the lock on this server. Free it on the servers that already granted it.
 		l.freeing = true
 		l.result = resultRefused
 		l.server = -1
@@ -112,7 +122,7 @@ func (l *lockClient) onReply(c *clientNode, words string) {
 	l.callNextServer(c)
 }
 
-// onAlarm passes over the server that is silent.
+// onAlarm skips a server that didn't respond in time.
 func (l *lockClient) onAlarm(c *clientNode) {
 	c.cancelCall()
 	l.callNextServer(c)

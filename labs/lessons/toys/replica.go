@@ -1,5 +1,9 @@
 package toys
 
+// This file implements the servers of a Raft cluster. It passes the simulator's events to a raft.Server (the "core"),
+// and converts the core's output into effects for the simulator. Methods append effects to fx and return the slice.
+// The simulator numbers nodes from 0 and package raft from 1, so node n has raft.ID n+1.
+
 import (
 	"strings"
 	"time"
@@ -8,15 +12,15 @@ import (
 	"github.com/raftlab/raftlab/raft"
 )
 
-// Requests that a replica of the core understands.
+// Operations that a Raft server accepts through sim.Cluster.Request.
 const (
-	OpStart   = "start"   // propose Data; answered at once
-	OpTimeOut = "timeOut" // let the election timer fire
-	OpTune    = "tune"    // the shared Settings have changed
-	OpMembers = "members" // change the members to the first Index servers
+	OpStart   = "start"   // propose the request's Data, and respond without waiting for the commit
+	OpTimeOut = "timeOut" // fire the election timer
+	OpTune    = "tune"    // reload the shared Settings
+	OpMembers = "members" // make the first N servers the voters, where N is the request's Index
 )
 
-// replica is a server of the core with a key/value service on top.
+// A replica is a Raft server with a key/value service on top.
 type replica struct {
 	settings *Settings
 	cfg      raft.Config
@@ -24,38 +28,39 @@ type replica struct {
 	// servers is the number of all servers, members or not.
 	servers int
 	rng     *sim.RNG
-	inbound raft.Message
+	inbound raft.Message // reused to decode each incoming message
 
-	lastStatus     raft.Status
-	statusReported bool
-	applied        uint64
+	lastStatus     raft.Status // the status last reported to the simulator
+	statusReported bool        // whether lastStatus is set
+	applied        uint64      // the index of the last entry applied to the service
 
 	service  service
-	lastNote string // what a Note last said about the service
-	// pendingOps are the clients' operations that this server, as leader, has put
-	// into its log, by index; none once it leads no more.
+	lastNote string // the text of the last NoteValue note
+	// pendingOps contains the client requests that this leader proposed but has not answered yet, by log index. It is
+	// cleared when the server stops being leader.
 	pendingOps map[uint64]pendingRequest
-	// pendingReads are the reads for which a majority is being asked whether this
-	// server still leads, by number.
+	// pendingReads contains the ReadIndex reads that wait for a majority to confirm this leader, by read ID.
 	pendingReads map[uint64]pendingRequest
 	lastReadID   uint64
 }
 
+// A pendingRequest is a client request that awaits its reply.
 type pendingRequest struct {
 	client int
-	serial string
-	term   uint64
-	key    string // of a read
+	serial string // the client's serial number for the request
+	term   uint64 // in pendingOps: the term of the proposed entry
+	key    string // in pendingReads: the key to read
 }
 
-// newReplica makes a server of a cluster in which the first voters servers vote.
+// newReplica returns the Raft server for a node. The nodes from 0 to voters-1 are the initial members. Any other
+// server starts without a membership, and waits until a leader adds it.
 func newReplica(node, servers, voters int, seed uint64, set *Settings) sim.Server {
 	c := set.config()
 	c.ID = raft.ID(node + 1)
 	c.Seed = seed
 	if node < voters {
 		c.Members.Voters = firstServers(voters)
-	} // else it waits until a leader adds it
+	}
 	return &replica{settings: set, cfg: c, servers: servers, rng: sim.NewRNG(seed, 7),
 		service: newService(), pendingOps: map[uint64]pendingRequest{}, pendingReads: map[uint64]pendingRequest{}}
 }
@@ -83,7 +88,8 @@ func (s *replica) Step(at sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 			fx = s.handleClientRequest(now, ev.From, ev.Msg.Method, string(ev.Msg.Body), fx)
 		default:
 			if err := raft.DecodeMessage(ev.Msg.Body, &s.inbound); err == nil {
-				_ = s.core.Step(now, &s.inbound) // misdirected: impossible here
+				// Step fails for a message that is addressed to another server, which can't happen here.
+				_ = s.core.Step(now, &s.inbound)
 			}
 		}
 	case sim.RequestOp:
@@ -106,20 +112,24 @@ func (s *replica) Step(at sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 			}
 		}
 	}
+
 	fx = s.drainCore(fx, respond)
 	return fx, sim.Time(s.core.Deadline())
 }
 
-// handleClientRequest takes in a client's "serial op key value".
+// handleClientRequest answers a client's request or proposes it to Raft. body is a serial number followed by the
+// operation, such as "7 put x 1".
 func (s *replica) handleClientRequest(now time.Duration, client int, method, body string, fx []sim.Effect) []sim.Effect {
 	serial, op, _ := strings.Cut(body, " ")
 	for _, pending := range []map[uint64]pendingRequest{s.pendingOps, s.pendingReads} {
 		for _, w := range pending {
 			if w.client == client && w.serial == serial {
-				return fx // asked again: it is on its way
+				return fx // this is a retry of a request that is still in progress
 			}
 		}
 	}
+
+	// Depending on the settings, a get can bypass the log.
 	if key, isGet := strings.CutPrefix(op, "get "); method == methodGet && isGet {
 		switch {
 		case s.settings.Reads == ReadsAny, s.settings.Reads == ReadsLeader && s.lastStatus.Role == raft.Leader:
@@ -134,15 +144,18 @@ func (s *replica) handleClientRequest(now time.Duration, client int, method, bod
 			if err == raft.ErrNotLeader {
 				return append(fx, s.redirect(client, serial))
 			}
-			// It does not know what is committed before an entry of its own term
-			// is; the read, put into the log, is that entry.
+			// A new leader can't use ReadIndex until it appends an entry of its own term. Send this read through the
+			// log, where it becomes that entry.
 		}
 	}
+
 	if op == "lock" && s.settings.Lease > 0 {
-		// The leader's clock decides, so that the lease ends alike on all servers.
+		// Put the lease's start and end into the entry, using the leader's clock, so that all servers agree on them.
 		op += " " + formatInterval(now, now+s.settings.Lease)
 	}
-	// The entry ends with who asked for it, so that it is carried out once.
+
+	// The entry ends with the client's name and serial number, as in "put x 1 #C1.7", so that the service can detect
+	// duplicates.
 	entry := op + " #" + clientName(client, s.servers) + "." + serial
 	index, term, err := s.core.Propose(now, []byte(entry))
 	switch err {
@@ -156,7 +169,8 @@ func (s *replica) handleClientRequest(now time.Duration, client int, method, bod
 	}
 }
 
-// redirect tells a client whom to ask instead of this server.
+// redirect returns a reply that sends the client to the leader, such as "ask S2". The reply is "nobody" if this server
+// knows no other leader.
 func (s *replica) redirect(client int, serial string) sim.Effect {
 	answer := "nobody"
 	if lead := s.core.Status().Lead; lead != raft.None && lead != s.cfg.ID {
@@ -165,8 +179,8 @@ func (s *replica) redirect(client int, serial string) sim.Effect {
 	return message(client, methodReply, serial+" "+answer)
 }
 
-// answerReads gives the reads that a majority has confirmed their values, and sends
-// those away that it has not.
+// answerReads replies to finished ReadIndex reads. If a majority confirmed the leader, the client gets the value.
+// Otherwise it is redirected.
 func (s *replica) answerReads(fx []sim.Effect, reads []raft.Read) []sim.Effect {
 	for _, r := range reads {
 		w := s.pendingReads[r.ID]
@@ -180,7 +194,8 @@ func (s *replica) answerReads(fx []sim.Effect, reads []raft.Read) []sim.Effect {
 	return fx
 }
 
-// drainCore returns the effects of the core as effects of the simulation, in order.
+// drainCore appends all pending effects of the core to fx, and takes a snapshot if one is due. respond is the response
+// to the simulator's current request, or nil.
 func (s *replica) drainCore(fx []sim.Effect, respond *sim.Effect) []sim.Effect {
 	fx = s.appendCoreEffects(fx, respond)
 	for s.maybeCompact() {
@@ -189,7 +204,8 @@ func (s *replica) drainCore(fx []sim.Effect, respond *sim.Effect) []sim.Effect {
 	return fx
 }
 
-// appendCoreEffects carries out one batch of the core's effects.
+// appendCoreEffects processes one batch of the core's output. It first saves, then sends messages, and then applies
+// committed entries.
 func (s *replica) appendCoreEffects(fx []sim.Effect, respond *sim.Effect) []sim.Effect {
 	out := s.core.Effects()
 	fx = save(fx, out)
@@ -197,6 +213,7 @@ func (s *replica) appendCoreEffects(fx []sim.Effect, respond *sim.Effect) []sim.
 	if s.lastStatus.Role != raft.Leader {
 		clear(s.pendingOps)
 	}
+
 	if respond != nil {
 		fx = append(fx, *respond)
 	}
@@ -205,6 +222,7 @@ func (s *replica) appendCoreEffects(fx []sim.Effect, respond *sim.Effect) []sim.
 		fx = append(fx, sim.Effect{Kind: sim.Send, To: int(m.To) - 1,
 			Msg: sim.Message{Kind: sim.MsgOneWay, Method: m.Kind.String(), Body: raft.AppendMessage(nil, m)}})
 	}
+
 	if out.Restore {
 		s.applied = out.Snapshot.Index
 		s.service.restore(out.Snapshot.Data)
@@ -218,17 +236,21 @@ func (s *replica) appendCoreEffects(fx []sim.Effect, respond *sim.Effect) []sim.
 	return s.reportStatus(fx)
 }
 
+// apply executes a committed entry, and replies to its client if the client is waiting at this server.
 func (s *replica) apply(fx []sim.Effect, e *raft.Entry) []sim.Effect {
 	s.applied = e.Index
 	data := entryText(e)
 	fx = append(fx, sim.Effect{Kind: sim.Apply, Index: e.Index, Term: e.Term, Data: data})
+
 	op, who, byClient := strings.Cut(string(data), " #")
 	if !byClient {
+		// No-ops, membership changes and values proposed with OpStart don't affect the service.
 		return fx
 	}
 	client, serial, _ := strings.Cut(who, ".")
 	result := s.service.execute(client, serial, op, s.settings.Sessions != SessionsNone)
 	fx = s.noteValue(fx)
+
 	if w, ok := s.pendingOps[e.Index]; ok {
 		delete(s.pendingOps, e.Index)
 		if w.term == e.Term && w.serial == serial {
@@ -238,9 +260,10 @@ func (s *replica) apply(fx []sim.Effect, e *raft.Entry) []sim.Effect {
 	return fx
 }
 
-// NoteValue is the name of the notes that say what is in a server's store: "x = 3".
+// NoteValue is the name of the sim.Note effects that display the last write to a server's store, such as "x = 3".
 const NoteValue = "value"
 
+// noteValue appends a NoteValue note if its text changed since the last one.
 func (s *replica) noteValue(fx []sim.Effect) []sim.Effect {
 	shown := s.service.summary()
 	if shown == s.lastNote {
@@ -253,18 +276,22 @@ func (s *replica) noteValue(fx []sim.Effect) []sim.Effect {
 var roles = [...]sim.Role{raft.Follower: sim.Follower, raft.PreCandidate: sim.PreCandidate,
 	raft.Candidate: sim.Candidate, raft.Leader: sim.Leader}
 
+// reportStatus reports the server's Raft status to the simulator, unless it is unchanged.
 func (s *replica) reportStatus(fx []sim.Effect) []sim.Effect {
 	st := s.core.Status()
 	st.Applied = s.applied
 	if s.statusReported && st == s.lastStatus {
 		return fx
 	}
+
 	s.lastStatus, s.statusReported = st, true
 	return append(fx, sim.Effect{Kind: sim.Observe, Status: sim.Status{
 		Term: st.Term, Role: roles[st.Role], Full: true, Vote: int(st.Vote) - 1, Lead: int(st.Lead) - 1,
 		Commit: st.Commit, Applied: st.Applied, First: st.First, Last: st.Last, Deadline: sim.Time(st.Deadline)}})
 }
 
+// reportLogWrite tells the simulator that entries replace the log from index on. The effect is only for display and
+// checks, and writes nothing to disk.
 func reportLogWrite(fx []sim.Effect, index uint64, entries []raft.Entry) []sim.Effect {
 	shown := make([]sim.LogEntry, len(entries))
 	for i, e := range entries {

@@ -7,19 +7,21 @@ import (
 	"strings"
 )
 
-// service is what a replica makes of its log: a key/value store and one lock.
-// It is a state machine: equal logs give equal services.
+// service is the replicated state machine of a Raft server: a key/value store and one lock. It is deterministic, so
+// equal logs produce equal states.
 type service struct {
 	values   map[string]string
 	lastKey  string // the key that was written last
-	holder   string // of the lock: a client's name, or "" for nobody
-	leaseEnd int    // when the holder's lease ends, in ms; 0: never
+	holder   string // the name of the client that holds the lock, or "" if the lock is free
+	leaseEnd int    // the time at which the last lease ends, in ms; 0 before the first lease
 	token    int    // the fencing token of the last lease
-	// sessions is the last operation of each client, which has one at a time. Asked
-	// again, it is answered again and not done again (section 8 of the paper).
+	// sessions contains each client's last operation, by client name. A duplicate request gets the stored result and
+	// is not executed again (Raft paper, section 8). One entry is enough, because a client runs one operation at a
+	// time.
 	sessions map[string]session
 }
 
+// A session is the serial number and the result of a client's last operation.
 type session struct{ serial, result string }
 
 // Results of lock, unlock and write.
@@ -29,19 +31,20 @@ const (
 	resultReleased = "released"
 )
 
-// guardedKey is the key that write changes: the file that the lock protects.
+// guardedKey is the key that the client operation "write" sets. It represents a file that the lock protects.
 const guardedKey = "file"
 
 func newService() service {
 	return service{values: map[string]string{}, sessions: map[string]session{}}
 }
 
-// execute carries out a client's operation, "put x 1". If remember is set, it does so
-// only once per serial.
+// execute performs a client's operation, such as "put x 1", and returns its result. If deduplicate is set and serial
+// is the client's last serial number, execute only returns the stored result.
 func (s *service) execute(client, serial, op string, deduplicate bool) (result string) {
 	if d := s.sessions[client]; deduplicate && d.serial == serial {
 		return d.result
 	}
+
 	verb, rest, _ := strings.Cut(op, " ")
 	key, value, _ := strings.Cut(rest, " ")
 	result = "ok"
@@ -60,20 +63,23 @@ func (s *service) execute(client, serial, op string, deduplicate bool) (result s
 			s.holder = ""
 		}
 		result = resultReleased
-	case "write": // a value, and the client's token if it sends one
+	case "write":
+		// The operation is "write CONTENT [TOKEN]". An outdated fencing token means that a newer lease was granted.
 		if value != "" && atoiOrZero(value) < s.token {
 			result = resultRefused
 			break
 		}
 		s.write(guardedKey, key)
 	}
+
 	s.sessions[client] = session{serial, result}
 	return result
 }
 
 func (s *service) write(key, value string) { s.values[key], s.lastKey = value, key }
 
-// summary is what a page shows of the state: "x = 3", or "" before the first write.
+// summary returns the last written key and its value for display, such as "x = 3". It returns "" before the first
+// write.
 func (s *service) summary() string {
 	if s.lastKey == "" {
 		return ""
@@ -81,13 +87,15 @@ func (s *service) summary() string {
 	return s.lastKey + " = " + s.values[s.lastKey]
 }
 
-// lock gives the lock to a client if it is free. lease is when the request came
-// and when a lease ends that begins then, "1200-3200", or "".
+// lock grants the lock to a client, unless another client holds it. lease is the requested lease's start and end in
+// ms, such as "1200-3200", or "" if leases are off. A lease can take over a lock whose previous lease has expired, and
+// its result includes a new fencing token: "granted 3".
 func (s *service) lock(client, lease string) string {
 	from, until, leased := strings.Cut(lease, "-")
 	if s.holder != "" && s.holder != client && (!leased || atoiOrZero(from) < s.leaseEnd) {
 		return resultRefused
 	}
+
 	s.holder = client
 	if !leased {
 		return resultGranted
@@ -97,17 +105,18 @@ func (s *service) lock(client, lease string) string {
 	return resultGranted + " " + strconv.Itoa(s.token)
 }
 
-// atoiOrZero reads a number; 0 if it is none.
+// atoiOrZero parses an integer. It returns 0 if text is not a number.
 func atoiOrZero(text string) int {
 	n, _ := strconv.Atoi(text)
 	return n
 }
 
-// snapshot writes the state as text, a line for each part of it. Without
-// sessions, what was done for each client is left out.
+// snapshot encodes the state as text, with one line for each key and one for the lock. If withSessions is set, it adds
+// a line for each client's session.
 func (s *service) snapshot(withSessions bool) []byte {
 	var b strings.Builder
 	line := func(words ...string) { b.WriteString(strings.Join(words, " ") + "\n") }
+
 	for _, key := range slices.Sorted(maps.Keys(s.values)) {
 		line("value", key, s.values[key])
 	}
@@ -120,7 +129,7 @@ func (s *service) snapshot(withSessions bool) []byte {
 	return []byte(b.String())
 }
 
-// restore replaces the state by one that snapshot wrote.
+// restore replaces the state with the contents of a snapshot.
 func (s *service) restore(snapshot []byte) {
 	*s = newService()
 	for line := range strings.SplitSeq(string(snapshot), "\n") {

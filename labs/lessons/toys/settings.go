@@ -9,9 +9,9 @@ import (
 
 // Kinds of cluster.
 const (
-	KindRaft    = "raft"
-	KindLock    = "lock"
-	KindDecider = "decider"
+	KindRaft    = "raft"    // a key/value store and a lock, replicated with Raft
+	KindLock    = "lock"    // a lock on independent servers, without consensus
+	KindDecider = "decider" // a service that depends on a single coordinator
 )
 
 // Ops are the operations of clients, by kind of cluster.
@@ -21,55 +21,57 @@ var Ops = map[string][]string{
 	KindDecider: {"job", "read", "request"},
 }
 
-// How a get is answered.
+// Values of Settings.Reads, which selects how servers answer a get.
 const (
-	ReadsLog    = "log"    // like a put, by an entry in the log
-	ReadsIndex  = "index"  // by the leader, once a majority has said that it still leads
-	ReadsLeader = "leader" // by any server that believes that it leads: not linearizable
-	ReadsAny    = "any"    // by any server: not linearizable
+	ReadsLog    = "log"    // the get goes through the log, like a put
+	ReadsIndex  = "index"  // the leader answers after a majority confirms its leadership (ReadIndex)
+	ReadsLeader = "leader" // any server that believes it is the leader answers; not linearizable
+	ReadsAny    = "any"    // any server answers; not linearizable
 )
 
-// What the servers remember of each client's last request.
+// Values of Settings.Sessions, which selects how servers detect duplicate requests. A session is a client's last
+// request and its result. Only SessionsSaved guarantees that no request is executed twice.
 const (
-	SessionsSaved  = "saved"  // its answer, also in snapshots
-	SessionsMemory = "memory" // its answer, but not in snapshots: a request may be done twice
-	SessionsNone   = "none"   // nothing: a request may be done twice
+	SessionsSaved  = "saved"  // sessions are kept, and included in snapshots
+	SessionsMemory = "memory" // sessions are kept, but left out of snapshots
+	SessionsNone   = "none"   // duplicates are not detected
 )
 
-// Settings are what a learner may change while the cluster runs. All nodes of a
-// cluster share one; after a change every server of the core is to be sent the
-// request "tune".
+// Settings contains the options that a learner can change while the cluster runs. All nodes of a cluster share one
+// Settings value. After a change, the caller must send the request OpTune to every Raft server.
 type Settings struct {
 	ElectionMin, ElectionMax time.Duration
 	Heartbeat                time.Duration
 	PreVote, CheckQuorum     bool
-	Persistence              bool
-	CommitRule               bool // section 5.4.2
-	RandomTimeouts           bool
-	MaxPending               int    // uncommitted entries a leader takes; 0: no bound
+	Persistence              bool   // if false, a restarted server finds an empty disk
+	CommitRule               bool   // count replicas only for entries of the current term (Raft paper, 5.4.2)
+	RandomTimeouts           bool   // if false, every election timeout is ElectionMin
+	MaxPending               int    // the limit on a leader's uncommitted entries; 0 means no limit
 	Reads                    string // one of the Reads constants
 
-	SnapshotEvery  int           // entries between two snapshots; 0: no snapshots
+	SnapshotEvery  int           // the number of entries between two snapshots; 0 disables snapshots
 	Sessions       string        // one of the Sessions constants
-	Lease          time.Duration // how long a client keeps the lock; 0: until it unlocks
-	Fencing        bool          // clients send their token with a write
-	Members        int           // how many servers vote, from the first one on; 0: all of them
-	JointConsensus bool          // section 6
+	Lease          time.Duration // how long a client holds the lock; 0 means until it unlocks
+	Fencing        bool          // clients send their fencing token with each "write" operation
+	Members        int           // the first Members servers are voters; 0 means all servers
+	JointConsensus bool          // membership changes use joint consensus (Raft paper, section 6)
 
-	GoOnAlone bool   // lock: pass over a silent server
-	Variant   string // decider: mapreduce, gfs or vmft
+	GoOnAlone bool   // for KindLock: clients skip a server that doesn't respond
+	Variant   string // for KindDecider: one of the Variant constants
 
-	FromZero bool // messages call the first server S0, not S1; it must not change during a run
+	// FromZero names the first server S0 instead of S1 in messages. It must not change during a run.
+	FromZero bool
 }
 
-// Default is a cluster that a human can follow.
+// Default returns the default settings, with all of Raft's safety rules enabled.
 func Default() Settings {
 	return Settings{ElectionMin: 150 * time.Millisecond, ElectionMax: 300 * time.Millisecond, Heartbeat: 50 * time.Millisecond,
 		PreVote: true, CheckQuorum: true, Persistence: true, CommitRule: true, RandomTimeouts: true, Reads: ReadsLog,
 		Sessions: SessionsSaved, JointConsensus: true, Variant: VariantMapReduce}
 }
 
-// config is the core's, but for who the server is.
+// config returns the raft.Config that all servers share. It leaves ID, Seed and Members unset. In Off and Unsafe, true
+// disables a feature or a rule.
 func (s *Settings) config() raft.Config {
 	c := raft.Config{
 		ElectionTimeoutMin: s.ElectionMin, ElectionTimeoutMax: s.ElectionMax, HeartbeatInterval: s.Heartbeat,
@@ -77,8 +79,9 @@ func (s *Settings) config() raft.Config {
 		Off: raft.Features{
 			PreVote: !s.PreVote, Stickiness: !s.PreVote, CheckQuorum: !s.CheckQuorum,
 			BackPressure: s.MaxPending == 0,
-			// The lecture mentions neither. But without an empty entry, a new leader
-			// could not change the members at once.
+			// To stay close to basic Raft, a new leader appends no no-op entry, and followers learn of a commit only
+			// from the next AppendEntries. A cluster that sets Members keeps the no-op entry, because without it a new
+			// leader could not change the membership immediately.
 			NoOp: s.Members == 0, EagerCommit: true,
 		},
 		Unsafe: raft.Rules{
@@ -89,13 +92,15 @@ func (s *Settings) config() raft.Config {
 	return c
 }
 
-// New returns the factory of a cluster of that kind: nodes below servers are
-// its servers, the others its clients.
+// New returns a factory for the nodes of a cluster of the given kind. Node IDs from 0 to servers-1 are servers, and
+// higher IDs are clients.
 func New(kind string, servers int, set *Settings) sim.Factory {
-	voters := set.Members // the first membership: later ones are in the log
+	// Capture the initial membership now. Servers learn about later changes from the log, even after a restart.
+	voters := set.Members
 	if voters == 0 {
 		voters = servers
 	}
+
 	return func(node, life int, seed uint64) sim.Server {
 		client := node >= servers
 		switch {

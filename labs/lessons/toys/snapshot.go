@@ -1,5 +1,8 @@
 package toys
 
+// This file handles the snapshots and the disk of a Raft server (type replica), and formats its log entries. Functions
+// append their effects for the simulator to fx, and return the slice.
+
 import (
 	"strconv"
 	"time"
@@ -8,7 +11,8 @@ import (
 	"github.com/raftlab/raftlab/raft"
 )
 
-// maybeCompact replaces the log by a snapshot if it is time, and reports whether it did.
+// maybeCompact takes a snapshot if the log contains at least SnapshotEvery applied entries. It reports whether it took
+// one.
 func (s *replica) maybeCompact() bool {
 	every := uint64(s.settings.SnapshotEvery)
 	if every == 0 || s.applied < s.core.Status().First+every-1 {
@@ -17,7 +21,8 @@ func (s *replica) maybeCompact() bool {
 	return s.core.Compact(s.applied, s.service.snapshot(s.settings.Sessions == SessionsSaved)) == nil
 }
 
-// restoreFromDisk loads the service from the snapshot on disk, and shows the log there.
+// restoreFromDisk runs when the server boots. It restores the service from the saved snapshot, and reports the saved
+// log to the simulator.
 func (s *replica) restoreFromDisk(fx []sim.Effect) []sim.Effect {
 	st := s.core.Status()
 	if snap := s.core.Snapshot(); snap.Index > 0 {
@@ -32,11 +37,13 @@ func (s *replica) restoreFromDisk(fx []sim.Effect) []sim.Effect {
 	return fx
 }
 
-// save writes to disk what the core wants there, and shows how the log changes.
+// save appends the disk writes that out requires, and reports the log's changes to the simulator. A snapshot rewrites
+// the whole disk. Any other change is appended to the write-ahead log.
 func save(fx []sim.Effect, out *raft.Effects) []sim.Effect {
 	if !out.Durable() {
 		return fx
 	}
+
 	if snap := out.Snapshot; snap != nil {
 		fx = append(fx,
 			sim.Effect{Kind: sim.Save, Data: raft.AppendImage(nil, out), More: snap.Data},
@@ -50,8 +57,8 @@ func save(fx []sim.Effect, out *raft.Effects) []sim.Effect {
 	return fx
 }
 
-// entryText is what an entry shows: a command as it is, a membership as "members 5",
-// and "members 3+5" while the change is under way.
+// entryText returns the display text of a log entry. A command is returned unchanged. A membership entry becomes
+// "members 5", or "members 3+5" during joint consensus.
 func entryText(e *raft.Entry) []byte {
 	if e.Kind != raft.MembershipChange {
 		return e.Data
@@ -60,6 +67,7 @@ func entryText(e *raft.Entry) []byte {
 	if err != nil {
 		return e.Data
 	}
+
 	b := []byte("members ")
 	if m.Joint() {
 		b = append(strconv.AppendInt(b, int64(len(m.Outgoing)), 10), '+')
@@ -67,6 +75,7 @@ func entryText(e *raft.Entry) []byte {
 	return strconv.AppendInt(b, int64(len(m.Voters)), 10)
 }
 
+// firstServers returns the Raft IDs 1 to n.
 func firstServers(n int) []raft.ID {
 	ids := make([]raft.ID, n)
 	for i := range ids {
@@ -75,7 +84,7 @@ func firstServers(n int) []raft.ID {
 	return ids
 }
 
-// formatInterval writes a stretch of time as "1200-3200", in milliseconds.
+// formatInterval formats a time interval in milliseconds, such as "1200-3200".
 func formatInterval(from, to time.Duration) string {
 	return strconv.FormatInt(from.Milliseconds(), 10) + "-" + strconv.FormatInt(to.Milliseconds(), 10)
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/raftlab/raftlab/raft"
 )
 
-// State is what a server holds in memory. Tests compare it with what a page shows.
+// State is a server's in-memory state. The website's tests compare it with the state on the screen.
 type State struct {
 	Term   uint64            `json:"term"`
 	Leads  bool              `json:"leads"`
@@ -15,11 +15,12 @@ type State struct {
 	First  uint64            `json:"first"` // index of the first entry in Log
 	Log    []uint64          `json:"log"`   // the entries' terms
 	Store  map[string]string `json:"store"`
-	// Note is the state of a server without terms, as its notes say it: "holder C1".
+	// Note describes the state of a server that doesn't run Raft, such as "holder C1". It matches the server's last
+	// sim.Note effect.
 	Note string `json:"note"`
 }
 
-// StateOf returns the state of a running server that New has made.
+// StateOf returns the state of a running server that was created by the factory from New.
 func StateOf(s sim.Server) State {
 	switch s := s.(type) {
 	case *replica:

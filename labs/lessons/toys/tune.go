@@ -8,17 +8,17 @@ import (
 	"github.com/raftlab/raftlab/raft"
 )
 
-// The core cannot be told to change its configuration while it runs, nor to let
-// its election timer fire: no real server needs that. A learner does, so this
-// file, and nothing else, reaches into a running core.
+// This file lets a learner reconfigure a running raft.Server (the "core") and fire its election timer. Package raft
+// has no API for either, because no real server needs one. So this file, and no other, writes to the core's private
+// fields through reflection.
 
-// coreField returns where the core keeps one of its fields.
+// coreField returns a pointer to the private field of core with the given name. T must be the field's type.
 func coreField[T any](core *raft.Server, name string) *T {
 	return (*T)(unsafe.Pointer(reflect.ValueOf(core).Elem().FieldByName(name).UnsafeAddr()))
 }
 
-// reconfigure puts c in force on a running core. Its timers are set as if they had
-// been started now; spread is a random number for the election timeout.
+// reconfigure applies c to a running core, but keeps the core's identity and the options that Settings doesn't
+// control. It restarts the running timers. spread is a random number that selects the new election timeout.
 func reconfigure(core *raft.Server, c raft.Config, now time.Duration, spread uint64) {
 	old := coreField[raft.Config](core, "cfg")
 	c.ID = old.ID
@@ -30,6 +30,7 @@ func reconfigure(core *raft.Server, c raft.Config, now time.Duration, spread uin
 	c.MaxChunkBytes = old.MaxChunkBytes
 	c.MaxUncommittedBytes = old.MaxUncommittedBytes
 	*old = c
+
 	if election := coreField[time.Duration](core, "electionDeadline"); *election != raft.Never {
 		*election = now + c.ElectionTimeoutMin
 		if !c.Unsafe.RandomTimeouts {
@@ -41,7 +42,7 @@ func reconfigure(core *raft.Server, c raft.Config, now time.Duration, spread uin
 	}
 }
 
-// fireElectionTimer lets the election timer of a core fire now, if it runs.
+// fireElectionTimer makes the core's election timer expire now. It does nothing if that timer isn't running.
 func fireElectionTimer(core *raft.Server, now time.Duration) {
 	if election := coreField[time.Duration](core, "electionDeadline"); *election != raft.Never {
 		*election = now

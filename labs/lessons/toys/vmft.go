@@ -1,5 +1,8 @@
 package toys
 
+// This file models the primary/backup replication of VMware FT (VariantVMFT). Node 1 is the primary, and node 2 is the
+// backup. Node 0, the decider, offers a test-and-set that picks the survivor when the two lose contact.
+
 import (
 	"strconv"
 	"strings"
@@ -7,31 +10,29 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// What a twin does at present.
+// Roles of a vmftServer.
 const (
 	rolePrimary = "primary"
 	roleBackup  = "backup"
-	roleAsking  = "asking" // silent: it waits for the decider
-	roleAlone   = "alone"
-	roleHalted  = "halted"
+	roleAsking  = "asking" // lost contact with its peer, and serves no clients until the decider replies
+	roleAlone   = "alone"  // won the test-and-set, and serves clients without a backup
+	roleHalted  = "halted" // lost the test-and-set, and stopped
 )
 
-// vmftServer is S1 or S2 of VM fault tolerance: the primary forwards each request to
-// the backup before it answers; either, when it does not hear the other, asks
-// the decider who may go on alone.
+// A vmftServer is the primary or the backup. The primary forwards each request to the backup, and replies after the
+// backup acknowledges it. A server that stops hearing from its peer asks the decider for permission to continue alone.
 type vmftServer struct {
 	settings    *Settings
 	node        int
 	role        string
 	peer        int
-	lastHeard   sim.Time // the other twin
-	heartbeatAt sim.Time
-	askAt       sim.Time
-	// forwarded are requests that the backup has not acknowledged: its number
-	// is the key, the client and its question the value.
+	lastHeard   sim.Time // when the last message from the peer arrived
+	heartbeatAt sim.Time // when to send the next heartbeat
+	askAt       sim.Time // when to send the next test-and-set request
+	// forwarded contains the client requests that the backup has not acknowledged yet, by sequence number.
 	forwarded     map[string]forwardedRequest
-	lastForwarded int
-	requestNumber int
+	lastForwarded int // the sequence number of the last forwarded request
+	requestNumber int // the number of the last test-and-set request
 }
 
 type forwardedRequest struct {
@@ -52,9 +53,9 @@ func (s *vmftServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.E
 	switch ev.Kind {
 	case sim.Boot:
 		if s.node > 2 {
-			return fx, sim.Never // only S1 and S2 are twins
+			return fx, sim.Never // any servers beyond the primary and the backup stay idle
 		}
-		s.peer = 3 - s.node
+		s.peer = 3 - s.node // nodes 1 and 2 are each other's peer
 		s.lastHeard = now
 		s.heartbeatAt = now
 		s.forwarded = map[string]forwardedRequest{}
@@ -69,6 +70,7 @@ func (s *vmftServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.E
 	return s.runTimers(now, fx)
 }
 
+// noteRole appends a note with the server's role, which the website displays.
 func (s *vmftServer) noteRole(fx []sim.Effect) []sim.Effect {
 	return append(fx, sim.Effect{Kind: sim.Note, Text: s.role})
 }
@@ -84,6 +86,7 @@ func (s *vmftServer) receive(now sim.Time, ev *sim.Event, fx []sim.Effect) []sim
 	if ev.From == s.peer {
 		s.lastHeard = now
 	}
+
 	switch ev.Msg.Method {
 	case methodRequest:
 		switch s.role {
@@ -104,7 +107,7 @@ func (s *vmftServer) receive(now sim.Time, ev *sim.Event, fx []sim.Effect) []sim
 			delete(s.forwarded, serial)
 			fx = append(fx, message(f.client, methodReply, f.serial+" ok"))
 		}
-	case methodReply:
+	case methodReply: // the decider's reply to the test-and-set
 		if s.role != roleAsking {
 			break
 		}
@@ -117,13 +120,15 @@ func (s *vmftServer) receive(now sim.Time, ev *sim.Event, fx []sim.Effect) []sim
 	return fx
 }
 
-// runTimers does what is due, and returns when the next thing is.
+// runTimers handles the timers that are due, and returns the time of the next one.
 func (s *vmftServer) runTimers(now sim.Time, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	if s.role == rolePrimary || s.role == roleBackup {
+		// The peer is presumed dead if it is silent for too long, or takes too long to acknowledge a request.
 		peerDeadline := s.lastHeard + vmftPeerTimeout
 		for _, f := range s.forwarded {
 			peerDeadline = min(peerDeadline, f.sentAt+vmftPeerTimeout)
 		}
+
 		if now >= peerDeadline {
 			fx = s.become(roleAsking, fx)
 			s.askAt = now
@@ -135,6 +140,7 @@ func (s *vmftServer) runTimers(now sim.Time, fx []sim.Effect) ([]sim.Effect, sim
 			return fx, min(s.heartbeatAt, peerDeadline)
 		}
 	}
+
 	if s.role != roleAsking {
 		return fx, sim.Never
 	}

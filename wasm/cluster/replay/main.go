@@ -1,6 +1,8 @@
-// Command replay runs the scripts of clusters from standard input. Of each run it prints the hash, or with
-// -states the servers' states at its end, as JSON. With -o FILE it also writes the trace of the last run.
-// The tests of the page compare all this with the page.
+// Command replay runs scripts of package session natively, so that the website's tests can compare the results with
+// the browser's. It serves raftlab itself and is not meant for use by other modules.
+//
+// It reads one or more scripts from standard input, and prints the hash of each run. With -o FILE, it also writes the
+// trace of the last run. With -states, it prints only the servers' final states, as JSON.
 package main
 
 import (
@@ -18,7 +20,9 @@ func main() {
 	out := flag.String("o", "", "write the trace to `FILE`")
 	states := flag.Bool("states", false, "print the servers' states")
 	flag.Parse()
+
 	text, err := io.ReadAll(os.Stdin)
+	// Each script starts with this prefix, so the input needs no other separator.
 	const head = "raftlab-cluster "
 	for _, script := range strings.Split(string(text), "\n"+head) {
 		if err == nil {
@@ -41,6 +45,7 @@ func run(text, out string, states bool) error {
 		return err
 	}
 	defer s.Close()
+
 	if states {
 		return json.NewEncoder(os.Stdout).Encode(s.States())
 	}

@@ -1,5 +1,9 @@
 package session
 
+// This file executes actions, such as "crash leader" or "partition S0,S1/rest". Package action defines their syntax.
+// An action refers to a node by its name (S0, C1) or by its current role (leader, follower1). The script stores only
+// names.
+
 import (
 	"errors"
 	"fmt"
@@ -12,13 +16,14 @@ import (
 	"github.com/raftlab/raftlab/labs/lessons/toys"
 )
 
-// Act executes a line of package action. It returns the line with the names of nodes resolved, as it is
-// stored in the script. In cut and heal, "all" is every server. In partition, "rest" is all servers that
-// aren't named.
+// Act executes an action at the current virtual time, and appends it to the script. It returns the line as stored,
+// with roles replaced by node names: "crash leader" may become "crash S2". In cut and heal, "all" means every server.
+// In partition, "rest" means all servers that aren't named.
 func (s *Session) Act(line string) (string, error) {
 	if strings.ContainsAny(line, "\n\r") || len(s.script.Actions) >= maxActions {
 		return "", fmt.Errorf("action: a single line, %d actions at most", maxActions)
 	}
+
 	a, err := s.script.parseAction(line)
 	if err == nil {
 		err = s.execute(&a)
@@ -29,18 +34,20 @@ func (s *Session) Act(line string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("action %q: %w", line, err)
 	}
+
 	s.emitViolations()
 	s.finishInstant()
 	s.script.Actions = append(s.script.Actions, Action{s.cluster.Now(), a.String()})
 	return a.String(), nil
 }
 
-// execute executes an action that parseAction has accepted, and gives its nodes their fixed names.
+// execute performs an action that parseAction accepted, and replaces the roles in *a with node names.
 func (s *Session) execute(a *action.Action) error {
 	nodes, err := s.resolveNames(a.Nodes)
 	if err != nil {
 		return err
 	}
+
 	switch a.Verb {
 	case "set":
 		return s.executeSet(*a)
@@ -79,8 +86,8 @@ func (s *Session) execute(a *action.Action) error {
 	return nil
 }
 
-// resolveNames returns the nodes that names currently stand for, and replaces the names with the fixed ones.
-// It skips "all" and "rest".
+// resolveNames returns the node IDs for a list of names and roles. It also overwrites each role in the list with the
+// node's name. It skips "all" and "rest".
 func (s *Session) resolveNames(names []string) (nodes []int, err error) {
 	for i, name := range names {
 		if name == "all" || name == "rest" {
@@ -95,11 +102,13 @@ func (s *Session) resolveNames(names []string) (nodes []int, err error) {
 	return nodes, nil
 }
 
+// crash crashes server n. If a.Effect is set, the crash is deferred to the server's next send, apply or save.
 func (s *Session) crash(n int, a action.Action) {
 	if a.Effect == "" {
 		s.cluster.Crash(n)
 		return
 	}
+
 	p := &sim.CrashPoint{Before: a.Before}
 	switch {
 	case a.Effect == "send":
@@ -107,6 +116,7 @@ func (s *Session) crash(n int, a action.Action) {
 	case a.Effect == "apply":
 		p.Effect = sim.Apply
 	case s.script.Kind == toys.KindRaft:
+		// The effect is "save". The Raft servers save by appending to a write-ahead log.
 		p.Effect = sim.WriteAhead
 	default:
 		p.Effect = sim.Save
@@ -118,7 +128,7 @@ func (s *Session) crash(n int, a action.Action) {
 
 // cutOrHeal cuts or heals the links from one group to another.
 func (s *Session) cutOrHeal(a action.Action) error {
-	var ends [2][]int
+	var ends [2][]int // the node IDs of the senders and of the receivers
 	for i, names := range a.Groups {
 		var err error
 		ends[i], err = s.resolveNames(names)
@@ -131,6 +141,7 @@ func (s *Session) cutOrHeal(a action.Action) error {
 			}
 		}
 	}
+
 	for _, from := range ends[0] {
 		for _, to := range ends[1] {
 			switch {
@@ -145,11 +156,11 @@ func (s *Session) cutOrHeal(a action.Action) error {
 	return nil
 }
 
-// partition splits the nodes into groups, and replaces "rest" with its servers. Clients that are in no
-// group keep their links.
+// partition cuts the links between the action's groups, and heals the links within each group. Clients that are in no
+// group keep their links. In *a, it replaces "rest" with the names of the remaining servers.
 func (s *Session) partition(a *action.Action) error {
-	group := map[int]int{}
-	rest := -1
+	group := map[int]int{} // maps a node ID to the index of its group
+	rest := -1             // the index of the group that contains "rest"
 	for g, names := range a.Groups {
 		nodes, err := s.resolveNames(names)
 		if err != nil {
@@ -163,14 +174,17 @@ func (s *Session) partition(a *action.Action) error {
 			a.Groups[g] = slices.DeleteFunc(names, func(name string) bool { return name == "rest" })
 		}
 	}
+
 	for n := range s.script.Servers {
 		if _, named := group[n]; !named && rest >= 0 {
 			group[n] = rest
 			a.Groups[rest] = append(a.Groups[rest], s.script.nameOf(n))
 		} else if !named {
-			group[n] = -1 - n // alone
+			// Without "rest", each unnamed server is isolated, so it gets a unique group number.
+			group[n] = -1 - n
 		}
 	}
+
 	for from := range s.cluster.Nodes() {
 		for to := range s.cluster.Nodes() {
 			fromGroup, fromNamed := group[from]
@@ -184,7 +198,9 @@ func (s *Session) partition(a *action.Action) error {
 			}
 		}
 	}
-	// Without other nodes, "rest" is empty.
+
+	// If all servers were named, the group of "rest" may now be empty. An empty group would make the stored line
+	// invalid.
 	a.Groups = slices.DeleteFunc(a.Groups, func(names []string) bool { return len(names) == 0 })
 	return nil
 }
@@ -203,14 +219,22 @@ func (s *Session) intercept(id uint64, a action.Action) bool {
 
 func millis(n float64) sim.Time { return sim.Time(n * float64(sim.Millisecond)) }
 
-// resolve returns the node that a name currently stands for.
+// resolve returns the node ID for a name, such as S0, or for one of these roles:
+//
+//	leader     the leader with the highest term
+//	oldLeader  the leader with the lowest term, if there are several
+//	followerN  the Nth running server other than the leader, counting from 1; requires a leader
+//	downN      the Nth server that is down
+//
+// It returns ErrNobody if no server currently has the role.
 func (s *Session) resolve(name string) (int, error) {
 	for n := range s.script.Servers + s.script.Clients {
 		if s.script.nameOf(n) == name {
 			return n, nil
 		}
 	}
-	oldest, newest := -1, -1
+
+	oldest, newest := -1, -1 // the leaders with the lowest and the highest term
 	var up, down []int
 	for n := range s.script.Servers {
 		if !s.cluster.Up(n) {
@@ -229,6 +253,7 @@ func (s *Session) resolve(name string) (int, error) {
 			oldest = n
 		}
 	}
+
 	pick := func(list []int, number string) (int, error) {
 		i, err := strconv.Atoi(number)
 		switch {

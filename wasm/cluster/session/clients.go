@@ -1,5 +1,7 @@
 package session
 
+// This file checks that clients read no stale values, and executes the actions that start client operations.
+
 import (
 	"errors"
 	"strconv"
@@ -10,30 +12,31 @@ import (
 	"github.com/raftlab/raftlab/internal/action"
 )
 
-// FreshReads is the part of linearizability that breaks when a server must not answer reads but
-// does: a get must not return a value that was already replaced when the get started.
+// FreshReads is the property that a get never returns a value that was already overwritten when the get started. It is
+// the part of linearizability that breaks when, for example, a deposed leader answers a read.
 const FreshReads check.Property = "Fresh Reads"
 
-// readChecker checks FreshReads for the clients' puts and gets. It reports nothing if it is not sure.
-// If a value was put twice, it assumes the later put.
+// A readChecker checks FreshReads for the clients' puts and gets, and reports the first certain violation. If several
+// puts wrote the same value, a get of that value is stale only if all of them were overwritten.
 type readChecker struct {
 	servers  int
-	running  map[uint64]op // operations that have not returned
-	puts     map[string][]*put
+	running  map[uint64]op     // the operations in progress, by ID
+	puts     map[string][]*put // all puts so far, by key
 	reported bool
-	pending  []sim.Record
+	pending  []sim.Record // violations that takeViolations has not returned yet
 }
 
+// An op is a client operation in progress.
 type op struct {
 	client  int
 	verb    string
 	key     string
 	invoked sim.Time
-	put     *put
+	put     *put // nil unless verb is "put"
 }
 
-// put is a write. All gets that start after since must see it, because it had returned by then,
-// or a get had returned its value.
+// A put is a write of one key. visibleAt is the time by which it certainly took effect, because it returned or a get
+// returned its value. Until then, visibleAt is sim.Never.
 type put struct {
 	client             int
 	value              string
@@ -77,7 +80,8 @@ func (c *readChecker) Watch(r *sim.Record) {
 
 // checkGet checks a get that returned value at time t.
 func (c *readChecker) checkGet(o *op, value string, t sim.Time) {
-	// Every key begins with the empty value, written before time itself.
+	// Find the puts that could have written the value. Every key starts out empty, which counts as a put before time
+	// 0.
 	sources := []*put{{client: -1, invoked: -1, visibleAt: -1}}
 	if value != "" {
 		sources = nil
@@ -87,17 +91,21 @@ func (c *readChecker) checkGet(o *op, value string, t sim.Time) {
 			sources = append(sources, p)
 		}
 	}
+
+	// The read is fresh if at least one of these puts may still have been current.
 	var newer *put
 	for _, p := range sources {
 		later := c.findOverwrite(o, p)
 		if later == nil {
 			if len(sources) == 1 && p.client >= 0 {
-				p.visibleAt = min(p.visibleAt, t) // this put has been seen
+				// Only this put can have written the value, so it took effect by now.
+				p.visibleAt = min(p.visibleAt, t)
 			}
 			return
 		}
 		newer = later
 	}
+
 	if c.reported {
 		return
 	}
@@ -110,7 +118,7 @@ func (c *readChecker) checkGet(o *op, value string, t sim.Time) {
 		Name: string(FreshReads)})
 }
 
-// findOverwrite returns a put that surely happened after p and before o, or nil.
+// findOverwrite returns a put that certainly took effect after p and before the get o started, or nil.
 func (c *readChecker) findOverwrite(o *op, p *put) *put {
 	for _, w := range c.puts[o.key] {
 		if p.visibleAt < w.invoked && w.visibleAt < o.invoked {
@@ -120,14 +128,14 @@ func (c *readChecker) findOverwrite(o *op, p *put) *put {
 	return nil
 }
 
-// workKeys contains the keys that clients use when they work alone. workStream is the stream of
-// their random numbers.
+// workKeys lists the keys of the random puts and gets that the action "work" starts.
 var workKeys = [...]string{"x", "y"}
 
+// workStream is the number of the sim.RNG stream from which the action "work" draws its operations.
 const workStream = 3
 
-// startWork makes a client repeat random puts and gets, with a pause between them. A pause of 0 ends
-// that.
+// startWork executes the action "work": client c repeats random puts and gets, and waits for the duration every in
+// between. Each call cancels the client's previous loop, and a duration of 0 starts no new one.
 func (s *Session) startWork(c int, every sim.Time) {
 	s.workGeneration[c]++
 	if every > 0 {
@@ -135,23 +143,28 @@ func (s *Session) startWork(c int, every sim.Time) {
 	}
 }
 
-// continueWork starts the client's next operation, unless startWork was called again.
+// continueWork starts the client's next random operation, unless a later call of startWork canceled this loop.
 func (s *Session) continueWork(c, generation int, every sim.Time) {
 	if s.workGeneration[c] != generation {
 		return
 	}
+
 	again := func() { s.cluster.At(s.cluster.Now()+every, func() { s.continueWork(c, generation, every) }) }
 	verb := "get"
 	arg := workKeys[s.rng.N(int64(len(workKeys)))]
 	if s.rng.Chance(0.5) {
+		// The value, such as "c1.7", includes the operation's ID and so is unique.
 		verb, arg = "put", arg+" "+strings.ToLower(s.script.nameOf(c))+"."+strconv.FormatUint(s.lastOp+1, 10)
 	}
+
 	if !s.invoke(c, verb, arg, -1, again) {
-		again() // the client is still busy with an operation of the learner
+		// The client is busy with another operation, such as one that the learner started.
+		again()
 	}
 }
 
-// startOperation makes a client start an operation. nodes has the client, and may have the server to ask first.
+// startOperation executes the action "client". nodes[0] is the client, and the optional nodes[1] is the server to
+// contact first.
 func (s *Session) startOperation(nodes []int, a action.Action) error {
 	firstServer := -1
 	if len(nodes) > 1 {

@@ -7,31 +7,32 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// safetyChecker checks the properties of Figure 3 in the paper, and that servers vote once per term. It
-// needs servers that show their whole state. It reports each property once, because other
-// violations usually follow from the first one.
+// A safetyChecker watches the simulator's records. It checks the properties in Figure 3 of the Raft paper, and that
+// each server votes at most once per term. The servers must report their full status and every change to their logs.
+// Each property is reported only once, because later violations usually follow from the first one.
 type safetyChecker struct {
 	servers []serverState
-	leaders map[uint64]int // who led in a term
-	votes   map[ballot]int
+	leaders map[uint64]int           // the leader of each term
+	votes   map[ballot]int           // the candidate that each server voted for in each term
 	entries map[position]loggedEntry // every entry ever seen in a log
-	// committed holds, from index 1 on, the entries that were committed, with
-	// the greatest term seen by then.
+	// committed lists the entries that any server committed. committed[0] has log index 1.
 	committed []committedEntry
-	applied   map[uint64]appliedEntry
-	maxTerm   uint64
+	applied   map[uint64]appliedEntry // the first entry that any server applied at each index
+	maxTerm   uint64                  // the highest term that any server reported
 
 	reported map[check.Property]bool
-	pending  []sim.Record
+	pending  []sim.Record // violations that takeViolations has not returned yet
 }
 
+// serverState is the checker's copy of one server's state.
 type serverState struct {
 	role   sim.Role
 	term   uint64
 	commit uint64
-	log    []entry // log[0] has index 1, also when a snapshot has replaced it
-	// overwrittenIndex is the index at which a leader has changed its own log in the
-	// current step, or 0. The server may have stepped down since.
+	log    []entry // log[0] has index 1; entries that a snapshot replaced are kept
+	// overwrittenIndex is the first index at which the server, while known as leader, replaced or deleted an entry in
+	// its current step, or 0. That is not yet a violation: a leader that steps down and truncates its log in one step
+	// reports the log change before its new role.
 	overwrittenIndex uint64
 }
 
@@ -40,6 +41,7 @@ type entry struct {
 	data []byte
 }
 
+// A ballot identifies one server's vote in one term.
 type ballot struct {
 	node int
 	term uint64
@@ -47,12 +49,16 @@ type ballot struct {
 
 type position struct{ index, term uint64 }
 
+// A loggedEntry is the first entry seen with a given index and term. By Log Matching, all entries with that index and
+// term must have the same data, and follow an entry of the same term.
 type loggedEntry struct {
-	node     int
+	node     int // the server that wrote the entry first
 	prevTerm uint64
 	data     []byte
 }
 
+// A committedEntry contains the term of a committed entry, and the cluster's highest term at the time of the commit.
+// Every leader of a term above maxTerm must have the entry.
 type committedEntry struct {
 	term, maxTerm uint64
 }
@@ -74,6 +80,7 @@ func (c *safetyChecker) takeViolations() []sim.Record {
 	return violations
 }
 
+// report queues a violation of p by node, unless p was reported before. peer is the other server involved, or -1.
 func (c *safetyChecker) report(p check.Property, node, peer int, index, term uint64) {
 	if c.reported[p] {
 		return
@@ -88,11 +95,13 @@ func (c *safetyChecker) Watch(r *sim.Record) {
 	if r.Node < 0 || r.Node >= len(c.servers) {
 		return
 	}
+
 	s := &c.servers[r.Node]
 	switch r.Kind {
 	case sim.RecBoot:
 		*s = serverState{}
 	case sim.RecTick, sim.RecReceive, sim.RecRequest:
+		// A new event begins, so the server's previous step is complete.
 		c.checkAppendOnly(r.Node, s)
 	case sim.RecLogWrite:
 		c.onLogWrite(r, s)
@@ -107,7 +116,7 @@ func (c *safetyChecker) Watch(r *sim.Record) {
 	}
 }
 
-// checkAppendOnly checks at the end of a step whether a leader has changed entries in its log.
+// checkAppendOnly reports a violation if a leader overwrote its own entries in its last step and is still leader.
 func (c *safetyChecker) checkAppendOnly(node int, s *serverState) {
 	if s.overwrittenIndex > 0 && s.role == sim.Leader {
 		c.report(check.LeaderAppendOnly, node, -1, s.overwrittenIndex, s.term)
@@ -115,17 +124,20 @@ func (c *safetyChecker) checkAppendOnly(node int, s *serverState) {
 	s.overwrittenIndex = 0
 }
 
+// onLogWrite replaces the log from r.Index on with r.Entries, and checks Log Matching.
 func (c *safetyChecker) onLogWrite(r *sim.Record, s *serverState) {
 	n := int(r.Index) - 1
 	if n < 0 || n > len(s.log) {
 		return
 	}
+
 	for i, e := range s.log[n:] {
 		if s.role == sim.Leader && (i >= len(r.Entries) || r.Entries[i].Term != e.term) {
 			s.overwrittenIndex = r.Index + uint64(i)
 			break
 		}
 	}
+
 	s.log = s.log[:n]
 	for i, e := range r.Entries {
 		prev := uint64(0)
@@ -142,13 +154,15 @@ func (c *safetyChecker) onLogWrite(r *sim.Record, s *serverState) {
 	}
 }
 
-// onLogCompact handles a snapshot. It keeps the entries that the snapshot covers. If the server never
-// had them, it uses the committed ones.
+// onLogCompact handles a snapshot up to r.Index. If the server's log contains the snapshot's last entry, the checker's
+// copy stays as it is. Otherwise the snapshot came from the leader or from disk, and the copy is rebuilt from the
+// committed entries.
 func (c *safetyChecker) onLogCompact(r *sim.Record, s *serverState) {
 	n := int(r.Index)
 	if n <= len(s.log) && s.log[n-1].term == r.Term {
 		return
 	}
+
 	s.log = make([]entry, n)
 	for i := range s.log {
 		if i < len(c.committed) {
@@ -158,6 +172,7 @@ func (c *safetyChecker) onLogCompact(r *sim.Record, s *serverState) {
 	}
 }
 
+// onStatus checks the vote, role and commit index that a server reports.
 func (c *safetyChecker) onStatus(r *sim.Record, s *serverState) {
 	st := r.Status
 	becameLeader := st.Role == sim.Leader && (s.role != sim.Leader || s.term != st.Term)
@@ -167,6 +182,7 @@ func (c *safetyChecker) onStatus(r *sim.Record, s *serverState) {
 	s.role = st.Role
 	s.term = st.Term
 	c.maxTerm = max(c.maxTerm, st.Term)
+
 	if st.Vote >= 0 {
 		b := ballot{r.Node, st.Term}
 		if before, ok := c.votes[b]; !ok {
@@ -175,10 +191,13 @@ func (c *safetyChecker) onStatus(r *sim.Record, s *serverState) {
 			c.report(check.VoteOnce, r.Node, st.Vote, 0, st.Term)
 		}
 	}
+
 	if becameLeader {
 		c.checkNewLeader(r.Node, s)
 	}
-	// The commit index is volatile; only what is new counts.
+
+	// Compare the entries that this server newly committed with those committed before. The commit index is volatile,
+	// so a restarted server commits its entries again.
 	for i := s.commit + 1; i <= st.Commit && i <= uint64(len(s.log)); i++ {
 		e := s.log[i-1]
 		switch {
@@ -198,6 +217,7 @@ func (c *safetyChecker) checkNewLeader(node int, s *serverState) {
 		c.report(check.ElectionSafety, node, other, 0, s.term)
 	}
 	c.leaders[s.term] = node
+
 	for i, f := range c.committed {
 		if f.maxTerm >= s.term {
 			continue
@@ -209,6 +229,7 @@ func (c *safetyChecker) checkNewLeader(node int, s *serverState) {
 	}
 }
 
+// onApply checks that all servers apply the same command at each index.
 func (c *safetyChecker) onApply(r *sim.Record) {
 	if a, ok := c.applied[r.Index]; !ok {
 		c.applied[r.Index] = appliedEntry{r.Node, r.Data}

@@ -9,21 +9,21 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A script, version 1, has these lines:
+// scriptHead is the first line of a script. The text format, version 1, has these lines:
 //
 //	raftlab-cluster 1
 //	kind raft|lock|decider
 //	servers N
 //	clients N
 //	seed N
-//	exact                        (optional)
+//	exact                        (optional) servers start and timers fire exactly on time
 //	fromZero                     (optional) the first server is S0, not S1
-//	set NAME VALUE...            the configuration at the start
-//	load CLIENT OP MS [VALUE]    this client repeats OP
-//	at NS ACTION...              in order
-//	until NS                     (optional) end of the run
+//	set NAME VALUE...            an initial setting
+//	load CLIENT OP MS [VALUE]    the client repeats OP, and waits MS milliseconds in between
+//	at NS ACTION...              an action at a virtual time in ns; times must not decrease
+//	until NS                     (optional) the end of the run
 //
-// Actions and names are those of labs/lessons/FORMAT.md, section 4.
+// Section 4 of labs/lessons/FORMAT.md lists the actions and the names of nodes.
 const scriptHead = "raftlab-cluster 1"
 
 // Engine is the version of the simulation. It must change whenever an existing script may give a
@@ -32,19 +32,20 @@ const Engine = "4"
 
 // Script describes a session and all actions in it.
 type Script struct {
-	Kind             string
+	Kind             string // toys.KindRaft, toys.KindLock or toys.KindDecider
 	Servers, Clients int
 	Seed             uint64
-	Exact            bool
-	Set              [][]string // words of each line
+	Exact            bool       // servers start and timers fire exactly on time
+	Set              [][]string // the initial settings, such as {"electionMs", "150", "300"}
 	Load             []Load
 	Actions          []Action
-	Until            sim.Time
-	// FromZero numbers the servers from S0, as a student's code does. Links of earlier releases count from S1.
+	Until            sim.Time // the end of the run; 0 ends it after the last action
+	// FromZero numbers the servers from S0, like rf.me in a student's code. The default is S1, because links of
+	// earlier releases use those names in their actions, and in messages that their hash covers.
 	FromZero bool
 }
 
-// nameOf returns the fixed name of a node.
+// nameOf returns the name of node n, such as S2 or C1. Clients are always numbered from C1.
 func (s *Script) nameOf(n int) string {
 	switch {
 	case n >= s.Servers:
@@ -67,10 +68,10 @@ type Load struct {
 // Action is an action at a virtual time.
 type Action struct {
 	At   sim.Time
-	Line string
+	Line string // for example "crash S1"
 }
 
-// Limits for scripts, so that they don't overload a page.
+// Limits that keep a script from overloading the browser.
 const (
 	maxServers = 9
 	maxClients = 3
@@ -78,7 +79,7 @@ const (
 	maxUntil   = 24 * 3600 * sim.Second
 )
 
-// ParseScript parses and checks a script. The page, command replay and the Worker that stores
+// ParseScript parses and validates a script. The website, command replay and the Cloudflare Worker that stores shared
 // runs all use it.
 func ParseScript(text string) (*Script, error) {
 	lines := strings.Split(strings.TrimRight(text, "\n"), "\n")
@@ -89,6 +90,7 @@ func ParseScript(text string) (*Script, error) {
 		}
 		return nil, errors.New("script: line 1: expected " + scriptHead)
 	}
+
 	s := &Script{Kind: "raft", Servers: 5, Seed: 1}
 	for i, line := range lines[1:] {
 		err := checkText(line)
@@ -99,6 +101,7 @@ func ParseScript(text string) (*Script, error) {
 			return nil, fmt.Errorf("script: line %d: %w", i+2, err)
 		}
 	}
+
 	if s.Kind != "raft" && s.Kind != "lock" && s.Kind != "decider" {
 		return nil, fmt.Errorf("script: kind %q: expected raft, lock or decider", s.Kind)
 	}
@@ -161,6 +164,7 @@ func (s *Script) parseLine(line string) error {
 	return nil
 }
 
+// parseNumber stores the integer in text in *to. It returns an error unless the integer is in [lo, hi].
 func parseNumber(text string, lo, hi int, to *int) error {
 	n, err := strconv.Atoi(text)
 	if err != nil || n < lo || n > hi {
@@ -182,6 +186,7 @@ func parseTime(text string) (sim.Time, error) {
 func (s *Script) String() string {
 	var b strings.Builder
 	line := func(words ...string) { b.WriteString(strings.Join(words, " ") + "\n") }
+
 	line(scriptHead)
 	line("kind", s.Kind)
 	line("servers", strconv.Itoa(s.Servers))
@@ -193,6 +198,7 @@ func (s *Script) String() string {
 	if s.FromZero {
 		line("fromZero")
 	}
+
 	for _, w := range s.Set {
 		line("set", strings.Join(w, " "))
 	}
@@ -203,6 +209,7 @@ func (s *Script) String() string {
 		}
 		line(words...)
 	}
+
 	for _, a := range s.Actions {
 		line("at", strconv.FormatInt(int64(a.At), 10), a.Line)
 	}

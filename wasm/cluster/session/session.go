@@ -10,31 +10,33 @@ import (
 	"github.com/raftlab/raftlab/labs/lessons/toys"
 )
 
-// ErrNobody is returned if a name in an action, such as leader or follower1, currently stands for
-// no node. The action was not executed, and can be tried again later.
+// ErrNobody is returned if an action names a role, such as leader or follower1, that no server currently has. The
+// action was not executed, and can be retried later.
 var ErrNobody = errors.New("nobody")
 
-// Session is a live cluster.
+// A Session is a running simulated cluster, together with the script that reproduces it. Node IDs start at 0 with the
+// servers, and the clients follow.
 type Session struct {
-	script   *Script
+	script   *Script // the setup and the actions executed so far
 	cluster  *sim.Cluster
-	settings toys.Settings
-	link     sim.Link // of pairs of servers; clients' links lose nothing
+	settings toys.Settings // shared with all nodes, which hold a pointer to it
+	link     sim.Link      // the latency of all links, and the loss rate of links between servers
 
-	hasher         *sim.Recorder // hashes the run
-	recent         *sim.Recorder // keeps the records since the last Take
-	safety         *safetyChecker
-	reads          *readChecker
-	busy           map[int]bool // clients whose operation has not returned
-	workGeneration map[int]int  // how often a client was told to work by itself, or to stop
-	rng            *sim.RNG     // what clients that work by themselves do
-	lastOp         uint64
-	servers        []sim.Server // those that run, by node
+	hasher *sim.Recorder // hashes the run
+	recent *sim.Recorder // keeps the records since the last Take
+	safety *safetyChecker
+	reads  *readChecker
+
+	busy           map[int]bool // by node ID: whether the client has an operation in progress
+	workGeneration map[int]int  // by node ID: the number of calls of startWork for the client
+	rng            *sim.RNG     // chooses the random operations of the action "work"
+	lastOp         uint64       // the ID of the latest client operation
+	servers        []sim.Server // by node ID, including clients; nil while the node is down
 }
 
-// New creates the cluster of a script and runs it until Until, or past the last action if that is
-// later. It returns an error if the script takes more than maxReplaySteps steps, because a shared link
-// must not keep a page busy for minutes.
+// New creates the cluster of a script, and runs it up to script.Until or the last action, whichever is later. It
+// returns an error if that takes more than maxReplaySteps, because a shared link must not keep a browser busy for
+// minutes.
 func New(script *Script) (*Session, error) {
 	s := &Session{
 		script: &Script{Kind: script.Kind, Servers: script.Servers, Clients: script.Clients,
@@ -44,6 +46,7 @@ func New(script *Script) (*Session, error) {
 		workGeneration: map[int]int{}, rng: sim.NewRNG(script.Seed, workStream),
 		servers: make([]sim.Server, script.Servers+script.Clients),
 	}
+
 	s.settings.FromZero = script.FromZero
 	for _, w := range script.Set {
 		if err := s.changeSetting(w); err != nil {
@@ -53,6 +56,7 @@ func New(script *Script) (*Session, error) {
 	if err := s.validateSettings(); err != nil {
 		return nil, err
 	}
+
 	s.safety, s.reads = newSafetyChecker(script.Servers), newReadChecker(script.Servers)
 	s.cluster = sim.New(sim.Config{
 		Servers: script.Servers, Clients: script.Clients, Seed: script.Seed, Exact: script.Exact,
@@ -65,6 +69,7 @@ func New(script *Script) (*Session, error) {
 		}
 	}
 	s.cluster.BootAll()
+
 	left := maxReplaySteps
 	for _, a := range script.Actions {
 		if err := s.replay(a.At, &left, script); err != nil {
@@ -81,11 +86,12 @@ func New(script *Script) (*Session, error) {
 	return s, nil
 }
 
-// maxReplaySteps limits the steps of the simulation that a script may take. They take about ten seconds
-// in a page, and cover hours of virtual time.
+// maxReplaySteps limits the number of simulation steps in New. That many steps take about ten seconds in a browser,
+// and cover hours of virtual time.
 const maxReplaySteps = 3_000_000
 
-// replay runs until the virtual time t, with at most left steps.
+// replay runs the cluster up to virtual time t, and deducts the steps from *stepsLeft. If the steps run out, it closes
+// the session and returns an error.
 func (s *Session) replay(t sim.Time, stepsLeft *int, script *Script) error {
 	exhausted := false
 	s.Advance(t, func() bool {
@@ -96,6 +102,7 @@ func (s *Session) replay(t sim.Time, stepsLeft *int, script *Script) error {
 	if !exhausted {
 		return nil
 	}
+
 	end := script.Until
 	if n := len(script.Actions); n > 0 {
 		end = max(end, script.Actions[n-1].At)
@@ -106,8 +113,9 @@ func (s *Session) replay(t sim.Time, stepsLeft *int, script *Script) error {
 		time.Duration(end).Round(time.Second), maxReplaySteps, time.Duration(at).Round(time.Second))
 }
 
-// hashFilter passes those records to the recorder that a run's hash covers. Notes about a store's
-// values follow from the others, and links from before there were such notes must stay valid.
+// hashFilter forwards the records that a run's hash covers: all except the notes that display a server's key/value
+// store. These notes follow from the other records. Links shared by early releases contain hashes without them, and
+// must stay valid.
 type hashFilter struct{ *sim.Recorder }
 
 func (h hashFilter) Watch(r *sim.Record) {
@@ -116,7 +124,8 @@ func (h hashFilter) Watch(r *sim.Record) {
 	}
 }
 
-// recentWatcher passes records to the current recorder, which Take replaces.
+// recentWatcher forwards records to Session.recent. The cluster can't use that recorder directly, because Take
+// replaces it.
 type recentWatcher struct{ s *Session }
 
 func (w recentWatcher) Watch(r *sim.Record) { w.s.recent.Watch(r) }
@@ -124,7 +133,7 @@ func (w recentWatcher) Watch(r *sim.Record) { w.s.recent.Watch(r) }
 // Close releases the cluster.
 func (s *Session) Close() { s.cluster.Close() }
 
-// trackServers remembers the servers that a factory makes for as long as they run.
+// trackServers wraps factory so that s.servers contains each node for as long as it runs.
 func (s *Session) trackServers(factory sim.Factory) sim.Factory {
 	return func(node, life int, seed uint64) sim.Server {
 		s.servers[node] = factory(node, life, seed)
@@ -132,6 +141,7 @@ func (s *Session) trackServers(factory sim.Factory) sim.Factory {
 	}
 }
 
+// A trackedServer calls onClose when the simulator closes the server, for example in a crash.
 type trackedServer struct {
 	sim.Server
 	onClose func()
@@ -142,7 +152,7 @@ func (r trackedServer) Close() {
 	r.Server.Close()
 }
 
-// States returns the states of the servers, nil for those that are down.
+// States returns the state of each server. The element of a server that is down is nil.
 func (s *Session) States() []*toys.State {
 	states := make([]*toys.State, s.script.Servers)
 	for i := range states {
@@ -167,12 +177,12 @@ func (s *Session) Script() string {
 // Hash returns the hash of the run so far.
 func (s *Session) Hash() string { return s.hasher.Hash().String() }
 
-// stopCheckInterval is the number of steps after which Advance calls stop.
+// stopCheckInterval is the number of simulation steps between two calls of the stop function in Advance.
 const stopCheckInterval = 64
 
-// Advance runs the cluster up to and including the virtual time t. It returns earlier if stop,
-// which it calls from time to time, returns true. It always finishes the current instant, so that
-// the next action comes after everything that happens at Now.
+// Advance runs the cluster up to and including virtual time t. If stop is not nil, Advance calls it periodically, and
+// returns early when it returns true. Advance always handles all events that are due at Now, so that a replay puts the
+// next action at the same position among the events.
 func (s *Session) Advance(t sim.Time, stop func() bool) {
 	for n := 1; s.cluster.Next() <= t; n++ {
 		s.cluster.Step()
@@ -182,10 +192,11 @@ func (s *Session) Advance(t sim.Time, stop func() bool) {
 			return
 		}
 	}
-	s.cluster.RunUntil(t) // nothing happens any more: only the clock moves
+	// No events are left up to t, so this only moves the clock.
+	s.cluster.RunUntil(t)
 }
 
-// Step runs the cluster to the end of the next instant at which something happens.
+// Step advances to the time of the next event, and handles all events that are due at that time.
 func (s *Session) Step() {
 	if s.cluster.Next() == sim.Never {
 		return
@@ -195,6 +206,7 @@ func (s *Session) Step() {
 	s.finishInstant()
 }
 
+// finishInstant handles the remaining events that are due at the current virtual time.
 func (s *Session) finishInstant() {
 	for s.cluster.Next() <= s.cluster.Now() {
 		s.cluster.Step()
@@ -212,8 +224,8 @@ func (s *Session) emitViolations() {
 	}
 }
 
-// Take returns the records since the last Take in the format of traces. The time of the first one
-// is relative to 0.
+// Take returns the records since the last Take, encoded as in a trace file, or nil if there are none. The encoding
+// stores time differences, and the first record's time is relative to 0.
 func (s *Session) Take() []byte {
 	if s.recent.Records() == 0 {
 		return nil
@@ -223,8 +235,7 @@ func (s *Session) Take() []byte {
 	return b
 }
 
-// Flights returns the messages on their way, each as two numbers: the ID and the time of arrival
-// in ns.
+// Flights returns the messages in flight. Each message is two consecutive numbers: its ID and its arrival time in ns.
 func (s *Session) Flights() []float64 {
 	var list []float64
 	for _, f := range s.cluster.InFlight() {
@@ -233,12 +244,13 @@ func (s *Session) Flights() []float64 {
 	return list
 }
 
-// startLoad starts an operation that a client repeats.
+// startLoad makes a client repeat the operation in l, starting at virtual time 100 ms.
 func (s *Session) startLoad(l Load) error {
 	client, err := s.resolve(l.Client)
 	if err != nil || client < s.script.Servers {
 		return errors.New("script: load " + l.Client + ": expected a client")
 	}
+
 	var again func()
 	again = func() {
 		if !s.invoke(client, l.Op, l.Value, -1, func() { s.cluster.At(s.cluster.Now()+l.Every, again) }) {
@@ -249,11 +261,13 @@ func (s *Session) startLoad(l Load) error {
 	return nil
 }
 
-// invoke starts an operation of a client. It returns false if the client is down or busy.
+// invoke starts a client operation, and returns false if the client is down or busy. firstServer is the server to
+// contact first, or -1 to let the client choose. If done is not nil, it is called when the operation returns.
 func (s *Session) invoke(client int, op, arg string, firstServer int, done func()) bool {
 	if s.busy[client] || !s.cluster.Up(client) {
 		return false
 	}
+
 	s.lastOp++
 	id := s.lastOp
 	s.busy[client] = true
@@ -268,7 +282,8 @@ func (s *Session) invoke(client int, op, arg string, firstServer int, done func(
 	return true
 }
 
-// Trace returns the run as a trace file with the hash of the run. It must be called before Take.
+// Trace returns the run as a trace file whose hash equals Hash. It must be called before the first Take, which
+// discards records.
 func (s *Session) Trace() []byte {
 	var b bytes.Buffer
 	head := sim.Header{Engine: Engine, Lab: s.script.Kind, Seed: s.script.Seed, Servers: s.script.Servers,
@@ -276,9 +291,11 @@ func (s *Session) Trace() []byte {
 	write := func(r *sim.Recorder) {
 		b.Reset()
 		if err := r.WriteTrace(&b, head); err != nil {
-			panic(err) // a Recorder that keeps, and a Buffer: neither fails
+			panic(err) // can't happen: the recorder keeps its records, and a Buffer accepts all writes
 		}
 	}
+
+	// A recorder keeps its records encoded. Decode them, and record again only those that the hash covers.
 	write(s.recent)
 	all, err := sim.DecodeTrace(b.Bytes())
 	if err != nil {

@@ -17,6 +17,7 @@ clients 1
 seed 7
 `
 
+// run executes a script and returns its session.
 func run(t *testing.T, text string) *session.Session {
 	t.Helper()
 	script, err := session.ParseScript(text)
@@ -31,6 +32,7 @@ func run(t *testing.T, text string) *session.Session {
 	return s
 }
 
+// act executes actions, and runs the cluster for 300 ms of virtual time after each one.
 func act(t *testing.T, s *session.Session, lines ...string) {
 	t.Helper()
 	for _, line := range lines {
@@ -41,7 +43,7 @@ func act(t *testing.T, s *session.Session, lines ...string) {
 	}
 }
 
-// firstViolation returns the first property on the trace that broke, or "".
+// firstViolation returns the name of the first violated property in the session's trace, or "".
 func firstViolation(t *testing.T, s *session.Session) string {
 	t.Helper()
 	tr, err := sim.DecodeTrace(s.Trace())
@@ -64,6 +66,7 @@ func TestScriptReplaysToTheSameHash(t *testing.T) {
 		"client C1 put - x 1", "set electionMs 200 400", "set heartbeatMs 70", "timeOut follower2", "healAll",
 		"set loss 0.1",
 		"cut all leader", "heal all leader", "set preVote false")
+
 	again := run(t, s.Script())
 	if s.Hash() != again.Hash() {
 		t.Errorf("run %s, replayed %s\n%s", s.Hash(), again.Hash(), s.Script())
@@ -73,6 +76,7 @@ func TestScriptReplaysToTheSameHash(t *testing.T) {
 	}
 }
 
+// Running a prefix of the script must reproduce the earlier state. The website goes back in time this way.
 func TestBackIsByExecution(t *testing.T) {
 	a := run(t, fiveServers)
 	a.Advance(3*sim.Second, nil)
@@ -80,6 +84,7 @@ func TestBackIsByExecution(t *testing.T) {
 	at, hash := a.Now(), a.Hash()
 	a.Advance(at+1, nil)
 	act(t, a, "crash leader")
+
 	script, err := session.ParseScript(a.Script())
 	if err != nil {
 		t.Fatal(err)
@@ -113,8 +118,8 @@ func TestTakeGivesEveryRecordOnce(t *testing.T) {
 	}
 }
 
-// Without randomness in the timeouts, servers that boot together split the vote
-// again and again (section 9.3).
+// Without randomized timeouts, servers that boot together split the vote again and again (section 9.3 of the Raft
+// paper).
 func TestFixedTimeoutsSplitTheVote(t *testing.T) {
 	s := run(t, strings.Replace(fiveServers, "clients 1",
 		"clients 0\nexact\nset randomTimeouts false\nset preVote false\nset latencyMs 10 10", 1))
@@ -159,6 +164,7 @@ func TestKVClientFindsTheLeader(t *testing.T) {
 	}
 }
 
+// clientResults returns the results of the completed client operations in order, such as "[ok 5 5]".
 func clientResults(t *testing.T, s *session.Session) string {
 	t.Helper()
 	tr, err := sim.DecodeTrace(s.Trace())
@@ -182,8 +188,8 @@ seed 7
 set checkQuorum false
 `
 
-// The lock of two servers that both split, on three servers of the core: one
-// client at most holds it, and a cut or a crash stops nobody in the majority.
+// A lock replicated with Raft on three servers has at most one holder, and stays available to the majority during a
+// partition or a crash. The two-server lock in TestLock can't do both.
 func TestLockOnThreeServers(t *testing.T) {
 	s := run(t, threeServers)
 	s.Advance(2*sim.Second, nil)
@@ -192,6 +198,7 @@ func TestLockOnThreeServers(t *testing.T) {
 	if got, want := clientResults(t, s), "[granted]"; got != want {
 		t.Fatalf("in the partition: got %s, want %s", got, want)
 	}
+
 	act(t, s, "healAll")
 	s.Advance(s.Now()+2*sim.Second, nil)
 	act(t, s, "client C2 unlock -")
@@ -203,10 +210,10 @@ func TestLockOnThreeServers(t *testing.T) {
 	}
 }
 
-// An old leader in the minority must not answer reads by itself (section 8).
+// A deposed leader in a minority partition must not answer reads from its own state (section 8 of the Raft paper).
 func TestReadsOfAnOldLeader(t *testing.T) {
 	for _, c := range []struct{ reads, want, broken string }{
-		{"log", "[ok ok]", ""}, // C1 waits
+		{"log", "[ok ok]", ""}, // C1's get blocks until the partition heals
 		{"index", "[ok ok]", ""},
 		{"leader", "[ok ok 1]", string(session.FreshReads)},
 		{"any", "[ok ok 1]", string(session.FreshReads)},
@@ -227,6 +234,7 @@ func TestReadsOfAnOldLeader(t *testing.T) {
 		if got := firstViolation(t, s); got != c.broken {
 			t.Errorf("%s: broke %q, want %q", c.reads, got, c.broken)
 		}
+
 		act(t, s, "healAll")
 		s.Advance(s.Now()+3*sim.Second, nil)
 		if got := clientResults(t, s); c.broken == "" && got != "[ok ok 2]" {
@@ -235,13 +243,15 @@ func TestReadsOfAnOldLeader(t *testing.T) {
 	}
 }
 
-// A read by index puts no entry into the log, but for the first of a term.
+// ReadIndex adds no entries to the log. The exception is the first read, because the leader must first commit an entry
+// of its own term.
 func TestReadIndexWritesNothing(t *testing.T) {
 	s := run(t, threeServers+"set reads index\n")
 	s.Advance(2*sim.Second, nil)
 	for range 6 {
 		act(t, s, "client C1 get - x")
 	}
+
 	tr, err := sim.DecodeTrace(s.Trace())
 	if err != nil {
 		t.Fatal(err)
@@ -260,8 +270,8 @@ func TestReadIndexWritesNothing(t *testing.T) {
 	}
 }
 
-// Clients that work by themselves under loss and crashes read nothing stale
-// from servers that answer by the log or by index; the same shift replays.
+// Clients run random operations under message loss and crashes. Reads through the log or through ReadIndex must never
+// be stale, and the run must replay to the same hash.
 func TestClientsAtWork(t *testing.T) {
 	for _, reads := range []string{"log", "index"} {
 		s := run(t, threeServers+"set loss 0.2\nset reads "+reads+"\n")
@@ -269,6 +279,7 @@ func TestClientsAtWork(t *testing.T) {
 		act(t, s, "work C1 20", "work C2 30")
 		for range 6 {
 			for _, line := range []string{"crash leader", "restart down1", "timeOut follower1"} {
+				// With a fifth of the messages lost, there may be no leader right now. Retry until the role exists.
 				for {
 					_, err := s.Act(line)
 					s.Advance(s.Now()+300*sim.Millisecond, nil)
@@ -276,13 +287,14 @@ func TestClientsAtWork(t *testing.T) {
 						if err != nil {
 							t.Fatal(err)
 						}
-						break // else there is no leader or follower just now: a fifth of the messages is lost
+						break
 					}
 				}
 			}
 			s.Advance(s.Now()+sim.Second, nil)
 		}
 		act(t, s, "work C1 0")
+
 		if got := firstViolation(t, s); got != "" {
 			t.Errorf("%s: broke %q", reads, got)
 		}
@@ -312,8 +324,8 @@ func TestFreshReadsIsSure(t *testing.T) {
 
 func TestLock(t *testing.T) {
 	for policy, want := range map[string]string{
-		"waitForBoth": "[granted refused released]",                 // nobody gets it in a partition
-		"goOnAlone":   "[granted refused released granted granted]", // both do
+		"waitForBoth": "[granted refused released]",                 // during the partition, neither client gets the lock
+		"goOnAlone":   "[granted refused released granted granted]", // during the partition, both clients get the lock
 	} {
 		s := run(t, "raftlab-cluster 1\nkind lock\nservers 2\nclients 2\nseed 3\nset policy "+policy+"\n")
 		s.Advance(100*sim.Millisecond, nil)
@@ -341,6 +353,7 @@ func TestDecider(t *testing.T) {
 		if alive < 5 {
 			t.Fatalf("%s: %d operations in 3 s", variant.name, alive)
 		}
+
 		if variant.name == "vmft" {
 			act(t, s, "crash S2")
 			s.Advance(s.Now()+5*sim.Second, nil)
@@ -349,6 +362,7 @@ func TestDecider(t *testing.T) {
 			}
 			continue
 		}
+
 		act(t, s, "crash S1")
 		s.Advance(s.Now()+4*sim.Second, nil)
 		dead := count()
@@ -356,6 +370,7 @@ func TestDecider(t *testing.T) {
 		if count() != dead {
 			t.Errorf("%s: goes on without the decider", variant.name)
 		}
+
 		act(t, s, "restart S1")
 		s.Advance(s.Now()+2*sim.Second, nil)
 		if count() < dead+3 {
@@ -378,6 +393,7 @@ func TestFromZeroOnlyRenames(t *testing.T) {
 		}
 		return b.String()
 	}
+
 	for _, script := range []string{
 		"load C1 get 100 x\nat 50000000 timeOut S3\nat 1000000000 partition S3/rest\n",
 		"kind decider\nset variant gfs\nload C1 read 150 1\nat 1000000000 crash S1\n",
@@ -389,6 +405,7 @@ func TestFromZeroOnlyRenames(t *testing.T) {
 			t.Errorf("the runs should differ exactly in the servers' names:\n%s", script)
 		}
 	}
+
 	for _, lines := range []string{"at 1 crash S0\n", "fromZero\nat 1 crash S5\n"} {
 		if _, err := session.ParseScript(fiveServers + lines); err == nil {
 			t.Errorf("%q names no server, but was accepted", lines)
@@ -420,12 +437,14 @@ func TestBadScripts(t *testing.T) {
 			t.Errorf("%q was taken", text)
 		}
 	}
+
+	// These scripts may parse, but then they must fail when they run.
 	for _, text := range []string{fiveServers + "at 5 crash leader\n", fiveServers + "at 5 set heartbeatMs 900\n",
 		fiveServers + "at 5 dropMessage 77\n",
 		fiveServers + "set reads never\n"} {
 		script, err := session.ParseScript(text)
 		if err != nil {
-			continue // found before it runs
+			continue // the parser already rejected the script
 		}
 		if _, err := session.New(script); err == nil {
 			t.Errorf("%q ran", text)
@@ -433,7 +452,7 @@ func TestBadScripts(t *testing.T) {
 	}
 }
 
-// What is done is kept in a form that is taken again, whatever the words were.
+// However an action was written, the line that Act stores in the script must parse again and reproduce the run.
 func TestDoneActionsAreTakenAgain(t *testing.T) {
 	s := run(t, fiveServers)
 	s.Advance(2*sim.Second, nil)
@@ -443,6 +462,7 @@ func TestDoneActionsAreTakenAgain(t *testing.T) {
 		"propose leader 2 v  w", "cut all C1", "heal C1 all", "delay S1 S2 1.5", "set electionMs 200 400"} {
 		act(t, s, line)
 	}
+
 	again, err := session.ParseScript(s.Script())
 	if err != nil {
 		t.Fatal(err)
@@ -457,8 +477,8 @@ func TestDoneActionsAreTakenAgain(t *testing.T) {
 	}
 }
 
-// A script that goes on for a day of the cluster's time is refused after a
-// bounded number of steps, with how far they lead; an hour opens.
+// A script that covers a day of virtual time exceeds the step limit, and the error states how far the run got. A
+// script that covers an hour still runs.
 func TestLongScriptIsRefused(t *testing.T) {
 	script, err := session.ParseScript(fiveServers + "until 86400000000000\n")
 	if err != nil {

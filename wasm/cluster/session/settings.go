@@ -1,5 +1,8 @@
 package session
 
+// This file parses and applies a cluster's settings, such as "electionMs 150 300". They come from a script's initial
+// "set" lines and from "set" actions during the run. Section 3 of labs/lessons/FORMAT.md explains each setting.
+
 import (
 	"errors"
 	"fmt"
@@ -13,10 +16,11 @@ import (
 	"github.com/raftlab/raftlab/labs/lessons/toys"
 )
 
-// executeSet changes a setting of the running cluster.
+// executeSet changes a setting of the running cluster. If it returns an error, the settings are unchanged.
 func (s *Session) executeSet(a action.Action) error {
 	old := s.settings
 	oldLink := s.link
+
 	leader := -1
 	if a.Name == "members" {
 		var err error
@@ -25,6 +29,7 @@ func (s *Session) executeSet(a action.Action) error {
 			return err // only a leader can change the members
 		}
 	}
+
 	err := s.changeSetting(settingWords(a))
 	if err == nil {
 		err = s.validateSettings()
@@ -34,6 +39,8 @@ func (s *Session) executeSet(a action.Action) error {
 		s.link = oldLink
 		return err
 	}
+
+	// Record the change in the trace, and notify the network or the servers that it affects.
 	s.cluster.Emit(sim.Record{Kind: sim.RecPhase, Node: -1, Peer: -1, Name: a.String()})
 	if s.link != oldLink {
 		s.applyLinks(true)
@@ -50,7 +57,7 @@ func (s *Session) executeSet(a action.Action) error {
 // settingWords returns the name and the values of a set action.
 func settingWords(a action.Action) []string { return append([]string{a.Name}, a.Args...) }
 
-// voters returns the number of servers that are members, or will be.
+// voters returns the number of voting servers that the settings ask for. The membership change may still be pending.
 func (s *Session) voters() int {
 	if s.settings.Members == 0 {
 		return s.script.Servers
@@ -58,8 +65,8 @@ func (s *Session) voters() int {
 	return s.settings.Members
 }
 
-// applyLinks applies the delay and the loss to the links. Only links between servers lose
-// messages.
+// applyLinks exempts the clients' links from message loss, because only links between servers lose messages. If all is
+// true, it first applies s.link to every link.
 func (s *Session) applyLinks(all bool) {
 	clean := s.link
 	clean.Loss = 0
@@ -74,6 +81,8 @@ func (s *Session) applyLinks(all bool) {
 	}
 }
 
+// validateSettings checks the constraints that involve several values, such as a heartbeat interval below the election
+// timeout.
 func (s *Session) validateSettings() error {
 	switch {
 	case s.settings.ElectionMin <= 0 || s.settings.ElectionMax < s.settings.ElectionMin:
@@ -86,16 +95,20 @@ func (s *Session) validateSettings() error {
 	return nil
 }
 
-// changeSetting changes a setting. w contains its name and its values.
+// changeSetting parses a setting into s.settings or s.link. words contains the setting's name, followed by its values.
+// After an error, the setting may have an invalid value.
 func (s *Session) changeSetting(words []string) error {
 	if len(words) < 2 {
 		return action.ErrTooFewWords
 	}
+
 	ms := func(i int) (time.Duration, error) {
 		if i >= len(words) {
 			return 0, action.ErrTooFewWords
 		}
-		if words[0] == "electionMs" && words[i] == "86400000" { // a day: servers time out only when they are told to
+		// Lessons use an election timeout of one day, so that only the action "timeOut" starts elections. That value
+		// exceeds the limit of ParseMillis.
+		if words[0] == "electionMs" && words[i] == "86400000" {
 			return 24 * time.Hour, nil
 		}
 		n, err := action.ParseMillis(words[i])
@@ -112,6 +125,7 @@ func (s *Session) changeSetting(words []string) error {
 		}
 		return nil
 	}
+
 	var err, err2 error
 	switch words[0] {
 	case "electionMs":

@@ -1,5 +1,7 @@
 package session
 
+// This file validates scripts and actions without running them.
+
 import (
 	"errors"
 	"fmt"
@@ -12,20 +14,22 @@ import (
 	"github.com/raftlab/raftlab/labs/lessons/toys"
 )
 
-// Limits for the texts in a script.
+// Limits on the size of a script.
 const (
-	maxLine = 4096 // bytes
-	maxSet  = 64   // lines of configuration at the start
-	maxLoad = 64   // repeated operations
+	maxLine = 4096 // bytes per line
+	maxSet  = 64   // the number of "set" lines
+	maxLoad = 64   // the number of "load" lines
 )
 
-// validate returns an error for what can never work, such as unknown actions, settings and names
-// of nodes. Other errors depend on the run, for example if there is no leader.
+// validate finds the errors that don't depend on the run, such as unknown actions, settings and node names. Other
+// errors, such as "crash leader" while there is no leader, appear only when the script runs.
 func (s *Script) validate() error {
 	if len(s.Set) > maxSet || len(s.Load) > maxLoad {
 		return fmt.Errorf("script: %d lines of set and %d of load, expected at most %d and %d",
 			len(s.Set), len(s.Load), maxSet, maxLoad)
 	}
+
+	// Try the settings on a throwaway session that has no cluster.
 	start := &Session{script: s, settings: toys.Default()}
 	for _, w := range s.Set {
 		if err := start.changeSetting(w); err != nil {
@@ -35,6 +39,7 @@ func (s *Script) validate() error {
 	if err := start.validateSettings(); err != nil {
 		return fmt.Errorf("script: %w", err)
 	}
+
 	for _, l := range s.Load {
 		if !s.hasName(l.Client) || !isClient(l.Client) {
 			return fmt.Errorf("script: load %s: expected a client", l.Client)
@@ -43,6 +48,7 @@ func (s *Script) validate() error {
 			return fmt.Errorf("script: load %s: %w", l.Client, err)
 		}
 	}
+
 	for _, a := range s.Actions {
 		if _, err := s.parseAction(a.Line); err != nil {
 			return fmt.Errorf("script: at %d %.60q: %w", a.At, a.Line, err)
@@ -57,6 +63,7 @@ func (s *Script) parseAction(line string) (action.Action, error) {
 	if err != nil {
 		return a, err
 	}
+
 	wildcard := "all"
 	if a.Verb == "partition" {
 		wildcard = "rest"
@@ -70,7 +77,7 @@ func (s *Script) parseAction(line string) (action.Action, error) {
 	return a, s.checkAction(a)
 }
 
-// checkAction checks what depends on the verb.
+// checkAction checks the constraints of individual verbs, for example that only a server can crash.
 func (s *Script) checkAction(a action.Action) error {
 	switch a.Verb {
 	case "crash", "restart", "timeOut", "propose":
@@ -82,6 +89,7 @@ func (s *Script) checkAction(a action.Action) error {
 			return fmt.Errorf("%s is not a client", a.Nodes[0])
 		}
 	}
+
 	switch {
 	case a.Effect == "reply":
 		return errors.New("crash: this cluster can crash only at save, send or apply")
@@ -94,7 +102,7 @@ func (s *Script) checkAction(a action.Action) error {
 	case a.Verb == "client":
 		return s.checkOperation(a.Name)
 	case a.Verb == "set":
-		// Two settings may be sane only together with what the run has set.
+		// Check only this one setting. Whether it is consistent with the others depends on earlier actions in the run.
 		return (&Session{script: s, settings: toys.Default()}).changeSetting(settingWords(a))
 	}
 	return nil
@@ -103,8 +111,8 @@ func (s *Script) checkAction(a action.Action) error {
 // isClient reports whether a valid name stands for a client.
 func isClient(name string) bool { return name[0] == 'C' }
 
-// isRole reports whether a name stands for a server with a certain role. It uses no regular
-// expression, because package regexp would make the page 100 kB larger.
+// isRole reports whether name is a role: leader, oldLeader, follower1 to follower9, or down1 to down9. It uses no
+// regular expression, because package regexp would make the WebAssembly download 100 kB larger.
 func isRole(name string) bool {
 	if name == "leader" || name == "oldLeader" {
 		return true
@@ -117,7 +125,7 @@ func isRole(name string) bool {
 	return false
 }
 
-// hasName reports whether a node of this cluster can have the name.
+// hasName reports whether name is a role or the name of a node in this cluster.
 func (s *Script) hasName(name string) bool {
 	for n := range s.Servers + s.Clients {
 		if s.nameOf(n) == name {
@@ -127,7 +135,7 @@ func (s *Script) hasName(name string) bool {
 	return isRole(name)
 }
 
-// checkText returns an error for invalid text.
+// checkText returns an error if a line is too long, is not valid UTF-8, or contains a control character.
 func checkText(line string) error {
 	if len(line) > maxLine {
 		return fmt.Errorf("%d bytes, expected at most %d", len(line), maxLine)
@@ -141,7 +149,7 @@ func checkText(line string) error {
 	return nil
 }
 
-// checkOperation returns an error if the clients of this cluster do not have the operation.
+// checkOperation returns an error if the clients of this kind of cluster don't support the operation.
 func (s *Script) checkOperation(name string) error {
 	if ops := toys.Ops[s.Kind]; !slices.Contains(ops, name) {
 		return fmt.Errorf("operation %q: expected one of %s", name, strings.Join(ops, ", "))

@@ -13,13 +13,14 @@ import (
 	"github.com/raftlab/raftlab/wasm/edge/share"
 )
 
-// testdata/released has runs as the Workers of earlier releases stored them. They can be fetched,
-// and their links lead to a page.
+// Each file in testdata/released contains the key-value store of an earlier release. Its runs must still download, and
+// their short links must still redirect.
 func TestRunsOfEarlierReleasesOpen(t *testing.T) {
 	files, err := filepath.Glob("testdata/released/*.json")
 	if err != nil || len(files) == 0 {
 		t.Fatalf("found no stores: %v", err)
 	}
+
 	for _, file := range files {
 		data, err := os.ReadFile(file)
 		if err != nil {
@@ -29,6 +30,7 @@ func TestRunsOfEarlierReleasesOpen(t *testing.T) {
 		if err := json.Unmarshal(data, &kept.values); err != nil || len(kept.values) == 0 {
 			t.Fatalf("%s: %d runs, %v", file, len(kept.values), err)
 		}
+
 		s := &share.Service{Store: kept, Writes: fakeLimiter{ok: true}, Reads: fakeLimiter{ok: true},
 			Lifetime: 24 * time.Hour, Now: time.Now, Log: t.Logf}
 		for id := range kept.values {

@@ -1,5 +1,7 @@
 package share
 
+// This file validates uploaded runs, converts them to their canonical form, and computes their IDs.
+
 import (
 	"bytes"
 	"crypto/sha256"
@@ -30,20 +32,21 @@ const (
 	Trace Kind = 't'
 )
 
-// Media types of runs. Forms of other sites cannot send them, and browsers do not show them.
+// Media types of runs. An HTML form on another site can't send these types, and browsers don't display them.
 const (
 	ScriptType = "application/vnd.raftlab.run"
 	TraceType  = "application/vnd.raftlab.trace"
 )
 
-// Limits in bytes. Larger runs can be shared as files, or in links that contain them.
+// Size limits, in bytes. A larger run can still be shared as a file, or as a long link that contains the run.
 const (
 	MaxScript = 256 << 10
 	MaxTrace  = 1 << 20
-	maxHeader = 64 << 10 // a trace's header, in the form in which it is kept
-	maxNodes  = 64
+	maxHeader = 64 << 10 // the JSON header of a trace, after normalization
+	maxNodes  = 64       // not bytes: the number of servers and clients in a trace
 )
 
+// runHead is the first line of a run of kind Script.
 const runHead = "raftlab-run 1"
 
 // Run is a normalized run, as it is stored.
@@ -69,7 +72,7 @@ func (k Kind) Type() string {
 	return ScriptType
 }
 
-// Decode checks and normalizes a run with a media type.
+// Decode validates and normalizes an uploaded run. mediaType must be ScriptType or TraceType.
 func Decode(mediaType string, b []byte) (Run, error) {
 	switch mediaType {
 	case ScriptType:
@@ -85,34 +88,37 @@ func Decode(mediaType string, b []byte) (Run, error) {
 	return Run{}, fmt.Errorf("type %q: expected %s or %s", mediaType, ScriptType, TraceType)
 }
 
-// Shared is a run that is described by its script.
+// Shared is a parsed run of kind Script.
 type Shared struct {
-	Hash   string // the hash of the run
+	Hash   string // the hash that executing the script is expected to produce, in hex
 	Script *session.Script
 }
 
 var hashPattern = regexp.MustCompile(`^[0-9a-f]{64}$`)
 
-// ParseScript parses a run that is described by its script. It does not check the hash, because
-// that requires running the script.
+// ParseScript parses a run of kind Script. It does not verify the hash, because that requires executing the script.
 func ParseScript(b []byte) (*Shared, error) {
 	if len(b) > MaxScript {
 		return nil, fmt.Errorf("run: %d bytes, expected at most %d", len(b), MaxScript)
 	}
+
 	head, rest, _ := strings.Cut(string(b), "\n")
 	if head != runHead {
 		return nil, fmt.Errorf("run: line 1: expected %q, found %.40q", runHead, head)
 	}
+
 	engine, rest, _ := strings.Cut(rest, "\n")
 	if engine != "engine "+session.Engine {
 		return nil, fmt.Errorf("run: line 2: expected %q, found %.40q: page and Worker must be of one release",
 			"engine "+session.Engine, engine)
 	}
+
 	hash, rest, _ := strings.Cut(rest, "\n")
 	sum, ok := strings.CutPrefix(hash, "hash ")
 	if !ok || !hashPattern.MatchString(sum) {
 		return nil, fmt.Errorf("run: line 3: expected hash and 64 hex digits, found %.80q", hash)
 	}
+
 	script, err := session.ParseScript(rest)
 	if err != nil {
 		return nil, fmt.Errorf("run: %w", err)
@@ -125,11 +131,12 @@ func (s *Shared) String() string {
 	return runHead + "\nengine " + session.Engine + "\nhash " + s.Hash + "\n" + s.Script.String()
 }
 
-// normalizeTrace checks and normalizes a trace. It removes unknown fields from the header.
+// normalizeTrace validates a trace file, and returns it with a re-encoded header that has no unknown fields.
 func normalizeTrace(b []byte) ([]byte, error) {
 	if len(b) > MaxTrace {
 		return nil, fmt.Errorf("trace: %d bytes, expected at most %d", len(b), MaxTrace)
 	}
+
 	highestNode, records := -1, 0
 	h, _, err := sim.WalkTrace(b, func(r *sim.Record) error {
 		highestNode = max(highestNode, r.Node, r.Peer)
@@ -139,6 +146,7 @@ func normalizeTrace(b []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	switch all := h.Servers + h.Clients; {
 	case records == 0:
 		return nil, errors.New("trace: it has no records")
@@ -148,6 +156,7 @@ func normalizeTrace(b []byte) ([]byte, error) {
 	case highestNode >= all:
 		return nil, fmt.Errorf("trace: a record is of node %d, the header tells of %d nodes", highestNode, all)
 	}
+
 	head, err := json.Marshal(h)
 	if err != nil {
 		return nil, fmt.Errorf("trace: header: %w", err)
@@ -155,6 +164,9 @@ func normalizeTrace(b []byte) ([]byte, error) {
 	if len(head) > maxHeader {
 		return nil, fmt.Errorf("trace: header: %d bytes, expected at most %d", len(head), maxHeader)
 	}
+
+	// A trace file consists of "RAFTLAB", a version byte, the header's length as a varint, the header, and the
+	// records. Replace the length and the header.
 	magicLen := len("RAFTLAB") + 1
 	oldHeaderLen, varintLen := binary.Uvarint(b[magicLen:])
 	var out bytes.Buffer

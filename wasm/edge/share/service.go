@@ -26,18 +26,24 @@ type Limiter interface {
 	Allow(ctx context.Context, key string) (bool, error)
 }
 
-// Service handles the routes that are not files:
+// Service is the HTTP handler for shared runs. It has these routes:
 //
-//	POST /api/runs       stores a run: 201, or 200 if it could only keep what was stored before
-//	GET  /api/runs/{id}  returns a run
-//	GET  /s/{id}         redirects to the page that shows it
+//	POST /api/runs       stores a run, and returns {"id", "link", "until"}
+//	GET  /api/runs/{id}  returns the run as a download
+//	GET  /s/{id}         redirects to the page that shows the run
+//
+// A successful POST has status 201, or 200 if the store rejected the write but already contains the run.
+//
+// An error is a JSON object {"code", "error"}. The main statuses are 403 (sent by another site), 404 (unknown or
+// expired run), 413 (too large), 415 (wrong media type, or compressed), 422 (invalid run), 429 (too many requests) and
+// 503 (the store failed).
 type Service struct {
 	Store         Store
-	Writes, Reads Limiter
-	// Lifetime is how long runs are stored. Sharing a run again starts it anew.
+	Writes, Reads Limiter // rate limits for uploads and for lookups, keyed by the client's IP address
+	// Lifetime is how long runs are stored. Sharing a run again restarts its lifetime.
 	Lifetime time.Duration
 	Now      func() time.Time
-	Log      func(format string, args ...any) // for the operator
+	Log      func(format string, args ...any) // reports internal errors to the site's operator
 }
 
 // ServeHTTP implements http.Handler.
@@ -49,12 +55,14 @@ func (s *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 				"the service failed; use the link that carries the run in its fragment")
 		}
 	}()
+
 	// Browsers must neither execute a response nor show it in a page.
 	w.Header().Set("Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'; sandbox")
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	w.Header().Set("Referrer-Policy", "no-referrer")
 	w.Header().Set("Cross-Origin-Resource-Policy", "same-origin")
 	w.Header().Set("Cache-Control", "no-store")
+
 	path := r.URL.Path
 	switch {
 	case path == "/api/runs":
@@ -74,6 +82,7 @@ func (s *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
+// checkMethod reports whether the request uses an allowed method. If not, it writes an error response.
 func (s *Service) checkMethod(w http.ResponseWriter, r *http.Request, allowed ...string) bool {
 	for _, m := range allowed {
 		if r.Method == m {
@@ -86,8 +95,8 @@ func (s *Service) checkMethod(w http.ResponseWriter, r *http.Request, allowed ..
 	return false
 }
 
-// checkRateLimit asks a limiter. If the limiter fails, the request is allowed, because the store has its
-// own limits.
+// checkRateLimit reports whether l allows the request. If not, it writes an error response. If the limiter itself
+// fails, the request is allowed, because the store has its own limits.
 func (s *Service) checkRateLimit(w http.ResponseWriter, r *http.Request, l Limiter) bool {
 	ok, err := l.Allow(r.Context(), r.Header.Get("CF-Connecting-IP"))
 	if err != nil {
@@ -101,7 +110,8 @@ func (s *Service) checkRateLimit(w http.ResponseWriter, r *http.Request, l Limit
 	return ok
 }
 
-// readRun reads and checks the run in a request. If it returns false, it has sent an error.
+// readRun reads and validates the run in the request's body. On failure, it writes an error response and returns
+// false.
 func (s *Service) readRun(w http.ResponseWriter, r *http.Request) (run Run, ok bool) {
 	if o := r.Header.Get("Origin"); o != "" {
 		if u, err := url.Parse(o); err != nil || u.Host != r.URL.Host {
@@ -115,6 +125,7 @@ func (s *Service) readRun(w http.ResponseWriter, r *http.Request) (run Run, ok b
 			fmt.Sprintf("expected no Content-Encoding, found %.40q", e))
 		return Run{}, false
 	}
+
 	mediaType, _, err := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	maxBytes := int64(MaxScript)
 	switch {
@@ -127,6 +138,7 @@ func (s *Service) readRun(w http.ResponseWriter, r *http.Request) (run Run, ok b
 				ScriptType, TraceType, r.Header.Get("Content-Type")))
 		return Run{}, false
 	}
+
 	tooBig := func() {
 		writeError(w, http.StatusRequestEntityTooLarge, "size",
 			fmt.Sprintf("expected at most %d bytes: share a file, or the link that carries the run in its fragment",
@@ -139,6 +151,7 @@ func (s *Service) readRun(w http.ResponseWriter, r *http.Request) (run Run, ok b
 	if !s.checkRateLimit(w, r, s.Writes) {
 		return Run{}, false
 	}
+
 	body, err := io.ReadAll(io.LimitReader(r.Body, maxBytes+1))
 	if err != nil {
 		writeError(w, http.StatusBadRequest, "body", "the body broke off")
@@ -148,6 +161,7 @@ func (s *Service) readRun(w http.ResponseWriter, r *http.Request) (run Run, ok b
 		tooBig()
 		return Run{}, false
 	}
+
 	run, err = Decode(mediaType, body)
 	if err != nil {
 		writeError(w, http.StatusUnprocessableEntity, "content", err.Error())
@@ -156,19 +170,21 @@ func (s *Service) readRun(w http.ResponseWriter, r *http.Request) (run Run, ok b
 	return run, true
 }
 
-// handleUpload stores the run in a request.
+// handleUpload stores the run in the request's body, and responds with its link.
 func (s *Service) handleUpload(w http.ResponseWriter, r *http.Request) {
 	run, ok := s.readRun(w, r)
 	if !ok {
 		return
 	}
-	// It isn't read first: Workers KV would remember for a minute or more that it is missing, and the
-	// link that the page gets would lead nowhere.
+
+	// Write without first checking whether the run exists. Workers KV caches a failed lookup for a minute or more, and
+	// the new link would not work during that time.
 	id := run.ID()
 	status := http.StatusCreated
 	storedAt := s.Now()
 	if err := s.Store.Put(r.Context(), id, append(timestampLine(storedAt), run.Body...), s.Lifetime); err != nil {
-		// KV has limits for writes, one of them a second for each key. The run may be there already.
+		// Workers KV limits writes, for example to one per second and key. The upload still succeeds if the same run
+		// is already stored.
 		old, oldStoredAt, _ := s.load(r.Context(), id)
 		if !bytes.Equal(old, run.Body) {
 			s.writeStoreError(w, err)
@@ -177,6 +193,7 @@ func (s *Service) handleUpload(w http.ResponseWriter, r *http.Request) {
 		status = http.StatusOK
 		storedAt = oldStoredAt
 	}
+
 	writeJSON(w, status, map[string]string{"id": id, "link": "/s/" + id,
 		"until": storedAt.Add(s.Lifetime).UTC().Format(time.RFC3339)})
 }
@@ -188,16 +205,17 @@ func (s *Service) writeStoreError(w http.ResponseWriter, err error) {
 		"the store takes nothing now, its daily limit may be reached: use the link that carries the run in its fragment")
 }
 
-// timestampLine returns a line with the time at which a run was stored. It is stored before the run,
-// because the store only has values.
+// timestampLine returns the line that precedes a run in the store, and records when the run was stored. The time is
+// part of the value because a Store has no metadata.
 func timestampLine(t time.Time) []byte { return fmt.Appendf(nil, "kept 1 %d\n", t.Unix()) }
 
-// load returns a run and the time at which it was stored, or nil if there is none.
+// load returns the body of a run and the time at which it was stored. The body is nil if the run doesn't exist.
 func (s *Service) load(ctx context.Context, id string) ([]byte, time.Time, error) {
 	value, err := s.Store.Get(ctx, id)
 	if err != nil || value == nil {
 		return nil, time.Time{}, err
 	}
+
 	head, body, found := bytes.Cut(value, []byte("\n"))
 	seconds, ok := strings.CutPrefix(string(head), "kept 1 ")
 	unix, err := strconv.ParseInt(seconds, 10, 64)
@@ -207,7 +225,8 @@ func (s *Service) load(ctx context.Context, id string) ([]byte, time.Time, error
 	return body, time.Unix(unix, 0), nil
 }
 
-// findRun returns a run. If there is none, it sends an error and returns nil.
+// findRun returns the body of a run, subject to the rate limit for reads. On failure, it writes an error response and
+// returns nil.
 func (s *Service) findRun(w http.ResponseWriter, r *http.Request, id string) []byte {
 	if !idPattern.MatchString(id) {
 		writeError(w, http.StatusNotFound, "id", "no ID of a run: expected r or t and 20 letters, digits, - or _")
@@ -216,6 +235,7 @@ func (s *Service) findRun(w http.ResponseWriter, r *http.Request, id string) []b
 	if !s.checkRateLimit(w, r, s.Reads) {
 		return nil
 	}
+
 	body, _, err := s.load(r.Context(), id)
 	if err != nil {
 		s.writeStoreError(w, err)
@@ -229,16 +249,19 @@ func (s *Service) findRun(w http.ResponseWriter, r *http.Request, id string) []b
 	return body
 }
 
+// handleDownload sends a run as a file attachment.
 func (s *Service) handleDownload(w http.ResponseWriter, r *http.Request, id string) {
 	body := s.findRun(w, r, id)
 	if body == nil {
 		return
 	}
+
 	kind := Kind(id[0])
 	name := id + ".run"
 	if kind == Trace {
 		name = id + ".trace"
 	}
+
 	// The ID depends on the content, so a cached copy is always correct.
 	w.Header().Set("Cache-Control", "public, max-age=86400, immutable")
 	w.Header().Set("Content-Disposition", `attachment; filename="`+name+`"`)
@@ -246,12 +269,13 @@ func (s *Service) handleDownload(w http.ResponseWriter, r *http.Request, id stri
 	w.Write(body) //nolint:errcheck // the client is gone
 }
 
-// handleShortLink redirects to the page in the visitor's language. The fragment contains the ID of the run,
-// and the page fetches it.
+// handleShortLink redirects to the page that shows a run, in the visitor's language. The URL's fragment contains the
+// run's ID, which the page uses to download the run.
 func (s *Service) handleShortLink(w http.ResponseWriter, r *http.Request, id string) {
 	if s.findRun(w, r, id) == nil {
 		return
 	}
+
 	to := "/"
 	if strings.HasPrefix(strings.ToLower(strings.TrimSpace(r.Header.Get("Accept-Language"))), "zh") {
 		to = "/zh/"
@@ -261,11 +285,13 @@ func (s *Service) handleShortLink(w http.ResponseWriter, r *http.Request, id str
 	} else {
 		to += "playground/"
 	}
+
 	w.Header().Set("Vary", "Accept-Language")
 	w.Header().Set("Location", to+"#s1."+id)
 	w.WriteHeader(http.StatusFound)
 }
 
+// writeError writes an error response. code identifies the error for programs, and text explains it to people.
 func writeError(w http.ResponseWriter, status int, code, text string) {
 	writeJSON(w, status, map[string]string{"error": text, "code": code})
 }
@@ -273,7 +299,7 @@ func writeError(w http.ResponseWriter, status int, code, text string) {
 func writeJSON(w http.ResponseWriter, status int, v map[string]string) {
 	b, err := json.Marshal(v)
 	if err != nil {
-		panic(err) // strings marshal
+		panic(err) // marshaling a map of strings can't fail
 	}
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)

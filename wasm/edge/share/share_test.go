@@ -32,11 +32,12 @@ func goodTrace(t testing.TB) []byte {
 	return s.Trace()
 }
 
-// What is taken has one form, which is taken again as it is, is within the
-// bounds, and is read by the readers of the command and the page.
+// If Decode accepts an input, decoding the normalized result again must not change it. In addition, a normalized trace
+// must be readable by sim.DecodeTrace, and a normalized script must have a bounded size.
 func FuzzDecode(f *testing.F) {
 	f.Add(false, []byte(goodRun))
 	f.Add(true, goodTrace(f))
+
 	f.Fuzz(func(t *testing.T, trace bool, b []byte) {
 		kind := share.ScriptType
 		if trace {
@@ -46,6 +47,7 @@ func FuzzDecode(f *testing.F) {
 		if err != nil {
 			return
 		}
+
 		again, err := share.Decode(kind, run.Body)
 		if err != nil || !bytes.Equal(again.Body, run.Body) || again.ID() != run.ID() {
 			t.Fatalf("the one form is not taken as it is: %v", err)
@@ -61,11 +63,11 @@ func FuzzDecode(f *testing.F) {
 	})
 }
 
-// store is like Workers KV, which remembers for a while that a key was missing.
+// store is an in-memory share.Store. Like Workers KV, it can cache that a key was missing.
 type store struct {
 	values  map[string][]byte
-	missing map[string]bool
-	err     error // of writes
+	missing map[string]bool // keys that a Get didn't find, and that stay invisible; nil disables this cache
+	err     error           // if set, Put fails with this error
 }
 
 func (s store) Get(_ context.Context, key string) ([]byte, error) {
@@ -85,6 +87,7 @@ func (s store) Put(_ context.Context, key string, v []byte, _ time.Duration) err
 	return s.err
 }
 
+// fakeLimiter is a share.Limiter that always returns ok and err. It panics if err is errPanic.
 type fakeLimiter struct {
 	ok  bool
 	err error
@@ -104,6 +107,7 @@ func TestWhenThePlatformFails(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, c := range []struct {
 		name   string
 		store  store
@@ -128,10 +132,12 @@ func TestWhenThePlatformFails(t *testing.T) {
 		logged := false
 		s := &share.Service{Store: c.store, Writes: c.limit, Reads: c.limit, Lifetime: time.Hour,
 			Now: func() time.Time { return time.Unix(1e9, 0) }, Log: func(string, ...any) { logged = true }}
+
 		r := httptest.NewRequest(http.MethodPost, "/api/runs", strings.NewReader(goodRun))
 		r.Header.Set("Content-Type", share.ScriptType)
 		w := httptest.NewRecorder()
 		s.ServeHTTP(w, r)
+
 		if w.Code != c.status || logged != c.logs {
 			t.Errorf("%s: %d, logged %v: %s", c.name, w.Code, logged, w.Body)
 		}
@@ -152,6 +158,7 @@ func TestANewLinkWorksAtOnce(t *testing.T) {
 	if err := json.Unmarshal(w.Body.Bytes(), &made); err != nil || made.Link == "" {
 		t.Fatalf("%d %s: %v", w.Code, w.Body, err)
 	}
+
 	w = httptest.NewRecorder()
 	s.ServeHTTP(w, httptest.NewRequest(http.MethodGet, made.Link, nil))
 	if w.Code != http.StatusFound {
