@@ -33,7 +33,10 @@ func TestGoTestFollowsGrade(t *testing.T) {
 	mock := "#!/bin/sh\nread line <../util/deep/deep.go\n[ \"$line\" = 'package deep' ]\n"
 	check(os.WriteFile(filepath.Join(withGrade, "grade"), []byte(mock), 0o777))
 
-	for name, pkg := range map[string]string{"raft": "raft", "kv": "kv", "lock": "lock", "kvlock": "lock", "shardkv": "shardctrler"} {
+	packageOfLab := map[string]string{
+		"raft": "raft", "kv": "kv", "lock": "lock", "kvlock": "lock", "shardkv": "shardctrler",
+	}
+	for name, pkg := range packageOfLab {
 		lab, _ := labs.Named(name)
 		files, err := labs.Skeleton(lab)
 		check(err)
@@ -50,7 +53,8 @@ func TestGoTestFollowsGrade(t *testing.T) {
 		goTest := func(path string, pass bool, says string) {
 			t.Helper()
 			cmd := exec.Command("go", "test", "-vet=off", "./"+pkg)
-			cmd.Dir, cmd.Env = dir, append(os.Environ(), "GOWORK=off", "PATH="+path)
+			cmd.Dir = dir
+			cmd.Env = append(os.Environ(), "GOWORK=off", "PATH="+path)
 			if out, err := cmd.CombinedOutput(); (err == nil) != pass || !strings.Contains(string(out), says) {
 				t.Errorf("%s: expected %q, found %v\n%s", name, says, err, out)
 			}

@@ -56,7 +56,8 @@ func TestGoCodeNamesNoLab(t *testing.T) {
 		}
 
 		rel := strings.TrimPrefix(filepath.ToSlash(name), "../")
-		if e.IsDir() && (rel == "labs" || e.Name() == "testdata" || e.Name() == "node_modules" || (strings.HasPrefix(e.Name(), ".") && rel != "..")) {
+		hidden := strings.HasPrefix(e.Name(), ".") && rel != ".."
+		if e.IsDir() && (rel == "labs" || e.Name() == "testdata" || e.Name() == "node_modules" || hidden) {
 			return fs.SkipDir
 		}
 		if !strings.HasSuffix(name, ".go") || strings.HasSuffix(name, "_test.go") {

@@ -26,7 +26,8 @@ func (c *Case) Server(code string) (fs.FS, error) {
 	if err != nil {
 		return nil, err
 	}
-	server.Files = append(server.Files, txtar.File{Name: "raft/" + c.Name + ".go", Data: []byte(withImports(server, code))})
+	learnerFile := txtar.File{Name: "raft/" + c.Name + ".go", Data: []byte(withImports(server, code))}
+	server.Files = append(server.Files, learnerFile)
 	return txtar.FS(server)
 }
 
@@ -52,7 +53,8 @@ func (c *Case) split() (*txtar.Archive, string, error) {
 
 			// Find the correct code in the file, and then the bounds of the function that contains it.
 			before, after, ok := strings.Cut(string(f.Data), fix.Code+"\n")
-			start, end := strings.LastIndex(before, "\nfunc ")+1, strings.Index("\n"+after, "\n}\n")+len("}\n")
+			start := strings.LastIndex(before, "\nfunc ") + 1
+			end := strings.Index("\n"+after, "\n}\n") + len("}\n")
 			if !ok || start == 0 {
 				break
 			}

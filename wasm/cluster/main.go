@@ -121,5 +121,6 @@ func bytesToJS(b []byte) js.Value {
 func election(args []js.Value) any {
 	ms := func(i int) time.Duration { return time.Duration(args[i].Float() * float64(time.Millisecond)) }
 	e := trial.Experiment{Min: ms(1), Max: ms(2), Network: trial.Broadcast, Down: 1, Behind: 2, Limit: ms(3)}
-	return float64(e.Run(rand.New(rand.NewPCG(uint64(args[0].Float()), 16)))) / float64(time.Millisecond)
+	rng := rand.New(rand.NewPCG(uint64(args[0].Float()), 16))
+	return float64(e.Run(rng)) / float64(time.Millisecond)
 }

@@ -29,7 +29,7 @@ type importer struct {
 }
 
 func newImporter(m *manifest, data []byte) *importer {
-	return &importer{m, data, token.NewFileSet(), make(map[string]*types.Package)}
+	return &importer{m: m, data: data, fset: token.NewFileSet(), pkgs: make(map[string]*types.Package)}
 }
 
 // Import implements types.Importer.

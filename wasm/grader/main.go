@@ -467,7 +467,8 @@ func (a *app) cause(args []js.Value) (any, error) {
 	}
 
 	t := &grader.TestResult{Part: r.Part, Name: r.Test, Runs: []grader.RunResult{out.Run}, Failure: out.Failure}
-	if err := explain.Failures(context.Background(), a.program, explain.Alone(t), explain.Options{Causes: true, Vet: a.vetFindings}); err != nil {
+	options := explain.Options{Causes: true, Vet: a.vetFindings}
+	if err := explain.Failures(context.Background(), a.program, explain.Alone(t), options); err != nil {
 		return nil, err
 	}
 	return toJSON(out.Failure), nil

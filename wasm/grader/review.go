@@ -24,7 +24,8 @@ func (a *app) review(args []js.Value) (any, error) {
 		return nil, err
 	}
 
-	if err := explain.Failures(context.Background(), a.program, res, explain.Options{Causes: true, Vet: a.vetFindings}); err != nil {
+	options := explain.Options{Causes: true, Vet: a.vetFindings}
+	if err := explain.Failures(context.Background(), a.program, res, options); err != nil {
 		return nil, err
 	}
 

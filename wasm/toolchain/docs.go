@@ -40,7 +40,8 @@ func (c *collector) writeDocs() error {
 		all := make(map[string]string)
 		editor.AddDocs(all, "", tree)
 		for name, text := range all {
-			if t, member, _ := strings.Cut(name, "."); token.IsExported(t) && (member == "" || token.IsExported(member)) {
+			topLevel, member, _ := strings.Cut(name, ".")
+			if token.IsExported(topLevel) && (member == "" || token.IsExported(member)) {
 				docs[file[0]+"."+name] = text
 			}
 		}

@@ -64,7 +64,7 @@ func (c *collector) writeKit() error {
 		if err != nil {
 			return err
 		}
-		c.manifest.Kit[commands[i].Key] = Place{"kit", pack.Len(), len(b)}
+		c.manifest.Kit[commands[i].Key] = Place{File: "kit", At: pack.Len(), Size: len(b)}
 		pack.Write(b)
 	}
 	return c.write("kit", ".pack", pack.Bytes())

@@ -39,10 +39,10 @@ func (c *collector) writeLicences() error {
 			return fmt.Errorf("want a file of Go's source, found %s", file)
 		}
 		rel = filepath.ToSlash(rel)
-		if _, after, ok := strings.Cut(rel, "/vendor/"); ok {
+		if before, after, ok := strings.Cut(rel, "/vendor/"); ok {
 			words := strings.SplitN(after, "/", 4)
-			vendored[strings.Join(append(strings.SplitN(rel, "/vendor/", 2)[:1], "vendor", words[0], words[1],
-				words[2]), "/")] = true
+			moduleRoot := strings.Join([]string{before, "vendor", words[0], words[1], words[2]}, "/")
+			vendored[moduleRoot] = true
 		}
 
 		src, err := os.ReadFile(file)

@@ -235,16 +235,16 @@ func (c *collector) writeLibrary() error {
 			if err != nil {
 				return err
 			}
-			def, object, err := splitArchive(b)
+			exportData, object, err := splitArchive(b)
 			if err != nil {
 				return fmt.Errorf("%s: %w", p, err)
 			}
 
-			c.manifest.Objects[p] = Place{group.file, objects.Len(), len(object)}
+			c.manifest.Objects[p] = Place{File: group.file, At: objects.Len(), Size: len(object)}
 			objects.Write(object)
 			if exports[p] {
-				c.manifest.Export[p] = Place{"export", export.Len(), len(def)}
-				export.Write(def)
+				c.manifest.Export[p] = Place{File: "export", At: export.Len(), Size: len(exportData)}
+				export.Write(exportData)
 			}
 		}
 		if err := c.write(group.file, ".pack", objects.Bytes()); err != nil {

@@ -36,7 +36,9 @@ export class Toolchain {
     this.recentBuilds = [new Map(), new Map()];
 
     const kit = pack('kit');
-    for (const [key, { at, size }] of Object.entries(kit ? manifest.kit : {})) this.kit.set(key, kit.subarray(at, at + size));
+    for (const [key, { at, size }] of Object.entries(kit ? manifest.kit : {})) {
+      this.kit.set(key, kit.subarray(at, at + size));
+    }
   }
 
   /** Returns the names of the packs needed to link a build. Only rarely used packages need the pack "more". */
@@ -61,7 +63,8 @@ export class Toolchain {
     let out;
     commands.forEach((c, i) => {
       progress?.(i, commands.length);
-      out = this.kit.get(c.key) ?? this.recentBuilds[0].get(c.key) ?? this.recentBuilds[1].get(c.key) ?? this.run(c, archives);
+      const cached = this.kit.get(c.key) ?? this.recentBuilds[0].get(c.key) ?? this.recentBuilds[1].get(c.key);
+      out = cached ?? this.run(c, archives);
       outputs.set(c.key, out);
       archives.set(c.package, out);
     });

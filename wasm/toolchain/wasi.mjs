@@ -231,7 +231,8 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
       if (file && oflags & CREATE && oflags & EXCLUSIVE) return EXIST;
       if (!file) {
         if (!(oflags & CREATE)) return NOENT;
-        tree.set(name, file = new File(new Uint8Array(0)));
+        file = new File(new Uint8Array(0));
+        tree.set(name, file);
       }
       if (oflags & TRUNCATE) file.resize(0);
       view.setUint32(to, allocateFd({ kind: TYPE_FILE, file, at: 0, flags }), true);

@@ -89,7 +89,8 @@ const resendInterval = 200 * sim.Millisecond
 func (c *clientNode) Close() {}
 
 func (c *clientNode) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
-	c.now, c.fx = now, fx
+	c.now = now
+	c.fx = fx
 
 	switch ev.Kind {
 	case sim.RequestOp:
@@ -148,7 +149,10 @@ func (c *clientNode) send() {
 }
 
 // cancelCall abandons the current request. It is not resent, and a late reply is ignored.
-func (c *clientNode) cancelCall() { c.awaitingReply, c.resendAt = false, sim.Never }
+func (c *clientNode) cancelCall() {
+	c.awaitingReply = false
+	c.resendAt = sim.Never
+}
 
 // finish ends the operation and returns its result to the simulator.
 func (c *clientNode) finish(result string) {

@@ -71,7 +71,7 @@ func (d *deciderClient) onReply(c *clientNode, words string) {
 			d.locations = map[string]chunkLocation{}
 		}
 		worker := max(c.settings.nodeOf(words), 1)
-		d.locations[d.arg] = chunkLocation{worker, c.now + locationLifetime}
+		d.locations[d.arg] = chunkLocation{worker: worker, expiresAt: c.now + locationLifetime}
 		d.read(c, worker)
 		return
 	}

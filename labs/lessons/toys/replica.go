@@ -226,7 +226,8 @@ func (s *replica) appendCoreEffects(fx []sim.Effect, respond *sim.Effect) []sim.
 	if out.Restore {
 		s.applied = out.Snapshot.Index
 		s.service.restore(out.Snapshot.Data)
-		fx = append(fx, sim.Effect{Kind: sim.ApplySnapshot, Index: out.Snapshot.Index, Term: out.Snapshot.Term, Data: out.Snapshot.Data})
+		fx = append(fx, sim.Effect{Kind: sim.ApplySnapshot, Index: out.Snapshot.Index, Term: out.Snapshot.Term,
+			Data: out.Snapshot.Data})
 		fx = s.noteValue(fx)
 	}
 	for i := range out.Apply {
@@ -284,7 +285,8 @@ func (s *replica) reportStatus(fx []sim.Effect) []sim.Effect {
 		return fx
 	}
 
-	s.lastStatus, s.statusReported = st, true
+	s.lastStatus = st
+	s.statusReported = true
 	return append(fx, sim.Effect{Kind: sim.Observe, Status: sim.Status{
 		Term: st.Term, Role: roles[st.Role], Full: true, Vote: int(st.Vote) - 1, Lead: int(st.Lead) - 1,
 		Commit: st.Commit, Applied: st.Applied, First: st.First, Last: st.Last, Deadline: sim.Time(st.Deadline)}})

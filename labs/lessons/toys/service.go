@@ -65,18 +65,22 @@ func (s *service) execute(client, serial, op string, deduplicate bool) (result s
 		result = resultReleased
 	case "write":
 		// The operation is "write CONTENT [TOKEN]". An outdated fencing token means that a newer lease was granted.
-		if value != "" && atoiOrZero(value) < s.token {
+		content, token := key, value
+		if token != "" && atoiOrZero(token) < s.token {
 			result = resultRefused
 			break
 		}
-		s.write(guardedKey, key)
+		s.write(guardedKey, content)
 	}
 
 	s.sessions[client] = session{serial, result}
 	return result
 }
 
-func (s *service) write(key, value string) { s.values[key], s.lastKey = value, key }
+func (s *service) write(key, value string) {
+	s.values[key] = value
+	s.lastKey = key
+}
 
 // summary returns the last written key and its value for display, such as "x = 3". It returns "" before the first
 // write.
@@ -140,7 +144,9 @@ func (s *service) restore(snapshot []byte) {
 			s.write(first, rest)
 		case "lock":
 			token, holder, _ := strings.Cut(rest, " ")
-			s.leaseEnd, s.token, s.holder = atoiOrZero(first), atoiOrZero(token), holder
+			s.leaseEnd = atoiOrZero(first)
+			s.token = atoiOrZero(token)
+			s.holder = holder
 		case "done":
 			serial, result, _ := strings.Cut(rest, " ")
 			s.sessions[first] = session{serial, result}

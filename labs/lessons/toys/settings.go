@@ -65,9 +65,20 @@ type Settings struct {
 
 // Default returns the default settings, with all of Raft's safety rules enabled.
 func Default() Settings {
-	return Settings{ElectionMin: 150 * time.Millisecond, ElectionMax: 300 * time.Millisecond, Heartbeat: 50 * time.Millisecond,
-		PreVote: true, CheckQuorum: true, Persistence: true, CommitRule: true, RandomTimeouts: true, Reads: ReadsLog,
-		Sessions: SessionsSaved, JointConsensus: true, Variant: VariantMapReduce}
+	return Settings{
+		ElectionMin:    150 * time.Millisecond,
+		ElectionMax:    300 * time.Millisecond,
+		Heartbeat:      50 * time.Millisecond,
+		PreVote:        true,
+		CheckQuorum:    true,
+		Persistence:    true,
+		CommitRule:     true,
+		RandomTimeouts: true,
+		Reads:          ReadsLog,
+		Sessions:       SessionsSaved,
+		JointConsensus: true,
+		Variant:        VariantMapReduce,
+	}
 }
 
 // config returns the raft.Config that all servers share. It leaves ID, Seed and Members unset. In Off and Unsafe, true

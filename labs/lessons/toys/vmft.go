@@ -95,7 +95,7 @@ func (s *vmftServer) receive(now sim.Time, ev *sim.Event, fx []sim.Effect) []sim
 		case rolePrimary:
 			s.lastForwarded++
 			number := strconv.Itoa(s.lastForwarded)
-			s.forwarded[number] = forwardedRequest{ev.From, serial, now}
+			s.forwarded[number] = forwardedRequest{client: ev.From, serial: serial, sentAt: now}
 			fx = append(fx, message(s.peer, methodLog, number))
 		}
 	case methodLog:

@@ -97,7 +97,8 @@ func (s *Session) resolveNames(names []string) (nodes []int, err error) {
 		if err != nil {
 			return nil, err
 		}
-		nodes, names[i] = append(nodes, n), s.script.nameOf(n)
+		nodes = append(nodes, n)
+		names[i] = s.script.nameOf(n)
 	}
 	return nodes, nil
 }

@@ -154,10 +154,12 @@ func (s *Session) continueWork(c, generation int, every sim.Time) {
 	arg := workKeys[s.rng.N(int64(len(workKeys)))]
 	if s.rng.Chance(0.5) {
 		// The value, such as "c1.7", includes the operation's ID and so is unique.
-		verb, arg = "put", arg+" "+strings.ToLower(s.script.nameOf(c))+"."+strconv.FormatUint(s.lastOp+1, 10)
+		verb = "put"
+		arg += " " + strings.ToLower(s.script.nameOf(c)) + "." + strconv.FormatUint(s.lastOp+1, 10)
 	}
 
-	if !s.invoke(c, verb, arg, -1, again) {
+	started := s.invoke(c, verb, arg, -1, again)
+	if !started {
 		// The client is busy with another operation, such as one that the learner started.
 		again()
 	}

@@ -146,7 +146,7 @@ func (c *safetyChecker) onLogWrite(r *sim.Record, s *serverState) {
 		}
 		at := position{r.Index + uint64(i), e.Term}
 		if h, ok := c.entries[at]; !ok {
-			c.entries[at] = loggedEntry{r.Node, prev, e.Data}
+			c.entries[at] = loggedEntry{node: r.Node, prevTerm: prev, data: e.Data}
 		} else if h.prevTerm != prev || !bytes.Equal(h.data, e.Data) {
 			c.report(check.LogMatching, r.Node, h.node, at.index, at.term)
 		}

@@ -41,10 +41,14 @@ func New(script *Script) (*Session, error) {
 	s := &Session{
 		script: &Script{Kind: script.Kind, Servers: script.Servers, Clients: script.Clients,
 			Seed: script.Seed, Exact: script.Exact, FromZero: script.FromZero, Set: script.Set, Load: script.Load},
-		settings: toys.Default(), link: sim.Link{Min: 10 * sim.Millisecond, Max: 20 * sim.Millisecond},
-		hasher: sim.NewRecorder(false), recent: sim.NewRecorder(true), busy: map[int]bool{},
-		workGeneration: map[int]int{}, rng: sim.NewRNG(script.Seed, workStream),
-		servers: make([]sim.Server, script.Servers+script.Clients),
+		settings:       toys.Default(),
+		link:           sim.Link{Min: 10 * sim.Millisecond, Max: 20 * sim.Millisecond},
+		hasher:         sim.NewRecorder(false),
+		recent:         sim.NewRecorder(true),
+		busy:           map[int]bool{},
+		workGeneration: map[int]int{},
+		rng:            sim.NewRNG(script.Seed, workStream),
+		servers:        make([]sim.Server, script.Servers+script.Clients),
 	}
 
 	s.settings.FromZero = script.FromZero
@@ -57,7 +61,8 @@ func New(script *Script) (*Session, error) {
 		return nil, err
 	}
 
-	s.safety, s.reads = newSafetyChecker(script.Servers), newReadChecker(script.Servers)
+	s.safety = newSafetyChecker(script.Servers)
+	s.reads = newReadChecker(script.Servers)
 	s.cluster = sim.New(sim.Config{
 		Servers: script.Servers, Clients: script.Clients, Seed: script.Seed, Exact: script.Exact,
 		Link: s.link, New: s.trackServers(toys.New(script.Kind, script.Servers, &s.settings)),
@@ -253,8 +258,11 @@ func (s *Session) startLoad(l Load) error {
 
 	var again func()
 	again = func() {
-		if !s.invoke(client, l.Op, l.Value, -1, func() { s.cluster.At(s.cluster.Now()+l.Every, again) }) {
-			s.cluster.At(s.cluster.Now()+l.Every, again) // the client is still busy with an operation of the learner
+		scheduleNext := func() { s.cluster.At(s.cluster.Now()+l.Every, again) }
+		started := s.invoke(client, l.Op, l.Value, -1, scheduleNext)
+		if !started {
+			// The client is busy with another operation, such as one that the learner started.
+			scheduleNext()
 		}
 	}
 	s.cluster.At(100*sim.Millisecond, again)

@@ -414,25 +414,50 @@ func TestFromZeroOnlyRenames(t *testing.T) {
 }
 
 func TestBadScripts(t *testing.T) {
-	for _, text := range []string{"", "hello", "raftlab-cluster 2\n", fiveServers + "at x crash S1\n", fiveServers + "servers 10\n",
-		fiveServers + "at 5 wait\nat 4 wait\n", fiveServers + "kind paxos\n", fiveServers + "fly\n", fiveServers +
-			"at 999999999999999999999 wait\n",
-		fiveServers + "at 5 crash S9\n", fiveServers + "at 5 crash leader now\n", fiveServers + "set heartbeatMs 900\n", fiveServers +
-			"at 5 set loss NaN\n", fiveServers + "load S1 x 5\n",
-		fiveServers + "at 5 cut S1 C2\n", fiveServers + "at 5 partition S1,S+2/rest\n", fiveServers + "at 5 drop S1\n", fiveServers +
-			"at 5 delayMessage 3 -1\n",
-		fiveServers + "at 5 propose S1 1001 x\n", fiveServers + "at 5 <script>alert(1)</script>\n", fiveServers +
-			"at 5 propose S1 1 a\x00b\n",
-		fiveServers + "at 5 propose S1 1 \xff\n", fiveServers + "at 5 propose S1 1 " + strings.Repeat("x",
-			5000) + "\n", fiveServers + strings.Repeat("set loss 0.1\n", 65),
-		fiveServers + "at 5 client C1 fly - x\n", fiveServers + "at 5 client S1 put - x 1\n", fiveServers +
-			"at 5 client leader put - x 1\n", fiveServers + "at 5 crash C1\n",
-		fiveServers + "at 5 work S1 5\n", fiveServers + "at 5 work leader 5\n", fiveServers + "at 5 work C2 5\n", fiveServers + "at 5 work C1\n",
+	for _, text := range []string{
+		"",
+		"hello",
+		"raftlab-cluster 2\n",
+		fiveServers + "at x crash S1\n",
+		fiveServers + "servers 10\n",
+		fiveServers + "at 5 wait\nat 4 wait\n",
+		fiveServers + "kind paxos\n",
+		fiveServers + "fly\n",
+		fiveServers + "at 999999999999999999999 wait\n",
+		fiveServers + "at 5 crash S9\n",
+		fiveServers + "at 5 crash leader now\n",
+		fiveServers + "set heartbeatMs 900\n",
+		fiveServers + "at 5 set loss NaN\n",
+		fiveServers + "load S1 x 5\n",
+		fiveServers + "at 5 cut S1 C2\n",
+		fiveServers + "at 5 partition S1,S+2/rest\n",
+		fiveServers + "at 5 drop S1\n",
+		fiveServers + "at 5 delayMessage 3 -1\n",
+		fiveServers + "at 5 propose S1 1001 x\n",
+		fiveServers + "at 5 <script>alert(1)</script>\n",
+		fiveServers + "at 5 propose S1 1 a\x00b\n",
+		fiveServers + "at 5 propose S1 1 \xff\n",
+		fiveServers + "at 5 propose S1 1 " + strings.Repeat("x", 5000) + "\n",
+		fiveServers + strings.Repeat("set loss 0.1\n", 65),
+		fiveServers + "at 5 client C1 fly - x\n",
+		fiveServers + "at 5 client S1 put - x 1\n",
+		fiveServers + "at 5 client leader put - x 1\n",
+		fiveServers + "at 5 crash C1\n",
+		fiveServers + "at 5 work S1 5\n",
+		fiveServers + "at 5 work leader 5\n",
+		fiveServers + "at 5 work C2 5\n",
+		fiveServers + "at 5 work C1\n",
 		fiveServers + "at 5 work C1 -1\n",
-		fiveServers + "at 5 work C1 1e3\n", fiveServers + "at 5 work C1 1000001\n", strings.Replace(fiveServers, "kind raft", "kind lock",
-			1) + "at 5 work C1 5\n",
-		fiveServers + "at 5 crash S1 reply\n", fiveServers + "at 5 drop S1 S2 #1\n", fiveServers + "at 5 propose S1 1\n",
-		fiveServers + "load C1 fly 5\n", fiveServers + "at 5 partition S1,,S2/rest\n", fiveServers + "at 5 partition S1/\n"} {
+		fiveServers + "at 5 work C1 1e3\n",
+		fiveServers + "at 5 work C1 1000001\n",
+		strings.Replace(fiveServers, "kind raft", "kind lock", 1) + "at 5 work C1 5\n",
+		fiveServers + "at 5 crash S1 reply\n",
+		fiveServers + "at 5 drop S1 S2 #1\n",
+		fiveServers + "at 5 propose S1 1\n",
+		fiveServers + "load C1 fly 5\n",
+		fiveServers + "at 5 partition S1,,S2/rest\n",
+		fiveServers + "at 5 partition S1/\n",
+	} {
 		if _, err := session.ParseScript(text); err == nil {
 			t.Errorf("%q was taken", text)
 		}
