@@ -14,7 +14,8 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// In a skeleton, go test passes only if grade has passed the present code.
+// A skeleton's Go tests call the grade command. They must fail if grade is missing or fails, and go test must not
+// reuse a cached pass after any source file changes.
 func TestGoTestFollowsGrade(t *testing.T) {
 	tier.Long(t)
 	if runtime.GOOS == "windows" {
@@ -26,10 +27,16 @@ func TestGoTestFollowsGrade(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
+	// The mock of grade passes as long as util/deep/deep.go is unchanged.
 	withGrade := t.TempDir()
 	mock := "#!/bin/sh\nread line <../util/deep/deep.go\n[ \"$line\" = 'package deep' ]\n"
 	check(os.WriteFile(filepath.Join(withGrade, "grade"), []byte(mock), 0o777))
-	for name, pkg := range map[string]string{"raft": "raft", "kv": "kv", "lock": "lock", "kvlock": "lock", "shardkv": "shardctrler"} {
+
+	packageOfLab := map[string]string{
+		"raft": "raft", "kv": "kv", "lock": "lock", "kvlock": "lock", "shardkv": "shardctrler",
+	}
+	for name, pkg := range packageOfLab {
 		lab, _ := labs.Named(name)
 		files, err := labs.Skeleton(lab)
 		check(err)
@@ -38,18 +45,21 @@ func TestGoTestFollowsGrade(t *testing.T) {
 		helper := filepath.Join(dir, "util", "deep", "deep.go")
 		check(os.MkdirAll(filepath.Dir(helper), 0o777))
 		check(os.WriteFile(helper, []byte("package deep\n"), 0o666))
-		// go test doesn't cache results that depend on new files.
+
+		// Backdate the files, because go test doesn't cache results that depend on recently modified files.
 		old := time.Now().Add(-time.Hour)
 		check(filepath.WalkDir(dir, func(p string, _ fs.DirEntry, _ error) error { return os.Chtimes(p, old, old) }))
 
 		goTest := func(path string, pass bool, says string) {
 			t.Helper()
 			cmd := exec.Command("go", "test", "-vet=off", "./"+pkg)
-			cmd.Dir, cmd.Env = dir, append(os.Environ(), "GOWORK=off", "PATH="+path)
+			cmd.Dir = dir
+			cmd.Env = append(os.Environ(), "GOWORK=off", "PATH="+path)
 			if out, err := cmd.CombinedOutput(); (err == nil) != pass || !strings.Contains(string(out), says) {
 				t.Errorf("%s: expected %q, found %v\n%s", name, says, err, out)
 			}
 		}
+
 		goTest(t.TempDir(), false, "grade is not installed")
 		goTest(withGrade, true, "ok")
 		check(os.WriteFile(helper, []byte("package broken\n"), 0o666))

@@ -10,8 +10,10 @@ import (
 	"github.com/raftlab/raftlab/internal/blame"
 )
 
-// blameStep(question) says which step has the mistake. It needs no open program.
-func blameStep(args []js.Value) (any, error) {
+// blameExercise implements the JavaScript function blame(question). After a failed check, it determines which of the
+// learner's exercises contains the mistake. The question includes the exercises, so this program needs to contain no
+// solutions. No module needs to be open.
+func blameExercise(args []js.Value) (any, error) {
 	var q blame.Question
 	if err := json.Unmarshal([]byte(args[0].String()), &q); err != nil {
 		return nil, fmt.Errorf("the failed check: %w", err)
@@ -20,5 +22,5 @@ func blameStep(args []js.Value) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	return text(answer), nil
+	return toJSON(answer), nil
 }

@@ -14,17 +14,19 @@ import (
 	"github.com/raftlab/raftlab/grader/editor"
 )
 
-// docs writes the comments on the exported names of all packages that submitted code may
-// import, for the editor.
-func (c *collector) docs() error {
-	out, err := c.goTool("", append([]string{"list", "-f",
+// writeDocs writes docs.json for the website's editor. The file maps exported names, such as "sync.Mutex.Lock", to
+// their doc comments. It covers all standard packages that submitted code may import.
+func (c *collector) writeDocs() error {
+	out, err := c.runGo("", append([]string{"list", "-f",
 		`{{$d := .}}{{range .GoFiles}}{{$d.ImportPath}}{{"\t"}}{{$d.Dir}}{{"\t"}}{{.}}{{"\n"}}{{end}}`},
-		slices.Sorted(maps.Keys(c.m.Export))...)...)
+		slices.Sorted(maps.Keys(c.manifest.Export))...)...)
 	if err != nil {
 		return err
 	}
+
 	docs := make(map[string]string)
 	for line := range strings.Lines(string(out)) {
+		// Each line describes one source file: import path, directory and file name.
 		file := strings.Split(strings.TrimSpace(line), "\t")
 		if len(file) != 3 {
 			continue // packages are separated by empty lines
@@ -34,14 +36,17 @@ func (c *collector) docs() error {
 		if err != nil {
 			return err
 		}
+
 		all := make(map[string]string)
 		editor.AddDocs(all, "", tree)
 		for name, text := range all {
-			if t, member, _ := strings.Cut(name, "."); token.IsExported(t) && (member == "" || token.IsExported(member)) {
+			topLevel, member, _ := strings.Cut(name, ".")
+			if token.IsExported(topLevel) && (member == "" || token.IsExported(member)) {
 				docs[file[0]+"."+name] = text
 			}
 		}
 	}
+
 	b, err := json.Marshal(docs)
 	if err != nil {
 		return err

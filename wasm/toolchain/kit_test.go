@@ -16,11 +16,13 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// TestPlanMakesTheSameModule runs the planned commands with the installed
-// compiler and linker: what comes out is what go build makes.
+// TestPlanMakesTheSameModule runs the commands that build.Commands plans for the browser with the installed compiler
+// and linker. The module must equal the output of go build, byte for byte.
 func TestPlanMakesTheSameModule(t *testing.T) {
 	tier.Long(t)
-	c := collector{m: Manifest{Library: build.Library{Debug: map[int]string{}}}}
+	c := collector{manifest: Manifest{Library: build.Library{Debug: map[int]string{}}}}
+
+	// old is a submission with a helper package, and with an old Go version in its go.mod.
 	old := fstest.MapFS{"util/util.go": {Data: []byte("package util\n\nimport \"sort\"\n\nfunc Sorted(x []int) { sort.Ints(x) }\n")}}
 	skeleton, err := labs.Skeleton(labs.Raft())
 	if err != nil {
@@ -42,12 +44,14 @@ func TestPlanMakesTheSameModule(t *testing.T) {
 	old["raft/raft.go"] = &fstest.MapFile{Data: src}
 	old["raft/more.go"] = &fstest.MapFile{Data: []byte("package raft\n\nimport \"raftlab.example/lab/util\"\n\nfunc more() { util.Sorted(nil) }\n\nvar _ = more\n")}
 	old["go.mod"] = &fstest.MapFile{Data: []byte("module raftlab.example/lab\n\ngo 1.17\n")}
+
 	vendored, err := corpus.Solution(os.DirFS("../../grader/testdata/correct"),
 		os.DirFS("../../grader/testdata/vendored"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, c2 := range []struct {
+
+	for _, tc := range []struct {
 		name string
 		lab  string
 		o    submission.Source
@@ -60,28 +64,29 @@ func TestPlanMakesTheSameModule(t *testing.T) {
 		{"a helper package and an old go line", "", submission.Source{Files: old, Dir: "."}},
 		{"a module in the folder vendor", "", submission.Source{Files: vendored, Dir: "."}},
 	} {
-		t.Run(c2.name, func(t *testing.T) {
-			lab, err := grader.OpenLab(c2.lab)
+		t.Run(tc.name, func(t *testing.T) {
+			lab, err := grader.OpenLab(tc.lab)
 			if err != nil {
 				t.Fatal(err)
 			}
-			c2.o.Lab = lab.Submission()
-			want, err := build.Build(t.Context(), c2.o, build.Options{})
+			tc.o.Lab = lab.Submission()
+			want, err := build.Build(t.Context(), tc.o, build.Options{})
 			if err != nil {
 				t.Fatal(err)
 			}
-			if c.m.Go == "" {
-				c.m.Go = want.Go
-				if err := c.debug(); err != nil {
+			if c.manifest.Go == "" {
+				c.manifest.Go = want.Go
+				if err := c.collectGODEBUG(); err != nil {
 					t.Fatal(err)
 				}
 			}
-			c2.o.GoVersion = want.Go
-			tree, err := submission.Prepare(c2.o)
+
+			tc.o.GoVersion = want.Go
+			tree, err := submission.Prepare(tc.o)
 			if err != nil {
 				t.Fatal(err)
 			}
-			commands, err := build.Commands(tree, &c.m.Library)
+			commands, err := build.Commands(tree, &c.manifest.Library)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -90,6 +95,7 @@ func TestPlanMakesTheSameModule(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer r.close()
+
 			var got []byte
 			seen := map[string]bool{}
 			for i := range commands {
@@ -102,6 +108,7 @@ func TestPlanMakesTheSameModule(t *testing.T) {
 				}
 				seen[commands[i].Key] = true
 			}
+
 			if string(got) != string(want.Wasm) {
 				t.Errorf("the planned commands make another module: %d bytes, go build's has %d",
 					len(got), len(want.Wasm))
@@ -121,7 +128,7 @@ func TestForeignNotices(t *testing.T) {
 		{"another's below Go's", own + "\npackage x\n\n// origin: x.c\n// Copyright (C) 1993 by Sun Microsystems, Inc. All rights reserved.\n", 1},
 		{"none", "package x // copyright is a word\n", 0},
 	} {
-		if got := foreign(c.src); len(got) != c.want {
+		if got := thirdPartyNotices(c.src); len(got) != c.want {
 			t.Errorf("%s: want %d notices, got %q", c.name, c.want, got)
 		}
 	}

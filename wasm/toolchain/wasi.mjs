@@ -1,14 +1,15 @@
-// A small operating system for one run of a Go tool built for wasip1: arguments,
-// a few variables, and files in memory. No network, no processes, no real time
-// to wait for.
+// This module implements the subset of WASI (preview 1) that Go's compiler and linker need in the browser: arguments,
+// environment variables and an in-memory file system. There is no network, there are no processes, and sleeps return
+// immediately. The constants and the byte offsets of structs come from the WASI specification.
 
-const OK = 0, BADF = 8, EXIST = 20, INVAL = 28, ISDIR = 31, NOENT = 44, NOSYS = 52, NOTDIR = 54, SPIPE = 70;
+const OK = 0, BADF = 8, EXIST = 20, INVAL = 28, ISDIR = 31, NOENT = 44, NOSYS = 52, NOTDIR = 54, SPIPE = 70; // errno
 const TYPE_CHAR = 2, TYPE_DIR = 3, TYPE_FILE = 4; // filetype
 const CREATE = 1, DIRECTORY = 2, EXCLUSIVE = 4, TRUNCATE = 8; // oflags
 const APPEND = 1; // fdflags
 const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 
+/** Thrown by proc_exit to unwind the tool's stack. */
 class Exit extends Error {
   constructor(code) {
     super(`exit ${code}`);
@@ -16,20 +17,20 @@ class Exit extends Error {
   }
 }
 
-/** A file's bytes; those of an input are shared until somebody writes. */
+/** An in-memory file. It shares the caller's array until the first write, which makes a private copy. */
 class File {
   constructor(bytes) {
     this.bytes = bytes;
     this.size = bytes.length;
-    this.own = false;
+    this.ownsBytes = false;
   }
   /** Makes room for n bytes. */
   reserve(n) {
-    if (this.own && this.bytes.length >= n) return;
-    const b = new Uint8Array(Math.max(n, this.own ? 2 * this.bytes.length : this.size, 4096));
+    if (this.ownsBytes && this.bytes.length >= n) return;
+    const b = new Uint8Array(Math.max(n, this.ownsBytes ? 2 * this.bytes.length : this.size, 4096));
     b.set(this.bytes.subarray(0, this.size));
     this.bytes = b;
-    this.own = true;
+    this.ownsBytes = true;
   }
   resize(n) {
     this.reserve(n);
@@ -38,6 +39,7 @@ class File {
   }
 }
 
+/** Returns the absolute form of a path, without ".", ".." and empty elements. */
 function clean(path) {
   const out = [];
   for (const part of path.split('/')) {
@@ -48,7 +50,8 @@ function clean(path) {
 }
 
 /**
- * run runs a tool to its end. files holds what it may read, by absolute path.
+ * Runs a tool until it exits. `files` contains its input files by absolute path. The result has the exit code, the
+ * first `outputMax` bytes of stdout and stderr combined, and a function that reads files such as the tool's output.
  * @param {WebAssembly.Module} module
  * @param {{args: string[], env?: Record<string, string>, files: Map<string, Uint8Array>, outputMax?: number}} o
  * @returns {{code: number, output: string, file: (path: string) => Uint8Array | undefined}}
@@ -63,27 +66,32 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
     tree.set(path, new File(bytes));
     addFolders(path);
   }
-  addFolders('/tmp/x');
+  addFolders('/tmp/x'); // creates /tmp
 
+  // The open files, indexed by descriptor. 0 to 2 are the standard streams, and 3 is the preopened root folder.
   const open = [{ kind: TYPE_CHAR }, { kind: TYPE_CHAR }, { kind: TYPE_CHAR }, { kind: TYPE_DIR, path: '/' }];
   const variables = Object.entries(env).map(([k, v]) => `${k}=${v}`);
   const output = [];
   let printed = 0;
+
   let memory, buffer, u8, view;
-  const look = () => {
+  /** Recreates the views of the tool's memory if needed. Growing the memory replaces its buffer. */
+  const refreshViews = () => {
     if (memory.buffer !== buffer) {
       buffer = memory.buffer;
       u8 = new Uint8Array(buffer);
       view = new DataView(buffer);
     }
   };
+  /** Reads a path of n bytes at address p, and resolves it relative to the folder fd. */
   const path = (fd, p, n) => clean(`${open[fd]?.path ?? ''}/${decoder.decode(u8.subarray(p, p + n))}`);
-  const enter = (entry) => {
+  const allocateFd = (entry) => {
     let fd = 4;
     while (open[fd]) fd++;
     open[fd] = entry;
     return fd;
   };
+  /** Writes a filestat struct at address p. */
   const stat = (p, kind, size, inode) => {
     u8.fill(0, p, p + 64);
     view.setBigUint64(p + 8, BigInt(inode), true);
@@ -91,7 +99,8 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
     view.setBigUint64(p + 24, 1n, true);
     view.setBigUint64(p + 32, BigInt(size), true);
   };
-  const strings = (list, at, into) => {
+  /** Writes NUL-terminated strings at address `into`, and an array of pointers to them at address `at`. */
+  const writeStrings = (list, at, into) => {
     for (const s of list) {
       view.setUint32(at, into, true);
       at += 4;
@@ -101,13 +110,17 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
     }
     return OK;
   };
-  const sizes = (list, count, bytes) => {
+  /** Writes the number of strings at address `count`, and their total size at address `bytes`. */
+  const writeSizes = (list, count, bytes) => {
     view.setUint32(count, list.length, true);
     view.setUint32(bytes, list.reduce((n, s) => n + encoder.encode(s).length + 1, 0), true);
     return OK;
   };
-  /** Calls f with each piece of memory of a vector, until one is cut short. */
-  const vector = (iov, n, f) => {
+  /**
+   * Calls f(address, size) for each of the n buffers in the iovec array at address iov. f returns the number of bytes
+   * that it transferred, and a short transfer ends the loop. Returns the total number of bytes.
+   */
+  const transferVector = (iov, n, f) => {
     let total = 0;
     for (let i = 0; i < n; i++) {
       const p = view.getUint32(iov + 8 * i, true), size = view.getUint32(iov + 8 * i + 4, true);
@@ -117,6 +130,7 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
     }
     return total;
   };
+  // readAt and writeAt return callbacks for transferVector that start at file offset `at`.
   const readAt = (file, at) => (p, size) => {
     const n = Math.max(0, Math.min(size, file.size - at));
     u8.set(file.bytes.subarray(at, at + n), p);
@@ -132,13 +146,15 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
   };
   let clock = 1n;
 
+  // The system calls. Each returns an errno, and writes its results to addresses that the tool passes.
   const system = {
-    args_sizes_get: (a, b) => sizes(args, a, b),
-    args_get: (a, b) => strings(args, a, b),
-    environ_sizes_get: (a, b) => sizes(variables, a, b),
-    environ_get: (a, b) => strings(variables, a, b),
+    args_sizes_get: (a, b) => writeSizes(args, a, b),
+    args_get: (a, b) => writeStrings(args, a, b),
+    environ_sizes_get: (a, b) => writeSizes(variables, a, b),
+    environ_get: (a, b) => writeStrings(variables, a, b),
     clock_time_get: (_id, _precision, p) => {
-      clock = BigInt(Math.round(performance.now() * 1e6)) + 1n; // the tools only measure with it
+      // The tools only measure durations, so the clock doesn't need to know the date.
+      clock = BigInt(Math.round(performance.now() * 1e6)) + 1n;
       view.setBigUint64(p, clock, true);
       return OK;
     },
@@ -148,7 +164,7 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
     },
     sched_yield: () => OK,
     proc_exit: (code) => { throw new Exit(code); },
-    // Whatever is waited for has come: timers at once, files always.
+    // Report every subscription as ready: timers expire immediately, and files never block.
     poll_oneoff: (subs, events, n, p) => {
       u8.fill(0, events, events + 32 * n);
       for (let i = 0; i < n; i++) {
@@ -166,7 +182,7 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
     },
     fd_prestat_dir_name: (fd, p) => {
       if (fd !== 3) return BADF;
-      u8[p] = 47;
+      u8[p] = 47; // "/"
       return OK;
     },
     fd_fdstat_get: (fd, p) => {
@@ -175,6 +191,7 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
       u8.fill(0, p, p + 24);
       u8[p] = f.kind;
       view.setUint16(p + 2, f.flags ?? 0, true);
+      // Grant all rights.
       view.setBigUint64(p + 8, (1n << 29n) - 1n, true);
       view.setBigUint64(p + 16, (1n << 29n) - 1n, true);
       return OK;
@@ -202,22 +219,23 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
       else return NOENT;
       return OK;
     },
-    path_open: (fd, _look, p, n, how, _rights, _inherit, flags, to) => {
+    path_open: (fd, _look, p, n, oflags, _rights, _inherit, flags, to) => {
       if (!open[fd]) return BADF;
       const name = path(fd, p, n);
       let file = tree.get(name);
       if (!file && folders.has(name)) {
-        view.setUint32(to, enter({ kind: TYPE_DIR, path: name }), true);
+        view.setUint32(to, allocateFd({ kind: TYPE_DIR, path: name }), true);
         return OK;
       }
-      if (how & DIRECTORY) return file ? NOTDIR : NOENT;
-      if (file && how & CREATE && how & EXCLUSIVE) return EXIST;
+      if (oflags & DIRECTORY) return file ? NOTDIR : NOENT;
+      if (file && oflags & CREATE && oflags & EXCLUSIVE) return EXIST;
       if (!file) {
-        if (!(how & CREATE)) return NOENT;
-        tree.set(name, file = new File(new Uint8Array(0)));
+        if (!(oflags & CREATE)) return NOENT;
+        file = new File(new Uint8Array(0));
+        tree.set(name, file);
       }
-      if (how & TRUNCATE) file.resize(0);
-      view.setUint32(to, enter({ kind: TYPE_FILE, file, at: 0, flags }), true);
+      if (oflags & TRUNCATE) file.resize(0);
+      view.setUint32(to, allocateFd({ kind: TYPE_FILE, file, at: 0, flags }), true);
       return OK;
     },
     fd_close: (fd) => {
@@ -229,14 +247,14 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
       const f = open[fd];
       if (!f) return BADF;
       if (f.kind === TYPE_DIR) return ISDIR;
-      const done = f.file ? vector(iov, n, readAt(f.file, f.at)) : 0;
+      const done = f.file ? transferVector(iov, n, readAt(f.file, f.at)) : 0;
       if (f.file) f.at += done;
       view.setUint32(to, done, true);
       return OK;
     },
     fd_pread: (fd, iov, n, at, to) => {
       if (!open[fd]?.file) return BADF;
-      view.setUint32(to, vector(iov, n, readAt(open[fd].file, Number(at))), true);
+      view.setUint32(to, transferVector(iov, n, readAt(open[fd].file, Number(at))), true);
       return OK;
     },
     fd_write: (fd, iov, n, to) => {
@@ -245,10 +263,11 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
       let done;
       if (f.file) {
         if (f.flags & APPEND) f.at = f.file.size;
-        done = vector(iov, n, writeAt(f.file, f.at));
+        done = transferVector(iov, n, writeAt(f.file, f.at));
         f.at += done;
       } else {
-        done = vector(iov, n, (p, size) => {
+        // The tool writes to stdout or stderr.
+        done = transferVector(iov, n, (p, size) => {
           if (printed < outputMax) output.push(u8.slice(p, p + Math.min(size, outputMax - printed)));
           printed += size;
           return size;
@@ -259,7 +278,7 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
     },
     fd_pwrite: (fd, iov, n, at, to) => {
       if (!open[fd]?.file) return BADF;
-      view.setUint32(to, vector(iov, n, writeAt(open[fd].file, Number(at))), true);
+      view.setUint32(to, transferVector(iov, n, writeAt(open[fd].file, Number(at))), true);
       return OK;
     },
     fd_seek: (fd, offset, whence, to) => {
@@ -272,6 +291,7 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
       view.setBigUint64(to, BigInt(at), true);
       return OK;
     },
+    // Every folder appears empty.
     fd_readdir: (_fd, _p, _n, _cookie, to) => {
       view.setUint32(to, 0, true);
       return OK;
@@ -292,23 +312,27 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
     },
     path_filestat_set_times: () => OK,
   };
+
   const imports = {};
   for (const f of WebAssembly.Module.imports(module)) {
     const call = system[f.name] ?? (() => NOSYS);
-    (imports[f.module] ??= {})[f.name] = (...a) => { look(); return call(...a); };
+    (imports[f.module] ??= {})[f.name] = (...a) => { refreshViews(); return call(...a); };
   }
   const { exports } = new WebAssembly.Instance(module, imports);
   memory = exports.memory;
+
   let code = 0;
   try {
     exports._start();
   } catch (e) {
     if (e instanceof Exit) code = e.code;
     else {
-      code = 2; // the tool's stack or memory is at its end
+      // The tool crashed, for example because it ran out of stack or memory.
+      code = 2;
       output.push(encoder.encode(`\n${e instanceof RangeError ? 'stack overflow' : e}\n`));
     }
   }
+
   let text = '';
   for (const b of output) text += decoder.decode(b, { stream: true });
   return {

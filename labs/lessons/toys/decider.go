@@ -1,5 +1,9 @@
 package toys
 
+// This file implements the servers of KindDecider: small models of systems in which a single coordinator, the
+// "decider", makes all critical decisions. The decider is node 0 (S0). Lessons crash it to demonstrate a single point
+// of failure.
+
 import (
 	"strconv"
 	"strings"
@@ -7,11 +11,11 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// The services that lean on one decider, S0.
+// Values of Settings.Variant, which selects the system to model.
 const (
-	VariantMapReduce = "mapreduce" // S0 gives out the work
+	VariantMapReduce = "mapreduce" // S0 assigns tasks to the workers
 	VariantGFS       = "gfs"       // S0 knows where the chunks are
-	VariantVMFT      = "vmft"      // S0 decides which of S1 and S2 may go on alone
+	VariantVMFT      = "vmft"      // S0 decides whether the primary or the backup continues alone
 )
 
 const (
@@ -21,48 +25,49 @@ const (
 	methodWhere     = "Where"
 	methodRead      = "Read"
 	methodRequest   = "Request"
-	methodLog       = "Log" // primary to backup: this request
-	methodLogged    = "Logged"
+	methodLog       = "Log"    // the primary forwards a client's request to the backup
+	methodLogged    = "Logged" // the backup acknowledges methodLog
 	methodHeartbeat = "Heartbeat"
 )
 
 func newDeciderServer(node, servers int, set *Settings) sim.Server {
 	switch {
 	case set.Variant == VariantVMFT && node > 0:
-		return &twin{set: set, node: node}
+		return &vmftServer{settings: set, node: node}
 	case node == 0:
-		return &decider{set: set, servers: servers}
+		return &decider{settings: set, servers: servers}
 	default:
 		return &worker{}
 	}
 }
 
-// decider is S0: the master of MapReduce, the master of GFS and the
-// test-and-set of VM fault tolerance in one, for they differ only in what they
-// are asked. What it decided is on its disk, a line each.
+// decider is the coordinator. One type acts as the MapReduce master, the GFS master and the test-and-set server of
+// VMware FT, because they differ only in the requests that they receive. It saves its decisions to disk.
 type decider struct {
-	set     *Settings
-	servers int
-	jobs    []job
-	turn    int
-	winner  string // of the test-and-set; "" nobody yet
+	settings   *Settings
+	servers    int
+	jobs       []job
+	lastWorker int    // the worker that got the last task; tasks are assigned round-robin
+	winner     string // the name of the server that won the test-and-set, or "" if none has yet
 }
 
-// job is a client's job in hand.
+// A job is a MapReduce job that a client submitted. It consists of a single task.
 type job struct {
-	id      string // client and serial
-	client  string
-	serial  string
-	done    bool
-	worker  int
-	again   sim.Time // when the next worker gets it
-	nodeNum int      // the client's node
+	id         string // the client's name and serial number, such as "C1.7"
+	client     string
+	serial     string
+	done       bool
+	worker     int
+	assignAt   sim.Time // when to assign the job to the next worker, unless it is done
+	clientNode int
 }
 
 const (
-	reportWithin = 300 * sim.Millisecond
-	// A job that is done is remembered as long as its client may ask again.
-	jobsKept = 32
+	// taskTimeout is how long the decider waits for a worker before it reassigns the task.
+	taskTimeout = 300 * sim.Millisecond
+	// maxJobs is the number of recent jobs that the decider remembers. It keeps finished jobs too, because their
+	// clients may resend the request.
+	maxJobs = 32
 )
 
 func (d *decider) Close() {}
@@ -76,11 +81,11 @@ func (d *decider) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effe
 		serial, words, _ := strings.Cut(string(ev.Msg.Body), " ")
 		switch ev.Msg.Method {
 		case methodJob:
-			fx = d.take(now, ev.From, serial, fx)
+			fx = d.acceptJob(now, ev.From, serial, fx)
 		case methodTaskDone:
-			fx = d.report(words, fx)
+			fx = d.completeJob(words, fx)
 		case methodWhere:
-			fx = append(fx, message(ev.From, methodReply, serial+" "+d.set.serverName(d.placeOf(words))))
+			fx = append(fx, message(ev.From, methodReply, serial+" "+d.settings.serverName(d.chunkServer(words))))
 		case methodTestAndSet:
 			if d.winner == "" {
 				d.winner = words
@@ -94,18 +99,20 @@ func (d *decider) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effe
 			fx = append(fx, message(ev.From, methodReply, serial+" "+answer))
 		}
 	}
-	fx = d.giveOut(now, fx)
+
+	fx = d.assignJobs(now, fx)
 	next := sim.Never
 	for i := range d.jobs {
 		if !d.jobs[i].done {
-			next = min(next, d.jobs[i].again)
+			next = min(next, d.jobs[i].assignAt)
 		}
 	}
 	return fx, next
 }
 
-// placeOf says which worker a chunk's reader is sent to; every one holds it.
-func (d *decider) placeOf(chunk string) int {
+// chunkServer returns the worker from which clients should read a chunk. Every worker stores every chunk, so a hash of
+// the chunk's name decides.
+func (d *decider) chunkServer(chunk string) int {
 	sum := 0
 	for _, b := range []byte(chunk) {
 		sum += int(b)
@@ -113,8 +120,9 @@ func (d *decider) placeOf(chunk string) int {
 	return 1 + sum%max(1, d.servers-1)
 }
 
-// take takes in a job, which the client may have asked for before.
-func (d *decider) take(now sim.Time, from int, serial string, fx []sim.Effect) []sim.Effect {
+// acceptJob adds and saves a client's job. A duplicate request adds nothing, but gets the reply again if the job is
+// done.
+func (d *decider) acceptJob(now sim.Time, from int, serial string, fx []sim.Effect) []sim.Effect {
 	client := clientName(from, d.servers)
 	id := client + "." + serial
 	for _, j := range d.jobs {
@@ -126,42 +134,46 @@ func (d *decider) take(now sim.Time, from int, serial string, fx []sim.Effect) [
 		}
 		return fx
 	}
-	if len(d.jobs) >= jobsKept {
+
+	if len(d.jobs) >= maxJobs {
 		d.jobs = d.jobs[1:]
 	}
-	d.jobs = append(d.jobs, job{id: id, client: client, serial: serial, nodeNum: from, again: now})
+	d.jobs = append(d.jobs, job{id: id, client: client, serial: serial, clientNode: from, assignAt: now})
 	return d.save(fx)
 }
 
-// giveOut gives each job that is due to the next worker.
-func (d *decider) giveOut(now sim.Time, fx []sim.Effect) []sim.Effect {
+// assignJobs sends each new or timed-out job to the next worker.
+func (d *decider) assignJobs(now sim.Time, fx []sim.Effect) []sim.Effect {
 	if d.servers < 2 {
 		return fx
 	}
 	for i := range d.jobs {
 		j := &d.jobs[i]
-		if j.done || now < j.again {
+		if j.done || now < j.assignAt {
 			continue
 		}
-		d.turn = d.turn%(d.servers-1) + 1
-		j.worker = d.turn
-		j.again = now + reportWithin
+		d.lastWorker = d.lastWorker%(d.servers-1) + 1
+		j.worker = d.lastWorker
+		j.assignAt = now + taskTimeout
 		fx = append(fx, message(j.worker, methodTask, "0 "+j.id))
 	}
 	return fx
 }
 
-func (d *decider) report(id string, fx []sim.Effect) []sim.Effect {
+// completeJob marks a job as done and replies to its client.
+func (d *decider) completeJob(id string, fx []sim.Effect) []sim.Effect {
 	for i := range d.jobs {
 		if j := &d.jobs[i]; j.id == id && !j.done {
 			j.done = true
 			fx = d.save(fx)
-			fx = append(fx, message(j.nodeNum, methodReply, j.serial+" done"))
+			fx = append(fx, message(j.clientNode, methodReply, j.serial+" done"))
 		}
 	}
 	return fx
 }
 
+// save writes the state to disk. The first line is the winner of the test-and-set. Each further line is a job, such as
+// "C1 7" or "C1 7 done".
 func (d *decider) save(fx []sim.Effect) []sim.Effect {
 	var b strings.Builder
 	b.WriteString(d.winner)
@@ -174,6 +186,7 @@ func (d *decider) save(fx []sim.Effect) []sim.Effect {
 	return append(fx, sim.Effect{Kind: sim.Save, Data: []byte(b.String())})
 }
 
+// restore loads the state that save wrote. Unfinished jobs become due for assignment immediately.
 func (d *decider) restore(now sim.Time, state string) {
 	lines := strings.Split(state, "\n")
 	d.winner = lines[0]
@@ -182,17 +195,17 @@ func (d *decider) restore(now sim.Time, state string) {
 		if len(w) < 2 {
 			continue
 		}
-		// A client Ck is the node after the servers and the clients before it.
+		// Clients are numbered from C1, and their node IDs follow those of the servers.
 		number, _ := strconv.Atoi(strings.TrimPrefix(w[0], "C"))
 		d.jobs = append(d.jobs, job{id: w[0] + "." + w[1], client: w[0], serial: w[1], done: len(w) == 3,
-			nodeNum: d.servers + number - 1, again: now})
+			clientNode: d.servers + number - 1, assignAt: now})
 	}
 }
 
-// worker needs 100 ms for a task, one after the other, and holds every chunk.
+// A worker is a MapReduce worker and a GFS chunk server. It runs one task at a time, and stores every chunk.
 type worker struct {
-	tasks []string
-	ready sim.Time
+	tasks  []string // the queue of job IDs; the first one is running
+	doneAt sim.Time // when the running task finishes
 }
 
 const taskTime = 100 * sim.Millisecond
@@ -208,21 +221,22 @@ func (w *worker) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 		switch ev.Msg.Method {
 		case methodTask:
 			if len(w.tasks) == 0 {
-				w.ready = now + taskTime
+				w.doneAt = now + taskTime
 			}
 			w.tasks = append(w.tasks, words)
 		case methodRead:
 			fx = append(fx, message(ev.From, methodReply, serial+" data"))
 		}
 	case sim.Tick:
-		if len(w.tasks) > 0 && now >= w.ready {
+		if len(w.tasks) > 0 && now >= w.doneAt {
 			fx = append(fx, message(0, methodTaskDone, "0 "+w.tasks[0]))
 			w.tasks = w.tasks[1:]
-			w.ready = now + taskTime
+			w.doneAt = now + taskTime
 		}
 	}
+
 	if len(w.tasks) == 0 {
 		return fx, sim.Never
 	}
-	return fx, w.ready
+	return fx, w.doneAt
 }

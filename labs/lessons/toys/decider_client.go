@@ -4,42 +4,47 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// deciderClient asks for a job, a chunk or a request to be done, in the way of
-// the service's variant.
+// deciderClient is the clientProtocol for the systems with a single coordinator, the "decider" at node 0. It has one
+// operation for each system:
+//
+//   - "job" submits a MapReduce job to the decider.
+//   - "read" asks the decider for the location of a GFS chunk, and then reads the chunk from that worker.
+//   - "request" sends a request to the primary of VMware FT.
 type deciderClient struct {
-	op, arg string
-	place   map[string]place // chunks whose worker it remembers
-	target  int
-	reading bool
-	serving int // vmft: the twin it believes to serve
+	op, arg   string
+	locations map[string]chunkLocation // GFS: the cached locations, by chunk name
+	target    int                      // GFS: the worker that the client is reading from
+	reading   bool                     // GFS: whether the client waits for a worker, not for the decider
+	primary   int                      // VMware FT: the presumed primary, 1 or 2; 0 before the first request
 }
 
-type place struct {
-	worker int
-	until  sim.Time
+type chunkLocation struct {
+	worker    int
+	expiresAt sim.Time
 }
 
 const (
-	rememberFor = 2 * sim.Second
-	passOver    = 300 * sim.Millisecond
+	locationLifetime = 2 * sim.Second        // how long a chunk's location stays cached
+	failoverTimeout  = 300 * sim.Millisecond // how long to wait for a reply before trying another server
 )
 
-func (d *deciderClient) begin(c *caller, op, arg string, _ int) {
+func (d *deciderClient) begin(c *clientNode, op, arg string, _ int) {
 	d.op = op
 	d.arg = arg
 	d.reading = false
+
 	switch op {
 	case "job":
-		c.askAs(0, methodJob, arg, everyAsk)
+		c.callWithSerial(0, methodJob, arg, resendInterval)
 	case "read":
-		if p, ok := d.place[arg]; ok && c.now < p.until {
+		if p, ok := d.locations[arg]; ok && c.now < p.expiresAt {
 			d.read(c, p.worker)
 			return
 		}
-		c.ask(0, methodWhere, arg, everyAsk)
+		c.call(0, methodWhere, arg, resendInterval)
 	case "request":
-		if d.serving == 0 {
-			d.serving = 1
+		if d.primary == 0 {
+			d.primary = 1
 		}
 		d.request(c)
 	default:
@@ -47,38 +52,39 @@ func (d *deciderClient) begin(c *caller, op, arg string, _ int) {
 	}
 }
 
-func (d *deciderClient) read(c *caller, worker int) {
+func (d *deciderClient) read(c *clientNode, worker int) {
 	d.reading = true
 	d.target = worker
-	c.ask(worker, methodRead, d.arg, everyAsk)
-	c.at = c.now + passOver
+	c.call(worker, methodRead, d.arg, resendInterval)
+	c.alarmAt = c.now + failoverTimeout
 }
 
-func (d *deciderClient) request(c *caller) {
-	c.askAs(d.serving, methodRequest, d.arg, everyAsk)
-	c.at = c.now + passOver
+func (d *deciderClient) request(c *clientNode) {
+	c.callWithSerial(d.primary, methodRequest, d.arg, resendInterval)
+	c.alarmAt = c.now + failoverTimeout
 }
 
-func (d *deciderClient) answer(c *caller, words string) {
+func (d *deciderClient) onReply(c *clientNode, words string) {
 	if d.op == "read" && !d.reading {
-		if d.place == nil {
-			d.place = map[string]place{}
+		// The decider replied with the name of the chunk's worker.
+		if d.locations == nil {
+			d.locations = map[string]chunkLocation{}
 		}
-		worker := max(c.set.nodeOf(words), 1)
-		d.place[d.arg] = place{worker, c.now + rememberFor}
+		worker := max(c.settings.nodeOf(words), 1)
+		d.locations[d.arg] = chunkLocation{worker: worker, expiresAt: c.now + locationLifetime}
 		d.read(c, worker)
 		return
 	}
 	c.finish(words)
 }
 
-// alarm goes on to the next server after a silence.
-func (d *deciderClient) alarm(c *caller) {
+// onAlarm tries the next server, because the current one didn't reply within failoverTimeout.
+func (d *deciderClient) onAlarm(c *clientNode) {
 	switch d.op {
 	case "read":
 		d.read(c, 1+d.target%max(1, c.servers-1))
 	case "request":
-		d.serving = 3 - d.serving
+		d.primary = 3 - d.primary // switch between nodes 1 and 2
 		d.request(c)
 	}
 }

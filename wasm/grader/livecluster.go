@@ -1,0 +1,133 @@
+//go:build js && wasm
+
+package main
+
+// This file exposes the live cluster to JavaScript. A live cluster is an interactive simulation of the learner's code,
+// in which the learner performs actions such as crashing a server. A scenario is a cluster's setup plus such actions.
+// The JavaScript API calls the live cluster "stage", and a scenario "story".
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"syscall/js"
+	"time"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/build"
+	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/grader/sim"
+)
+
+// A liveRequest is one request to the live cluster.
+type liveRequest struct {
+	// Op selects the operation, and so the fields that are used:
+	//
+	//	interpret  use Answers to decide which of the learner's variables to draw
+	//	new        return an empty scenario for Servers and Seed
+	//	story      return the current scenario up to Until
+	//	scenario   return the current scenario up to Until, as a file for "grade replay"
+	//	follow     prepare for an action at time Until, within Budget
+	//	play       start the scenario in Story, and fast-forward to From
+	//	watch      start test run number Run, which ends at Until; read variables from time From on
+	//	advance    run up to Until, within Budget
+	//	act        perform the action in Line
+	Op string
+
+	Answers     map[string]string // the variable that the learner chose for each piece of Raft state
+	Servers     int
+	Seed        uint64
+	Story       json.RawMessage
+	Run         int // an index into app.runs
+	Line        string
+	From, Until sim.Time
+	Budget      time.Duration // a limit on real time, in milliseconds despite the type; 0 means no limit
+}
+
+// callLiveCluster implements the JavaScript function stage(request). It executes a liveRequest.
+func (a *app) callLiveCluster(args []js.Value) (any, error) {
+	var c liveRequest
+	if err := json.Unmarshal([]byte(args[0].String()), &c); err != nil {
+		return nil, fmt.Errorf("the call: %w", err)
+	}
+	if a.program == nil || a.liveHandler == nil {
+		return nil, errNotOpen
+	}
+	return a.liveHandler(c)
+}
+
+// openLiveCluster loads a module as a live cluster, and sets a.liveHandler and a.closeLive. These fields are closures
+// because the cluster's type is in an internal package that this package can't import.
+func (a *app) openLiveCluster(lab *grader.Lab, m *build.Module) (*grader.Program, error) {
+	program, s, err := grader.LoadStage(context.Background(), lab, m)
+	if err != nil {
+		return nil, err
+	}
+
+	a.closeLive = s.Close
+	a.liveHandler = func(c liveRequest) (_ any, err error) {
+		begin := time.Now()
+		withinBudget := func() bool { return c.Budget == 0 || time.Since(begin) < c.Budget*time.Millisecond }
+
+		switch c.Op {
+		case "interpret":
+			return toJSON(s.Interpret(c.Answers)), nil
+		case "new":
+			return toJSON(s.NewStory(c.Servers, c.Seed)), nil
+		case "story":
+			return toJSON(s.Story(c.Until)), nil
+		case "scenario":
+			file, err := s.Story(c.Until).Scenario(c.Until)
+			return toJSON(file), err
+		case "follow":
+			return toJSON(s.Follow(c.Until, withinBudget)), nil
+		case "play":
+			// This package can't name the scenario's type, so get a scenario without actions and decode into it.
+			story := s.Story(-1)
+			if err = json.Unmarshal(c.Story, &story); err == nil {
+				err = s.Play(story, c.From)
+			}
+		case "watch":
+			r := a.runs[c.Run]
+			err = s.Watch(r.Part, r.Test, r.Seed, c.From, c.Until)
+		case "advance":
+			err = s.Advance(c.Until, withinBudget)
+		case "act":
+			c.Line, err = s.Act(c.Line)
+		default:
+			err = fmt.Errorf("unknown call %q", c.Op)
+		}
+		if err != nil {
+			return nil, err
+		}
+
+		// The operation changed the simulation. Return the records that it produced.
+		f := s.Take()
+		f.Trace.Header.Module = a.program.ModuleHash()
+		records := sim.NewRecorder(true)
+		for i := range f.Trace.Records {
+			records.Watch(&f.Trace.Records[i])
+		}
+		return map[string]any{
+			"footage": toJSON(f), "decoded": toJSON(report.Decode(&f.Trace)), "records": bytesToJS(records.Kept()), "line": c.Line,
+		}, nil
+	}
+	return program, nil
+}
+
+// replay implements the JavaScript function replay(scenario). It runs a scenario file on the open module, as "grade
+// replay" does, and returns the failure or null.
+func (a *app) replay(args []js.Value) (any, error) {
+	if a.program == nil {
+		return nil, errNotOpen
+	}
+	r, err := grader.ReadScenario("story", []byte(args[0].String()))
+	if err != nil {
+		return nil, err
+	}
+	res, _, err := grader.Replay(context.Background(), a.program, r)
+	if err != nil {
+		return nil, err
+	}
+	return toJSON(res.Failure), nil
+}
