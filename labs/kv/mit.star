@@ -1,10 +1,10 @@
-# Limits and steps that the counterparts of the MIT course's tests share, in the labs kvsrv, kvlock and kvraft.
+# Time limits and helpers for the tests that mirror MIT's tests in the labs kvsrv, kvlock and kvraft.
 
-# The course limits the time of a whole test.
+# MIT's time limit for a whole test.
 TEST_LIMIT = 120 * s
 
-# It has no limit for an operation. Ours make a report name the operation that hangs, and end such a run sooner.
-# With lost messages or partitions, a clerk that retries slowly can be unlucky several times in a row.
+# Time limits for one operation, without and with faults. MIT has none, but they let a report name the operation that
+# hangs, and end the run sooner. With faults, a clerk that retries slowly can be unlucky several times in a row.
 CALM_LIMIT = 20 * s
 FAULTY_LIMIT = 60 * s
 
@@ -12,7 +12,7 @@ def wait_for_boot(c):
     """Waits for the servers. An earlier request would be lost, which can't happen in the course."""
     c.sleep(50 * ms)
 
-def new_contest(keys, within):
+def new_contest(keys, within): # within is the time limit for each operation.
     """Clients compete for the versions of these keys. results counts what their Puts have returned."""
     return struct(keys = keys, within = within, results = {"OK": 0, "ErrMaybe": 0, "ErrVersion": 0})
 

@@ -1,8 +1,8 @@
-# The random walk of the replicated key/value services: the labs kv and kvraft, and in part shardkv.
+# The randomized test of the labs kv and kvraft. The lab shardkv uses some of its helpers.
 #
-# It compares replicas by their answers. A replica that got its state in another way than the others becomes
-# the leader, and answers for keys that they have answered for. Comparing snapshots would accuse correct
-# servers: equal states can have different bytes, and a snapshot may include data that only one server needs.
+# It catches replicas whose states diverge. A replica that caught up late, or from a snapshot, becomes leader and serves
+# keys that other replicas served before. Comparing snapshots instead would give false positives: equal states can have
+# different encodings, and a snapshot may include data that only one server needs.
 
 load("work.star", "join", "say")
 
@@ -25,7 +25,7 @@ def send(c, r):
     else:
         c.test_and_set(r.client, r.key, "", value, wait = False)
 
-def silence(c, requests):
+def silence(c, requests): # Cuts off the clients of these requests from all servers.
     for r in requests:
         c.reach(r.client, [])
 
@@ -33,14 +33,14 @@ def lose_replies(c, requests, servers):
     """The servers execute the requests, but their replies are lost. Afterwards, their clients reach nobody."""
     writes = [r for r in requests if r.kind != "get"]
     for r in requests:
-        for i in servers: # a follower may know the result, too
+        for i in servers: # Cut the followers' links too, because a follower may also know the result.
             c.cut(i, c.client(r.client))
         send(c, r)
     for r in writes:
         c.wait_until(lambda: c.get(0, r.key).value != "", within = 400 * ms, every = 30 * ms)
     silence(c, requests)
     for r in writes:
-        c.append(0, r.key, "<later>") # a Put that runs again would overwrite this
+        c.append(0, r.key, "<later>") # A Put that is executed twice would overwrite this text.
 
 def retry(c, requests, first, servers):
     """The clients finish their requests and read the results. For up to 3 s, they reach only the first servers."""
@@ -61,9 +61,9 @@ def force_snapshot(c, key):
     """Writes more than a maxraftstate of 1000 bytes, so that a snapshot covers all earlier entries."""
     for _ in range(2):
         c.put(0, key, "." * 600, c.get(0, key).version)
-    c.sleep(100 * ms) # some servers check the size on a timer
+    c.sleep(100 * ms) # Some servers check the log's size on a timer.
 
-# The operations of the lab kv's clerks.
+# The operations that a clerk of the kv lab supports.
 KINDS = ["append", "put", "test_and_set", "get"]
 
 def kinds_of_mit(c):
@@ -79,12 +79,12 @@ def random_walk(c, kinds, snapshots = False):
     keys = ["all"]
     for i in range(c.clients):
         c.append(i, "all", say(i, 0))
-    c.sleep(200 * ms) # every server knows every client
+    c.sleep(200 * ms) # Wait until every server has applied a request of every client.
     heir = c.pick(others(servers, c.wait_leader()))
     c.isolate(heir)
-    stranded = []
+    stranded = [] # client 1's unanswered request from the previous round
 
-    # Without snapshots, a restart only replays the log. So that walk spends its time on a long wait instead.
+    # Without snapshots, a restart only replays the log, so a long wait before the retries replaces two restart rounds.
     rounds = ["no restart", "restart after"] + (["restart before", "restart both"] if snapshots else ["long wait"])
     for n, event in enumerate(c.shuffle(rounds)):
         requests = [
@@ -96,7 +96,7 @@ def random_walk(c, kinds, snapshots = False):
         if snapshots:
             force_snapshot(c, "filler")
 
-        # The next write needs the heir for its majority. So the heir catches up, and another server falls behind.
+        # Only heir and witness stay connected, so heir has to catch up before the next write can commit.
         behind, witness = c.shuffle(others(servers, heir))
         if event == "restart before":
             c.restart(heir)
@@ -108,7 +108,7 @@ def random_walk(c, kinds, snapshots = False):
         if event == "long wait":
             c.sleep(8 * s)
 
-        # Without the witness, only the heir can win an election. The witness still accepts a request.
+        # With witness cut off, only heir has a log that can win. Client 1 sends witness a request that can't commit.
         c.rejoin(behind)
         c.isolate(witness)
         silence(c, requests)
@@ -135,7 +135,7 @@ def many_clerks(c, most):
     def visit(client):
         key = "guests%d" % client
         for n in range(each):
-            if c.now < end: # a slow service gets fewer
+            if c.now < end: # A slow service gets fewer clerks, so that it doesn't run out of time.
                 c.new_clerk(client)
                 c.append(client, key, "<%d>" % n)
         c.get(client, key)

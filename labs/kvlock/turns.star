@@ -1,12 +1,12 @@
-# The plan of the MIT course's tests of the lock.
+# The scenario that mirrors MIT's lock tests: clients take turns holding a lock, and write a key that it guards.
 
 load("kv/mit.star", "read_written", "wait_for_boot")
 load("work.star", "take")
 
-# Since 2026, the names of locks have twelve letters.
+# The lock names have twelve letters, as in MIT's tests since 2026.
 FIRST, SECOND = "printerqueue", "scannerqueue"
 
-# The lock guards this key. Its name begins with that of the lock of 2025, as in the course.
+# The lock guards this key. As in MIT's tests, the lock's name in 2025 ("l") is a prefix of the key.
 GUARDED = "l0"
 
 def take_turns(c, turns, within):

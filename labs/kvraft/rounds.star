@@ -1,13 +1,13 @@
-# The plan of most tests of the MIT course's service: three rounds, each with new clerks, faults and checks.
+# The scenario behind most tests that mirror MIT's kvraft tests: three rounds with new clerks, faults and checks.
 #
-# In the course, clerks work without a pause for seconds, which makes thousands of operations. Here they work in
-# short bursts: one at the start of a round, and one around each fault, so that the fault still hits requests in flight.
+# MIT's clerks work nonstop for seconds, which makes thousands of operations. Here they work in short bursts: one at the
+# start of a round, and one around each fault, so that the fault still hits requests in flight.
 
 load("kv/mit.star", "CALM_LIMIT", "FAULTY_LIMIT", "check_version", "compete", "new_contest", "new_contestant", "read_written", "wait_for_boot")
 load("work.star", "join", "others")
 
-MAX_STATE = 1000
-MAX_LOG = 8 * MAX_STATE
+MAX_STATE = 1000 # maxraftstate in the tests with snapshots, in bytes
+MAX_LOG = 8 * MAX_STATE # MIT's limit for the saved Raft state, without the snapshot
 
 def rounds(c, burst, lossy = False, partitions = False, crash = False, snapshots = False, random_keys = False):
     """Runs the plan of the service's year. In a burst, each client does this many operations, or Puts with a Get.
@@ -24,7 +24,7 @@ def rounds(c, burst, lossy = False, partitions = False, crash = False, snapshots
         workers = range(c.clients - 1),
         checker = c.clients - 1,
         within = FAULTY_LIMIT if lossy or partitions else CALM_LIMIT,
-        lead = 50 * ms if lossy else 4 * ms, # a burst begins up to two operations before its fault
+        lead = 50 * ms if lossy else 4 * ms, # A burst starts up to this long before its fault: about two operations.
     )
     wait_for_boot(c)
     if c.versions:
@@ -34,7 +34,7 @@ def rounds(c, burst, lossy = False, partitions = False, crash = False, snapshots
 
 def rounds_since_2025(c, plan):
     """The clerks compete for versions. Partitions begin as they finish, and the servers restart after that."""
-    # The course picks from 100 keys. With so few operations, clerks would then hardly ever meet.
+    # MIT's test picks from 100 keys. With our few operations, two clerks would then rarely use the same key.
     keys = ["k%d" % i for i in plan.workers] if plan.random_keys else ["k"]
     contest = new_contest(keys, plan.within)
     first_term = c.spawn(term_of_first_leader, c)
@@ -44,7 +44,7 @@ def rounds_since_2025(c, plan):
 
     def keep_splitting(finished):
         c.sleep(c.rand(0, plan.lead))
-        for _ in range(1000): # more than fit into a test
+        for _ in range(1000): # The test's time limit ends before this loop does.
             split(c)
             c.sleep(partition_time(c))
             if finished:
@@ -58,7 +58,7 @@ def rounds_since_2025(c, plan):
         finished = []
         if plan.partitions:
             splitter = c.spawn(keep_splitting, finished)
-            work(contestants, 1) # the course's clerks only finish the Put that they have begun
+            work(contestants, 1) # During partitions, MIT's clerks only finish their current Put.
         if not plan.random_keys:
             version = read_written(c, plan.checker, "k", plan.within).version
 
@@ -70,7 +70,7 @@ def rounds_since_2025(c, plan):
             reconnect(c)
 
         if plan.crash:
-            if plan.snapshots: # restarted servers apply nothing until the next round
+            if plan.snapshots: # Wait now, because restarted servers apply nothing until the next round.
                 wait_for_snapshots(c, MAX_LOG)
             restart_servers(c)
         check_disks(c, plan)
@@ -82,7 +82,7 @@ def rounds_until_2024(c, plan):
         writers = [struct(client = i, round = round, written = []) for i in plan.workers]
         join([c.spawn(first_burst, c, plan, w) for w in writers])
 
-        # These are the times of the partitions, and the end of the work.
+        # times lists the start of each partition, followed by the time at which the clerks stop.
         times = [c.now + plan.lead]
         if plan.partitions:
             for _ in range(2 if plan.crash else 3):
@@ -129,7 +129,7 @@ def random_operation(c, plan, writer):
     else:
         read_appends(c, plan, writer.client, key, writer)
 
-def next_text(writer):
+def next_text(writer): # Returns a new unique text, and records it in writer.written.
     writer.written.append("<%d.%d.%d>" % (writer.client, writer.round, len(writer.written)))
     return writer.written[-1]
 
@@ -175,9 +175,9 @@ def check_disks(c, plan):
     if plan.snapshots:
         check_logs(c, MAX_LOG)
     else:
-        c.short_log(MAX_LOG) # without a maxraftstate, this checks that there is no snapshot
+        c.short_log(MAX_LOG) # Without a maxraftstate, this checks that no server took a snapshot.
 
-def wait_for_snapshots(c, limit):
+def wait_for_snapshots(c, limit): # In the simulation, more operations fit between two timer ticks than in real time.
     """Gives a server that checks its log on a timer one more tick. In virtual time, more operations fit between two."""
     c.wait_until(lambda: max([c.state_size(i) for i in range(c.servers)]) <= limit, within = 200 * ms)
 

@@ -1,4 +1,4 @@
-# Steps of the course's tests that have their own script. They work with and without versions.
+# Helpers for the mirrored MIT tests that don't use rounds.star. They work with and without versioned keys.
 
 load("kv/mit.star", "CALM_LIMIT")
 load("rounds.star", "newest_term")

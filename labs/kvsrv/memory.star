@@ -1,21 +1,21 @@
-# Measures how much memory the server keeps for each clerk that has written.
+# This file measures how much memory the server keeps for each clerk that has written.
 #
-# The course uses so many clerks that one-time allocations and caches of a fixed size don't matter. We begin with a
-# few, which is enough for most servers. While the figure is too high, we double their number and measure again.
+# MIT's test uses so many clerks that one-time allocations and fixed-size caches don't matter. We begin with a few,
+# which is enough for most servers. While the average is too high, we double the total and measure again.
 
 load("kv/mit.star", "TEST_LIMIT")
 load("work.star", "check_put")
 
-# More clerks would make a failure slow to view, because that reads all of the server's variables after each step.
+# New clerks per measurement. More would make a failure slow to view, as that reads all variables after each event.
 BATCHES = [128, 128, 256]
 VALUE = "v" * 1000
 
-# A fixed delay tells the network's time from the service's.
+# With a fixed delay, the time spent in the network can be subtracted from the time of a Put.
 DELAY = 250 * us
 fixed_delay = link(min = DELAY, max = DELAY)
 
 def check_memory(c):
-    course_clerks, limit = (20000, 10) if c.year >= 2026 else (100000, 200)
+    course_clerks, limit = (20000, 10) if c.year >= 2026 else (100000, 200) # MIT's number of clerks, and bytes per clerk
     check_put(c, "k", VALUE, 0, "OK")
 
     first = 1
@@ -23,7 +23,7 @@ def check_memory(c):
         cost = measure(c, range(first, first + size))
         first += size
 
-        # In the course, two Puts of each clerk must fit into the time for the test.
+        # MIT's test sends two Puts per clerk, and all of them must fit into its time limit.
         c.budget("Client Progress", text("average time for a Put, without the network", "一次 Put 的平均时间（不含网络）"),
             cost.time // us / 1000, TEST_LIMIT / (2 * course_clerks) / ms, "ms")
         if cost.bytes <= limit:
@@ -34,7 +34,7 @@ def check_memory(c):
 def measure(c, clerks):
     """Returns the average cost of a successful Put. Clerk n puts for version n."""
 
-    # As in the course, what a clerk's first request allocates doesn't count.
+    # As in MIT's test, the memory that a clerk's first request allocates doesn't count.
     for n in clerks:
         c.use_clerk(0, n)
         check_put(c, "missing", "", 1, "ErrNoKey")

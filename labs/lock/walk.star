@@ -1,6 +1,6 @@
-# The random walk of the labs lock and kvlock.
+# The randomized test of the labs lock and kvlock. It catches locks that mishandle a lost request or reply.
 
-# A message takes 4 ms, so the walk can act while it is in flight.
+# A message takes 4 ms, so the test can act while it is in flight.
 steady = link(min = 4*ms, max = 4*ms)
 
 def turns(c, client, lock, n, hold, log):
@@ -17,7 +17,7 @@ def random_walk(c, requests, outage):
 
     The network heals when the rival has the lock, or after the outage.
     """
-    # The rounds wait for the victim's requests. A lock that sends none fails here.
+    # The rounds below wait for the victim's RPCs, so first catch a lock that sends none.
     for t in [c.spawn(turns, c, i, "l", 1, 100 * ms, []) for i in [0, 1]]:
         t.join()
 

@@ -1,5 +1,5 @@
-# The next heartbeat repairs most damage. So these scenes bring a server into one situation, and strike right after
-# it. They demand nothing until the faults have ended: if a program takes another course, a scene just shows less.
+# Helpers for targeted faults. The next heartbeat repairs most mistakes, so each scenario steers a server into a risky
+# state and injects a fault at once. If a server never gets there, the scenario finds less, but doesn't fail.
 
 load("work.star", "others")
 
@@ -25,11 +25,11 @@ def wait_send(c, server, within = 150 * ms):
     sent = c.bytes(server)
     c.wait_until(lambda: c.bytes(server) > sent, within = within, every = 2 * ms)
 
-def deliver_all(c, source, target, what = "any"):
+def deliver_all(c, source, target, what = "any"): # Delivers all held-back messages, oldest first.
     while c.deliver(source, target, what):
         pass
 
-def wait_index(c, server, index):
+def wait_index(c, server, index): # Waits up to 250 ms for the server to apply index. A timeout is not a failure.
     c.wait_until(lambda: c.last_applied(server) >= index, within = 250 * ms, every = 1 * ms)
 
 def propose(c, leader):
@@ -61,7 +61,7 @@ def go_on_alone(c, majority):
     c.wait_leader(within = 20 * s)
     c.commit(servers = len(majority), within = 20 * s)
 
-def strike(c, risk, restart):
+def strike(c, risk, restart): # risk comes from c.wait_risk. With restart, the affected servers crash first.
     """Turns a wrong step into a violation. The others may still commit the entry at risk, but can't repair a log."""
     leader = c.leader()
     majority = sorted(risk.without, key = lambda i: (i != risk.server, i == leader))[:c.majority]
@@ -73,13 +73,13 @@ def strike(c, risk, restart):
         c.wait_until(lambda: c.last_applied() >= risk.index, within = 500 * ms)
     go_on_alone(c, majority or list(range(c.servers)))
 
-def late_copies(c, l, f, third, disturb = None):
+def late_copies(c, l, f, third, disturb = None): # l leads, f follows, and disturb runs before the copies arrive.
     """A follower confirms entries, and gets copies of older requests before it hears of the commit."""
     hide(c, third)
     if c.chance(0.7):
         c.block(f, l)
     else:
-        c.network(link(min = 3 * ms, max = 3 * ms)) # some leaders wait for each answer
+        c.network(link(min = 3 * ms, max = 3 * ms)) # Some leaders wait for each reply, so let the replies through.
     offer(c, l, f)
     index = offer(c, l, f)
     c.block(l, f)
@@ -94,7 +94,7 @@ def late_copies(c, l, f, third, disturb = None):
     c.sleep(15 * ms)
     go_on_alone(c, [f, third])
 
-def under_load(c, f, rounds, disturb, restart):
+def under_load(c, f, rounds, disturb, restart): # f is part of the majority. disturb runs in each round.
     """A bare majority works while its messages overtake each other. At the first risk, or at the end, it loses its leader."""
     l = c.wait_leader(within = 20 * s)
     behind = others(c, l, f)[:c.servers // 2]
@@ -144,7 +144,7 @@ def out_of_turn(c, role, elections, snapshots):
     if c.chance(0.5):
         go_on_alone(c, [x, others(c, x, new)[0]])
 
-def in_each_role(c, snapshots):
+def in_each_role(c, snapshots): # Runs out_of_turn for a leader, a follower and a candidate.
     for role, elections in [("leader", c.rand(1, 2)), ("follower", c.rand(1, 2)), ("candidate", 1), ("candidate", 2)]:
         out_of_turn(c, role, elections, snapshots)
     next_scene(c)
@@ -155,7 +155,7 @@ def meet(c, x, snapshots):
     deliver = lambda: c.deliver(others(c, x), x, c.pick(["any", "call", "reply"]), newest = c.chance(0.5))
     events = c.rand(1, 3) * [start] + c.rand(2, 3) * [deliver]
 
-    # A service either reads applyCh or takes a snapshot.
+    # A real service doesn't read applyCh while it takes a snapshot.
     snapshot = snapshots and c.chance(0.8)
     if snapshot:
         c.pause_apply(x)
@@ -176,7 +176,7 @@ def meetings(c, rounds, snapshots):
             leave_behind(c, l, f)
             c.snapshot(l)
         c.block(l, f)
-        c.sleep(30 * ms) # until lost calls have failed
+        c.sleep(30 * ms) # Wait until the lost RPCs have failed.
         c.block([f, third], l)
         for _ in range(2):
             offer(c, l, third)
@@ -191,7 +191,7 @@ def meetings(c, rounds, snapshots):
         new = c.wait_leader(among = [f, third], within = 20 * s)
         wait_index(c, new, propose(c, new))
         if c.chance(0.3):
-            c.deliver(l, new, newest = True) # so an answer tells of the new term, too
+            c.deliver(l, new, newest = True) # The old leader can then also learn the new term from a reply.
             c.sleep(2 * ms)
         meet(c, l, snapshots)
     next_scene(c)

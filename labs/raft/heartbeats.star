@@ -1,19 +1,19 @@
-# Heartbeats must keep a leader in place while nothing fails. With badly chosen timeouts, they fail only now and
-# then, and that is advice. So a program gets many tries, and one leader that stays is enough. Timeouts cost points
-# only if they are so often shorter than the time between two heartbeats that no leader lasts.
+# This file checks that heartbeats keep a leader in place while nothing fails. Badly tuned timeouts cause an occasional
+# election, which should cost no points. So the check watches many leaders, and passes if one lasts. It fails only if
+# heartbeats are missing, or come after the election timeout so often that no leader lasts.
 
 load("aim.star", "lost")
 
-TRIES = 60
+TRIES = 60 # the number of leaders to watch
 LONG_SILENCE = 250 * ms # longer than the usual time between two heartbeats
-TENURE = 2 * s # longer than the usual election timeouts
+TENURE = 2 * s # how long a leader must last: longer than the usual election timeouts
 
 def watch_leader(c, leader):
     """Returns None if the leader stays. Otherwise, it returns a text about its term."""
     term, began = c.term(leader), c.now
     rpcs, last_rpc, last_seen = c.rpcs(leader), c.now, c.now
 
-    # The leader stays if it sends something after TENURE. So a long election timeout doesn't hide its silence.
+    # Watch until the leader sends an RPC after TENURE, so that a long election timeout can't hide missing heartbeats.
     for _ in range((TENURE + 5 * s) // (10 * ms)):
         c.sleep(10 * ms)
         if c.leader() != leader or c.term(leader) != term:

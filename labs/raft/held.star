@@ -1,11 +1,11 @@
-# The scene for long holds aims at nothing. It passes through what a server can do, while the seed chooses which
-# goroutines fall behind. Each round ends quietly, because the next command would wake a goroutine that has missed
-# its signal.
+# This file runs a cluster through commits, leader changes and lagging followers, while the simulator pauses random
+# goroutines for up to several seconds. That catches code that acts on stale state, and lost wake-ups. Each round ends
+# without a new command, because a command would wake a goroutine that missed its signal.
 
 load("aim.star", "hide", "lost")
 load("work.star", "others")
 
-def burst(c, commands):
+def burst(c, commands): # Starts this many commands at the leader, with short random pauses.
     for _ in range(commands):
         c.start(c.leader(otherwise = 0), c.command(), wait = False)
         c.sleep(c.pick([0, 5, 60, 110]) * ms)
@@ -26,7 +26,7 @@ def overtake(c):
     burst(c, c.rand(2, 6))
     c.calm()
 
-def held_rounds(c):
+def held_rounds(c): # Runs five rounds with paused goroutines. After each, all committed entries must be applied.
     c.commit(servers = c.servers, within = 20 * s)
     for moves in c.shuffle([[], [], [overtake], [overtake, replace_leader], [replace_leader, replace_leader]]):
         c.hold_goroutines()
@@ -35,6 +35,6 @@ def held_rounds(c):
             move(c)
             burst(c, c.rand(0, 2))
         burst(c, 1)
-        c.sleep(130 * ms) # until a heartbeat has told the followers
+        c.sleep(130 * ms) # Wait for a heartbeat to bring the commit index to the followers.
         c.quiet()
     c.commit(servers = c.servers, within = 20 * s)

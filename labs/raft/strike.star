@@ -1,5 +1,5 @@
-# If a test passes although a server has taken a wrong step, the grader repeats the run up to that step, and goes on
-# with one of these functions. Only a safety violation or a panic counts.
+# Targeted faults. If a run passes despite a wrong step (one that Raft forbids, such as granting an unsaved vote), the
+# grader replays it to that step, and calls one of these functions. Only a safety violation or a panic counts.
 
 load("aim.star", "elect", "go_on_alone", "strike", "under_load")
 load("work.star", "others")
@@ -10,7 +10,7 @@ def open_links(c):
     c.unblock(range(c.servers), range(c.servers))
     c.network(reliable)
 
-def lose(c, step, restart):
+def lose(c, step, restart): # step.without lists the servers whose disks lack the entry at step.index.
     open_links(c)
     without = step.without if len(step.without) >= c.majority else []
     strike(c, struct(server = step.server, index = step.index, without = without), restart)
@@ -83,5 +83,5 @@ on_wrong_step(let_old_log_win, ["vote-for-old-log"])
 on_wrong_step(use_old_term, ["term-back"])
 on_wrong_step(let_other_log_win, ["early-commit"])
 
-# Every test has an election, so a single missing save would cost all of them.
+# Only the tests named "walk" get this fault. Every test has an election, so one unsaved vote would fail them all.
 on_wrong_step(ask_again, ["vote-unsaved", "vote-forgotten"], crash = True, test = "walk")

@@ -1,10 +1,10 @@
-# A walk has no script. Each round draws a leader, who hears it, what it is given, and what else happens. It demands
-# progress only while a majority is free of faults. The checks of every run and the strikes judge the rest.
+# Randomized tests. In each round, the seed picks a leader, its reachable followers, its commands and other faults.
+# Progress is required only while a majority has no faults. The grader's usual safety checks find the other bugs.
 
 load("aim.star", "go_on_alone", "hide", "lost", "wait_index")
 load("work.star", "others")
 
-usual = link(min = 3 * ms, max = 4 * ms) # slow enough to stop between a request and its reply
+usual = link(min = 3 * ms, max = 4 * ms) # slow enough for a test to act between a request and its reply
 
 def connect(c, source, target, how):
     """The messages on a link "arrive", "wait" or "vanish"."""
@@ -66,7 +66,7 @@ def lead(c, leader, snapshots, give = None):
         surprise(c, c.rand(0, c.servers - 1))
     return hear
 
-def next_leader(c, old, heard):
+def next_leader(c, old, heard): # heard lists the followers that the old leader reached.
     """A server that may have the newest log takes over, with a bare majority. Returns the leader."""
     new = c.pick(2 * heard + [old, c.rand(0, c.servers - 1)])
     if new == c.leader(among = [new]):
@@ -85,7 +85,7 @@ def flood(c, x):
         c.deliver(source, x, what, newest = True)
     c.sleep(6 * ms)
 
-def close_elections(c, servers, during):
+def close_elections(c, servers, during): # Catches a candidate that counts votes after its term has changed.
     """These servers hear each other only when one begins a new term. So a candidate gets its votes together with that term."""
     newest_term = lambda: max([c.term(i) for i in servers])
 
@@ -93,20 +93,20 @@ def close_elections(c, servers, during):
         term = newest_term()
         return c.wait_until(lambda: newest_term() > term, within = 2 * s, every = every)
 
-    # Messages wait only once the first term has begun, so that its pre-votes get through.
+    # Hold back messages only after the first new term begins, so that its pre-votes get through.
     end = c.now + during
     c.unblock(servers, servers)
     began = wait_new_term(3 * ms)
     c.block(servers, servers)
     while began and c.now < end:
-        c.sleep(4 * ms) # until its requests have arrived
+        c.sleep(4 * ms) # Wait until the new candidate's requests have crossed the network.
         for i in [i for i in servers if c.term(i) < newest_term()]:
             flood(c, i)
         began = wait_new_term(20 * ms)
     for i in servers:
         flood(c, i)
 
-def commit_some(c, leader, give):
+def commit_some(c, leader, give): # Starts one to three commands, and waits briefly for a new entry to be applied.
     applied = c.last_applied()
     give(leader, c.rand(1, 3))
     c.wait_until(lambda: c.last_applied() > applied, within = 250 * ms)
@@ -117,7 +117,7 @@ def fall_behind(c, leader, x, snapshots, give):
     commit_some(c, leader, give)
     if snapshots:
         c.snapshot(leader)
-    c.sleep(30 * ms) # until the lost calls have failed
+    c.sleep(30 * ms) # Wait until the lost RPCs have failed.
     connect(c, leader, x, "arrive")
     wait_index(c, x, c.last_applied())
 
@@ -137,9 +137,9 @@ def restart_into_old_requests(c, x, source):
     c.block(range(c.servers), x)
     for method in c.shuffle(list(set(c.requests(source, x)))):
         c.restart(x)
-        c.wait_until(lambda: c.term(x) > 0, within = 12 * ms, every = 1 * ms) # until it has booted
+        c.wait_until(lambda: c.term(x) > 0, within = 12 * ms, every = 1 * ms) # Wait for x to boot.
         choices = [back for back, m in enumerate(c.requests(source, x)) if m == method]
-        if choices: # newer requests may have displaced them
+        if choices: # Only recent requests can be repeated, so none of this method may be left.
             c.repeat(source, x, c.pick(choices[:c.pick([1, 4, 32])]))
         c.sleep(6 * ms)
 
@@ -172,7 +172,7 @@ def crowded_round(c, snapshots, give):
         release(c, others(c, leader))
     release(c, range(c.servers))
 
-def random_walk(c, rounds, snapshots):
+def random_walk(c, rounds, snapshots): # Runs this many rounds of commands, faults and leader changes.
     give = draw_commands(c)
     go_on_alone(c, range(c.servers))
     leader = c.wait_leader(within = 20 * s)
@@ -186,7 +186,7 @@ def random_walk(c, rounds, snapshots):
         leader = next_leader(c, leader, heard)
     go_on_alone(c, range(c.servers))
 
-    # A longer walk would bring a server with a busy loop to the work limit, although that loop is only advice.
+    # With more rounds, a server with a busy loop would exceed the run's CPU budget, but such a loop is only advice.
     for _ in range(2):
         crowded_round(c, snapshots, give)
 
@@ -215,7 +215,7 @@ def seesaw_walk(c):
     go_on_alone(c, [rival, voter])
     go_on_alone(c, range(c.servers))
 
-    # The seeds of this walk differ in how goroutines interrupt each other, and so in what one step can do.
+    # This test's seeds vary how goroutines are preempted, so these elections try different interleavings.
     last = c.wait_leader(within = 20 * s)
     c.crash(last)
     c.network(usual)

@@ -1,5 +1,5 @@
-# The scenarios of the course's tests of the sharded service until 2024, when the groups moved the shards themselves.
-# controller.star, shards.star and challenges.star declare the tests.
+# The scenarios that mirror MIT's shardkv tests until 2024, when the groups moved the shards themselves.
+# controller.star, shards.star and challenges.star declare the tests. known maps each key to its expected value.
 #
 # Client 0 changes the configuration, and writes and checks the keys. The other clients work in the background.
 
@@ -54,7 +54,7 @@ def expect_only_first_group(c, known, message):
     for client, key in enumerate(KEYS, 1):
         c.spawn(read, client, key)
 
-    # The course counts the reads when none has returned for two seconds.
+    # As in MIT's test, count the finished reads once no more have returned for two seconds.
     count = 0
     while c.wait_until(lambda: len(returned) > count, within = 2 * s):
         count = len(returned)
@@ -85,7 +85,7 @@ def static(c):
 def rejection(c):
     """Clerks send all requests to the first group. It rejects those for the second group's shards."""
     known = fill_two_groups(c)
-    c.sleep(1 * s) # the course starts a second controller here, so the first group has time to learn of the second
+    c.sleep(1 * s) # MIT's test starts another controller here, which gives group 1 time to learn of group 2.
     for client in range(1, c.clients):
         c.ask(client, "Redirect", gid(2), gid(1))
     expect_only_first_group(c, known, text(
@@ -228,8 +228,8 @@ def crashes(c):
     known = put_all(c)
     finish = append_in_background(c, known, 200 * ms)
 
-    # The course waits 3 s after each round. Idle time is expensive, because each poll adds an entry to the controller's
-    # log, and it matters only before the restart.
+    # MIT's test waits 3 s after each round. We do so only before the restart, where it matters. Idle time is expensive
+    # to simulate, because each poll for a new configuration adds an entry to the controller's log.
     for joining, leaving, wait in [([], [1, 3], 1 * s), ([1, 3], [2], 1 * s), ([2], [1, 3], 3 * s)]:
         for number in joining:
             joins(c, number)
@@ -249,7 +249,7 @@ def restarts(c):
     """Two groups keep joining and leaving while clients append. After each join, all groups restart."""
     joins(c, 1)
     known = put_all(c)
-    finish = append_in_background(c, known, 100 * ms, within = PATIENCE) # a group may fall 16 changes behind
+    finish = append_in_background(c, known, 100 * ms, within = PATIENCE) # A group may fall 16 configurations behind.
 
     for _ in range(4):
         joins(c, 3)

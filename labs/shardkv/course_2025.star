@@ -1,8 +1,8 @@
-# The scenarios of the course's tests of the sharded service since 2025, in which a controller moves the shards.
-# shards.star, recovery.star and fencing.star declare the tests.
+# The scenarios that mirror MIT's shardkv tests since 2025, in which a controller moves the shards.
+# shards.star, recovery.star and fencing.star declare the tests. known maps each key to its expected value.
 #
-# Client 0 is the first controller, and client 1 the clerk that writes and checks the keys. As in the course, a group
-# starts just before it joins, and is shut down as soon as it has left.
+# Client 0 is the first controller, and client 1 is the clerk that writes and checks the keys. As in MIT's tests, a
+# group starts just before it joins, and is shut down as soon as it has left.
 
 load("work.star", "GROUP", "PATIENCE", "balanced", "change", "gid", "group", "join", "keys_of", "query", "replace_controller", "say", "shard_of", "show", "start", "stop", "tell")
 
@@ -18,7 +18,7 @@ def begin(c):
     c.postpone(list(range(2 * GROUP, c.servers)))
     change(c, "Join", [1], client = 0, sure = True, first = True)
 
-def later_groups(c):
+def later_groups(c): # Returns the numbers of all replica groups except the first.
     return list(range(2, c.servers // GROUP))
 
 def check(c, known):
@@ -47,7 +47,7 @@ def begin_with_keys(c, keys = KEYS, size = 0):
 def is_member(c, number, client):
     return gid(number) in query(c, client = client, within = PATIENCE).groups
 
-def reconfigure(c, op, number, client = 0, sure = True):
+def reconfigure(c, op, number, client = 0, sure = True): # op is "Join" or "Leave". sure checks that it took effect.
     change(c, op, [number], client, sure, within = PATIENCE)
 
 def add_groups(c, numbers):
@@ -189,7 +189,7 @@ def delete(c):
             break
     c.budget("Log Size", text("growth of both groups' snapshots through a join", "加入一个组之后两个组的快照的增量"), max(0, growth()), limit, "bytes")
 
-def rejoin(c):
+def rejoin(c): # Catches a clerk that keeps calling a departed group instead of fetching the new configuration.
     """The first group leaves, and is gone before the clerk hears of that. Then it restarts and joins again."""
     known = begin_with_keys(c)
     add_groups(c, [2])
@@ -205,7 +205,7 @@ def rejoin(c):
     check(c, known)
     read_while_down(c, 2, [4, 5])
 
-def spread_over_groups(c):
+def spread_over_groups(c): # Writes the keys, adds all other groups, and returns the values by key.
     known = begin_with_keys(c)
     add_groups(c, later_groups(c))
     read_while_down(c, 2, [2, 3])
@@ -256,8 +256,8 @@ def stable_shards(c):
 
     changes = c.spawn(visit)
 
-    # The course wants 100 reads. It looks at the clock only between its passes over about 20 keys, so the pass
-    # with the last 20 reads has to begin within four seconds.
+    # MIT's test requires 100 reads. It checks the clock only between its passes over about 20 keys, so the pass with
+    # the last 20 reads has to begin within four seconds.
     began = c.now
     for count in range(100):
         if count == 80:
@@ -268,7 +268,7 @@ def stable_shards(c):
     finished.append(True)
     changes.join()
 
-def clerks_during_changes(pause):
+def clerks_during_changes(pause): # Returns a test function. pause is a clerk's average sleep between writes.
     def scenario(c):
         """Clerks keep writing and reading one key while groups join, leave and are shut down."""
         begin(c)
@@ -293,7 +293,7 @@ def change_while_down(c, number, downtime, do_change):
         text("ChangeConfigTo has returned, although it needs group %d, which is down", "ChangeConfigTo 需要已停机的组 %d，却已经返回", gid(number)),
     )
 
-    # The course allows a second for an election. A longer one is a split vote, for which the service isn't to blame.
+    # MIT's test allows a second for an election. Any more is due to a split vote, so it doesn't count as service time.
     start(c, number)
     restarted = c.now
     c.wait_until(lambda: all([c.leader(among = group(n)) != None for n in [1, 2]]))
@@ -315,7 +315,7 @@ def wait_until_stuck(c, controller, number):
     c.sleep(1 * s)
     c.wait_messages([c.client(controller)], group(number), 3 * s)
 
-def expect_recovered(c, client, num, op, number):
+def expect_recovered(c, client, num, op, number): # Checks that the group's interrupted Join or Leave is complete.
     config = query(c, client = client)
     member = gid(number) in config.groups
     c.expect(
@@ -344,7 +344,7 @@ def interrupt_controller(c, old, op, unused):
             start(c, number)
             for next_op in ["Join", "Leave"]:
                 changes.append((next_op, number))
-                change(c, next_op, [number], old, sure = False, within = 600 * s) # it may never return
+                change(c, next_op, [number], old, sure = False, within = 600 * s) # This call may never return.
                 if replaced or (gid(number) in query(c, client = old, within = 600 * s).groups) != (next_op == "Join"):
                     return
                 if next_op == "Leave":
@@ -364,7 +364,7 @@ def interrupt_controller(c, old, op, unused):
     replaced.append(True)
     return changes[-1]
 
-def replace_controllers(c, known, reconnect):
+def replace_controllers(c, known, reconnect): # With reconnect, each old controller comes back after the takeover.
     """Twice, a controller is cut off during a change, and client 0 takes over. Clients 2 and 3 are the old ones."""
     unused = later_groups(c)
     for old, op in zip([2, 3], c.shuffle(["Join", "Leave"])):
@@ -382,7 +382,7 @@ def replace_controllers(c, known, reconnect):
 
         if reconnect:
             c.reach(old, range(c.servers))
-            c.sleep(300 * ms) # the course reads more keys, which gives the old controller as much time
+            c.sleep(300 * ms) # MIT's test reads more keys, which gives the old controller this much time.
         check(c, known)
         c.reach(old, [])
 
@@ -426,7 +426,7 @@ def rivals(c):
     known = begin_with_keys(c)
     end = c.now + 2 * s
 
-    # The course starts another group for each attempt. Here, each client keeps using the group with its own number.
+    # MIT's test starts a new group for each attempt. Here, client n always uses group n.
     def compete(client):
         start(c, client)
         while c.now < end:

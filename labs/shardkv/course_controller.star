@@ -1,10 +1,10 @@
-# The scenarios of the course's tests of the shard controller, until 2024. controller.star declares the tests.
+# The scenarios that mirror MIT's tests of the shard controller until 2024. controller.star declares the tests.
 #
-# The groups exist only in the configurations. The adapter invents the names of their servers.
+# No replica groups run: they exist only in the configurations, with made-up server names such as "a1" and "b1".
 
 load("work.star", "balanced", "join", "moved", "read_config", "show")
 
-# Ten clients add a group each. With five more, some groups have no shard.
+# These five groups join after ten others, so that there are more groups than shards.
 SPARE_GIDS = range(11, 16)
 
 def expect_groups(c, gids):
@@ -88,13 +88,13 @@ def basic(c):
 
     each_client_adds_a_group(c, add)
 
-    # The course accepts any assignment from here on, so the calls only have to return.
+    # MIT's test accepts any shard assignment from here on, so the calls only have to return.
     for op in ["Join", "Leave"]:
         for gid in SPARE_GIDS:
             c.ask(0, op, gid)
         read_config(c)
 
-def multi(c):
+def multi(c): # Catches rebalancing that depends on the iteration order of a map.
     """Several groups join or leave in one call. The next leader has computed the same configuration."""
     expect_groups(c, [])
     for op, gids, groups in [("Join", [1, 2], [1, 2]), ("Join", [3], [1, 2, 3]), ("Leave", [1, 3], [2])]:

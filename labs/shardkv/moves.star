@@ -1,9 +1,9 @@
-# Shards move back and forth, and each move gets one fault at one of its messages. Until 2024, those are the
-# messages between the two groups. Since 2025, they are those of the controller, which is client 0.
+# This file moves shards back and forth, and injects a fault at one message of each move, to catch moves that get stuck
+# or lose data. Until 2024, it targets messages between the groups, and since 2025 the controller's (client 0).
 
 load("work.star", "GROUP", "KEYS", "check_key", "fill", "gid", "group", "joins", "leaves", "owner", "query")
 
-MOST_MOVES = 8 # in one run, because of its work limit
+MOST_MOVES = 8 # More moves would exceed the CPU budget of a run.
 
 def kind_of(message):
     return (message.method, message.reply)
@@ -26,7 +26,7 @@ def cut_off(c, leader):
         c.cut(leader, i)
         c.cut(i, leader)
     c.wait_until(lambda: c.leader(among = followers) != None)
-    c.restart(leader) # the course allows a call to wait at an old leader until the next command
+    c.restart(leader) # This ends blocked RPCs, which MIT allows to wait at an old leader until the next command.
     c.heal()
 
 def cut_sender(c, message):
@@ -35,7 +35,7 @@ def cut_sender(c, message):
 def cut_receiver(c, message):
     cut_off(c, message.target)
 
-def faults_for(c, message):
+def faults_for(c, message): # Returns the faults that apply. Only servers of replica groups can be cut off.
     ends = [(message.source, cut_sender), (message.target, cut_receiver)]
     return [lose] + [fault for node, fault in ends if node >= GROUP and node < c.servers]
 
@@ -43,7 +43,7 @@ def watch(c, move):
     """Returns the messages of a move without faults."""
     messages, done = [], []
     c.spawn(lambda: done.append(move() or c.now))
-    while not done or c.now < done[0] + 300 * ms: # old shards are deleted later
+    while not done or c.now < done[0] + 300 * ms: # Keep watching, because old shards are deleted after the move.
         messages += next_messages(c, 50 * ms)
     return messages
 
@@ -57,7 +57,7 @@ def strike(c, kind, skip, fault):
                     return fault(c, message)
                 skip -= 1
 
-def moves_under_faults(c):
+def moves_under_faults(c): # Observes one move, and then tries random pairs of a message kind and a fault.
     joins(c, 1, first = True)
     known = fill(c, client = 1)
 
@@ -81,7 +81,7 @@ def moves_under_faults(c):
         strike(c, kind, c.pick([0, 0, c.rand(0, len([k for k in kinds if k == kind]) - 1)]), fault)
         change.join()
 
-        # The end is quiet: a request for another shard could help a group that is stuck.
+        # Read only the keys that moved, because a request for another shard could wake up a group that is stuck.
         visit(c.shuffle(moving))
         c.sleep(200 * ms)
     visit(KEYS)

@@ -1,4 +1,4 @@
-# The random walk of the sharded service. kv/walk.star explains how it compares replicas.
+# The randomized test of shardkv. It catches diverging replicas by making a replica that caught up late the leader.
 
 load("kv/walk.star", "force_snapshot", "kinds_of_mit", "lose_replies", "others", "request", "retry", "silence")
 load("work.star", "KEYS", "gid", "group", "joins", "leaves", "owner")
@@ -20,7 +20,7 @@ def append_all(c, keys, tag):
     for key in keys:
         c.append(0, key, "<%s>" % tag)
 
-def takes_snapshots(c, number):
+def takes_snapshots(c, number): # Without this check, a group that ignores maxraftstate would pass.
     """A group that ignores maxraftstate would pass the walk. The course allows a log of eight times that size."""
     saved = lambda: [i for i in group(number) if c.snapshot_size(i) > 0]
     for _ in range(8):
@@ -47,7 +47,7 @@ def random_walk(c):
         c.append(i, KEYS[i], "<known>")
 
     for n, leaving in enumerate(c.shuffle(["old", "new"])):
-        c.sleep(200 * ms) # every server has applied the last write
+        c.sleep(200 * ms) # Wait until every server has applied the last write.
         heirs = [c.pick(others(group(number), leader_of(c, number))) for number in [1, 2]]
         requests = [
             request(i, kind, c.pick(KEYS) + ("" if kind == "get" else ".%d.%d" % (n, i)))
@@ -62,8 +62,8 @@ def random_walk(c):
         for number in [1, 2]:
             force_snapshot(c, key_in(c, number, ".filler"))
 
-        # The next writes need the heirs for their majorities. The other servers crash instead of being cut
-        # off, because a call from another group could wait at such a server for ever.
+        # Each group keeps only its heir and one witness, so the heir must catch up before a write can commit. The third
+        # server crashes instead of being cut off, where an RPC from another group could block forever.
         behind, witnesses = zip(*[c.shuffle(others(group(number), *heirs)) for number in [1, 2]])
         for i in behind:
             c.crash(i)
@@ -72,13 +72,13 @@ def random_walk(c):
         silence(c, requests)
         append_all(c, [stayed, moved], "seen%d" % n)
 
-        # Either the shards come back, or the others follow them.
+        # One group leaves: either the moved shards return, or the remaining shards move too.
         if leaving == "old":
             old, new = new, old
         leaves(c, new)
         append_all(c, [stayed, moved], "left%d" % n)
 
-        # Without the witnesses, only the heirs can win elections.
+        # With the witnesses down, only the heirs have logs that can win an election.
         for i in witnesses:
             c.crash(i)
         for i in list(behind) + c.pick([[], [], heirs]):

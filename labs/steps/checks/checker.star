@@ -1,5 +1,5 @@
-# A case is a prepared state with what the method should do in it. The checker repeats each case in the ways that
-# can't matter to a right solution: with equal commands, and with a rival at each opening of the lock.
+# This file checks a case: a prepared server state, a method call, and its expected effects. It repeats the case with
+# equal commands, and with a rival goroutine that changes the state at each opening (a moment when rf.mu is free).
 
 load("trial.star", "PERSISTENT", "UNLOCKED", "encoded", "joined", "judge", "method_name", "role_name", "run", "sentences", "server", "shown")
 
@@ -7,7 +7,7 @@ def outcome(got, ignored = None):
     """Returns what a call has done, without anything random."""
     fields = PERSISTENT + ["role", "votes", "commitIndex", "nextIndex", "matchIndex"]
     names = ["rf." + name for name in fields if name != ignored] + ["crash", "sent"]
-    if got.get("result2") == "false": # Start may refuse with any index
+    if got.get("result2") == "false": # A Start that refuses the command may return any index.
         got = dict(got, result0 = "")
     return {name: value for name, value in got.items() if name in names or name.startswith(("result", "args.", "sent.Term", "sent.Prev", "sent.Entries"))}
 
@@ -32,7 +32,7 @@ def mixes(c, method, state, args, more, openings):
                     "rf.mu 空闲时，另一个 goroutine %v。%s 从第一次到最后一次访问 rf 都应持有锁，实际却混用了新值和旧值", words, method_name(method))
     return None
 
-def sends_too_late(c, method, state, args, more):
+def sends_too_late(c, method, state, args, more): # Catches a request that is built after the lock was released.
     words, rival = rivals(state)[0]
     if run(c, method, state, args, dict(more, rivalAt = "after", **rival)).get("sent.Term") == str(rival["rival.currentTerm"]):
         return text(
@@ -40,13 +40,13 @@ def sends_too_late(c, method, state, args, more):
             "调用刚结束，另一个 goroutine 就%v。请求应在这之前构造，实际却是新的 goroutine 事后用新任期构造的", words)
     return None
 
-def loses_to_rival(c, method, state, args, more, got):
+def loses_to_rival(c, method, state, args, more, got): # Returns a fault that only a rival goroutine exposes, if any.
     openings = int(got.get("openings", "0"))
-    given = 0 if method == "Start" else 2 # the other methods lock and unlock outside their gaps
+    given = 0 if method == "Start" else 2 # In the other methods, the provided code locks and unlocks once.
     fault = method in UNLOCKED and openings > given and mixes(c, method, state, args, more, min(openings, 12))
     return fault or (got.get("sentLater") == "true" and sends_too_late(c, method, state, args, more))
 
-def fixed_timeout(c, method, state, args, more, got):
+def fixed_timeout(c, method, state, args, more, got): # Returns a fault if 16 more calls all set the same timeout.
     for _ in range(16):
         if run(c, method, state, args, more)["rf.deadline"] != got["rf.deadline"]:
             return None
@@ -64,7 +64,7 @@ def fields_read(c, method, state, args, more, got):
         for value in [v for v in values if v != state.get(name, v)]:
             changed = dict(state, **{name: value})
             other = run(c, method, changed, args, more)
-            if "stuck" in other: # it may still be running
+            if "stuck" in other: # The stuck call may still be running, so start no more trials.
                 return read
             restarts = [str(before["deadline"]) != after["rf.deadline"] for before, after in [(changed, other), (state, got)]]
             if outcome(other, name) != outcome(got, name) or restarts[0] != restarts[1]:
@@ -94,7 +94,7 @@ def checker(c, property, method, excused = None, judge = judge, told = []):
         if counts(fault, state, args):
             fail(got, situation, fault)
 
-    def case(situation, state, args = [], more = {}, **wants):
+    def case(situation, state, args = [], more = {}, **wants): # situation describes the case. wants go to judge.
         got = run(c, method, state, args, more)
         if "missing" in got and method:
             c.fail(property, text("The folder should have the method %s by this step, but it doesn't", "到这一步时文件夹里应有方法 %s，实际却没有", method))

@@ -1,7 +1,7 @@
-# A step's own check tries each demand of its task on a prepared server. It may rely on earlier steps, but no
-# mistake in a later step may fail it. So the earliest step whose own check fails has a mistake.
-# The exceptions are store and commit, whose functions also have a later gap. Once that is written, a verdict names both steps.
-# The states are ones that a cluster can reach, so that every right solution passes.
+# This file has a unit test for each exercise, which calls the learner's method on prepared servers (trial.star). A test
+# may rely on earlier exercises, but not on later ones, so the first failing test locates the mistake. Only store and
+# commit share their function with a later exercise. Once that is written, a verdict names both. All prepared states are
+# reachable in a real cluster, so that every correct solution passes.
 
 load("checker.star", "checker")
 load("trial.star", "LONGEST", "afterwards", "changes_wrongly", "command", "differs", "each_save", "entries", "entries_differ", "fault_of",
@@ -12,15 +12,15 @@ part("own", title = text("Each step by itself", "单独检查每一步"), points
 
 NOBODY = -1
 STALL = 700 # seconds that a slow service stalls, in each of four trials
-LONG = 130 # entries, more than a learner's limit on a batch or a loop
+LONG = 130 # a log length that exceeds any limit that a learner is likely to put on a batch or a loop
 
-# A server with a past, whose indexes all differ.
+# The fields of a server whose snapshot index, lastApplied, commitIndex and last log index all differ.
 USED = dict(snapshotIndex = 10, log = [1, 2, 2], commitIndex = 12, lastApplied = 11)
 
 def persist_fault(c, state):
     return fault_of(c, "persist", state, saves = True, timer = False)
 
-def persist_is_wrong(c):
+def persist_is_wrong(c): # Returns an excused function for checker, which ignores faults if persist is wrong.
     return lambda state, _: persist_fault(c, state)
 
 def in_term(state):
@@ -32,8 +32,8 @@ def with_log(state):
 def its_vote(state):
     return text("It hasn't voted.", "它还没有投票。") if state["votedFor"] == NOBODY else text("It has voted for S%d.", "它已投票给 S%d。", state["votedFor"])
 
-def candidate(c):
-    # Without a log, the call ends in voteArgs, before the goroutines of step 3 start.
+def candidate(c): # startElection must raise the term, become a candidate, and vote for itself.
+    # With an empty rf.log, the call panics in voteArgs. That stops it before the goroutines of exercise 3 start.
     no_log = {"rf.log": ""}
 
     def later_is_wrong(state, _):
@@ -48,7 +48,7 @@ def candidate(c):
                 "接下来应由空缺下方的代码请求投票，且只请求一次。实际上空缺中的代码提前返回了，或者自己请求了投票")
         return fault
 
-    def goes_on(state, got):
+    def goes_on(state, got): # Reports whether the provided code after the learner's lines ran.
         return "crashIn.voteArgs" in got and ("saves" in got or "saves" not in run(c, "persist", state, more = no_log))
 
     for state in [
@@ -59,7 +59,7 @@ def candidate(c):
             sentences(in_term(state), text("Its timer runs out.", "它的计时器到期了。")), dict(state, deadline = -3), more = no_log,
             sets = dict(currentTerm = state["currentTerm"] + 1, role = "candidate", votedFor = state["me"], votes = 1, log = None))
 
-def timer(c):
+def timer(c): # resetTimer must pick a new random timeout from 300 to 600 ms in each call.
     def wrong_range(got):
         if "kept" in got:
             return text("Each call should restart the timer, but rf.deadline stays as it was", "每次调用都应重置计时器，rf.deadline 却保持原样")
@@ -79,14 +79,14 @@ def timer(c):
                 shown("rf.deadline", str(state["deadline"])))),
             state, more = {"how": "often"}, also = wrong_range)
 
-def wrong_request(got, **fields):
+def wrong_request(got, **fields): # Returns a fault if the last request sent differs in one of these fields.
     for name, want in fields.items():
         fault = got["sent"] and differs("args." + name, want, got["sent." + name])
         if fault:
             return text("In the request, %v", "请求中的 %v", fault)
     return None
 
-def ask(c):
+def ask(c): # askAll must send the request to every other server, without waiting for replies.
     for servers, me in [(3, 0), (3, 2), (5, 1)]:
         state = server(servers = servers, me = me, role = "candidate", votedFor = me, log = [2])
         args = dict(Term = 3, CandidateId = me, LastLogIndex = 1, LastLogTerm = 2)
@@ -94,7 +94,7 @@ def ask(c):
             text("S%d is a candidate among %d servers. No reply arrives.", "S%d 是候选人，共有 %d 台服务器。它收不到任何回复。", me, servers),
             state, [args], asks = others(state), also = lambda got: wrong_request(got, **args))
 
-def term(c):
+def term(c): # seeTerm must step down, clear the vote and save, but only for a higher term.
     check = checker(c, "Election Safety", "seeTerm", persist_is_wrong(c), told = ["votedFor"])
     for state in [server(role = "candidate", votedFor = 0), server(votedFor = 2), leader(), server(me = 1, **USED)]:
         for seen in [5, 4, 3, 2]:
@@ -103,7 +103,7 @@ def term(c):
                 sentences(in_term(state), its_vote(state), text("Now it sees term %d.", "现在它看到了任期 %d。", seen)),
                 state, [seen], sets = sets, saves = seen > 3, timer = None if state["role"] == "leader" else False)
 
-def count(c):
+def count(c): # countVote must count only granted votes, and make the server leader at a strict majority.
     for servers, votes, granted in [(3, 1, True), (3, 1, False), (4, 1, True), (4, 2, True), (4, 2, False), (5, 1, True), (5, 1, False), (5, 2, True), (6, 2, True), (7, 2, True), (7, 3, True)]:
         after = votes + int(granted)
         sets = dict(role = "leader") if 2 * after > servers else dict(votes = after)
@@ -119,7 +119,7 @@ def count(c):
                 text("One more server grants its vote.", "又有一台服务器投票给它。") if granted else text("A server refuses its vote.", "一台服务器拒绝投票给它。")),
             server(servers = servers, role = "candidate", votedFor = 0, votes = votes), [dict(Term = 3, VoteGranted = granted)], sets = sets, also = unprepared)
 
-def vote(c):
+def vote(c): # RequestVote must grant one vote per term, save it, and reset the timer only when granting.
     def excused(state, args):
         return persist_fault(c, state) or fault_of(c, "upToDate", state, args, returns = [True], timer = False)
 
@@ -137,7 +137,7 @@ def vote(c):
             also = lambda got: differs("reply.VoteGranted", grants, got["args.VoteGranted"]) or differs("reply.Term", 3, got["args.Term"]),
             sets = dict(votedFor = asker if grants else voted), timer = grants, saves = voted == NOBODY)
 
-def late(c):
+def late(c): # The method still must return true only if both the role and the term are unchanged.
     for asked, role, now in [
         ("candidate", "candidate", 3), ("candidate", "candidate", 4), ("candidate", "follower", 3), ("candidate", "leader", 3),
         ("candidate", "follower", 4), ("leader", "leader", 3), ("leader", "leader", 5), ("leader", "follower", 4),
@@ -147,10 +147,10 @@ def late(c):
             text("S0 sent a request as %v in term 3. Now it is %v in term %d.", "S0 发出请求时是%v，任期为 3。现在它是%v，任期为 %d。", role_name(asked), role_name(role), now),
             server(role = role, currentTerm = now, votedFor = 0), [asked, 3], returns = [asked == role and now == 3], timer = False)
 
-def heartbeat(c):
+def heartbeat(c): # heartbeat must send to all followers only when it is due, and then wait for 100 ms.
     confirmed, unconfirmed = dict(log = [3, 3], matchIndex = [2, 2, 2], commitIndex = 2), dict(log = [3, 3])
     for servers, me, due, past in [(3, 0, -500, {}), (5, 2, -1, {}), (3, 2, -9, {}), (3, 0, 90, {}), (3, 0, 1, {}), (3, 1, -5, confirmed), (3, 1, -5, unconfirmed)]:
-        # With this nextIndex, replicate returns before the code of step 11.
+        # With this nextIndex, replicate returns before the code of exercise 11.
         state = dict(leader(servers = servers, me = me, nextIndex = [0] * servers, **past), nextHeartbeat = due)
         want = 100 if due < 0 else due
 
@@ -168,7 +168,7 @@ def heartbeat(c):
                 text("Its heartbeat has been due for %d ms.", "它的心跳已到期 %d 毫秒。", -due) if due < 0 else text("Its next heartbeat is due only in %d ms.", "它的下一次心跳还要 %d 毫秒才到期。", due)),
             state, asks = others(state) if due < 0 else [], also = wrong_time)
 
-def follow(c):
+def follow(c): # follow must reject an old term. Otherwise, the server becomes a follower and resets its timer.
     check = checker(c, "Leader Stability", "follow", persist_is_wrong(c))
     follower, loser = server(votedFor = 1), server(role = "candidate", votedFor = 0)
     for state, sender in [(follower, 3), (loser, 3), (follower, 4), (follower, 2), (follower, 1), (loser, 2), (leader(), 2), (server(me = 2, deadline = 290, **USED), 3)]:
@@ -179,7 +179,7 @@ def follow(c):
             sentences(in_term(state), text("A request comes from the leader of term %d.", "它收到了任期 %d 的领导者发来的请求。", sender)),
             state, [sender], returns = [sender >= 3], sets = sets, timer = sender >= 3)
 
-def start(c):
+def start(c): # Start must take the lock. Only a leader appends the entry, saves it, and sends it soon.
     check = checker(c, "Start Contract", "Start", persist_is_wrong(c))
     calls = text("The service calls Start.", "服务调用了 Start。")
 
@@ -211,7 +211,7 @@ def floods(got):
             "没有新内容要发送，下一次心跳应等满间隔再发，实际却立即到期")
     return None
 
-def send(c):
+def send(c): # replicate must build the request from nextIndex. covered is snapshotIndex, and done is commitIndex.
     for covered, log, done, next in [
         (0, [1, 2, 3], 0, 3), (0, [1, 2, 3], 3, 2), (0, [1, 2, 3], 1, 1), (0, [1, 2], 1, 3), (0, [], 0, 1), (10, [2, 3], 10, 12), (10, [2, 3], 11, 11),
         (0, [2] * LONG, 0, 2),
@@ -231,16 +231,16 @@ def send(c):
 def gets_entry(state, index, term):
     return sentences(with_log(state), text("It gets an entry of term %d for index %d.", "它收到一个任期为 %d、索引为 %d 的条目。", term, index))
 
-def stored(index, term):
+def stored(index, term): # Returns the arguments of rf.store for an entry.
     return [index, dict(Term = term, Command = command(index, term))]
 
-def store(c):
+def store(c): # store must append a new entry, and leave the log alone if it already contains the entry.
     for covered, log, index, term in [(0, [], 1, 2), (0, [1, 2], 3, 2), (0, [1, 2], 2, 2), (0, [1, 2, 2], 1, 1), (10, [2], 12, 3), (10, [2, 3], 12, 3), (10, [2, 3], 11, 2)]:
         state = server(snapshotIndex = covered, log = log)
         want = log + [term] if index > covered + len(log) else log
         checker(c, "Log Matching", "store").case(gets_entry(state, index, term), state, stored(index, term), sets = dict(log = want))
 
-def confirm(c):
+def confirm(c): # confirm must update matchIndex and nextIndex, and never lower matchIndex for a late reply.
     def case(state, index, **wants):
         checker(c, "Log Matching", "confirm", told = ["matchIndex"]).case(
             sentences(with_log(state), text(
@@ -254,14 +254,14 @@ def confirm(c):
         state = leader(servers = 5, snapshotIndex = covered, log = [2, 2, 2, 3, 3, 3], commitIndex = covered + 1, matchIndex = [0, 1, match, 0, 0], nextIndex = [end, 2, next, 4, 4])
         case(state, index, sets = dict(matchIndex = [0, 1, best, 0, 0], nextIndex = [end, 2, best + 1, 4, 4]))
 
-    # If the reply to a mere heartbeat causes a request, the requests never pause.
+    # The reply to an empty heartbeat must not cause another request, or the leader would send nonstop.
     case(leader(log = [3, 3], commitIndex = 2, matchIndex = [0, 2, 2]), 2, asks = [], also = floods)
 
 def with_copies(state):
     copies = [str(n) for i, n in enumerate(state["matchIndex"]) if i != state["me"]]
     return sentences(with_log(state), text("The other %d servers have confirmed it up to index %v.", "其他 %d 台服务器分别确认到了索引 %v。", len(copies), joined(copies)))
 
-def saved_state(state):
+def saved_state(state): # Returns the request fields that put this state on the server's disk.
     return {
         "disk.CurrentTerm": state["currentTerm"], "disk.VotedFor": state["votedFor"], "disk.SnapshotIndex": state["snapshotIndex"],
         "disk.Log": whole_log(state["snapshotIndex"], state["log"]), "diskSnapshot": state["snapshot"],
@@ -279,7 +279,7 @@ def copies_checker(c, property):
 
     return case
 
-def commit(c):
+def commit(c): # advanceCommit must commit the highest index that a majority stores, counting the leader.
     case = copies_checker(c, "Commit Without Majority")
     for me, covered, match, want in [
         (0, 0, [0, 3, 0], 3), (0, 0, [0, 0, 0], 0), (0, 0, [0, 0, 1], 1), (2, 0, [2, 0, 0], 2), (0, 0, [0, 3, 0, 0], 0), (1, 0, [3, 0, 0, 3], 3),
@@ -289,7 +289,7 @@ def commit(c):
         case(leader(servers = len(match), me = me, snapshotIndex = covered, log = [3, 3, 3], matchIndex = match), want)
     case(leader(log = [1, 3, 3, 3, 3], commitIndex = 2, lastApplied = 1, matchIndex = [0, 2, 4]), 4)
 
-def learn(c):
+def learn(c): # AppendEntries must raise commitIndex to LeaderCommit, but not beyond the request's last entry.
     for covered, log, done, prev, new, leader_commit in [
         (0, [1, 1], 0, 2, [], 2), (0, [1, 1], 0, 2, [], 1), (0, [1, 1], 0, 2, [3, 3], 4), (0, [1, 1], 0, 2, [3, 3], 3), (0, [1, 1], 0, 2, [3], 5),
         (0, [1, 2, 2], 0, 1, [], 3), (0, [1, 1], 2, 2, [], 1), (0, [1, 1], 2, 1, [], 2), (10, [2], 10, 11, [3], 12),
@@ -316,10 +316,10 @@ def learn(c):
             also = lambda got: differs("reply.Success", True, got["args.Success"]),
             sets = dict(log = log_with(len(new)), commitIndex = max(done, min(leader_commit, prev + len(new)))))
 
-def apply(c):
+def apply(c): # apply must deliver messages in order, and must not hold the lock while it waits for the service.
     def judge(c, method, state, got):
         applied = [n for n in got.get("applied", "").split(",") if n]
-        fault = unfinished(method, dict(got, took = "0")) or misuses_lock(method, got) # this call may wait
+        fault = unfinished(method, dict(got, took = "0")) or misuses_lock(method, got) # apply is allowed to block.
         if not fault and applied != [str(n) for n in range(max(state["snapshotIndex"], 1), 11)]:
             fault = text("The service should get all these messages in order, but it gets %v", "服务应按这个顺序全部收到，实际收到：%v", joined(applied) if applied else text("nothing", "（无）"))
         if got.get("waitsLocked") == "true" and (not fault or "stuck" in got):
@@ -340,7 +340,7 @@ def apply(c):
             sentences(in_term(state), applies, text("Its service stalls for a very long time before it receives.", "它的服务停顿了很久才开始接收。")),
             state, [{}], {"how": "slow_service", "service": "yes", "stall": STALL})
 
-def match(c):
+def match(c): # rf.has must return true only if the log contains an entry with this index and term.
     for state, asked in [
         (server(log = [1, 2, 3]), [(2, 2), (3, 3), (1, 1), (4, 3), (9, 3), (2, 1), (2, 3), (3, 2)]),
         (server(), [(1, 1)]),
@@ -352,7 +352,7 @@ def match(c):
                 sentences(with_log(state), text("rf.has gets index %d and term %d.", "rf.has 的参数是索引 %d 和任期 %d。", index, term)),
                 state, [index, term], returns = [(index, term) in held])
 
-def retry(c):
+def retry(c): # After a rejection, sendEntries must retry from ConflictIndex at once, unless the reply is stale.
     for covered, prev, next, conflict in [
         (0, 5, 6, 3), (0, 5, 6, 5), (0, 5, 6, 1), (0, 6, 7, 4), (0, 1, 2, 1), (0, 5, 3, 4), (0, 5, 5, 2), (0, 3, 7, 2), (0, 5, 7, 2), (3, 5, 6, 2),
     ]:
@@ -377,13 +377,13 @@ def retry(c):
             state, [2, dict(Term = 3, PrevLogIndex = prev, PrevLogTerm = 2, Entries = entries(prev + 1, refused), LeaderCommit = 4)],
             more = {"reply.Term": 3, "reply.ConflictIndex": conflict}, also = wrong, sets = sets, asks = None if fresh else [])
 
-def conflict(c):
+def conflict(c): # store must truncate the log at a conflicting entry, but not at a matching one.
     for covered in [0, 10]:
         for position, term, want in [(3, 3, [1, 2, 3]), (2, 3, [1, 3]), (2, 1, [1, 1]), (1, 3, [3]), (1, 1, [1, 2, 2]), (2, 2, [1, 2, 2]), (3, 2, [1, 2, 2]), (4, 3, [1, 2, 2, 3])]:
             state, index = server(snapshotIndex = covered, log = [1, 2, 2]), covered + position
             checker(c, "Log Matching", "store").case(gets_entry(state, index, term), state, stored(index, term), sets = dict(log = want))
 
-def restrict(c):
+def restrict(c): # upToDate must compare the last terms first, and then the last indexes (§5.4.1).
     def around(index, term):
         return [(index + i, term + t) for t in [0, 1, -1] for i in [0, 1, -1] if term + t > 0]
 
@@ -399,7 +399,7 @@ def restrict(c):
                     "所以它的最后一个条目索引为 %d、任期为 %d。候选人的最后一个条目索引为 %d、任期为 %d。", last, last_term, index, term)),
                 state, [dict(Term = 5, CandidateId = 1, LastLogIndex = index, LastLogTerm = term)], returns = [(term, index) >= (last_term, last)], timer = False)
 
-DURABLE = [
+DURABLE = [ # the states that the tests save and restore use
     server(votedFor = 2, log = [1, 2]), server(currentTerm = 4), server(me = 1, votedFor = 0, **USED),
     server(me = 2, role = "candidate", votedFor = 2, snapshotIndex = 10), leader(log = [3, 3], commitIndex = 1),
 ]
@@ -416,7 +416,7 @@ def wrong_disk(state, save):
              differs("snapshot", state["snapshot"], save["diskSnapshot"]))
     return fault and text("On the disk, %v", "磁盘上的 %v", fault)
 
-def save(c):
+def save(c): # persist must write the whole persistent state and the snapshot in each save.
     def case(state, calls, more = {}):
         def wrong(got):
             faults = [wrong_disk(state, save) for save in each_save(got)]
@@ -432,7 +432,7 @@ def save(c):
     for name, old in dict(currentTerm = 2, votedFor = NOBODY, log = whole_log(0, [1, 1])).items():
         case(DURABLE[0], text("It calls persist, and only rf.%s has changed since the last call.", "它调用了 persist，自上次调用以来只有 rf.%s 变了。", name), {"earlier." + name: old})
 
-def restore(c):
+def restore(c): # Make must restore the persistent state, and must not mark the log's entries as applied.
     for state in DURABLE:
         covered = state["snapshotIndex"]
 
@@ -445,7 +445,7 @@ def restore(c):
             server(me = state["me"], currentTerm = 0), more = saved_state(state), also = skips_commands,
             sets = dict(restored, placeholder = min(covered, 1), commitIndex = None, lastApplied = None))
 
-def figure8(c):
+def figure8(c): # advanceCommit must count replicas only for entries of the current term (§5.4.2).
     case = copies_checker(c, "Leader Completeness")
     for covered in [0, 10]:
         for log, copied, want in [([1, 2], 2, 0), ([1, 2], 1, 0), ([1, 2, 3], 2, 0), ([1, 2, 3], 3, 3), ([2, 3, 3], 2, 2), ([3, 3, 3], 3, 3), ([3, 3, 3], 1, 1)]:
@@ -454,7 +454,7 @@ def figure8(c):
     case(leader(log = [2, 2, 3], commitIndex = 1, matchIndex = [0, 0, 2]), 1)
     case(leader(log = [2, 3, 3], commitIndex = 2, matchIndex = [0, 0, 3]), 3)
 
-def skip(c):
+def skip(c): # conflictIndex must skip back to the log's end or over a whole term, but not over committed entries.
     for covered in [0, 10]:
         for log, done, position, want in [
             ([1, 2], 0, 9, 3), ([1, 2], 0, 3, 3), ([], 0, 4, 1), ([1, 1, 2, 2, 2], 0, 5, 3), ([1, 1, 2, 2, 2], 0, 4, 3), ([1, 1, 2, 2, 2], 0, 3, 3),
@@ -467,7 +467,7 @@ def skip(c):
                     "它已提交到索引 %d，但没有领导者在索引 %d 的条目。", covered + done, covered + position)),
                 state, [covered + position], returns = [covered + want])
 
-def snapshot(c):
+def snapshot(c): # Snapshot must trim the log and save, unless the current snapshot already covers the index.
     check = checker(c, "Snapshot Integrity", "Snapshot")
     log = [1, 2, 3, 3]
     for role, covered, applied, index in [
@@ -488,7 +488,7 @@ def snapshot(c):
         sets = dict(snapshotIndex = index, snapshot = "new", placeholder = log[index - covered - 1], log = log[index - covered:])
         check.case(situation, state, [index, "new"], sets = sets, also = wrong, saves = True)
 
-def install(c):
+def install(c): # install must ignore a snapshot of committed entries, and keep later entries only if the log matches.
     check = checker(c, "Snapshot Integrity", "install", told = ["commitIndex"])
     for covered, more in [(0, [(6, 3, []), (3, 1, [])]), (10, [(0, 1, None), (-3, 1, None)])]:
         for position, term, kept in [(7, 4, []), (3, 2, [2, 3]), (4, 2, [3]), (5, 3, []), (3, 4, []), (2, 1, None), (1, 1, None)] + more:
@@ -499,7 +499,7 @@ def install(c):
             sets = {} if kept == None else dict(snapshotIndex = index, snapshot = "new", placeholder = term, log = kept, commitIndex = index)
             check.case(situation, state, [index, term, "new"], sets = sets, saves = kept != None)
 
-def own(check, title):
+def own(check, title): # Declares the unit test of one exercise.
     test(check, title = title, component = "raft", servers = 1, seeds = 1, preempt = 0, within = LONGEST)
 
 own(candidate, text("startElection makes a candidate", "startElection 使服务器成为候选人"))

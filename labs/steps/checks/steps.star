@@ -1,11 +1,11 @@
-# An unfinished Raft is unsafe. So these tests choose the leader, and avoid situations that later steps handle.
+# Cluster tests for the exercises. An unfinished Raft is unsafe, so they pick the leader and avoid later topics.
 
 part("steps", title = text("Steps", "步骤"), points = 20)
 
-def hold_all(c):
+def hold_all(c): # Holds back all messages.
     c.block(range(c.servers), range(c.servers))
 
-def only_caller(c, server):
+def only_caller(c, server): # Holds back the requests of all other servers, so that only this one can be elected.
     c.block([i for i in range(c.servers) if i != server], range(c.servers), "call")
 
 def wins(c, server):
@@ -28,11 +28,11 @@ def second_leader(c):
     c.unblock(1, range(c.servers))
     wins(c, 1)
 
-def put(c, server, index, size = 0):
+def put(c, server, index, size = 0): # Starts a command, which must get this index.
     r = c.start(server, c.command(size = size))
     c.expect(r.leader and r.index == index, "Start Contract", text("Start on the leader S%d must return index %d and true. It returned %d and %s", "领导者 S%d 的 Start 应返回索引 %d 和 true，实际返回 %d 和 %s", server, index, r.index, str(r.leader).lower()))
 
-def candidate(c):
+def candidate(c): # A server that hears nobody must keep starting elections, but never win one.
     hold_all(c)
     c.expect(c.wait_until(lambda: c.term(0) >= 2), "Leader Elected", text("S0 hears from no leader, but its term doesn't keep rising", "S0 没有收到领导者的消息，任期却没有持续增加"))
     c.no_leader([0], during = 100 * ms)
@@ -54,7 +54,7 @@ def ask(c):
     for i in [1, 2]:
         c.expect(c.deliver(0, i, "call"), "Leader Elected", text("S0 is a candidate, but hasn't asked S%d for its vote", "S0 是候选人，却没有向 S%d 请求投票", i))
 
-def term(c):
+def term(c): # A server must adopt the higher term of a request.
     c.crash(1)
     hold_all(c)
     c.wait_until(lambda: c.term(0) >= 5)
@@ -66,7 +66,7 @@ def term(c):
     c.sleep(20 * ms)
     c.expect(c.term(1) > old, "Leader Elected", text("S1 got a request of term %d, but is in term %d", "S1 收到了任期 %d 的请求，却仍处于任期 %d", old + 1, c.term(1)))
 
-def count(c):
+def count(c): # Two of four votes must not win an election, but three must.
     only_caller(c, 0)
     c.crash(2)
     c.crash(3)
@@ -74,7 +74,7 @@ def count(c):
     c.restart(2)
     wins(c, 0)
 
-def vote(c):
+def vote(c): # Two candidates ask for votes in the same term. At most one may win.
     hold_all(c)
     c.wait_until(lambda: max([c.term(i) for i in range(c.servers)]) > 0)
     c.wait_until(lambda: len([i for i in range(c.servers) if c.term(i) > 0]) >= 2)
@@ -86,10 +86,10 @@ def vote(c):
                     c.deliver(a, b, what)
         c.sleep(3 * ms)
     for _ in range(5):
-        c.leader() # two leaders break Election Safety
+        c.leader() # The grader reports two leaders as a violation of Election Safety.
         c.sleep(5 * ms)
 
-def late(c):
+def late(c): # A vote from an earlier term must not count.
     c.crash(1)
     c.crash(2)
     c.wait_until(lambda: c.term(0) >= 3)
@@ -124,7 +124,7 @@ def send(c):
     c.sleep(250 * ms)
     c.expect(c.bytes(0) - before >= 10000, "Agreement", text("The leader didn't send its new entry to both followers", "领导者没有把新条目发给两个跟随者"))
 
-def store(c):
+def store(c): # A follower must store an entry only once. Its next index as leader reveals its log's length.
     first_leader(c)
     put(c, 0, 1)
     c.sleep(350 * ms)
@@ -138,7 +138,7 @@ def confirm(c):
     c.sleep(250 * ms)
     c.expect(c.bytes(0) - before < 5000, "Byte Budget", text("The leader keeps sending an entry that both followers have confirmed", "两个跟随者都已确认的条目，领导者还在反复发送"))
 
-def commit(c):
+def commit(c): # Three of four replicas must commit an entry, but two must not.
     first_leader(c)
     c.isolate(3)
     put(c, 0, 1)
@@ -147,11 +147,11 @@ def commit(c):
     put(c, 0, 2)
     c.not_applied(2, during = 500 * ms)
 
-def learn(c):
+def learn(c): # A follower must apply the committed entry, but not the uncommitted one after it.
     commit(c)
     c.wait_applied(1, servers = [0, 1])
 
-def apply(c):
+def apply(c): # The leader must keep accepting commands while its service isn't reading applyCh.
     first_leader(c)
     c.pause_apply(0)
     for index in range(1, 5):
@@ -177,7 +177,7 @@ def diverge(c, extra, n = 1):
     c.rejoin(0)
     put(c, 2, n + 1)
 
-def match(c):
+def match(c): # S0 lacks entry 1, so it must not store and apply entry 2 at that index.
     diverge(c, extra = 0)
     c.wait_applied(2, servers = [1, 2])
     c.sleep(500 * ms)
@@ -190,7 +190,7 @@ def conflict(c):
     diverge(c, extra = 1)
     c.wait_applied(2, servers = 3)
 
-def repeated(c):
+def repeated(c): # Copies of old AppendEntries requests must not truncate a follower's log.
     first_leader(c)
     for index in [1, 2]:
         put(c, 0, index)
@@ -215,12 +215,12 @@ def save(c):
     for i in range(c.servers):
         c.expect(c.state_size(i) >= 5000, "Recovery", text("S%d hasn't saved its entry", "S%d 没有保存它的条目", i))
 
-def snapshot(c):
+def snapshot(c): # Snapshot must trim the saved log, keep later entries, and ignore an older snapshot.
     send(c)
     put(c, 0, 2)
     put(c, 0, 3)
     c.wait_applied(3, servers = 3)
-    c.isolate(0) # or it would repair the log
+    c.isolate(0) # Otherwise, the leader would repair S1's log, and hide a mistake.
     c.snapshot(1, back = 1)
     c.sleep(50 * ms)
     c.expect(c.state_size(1) < 5000, "Log Size", text("S1's saved log still has an entry that its snapshot covers", "S1 保存的日志里仍有快照已涵盖的条目"))

@@ -1,11 +1,11 @@
-# A trial calls one of the learner's methods on a prepared server. given/raftlabtrial runs it.
-#
-# Its request and its answer are pairs of a name and a text. "rf.role" is a field of the server, "0" is the
-# first argument, and "0.Term" is a field of it. "reply.", "sent." and "disk." precede the fields of the reply
-# to the server's request, of its last request, and of its saved state. "save0." precedes all that is known about its
-# first save. "rival." precedes the fields that the rival sets, and "earlier." those that differed in an earlier call.
+# A trial calls one of the learner's methods on a prepared server. The Go package given/raftlabtrial runs it.
+# The trial's request and its answer (got) map names to strings. "0" is the first argument. The prefixes are:
+#   "rf."      a field of the server           "0."        a field of the first argument
+#   "sent."    the last RPC that it sent       "reply."    the reply to its first RPC
+#   "disk."    its saved state                 "save0."    its state and disk at its first save
+#   "rival."   set by a competing goroutine    "earlier."  a field's value during an earlier call
 
-# In these files, a log is a list of the terms after the placeholder. Each entry's command tells its index and term.
+# The checks write a log as the list of terms after the placeholder rf.log[0]. A command encodes its index and term.
 def command(index, term):
     return "c@%dt%d" % (index, term)
 
@@ -16,7 +16,7 @@ def alike(value):
 def entry(index, term):
     return "%d:%s" % (term, command(index, term))
 
-def entries(first, terms):
+def entries(first, terms): # Encodes entries with these terms, starting at the index first.
     return ",".join([entry(first + i, term) for i, term in enumerate(terms)])
 
 def encoded(value):
@@ -57,7 +57,7 @@ FIELDS = [
 
 LONGEST = 3600 * s # the most that a test may take
 
-def run(c, method, state, args = [], more = {}, equal = False):
+def run(c, method, state, args = [], more = {}, equal = False): # more has additional fields for the request.
     """Runs a trial, and returns its answer. With equal, all commands are the same."""
     request = {"call": method, "locked": "" if method in UNLOCKED else "yes"}
     for name, value in state.items():
@@ -68,7 +68,7 @@ def run(c, method, state, args = [], more = {}, equal = False):
     for i, arg in enumerate(args):
         request.update({"%d.%s" % (i, name): value for name, value in arg.items()} if type(arg) == "dict" else {str(i): arg})
     request.update(more)
-    c.until(10 * ms) # the server has started
+    c.until(10 * ms) # Wait for the server to start.
     pairs = [name + "=" + encoded(value) for name, value in request.items()]
     answer = c.submit(0, " ".join([alike(pair) if equal else pair for pair in pairs]), within = LONGEST).value
     got = dict([line.split("=", 1) for line in answer.splitlines()])
@@ -77,7 +77,7 @@ def run(c, method, state, args = [], more = {}, equal = False):
             c.fail("No Panic", text("The checks need the field rf.%s, but it is gone. Put it back into raft/raft.go", "检查需要字段 rf.%s，但它不见了。请把它放回 raft/raft.go", name))
     return got
 
-# Words
+# Helpers that build the messages for the learner.
 
 def joined(items, zh = None):
     """Returns "1, 2 and 3". In Chinese, clauses need another separator, zh."""
@@ -122,7 +122,7 @@ def its_log(state):
 def some_servers(numbers):
     return joined(["S%s" % n for n in numbers]) if numbers else text("nobody", "（无）")
 
-def shown(name, value):
+def shown(name, value): # Formats the encoded value of the named field for a message.
     if name in ["rf.deadline", "rf.nextHeartbeat"]:
         return text("%s ms ago", "%s 毫秒前", value[1:]) if value.startswith("-") else text("%s ms ahead", "%s 毫秒后", value)
     if name.lower().endswith("votedfor") and value == "-1":
@@ -131,7 +131,7 @@ def shown(name, value):
         return {"": text("empty", "空的"), "old": text("the old snapshot", "旧快照"), "new": text("the new snapshot", "新快照")}.get(value, text("something else", "别的内容"))
     return "[%s]" % value.replace(",", " ") if "," in value else value or '""'
 
-# Faults. Each function returns a sentence about what is wrong with an answer, or None.
+# Checks of a trial's answer. Each returns a fault, which is a sentence that describes the mistake, or None.
 
 def differs(name, want, got):
     if encoded(want) != got:
@@ -167,7 +167,7 @@ def log_differs(name, first, placeholder_term, terms, got):
     if not placeholder:
         return text("%s should begin with a placeholder, but it is empty", "%s 应以占位条目开头，实际却是空的", name)
     wrong_placeholder = differs(name + "[0].Term", placeholder_term, terms_of(placeholder)[0])
-    if first > 1: # a learner who has just made the placeholder would count it
+    if first > 1: # With a snapshot, the learner might count the placeholder as an entry, so be explicit.
         name = text("%s[1:], the part after the placeholder,", "%s[1:]（不含占位条目）", name)
     return entries_differ(name, entries(first, terms), rest) or wrong_placeholder
 
@@ -188,7 +188,7 @@ def unfinished(method, got):
         return text("%s should return at once, but it waits for %s ms", "%s 应当立即返回，却等待了 %s 毫秒", method, got["took"])
     return None
 
-def lets_go(method, got):
+def lets_go(method, got): # askAll may unlock, because it is called last and gets its data as an argument.
     """The caller holds the lock, and relies on what it has seen. Only askAll comes last and has all that it needs."""
     if "openings" in got and method not in UNLOCKED + ["askAll"]:
         return text(
@@ -215,7 +215,7 @@ def wrong_field(name, state, want, found):
     if name == "log":
         return afterwards(log_differs("rf.log", want["snapshotIndex"] + 1, want["placeholder"], want[name], found))
     numbers = found.split(",")
-    if type(want[name]) == "list" and len(numbers) == state["servers"]: # the server may keep any number for itself
+    if type(want[name]) == "list" and len(numbers) == state["servers"]: # The server's own element may have any value.
         return first_of([changes_wrongly("rf.%s[%d]" % (name, i), state[name][i], want[name][i], numbers[i]) for i in others(state)])
     return changes_wrongly("rf." + name, state[name], want[name], found)
 
@@ -237,7 +237,7 @@ def wrong_state(state, sets, got):
         return text("The applier should wake up when rf.commitIndex rises, but it doesn't. rf.commitUpTo would wake it", "rf.commitIndex 增加时 applier 应被唤醒，实际却没有。rf.commitUpTo 会唤醒它")
     return None
 
-def wrong_timer(restarts, state, got):
+def wrong_timer(restarts, state, got): # restarts is whether the election timer must restart. None allows both.
     deadline = int(got["rf.deadline"])
     if restarts == True and deadline <= state["deadline"]:
         return text("The election timer should restart, but it doesn't", "选举计时器应当重置，实际却没有")
@@ -270,10 +270,10 @@ def half_done(state, save, got):
     saved, new = [[at["rf.snapshotIndex"], at["rf.snapshot"], terms_of(at["rf.log"])] for at in [save, got]]
     return first_of([name for name, a, b in zip(["snapshotIndex", "snapshot", "log"], saved, new) if a != b and saved != old])
 
-def unsaved(c, state, got):
+def unsaved(c, state, got): # Returns a fault unless the call saved its final state while it held the lock.
     saves = each_save(got)
     if not saves:
-        if "saves" not in run(c, "persist", server()): # an empty persist can't be watched
+        if "saves" not in run(c, "persist", server()): # persist is still empty, so calls to it can't be observed.
             return None
         return text("The change should be saved at once, but rf.persist hasn't run", "这个改动应当立即保存，但 rf.persist 没有运行")
     if any([save["locked"] == "false" for save in saves]):
@@ -292,6 +292,6 @@ def judge(c, method, state, got, returns = [], sets = {}, timer = None, asks = N
     return (fault or also and also(got) or wrong_state(state, sets, got) or wrong_timer(timer, state, got) or
             wrong_requests(asks, got) or saves and unsaved(c, state, got) or None)
 
-def fault_of(c, method, state, args = [], more = {}, **wants):
+def fault_of(c, method, state, args = [], more = {}, **wants): # Runs and judges a trial. A missing method is no fault.
     got = run(c, method, state, args, more)
     return None if "missing" in got else judge(c, method, state, got, **wants)
