@@ -9,19 +9,19 @@ CALM_LIMIT = 20 * s
 FAULTY_LIMIT = 60 * s
 
 def wait_for_boot(c):
-    """Waits for the servers. An earlier request would be lost, which can't happen in the course."""
+    """Waits for the servers to start. An earlier request would be lost, which can't happen in MIT's tests."""
     c.sleep(50 * ms)
 
 def new_contest(keys, within): # within is the time limit for each operation.
-    """Clients compete for the versions of these keys. results counts what their Puts have returned."""
+    """Returns the shared state of clients that race to Put these keys. Its field results counts the Puts by result."""
     return struct(keys = keys, within = within, results = {"OK": 0, "ErrMaybe": 0, "ErrVersion": 0})
 
 def new_contestant(client):
-    """A client in a contest, with the last version that it has read of each key."""
+    """Returns one client's state in a contest. Its field versions maps each key to the last version read."""
     return struct(client = client, versions = {})
 
 def compete(c, contest, contestant, attempts):
-    """Puts for the last known version, and reads the key. After ErrVersion, it tries the same key again."""
+    """Repeats a Put with the last known version, followed by a Get. After ErrVersion, it retries the same key."""
     client, err, key = contestant.client, None, None
     for _ in range(attempts):
         if err != "ErrVersion":
@@ -45,7 +45,7 @@ def read_written(c, client, key, within):
     return got
 
 def check_version(c, contest, version, exact):
-    """Compares the version of a contest's only key with the results. Unless exact, an ErrMaybe may have raised it."""
+    """Checks that a contest's only key has one version per successful Put. Unless exact, ErrMaybe may be a success."""
     ok, maybe = contest.results["OK"], contest.results["ErrMaybe"]
     most = ok if exact else ok + maybe
     c.expect(ok <= version and version <= most, "Linearizability",

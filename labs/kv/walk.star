@@ -10,11 +10,11 @@ def others(servers, *without):
     return [i for i in servers if i not in without]
 
 def request(client, kind, key):
-    """An operation that stays unanswered for a while. If it writes, its key must be new."""
+    """Describes an operation that will stay unanswered for a while. A write needs a key that doesn't exist yet."""
     return struct(client = client, kind = kind, key = key)
 
 def send(c, r):
-    """Starts a request. The client's next operation waits for it, and has the time limit for both."""
+    """Starts request r without waiting. The client's next operation waits for r, and its time limit covers both."""
     value = "<%s>" % r.key
     if r.kind == "get":
         c.get(r.client, r.key, wait = False)
@@ -30,7 +30,7 @@ def silence(c, requests): # Cuts off the clients of these requests from all serv
         c.reach(r.client, [])
 
 def lose_replies(c, requests, servers):
-    """The servers execute the requests, but their replies are lost. Afterwards, their clients reach nobody."""
+    """Lets the servers execute the requests, but drops the replies. The clients stay cut off afterwards."""
     writes = [r for r in requests if r.kind != "get"]
     for r in requests:
         for i in servers: # Cut the followers' links too, because a follower may also know the result.
@@ -43,7 +43,7 @@ def lose_replies(c, requests, servers):
         c.append(0, r.key, "<later>") # A Put that is executed twice would overwrite this text.
 
 def retry(c, requests, first, servers):
-    """The clients finish their requests and read the results. For up to 3 s, they reach only the first servers."""
+    """Lets the clients finish their requests and read the keys. For up to 3 s, they reach only the list first."""
     results = []
 
     def read(r):
@@ -67,13 +67,13 @@ def force_snapshot(c, key):
 KINDS = ["append", "put", "test_and_set", "get"]
 
 def kinds_of_mit(c):
-    """The operations of the MIT course's clerks."""
+    """Returns the operations to test with an MIT clerk. Course years with versioned keys have no Append."""
     return ["put", "put", "get"] if c.versions else ["append", "put", "get"]
 
 def random_walk(c, kinds, snapshots = False):
-    """In each round, a server misses requests whose replies get lost. It catches up, leads, and gets the retries.
+    """In each round, a server (heir) misses requests whose replies are lost. Then it leads, and gets the retries.
 
-    Client 0 keeps working. Client 1 asks leaders that are cut off. Each other client has one of the kinds.
+    Client 0 keeps working. Client 1 calls servers that are cut off. Each other client sends one of the kinds.
     """
     servers = range(c.servers)
     keys = ["all"]
@@ -128,7 +128,7 @@ def random_walk(c, kinds, snapshots = False):
     retry(c, stranded, servers, servers)
 
 def many_clerks(c, most):
-    """Clerks come and go, and each writes once. If two have the same ID, the second write is taken for a retry."""
+    """Creates up to most clerks, which write once each. If two get the same ID, a write is mistaken for a retry."""
     c.quiet()
     each, end = c.rand(most // 2, most) // c.clients, c.now + 10 * s
 

@@ -10,9 +10,9 @@ MAX_STATE = 1000 # maxraftstate in the tests with snapshots, in bytes
 MAX_LOG = 8 * MAX_STATE # MIT's limit for the saved Raft state, without the snapshot
 
 def rounds(c, burst, lossy = False, partitions = False, crash = False, snapshots = False, random_keys = False):
-    """Runs the plan of the service's year. In a burst, each client does this many operations, or Puts with a Get.
+    """Runs the scenario of the code's course year. burst counts a client's operations (or Put/Get pairs) per burst.
 
-    The last client only checks the results, and keeps its clerk. lossy and snapshots repeat what the test declares.
+    The last client only checks results, and keeps its clerk. lossy and snapshots must match the test's declaration.
     """
     plan = struct(
         burst = burst,
@@ -33,7 +33,7 @@ def rounds(c, burst, lossy = False, partitions = False, crash = False, snapshots
         rounds_until_2024(c, plan)
 
 def rounds_since_2025(c, plan):
-    """The clerks compete for versions. Partitions begin as they finish, and the servers restart after that."""
+    """Lets the clerks race with versioned Puts. Partitions begin as they finish, and the restarts come after that."""
     # MIT's test picks from 100 keys. With our few operations, two clerks would then rarely use the same key.
     keys = ["k%d" % i for i in plan.workers] if plan.random_keys else ["k"]
     contest = new_contest(keys, plan.within)
@@ -76,7 +76,7 @@ def rounds_since_2025(c, plan):
         check_disks(c, plan)
 
 def rounds_until_2024(c, plan):
-    """The clerks append and read. Partitions and the crash come while they work."""
+    """Lets the clerks append and read, while partitions and restarts interrupt them."""
     for round in range(3):
         new_clerks(c, plan)
         writers = [struct(client = i, round = round, written = []) for i in plan.workers]
@@ -104,7 +104,7 @@ def rounds_until_2024(c, plan):
         check_disks(c, plan)
 
 def first_burst(c, plan, writer):
-    """Empties the writer's key, unless it is shared. The first Append gives the round's last read something to find."""
+    """Runs a round's first burst, on an emptied key unless keys are shared. It always appends, for the final check."""
     key = str(writer.client)
     if not plan.random_keys:
         c.put(writer.client, key, "", within = plan.within)
@@ -113,7 +113,7 @@ def first_burst(c, plan, writer):
         random_operation(c, plan, writer)
 
 def bursts_around(c, plan, writer, times):
-    """Works around each of the times, but starts no operation after the last one."""
+    """Runs a burst around each of the times, but starts no operation after the last time."""
     for t in times:
         c.until(max(c.now, t - c.rand(0, plan.lead)))
         for _ in range(plan.burst):
@@ -178,7 +178,7 @@ def check_disks(c, plan):
         c.short_log(MAX_LOG) # Without a maxraftstate, this checks that no server took a snapshot.
 
 def wait_for_snapshots(c, limit): # In the simulation, more operations fit between two timer ticks than in real time.
-    """Gives a server that checks its log on a timer one more tick. In virtual time, more operations fit between two."""
+    """Waits up to 200 ms for the logs to shrink to limit bytes, because some servers check the size on a timer."""
     c.wait_until(lambda: max([c.state_size(i) for i in range(c.servers)]) <= limit, within = 200 * ms)
 
 def check_logs(c, limit):

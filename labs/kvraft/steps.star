@@ -4,7 +4,7 @@ load("kv/mit.star", "CALM_LIMIT")
 load("rounds.star", "newest_term")
 
 def write(c, client, key, value, version = 0, within = CALM_LIMIT):
-    """Sets a key, trying this version and then the later ones. Returns what a read must find."""
+    """Sets a key, trying this version and then later ones. Returns the key, value and new version for check_read."""
     for v in range(version, version + 20):
         err = c.put(client, key, value, v, within = within)
         if err == "OK":
@@ -25,7 +25,7 @@ def check_read(c, client, written, within = CALM_LIMIT):
         expected = str(written.version), found = str(got.version))
 
 def check_speed(c):
-    """One client must finish three writes in each 100 ms, so a write can't wait for a heartbeat."""
+    """Checks that one client averages three writes per 100 ms. This catches writes that wait for a heartbeat."""
     n = 200
     c.get(0, "x")
     start, term, slowest = c.now, newest_term(c), 0

@@ -32,7 +32,7 @@ def check_memory(c):
     c.budget("Memory", text("memory that the server keeps for each client", "服务器为每个客户端保留的内存"), cost.bytes, limit, "bytes")
 
 def measure(c, clerks):
-    """Returns the average cost of a successful Put. Clerk n puts for version n."""
+    """Returns the average heap growth and time of a successful Put. Clerk number n writes with version n."""
 
     # As in MIT's test, the memory that a clerk's first request allocates doesn't count.
     for n in clerks:

@@ -4,7 +4,7 @@
 steady = link(min = 4*ms, max = 4*ms)
 
 def turns(c, client, lock, n, hold, log):
-    """Acquires and releases a lock n times, and logs each step."""
+    """Acquires a lock n times, each for the duration hold. Appends "acquired" and "released" to the list log."""
     for _ in range(n):
         c.acquire(client, lock, within = 40 * s)
         log.append("acquired")
@@ -13,9 +13,9 @@ def turns(c, client, lock, n, hold, log):
         log.append("released")
 
 def random_walk(c, requests, outage):
-    """In each round, a client is cut off in one direction at one of its first requests, and a rival wants the lock.
+    """Drops a client's requests or replies from its k-th request on, for each k up to requests.
 
-    The network heals when the rival has the lock, or after the outage.
+    Meanwhile, a rival wants the lock. The network heals when the rival gets it, or after the duration outage.
     """
     # The rounds below wait for the victim's RPCs, so first catch a lock that sends none.
     for t in [c.spawn(turns, c, i, "l", 1, 100 * ms, []) for i in [0, 1]]:

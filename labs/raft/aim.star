@@ -6,7 +6,7 @@ load("work.star", "others")
 lost = link(loss = 1.0)
 
 def next_scene(c, commit = True):
-    """Ends all faults. Returns all servers, with the leader first."""
+    """Ends all faults, and waits for a leader. Returns all servers, with the leader first."""
     c.calm()
     c.wait_leader(within = 20 * s)
     c.wait_until(lambda: c.leader() != None and len({c.term(i): i for i in range(c.servers)}) == 1, within = 2 * s)
@@ -16,12 +16,12 @@ def next_scene(c, commit = True):
     return [l] + others(c, l)
 
 def hide(c, servers):
-    """The messages from and to these servers wait."""
+    """Holds back all messages to and from these servers. Unlike c.isolate, this makes no RPC fail."""
     c.block(servers, range(c.servers))
     c.block(range(c.servers), servers)
 
 def wait_send(c, server, within = 150 * ms):
-    """Waits until a server, or one in a list, sends something."""
+    """Waits until the server sends a request or a reply. server can also be a list, of which any one may send."""
     sent = c.bytes(server)
     c.wait_until(lambda: c.bytes(server) > sent, within = within, every = 2 * ms)
 
@@ -33,36 +33,36 @@ def wait_index(c, server, index): # Waits up to 250 ms for the server to apply i
     c.wait_until(lambda: c.last_applied(server) >= index, within = 250 * ms, every = 1 * ms)
 
 def propose(c, leader):
-    """Starts a command, and returns its index or 0."""
+    """Starts a new command and returns its index, or 0 if the server is down or not the leader."""
     r = c.start(leader, c.command())
     return r.index if r != None and r.leader else 0
 
 def offer(c, leader, follower):
-    """Like propose, but waits for the follower's answer."""
+    """Like propose, but also waits until the follower sends a reply."""
     index = propose(c, leader)
     wait_send(c, follower)
     return index
 
 def leave_behind(c, leader, follower, commands = 2):
-    """The leader commits commands that the follower misses."""
+    """Lets the leader commit commands while its messages to the follower are lost."""
     c.network(lost, source = leader, target = follower)
     wait_index(c, leader, max([propose(c, leader) for _ in range(commands)]))
     c.network(reliable, source = leader, target = follower)
 
 def elect(c, server, within = 8 * s):
-    """Lets only this server ask for votes, and reports whether it has won."""
+    """Holds back the requests of all other servers, and reports whether this server then wins an election."""
     rest = others(c, server)
     c.block(rest, range(c.servers), "call")
     return c.wait_until(lambda: c.leader(among = [server]) == server, within = within)
 
 def go_on_alone(c, majority):
-    """A majority goes on without the others. That shows whether it has all committed entries."""
+    """Makes this majority commit a command without the other servers. That exposes committed entries that it lacks."""
     c.calm(majority)
     c.wait_leader(within = 20 * s)
     c.commit(servers = len(majority), within = 20 * s)
 
 def strike(c, risk, restart): # risk comes from c.wait_risk. With restart, the affected servers crash first.
-    """Turns a wrong step into a violation. The others may still commit the entry at risk, but can't repair a log."""
+    """Tries to lose the entry at risk: lets it commit, and then continues with a majority that lacks it."""
     leader = c.leader()
     majority = sorted(risk.without, key = lambda i: (i != risk.server, i == leader))[:c.majority]
     if restart:
@@ -74,7 +74,7 @@ def strike(c, risk, restart): # risk comes from c.wait_risk. With restart, the a
     go_on_alone(c, majority or list(range(c.servers)))
 
 def late_copies(c, l, f, third, disturb = None): # l leads, f follows, and disturb runs before the copies arrive.
-    """A follower confirms entries, and gets copies of older requests before it hears of the commit."""
+    """Lets f acknowledge entries, and sends it copies of older requests before it learns of the commit."""
     hide(c, third)
     if c.chance(0.7):
         c.block(f, l)
@@ -95,7 +95,7 @@ def late_copies(c, l, f, third, disturb = None): # l leads, f follows, and distu
     go_on_alone(c, [f, third])
 
 def under_load(c, f, rounds, disturb, restart): # f is part of the majority. disturb runs in each round.
-    """A bare majority works while its messages overtake each other. At the first risk, or at the end, it loses its leader."""
+    """Replicates to a bare majority with reordering. At the first risk, or at the end, checks for lost entries."""
     l = c.wait_leader(within = 20 * s)
     behind = others(c, l, f)[:c.servers // 2]
     hide(c, behind)
@@ -112,7 +112,7 @@ def under_load(c, f, rounds, disturb, restart): # f is part of the majority. dis
     go_on_alone(c, behind + [f])
 
 def out_of_turn(c, role, elections, snapshots):
-    """A server misses elections and commits. Then it gets some of the requests that it has missed, in any order."""
+    """Lets a server miss elections and commits. Then, in the given role, it gets some missed requests in any order."""
     x, f, third = next_scene(c)
     hide(c, x)
     for _ in range(c.pick([0, 2, 5, 5])):
@@ -150,7 +150,7 @@ def in_each_role(c, snapshots): # Runs out_of_turn for a leader, a follower and 
     next_scene(c)
 
 def meet(c, x, snapshots):
-    """Calls of Start, waiting messages and the service all reach a server in one step, in any order."""
+    """Makes server x handle Start calls, held-back messages and perhaps a Snapshot call concurrently."""
     start = lambda: c.start(x, c.command(), wait = False)
     deliver = lambda: c.deliver(others(c, x), x, c.pick(["any", "call", "reply"]), newest = c.chance(0.5))
     events = c.rand(1, 3) * [start] + c.rand(2, 3) * [deliver]
@@ -169,7 +169,7 @@ def meet(c, x, snapshots):
     c.sleep(3 * ms)
 
 def meetings(c, rounds, snapshots):
-    """Calls meet in a leader, in a follower, and in a leader that is just being deposed."""
+    """Causes concurrent calls in a leader, in a follower, and in a leader that is being deposed."""
     for _ in range(rounds):
         l, f, third = next_scene(c)
         if snapshots:

@@ -9,7 +9,7 @@ LONG_SILENCE = 250 * ms # longer than the usual time between two heartbeats
 TENURE = 2 * s # how long a leader must last: longer than the usual election timeouts
 
 def watch_leader(c, leader):
-    """Returns None if the leader stays. Otherwise, it returns a text about its term."""
+    """Returns None if the leader lasts. Otherwise, it returns a description of its term for the report."""
     term, began = c.term(leader), c.now
     rpcs, last_rpc, last_seen = c.rpcs(leader), c.now, c.now
 
@@ -28,7 +28,7 @@ def watch_leader(c, leader):
     return None
 
 def demand_lasting_leader(c, next_leader, message):
-    """Watches the leaders that next_leader returns, until one of them stays."""
+    """Fails with the message unless one of TRIES leaders lasts. next_leader returns the leader to watch."""
     last_term = None
     for _ in range(TRIES):
         last_term = watch_leader(c, next_leader())
@@ -42,7 +42,7 @@ def demand_lasting_leader(c, next_leader, message):
     )
 
 def heartbeats_keep_leader(c):
-    """A leader stays while nothing fails, and so does one that has led before."""
+    """Checks that some leader lasts while nothing fails, and then checks the same for a reelected leader."""
     has_led = {}
 
     def any_leader():
@@ -71,7 +71,7 @@ def heartbeats_keep_leader(c):
     ))
 
 def replace_leader(c, old):
-    """Loses the leader's messages until another server leads, and returns that one. No call is left waiting."""
+    """Drops the old leader's messages until another server leads, and returns that server. No RPC stays blocked."""
     c.network(lost, source = old)
     new = c.wait_leader(among = [i for i in range(c.servers) if i != old], within = 20 * s)
     c.network(reliable)

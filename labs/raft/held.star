@@ -11,7 +11,7 @@ def burst(c, commands): # Starts this many commands at the leader, with short ra
         c.sleep(c.pick([0, 5, 60, 110]) * ms)
 
 def replace_leader(c):
-    """The leader gets commands that nobody hears of, and another leader overwrites them."""
+    """Gives the leader commands that reach no follower, and lets a new leader take over."""
     old = c.wait_leader(within = 20 * s)
     hide(c, old)
     for _ in range(c.rand(0, 4)):
@@ -21,7 +21,7 @@ def replace_leader(c):
     c.calm()
 
 def overtake(c):
-    """A follower misses so many commands that it may need a snapshot."""
+    """Makes a follower miss so many commands that it may need a snapshot."""
     c.network(lost, target = others(c, c.leader())[0])
     burst(c, c.rand(2, 6))
     c.calm()

@@ -5,7 +5,7 @@ load("aim.star", "elect", "go_on_alone", "strike", "under_load")
 load("work.star", "others")
 
 def open_links(c):
-    """Unlike c.calm, this leaves a server down that has just crashed."""
+    """Ends all network faults. Unlike c.calm, this doesn't restart crashed servers."""
     c.heal()
     c.unblock(range(c.servers), range(c.servers))
     c.network(reliable)
@@ -16,20 +16,20 @@ def lose(c, step, restart): # step.without lists the servers whose disks lack th
     strike(c, struct(server = step.server, index = step.index, without = without), restart)
 
 def lose_entry(c, step):
-    """The entry is committed, and a majority that lacks it goes on."""
+    """Lets the entry at risk commit, and continues with a majority that lacks it."""
     lose(c, step, restart = False)
 
 def lose_memory(c, step):
-    """The same, after that majority has restarted. Without such a majority, only the server restarts."""
+    """Like lose_entry, but restarts that majority first. If no majority lacks the entry, only step.server restarts."""
     lose(c, step, restart = True)
 
 def rely_on_server(c, step):
-    """Others may have this entry. So the next entries go to a bare majority that includes the server."""
+    """Sends new entries to a bare majority with step.server, so that no spare replica can cover up its mistake."""
     c.calm()
     under_load(c, step.server, 6, lambda: None, restart = True)
 
 def ask_again(c, step):
-    """The server restarts. Its candidate wins with one half of the others, and the other half asks for the same vote."""
+    """Restarts a voter. Its candidate wins with half of the other servers, and the other half asks for its vote."""
     x, term = step.server, c.term(step.peer)
     rivals = sorted(others(c, x, step.peer), key = c.term)[:c.majority - 1]
     rest = others(c, x, *rivals)
@@ -43,20 +43,20 @@ def ask_again(c, step):
     c.sleep(100 * ms)
 
 def let_both_win(c, step):
-    """Both candidates get their votes, and neither hears of the other."""
+    """Lets both candidates of a double vote receive their votes, while neither hears from the other."""
     term = c.term(step.server)
     open_links(c)
     c.block(range(c.servers), [i for i in range(c.servers) if c.term(i) >= term], "call")
     c.sleep(100 * ms)
 
 def let_old_log_win(c, step):
-    """The candidate wins, and replaces the voter's entries."""
+    """Lets the candidate with the outdated log win, and overwrite the voter's entries."""
     c.calm()
     elect(c, step.peer, within = 1 * s)
     go_on_alone(c, [step.peer, step.server] + others(c, step.peer, step.server)[:c.majority - 2])
 
 def use_old_term(c, step):
-    """The server gets the requests of old terms again. Then it goes on with the servers that are furthest behind."""
+    """Resends old requests to a server whose term went back. It then forms a majority with the most outdated peers."""
     x = step.server
     behind = sorted(others(c, x), key = lambda i: (c.term(i), c.last_applied(i)))[:c.majority - 1]
     open_links(c)
@@ -67,7 +67,7 @@ def use_old_term(c, step):
     go_on_alone(c, behind + [x])
 
 def let_other_log_win(c, step):
-    """As in Figure 8, a server without the entry wins, because its log ends in a later term."""
+    """Tries to elect a server that lacks the entry. As in Figure 8, it can win if its log ends in a later term."""
     rest = others(c, step.server)
     for candidate in step.without:
         c.calm(rest)

@@ -7,7 +7,7 @@ load("work.star", "others")
 usual = link(min = 3 * ms, max = 4 * ms) # slow enough for a test to act between a request and its reply
 
 def connect(c, source, target, how):
-    """The messages on a link "arrive", "wait" or "vanish"."""
+    """Sets whether the messages from source to target "arrive", "wait" (are held back) or "vanish" (are lost)."""
     c.network(lost if how == "vanish" else usual, source = source, target = target)
     if how == "wait":
         c.block(source, target)
@@ -15,7 +15,7 @@ def connect(c, source, target, how):
         c.unblock(source, target)
 
 def draw_commands(c):
-    """Returns a function that gives commands to a leader. The seed chooses how many of them are equal."""
+    """Returns give(leader, count), which starts count commands. Some are equal, to catch a Raft that merges them."""
     favorite, share = c.command(), c.pick([0.2, 0.3, 0.7])
     taken = {}
 
@@ -30,7 +30,7 @@ def draw_commands(c):
     return give
 
 def campaign(c, server, voters):
-    """Only this server's requests arrive, and only at the voters. Reports whether it has won."""
+    """Delivers only this server's requests, and only to the voters. Reports whether the server wins an election."""
     for i in others(c, server):
         how = "arrive" if i in voters else c.pick(["wait", "vanish"])
         connect(c, server, i, how)
@@ -39,7 +39,7 @@ def campaign(c, server, voters):
     return c.wait_until(lambda: c.leader(among = voters + [server]) == server, within = 3 * s, every = 3 * ms)
 
 def surprise(c, x):
-    """Old requests, waiting messages and commands reach a server, sometimes in one step."""
+    """Gives server x a random mix of old requests, held-back messages and Start calls, sometimes concurrently."""
     repeat = lambda: c.repeat(c.pick(others(c, x)), x, c.pick([0, 0, 1, 2, 3, 5, 8]))
     deliver = lambda: c.deliver(c.pick(others(c, x)), x, c.pick(["any", "call", "reply"]), newest = c.chance(0.5))
     start = lambda: c.start(x, c.command(), wait = False)
@@ -50,7 +50,7 @@ def surprise(c, x):
     c.sleep(c.pick([1, 6]) * ms)
 
 def lead(c, leader, snapshots, give = None):
-    """The leader gets commands, and reaches nobody, a bare majority, or all. Returns the followers that hear it."""
+    """Starts commands at a leader that reaches nobody, a bare majority, or all. Returns the followers it reaches."""
     followers = others(c, leader)
     hear = followers[:c.pick([0, 1, 1, 1, 1, 2]) * (c.servers // 2)]
     for i in followers:
@@ -67,7 +67,7 @@ def lead(c, leader, snapshots, give = None):
     return hear
 
 def next_leader(c, old, heard): # heard lists the followers that the old leader reached.
-    """A server that may have the newest log takes over, with a bare majority. Returns the leader."""
+    """Lets a bare majority elect a leader, preferably a server with the newest entries. Returns the new leader."""
     new = c.pick(2 * heard + [old, c.rand(0, c.servers - 1)])
     if new == c.leader(among = [new]):
         c.restart(new)
@@ -79,14 +79,14 @@ def next_leader(c, old, heard): # heard lists the followers that the old leader 
     return c.wait_leader(within = 20 * s)
 
 def flood(c, x):
-    """The newest reply and the newest request that wait on each link reach a server in one step, in any order."""
+    """Makes server x handle the newest held-back reply and request of each peer concurrently."""
     c.gather(x)
     for source, what in c.shuffle([(i, what) for i in others(c, x) for what in ["reply", "call"]]):
         c.deliver(source, x, what, newest = True)
     c.sleep(6 * ms)
 
 def close_elections(c, servers, during): # Catches a candidate that counts votes after its term has changed.
-    """These servers hear each other only when one begins a new term. So a candidate gets its votes together with that term."""
+    """Holds back messages until a server starts a new term, so a candidate gets votes and a higher term at once."""
     newest_term = lambda: max([c.term(i) for i in servers])
 
     def wait_new_term(every):
@@ -112,7 +112,7 @@ def commit_some(c, leader, give): # Starts one to three commands, and waits brie
     c.wait_until(lambda: c.last_applied() > applied, within = 250 * ms)
 
 def fall_behind(c, leader, x, snapshots, give):
-    """A follower misses commands and catches up, perhaps from a snapshot. Then it gets commands that the others may miss."""
+    """Lets follower x miss commands and catch up, perhaps by snapshot. Then it gets commands that others may miss."""
     connect(c, leader, x, "vanish")
     commit_some(c, leader, give)
     if snapshots:
@@ -130,9 +130,9 @@ def fall_behind(c, leader, x, snapshots, give):
         c.snapshot(x)
 
 def restart_into_old_requests(c, x, source):
-    """The first message that a server gets after a restart is a delayed request.
+    """Restarts server x so that its first message is a copy of an old request from source.
 
-    The next heartbeat would restore what the server has forgotten. So each kind of request gets its own restart.
+    The next heartbeat would restore any state that x forgot, so x restarts once for each RPC method.
     """
     c.block(range(c.servers), x)
     for method in c.shuffle(list(set(c.requests(source, x)))):
@@ -144,16 +144,16 @@ def restart_into_old_requests(c, x, source):
         c.sleep(6 * ms)
 
 def release(c, majority):
-    """Like go_on_alone, but first lets all waiting messages arrive.
+    """Like go_on_alone, but first lets all held-back messages arrive.
 
-    They arrive at one instant, and may elect a leader. A shrunk scenario couldn't start a command between two of them.
+    They arrive at one instant, and may elect a leader. A minimized replay couldn't start a command between them.
     """
     c.calm(majority)
     c.sleep(1 * ms)
     go_on_alone(c, majority)
 
 def crowded_round(c, snapshots, give):
-    """A follower restarts into delayed requests. Then a candidate and the old leader each get several messages in one step."""
+    """Sends old requests to a restarted follower. Then candidates and the old leader get several messages at once."""
     leader = c.wait_leader(within = 20 * s)
     x = c.pick(others(c, leader))
     c.network(usual)
@@ -191,10 +191,10 @@ def random_walk(c, rounds, snapshots): # Runs this many rounds of commands, faul
         crowded_round(c, snapshots, give)
 
 def seesaw_walk(c):
-    """Two of three servers lead in turns, and the messages of their earlier terms are still under way.
+    """Lets two of three servers take turns as leader, while messages of their earlier terms are still in flight.
 
     The seed chooses the number of turns, and how far the logs diverge. The last leader is cut off as soon as it
-    applies something. In the end, two servers take turns as candidates.
+    applies an entry. In the end, two servers take turns as candidates.
     """
     give = draw_commands(c)
     go_on_alone(c, range(c.servers))

@@ -36,7 +36,7 @@ def check_no_snapshots(c):
         )
 
 def fill_two_groups(c):
-    """Both groups join before the first write, so no data has to move."""
+    """Lets two groups join and then writes all keys, so that no data has to move. Returns the values by key."""
     joins(c, 1)
     joins(c, 2)
     known = put_all(c)
@@ -44,7 +44,7 @@ def fill_two_groups(c):
     return known
 
 def expect_only_first_group(c, known, message):
-    """A new clerk reads each key. Only the reads of the first group's keys may return."""
+    """Reads each key with a new clerk, and fails with the message unless exactly the first group's keys return."""
     returned = []
 
     def read(client, key):
@@ -183,7 +183,7 @@ def in_background(c, operation, pause):
     return finish
 
 def append_in_background(c, known, pause, **kw):
-    """The clients divide the keys among themselves, so the test always knows each key's value."""
+    """Starts appends in the background, and returns a stop function. Each key has one writer, so known stays exact."""
     def append(client, tag):
         key = c.pick(KEYS[client - 1::c.clients - 1])
         c.append(client, key, tag, **kw)

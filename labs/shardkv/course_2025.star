@@ -22,7 +22,7 @@ def later_groups(c): # Returns the numbers of all replica groups except the firs
     return list(range(2, c.servers // GROUP))
 
 def check(c, known):
-    """Each key has the value from its only Put."""
+    """Checks that each key has version 1, and the value from its only Put."""
     for key, value in known.items():
         got = c.get(CLERK, key)
         c.expect(
@@ -73,7 +73,7 @@ def expect_number(c, num):
     )
 
 def read_while_down(c, number, readers):
-    """Shuts a group down for two seconds. Two new clerks read a key of that group and a key of another one."""
+    """Stops a group for 2 s, while two clients read a key of that group and of another. They must not both succeed."""
     unavailable = keys_of(c, KEYS, [number])
     available = [key for key in KEYS if key not in unavailable]
     returned = []
@@ -97,7 +97,7 @@ def read_while_down(c, number, readers):
     start(c, number)
 
 def preview(c, number):
-    """Returns the group of each shard after a group has joined, and after it has left again."""
+    """Predicts each shard's owner if the group joined, and if it then left again. Returns two lists of group IDs."""
     return [[int(g) for g in shards.split(" ")] for shards in tell(c, 0, "Preview", gid(number))]
 
 def compete_in_background(c, clients, pause):
@@ -134,7 +134,7 @@ def init_query(c):
     balanced(c, [gid(1)])
 
 def known_leader(c):
-    """Returns the first group's leader. Since 2026, the course asks the clerk for it."""
+    """Returns the first group's leader. Since 2026, it asks the clerk, as MIT's test does."""
     answer = c.ask(CLERK, "Leader")
     if not answer:
         return c.wait_leader(among = group(1))
@@ -282,7 +282,7 @@ def clerks_during_changes(pause): # Returns a test function. pause is a clerk's 
 # Parts B and C: controllers wait, crash and compete.
 
 def change_while_down(c, number, downtime, do_change):
-    """A change needs a group that is down. It must wait for the group, and end two seconds after its restart."""
+    """Runs do_change while a group is down. It must wait for the group, and finish within 2 s of the restart."""
     finished = []
     stop(c, number)
     thread = c.spawn(lambda: finished.append(do_change()))
@@ -333,8 +333,8 @@ def expect_recovered(c, client, num, op, number): # Checks that the group's inte
     )
 
 def interrupt_controller(c, old, op, unused):
-    """Client old adds and removes groups until the first group goes down, during op or just after it. Then the
-    controller is cut off. Returns the change that it was making. It takes the groups from the list unused."""
+    """Lets the controller on client old add and remove groups from the list unused. Stops group 1 during or just
+    after op, and then cuts off the stuck controller. Returns its unfinished change as (operation, group number)."""
     changes = []
     replaced = []
 
@@ -365,7 +365,7 @@ def interrupt_controller(c, old, op, unused):
     return changes[-1]
 
 def replace_controllers(c, known, reconnect): # With reconnect, each old controller comes back after the takeover.
-    """Twice, a controller is cut off during a change, and client 0 takes over. Clients 2 and 3 are the old ones."""
+    """Cuts off the controllers on clients 2 and 3 in turn, each during a change. Client 0 must finish the change."""
     unused = later_groups(c)
     for old, op in zip([2, 3], c.shuffle(["Join", "Leave"])):
         replace_controller(c, old)

@@ -12,7 +12,7 @@ def is_follower(c, node):
     return node >= GROUP and node < c.servers and c.leader(among = [node]) == None
 
 def next_messages(c, within):
-    """Waits for messages of a move. Those to and from followers are left out, because they mostly just say who leads."""
+    """Waits for a move's next messages and returns them. It omits followers, which mostly reply "wrong leader"."""
     a, b = ([c.client(0)], range(c.servers)) if c.versions else (group(1), group(2))
     return [m for m in c.wait_messages(a, b, within) if not is_follower(c, m.source) and not is_follower(c, m.target)]
 
@@ -20,7 +20,7 @@ def lose(c, message):
     c.intercept(message.source, message.target, "drop")
 
 def cut_off(c, leader):
-    """A leader loses its followers until they have another one. It still reaches everybody else."""
+    """Cuts a leader off from its followers until they elect a new one. It still reaches clients and other groups."""
     followers = [i for i in group(leader // GROUP) if i != leader]
     for i in followers:
         c.cut(leader, i)
@@ -40,7 +40,7 @@ def faults_for(c, message): # Returns the faults that apply. Only servers of rep
     return [lose] + [fault for node, fault in ends if node >= GROUP and node < c.servers]
 
 def watch(c, move):
-    """Returns the messages of a move without faults."""
+    """Calls move() without faults, and returns the messages that it causes. They show which RPCs the service uses."""
     messages, done = [], []
     c.spawn(lambda: done.append(move() or c.now))
     while not done or c.now < done[0] + 300 * ms: # Keep watching, because old shards are deleted after the move.
@@ -48,7 +48,7 @@ def watch(c, move):
     return messages
 
 def strike(c, kind, skip, fault):
-    """Causes the fault at a message of this kind, if there is one."""
+    """Skips skip messages of this kind, and injects the fault at the next one. Gives up after 2 s."""
     end = c.now + 2 * s
     while c.now < end:
         for message in next_messages(c, end - c.now):

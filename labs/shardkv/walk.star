@@ -21,7 +21,7 @@ def append_all(c, keys, tag):
         c.append(0, key, "<%s>" % tag)
 
 def takes_snapshots(c, number): # Without this check, a group that ignores maxraftstate would pass.
-    """A group that ignores maxraftstate would pass the walk. The course allows a log of eight times that size."""
+    """Checks that the group takes a snapshot before clients write much more than 8 * maxraftstate, MIT's log limit."""
     saved = lambda: [i for i in group(number) if c.snapshot_size(i) > 0]
     for _ in range(8):
         if saved():
@@ -36,9 +36,9 @@ def takes_snapshots(c, number): # Without this check, a group that ignores maxra
     )
 
 def random_walk(c):
-    """In each round, one server of each group misses a move. It catches up, leads, and gets the retries.
+    """In each round, one server per group (its heir) misses a shard move. It catches up, leads, and gets retries.
 
-    Client 0 keeps working. Client 1 keeps an old configuration. The replies to the other clients get lost.
+    Client 0 keeps working. Client 1 keeps an old configuration. The replies to the other clients are lost.
     """
     old, new = 1, 2
     joins(c, old, first = True)

@@ -4,7 +4,7 @@
 load("trial.star", "PERSISTENT", "UNLOCKED", "encoded", "joined", "judge", "method_name", "role_name", "run", "sentences", "server", "shown")
 
 def outcome(got, ignored = None):
-    """Returns what a call has done, without anything random."""
+    """Returns the deterministic part of a trial's answer got, without the Raft field named by ignored."""
     fields = PERSISTENT + ["role", "votes", "commitIndex", "nextIndex", "matchIndex"]
     names = ["rf." + name for name in fields if name != ignored] + ["crash", "sent"]
     if got.get("result2") == "false": # A Start that refuses the command may return any index.
@@ -12,7 +12,7 @@ def outcome(got, ignored = None):
     return {name: value for name, value in got.items() if name in names or name.startswith(("result", "args.", "sent.Term", "sent.Prev", "sent.Entries"))}
 
 def rivals(state):
-    """Returns what another goroutine can do while the lock is free, as words and as a request. Each also appends an entry."""
+    """Returns the rival's possible actions, as (description, request fields). Each action also appends an entry."""
     term, last = state["currentTerm"], state["snapshotIndex"] + len(state["log"])
     elected = dict(votedFor = state["me"], nextIndex = [last + 1] * state["servers"], matchIndex = [0] * state["servers"])
     all = [(text("makes S%d %v in term %d", "使 S%d 成为%v，任期变为 %d", state["me"], role_name(role), term + 1), dict(fields, role = role, currentTerm = term + 1))
@@ -22,7 +22,7 @@ def rivals(state):
     return [(words, {"rival." + name: value for name, value in fields.items()}) for words, fields in all]
 
 def mixes(c, method, state, args, more, openings):
-    """Wherever the rival acts, the outcome must be the same as if it had acted before the call, or after it."""
+    """Returns a fault unless the call is atomic: a rival during it must have the effect of one before or after it."""
     for words, rival in rivals(state):
         tried = [run(c, method, state, args, dict(more, rivalAt = at, **rival)) for at in ["before", "after"] + list(range(1, openings + 1))]
         for got in tried[2:]:
@@ -53,7 +53,7 @@ def fixed_timeout(c, method, state, args, more, got): # Returns a fault if 16 mo
     return text("The new timeout should be random, as in rf.resetTimer, but it is always %s ms", "新的超时应像 rf.resetTimer 那样是随机的，实际却总是 %s 毫秒", got["rf.deadline"])
 
 def fields_read(c, method, state, args, more, got):
-    """Returns the fields that the code has looked at. Checks can't read its text, so they try low and high values."""
+    """Returns the fields that affect the call. Checks can't read the source, so this tries low and high values."""
     low, n = state["snapshotIndex"], state["servers"]
     high = low + len(state["log"])
     read = []
@@ -73,15 +73,15 @@ def fields_read(c, method, state, args, more, got):
     return read
 
 def old_values(state, names, texts):
-    """Returns a list with a sentence about the fields that the texts don't name, if there are any."""
+    """Returns a list of at most one sentence, with the initial values of the named fields that texts don't mention."""
     values = [text("rf.%s is %v", "rf.%s 是 %v", name, shown("rf." + name, encoded(state[name]))) for name in names if "rf." + name not in str(texts)]
     return [text("Before the call, %v.", "调用之前，%v。", joined(values, "，"))] if values else []
 
 def checker(c, property, method, excused = None, judge = judge, told = []):
-    """Returns functions that end the test with a situation and its fault: case runs a trial, and report takes an answer and its fault.
+    """Returns two functions: case runs and judges a trial, and report fails the test with a given fault, if any.
 
-    The method may call the code of a later step. excused(state, args) tries that code alone. If it is wrong,
-    the fault belongs to that step, whose own check finds it. told has the fields that the situations already describe.
+    The method may call a later exercise's code. excused(state, args) tests that code alone: if it is wrong, the fault
+    is left to that exercise's check. told lists the fields that the situation texts already describe.
     """
 
     def fail(got, *words):

@@ -204,7 +204,7 @@ def start(c): # Start must take the lock. Only a leader appends the entry, saves
                 text("Start should wait for the lock, but it goes ahead", "Start 应当等待这把锁，实际却直接执行了"))
 
 def floods(got):
-    """A leader with nothing new to send has made the next heartbeat due, as it will after each request."""
+    """Returns a fault if the next heartbeat is due at once. With nothing new to send, that would flood the network."""
     if int(got["rf.nextHeartbeat"]) <= 0:
         return text(
             "There is nothing new to send, so the next heartbeat should wait for its interval. But it is due at once",
@@ -268,7 +268,7 @@ def saved_state(state): # Returns the request fields that put this state on the 
     }
 
 def copies_checker(c, property):
-    """Returns a function that tries advanceCommit. If Start keeps the leader's own matchIndex, so do the states."""
+    """Returns a function that tests advanceCommit. It sets the leader's own matchIndex if the learner's Start does."""
     keeps_own = run(c, "Start", leader(), [command(1, 3)])["rf.matchIndex"].startswith("1,")
     check = checker(c, property, "advanceCommit", persist_is_wrong(c), told = ["matchIndex"]) # persist can end Start early
 
@@ -299,7 +299,7 @@ def learn(c): # AppendEntries must raise commitIndex to LeaderCommit, but not be
         prev_term = ([min(covered, 1)] + log)[prev - covered]
 
         def log_with(n):
-            """Returns the log after the first n entries of the request, some of which it may have already."""
+            """Returns the follower's log after it stores the request's first n entries, which it may already have."""
             return log + new[covered + len(log) - prev:n]
 
         def excused(state, _):

@@ -23,7 +23,7 @@ def first_leader(c):
     wins(c, 0)
 
 def second_leader(c):
-    """S1 takes over from S0, which is cut off."""
+    """Cuts off S0, and makes S1 the leader."""
     c.isolate(0)
     c.unblock(1, range(c.servers))
     wins(c, 1)
@@ -161,7 +161,7 @@ def apply(c): # The leader must keep accepting commands while its service isn't 
     c.wait_applied(4, servers = 3)
 
 def diverge(c, extra, n = 1):
-    """S0 misses n entries of S1, and has extra entries instead. Then S2 leads, and reaches S0."""
+    """Makes S0 miss n entries of leader S1, and append extra conflicting ones. Then S2 leads, and S0 rejoins."""
     first_leader(c)
     c.sleep(150 * ms)
     c.isolate(0)

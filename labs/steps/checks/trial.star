@@ -25,7 +25,7 @@ def encoded(value):
     return str(value).lower() if type(value) == "bool" else str(value)
 
 def whole_log(snapshot_index, terms):
-    """The last entry of a prepared snapshot has term 1."""
+    """Encodes rf.log with its placeholder, whose term is 1 if there is a snapshot, and 0 otherwise."""
     return "%d:,%s" % (min(snapshot_index, 1), entries(snapshot_index + 1, terms))
 
 def server(**fields):
@@ -80,7 +80,7 @@ def run(c, method, state, args = [], more = {}, equal = False): # more has addit
 # Helpers that build the messages for the learner.
 
 def joined(items, zh = None):
-    """Returns "1, 2 and 3". In Chinese, clauses need another separator, zh."""
+    """Joins items as in "1, 2 and 3". zh replaces the Chinese separators, which is needed for joining clauses."""
     if len(items) == 1:
         return items[0]
     out = items[0]
@@ -142,7 +142,7 @@ def afterwards(fault):
     return fault and text("Afterwards, %v", "之后，%v", fault)
 
 def changes_wrongly(name, old, want, got):
-    """Is like differs, for a field that has had the value old before the call."""
+    """Like differs, but for a field whose value was old before the call."""
     if encoded(want) == got:
         return None
     was, wanted, found = [shown(name, encoded(value)) for value in [old, want, got]]
@@ -172,11 +172,11 @@ def log_differs(name, first, placeholder_term, terms, got):
     return entries_differ(name, entries(first, terms), rest) or wrong_placeholder
 
 def method_name(method):
-    """Without "rf.", names such as still and has read as English words."""
+    """Returns a method's name for a message. Without "rf.", names such as still and has read as English words."""
     return "rf." + method if method else "Make"
 
 def unfinished(method, got):
-    """The call didn't return, or not at once."""
+    """Returns a fault if the call panicked, blocked forever, or took any time."""
     method = method_name(method)
     if "crash" in got:
         return text("%s should return, but it crashed at %s: %s", "%s 应当正常返回，却在 %s 崩溃了：%s", method, got.get("crashAt", "raft/raft.go"), got["crash"])
@@ -189,7 +189,7 @@ def unfinished(method, got):
     return None
 
 def lets_go(method, got): # askAll may unlock, because it is called last and gets its data as an argument.
-    """The caller holds the lock, and relies on what it has seen. Only askAll comes last and has all that it needs."""
+    """Returns a fault if the method released its caller's lock. The caller relies on the state staying the same."""
     if "openings" in got and method not in UNLOCKED + ["askAll"]:
         return text(
             "%s should keep rf.mu locked, but it unlocks it, and so lets another goroutine change the state",
@@ -256,12 +256,12 @@ def wrong_requests(servers, got):
     return None
 
 def each_save(got):
-    """Returns the part of the answer about each save."""
+    """Returns a dict for each save, with the answer's "saveN." fields without that prefix."""
     prefixes = ["save%d." % i for i in range(int(got.get("saves", "0")))]
     return [{name[len(prefix):]: value for name, value in got.items() if name.startswith(prefix)} for prefix in prefixes]
 
 def half_done(state, save, got):
-    """Returns a field that a crash right after this save would leave at odds with the others, or None."""
+    """Returns the name of a field that would be inconsistent after a crash right after this save, or None."""
     if save["rf.currentTerm"] != got["rf.currentTerm"] and state["votedFor"] not in [-1, int(save["rf.votedFor"])]:
         return "currentTerm"
     if got["rf.snapshotIndex"] == str(state["snapshotIndex"]):
@@ -282,7 +282,7 @@ def unsaved(c, state, got): # Returns a fault unless the call saved its final st
     return late and text("rf.persist should come after all changes, but rf.%s changes after it", "rf.persist 应在所有改动之后调用，但 rf.%s 在它之后又变了", late)
 
 def judge(c, method, state, got, returns = [], sets = {}, timer = None, asks = None, saves = False, also = None):
-    """returns has the results, asks has the servers that get a request, and also finds one more fault. None allows anything."""
+    """Returns the first fault. It expects the results returns, the fields sets, and RPCs to the servers asks."""
     fault = unfinished(method, got) or misuses_lock(method, got)
     for i, want in enumerate(returns):
         if not fault and want != None and got["result%d" % i] != encoded(want):
