@@ -302,7 +302,7 @@ def unreliable_many(c):
     check(c, known)
 
 def shared(c):
-    """Clients read and write the same keys during changes, so their answers must fit together."""
+    """Clients read and write the same keys during configuration changes. The history must be linearizable."""
     def any_operation(client, tag):
         key = c.pick(KEYS)
         if c.chance(0.5):

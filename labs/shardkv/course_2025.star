@@ -190,7 +190,7 @@ def delete(c):
     c.budget("Log Size", text("growth of both groups' snapshots through a join", "加入一个组之后两个组的快照的增量"), max(0, growth()), limit, "bytes")
 
 def rejoin(c): # Catches a clerk that keeps calling a departed group instead of fetching the new configuration.
-    """The first group leaves, and is gone before the clerk hears of that. Then it restarts and joins again."""
+    """The first group leaves and shuts down before the clerk learns of the change. Then it restarts and rejoins."""
     known = begin_with_keys(c)
     add_groups(c, [2])
     read_while_down(c, 1, [2, 3])
@@ -213,7 +213,7 @@ def spread_over_groups(c): # Writes the keys, adds all other groups, and returns
     return known
 
 def many_groups(c):
-    """Groups join one after another. Then they leave and are gone, and the clerk still has their configuration."""
+    """Groups join one after another. Then they leave and shut down, while the clerk has an outdated configuration."""
     known = spread_over_groups(c)
     remove_groups(c, later_groups(c))
     check(c, known)
@@ -402,7 +402,7 @@ def replaced_with_clerks(c):
     finish()
 
 def returns(c):
-    """A controller is cut off while it adds a group. When it comes back, it returns without doing harm."""
+    """A controller is cut off while it adds a group. After it reconnects, its call must return and lose no data."""
     known = begin_with_keys(c)
     old = 2
     replace_controller(c, old)
@@ -422,7 +422,7 @@ def returns(c):
     check(c, known)
 
 def rivals(c):
-    """Four clients keep making new controllers, which add and remove groups. Changes may get lost, but no data."""
+    """Four clients keep creating controllers that add and remove groups. A change may be lost, but data must not."""
     known = begin_with_keys(c)
     end = c.now + 2 * s
 

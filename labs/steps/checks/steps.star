@@ -13,7 +13,7 @@ def wins(c, server):
     c.expect(won, "Leader Elected", text("S%d can get a majority of the votes, but doesn't become leader", "S%d 能得到多数票，却没有成为领导者", server))
 
 def first_leader(c):
-    """S0 leads, and the others start only when it is about to ask them."""
+    """Makes S0 the leader. The other servers stay down until S0 is a few terms ahead."""
     for i in range(1, c.servers):
         c.crash(i)
     c.wait_until(lambda: c.term(0) >= 3)
