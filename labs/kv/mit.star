@@ -1,27 +1,27 @@
-# Limits and steps that the counterparts of the MIT course's tests share, in the labs kvsrv, kvlock and kvraft.
+# Time limits and helpers for the tests that mirror MIT's tests in the labs kvsrv, kvlock and kvraft.
 
-# The course limits the time of a whole test.
+# MIT's time limit for a whole test.
 TEST_LIMIT = 120 * s
 
-# It has no limit for an operation. Ours make a report name the operation that hangs, and end such a run sooner.
-# With lost messages or partitions, a clerk that retries slowly can be unlucky several times in a row.
+# Time limits for one operation, without and with faults. MIT has none, but they let a report name the operation that
+# hangs, and end the run sooner. With faults, a clerk that retries slowly can be unlucky several times in a row.
 CALM_LIMIT = 20 * s
 FAULTY_LIMIT = 60 * s
 
 def wait_for_boot(c):
-    """Waits for the servers. An earlier request would be lost, which can't happen in the course."""
+    """Waits for the servers to start. An earlier request would be lost, which can't happen in MIT's tests."""
     c.sleep(50 * ms)
 
-def new_contest(keys, within):
-    """Clients compete for the versions of these keys. results counts what their Puts have returned."""
+def new_contest(keys, within): # within is the time limit for each operation.
+    """Returns the shared state of clients that race to Put these keys. Its field results counts the Puts by result."""
     return struct(keys = keys, within = within, results = {"OK": 0, "ErrMaybe": 0, "ErrVersion": 0})
 
 def new_contestant(client):
-    """A client in a contest, with the last version that it has read of each key."""
+    """Returns one client's state in a contest. Its field versions maps each key to the last version read."""
     return struct(client = client, versions = {})
 
 def compete(c, contest, contestant, attempts):
-    """Puts for the last known version, and reads the key. After ErrVersion, it tries the same key again."""
+    """Repeats a Put with the last known version, followed by a Get. After ErrVersion, it retries the same key."""
     client, err, key = contestant.client, None, None
     for _ in range(attempts):
         if err != "ErrVersion":
@@ -45,7 +45,7 @@ def read_written(c, client, key, within):
     return got
 
 def check_version(c, contest, version, exact):
-    """Compares the version of a contest's only key with the results. Unless exact, an ErrMaybe may have raised it."""
+    """Checks that a contest's only key has one version per successful Put. Unless exact, ErrMaybe may be a success."""
     ok, maybe = contest.results["OK"], contest.results["ErrMaybe"]
     most = ok if exact else ok + maybe
     c.expect(ok <= version and version <= most, "Linearizability",

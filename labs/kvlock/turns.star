@@ -1,16 +1,16 @@
-# The plan of the MIT course's tests of the lock.
+# The scenario that mirrors MIT's lock tests: clients take turns holding a lock, and write a key that it guards.
 
 load("kv/mit.star", "read_written", "wait_for_boot")
 load("work.star", "take")
 
-# Since 2026, the names of locks have twelve letters.
+# The lock names have twelve letters, as in MIT's tests since 2026.
 FIRST, SECOND = "printerqueue", "scannerqueue"
 
-# The lock guards this key. Its name begins with that of the lock of 2025, as in the course.
+# The lock guards this key. As in MIT's tests, the lock's name in 2025 ("l") is a prefix of the key.
 GUARDED = "l0"
 
 def take_turns(c, turns, within):
-    """Each client takes the lock again and again, for 2 s or this many turns. within limits each operation."""
+    """Lets each client take the lock repeatedly, for 2 s or this many turns. within is each operation's time limit."""
     wait_for_boot(c)
     end = c.now + 2 * s
     lock = FIRST if c.year >= 2026 else "l"
@@ -34,7 +34,7 @@ def take_turns(c, turns, within):
         thread.join()
 
 def use_guarded_key(c, client, within):
-    """The holder signs the key for 10 ms, with the clerk that its lock uses."""
+    """Stores the holder's ID in the guarded key for 10 ms, through the same clerk that its lock uses."""
     got = read_written(c, client, GUARDED, within)
     c.expect(got.value == "", "Lost Update",
         text("the lock's last holder has emptied the key %s, but the next one finds a value", "锁的上一个持有者已清空键 %s，下一个持有者却读到了值", GUARDED),

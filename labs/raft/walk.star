@@ -1,13 +1,13 @@
-# A walk has no script. Each round draws a leader, who hears it, what it is given, and what else happens. It demands
-# progress only while a majority is free of faults. The checks of every run and the strikes judge the rest.
+# Randomized tests. In each round, the seed picks a leader, its reachable followers, its commands and other faults.
+# Progress is required only while a majority has no faults. The grader's usual safety checks find the other bugs.
 
 load("aim.star", "go_on_alone", "hide", "lost", "wait_index")
 load("work.star", "others")
 
-usual = link(min = 3 * ms, max = 4 * ms) # slow enough to stop between a request and its reply
+usual = link(min = 3 * ms, max = 4 * ms) # slow enough for a test to act between a request and its reply
 
 def connect(c, source, target, how):
-    """The messages on a link "arrive", "wait" or "vanish"."""
+    """Sets whether the messages from source to target "arrive", "wait" (are held back) or "vanish" (are lost)."""
     c.network(lost if how == "vanish" else usual, source = source, target = target)
     if how == "wait":
         c.block(source, target)
@@ -15,7 +15,7 @@ def connect(c, source, target, how):
         c.unblock(source, target)
 
 def draw_commands(c):
-    """Returns a function that gives commands to a leader. The seed chooses how many of them are equal."""
+    """Returns give(leader, count), which starts count commands. Some are equal, to catch a Raft that merges them."""
     favorite, share = c.command(), c.pick([0.2, 0.3, 0.7])
     taken = {}
 
@@ -30,7 +30,7 @@ def draw_commands(c):
     return give
 
 def campaign(c, server, voters):
-    """Only this server's requests arrive, and only at the voters. Reports whether it has won."""
+    """Delivers only this server's requests, and only to the voters. Reports whether the server wins an election."""
     for i in others(c, server):
         how = "arrive" if i in voters else c.pick(["wait", "vanish"])
         connect(c, server, i, how)
@@ -39,7 +39,7 @@ def campaign(c, server, voters):
     return c.wait_until(lambda: c.leader(among = voters + [server]) == server, within = 3 * s, every = 3 * ms)
 
 def surprise(c, x):
-    """Old requests, waiting messages and commands reach a server, sometimes in one step."""
+    """Gives server x a random mix of old requests, held-back messages and Start calls, sometimes concurrently."""
     repeat = lambda: c.repeat(c.pick(others(c, x)), x, c.pick([0, 0, 1, 2, 3, 5, 8]))
     deliver = lambda: c.deliver(c.pick(others(c, x)), x, c.pick(["any", "call", "reply"]), newest = c.chance(0.5))
     start = lambda: c.start(x, c.command(), wait = False)
@@ -50,7 +50,7 @@ def surprise(c, x):
     c.sleep(c.pick([1, 6]) * ms)
 
 def lead(c, leader, snapshots, give = None):
-    """The leader gets commands, and reaches nobody, a bare majority, or all. Returns the followers that hear it."""
+    """Starts commands at a leader that reaches nobody, a bare majority, or all. Returns the followers it reaches."""
     followers = others(c, leader)
     hear = followers[:c.pick([0, 1, 1, 1, 1, 2]) * (c.servers // 2)]
     for i in followers:
@@ -66,8 +66,8 @@ def lead(c, leader, snapshots, give = None):
         surprise(c, c.rand(0, c.servers - 1))
     return hear
 
-def next_leader(c, old, heard):
-    """A server that may have the newest log takes over, with a bare majority. Returns the leader."""
+def next_leader(c, old, heard): # heard lists the followers that the old leader reached.
+    """Lets a bare majority elect a leader, preferably a server with the newest entries. Returns the new leader."""
     new = c.pick(2 * heard + [old, c.rand(0, c.servers - 1)])
     if new == c.leader(among = [new]):
         c.restart(new)
@@ -79,45 +79,45 @@ def next_leader(c, old, heard):
     return c.wait_leader(within = 20 * s)
 
 def flood(c, x):
-    """The newest reply and the newest request that wait on each link reach a server in one step, in any order."""
+    """Makes server x handle the newest held-back reply and request of each peer concurrently."""
     c.gather(x)
     for source, what in c.shuffle([(i, what) for i in others(c, x) for what in ["reply", "call"]]):
         c.deliver(source, x, what, newest = True)
     c.sleep(6 * ms)
 
-def close_elections(c, servers, during):
-    """These servers hear each other only when one begins a new term. So a candidate gets its votes together with that term."""
+def close_elections(c, servers, during): # Catches a candidate that counts votes after its term has changed.
+    """Holds back messages until a server starts a new term, so a candidate gets votes and a higher term at once."""
     newest_term = lambda: max([c.term(i) for i in servers])
 
     def wait_new_term(every):
         term = newest_term()
         return c.wait_until(lambda: newest_term() > term, within = 2 * s, every = every)
 
-    # Messages wait only once the first term has begun, so that its pre-votes get through.
+    # Hold back messages only after the first new term begins, so that its pre-votes get through.
     end = c.now + during
     c.unblock(servers, servers)
     began = wait_new_term(3 * ms)
     c.block(servers, servers)
     while began and c.now < end:
-        c.sleep(4 * ms) # until its requests have arrived
+        c.sleep(4 * ms) # Wait until the new candidate's requests have crossed the network.
         for i in [i for i in servers if c.term(i) < newest_term()]:
             flood(c, i)
         began = wait_new_term(20 * ms)
     for i in servers:
         flood(c, i)
 
-def commit_some(c, leader, give):
+def commit_some(c, leader, give): # Starts one to three commands, and waits briefly for a new entry to be applied.
     applied = c.last_applied()
     give(leader, c.rand(1, 3))
     c.wait_until(lambda: c.last_applied() > applied, within = 250 * ms)
 
 def fall_behind(c, leader, x, snapshots, give):
-    """A follower misses commands and catches up, perhaps from a snapshot. Then it gets commands that the others may miss."""
+    """Lets follower x miss commands and catch up, perhaps by snapshot. Then it gets commands that others may miss."""
     connect(c, leader, x, "vanish")
     commit_some(c, leader, give)
     if snapshots:
         c.snapshot(leader)
-    c.sleep(30 * ms) # until the lost calls have failed
+    c.sleep(30 * ms) # Wait until the lost RPCs have failed.
     connect(c, leader, x, "arrive")
     wait_index(c, x, c.last_applied())
 
@@ -130,30 +130,30 @@ def fall_behind(c, leader, x, snapshots, give):
         c.snapshot(x)
 
 def restart_into_old_requests(c, x, source):
-    """The first message that a server gets after a restart is a delayed request.
+    """Restarts server x so that its first message is a copy of an old request from source.
 
-    The next heartbeat would restore what the server has forgotten. So each kind of request gets its own restart.
+    The next heartbeat would restore any state that x forgot, so x restarts once for each RPC method.
     """
     c.block(range(c.servers), x)
     for method in c.shuffle(list(set(c.requests(source, x)))):
         c.restart(x)
-        c.wait_until(lambda: c.term(x) > 0, within = 12 * ms, every = 1 * ms) # until it has booted
+        c.wait_until(lambda: c.term(x) > 0, within = 12 * ms, every = 1 * ms) # Wait for x to boot.
         choices = [back for back, m in enumerate(c.requests(source, x)) if m == method]
-        if choices: # newer requests may have displaced them
+        if choices: # Only recent requests can be repeated, so none of this method may be left.
             c.repeat(source, x, c.pick(choices[:c.pick([1, 4, 32])]))
         c.sleep(6 * ms)
 
 def release(c, majority):
-    """Like go_on_alone, but first lets all waiting messages arrive.
+    """Like go_on_alone, but first lets all held-back messages arrive.
 
-    They arrive at one instant, and may elect a leader. A shrunk scenario couldn't start a command between two of them.
+    They arrive at one instant, and may elect a leader. A minimized replay couldn't start a command between them.
     """
     c.calm(majority)
     c.sleep(1 * ms)
     go_on_alone(c, majority)
 
 def crowded_round(c, snapshots, give):
-    """A follower restarts into delayed requests. Then a candidate and the old leader each get several messages in one step."""
+    """Sends old requests to a restarted follower. Then candidates and the old leader get several messages at once."""
     leader = c.wait_leader(within = 20 * s)
     x = c.pick(others(c, leader))
     c.network(usual)
@@ -172,7 +172,7 @@ def crowded_round(c, snapshots, give):
         release(c, others(c, leader))
     release(c, range(c.servers))
 
-def random_walk(c, rounds, snapshots):
+def random_walk(c, rounds, snapshots): # Runs this many rounds of commands, faults and leader changes.
     give = draw_commands(c)
     go_on_alone(c, range(c.servers))
     leader = c.wait_leader(within = 20 * s)
@@ -186,15 +186,15 @@ def random_walk(c, rounds, snapshots):
         leader = next_leader(c, leader, heard)
     go_on_alone(c, range(c.servers))
 
-    # A longer walk would bring a server with a busy loop to the work limit, although that loop is only advice.
+    # With more rounds, a server with a busy loop would exceed the run's CPU budget, but such a loop is only advice.
     for _ in range(2):
         crowded_round(c, snapshots, give)
 
 def seesaw_walk(c):
-    """Two of three servers lead in turns, and the messages of their earlier terms are still under way.
+    """Lets two of three servers take turns as leader, while messages of their earlier terms are still in flight.
 
     The seed chooses the number of turns, and how far the logs diverge. The last leader is cut off as soon as it
-    applies something. In the end, two servers take turns as candidates.
+    applies an entry. In the end, two servers take turns as candidates.
     """
     give = draw_commands(c)
     go_on_alone(c, range(c.servers))
@@ -215,7 +215,7 @@ def seesaw_walk(c):
     go_on_alone(c, [rival, voter])
     go_on_alone(c, range(c.servers))
 
-    # The seeds of this walk differ in how goroutines interrupt each other, and so in what one step can do.
+    # This test's seeds vary how goroutines are preempted, so these elections try different interleavings.
     last = c.wait_leader(within = 20 * s)
     c.crash(last)
     c.network(usual)
