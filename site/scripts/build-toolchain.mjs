@@ -42,10 +42,10 @@ await Promise.all(
   files.map(async (f) => {
     const raw = readFileSync(out + f);
     const hash = createHash('sha256').update(raw).digest('hex');
-    const known = old.files?.[f];
+    const previous = old.files?.[f];
     // A better copy that is there already stays.
-    const kept = known?.hash === hash && known.quality >= quality && existsSync(`${out}${f}.br`);
-    if (!kept) {
+    const reusable = previous?.hash === hash && previous.quality >= quality && existsSync(`${out}${f}.br`);
+    if (!reusable) {
       writeFileSync(
         `${out}${f}.br`,
         await promisify(brotliCompress)(raw, {
@@ -60,7 +60,7 @@ await Promise.all(
     sizes[f] = {
       bytes: raw.length,
       packed: statSync(`${out}${f}.br`).size,
-      quality: kept ? known.quality : quality,
+      quality: reusable ? previous.quality : quality,
       hash,
     };
   }),

@@ -21,7 +21,7 @@ const root = fileURLToPath(new URL('../../', import.meta.url));
 export const dist = join(root, 'site/dist');
 export const outDir = join(root, 'bin/edge');
 /** Cloudflare takes no larger file. */
-const LARGEST = 24 << 20;
+const MAX_FILE_BYTES = 24 << 20;
 /** What a Worker may weigh, compressed, by our own budget. */
 export const MAX_WORKER_BYTES = 2e6;
 
@@ -55,7 +55,7 @@ export function workerSize(folder) {
  * compressed copies stay behind; files that are too large come in parts, which
  * the toolchain's manifest names; share.json says that runs can be kept.
  */
-function assemble(to) {
+function assembleSite(to) {
   if (!existsSync(join(dist, 'index.html'))) throw new Error('site/dist is missing: run `make site` first');
   rmSync(to, { recursive: true, force: true });
   const manifestFile = join(dist, 'toolchain/go/manifest.json');
@@ -65,34 +65,34 @@ function assemble(to) {
     const path = join(f.parentPath, f.name).slice(dist.length + 1);
     if (!f.isFile() || path.endsWith('.br')) continue;
     mkdirSync(dirname(join(to, path)), { recursive: true });
-    const piece = Object.values(manifest.files).find(
+    const asset = Object.values(manifest.files).find(
       (p) => p.parts.length === 1 && path === `toolchain/go/${p.parts[0]}`,
     );
-    if (!piece || piece.bytes <= LARGEST) {
+    if (!asset || asset.bytes <= MAX_FILE_BYTES) {
       linkSync(join(dist, path), join(to, path));
       continue;
     }
     const whole = readFileSync(join(dist, path));
     delete sizes.files[`go/${f.name}`];
-    piece.parts = [];
-    for (let at = 0; at < whole.length; at += LARGEST) {
-      const part = whole.subarray(at, at + LARGEST);
-      const name = `${f.name}-${piece.parts.length}.part`;
+    asset.parts = [];
+    for (let at = 0; at < whole.length; at += MAX_FILE_BYTES) {
+      const part = whole.subarray(at, at + MAX_FILE_BYTES);
+      const name = `${f.name}-${asset.parts.length}.part`;
       writeFileSync(join(to, 'toolchain/go', name), part);
-      piece.parts.push(name);
+      asset.parts.push(name);
       sizes.files[`go/${name}`] = {
         bytes: part.length,
       };
     }
   }
-  replace(join(to, 'toolchain/go/manifest.json'), JSON.stringify(manifest));
-  replace(join(to, 'toolchain/sizes.json'), JSON.stringify(sizes));
+  replaceFile(join(to, 'toolchain/go/manifest.json'), JSON.stringify(manifest));
+  replaceFile(join(to, 'toolchain/sizes.json'), JSON.stringify(sizes));
   zipPacks(to);
-  replace(join(to, 'share.json'), '{"runs": "/api/runs"}\n');
+  replaceFile(join(to, 'share.json'), '{"runs": "/api/runs"}\n');
 }
 
 /** Writes a file anew, so that the one it was linked to stays as it is. */
-function replace(file, text) {
+function replaceFile(file, text) {
   rmSync(file, { force: true });
   writeFileSync(file, text);
 }
@@ -100,7 +100,7 @@ function replace(file, text) {
 export function build() {
   mkdirSync(outDir, { recursive: true });
   buildWorker(join(outDir, 'worker'), './wasm/edge', 'wasm/edge/entry.mjs');
-  assemble(join(outDir, 'site'));
+  assembleSite(join(outDir, 'site'));
 }
 
 /** What Miniflare calls a Worker's modules, the entry first. */
@@ -114,7 +114,7 @@ export function workerModules(folder, entry = 'entry.mjs') {
 }
 
 /** The settings of wasm/edge/wrangler.toml that a local run needs as well. */
-function settings() {
+function readWranglerSettings() {
   const text = readFileSync(join(root, 'wasm/edge/wrangler.toml'), 'utf8');
   const limits = [
     ...text.matchAll(/name = "(\w+)"\nnamespace_id = "(\d+)"\nsimple = \{ limit = (\d+), period = (\d+) \}/g),
@@ -123,7 +123,7 @@ function settings() {
     compatibilityDate: /compatibility_date = "([\d-]+)"/.exec(text)[1],
     notFound: /not_found_handling = "([\w-]+)"/.exec(text)[1],
     html: /html_handling = "([\w-]+)"/.exec(text)[1],
-    first: JSON.parse(/run_worker_first = (\[.*\])/.exec(text)[1]),
+    workerRoutes: JSON.parse(/run_worker_first = (\[.*\])/.exec(text)[1]),
     days: Number(/LIFETIME_DAYS = (\d+)/.exec(text)[1]),
     limits: Object.fromEntries(
       limits.map(([, name, id, limit, period]) => [
@@ -134,7 +134,7 @@ function settings() {
   };
 }
 
-const through = (stdout, stderr) => {
+const forwardOutput = (stdout, stderr) => {
   stdout.pipe(process.stdout);
   stderr.pipe(process.stderr);
 };
@@ -148,11 +148,11 @@ export async function startEdge({
   port = 0,
   persist = false,
   limits = {},
-  stdio = through,
+  stdio = forwardOutput,
   worker = workerModules(join(outDir, 'worker')),
 } = {}) {
   const { Miniflare, Log, LogLevel } = await import('miniflare');
-  const s = settings();
+  const s = readWranglerSettings();
   const mf = new Miniflare({
     host: '127.0.0.1',
     port,
@@ -170,7 +170,7 @@ export async function startEdge({
     assets: {
       directory: join(outDir, 'site'),
       binding: 'ASSETS',
-      routerConfig: { has_user_worker: true, static_routing: { user_worker: s.first } },
+      routerConfig: { has_user_worker: true, static_routing: { user_worker: s.workerRoutes } },
       assetConfig: { has_static_routing: true, html_handling: s.html, not_found_handling: s.notFound },
     },
   });
@@ -179,15 +179,15 @@ export async function startEdge({
 }
 
 if (process.argv[1] && import.meta.filename === resolve(process.argv[1])) {
-  const [, , what] = process.argv;
-  if (what === 'build') {
+  const [, , command] = process.argv;
+  if (command === 'build') {
     build();
     const size = workerSize(join(outDir, 'worker'));
     console.log(
       `edge: the Worker is ${(size / 1e6).toFixed(2)} MB compressed with gzip (at most ${MAX_WORKER_BYTES / 1e6}), bin/edge/site has the files`,
     );
     if (size > MAX_WORKER_BYTES) process.exit(1);
-  } else if (what === 'dev') {
+  } else if (command === 'dev') {
     const s = await startEdge({ port: Number(process.env.PORT ?? 8787), persist: join(outDir, 'state') });
     console.log(`raftlab is at ${s.url} in workerd; shared runs stay in bin/edge/state (Ctrl+C ends it)`);
     for (const signal of ['SIGINT', 'SIGTERM'])

@@ -6,14 +6,14 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-const YEAR = 'public, max-age=31536000, immutable';
+const CACHE_FOR_A_YEAR = 'public, max-age=31536000, immutable';
 /** Folders whose files have their content's hash in their names. */
-const HASHED = ['_astro/', 'pagefind/fragment/', 'pagefind/index/'];
+const HASHED_FOLDERS = ['_astro/', 'pagefind/fragment/', 'pagefind/index/'];
 /** Cloudflare cuts longer lines off. */
-const LONGEST = 2000;
+const MAX_LINE_LENGTH = 2000;
 
 /** Hashes of the scripts that stand in the pages themselves. */
-function inlineScripts(dist) {
+function hashInlineScripts(dist) {
   const found = new Set();
   for (const f of readdirSync(dist, { recursive: true, withFileTypes: true })) {
     if (!f.isFile() || !f.name.endsWith('.html')) continue;
@@ -39,7 +39,7 @@ export function headerRules(dist, base = '/') {
   const policy = [
     "default-src 'none'",
     // wasm-unsafe-eval: to compile WebAssembly, nothing else.
-    `script-src 'self' 'wasm-unsafe-eval' ${inlineScripts(dist).join(' ')}`,
+    `script-src 'self' 'wasm-unsafe-eval' ${hashInlineScripts(dist).join(' ')}`,
     "style-src 'self' 'unsafe-inline'", // positions of what is drawn are style attributes
     "img-src 'self' data:",
     "font-src 'self'",
@@ -60,42 +60,43 @@ export function headerRules(dist, base = '/') {
         ['Permissions-Policy', 'camera=(), geolocation=(), microphone=()'],
       ],
     ],
-    ...HASHED.map((folder) => [`${base}${folder}*`, [['Cache-Control', YEAR]]]),
+    ...HASHED_FOLDERS.map((folder) => [`${base}${folder}*`, [['Cache-Control', CACHE_FOR_A_YEAR]]]),
   ];
 }
 
 /** The rules as Netlify and Cloudflare read them. */
-export function formatHeadersFile(all) {
-  const lines = all.flatMap(([path, headers]) => [
+export function formatHeadersFile(rules) {
+  const lines = rules.flatMap(([path, headers]) => [
     path,
     ...headers.map(([name, value]) => `  ${name}: ${value}`),
   ]);
-  const long = lines.find((l) => l.length > LONGEST);
+  const long = lines.find((l) => l.length > MAX_LINE_LENGTH);
   if (long)
     throw new Error(
-      `_headers: a line of ${long.length} characters, ${LONGEST} at most: ${long.slice(0, 60)}…`,
+      `_headers: a line of ${long.length} characters, ${MAX_LINE_LENGTH} at most: ${long.slice(0, 60)}…`,
     );
   return lines.join('\n') + '\n';
 }
 
 /** Reads such a file; hosts of other kinds need it, and so do tests. */
 export function parseHeadersFile(text) {
-  const all = [];
+  const rules = [];
   for (const line of text.split('\n')) {
-    if (/^\S/.test(line)) all.push([line.trim(), []]);
+    if (/^\S/.test(line)) rules.push([line.trim(), []]);
     const at = line.indexOf(':');
-    if (/^\s/.test(line) && at > 0) all.at(-1)[1].push([line.slice(0, at).trim(), line.slice(at + 1).trim()]);
+    if (/^\s/.test(line) && at > 0)
+      rules.at(-1)[1].push([line.slice(0, at).trim(), line.slice(at + 1).trim()]);
   }
-  return all;
+  return rules;
 }
 
 /** The headers of a path, by the rules. */
-export function headersOf(all, path) {
-  const mine = all.filter(([rule]) =>
+export function headersOf(rules, path) {
+  const matching = rules.filter(([rule]) =>
     rule.endsWith('*') ? path.startsWith(rule.slice(0, -1)) : path === rule,
   );
   return Object.fromEntries(
-    mine.flatMap(([, headers]) => headers.map(([name, value]) => [name.toLowerCase(), value])),
+    matching.flatMap(([, headers]) => headers.map(([name, value]) => [name.toLowerCase(), value])),
   );
 }
 
@@ -103,16 +104,16 @@ export function headersOf(all, path) {
  * The rules for nginx, to be included in a server, or in the location of a
  * sub-folder. add_header is inherited only where no other stands.
  */
-function nginx(all) {
-  const [[, everywhere], ...more] = all;
+function formatNginxConfig(rules) {
+  const [[, commonHeaders], ...folderRules] = rules;
   const add = (headers, indent = '') =>
     headers.map(([name, value]) => `${indent}add_header ${name} "${value}" always;\n`).join('');
   return (
-    add([...everywhere, ['Cache-Control', 'no-cache']]) +
-    more
+    add([...commonHeaders, ['Cache-Control', 'no-cache']]) +
+    folderRules
       .map(
         ([path, headers]) =>
-          `location ${path.slice(0, -1)} {\n${add([...everywhere, ...headers], '    ')}}\n`,
+          `location ${path.slice(0, -1)} {\n${add([...commonHeaders, ...headers], '    ')}}\n`,
       )
       .join('')
   );
@@ -133,5 +134,5 @@ export default function headers(base) {
 if (process.argv[1] && import.meta.filename === resolve(process.argv[1])) {
   const [, , form, dist = 'dist'] = process.argv;
   if (form !== 'nginx') throw new Error('usage: node scripts/headers.mjs nginx [DIST]');
-  console.log(nginx(parseHeadersFile(readFileSync(join(dist, '_headers'), 'utf8'))));
+  console.log(formatNginxConfig(parseHeadersFile(readFileSync(join(dist, '_headers'), 'utf8'))));
 }

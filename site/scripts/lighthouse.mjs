@@ -37,7 +37,7 @@ try {
   );
   let speed = 1500;
   for (const path of PAGES) {
-    for (const how of ['desktop', 'phone']) {
+    for (const device of ['desktop', 'phone']) {
       const out = `${folder}/report.json`;
       const args = [
         '--yes',
@@ -48,7 +48,7 @@ try {
         `--output-path=${out}`,
         `--chrome-flags=${FLAGS} --user-data-dir=${folder}/profile`,
       ];
-      if (how === 'desktop') args.push('--preset=desktop');
+      if (device === 'desktop') args.push('--preset=desktop');
       else args.push(`--throttling.cpuSlowdownMultiplier=${Math.max(1, (4 * Math.min(speed, 1500)) / 1500)}`);
       const r = spawnSync('npx', args, {
         encoding: 'utf8',
@@ -66,7 +66,7 @@ try {
       const value = (a) => report.audits[a].displayValue.replaceAll(' ', ' ');
       console.log(
         `/${path}`.padEnd(33),
-        how.padEnd(9),
+        device.padEnd(9),
         score('performance').padStart(11),
         score('accessibility').padStart(13),
         score('best-practices').padStart(14),
@@ -78,11 +78,11 @@ try {
         String(Math.round(speed)).padStart(5),
       );
       for (const a of Object.values(report.audits)) {
-        const counts = report.categories.accessibility.auditRefs.concat(
+        const auditRefs = report.categories.accessibility.auditRefs.concat(
           report.categories['best-practices'].auditRefs,
           report.categories.seo.auditRefs,
         );
-        if (a.score !== null && a.score < 1 && counts.some((c) => c.id === a.id && c.weight > 0))
+        if (a.score !== null && a.score < 1 && auditRefs.some((c) => c.id === a.id && c.weight > 0))
           console.log(`    ${a.id}: ${a.title}`);
       }
     }

@@ -22,7 +22,15 @@ const TYPES = {
   '.jpg': 'image/jpeg',
   '.ico': 'image/x-icon',
 };
-const PLAIN = new Set(['.woff2', '.png', '.jpg', '.ico', '.pf_meta', '.pf_index', '.pf_fragment']);
+const ALREADY_COMPRESSED = new Set([
+  '.woff2',
+  '.png',
+  '.jpg',
+  '.ico',
+  '.pf_meta',
+  '.pf_index',
+  '.pf_fragment',
+]);
 
 /**
  * Starts the server on a free port; returns its address and a way to end it.
@@ -30,8 +38,8 @@ const PLAIN = new Set(['.woff2', '.png', '.jpg', '.ico', '.pf_meta', '.pf_index'
  */
 export async function serve(folder, port = 0, quality = 9) {
   const root = resolve(folder);
-  const packed = new Map();
-  const asked = existsSync(join(root, '_headers'))
+  const brotliCache = new Map();
+  const headerRules = existsSync(join(root, '_headers'))
     ? parseHeadersFile(readFileSync(join(root, '_headers'), 'utf8'))
     : [];
   const server = createServer((req, res) => {
@@ -41,7 +49,7 @@ export async function serve(folder, port = 0, quality = 9) {
     if (existsSync(file) && statSync(file).isDirectory()) file = join(file, 'index.html');
     // Some hosts answer like this even if 404.html itself is asked for.
     if (!existsSync(file) || path === '/404.html') {
-      res.writeHead(404, { 'content-type': TYPES['.html'], ...headersOf(asked, path) });
+      res.writeHead(404, { 'content-type': TYPES['.html'], ...headersOf(headerRules, path) });
       return void res.end(
         existsSync(join(root, '404.html')) ? readFileSync(join(root, '404.html')) : 'not found',
       );
@@ -49,40 +57,40 @@ export async function serve(folder, port = 0, quality = 9) {
     const ext = extname(file);
     const { mtimeMs, size } = statSync(file);
     const etag = `"${mtimeMs.toString(36)}-${size.toString(36)}"`;
-    const head = {
+    const headers = {
       'content-type': TYPES[ext] ?? 'application/octet-stream',
       'cache-control': 'no-cache',
       etag,
-      ...headersOf(asked, path),
+      ...headersOf(headerRules, path),
     };
-    if (req.headers['if-none-match'] === etag) return void res.writeHead(304, head).end();
-    if (!PLAIN.has(ext) && /\bbr\b/.test(req.headers['accept-encoding'] ?? '')) {
+    if (req.headers['if-none-match'] === etag) return void res.writeHead(304, headers).end();
+    if (!ALREADY_COMPRESSED.has(ext) && /\bbr\b/.test(req.headers['accept-encoding'] ?? '')) {
       if (existsSync(`${file}.br`)) {
         // big files are compressed beforehand
         res.writeHead(200, {
-          ...head,
+          ...headers,
           'content-encoding': 'br',
           vary: 'accept-encoding',
           'content-length': statSync(`${file}.br`).size,
         });
         return void createReadStream(`${file}.br`).pipe(res);
       }
-      let b = packed.get(file);
-      if (b?.mtimeMs !== mtimeMs) {
+      let cached = brotliCache.get(file);
+      if (cached?.mtimeMs !== mtimeMs) {
         const body = brotliCompressSync(readFileSync(file), {
           params: { [constants.BROTLI_PARAM_QUALITY]: ext === '.wasm' ? Math.min(quality, 5) : quality },
         });
-        packed.set(file, (b = { mtimeMs, body }));
+        brotliCache.set(file, (cached = { mtimeMs, body }));
       }
       res.writeHead(200, {
-        ...head,
+        ...headers,
         'content-encoding': 'br',
         vary: 'accept-encoding',
-        'content-length': b.body.length,
+        'content-length': cached.body.length,
       });
-      return void res.end(b.body);
+      return void res.end(cached.body);
     }
-    res.writeHead(200, head);
+    res.writeHead(200, headers);
     createReadStream(file).pipe(res);
   });
   await new Promise((done, fail) => server.once('error', fail).listen(port, '127.0.0.1', done));

@@ -1,16 +1,16 @@
 // The site's service worker; scripts/offline.mjs fills in the three constants.
-const BUILD = 'BUILD';
-const BIG = 'BIG';
-const FIRST = ['FIRST'];
+const BUILD_HASH = 'BUILD';
+const TOOLCHAIN_KEY = 'BIG';
+const PRECACHE_URLS = ['FIRST'];
 
-const name = `raftlab-${BUILD}`;
-const bigName = `raftlab-big-${BIG}`;
+const siteCacheName = `raftlab-${BUILD_HASH}`;
+const toolchainCacheName = `raftlab-big-${TOOLCHAIN_KEY}`;
 
 self.addEventListener('install', (e) => {
   e.waitUntil(
     caches
-      .open(name)
-      .then((c) => c.addAll(FIRST.map((f) => new Request(f, { cache: 'no-cache' }))))
+      .open(siteCacheName)
+      .then((c) => c.addAll(PRECACHE_URLS.map((f) => new Request(f, { cache: 'no-cache' }))))
       .then(() => self.skipWaiting()),
   );
 });
@@ -22,7 +22,7 @@ self.addEventListener('activate', (e) => {
       .then((all) =>
         Promise.all(
           all
-            .filter((n) => n.startsWith('raftlab-') && n !== name && n !== bigName)
+            .filter((n) => n.startsWith('raftlab-') && n !== siteCacheName && n !== toolchainCacheName)
             .map((n) => caches.delete(n)),
         ),
       )
@@ -41,14 +41,16 @@ self.addEventListener('fetch', (e) => {
   if (/^\/(api|s)\//.test(url.pathname)) return;
   e.respondWith(
     (async () => {
-      const cache = await caches.open(url.pathname.includes('/toolchain/') ? bigName : name);
-      const kept = await cache.match(e.request, { ignoreSearch: true });
-      if (kept) return kept;
-      const fresh = await fetch(e.request);
+      const cache = await caches.open(
+        url.pathname.includes('/toolchain/') ? toolchainCacheName : siteCacheName,
+      );
+      const cached = await cache.match(e.request, { ignoreSearch: true });
+      if (cached) return cached;
+      const response = await fetch(e.request);
       // A full disk costs the next visit time, not this one the file.
-      if (fresh.ok && fresh.type === 'basic')
-        e.waitUntil(cache.put(e.request, fresh.clone()).catch(() => undefined));
-      return fresh;
+      if (response.ok && response.type === 'basic')
+        e.waitUntil(cache.put(e.request, response.clone()).catch(() => undefined));
+      return response;
     })(),
   );
 });

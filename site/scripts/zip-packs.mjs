@@ -6,16 +6,16 @@ import { gzipSync } from 'node:zlib';
 
 export function zipPacks(dist) {
   const folder = join(dist, 'toolchain/go');
-  const list = join(dist, 'toolchain/sizes.json');
-  const sizes = JSON.parse(readFileSync(list, 'utf8'));
+  const sizesFile = join(dist, 'toolchain/sizes.json');
+  const sizes = JSON.parse(readFileSync(sizesFile, 'utf8'));
   for (const f of readdirSync(folder)) {
     if (!/\.(pack|part)$/.test(f)) continue;
     const zipped = gzipSync(readFileSync(join(folder, f)));
     writeFileSync(join(folder, `${f}.gz`), zipped);
     Object.assign(sizes.files[`go/${f}`], { packed: zipped.length, zipped: true });
   }
-  rmSync(list); // it may be linked to the one of another folder
-  writeFileSync(list, JSON.stringify(sizes));
+  rmSync(sizesFile); // it may be linked to the one of another folder
+  writeFileSync(sizesFile, JSON.stringify(sizes));
 }
 
 if (process.argv[1] && import.meta.filename === resolve(process.argv[1])) zipPacks(process.argv[2] ?? 'dist');

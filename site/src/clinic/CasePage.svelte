@@ -5,7 +5,7 @@
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
   import Question from '../lesson/Question.svelte';
   import StorageWarning from '../lesson/StorageWarning.svelte';
-  import type { Question as Asked, Text } from '../lesson/scenarios.ts';
+  import type { Question as QuestionData, Text } from '../lesson/scenarios.ts';
   import { lessonState } from '../lesson/state.svelte.ts';
   import { DecodedRun, type RunInfo } from '../player/decodedRun.ts';
   import { Model } from '../player/model.ts';
@@ -30,96 +30,96 @@
     /** The page of the next case, or of all. */
     nextHref: string;
   }
-  let { lang, name, clinicCase, runUrl: address, properties, cases, nextHref }: Props = $props();
+  let { lang, name, clinicCase, runUrl, properties, cases, nextHref }: Props = $props();
 
   const m = $derived(clinicMessages(lang));
-  let ready = $state(false);
-  const isDone = (step: string): boolean => ready && lessonState.isDone('clinic', name + step);
-  const named = $derived(isDone('-property'));
-  const found = $derived(isDone('-moment'));
+  let mounted = $state(false);
+  const isDone = (suffix: string): boolean => mounted && lessonState.isDone('clinic', name + suffix);
+  const propertyAnswered = $derived(isDone('-property'));
+  const causeAnswered = $derived(isDone('-moment'));
   const repaired = $derived(isDone(''));
 
   let info = $state.raw<RunInfo & { trace: string }>();
-  let failure = $state('');
+  let loadError = $state('');
   let view = $state<PanelTab>('logs');
   let time = $state(0);
   let at = $state(0);
   let player: StudentPlayer | undefined = $state();
   let sections: HTMLElement;
-  let rule: HTMLElement | undefined = $state();
+  let ruleSection: HTMLElement | undefined = $state();
   /** The learner has asked for the code without choosing a change. */
-  let writes = $state(false);
+  let codeRequested = $state(false);
   /** The change that was chosen last. A new object puts it into the editor again. */
   let chosen = $state.raw<{ fix: Fix } | null>(null);
   /** The last change, if it has passed. */
   let repair = $state.raw<PassedRepair>();
   /** The learner has gone back to the failing run of a solved case. */
-  let revisits = $state(false);
-  const showsBug = $derived(!repaired || revisits);
+  let revisitingBug = $state(false);
+  const showsBug = $derived(!repaired || revisitingBug);
   let details = $state(false);
 
   // These two guard the components that load on demand. They must be derived: plain state is a constant when Astro
   // renders the page, so it would drop the imports as dead code, and their styles with them.
-  const editing = $derived(writes || chosen !== null);
-  const replayed = $derived(showsBug ? undefined : repair);
+  const editing = $derived(codeRequested || chosen !== null);
+  const replayedRepair = $derived(showsBug ? undefined : repair);
 
   const message = $derived(info?.failure?.message[lang] ?? '');
   const trace = $derived(info && decodeTrace(Uint8Array.from(atob(info.trace), (ch) => ch.charCodeAt(0))));
-  const shown = $derived.by(() => {
+  const failingRun = $derived.by(() => {
     if (!info || !trace) return undefined;
     // The learner has to name the property, so the run doesn't.
-    const records = named
+    const records = propertyAnswered
       ? trace.records
       : trace.records.map((r) => (r.kind === Kind.Violation ? { ...r, name: '' } : r));
     const run = new DecodedRun(info, records);
     const model = Model.fromTrace(trace.header, records, run, true, info.failure?.history);
-    model.failureMessage = named ? message : '';
+    model.failureMessage = propertyAnswered ? message : '';
     return { model, run };
   });
   const variables = $derived(info?.variables && new Variables(info.variables, ENUM_NAMES));
 
-  const same = (s: string): Text => ({ en: s, zh: s });
-  const property = $derived<Asked>({
+  const inBothLanguages = (s: string): Text => ({ en: s, zh: s });
+  const propertyQuestion = $derived<QuestionData>({
     id: `${name}-property`,
-    prompt: same(m.which),
+    prompt: inBothLanguages(m.which),
     choices: [clinicCase.property, ...clinicCase.others].map((p) => ({
       text: properties[p]!,
       correct: p === clinicCase.property,
-      why: same(p === clinicCase.property ? message && simplifyMessage(message) : m.holds),
+      why: inBothLanguages(p === clinicCase.property ? message && simplifyMessage(message) : m.holds),
     })),
   });
-  const steps = $derived(info?.failure?.steps ?? []);
-  const moment = $derived.by<Asked>(() => {
-    const right = findCauseSteps(
+  const events = $derived(info?.failure?.steps ?? []);
+  const causeQuestion = $derived.by<QuestionData>(() => {
+    const correctIndexes = findCauseSteps(
       clinicCase,
-      steps.map((s) => s.what.en),
+      events.map((s) => s.what.en),
     );
     return {
       id: `${name}-moment`,
-      prompt: same(m.moment),
-      choices: steps.map((s, i) => ({
-        text: same(`${Math.round(s.time / 1e6)} ms: ${shortenServerNames(s.what[lang])}`),
-        correct: right.includes(i),
-        why: right.includes(i) ? clinicCase.moment : same(m.allowed),
+      prompt: inBothLanguages(m.moment),
+      choices: events.map((s, i) => ({
+        text: inBothLanguages(`${Math.round(s.time / 1e6)} ms: ${shortenServerNames(s.what[lang])}`),
+        correct: correctIndexes.includes(i),
+        why: correctIndexes.includes(i) ? clinicCase.moment : inBothLanguages(m.allowed),
       })),
     };
   });
 
   /** Shows the moment at which the last server has started. */
-  function begin(): void {
-    const { model } = shown!;
-    const started = (n: number): boolean =>
+  function seekToStart(): void {
+    const { model } = failingRun!;
+    const allStartedAfter = (n: number): boolean =>
       model
         .stateAfter(n)
         .nodes.slice(0, model.servers)
         .every((s) => s.incarnation > 0);
-    while (at < model.count && !started(at)) at++;
+    while (at < model.count && !allStartedAfter(at)) at++;
     time = model.record(at - 1)?.t ?? 0;
   }
 
   /** A right answer adds a section, which may begin out of view. A learner with a keyboard goes on there. */
-  async function showNext(right: boolean): Promise<void> {
-    if (!right || repaired) return;
+  async function revealNextSection(correct: boolean): Promise<void> {
+    if (!correct || repaired) return;
     await tick();
 
     const section = sections.lastElementChild!;
@@ -128,50 +128,50 @@
       section.querySelector<HTMLElement>('input, button')?.focus();
   }
 
-  async function showMoment(right: boolean, i: number): Promise<void> {
-    void showNext(right);
-    revisits = true;
+  async function showEvent(correct: boolean, i: number): Promise<void> {
+    void revealNextSection(correct);
+    revisitingBug = true;
     await tick();
 
-    const s = steps[i]!;
-    const record = shown?.model.findRecordAt(s.time, s.server) ?? -1;
+    const s = events[i]!;
+    const record = failingRun?.model.findRecordAt(s.time, s.server) ?? -1;
     if (record >= 0) player?.goToRecord(record);
   }
 
   async function showCode(fix?: Fix): Promise<void> {
     if (fix) chosen = { fix };
-    else writes = true;
+    else codeRequested = true;
 
     // The text has become narrower.
     await tick();
     document.activeElement?.scrollIntoView({ block: 'nearest' });
   }
 
-  async function finish(passed: PassedRepair): Promise<void> {
+  async function onRepairPassed(passed: PassedRepair): Promise<void> {
     repair = passed;
-    revisits = false;
+    revisitingBug = false;
     lessonState.markDone('clinic', name);
     await tick();
-    rule?.scrollIntoView({ block: 'nearest' });
+    ruleSection?.scrollIntoView({ block: 'nearest' });
     // The button that was pressed is gone.
-    if (document.activeElement === document.body) rule?.querySelector('a')?.focus();
+    if (document.activeElement === document.body) ruleSection?.querySelector('a')?.focus();
   }
 
-  function fail(): void {
+  function onRepairFailed(): void {
     repair = undefined;
-    revisits = true;
+    revisitingBug = true;
   }
 
   onMount(() => {
-    ready = true;
-    fetch(address)
+    mounted = true;
+    fetch(runUrl)
       .then((r) => new Response(r.body!.pipeThrough(new DecompressionStream('gzip'))).json())
       .then(
         (run) => {
           info = run;
-          begin();
+          seekToStart();
         },
-        (e: unknown) => (failure = String(e)),
+        (e: unknown) => (loadError = String(e)),
       );
     return lessonState.watchProgress();
   });
@@ -182,7 +182,7 @@
   class="repair"
   data={info ? { case: 'on' } : {}}
   navItems={cases.map((s) =>
-    ready && lessonState.isDone('clinic', s.name) ? { ...s, title: `✓ ${s.title}` } : s,
+    mounted && lessonState.isDone('clinic', s.name) ? { ...s, title: `✓ ${s.title}` } : s,
   )}
   itemLabel={m.all}
   currentItem={name}
@@ -197,11 +197,11 @@
       <p>{m.watch}</p>
     {/if}
     <div class="lesson" bind:this={sections}>
-      <Question lesson="clinic" question={property} {lang} onanswer={showNext} />
-      {#if named && info}
-        <Question lesson="clinic" question={moment} {lang} choicesAreEvents onanswer={showMoment} />
+      <Question lesson="clinic" question={propertyQuestion} {lang} onanswer={revealNextSection} />
+      {#if propertyAnswered && info}
+        <Question lesson="clinic" question={causeQuestion} {lang} choicesAreEvents onanswer={showEvent} />
       {/if}
-      {#if found}
+      {#if causeAnswered}
         <section class="task" aria-labelledby="repair">
           <h3 id="repair">{m.repair}</h3>
           <p>{m.choose}</p>
@@ -222,7 +222,7 @@
         </section>
       {/if}
       {#if repaired}
-        <section class="question" data-rule bind:this={rule}>
+        <section class="question" data-rule bind:this={ruleSection}>
           <p class="kind">{m.rule} · {m.paper(clinicCase.section)}</p>
           <p><strong>{@html renderInlineMarkdown(clinicCase.rule[lang])}</strong></p>
           <a class="btn now" href={nextHref}>{name.startsWith('20') ? m.all : m.next}</a>
@@ -231,19 +231,19 @@
     </div>
   {/snippet}
   {#snippet cluster()}
-    {#if replayed}
-      {#key replayed}
+    {#if replayedRepair}
+      {#key replayedRepair}
         {#await import('./RepairedRun.svelte') then { default: RepairedRun }}
-          <RepairedRun {lang} {clinicCase} repair={replayed} tools={fixTools} waiting={solved} />
+          <RepairedRun {lang} {clinicCase} repair={replayedRepair} tools={fixTools} waiting={solved} />
         {/await}
       {/key}
     {:else if !showsBug}
       {@render solved('')}
-    {:else if shown}
+    {:else if failingRun}
       <StudentPlayer
         bind:this={player}
-        model={shown.model}
-        run={shown.run}
+        model={failingRun.model}
+        run={failingRun.run}
         {variables}
         {lang}
         fill
@@ -254,13 +254,13 @@
         bind:view
       />
     {:else}
-      <p class="loading" role="status">{failure ? m.failed(failure) : m.loading}</p>
+      <p class="loading" role="status">{loadError ? m.failed(loadError) : m.loading}</p>
     {/if}
   {/snippet}
   {#snippet write()}
     {#if editing}
       {#await import('./RepairEditor.svelte') then { default: Repair }}
-        <Repair {lang} {name} {clinicCase} {chosen} onpass={finish} onfail={fail} />
+        <Repair {lang} {name} {clinicCase} {chosen} onpass={onRepairPassed} onfail={onRepairFailed} />
       {/await}
     {/if}
   {/snippet}
@@ -271,14 +271,14 @@
     <b class="which">{m.recorded}</b>
   {/if}
   {#if repair}
-    <button type="button" onclick={() => (revisits = false)}>{m.watchFix}</button>
+    <button type="button" onclick={() => (revisitingBug = false)}>{m.watchFix}</button>
   {/if}
   <button type="button" aria-pressed={details} onclick={() => (details = !details)}>{m.details}</button>
 {/snippet}
 
 {#snippet fixTools()}
   <b class="which">✓ {m.withFix}</b>
-  <button type="button" onclick={() => (revisits = true)}>{m.watchBug}</button>
+  <button type="button" onclick={() => (revisitingBug = true)}>{m.watchBug}</button>
 {/snippet}
 
 {#snippet solved(status: string)}
@@ -288,7 +288,7 @@
     {#if status}
       <p>{status}</p>
     {/if}
-    <button type="button" class="btn" onclick={() => (revisits = true)}>{m.watchBug}</button>
+    <button type="button" class="btn" onclick={() => (revisitingBug = true)}>{m.watchBug}</button>
   </div>
 {/snippet}
 

@@ -30,11 +30,11 @@
   // svelte-ignore state_referenced_locally
   const file = `raft/${name}.go`;
   // svelte-ignore state_referenced_locally
-  const { server, code: broken } = extractBuggyFunction(clinicCase, parseTxtar(archive));
-  let code = $state(broken);
+  const { server, code: buggyCode } = extractBuggyFunction(clinicCase, parseTxtar(archive));
+  let code = $state(buggyCode);
   let version = $state(0);
   let editorPane: EditorPane;
-  let told = $state('');
+  let errorText = $state('');
   const files = (): Files => ({ ...server, [file]: withImports(server, code) });
 
   // svelte-ignore state_referenced_locally
@@ -43,28 +43,28 @@
     source: () => ({ files: files(), version, lab: 'raft', raft: '' }),
     write: (_, text) => {
       code = text;
-      told = '';
+      errorText = '';
       version++;
     },
-    run: () => void test(),
-    showError: (text) => (told = text),
+    run: () => void runTest(),
+    showError: (text) => (errorText = text),
   });
   const { downloads, grading } = workbench;
   const passed = $derived(grading.verdict?.result.status === 'passed');
   const failure = $derived(grading.outcomes.find((o) => o?.failure)?.failure);
   /** The editor has the code that was graded. */
-  const fresh = $derived(grading.graded?.version === version);
+  const verdictIsCurrent = $derived(grading.graded?.version === version);
   /** The change that was graded, if it is one of the case's. */
-  const known = $derived(clinicCase.fixes.find((f) => code === withFix(f.code)));
+  const matchingFix = $derived(clinicCase.fixes.find((f) => code === withFix(f.code)));
 
   function withFix(text: string): string {
-    return broken.replace(`${clinicCase.broken}\n`, () => `${text}\n`);
+    return buggyCode.replace(`${clinicCase.broken}\n`, () => `${text}\n`);
   }
 
-  async function test(): Promise<void> {
+  async function runTest(): Promise<void> {
     if (!downloads.workerPool || grading.phase) return;
-    told = '';
-    if (!(await workbench.grade({ lang, run: `^${clinicCase.test}$` }))) told = cm.cancelled;
+    errorText = '';
+    if (!(await workbench.grade({ lang, run: `^${clinicCase.test}$` }))) errorText = cm.cancelled;
     if (passed) onpass({ verdict: grading.verdict!, workerPool: downloads.workerPool });
     else if (grading.verdict) onfail();
   }
@@ -78,7 +78,7 @@
     if (!chosen) return;
     untrack(() => {
       workbench.editor.replace(withFix(chosen.fix.code));
-      workbench.editor.goToLine(broken.split(`${clinicCase.broken}\n`)[0]!.split('\n').length, false);
+      workbench.editor.goToLine(buggyCode.split(`${clinicCase.broken}\n`)[0]!.split('\n').length, false);
     });
   });
   // A change that was chosen by keyboard is tested next. The button takes the focus only once it is enabled.
@@ -88,18 +88,18 @@
   });
 </script>
 
-<EditorPane bind:this={editorPane} {workbench} label={passed && fresh ? '' : m.test}>
+<EditorPane bind:this={editorPane} {workbench} label={passed && verdictIsCurrent ? '' : m.test}>
   {#snippet bar()}
     <span>{workbench.downloadStatus || clinicCase.file}</span>
-    <button type="button" class="btn aside" onclick={() => workbench.editor.replace(broken)}>
+    <button type="button" class="btn aside" onclick={() => workbench.editor.replace(buggyCode)}>
       {m.reset}
     </button>
   {/snippet}
   <div role="status">
-    {#if told}
-      <p class="told">{told}</p>
+    {#if errorText}
+      <p class="told">{errorText}</p>
     {/if}
-    {#if grading.verdict && fresh && !grading.phase}
+    {#if grading.verdict && verdictIsCurrent && !grading.phase}
       <div
         class="card"
         class:passed
@@ -111,8 +111,8 @@
         {#if failure}
           <p>{simplifyMessage(failure.message[lang])}</p>
         {/if}
-        {#if known}
-          <p>{@html renderInlineMarkdown(known.why[lang])}</p>
+        {#if matchingFix}
+          <p>{@html renderInlineMarkdown(matchingFix.why[lang])}</p>
         {/if}
       </div>
     {/if}

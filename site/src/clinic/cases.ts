@@ -35,13 +35,13 @@ export interface PassedRepair {
 export const ENUM_NAMES = new Map([['role', ['follower', 'candidate', 'leader']]]);
 
 /** Which of the steps that led to the failure are the responsible moment. */
-export function findCauseSteps(c: Case, steps: string[]): number[] {
-  const found = steps.flatMap((s, i) => (new RegExp(c.clue.match).test(s) ? [i] : []));
+export function findCauseSteps(c: Case, eventTexts: string[]): number[] {
+  const found = eventTexts.flatMap((s, i) => (new RegExp(c.clue.match).test(s) ? [i] : []));
   return c.clue.nth ? found.slice(c.clue.nth - 1, c.clue.nth) : found;
 }
 
 /** Lines of code with narrow indentation. */
 export function reindent(code: string): string {
-  const first = /^\t*/.exec(code)![0].length;
-  return code.replace(/^\t+/gm, (tabs) => '  '.repeat(Math.max(0, tabs.length - first)));
+  const baseIndent = /^\t*/.exec(code)![0].length;
+  return code.replace(/^\t+/gm, (tabs) => '  '.repeat(Math.max(0, tabs.length - baseIndent)));
 }

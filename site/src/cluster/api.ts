@@ -53,7 +53,7 @@ export interface ClusterUpdate {
 
 const NO_FLIGHTS = new Float64Array(0);
 /** Real ms that one advance may take: less than a frame. */
-const BUDGET = 12;
+const ADVANCE_BUDGET_MS = 12;
 
 /** What runs a live cluster: Cluster for the core, which describes the methods, or a learner's program. */
 export interface Engine {
@@ -72,18 +72,18 @@ export interface Engine {
 
 export class ClusterWorker implements Engine {
   private readonly worker: Worker;
-  private next = 0;
-  private readonly waiting = new Map<
+  private nextId = 0;
+  private readonly pendingCalls = new Map<
     number,
-    { done: (a: WorkerResponse) => void; fail: (e: Error) => void }
+    { done: (response: WorkerResponse) => void; fail: (e: Error) => void }
   >();
 
   private constructor(worker: Worker) {
     this.worker = worker;
     worker.onmessage = (e: MessageEvent<{ id: number; answer: WorkerResponse }>) => {
-      const w = this.waiting.get(e.data.id);
-      this.waiting.delete(e.data.id);
-      w?.done(e.data.answer);
+      const pending = this.pendingCalls.get(e.data.id);
+      this.pendingCalls.delete(e.data.id);
+      pending?.done(e.data.answer);
     };
     worker.onerror = (e) => {
       e.preventDefault();
@@ -95,7 +95,7 @@ export class ClusterWorker implements Engine {
   static async create(script: string): Promise<{ cluster: ClusterWorker; news: ClusterUpdate }> {
     const cluster = ClusterWorker.start();
     try {
-      const news = toNews(await cluster.call({ op: 'create', script }));
+      const news = toUpdate(await cluster.call({ op: 'create', script }));
       return { cluster, news };
     } catch (e) {
       cluster.close();
@@ -114,7 +114,7 @@ export class ClusterWorker implements Engine {
 
   /** Begins another cluster in the same worker. */
   async create(script: string): Promise<ClusterUpdate> {
-    return toNews(await this.call({ op: 'create', script }));
+    return toUpdate(await this.call({ op: 'create', script }));
   }
 
   /**
@@ -122,24 +122,24 @@ export class ClusterWorker implements Engine {
    * again. The news are all records of the run that leads there.
    */
   async rewind(t: number, actions: number): Promise<ClusterUpdate> {
-    return toNews(await this.call({ op: 'rewind', t, actions }));
+    return toUpdate(await this.call({ op: 'rewind', t, actions }));
   }
 
   /** Does an action (see wasm/cluster/session/act.go) at the present moment. */
   async act(action: string): Promise<{ line: string; news: ClusterUpdate }> {
-    const a = await this.call({ op: 'act', action });
-    return { line: a.text ?? action, news: toNews(a) };
+    const response = await this.call({ op: 'act', action });
+    return { line: response.text ?? action, news: toUpdate(response) };
   }
 
   /** Runs up to time t, or as far as it gets in `budget` ms of real time. */
-  async advance(t: number, budget = BUDGET): Promise<ClusterUpdate> {
-    return toNews(await this.call({ op: 'advance', t, budget }));
+  async advance(t: number, budget = ADVANCE_BUDGET_MS): Promise<ClusterUpdate> {
+    return toUpdate(await this.call({ op: 'advance', t, budget }));
   }
 
   /** The run's identity, and the script that leads to the present. */
   async hash(): Promise<{ hash: string; script: string }> {
-    const a = await this.call({ op: 'hash' });
-    return { hash: a.text ?? '', script: a.script ?? '' };
+    const response = await this.call({ op: 'hash' });
+    return { hash: response.text ?? '', script: response.script ?? '' };
   }
 
   /** One trial of Figure 16: ms from a leader's crash to the next leader, `limit` at most. */
@@ -150,27 +150,29 @@ export class ClusterWorker implements Engine {
   /** Ends the worker. Calls under way are never answered. */
   close(): void {
     this.worker.terminate();
-    this.waiting.clear();
+    this.pendingCalls.clear();
   }
 
   private failAll(e: Error): void {
-    for (const w of this.waiting.values()) w.fail(e);
-    this.waiting.clear();
+    for (const pending of this.pendingCalls.values()) pending.fail(e);
+    this.pendingCalls.clear();
   }
 
-  private call(c: WorkerRequest): Promise<WorkerResponse> {
-    const id = this.next++;
+  private call(request: WorkerRequest): Promise<WorkerResponse> {
+    const id = this.nextId++;
     return new Promise((done, fail) => {
-      this.waiting.set(id, {
-        done: (a) => (a.error === undefined ? done(a) : fail(new ActionError(a.error))),
+      this.pendingCalls.set(id, {
+        done: (response) =>
+          response.error === undefined ? done(response) : fail(new ActionError(response.error)),
         fail,
       });
-      this.worker.postMessage({ id, call: c });
+      this.worker.postMessage({ id, call: request });
     });
   }
 }
 
-function toNews(a: WorkerResponse): ClusterUpdate {
-  const records = a.records && a.records.length > 0 ? new RecordDecoder().push(a.records) : [];
-  return { records, now: a.now, flights: a.flights ?? NO_FLIGHTS };
+function toUpdate(response: WorkerResponse): ClusterUpdate {
+  const records =
+    response.records && response.records.length > 0 ? new RecordDecoder().push(response.records) : [];
+  return { records, now: response.now, flights: response.flights ?? NO_FLIGHTS };
 }

@@ -28,7 +28,7 @@ export interface ParsedScript {
 
 /** Reads a script's text; the cluster itself checks it. */
 export function parseScript(script: string): ParsedScript {
-  const head: ParsedScript = {
+  const parsed: ParsedScript = {
     kind: 'raft',
     servers: 5,
     clients: 0,
@@ -42,39 +42,39 @@ export function parseScript(script: string): ParsedScript {
     const [word, ...rest] = line.split(' ');
     switch (word) {
       case 'kind':
-        head.kind = rest[0] ?? '';
+        parsed.kind = rest[0] ?? '';
         break;
       case 'servers':
-        head.servers = Number(rest[0]);
+        parsed.servers = Number(rest[0]);
         break;
       case 'clients':
-        head.clients = Number(rest[0]);
+        parsed.clients = Number(rest[0]);
         break;
       case 'seed':
-        head.seed = rest[0] ?? '1';
+        parsed.seed = rest[0] ?? '1';
         break;
       case 'fromZero':
-        head.firstServer = 0;
+        parsed.firstServer = 0;
         break;
       case 'set':
-        head.settings.set(rest[0] ?? '', rest.slice(1));
+        parsed.settings.set(rest[0] ?? '', rest.slice(1));
         break;
       case 'at':
-        head.actions.push({ at: Number(rest[0]), line: rest.slice(1).join(' ') });
+        parsed.actions.push({ at: Number(rest[0]), line: rest.slice(1).join(' ') });
         break;
       case 'until':
-        head.until = Number(rest[0]);
+        parsed.until = Number(rest[0]);
         break;
     }
   }
-  return head;
+  return parsed;
 }
 
 /** Returns an empty model for the run of a script. */
-export function createModel(head: ParsedScript): Model {
-  const model = new Model(head.servers, head.clients);
-  model.firstServer = head.firstServer;
-  model.initialMembers = Number(head.settings.get('members')?.[0]) || head.servers;
+export function createModel(parsed: ParsedScript): Model {
+  const model = new Model(parsed.servers, parsed.clients);
+  model.firstServer = parsed.firstServer;
+  model.initialMembers = Number(parsed.settings.get('members')?.[0]) || parsed.servers;
   return model;
 }
 
@@ -85,7 +85,7 @@ interface History {
 }
 
 /** The settings that an event's explanation relies on. */
-const RELIES: Partial<Record<MarkKind, readonly string[]>> = {
+const REQUIRED_SETTINGS: Partial<Record<MarkKind, readonly string[]>> = {
   committed: ['commitRule', 'persistence', 'jointConsensus'],
   crash: ['persistence'],
   restart: ['persistence'],
@@ -97,65 +97,65 @@ export class LiveSession {
   actions: readonly TimedAction[];
   /** While it runs by `advance`, the cluster goes no further than this. */
   timeLimit = Infinity;
-  private readonly cluster: Engine;
-  private readonly watchers = new Set<(forked: boolean) => void>();
-  private tail: Promise<unknown> = Promise.resolve();
+  private readonly engine: Engine;
+  private readonly subscribers = new Set<(forked: boolean) => void>();
+  private queueTail: Promise<unknown> = Promise.resolve();
   /** The script's lines before its actions. */
-  private readonly preface: string;
+  private readonly scriptHeader: string;
   /** The histories before each action, for undo, and those undone, for redo. */
-  private past: History[] = [];
-  private future: History[] = [];
+  private undoStack: History[] = [];
+  private redoStack: History[] = [];
   /** The actions that belong to the cluster as it was given. */
-  private sealed: ReadonlySet<TimedAction> = new Set();
+  private frozenActions: ReadonlySet<TimedAction> = new Set();
 
   /** The engine has run the script, with these news. Without a model, it runs the core. */
-  constructor(cluster: Engine, script: string, news: ClusterUpdate, model?: Model) {
-    const head = parseScript(script);
-    this.cluster = cluster;
-    this.initialScript = head;
-    this.preface = script
+  constructor(engine: Engine, script: string, update: ClusterUpdate, model?: Model) {
+    const parsed = parseScript(script);
+    this.engine = engine;
+    this.initialScript = parsed;
+    this.scriptHeader = script
       .split('\n')
       .filter((l) => l !== '' && !/^(at|until) /.test(l))
       .join('\n');
-    this.actions = head.actions;
-    this.model = model ?? createModel(head);
+    this.actions = parsed.actions;
+    this.model = model ?? createModel(parsed);
     if (!model)
       this.model.explanationApplies = (kind, t) =>
-        (kind !== 'restart' || head.kind === 'raft') &&
-        !RELIES[kind]?.some((name) => this.settings(t).get(name)?.[0] === 'false');
-    this.take(news);
+        (kind !== 'restart' || parsed.kind === 'raft') &&
+        !REQUIRED_SETTINGS[kind]?.some((name) => this.settings(t).get(name)?.[0] === 'false');
+    this.applyUpdate(update);
   }
 
   static async create(script: string): Promise<LiveSession> {
-    const { cluster, news } = await ClusterWorker.create(script);
-    return new LiveSession(cluster, script, news);
+    const { cluster, news: update } = await ClusterWorker.create(script);
+    return new LiveSession(cluster, script, update);
   }
 
   /** Calls f after every change; `forked`: records that it knows are gone. */
-  subscribe(f: (forked: boolean) => void): () => void {
-    this.watchers.add(f);
-    return () => this.watchers.delete(f);
+  subscribe(listener: (forked: boolean) => void): () => void {
+    this.subscribers.add(listener);
+    return () => this.subscribers.delete(listener);
   }
 
   /** Ends it after what is under way. */
   close(): Promise<void> {
-    this.watchers.clear();
-    return this.queue(async () => this.cluster.close());
+    this.subscribers.clear();
+    return this.enqueue(async () => this.engine.close());
   }
 
   get ended(): boolean {
-    return this.cluster.ended === true;
+    return this.engine.ended === true;
   }
 
   /** Runs up to time t, or as far as it gets in a part of a frame. */
   advance(t: number): Promise<void> {
-    return this.queue(async () => this.take(await this.cluster.advance(Math.min(t, this.timeLimit))));
+    return this.enqueue(async () => this.applyUpdate(await this.engine.advance(Math.min(t, this.timeLimit))));
   }
 
   /** Runs up to time t however long that takes. */
   runTo(t: number): Promise<void> {
-    return this.queue(async () => {
-      while (this.model.end < t && !this.ended) this.take(await this.cluster.advance(t, 200));
+    return this.enqueue(async () => {
+      while (this.model.end < t && !this.ended) this.applyUpdate(await this.engine.advance(t, 200));
     });
   }
 
@@ -165,40 +165,40 @@ export class LiveSession {
    * be done; then nothing changes. Several lines are one gesture.
    */
   act(line: string, t = Infinity): Promise<void> {
-    return this.queue(async () => {
+    return this.enqueue(async () => {
       const before = this.history;
-      const fork = t < this.model.end ? await this.cluster.rewind(t, this.actions.length) : undefined;
-      const answers: { line: string; news: ClusterUpdate }[] = [];
+      const fork = t < this.model.end ? await this.engine.rewind(t, this.actions.length) : undefined;
+      const results: { line: string; news: ClusterUpdate }[] = [];
       try {
-        for (const one of line.split('\n')) answers.push(await this.cluster.act(one));
+        for (const action of line.split('\n')) results.push(await this.engine.act(action));
       } catch (e) {
-        if (fork || answers.length > 0) await this.restore(before);
+        if (fork || results.length > 0) await this.restore(before);
         throw e;
       }
 
       // The model changes only now, or else the page would draw each part of the gesture while the next waits.
-      if (fork) this.cutTo(t, fork);
-      for (const { line: done, news } of answers) {
-        this.actions = [...this.actions, { at: news.now, line: done, record: this.model.count }];
-        this.take(news);
+      if (fork) this.truncateTo(t, fork);
+      for (const { line: resolvedLine, news: update } of results) {
+        this.actions = [...this.actions, { at: update.now, line: resolvedLine, record: this.model.count }];
+        this.applyUpdate(update);
       }
-      this.past.push(before);
-      this.future = [];
-      this.tell(false);
+      this.undoStack.push(before);
+      this.redoStack = [];
+      this.notify(false);
     });
   }
 
   /** The first `count` actions belong to the cluster as it is given, so they can't be undone. */
   freezeActions(count = this.actions.length): void {
-    this.sealed = new Set(this.actions.slice(0, count));
-    this.past = [];
-    this.future = [];
-    this.tell(false);
+    this.frozenActions = new Set(this.actions.slice(0, count));
+    this.undoStack = [];
+    this.redoStack = [];
+    this.notify(false);
   }
 
   /** The actions that the viewer has added to the given ones. */
   get userActions(): readonly TimedAction[] {
-    return this.actions.filter((a) => !this.sealed.has(a));
+    return this.actions.filter((a) => !this.frozenActions.has(a));
   }
 
   get canUndo(): boolean {
@@ -206,17 +206,17 @@ export class LiveSession {
   }
 
   get canRedo(): boolean {
-    return this.future.length > 0;
+    return this.redoStack.length > 0;
   }
 
   /** Takes the last action back: the cluster is as it was just before it. */
   undo(): Promise<TimedAction | undefined> {
-    return this.queue(async () => {
+    return this.enqueue(async () => {
       const last = this.actions.at(-1);
       if (!last || !this.canUndo) return undefined;
       // Of a run that came by a link only its last history is known.
-      const to = this.past.pop() ?? { actions: this.actions.slice(0, -1), end: last.at };
-      this.future.push(this.history);
+      const to = this.undoStack.pop() ?? { actions: this.actions.slice(0, -1), end: last.at };
+      this.redoStack.push(this.history);
       await this.restore(to);
       return last;
     });
@@ -224,10 +224,10 @@ export class LiveSession {
 
   /** Does again what was undone last. */
   redo(): Promise<TimedAction | undefined> {
-    return this.queue(async () => {
-      const to = this.future.pop();
+    return this.enqueue(async () => {
+      const to = this.redoStack.pop();
       if (!to) return undefined;
-      this.past.push(this.history);
+      this.undoStack.push(this.history);
       await this.restore(to);
       return to.actions.at(-1);
     });
@@ -235,22 +235,22 @@ export class LiveSession {
 
   /** Gives up what ran beyond time t, unless something was done there. */
   rewindTo(t: number): Promise<void> {
-    return this.queue(async () => {
+    return this.enqueue(async () => {
       if (t < this.model.end && (this.actions.at(-1)?.at ?? 0) <= t)
-        this.cutTo(t, await this.cluster.rewind(t, this.actions.length));
+        this.truncateTo(t, await this.engine.rewind(t, this.actions.length));
     });
   }
 
   /** Returns the script that repeats all actions, and runs at least up to time t. */
   scriptUntil(t: number): string {
-    return this.scriptOf({
+    return this.formatScript({
       actions: this.actions,
       end: Math.max(Math.ceil(t), this.actions.at(-1)?.at ?? 0),
     });
   }
 
-  private scriptOf({ actions, end }: History): string {
-    return [this.preface, ...actions.map((a) => `at ${a.at} ${a.line}`), `until ${end}`, ''].join('\n');
+  private formatScript({ actions, end }: History): string {
+    return [this.scriptHeader, ...actions.map((a) => `at ${a.at} ${a.line}`), `until ${end}`, ''].join('\n');
   }
 
   private get history(): History {
@@ -259,72 +259,72 @@ export class LiveSession {
 
   /** Goes over to another history, which is done again from its beginning. */
   private async restore(to: History): Promise<void> {
-    let same = 0;
+    let commonActions = 0;
     while (
-      same < to.actions.length &&
-      this.actions[same]?.at === to.actions[same]!.at &&
-      this.actions[same]!.line === to.actions[same]!.line
+      commonActions < to.actions.length &&
+      this.actions[commonActions]?.at === to.actions[commonActions]!.at &&
+      this.actions[commonActions]!.line === to.actions[commonActions]!.line
     )
-      same++;
+      commonActions++;
     // Up to here both histories have the same records.
-    const parting = Math.min(
-      this.actions[same]?.at ?? Infinity,
-      to.actions[same]?.at ?? Infinity,
+    const divergenceTime = Math.min(
+      this.actions[commonActions]?.at ?? Infinity,
+      to.actions[commonActions]?.at ?? Infinity,
       this.model.end,
       to.end,
     );
-    const from = parting <= this.model.start ? 0 : parting; // what both share may be forgotten
-    const news = await this.cluster.create(this.scriptOf(to), from);
+    const from = divergenceTime <= this.model.start ? 0 : divergenceTime; // what both share may be forgotten
+    const update = await this.engine.create(this.formatScript(to), from);
     this.actions = to.actions;
     if (from === 0) this.model.clear();
     this.model.truncate(this.model.countAt(from - 1), from);
     this.model.append(
-      news.records.filter((r) => r.t >= from),
-      news.now,
+      update.records.filter((r) => r.t >= from),
+      update.now,
     );
-    this.model.setExpectedArrivals(news.flights);
-    this.tell(true);
+    this.model.setExpectedArrivals(update.flights);
+    this.notify(true);
   }
 
   /** Identity of the run and the script that leads here. */
   hashAndScript(): Promise<{ hash: string; script: string }> {
-    return this.queue(() => this.cluster.hash!());
+    return this.enqueue(() => this.engine.hash!());
   }
 
   /** The settings in force at time t: name to words. */
   settings(t = Infinity): Map<string, string[]> {
-    const now = new Map(this.initialScript.settings);
+    const values = new Map(this.initialScript.settings);
     for (const a of this.actions) {
       if (a.at > t) break;
       const [verb, name, ...words] = a.line.split(' ');
-      if (verb === 'set' && name) now.set(name, words);
+      if (verb === 'set' && name) values.set(name, words);
     }
-    return now;
+    return values;
   }
 
   /** Follows an engine that has gone back to time t. */
-  private cutTo(t: number, news: ClusterUpdate): void {
+  private truncateTo(t: number, update: ClusterUpdate): void {
     const keep = this.model.countAt(t);
     this.actions = this.actions.filter((a) => a.at <= t);
     // The same run comes out again, so the records need not be taken anew.
-    this.model.truncate(keep, news.now);
-    this.model.setExpectedArrivals(news.flights);
-    this.tell(true);
+    this.model.truncate(keep, update.now);
+    this.model.setExpectedArrivals(update.flights);
+    this.notify(true);
   }
 
-  private take(news: ClusterUpdate): void {
-    this.model.append(news.records, news.now);
-    this.model.setExpectedArrivals(news.flights);
-    this.tell(false);
+  private applyUpdate(update: ClusterUpdate): void {
+    this.model.append(update.records, update.now);
+    this.model.setExpectedArrivals(update.flights);
+    this.notify(false);
   }
 
-  private tell(forked: boolean): void {
-    for (const f of this.watchers) f(forked);
+  private notify(forked: boolean): void {
+    for (const listener of this.subscribers) listener(forked);
   }
 
-  private queue<T>(job: () => Promise<T>): Promise<T> {
-    const result = this.tail.then(job);
-    this.tail = result.catch(() => undefined);
+  private enqueue<T>(job: () => Promise<T>): Promise<T> {
+    const result = this.queueTail.then(job);
+    this.queueTail = result.catch(() => undefined);
     return result;
   }
 }
@@ -337,31 +337,31 @@ export interface ActionTarget {
 }
 
 const MS = 1e6;
-const PATIENCE = 10_000 * MS;
-const STEP = 5 * MS;
+const MAX_WAIT_NS = 10_000 * MS;
+const RETRY_INTERVAL_NS = 5 * MS;
 
 /**
  * Does actions at their times. Where a name stands for nobody yet, time passes
  * until it does, ten seconds at most, and everything later moves by as much.
  */
 export async function runActions(
-  actor: ActionTarget,
+  target: ActionTarget,
   actions: readonly { at: number; line: string }[],
 ): Promise<void> {
-  let late = 0;
+  let delay = 0;
   for (const a of actions) {
-    await actor.runTo(a.at * MS + late);
-    const due = actor.now;
+    await target.runTo(a.at * MS + delay);
+    const due = target.now;
     for (;;) {
       try {
-        await actor.act(a.line);
+        await target.act(a.line);
         break;
       } catch (e) {
-        if (!(e instanceof ActionError && e.isUnresolvedName) || actor.now - due > PATIENCE) throw e;
-        await actor.runTo(actor.now + STEP);
+        if (!(e instanceof ActionError && e.isUnresolvedName) || target.now - due > MAX_WAIT_NS) throw e;
+        await target.runTo(target.now + RETRY_INTERVAL_NS);
       }
     }
-    late += actor.now - due;
+    delay += target.now - due;
   }
 }
 

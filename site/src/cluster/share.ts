@@ -15,9 +15,9 @@ export interface SharedScript {
 
 /** The engine of this page: Engine in wasm/cluster/session/script.go. */
 export const ENGINE_VERSION = '4';
-const PREFIX = 'r1.';
+const SCRIPT_PREFIX = 'r1.';
 /** A script or a trace beyond this is not from us. */
-const MOST = 2 << 20;
+const MAX_PAYLOAD_BYTES = 2 << 20;
 /** Characters of a trace's link: mail, chat and every browser still take so many. */
 export const MAX_LINK_LENGTH = 32_000;
 
@@ -31,20 +31,23 @@ export class LinkError extends Error {
 }
 
 export async function encodeLink(s: SharedScript): Promise<string> {
-  const packed = await pump(new TextEncoder().encode(s.script), new CompressionStream('deflate-raw'));
-  return `${PREFIX}${s.engine}.${s.hash.slice(0, 16)}.${toBase64(packed)}`;
+  const packed = await transformBytes(
+    new TextEncoder().encode(s.script),
+    new CompressionStream('deflate-raw'),
+  );
+  return `${SCRIPT_PREFIX}${s.engine}.${s.hash.slice(0, 16)}.${toBase64(packed)}`;
 }
 
 /** Reads a fragment, without its #. Null: it is no share link at all. */
 export async function decodeLink(fragment: string): Promise<SharedScript | null> {
   if (!/^r\d+\./.test(fragment)) return null;
-  if (!fragment.startsWith(PREFIX)) throw new LinkError('newer');
+  if (!fragment.startsWith(SCRIPT_PREFIX)) throw new LinkError('newer');
   const [, engine, hash, data] = fragment.split('.');
   if (!engine || !hash || !data || !/^[0-9a-f]{16}$/.test(hash)) throw new LinkError('broken');
   let script: string;
   try {
     script = new TextDecoder('utf-8', { fatal: true }).decode(
-      await pump(fromBase64(data), new DecompressionStream('deflate-raw')),
+      await transformBytes(fromBase64(data), new DecompressionStream('deflate-raw')),
     );
   } catch {
     throw new LinkError('broken');
@@ -76,8 +79,8 @@ export async function decodeCodeLink(fragment: string): Promise<Record<string, s
 }
 
 async function pack(kind: string, bytes: Uint8Array): Promise<string | null> {
-  if (bytes.length > MOST) return null;
-  const link = `${kind}1.${toBase64(await pump(bytes, new CompressionStream('deflate-raw')))}`;
+  if (bytes.length > MAX_PAYLOAD_BYTES) return null;
+  const link = `${kind}1.${toBase64(await transformBytes(bytes, new CompressionStream('deflate-raw')))}`;
   return link.length <= MAX_LINK_LENGTH ? link : null;
 }
 
@@ -86,21 +89,24 @@ async function unpack(kind: string, fragment: string): Promise<Uint8Array | null
   if (letter !== kind) return null;
   if (version !== '1') throw new LinkError('newer');
   try {
-    return await pump(fromBase64(data), new DecompressionStream('deflate-raw'));
+    return await transformBytes(fromBase64(data), new DecompressionStream('deflate-raw'));
   } catch {
     throw new LinkError('broken');
   }
 }
 
-async function pump(b: Uint8Array, through: CompressionStream | DecompressionStream): Promise<Uint8Array> {
-  const reader = new Blob([b as BlobPart]).stream().pipeThrough(through).getReader();
+async function transformBytes(
+  b: Uint8Array,
+  transform: CompressionStream | DecompressionStream,
+): Promise<Uint8Array> {
+  const reader = new Blob([b as BlobPart]).stream().pipeThrough(transform).getReader();
   const parts: Uint8Array[] = [];
   let size = 0;
   for (;;) {
     const { done, value } = await reader.read();
     if (done) break;
     size += value.length;
-    if (size > MOST) throw new Error('too long');
+    if (size > MAX_PAYLOAD_BYTES) throw new Error('too long');
     parts.push(value);
   }
   const all = new Uint8Array(size);

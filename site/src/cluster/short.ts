@@ -13,8 +13,8 @@ const base = import.meta.env?.BASE_URL?.replace(/\/?$/, '/') ?? '/';
 export const SCRIPT_TYPE = 'application/vnd.raftlab.run';
 export const TRACE_TYPE = 'application/vnd.raftlab.trace';
 /** Bytes that the Worker takes: MaxScript and MaxTrace in wasm/edge/share. */
-const MOST = { [SCRIPT_TYPE]: 256 << 10, [TRACE_TYPE]: 1 << 20 };
-const HEAD = 'raftlab-run 1';
+const MAX_UPLOAD_BYTES = { [SCRIPT_TYPE]: 256 << 10, [TRACE_TYPE]: 1 << 20 };
+const FORMAT_LINE = 'raftlab-run 1';
 
 /** A kept run: its short link, and until when it is kept. */
 export interface ShortLink {
@@ -24,13 +24,13 @@ export interface ShortLink {
 
 /** The run as it is kept. */
 export function serializeRun(s: SharedScript): string {
-  return `${HEAD}\nengine ${s.engine}\nhash ${s.hash}\n${s.script}`;
+  return `${FORMAT_LINE}\nengine ${s.engine}\nhash ${s.hash}\n${s.script}`;
 }
 
 /** Reads a kept run. */
 export function parseRun(text: string): SharedScript {
   const [head, engine, hash, ...script] = text.split('\n');
-  if (head !== HEAD) throw new LinkError(head?.startsWith('raftlab-run ') ? 'newer' : 'broken');
+  if (head !== FORMAT_LINE) throw new LinkError(head?.startsWith('raftlab-run ') ? 'newer' : 'broken');
   if (!engine?.startsWith('engine ') || !/^hash [0-9a-f]{64}$/.test(hash ?? ''))
     throw new LinkError('broken');
   return { engine: engine.slice(7), hash: hash!.slice(5), script: script.join('\n') };
@@ -58,10 +58,10 @@ export async function uploadRun(
   body: Uint8Array | string,
 ): Promise<ShortLink | null> {
   const bytes = typeof body === 'string' ? new TextEncoder().encode(body) : body;
-  const runs = bytes.length <= MOST[type] ? await fetchServiceUrl() : '';
-  if (!runs) return null;
+  const serviceUrl = bytes.length <= MAX_UPLOAD_BYTES[type] ? await fetchServiceUrl() : '';
+  if (!serviceUrl) return null;
   try {
-    const r = await fetch(runs, {
+    const r = await fetch(serviceUrl, {
       method: 'POST',
       headers: { 'content-type': type },
       body: bytes as BufferSource,
@@ -77,11 +77,11 @@ export async function uploadRun(
 
 /** Fetches a kept run. 'gone': it is not, or no longer, kept. */
 export async function fetchRun(id: string): Promise<{ type: string; bytes: Uint8Array }> {
-  const runs = id ? await fetchServiceUrl() : '';
-  if (!runs) throw new LinkError('broken');
+  const serviceUrl = id ? await fetchServiceUrl() : '';
+  if (!serviceUrl) throw new LinkError('broken');
   let r: Response;
   try {
-    r = await fetch(`${runs}/${id}`, { signal: AbortSignal.timeout(30_000) });
+    r = await fetch(`${serviceUrl}/${id}`, { signal: AbortSignal.timeout(30_000) });
   } catch {
     throw new LinkError('offline');
   }

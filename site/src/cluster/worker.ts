@@ -46,56 +46,56 @@ async function load(): Promise<WasmCluster> {
 const engine = load();
 let now = 0;
 
-function answer(e: WasmCluster, c: WorkerRequest): WorkerResponse {
-  const out: WorkerResponse = { now };
-  const moved = (r: number | { error: string }) => {
-    if (typeof r === 'object') out.error = r.error;
+function handleRequest(cluster: WasmCluster, request: WorkerRequest): WorkerResponse {
+  const response: WorkerResponse = { now };
+  const setTimeOrError = (r: number | { error: string }) => {
+    if (typeof r === 'object') response.error = r.error;
     else now = r;
   };
-  switch (c.op) {
+  switch (request.op) {
     case 'create':
-      moved(e.create(c.script));
+      setTimeOrError(cluster.create(request.script));
       break;
     case 'rewind':
-      moved(e.rewind(c.t, c.actions));
+      setTimeOrError(cluster.rewind(request.t, request.actions));
       break;
     case 'advance':
-      moved(e.advance(c.t, c.budget));
+      setTimeOrError(cluster.advance(request.t, request.budget));
       break;
 
     case 'act': {
-      const r = e.act(c.action);
-      if ('error' in r) out.error = r.error;
-      else out.text = r.line;
+      const r = cluster.act(request.action);
+      if ('error' in r) response.error = r.error;
+      else response.text = r.line;
       break;
     }
     case 'hash':
-      out.text = e.hash();
-      out.script = e.script();
-      return out;
+      response.text = cluster.hash();
+      response.script = cluster.script();
+      return response;
     case 'election':
-      out.ms = e.election(c.seed, c.min, c.max, c.limit);
-      return out;
+      response.ms = cluster.election(request.seed, request.min, request.max, request.limit);
+      return response;
   }
-  out.now = now;
-  if (out.error === undefined) {
-    out.records = e.take();
-    const f = e.flights();
-    out.flights = new Float64Array(f.buffer, f.byteOffset, f.length / 8);
+  response.now = now;
+  if (response.error === undefined) {
+    response.records = cluster.take();
+    const f = cluster.flights();
+    response.flights = new Float64Array(f.buffer, f.byteOffset, f.length / 8);
   }
-  return out;
+  return response;
 }
 
 self.onmessage = async (m: MessageEvent<{ id: number; call: WorkerRequest }>) => {
   const { id, call } = m.data;
-  let a: WorkerResponse;
+  let response: WorkerResponse;
   try {
-    a = answer(await engine, call);
+    response = handleRequest(await engine, call);
   } catch (e) {
-    a = { error: e instanceof Error ? e.message : String(e), now };
+    response = { error: e instanceof Error ? e.message : String(e), now };
   }
-  const moved: Transferable[] = [];
-  if (a.records) moved.push(a.records.buffer);
-  if (a.flights) moved.push(a.flights.buffer);
-  self.postMessage({ id, answer: a }, { transfer: moved });
+  const transfer: Transferable[] = [];
+  if (response.records) transfer.push(response.records.buffer);
+  if (response.flights) transfer.push(response.flights.buffer);
+  self.postMessage({ id, answer: response }, { transfer });
 };

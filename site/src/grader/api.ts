@@ -64,15 +64,15 @@ export interface RaceCheck {
   unchecked?: Text;
 }
 
-type Clues = { [K in 'message' | 'code' | 'cause']: Failure[K] };
+type FailureSummary = { [K in 'message' | 'code' | 'cause']: Failure[K] };
 
 /** The Question of package internal/blame, which says what each field means. */
 export interface BlameQuestion {
   files: Files;
   steps: { number: number; name: string; file: string; given: string; sameFunction: number }[];
   upTo: number;
-  failed: { part: string; name: string; failure: Clues }[];
-  explained?: Clues;
+  failed: { part: string; name: string; failure: FailureSummary }[];
+  explained?: FailureSummary;
 }
 
 /** The Answer of package internal/blame. */
@@ -122,8 +122,8 @@ export interface CompiledProgram {
 /** A failure of the grader or of a build, as an exception. */
 export class GraderError extends Error {
   readonly response: ErrorResponse;
-  constructor(failed: ErrorResponse) {
-    super(failed.error);
-    this.response = failed;
+  constructor(response: ErrorResponse) {
+    super(response.error);
+    this.response = response;
   }
 }

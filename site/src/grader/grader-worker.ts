@@ -2,7 +2,7 @@
 
 import { engine } from '../../../grader/internal/sandbox/host/engine_js.mjs';
 
-interface Api {
+interface GraderApi {
   [name: string]: (...args: unknown[]) => unknown;
 }
 
@@ -23,16 +23,19 @@ declare const Go: new () => {
   run(i: WebAssembly.Instance): Promise<void>;
 };
 
-const eng = engine();
-let api: Api;
+const hostEngine = engine();
+let api: GraderApi;
 
 async function start(module: WebAssembly.Module, loader: string): Promise<void> {
   await import(/* @vite-ignore */ loader); // it defines the global Go
   const go = new Go();
-  const instance = await WebAssembly.instantiate(module, { ...go.importObject, raftlab_engine: eng.imports });
-  eng.bind(instance);
+  const instance = await WebAssembly.instantiate(module, {
+    ...go.importObject,
+    raftlab_engine: hostEngine.imports,
+  });
+  hostEngine.bind(instance);
   await new Promise<void>((ready) => {
-    (self as unknown as { raftlabReady: (a: Api) => void }).raftlabReady = (a) => {
+    (self as unknown as { raftlabReady: (a: GraderApi) => void }).raftlabReady = (a) => {
       api = a;
       ready();
     };
@@ -41,34 +44,35 @@ async function start(module: WebAssembly.Module, loader: string): Promise<void> 
 }
 
 self.onmessage = async (e: MessageEvent<WorkerRequest>) => {
-  const c = e.data;
+  const request = e.data;
   try {
     let answer: unknown;
-    switch (c.op) {
+    switch (request.op) {
       case 'start':
-        await start(c.module, c.loader);
+        await start(request.module, request.loader);
         answer = '{}';
         break;
       case 'open': {
-        if (c.compiled) eng.modules.set(c.compiled.hash, c.compiled.module);
-        const opened = api['open']!(c.order, c.wasm) as string;
+        if (request.compiled) hostEngine.modules.set(request.compiled.hash, request.compiled.module);
+        const opened = api['open']!(request.order, request.wasm) as string;
         const { module: hash } = JSON.parse(opened) as { module?: string };
         // Only the current module is kept, and the newest, which may be its copy with probes.
-        for (const key of [...eng.modules.keys()].slice(0, -1)) if (key !== hash) eng.modules.delete(key);
-        answer = { opened, compiled: hash ? eng.modules.get(hash) : undefined };
+        for (const key of [...hostEngine.modules.keys()].slice(0, -1))
+          if (key !== hash) hostEngine.modules.delete(key);
+        answer = { opened, compiled: hash ? hostEngine.modules.get(hash) : undefined };
         break;
       }
       case 'hunt':
-        answer = api['hunt']!(c.scenario, (done: number) =>
-          self.postMessage({ id: c.id, progress: { done, total: 0 } }),
+        answer = api['hunt']!(request.scenario, (done: number) =>
+          self.postMessage({ id: request.id, progress: { done, total: 0 } }),
         );
         break;
       case 'call':
-        answer = api[c.name]!(...c.args);
+        answer = api[request.name]!(...request.args);
         break;
     }
-    self.postMessage({ id: c.id, answer });
+    self.postMessage({ id: request.id, answer });
   } catch (err) {
-    self.postMessage({ id: c.id, thrown: String(err instanceof Error ? err.message : err) });
+    self.postMessage({ id: request.id, thrown: String(err instanceof Error ? err.message : err) });
   }
 };

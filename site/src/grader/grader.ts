@@ -12,7 +12,7 @@ import { type EditorAssets, type GraderModule, loadGrader, type ProgressCallback
 import { WorkerClient } from './workerClient.ts';
 
 /** What a grader says of a module that it has opened. */
-interface Ready {
+interface OpenedProgram {
   /** The module's hash. */
   module: string;
   runs: Run[];
@@ -32,71 +32,71 @@ export class GraderWorker {
     );
     this.ready = this.client
       .call({ op: 'start', module: grader.grader, loader: grader.loader })
-      .then(() => library && this.raw('library', JSON.stringify(library.manifest), library.export));
+      .then(() => library && this.callRaw('library', JSON.stringify(library.manifest), library.export));
     this.ready.catch(() => undefined); // told by the next call
   }
 
   /** Calls a function of the grader whatever it answers. */
-  private raw(name: string, ...args: unknown[]): Promise<unknown> {
+  private callRaw(name: string, ...args: unknown[]): Promise<unknown> {
     return this.client.call({ op: 'call', name, args });
   }
 
   /** Calls a function that answers text. */
   async callJson<T>(name: string, ...args: unknown[]): Promise<T> {
     await this.ready;
-    return parsed<T>(await this.raw(name, ...args));
+    return parseResponse<T>(await this.callRaw(name, ...args));
   }
 
   /** Calls a function that answers an object, or text if it fails. */
   async callObject<T>(name: string, ...args: unknown[]): Promise<T> {
     await this.ready;
-    const v = await this.raw(name, ...args);
-    return typeof v === 'string' ? parsed<T>(v) : (v as T);
+    const v = await this.callRaw(name, ...args);
+    return typeof v === 'string' ? parseResponse<T>(v) : (v as T);
   }
 
   async open(
-    order: GradingOptions,
+    options: GradingOptions,
     wasm: Uint8Array,
     compiled?: { hash: string; module: WebAssembly.Module },
-  ): Promise<Ready & { compiled: WebAssembly.Module }> {
-    this.options = order;
+  ): Promise<OpenedProgram & { compiled: WebAssembly.Module }> {
+    this.options = options;
     await this.ready;
-    const a = await this.client.call<{ opened: string; compiled: WebAssembly.Module }>({
+    const response = await this.client.call<{ opened: string; compiled: WebAssembly.Module }>({
       op: 'open',
-      order: JSON.stringify(order),
+      order: JSON.stringify(options),
       wasm,
       compiled,
     });
-    return { ...parsed<Ready>(a.opened), compiled: a.compiled };
+    return { ...parseResponse<OpenedProgram>(response.opened), compiled: response.compiled };
   }
 
   /** Runs a random scenario; one that fails is shrunk, which takes many runs. */
   async hunt(
     scenario: number,
-    shrinking: (runs: number) => void,
+    onShrinkProgress: (runs: number) => void,
   ): Promise<{ virtual: number; found?: Counterexample }> {
-    return parsed(await this.client.call({ op: 'hunt', scenario }, (p) => shrinking(p.done)));
+    return parseResponse(await this.client.call({ op: 'hunt', scenario }, (p) => onShrinkProgress(p.done)));
   }
 }
 
-function parsed<T>(text: unknown): T {
+function parseResponse<T>(text: unknown): T {
   const v = JSON.parse(String(text)) as T | ErrorResponse;
   if (v && typeof v === 'object' && 'error' in v) throw new GraderError(v);
   return v as T;
 }
 
-let reader: Promise<GraderWorker> | undefined;
+let decoderWorker: Promise<GraderWorker> | undefined;
 
 /**
  * What a run's messages, disks and commands hold, where there is no WorkerPool: the
  * grader is fetched for it, once.
  */
 export async function decodePayloads(trace: Uint8Array, progress: ProgressCallback): Promise<Decoded> {
-  reader ??= loadGrader(progress)
+  decoderWorker ??= loadGrader(progress)
     .then((g) => new GraderWorker(g))
     .catch((e: unknown) => {
-      reader = undefined; // another try may do better
+      decoderWorker = undefined; // another try may do better
       throw e;
     });
-  return (await reader).callJson<Decoded>('decoded', trace);
+  return (await decoderWorker).callJson<Decoded>('decoded', trace);
 }

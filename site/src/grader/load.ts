@@ -42,7 +42,7 @@ export class LoadError extends Error {
   }
 }
 
-async function get(url: string): Promise<Response> {
+async function fetchOk(url: string): Promise<Response> {
   let r: Response;
   try {
     r = await fetch(url);
@@ -54,29 +54,33 @@ async function get(url: string): Promise<Response> {
 }
 
 /** The address of the smallest copy of a file. */
-const address = (s: DownloadSizes, name: string): string =>
-  folder + name + (s.files[name]?.zipped ? '.gz' : '');
+const fileUrl = (sizes: DownloadSizes, name: string): string =>
+  folder + name + (sizes.files[name]?.zipped ? '.gz' : '');
 
 /** The contents of a file, unpacked. */
-async function open(s: DownloadSizes, name: string): Promise<ReadableStream<Uint8Array>> {
-  const r = await get(address(s, name));
+async function openStream(sizes: DownloadSizes, name: string): Promise<ReadableStream<Uint8Array>> {
+  const r = await fetchOk(fileUrl(sizes, name));
   // Some servers declare .gz as an encoding, and the browser unpacks it.
-  const packed = s.files[name]?.zipped && r.headers.get('content-encoding') !== 'gzip';
+  const packed = sizes.files[name]?.zipped && r.headers.get('content-encoding') !== 'gzip';
   return packed ? r.body!.pipeThrough(new DecompressionStream('gzip')) : r.body!;
 }
 
 /** Bytes of a piece, whole or from its parts. */
-async function bytes(s: DownloadSizes, names: string[], tell: (n: number) => void): Promise<Uint8Array> {
+async function fetchBytes(
+  sizes: DownloadSizes,
+  names: string[],
+  onBytes: (n: number) => void,
+): Promise<Uint8Array> {
   const chunks: Uint8Array[] = [];
   let size = 0;
   for (const name of names) {
-    const reader = (await open(s, name)).getReader();
+    const reader = (await openStream(sizes, name)).getReader();
     for (;;) {
       const { done, value } = await reader.read();
       if (done) break;
       chunks.push(value);
       size += value.length;
-      tell(value.length);
+      onBytes(value.length);
     }
   }
   const out = new Uint8Array(size);
@@ -92,30 +96,30 @@ async function bytes(s: DownloadSizes, names: string[], tell: (n: number) => voi
  * A module. One file is compiled from the network's own response: only then may
  * the browser keep the machine code for the next visit.
  */
-async function module(
-  s: DownloadSizes,
+async function fetchModule(
+  sizes: DownloadSizes,
   names: string[],
-  tell: (n: number) => void,
+  onBytes: (n: number) => void,
 ): Promise<WebAssembly.Module> {
-  const size = s.files[names[0]!]?.bytes ?? 0;
+  const size = sizes.files[names[0]!]?.bytes ?? 0;
   if (names.length === 1) {
     // ?net goes past the service worker, whose answers have no machine code
     // kept with them; without a network its copy serves.
-    const r = await get(`${folder}${names[0]!}?net`).catch(() => get(folder + names[0]!));
+    const r = await fetchOk(`${folder}${names[0]!}?net`).catch(() => fetchOk(folder + names[0]!));
     if (r.headers.get('content-type')?.startsWith('application/wasm')) {
       const m = await WebAssembly.compileStreaming(r);
-      tell(size);
+      onBytes(size);
       return m;
     }
     const b = await r.arrayBuffer();
-    tell(size);
+    onBytes(size);
     return WebAssembly.compile(b);
   }
-  return WebAssembly.compile((await bytes(s, names, tell)) as Uint8Array<ArrayBuffer>);
+  return WebAssembly.compile((await fetchBytes(sizes, names, onBytes)) as Uint8Array<ArrayBuffer>);
 }
 
 /** Adds up what has come of several pieces, in bytes as they travel. */
-class Meter {
+class ProgressMeter {
   private done = 0;
   private readonly total: number;
   private readonly progress: ProgressCallback;
@@ -126,7 +130,7 @@ class Meter {
     this.total = names.reduce((n, f) => n + (sizes.files[f]?.packed ?? 0), 0);
     progress(0, this.total);
   }
-  of(name: string): (n: number) => void {
+  track(name: string): (n: number) => void {
     const f = this.sizes.files[name];
     const ratio = f ? f.packed / f.bytes : 1;
     return (n) => {
@@ -136,71 +140,80 @@ class Meter {
   }
 }
 
-let stock: Promise<EditorAssets> | undefined;
+let editorAssets: Promise<EditorAssets> | undefined;
 
 export const formatMegabytes = (n: number): string => `${(n / 1e6).toFixed(1)} MB`;
 
 export async function fetchSizes(): Promise<DownloadSizes> {
-  return (await (await get(`${folder}sizes.json`)).json()) as DownloadSizes;
+  return (await (await fetchOk(`${folder}sizes.json`)).json()) as DownloadSizes;
 }
 
-const goLoader = (): string => new URL(`${base}wasm/wasm_exec.js`, location.href).href;
-const graderModule = (s: DownloadSizes, meter: Meter): Promise<WebAssembly.Module> =>
-  module(s, ['grader.wasm'], meter.of('grader.wasm'));
+const goLoaderUrl = (): string => new URL(`${base}wasm/wasm_exec.js`, location.href).href;
+const fetchGraderModule = (sizes: DownloadSizes, meter: ProgressMeter): Promise<WebAssembly.Module> =>
+  fetchModule(sizes, ['grader.wasm'], meter.track('grader.wasm'));
 
 /** Fetches the grader alone. */
 export async function loadGrader(progress: ProgressCallback): Promise<GraderModule> {
-  const s = await fetchSizes();
-  return { loader: goLoader(), grader: await graderModule(s, new Meter(s, ['grader.wasm'], progress)) };
+  const sizes = await fetchSizes();
+  return {
+    loader: goLoaderUrl(),
+    grader: await fetchGraderModule(sizes, new ProgressMeter(sizes, ['grader.wasm'], progress)),
+  };
 }
 
 /** Fetches what the editor needs, once. */
 export function loadEditorAssets(progress: ProgressCallback): Promise<EditorAssets> {
-  return (stock ??= (async () => {
-    const s = await fetchSizes();
-    const meter = new Meter(s, ['grader.wasm', 'go/export.pack'], progress);
-    const [manifest, grader, exported] = await Promise.all([
-      get(`${folder}go/manifest.json`).then((r) => r.json() as Promise<Manifest>),
-      graderModule(s, meter),
-      bytes(s, ['go/export.pack'], meter.of('go/export.pack')),
+  return (editorAssets ??= (async () => {
+    const sizes = await fetchSizes();
+    const meter = new ProgressMeter(sizes, ['grader.wasm', 'go/export.pack'], progress);
+    const [manifest, grader, exportData] = await Promise.all([
+      fetchOk(`${folder}go/manifest.json`).then((r) => r.json() as Promise<Manifest>),
+      fetchGraderModule(sizes, meter),
+      fetchBytes(sizes, ['go/export.pack'], meter.track('go/export.pack')),
     ]);
-    void keep(s, ['sizes.json', 'grader.wasm', 'go/manifest.json', 'go/docs.json', 'go/export.pack']);
-    return { manifest, sizes: s, loader: goLoader(), grader, export: exported };
+    void cacheForOffline(sizes, [
+      'sizes.json',
+      'grader.wasm',
+      'go/manifest.json',
+      'go/docs.json',
+      'go/export.pack',
+    ]);
+    return { manifest, sizes, loader: goLoaderUrl(), grader, export: exportData };
   })().catch((e: unknown) => {
-    stock = undefined; // another try may do better
+    editorAssets = undefined; // another try may do better
     throw e;
   }));
 }
 
 /** Fetches the comments of the standard library. */
-export const loadDocs = async (): Promise<string> => (await get(`${folder}go/docs.json`)).text();
+export const loadDocs = async (): Promise<string> => (await fetchOk(`${folder}go/docs.json`)).text();
 
 /** Fetches the compiler, the linker and the archives. */
 export async function loadCompilerAssets(
-  s: EditorAssets,
+  assets: EditorAssets,
   progress: ProgressCallback,
 ): Promise<CompilerAssets> {
-  const { files } = s.manifest;
+  const { files } = assets.manifest;
   const names = ['compile', 'link', 'objects', 'kit'];
   const parts = (name: string) => files[name]!.parts.map((p) => `go/${p}`);
-  const meter = new Meter(s.sizes, names.flatMap(parts), progress);
-  const tell = (name: string) => meter.of(parts(name)[0]!);
+  const meter = new ProgressMeter(assets.sizes, names.flatMap(parts), progress);
+  const trackAsset = (name: string) => meter.track(parts(name)[0]!);
   const [compile, link, objects, kit] = await Promise.all([
-    module(s.sizes, parts('compile'), tell('compile')),
-    module(s.sizes, parts('link'), tell('link')),
-    bytes(s.sizes, parts('objects'), tell('objects')),
-    bytes(s.sizes, parts('kit'), tell('kit')),
+    fetchModule(assets.sizes, parts('compile'), trackAsset('compile')),
+    fetchModule(assets.sizes, parts('link'), trackAsset('link')),
+    fetchBytes(assets.sizes, parts('objects'), trackAsset('objects')),
+    fetchBytes(assets.sizes, parts('kit'), trackAsset('kit')),
   ]);
-  void keep(s.sizes, names.flatMap(parts));
-  return { tools: { compile, link }, packs: { export: s.export, objects, kit } };
+  void cacheForOffline(assets.sizes, names.flatMap(parts));
+  return { tools: { compile, link }, packs: { export: assets.export, objects, kit } };
 }
 
 /** Puts copies of files where the service worker finds them without a network. */
-async function keep(s: DownloadSizes, names: string[]): Promise<void> {
+async function cacheForOffline(sizes: DownloadSizes, names: string[]): Promise<void> {
   try {
     await navigator.serviceWorker.ready; // on a first visit, it hasn't seen these files
-    const cache = await caches.open(`raftlab-big-${s.key}`);
-    for (const url of names.map((name) => address(s, name))) {
+    const cache = await caches.open(`raftlab-big-${sizes.key}`);
+    for (const url of names.map((name) => fileUrl(sizes, name))) {
       if (await cache.match(url)) continue;
       const r = await fetch(url.endsWith('.wasm') ? `${url}?net` : url); // from the browser's own cache
       if (r.ok) await cache.put(url, r);
@@ -211,10 +224,14 @@ async function keep(s: DownloadSizes, names: string[]): Promise<void> {
 }
 
 /** Fetches a pack that only rare imports need. */
-export function loadPack(s: EditorAssets, name: string, progress: ProgressCallback): Promise<Uint8Array> {
-  const parts = s.manifest.files[name]!.parts.map((p) => `go/${p}`);
-  const meter = new Meter(s.sizes, parts, progress);
-  return bytes(s.sizes, parts, meter.of(parts[0]!));
+export function loadPack(
+  assets: EditorAssets,
+  name: string,
+  progress: ProgressCallback,
+): Promise<Uint8Array> {
+  const parts = assets.manifest.files[name]!.parts.map((p) => `go/${p}`);
+  const meter = new ProgressMeter(assets.sizes, parts, progress);
+  return fetchBytes(assets.sizes, parts, meter.track(parts[0]!));
 }
 
 /** What a page without these cannot do. */

@@ -16,7 +16,7 @@ export class CompileError extends Error {
   }
 }
 
-interface Waiting {
+interface PendingCall {
   done(answer: unknown): void;
   fail(e: Error): void;
   progress?: ((p: { done: number; total: number }) => void) | undefined;
@@ -32,22 +32,22 @@ interface Message {
 
 export class WorkerClient {
   private readonly worker: Worker;
-  private next = 0;
-  private ended = false;
-  private readonly waiting = new Map<number, Waiting>();
+  private lastId = 0;
+  private terminated = false;
+  private readonly pendingCalls = new Map<number, PendingCall>();
 
   constructor(worker: Worker) {
     this.worker = worker;
     worker.onmessage = (e: MessageEvent<Message>) => {
-      const w = this.waiting.get(e.data.id);
+      const pending = this.pendingCalls.get(e.data.id);
       if (e.data.progress) {
-        w?.progress?.(e.data.progress);
+        pending?.progress?.(e.data.progress);
         return;
       }
-      this.waiting.delete(e.data.id);
-      if (e.data.output !== undefined) w?.fail(new CompileError(e.data.output));
-      else if (e.data.thrown !== undefined) w?.fail(new WorkerError(e.data.thrown));
-      else w?.done(e.data.answer);
+      this.pendingCalls.delete(e.data.id);
+      if (e.data.output !== undefined) pending?.fail(new CompileError(e.data.output));
+      else if (e.data.thrown !== undefined) pending?.fail(new WorkerError(e.data.thrown));
+      else pending?.done(e.data.answer);
     };
     worker.onerror = (e) => {
       e.preventDefault();
@@ -55,23 +55,23 @@ export class WorkerClient {
     };
   }
 
-  call<T>(message: Record<string, unknown>, progress?: Waiting['progress']): Promise<T> {
-    if (this.ended) return Promise.reject(new CancelledError('ended'));
-    const id = ++this.next;
+  call<T>(message: Record<string, unknown>, progress?: PendingCall['progress']): Promise<T> {
+    if (this.terminated) return Promise.reject(new CancelledError('ended'));
+    const id = ++this.lastId;
     return new Promise<T>((done, fail) => {
-      this.waiting.set(id, { done: done as (a: unknown) => void, fail, progress });
+      this.pendingCalls.set(id, { done: done as (a: unknown) => void, fail, progress });
       this.worker.postMessage({ id, ...message });
     });
   }
 
   terminate(): void {
-    this.ended = true;
+    this.terminated = true;
     this.worker.terminate();
     this.failAll(new CancelledError('ended'));
   }
 
   private failAll(e: Error): void {
-    for (const w of this.waiting.values()) w.fail(e);
-    this.waiting.clear();
+    for (const pending of this.pendingCalls.values()) pending.fail(e);
+    this.pendingCalls.clear();
   }
 }

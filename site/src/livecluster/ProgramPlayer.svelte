@@ -30,7 +30,7 @@
     /** Replaces the buttons that lead from a test to the learner's own cluster. */
     testTools?: Snippet;
     /** The learner has pointed at something, or has let go. `asked`: they have asked for the code itself. */
-    onhighlight?: (light: CodeHighlight | undefined, asked: boolean) => void;
+    onhighlight?: (highlight: CodeHighlight | undefined, codeRequested: boolean) => void;
   }
   let { controller, activeRun, lang, nextButtons, testTools, onhighlight }: Props = $props();
 
@@ -46,7 +46,7 @@
   let playing = $state(activeRun.autoplay);
   // svelte-ignore state_referenced_locally
   let difference = $state.raw(controller.scenarioRequest ? undefined : activeRun.difference);
-  let opened = $state(false);
+  let detailsOpen = $state(false);
   let selected = $state(-1);
   let selectedMessage = $state(0);
   let at = $state(0);
@@ -54,28 +54,30 @@
   let servers = $state(Math.min(model.servers, 7));
   let seed = $state(1);
 
-  const given = session.actions;
+  const initialActions = session.actions;
   onMount(() =>
     session.subscribe(() => {
       version++;
-      if (session.actions !== given) difference = undefined;
+      if (session.actions !== initialActions) difference = undefined;
     }),
   );
   $effect(() => {
     if (playing) untrack(() => onhighlight?.(undefined, false));
   });
 
-  const scripted = $derived(runner !== undefined && runner.state !== 'left' && runner.state !== 'missed');
+  const followsScenario = $derived(
+    runner !== undefined && runner.state !== 'left' && runner.state !== 'missed',
+  );
   /** A scene needs no undo and no timeline until the learner does something else with its cluster. */
-  const calm = $derived(runner !== undefined && !controller.userInteracted);
+  const controlsHidden = $derived(runner !== undefined && !controller.userInteracted);
 
-  function noteTouch(e: Event): void {
+  function noteInteraction(e: Event): void {
     if (!(e.target as Element).closest('.prompt')) controller.userInteracted = true;
   }
 
   /** The moment at which the scene has something to say. */
-  const stop = $derived(
-    scripted &&
+  const promptTime = $derived(
+    followsScenario &&
       runner!.scenario.resultText &&
       runner!.state !== 'running' &&
       runner!.scenario === controller.scenarioRequest?.scenario &&
@@ -83,45 +85,47 @@
       ? runner!.pauseTime
       : Infinity,
   );
-  const speaks = $derived(runner?.interactive ? controller.time >= stop : controller.time === stop);
+  const showsPrompt = $derived(
+    runner?.interactive ? controller.time >= promptTime : controller.time === promptTime,
+  );
   /** The server that the open question is about. */
-  const aim = $derived(
-    speaks
+  const promptTarget = $derived(
+    showsPrompt
       ? /^(?:crash|restart|propose|cut) S(\d)(?!.*\n(?:crash|restart))/.exec(
           runner!.pendingPrompt?.lines ?? '',
         )?.[1]
       : undefined,
   );
   /** Time passes a stop only when the learner presses play there. */
-  let approaches = false;
+  let wasBeforePrompt = false;
   $effect(() => {
-    if (approaches && controller.time >= stop && playing) untrack(() => seek(stop));
-    approaches = controller.time < stop;
+    if (wasBeforePrompt && controller.time >= promptTime && playing) untrack(() => seek(promptTime));
+    wasBeforePrompt = controller.time < promptTime;
   });
 
   /** Pauses at a moment, without pointing at code. */
   function seek(t: number): void {
-    seeks = true;
+    seeking = true;
     player.goToRecord(Math.max(0, model.countAt(t) - 1));
-    seeks = false;
+    seeking = false;
   }
-  let seeks = false;
+  let seeking = false;
 
   /** Runs the scene on from its open question, and plays up to its next stop. */
-  async function proceed(from: number, run: () => Promise<void>): Promise<void> {
+  async function continueScenario(from: number, run: () => Promise<void>): Promise<void> {
     playing = false;
     await run();
     seek(from);
-    playing = from < stop;
+    playing = from < promptTime;
   }
 
-  function answer(): void {
-    void proceed(stop, () => runner!.acceptPrompt());
+  function acceptPrompt(): void {
+    void continueScenario(promptTime, () => runner!.acceptPrompt());
   }
 
-  function noteGesture(): void {
+  function onUserAction(): void {
     controller.userInteracted = true;
-    if (runner?.pendingPrompt) void proceed(session.actions.at(-1)!.at, () => runner.onUserAction());
+    if (runner?.pendingPrompt) void continueScenario(session.actions.at(-1)!.at, () => runner.onUserAction());
     else void runner?.onUserAction();
   }
 
@@ -130,32 +134,34 @@
     playing = true;
   }
 
-  const marks = $derived.by(() => {
+  const problemMarks = $derived.by(() => {
     void version;
     // A scene says itself what it breaks.
-    return test ? [] : model.marks.filter((k) => (k.kind === 'broken' && !scripted) || k.kind === 'fault');
+    return test
+      ? []
+      : model.marks.filter((k) => (k.kind === 'broken' && !followsScenario) || k.kind === 'fault');
   });
-  const broken = $derived(marks.find((k) => k.kind === 'broken' && k.t <= controller.time));
-  const trouble = $derived(marks.findLast((k) => k.kind === 'fault' && k.at < at) ?? broken);
-  const culprit = $derived(trouble ? model.findLastStep(trouble.at, trouble.node, trouble.t) : -1);
+  const violation = $derived(problemMarks.find((k) => k.kind === 'broken' && k.t <= controller.time));
+  const problem = $derived(problemMarks.findLast((k) => k.kind === 'fault' && k.at < at) ?? violation);
+  const problemStep = $derived(problem ? model.findLastStep(problem.at, problem.node, problem.t) : -1);
   let failure = $state.raw<Failure | null>(null);
   $effect(() => {
-    const of = broken;
+    const checkedViolation = violation;
     failure = null;
-    if (!of) return;
+    if (!checkedViolation) return;
     controller.checkScenario().then(
       (f) => {
-        if (of === broken) failure = f;
+        if (checkedViolation === violation) failure = f;
       },
       () => undefined, // the name of the property is shown anyway
     );
   });
 
-  const has = (kind: number): boolean => version >= 0 && model.records.some((r) => r.kind === kind);
+  const hasRecord = (kind: number): boolean => version >= 0 && model.records.some((r) => r.kind === kind);
   /** A question waits until the picture needs its answer. The timer is only a decoration. */
-  const question = $derived(
+  const unassignedMeaning = $derived(
     controller.meanings.find(({ open, name }) => {
-      if (!open || name === 'timer' || !has(Kind.Send)) return false;
+      if (!open || name === 'timer' || !hasRecord(Kind.Send)) return false;
       return name !== 'snapshot' || model.records.some((r) => r.more.length > 0);
     }),
   );
@@ -165,17 +171,17 @@
   });
 
   /** Shows the moment after a record, and the code that ran there. */
-  export function goToRecord(record: number, field = '', asked = false): void {
+  export function goToRecord(record: number, field = '', codeRequested = false): void {
     player.goToRecord(record);
-    if (model.record(record)?.step) onhighlight?.(model.highlightAt(record, field), asked);
+    if (model.record(record)?.step) onhighlight?.(model.highlightAt(record, field), codeRequested);
   }
 
   export function pause(): void {
     playing = false;
   }
 
-  async function pick(picked: PickedItem): Promise<void> {
-    if (seeks) return;
+  async function highlightPicked(picked: PickedItem): Promise<void> {
+    if (seeking) return;
     let step = -1;
     if ('record' in picked) {
       const { node, t } = model.record(picked.record)!;
@@ -188,7 +194,7 @@
   }
 </script>
 
-{#snippet link(step: number)}
+{#snippet sourceLink(step: number)}
   {@const main = model.highlightAt(step)?.main}
   {#if main}
     <button type="button" class="link" onclick={() => goToRecord(step, '', true)}>
@@ -203,19 +209,23 @@
   {:else if test}
     <button type="button" onclick={() => controller.forkFromTest()}>{m.takeOver}</button>
     <button type="button" onclick={() => controller.leaveTest()}>{m.leave}</button>
-  {:else if controller.scenarioRequest && !scripted}
+  {:else if controller.scenarioRequest && !followsScenario}
     <button type="button" onclick={() => controller.playGuidedScenario(controller.scenarioRequest!)}>
       {m.again}
     </button>
   {/if}
-  <button type="button" aria-pressed={opened} onclick={() => (opened = !opened)}>{m.details}</button>
+  <button type="button" aria-pressed={detailsOpen} onclick={() => (detailsOpen = !detailsOpen)}>
+    {m.details}
+  </button>
 {/snippet}
 
-{#snippet news()}
-  {@const { pendingPrompt: asked, scenario, interactive } = runner!}
-  {#if asked}
-    <ScenarioPrompt kind="question" text={runner!.resolveAliases(asked.text[lang])}>
-      <button type="button" class="now" onclick={answer}>{runner!.resolveAliases(asked.button[lang])}</button>
+{#snippet scenarioCaption()}
+  {@const { pendingPrompt, scenario, interactive } = runner!}
+  {#if pendingPrompt}
+    <ScenarioPrompt kind="question" text={runner!.resolveAliases(pendingPrompt.text[lang])}>
+      <button type="button" class="now" onclick={acceptPrompt}>
+        {runner!.resolveAliases(pendingPrompt.button[lang])}
+      </button>
     </ScenarioPrompt>
   {:else if interactive}
     <ScenarioPrompt
@@ -286,15 +296,15 @@
 
 <div
   class="program-stage"
-  class:calm
-  onclickcapture={noteTouch}
-  onkeydowncapture={noteTouch}
+  class:calm={controlsHidden}
+  onclickcapture={noteInteraction}
+  onkeydowncapture={noteInteraction}
   role="group"
   aria-label={m.label}
   inert={controller.pendingChanges > 0 || controller.error !== ''}
   data-test={test?.name}
   data-scene={runner?.state}
-  data-aim={aim}
+  data-aim={promptTarget}
 >
   <div class="notes" aria-live="polite">
     {#if difference}
@@ -304,7 +314,7 @@
         {old && m.gone(old)}
         {now && m.fresh(now)}
         {#if step >= 0}
-          {@render link(step)}
+          {@render sourceLink(step)}
         {:else}
           <button type="button" class="link" onclick={() => goToRecord(model.countAt(t) - 1)}>
             {m.showIt}
@@ -313,33 +323,33 @@
       </p>
     {:else if !test &&
       !controller.scenarioRequest &&
-      !trouble &&
+      !problem &&
       version > 0 &&
       controller.time > 1e9 &&
-      !has(Kind.Send)}
+      !hasRecord(Kind.Send)}
       <p>{m.quiet}</p>
     {:else if difference === null}
       <p class="same">{m.same}</p>
     {/if}
-    {#if trouble}
+    {#if problem}
       <p class="trouble">
-        {#if failure?.time === trouble.t}
+        {#if failure?.time === problem.t}
           {shortenServerNames(failure.message[lang])}
-          {#if failure.property === 'Durable Term' && !has(Kind.Save)}
+          {#if failure.property === 'Durable Term' && !hasRecord(Kind.Save)}
             <b>{m.needsDisk}</b>
           {/if}
         {:else}
-          {describeRecord(playerMessages(lang), model, model.record(trouble.at)!, trouble.at)}
+          {describeRecord(playerMessages(lang), model, model.record(problem.at)!, problem.at)}
         {/if}
-        {@render link(culprit)}
+        {@render sourceLink(problemStep)}
       </p>
     {/if}
-    {#if question}
+    {#if unassignedMeaning}
       <div class="question">
         <VariablePicker
           {m}
-          meaning={question}
-          onanswer={(option) => controller.assignVariable(question.name, option)}
+          meaning={unassignedMeaning}
+          onanswer={(option) => controller.assignVariable(unassignedMeaning.name, option)}
         />
       </div>
     {/if}
@@ -348,23 +358,23 @@
     bind:this={player}
     {session}
     {lang}
-    details={opened}
-    showUndo={!calm}
+    details={detailsOpen}
+    showUndo={!controlsHidden}
     {quickActions}
     {leadingTools}
     {menuItems}
     startTime={activeRun.startTime}
-    pauseWhenIdle={!test && controller.time >= (stop < Infinity ? stop : 0)}
-    until={stop}
-    customCaption={speaks ? news : undefined}
-    onact={noteGesture}
+    pauseWhenIdle={!test && controller.time >= (promptTime < Infinity ? promptTime : 0)}
+    until={promptTime}
+    customCaption={showsPrompt ? scenarioCaption : undefined}
+    onact={onUserAction}
     locked={test !== undefined}
     view={model.violatingOperations.size > 0 ? 'clients' : 'logs'}
     panel={{ label: reportMessages(lang).servers, body }}
     bind:playing
     bind:selected
     bind:selectedMessage
-    onpick={pick}
+    onpick={highlightPicked}
     onplayhead={(n, time) => {
       at = n;
       controller.time = time;

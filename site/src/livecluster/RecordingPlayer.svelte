@@ -22,12 +22,12 @@
   let { lang, scenario, recording, tools }: Props = $props();
 
   /** How long a run without messages plays, in real ms. The player's own pace would skip its timers. */
-  const SILENT_RUN = 5000;
+  const SILENT_RUN_MS = 5000;
 
   const m = $derived(liveClusterMessages(lang));
   // svelte-ignore state_referenced_locally
-  const { cast, begin, end, records } = recording;
-  const model = new ProgramModel(cast.length, 0);
+  const { cast: serverMapping, begin, end, records } = recording;
+  const model = new ProgramModel(serverMapping.length, 0);
   model.append(records, end);
   const hasMessages = records.some((r) => r.kind === Kind.Send);
 
@@ -49,13 +49,13 @@
   function play(): void {
     seek(begin);
     if (hasMessages) playing = true;
-    else playEvenly();
+    else playAtConstantSpeed();
   }
 
-  function playEvenly(): void {
+  function playAtConstantSpeed(): void {
     const start = performance.now();
     const move = (): void => {
-      seek(begin + ((end - begin) * (performance.now() - start)) / SILENT_RUN);
+      seek(begin + ((end - begin) * (performance.now() - start)) / SILENT_RUN_MS);
       if (time < end) frame = requestAnimationFrame(move);
     };
     cancelAnimationFrame(frame);
@@ -75,7 +75,7 @@
 </script>
 
 {#snippet result()}
-  <ScenarioPrompt kind="problem" text={resolveAliases(scenario.resultText![lang], cast)}>
+  <ScenarioPrompt kind="problem" text={resolveAliases(scenario.resultText![lang], serverMapping)}>
     <button type="button" onclick={play}>{m.replay}</button>
   </ScenarioPrompt>
 {/snippet}

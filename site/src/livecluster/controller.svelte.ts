@@ -14,11 +14,11 @@ import { type GuidedScenario, ScenarioRunner } from './guidedScenario.svelte.ts'
 import { firstDifference, type ProgramModel, TIME_TOLERANCE_NS } from './model.ts';
 
 /** Where this browser keeps which variables the learner has named. */
-const ANSWERS = 'raftlab-variables';
+const VARIABLES_STORAGE_KEY = 'raftlab-variables';
 /** Virtual ns after the last gesture up to which a story is repeated. */
-const AFTERMATH = 6e9;
+const REPLAY_TAIL_NS = 6e9;
 /** Variables are read for about so many steps before a failure. */
-const STEPS = 4000;
+const STEPS_WITH_VARIABLES = 4000;
 
 /** A run of a test, by its number among the runs of a grading. */
 export interface TestRun {
@@ -73,12 +73,12 @@ export class ClusterController {
   userInteracted = $state(false);
   private readonly worker: GraderWorker;
   private readonly lang: Lang;
-  private latest: CompiledProgram | undefined;
-  private opened: CompiledProgram | undefined;
+  private latestProgram: CompiledProgram | undefined;
+  private openedProgram: CompiledProgram | undefined;
   /** The learner's story, and its last show. They wait while a test is on the stage. */
-  private own: { story: Story; show?: ClusterRun } | undefined;
-  private answers = savedAnswers();
-  private tail: Promise<unknown> = Promise.resolve();
+  private userScenario: { story: Story; clusterRun?: ClusterRun } | undefined;
+  private variableAssignments = loadVariableAssignments();
+  private queueTail: Promise<unknown> = Promise.resolve();
 
   /** The worker belongs to the director from now on. */
   constructor(worker: GraderWorker, lang: Lang) {
@@ -88,83 +88,95 @@ export class ClusterController {
 
   /** Takes a new version of the program, and repeats the story with it. A test of the same version stays on the stage. */
   loadProgram(program: CompiledProgram): Promise<void> {
-    this.latest = program;
-    return this.change(async () => {
-      const tested = this.activeRun?.test && this.activeRun.program;
-      if (tested && tested.options.files === program.options.files && sameLab(tested, program)) return;
-      if (program === this.latest) await this.repeat();
+    this.latestProgram = program;
+    return this.enqueueChange(async () => {
+      const testedProgram = this.activeRun?.test && this.activeRun.program;
+      if (
+        testedProgram &&
+        testedProgram.options.files === program.options.files &&
+        isSameLab(testedProgram, program)
+      )
+        return;
+      if (program === this.latestProgram) await this.replayScenario();
     });
   }
 
   /** Plays a scene from its start, now or once these files are loaded. */
-  playGuidedScenario(script: ScenarioRequest, files = this.latest?.options.files): void {
-    if (script !== this.scenarioRequest) this.userInteracted = false;
-    this.scenarioRequest = script;
-    void this.change(async () => {
-      this.own = undefined;
-      if (this.latest?.options.files === files) await this.repeat();
+  playGuidedScenario(request: ScenarioRequest, files = this.latestProgram?.options.files): void {
+    if (request !== this.scenarioRequest) this.userInteracted = false;
+    this.scenarioRequest = request;
+    void this.enqueueChange(async () => {
+      this.userScenario = undefined;
+      if (this.latestProgram?.options.files === files) await this.replayScenario();
     });
   }
 
   /** Plays a given story from its start, now or once a program is loaded. */
   playScenario(story: Story): Promise<void> {
-    return this.change(() => {
-      this.own = { story };
-      return this.repeat();
+    return this.enqueueChange(() => {
+      this.userScenario = { story };
+      return this.replayScenario();
     });
   }
 
   /** Begins a story without gestures. */
   async restart(servers: number, seed: number): Promise<void> {
-    await this.tail;
+    await this.queueTail;
     await this.playScenario(await callLiveCluster<Story>(this.worker, { op: 'new', servers, seed }));
   }
 
   /** Shows a test: at its failure, or else from its start. */
   showTest(program: CompiledProgram, test: TestRun): Promise<void> {
-    this.latest ??= program;
-    return this.change(() => this.runTest(program, test));
+    this.latestProgram ??= program;
+    return this.enqueueChange(() => this.runTest(program, test));
   }
 
   /** Returns from a test to the learner's story. */
   leaveTest(): Promise<void> {
-    return this.change(async () => {
-      if (this.activeRun?.test) await this.repeat();
+    return this.enqueueChange(async () => {
+      if (this.activeRun?.test) await this.replayScenario();
     });
   }
 
   /** Makes a story of what the test has done up to the moment shown. */
   forkFromTest(): Promise<void> {
     const until = Math.floor(this.time);
-    return this.change(async () => {
-      const old = this.activeRun!;
+    return this.enqueueChange(async () => {
+      const oldRun = this.activeRun!;
       const story = await callLiveCluster<Story>(this.worker, { op: 'story', until });
 
-      const show = await this.play(old.program, story, until);
-      const difference = (story.readFrom ?? 0) > 0 ? null : this.compare(old.model, show.model, until - 1);
-      this.present({ ...show, startTime: until, autoplay: false, ...(difference && { difference }) });
+      const clusterRun = await this.runStory(oldRun.program, story, until);
+      const difference =
+        (story.readFrom ?? 0) > 0
+          ? null
+          : this.markFirstDifference(oldRun.model, clusterRun.model, until - 1);
+      this.activate({ ...clusterRun, startTime: until, autoplay: false, ...(difference && { difference }) });
     });
   }
 
   /** Notes which variable has a meaning, '' for none, and draws the run again. */
   assignVariable(meaning: string, option: string): Promise<void> {
-    this.answers = { ...savedAnswers(), ...this.answers, [meaning]: option };
+    this.variableAssignments = {
+      ...loadVariableAssignments(),
+      ...this.variableAssignments,
+      [meaning]: option,
+    };
     try {
-      localStorage.setItem(ANSWERS, JSON.stringify(this.answers));
+      localStorage.setItem(VARIABLES_STORAGE_KEY, JSON.stringify(this.variableAssignments));
     } catch {
       // Then the next visit asks again.
     }
-    return this.change(async () => {
+    return this.enqueueChange(async () => {
       const { program, test, model } = this.activeRun!;
       if (test) return this.runTest(program, test);
-      const begin = this.time;
-      this.present({ ...(await this.play(program, this.story()!, model.end)), startTime: begin });
+      const startTime = this.time;
+      this.activate({ ...(await this.runStory(program, this.currentStory()!, model.end)), startTime });
     });
   }
 
   /** The story as a file for grade replay. It ends at its first violation. */
   async exportScenario(): Promise<string> {
-    await this.tail;
+    await this.queueTail;
     const { model } = this.activeRun!;
     const until = model.marks.find((k) => k.kind === 'broken')?.t ?? model.end;
     return callLiveCluster<string>(this.worker, { op: 'scenario', until });
@@ -179,125 +191,146 @@ export class ClusterController {
     this.worker.client.terminate();
   }
 
-  private story(): Story | undefined {
-    const { own } = this;
-    return own?.show ? { ...own.story, gestures: [...own.show.session.actions] } : own?.story;
+  private currentStory(): Story | undefined {
+    const { userScenario } = this;
+    return userScenario?.clusterRun
+      ? { ...userScenario.story, gestures: [...userScenario.clusterRun.session.actions] }
+      : userScenario?.story;
   }
 
-  private async repeat(): Promise<void> {
-    const program = this.latest;
+  private async replayScenario(): Promise<void> {
+    const program = this.latestProgram;
     if (!program) return;
-    await this.open(program);
-    if (this.own?.show && !sameLab(this.own.show.program, program)) this.own = undefined;
-    const old = this.own?.show;
-    const scripted = !this.own || (old?.runner && old.runner.state !== 'left');
-    if (this.scenarioRequest && scripted) return this.perform(program, this.scenarioRequest);
+    await this.openProgram(program);
+    if (this.userScenario?.clusterRun && !isSameLab(this.userScenario.clusterRun.program, program))
+      this.userScenario = undefined;
+    const oldRun = this.userScenario?.clusterRun;
+    const followsGuide = !this.userScenario || (oldRun?.runner && oldRun.runner.state !== 'left');
+    if (this.scenarioRequest && followsGuide) return this.runGuidedScenario(program, this.scenarioRequest);
     const story =
-      this.story() ?? (await callLiveCluster<Story>(this.worker, { op: 'new', servers: 5, seed: 1 }));
-    const last = story.gestures.at(-1)?.at ?? 0;
-    const until = Math.min(old?.model.end ?? last, last + AFTERMATH);
-    const show = await this.play(program, story, until);
-    if (!old || old.program.options.files === program.options.files) return this.present(show);
+      this.currentStory() ?? (await callLiveCluster<Story>(this.worker, { op: 'new', servers: 5, seed: 1 }));
+    const lastActionTime = story.gestures.at(-1)?.at ?? 0;
+    const until = Math.min(oldRun?.model.end ?? lastActionTime, lastActionTime + REPLAY_TAIL_NS);
+    const clusterRun = await this.runStory(program, story, until);
+    if (!oldRun || oldRun.program.options.files === program.options.files) return this.activate(clusterRun);
 
-    const difference = this.compare(old.model, show.model, until);
+    const difference = this.markFirstDifference(oldRun.model, clusterRun.model, until);
     // It begins one event earlier, so that the learner sees the cause.
-    const before = difference && show.model.marks.findLast((k) => k.t < difference.t - TIME_TOLERANCE_NS);
-    this.present({ ...show, difference, startTime: difference ? (before?.t ?? 0) : last });
+    const previousEvent =
+      difference && clusterRun.model.marks.findLast((k) => k.t < difference.t - TIME_TOLERANCE_NS);
+    this.activate({
+      ...clusterRun,
+      difference,
+      startTime: difference ? (previousEvent?.t ?? 0) : lastActionTime,
+    });
   }
 
   /** Opens a scene at its result. If the learner acts, or the result doesn't come, it opens at its beginning. */
-  private async perform(program: CompiledProgram, { scenario, interactive }: ScenarioRequest): Promise<void> {
+  private async runGuidedScenario(
+    program: CompiledProgram,
+    { scenario, interactive }: ScenarioRequest,
+  ): Promise<void> {
     const story = await callLiveCluster<Story>(this.worker, {
       op: 'new',
       servers: scenario.servers,
       seed: 1,
     });
-    const played = await this.play(program, story, 0);
-    const runner = new ScenarioRunner(scenario, interactive, played.session, played.model);
-    const show = { ...played, runner };
-    this.own = { story, show };
+    const plainRun = await this.runStory(program, story, 0);
+    const runner = new ScenarioRunner(scenario, interactive, plainRun.session, plainRun.model);
+    const clusterRun = { ...plainRun, runner };
+    this.userScenario = { story, clusterRun };
     await runner.run();
-    if (scenario.autoplay) return this.present(show);
+    if (scenario.autoplay) return this.activate(clusterRun);
     const missed = runner.state === 'missed';
-    const begin = missed ? (runner.firstPromptTime ?? 0) : runner.pauseTime;
-    this.present({ ...show, startTime: begin, autoplay: missed || !scenario.resultText });
+    const startTime = missed ? (runner.firstPromptTime ?? 0) : runner.pauseTime;
+    this.activate({ ...clusterRun, startTime, autoplay: missed || !scenario.resultText });
   }
 
-  private compare(old: Model, now: ProgramModel, until: number): Difference | null {
-    const found = firstDifference(old, now, until);
+  private markFirstDifference(oldModel: Model, newModel: ProgramModel, until: number): Difference | null {
+    const found = firstDifference(oldModel, newModel, until);
     if (!found) return null;
-    const say = (model: Model, k: Mark | undefined): string =>
+    const describe = (model: Model, k: Mark | undefined): string =>
       k ? describeRecord(playerMessages(this.lang), model, model.record(k.at)!, k.at) : '';
     const { t, node } = (found.now ?? found.old)!;
-    const step = now.findLastStep(
-      found.now?.at ?? now.countAt(t + TIME_TOLERANCE_NS) - 1,
+    const step = newModel.findLastStep(
+      found.now?.at ?? newModel.countAt(t + TIME_TOLERANCE_NS) - 1,
       node,
       t - TIME_TOLERANCE_NS,
     );
-    now.markDifference(found.now?.at ?? (step >= 0 ? step : now.countAt(t) - 1));
-    return { t, old: say(old, found.old), now: say(now, found.now), step };
+    newModel.markDifference(found.now?.at ?? (step >= 0 ? step : newModel.countAt(t) - 1));
+    return { t, old: describe(oldModel, found.old), now: describe(newModel, found.now), step };
   }
 
-  private async play(program: CompiledProgram, story: Story, until: number): Promise<ClusterRun> {
-    await this.open(program);
+  private async runStory(program: CompiledProgram, story: Story, until: number): Promise<ClusterRun> {
+    await this.openProgram(program);
     const engine = new ProgramEngine(this.worker);
     await engine.startScenario(story);
-    const show = await this.run(engine, program, story.gestures, until);
-    this.own = { story, show };
-    return show;
+    const clusterRun = await this.createRun(engine, program, story.gestures, until);
+    this.userScenario = { story, clusterRun };
+    return clusterRun;
   }
 
   private async runTest(program: CompiledProgram, test: TestRun): Promise<void> {
-    await this.open(program);
+    await this.openProgram(program);
     const { failure, run } = test.outcome;
     const end = failure?.time ?? run.virtual;
-    const from = failure ? Math.max(0, Math.floor(end - (run.virtual * STEPS) / Math.max(1, run.steps))) : 0;
+    const from = failure
+      ? Math.max(0, Math.floor(end - (run.virtual * STEPS_WITH_VARIABLES) / Math.max(1, run.steps)))
+      : 0;
     const engine = new ProgramEngine(this.worker, failure);
     await engine.startTest(test.index, from, end);
     engine.model.failureMessage = failure?.message[this.lang] ?? '';
     // Only a whole run tells where the shards are.
-    const show = await this.run(engine, program, [], failure || engine.model.groupSize > 0 ? end : 0);
-    this.present({ ...show, test, startTime: failure ? end : 0, autoplay: !failure });
+    const clusterRun = await this.createRun(
+      engine,
+      program,
+      [],
+      failure || engine.model.groupSize > 0 ? end : 0,
+    );
+    this.activate({ ...clusterRun, test, startTime: failure ? end : 0, autoplay: !failure });
   }
 
-  private async run(
+  private async createRun(
     engine: ProgramEngine,
     program: CompiledProgram,
-    gestures: readonly TimedAction[],
+    actions: readonly TimedAction[],
     until: number,
   ): Promise<ClusterRun> {
     const { model } = engine;
     const script = [
       'kind program',
       `set lab ${program.options.lab ?? 'raft'}`,
-      ...gestures.map((g) => `at ${g.at} ${g.line}`),
+      ...actions.map((action) => `at ${action.at} ${action.line}`),
     ];
     const session = new LiveSession(engine, script.join('\n'), await engine.advance(until, 0), model);
     return { session, engine, model, program, startTime: 0, autoplay: true };
   }
 
   /** Takes the worker from the present show, whose picture stays, and loads a program into it. */
-  private async open(program: CompiledProgram): Promise<void> {
+  private async openProgram(program: CompiledProgram): Promise<void> {
     await this.activeRun?.session.close();
-    if (this.opened !== program) {
-      this.opened = undefined;
+    if (this.openedProgram !== program) {
+      this.openedProgram = undefined;
       await this.worker.open({ ...program.options, stage: true }, program.wasm);
-      this.opened = program;
+      this.openedProgram = program;
     }
-    this.meanings = await callLiveCluster<Meaning[]>(this.worker, { op: 'interpret', answers: this.answers });
+    this.meanings = await callLiveCluster<Meaning[]>(this.worker, {
+      op: 'interpret',
+      answers: this.variableAssignments,
+    });
   }
 
-  private present(show: ClusterRun): void {
-    this.activeRun = show;
-    this.time = show.startTime;
+  private activate(clusterRun: ClusterRun): void {
+    this.activeRun = clusterRun;
+    this.time = clusterRun.startTime;
     this.error = '';
     this.runCount++;
   }
 
   /** Changes the show, one change after another. */
-  private change(work: () => Promise<void>): Promise<void> {
+  private enqueueChange(work: () => Promise<void>): Promise<void> {
     this.pendingChanges++;
-    return (this.tail = this.tail
+    return (this.queueTail = this.queueTail
       .then(work)
       .catch((e: unknown) => {
         if (!(e instanceof CancelledError)) this.error = e instanceof Error ? e.message : String(e);
@@ -306,12 +339,12 @@ export class ClusterController {
   }
 }
 
-const sameLab = (a: CompiledProgram, b: CompiledProgram): boolean =>
+const isSameLab = (a: CompiledProgram, b: CompiledProgram): boolean =>
   (a.options.lab ?? 'raft') === (b.options.lab ?? 'raft');
 
-function savedAnswers(): Record<string, string> {
+function loadVariableAssignments(): Record<string, string> {
   try {
-    const all = Object.entries(JSON.parse(localStorage.getItem(ANSWERS) ?? '{}') as object);
+    const all = Object.entries(JSON.parse(localStorage.getItem(VARIABLES_STORAGE_KEY) ?? '{}') as object);
     return Object.fromEntries(all.filter(([, option]) => typeof option === 'string'));
   } catch {
     return {};

@@ -8,9 +8,9 @@ import { Kind, newRecord, RecordDecoder } from '../player/trace.ts';
 import { ProgramModel, type ProgramRecord } from './model.ts';
 
 /** Real ms of one piece of work. A gesture waits for it. */
-const BUDGET = 12;
+const CALL_BUDGET_MS = 12;
 /** Real ms for which `follow` rests after it has caught up, and after a gesture. */
-const REST = 100;
+const STANDBY_PAUSE_MS = 100;
 
 /** Asks the stage in a worker for something other than records. */
 export const callLiveCluster = <T>(worker: GraderWorker, call: object): Promise<T> =>
@@ -27,10 +27,10 @@ export class ProgramEngine implements Engine {
   private now = 0;
   private closed = false;
   /** The moment shown, and whether the worker is on its way there. */
-  private shown = 0;
-  private following = false;
+  private playheadTime = 0;
+  private preparing = false;
   /** How many calls of a gesture are under way, or have just ended. */
-  private urgent = 0;
+  private priorityCalls = 0;
 
   constructor(worker: GraderWorker, failure?: Failure) {
     this.worker = worker;
@@ -60,34 +60,34 @@ export class ProgramEngine implements Engine {
   }
 
   async act(action: string): Promise<{ line: string; news: ClusterUpdate }> {
-    const { line, ...news } = await this.prioritize(this.call({ op: 'act', line: action }));
-    this.story = { ...this.story, gestures: [...this.story.gestures, { at: news.now, line }] };
-    return { line, news };
+    const { line, ...update } = await this.prioritize(this.call({ op: 'act', line: action }));
+    this.story = { ...this.story, gestures: [...this.story.gestures, { at: update.now, line }] };
+    return { line, news: update };
   }
 
-  advance(t: number, budget = BUDGET): Promise<ClusterUpdate> {
+  advance(t: number, budget = CALL_BUDGET_MS): Promise<ClusterUpdate> {
     return this.call({ op: 'advance', until: Math.ceil(t), budget });
   }
 
   /** Prepares for a gesture at the moment shown, so that it doesn't have to repeat the whole story. */
   async prepareForActionAt(t: number): Promise<void> {
-    this.shown = Math.floor(t);
-    if (this.following) return;
-    this.following = true;
+    this.playheadTime = Math.floor(t);
+    if (this.preparing) return;
+    this.preparing = true;
     try {
-      for (let reached = -1; reached !== this.shown && !this.closed; ) {
-        if (this.urgent === 0) {
-          const until = this.shown;
-          if (!(await callLiveCluster<boolean>(this.worker, { op: 'follow', until, budget: BUDGET })))
+      for (let reached = -1; reached !== this.playheadTime && !this.closed; ) {
+        if (this.priorityCalls === 0) {
+          const until = this.playheadTime;
+          if (!(await callLiveCluster<boolean>(this.worker, { op: 'follow', until, budget: CALL_BUDGET_MS })))
             continue;
           reached = until;
         }
-        await new Promise((done) => setTimeout(done, REST));
+        await new Promise((done) => setTimeout(done, STANDBY_PAUSE_MS));
       }
     } catch {
       // The gesture itself reports what is wrong.
     } finally {
-      this.following = false;
+      this.preparing = false;
     }
   }
 
@@ -101,8 +101,8 @@ export class ProgramEngine implements Engine {
    * booting the servers of the next one takes several frames, whatever the budget.
    */
   private prioritize<T>(call: Promise<T>): Promise<T> {
-    this.urgent++;
-    return call.finally(() => setTimeout(() => this.urgent--, REST));
+    this.priorityCalls++;
+    return call.finally(() => setTimeout(() => this.priorityCalls--, STANDBY_PAUSE_MS));
   }
 
   private async call(call: object): Promise<ClusterUpdate & { line: string }> {

@@ -8,8 +8,8 @@ import { Kind } from '../player/trace.ts';
 import type { ProgramModel } from './model.ts';
 
 /** Gestures and texts call a scene's servers $A, $B and so on. At first, $A is S0, and #A is 0. */
-const NAMES = ['A', 'B', 'C', 'D', 'E'] as const;
-export type ServerAlias = (typeof NAMES)[number];
+const ALIASES = ['A', 'B', 'C', 'D', 'E'] as const;
+export type ServerAlias = (typeof ALIASES)[number];
 
 /** The cluster at one moment. */
 export interface ScenarioState extends Record<ServerAlias, NodeState> {
@@ -50,15 +50,15 @@ export interface GuidedScenario {
 }
 
 /** Virtual ns that a cue may take. */
-const PATIENCE = 2e9;
+const MAX_WAIT_NS = 2e9;
 /** Virtual ns that the cluster runs between two looks. */
-const STRIDE = 25e6;
+const ADVANCE_INTERVAL_NS = 25e6;
 
 /** Replaces $A with the name of the first server of a cast, #A with its number, and so on. */
-export function resolveAliases(text: string, cast: readonly number[]): string {
+export function resolveAliases(text: string, serverMapping: readonly number[]): string {
   return text.replace(
     /([$#])([A-E])/g,
-    (_, sign, name: ServerAlias) => `${sign === '$' ? 'S' : ''}${cast[NAMES.indexOf(name)]}`,
+    (_, sign, name: ServerAlias) => `${sign === '$' ? 'S' : ''}${serverMapping[ALIASES.indexOf(name)]}`,
   );
 }
 
@@ -75,22 +75,23 @@ export class ScenarioRunner {
   firstPromptTime: number | undefined;
   /** The servers that have the names $A, $B and so on. */
   readonly serverMapping: number[];
-  private next = $state(0);
+  private nextInstruction = $state(0);
   private now = 0;
   private readonly session: LiveSession;
   private readonly model: ProgramModel;
 
-  constructor(scene: GuidedScenario, asks: boolean, session: LiveSession, model: ProgramModel) {
-    this.scenario = scene;
-    this.interactive = asks;
+  constructor(scenario: GuidedScenario, interactive: boolean, session: LiveSession, model: ProgramModel) {
+    this.scenario = scenario;
+    this.interactive = interactive;
     this.session = session;
     this.model = model;
-    this.serverMapping = Array.from({ length: scene.servers }, (_, i) => i);
+    this.serverMapping = Array.from({ length: scenario.servers }, (_, i) => i);
   }
 
   /** The open question, and its gestures. */
   get pendingPrompt(): (ActionPrompt & { lines: string }) | undefined {
-    const instruction = this.state === 'asking' ? this.scenario.instructions[this.next] : undefined;
+    const instruction =
+      this.state === 'asking' ? this.scenario.instructions[this.nextInstruction] : undefined;
     return instruction && 'do' in instruction && instruction.ask
       ? { ...instruction.ask, lines: this.resolveAliases(instruction.do) }
       : undefined;
@@ -106,16 +107,16 @@ export class ScenarioRunner {
     this.state = 'running';
     for (
       let instruction: Instruction | undefined;
-      (instruction = this.scenario.instructions[this.next]);
-      this.next++
+      (instruction = this.scenario.instructions[this.nextInstruction]);
+      this.nextInstruction++
     ) {
       if ('do' in instruction) {
         if (instruction.ask) this.firstPromptTime ??= this.now;
-        if (instruction.ask && this.interactive) return this.rest('asking');
+        if (instruction.ask && this.interactive) return this.pause('asking');
         await this.act(this.resolveAliases(instruction.do));
-      } else if (!(await this.wait(instruction))) return this.rest('missed');
+      } else if (!(await this.waitFor(instruction))) return this.pause('missed');
     }
-    this.rest('done');
+    this.pause('done');
   }
 
   /** Makes the gestures of the open question, and goes on. */
@@ -124,31 +125,31 @@ export class ScenarioRunner {
     if (!pendingPrompt) return;
     this.state = 'running';
     await this.act(pendingPrompt.lines);
-    this.next++;
+    this.nextInstruction++;
     await this.run();
   }
 
   /** Notes a gesture that the learner has made by hand. It may answer the open question. */
   async onUserAction(): Promise<void> {
     const lines = this.pendingPrompt?.lines.split('\n') ?? [];
-    const made = this.session.actions.filter((a) => a.at >= this.pauseTime).slice(-lines.length);
-    if (lines.length === 0 || made.map((a) => a.line).join() !== lines.join()) {
+    const performed = this.session.actions.filter((a) => a.at >= this.pauseTime).slice(-lines.length);
+    if (lines.length === 0 || performed.map((a) => a.line).join() !== lines.join()) {
       this.state = 'left';
       return;
     }
-    this.now = made[0]!.at;
-    this.next++;
+    this.now = performed[0]!.at;
+    this.nextInstruction++;
     await this.run();
   }
 
-  private rest(state: ScenarioRunner['state']): void {
+  private pause(state: ScenarioRunner['state']): void {
     this.session.freezeActions();
     this.pauseTime = this.now;
     this.state = state;
   }
 
-  private server(name: ServerAlias): number {
-    return this.serverMapping[NAMES.indexOf(name)]!;
+  private serverId(name: ServerAlias): number {
+    return this.serverMapping[ALIASES.indexOf(name)]!;
   }
 
   private async act(lines: string): Promise<void> {
@@ -156,50 +157,50 @@ export class ScenarioRunner {
   }
 
   /** Goes from one moment to the next until a cue holds. Returns false if that takes too long. */
-  private async wait(instruction: Exclude<Instruction, { do: string }>): Promise<boolean> {
+  private async waitFor(instruction: Exclude<Instruction, { do: string }>): Promise<boolean> {
     const { model, session } = this;
     const since = this.now;
     for (;;) {
       const at = model.countAt(this.now);
-      if (this.holds(instruction, this.view(model.stateAfter(at), since))) return true;
-      while (at === model.count && model.end < since + PATIENCE && !session.ended)
-        await session.runTo(model.end + STRIDE);
+      if (this.evaluate(instruction, this.buildState(model.stateAfter(at), since))) return true;
+      while (at === model.count && model.end < since + MAX_WAIT_NS && !session.ended)
+        await session.runTo(model.end + ADVANCE_INTERVAL_NS);
       const t = model.record(at)?.t ?? Infinity;
-      if (t > since + PATIENCE) return false;
+      if (t > since + MAX_WAIT_NS) return false;
       this.now = t;
     }
   }
 
-  private holds(instruction: Exclude<Instruction, { do: string }>, v: ScenarioState): boolean {
+  private evaluate(instruction: Exclude<Instruction, { do: string }>, v: ScenarioState): boolean {
     if ('until' in instruction) return instruction.until(v);
     const { serverMapping } = this;
-    const place = NAMES.indexOf(instruction.find);
-    const found = v.all.findIndex((n, i) => i >= place && instruction.who(n, v));
+    const aliasIndex = ALIASES.indexOf(instruction.find);
+    const found = v.all.findIndex((n, i) => i >= aliasIndex && instruction.who(n, v));
     if (found >= 0)
-      [serverMapping[place], serverMapping[found]] = [serverMapping[found]!, serverMapping[place]!];
+      [serverMapping[aliasIndex], serverMapping[found]] = [serverMapping[found]!, serverMapping[aliasIndex]!];
     return found >= 0;
   }
 
-  private view(state: ClusterState, since: number): ScenarioState {
+  private buildState(state: ClusterState, since: number): ScenarioState {
     const { model, now } = this;
     const all = this.serverMapping.map((i) => state.nodes[i]!);
     return {
-      ...(Object.fromEntries(all.map((n, i) => [NAMES[i], n])) as Record<ServerAlias, NodeState>),
+      ...(Object.fromEntries(all.map((n, i) => [ALIASES[i], n])) as Record<ServerAlias, NodeState>),
       all,
       now,
       elapsedMs: (now - since) / 1e6,
       received: (name) =>
         model.records
           .slice(model.countAt(since), state.at)
-          .filter((r) => r.kind === Kind.Receive && r.node === this.server(name))
+          .filter((r) => r.kind === Kind.Receive && r.node === this.serverId(name))
           .map((r) => {
             const sent = model.records.findIndex((s) => s.kind === Kind.Send && s.id === r.id);
             return { method: r.name, entries: model.run.summarizeMessage(sent).entryTerms?.length ?? 0 };
           }),
       savedBytes: (name) =>
-        model.record(model.run.lastSaveBefore(this.server(name), state.at))?.data.length ?? 0,
+        model.record(model.run.lastSaveBefore(this.serverId(name), state.at))?.data.length ?? 0,
       hasMessageInFlight: (from, to) =>
-        [...state.flights.values()].some((f) => f.from === this.server(from) && f.to === this.server(to)),
+        [...state.flights.values()].some((f) => f.from === this.serverId(from) && f.to === this.serverId(to)),
     };
   }
 }

@@ -29,8 +29,8 @@ export class ProgramModel extends Model {
   declare readonly run: DecodedRun;
   readonly variables = new Variables({ fields: [], values: [], memory: [], disk: [] });
 
-  constructor(servers: number, clients: number, witness: readonly ClientOperation[] = []) {
-    super(servers, clients, new DecodedRun({ values: [], at: {} }, []), true, witness);
+  constructor(servers: number, clients: number, violatingOperations: readonly ClientOperation[] = []) {
+    super(servers, clients, new DecodedRun({ values: [], at: {} }, []), true, violatingOperations);
     this.hasInferredState = true;
   }
 
@@ -39,7 +39,7 @@ export class ProgramModel extends Model {
   }
 
   override append(records: readonly ProgramRecord[], end = 0): void {
-    this.read(records, this.count);
+    this.indexRecords(records, this.count);
     super.append(records, end);
   }
 
@@ -49,7 +49,7 @@ export class ProgramModel extends Model {
     this.run.truncate(keep);
   }
 
-  private read(records: readonly ProgramRecord[], first: number): void {
+  private indexRecords(records: readonly ProgramRecord[], first: number): void {
     for (const [i, r] of records.entries()) {
       const at = first + i;
       this.run.addRecord(r, r.values ?? []);
@@ -93,19 +93,20 @@ export class ProgramModel extends Model {
   /** The code of the step at a record; with a field, the line that has changed it matters most. */
   highlightAt(at: number, field = ''): CodeHighlight | undefined {
     const { handler, ran = {}, changes = [] } = this.record(at)?.step ?? {};
-    const inside = (l: Span | undefined): boolean =>
+    const isInHandler = (l: Span | undefined): boolean =>
       l !== undefined && l.file === handler?.file && handler.from <= l.from && l.from <= handler.to;
-    const head = handler && { ...handler, to: handler.from };
+    const signature = handler && { ...handler, to: handler.from };
     const lines = changes.flatMap((c) => c.line ?? []);
-    const main = changes.find((c) => c.field === field)?.line ?? lines.find(inside) ?? head ?? lines[0];
+    const main =
+      changes.find((c) => c.field === field)?.line ?? lines.find(isInHandler) ?? signature ?? lines[0];
     if (!main) return undefined;
 
     const spans = Object.entries(ran).flatMap(([file, all]) => all.map((n) => ({ file, from: n, to: n })));
-    if (head) spans.push(head);
+    if (signature) spans.push(signature);
     const notes = changes.flatMap(({ field: name, before, after, line }) => {
-      const text = `${name}: ${before ? `${tail(before)} → ` : ''}${tail(after)}`;
+      const text = `${name}: ${before ? `${abbreviate(before)} → ` : ''}${abbreviate(after)}`;
       // What other functions have changed also stands at the head of the handler.
-      const places = before && !inside(line) ? [line, head] : [line];
+      const places = before && !isInHandler(line) ? [line, signature] : [line];
       return places.flatMap((l) => (l ? { file: l.file, line: l.from, text } : []));
     });
     return { spans, notes, main };
@@ -113,32 +114,42 @@ export class ProgramModel extends Model {
 }
 
 /** The end of a long value, where a log changes. */
-const tail = (value: string): string => (value.length > 24 ? `…${value.slice(-22)}` : value);
+const abbreviate = (value: string): string => (value.length > 24 ? `…${value.slice(-22)}` : value);
 
 /** The events that the program decides. */
-const OWN: readonly MarkKind[] = ['campaign', 'vote', 'elected', 'committed', 'client', 'fault', 'broken'];
+const COMPARED_KINDS: readonly MarkKind[] = [
+  'campaign',
+  'vote',
+  'elected',
+  'committed',
+  'client',
+  'fault',
+  'broken',
+];
 /** ns. Each reading of the clock takes time, so harmless edits move events a little. */
 export const TIME_TOLERANCE_NS = 1e5;
 
 /** The first event up to a time that only one of two runs has; both if they happen at the same moment. */
 export function firstDifference(
-  old: Model,
-  now: Model,
+  oldModel: Model,
+  newModel: Model,
   until: number,
 ): { old: Mark | undefined; now: Mark | undefined } | undefined {
-  const events = (model: Model): Mark[] => model.marks.filter((k) => OWN.includes(k.kind) && k.t <= until);
-  const what = (model: Model, k: Mark): string => {
+  const events = (model: Model): Mark[] =>
+    model.marks.filter((k) => COMPARED_KINDS.includes(k.kind) && k.t <= until);
+  const eventKey = (model: Model, k: Mark): string => {
     const { status, name, data } = model.record(k.at)!;
     const detail = { vote: status?.vote, committed: status?.commit, client: data }[k.kind as string];
     return String([k.kind, k.node, name, status?.term, detail]);
   };
-  const [before, after] = [events(old), events(now)];
-  for (let i = 0; i < Math.max(before.length, after.length); i++) {
-    const [a, b] = [before[i], after[i]];
-    const later = (b?.t ?? Infinity) - (a?.t ?? Infinity);
-    if (later > TIME_TOLERANCE_NS) return { old: a, now: undefined };
-    if (later < -TIME_TOLERANCE_NS) return { old: undefined, now: b };
-    if (what(old, a!) !== what(now, b!)) return { old: a, now: b };
+  const [oldEvents, newEvents] = [events(oldModel), events(newModel)];
+  for (let i = 0; i < Math.max(oldEvents.length, newEvents.length); i++) {
+    const [oldEvent, newEvent] = [oldEvents[i], newEvents[i]];
+    const timeShift = (newEvent?.t ?? Infinity) - (oldEvent?.t ?? Infinity);
+    if (timeShift > TIME_TOLERANCE_NS) return { old: oldEvent, now: undefined };
+    if (timeShift < -TIME_TOLERANCE_NS) return { old: undefined, now: newEvent };
+    if (eventKey(oldModel, oldEvent!) !== eventKey(newModel, newEvent!))
+      return { old: oldEvent, now: newEvent };
   }
   return undefined;
 }

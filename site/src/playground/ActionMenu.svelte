@@ -39,39 +39,45 @@
     act,
   }: Props = $props();
 
-  let value = $state('x');
-  let times = $state(1);
-  let delay = $state(50);
+  let command = $state('x');
+  let commandCount = $state(1);
+  let delayMs = $state(50);
   let key = $state('x');
-  let content = $state('1');
-  let ask = $state('');
-  let pause = $state(100);
+  let clientValue = $state('1');
+  let firstServer = $state('');
+  let pauseMs = $state(100);
 
   const model = $derived(session.model);
   const kind = $derived(session.initialScript.kind);
   const name = (i: number): string => nodeName(model, i);
-  const me = $derived(name(selected));
+  const selectedName = $derived(name(selected));
   const node = $derived(cluster.nodes[selected]);
   /** The next action has a button here anyway. */
-  const usual = $derived(suggestedAction === `crash ${me}` || suggestedAction === `restart ${me}`);
-  const offered = $derived.by(() => {
+  const suggestsCrashOrRestart = $derived(
+    suggestedAction === `crash ${selectedName}` || suggestedAction === `restart ${selectedName}`,
+  );
+  const availableActions = $derived.by(() => {
     const lines = quickActions.flatMap((line) => {
-      const [verb, on, ...rest] = line.split(' ');
-      if (on !== (selected < model.servers ? '*' : me)) return [];
-      return node?.up || selected >= model.servers ? [[verb, me, ...rest].join(' ')] : [];
+      const [verb, target, ...rest] = line.split(' ');
+      if (target !== (selected < model.servers ? '*' : selectedName)) return [];
+      return node?.up || selected >= model.servers ? [[verb, selectedName, ...rest].join(' ')] : [];
     });
     // Of several values, the first one that nobody has proposed yet.
-    const values = lines.filter((line) => line.startsWith('propose '));
-    const value = (line: string): string => line.split(' ').slice(3).join(' ');
-    const known = new Set(session.actions.map((a) => (a.line.startsWith('propose ') ? value(a.line) : '')));
-    const fresh = values.find((line) => !known.has(value(line))) ?? values.at(-1);
-    return lines.filter((line) => line === fresh || !values.includes(line));
+    const proposals = lines.filter((line) => line.startsWith('propose '));
+    const commandOf = (line: string): string => line.split(' ').slice(3).join(' ');
+    const proposedCommands = new Set(
+      session.actions.map((a) => (a.line.startsWith('propose ') ? commandOf(a.line) : '')),
+    );
+    const nextProposal = proposals.find((line) => !proposedCommands.has(commandOf(line))) ?? proposals.at(-1);
+    return lines.filter((line) => line === nextProposal || !proposals.includes(line));
   });
   /** The nodes that the selected one can't talk to in both directions. */
-  const lost = $derived.by(() => {
+  const unreachableNodes = $derived.by(() => {
     const n = model.nodes;
-    const cut = (from: number, to: number): boolean => cluster.cut[from * n + to] === 1;
-    return [...cluster.nodes.keys()].filter((i) => i !== selected && (cut(selected, i) || cut(i, selected)));
+    const isCut = (from: number, to: number): boolean => cluster.cut[from * n + to] === 1;
+    return [...cluster.nodes.keys()].filter(
+      (i) => i !== selected && (isCut(selected, i) || isCut(i, selected)),
+    );
   });
   const flight = $derived(selectedMessage > 0 ? cluster.flights.get(selectedMessage) : undefined);
 
@@ -94,36 +100,39 @@
     ];
   });
   /** The operation that the selected client has under way. */
-  const underWay = $derived([...cluster.operations.values()].find((o) => o.client === selected && !o.result));
+  const pendingOperation = $derived(
+    [...cluster.operations.values()].find((o) => o.client === selected && !o.result),
+  );
   /** The selected client sends requests by itself at the moment shown. */
-  const works = $derived.by(() => {
+  const hasWorkload = $derived.by(() => {
     void cluster; // it changes whenever an action is done
-    const last = session.actions.findLast((a) => a.at <= time && a.line.startsWith(`work ${me} `));
+    const last = session.actions.findLast((a) => a.at <= time && a.line.startsWith(`work ${selectedName} `));
     return last !== undefined && !last.line.endsWith(' 0');
   });
 
-  function operate(op: string): void {
+  function sendOperation(op: string): void {
     const words =
       op === 'put' || op === 'add' || op === 'append'
-        ? `${key} ${content}`
+        ? `${key} ${clientValue}`
         : op === 'write'
-          ? content
+          ? clientValue
           : op === 'get' || op === 'read'
             ? key
             : '';
-    void act(`client ${me} ${op} ${ask || '-'} ${words}`.trimEnd());
+    void act(`client ${selectedName} ${op} ${firstServer || '-'} ${words}`.trimEnd());
   }
 
-  async function links(verb: 'cut' | 'heal'): Promise<void> {
-    const lines = [`${verb} ${me} all`, `${verb} all ${me}`];
+  async function changeLinks(verb: 'cut' | 'heal'): Promise<void> {
+    const lines = [`${verb} ${selectedName} all`, `${verb} all ${selectedName}`];
     // "all" means the servers, but a link to a client may be cut as well.
-    const clients = lost.filter((i) => i >= model.servers).map(name);
-    if (verb === 'heal' && clients.length > 0) lines.push(`heal ${me} ${clients}`, `heal ${clients} ${me}`);
+    const clients = unreachableNodes.filter((i) => i >= model.servers).map(name);
+    if (verb === 'heal' && clients.length > 0)
+      lines.push(`heal ${selectedName} ${clients}`, `heal ${clients} ${selectedName}`);
     await act(lines.join('\n'));
   }
 </script>
 
-{#snippet opener()}
+{#snippet expandButton()}
   <button
     type="button"
     aria-expanded={expanded}
@@ -135,28 +144,32 @@
   </button>
 {/snippet}
 
-{#snippet power()}
+{#snippet crashOrRestartButton()}
   {#if node?.up}
-    <button type="button" class:now={usual} onclick={() => act(`crash ${me}`)}>{m.crash}</button>
+    <button type="button" class:now={suggestsCrashOrRestart} onclick={() => act(`crash ${selectedName}`)}>
+      {m.crash}
+    </button>
   {:else}
-    <button type="button" class:now={usual} onclick={() => act(`restart ${me}`)}>{m.restart}</button>
+    <button type="button" class:now={suggestsCrashOrRestart} onclick={() => act(`restart ${selectedName}`)}>
+      {m.restart}
+    </button>
   {/if}
 {/snippet}
 
-{#snippet own()}
-  {#each offered as line (line)}
+{#snippet quickButtons()}
+  {#each availableActions as line (line)}
     <button type="button" onclick={() => act(line)}>{actionButtonText(m, line)}</button>
   {/each}
 {/snippet}
 
 <div class="actions" data-panel="target">
-  {#if suggestedAction && !(expanded && usual)}
+  {#if suggestedAction && !(expanded && suggestsCrashOrRestart)}
     <button type="button" class="now" onclick={() => act(suggestedAction)}>
       {actionText(m, suggestedAction)}
     </button>
   {/if}
   {#if suggestedAction && !expanded}
-    {@render opener()}
+    {@render expandButton()}
   {:else if selectedMessage > 0}
     {#if flight}
       <b
@@ -165,88 +178,101 @@
         )}</b
       >
       <button type="button" onclick={() => act(`dropMessage ${selectedMessage}`)}>{m.drop}</button>
-      <button type="button" onclick={() => act(`delayMessage ${selectedMessage} ${delay}`)}>{m.delay}</button>
-      <button type="button" onclick={() => act(`duplicateMessage ${selectedMessage} ${delay}`)}>
+      <button type="button" onclick={() => act(`delayMessage ${selectedMessage} ${delayMs}`)}>
+        {m.delay}
+      </button>
+      <button type="button" onclick={() => act(`duplicateMessage ${selectedMessage} ${delayMs}`)}>
         {m.duplicate}
       </button>
-      <label><input type="number" min="0" max="10000" bind:value={delay}> {m.ms}</label>
+      <label><input type="number" min="0" max="10000" bind:value={delayMs}> {m.ms}</label>
     {:else}
       <span>{m.messageGone}</span>
     {/if}
   {:else if selected >= model.servers}
-    {@render own()}
-    {#if offered.length === 0}
+    {@render quickButtons()}
+    {#if availableActions.length === 0}
       {#each operations.slice(0, 2) as op (op)}
-        <button type="button" onclick={() => operate(op)}>{m.operations[op] ?? op}</button>
+        <button type="button" onclick={() => sendOperation(op)}>{m.operations[op] ?? op}</button>
       {/each}
     {/if}
     {#if operations.includes('get') || operations.includes('read')}
-      {@render opener()}
+      {@render expandButton()}
       {#if expanded}
-        {#each operations.slice(offered.length === 0 ? 2 : 0) as op (op)}
-          <button type="button" onclick={() => operate(op)}>{m.operations[op] ?? op}</button>
+        {#each operations.slice(availableActions.length === 0 ? 2 : 0) as op (op)}
+          <button type="button" onclick={() => sendOperation(op)}>{m.operations[op] ?? op}</button>
         {/each}
         <label>{m.key} <input class="short" bind:value={key}></label>
         {#if operations.includes('put')}
-          <label>{m.value} <input class="short" bind:value={content}></label>
+          <label>{m.value} <input class="short" bind:value={clientValue}></label>
         {/if}
         {#if kind === 'raft'}
           <label>
             {m.askFirst}
-            <select bind:value={ask}>
+            <select bind:value={firstServer}>
               <option value="">{m.askAsKnown}</option>
               {#each { length: model.servers } as _, i (i)}
                 <option value={name(i)}>{name(i)}</option>
               {/each}
             </select>
           </label>
-          {#if works}
-            <button type="button" onclick={() => act(`work ${me} 0`)}>{m.rest}</button>
+          {#if hasWorkload}
+            <button type="button" onclick={() => act(`work ${selectedName} 0`)}>{m.rest}</button>
           {:else}
-            <button type="button" onclick={() => act(`work ${me} ${Math.max(1, Math.floor(pause || 1))}`)}>
+            <button
+              type="button"
+              onclick={() => act(`work ${selectedName} ${Math.max(1, Math.floor(pauseMs || 1))}`)}
+            >
               {m.work}
             </button>
             <label
-              >{m.everyMs} <input class="short" type="number" min="1" max="1000000" bind:value={pause}></label
+              >{m.everyMs}
+              <input class="short" type="number" min="1" max="1000000" bind:value={pauseMs}></label
             >
           {/if}
         {/if}
       {/if}
     {/if}
-    {#if underWay}
-      <span class="hint">{m.waits(`${underWay.name} ${formatBytes(underWay.argument)}`)}</span>
+    {#if pendingOperation}
+      <span class="hint"
+        >{m.waits(`${pendingOperation.name} ${formatBytes(pendingOperation.argument)}`)}</span
+      >
     {/if}
   {:else if minimalControls}
-    {@render power()}
+    {@render crashOrRestartButton()}
   {:else}
-    {@render power()}
-    {#if lost.length < model.nodes - 1}
-      <button type="button" onclick={() => links('cut')}>{m.isolate}</button>
+    {@render crashOrRestartButton()}
+    {#if unreachableNodes.length < model.nodes - 1}
+      <button type="button" onclick={() => changeLinks('cut')}>{m.isolate}</button>
     {/if}
-    {#if lost.length > 0}
-      <button type="button" onclick={() => links('heal')}>{m.heal}</button>
+    {#if unreachableNodes.length > 0}
+      <button type="button" onclick={() => changeLinks('heal')}>{m.heal}</button>
     {/if}
-    {@render own()}
-    {@render opener()}
+    {@render quickButtons()}
+    {@render expandButton()}
     {#if expanded}
       {@const plainRaft = kind === 'raft' || (kind === 'program' && model.clients === 0)}
       {#if plainRaft && node?.up}
-        {#if kind === 'raft' && !offered.includes(`timeOut ${me}`)}
-          <button type="button" onclick={() => act(`timeOut ${me}`)}>{m.timeOut}</button>
+        {#if kind === 'raft' && !availableActions.includes(`timeOut ${selectedName}`)}
+          <button type="button" onclick={() => act(`timeOut ${selectedName}`)}>{m.timeOut}</button>
         {/if}
         <span class="group">
-          <button type="button" onclick={() => act(`propose ${me} ${times || 1} ${value || 'x'}`)}>
+          <button
+            type="button"
+            onclick={() => act(`propose ${selectedName} ${commandCount || 1} ${command || 'x'}`)}
+          >
             {m.propose}
           </button>
-          <label><span class="sr">{m.value}</span><input class="short" bind:value maxlength="40"></label>
+          <label
+            ><span class="sr">{m.value}</span><input class="short" bind:value={command} maxlength="40"></label
+          >
           <label>
-            × <input class="short" type="number" min="1" max="1000" bind:value={times}>
+            × <input class="short" type="number" min="1" max="1000" bind:value={commandCount}>
             <span class="sr">{m.times}</span>
           </label>
         </span>
       {/if}
-      <button type="button" onclick={() => act(`cut ${me} all`)}>{m.muffle}</button>
-      <button type="button" onclick={() => act(`cut all ${me}`)}>{m.deafen}</button>
+      <button type="button" onclick={() => act(`cut ${selectedName} all`)}>{m.muffle}</button>
+      <button type="button" onclick={() => act(`cut all ${selectedName}`)}>{m.deafen}</button>
       {#if node?.up}
         <select
           aria-label={m.crashAfter}
@@ -254,7 +280,7 @@
           onchange={(e) => {
             const point = e.currentTarget.value;
             e.currentTarget.value = '';
-            void act(`crash ${me} ${point}`);
+            void act(`crash ${selectedName} ${point}`);
           }}
         >
           <option value="" disabled>{m.crashAfter}</option>

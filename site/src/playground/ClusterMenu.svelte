@@ -25,18 +25,18 @@
 
   let from = $state(0);
   let to = $state(1);
-  let side = $state<boolean[]>([]);
+  let inFirstGroup = $state<boolean[]>([]);
 
   const model = $derived(session.model);
   const kind = $derived(session.initialScript.kind);
   const name = (i: number): string => nodeName(model, i);
   const nodes = $derived(Array.from({ length: model.nodes }, (_, i) => i));
-  const done = $derived.by(() => {
+  const userActions = $derived.by(() => {
     void version;
     return session.userActions;
   });
 
-  const FIGURE3 = [
+  const SAFETY_PROPERTIES = [
     'Election Safety',
     'Leader Append-Only',
     'Log Matching',
@@ -44,20 +44,20 @@
     'State Machine Safety',
     'Vote Once',
   ];
-  const properties = $derived([...FIGURE3, ...(model.clients > 0 ? ['Fresh Reads'] : [])]);
-  const broken = $derived.by(() => {
+  const properties = $derived([...SAFETY_PROPERTIES, ...(model.clients > 0 ? ['Fresh Reads'] : [])]);
+  const violationTimes = $derived.by(() => {
     void version;
-    const when = new Map<string, number>();
+    const times = new Map<string, number>();
     for (const k of model.marks) {
       const r = k.kind === 'broken' ? model.record(k.at) : undefined;
-      if (r?.kind === Kind.Violation && !when.has(r.name)) when.set(r.name, r.t);
+      if (r?.kind === Kind.Violation && !times.has(r.name)) times.set(r.name, r.t);
     }
-    return when;
+    return times;
   });
   /** What is closed costs nothing. */
   let open = $state(false);
   /** So many of the last actions are listed. */
-  const HISTORY = 30;
+  const MAX_LISTED_ACTIONS = 30;
 </script>
 
 <details class="menu" bind:open>
@@ -77,11 +77,12 @@
           <legend>{m.split}</legend>
           <span>{m.splitHelp}</span>
           {#each nodes as i (i)}
-            <label><input type="checkbox" bind:checked={side[i]}> {name(i)}</label>
+            <label><input type="checkbox" bind:checked={inFirstGroup[i]}> {name(i)}</label>
           {/each}
           <button
             type="button"
-            onclick={() => partition([nodes.filter((i) => side[i]), nodes.filter((i) => !side[i])])}
+            onclick={() =>
+              partition([nodes.filter((i) => inFirstGroup[i]), nodes.filter((i) => !inFirstGroup[i])])}
           >
             {m.split}
           </button>
@@ -113,26 +114,26 @@
         </fieldset>
       </details>
       {#if kind === 'raft'}
-        <details open={broken.size > 0}>
-          <summary>{m.properties}{broken.size > 0 ? ` ✸ ${broken.size}` : ' ✓'}</summary>
+        <details open={violationTimes.size > 0}>
+          <summary>{m.properties}{violationTimes.size > 0 ? ` ✸ ${violationTimes.size}` : ' ✓'}</summary>
           <ul>
             {#each properties as p (p)}
-              {@const when = broken.get(p)}
-              <li class:bad={when !== undefined}>
-                {when === undefined ? '✓' : '✸'} {pm.properties[p] ?? p}:
-                {when === undefined ? m.holds : m.broke(formatMilliseconds(when))}
+              {@const violationTime = violationTimes.get(p)}
+              <li class:bad={violationTime !== undefined}>
+                {violationTime === undefined ? '✓' : '✸'} {pm.properties[p] ?? p}:
+                {violationTime === undefined ? m.holds : m.broke(formatMilliseconds(violationTime))}
               </li>
             {/each}
           </ul>
         </details>
       {/if}
       <details>
-        <summary>{m.history}{done.length > 0 ? ` (${done.length})` : ''}</summary>
-        {#if done.length === 0}
+        <summary>{m.history}{userActions.length > 0 ? ` (${userActions.length})` : ''}</summary>
+        {#if userActions.length === 0}
           <p>{m.nothingDone}</p>
         {:else}
           <ol class="history">
-            {#each done.slice(-HISTORY) as a, i (i)}
+            {#each userActions.slice(-MAX_LISTED_ACTIONS) as a, i (i)}
               <li>
                 <button type="button" onclick={() => onseek(a.at)}>{formatMilliseconds(a.at)} {m.ms}</button>
                 {actionText(m, a.line)}

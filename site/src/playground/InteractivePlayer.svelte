@@ -95,37 +95,37 @@
   let at = $state(startTime === undefined ? session.model.count : session.model.countAt(startTime));
   let atLatest = $state(true);
 
-  let said = $state('');
+  let statusText = $state('');
   let refused = $state(false);
   /** The rarer actions are shown, too. */
-  let rarer = $state(false);
+  let menuExpanded = $state(false);
   let version = $state(0);
 
   onMount(() => session.subscribe(() => version++));
 
   const name = (i: number): string => nodeName(model, i);
-  const rewritten = $derived.by(() => {
+  const rewriteCount = $derived.by(() => {
     void version;
     return model.rewriteCount;
   });
   /** While an action forks the history, the player can be past the last record. */
-  const known = $derived.by(() => {
+  const clampedAt = $derived.by(() => {
     void version;
     return Math.min(at, model.count);
   });
-  const frame = $derived.by(() => {
-    void rewritten;
-    return model.stateAfter(known);
+  const clusterState = $derived.by(() => {
+    void rewriteCount;
+    return model.stateAfter(clampedAt);
   });
   const settings = $derived.by(() => {
     void version;
     return session.settings(time);
   });
-  const undoable = $derived.by(() => {
+  const canUndo = $derived.by(() => {
     void version;
     return session.canUndo;
   });
-  const redoable = $derived.by(() => {
+  const canRedo = $derived.by(() => {
     void version;
     return session.canRedo;
   });
@@ -133,13 +133,13 @@
   $effect(() => onplayhead?.(at, time));
 
   // The next action opens at the server or client that it is about, and closes there.
-  const target = $derived(targetNodeOf(suggestedAction, frame, model));
-  const line = $derived(resolveRoles(suggestedAction, frame, model));
-  let invited = -1;
+  const target = $derived(targetNodeOf(suggestedAction, clusterState, model));
+  const resolvedSuggestion = $derived(resolveRoles(suggestedAction, clusterState, model));
+  let previousTarget = -1;
   $effect(() => {
     if (target >= 0) selectedMessage = 0;
-    if (target >= 0 || untrack(() => selected) === invited) selected = target;
-    invited = target;
+    if (target >= 0 || untrack(() => selected) === previousTarget) selected = target;
+    previousTarget = target;
   });
   // A click on that node doesn't take the offer away.
   $effect(() => {
@@ -159,22 +159,22 @@
   }
 
   /** The last input came from a finger or a mouse. */
-  let pointed = false;
+  let usedPointer = false;
   /** The action under way: pressed twice, it is done once. */
-  let underWay = '';
+  let pendingAction = '';
   /** Does an action at the moment shown. What the cluster has run ahead is forgotten. */
   async function act(line: string): Promise<void> {
-    if (locked || line === underWay) return;
-    underWay = line;
+    if (locked || line === pendingAction) return;
+    pendingAction = line;
     try {
       await session.act(line, time < model.end ? time : Infinity);
       time = session.actions.at(-1)?.at ?? time;
       at = model.countAt(time);
-      said = m.done(actionText(m, line.includes('\n') ? line : (session.actions.at(-1)?.line ?? line)));
+      statusText = m.done(actionText(m, line.includes('\n') ? line : (session.actions.at(-1)?.line ?? line)));
       refused = false;
       player?.resumeIfIdle();
       // The actions would hide what follows. They stay for the keyboard, and with their forms open.
-      if (pointed && !rarer) {
+      if (usedPointer && !menuExpanded) {
         selected = -1;
         selectedMessage = 0;
       }
@@ -182,41 +182,41 @@
       onplayhead?.(at, time); // an action need not change the moment shown
     } catch (e) {
       if (!(e instanceof ActionError)) throw e;
-      said = e.isUnresolvedName ? m.nobody : m.actionFailed(e.message);
+      statusText = e.isUnresolvedName ? m.nobody : m.actionFailed(e.message);
       refused = true;
     } finally {
-      underWay = '';
+      pendingAction = '';
     }
     player?.refresh();
     await tick();
-    if (!pointed && root) focus.recover(root);
+    if (!usedPointer && root) focus.recover(root);
   }
 
   export async function undo(): Promise<void> {
-    showMoment(await session.undo(), m.undone);
+    seekToAction(await session.undo(), m.undone);
   }
 
   async function redo(): Promise<void> {
-    showMoment(await session.redo(), m.redone);
+    seekToAction(await session.redo(), m.redone);
   }
 
   /** Shows the moment at which an action was undone or done again. */
-  function showMoment(action: TimedAction | undefined, say: (line: string) => string): void {
+  function seekToAction(action: TimedAction | undefined, formatStatus: (line: string) => string): void {
     if (!action) return;
     time = Math.min(action.at, model.end);
     at = model.countAt(time);
     player?.refresh();
-    said = say(actionText(m, action.line));
+    statusText = formatStatus(actionText(m, action.line));
     refused = false;
   }
 
-  function divide(groups: [number[], number[]]): void {
+  function partition(groups: [number[], number[]]): void {
     const text = groups.map((g) => g.map(name).join(',')).filter((g) => g !== '');
     if (text.length === 2) void act(`partition ${text.join('/')}`);
   }
 
-  function keys(e: KeyboardEvent): void {
-    pointed = false;
+  function onKeyDown(e: KeyboardEvent): void {
+    usedPointer = false;
     focus.onKey(e, root!);
     const key = e.key.toLowerCase();
     const typing = (e.target as HTMLElement).closest('input:not([type=range], [type=checkbox]), select');
@@ -230,20 +230,20 @@
   <ActionMenu
     {m}
     {session}
-    state={frame}
+    state={clusterState}
     {settings}
     {time}
     {selected}
     {selectedMessage}
-    suggestedAction={selected === target && selectedMessage === 0 ? line : ''}
+    suggestedAction={selected === target && selectedMessage === 0 ? resolvedSuggestion : ''}
     {quickActions}
     {minimalControls}
-    bind:expanded={rarer}
+    bind:expanded={menuExpanded}
     {act}
   />
 {/snippet}
 
-{#snippet own()}
+{#snippet lockedTools()}
   <div class="tools">{@render leadingTools?.()}</div>
 {/snippet}
 
@@ -252,12 +252,12 @@
     {@render leadingTools?.()}
     {#if showUndo}
       <!-- Not disabled: that would take the focus away from the button. -->
-      <button type="button" aria-disabled={!undoable} onclick={undo} title="{m.undo} (Ctrl+Z)">
+      <button type="button" aria-disabled={!canUndo} onclick={undo} title="{m.undo} (Ctrl+Z)">
         ↶ <span>{m.undo}</span>
       </button>
       <button
         type="button"
-        aria-disabled={!redoable}
+        aria-disabled={!canRedo}
         onclick={redo}
         title="{m.redo} (Ctrl+Y)"
         aria-label={m.redo}
@@ -266,9 +266,11 @@
       </button>
     {/if}
     {#if suggestedAction && target < 0}
-      <button type="button" class="now" onclick={() => act(line)}>{actionText(m, line)}</button>
+      <button type="button" class="now" onclick={() => act(resolvedSuggestion)}>
+        {actionText(m, resolvedSuggestion)}
+      </button>
     {/if}
-    {#if frame.cut.includes(1)}
+    {#if clusterState.cut.includes(1)}
       <button type="button" onclick={() => act('healAll')}>{m.healAll}</button>
     {/if}
     <ClusterMenu
@@ -278,7 +280,7 @@
       {settings}
       {version}
       {act}
-      partition={divide}
+      {partition}
       {menuItems}
       onseek={(t) => {
         playing = false;
@@ -288,12 +290,12 @@
     {#if !atLatest && startTime === undefined}
       <p class="fork">{m.forks}</p>
     {/if}
-    <p class="said" class:refused role="status">{said}</p>
+    <p class="said" class:refused role="status">{statusText}</p>
   </div>
 {/snippet}
 
 <!-- svelte-ignore a11y_no_static_element_interactions -->
-<div class="bench" bind:this={root} onkeydown={keys} onpointerdown={() => (pointed = true)}>
+<div class="bench" bind:this={root} onkeydown={onKeyDown} onpointerdown={() => (usedPointer = true)}>
   <Player
     bind:this={player}
     {model}
@@ -315,13 +317,13 @@
     bind:selectedMessage
     ondrag={(a, b) => {
       if (minimalControls) return;
-      const cut = frame.cut[a * model.nodes + b] === 1;
+      const cut = clusterState.cut[a * model.nodes + b] === 1;
       void act(`${cut ? 'heal' : 'cut'} ${name(a)} ${name(b)}`);
     }}
-    onpartition={minimalControls ? undefined : divide}
+    onpartition={minimalControls ? undefined : partition}
     actions={locked ? undefined : actions}
     {customCaption}
-    tools={minimalControls ? undefined : locked ? own : tools}
+    tools={minimalControls ? undefined : locked ? lockedTools : tools}
   />
 </div>
 

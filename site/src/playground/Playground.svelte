@@ -23,18 +23,18 @@
   let { lang, scenarios }: Props = $props();
   const m = $derived(playgroundMessages(lang));
   /** ns before its first action at which a scenario is shown. */
-  const LEAD = 3e8;
+  const LEAD_IN_NS = 3e8;
   /** A saved run ends at most this many ns after its last action. Replaying hours of heartbeats is slow. */
-  const LONGEST_IDLE = 60e9;
+  const MAX_IDLE_NS = 60e9;
 
   let session = $state.raw<LiveSession | null>(null);
   let notice = $state('');
-  let short = $state('');
+  let shortUrl = $state('');
   let servers = $state(5);
   let clients = $state(1);
   let seed = $state(1);
-  let failure = $state('');
-  let runs = $state(true);
+  let errorText = $state('');
+  let playing = $state(true);
   /** Where the player begins, ns; the present if undefined. */
   let startTime = $state<number | undefined>(undefined);
   let scenario = $state(-1);
@@ -58,24 +58,24 @@
       clients = created.initialScript.clients;
       seed = Number(created.initialScript.seed);
       untouched = false;
-      failure = '';
+      errorText = '';
       return true;
     } catch (e) {
-      failure = e instanceof NoWasmError ? m.noWasm : m.failed(e instanceof Error ? e.message : String(e));
+      errorText = e instanceof NoWasmError ? m.noWasm : m.failed(e instanceof Error ? e.message : String(e));
       return false;
     }
   }
 
   /** Removes a link from the address once the run differs from it. A reload would go back to that link. */
   function dropLink(): void {
-    notice = short = '';
+    notice = shortUrl = '';
     if (location.hash) history.replaceState(null, '', location.pathname);
   }
 
   /** Opens a scenario, or the first cluster for -1. */
-  async function choose(i: number): Promise<void> {
+  async function openPreset(i: number): Promise<void> {
     dropLink();
-    runs = true;
+    playing = true;
     scenario = i;
 
     const chosen = scenarios[i];
@@ -83,14 +83,14 @@
       await runActions(asActionTarget(created), chosen?.actions ?? []);
       created.freezeActions();
       // A scenario has happened already. It is shown from just before its first action.
-      return chosen && Math.max(0, (created.actions[0]?.at ?? 0) - LEAD);
+      return chosen && Math.max(0, (created.actions[0]?.at ?? 0) - LEAD_IN_NS);
     });
     untouched = !chosen;
   }
 
   async function openEmpty(): Promise<void> {
     dropLink();
-    runs = true;
+    playing = true;
     scenario = -1;
     await open(emptyClusterScript(servers, clients, Math.max(0, Math.floor(seed || 0))));
   }
@@ -98,13 +98,13 @@
   function save(): boolean {
     if (!session) return false;
 
-    const given = session.actions.length - session.userActions.length;
-    const until = Math.min(time, (session.actions.at(-1)?.at ?? 0) + LONGEST_IDLE);
+    const frozenCount = session.actions.length - session.userActions.length;
+    const until = Math.min(time, (session.actions.at(-1)?.at ?? 0) + MAX_IDLE_NS);
     return saveRun({
       script: session.scriptUntil(until),
-      given,
+      given: frozenCount,
       time: until,
-      playing: runs,
+      playing,
       scenario,
       untouched,
     });
@@ -115,14 +115,14 @@
     const saved = loadRun();
     if (!saved) return false;
 
-    runs = saved.playing;
+    playing = saved.playing;
     scenario = saved.scenario;
     const opened = await open(saved.script, async (created) => {
       created.freezeActions(saved.given);
       return Math.ceil(saved.time) < created.model.end ? saved.time : undefined;
     });
     untouched = saved.untouched;
-    failure = ''; // the first cluster replaces a run that doesn't open
+    errorText = ''; // the first cluster replaces a run that doesn't open
     return opened;
   }
 
@@ -145,20 +145,20 @@
     const shared = { engine: ENGINE_VERSION, ...(await session.hashAndScript()) };
     // The address bar has the link that carries the run and never ends.
     history.replaceState(null, '', `#${await encodeLink(shared)}`);
-    const kept = await uploadRun(SCRIPT_TYPE, serializeRun(shared));
+    const shortLink = await uploadRun(SCRIPT_TYPE, serializeRun(shared));
     let copied = true;
     try {
-      await navigator.clipboard.writeText(kept?.link ?? location.href);
+      await navigator.clipboard.writeText(shortLink?.link ?? location.href);
     } catch {
       copied = false; // the browser does not give pages the clipboard
     }
-    short = kept?.link ?? '';
-    if (kept) notice = m.sharedShort(copied, kept.until);
+    shortUrl = shortLink?.link ?? '';
+    if (shortLink) notice = m.sharedShort(copied, shortLink.until);
     else notice = copied ? m.shared : m.sharedBar;
   }
 
   /** Opens the run of the address, if it has one. */
-  async function fromLink(): Promise<boolean> {
+  async function openFromUrl(): Promise<boolean> {
     try {
       const fragment = location.hash.slice(1);
       const id = shortId(fragment);
@@ -167,8 +167,8 @@
           ? await decodeLink(fragment)
           : parseRun(new TextDecoder().decode((await fetchRun(id)).bytes));
       if (!shared) return false;
-      runs = false;
-      short = '';
+      playing = false;
+      shortUrl = '';
       scenario = -1;
       if (!(await open(shared.script))) throw new LinkError('broken');
       const { hash } = await session!.hashAndScript();
@@ -180,7 +180,7 @@
       return true;
     } catch (e) {
       if (!(e instanceof LinkError)) throw e;
-      await choose(-1);
+      await openPreset(-1);
       notice = { newer: m.newerLink, gone: m.goneLink, offline: m.offlineLink, broken: m.brokenLink }[e.code];
       return true;
     }
@@ -188,10 +188,10 @@
 
   onMount(() => {
     void (async () => {
-      const opened = (await fromLink()) || (await resume());
-      if (!opened) await choose(-1);
+      const opened = (await openFromUrl()) || (await resume());
+      if (!opened) await openPreset(-1);
     })();
-    const onhash = () => void fromLink();
+    const onhash = () => void openFromUrl();
     addEventListener('hashchange', onhash);
     return () => {
       removeEventListener('hashchange', onhash);
@@ -232,7 +232,7 @@
     <select
       aria-label={m.scenario}
       value={scenario}
-      onchange={(e) => void choose(Number(e.currentTarget.value))}
+      onchange={(e) => void openPreset(Number(e.currentTarget.value))}
     >
       <option value={-1}>{m.free}</option>
       {#each scenarios as s, i (s.title)}
@@ -246,20 +246,20 @@
 <div class="playground">
   {#if notice}
     <p class="notice" role="status">
-      {notice}{#if short}
-        {' '}<a class="short" href={short}>{short}</a>
+      {notice}{#if shortUrl}
+        {' '}<a class="short" href={shortUrl}>{shortUrl}</a>
       {/if}
-      <button type="button" aria-label={m.close} onclick={() => (notice = short = '')}>✕</button>
+      <button type="button" aria-label={m.close} onclick={() => (notice = shortUrl = '')}>✕</button>
     </p>
   {/if}
-  {#if failure}
-    <p class="notice" role="alert">{failure}</p>
+  {#if errorText}
+    <p class="notice" role="alert">{errorText}</p>
   {:else if session}
     {#key session}
       <InteractivePlayer
         {session}
         {lang}
-        bind:playing={runs}
+        bind:playing
         {startTime}
         {leadingTools}
         {menuItems}

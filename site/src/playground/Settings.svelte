@@ -29,23 +29,23 @@
     policy: ['waitForBoth'],
     variant: ['mapreduce'],
   };
-  const word = (name: string, i = 0): string => settings.get(name)?.[i] ?? DEFAULTS[name]![i]!;
-  const num = (name: string, i = 0): number => Number(word(name, i));
+  const textOf = (name: string, i = 0): string => settings.get(name)?.[i] ?? DEFAULTS[name]![i]!;
+  const numberOf = (name: string, i = 0): number => Number(textOf(name, i));
 
-  const RANGES: { name: string; most: number; step: number; raft: boolean }[] = [
-    { name: 'electionMs', most: 2000, step: 5, raft: true },
-    { name: 'latencyMs', most: 500, step: 1, raft: false },
+  const RANGES: { name: string; max: number; step: number; raftOnly: boolean }[] = [
+    { name: 'electionMs', max: 2000, step: 5, raftOnly: true },
+    { name: 'latencyMs', max: 500, step: 1, raftOnly: false },
   ];
   const SWITCHES = ['preVote', 'checkQuorum', 'persistence', 'commitRule', 'randomTimeouts'];
 
   /** Sets one end of a range; the other end follows. */
-  function range(name: string, i: number, v: number): void {
-    const ends = [num(name, 0), num(name, 1)];
+  function setRangeEnd(name: string, i: number, v: number): void {
+    const ends = [numberOf(name, 0), numberOf(name, 1)];
     ends[i] = v;
     if (i === 0) ends[1] = Math.max(v, ends[1]!);
     else ends[0] = Math.min(v, ends[0]!);
     // Heartbeats must come within the least election timeout.
-    if (name === 'electionMs') ends[0] = Math.max(ends[0]!, num('heartbeatMs') + 1);
+    if (name === 'electionMs') ends[0] = Math.max(ends[0]!, numberOf('heartbeatMs') + 1);
     ends[1] = Math.max(ends[0]!, ends[1]!);
     onset(`set ${name} ${ends[0]} ${ends[1]}`);
   }
@@ -53,7 +53,7 @@
 
 <div class="settings">
   {#each RANGES as r (r.name)}
-    {#if kind === 'raft' || !r.raft}
+    {#if kind === 'raft' || !r.raftOnly}
       <div class="setting">
         <span>{m.set[r.name]}</span>
         {#each [m.least, m.most] as end, i (i)}
@@ -62,14 +62,14 @@
             <input
               type="range"
               min={r.name === 'electionMs' ? 10 : 0}
-              max={r.most}
+              max={r.max}
               step={r.step}
-              value={num(r.name, i)}
+              value={numberOf(r.name, i)}
               aria-label="{m.set[r.name]}, {end}"
-              aria-valuetext="{num(r.name, i)} {m.ms}"
-              onchange={(e) => range(r.name, i, Number(e.currentTarget.value))}
+              aria-valuetext="{numberOf(r.name, i)} {m.ms}"
+              onchange={(e) => setRangeEnd(r.name, i, Number(e.currentTarget.value))}
             >
-            <output>{num(r.name, i)} {m.ms}</output>
+            <output>{numberOf(r.name, i)} {m.ms}</output>
           </label>
         {/each}
       </div>
@@ -81,12 +81,12 @@
       <input
         type="range"
         min="1"
-        max={Math.min(5000, Math.max(2, num('electionMs') - 1))}
-        value={num('heartbeatMs')}
-        aria-valuetext="{num('heartbeatMs')} {m.ms}"
+        max={Math.min(5000, Math.max(2, numberOf('electionMs') - 1))}
+        value={numberOf('heartbeatMs')}
+        aria-valuetext="{numberOf('heartbeatMs')} {m.ms}"
         onchange={(e) => onset(`set heartbeatMs ${e.currentTarget.value}`)}
       >
-      <output>{num('heartbeatMs')} {m.ms}</output>
+      <output>{numberOf('heartbeatMs')} {m.ms}</output>
     </label>
   {/if}
   <label class="setting">
@@ -96,11 +96,11 @@
       min="0"
       max="0.9"
       step="0.05"
-      value={num('loss')}
-      aria-valuetext="{Math.round(num('loss') * 100)} %"
+      value={numberOf('loss')}
+      aria-valuetext="{Math.round(numberOf('loss') * 100)} %"
       onchange={(e) => onset(`set loss ${e.currentTarget.value}`)}
     >
-    <output>{Math.round(num('loss') * 100)} %</output>
+    <output>{Math.round(numberOf('loss') * 100)} %</output>
   </label>
   {#if kind === 'raft'}
     <label class="setting">
@@ -109,7 +109,7 @@
         type="number"
         min="0"
         max="1000"
-        value={num('maxPending')}
+        value={numberOf('maxPending')}
         onchange={(e) => onset(`set maxPending ${Number(e.currentTarget.value) || 0}`)}
       >
     </label>
@@ -117,7 +117,7 @@
       <label class="setting">
         <span>{m.set['members']}</span>
         <!-- The arrows of a number field would start a change to 4 members on the way from 3 to 5. -->
-        <select value={num('members')} onchange={(e) => onset(`set members ${e.currentTarget.value}`)}>
+        <select value={numberOf('members')} onchange={(e) => onset(`set members ${e.currentTarget.value}`)}>
           {#each { length: servers } as _, i (i)}
             <option value={i + 1}>{i + 1}</option>
           {/each}
@@ -127,7 +127,7 @@
     {#if clients > 0}
       <label class="setting">
         <span>{m.set['reads']}</span>
-        <select value={word('reads')} onchange={(e) => onset(`set reads ${e.currentTarget.value}`)}>
+        <select value={textOf('reads')} onchange={(e) => onset(`set reads ${e.currentTarget.value}`)}>
           {#each ['log', 'index', 'leader', 'any'] as c (c)}
             <option value={c}>{m.choices[c]}</option>
           {/each}
@@ -139,7 +139,7 @@
         <label>
           <input
             type="checkbox"
-            checked={word(name) === 'true'}
+            checked={textOf(name) === 'true'}
             onchange={(e) => onset(`set ${name} ${e.currentTarget.checked}`)}
           >
           {m.set[name]}
@@ -149,7 +149,7 @@
   {:else if kind === 'lock'}
     <label class="setting">
       <span>{m.set['policy']}</span>
-      <select value={word('policy')} onchange={(e) => onset(`set policy ${e.currentTarget.value}`)}>
+      <select value={textOf('policy')} onchange={(e) => onset(`set policy ${e.currentTarget.value}`)}>
         {#each ['waitForBoth', 'goOnAlone'] as c (c)}
           <option value={c}>{m.choices[c]}</option>
         {/each}

@@ -5,7 +5,7 @@ const CONTROLS = '[data-panel=target] :is(button, input, select)';
 
 export class MenuFocus {
   /** The focus came into the menu from its server or message, so it returns there. */
-  private entered = false;
+  private enteredFromOwner = false;
 
   /** Handles a key that was pressed in `root`. Tab leads into the menu, and Escape out of it. */
   onKey(e: KeyboardEvent, root: Element): void {
@@ -14,16 +14,16 @@ export class MenuFocus {
     if (!owner || !controls[0]) return;
     const at = controls.indexOf(e.target as HTMLElement);
     const tab = e.key === 'Tab';
-    const tabsOut = tab && this.entered && at === (e.shiftKey ? 0 : controls.length - 1);
+    const tabsOut = tab && this.enteredFromOwner && at === (e.shiftKey ? 0 : controls.length - 1);
     if (at < 0) {
-      this.entered = tab && !e.shiftKey && e.target === owner;
-      if (!this.entered) return;
+      this.enteredFromOwner = tab && !e.shiftKey && e.target === owner;
+      if (!this.enteredFromOwner) return;
       e.preventDefault();
       controls[0].focus();
     } else if (e.key === 'Escape' || tabsOut) {
       // Tab then moves on from the owner, to the next server.
       if (tab && e.shiftKey) e.preventDefault();
-      this.entered = false;
+      this.enteredFromOwner = false;
       owner.focus();
     }
   }

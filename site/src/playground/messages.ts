@@ -272,7 +272,7 @@ export function playgroundMessages(lang: Lang): PlaygroundMessages {
 /** An action's line in the reader's language. */
 export function actionText(m: PlaygroundMessages, line: string): string {
   if (line.startsWith('c.')) return m.phrases.test(line);
-  const text = words(m, line);
+  const text = describeAction(m, line);
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
@@ -283,8 +283,8 @@ export function actionButtonText(m: PlaygroundMessages, line: string): string {
   if (verb === 'propose')
     return `${m.propose} ${rest.slice(1).join(' ')}${rest[0] === '1' ? '' : ` ×${rest[0]}`}`;
   if (verb === 'client') {
-    const [op, server = '-', ...words] = rest;
-    const text = [op, ...words].join(' ');
+    const [op, server = '-', ...args] = rest;
+    const text = [op, ...args].join(' ');
     return server === '-' ? text : `${text} → ${m.roles[server.replace(/\d+$/, '')] ?? server}`;
   }
   return actionText(m, line);
@@ -298,12 +298,12 @@ export function actionTextWithRoles(m: PlaygroundMessages, line: string): string
   );
 }
 
-function words(m: PlaygroundMessages, line: string): string {
-  const [, both, node] = /^(cut|heal) (\S+) all\n/.exec(line) ?? [];
-  if (both) return `${both === 'cut' ? m.isolate : m.healOne} ${node}`;
+function describeAction(m: PlaygroundMessages, line: string): string {
+  const [, linkVerb, node] = /^(cut|heal) (\S+) all\n/.exec(line) ?? [];
+  if (linkVerb) return `${linkVerb === 'cut' ? m.isolate : m.healOne} ${node}`;
   const [verb = '', ...rest] = line.split(' ');
   const [subject = ''] = rest;
-  const word = (w: string): string => m.words[w] ?? w;
+  const translate = (w: string): string => m.words[w] ?? w;
   switch (verb) {
     case 'timeOut':
       return m.phrases.timeOut(subject);
@@ -315,7 +315,7 @@ function words(m: PlaygroundMessages, line: string): string {
       return m.phrases.set(settingText(m, line));
     case 'cut':
     case 'heal':
-      return `${m.verbs[verb]} ${word(rest[0] ?? '')} → ${word(rest[1] ?? '')}`;
+      return `${m.verbs[verb]} ${translate(rest[0] ?? '')} → ${translate(rest[1] ?? '')}`;
     case 'partition':
       // Roles have no names yet.
       if (/leader|rest/.test(line)) return m.divideNetwork;
@@ -330,6 +330,6 @@ function words(m: PlaygroundMessages, line: string): string {
     case 'propose':
       return m.phrases.propose(subject, `${rest.slice(2).join(' ')}${rest[1] === '1' ? '' : ` ×${rest[1]}`}`);
     default:
-      return [m.verbs[verb] ?? verb, ...rest.filter((w) => w !== '-').map(word)].join(' ');
+      return [m.verbs[verb] ?? verb, ...rest.filter((w) => w !== '-').map(translate)].join(' ');
   }
 }

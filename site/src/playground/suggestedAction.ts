@@ -28,8 +28,8 @@ export function resolveNode(name: string, state: ClusterState, model: Model): nu
   const n = Number(number || 1) - 1;
   const all = state.nodes.slice(0, servers);
   const leaders = leadersOf(state, servers);
-  const up = (wanted: boolean): number[] =>
-    all.flatMap((s, i) => (s.up === wanted && i !== leaders[0] ? [i] : []));
+  const nonLeaders = (up: boolean): number[] =>
+    all.flatMap((s, i) => (s.up === up && i !== leaders[0] ? [i] : []));
   switch (kind) {
     case 'S':
     case 'C':
@@ -39,9 +39,9 @@ export function resolveNode(name: string, state: ClusterState, model: Model): nu
     case 'oldLeader':
       return leaders.length > 1 ? leaders.at(-1)! : -1;
     case 'follower':
-      return up(true)[n] ?? -1;
+      return nonLeaders(true)[n] ?? -1;
     case 'down':
-      return up(false)[n] ?? -1;
+      return nonLeaders(false)[n] ?? -1;
     default:
       return -1;
   }
@@ -58,20 +58,21 @@ export function countCompletedActions(
     const wanted = solution[n]?.line;
     if (wanted === undefined) break;
     const before = model.stateAfter(model.countAt(at - 1));
-    if (alike(wanted.split(' '), line.split(' '), before, model)) n++;
+    if (isEquivalentAction(wanted.split(' '), line.split(' '), before, model)) n++;
   }
   return n;
 }
 
 /** Whether two actions do the same to the same nodes; what they propose or write doesn't matter. */
-function alike(wanted: string[], done: string[], state: ClusterState, model: Model): boolean {
-  const same = (i: number): boolean => wanted[i] === done[i];
-  if (!same(0)) return false;
+function isEquivalentAction(wanted: string[], done: string[], state: ClusterState, model: Model): boolean {
+  const sameWord = (i: number): boolean => wanted[i] === done[i];
+  if (!sameWord(0)) return false;
   if (wanted[0] === 'partition') return true;
-  if (wanted[0] === 'set') return same(1);
-  if (wanted[0] === 'client') return same(1) && same(2);
+  if (wanted[0] === 'set') return sameWord(1);
+  if (wanted[0] === 'client') return sameWord(1) && sameWord(2);
   return wanted.slice(1, 3).every((name, i) => {
-    if (!/^(leader|oldLeader|follower\d+|down\d+)$/.test(name)) return !/^[SC]\d/.test(name) || same(i + 1);
+    if (!/^(leader|oldLeader|follower\d+|down\d+)$/.test(name))
+      return !/^[SC]\d/.test(name) || sameWord(i + 1);
     const node = resolveNode(done[i + 1] ?? '', state, model);
     // One follower is as good as another.
     const up = state.nodes[node]?.up;
