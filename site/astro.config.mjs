@@ -1,11 +1,12 @@
+// The build configuration of the website: static Astro pages with the Starlight theme and Svelte components.
 import starlight from '@astrojs/starlight';
 import svelte from '@astrojs/svelte';
 import { defineConfig } from 'astro/config';
 import headers from './scripts/headers.mjs';
 import offline from './scripts/offline.mjs';
 
-// Any static host will do, also one that serves the site from a sub-folder:
-// SITE_BASE=/raftlab/ npm run build
+// The website works on any static host. To serve it from a subfolder, set SITE_BASE:
+//   SITE_BASE=/raftlab/ npm run build
 const base = (process.env.SITE_BASE ?? '/').replace(/\/?$/, '/');
 
 // Many apps show a link's preview image only if its address is absolute, and only the publisher knows
@@ -42,16 +43,17 @@ export default defineConfig({
           attrs: { property, content },
         })),
         {
-          // It fetches the whole site, so it waits until the page has settled.
+          // Register the service worker 10 seconds after the page loads, because it downloads the whole website and
+          // would compete with the page's own downloads.
           tag: 'script',
           content: `if ('serviceWorker' in navigator && isSecureContext) addEventListener('load', () => setTimeout(() => navigator.serviceWorker.register('${base}sw.js').catch(() => {}), 10000));`,
         },
       ],
       credits: false,
-      // A line that scrolls sideways is out of a keyboard's reach.
+      // Wrap long lines in code blocks, because keyboard users cannot scroll the blocks sideways.
       expressiveCode: { defaultProps: { wrap: true } },
       pagination: true,
-      disable404Route: true, // src/pages/404.astro has links
+      disable404Route: true, // src/pages/404.astro replaces Starlight's page
     }),
     svelte(),
     offline(base),

@@ -1,7 +1,7 @@
-// Builds the player for reports: one HTML page without a single reference to
-// another file, into which the CLI writes a trace. It is committed, so that
-// building `grade` needs Go only; its first line carries the hash of the
-// sources, and `--check` says whether it is fresh.
+// Builds grader/report/player/player.html, the template of the HTML replay. It is a single self-contained page, into
+// which `grade` writes a trace. The file is committed, so that building `grade` needs only Go.
+//
+// The file starts with a hash of its sources. With `--check`, this script only verifies that the hash is current.
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -9,12 +9,12 @@ import { fileURLToPath } from 'node:url';
 const site = fileURLToPath(new URL('..', import.meta.url));
 const out = `${site}../grader/report/player/player.html`;
 
-/** SHA-256 over the names and contents of the player's sources. */
+/** Returns the SHA-256 of the names and contents of the player's source files. */
 export function sourceHash() {
   const sum = createHash('sha256');
   const folder = `${site}src/`;
   const names = ['base', 'player'].flatMap((dir) => readdirSync(folder + dir).map((f) => `${dir}/${f}`));
-  // Types leave nothing in the page, so a change to Go's types needs no new player.
+  // Skip type declarations. They produce no code, so regenerating go.d.ts does not require a new player.
   for (const name of names.filter((f) => !f.endsWith('.d.ts')).sort())
     sum
       .update(`${name}\0`)
@@ -32,7 +32,7 @@ if (process.argv.includes('--check')) {
   process.exit(0);
 }
 
-// --check needs neither of them, and they take long to load.
+// Vite and its Svelte plugin are imported late, because they load slowly and --check does not need them.
 const [{ build }, { svelte }] = await Promise.all([import('vite'), import('@sveltejs/vite-plugin-svelte')]);
 const result = await build({
   root: site,
@@ -46,6 +46,7 @@ const result = await build({
     lib: { entry: `${site}src/player/embed.ts`, formats: ['iife'], name: 'raftlabPlayer' },
   },
 });
+
 const files = (Array.isArray(result) ? result[0] : result).output;
 const js = files
   .filter((f) => f.type === 'chunk')
@@ -55,12 +56,14 @@ const css = files
   .filter((f) => f.type === 'asset' && f.fileName.endsWith('.css'))
   .map((f) => f.source)
   .join('\n');
+
 const shell = readFileSync(`${site}src/player/embed.html`, 'utf8');
-// A function as replacement: `$` in the code means nothing then.
+// The replacements are functions, because replace() would expand patterns such as `$&` in a replacement string.
 const page = shell
   .replace('/*HASH*/', () => sourceHash())
   .replace('/*CSS*/', () => css)
   .replace('/*JS*/', () => js.replaceAll('</script', '<\\/script'));
+
 mkdirSync(`${site}../grader/report/player`, { recursive: true });
 writeFileSync(out, page);
 console.log(`${out}: ${page.length} bytes`);

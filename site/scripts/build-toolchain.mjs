@@ -1,10 +1,9 @@
-// Puts into public/toolchain/ what the pages need on which Go is written: the
-// grader, Go's compiler and linker and the standard library's archives, each
-// also compressed, and sizes.json. Go must be installed. What is there already
-// is not built again.
+// Builds the files that the coding pages download, in public/toolchain/: the grader, Go's compiler and linker, and the
+// precompiled standard library. Each file gets a Brotli copy (.br) and an entry in sizes.json. Files that are up to
+// date are reused. Go must be installed.
 //
-// QUALITY=11 compresses for a release, in about two minutes; the default is 5. Tests
-// do with 1.
+// The environment variable QUALITY sets the Brotli level. The default is 5, and 1 is enough for tests. Use 11 for a
+// release, which takes about two minutes.
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -16,6 +15,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 const out = `${root}site/public/toolchain/`;
 const quality = Number(process.env.QUALITY ?? 5);
 mkdirSync(out, { recursive: true });
+
 const go = (args, env = {}) =>
   execFileSync('go', args, {
     cwd: root,
@@ -32,9 +32,12 @@ const files = readdirSync(out, { recursive: true })
   .map((f) => f.replaceAll('\\', '/'))
   .filter((f) => /\.(wasm|pack|json)$/.test(f) && f !== 'sizes.json')
   .sort();
+
+// Remove the compressed copies of files that no longer exist.
 for (const f of readdirSync(out, { recursive: true })) {
   if (f.endsWith('.br') && !existsSync(out + f.slice(0, -3))) rmSync(out + f);
 }
+
 const sum = createHash('sha256');
 const sizes = {};
 const old = existsSync(`${out}sizes.json`) ? JSON.parse(readFileSync(`${out}sizes.json`, 'utf8')) : {};
@@ -43,7 +46,7 @@ await Promise.all(
     const raw = readFileSync(out + f);
     const hash = createHash('sha256').update(raw).digest('hex');
     const previous = old.files?.[f];
-    // A better copy that is there already stays.
+    // Reuse the compressed copy if the file is unchanged and the copy has at least the requested quality.
     const reusable = previous?.hash === hash && previous.quality >= quality && existsSync(`${out}${f}.br`);
     if (!reusable) {
       writeFileSync(
@@ -65,6 +68,7 @@ await Promise.all(
     };
   }),
 );
+
 for (const f of files) sum.update(`${f} ${sizes[f].hash}\n`);
 writeFileSync(
   `${out}sizes.json`,
@@ -74,8 +78,10 @@ writeFileSync(
     files: sizes,
   }),
 );
+
 let total = 0;
 for (const f of files) {
+  // The pack "more" contains rarely imported packages. It is downloaded only on demand, so it does not count.
   total += f.includes('more') ? 0 : sizes[f].packed;
   if (process.argv.includes('--size'))
     console.log(`${f}: ${sizes[f].bytes} bytes, brotli ${sizes[f].packed}`);

@@ -1,6 +1,7 @@
-// Builds the live cluster and puts it, with the Go release's own loader, into
-// public/wasm/. Go must be installed. The compressed copies are for hosts that
-// serve them, and to know the size.
+// Builds the cluster simulator of the lessons and the playground (wasm/cluster) into public/wasm/, and copies Go's
+// loader, wasm_exec.js, next to it. Go must be installed.
+//
+// With `--size`, the script also prints the module's size and writes a Brotli copy, for hosts that serve such copies.
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -9,14 +10,17 @@ import { brotliCompressSync, constants } from 'node:zlib';
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const out = `${root}site/public/wasm/`;
 mkdirSync(out, { recursive: true });
+
 const env = { ...process.env, GOOS: 'js', GOARCH: 'wasm', GOTOOLCHAIN: 'local' };
 execFileSync('go', ['build', '-trimpath', '-ldflags=-s -w', '-o', `${out}cluster.wasm`, './wasm/cluster'], {
   cwd: root,
   env,
   stdio: 'inherit',
 });
+
 const goroot = execFileSync('go', ['env', 'GOROOT'], { encoding: 'utf8' }).trim();
 copyFileSync(`${goroot}/lib/wasm/wasm_exec.js`, `${out}wasm_exec.js`);
+
 const raw = readFileSync(`${out}cluster.wasm`);
 if (process.argv.includes('--size')) {
   const packed = brotliCompressSync(raw, {

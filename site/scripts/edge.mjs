@@ -1,6 +1,9 @@
-// The Worker and the site as Cloudflare gets them, in bin/edge/:
-// `node scripts/edge.mjs build` writes them, `node scripts/edge.mjs dev` runs them
-// in workerd on this machine. Tests import `start`.
+// Packages the website and its Cloudflare Worker (wasm/edge), which stores the runs behind short links.
+//
+//   node scripts/edge.mjs build   writes both to bin/edge/
+//   node scripts/edge.mjs dev     serves bin/edge/ locally in workerd, Cloudflare's runtime
+//
+// Tests import `startEdge`.
 import { execFileSync } from 'node:child_process';
 import {
   cpSync,
@@ -20,9 +23,9 @@ import { zipPacks } from './zip-packs.mjs';
 const root = fileURLToPath(new URL('../../', import.meta.url));
 export const dist = join(root, 'site/dist');
 export const outDir = join(root, 'bin/edge');
-/** Cloudflare takes no larger file. */
+/** Larger files are split into parts, because Cloudflare limits a static file to 25 MiB. */
 const MAX_FILE_BYTES = 24 << 20;
-/** What a Worker may weigh, compressed, by our own budget. */
+/** The project's own limit for the gzipped size of the Worker's code. The build fails above it. */
 export const MAX_WORKER_BYTES = 2e6;
 
 const go = (args, env = {}) =>
@@ -32,9 +35,9 @@ const go = (args, env = {}) =>
     stdio: ['ignore', 'inherit', 'inherit'],
   });
 
-/** Builds a Go package into a Worker's folder; `entry` is its first module. */
+/** Builds the Go package `pkg` as a Cloudflare Worker in `folder`. `entry` is an optional JavaScript entry point. */
 export function buildWorker(folder, pkg, entry) {
-  // The generator empties the folder.
+  // The generator of the JavaScript glue code must run first, because it empties the folder.
   go(['run', 'github.com/syumai/workers/cmd/workers-assets-gen', '-mode=go', '-o', folder]);
   go(['build', '-trimpath', '-ldflags=-s -w', '-o', join(folder, 'app.wasm'), pkg], {
     GOOS: 'js',
@@ -43,7 +46,7 @@ export function buildWorker(folder, pkg, entry) {
   if (entry) cpSync(join(root, entry), join(folder, 'entry.mjs'));
 }
 
-/** Bytes of a Worker's modules, compressed as Cloudflare counts them. */
+/** Returns the total gzipped size of a Worker's modules in bytes, which is how Cloudflare measures a Worker. */
 export function workerSize(folder) {
   return readdirSync(folder)
     .filter((f) => /\.(mjs|js|wasm)$/.test(f))
@@ -51,16 +54,21 @@ export function workerSize(folder) {
 }
 
 /**
- * Puts the built site together for Cloudflare: it compresses by itself, so the
- * compressed copies stay behind; files that are too large come in parts, which
- * the toolchain's manifest names; share.json says that runs can be kept.
+ * Hard-links the built website into the folder `to`, with these changes for Cloudflare:
+ * - The .br copies are left out, because Cloudflare compresses responses itself. It does not compress the toolchain's
+ *   .pack files, so they get .gz copies.
+ * - Toolchain files above MAX_FILE_BYTES are split into parts, which the manifest lists. Browsers cannot cache the
+ *   machine code of a module that is split.
+ * - share.json gets the URL of the Worker's API, which enables short links.
  */
 function assembleSite(to) {
   if (!existsSync(join(dist, 'index.html'))) throw new Error('site/dist is missing: run `make site` first');
   rmSync(to, { recursive: true, force: true });
+
   const manifestFile = join(dist, 'toolchain/go/manifest.json');
   const manifest = JSON.parse(readFileSync(manifestFile, 'utf8'));
   const sizes = JSON.parse(readFileSync(join(dist, 'toolchain/sizes.json'), 'utf8'));
+
   for (const f of readdirSync(dist, { recursive: true, withFileTypes: true })) {
     const path = join(f.parentPath, f.name).slice(dist.length + 1);
     if (!f.isFile() || path.endsWith('.br')) continue;
@@ -72,6 +80,7 @@ function assembleSite(to) {
       linkSync(join(dist, path), join(to, path));
       continue;
     }
+
     const whole = readFileSync(join(dist, path));
     delete sizes.files[`go/${f.name}`];
     asset.parts = [];
@@ -85,13 +94,14 @@ function assembleSite(to) {
       };
     }
   }
+
   replaceFile(join(to, 'toolchain/go/manifest.json'), JSON.stringify(manifest));
   replaceFile(join(to, 'toolchain/sizes.json'), JSON.stringify(sizes));
   zipPacks(to);
   replaceFile(join(to, 'share.json'), '{"runs": "/api/runs"}\n');
 }
 
-/** Writes a file anew, so that the one it was linked to stays as it is. */
+/** Deletes and recreates a file. Writing in place would also change the hard-linked original in site/dist. */
 function replaceFile(file, text) {
   rmSync(file, { force: true });
   writeFileSync(file, text);
@@ -103,7 +113,7 @@ export function build() {
   assembleSite(join(outDir, 'site'));
 }
 
-/** What Miniflare calls a Worker's modules, the entry first. */
+/** Returns the Worker's modules in the format of Miniflare's `modules` option, with the entry point first. */
 export function workerModules(folder, entry = 'entry.mjs') {
   const files = readdirSync(folder).filter((f) => /\.(mjs|js|wasm)$/.test(f));
   return [entry, ...files.filter((f) => f !== entry)].map((f) => ({
@@ -113,7 +123,7 @@ export function workerModules(folder, entry = 'entry.mjs') {
   }));
 }
 
-/** The settings of wasm/edge/wrangler.toml that a local run needs as well. */
+/** Reads the settings from wasm/edge/wrangler.toml that a local run shares with the deployed Worker. */
 function readWranglerSettings() {
   const text = readFileSync(join(root, 'wasm/edge/wrangler.toml'), 'utf8');
   const limits = [
@@ -140,9 +150,11 @@ const forwardOutput = (stdout, stderr) => {
 };
 
 /**
- * Runs the Worker with the site in workerd, on this machine only and without
- * asking anyone else. `limits`: rate limits that differ from the deployed ones;
- * `stdio`: what becomes of that which workerd writes; `worker`: other modules.
+ * Serves the Worker and the website in workerd. It listens on loopback only and contacts no external service.
+ * - `persist` is a folder in which to keep the stored runs, or false to discard them.
+ * - `limits` overrides rate limits of wrangler.toml, by name.
+ * - `stdio` receives workerd's stdout and stderr streams.
+ * - `worker` replaces the Worker's modules.
  */
 export async function startEdge({
   port = 0,
@@ -174,6 +186,7 @@ export async function startEdge({
       assetConfig: { has_static_routing: true, html_handling: s.html, not_found_handling: s.notFound },
     },
   });
+
   const url = (await mf.ready).href;
   return { url, mf, days: s.days, limits: s.limits, close: () => mf.dispose() };
 }

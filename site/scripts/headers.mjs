@@ -1,18 +1,22 @@
-// The headers that every host should send with the site, worked out from the
-// built files: an Astro integration writes them to dist/_headers, which Netlify
-// and Cloudflare read; `node scripts/headers.mjs nginx dist` prints them for nginx.
+// Computes the HTTP headers that a host should send with the website: security headers and cache lifetimes.
+//
+// The default export is an Astro integration that writes them to dist/_headers, which Netlify and Cloudflare read.
+// `node scripts/headers.mjs nginx dist` prints the same headers as nginx configuration.
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const CACHE_FOR_A_YEAR = 'public, max-age=31536000, immutable';
-/** Folders whose files have their content's hash in their names. */
+/** The file names in these folders contain a content hash, so browsers can cache the files indefinitely. */
 const HASHED_FOLDERS = ['_astro/', 'pagefind/fragment/', 'pagefind/index/'];
-/** Cloudflare cuts longer lines off. */
+/** Cloudflare's limit for the length of a line in the _headers file. */
 const MAX_LINE_LENGTH = 2000;
 
-/** Hashes of the scripts that stand in the pages themselves. */
+/**
+ * Returns the hashes of all inline scripts in the built pages, for the content security policy. Throws if a page has
+ * an event handler attribute such as onclick, because the policy would block it.
+ */
 function hashInlineScripts(dist) {
   const found = new Set();
   for (const f of readdirSync(dist, { recursive: true, withFileTypes: true })) {
@@ -23,6 +27,7 @@ function hashInlineScripts(dist) {
         continue;
       found.add(`'sha256-${createHash('sha256').update(code).digest('base64')}'`);
     }
+
     const handler = /<[a-z][^<>]*\son[a-z]+\s*=\s*["'][^"']*["']/i.exec(
       page.replace(/<script\b[\s\S]*?<\/script>/gi, ''),
     );
@@ -34,13 +39,17 @@ function hashInlineScripts(dist) {
   return [...found].sort();
 }
 
-/** The rules: a path, which may end in *, and its headers. The first holds for all. */
+/**
+ * Returns the header rules as [path, [[name, value], ...]] pairs. A path that ends in * matches by prefix. The first
+ * rule applies to the whole website.
+ */
 export function headerRules(dist, base = '/') {
   const policy = [
     "default-src 'none'",
-    // wasm-unsafe-eval: to compile WebAssembly, nothing else.
+    // 'wasm-unsafe-eval' allows compiling WebAssembly, but not JavaScript's eval().
     `script-src 'self' 'wasm-unsafe-eval' ${hashInlineScripts(dist).join(' ')}`,
-    "style-src 'self' 'unsafe-inline'", // positions of what is drawn are style attributes
+    // Inline styles are allowed because the player positions its elements with style attributes.
+    "style-src 'self' 'unsafe-inline'",
     "img-src 'self' data:",
     "font-src 'self'",
     "connect-src 'self'",
@@ -49,6 +58,7 @@ export function headerRules(dist, base = '/') {
     "base-uri 'none'",
     "form-action 'none'",
   ].join('; ');
+
   return [
     [
       `${base}*`,
@@ -64,12 +74,13 @@ export function headerRules(dist, base = '/') {
   ];
 }
 
-/** The rules as Netlify and Cloudflare read them. */
+/** Formats header rules as a _headers file for Netlify and Cloudflare. */
 export function formatHeadersFile(rules) {
   const lines = rules.flatMap(([path, headers]) => [
     path,
     ...headers.map(([name, value]) => `  ${name}: ${value}`),
   ]);
+
   const long = lines.find((l) => l.length > MAX_LINE_LENGTH);
   if (long)
     throw new Error(
@@ -78,7 +89,7 @@ export function formatHeadersFile(rules) {
   return lines.join('\n') + '\n';
 }
 
-/** Reads such a file; hosts of other kinds need it, and so do tests. */
+/** Parses a _headers file into header rules, for the local server, the nginx configuration and tests. */
 export function parseHeadersFile(text) {
   const rules = [];
   for (const line of text.split('\n')) {
@@ -90,7 +101,7 @@ export function parseHeadersFile(text) {
   return rules;
 }
 
-/** The headers of a path, by the rules. */
+/** Returns the headers of all rules that match `path`, as an object with lower-case header names. */
 export function headersOf(rules, path) {
   const matching = rules.filter(([rule]) =>
     rule.endsWith('*') ? path.startsWith(rule.slice(0, -1)) : path === rule,
@@ -101,8 +112,8 @@ export function headersOf(rules, path) {
 }
 
 /**
- * The rules for nginx, to be included in a server, or in the location of a
- * sub-folder. add_header is inherited only where no other stands.
+ * Formats header rules for inclusion in an nginx `server` block, or in the `location` block of a subfolder. Each
+ * generated location repeats the common headers, because a block with any add_header directive inherits none.
  */
 function formatNginxConfig(rules) {
   const [[, commonHeaders], ...folderRules] = rules;

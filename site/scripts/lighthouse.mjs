@@ -1,8 +1,9 @@
-// Lighthouse's figures for some pages, as a phone and as a desktop: `make
-// lighthouse`. Lighthouse is fetched for the occasion, since nothing else needs
-// it. Its phone is four times slower than a desktop computer, whose speed it puts at
-// 1500 and more. A slower machine, see the last column, is slowed down by less.
-// Chromium is where .ci/chromium puts it, or where CHROMIUM says.
+// Prints the Lighthouse scores of a few pages, for a desktop and for a phone. Run it with `make lighthouse`. npx
+// downloads Lighthouse on demand, because nothing else needs it. The browser is $CHROMIUM, or else the Chromium that
+// .ci/chromium installs.
+//
+// Lighthouse emulates a phone by slowing the CPU down by a factor of 4, which assumes a desktop with a benchmark index
+// of at least 1500. On a slower machine, this script reduces the factor. The last column shows the index.
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -15,7 +16,7 @@ const FLAGS =
 
 const site = fileURLToPath(new URL('..', import.meta.url));
 const folder = mkdtempSync(`${tmpdir()}/raftlab-lighthouse-`);
-// A separate process: spawnSync would keep a server in this one from answering.
+// The web server runs in a separate process, because spawnSync below blocks this process's event loop.
 const server = spawn(process.execPath, [`${site}scripts/serve.mjs`, `${site}dist`], {
   env: { ...process.env, PORT: '0' },
   stdio: ['ignore', 'pipe', 'inherit'],
@@ -28,10 +29,11 @@ const url = await new Promise((done) =>
 );
 
 try {
-  // What hosts compress beforehand is compressed before anything is measured.
+  // Fill the server's cache of compressed files first, so that the time for compression is not measured.
   const files = readdirSync(`${site}dist`, { recursive: true }).filter((f) => /^(_astro|wasm)\//.test(f));
   for (const file of [...files, ...PAGES])
     await (await fetch(url + file, { headers: { 'accept-encoding': 'br' } })).arrayBuffer();
+
   console.log(
     'page                              as        performance accessibility best-practices  seo      FCP      LCP      TBT     CLS speed',
   );
@@ -50,6 +52,7 @@ try {
       ];
       if (device === 'desktop') args.push('--preset=desktop');
       else args.push(`--throttling.cpuSlowdownMultiplier=${Math.max(1, (4 * Math.min(speed, 1500)) / 1500)}`);
+
       const r = spawnSync('npx', args, {
         encoding: 'utf8',
         env: {
@@ -60,6 +63,7 @@ try {
         },
       });
       if (r.status !== 0) throw new Error(`lighthouse ended with ${r.status}:\n${r.stderr}`);
+
       const report = JSON.parse(readFileSync(out, 'utf8'));
       speed = report.environment.benchmarkIndex;
       const score = (c) => String(Math.round((report.categories[c]?.score ?? 0) * 100));
@@ -77,6 +81,8 @@ try {
         value('cumulative-layout-shift').padStart(7),
         String(Math.round(speed)).padStart(5),
       );
+
+      // List the failed audits that lower a score other than performance.
       for (const a of Object.values(report.audits)) {
         const auditRefs = report.categories.accessibility.auditRefs.concat(
           report.categories['best-practices'].auditRefs,

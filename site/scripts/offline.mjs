@@ -1,12 +1,15 @@
-// An Astro integration that makes the site work offline after the first visit:
-// it writes sw.js, a service worker that keeps one build's files, all or none.
+// An Astro integration that makes the website work offline after the first visit. It fills in the template
+// scripts/sw.js and writes the result to dist/sw.js. That service worker caches the files of one build.
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 
-/** Kept from the start; what is not here is kept once it was used. */
+/** The files that the service worker downloads when it is installed. Other files are cached on first use. */
 const PRECACHED = /\.(html|css|js|svg|wasm|woff2|run)$|^cards\.json$/;
-/** The Go toolchain is big and only for those who write code. Some hosts send 404.html as an error. */
+/**
+ * Exceptions to PRECACHED: the search index, the Go toolchain and 404.html. The toolchain is large, and only the
+ * coding pages need it. Some hosts send 404.html with an error status, which would fail the installation.
+ */
 const NOT_PRECACHED = /^(pagefind\/|toolchain\/|404\.html$)/;
 
 export default function offline(base) {
@@ -21,9 +24,11 @@ export default function offline(base) {
           .sort();
         const sum = createHash('sha256');
         for (const f of files) sum.update(f).update(readFileSync(`${root}/${f}`));
-        // What is big is kept apart, as long as it stays the same.
+
+        // The toolchain has a separate cache, named after its hash, so it survives a new build of the website.
         const sizes = `${root}/toolchain/sizes.json`;
         const toolchainKey = existsSync(sizes) ? JSON.parse(readFileSync(sizes, 'utf8')).key : 'none';
+
         const precacheUrls = files
           .filter((f) => PRECACHED.test(f) && !NOT_PRECACHED.test(f))
           .map((f) => base + f.replace(/(^|\/)index\.html$/, '$1'));

@@ -1,7 +1,7 @@
-// Serves a folder of static files on this machine only, as any static host
-// would, with brotli for what compresses and the headers that the folder's _headers
-// asks for. `node scripts/serve.mjs dist` says
-// where and runs until it is stopped; tests import `serve`.
+// A static web server for local use, which listens on loopback only. Like a real host, it compresses responses with
+// Brotli and sends the headers in the folder's _headers file.
+//
+// `node scripts/serve.mjs dist` prints the URL and runs until it is stopped. Tests import `serve`.
 import { createReadStream, existsSync, readFileSync, statSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { extname, join, resolve, sep } from 'node:path';
@@ -33,8 +33,8 @@ const ALREADY_COMPRESSED = new Set([
 ]);
 
 /**
- * Starts the server on a free port; returns its address and a way to end it.
- * `quality` is brotli's for text, from 0 to 11.
+ * Serves `folder`, and returns the server's URL and a function that stops it. Port 0 selects a free port. `quality` is
+ * the Brotli level for text files, from 0 to 11.
  */
 export async function serve(folder, port = 0, quality = 9) {
   const root = resolve(folder);
@@ -42,18 +42,21 @@ export async function serve(folder, port = 0, quality = 9) {
   const headerRules = existsSync(join(root, '_headers'))
     ? parseHeadersFile(readFileSync(join(root, '_headers'), 'utf8'))
     : [];
+
   const server = createServer((req, res) => {
     const path = decodeURIComponent(new URL(req.url, 'http://localhost').pathname);
     let file = join(root, path);
     if (file !== root && !file.startsWith(root + sep)) return void res.writeHead(403).end();
     if (existsSync(file) && statSync(file).isDirectory()) file = join(file, 'index.html');
-    // Some hosts answer like this even if 404.html itself is asked for.
+
+    // Imitate the hosts that respond with status 404 even to a request for 404.html itself.
     if (!existsSync(file) || path === '/404.html') {
       res.writeHead(404, { 'content-type': TYPES['.html'], ...headersOf(headerRules, path) });
       return void res.end(
         existsSync(join(root, '404.html')) ? readFileSync(join(root, '404.html')) : 'not found',
       );
     }
+
     const ext = extname(file);
     const { mtimeMs, size } = statSync(file);
     const etag = `"${mtimeMs.toString(36)}-${size.toString(36)}"`;
@@ -64,9 +67,10 @@ export async function serve(folder, port = 0, quality = 9) {
       ...headersOf(headerRules, path),
     };
     if (req.headers['if-none-match'] === etag) return void res.writeHead(304, headers).end();
+
     if (!ALREADY_COMPRESSED.has(ext) && /\bbr\b/.test(req.headers['accept-encoding'] ?? '')) {
       if (existsSync(`${file}.br`)) {
-        // big files are compressed beforehand
+        // The build already compressed this file, as it does for all large files.
         res.writeHead(200, {
           ...headers,
           'content-encoding': 'br',
@@ -75,6 +79,7 @@ export async function serve(folder, port = 0, quality = 9) {
         });
         return void createReadStream(`${file}.br`).pipe(res);
       }
+
       let cached = brotliCache.get(file);
       if (cached?.mtimeMs !== mtimeMs) {
         const body = brotliCompressSync(readFileSync(file), {
@@ -90,9 +95,11 @@ export async function serve(folder, port = 0, quality = 9) {
       });
       return void res.end(cached.body);
     }
+
     res.writeHead(200, headers);
     createReadStream(file).pipe(res);
   });
+
   await new Promise((done, fail) => server.once('error', fail).listen(port, '127.0.0.1', done));
   return {
     url: `http://127.0.0.1:${server.address().port}/`,

@@ -1,11 +1,14 @@
-// The site's service worker; scripts/offline.mjs fills in the three constants.
+// The service worker that makes the website work offline. At build time, scripts/offline.mjs replaces the placeholder
+// values of the next three constants.
 const BUILD_HASH = 'BUILD';
 const TOOLCHAIN_KEY = 'BIG';
 const PRECACHE_URLS = ['FIRST'];
 
 const siteCacheName = `raftlab-${BUILD_HASH}`;
+// The large Go toolchain has a separate cache, which survives new builds. src/grader/load.ts also writes to it.
 const toolchainCacheName = `raftlab-big-${TOOLCHAIN_KEY}`;
 
+// addAll is atomic: if any download fails, nothing is cached and the installation fails.
 self.addEventListener('install', (e) => {
   e.waitUntil(
     caches
@@ -15,6 +18,7 @@ self.addEventListener('install', (e) => {
   );
 });
 
+// Delete the caches of other builds and toolchains.
 self.addEventListener('activate', (e) => {
   e.waitUntil(
     caches
@@ -30,15 +34,17 @@ self.addEventListener('activate', (e) => {
   );
 });
 
-// From the kept build first; else from the net, and kept. A page of a newer
-// build comes with its own worker, so files of two builds never mix.
+// Serve each request from the cache if possible. Otherwise fetch the file and cache it. Each build has its own service
+// worker and cache, which keeps the files of different builds apart.
 self.addEventListener('fetch', (e) => {
   const url = new URL(e.request.url);
   if (e.request.method !== 'GET' || url.origin !== self.location.origin) return;
-  // Left to the browser: it keeps machine code only for what it fetched itself.
+  // WebAssembly modules are requested with "?net" to bypass the service worker, because Chromium caches machine code
+  // only for responses that it fetched itself.
   if (url.search === '?net') return;
-  // Where a Worker keeps shared runs: no files of this build.
+  // These routes belong to the Cloudflare Worker that stores shared runs. They are not static files.
   if (/^\/(api|s)\//.test(url.pathname)) return;
+
   e.respondWith(
     (async () => {
       const cache = await caches.open(
@@ -46,8 +52,9 @@ self.addEventListener('fetch', (e) => {
       );
       const cached = await cache.match(e.request, { ignoreSearch: true });
       if (cached) return cached;
+
       const response = await fetch(e.request);
-      // A full disk costs the next visit time, not this one the file.
+      // Ignore a failed write, for example on a full disk. The next visit then downloads the file again.
       if (response.ok && response.type === 'basic')
         e.waitUntil(cache.put(e.request, response.clone()).catch(() => undefined));
       return response;

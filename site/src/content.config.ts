@@ -1,3 +1,4 @@
+// Defines Astro's content collections, which load the lab handouts and the lessons from labs/ at build time.
 import { defineCollection } from 'astro:content';
 import { docsLoader } from '@astrojs/starlight/loaders';
 import { docsSchema } from '@astrojs/starlight/schema';
@@ -17,7 +18,7 @@ export const collections = {
       skeleton: z.record(z.string(), z.string()),
     }),
   }),
-  // The lessons' texts live with the labs; entry ids are "NN-name/en" and "/zh".
+  // The lessons from labs/lessons, one entry per language, with IDs such as "03-majority/en".
   lessons: defineCollection({
     loader: lessonLoader(),
     schema: z.object({

@@ -1,12 +1,13 @@
 let asked = false;
 
 /**
- * Asks the browser not to delete what this site has stored. Some browsers put that question to the
- * user, so call it only once there is something to lose.
+ * Asks the browser not to evict the website's stored data. Some browsers prompt the user for permission, so call this
+ * function only after the user has created data that could be lost.
  */
 export function requestPersistentStorage(): void {
   if (asked) return;
   asked = true;
-  // The answer changes nothing here. Where pages may not store anything, even the question fails.
+
+  // The result is ignored, because the website works either way. The request fails if the browser blocks storage.
   navigator.storage?.persist?.().catch(() => {});
 }

@@ -1,4 +1,4 @@
-// Where the project lives. The manual is a folder of the repository, and not part of the website.
+// Links to the project's repository. The manual is not part of the website, so pages link to its files there.
 
 /** The module path in go.mod. */
 const MODULE = 'github.com/raftlab/raftlab';

@@ -1,5 +1,12 @@
 <script lang="ts">
-  // One case: the learner names what breaks, finds the moment, and repairs the server.
+  // The page of one case in the bug clinic (/clinic/NAME/). A case is a Raft server with one planted bug. The learner
+  // watches a failing run, names the violated property, picks the event that reveals the bug, and repairs the code.
+  // Each solved task reveals the next one.
+  //
+  // The failing run is recorded, so a case opens without the compiler. To record the runs again, use `go test -run
+  // TestClinicRuns ./grader/internal/acceptance -update`. Two components load on demand: RepairEditor edits and tests
+  // the buggy function, and RepairedRun then plays the same test on the repaired code. cases.ts declares the format of
+  // a case, and loadCases.ts reads the cases at build time.
   import { onMount, tick } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
@@ -21,45 +28,52 @@
 
   interface Props {
     lang: Lang;
+    /** The case's name, which starts with its two-digit number. */
     name: string;
     clinicCase: Case;
-    /** Where the recorded run is. */
+    /** The URL of the recorded failing run, which is gzipped JSON. */
     runUrl: string;
+    /** The description of each property that the first question offers, by name. */
     properties: Record<string, Text>;
+    /** All cases, for the navigation. */
     cases: { name: string; href: string; title: string }[];
-    /** The page of the next case, or of all. */
+    /** The URL of the next case, or of the list of cases if this is the last one. */
     nextHref: string;
   }
   let { lang, name, clinicCase, runUrl, properties, cases, nextHref }: Props = $props();
 
   const m = $derived(clinicMessages(lang));
+  /** Progress is stored in the browser, so it is read only after the component has mounted. */
   let mounted = $state(false);
   const isDone = (suffix: string): boolean => mounted && lessonState.isDone('clinic', name + suffix);
   const propertyAnswered = $derived(isDone('-property'));
   const causeAnswered = $derived(isDone('-moment'));
   const repaired = $derived(isDone(''));
 
+  /** The recorded run, once it is downloaded. `trace` is base64. */
   let info = $state.raw<RunInfo & { trace: string }>();
   let loadError = $state('');
   let view = $state<PanelTab>('logs');
+  /** The playhead, in virtual nanoseconds. */
   let time = $state(0);
+  /** The number of records up to the playhead. */
   let at = $state(0);
   let player: StudentPlayer | undefined = $state();
   let sections: HTMLElement;
   let ruleSection: HTMLElement | undefined = $state();
-  /** The learner has asked for the code without choosing a change. */
+  /** Whether the learner opened the editor without choosing one of the proposed fixes. */
   let codeRequested = $state(false);
-  /** The change that was chosen last. A new object puts it into the editor again. */
+  /** The fix that was chosen last. Each click creates a new wrapper, so choosing a fix again resets the editor. */
   let chosen = $state.raw<{ fix: Fix } | null>(null);
-  /** The last change, if it has passed. */
+  /** The result of testing the learner's code, or undefined unless the last test passed. */
   let repair = $state.raw<PassedRepair>();
-  /** The learner has gone back to the failing run of a solved case. */
+  /** Whether to show the failing run even if the case is solved. */
   let revisitingBug = $state(false);
   const showsBug = $derived(!repaired || revisitingBug);
   let details = $state(false);
 
-  // These two guard the components that load on demand. They must be derived: plain state is a constant when Astro
-  // renders the page, so it would drop the imports as dead code, and their styles with them.
+  // `editing` and `replayedRepair` guard the components that load on demand, and must use $derived. Plain $state is a
+  // constant when Astro prerenders the page, so the build would drop the imports and their styles as dead code.
   const editing = $derived(codeRequested || chosen !== null);
   const replayedRepair = $derived(showsBug ? undefined : repair);
 
@@ -67,7 +81,8 @@
   const trace = $derived(info && decodeTrace(Uint8Array.from(atob(info.trace), (ch) => ch.charCodeAt(0))));
   const failingRun = $derived.by(() => {
     if (!info || !trace) return undefined;
-    // The learner has to name the property, so the run doesn't.
+
+    // Hide the name of the violated property until the learner has answered the question about it.
     const records = propertyAnswered
       ? trace.records
       : trace.records.map((r) => (r.kind === Kind.Violation ? { ...r, name: '' } : r));
@@ -88,6 +103,8 @@
       why: inBothLanguages(p === clinicCase.property ? message && simplifyMessage(message) : m.holds),
     })),
   });
+
+  /** The timeline events that led to the failure. They are the choices of the second question. */
   const events = $derived(info?.failure?.steps ?? []);
   const causeQuestion = $derived.by<QuestionData>(() => {
     const correctIndexes = findCauseSteps(
@@ -105,7 +122,7 @@
     };
   });
 
-  /** Shows the moment at which the last server has started. */
+  /** Moves the playhead to the first point at which all servers have started. */
   function seekToStart(): void {
     const { model } = failingRun!;
     const allStartedAfter = (n: number): boolean =>
@@ -117,7 +134,7 @@
     time = model.record(at - 1)?.t ?? 0;
   }
 
-  /** A right answer adds a section, which may begin out of view. A learner with a keyboard goes on there. */
+  /** Scrolls to the section that a correct answer added, and moves the focus there for keyboard users. */
   async function revealNextSection(correct: boolean): Promise<void> {
     if (!correct || repaired) return;
     await tick();
@@ -128,6 +145,7 @@
       section.querySelector<HTMLElement>('input, button')?.focus();
   }
 
+  /** Handles an answer to the second question: moves the playhead to the chosen event, which has index i. */
   async function showEvent(correct: boolean, i: number): Promise<void> {
     void revealNextSection(correct);
     revisitingBug = true;
@@ -138,11 +156,12 @@
     if (record >= 0) player?.goToRecord(record);
   }
 
+  /** Opens the editor, and applies `fix` if one is given. */
   async function showCode(fix?: Fix): Promise<void> {
     if (fix) chosen = { fix };
     else codeRequested = true;
 
-    // The text has become narrower.
+    // The editor narrows the text column, which can push the focused button out of view.
     await tick();
     document.activeElement?.scrollIntoView({ block: 'nearest' });
   }
@@ -151,9 +170,10 @@
     repair = passed;
     revisitingBug = false;
     lessonState.markDone('clinic', name);
+
     await tick();
     ruleSection?.scrollIntoView({ block: 'nearest' });
-    // The button that was pressed is gone.
+    // A passing test removes the test button. If that button had the focus, focus the link to the next case.
     if (document.activeElement === document.body) ruleSection?.querySelector('a')?.focus();
   }
 
@@ -360,7 +380,7 @@
       inset-block-start: 0;
       z-index: 1;
     }
-    /* With its panel, it is too high for that. */
+    /* With the details panel open, the player is too tall to stick to the top of the screen. */
     :global(.repair > .cluster:has(.raftlab-player.details)) {
       --cluster-on-phone: 42rem;
       position: static;

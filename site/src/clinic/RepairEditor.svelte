@@ -1,5 +1,6 @@
 <script lang="ts">
-  // The function with the bug in an editor, and the grader that tests it.
+  // The editor of a bug clinic case, shown by CasePage. The learner edits only the buggy function. The test button
+  // compiles that function with the rest of the server, and runs the case's test.
   import { onMount, tick, untrack } from 'svelte';
   import archive from '../../../labs/clinic/server/server.txtar?raw';
   import type { Lang } from '../base/lang.ts';
@@ -16,9 +17,10 @@
 
   interface Props {
     lang: Lang;
+    /** The case's name. */
     name: string;
     clinicCase: Case;
-    /** Goes into the editor. */
+    /** The proposed fix that the learner chose, if any. Each new value replaces the editor's text. */
     chosen: { fix: Fix } | null;
     onpass: (repair: PassedRepair) => void;
     onfail: () => void;
@@ -32,6 +34,7 @@
   // svelte-ignore state_referenced_locally
   const { server, code: buggyCode } = extractBuggyFunction(clinicCase, parseTxtar(archive));
   let code = $state(buggyCode);
+  /** Counts the edits of `code`. */
   let version = $state(0);
   let editorPane: EditorPane;
   let errorText = $state('');
@@ -52,28 +55,33 @@
   const { downloads, grading } = workbench;
   const passed = $derived(grading.verdict?.result.status === 'passed');
   const failure = $derived(grading.outcomes.find((o) => o?.failure)?.failure);
-  /** The editor has the code that was graded. */
+  /** Whether the code is unchanged since it was graded. */
   const verdictIsCurrent = $derived(grading.graded?.version === version);
-  /** The change that was graded, if it is one of the case's. */
+  /** The proposed fix that the editor's code matches exactly, if any. Its explanation appears with the verdict. */
   const matchingFix = $derived(clinicCase.fixes.find((f) => code === withFix(f.code)));
 
+  /** Returns the buggy function with its wrong lines replaced by `text`. */
   function withFix(text: string): string {
     return buggyCode.replace(`${clinicCase.broken}\n`, () => `${text}\n`);
   }
 
   async function runTest(): Promise<void> {
     if (!downloads.workerPool || grading.phase) return;
+
     errorText = '';
     if (!(await workbench.grade({ lang, run: `^${clinicCase.test}$` }))) errorText = cm.cancelled;
+
     if (passed) onpass({ verdict: grading.verdict!, workerPool: downloads.workerPool });
     else if (grading.verdict) onfail();
   }
 
   onMount(() => {
     workbench.showFile(file, code);
-    // The button "Show the code" is gone, so the editor takes the keyboard focus.
+    // Without a chosen fix, the learner pressed "Show the code". That button is now gone, so focus the editor.
     if (!chosen) workbench.editor.goToLine(1);
   });
+
+  // Apply the chosen fix, and go to its first line.
   $effect(() => {
     if (!chosen) return;
     untrack(() => {
@@ -81,7 +89,9 @@
       workbench.editor.goToLine(buggyCode.split(`${clinicCase.broken}\n`)[0]!.split('\n').length, false);
     });
   });
-  // A change that was chosen by keyboard is tested next. The button takes the focus only once it is enabled.
+
+  // After a keyboard user chooses a fix, move the focus to the test button. The button is disabled until the worker
+  // pool is ready, and cannot take the focus before then.
   $effect(() => {
     if (chosen && downloads.workerPool && document.activeElement?.matches('button.choice:focus-visible'))
       void tick().then(() => editorPane.focusButton());

@@ -1,5 +1,6 @@
 <script lang="ts">
-  // The case's test once more, on the server that the learner has repaired. Put it into {#key repair}.
+  // Plays the test of a bug clinic case on the server that the learner repaired. CasePage shows it after the test
+  // passes. The component reads `repair` only once, so wrap it in {#key repair}.
   import { onMount, type Snippet } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { ClusterController } from '../livecluster/controller.svelte.ts';
@@ -11,9 +12,9 @@
     lang: Lang;
     clinicCase: Case;
     repair: PassedRepair;
-    /** Buttons above the picture. */
+    /** The buttons above the cluster view. */
     tools: Snippet;
-    /** Shows a message until the run is ready. */
+    /** Renders a loading or error message while there is no run to show. */
     waiting: Snippet<[string]>;
   }
   let { lang, clinicCase, repair, tools, waiting }: Props = $props();
@@ -24,6 +25,7 @@
 
   onMount(() => {
     const { verdict } = repair;
+    // Prefer the run that has the same seed as the recorded failure.
     const index = Math.max(
       0,
       verdict.outcomes.findIndex((o) => o.run.seed === clinicCase.seed),

@@ -1,16 +1,17 @@
-// Reads the cases when the site is built.
+// Reads the cases of the bug clinic from labs/clinic when the website is built.
 import type { Text } from '../lesson/scenarios.ts';
 import type { Case } from './cases.ts';
 
+/** Turns the result of import.meta.glob into pairs of a file's base name, without extension, and its value. */
 const byName = <T>(files: Record<string, T>): [string, T][] =>
   Object.entries(files).map(([path, v]) => [/([^/]+)\.\w+$/.exec(path)![1]!, v]);
 
-/** All cases by name, the easiest first. */
+/** All cases as [name, case] pairs. Names start with a number, which sorts the cases from easiest to hardest. */
 export const CASES = byName(
   import.meta.glob<Case>('../../../labs/clinic/cases/[0-9]*.json', { eager: true, import: 'default' }),
 ).sort(([a], [b]) => (a < b ? -1 : 1));
 
-/** Where the recorded run of each case is. */
+/** The URL of each case's recorded failing run, by case name. */
 export const RUN_URLS = new Map(
   byName(
     import.meta.glob<string>('../../../labs/clinic/runs/*.run', {
@@ -21,7 +22,7 @@ export const RUN_URLS = new Map(
   ),
 );
 
-/** What each property means. */
+/** The description of each property that a run can violate, by property name. */
 export const PROPERTIES = Object.values(
   import.meta.glob<Record<string, Text>>('../../../labs/clinic/cases/properties.json', {
     eager: true,

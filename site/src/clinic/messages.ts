@@ -1,4 +1,4 @@
-// The texts of the bug clinic that are not a case's own.
+// The user interface texts of the bug clinic. The texts of the individual cases are in labs/clinic/cases.
 import type { Lang } from '../base/lang.ts';
 
 const en = {

@@ -1,12 +1,21 @@
-// The page's side of the live cluster: one class per cluster, whose methods are
-// answered by a Web Worker that runs wasm/cluster. Times are virtual ns.
+// This folder runs the simulated clusters of the lessons and the playground. The simulator and raftlab's own Raft
+// implementation are written in Go, and compiled to WebAssembly from wasm/cluster.
 //
-// The worker's protocol is the two types Call and Answer: every call has a
-// number, which its answer repeats; answers come in the order of the calls.
+// - api.ts (this file) is the main thread's client for the web worker in worker.ts, which runs the module.
+// - session.ts adds the history of a run, with undo and redo.
+// - share.ts and short.ts turn a run into a link.
+// - nodeLoader.ts runs the same module in Node.js.
+//
+// An action is a fault or request written as a line of text, such as "crash S1" (package internal/action). A script is
+// a cluster's configuration followed by timed actions (wasm/cluster/session/script.go). The simulation is
+// deterministic, so a script always produces the same records, which are the simulator's events. It follows one
+// execution, unlike a model checker, and its disks never corrupt data.
+//
+// Times are nanoseconds of virtual time unless a comment gives another unit.
 
 import { RecordDecoder, type TraceRecord } from '../player/trace.ts';
 
-/** What can be asked of the worker. */
+/** A request to the web worker. The ClusterWorker method of the same name documents each operation. */
 export type WorkerRequest =
   | { op: 'create'; script: string }
   | { op: 'rewind'; t: number; actions: number }
@@ -15,64 +24,76 @@ export type WorkerRequest =
   | { op: 'hash' }
   | { op: 'election'; seed: number; min: number; max: number; limit: number };
 
-/** What came of it: everything new since the last answer. */
+/** The web worker's response to a request. Responses arrive in the order of the requests. */
 export interface WorkerResponse {
-  /** What went wrong, or undefined. */
+  /** The error message, or undefined if the request succeeded. */
   error?: string;
-  /** The virtual time reached. */
+  /** The cluster's current virtual time. */
   now: number;
-  /** New records in the trace format; the first has its time from 0. */
+  /** The records since the last response, in the binary trace format. The first record's time is absolute. */
   records?: Uint8Array;
-  /** Messages under way: id, arrival, id, arrival, ... */
+  /** The messages in flight, as a flat list of pairs: message ID, arrival time. */
   flights?: Float64Array;
-  /** Of act: the action with its names resolved. Of hash: the run's. */
+  /** For `act`, the action with roles such as "leader" replaced by server names. For `hash`, the run's hash. */
   text?: string;
-  /** Of hash: the script that leads to it. */
+  /** For `hash`, the script that reproduces the run. */
   script?: string;
-  /** Of election: ms. */
+  /** For `election`, the duration of the election in virtual milliseconds. */
   ms?: number;
 }
 
-/** An action that could not be done. `nobody`: a name stands for nobody now. */
+/** The cluster rejected an action or another request. */
 export class ActionError extends Error {
+  /** Whether the action names a role that no server has right now, such as "leader" during an election. */
   readonly isUnresolvedName: boolean;
+
   constructor(message: string) {
     super(message);
     this.isUnresolvedName = message === 'nobody';
   }
 }
 
-/** The page cannot run a cluster at all. */
+/** The browser lacks WebAssembly or web workers, or the web worker failed. */
 export class NoWasmError extends Error {}
 
+/** The cluster's progress during one call of an Engine. */
 export interface ClusterUpdate {
   records: TraceRecord[];
+  /** The cluster's virtual time after the call. */
   now: number;
+  /** The messages in flight, as a flat list of pairs: message ID, arrival time. */
   flights: Float64Array;
 }
 
 const NO_FLIGHTS = new Float64Array(0);
-/** Real ms that one advance may take: less than a frame. */
+/** The default limit on the wall-clock time of one `advance` call. It is shorter than an animation frame. */
 const ADVANCE_BUDGET_MS = 12;
 
-/** What runs a live cluster: Cluster for the core, which describes the methods, or a learner's program. */
+/**
+ * An Engine runs the simulation behind a LiveSession. ClusterWorker runs raftlab's own servers, and ProgramEngine
+ * (livecluster/engine.ts) runs the learner's program.
+ */
 export interface Engine {
-  /** It goes no further. */
+  /** Whether the run is over, so that `advance` makes no more progress. */
   readonly ended?: boolean;
-  /** Records before the time `from` may be left out. */
+  /** Replaces the cluster with a new one and runs `script`. The update may omit records before time `from`. */
   create(script: string, from: number): Promise<ClusterUpdate>;
-  /** Its records aren't used. */
+  /** Goes back to time t, keeping at most the first `actions` actions. Callers ignore the returned records. */
   rewind(t: number, actions: number): Promise<ClusterUpdate>;
+  /** Performs an action at the current time. `line` is the action with roles replaced by server names. */
   act(action: string): Promise<{ line: string; news: ClusterUpdate }>;
+  /** Runs until time t, or until `budget` milliseconds of wall-clock time have passed. */
   advance(t: number, budget?: number): Promise<ClusterUpdate>;
-  /** Only runs that a link can repeat have one. */
+  /** Returns the run's hash and script. Only engines whose runs can be shared as links implement this method. */
   hash?(): Promise<{ hash: string; script: string }>;
   close(): void;
 }
 
+/** A ClusterWorker owns one web worker that runs wasm/cluster, with one cluster at a time. */
 export class ClusterWorker implements Engine {
   private readonly worker: Worker;
   private nextId = 0;
+  /** The calls that await a response, by request ID. The web worker repeats the ID in its response. */
   private readonly pendingCalls = new Map<
     number,
     { done: (response: WorkerResponse) => void; fail: (e: Error) => void }
@@ -91,7 +112,7 @@ export class ClusterWorker implements Engine {
     };
   }
 
-  /** Starts a worker and makes in it the cluster that a script tells of. */
+  /** Starts a web worker and runs `script` in it. */
   static async create(script: string): Promise<{ cluster: ClusterWorker; news: ClusterUpdate }> {
     const cluster = ClusterWorker.start();
     try {
@@ -103,7 +124,7 @@ export class ClusterWorker implements Engine {
     }
   }
 
-  /** Starts a worker without a cluster, for elections. */
+  /** Starts a web worker without a cluster, which is enough for calls of `election`. */
   static start(): ClusterWorker {
     if (typeof WebAssembly !== 'object' || typeof Worker !== 'function')
       throw new NoWasmError('no WebAssembly');
@@ -112,42 +133,46 @@ export class ClusterWorker implements Engine {
     );
   }
 
-  /** Begins another cluster in the same worker. */
+  /** Replaces the web worker's cluster with a new one and runs `script`. */
   async create(script: string): Promise<ClusterUpdate> {
     return toUpdate(await this.call({ op: 'create', script }));
   }
 
   /**
-   * Goes back to time t by doing the first `actions` actions, of those up to t,
-   * again. The news are all records of the run that leads there.
+   * Goes back to time t by replaying the run from the start. The replay includes the first `actions` actions, except
+   * for any that are later than t. The update contains all records of the replay.
    */
   async rewind(t: number, actions: number): Promise<ClusterUpdate> {
     return toUpdate(await this.call({ op: 'rewind', t, actions }));
   }
 
-  /** Does an action (see wasm/cluster/session/act.go) at the present moment. */
+  /** Performs an action, such as "crash S1", at the cluster's current time. */
   async act(action: string): Promise<{ line: string; news: ClusterUpdate }> {
     const response = await this.call({ op: 'act', action });
     return { line: response.text ?? action, news: toUpdate(response) };
   }
 
-  /** Runs up to time t, or as far as it gets in `budget` ms of real time. */
+  /** Runs until time t, or until `budget` milliseconds of wall-clock time have passed. */
   async advance(t: number, budget = ADVANCE_BUDGET_MS): Promise<ClusterUpdate> {
     return toUpdate(await this.call({ op: 'advance', t, budget }));
   }
 
-  /** The run's identity, and the script that leads to the present. */
+  /** Returns the hash of the run so far, and the script that reproduces the run. */
   async hash(): Promise<{ hash: string; script: string }> {
     const response = await this.call({ op: 'hash' });
     return { hash: response.text ?? '', script: response.script ?? '' };
   }
 
-  /** One trial of Figure 16: ms from a leader's crash to the next leader, `limit` at most. */
+  /**
+   * Runs one trial of the experiment in Figure 16 of the Raft paper, with election timeouts between `min` and `max`.
+   * Returns the time from a leader's crash to the election of the next leader, capped at `limit`. All of these times
+   * are in milliseconds.
+   */
   async election(seed: number, min: number, max: number, limit: number): Promise<number> {
     return (await this.call({ op: 'election', seed, min, max, limit })).ms ?? 0;
   }
 
-  /** Ends the worker. Calls under way are never answered. */
+  /** Terminates the web worker. The promises of pending calls never settle. */
   close(): void {
     this.worker.terminate();
     this.pendingCalls.clear();

@@ -1,32 +1,42 @@
-// A live cluster with its history: the model that the player shows, and what was
-// done when. Acting in the past forks the history there; undo takes back the
-// last action. Calls are done one after another.
+// LiveSession connects a running cluster (an Engine) to the Model that the player draws, and keeps the history of
+// actions for undo and redo. The lessons, the playground and the coding pages all use it.
+//
+// An action is a line of text such as "crash S1". A script is a cluster's configuration followed by timed actions. The
+// simulation is deterministic, so replaying a script restores any earlier state. Times are nanoseconds of virtual time
+// unless a comment gives another unit.
 
 import { type MarkKind, Model } from '../player/model.ts';
 import { ActionError, type ClusterUpdate, ClusterWorker, type Engine } from './api.ts';
 
+/** An action, such as "crash S1", and the virtual time at which it was performed. */
 export interface TimedAction {
   at: number;
   line: string;
-  /** How many records came before it. The actions of the script that a session starts with lack it. */
+  /** The number of records before the action. It is undefined for the actions of the session's initial script. */
   record?: number;
 }
 
-/** Where a script leads: the parts of its text that the page needs. */
+/** The parts of a script that the website needs. wasm/cluster/session/script.go defines the format. */
 export interface ParsedScript {
+  /** "raft", a lesson's simpler system ("lock" or "decider"), or "program" for the learner's code. */
   kind: string;
   servers: number;
   clients: number;
   seed: string;
-  /** The number in the first server's name. */
+  /**
+   * The number in the first server's name. New scripts contain `fromZero` and count from S0, like rf.me. Scripts
+   * without that line count from S1, because links from earlier releases use those names in their actions and in the
+   * messages that their hash covers.
+   */
   firstServer: number;
-  /** Settings at the start, as words. */
+  /** The initial settings by name. For example, "set electionMs 150 300" maps "electionMs" to ["150", "300"]. */
   settings: Map<string, string[]>;
   actions: TimedAction[];
+  /** The time at which the script ends, or 0 if it has no `until` line. */
   until: number;
 }
 
-/** Reads a script's text; the cluster itself checks it. */
+/** Parses a script without validating it. The engine reports errors when it runs the script. */
 export function parseScript(script: string): ParsedScript {
   const parsed: ParsedScript = {
     kind: 'raft',
@@ -38,6 +48,7 @@ export function parseScript(script: string): ParsedScript {
     actions: [],
     until: 0,
   };
+
   for (const line of script.split('\n')) {
     const [word, ...rest] = line.split(' ');
     switch (word) {
@@ -78,37 +89,50 @@ export function createModel(parsed: ParsedScript): Model {
   return model;
 }
 
-/** A history: what was done in it, and how far it had run. */
+/**
+ * The actions and the end time of a run, which are enough to replay it. Undo restores a whole History instead of
+ * removing one action, because an action in the past discards all later actions.
+ */
 interface History {
   actions: readonly TimedAction[];
   end: number;
 }
 
-/** The settings that an event's explanation relies on. */
+/**
+ * For each kind of event, the settings that the player's explanation assumes to be on. For example, the usual
+ * explanation of a crash is wrong if persistence is off.
+ */
 const REQUIRED_SETTINGS: Partial<Record<MarkKind, readonly string[]>> = {
   committed: ['commitRule', 'persistence', 'jointConsensus'],
   crash: ['persistence'],
   restart: ['persistence'],
 };
 
+/** A running cluster with its history. Asynchronous methods run one at a time, in the order of their calls. */
 export class LiveSession {
   readonly model: Model;
   readonly initialScript: ParsedScript;
+  /** All actions of the current history, in order. A change replaces the array instead of modifying it. */
   actions: readonly TimedAction[];
-  /** While it runs by `advance`, the cluster goes no further than this. */
+  /** The time beyond which `advance` does not run the cluster. `runTo` ignores this limit. */
   timeLimit = Infinity;
   private readonly engine: Engine;
   private readonly subscribers = new Set<(forked: boolean) => void>();
+  /** Resolves when the last queued job has finished. */
   private queueTail: Promise<unknown> = Promise.resolve();
-  /** The script's lines before its actions. */
+  /** The initial script without its `at` and `until` lines. */
   private readonly scriptHeader: string;
-  /** The histories before each action, for undo, and those undone, for redo. */
+  /** The history before each action, oldest first. */
   private undoStack: History[] = [];
+  /** The histories that `undo` replaced, oldest first. */
   private redoStack: History[] = [];
-  /** The actions that belong to the cluster as it was given. */
+  /** The actions that set up the scenario. The user cannot undo them. */
   private frozenActions: ReadonlySet<TimedAction> = new Set();
 
-  /** The engine has run the script, with these news. Without a model, it runs the core. */
+  /**
+   * Wraps an engine that has already run `script` and returned `update`. The learner's program brings its own `model`.
+   * For raftlab's own servers, omit the argument, and the session creates a model.
+   */
   constructor(engine: Engine, script: string, update: ClusterUpdate, model?: Model) {
     const parsed = parseScript(script);
     this.engine = engine;
@@ -118,26 +142,32 @@ export class LiveSession {
       .filter((l) => l !== '' && !/^(at|until) /.test(l))
       .join('\n');
     this.actions = parsed.actions;
+
     this.model = model ?? createModel(parsed);
     if (!model)
       this.model.explanationApplies = (kind, t) =>
         (kind !== 'restart' || parsed.kind === 'raft') &&
         !REQUIRED_SETTINGS[kind]?.some((name) => this.settings(t).get(name)?.[0] === 'false');
+
     this.applyUpdate(update);
   }
 
+  /** Runs `script` on raftlab's own servers in a new web worker. */
   static async create(script: string): Promise<LiveSession> {
     const { cluster, news: update } = await ClusterWorker.create(script);
     return new LiveSession(cluster, script, update);
   }
 
-  /** Calls f after every change; `forked`: records that it knows are gone. */
+  /**
+   * Calls `listener` after every change, and returns a function that unsubscribes it. `forked` is true if the change
+   * discarded records, as an undo or an action in the past does.
+   */
   subscribe(listener: (forked: boolean) => void): () => void {
     this.subscribers.add(listener);
     return () => this.subscribers.delete(listener);
   }
 
-  /** Ends it after what is under way. */
+  /** Removes all subscribers, and closes the engine after the queued calls have finished. */
   close(): Promise<void> {
     this.subscribers.clear();
     return this.enqueue(async () => this.engine.close());
@@ -147,12 +177,12 @@ export class LiveSession {
     return this.engine.ended === true;
   }
 
-  /** Runs up to time t, or as far as it gets in a part of a frame. */
+  /** Runs toward time t for less than one animation frame, so the cluster may stop before t. */
   advance(t: number): Promise<void> {
     return this.enqueue(async () => this.applyUpdate(await this.engine.advance(Math.min(t, this.timeLimit))));
   }
 
-  /** Runs up to time t however long that takes. */
+  /** Runs until time t or the end of the run, however long that takes. */
   runTo(t: number): Promise<void> {
     return this.enqueue(async () => {
       while (this.model.end < t && !this.ended) this.applyUpdate(await this.engine.advance(t, 200));
@@ -160,14 +190,15 @@ export class LiveSession {
   }
 
   /**
-   * Does an action at time t; if that is past, another history begins there, and
-   * undo brings back the one that was. Throws an ActionError if the action cannot
-   * be done; then nothing changes. Several lines are one gesture.
+   * Performs an action at time t, or at the current time by default. If t is in the past, everything after t is
+   * discarded, and `undo` restores it. `line` may contain several actions, one per line, which are undone together. If
+   * the engine rejects any of them, `act` throws an ActionError and leaves the session unchanged.
    */
   act(line: string, t = Infinity): Promise<void> {
     return this.enqueue(async () => {
       const before = this.history;
       const fork = t < this.model.end ? await this.engine.rewind(t, this.actions.length) : undefined;
+
       const results: { line: string; news: ClusterUpdate }[] = [];
       try {
         for (const action of line.split('\n')) results.push(await this.engine.act(action));
@@ -176,19 +207,20 @@ export class LiveSession {
         throw e;
       }
 
-      // The model changes only now, or else the page would draw each part of the gesture while the next waits.
+      // Update the model only after all lines succeeded. Otherwise the player would draw the states between them.
       if (fork) this.truncateTo(t, fork);
       for (const { line: resolvedLine, news: update } of results) {
         this.actions = [...this.actions, { at: update.now, line: resolvedLine, record: this.model.count }];
         this.applyUpdate(update);
       }
+
       this.undoStack.push(before);
       this.redoStack = [];
       this.notify(false);
     });
   }
 
-  /** The first `count` actions belong to the cluster as it is given, so they can't be undone. */
+  /** Marks the first `count` actions as setup, which cannot be undone, and clears the undo and redo stacks. */
   freezeActions(count = this.actions.length): void {
     this.frozenActions = new Set(this.actions.slice(0, count));
     this.undoStack = [];
@@ -196,7 +228,7 @@ export class LiveSession {
     this.notify(false);
   }
 
-  /** The actions that the viewer has added to the given ones. */
+  /** The actions that the user added, that is, all actions that are not frozen. */
   get userActions(): readonly TimedAction[] {
     return this.actions.filter((a) => !this.frozenActions.has(a));
   }
@@ -209,12 +241,13 @@ export class LiveSession {
     return this.redoStack.length > 0;
   }
 
-  /** Takes the last action back: the cluster is as it was just before it. */
+  /** Restores the history from before the last action. Returns that action, or undefined if it cannot be undone. */
   undo(): Promise<TimedAction | undefined> {
     return this.enqueue(async () => {
       const last = this.actions.at(-1);
       if (!last || !this.canUndo) return undefined;
-      // Of a run that came by a link only its last history is known.
+
+      // A run that was opened from a link has actions but an empty undo stack. In that case, drop the last action.
       const to = this.undoStack.pop() ?? { actions: this.actions.slice(0, -1), end: last.at };
       this.redoStack.push(this.history);
       await this.restore(to);
@@ -222,18 +255,19 @@ export class LiveSession {
     });
   }
 
-  /** Does again what was undone last. */
+  /** Reverts the last undo. Returns the restored action, or undefined if there is nothing to redo. */
   redo(): Promise<TimedAction | undefined> {
     return this.enqueue(async () => {
       const to = this.redoStack.pop();
       if (!to) return undefined;
+
       this.undoStack.push(this.history);
       await this.restore(to);
       return to.actions.at(-1);
     });
   }
 
-  /** Gives up what ran beyond time t, unless something was done there. */
+  /** Discards the part of the run after time t. Does nothing if that part contains an action. */
   rewindTo(t: number): Promise<void> {
     return this.enqueue(async () => {
       if (t < this.model.end && (this.actions.at(-1)?.at ?? 0) <= t)
@@ -257,7 +291,7 @@ export class LiveSession {
     return { actions: this.actions, end: this.model.end };
   }
 
-  /** Goes over to another history, which is done again from its beginning. */
+  /** Switches to another history by replaying it from the start. The model keeps the records that both share. */
   private async restore(to: History): Promise<void> {
     let commonActions = 0;
     while (
@@ -266,15 +300,19 @@ export class LiveSession {
       this.actions[commonActions]!.line === to.actions[commonActions]!.line
     )
       commonActions++;
-    // Up to here both histories have the same records.
+
+    // Both histories have the same records before this time.
     const divergenceTime = Math.min(
       this.actions[commonActions]?.at ?? Infinity,
       to.actions[commonActions]?.at ?? Infinity,
       this.model.end,
       to.end,
     );
-    const from = divergenceTime <= this.model.start ? 0 : divergenceTime; // what both share may be forgotten
+
+    // The model drops the oldest records of a long run. If no shared record is left, reload all records.
+    const from = divergenceTime <= this.model.start ? 0 : divergenceTime;
     const update = await this.engine.create(this.formatScript(to), from);
+
     this.actions = to.actions;
     if (from === 0) this.model.clear();
     this.model.truncate(this.model.countAt(from - 1), from);
@@ -286,12 +324,12 @@ export class LiveSession {
     this.notify(true);
   }
 
-  /** Identity of the run and the script that leads here. */
+  /** Returns the run's hash and the script that reproduces the run. The engine must implement `hash`. */
   hashAndScript(): Promise<{ hash: string; script: string }> {
     return this.enqueue(() => this.engine.hash!());
   }
 
-  /** The settings in force at time t: name to words. */
+  /** Returns the settings in effect at time t, by name. For example, "electionMs" may map to ["150", "300"]. */
   settings(t = Infinity): Map<string, string[]> {
     const values = new Map(this.initialScript.settings);
     for (const a of this.actions) {
@@ -302,11 +340,12 @@ export class LiveSession {
     return values;
   }
 
-  /** Follows an engine that has gone back to time t. */
+  /** Drops the actions and records after time t. The engine must already be rewound to t. */
   private truncateTo(t: number, update: ClusterUpdate): void {
     const keep = this.model.countAt(t);
     this.actions = this.actions.filter((a) => a.at <= t);
-    // The same run comes out again, so the records need not be taken anew.
+
+    // The engine's replay is deterministic, so the model's records up to t are still valid.
     this.model.truncate(keep, update.now);
     this.model.setExpectedArrivals(update.flights);
     this.notify(true);
@@ -322,6 +361,7 @@ export class LiveSession {
     for (const listener of this.subscribers) listener(forked);
   }
 
+  /** Runs `job` after all earlier jobs have finished, whether or not they failed. */
   private enqueue<T>(job: () => Promise<T>): Promise<T> {
     const result = this.queueTail.then(job);
     this.queueTail = result.catch(() => undefined);
@@ -329,7 +369,7 @@ export class LiveSession {
   }
 }
 
-/** What runs a list of actions: a LiveSession, or an engine in a test. */
+/** A cluster that runActions can drive: a LiveSession, or an engine in a test. */
 export interface ActionTarget {
   readonly now: number;
   runTo(t: number): Promise<void>;
@@ -341,8 +381,9 @@ const MAX_WAIT_NS = 10_000 * MS;
 const RETRY_INTERVAL_NS = 5 * MS;
 
 /**
- * Does actions at their times. Where a name stands for nobody yet, time passes
- * until it does, ten seconds at most, and everything later moves by as much.
+ * Performs each action at its time `at`, which is in milliseconds here. If an action names a role that no server has
+ * yet, such as "leader", it is retried for up to MAX_WAIT_NS of virtual time. All later actions are delayed by the
+ * time spent waiting.
  */
 export async function runActions(
   target: ActionTarget,
@@ -365,7 +406,7 @@ export async function runActions(
   }
 }
 
-/** A session that does actions as fast as it can. */
+/** Adapts a session for runActions. The actions run as fast as possible, without animation. */
 export function asActionTarget(session: LiveSession): ActionTarget {
   return {
     get now() {

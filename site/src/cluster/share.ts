@@ -1,35 +1,50 @@
-// Share links: a run as text in the URL's fragment, which no server sees.
+// Encodes and decodes share links. The data is in the URL's fragment, which browsers never send to a server. There are
+// three formats, for a playground script, a recorded trace and a learner's code:
 //
 //   #r1.<engine>.<hash, 16 hex digits>.<script, deflated, base64url>
 //   #t1.<trace file, deflated, base64url>
 //   #c1.<files by name, as JSON, deflated, base64url>
 //
-// The script says what was done; the engine's version and the hash say whether
-// the same run came of it. A trace is the run itself, with its own hash.
+// A script lists only the cluster's configuration and the user's actions, so the recipient's browser replays it. The
+// engine version and the hash reveal whether the replay matches the original run. A trace contains all events of a run
+// and its hash, and needs no replay.
+//
+// All functions take and return fragments without the leading "#".
 
 export interface SharedScript {
+  /** The ENGINE_VERSION of the website that created the link. */
   engine: string;
+  /** The run's hash in hex. A fragment stores only the first 16 digits. */
   hash: string;
   script: string;
 }
 
-/** The engine of this page: Engine in wasm/cluster/session/script.go. */
+/** The version of the simulation. It must equal the constant Engine in wasm/cluster/session/script.go. */
 export const ENGINE_VERSION = '4';
 const SCRIPT_PREFIX = 'r1.';
-/** A script or a trace beyond this is not from us. */
+/** The maximum uncompressed size of a link's data. A link with more data is treated as damaged. */
 const MAX_PAYLOAD_BYTES = 2 << 20;
-/** Characters of a trace's link: mail, chat and every browser still take so many. */
+/** The maximum length of a trace or code fragment, chosen so that mail, chat and browsers accept the link. */
 export const MAX_LINK_LENGTH = 32_000;
 
+/** A share link could not be opened. */
 export class LinkError extends Error {
-  /** gone: no longer kept; offline: the Worker cannot be asked now. */
+  /**
+   * The reason for the error:
+   * - broken: the link is damaged or incomplete.
+   * - newer: the link's format comes from a newer release.
+   * - gone: the run behind a short link is no longer stored.
+   * - offline: the server that stores short links is unavailable.
+   */
   readonly code: 'broken' | 'newer' | 'gone' | 'offline';
+
   constructor(code: LinkError['code']) {
     super(code);
     this.code = code;
   }
 }
 
+/** Returns the fragment for a script. */
 export async function encodeLink(s: SharedScript): Promise<string> {
   const packed = await transformBytes(
     new TextEncoder().encode(s.script),
@@ -38,12 +53,14 @@ export async function encodeLink(s: SharedScript): Promise<string> {
   return `${SCRIPT_PREFIX}${s.engine}.${s.hash.slice(0, 16)}.${toBase64(packed)}`;
 }
 
-/** Reads a fragment, without its #. Null: it is no share link at all. */
+/** Decodes a script link. Returns null for any other fragment, and throws a LinkError if decoding fails. */
 export async function decodeLink(fragment: string): Promise<SharedScript | null> {
   if (!/^r\d+\./.test(fragment)) return null;
   if (!fragment.startsWith(SCRIPT_PREFIX)) throw new LinkError('newer');
+
   const [, engine, hash, data] = fragment.split('.');
   if (!engine || !hash || !data || !/^[0-9a-f]{16}$/.test(hash)) throw new LinkError('broken');
+
   let script: string;
   try {
     script = new TextDecoder('utf-8', { fatal: true }).decode(
@@ -55,39 +72,43 @@ export async function decodeLink(fragment: string): Promise<SharedScript | null>
   return { engine, hash, script };
 }
 
-/** The fragment that carries a trace file. Null: it does not fit into a link. */
+/** Returns the fragment for a trace file, or null if the trace is too large for a link. */
 export const encodeTraceLink = (trace: Uint8Array): Promise<string | null> => pack('t', trace);
 
-/** Reads the trace file in a fragment, without its #. Null: it is no such link. */
+/** Returns the trace file in a fragment, or null if the fragment is not a trace link. */
 export const decodeTraceLink = (fragment: string): Promise<Uint8Array | null> => unpack('t', fragment);
 
-/** The fragment that carries a learner's files. Null: they do not fit into a link. */
+/** Returns the fragment for a learner's files, or null if they are too large for a link. */
 export const encodeCodeLink = (files: Record<string, string>): Promise<string | null> =>
   pack('c', new TextEncoder().encode(JSON.stringify(files)));
 
-/** Reads the files in a fragment, without its #. Null: it is no such link. */
+/** Returns the files in a fragment, or null if the fragment is not a code link. */
 export async function decodeCodeLink(fragment: string): Promise<Record<string, string> | null> {
   const bytes = await unpack('c', fragment);
   if (!bytes) return null;
+
   try {
     const files = Object.entries(JSON.parse(new TextDecoder().decode(bytes)) as object);
     if (files.every(([, text]) => typeof text === 'string')) return Object.fromEntries(files);
   } catch {
-    // See below.
+    // Invalid JSON causes the same LinkError as JSON of the wrong shape.
   }
   throw new LinkError('broken');
 }
 
+/** Compresses `bytes` into a fragment that starts with the letter `kind`. Returns null if they don't fit. */
 async function pack(kind: string, bytes: Uint8Array): Promise<string | null> {
   if (bytes.length > MAX_PAYLOAD_BYTES) return null;
   const link = `${kind}1.${toBase64(await transformBytes(bytes, new CompressionStream('deflate-raw')))}`;
   return link.length <= MAX_LINK_LENGTH ? link : null;
 }
 
+/** Reverses `pack`. Returns null if the fragment is of another kind. */
 async function unpack(kind: string, fragment: string): Promise<Uint8Array | null> {
   const [, letter, version, data = ''] = /^([a-z])(\d+)\.(.*)/s.exec(fragment) ?? [];
   if (letter !== kind) return null;
   if (version !== '1') throw new LinkError('newer');
+
   try {
     return await transformBytes(fromBase64(data), new DecompressionStream('deflate-raw'));
   } catch {
@@ -95,6 +116,7 @@ async function unpack(kind: string, fragment: string): Promise<Uint8Array | null
   }
 }
 
+/** Compresses or decompresses `b`. Throws as soon as the output exceeds MAX_PAYLOAD_BYTES. */
 async function transformBytes(
   b: Uint8Array,
   transform: CompressionStream | DecompressionStream,
@@ -109,6 +131,7 @@ async function transformBytes(
     if (size > MAX_PAYLOAD_BYTES) throw new Error('too long');
     parts.push(value);
   }
+
   const all = new Uint8Array(size);
   let at = 0;
   for (const p of parts) {
@@ -118,6 +141,7 @@ async function transformBytes(
   return all;
 }
 
+/** Encodes `b` as base64url without padding. */
 function toBase64(b: Uint8Array): string {
   let s = '';
   for (const byte of b) s += String.fromCharCode(byte);

@@ -1,33 +1,31 @@
-// Short links: runs kept by the Worker that may stand behind the site
-// (wasm/edge). share.json says whether there is one, so that a plain static host
-// is never asked for what it does not have.
+// Short links refer to runs that a Cloudflare Worker (wasm/edge) stores. The Worker is optional. The file share.json
+// contains the URL of its API if it exists, so the website never sends API requests to a static host.
 //
-//   #s1.<id>    the ID of a kept run, which the page fetches
-//
-// A run told by its script is kept as text: "raftlab-run 1", "engine E",
-// "hash H" and the script, a line each.
+// A short link redirects to a page with the fragment "#s1.<id>", and that page downloads the run. A run is stored as a
+// trace file or as text. The text consists of the lines "raftlab-run 1", "engine VERSION" and "hash HASH", followed by
+// the script that reproduces the run.
 
 import { LinkError, type SharedScript } from './share.ts';
 
 const base = import.meta.env?.BASE_URL?.replace(/\/?$/, '/') ?? '/';
 export const SCRIPT_TYPE = 'application/vnd.raftlab.run';
 export const TRACE_TYPE = 'application/vnd.raftlab.trace';
-/** Bytes that the Worker takes: MaxScript and MaxTrace in wasm/edge/share. */
+/** The upload limits by content type. They must equal MaxScript and MaxTrace in wasm/edge/share. */
 const MAX_UPLOAD_BYTES = { [SCRIPT_TYPE]: 256 << 10, [TRACE_TYPE]: 1 << 20 };
 const FORMAT_LINE = 'raftlab-run 1';
 
-/** A kept run: its short link, and until when it is kept. */
+/** The URL of an uploaded run, and the date on which it expires. */
 export interface ShortLink {
   link: string;
   until: Date;
 }
 
-/** The run as it is kept. */
+/** Formats a script with its engine version and hash as the text that the Cloudflare Worker stores. */
 export function serializeRun(s: SharedScript): string {
   return `${FORMAT_LINE}\nengine ${s.engine}\nhash ${s.hash}\n${s.script}`;
 }
 
-/** Reads a kept run. */
+/** Parses the output of serializeRun. Throws a LinkError if the text is damaged or has a newer format. */
 export function parseRun(text: string): SharedScript {
   const [head, engine, hash, ...script] = text.split('\n');
   if (head !== FORMAT_LINE) throw new LinkError(head?.startsWith('raftlab-run ') ? 'newer' : 'broken');
@@ -36,12 +34,15 @@ export function parseRun(text: string): SharedScript {
   return { engine: engine.slice(7), hash: hash!.slice(5), script: script.join('\n') };
 }
 
-/** The ID in a fragment, without its #. Null: it is no short link. */
+/**
+ * Returns the run ID in a URL fragment, which is given without its "#". Returns '' if the ID is malformed, and null if
+ * the fragment is not a short link.
+ */
 export function shortId(fragment: string): string | null {
   return /^s1\.([rt][\w-]{20})$/.exec(fragment)?.[1] ?? (fragment.startsWith('s1.') ? '' : null);
 }
 
-/** Where runs are kept; '' if nowhere, or if that cannot be found out now. */
+/** Returns the URL of the API that stores runs, or '' if this host has none or share.json cannot be read. */
 export async function fetchServiceUrl(): Promise<string> {
   try {
     const r = await fetch(`${base}share.json`);
@@ -52,7 +53,10 @@ export async function fetchServiceUrl(): Promise<string> {
   }
 }
 
-/** Has a run kept. Null: there is no Worker, or it does not take it now. */
+/**
+ * Uploads a run and returns its short link. Returns null if the run is too large, the host has no Cloudflare Worker,
+ * or the upload fails.
+ */
 export async function uploadRun(
   type: typeof SCRIPT_TYPE | typeof TRACE_TYPE,
   body: Uint8Array | string,
@@ -60,6 +64,7 @@ export async function uploadRun(
   const bytes = typeof body === 'string' ? new TextEncoder().encode(body) : body;
   const serviceUrl = bytes.length <= MAX_UPLOAD_BYTES[type] ? await fetchServiceUrl() : '';
   if (!serviceUrl) return null;
+
   try {
     const r = await fetch(serviceUrl, {
       method: 'POST',
@@ -71,20 +76,25 @@ export async function uploadRun(
     const { link, until } = (await r.json()) as { link: string; until: string };
     return { link: new URL(link, location.href).href, until: new Date(until) };
   } catch {
-    return null; // no network: the long link does
+    // The network is unavailable. The caller can still share a long link, which contains the run itself.
+    return null;
   }
 }
 
-/** Fetches a kept run. 'gone': it is not, or no longer, kept. */
+/**
+ * Downloads a stored run with its content type. Throws a LinkError, with code 'gone' for an unknown or expired ID.
+ */
 export async function fetchRun(id: string): Promise<{ type: string; bytes: Uint8Array }> {
   const serviceUrl = id ? await fetchServiceUrl() : '';
   if (!serviceUrl) throw new LinkError('broken');
+
   let r: Response;
   try {
     r = await fetch(`${serviceUrl}/${id}`, { signal: AbortSignal.timeout(30_000) });
   } catch {
     throw new LinkError('offline');
   }
+
   if (r.status === 404) throw new LinkError('gone');
   if (!r.ok) throw new LinkError('offline');
   return { type: r.headers.get('content-type') ?? '', bytes: new Uint8Array(await r.arrayBuffer()) };

@@ -1,22 +1,29 @@
-// The Web Worker in which the cluster's wasm runs. See api.ts.
+// The web worker that runs the cluster simulator (wasm/cluster). Its client is ClusterWorker in api.ts.
 
 import type { WorkerRequest, WorkerResponse } from './api.ts';
 
-/** What wasm/cluster/main.go puts at the page's service. */
+/**
+ * The API that wasm/cluster/main.go exposes to JavaScript. On success, `create`, `rewind` and `advance` return the new
+ * virtual time in nanoseconds.
+ */
 export interface WasmCluster {
+  /** The version of the simulation. */
   engine: string;
   create(script: string): number | { error: string };
   rewind(t: number, actions: number): number | { error: string };
   act(action: string): { line: string } | { error: string };
   advance(t: number, budget: number): number;
 
+  /** Returns the records since the last call, in the binary trace format. */
   take(): Uint8Array;
+  /** Returns the messages in flight as pairs of float64 values: message ID, arrival time. */
   flights(): Uint8Array;
   hash(): string;
   script(): string;
   election(seed: number, min: number, max: number, limit: number): number;
 }
 
+/** The class Go that Go's loader, wasm_exec.js, defines. */
 export type GoLoader = new () => {
   importObject: WebAssembly.Imports;
   run(i: WebAssembly.Instance): Promise<void>;
@@ -26,17 +33,20 @@ declare const Go: GoLoader;
 const base = new URL(`${import.meta.env.BASE_URL.replace(/\/?$/, '/')}wasm/`, self.location.origin);
 
 async function load(): Promise<WasmCluster> {
-  // The Go loader defines the global Go. Imported, not evaluated as text, which
-  // the page's policy forbids.
+  // Go's loader defines the global class Go. It is imported as a module, because the content security policy forbids
+  // evaluating text as code.
   await import(/* @vite-ignore */ new URL('wasm_exec.js', base).href);
   const go = new Go();
   const file = await fetch(new URL('cluster.wasm', base));
   if (!file.ok) throw new Error(`cluster.wasm: ${file.status}`);
-  // Streaming keeps the browser's code cache; it needs the right content type.
+
+  // The browser caches the machine code only with streaming compilation, which requires the right content type.
   const isWasm = file.headers.get('content-type')?.startsWith('application/wasm');
   const { instance } = isWasm
     ? await WebAssembly.instantiateStreaming(file, go.importObject)
     : await WebAssembly.instantiate(await file.arrayBuffer(), go.importObject);
+
+  // The Go program passes its API to the global function raftlabReady once it is running.
   return new Promise((ready) => {
     (self as unknown as { raftlabReady: (e: WasmCluster) => void }).raftlabReady = ready;
     void go.run(instance);
@@ -44,6 +54,7 @@ async function load(): Promise<WasmCluster> {
 }
 
 const engine = load();
+/** The cluster's current virtual time in nanoseconds. */
 let now = 0;
 
 function handleRequest(cluster: WasmCluster, request: WorkerRequest): WorkerResponse {
@@ -52,6 +63,7 @@ function handleRequest(cluster: WasmCluster, request: WorkerRequest): WorkerResp
     if (typeof r === 'object') response.error = r.error;
     else now = r;
   };
+
   switch (request.op) {
     case 'create':
       setTimeOrError(cluster.create(request.script));
@@ -77,6 +89,7 @@ function handleRequest(cluster: WasmCluster, request: WorkerRequest): WorkerResp
       response.ms = cluster.election(request.seed, request.min, request.max, request.limit);
       return response;
   }
+
   response.now = now;
   if (response.error === undefined) {
     response.records = cluster.take();
@@ -94,6 +107,7 @@ self.onmessage = async (m: MessageEvent<{ id: number; call: WorkerRequest }>) =>
   } catch (e) {
     response = { error: e instanceof Error ? e.message : String(e), now };
   }
+
   const transfer: Transferable[] = [];
   if (response.records) transfer.push(response.records.buffer);
   if (response.flights) transfer.push(response.flights.buffer);

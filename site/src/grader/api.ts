@@ -1,29 +1,39 @@
-// What wasm/grader and the compiler say and are told. The Go side is wasm/grader/main.go.
+// The types of the messages that the website exchanges with the grader (wasm/grader/main.go) and the Go compiler,
+// which both run in web workers. This file also re-exports the types that `make golden` generates from Go.
 
 import type { CodePlace, Edit, Failure, Hover, Item, Problem, Race, Result, Text } from '../base/go.d.ts';
 
 export type * from '../base/go.d.ts';
 
-/** A folder: path with slashes → text. */
+/** The files of a folder: maps each slash-separated path to the file's text. */
 export type Files = Record<string, string>;
 
+/** The position of a compiled Go package in a pack, which is a file of concatenated package archives. */
 export interface PackLocation {
+  /** The pack's key in Manifest.files. */
   file: string;
+  /** The offset in bytes. */
   at: number;
   size: number;
 }
 
-/** wasm/toolchain's manifest.json. */
+/** The contents of manifest.json, in which wasm/toolchain lists the files of the browser's Go toolchain. */
 export interface Manifest {
+  /** The Go release. */
   go: string;
+  /** Identifies this build of the toolchain. */
   key: string;
+  /** The tools and packs by name, such as "compile". A file has several parts if the host limits file sizes. */
   files: Record<string, { parts: string[]; bytes: number }>;
+  /** The export data that the compiler reads, by import path. */
   export: Record<string, PackLocation>;
+  /** The object code that the linker reads, by import path. */
   objects: Record<string, PackLocation>;
+  /** The precompiled support packages of the labs (labs/kit), by BuildCommand.key. */
   kit: Record<string, PackLocation>;
 }
 
-/** One run of the compiler or the linker. */
+/** One invocation of the compiler or the linker. It mirrors Command in grader/build, which documents the fields. */
 export interface BuildCommand {
   tool: string;
   args: string[];
@@ -34,7 +44,7 @@ export interface BuildCommand {
   key: string;
 }
 
-/** What grader/editor answers to each question about a position. */
+/** The response of package grader/editor to each kind of query about a position in the source code. */
 export interface EditorResponses {
   complete: { from: number; items: Item[] | null };
   hover: Hover | null;
@@ -42,51 +52,64 @@ export interface EditorResponses {
   rename: { edits: Edit[] | null; problem: Text };
 }
 
-/** The Summary of package internal/progress. */
+/** The causes of failures that appeared or disappeared between gradings. It mirrors Summary in internal/progress. */
 export interface ChangeSummary {
   head: string;
   rows: { gone: boolean; label: string; place?: string; text: string }[];
   note?: string;
 }
 
-/** What the search for all causes of a grading has found. */
+/** The result of searching for the causes of all failures in a grading. */
 export interface Review {
-  /** A copy of the verdict, with the causes. */
+  /** A copy of the grading's result, with the causes filled in. */
   result: Result;
-  /** Since the gradings of earlier code, unless nothing has changed. */
+  /** The difference from the gradings of earlier code, or null if nothing changed. */
   change: ChangeSummary | null;
 }
 
 /** The data races of a grading, one for each variable. */
 export interface RaceCheck {
   races: Race[];
-  /** Why the check was off, wholly or in part. */
+  /** The reason why the race check was skipped, entirely or in part. */
   unchecked?: Text;
 }
 
 type FailureSummary = { [K in 'message' | 'code' | 'cause']: Failure[K] };
 
-/** The Question of package internal/blame, which says what each field means. */
+/**
+ * The input from which the grader decides which exercise contains a mistake. It mirrors Question in package
+ * internal/blame.
+ */
 export interface BlameQuestion {
   files: Files;
+  /** The exercises. They are sent with each request, so the grader does not have to embed them. */
   steps: { number: number; name: string; file: string; given: string; sameFunction: number }[];
+  /** The number of exercises that were checked. */
   upTo: number;
+  /** One entry per failed run. */
   failed: { part: string; name: string; failure: FailureSummary }[];
+  /** The failure whose cause was searched for. It is undefined until the search ends. */
   explained?: FailureSummary;
 }
 
-/** The Answer of package internal/blame. */
+/** The grader's response to a BlameQuestion. It mirrors Answer in package internal/blame. */
 export interface BlameAnswer {
+  /** The number of the exercise with the mistake, or 0 if the grader is not sure. */
   step: number;
   kind: 'unwritten' | 'wrong' | 'probable';
+  /** The lines of that exercise that the editor marks. */
   lines: { line: number; role?: Text }[];
+  /** The index in BlameQuestion.failed of the failure to display. */
   shown: number;
+  /** The index in BlameQuestion.failed of the run to play in the live cluster, or -1. */
   cluster: number;
+  /** Whether BlameQuestion.explained identified the exercise. If so, that failure is displayed instead. */
   byCause: boolean;
+  /** The numbers of two exercises that both have code in the failing function. */
   shared?: [number, number];
 }
 
-/** What a function of the grader answers when it fails. */
+/** The value that a function of the grader returns when it fails. */
 export interface ErrorResponse {
   error: string;
   cause: 'usage' | 'build' | 'internal' | 'interrupt';
@@ -94,26 +117,28 @@ export interface ErrorResponse {
   problems?: Problem[];
 }
 
-/** What grader.open is told besides the module. */
+/** The options with which GraderWorker.open loads a compiled program. */
 export interface GradingOptions {
+  /** The Go release that compiled the program. */
   go: string;
-  /** By name; the Raft lab if it is left out. */
+  /** The lab's name. The default is the Raft lab. */
   lab?: string;
-  /** What a service stands on: "reference", or the folder's own if it is left out. */
+  /** The Raft that a service runs on: "reference" for raftlab's implementation, or the learner's by default. */
   raft?: string;
   files?: Files;
   parts?: string[];
+  /** A regular expression that selects tests by name. */
   run?: string;
   seed?: number;
   seeds?: number;
-  /** A hunt's scenario; it replaces the lab's tests. */
+  /** The source of a failing scenario that a hunt (a random search) found. It runs instead of the lab's tests. */
   scenario?: string;
-  /** It runs as a live cluster. */
+  /** Whether the program will run as an interactive live cluster. */
   stage?: boolean;
   lang: string;
 }
 
-/** A compiled program, and what a worker needs to open it. */
+/** A learner's program as WebAssembly, with the options for GraderWorker.open. */
 export interface CompiledProgram {
   wasm: Uint8Array;
   options: GradingOptions;

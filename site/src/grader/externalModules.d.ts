@@ -1,4 +1,5 @@
-// The JavaScript that lives with the Go packages it belongs to.
+// Type declarations for two JavaScript modules that live next to their Go packages, outside site/. engine_js.mjs runs
+// a learner's WebAssembly program for the grader. toolchain.mjs runs Go's compiler and linker.
 declare module '*/engine_js.mjs' {
   export function engine(): {
     imports: WebAssembly.ModuleImports;

@@ -1,11 +1,19 @@
-// A Web Worker with one instance of wasm/grader. It answers calls in turn.
+// The web worker that runs one instance of the grader (wasm/grader). Its client is GraderWorker in grader.ts.
 
 import { engine } from '../../../grader/internal/sandbox/host/engine_js.mjs';
 
+/** The functions that wasm/grader/main.go exposes to JavaScript, by name. */
 interface GraderApi {
   [name: string]: (...args: unknown[]) => unknown;
 }
 
+/**
+ * A request from the main thread. The response repeats its `id`.
+ * - start: instantiates the grader. It must finish before any other request is sent.
+ * - open: loads a learner's program. `order` is the GradingOptions as JSON.
+ * - hunt: runs a random scenario, and reports progress while it shrinks a failure.
+ * - call: calls any other function of the grader.
+ */
 export type WorkerRequest =
   | { id: number; op: 'start'; module: WebAssembly.Module; loader: string }
   | {
@@ -23,17 +31,21 @@ declare const Go: new () => {
   run(i: WebAssembly.Instance): Promise<void>;
 };
 
+/** Runs the learner's program on the browser's WebAssembly engine, on behalf of the grader. */
 const hostEngine = engine();
 let api: GraderApi;
 
 async function start(module: WebAssembly.Module, loader: string): Promise<void> {
-  await import(/* @vite-ignore */ loader); // it defines the global Go
+  // Go's loader defines the global class Go.
+  await import(/* @vite-ignore */ loader);
   const go = new Go();
   const instance = await WebAssembly.instantiate(module, {
     ...go.importObject,
     raftlab_engine: hostEngine.imports,
   });
   hostEngine.bind(instance);
+
+  // The Go program passes its API to the global function raftlabReady once it is running.
   await new Promise<void>((ready) => {
     (self as unknown as { raftlabReady: (a: GraderApi) => void }).raftlabReady = (a) => {
       api = a;
@@ -56,7 +68,9 @@ self.onmessage = async (e: MessageEvent<WorkerRequest>) => {
         if (request.compiled) hostEngine.modules.set(request.compiled.hash, request.compiled.module);
         const opened = api['open']!(request.order, request.wasm) as string;
         const { module: hash } = JSON.parse(opened) as { module?: string };
-        // Only the current module is kept, and the newest, which may be its copy with probes.
+
+        // Evict all compiled modules except the current program and the newest module. The newest may be an
+        // instrumented copy of the current program.
         for (const key of [...hostEngine.modules.keys()].slice(0, -1))
           if (key !== hash) hostEngine.modules.delete(key);
         answer = { opened, compiled: hash ? hostEngine.modules.get(hash) : undefined };

@@ -1,4 +1,12 @@
-// The page's side of a grader-worker.
+// This folder runs the grader in the browser. The grader is the same Go code as in the `grade` command, compiled to
+// WebAssembly from wasm/grader. It checks the learner's files, plans their build, and runs the tests.
+//
+// - grader.ts (this file) is the main thread's client for the web worker in grader-worker.ts.
+// - workerClient.ts matches a web worker's responses to the requests.
+// - api.ts declares the types of the messages.
+// - load.ts downloads the grader and the Go toolchain.
+//
+// WorkerPool (workbench/workerPool.ts) spreads a grading over several of these web workers.
 
 import type { Decoded } from '../player/decodedRun.ts';
 import {
@@ -11,21 +19,25 @@ import {
 import { type EditorAssets, type GraderModule, loadGrader, type ProgressCallback } from './load.ts';
 import { WorkerClient } from './workerClient.ts';
 
-/** What a grader says of a module that it has opened. */
+/** The grader's response after it loads a learner's program. */
 interface OpenedProgram {
-  /** The module's hash. */
+  /** The hash of the program's WebAssembly module. */
   module: string;
   runs: Run[];
-  /** Indexes of the runs, those first that fail most often. */
+  /** The indexes of `runs` in the order in which to start them. Runs that fail most often come first. */
   order: number[];
 }
 
-/** A grader in its own worker; with a library it can check and plan. */
+/** A GraderWorker owns one web worker that runs the grader. */
 export class GraderWorker {
   readonly client: WorkerClient;
-  /** What it was last told to open. */
+  /** The options of the last call of `open`. */
   options: GradingOptions | undefined;
   private readonly ready: Promise<unknown>;
+
+  /**
+   * Starts the web worker. `library` describes Go's standard library, and is needed to check code and plan builds.
+   */
   constructor(grader: GraderModule, library?: Pick<EditorAssets, 'manifest' | 'export'>) {
     this.client = new WorkerClient(
       new Worker(new URL('./grader-worker.ts', import.meta.url), { type: 'module', name: 'grader' }),
@@ -33,27 +45,33 @@ export class GraderWorker {
     this.ready = this.client
       .call({ op: 'start', module: grader.grader, loader: grader.loader })
       .then(() => library && this.callRaw('library', JSON.stringify(library.manifest), library.export));
-    this.ready.catch(() => undefined); // told by the next call
+
+    // Avoid an unhandled rejection. The next call awaits `ready` and reports the error.
+    this.ready.catch(() => undefined);
   }
 
-  /** Calls a function of the grader whatever it answers. */
+  /** Calls a function of the grader, and returns its result without parsing it or checking for an error. */
   private callRaw(name: string, ...args: unknown[]): Promise<unknown> {
     return this.client.call({ op: 'call', name, args });
   }
 
-  /** Calls a function that answers text. */
+  /** Calls a function of the grader that returns JSON, and parses the result. Throws a GraderError on failure. */
   async callJson<T>(name: string, ...args: unknown[]): Promise<T> {
     await this.ready;
     return parseResponse<T>(await this.callRaw(name, ...args));
   }
 
-  /** Calls a function that answers an object, or text if it fails. */
+  /** Calls a function of the grader that returns a JavaScript object. Throws a GraderError on failure. */
   async callObject<T>(name: string, ...args: unknown[]): Promise<T> {
     await this.ready;
     const v = await this.callRaw(name, ...args);
     return typeof v === 'string' ? parseResponse<T>(v) : (v as T);
   }
 
+  /**
+   * Loads a learner's program and lists its test runs. If another web worker already compiled `wasm` to machine code,
+   * pass that module as `compiled` to avoid compiling it again.
+   */
   async open(
     options: GradingOptions,
     wasm: Uint8Array,
@@ -61,6 +79,7 @@ export class GraderWorker {
   ): Promise<OpenedProgram & { compiled: WebAssembly.Module }> {
     this.options = options;
     await this.ready;
+
     const response = await this.client.call<{ opened: string; compiled: WebAssembly.Module }>({
       op: 'open',
       order: JSON.stringify(options),
@@ -70,7 +89,10 @@ export class GraderWorker {
     return { ...parseResponse<OpenedProgram>(response.opened), compiled: response.compiled };
   }
 
-  /** Runs a random scenario; one that fails is shrunk, which takes many runs. */
+  /**
+   * Runs the random scenario with the given number. If it fails, the grader shrinks it to a smaller failing scenario.
+   * That takes many runs, and `onShrinkProgress` receives their count so far.
+   */
   async hunt(
     scenario: number,
     onShrinkProgress: (runs: number) => void,
@@ -79,6 +101,7 @@ export class GraderWorker {
   }
 }
 
+/** Parses a JSON response of the grader, and throws a GraderError if it is an ErrorResponse. */
 function parseResponse<T>(text: unknown): T {
   const v = JSON.parse(String(text)) as T | ErrorResponse;
   if (v && typeof v === 'object' && 'error' in v) throw new GraderError(v);
@@ -88,14 +111,14 @@ function parseResponse<T>(text: unknown): T {
 let decoderWorker: Promise<GraderWorker> | undefined;
 
 /**
- * What a run's messages, disks and commands hold, where there is no WorkerPool: the
- * grader is fetched for it, once.
+ * Decodes the messages, persisted state and commands in a trace. It serves the page for shared runs, which has no
+ * WorkerPool. The first call downloads the grader and starts a web worker.
  */
 export async function decodePayloads(trace: Uint8Array, progress: ProgressCallback): Promise<Decoded> {
   decoderWorker ??= loadGrader(progress)
     .then((g) => new GraderWorker(g))
     .catch((e: unknown) => {
-      decoderWorker = undefined; // another try may do better
+      decoderWorker = undefined; // let the next call retry the download
       throw e;
     });
   return (await decoderWorker).callJson<Decoded>('decoded', trace);

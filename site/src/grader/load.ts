@@ -1,24 +1,33 @@
-// Fetches the grader and the Go toolchain, and keeps them for the page's life.
-// The editor's part comes first: with it one can write and see errors.
+// Downloads the grader and the Go toolchain, which scripts/build-toolchain.mjs puts into /toolchain/. A "pack" is a
+// file of concatenated, precompiled Go packages.
+//
+// The files are large, so they load in three phases. The editor's assets come first, because they are enough to write
+// code and see errors. The compiler and the linker follow. Rarely imported packages load on demand.
 
 import type { Manifest } from './api.ts';
 
-/** sizes.json: what is to come, in bytes as they travel. */
+/** The contents of sizes.json, which lists the toolchain's files so that downloads can show their progress. */
 export interface DownloadSizes {
+  /** A hash of all files. It names their offline cache, so the cache survives a new build of the website. */
   key: string;
-  /** zipped: there is a copy with .gz at the end of its name, for hosts that don't compress packs. */
+  /**
+   * The files by path. `bytes` is the uncompressed size, and `packed` the size of the download. If `zipped` is set,
+   * there is a copy with the suffix .gz, for hosts that don't compress packs themselves.
+   */
   files: Record<string, { bytes: number; packed: number; zipped?: boolean }>;
 }
 
 export interface GraderModule {
-  /** Address of Go's own loader. */
+  /** The URL of Go's WebAssembly loader, wasm_exec.js. */
   loader: string;
   grader: WebAssembly.Module;
 }
 
+/** The files that the editor needs to check code without compiling it. */
 export interface EditorAssets extends GraderModule {
   manifest: Manifest;
   sizes: DownloadSizes;
+  /** The pack with the standard library's export data, which the type checker reads. */
   export: Uint8Array;
 }
 
@@ -27,7 +36,7 @@ export interface CompilerAssets {
   packs: Record<string, Uint8Array>;
 }
 
-/** Told how many bytes, as they travel, have come of how many. */
+/** Receives the progress of a download, in compressed bytes. */
 export type ProgressCallback = (done: number, total: number) => void;
 
 const base = `${import.meta.env.BASE_URL.replace(/\/?$/, '/')}`;
@@ -42,6 +51,7 @@ export class LoadError extends Error {
   }
 }
 
+/** Fetches `url`, and throws a LoadError on a network error or an HTTP error status. */
 async function fetchOk(url: string): Promise<Response> {
   let r: Response;
   try {
@@ -53,19 +63,19 @@ async function fetchOk(url: string): Promise<Response> {
   return r;
 }
 
-/** The address of the smallest copy of a file. */
+/** Returns the URL of a toolchain file, or of its .gz copy if there is one. */
 const fileUrl = (sizes: DownloadSizes, name: string): string =>
   folder + name + (sizes.files[name]?.zipped ? '.gz' : '');
 
-/** The contents of a file, unpacked. */
+/** Starts downloading a file, and returns a stream of its uncompressed contents. */
 async function openStream(sizes: DownloadSizes, name: string): Promise<ReadableStream<Uint8Array>> {
   const r = await fetchOk(fileUrl(sizes, name));
-  // Some servers declare .gz as an encoding, and the browser unpacks it.
+  // Some servers send a .gz file with "Content-Encoding: gzip". The browser then decompresses the file itself.
   const packed = sizes.files[name]?.zipped && r.headers.get('content-encoding') !== 'gzip';
   return packed ? r.body!.pipeThrough(new DecompressionStream('gzip')) : r.body!;
 }
 
-/** Bytes of a piece, whole or from its parts. */
+/** Downloads the parts of a file and concatenates them. `onBytes` receives the uncompressed size of each chunk. */
 async function fetchBytes(
   sizes: DownloadSizes,
   names: string[],
@@ -83,6 +93,7 @@ async function fetchBytes(
       onBytes(value.length);
     }
   }
+
   const out = new Uint8Array(size);
   let at = 0;
   for (const c of chunks) {
@@ -93,8 +104,8 @@ async function fetchBytes(
 }
 
 /**
- * A module. One file is compiled from the network's own response: only then may
- * the browser keep the machine code for the next visit.
+ * Downloads and compiles a WebAssembly module whose parts are `names`. A module with a single part is compiled
+ * straight from the network response, because only then can the browser cache the machine code for the next visit.
  */
 async function fetchModule(
   sizes: DownloadSizes,
@@ -103,22 +114,24 @@ async function fetchModule(
 ): Promise<WebAssembly.Module> {
   const size = sizes.files[names[0]!]?.bytes ?? 0;
   if (names.length === 1) {
-    // ?net goes past the service worker, whose answers have no machine code
-    // kept with them; without a network its copy serves.
+    // The query "?net" bypasses the service worker, because Chromium caches no machine code for a service worker's
+    // responses. If the network is down, the second request gets the service worker's copy.
     const r = await fetchOk(`${folder}${names[0]!}?net`).catch(() => fetchOk(folder + names[0]!));
     if (r.headers.get('content-type')?.startsWith('application/wasm')) {
       const m = await WebAssembly.compileStreaming(r);
       onBytes(size);
       return m;
     }
+
     const b = await r.arrayBuffer();
     onBytes(size);
     return WebAssembly.compile(b);
   }
+
   return WebAssembly.compile((await fetchBytes(sizes, names, onBytes)) as Uint8Array<ArrayBuffer>);
 }
 
-/** Adds up what has come of several pieces, in bytes as they travel. */
+/** Adds up the progress of several downloads, in compressed bytes. */
 class ProgressMeter {
   private done = 0;
   private readonly total: number;
@@ -130,6 +143,8 @@ class ProgressMeter {
     this.total = names.reduce((n, f) => n + (sizes.files[f]?.packed ?? 0), 0);
     progress(0, this.total);
   }
+
+  /** Returns a callback that counts `n` uncompressed bytes of the named file, scaled by its compression ratio. */
   track(name: string): (n: number) => void {
     const f = this.sizes.files[name];
     const ratio = f ? f.packed / f.bytes : 1;
@@ -152,7 +167,7 @@ const goLoaderUrl = (): string => new URL(`${base}wasm/wasm_exec.js`, location.h
 const fetchGraderModule = (sizes: DownloadSizes, meter: ProgressMeter): Promise<WebAssembly.Module> =>
   fetchModule(sizes, ['grader.wasm'], meter.track('grader.wasm'));
 
-/** Fetches the grader alone. */
+/** Downloads only the grader, without the Go toolchain. */
 export async function loadGrader(progress: ProgressCallback): Promise<GraderModule> {
   const sizes = await fetchSizes();
   return {
@@ -161,7 +176,7 @@ export async function loadGrader(progress: ProgressCallback): Promise<GraderModu
   };
 }
 
-/** Fetches what the editor needs, once. */
+/** Downloads the editor's assets. Later calls share the first call's result, and receive no progress. */
 export function loadEditorAssets(progress: ProgressCallback): Promise<EditorAssets> {
   return (editorAssets ??= (async () => {
     const sizes = await fetchSizes();
@@ -171,6 +186,7 @@ export function loadEditorAssets(progress: ProgressCallback): Promise<EditorAsse
       fetchGraderModule(sizes, meter),
       fetchBytes(sizes, ['go/export.pack'], meter.track('go/export.pack')),
     ]);
+
     void cacheForOffline(sizes, [
       'sizes.json',
       'grader.wasm',
@@ -180,15 +196,15 @@ export function loadEditorAssets(progress: ProgressCallback): Promise<EditorAsse
     ]);
     return { manifest, sizes, loader: goLoaderUrl(), grader, export: exportData };
   })().catch((e: unknown) => {
-    editorAssets = undefined; // another try may do better
+    editorAssets = undefined; // let the next call retry the download
     throw e;
   }));
 }
 
-/** Fetches the comments of the standard library. */
+/** Downloads the doc comments of Go's standard library, as JSON. */
 export const loadDocs = async (): Promise<string> => (await fetchOk(`${folder}go/docs.json`)).text();
 
-/** Fetches the compiler, the linker and the archives. */
+/** Downloads the compiler, the linker and the packs that every build needs. */
 export async function loadCompilerAssets(
   assets: EditorAssets,
   progress: ProgressCallback,
@@ -198,32 +214,36 @@ export async function loadCompilerAssets(
   const parts = (name: string) => files[name]!.parts.map((p) => `go/${p}`);
   const meter = new ProgressMeter(assets.sizes, names.flatMap(parts), progress);
   const trackAsset = (name: string) => meter.track(parts(name)[0]!);
+
   const [compile, link, objects, kit] = await Promise.all([
     fetchModule(assets.sizes, parts('compile'), trackAsset('compile')),
     fetchModule(assets.sizes, parts('link'), trackAsset('link')),
     fetchBytes(assets.sizes, parts('objects'), trackAsset('objects')),
     fetchBytes(assets.sizes, parts('kit'), trackAsset('kit')),
   ]);
+
   void cacheForOffline(assets.sizes, names.flatMap(parts));
   return { tools: { compile, link }, packs: { export: assets.export, objects, kit } };
 }
 
-/** Puts copies of files where the service worker finds them without a network. */
+/** Copies the named files into the service worker's cache (scripts/sw.js), so that they are available offline. */
 async function cacheForOffline(sizes: DownloadSizes, names: string[]): Promise<void> {
   try {
-    await navigator.serviceWorker.ready; // on a first visit, it hasn't seen these files
+    // On a first visit, the files may be downloaded before the service worker starts, so it cannot cache them.
+    await navigator.serviceWorker.ready;
     const cache = await caches.open(`raftlab-big-${sizes.key}`);
     for (const url of names.map((name) => fileUrl(sizes, name))) {
       if (await cache.match(url)) continue;
-      const r = await fetch(url.endsWith('.wasm') ? `${url}?net` : url); // from the browser's own cache
+      // The file was just downloaded, so this request normally hits the browser's HTTP cache.
+      const r = await fetch(url.endsWith('.wasm') ? `${url}?net` : url);
       if (r.ok) await cache.put(url, r);
     }
   } catch {
-    // A full disk, or no service worker, costs the next visit, not this one.
+    // The disk is full, or there is no service worker. Only later visits need the copies, so ignore the error.
   }
 }
 
-/** Fetches a pack that only rare imports need. */
+/** Downloads an additional pack, for code that imports a rarely used package. */
 export function loadPack(
   assets: EditorAssets,
   name: string,
@@ -234,7 +254,7 @@ export function loadPack(
   return fetchBytes(assets.sizes, parts, meter.track(parts[0]!));
 }
 
-/** What a page without these cannot do. */
+/** Returns the names of the features that the coding pages need and this browser lacks. */
 export function missingBrowserFeatures(): string[] {
   const out: string[] = [];
   if (typeof WebAssembly !== 'object' || typeof WebAssembly.compileStreaming !== 'function')

@@ -1,13 +1,13 @@
-// Calls to a worker, each answered once. When the worker is ended, calls that
-// wait fail with Cancelled, and so does every later call.
+// WorkerClient turns the messages to and from a web worker into calls that return promises. It serves the web workers
+// of the grader and the compiler.
 
-/** The work was given up because somebody asked for it. */
+/** The call was cancelled on purpose, for example by WorkerClient.terminate. */
 export class CancelledError extends Error {}
 
-/** The worker itself failed. */
+/** The web worker threw an exception or could not start. */
 export class WorkerError extends Error {}
 
-/** A tool refused the code; output is what it printed. */
+/** The compiler or the linker rejected the code. `output` contains its error messages. */
 export class CompileError extends Error {
   readonly output: string;
   constructor(output: string) {
@@ -22,11 +22,16 @@ interface PendingCall {
   progress?: ((p: { done: number; total: number }) => void) | undefined;
 }
 
+/** A message from the web worker about the call with the given `id`. */
 interface Message {
   id: number;
+  /** The result of a successful call. */
   answer?: unknown;
+  /** The message of an exception in the web worker. */
   thrown?: string;
+  /** The error output of the compiler or the linker. */
   output?: string;
+  /** A progress report. The call is still pending after such a message. */
   progress?: { done: number; total: number };
 }
 
@@ -44,6 +49,7 @@ export class WorkerClient {
         pending?.progress?.(e.data.progress);
         return;
       }
+
       this.pendingCalls.delete(e.data.id);
       if (e.data.output !== undefined) pending?.fail(new CompileError(e.data.output));
       else if (e.data.thrown !== undefined) pending?.fail(new WorkerError(e.data.thrown));
@@ -55,8 +61,10 @@ export class WorkerClient {
     };
   }
 
+  /** Sends `message` to the web worker, and resolves with the result. */
   call<T>(message: Record<string, unknown>, progress?: PendingCall['progress']): Promise<T> {
     if (this.terminated) return Promise.reject(new CancelledError('ended'));
+
     const id = ++this.lastId;
     return new Promise<T>((done, fail) => {
       this.pendingCalls.set(id, { done: done as (a: unknown) => void, fail, progress });
@@ -64,6 +72,7 @@ export class WorkerClient {
     });
   }
 
+  /** Stops the web worker. All pending and future calls fail with a CancelledError. */
   terminate(): void {
     this.terminated = true;
     this.worker.terminate();

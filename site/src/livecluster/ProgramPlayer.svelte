@@ -1,6 +1,11 @@
 <script lang="ts">
-  // The lessons' bench with one show of the learner's program, and what has to be said about it.
-  // Put it into {#key show}.
+  // Shows one run of the learner's program, on the coding pages and in the bug clinic. It wraps InteractivePlayer and
+  // adds three things:
+  // - notes above the cluster, such as a violated property or the first event that an edit changed;
+  // - the prompts and the result of a guided scenario, which is an exercise's scripted sequence of faults;
+  // - links from events to the lines of code that caused them.
+  //
+  // Times are virtual nanoseconds. The component reads `activeRun` only once, so wrap it in {#key activeRun}.
   import { onMount, type Snippet, untrack } from 'svelte';
   import { download } from '../base/download.ts';
   import type { Lang } from '../base/lang.ts';
@@ -25,11 +30,14 @@
     controller: ClusterController;
     activeRun: ClusterRun;
     lang: Lang;
-    /** The buttons for a learner who has finished a scene. */
+    /** The buttons to show when the learner completes a guided scenario. */
     nextButtons?: Snippet | undefined;
-    /** Replaces the buttons that lead from a test to the learner's own cluster. */
+    /** Replaces the buttons "Take over from here" and "Back to your cluster" while a test is shown. */
     testTools?: Snippet;
-    /** The learner has pointed at something, or has let go. `asked`: they have asked for the code itself. */
+    /**
+     * Called with the lines to highlight in the editor, or with undefined to clear the highlight. `codeRequested` is
+     * true if the learner clicked a link to the code, and false if they only selected an event or a message.
+     */
     onhighlight?: (highlight: CodeHighlight | undefined, codeRequested: boolean) => void;
   }
   let { controller, activeRun, lang, nextButtons, testTools, onhighlight }: Props = $props();
@@ -37,20 +45,24 @@
   const m = $derived(liveClusterMessages(lang));
   // svelte-ignore state_referenced_locally
   const { session, engine, model, test, runner } = activeRun;
-  /** Commands of one letter have room in a log's cell. */
+  /** The "Propose" actions for a cluster without clients. Each command is one letter, so that it fits a log cell. */
   const quickActions =
     model.clients > 0 ? [] : [...'abcdefghijklmnopqrstuvwxyz'].map((c) => `propose * 1 ${c}`);
 
   let player: InteractivePlayer;
   // svelte-ignore state_referenced_locally
   let playing = $state(activeRun.autoplay);
+  /** The first event that the last edit changed, or null if it changed none. The next action clears this note. */
   // svelte-ignore state_referenced_locally
   let difference = $state.raw(controller.scenarioRequest ? undefined : activeRun.difference);
   let detailsOpen = $state(false);
   let selected = $state(-1);
   let selectedMessage = $state(0);
+  /** The number of records up to the playhead. */
   let at = $state(0);
+  /** Counts the session's changes. The model is not reactive, so derived values read this counter to stay current. */
   let version = $state(0);
+  // `servers` and `seed` are the inputs of the form that starts a new cluster.
   let servers = $state(Math.min(model.servers, 7));
   let seed = $state(1);
 
@@ -65,17 +77,19 @@
     if (playing) untrack(() => onhighlight?.(undefined, false));
   });
 
+  /** Whether there is a guided scenario, and neither the learner nor the cluster has deviated from it. */
   const followsScenario = $derived(
     runner !== undefined && runner.state !== 'left' && runner.state !== 'missed',
   );
-  /** A scene needs no undo and no timeline until the learner does something else with its cluster. */
+  /** A guided scenario hides the undo buttons and the timeline until the learner interacts with the cluster. */
   const controlsHidden = $derived(runner !== undefined && !controller.userInteracted);
 
+  /** Records a click or key press as an interaction with the cluster, unless it is inside the scenario's prompt. */
   function noteInteraction(e: Event): void {
     if (!(e.target as Element).closest('.prompt')) controller.userInteracted = true;
   }
 
-  /** The moment at which the scene has something to say. */
+  /** The time at which the guided scenario shows its next prompt or its result, or Infinity if it shows neither. */
   const promptTime = $derived(
     followsScenario &&
       runner!.scenario.resultText &&
@@ -88,7 +102,10 @@
   const showsPrompt = $derived(
     runner?.interactive ? controller.time >= promptTime : controller.time === promptTime,
   );
-  /** The server that the open question is about. */
+  /**
+   * The number of the server that the visible prompt asks the learner to act on. The styles below highlight that
+   * server. It is undefined if a later line of the prompt's actions is a crash or a restart.
+   */
   const promptTarget = $derived(
     showsPrompt
       ? /^(?:crash|restart|propose|cut) S(\d)(?!.*\n(?:crash|restart))/.exec(
@@ -96,22 +113,29 @@
         )?.[1]
       : undefined,
   );
-  /** Time passes a stop only when the learner presses play there. */
+
+  /**
+   * Whether the playhead was before promptTime when the effect below last ran. Playback pauses only when it crosses
+   * promptTime, so the learner can press play there to continue.
+   */
   let wasBeforePrompt = false;
   $effect(() => {
     if (wasBeforePrompt && controller.time >= promptTime && playing) untrack(() => seek(promptTime));
     wasBeforePrompt = controller.time < promptTime;
   });
 
-  /** Pauses at a moment, without pointing at code. */
+  /** Pauses at the last record up to time t, without highlighting that record's code. */
   function seek(t: number): void {
     seeking = true;
     player.goToRecord(Math.max(0, model.countAt(t) - 1));
     seeking = false;
   }
+  /** True during `seek`, so that highlightPicked ignores the player's onpick callback. */
   let seeking = false;
 
-  /** Runs the scene on from its open question, and plays up to its next stop. */
+  /**
+   * Calls `run` to simulate the scenario up to its next prompt or result, and then plays that part from time `from`.
+   */
   async function continueScenario(from: number, run: () => Promise<void>): Promise<void> {
     playing = false;
     await run();
@@ -134,43 +158,61 @@
     playing = true;
   }
 
+  /** The violations ('broken') and program failures such as panics ('fault') that the notes can report. */
   const problemMarks = $derived.by(() => {
     void version;
-    // A scene says itself what it breaks.
+    // A guided scenario describes its violations in its own text, so they need no note.
     return test
       ? []
       : model.marks.filter((k) => (k.kind === 'broken' && !followsScenario) || k.kind === 'fault');
   });
   const violation = $derived(problemMarks.find((k) => k.kind === 'broken' && k.t <= controller.time));
+  /** The problem to report at the playhead: the latest program failure, or else the first violation. */
   const problem = $derived(problemMarks.findLast((k) => k.kind === 'fault' && k.at < at) ?? violation);
+  /** The record index of the server step that caused the problem, or -1. */
   const problemStep = $derived(problem ? model.findLastStep(problem.at, problem.node, problem.t) : -1);
+
+  /** The grader's detailed report on `violation`, or null until the grader has replayed the scenario. */
   let failure = $state.raw<Failure | null>(null);
   $effect(() => {
     const checkedViolation = violation;
     failure = null;
     if (!checkedViolation) return;
+
     controller.checkScenario().then(
       (f) => {
         if (checkedViolation === violation) failure = f;
       },
-      () => undefined, // the name of the property is shown anyway
+      // If the replay fails, the note still names the violated property.
+      () => undefined,
     );
   });
 
+  /** Reports whether the run has a record of the given kind. Reading `version` makes callers reactive. */
   const hasRecord = (kind: number): boolean => version >= 0 && model.records.some((r) => r.kind === kind);
-  /** A question waits until the picture needs its answer. The timer is only a decoration. */
+
+  /**
+   * The first piece of Raft state, such as the log, whose variable the learner has to identify. The learner is asked
+   * only once the cluster view needs the answer: after the first message, and for the snapshot index after the first
+   * snapshot. The election timer is only a decoration, so it never causes a question.
+   */
   const unassignedMeaning = $derived(
     controller.meanings.find(({ open, name }) => {
       if (!open || name === 'timer' || !hasRecord(Kind.Send)) return false;
       return name !== 'snapshot' || model.records.some((r) => r.more.length > 0);
     }),
   );
+
+  /** The source text of the line that the test is executing at the playhead. */
   const testLine = $derived.by(() => {
     const line = model.run.testLineBefore(at);
     return line && model.lines[`${line.file}:${line.line}`];
   });
 
-  /** Shows the moment after a record, and the code that ran there. */
+  /**
+   * Moves the playhead to just after a record, and highlights the code that ran there. If `field` names a variable,
+   * the highlight centers on the line that changed it.
+   */
   export function goToRecord(record: number, field = '', codeRequested = false): void {
     player.goToRecord(record);
     if (model.record(record)?.step) onhighlight?.(model.highlightAt(record, field), codeRequested);
@@ -180,13 +222,16 @@
     playing = false;
   }
 
+  /** Highlights the code behind the event or message that the learner selected in the player. */
   async function highlightPicked(picked: PickedItem): Promise<void> {
     if (seeking) return;
+
     let step = -1;
     if ('record' in picked) {
       const { node, t } = model.record(picked.record)!;
       step = model.findLastStep(picked.record, node, t);
     } else if (picked.message > 0) {
+      // The message may still be in flight. If so, simulate 300 ms ahead to find the step that handles it.
       if (model.findHandlerStep(picked.message, at) < 0) await session.runTo(controller.time + 3e8);
       step = model.findHandlerStep(picked.message, at);
     }

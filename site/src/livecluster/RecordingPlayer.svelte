@@ -1,6 +1,7 @@
 <script lang="ts">
-  // Plays the recording of a scene once, and then shows its result as ProgramPlayer does.
-  // Put it into {#key recording}.
+  // Plays a recording of an exercise's guided scenario once, and then shows the scenario's result text. It stands in
+  // for ProgramPlayer until the learner's own code runs. The component reads `recording` only once, so wrap it in
+  // {#key recording}.
   import { type Snippet, untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import Player from '../player/Player.svelte';
@@ -16,12 +17,15 @@
     lang: Lang;
     scenario: GuidedScenario;
     recording: Recording;
-    /** Shown above the picture. */
+    /** The content of the toolbar above the cluster view. */
     tools: Snippet;
   }
   let { lang, scenario, recording, tools }: Props = $props();
 
-  /** How long a run without messages plays, in real ms. The player's own pace would skip its timers. */
+  /**
+   * The wall-clock duration of playing a run without messages. The player normally paces playback by events, and would
+   * skip over the running timers of such a run.
+   */
   const SILENT_RUN_MS = 5000;
 
   const m = $derived(liveClusterMessages(lang));
@@ -31,13 +35,15 @@
   model.append(records, end);
   const hasMessages = records.some((r) => r.kind === Kind.Send);
 
+  /** The playhead, in virtual nanoseconds. */
   let time = $state(end);
+  /** The number of records up to the playhead. */
   let at = $state(model.countAt(end));
   let playing = $state(false);
   let width = $state(0);
-  /** On a small screen, the stage waits behind a tab. */
+  /** On a small screen, the cluster is in a tab that may be hidden. Playback starts when it becomes visible. */
   const visible = $derived(width > 0);
-  /** A run without events has no captions to show first. */
+  /** The result text appears at the end, or at once if the run has no events and therefore no other captions. */
   const showsResult = $derived(time >= end || model.marks.length === 0);
   let frame = 0;
 
@@ -66,7 +72,8 @@
     if (visible && !matchMedia('(prefers-reduced-motion: reduce)').matches) untrack(play);
     return () => cancelAnimationFrame(frame);
   });
-  // The recording runs past the scene's end, because drawing a message needs its arrival time.
+
+  // Stop at the scenario's end. The recording continues past it, because drawing a message needs its arrival time.
   $effect(() => {
     if (!playing || time < end) return;
     playing = false;
@@ -99,7 +106,7 @@
   div {
     block-size: 100%;
   }
-  /* A recording takes no gestures. */
+  /* The learner cannot act on a recording, so the cluster view ignores the pointer. */
   div :global(.stage *) {
     pointer-events: none;
   }

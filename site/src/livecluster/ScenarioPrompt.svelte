@@ -1,12 +1,16 @@
 <script lang="ts">
-  // What a scene says below the stage: a question, or its result.
+  // The text and buttons that a guided scenario shows below the cluster, in ProgramPlayer and RecordingPlayer.
   import type { Snippet } from 'svelte';
 
   interface Props {
     title?: string | undefined;
     text: string;
+    /**
+     * 'question' asks the learner to perform an action. 'won' reports that the learner completed the scenario.
+     * 'problem' describes the result of a scenario that played by itself, such as the problem that an exercise solves.
+     */
     kind: 'question' | 'won' | 'problem';
-    /** Its buttons. */
+    /** The buttons next to the text. */
     children: Snippet;
   }
   let { title, text, kind, children }: Props = $props();

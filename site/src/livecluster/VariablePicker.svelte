@@ -1,11 +1,14 @@
 <script lang="ts">
-  // Asks which of the learner's variables has a meaning.
+  // A drop-down list that asks which of the learner's variables holds a piece of Raft state, such as the log.
+  // ProgramPlayer uses it, because the live cluster recognizes only variables with conventional names.
   import type { Meaning } from '../grader/api.ts';
   import type { LiveClusterMessages } from './messages.ts';
 
   interface Props {
     m: LiveClusterMessages;
+    /** The piece of state and its candidate variables. `meaning.open` is true until a variable is chosen. */
     meaning: Meaning;
+    /** Called with the chosen option, or with '' for "None of these". */
     onanswer: (option: string) => void;
   }
   let { m, meaning, onanswer }: Props = $props();

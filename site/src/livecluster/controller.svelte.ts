@@ -1,5 +1,19 @@
-// Decides what is on the stage: a story or a scene with the learner's newest program, or the run of a test.
-// It knows no page and no editor.
+// This folder implements the live cluster, which runs the learner's program next to the editor. The Go package
+// grader/internal/explore/livecluster translates the program's variables into the same records that raftlab's own Raft
+// emits, so one player can draw both.
+//
+// ClusterController (this file) decides which run is shown, and depends on no page or editor. There are three kinds of
+// runs:
+// - The user's scenario is a cluster with the actions, such as crashes, that the learner performed on it. The Go API
+//   calls a scenario a Story, and its actions `gestures`. It is replayed after every edit.
+// - A guided scenario is an exercise's scripted sequence of actions (guidedScenario.svelte.ts).
+// - A test run comes from a grading, and can only be watched.
+//
+// engine.ts runs the program in a grader's web worker, model.ts stores the records, and ProgramPlayer.svelte draws
+// them. Until the program is compiled, RecordingPlayer.svelte plays a recording instead.
+//
+// After its first violation, a scenario reports only panics and busy loops. The full linearizability check runs only
+// in `grade replay`. All times are virtual nanoseconds.
 
 import type { Lang } from '../base/lang.ts';
 import { LiveSession, type TimedAction } from '../cluster/session.ts';
@@ -13,80 +27,92 @@ import { callLiveCluster, ProgramEngine } from './engine.ts';
 import { type GuidedScenario, ScenarioRunner } from './guidedScenario.svelte.ts';
 import { firstDifference, type ProgramModel, TIME_TOLERANCE_NS } from './model.ts';
 
-/** Where this browser keeps which variables the learner has named. */
+/** The localStorage key for the learner's answers to questions such as "Which field is the log?". */
 const VARIABLES_STORAGE_KEY = 'raftlab-variables';
-/** Virtual ns after the last gesture up to which a story is repeated. */
+/** When a scenario is replayed after an edit, it runs at most this long past its last action. */
 const REPLAY_TAIL_NS = 6e9;
-/** Variables are read for about so many steps before a failure. */
+/** Reading variables is slow, so a failed test has them only for about this many server steps before the failure. */
 const STEPS_WITH_VARIABLES = 4000;
 
-/** A run of a test, by its number among the runs of a grading. */
+/** One run of a test. `index` is its position among all runs of the grading. */
 export interface TestRun {
   name: string;
   index: number;
   outcome: Outcome;
 }
 
-/** The first event that an edit has changed, as sentences; '' where a run has none. */
+/** The first event that differs between the runs before and after an edit. */
 export interface Difference {
   t: number;
+  /** A description of the old run's event, or '' if only the new run has an event at time t. */
   old: string;
+  /** A description of the new run's event, or '' if only the old run has an event at time t. */
   now: string;
-  /** The record of the step that went another way, or -1. */
+  /** The record index of the server step that behaved differently in the new run, or -1 if there is none. */
   step: number;
 }
 
-/** A scene, and whether the learner acts in it. */
+/** A guided scenario to play. If `interactive` is set, it pauses at each prompt until the learner acts. */
 export interface ScenarioRequest {
   scenario: GuidedScenario;
   interactive: boolean;
 }
 
-/** What is on the stage. */
+/** A run of the learner's program, with everything that ProgramPlayer needs to show it. */
 export interface ClusterRun {
   session: LiveSession;
   engine: ProgramEngine;
   model: ProgramModel;
   program: CompiledProgram;
-  /** The moment at which it opens, and whether it plays from there. */
+  /** The initial position of the playhead. */
   startTime: number;
   autoplay: boolean;
+  /** Set if this is the run of a test. */
   test?: TestRun;
+  /** Set if this is the run of a guided scenario. */
   runner?: ScenarioRunner;
-  /** After an edit; null: the story goes as before. */
+  /** The first difference from the previous run. It is null if an edit changed no event. */
   difference?: Difference | null;
 }
 
 export class ClusterController {
   activeRun = $state.raw<ClusterRun>();
+  /** The pieces of Raft state that are drawn, such as the log, each with the learner's variable that holds it. */
   meanings = $state.raw<Meaning[]>([]);
-  /** How many changes of the show are under way. Meanwhile, it takes no gestures. */
+  /** The number of queued or running changes of `activeRun`. The player ignores input while it is above 0. */
   pendingChanges = $state(0);
-  /** Counts the shows. */
+  /** The number of runs shown so far. */
   runCount = $state(0);
   error = $state('');
-  /** The moment shown, ns. */
+  /** The playhead in virtual nanoseconds. ProgramPlayer keeps it up to date. */
   time = $state(0);
-  /** It plays instead of a story, until the learner goes their own way. */
+  /** The guided scenario to play, if any. It restarts after each edit, until the learner deviates from it. */
   scenarioRequest = $state.raw<ScenarioRequest>();
-  /** The learner has clicked or typed on the stage since the script began. */
+  /** Whether the learner clicked or typed in the player since `scenarioRequest` last changed. */
   userInteracted = $state(false);
+
   private readonly worker: GraderWorker;
   private readonly lang: Lang;
   private latestProgram: CompiledProgram | undefined;
+  /** The program that is loaded in the web worker. */
   private openedProgram: CompiledProgram | undefined;
-  /** The learner's story, and its last show. They wait while a test is on the stage. */
+  /** The user's scenario and its most recent run. Both are kept while a test is shown. */
   private userScenario: { story: Story; clusterRun?: ClusterRun } | undefined;
+  /** The variables that the learner identified, by the name of the piece of Raft state, such as "log". */
   private variableAssignments = loadVariableAssignments();
+  /** Resolves when the last queued change has finished. */
   private queueTail: Promise<unknown> = Promise.resolve();
 
-  /** The worker belongs to the director from now on. */
+  /** The controller takes ownership of `worker`, and terminates it in `close`. */
   constructor(worker: GraderWorker, lang: Lang) {
     this.worker = worker;
     this.lang = lang;
   }
 
-  /** Takes a new version of the program, and repeats the story with it. A test of the same version stays on the stage. */
+  /**
+   * Replays the current scenario with a new version of the program. If a test run of that same version is being shown,
+   * the test stays on the screen.
+   */
   loadProgram(program: CompiledProgram): Promise<void> {
     this.latestProgram = program;
     return this.enqueueChange(async () => {
@@ -97,11 +123,16 @@ export class ClusterController {
         isSameLab(testedProgram, program)
       )
         return;
+
+      // Skip this version if a newer one arrived while the change was queued.
       if (program === this.latestProgram) await this.replayScenario();
     });
   }
 
-  /** Plays a scene from its start, now or once these files are loaded. */
+  /**
+   * Plays a guided scenario from its start. If the latest program was not compiled from `files`, the scenario starts
+   * with the next call of loadProgram.
+   */
   playGuidedScenario(request: ScenarioRequest, files = this.latestProgram?.options.files): void {
     if (request !== this.scenarioRequest) this.userInteracted = false;
     this.scenarioRequest = request;
@@ -111,7 +142,7 @@ export class ClusterController {
     });
   }
 
-  /** Plays a given story from its start, now or once a program is loaded. */
+  /** Makes `story` the user's scenario and plays it from its start, as soon as a program is loaded. */
   playScenario(story: Story): Promise<void> {
     return this.enqueueChange(() => {
       this.userScenario = { story };
@@ -119,26 +150,28 @@ export class ClusterController {
     });
   }
 
-  /** Begins a story without gestures. */
+  /** Replaces the user's scenario with a new cluster that has no actions. */
   async restart(servers: number, seed: number): Promise<void> {
     await this.queueTail;
     await this.playScenario(await callLiveCluster<Story>(this.worker, { op: 'new', servers, seed }));
   }
 
-  /** Shows a test: at its failure, or else from its start. */
+  /** Shows a test run. A failed run opens paused at its failure, and a passed run plays from its start. */
   showTest(program: CompiledProgram, test: TestRun): Promise<void> {
     this.latestProgram ??= program;
     return this.enqueueChange(() => this.runTest(program, test));
   }
 
-  /** Returns from a test to the learner's story. */
+  /** Switches from a test run back to the user's scenario. */
   leaveTest(): Promise<void> {
     return this.enqueueChange(async () => {
       if (this.activeRun?.test) await this.replayScenario();
     });
   }
 
-  /** Makes a story of what the test has done up to the moment shown. */
+  /**
+   * Turns the test's actions up to the playhead into the user's scenario, so that the learner can continue by hand.
+   */
   forkFromTest(): Promise<void> {
     const until = Math.floor(this.time);
     return this.enqueueChange(async () => {
@@ -154,7 +187,10 @@ export class ClusterController {
     });
   }
 
-  /** Notes which variable has a meaning, '' for none, and draws the run again. */
+  /**
+   * Records that the variable `option` holds the piece of Raft state named `meaning`, such as "log", and replays the
+   * run to redraw it. An empty `option` means that no variable holds that state.
+   */
   assignVariable(meaning: string, option: string): Promise<void> {
     this.variableAssignments = {
       ...loadVariableAssignments(),
@@ -164,8 +200,9 @@ export class ClusterController {
     try {
       localStorage.setItem(VARIABLES_STORAGE_KEY, JSON.stringify(this.variableAssignments));
     } catch {
-      // Then the next visit asks again.
+      // Storage is full or blocked, so the learner will be asked again on the next visit.
     }
+
     return this.enqueueChange(async () => {
       const { program, test, model } = this.activeRun!;
       if (test) return this.runTest(program, test);
@@ -174,7 +211,7 @@ export class ClusterController {
     });
   }
 
-  /** The story as a file for grade replay. It ends at its first violation. */
+  /** Returns the scenario as a Starlark file for `grade replay`. The scenario ends at its first violation, if any. */
   async exportScenario(): Promise<string> {
     await this.queueTail;
     const { model } = this.activeRun!;
@@ -182,7 +219,7 @@ export class ClusterController {
     return callLiveCluster<string>(this.worker, { op: 'scenario', until });
   }
 
-  /** What grade replay says about the story. */
+  /** Checks the scenario as `grade replay` would. Returns the failure, or null if the scenario passes. */
   async checkScenario(): Promise<Failure | null> {
     return this.worker.callJson<Failure | null>('replay', await this.exportScenario());
   }
@@ -191,6 +228,7 @@ export class ClusterController {
     this.worker.client.terminate();
   }
 
+  /** Returns the user's scenario, including the actions that the learner added during its most recent run. */
   private currentStory(): Story | undefined {
     const { userScenario } = this;
     return userScenario?.clusterRun
@@ -198,15 +236,21 @@ export class ClusterController {
       : userScenario?.story;
   }
 
+  /**
+   * Runs the guided scenario or the user's scenario on the latest program, and shows the run. If the code changed
+   * since the user's scenario last ran, the run opens near the first event that differs.
+   */
   private async replayScenario(): Promise<void> {
     const program = this.latestProgram;
     if (!program) return;
     await this.openProgram(program);
     if (this.userScenario?.clusterRun && !isSameLab(this.userScenario.clusterRun.program, program))
       this.userScenario = undefined;
+
     const oldRun = this.userScenario?.clusterRun;
     const followsGuide = !this.userScenario || (oldRun?.runner && oldRun.runner.state !== 'left');
     if (this.scenarioRequest && followsGuide) return this.runGuidedScenario(program, this.scenarioRequest);
+
     const story =
       this.currentStory() ?? (await callLiveCluster<Story>(this.worker, { op: 'new', servers: 5, seed: 1 }));
     const lastActionTime = story.gestures.at(-1)?.at ?? 0;
@@ -215,7 +259,7 @@ export class ClusterController {
     if (!oldRun || oldRun.program.options.files === program.options.files) return this.activate(clusterRun);
 
     const difference = this.markFirstDifference(oldRun.model, clusterRun.model, until);
-    // It begins one event earlier, so that the learner sees the cause.
+    // Start playback one event before the difference, so that the learner sees its cause.
     const previousEvent =
       difference && clusterRun.model.marks.findLast((k) => k.t < difference.t - TIME_TOLERANCE_NS);
     this.activate({
@@ -225,7 +269,10 @@ export class ClusterController {
     });
   }
 
-  /** Opens a scene at its result. If the learner acts, or the result doesn't come, it opens at its beginning. */
+  /**
+   * Runs a guided scenario, and shows it at its first prompt (if interactive) or at its result. If the cluster never
+   * reaches the expected state, playback starts at the first prompted action instead, or at time 0 without one.
+   */
   private async runGuidedScenario(
     program: CompiledProgram,
     { scenario, interactive }: ScenarioRequest,
@@ -235,22 +282,27 @@ export class ClusterController {
       servers: scenario.servers,
       seed: 1,
     });
+
     const plainRun = await this.runStory(program, story, 0);
     const runner = new ScenarioRunner(scenario, interactive, plainRun.session, plainRun.model);
     const clusterRun = { ...plainRun, runner };
     this.userScenario = { story, clusterRun };
     await runner.run();
+
     if (scenario.autoplay) return this.activate(clusterRun);
     const missed = runner.state === 'missed';
     const startTime = missed ? (runner.firstPromptTime ?? 0) : runner.pauseTime;
     this.activate({ ...clusterRun, startTime, autoplay: missed || !scenario.resultText });
   }
 
+  /** Finds the first event up to time `until` that differs between two runs, and marks it in `newModel`. */
   private markFirstDifference(oldModel: Model, newModel: ProgramModel, until: number): Difference | null {
     const found = firstDifference(oldModel, newModel, until);
     if (!found) return null;
+
     const describe = (model: Model, k: Mark | undefined): string =>
       k ? describeRecord(playerMessages(this.lang), model, model.record(k.at)!, k.at) : '';
+
     const { t, node } = (found.now ?? found.old)!;
     const step = newModel.findLastStep(
       found.now?.at ?? newModel.countAt(t + TIME_TOLERANCE_NS) - 1,
@@ -261,6 +313,7 @@ export class ClusterController {
     return { t, old: describe(oldModel, found.old), now: describe(newModel, found.now), step };
   }
 
+  /** Simulates `story` up to time `until` and makes it the user's scenario. The caller activates the returned run. */
   private async runStory(program: CompiledProgram, story: Story, until: number): Promise<ClusterRun> {
     await this.openProgram(program);
     const engine = new ProgramEngine(this.worker);
@@ -277,10 +330,13 @@ export class ClusterController {
     const from = failure
       ? Math.max(0, Math.floor(end - (run.virtual * STEPS_WITH_VARIABLES) / Math.max(1, run.steps)))
       : 0;
+
     const engine = new ProgramEngine(this.worker, failure);
     await engine.startTest(test.index, from, end);
     engine.model.failureMessage = failure?.message[this.lang] ?? '';
-    // Only a whole run tells where the shards are.
+
+    // Simulate a failed test up to its failure. Simulate a test with several Raft groups to its end, because the
+    // placement of the shards is known only from a complete run. Other tests are simulated during playback.
     const clusterRun = await this.createRun(
       engine,
       program,
@@ -290,6 +346,7 @@ export class ClusterController {
     this.activate({ ...clusterRun, test, startTime: failure ? end : 0, autoplay: !failure });
   }
 
+  /** Advances a started engine to time `until`, and wraps it in a session whose history consists of `actions`. */
   private async createRun(
     engine: ProgramEngine,
     program: CompiledProgram,
@@ -306,7 +363,10 @@ export class ClusterController {
     return { session, engine, model, program, startTime: 0, autoplay: true };
   }
 
-  /** Takes the worker from the present show, whose picture stays, and loads a program into it. */
+  /**
+   * Loads `program` into the web worker. The active run's session is closed first, because it uses the same web
+   * worker. That run stays on the screen until another one is activated.
+   */
   private async openProgram(program: CompiledProgram): Promise<void> {
     await this.activeRun?.session.close();
     if (this.openedProgram !== program) {
@@ -327,7 +387,9 @@ export class ClusterController {
     this.runCount++;
   }
 
-  /** Changes the show, one change after another. */
+  /**
+   * Runs `work` after all earlier changes have finished. An exception is stored in `error` instead of being thrown.
+   */
   private enqueueChange(work: () => Promise<void>): Promise<void> {
     this.pendingChanges++;
     return (this.queueTail = this.queueTail

@@ -1,4 +1,10 @@
-// The learner's program as the engine of a LiveSession. The Go side is grader/internal/explore/livecluster.
+// ProgramEngine runs the learner's program in a grader's web worker, as the Engine of a LiveSession. The Go side is
+// grader/internal/explore/livecluster. It calls a scenario a Story, and the scenario's actions `gestures`.
+//
+// The simulation runs ahead of the playhead and cannot run backward, so an action at the playhead would have to replay
+// the whole scenario. To respond at once, the web worker keeps a second, standby run at the playhead.
+//
+// Times are virtual nanoseconds, and budgets are wall-clock milliseconds. A budget of 0 means no limit.
 
 import { ActionError, type ClusterUpdate, type Engine } from '../cluster/api.ts';
 import { parseScript } from '../cluster/session.ts';
@@ -7,29 +13,29 @@ import type { GraderWorker } from '../grader/grader.ts';
 import { Kind, newRecord, RecordDecoder } from '../player/trace.ts';
 import { ProgramModel, type ProgramRecord } from './model.ts';
 
-/** Real ms of one piece of work. A gesture waits for it. */
+/** The wall-clock limit for one call that advances a run. It is short, because a user's action waits for the call. */
 const CALL_BUDGET_MS = 12;
-/** Real ms for which `follow` rests after it has caught up, and after a gesture. */
+/** The wall-clock time for which the standby run pauses after it reaches the playhead, and after an action. */
 const STANDBY_PAUSE_MS = 100;
 
-/** Asks the stage in a worker for something other than records. */
+/** Calls an operation of the live cluster that returns JSON instead of records, such as 'new' or 'follow'. */
 export const callLiveCluster = <T>(worker: GraderWorker, call: object): Promise<T> =>
   worker.callJson<T>('stage', JSON.stringify(call));
 
 export class ProgramEngine implements Engine {
   ended = false;
-  /** Set by the first answer. */
+  /** The run's model. It is created from the first response, which contains the numbers of servers and clients. */
   model!: ProgramModel;
   private readonly worker: GraderWorker;
-  /** With which a test's run ends. */
+  /** The failure with which the run ends, if this engine replays a failed test. */
   private readonly failure: Failure | undefined;
   private story: Story = { setup: '', gestures: [] };
   private now = 0;
   private closed = false;
-  /** The moment shown, and whether the worker is on its way there. */
   private playheadTime = 0;
+  /** Whether the loop in prepareForActionAt is running. */
   private preparing = false;
-  /** How many calls of a gesture are under way, or have just ended. */
+  /** The number of `act` and `rewind` calls that are pending, or that ended less than STANDBY_PAUSE_MS ago. */
   private priorityCalls = 0;
 
   constructor(worker: GraderWorker, failure?: Failure) {
@@ -37,13 +43,13 @@ export class ProgramEngine implements Engine {
     this.failure = failure;
   }
 
-  /** Begins a story. Its records come from a time on. */
+  /** Starts a scenario. Records before time `from` are omitted. */
   startScenario(story: Story, from = 0): Promise<ClusterUpdate> {
     this.story = story;
     return this.call({ op: 'play', story, from });
   }
 
-  /** Begins one of the runs that the worker has opened. It has variables from a time on. */
+  /** Starts the loaded program's test run with index `run`. Variables are read starting at time `from`. */
   startTest(run: number, from: number, until: number): Promise<ClusterUpdate> {
     return this.call({ op: 'watch', run, from, until });
   }
@@ -69,10 +75,11 @@ export class ProgramEngine implements Engine {
     return this.call({ op: 'advance', until: Math.ceil(t), budget });
   }
 
-  /** Prepares for a gesture at the moment shown, so that it doesn't have to repeat the whole story. */
+  /** Moves the standby run to time t, the playhead, so that an action there needs no replay of the scenario. */
   async prepareForActionAt(t: number): Promise<void> {
     this.playheadTime = Math.floor(t);
     if (this.preparing) return;
+
     this.preparing = true;
     try {
       for (let reached = -1; reached !== this.playheadTime && !this.closed; ) {
@@ -85,29 +92,31 @@ export class ProgramEngine implements Engine {
         await new Promise((done) => setTimeout(done, STANDBY_PAUSE_MS));
       }
     } catch {
-      // The gesture itself reports what is wrong.
+      // The standby run is only an optimization. If the error persists, the next action reports it.
     } finally {
       this.preparing = false;
     }
   }
 
-  /** Leaves the worker to another engine. */
+  /** Stops using the web worker without terminating it, so that another engine can take it over. */
   close(): void {
     this.closed = this.ended = true;
   }
 
   /**
-   * Holds `follow` back until a call's effect is drawn. A gesture uses up the run that was prepared, and
-   * booting the servers of the next one takes several frames, whatever the budget.
+   * Pauses the standby run until the effect of `call` is drawn. An action consumes the standby run, and booting the
+   * servers of the next standby run takes several frames, regardless of the budget.
    */
   private prioritize<T>(call: Promise<T>): Promise<T> {
     this.priorityCalls++;
     return call.finally(() => setTimeout(() => this.priorityCalls--, STANDBY_PAUSE_MS));
   }
 
+  /** Calls an operation that returns records, and attaches the server steps and decoded payloads to those records. */
   private async call(call: object): Promise<ClusterUpdate & { line: string }> {
     const flights = new Float64Array(0);
     if (this.closed) return { records: [], now: this.now, flights, line: '' };
+
     const answer = await this.worker
       .callObject<{ footage: string; decoded: string; records: Uint8Array; line: string }>(
         'stage',
@@ -116,6 +125,7 @@ export class ProgramEngine implements Engine {
       .catch((e: unknown) => {
         throw e instanceof GraderError ? new ActionError(e.message) : e;
       });
+
     const footage = JSON.parse(answer.footage) as Footage;
     const decoded = JSON.parse(answer.decoded) as Decoded;
     let records: ProgramRecord[] = new RecordDecoder().push(answer.records);
@@ -125,7 +135,8 @@ export class ProgramEngine implements Engine {
     }
 
     const { failure } = this;
-    // The grader may report a failure later than it happened.
+    // The replay stops at the time of the failure, but the grader may have detected the failure later. The replay then
+    // lacks a violation record, so add one.
     if (failure && footage.ended && !this.ended && !records.some((r) => r.kind === Kind.Violation))
       records = [
         ...records,
@@ -136,6 +147,7 @@ export class ProgramEngine implements Engine {
     model.groupSize = footage.groupSize;
     model.lines = { ...model.lines, ...footage.lines };
     if (decoded.shards && model.count === 0) model.run.setShards(decoded.shards);
+
     this.ended = footage.ended;
     this.now = footage.now;
     return { records, now: footage.now, flights, line: answer.line };

@@ -1,5 +1,8 @@
-// A scene is a script for the learner's cluster. It waits for states, not for times, so it fits any program.
-// Its result is shown only if the cluster has really reached it.
+// A guided scenario is a list of instructions for a cluster that runs the learner's program, for example: wait for a
+// leader, ask the learner to crash it, wait for a new leader. The exercises define theirs in steps/scenarios.ts.
+//
+// The instructions wait for states instead of fixed times, so a scenario works with any program. The scenario's result
+// text is shown only if the cluster really reaches the final state.
 
 import type { LiveSession } from '../cluster/session.ts';
 import type { Text } from '../grader/api.ts';
@@ -7,18 +10,22 @@ import type { ClusterState, NodeState } from '../player/model.ts';
 import { Kind } from '../player/trace.ts';
 import type { ProgramModel } from './model.ts';
 
-/** Gestures and texts call a scene's servers $A, $B and so on. At first, $A is S0, and #A is 0. */
+/**
+ * A scenario cannot know in advance which server will lead, so its actions and texts use aliases. $A stands for a
+ * server's name, and #A for its number. Initially, $A is S0, $B is S1, and so on.
+ */
 const ALIASES = ['A', 'B', 'C', 'D', 'E'] as const;
 export type ServerAlias = (typeof ALIASES)[number];
 
-/** The cluster at one moment. */
+/** The state of the cluster that an instruction's condition examines. The fields A to E are the servers by alias. */
 export interface ScenarioState extends Record<ServerAlias, NodeState> {
+  /** All servers, in the order of their aliases. */
   all: NodeState[];
-  /** Virtual ns. */
+  /** The current virtual time in nanoseconds. */
   now: number;
-  /** Virtual ms since the last cue. */
+  /** The virtual time since the previous instruction finished. */
   elapsedMs: number;
-  /** The messages that a server has got since the last cue. */
+  /** Returns the messages that a server received since the previous instruction finished. */
   received(name: ServerAlias): { method: string; entries: number }[];
   /** The size of the state on a server's disk, in bytes. */
   savedBytes(name: ServerAlias): number;
@@ -27,12 +34,16 @@ export interface ScenarioState extends Record<ServerAlias, NodeState> {
 }
 
 export type Instruction =
+  /** Waits until the condition holds. */
   | { until(v: ScenarioState): boolean }
-  /** Waits for a server, and gives it a name. Servers with earlier names keep theirs. */
+  /**
+   * Waits for a server that satisfies `who`, and gives it the alias `find`. Servers with earlier aliases are skipped.
+   */
   | { find: ServerAlias; who(n: NodeState, v: ScenarioState): boolean }
-  /** Gestures, one on each line. With `ask`, the learner makes them. */
+  /** Performs actions, one per line. With `ask`, an interactive run prompts the learner to perform them instead. */
   | { do: string; ask?: ActionPrompt };
 
+/** The text that asks the learner for an action, and the label of the button that performs it. */
 export interface ActionPrompt {
   text: Text;
   button: Text;
@@ -41,20 +52,20 @@ export interface ActionPrompt {
 export interface GuidedScenario {
   servers: number;
   instructions: Instruction[];
-  /** What holds after the last cue. */
+  /** Describes the state of the cluster after the last instruction. */
   resultText?: Text;
-  /** The headline for a learner who has got there. */
+  /** The headline above `resultText` when the learner completes the scenario interactively. */
   title?: Text;
-  /** It plays from its start, instead of opening at its first question or its result. */
+  /** Whether playback starts at time 0. By default, the scenario opens at its first prompt or at its result. */
   autoplay?: boolean;
 }
 
-/** Virtual ns that a cue may take. */
+/** The virtual time that an instruction waits for its condition before the scenario gives up. */
 const MAX_WAIT_NS = 2e9;
-/** Virtual ns that the cluster runs between two looks. */
+/** The virtual time by which a waiting instruction advances the simulation when it needs more records. */
 const ADVANCE_INTERVAL_NS = 25e6;
 
-/** Replaces $A with the name of the first server of a cast, #A with its number, and so on. */
+/** Replaces the aliases in `text`. For example, if serverMapping[0] is 2, "$A" becomes "S2" and "#A" becomes "2". */
 export function resolveAliases(text: string, serverMapping: readonly number[]): string {
   return text.replace(
     /([$#])([A-E])/g,
@@ -62,20 +73,29 @@ export function resolveAliases(text: string, serverMapping: readonly number[]): 
   );
 }
 
-/** One run of a scene. */
+/** A ScenarioRunner executes the instructions of a guided scenario on one session. */
 export class ScenarioRunner {
   readonly scenario: GuidedScenario;
-  /** The learner makes the gestures that have an `ask`. */
+  /** Whether the runner pauses at each instruction with an `ask` prompt, so that the learner performs the actions. */
   readonly interactive: boolean;
-  /** `missed`: the cluster has gone another way. `left`: the learner has. */
+  /**
+   * The runner's progress:
+   * - running: it is executing instructions.
+   * - asking: it is waiting for the learner at a prompt.
+   * - done: all instructions have finished.
+   * - missed: the cluster did not reach an expected state in time.
+   * - left: the learner performed an action that the scenario did not ask for.
+   */
   state = $state<'running' | 'asking' | 'done' | 'missed' | 'left'>('running');
-  /** The moment of the open question or of the result, ns. */
+  /** The virtual time in nanoseconds at which the runner last stopped, for example at a prompt or at the end. */
   pauseTime = $state(0);
-  /** The moment of the first `ask`. What comes before it only prepares the scene. */
+  /** The virtual time of the first instruction with an `ask` prompt. Earlier instructions only set up the cluster. */
   firstPromptTime: number | undefined;
-  /** The servers that have the names $A, $B and so on. */
+  /** The server ID for each alias: index 0 is $A, index 1 is $B, and so on. */
   readonly serverMapping: number[];
+
   private nextInstruction = $state(0);
+  /** The virtual time that the instructions have reached. The simulation may be further ahead. */
   private now = 0;
   private readonly session: LiveSession;
   private readonly model: ProgramModel;
@@ -88,7 +108,7 @@ export class ScenarioRunner {
     this.serverMapping = Array.from({ length: scenario.servers }, (_, i) => i);
   }
 
-  /** The open question, and its gestures. */
+  /** The prompt that is waiting for the learner, if any. `lines` contains its actions with the aliases resolved. */
   get pendingPrompt(): (ActionPrompt & { lines: string }) | undefined {
     const instruction =
       this.state === 'asking' ? this.scenario.instructions[this.nextInstruction] : undefined;
@@ -97,12 +117,12 @@ export class ScenarioRunner {
       : undefined;
   }
 
-  /** Replaces $A and the others with the names on the stage. */
+  /** Replaces aliases such as $A in `text`, using the current server mapping. */
   resolveAliases(text: string): string {
     return resolveAliases(text, this.serverMapping);
   }
 
-  /** Follows the cues up to the next question, or to the end. */
+  /** Executes instructions until it reaches a prompt, a wait times out, or the scenario ends. */
   async run(): Promise<void> {
     this.state = 'running';
     for (
@@ -110,6 +130,7 @@ export class ScenarioRunner {
       (instruction = this.scenario.instructions[this.nextInstruction]);
       this.nextInstruction++
     ) {
+
       if ('do' in instruction) {
         if (instruction.ask) this.firstPromptTime ??= this.now;
         if (instruction.ask && this.interactive) return this.pause('asking');
@@ -119,17 +140,21 @@ export class ScenarioRunner {
     this.pause('done');
   }
 
-  /** Makes the gestures of the open question, and goes on. */
+  /** Performs the actions of the pending prompt for the learner, and continues the scenario. */
   async acceptPrompt(): Promise<void> {
     const { pendingPrompt } = this;
     if (!pendingPrompt) return;
+
     this.state = 'running';
     await this.act(pendingPrompt.lines);
     this.nextInstruction++;
     await this.run();
   }
 
-  /** Notes a gesture that the learner has made by hand. It may answer the open question. */
+  /**
+   * Handles an action that the learner performed directly on the cluster. The scenario continues if the action matches
+   * the pending prompt. Otherwise the state becomes 'left'.
+   */
   async onUserAction(): Promise<void> {
     const lines = this.pendingPrompt?.lines.split('\n') ?? [];
     const performed = this.session.actions.filter((a) => a.at >= this.pauseTime).slice(-lines.length);
@@ -137,11 +162,13 @@ export class ScenarioRunner {
       this.state = 'left';
       return;
     }
+
     this.now = performed[0]!.at;
     this.nextInstruction++;
     await this.run();
   }
 
+  /** Stops in the given state. The actions so far can no longer be undone. */
   private pause(state: ScenarioRunner['state']): void {
     this.session.freezeActions();
     this.pauseTime = this.now;
@@ -156,13 +183,16 @@ export class ScenarioRunner {
     if (lines) await this.session.act(lines, this.now);
   }
 
-  /** Goes from one moment to the next until a cue holds. Returns false if that takes too long. */
+  /**
+   * Advances `now` from record to record until the instruction's condition holds. Returns false after MAX_WAIT_NS.
+   */
   private async waitFor(instruction: Exclude<Instruction, { do: string }>): Promise<boolean> {
     const { model, session } = this;
     const since = this.now;
     for (;;) {
       const at = model.countAt(this.now);
       if (this.evaluate(instruction, this.buildState(model.stateAfter(at), since))) return true;
+
       while (at === model.count && model.end < since + MAX_WAIT_NS && !session.ended)
         await session.runTo(model.end + ADVANCE_INTERVAL_NS);
       const t = model.record(at)?.t ?? Infinity;
@@ -171,8 +201,10 @@ export class ScenarioRunner {
     }
   }
 
+  /** Reports whether the instruction's condition holds. A successful `find` also assigns its alias, by a swap. */
   private evaluate(instruction: Exclude<Instruction, { do: string }>, v: ScenarioState): boolean {
     if ('until' in instruction) return instruction.until(v);
+
     const { serverMapping } = this;
     const aliasIndex = ALIASES.indexOf(instruction.find);
     const found = v.all.findIndex((n, i) => i >= aliasIndex && instruction.who(n, v));
@@ -181,6 +213,9 @@ export class ScenarioRunner {
     return found >= 0;
   }
 
+  /**
+   * Builds the argument for an instruction's condition. `since` is the time at which the instruction began to wait.
+   */
   private buildState(state: ClusterState, since: number): ScenarioState {
     const { model, now } = this;
     const all = this.serverMapping.map((i) => state.nodes[i]!);

@@ -1,4 +1,4 @@
-// Texts of the stage on which the learner's program runs.
+// The user interface texts of the live cluster, which runs the learner's program.
 
 import type { Lang } from '../base/lang.ts';
 

@@ -1,4 +1,7 @@
-// A run of the learner's program: a Model that also knows variables, and the code behind each step.
+// ProgramModel stores a run of the learner's program. It extends the player's Model with the servers' variables and
+// with the lines of code that each step executed. A step is a server's handling of one event, such as a message.
+//
+// Parameters named `at` are record indexes, and times are virtual nanoseconds.
 
 import type { Plain, ServerStep, Span } from '../base/go.d.ts';
 import { type ClientOperation, DecodedRun } from '../player/decodedRun.ts';
@@ -8,20 +11,20 @@ import { Kind, type TraceRecord } from '../player/trace.ts';
 import { Variables } from '../player/variables.ts';
 
 export interface ProgramRecord extends TraceRecord {
-  /** What it carries, decoded. */
+  /** The record's decoded payloads, such as the arguments of an RPC. */
   values?: Plain[] | undefined;
-  /** The step whose changes hold after it. */
+  /** The server step that ends with this record. Its changes to variables are visible after the record. */
   step?: ServerStep | undefined;
 }
 
-/** What to light up in the editor. */
+/** The lines to highlight in the editor. */
 export interface CodeHighlight {
   spans: Span[];
-  /** For the margin. */
+  /** Annotations to show next to lines, such as "currentTerm: 1 → 2". */
   notes: { file: string; line: number; text: string }[];
-  /** The line that matters most. */
+  /** The most relevant line. A link to the highlighted code points here. */
   main: Span;
-  /** The lines have a mistake. */
+  /** Whether the lines are highlighted as a mistake. */
   isError?: boolean;
 }
 
@@ -49,6 +52,7 @@ export class ProgramModel extends Model {
     this.run.truncate(keep);
   }
 
+  /** Adds the records' payloads to `run`, and their changes to `variables`. `first` is the index of records[0]. */
   private indexRecords(records: readonly ProgramRecord[], first: number): void {
     for (const [i, r] of records.entries()) {
       const at = first + i;
@@ -60,20 +64,26 @@ export class ProgramModel extends Model {
     }
   }
 
-  /** The record of the step that handles a message after record `at`, or -1. */
+  /** Returns the record index of the step that handles the message with the given ID, searching from `at`, or -1. */
   findHandlerStep(message: number, at: number): number {
     for (let i = at; i < this.count; i++) if (this.record(i)?.step?.message === message) return i;
     return -1;
   }
 
-  /** The record of the last step up to record `at` that has code to show, or -1. Server -1 is any. */
+  /**
+   * Returns the record index of the server's last step that has code to highlight, or -1. The search goes backward
+   * from record `at` to time `since`. If `server` is -1, any server matches.
+   */
   findLastStep(at: number, server: number, since: number): number {
     for (let i = at; (this.record(i)?.t ?? -1) >= since; i--)
       if ((server < 0 || this.record(i)!.node === server) && this.highlightAt(i)) return i;
     return -1;
   }
 
-  /** The record of the last step in which a line has changed a variable, or -1. Server -1 is any. */
+  /**
+   * Returns the record index of the server's last step that changed a variable at a known line, or -1. If `server` is
+   * -1, any server matches.
+   */
   findLastChange(server: number): number {
     const found = this.records.findLastIndex(
       (r: ProgramRecord) => (server < 0 || r.node === server) && r.step?.changes?.some((c) => c.line),
@@ -81,7 +91,7 @@ export class ProgramModel extends Model {
     return found < 0 ? -1 : this.first + found;
   }
 
-  /** Marks the record from which the run differs from an earlier one. */
+  /** Marks record `at` on the timeline as the first difference from the previous run. */
   markDifference(at: number): void {
     const r = this.record(at);
     if (!r) return;
@@ -90,7 +100,10 @@ export class ProgramModel extends Model {
     this.markAt(at)!.differs = true;
   }
 
-  /** The code of the step at a record; with a field, the line that has changed it matters most. */
+  /**
+   * Returns the highlight for the step at record `at`, or undefined if there is no code to show. If the step changed
+   * the variable `field`, the line of that change becomes the main line.
+   */
   highlightAt(at: number, field = ''): CodeHighlight | undefined {
     const { handler, ran = {}, changes = [] } = this.record(at)?.step ?? {};
     const isInHandler = (l: Span | undefined): boolean =>
@@ -105,7 +118,7 @@ export class ProgramModel extends Model {
     if (signature) spans.push(signature);
     const notes = changes.flatMap(({ field: name, before, after, line }) => {
       const text = `${name}: ${before ? `${abbreviate(before)} → ` : ''}${abbreviate(after)}`;
-      // What other functions have changed also stands at the head of the handler.
+      // If a change happened outside the handler, for example in a helper, repeat its note at the handler's signature.
       const places = before && !isInHandler(line) ? [line, signature] : [line];
       return places.flatMap((l) => (l ? { file: l.file, line: l.from, text } : []));
     });
@@ -113,10 +126,10 @@ export class ProgramModel extends Model {
   }
 }
 
-/** The end of a long value, where a log changes. */
+/** Shortens a long value to its last characters, because a log changes at its end. */
 const abbreviate = (value: string): string => (value.length > 24 ? `…${value.slice(-22)}` : value);
 
-/** The events that the program decides. */
+/** The kinds of events that firstDifference compares. They depend on the program, unlike injected faults. */
 const COMPARED_KINDS: readonly MarkKind[] = [
   'campaign',
   'vote',
@@ -126,10 +139,16 @@ const COMPARED_KINDS: readonly MarkKind[] = [
   'fault',
   'broken',
 ];
-/** ns. Each reading of the clock takes time, so harmless edits move events a little. */
+/**
+ * Events at most this far apart count as simultaneous. Each reading of the clock takes virtual time, so even a
+ * harmless edit shifts events slightly.
+ */
 export const TIME_TOLERANCE_NS = 1e5;
 
-/** The first event up to a time that only one of two runs has; both if they happen at the same moment. */
+/**
+ * Returns the first event up to time `until` that only one of the runs has, as `old` or as `now`. Both are set if the
+ * runs have different events at the same time. Returns undefined if the runs agree.
+ */
 export function firstDifference(
   oldModel: Model,
   newModel: Model,
@@ -142,6 +161,7 @@ export function firstDifference(
     const detail = { vote: status?.vote, committed: status?.commit, client: data }[k.kind as string];
     return String([k.kind, k.node, name, status?.term, detail]);
   };
+
   const [oldEvents, newEvents] = [events(oldModel), events(newModel)];
   for (let i = 0; i < Math.max(oldEvents.length, newEvents.length); i++) {
     const [oldEvent, newEvent] = [oldEvents[i], newEvents[i]];

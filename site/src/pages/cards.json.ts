@@ -1,4 +1,5 @@
-// The names of everything that the review can ask. The menu needs them to count what is due.
+// Generates /cards.json, the IDs of all review questions. The navigation bar uses it to count the questions that are
+// due for review.
 import { buildDeck } from '../review/deck.ts';
 
 export const GET = async (): Promise<Response> => Response.json(Object.keys(await buildDeck('en')));

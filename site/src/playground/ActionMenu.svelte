@@ -1,6 +1,7 @@
 <script lang="ts">
-  // What can be done to the selected server, client or message. It stands next to it:
-  // the usual actions at once, the others behind "…".
+  // The menu that InteractivePlayer shows next to the selected server, client or message. Common actions are always
+  // visible, and the "⋯" button reveals the others. Each button passes a line such as "crash S1" to `act`. The Go
+  // package internal/action defines the syntax of these lines.
   import type { LiveSession } from '../cluster/session.ts';
   import { formatBytes, messageText, nodeName } from '../player/describe.ts';
   import type { ClusterState } from '../player/model.ts';
@@ -9,18 +10,23 @@
   interface Props {
     m: PlaygroundMessages;
     session: LiveSession;
+    /** The cluster's state at the playhead. */
     state: ClusterState;
+    /** The cluster's settings at the playhead, by name. */
     settings: ReadonlyMap<string, string[]>;
+    /** The playhead, in virtual nanoseconds. */
     time: number;
+    /** The ID of the selected node, or -1. IDs from model.servers up are clients. */
     selected: number;
+    /** The ID of the selected message, or 0. */
     selectedMessage: number;
-    /** The action that leads on, if it is about what is selected: the others wait behind "…". */
+    /** The suggested next action for the selected node, or ''. If it is set, all other actions move behind "⋯". */
     suggestedAction: string;
-    /** Actions that get their own button; see InteractivePlayer. */
+    /** Actions that get their own button, such as "propose * 1 a". A * stands for the selected server. */
     quickActions: readonly string[];
-    /** A server can only crash and restart. */
+    /** Whether a server's menu is reduced to crashing and restarting. */
     minimalControls: boolean;
-    /** The rarer actions are shown, too. */
+    /** Whether the actions behind the "⋯" button are visible. */
     expanded: boolean;
     act: (line: string) => Promise<void>;
   }
@@ -39,11 +45,13 @@
     act,
   }: Props = $props();
 
+  // The values of the menu's input fields.
   let command = $state('x');
   let commandCount = $state(1);
   let delayMs = $state(50);
   let key = $state('x');
   let clientValue = $state('1');
+  /** The name of the server that a client contacts first, or '' to let the client choose. */
   let firstServer = $state('');
   let pauseMs = $state(100);
 
@@ -52,17 +60,20 @@
   const name = (i: number): string => nodeName(model, i);
   const selectedName = $derived(name(selected));
   const node = $derived(cluster.nodes[selected]);
-  /** The next action has a button here anyway. */
+  /** Whether the regular crash or restart button already performs the suggested action. */
   const suggestsCrashOrRestart = $derived(
     suggestedAction === `crash ${selectedName}` || suggestedAction === `restart ${selectedName}`,
   );
+
+  /** The quick actions that apply to the selected node, with * replaced by its name. */
   const availableActions = $derived.by(() => {
     const lines = quickActions.flatMap((line) => {
       const [verb, target, ...rest] = line.split(' ');
       if (target !== (selected < model.servers ? '*' : selectedName)) return [];
       return node?.up || selected >= model.servers ? [[verb, selectedName, ...rest].join(' ')] : [];
     });
-    // Of several values, the first one that nobody has proposed yet.
+
+    // Offer only one "propose" action: the first whose command was not proposed yet, or else the last.
     const proposals = lines.filter((line) => line.startsWith('propose '));
     const commandOf = (line: string): string => line.split(' ').slice(3).join(' ');
     const proposedCommands = new Set(
@@ -71,7 +82,8 @@
     const nextProposal = proposals.find((line) => !proposedCommands.has(commandOf(line))) ?? proposals.at(-1);
     return lines.filter((line) => line === nextProposal || !proposals.includes(line));
   });
-  /** The nodes that the selected one can't talk to in both directions. */
+
+  /** The IDs of the nodes whose link with the selected node is cut in at least one direction. */
   const unreachableNodes = $derived.by(() => {
     const n = model.nodes;
     const isCut = (from: number, to: number): boolean => cluster.cut[from * n + to] === 1;
@@ -79,8 +91,10 @@
       (i) => i !== selected && (isCut(selected, i) || isCut(i, selected)),
     );
   });
+  /** The selected message, if it is in flight at the playhead. */
   const flight = $derived(selectedMessage > 0 ? cluster.flights.get(selectedMessage) : undefined);
 
+  /** The operations that a client can send to this kind of cluster. The first two are the most prominent. */
   const operations = $derived.by(() => {
     if (kind === 'program')
       return /lock/.test(settings.get('lab')![0]!) ? ['acquire', 'release'] : ['append', 'get', 'put'];
@@ -99,13 +113,15 @@
       ...(settings.has('leaseMs') ? ['write'] : []),
     ];
   });
-  /** The operation that the selected client has under way. */
+
+  /** The selected client's operation that has no result yet, if any. */
   const pendingOperation = $derived(
     [...cluster.operations.values()].find((o) => o.client === selected && !o.result),
   );
-  /** The selected client sends requests by itself at the moment shown. */
+  /** Whether the selected client is sending requests automatically at the playhead. "work C1 0" stops client C1. */
   const hasWorkload = $derived.by(() => {
-    void cluster; // it changes whenever an action is done
+    // session.actions is not reactive, so depend on the cluster's state, which changes with every action.
+    void cluster;
     const last = session.actions.findLast((a) => a.at <= time && a.line.startsWith(`work ${selectedName} `));
     return last !== undefined && !last.line.endsWith(' 0');
   });
@@ -122,9 +138,10 @@
     void act(`client ${selectedName} ${op} ${firstServer || '-'} ${words}`.trimEnd());
   }
 
+  /** Cuts or heals the selected server's links in both directions. */
   async function changeLinks(verb: 'cut' | 'heal'): Promise<void> {
     const lines = [`${verb} ${selectedName} all`, `${verb} all ${selectedName}`];
-    // "all" means the servers, but a link to a client may be cut as well.
+    // "all" covers only the servers, so links to clients have to be healed by name.
     const clients = unreachableNodes.filter((i) => i >= model.servers).map(name);
     if (verb === 'heal' && clients.length > 0)
       lines.push(`heal ${selectedName} ${clients}`, `heal ${clients} ${selectedName}`);
@@ -301,7 +318,10 @@
     gap: 4px;
     align-items: center;
   }
-  /* On a phone, a long menu scrolls, so that it fits above or below its server. A cut row shows that. */
+  /*
+   * On a phone, a long menu scrolls, so that it fits above or below its server. The height leaves the last row partly
+   * visible, as a hint that there is more.
+   */
   @container (max-width: 30rem) {
     .actions {
       box-sizing: border-box;

@@ -1,6 +1,6 @@
 <script lang="ts">
-  // Everything about the whole cluster that is rarely needed: links one by one,
-  // settings, the watched properties, and what was done.
+  // The "⋯" menu in the toolbar of InteractivePlayer. It contains the less common controls for the whole cluster: the
+  // settings, partitions and individual links, the status of the safety properties, and the user's past actions.
   import type { Snippet } from 'svelte';
   import type { LiveSession } from '../cluster/session.ts';
   import { formatMilliseconds, nodeName } from '../player/describe.ts';
@@ -13,16 +13,24 @@
     m: PlaygroundMessages;
     pm: PlayerMessages;
     session: LiveSession;
+    /** The cluster's settings at the playhead, by name. */
     settings: ReadonlyMap<string, string[]>;
-    /** Changes with the session. */
+    /**
+     * Counts the session's changes. The session is not reactive, so derived values read this counter to stay current.
+     */
     version: number;
+    /** Performs an action, such as "cut S0 S1". */
     act: (line: string) => Promise<void>;
+    /** Partitions the network into two groups of node IDs. */
     partition: (groups: [number[], number[]]) => void;
+    /** Moves the playhead to time t, in virtual nanoseconds. */
     onseek: (t: number) => void;
+    /** Extra content for the top of the menu. */
     menuItems?: Snippet | undefined;
   }
   let { m, pm, session, settings, version, act, partition, onseek, menuItems }: Props = $props();
 
+  // The inputs of the network section: the two ends of a link, and each node's side of a partition.
   let from = $state(0);
   let to = $state(1);
   let inFirstGroup = $state<boolean[]>([]);
@@ -36,6 +44,7 @@
     return session.userActions;
   });
 
+  /** The five properties in Figure 3 of the Raft paper, plus the rule that a server votes only once per term. */
   const SAFETY_PROPERTIES = [
     'Election Safety',
     'Leader Append-Only',
@@ -45,6 +54,7 @@
     'Vote Once',
   ];
   const properties = $derived([...SAFETY_PROPERTIES, ...(model.clients > 0 ? ['Fresh Reads'] : [])]);
+  /** The time of each violated property's first violation, by property name. */
   const violationTimes = $derived.by(() => {
     void version;
     const times = new Map<string, number>();
@@ -54,9 +64,10 @@
     }
     return times;
   });
-  /** What is closed costs nothing. */
+
+  /** Whether the menu is open. A closed menu does not render its content, so it costs no time during playback. */
   let open = $state(false);
-  /** So many of the last actions are listed. */
+  /** The history lists only this many of the most recent actions. */
   const MAX_LISTED_ACTIONS = 30;
 </script>
 

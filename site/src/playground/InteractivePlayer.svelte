@@ -1,6 +1,9 @@
 <script lang="ts">
-  // A live cluster in the player, with everything that can be done to it. The coding
-  // pages, the lessons and the playground share it; it knows none of them.
+  // A Player for a running cluster, with the controls to act on it: a menu at the selected node or message
+  // (ActionMenu), undo and redo, and a menu for the whole cluster (ClusterMenu). The lessons, the playground and the
+  // coding pages share this component, so it must not depend on any of them.
+  //
+  // An action is a line of text such as "crash S1". It takes effect at the playhead, the virtual time on display.
   import { type ComponentProps, onMount, type Snippet, tick, untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { ActionError } from '../cluster/api.ts';
@@ -19,41 +22,45 @@
     session: LiveSession;
     lang: Lang;
     playing?: boolean;
-    /** Shows this moment first, ns, instead of the present. */
+    /** The initial playhead in virtual nanoseconds. The default is the session's current time. */
     startTime?: number | undefined;
-    /** The panel with logs and events is shown. */
+    /** Whether the details panel with the logs and events is shown. */
     details?: boolean;
-    /** It stops once nothing more happens, until the next action. */
+    /** Whether playback pauses when the cluster becomes idle. The next action resumes it. */
     pauseWhenIdle?: boolean;
-    /** Nothing can be done to the cluster. Of the tools, only `before` is shown. */
+    /** Whether actions are disabled. The toolbar then shows only `leadingTools`. */
     locked?: boolean;
-    /** Servers can only crash and restart, and no tools are shown. */
+    /** Whether to hide the toolbar and reduce a server's actions to crashing and restarting. */
     minimalControls?: boolean;
-    /** The tools include Undo and Redo. */
+    /** Whether the toolbar includes Undo and Redo. */
     showUndo?: boolean;
-    /** See Player for these. */
+    /** Custom content that replaces the logs in the details panel. */
     panel?: ComponentProps<typeof Player>['panel'];
+    /** The tab of the details panel that is open initially. */
     view?: PanelTab;
+    /** The ID of the selected node, or -1. */
     selected?: number;
+    /** The ID of the selected message, or 0. */
     selectedMessage?: number;
+    /** Called when an event or a message is selected in the player. */
     onpick?: ((picked: PickedItem) => void) | undefined;
-    /** The learner has done an action. */
+    /** Called after each successful action of the user. */
     onact?: (() => void) | undefined;
-    /** It plays up to this moment, ns. */
+    /** The time at which playback stops, in virtual nanoseconds. */
     until?: number;
-    /** On the way there, it doesn't stop at each event. */
+    /** Whether playback runs to `until` without pausing at each event. */
     fastForward?: boolean;
-    /** The action that leads on, as in a script: it is offered in yellow. */
+    /** The action that the learner should perform next, such as "crash leader". It gets a highlighted button. */
     suggestedAction?: string;
-    /** Actions that get their own button, as in a script. A * stands for the selected server. */
+    /** Actions that get their own button, such as "propose * 1 a". A * stands for the selected server. */
     quickActions?: readonly string[];
-    /** Shown instead of a caption. */
+    /** Replaces the caption that describes the current event. */
     customCaption?: Snippet | undefined;
-    /** Shown before the tools. */
+    /** Extra content for the start of the toolbar. */
     leadingTools?: Snippet | undefined;
-    /** Shown in the menu. */
+    /** Extra content for the top of the cluster menu. */
     menuItems?: Snippet | undefined;
-    /** The moment shown has changed: so many records have happened. */
+    /** Called when the playhead moves, and after an action. `at` is the number of records up to the playhead. */
     onplayhead?: ((at: number, time: number) => void) | undefined;
   }
   let {
@@ -89,26 +96,35 @@
   let player: Player | undefined = $state();
   let root: HTMLElement | null = null;
   const focus = new MenuFocus();
+  /** The playhead, in virtual nanoseconds. */
   // svelte-ignore state_referenced_locally
   let time = $state(startTime ?? session.model.end);
+  /** The number of records up to the playhead. */
   // svelte-ignore state_referenced_locally
   let at = $state(startTime === undefined ? session.model.count : session.model.countAt(startTime));
+  /** False while the playhead is behind the furthest point that the user has watched. */
   let atLatest = $state(true);
 
+  /** The toolbar's message about the last action, undo or redo. */
   let statusText = $state('');
+  /** Whether the cluster rejected the last action. */
   let refused = $state(false);
-  /** The rarer actions are shown, too. */
+  /** Whether the action menu also shows its less common actions. */
   let menuExpanded = $state(false);
+  /**
+   * Counts the session's changes. The session is not reactive, so derived values read this counter to stay current.
+   */
   let version = $state(0);
 
   onMount(() => session.subscribe(() => version++));
 
   const name = (i: number): string => nodeName(model, i);
+  /** Changes whenever the model discards records, which can change the state at an unchanged record index. */
   const rewriteCount = $derived.by(() => {
     void version;
     return model.rewriteCount;
   });
-  /** While an action forks the history, the player can be past the last record. */
+  /** `at`, limited to the number of records. An action in the past discards records before `at` is updated. */
   const clampedAt = $derived.by(() => {
     void version;
     return Math.min(at, model.count);
@@ -132,7 +148,8 @@
 
   $effect(() => onplayhead?.(at, time));
 
-  // The next action opens at the server or client that it is about, and closes there.
+  // Select the node that the suggested action applies to, which opens its menu. When the suggestion goes away,
+  // deselect that node, unless the user has selected another one.
   const target = $derived(targetNodeOf(suggestedAction, clusterState, model));
   const resolvedSuggestion = $derived(resolveRoles(suggestedAction, clusterState, model));
   let previousTarget = -1;
@@ -141,30 +158,32 @@
     if (target >= 0 || untrack(() => selected) === previousTarget) selected = target;
     previousTarget = target;
   });
-  // A click on that node doesn't take the offer away.
+  // Whenever nothing is selected, select the suggested node again, so that a click cannot dismiss the suggestion.
   $effect(() => {
     if (target >= 0 && selected < 0 && selectedMessage === 0) selected = target;
   });
 
-  /** Shows the moment after a record. */
+  /** Moves the playhead to just after the record with the given index. */
   export function goToRecord(record: number): void {
     player?.goToRecord(record);
   }
 
-  /** Pauses at a moment, ns, and takes it as the present. */
+  /** Pauses at virtual time t, and makes the player treat t as the present instead of a point in the past. */
   export function pauseAt(t: number): void {
     playing = false;
     player?.seek(t);
     player?.refresh();
   }
 
-  /** The last input came from a finger or a mouse. */
+  /** Whether the last input came from a mouse or a touch screen instead of the keyboard. */
   let usedPointer = false;
-  /** The action under way: pressed twice, it is done once. */
+  /** The action that is being performed, or ''. It keeps a double click from performing the action twice. */
   let pendingAction = '';
-  /** Does an action at the moment shown. What the cluster has run ahead is forgotten. */
+
+  /** Performs an action at the playhead. Any part of the run that was simulated beyond the playhead is discarded. */
   async function act(line: string): Promise<void> {
     if (locked || line === pendingAction) return;
+
     pendingAction = line;
     try {
       await session.act(line, time < model.end ? time : Infinity);
@@ -173,13 +192,17 @@
       statusText = m.done(actionText(m, line.includes('\n') ? line : (session.actions.at(-1)?.line ?? line)));
       refused = false;
       player?.resumeIfIdle();
-      // The actions would hide what follows. They stay for the keyboard, and with their forms open.
+
+      // Close the action menu, because it would cover the action's effects. Keep it open for keyboard users, and while
+      // it is expanded to show its input fields.
       if (usedPointer && !menuExpanded) {
         selected = -1;
         selectedMessage = 0;
       }
+
       onact?.();
-      onplayhead?.(at, time); // an action need not change the moment shown
+      // An action may leave the playhead unchanged, and then the effect that calls onplayhead does not run.
+      onplayhead?.(at, time);
     } catch (e) {
       if (!(e instanceof ActionError)) throw e;
       statusText = e.isUnresolvedName ? m.nobody : m.actionFailed(e.message);
@@ -187,6 +210,7 @@
     } finally {
       pendingAction = '';
     }
+
     player?.refresh();
     await tick();
     if (!usedPointer && root) focus.recover(root);
@@ -200,7 +224,7 @@
     seekToAction(await session.redo(), m.redone);
   }
 
-  /** Shows the moment at which an action was undone or done again. */
+  /** Moves the playhead to an action that was undone or redone, and reports the action in the toolbar. */
   function seekToAction(action: TimedAction | undefined, formatStatus: (line: string) => string): void {
     if (!action) return;
     time = Math.min(action.at, model.end);
@@ -215,9 +239,11 @@
     if (text.length === 2) void act(`partition ${text.join('/')}`);
   }
 
+  /** Handles the action menu's focus keys, and the shortcuts for undo (Ctrl+Z) and redo (Ctrl+Y or Ctrl+Shift+Z). */
   function onKeyDown(e: KeyboardEvent): void {
     usedPointer = false;
     focus.onKey(e, root!);
+
     const key = e.key.toLowerCase();
     const typing = (e.target as HTMLElement).closest('input:not([type=range], [type=checkbox]), select');
     if (!(e.ctrlKey || e.metaKey) || !'zy'.includes(key) || typing) return;
@@ -251,7 +277,7 @@
   <div class="tools" role="group" aria-label={m.tools}>
     {@render leadingTools?.()}
     {#if showUndo}
-      <!-- Not disabled: that would take the focus away from the button. -->
+      <!-- These buttons use aria-disabled, because a disabled button would lose the keyboard focus. -->
       <button type="button" aria-disabled={!canUndo} onclick={undo} title="{m.undo} (Ctrl+Z)">
         ↶ <span>{m.undo}</span>
       </button>
@@ -361,7 +387,7 @@
     text-overflow: ellipsis;
     white-space: nowrap;
   }
-  /* Nothing else tells why an action had no effect, so a refusal is never cut off or hidden. */
+  /* The error message is the only explanation of a rejected action, so it is never truncated or hidden. */
   .said.refused {
     padding: 0.2rem 0.6rem;
     color: var(--ink);
@@ -369,7 +395,7 @@
     border-radius: 8px;
     white-space: normal;
   }
-  /* On phones only the signs of the buttons have room. */
+  /* Phones have room only for the buttons' icons. The labels and the status remain for screen readers. */
   @container (max-width: 36rem) {
     .tools button span,
     .said:not(.refused) {

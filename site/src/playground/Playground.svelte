@@ -1,5 +1,11 @@
 <script lang="ts">
-  // The playground: makes clusters, takes share links in and gives them out.
+  // The playground (/playground/), where a visitor experiments freely with a simulated Raft cluster. This component
+  // creates the cluster, and opens and creates share links. InteractivePlayer draws the cluster and provides the
+  // controls, using the other components in this folder.
+  //
+  // A run is stored as a script: the cluster's configuration and the timed actions, which replay deterministically. On
+  // load, the playground opens the share link in the URL, or else the run that this tab saved (savedRun.ts), or else
+  // the default cluster (scenarios.ts).
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { NoWasmError } from '../cluster/api.ts';
@@ -18,32 +24,39 @@
 
   interface Props {
     lang: Lang;
+    /** The presets that the "Scenario" list offers. */
     scenarios: PresetScenario[];
   }
   let { lang, scenarios }: Props = $props();
   const m = $derived(playgroundMessages(lang));
-  /** ns before its first action at which a scenario is shown. */
+  /** Playback of a preset starts this long before its first action. */
   const LEAD_IN_NS = 3e8;
-  /** A saved run ends at most this many ns after its last action. Replaying hours of heartbeats is slow. */
+  /** A saved run ends at most this long after its last action, because replaying hours of heartbeats is slow. */
   const MAX_IDLE_NS = 60e9;
 
   let session = $state.raw<LiveSession | null>(null);
+  /** The message about a share link that is shown above the player, or ''. */
   let notice = $state('');
   let shortUrl = $state('');
+  // `servers`, `clients` and `seed` are the inputs of the "New cluster" form.
   let servers = $state(5);
   let clients = $state(1);
   let seed = $state(1);
   let errorText = $state('');
   let playing = $state(true);
-  /** Where the player begins, ns; the present if undefined. */
+  /** The initial playhead in virtual nanoseconds, or undefined for the session's current time. */
   let startTime = $state<number | undefined>(undefined);
+  /** The index of the chosen preset in `scenarios`, or -1 for free play. */
   let scenario = $state(-1);
-  /** The moment shown, ns. */
+  /** The playhead, in virtual nanoseconds. */
   let time = $state(0);
-  /** The visitor hasn't acted on the first cluster yet. */
+  /** Whether the default cluster is open and the visitor has not acted on it yet. The caption then shows a hint. */
   let untouched = $state(false);
 
-  /** Replaces the cluster. `prepare` runs before it is shown, and returns the value for `begin`. */
+  /**
+   * Replaces the cluster with a new one that runs `script`, and reports whether that succeeded. `prepare` runs before
+   * the cluster is shown, and returns the value for `startTime`.
+   */
   async function open(
     script: string,
     prepare?: (created: LiveSession) => Promise<number | undefined>,
@@ -54,6 +67,7 @@
       session?.close();
       session = created;
       watchActions(created);
+
       servers = created.initialScript.servers;
       clients = created.initialScript.clients;
       seed = Number(created.initialScript.seed);
@@ -66,13 +80,16 @@
     }
   }
 
-  /** Removes a link from the address once the run differs from it. A reload would go back to that link. */
+  /**
+   * Removes the share link from the URL. Call it when the run no longer matches the link, because a reload would
+   * open the link instead of the saved run.
+   */
   function dropLink(): void {
     notice = shortUrl = '';
     if (location.hash) history.replaceState(null, '', location.pathname);
   }
 
-  /** Opens a scenario, or the first cluster for -1. */
+  /** Opens the preset with index i, or the default cluster if i is -1. */
   async function openPreset(i: number): Promise<void> {
     dropLink();
     playing = true;
@@ -82,7 +99,7 @@
     await open(chosen?.script ?? INITIAL_SCRIPT, async (created) => {
       await runActions(asActionTarget(created), chosen?.actions ?? []);
       created.freezeActions();
-      // A scenario has happened already. It is shown from just before its first action.
+      // All of a preset's actions are simulated by now. Start playback shortly before the first one.
       return chosen && Math.max(0, (created.actions[0]?.at ?? 0) - LEAD_IN_NS);
     });
     untouched = !chosen;
@@ -95,6 +112,7 @@
     await open(emptyClusterScript(servers, clients, Math.max(0, Math.floor(seed || 0))));
   }
 
+  /** Saves the run in this tab's sessionStorage, and reports whether that succeeded. */
   function save(): boolean {
     if (!session) return false;
 
@@ -110,7 +128,7 @@
     });
   }
 
-  /** Opens the run that this tab had before, if there is one. */
+  /** Opens the run that this tab saved. Returns false if there is none, or if it fails to open. */
   async function resume(): Promise<boolean> {
     const saved = loadRun();
     if (!saved) return false;
@@ -122,7 +140,8 @@
       return Math.ceil(saved.time) < created.model.end ? saved.time : undefined;
     });
     untouched = saved.untouched;
-    errorText = ''; // the first cluster replaces a run that doesn't open
+    // Show no error for a saved run that fails to open, because the caller opens the default cluster instead.
+    errorText = '';
     return opened;
   }
 
@@ -134,30 +153,36 @@
       last = watched.actions.at(-1);
       untouched = false;
 
-      // Without storage, the link is all that a reload can bring back.
+      // If saving fails, keep the share link in the URL, so that a reload can at least restore the link's run.
       const saved = save();
       if (saved) dropLink();
     });
   }
 
+  /** Copies a link to the run to the clipboard: a short link if the host can store runs, or else the long link. */
   async function share(): Promise<void> {
     if (!session) return;
     const shared = { engine: ENGINE_VERSION, ...(await session.hashAndScript()) };
-    // The address bar has the link that carries the run and never ends.
+    // The address bar always gets the long link, which contains the whole script and never expires.
     history.replaceState(null, '', `#${await encodeLink(shared)}`);
     const shortLink = await uploadRun(SCRIPT_TYPE, serializeRun(shared));
+
     let copied = true;
     try {
       await navigator.clipboard.writeText(shortLink?.link ?? location.href);
     } catch {
-      copied = false; // the browser does not give pages the clipboard
+      copied = false; // the browser denied access to the clipboard
     }
+
     shortUrl = shortLink?.link ?? '';
     if (shortLink) notice = m.sharedShort(copied, shortLink.until);
     else notice = copied ? m.shared : m.sharedBar;
   }
 
-  /** Opens the run of the address, if it has one. */
+  /**
+   * Opens the share link in the URL's fragment. Returns false if there is none. If the link cannot be opened, the
+   * default cluster opens with a notice, and the result is still true.
+   */
   async function openFromUrl(): Promise<boolean> {
     try {
       const fragment = location.hash.slice(1);
@@ -167,10 +192,12 @@
           ? await decodeLink(fragment)
           : parseRun(new TextDecoder().decode((await fetchRun(id)).bytes));
       if (!shared) return false;
+
       playing = false;
       shortUrl = '';
       scenario = -1;
       if (!(await open(shared.script))) throw new LinkError('broken');
+
       const { hash } = await session!.hashAndScript();
       notice = hash.startsWith(shared.hash)
         ? shared.engine === ENGINE_VERSION
@@ -200,7 +227,7 @@
   });
 </script>
 
-<!-- A phone may discard a hidden tab without any further event. -->
+<!-- Save as soon as the tab is hidden, because a phone may discard a hidden tab without another event. -->
 <svelte:document onvisibilitychange={save} />
 <svelte:window onpagehide={save} />
 
@@ -281,7 +308,7 @@
   .playground > :global(.bench) {
     grid-row: 2;
   }
-  /* It is as high as the caption that replaces it, so the cluster stays in place. */
+  /* The hint is as tall as the caption that later replaces it, so the cluster does not move. */
   .instruction {
     grid-column: 1 / -1;
     margin: 0;
@@ -294,7 +321,7 @@
     background: var(--now-soft);
     border-radius: 8px;
   }
-  /* A finger can't draw a line, because that scrolls the page. */
+  /* Touch screens get a different hint, because dragging a finger scrolls the page instead of drawing a line. */
   @media (pointer: coarse) {
     .mouse {
       display: none;
@@ -366,7 +393,7 @@
     .scenario span {
       display: none;
     }
-    /* It shrinks when "Heal all links" appears. */
+    /* The scenario list shrinks to make room when the "Heal all links" button appears. */
     .playground label.scenario {
       flex: 0 1 8rem;
       min-inline-size: 0;

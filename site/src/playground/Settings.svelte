@@ -1,19 +1,21 @@
 <script lang="ts">
-  // The sliders and switches of a running cluster's configuration.
+  // The settings section of ClusterMenu: sliders and switches that change the configuration of a running cluster.
   import type { PlaygroundMessages } from './messages.ts';
 
   interface Props {
     m: PlaygroundMessages;
+    /** The kind of cluster, such as "raft" or "lock". It determines which settings are offered. */
     kind: string;
     servers: number;
     clients: number;
-    /** Name to words, as in force at the moment shown. */
+    /** The settings at the playhead, by name. For example, "electionMs" may map to ["150", "300"]. */
     settings: ReadonlyMap<string, string[]>;
+    /** Called with the action that applies a change, such as "set loss 0.1". */
     onset: (line: string) => void;
   }
   let { m, kind, servers, clients, settings, onset }: Props = $props();
 
-  /** What toys.Default has, where a script does not say. */
+  /** The values of settings that the cluster's script omits. They must match Default in labs/lessons/toys. */
   const DEFAULTS: Record<string, string[]> = {
     electionMs: ['150', '300'],
     heartbeatMs: ['50'],
@@ -29,6 +31,7 @@
     policy: ['waitForBoth'],
     variant: ['mapreduce'],
   };
+  /** Returns the value of a setting. For a range, i selects the minimum (0) or the maximum (1). */
   const textOf = (name: string, i = 0): string => settings.get(name)?.[i] ?? DEFAULTS[name]![i]!;
   const numberOf = (name: string, i = 0): number => Number(textOf(name, i));
 
@@ -38,13 +41,14 @@
   ];
   const SWITCHES = ['preVote', 'checkQuorum', 'persistence', 'commitRule', 'randomTimeouts'];
 
-  /** Sets one end of a range; the other end follows. */
+  /** Sets a range's minimum (i = 0) or maximum (i = 1) to v. The other end moves too if the two would cross. */
   function setRangeEnd(name: string, i: number, v: number): void {
     const ends = [numberOf(name, 0), numberOf(name, 1)];
     ends[i] = v;
     if (i === 0) ends[1] = Math.max(v, ends[1]!);
     else ends[0] = Math.min(v, ends[0]!);
-    // Heartbeats must come within the least election timeout.
+
+    // The minimum election timeout must be longer than the heartbeat interval.
     if (name === 'electionMs') ends[0] = Math.max(ends[0]!, numberOf('heartbeatMs') + 1);
     ends[1] = Math.max(ends[0]!, ends[1]!);
     onset(`set ${name} ${ends[0]} ${ends[1]}`);
@@ -116,7 +120,7 @@
     {#if settings.has('members')}
       <label class="setting">
         <span>{m.set['members']}</span>
-        <!-- The arrows of a number field would start a change to 4 members on the way from 3 to 5. -->
+        <!-- This is a list, because stepping a number input from 3 to 5 would start a change to 4 members. -->
         <select value={numberOf('members')} onchange={(e) => onset(`set members ${e.currentTarget.value}`)}>
           {#each { length: servers } as _, i (i)}
             <option value={i + 1}>{i + 1}</option>

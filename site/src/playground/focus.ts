@@ -1,17 +1,19 @@
-// Keyboard focus between what is selected on the stage and its menu, which stands elsewhere in the document.
+// Moves the keyboard focus between the selected node or message and its ActionMenu. The menu is drawn next to the
+// selected element (its "owner"), but is elsewhere in the DOM, so the default tab order would not lead there.
 
 const SELECTED = '.selected:is([data-node], [data-message])';
 const CONTROLS = '[data-panel=target] :is(button, input, select)';
 
 export class MenuFocus {
-  /** The focus came into the menu from its server or message, so it returns there. */
+  /** Whether the user tabbed into the menu from the selected element. If so, tabbing out returns to that element. */
   private enteredFromOwner = false;
 
-  /** Handles a key that was pressed in `root`. Tab leads into the menu, and Escape out of it. */
+  /** Handles a key press inside `root`. Tab moves the focus into the menu, and Escape moves it back out. */
   onKey(e: KeyboardEvent, root: Element): void {
     const owner = root.querySelector<SVGElement>(SELECTED);
     const controls = [...root.querySelectorAll<HTMLElement>(CONTROLS)];
     if (!owner || !controls[0]) return;
+
     const at = controls.indexOf(e.target as HTMLElement);
     const tab = e.key === 'Tab';
     const tabsOut = tab && this.enteredFromOwner && at === (e.shiftKey ? 0 : controls.length - 1);
@@ -21,14 +23,14 @@ export class MenuFocus {
       e.preventDefault();
       controls[0].focus();
     } else if (e.key === 'Escape' || tabsOut) {
-      // Tab then moves on from the owner, to the next server.
+      // Shift+Tab stops at the owner. A plain Tab keeps its default action, which moves on to the next server.
       if (tab && e.shiftKey) e.preventDefault();
       this.enteredFromOwner = false;
       owner.focus();
     }
   }
 
-  /** Focuses what is selected if an action has removed the focused button, as "Crash" does. */
+  /** Focuses the selected node or message if an action removed the focused button, as "Crash" does. */
   recover(root: Element): void {
     if (document.activeElement === document.body) root.querySelector<SVGElement>(SELECTED)?.focus();
   }

@@ -1,4 +1,5 @@
-// Texts of the panel under a live cluster and of the playground.
+// The user interface texts of the playground and of InteractivePlayer's menus. The functions at the end turn an
+// action, which is a line such as "propose S0 1 x", into readable text.
 
 import type { Lang } from '../base/lang.ts';
 import { SETTING_MESSAGES, settingText } from '../player/settingMessages.ts';
@@ -67,7 +68,7 @@ const en = {
   redo: 'Redo',
   redone: (line: string) => `Done again: ${line}`,
   done: (line: string) => `Done: ${line}`,
-  /** Actions of wasm/cluster/session/act.go in words. */
+  /** The display text for the first word of an action. The Go package internal/action lists all actions. */
   verbs: {
     restart: 'restart',
     cut: 'cut',
@@ -94,7 +95,7 @@ const en = {
     rest: (client: string) => `${client} stops sending requests`,
   },
   words: { all: 'all' } as Record<string, string>,
-  /** Servers that a solution doesn't name. */
+  /** Descriptions of the roles that a lesson's actions can use instead of server names, as in "crash leader". */
   roles: {
     leader: 'the leader',
     oldLeader: 'the old leader',
@@ -269,14 +270,15 @@ export function playgroundMessages(lang: Lang): PlaygroundMessages {
   return lang === 'zh' ? zh : en;
 }
 
-/** An action's line in the reader's language. */
+/** Describes an action in the user's language. For example, "propose S0 1 x" becomes "Propose x to S0". */
 export function actionText(m: PlaygroundMessages, line: string): string {
+  // A line that starts with "c." is Starlark code from a test, and is quoted unchanged.
   if (line.startsWith('c.')) return m.phrases.test(line);
   const text = describeAction(m, line);
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
 
-/** An action in words, next to the node that it is about. */
+/** Returns the label for an action in a node's menu. Common actions omit the node's name, as in "Propose x". */
 export function actionButtonText(m: PlaygroundMessages, line: string): string {
   const [verb, , ...rest] = line.split(' ');
   if (verb === 'timeOut') return m.timeOut;
@@ -290,7 +292,7 @@ export function actionButtonText(m: PlaygroundMessages, line: string): string {
   return actionText(m, line);
 }
 
-/** An action in words, also where it names servers by their roles. */
+/** Like actionText, but also translates roles. For example, "crash follower1" becomes "Crash a follower". */
 export function actionTextWithRoles(m: PlaygroundMessages, line: string): string {
   return actionText(m, line).replace(
     /\b(leader|oldLeader|follower|down)\d*\b/g,
@@ -299,8 +301,10 @@ export function actionTextWithRoles(m: PlaygroundMessages, line: string): string
 }
 
 function describeAction(m: PlaygroundMessages, line: string): string {
+  // Isolating or reconnecting a server takes one line per direction. Describe those lines as a single action.
   const [, linkVerb, node] = /^(cut|heal) (\S+) all\n/.exec(line) ?? [];
   if (linkVerb) return `${linkVerb === 'cut' ? m.isolate : m.healOne} ${node}`;
+
   const [verb = '', ...rest] = line.split(' ');
   const [subject = ''] = rest;
   const translate = (w: string): string => m.words[w] ?? w;
@@ -317,7 +321,7 @@ function describeAction(m: PlaygroundMessages, line: string): string {
     case 'heal':
       return `${m.verbs[verb]} ${translate(rest[0] ?? '')} → ${translate(rest[1] ?? '')}`;
     case 'partition':
-      // Roles have no names yet.
+      // Groups given by role, such as "leader/rest", have no server names to list, so use a general text.
       if (/leader|rest/.test(line)) return m.divideNetwork;
       return `${m.verbs[verb]} ${(rest[0] ?? '').split('/').join(' | ')}`;
     case 'crash': {

@@ -1,21 +1,23 @@
-// The playground's run, saved for a reload or a change of language. Each tab has its own.
+// Saves the playground's run, so that it survives a reload or a change of language. The run is kept in sessionStorage,
+// so each browser tab has a separate run.
 
 const KEY = 'raftlab-playground';
 
 export interface SavedRun {
+  /** The cluster's configuration and timed actions, from which the run is replayed. */
   script: string;
-  /** How many of its actions came with the cluster, and can't be undone. */
+  /** The number of actions at the start of the script that set up the scenario and cannot be undone. */
   given: number;
-  /** The moment shown, ns. */
+  /** The playhead, in virtual nanoseconds. */
   time: number;
   playing: boolean;
-  /** The index of the chosen scenario, or -1. */
+  /** The index of the chosen preset scenario, or -1 for free play. */
   scenario: number;
-  /** The visitor hasn't acted on the first cluster yet. */
+  /** Whether this is the default cluster and the visitor has not acted on it yet. */
   untouched: boolean;
 }
 
-/** Returns false if the storage is full or blocked. */
+/** Saves the run. Returns false if the storage is full or blocked. */
 export function saveRun(run: SavedRun): boolean {
   try {
     sessionStorage.setItem(KEY, JSON.stringify(run));
@@ -25,7 +27,7 @@ export function saveRun(run: SavedRun): boolean {
   }
 }
 
-/** Returns the saved run, or null if it is missing or damaged. The cluster itself checks the script. */
+/** Returns the saved run, or null if it is missing or damaged. The script is validated later, when it runs. */
 export function loadRun(): SavedRun | null {
   try {
     const run = JSON.parse(sessionStorage.getItem(KEY) ?? '{}') as SavedRun;

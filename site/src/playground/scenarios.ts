@@ -1,6 +1,8 @@
-// Runs to start from in the playground. Each is a task's solution in a lesson.
+// The playground's starting points: the preset scenarios, an empty cluster and the default cluster. Clusters are
+// described by scripts, whose format is defined in wasm/cluster/session/script.go.
 import type { Lang } from '../base/lang.ts';
 
+/** The preset scenarios. Each one replays the solution of a task in a lesson. */
 export const SCENARIOS: { lesson: string; task: string; title: Record<Lang, string> }[] = [
   { lesson: '08-split-votes', task: 'for-ever', title: { en: 'Split vote', zh: '选票分散' } },
   {
@@ -27,11 +29,12 @@ export const SCENARIOS: { lesson: string; task: string; title: Record<Lang, stri
   },
 ];
 
-/** A scenario as the page hands it to the playground. */
+/** An entry of SCENARIOS with its lesson's data, which playground.astro looks up at build time. */
 export interface PresetScenario {
   title: string;
-  /** The cluster, as the head of a script. */
+  /** A script that contains the cluster's configuration, but no actions. */
   script: string;
+  /** The actions, such as "crash leader", with their times in virtual milliseconds. */
   actions: { at: number; line: string }[];
 }
 
@@ -39,10 +42,10 @@ export interface PresetScenario {
 export const emptyClusterScript = (servers: number, clients: number, seed: number): string =>
   `raftlab-cluster 1\nkind raft\nfromZero\nservers ${servers}\nclients ${clients}\nseed ${seed}\nset preVote false\n`;
 
-/** The time at which the visitor gets the first cluster, ns. */
+/** The virtual time in nanoseconds at which INITIAL_SCRIPT ends and the visitor takes over. */
 export const INITIAL_SCRIPT_END = 500e6;
 
-/** The first cluster: S0 leads, and every server has committed three entries. */
+/** The script of the default cluster. At its end, S0 is the leader and every server has committed three entries. */
 export const INITIAL_SCRIPT = `${emptyClusterScript(5, 1, 1)}at 100000000 timeOut S0
 at 200000000 propose S0 1 a
 at 270000000 propose S0 1 b

@@ -1,10 +1,15 @@
-// The action that a learner is invited to do next.
+// Helpers for suggesting the next action of a lesson's task. A task's solution is a list of actions such as "crash
+// leader". An action refers to a node by name (S0, C1) or by one of these roles:
+// - leader: the running leader with the highest term.
+// - oldLeader: the running leader with the lowest term, if there are several leaders.
+// - followerN: the Nth running server other than the leader, counting from 1.
+// - downN: the Nth crashed server, counting from 1.
 
 import type { TimedAction } from '../cluster/session.ts';
 import { nodeName } from '../player/describe.ts';
 import { type ClusterState, leadersOf, type Model } from '../player/model.ts';
 
-/** The node that an action is about, or -1. */
+/** Returns the ID of the first node that an action names, or -1. For "cut all S2", that node is S2. */
 export function targetNodeOf(line: string, state: ClusterState, model: Model): number {
   const name = line
     .split(/[ ,/]/)
@@ -13,7 +18,7 @@ export function targetNodeOf(line: string, state: ClusterState, model: Model): n
   return resolveNode(name ?? '', state, model);
 }
 
-/** An action with the servers' names in the place of their roles. */
+/** Replaces the roles in an action with server names. A role that no server has in `state` stays unchanged. */
 export function resolveRoles(line: string, state: ClusterState, model: Model): string {
   return line.replace(/\b(leader|oldLeader|follower\d+|down\d+)\b/g, (role) => {
     const node = resolveNode(role, state, model);
@@ -21,7 +26,7 @@ export function resolveRoles(line: string, state: ClusterState, model: Model): s
   });
 }
 
-/** The node with this name or role at a moment, or -1. */
+/** Returns the ID of the node that has the given name or role in `state`, or -1. */
 export function resolveNode(name: string, state: ClusterState, model: Model): number {
   const { servers } = model;
   const [, kind, number] = /^(\D+)(\d*)$/.exec(name) ?? [];
@@ -30,6 +35,7 @@ export function resolveNode(name: string, state: ClusterState, model: Model): nu
   const leaders = leadersOf(state, servers);
   const nonLeaders = (up: boolean): number[] =>
     all.flatMap((s, i) => (s.up === up && i !== leaders[0] ? [i] : []));
+
   switch (kind) {
     case 'S':
     case 'C':
@@ -47,7 +53,7 @@ export function resolveNode(name: string, state: ClusterState, model: Model): nu
   }
 }
 
-/** How many of a solution's actions were done, in their order. Others may have come in between. */
+/** Returns how many of the solution's actions the learner performed in order. Unrelated actions are ignored. */
 export function countCompletedActions(
   solution: readonly { line: string }[],
   done: readonly TimedAction[],
@@ -63,18 +69,22 @@ export function countCompletedActions(
   return n;
 }
 
-/** Whether two actions do the same to the same nodes; what they propose or write doesn't matter. */
+/**
+ * Reports whether the learner's action `done` counts as the solution's action `wanted`. Both are split into words. The
+ * verbs and the nodes must match, but proposed or written values may differ. Any partition matches any other.
+ */
 function isEquivalentAction(wanted: string[], done: string[], state: ClusterState, model: Model): boolean {
   const sameWord = (i: number): boolean => wanted[i] === done[i];
   if (!sameWord(0)) return false;
   if (wanted[0] === 'partition') return true;
   if (wanted[0] === 'set') return sameWord(1);
   if (wanted[0] === 'client') return sameWord(1) && sameWord(2);
+
   return wanted.slice(1, 3).every((name, i) => {
     if (!/^(leader|oldLeader|follower\d+|down\d+)$/.test(name))
       return !/^[SC]\d/.test(name) || sameWord(i + 1);
     const node = resolveNode(done[i + 1] ?? '', state, model);
-    // One follower is as good as another.
+    // Ignore the number in a role: any follower matches "follower1", and any crashed server matches "down1".
     const up = state.nodes[node]?.up;
     if (name.startsWith('down')) return up === false;
     if (name.startsWith('follower')) return up === true && node !== resolveNode('leader', state, model);
