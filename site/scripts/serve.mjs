@@ -85,7 +85,8 @@ export async function serve(folder, port = 0, quality = 9) {
         const body = brotliCompressSync(readFileSync(file), {
           params: { [constants.BROTLI_PARAM_QUALITY]: ext === '.wasm' ? Math.min(quality, 5) : quality },
         });
-        brotliCache.set(file, (cached = { mtimeMs, body }));
+        cached = { mtimeMs, body };
+        brotliCache.set(file, cached);
       }
       res.writeHead(200, {
         ...headers,

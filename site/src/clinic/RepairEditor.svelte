@@ -69,7 +69,8 @@
     if (!downloads.workerPool || grading.phase) return;
 
     errorText = '';
-    if (!(await workbench.grade({ lang, run: `^${clinicCase.test}$` }))) errorText = cm.cancelled;
+    const finished = await workbench.grade({ lang, run: `^${clinicCase.test}$` });
+    if (!finished) errorText = cm.cancelled;
 
     if (passed) onpass({ verdict: grading.verdict!, workerPool: downloads.workerPool });
     else if (grading.verdict) onfail();

@@ -36,8 +36,8 @@ export function withImports(server: Files, code: string): string {
   for (const text of Object.values(server)) {
     for (const [, path] of text.matchAll(/^(?:import |\t)("[\w./]+")$/gm)) {
       const name = /(\w+)"$/.exec(path!)![1]!;
-      if (new RegExp(`(^|[^.\\w])${name}\\.[A-Z]`).test(code) && !(code + imports).includes(path!))
-        imports += `; import ${path}`;
+      const isUsed = new RegExp(`(^|[^.\\w])${name}\\.[A-Z]`).test(code);
+      if (isUsed && !(code + imports).includes(path!)) imports += `; import ${path}`;
     }
   }
   return code.replace('package raft\n', `package raft${imports}\n`);

@@ -8,7 +8,7 @@ declare module '*/engine_js.mjs' {
   };
 }
 declare module '*/toolchain.mjs' {
-  import type { Command, Manifest } from './api.ts';
+  import type { BuildCommand, Manifest } from './api.ts';
   export class ToolError extends Error {
     readonly tool: string;
     readonly code: number;
@@ -20,7 +20,10 @@ declare module '*/toolchain.mjs' {
       tool: (name: string) => WebAssembly.Module,
       pack: (name: string) => Uint8Array | undefined,
     );
-    needs(commands: Command[]): Set<string>;
-    build(commands: Command[], progress?: (done: number, total: number) => void): Uint8Array<ArrayBuffer>;
+    needs(commands: BuildCommand[]): Set<string>;
+    build(
+      commands: BuildCommand[],
+      progress?: (done: number, total: number) => void,
+    ): Uint8Array<ArrayBuffer>;
   }
 }

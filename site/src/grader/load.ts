@@ -178,7 +178,7 @@ export async function loadGrader(progress: ProgressCallback): Promise<GraderModu
 
 /** Downloads the editor's assets. Later calls share the first call's result, and receive no progress. */
 export function loadEditorAssets(progress: ProgressCallback): Promise<EditorAssets> {
-  return (editorAssets ??= (async () => {
+  editorAssets ??= (async () => {
     const sizes = await fetchSizes();
     const meter = new ProgressMeter(sizes, ['grader.wasm', 'go/export.pack'], progress);
     const [manifest, grader, exportData] = await Promise.all([
@@ -198,7 +198,8 @@ export function loadEditorAssets(progress: ProgressCallback): Promise<EditorAsse
   })().catch((e: unknown) => {
     editorAssets = undefined; // let the next call retry the download
     throw e;
-  }));
+  });
+  return editorAssets;
 }
 
 /** Downloads the doc comments of Go's standard library, as JSON. */

@@ -101,7 +101,7 @@ export class ClusterController {
   /** The variables that the learner identified, by the name of the piece of Raft state, such as "log". */
   private variableAssignments = loadVariableAssignments();
   /** Resolves when the last queued change has finished. */
-  private queueTail: Promise<unknown> = Promise.resolve();
+  private queueTail: Promise<void> = Promise.resolve();
 
   /** The controller takes ownership of `worker`, and terminates it in `close`. */
   constructor(worker: GraderWorker, lang: Lang) {
@@ -337,12 +337,8 @@ export class ClusterController {
 
     // Simulate a failed test up to its failure. Simulate a test with several Raft groups to its end, because the
     // placement of the shards is known only from a complete run. Other tests are simulated during playback.
-    const clusterRun = await this.createRun(
-      engine,
-      program,
-      [],
-      failure || engine.model.groupSize > 0 ? end : 0,
-    );
+    const until = failure || engine.model.groupSize > 0 ? end : 0;
+    const clusterRun = await this.createRun(engine, program, [], until);
     this.activate({ ...clusterRun, test, startTime: failure ? end : 0, autoplay: !failure });
   }
 
@@ -392,12 +388,13 @@ export class ClusterController {
    */
   private enqueueChange(work: () => Promise<void>): Promise<void> {
     this.pendingChanges++;
-    return (this.queueTail = this.queueTail
+    this.queueTail = this.queueTail
       .then(work)
       .catch((e: unknown) => {
         if (!(e instanceof CancelledError)) this.error = e instanceof Error ? e.message : String(e);
       })
-      .finally(() => this.pendingChanges--));
+      .finally(() => this.pendingChanges--);
+    return this.queueTail;
   }
 }
 

@@ -85,8 +85,12 @@ export class ProgramEngine implements Engine {
       for (let reached = -1; reached !== this.playheadTime && !this.closed; ) {
         if (this.priorityCalls === 0) {
           const until = this.playheadTime;
-          if (!(await callLiveCluster<boolean>(this.worker, { op: 'follow', until, budget: CALL_BUDGET_MS })))
-            continue;
+          const caughtUp = await callLiveCluster<boolean>(this.worker, {
+            op: 'follow',
+            until,
+            budget: CALL_BUDGET_MS,
+          });
+          if (!caughtUp) continue;
           reached = until;
         }
         await new Promise((done) => setTimeout(done, STANDBY_PAUSE_MS));
@@ -100,7 +104,8 @@ export class ProgramEngine implements Engine {
 
   /** Stops using the web worker without terminating it, so that another engine can take it over. */
   close(): void {
-    this.closed = this.ended = true;
+    this.ended = true;
+    this.closed = true;
   }
 
   /**
@@ -143,7 +148,8 @@ export class ProgramEngine implements Engine {
         { ...newRecord(failure.time, Kind.Violation), node: failure.server, name: failure.property },
       ];
 
-    const model = (this.model ??= new ProgramModel(footage.servers, footage.clients, failure?.history));
+    this.model ??= new ProgramModel(footage.servers, footage.clients, failure?.history);
+    const { model } = this;
     model.groupSize = footage.groupSize;
     model.lines = { ...model.lines, ...footage.lines };
     if (decoded.shards && model.count === 0) model.run.setShards(decoded.shards);

@@ -125,17 +125,18 @@ export class ScenarioRunner {
   /** Executes instructions until it reaches a prompt, a wait times out, or the scenario ends. */
   async run(): Promise<void> {
     this.state = 'running';
-    for (
-      let instruction: Instruction | undefined;
-      (instruction = this.scenario.instructions[this.nextInstruction]);
-      this.nextInstruction++
-    ) {
+    for (; ; this.nextInstruction++) {
+      const instruction = this.scenario.instructions[this.nextInstruction];
+      if (!instruction) break;
 
       if ('do' in instruction) {
         if (instruction.ask) this.firstPromptTime ??= this.now;
         if (instruction.ask && this.interactive) return this.pause('asking');
         await this.act(this.resolveAliases(instruction.do));
-      } else if (!(await this.waitFor(instruction))) return this.pause('missed');
+      } else {
+        const reached = await this.waitFor(instruction);
+        if (!reached) return this.pause('missed');
+      }
     }
     this.pause('done');
   }
@@ -191,7 +192,8 @@ export class ScenarioRunner {
     const since = this.now;
     for (;;) {
       const at = model.countAt(this.now);
-      if (this.evaluate(instruction, this.buildState(model.stateAfter(at), since))) return true;
+      const satisfied = this.evaluate(instruction, this.buildState(model.stateAfter(at), since));
+      if (satisfied) return true;
 
       while (at === model.count && model.end < since + MAX_WAIT_NS && !session.ended)
         await session.runTo(model.end + ADVANCE_INTERVAL_NS);

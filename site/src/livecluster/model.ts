@@ -162,9 +162,11 @@ export function firstDifference(
     return String([k.kind, k.node, name, status?.term, detail]);
   };
 
-  const [oldEvents, newEvents] = [events(oldModel), events(newModel)];
+  const oldEvents = events(oldModel);
+  const newEvents = events(newModel);
   for (let i = 0; i < Math.max(oldEvents.length, newEvents.length); i++) {
-    const [oldEvent, newEvent] = [oldEvents[i], newEvents[i]];
+    const oldEvent = oldEvents[i];
+    const newEvent = newEvents[i];
     const timeShift = (newEvent?.t ?? Infinity) - (oldEvent?.t ?? Infinity);
     if (timeShift > TIME_TOLERANCE_NS) return { old: oldEvent, now: undefined };
     if (timeShift < -TIME_TOLERANCE_NS) return { old: undefined, now: newEvent };

@@ -127,15 +127,12 @@
   });
 
   function sendOperation(op: string): void {
-    const words =
-      op === 'put' || op === 'add' || op === 'append'
-        ? `${key} ${clientValue}`
-        : op === 'write'
-          ? clientValue
-          : op === 'get' || op === 'read'
-            ? key
-            : '';
-    void act(`client ${selectedName} ${op} ${firstServer || '-'} ${words}`.trimEnd());
+    let args = '';
+    if (op === 'put' || op === 'add' || op === 'append') args = `${key} ${clientValue}`;
+    else if (op === 'write') args = clientValue;
+    else if (op === 'get' || op === 'read') args = key;
+
+    void act(`client ${selectedName} ${op} ${firstServer || '-'} ${args}`.trimEnd());
   }
 
   /** Cuts or heals the selected server's links in both directions. */

@@ -80,12 +80,17 @@
     }
   }
 
+  function clearNotice(): void {
+    shortUrl = '';
+    notice = '';
+  }
+
   /**
    * Removes the share link from the URL. Call it when the run no longer matches the link, because a reload would
    * open the link instead of the saved run.
    */
   function dropLink(): void {
-    notice = shortUrl = '';
+    clearNotice();
     if (location.hash) history.replaceState(null, '', location.pathname);
   }
 
@@ -196,14 +201,13 @@
       playing = false;
       shortUrl = '';
       scenario = -1;
-      if (!(await open(shared.script))) throw new LinkError('broken');
+      const opened = await open(shared.script);
+      if (!opened) throw new LinkError('broken');
 
       const { hash } = await session!.hashAndScript();
-      notice = hash.startsWith(shared.hash)
-        ? shared.engine === ENGINE_VERSION
-          ? m.fromLink
-          : m.differs
-        : m.differsHash;
+      if (!hash.startsWith(shared.hash)) notice = m.differsHash;
+      else if (shared.engine !== ENGINE_VERSION) notice = m.differs;
+      else notice = m.fromLink;
       return true;
     } catch (e) {
       if (!(e instanceof LinkError)) throw e;
@@ -276,7 +280,7 @@
       {notice}{#if shortUrl}
         {' '}<a class="short" href={shortUrl}>{shortUrl}</a>
       {/if}
-      <button type="button" aria-label={m.close} onclick={() => (notice = shortUrl = '')}>✕</button>
+      <button type="button" aria-label={m.close} onclick={clearNotice}>✕</button>
     </p>
   {/if}
   {#if errorText}
