@@ -81,7 +81,7 @@ export interface Engine {
   /** Goes back to time t, keeping at most the first `actions` actions. Callers ignore the returned records. */
   rewind(t: number, actions: number): Promise<ClusterUpdate>;
   /** Performs an action at the current time. `line` is the action with roles replaced by server names. */
-  act(action: string): Promise<{ line: string; news: ClusterUpdate }>;
+  act(action: string): Promise<{ line: string; update: ClusterUpdate }>;
   /** Runs until time t, or until `budget` milliseconds of wall-clock time have passed. */
   advance(t: number, budget?: number): Promise<ClusterUpdate>;
   /** Returns the run's hash and script. Only engines whose runs can be shared as links implement this method. */
@@ -113,11 +113,11 @@ export class ClusterWorker implements Engine {
   }
 
   /** Starts a web worker and runs `script` in it. */
-  static async create(script: string): Promise<{ cluster: ClusterWorker; news: ClusterUpdate }> {
+  static async create(script: string): Promise<{ cluster: ClusterWorker; update: ClusterUpdate }> {
     const cluster = ClusterWorker.start();
     try {
-      const news = toUpdate(await cluster.call({ op: 'create', script }));
-      return { cluster, news };
+      const update = toUpdate(await cluster.call({ op: 'create', script }));
+      return { cluster, update };
     } catch (e) {
       cluster.close();
       throw e;
@@ -147,9 +147,9 @@ export class ClusterWorker implements Engine {
   }
 
   /** Performs an action, such as "crash S1", at the cluster's current time. */
-  async act(action: string): Promise<{ line: string; news: ClusterUpdate }> {
+  async act(action: string): Promise<{ line: string; update: ClusterUpdate }> {
     const response = await this.call({ op: 'act', action });
-    return { line: response.text ?? action, news: toUpdate(response) };
+    return { line: response.text ?? action, update: toUpdate(response) };
   }
 
   /** Runs until time t, or until `budget` milliseconds of wall-clock time have passed. */

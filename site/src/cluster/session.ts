@@ -154,7 +154,7 @@ export class LiveSession {
 
   /** Runs `script` on raftlab's own servers in a new web worker. */
   static async create(script: string): Promise<LiveSession> {
-    const { cluster, news: update } = await ClusterWorker.create(script);
+    const { cluster, update } = await ClusterWorker.create(script);
     return new LiveSession(cluster, script, update);
   }
 
@@ -199,7 +199,7 @@ export class LiveSession {
       const before = this.history;
       const fork = t < this.model.end ? await this.engine.rewind(t, this.actions.length) : undefined;
 
-      const results: { line: string; news: ClusterUpdate }[] = [];
+      const results: { line: string; update: ClusterUpdate }[] = [];
       try {
         for (const action of line.split('\n')) results.push(await this.engine.act(action));
       } catch (e) {
@@ -209,7 +209,7 @@ export class LiveSession {
 
       // Update the model only after all lines succeeded. Otherwise the player would draw the states between them.
       if (fork) this.truncateTo(t, fork);
-      for (const { line: resolvedLine, news: update } of results) {
+      for (const { line: resolvedLine, update } of results) {
         this.actions = [...this.actions, { at: update.now, line: resolvedLine, record: this.model.count }];
         this.applyUpdate(update);
       }

@@ -65,10 +65,10 @@ export class ProgramEngine implements Engine {
     return this.prioritize(this.startScenario({ ...this.story, gestures }, Math.floor(t) + 1));
   }
 
-  async act(action: string): Promise<{ line: string; news: ClusterUpdate }> {
+  async act(action: string): Promise<{ line: string; update: ClusterUpdate }> {
     const { line, ...update } = await this.prioritize(this.call({ op: 'act', line: action }));
     this.story = { ...this.story, gestures: [...this.story.gestures, { at: update.now, line }] };
-    return { line, news: update };
+    return { line, update };
   }
 
   advance(t: number, budget = CALL_BUDGET_MS): Promise<ClusterUpdate> {
