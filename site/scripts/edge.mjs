@@ -1,6 +1,9 @@
-// The Worker and the site as Cloudflare gets them, in bin/edge/:
-// `node scripts/edge.mjs build` writes them, `node scripts/edge.mjs dev` runs them
-// in workerd on this machine. Tests import `start`.
+// Packages the website and its Cloudflare Worker (wasm/edge), which stores the runs behind short links.
+//
+//   node scripts/edge.mjs build   writes both to bin/edge/
+//   node scripts/edge.mjs dev     serves bin/edge/ locally in workerd, Cloudflare's runtime
+//
+// Tests import `startEdge`.
 import { execFileSync } from 'node:child_process';
 import {
   cpSync,
@@ -20,9 +23,9 @@ import { zipPacks } from './zip-packs.mjs';
 const root = fileURLToPath(new URL('../../', import.meta.url));
 export const dist = join(root, 'site/dist');
 export const outDir = join(root, 'bin/edge');
-/** Cloudflare takes no larger file. */
-const LARGEST = 24 << 20;
-/** What a Worker may weigh, compressed, by our own budget. */
+/** Larger files are split into parts, because Cloudflare limits a static file to 25 MiB. */
+const MAX_FILE_BYTES = 24 << 20;
+/** The project's own limit for the gzipped size of the Worker's code. The build fails above it. */
 export const MAX_WORKER_BYTES = 2e6;
 
 const go = (args, env = {}) =>
@@ -32,9 +35,9 @@ const go = (args, env = {}) =>
     stdio: ['ignore', 'inherit', 'inherit'],
   });
 
-/** Builds a Go package into a Worker's folder; `entry` is its first module. */
+/** Builds the Go package `pkg` as a Cloudflare Worker in `folder`. `entry` is an optional JavaScript entry point. */
 export function buildWorker(folder, pkg, entry) {
-  // The generator empties the folder.
+  // The generator of the JavaScript glue code must run first, because it empties the folder.
   go(['run', 'github.com/syumai/workers/cmd/workers-assets-gen', '-mode=go', '-o', folder]);
   go(['build', '-trimpath', '-ldflags=-s -w', '-o', join(folder, 'app.wasm'), pkg], {
     GOOS: 'js',
@@ -43,7 +46,7 @@ export function buildWorker(folder, pkg, entry) {
   if (entry) cpSync(join(root, entry), join(folder, 'entry.mjs'));
 }
 
-/** Bytes of a Worker's modules, compressed as Cloudflare counts them. */
+/** Returns the total gzipped size of a Worker's modules in bytes, which is how Cloudflare measures a Worker. */
 export function workerSize(folder) {
   return readdirSync(folder)
     .filter((f) => /\.(mjs|js|wasm)$/.test(f))
@@ -51,48 +54,55 @@ export function workerSize(folder) {
 }
 
 /**
- * Puts the built site together for Cloudflare: it compresses by itself, so the
- * compressed copies stay behind; files that are too large come in parts, which
- * the toolchain's manifest names; share.json says that runs can be kept.
+ * Hard-links the built website into the folder `to`, with these changes for Cloudflare:
+ * - The .br copies are left out, because Cloudflare compresses responses itself. It does not compress the toolchain's
+ *   .pack files, so they get .gz copies.
+ * - Toolchain files above MAX_FILE_BYTES are split into parts, which the manifest lists. Browsers cannot cache the
+ *   machine code of a module that is split.
+ * - share.json gets the URL of the Worker's API, which enables short links.
  */
-function assemble(to) {
+function assembleSite(to) {
   if (!existsSync(join(dist, 'index.html'))) throw new Error('site/dist is missing: run `make site` first');
   rmSync(to, { recursive: true, force: true });
+
   const manifestFile = join(dist, 'toolchain/go/manifest.json');
   const manifest = JSON.parse(readFileSync(manifestFile, 'utf8'));
   const sizes = JSON.parse(readFileSync(join(dist, 'toolchain/sizes.json'), 'utf8'));
+
   for (const f of readdirSync(dist, { recursive: true, withFileTypes: true })) {
     const path = join(f.parentPath, f.name).slice(dist.length + 1);
     if (!f.isFile() || path.endsWith('.br')) continue;
     mkdirSync(dirname(join(to, path)), { recursive: true });
-    const piece = Object.values(manifest.files).find(
+    const asset = Object.values(manifest.files).find(
       (p) => p.parts.length === 1 && path === `toolchain/go/${p.parts[0]}`,
     );
-    if (!piece || piece.bytes <= LARGEST) {
+    if (!asset || asset.bytes <= MAX_FILE_BYTES) {
       linkSync(join(dist, path), join(to, path));
       continue;
     }
+
     const whole = readFileSync(join(dist, path));
     delete sizes.files[`go/${f.name}`];
-    piece.parts = [];
-    for (let at = 0; at < whole.length; at += LARGEST) {
-      const part = whole.subarray(at, at + LARGEST);
-      const name = `${f.name}-${piece.parts.length}.part`;
+    asset.parts = [];
+    for (let at = 0; at < whole.length; at += MAX_FILE_BYTES) {
+      const part = whole.subarray(at, at + MAX_FILE_BYTES);
+      const name = `${f.name}-${asset.parts.length}.part`;
       writeFileSync(join(to, 'toolchain/go', name), part);
-      piece.parts.push(name);
+      asset.parts.push(name);
       sizes.files[`go/${name}`] = {
         bytes: part.length,
       };
     }
   }
-  replace(join(to, 'toolchain/go/manifest.json'), JSON.stringify(manifest));
-  replace(join(to, 'toolchain/sizes.json'), JSON.stringify(sizes));
+
+  replaceFile(join(to, 'toolchain/go/manifest.json'), JSON.stringify(manifest));
+  replaceFile(join(to, 'toolchain/sizes.json'), JSON.stringify(sizes));
   zipPacks(to);
-  replace(join(to, 'share.json'), '{"runs": "/api/runs"}\n');
+  replaceFile(join(to, 'share.json'), '{"runs": "/api/runs"}\n');
 }
 
-/** Writes a file anew, so that the one it was linked to stays as it is. */
-function replace(file, text) {
+/** Deletes and recreates a file. Writing in place would also change the hard-linked original in site/dist. */
+function replaceFile(file, text) {
   rmSync(file, { force: true });
   writeFileSync(file, text);
 }
@@ -100,10 +110,10 @@ function replace(file, text) {
 export function build() {
   mkdirSync(outDir, { recursive: true });
   buildWorker(join(outDir, 'worker'), './wasm/edge', 'wasm/edge/entry.mjs');
-  assemble(join(outDir, 'site'));
+  assembleSite(join(outDir, 'site'));
 }
 
-/** What Miniflare calls a Worker's modules, the entry first. */
+/** Returns the Worker's modules in the format of Miniflare's `modules` option, with the entry point first. */
 export function workerModules(folder, entry = 'entry.mjs') {
   const files = readdirSync(folder).filter((f) => /\.(mjs|js|wasm)$/.test(f));
   return [entry, ...files.filter((f) => f !== entry)].map((f) => ({
@@ -113,8 +123,8 @@ export function workerModules(folder, entry = 'entry.mjs') {
   }));
 }
 
-/** The settings of wasm/edge/wrangler.toml that a local run needs as well. */
-function settings() {
+/** Reads the settings from wasm/edge/wrangler.toml that a local run shares with the deployed Worker. */
+function readWranglerSettings() {
   const text = readFileSync(join(root, 'wasm/edge/wrangler.toml'), 'utf8');
   const limits = [
     ...text.matchAll(/name = "(\w+)"\nnamespace_id = "(\d+)"\nsimple = \{ limit = (\d+), period = (\d+) \}/g),
@@ -123,7 +133,7 @@ function settings() {
     compatibilityDate: /compatibility_date = "([\d-]+)"/.exec(text)[1],
     notFound: /not_found_handling = "([\w-]+)"/.exec(text)[1],
     html: /html_handling = "([\w-]+)"/.exec(text)[1],
-    first: JSON.parse(/run_worker_first = (\[.*\])/.exec(text)[1]),
+    workerRoutes: JSON.parse(/run_worker_first = (\[.*\])/.exec(text)[1]),
     days: Number(/LIFETIME_DAYS = (\d+)/.exec(text)[1]),
     limits: Object.fromEntries(
       limits.map(([, name, id, limit, period]) => [
@@ -134,25 +144,27 @@ function settings() {
   };
 }
 
-const through = (stdout, stderr) => {
+const forwardOutput = (stdout, stderr) => {
   stdout.pipe(process.stdout);
   stderr.pipe(process.stderr);
 };
 
 /**
- * Runs the Worker with the site in workerd, on this machine only and without
- * asking anyone else. `limits`: rate limits that differ from the deployed ones;
- * `stdio`: what becomes of that which workerd writes; `worker`: other modules.
+ * Serves the Worker and the website in workerd. It listens on loopback only and contacts no external service.
+ * - `persist` is a folder in which to keep the stored runs, or false to discard them.
+ * - `limits` overrides rate limits of wrangler.toml, by name.
+ * - `stdio` receives workerd's stdout and stderr streams.
+ * - `worker` replaces the Worker's modules.
  */
 export async function startEdge({
   port = 0,
   persist = false,
   limits = {},
-  stdio = through,
+  stdio = forwardOutput,
   worker = workerModules(join(outDir, 'worker')),
 } = {}) {
   const { Miniflare, Log, LogLevel } = await import('miniflare');
-  const s = settings();
+  const s = readWranglerSettings();
   const mf = new Miniflare({
     host: '127.0.0.1',
     port,
@@ -170,24 +182,25 @@ export async function startEdge({
     assets: {
       directory: join(outDir, 'site'),
       binding: 'ASSETS',
-      routerConfig: { has_user_worker: true, static_routing: { user_worker: s.first } },
+      routerConfig: { has_user_worker: true, static_routing: { user_worker: s.workerRoutes } },
       assetConfig: { has_static_routing: true, html_handling: s.html, not_found_handling: s.notFound },
     },
   });
+
   const url = (await mf.ready).href;
   return { url, mf, days: s.days, limits: s.limits, close: () => mf.dispose() };
 }
 
 if (process.argv[1] && import.meta.filename === resolve(process.argv[1])) {
-  const [, , what] = process.argv;
-  if (what === 'build') {
+  const [, , command] = process.argv;
+  if (command === 'build') {
     build();
     const size = workerSize(join(outDir, 'worker'));
     console.log(
       `edge: the Worker is ${(size / 1e6).toFixed(2)} MB compressed with gzip (at most ${MAX_WORKER_BYTES / 1e6}), bin/edge/site has the files`,
     );
     if (size > MAX_WORKER_BYTES) process.exit(1);
-  } else if (what === 'dev') {
+  } else if (command === 'dev') {
     const s = await startEdge({ port: Number(process.env.PORT ?? 8787), persist: join(outDir, 'state') });
     console.log(`raftlab is at ${s.url} in workerd; shared runs stay in bin/edge/state (Ctrl+C ends it)`);
     for (const signal of ['SIGINT', 'SIGTERM'])

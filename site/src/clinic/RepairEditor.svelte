@@ -1,5 +1,6 @@
 <script lang="ts">
-  // The function with the bug in an editor, and the grader that tests it.
+  // The editor of a bug clinic case, shown by CasePage. The learner edits only the buggy function. The test button
+  // compiles that function with the rest of the server, and runs the case's test.
   import { onMount, tick, untrack } from 'svelte';
   import archive from '../../../labs/clinic/server/server.txtar?raw';
   import type { Lang } from '../base/lang.ts';
@@ -16,9 +17,10 @@
 
   interface Props {
     lang: Lang;
+    /** The case's name. */
     name: string;
     clinicCase: Case;
-    /** Goes into the editor. */
+    /** The proposed fix that the learner chose, if any. Each new value replaces the editor's text. */
     chosen: { fix: Fix } | null;
     onpass: (repair: PassedRepair) => void;
     onfail: () => void;
@@ -30,11 +32,12 @@
   // svelte-ignore state_referenced_locally
   const file = `raft/${name}.go`;
   // svelte-ignore state_referenced_locally
-  const { server, code: broken } = extractBuggyFunction(clinicCase, parseTxtar(archive));
-  let code = $state(broken);
+  const { server, code: buggyCode } = extractBuggyFunction(clinicCase, parseTxtar(archive));
+  let code = $state(buggyCode);
+  /** Counts the edits of `code`. */
   let version = $state(0);
   let editorPane: EditorPane;
-  let told = $state('');
+  let errorText = $state('');
   const files = (): Files => ({ ...server, [file]: withImports(server, code) });
 
   // svelte-ignore state_referenced_locally
@@ -43,63 +46,71 @@
     source: () => ({ files: files(), version, lab: 'raft', raft: '' }),
     write: (_, text) => {
       code = text;
-      told = '';
+      errorText = '';
       version++;
     },
-    run: () => void test(),
-    showError: (text) => (told = text),
+    run: () => void runTest(),
+    showError: (text) => (errorText = text),
   });
   const { downloads, grading } = workbench;
   const passed = $derived(grading.verdict?.result.status === 'passed');
   const failure = $derived(grading.outcomes.find((o) => o?.failure)?.failure);
-  /** The editor has the code that was graded. */
-  const fresh = $derived(grading.graded?.version === version);
-  /** The change that was graded, if it is one of the case's. */
-  const known = $derived(clinicCase.fixes.find((f) => code === withFix(f.code)));
+  /** Whether the code is unchanged since it was graded. */
+  const verdictIsCurrent = $derived(grading.graded?.version === version);
+  /** The proposed fix that the editor's code matches exactly, if any. Its explanation appears with the verdict. */
+  const matchingFix = $derived(clinicCase.fixes.find((f) => code === withFix(f.code)));
 
+  /** Returns the buggy function with its wrong lines replaced by `text`. */
   function withFix(text: string): string {
-    return broken.replace(`${clinicCase.broken}\n`, () => `${text}\n`);
+    return buggyCode.replace(`${clinicCase.broken}\n`, () => `${text}\n`);
   }
 
-  async function test(): Promise<void> {
+  async function runTest(): Promise<void> {
     if (!downloads.workerPool || grading.phase) return;
-    told = '';
-    if (!(await workbench.grade({ lang, run: `^${clinicCase.test}$` }))) told = cm.cancelled;
+
+    errorText = '';
+    const finished = await workbench.grade({ lang, run: `^${clinicCase.test}$` });
+    if (!finished) errorText = cm.cancelled;
+
     if (passed) onpass({ verdict: grading.verdict!, workerPool: downloads.workerPool });
     else if (grading.verdict) onfail();
   }
 
   onMount(() => {
     workbench.showFile(file, code);
-    // The button "Show the code" is gone, so the editor takes the keyboard focus.
+    // Without a chosen fix, the learner pressed "Show the code". That button is now gone, so focus the editor.
     if (!chosen) workbench.editor.goToLine(1);
   });
+
+  // Apply the chosen fix, and go to its first line.
   $effect(() => {
     if (!chosen) return;
     untrack(() => {
       workbench.editor.replace(withFix(chosen.fix.code));
-      workbench.editor.goToLine(broken.split(`${clinicCase.broken}\n`)[0]!.split('\n').length, false);
+      workbench.editor.goToLine(buggyCode.split(`${clinicCase.broken}\n`)[0]!.split('\n').length, false);
     });
   });
-  // A change that was chosen by keyboard is tested next. The button takes the focus only once it is enabled.
+
+  // After a keyboard user chooses a fix, move the focus to the test button. The button is disabled until the worker
+  // pool is ready, and cannot take the focus before then.
   $effect(() => {
     if (chosen && downloads.workerPool && document.activeElement?.matches('button.choice:focus-visible'))
       void tick().then(() => editorPane.focusButton());
   });
 </script>
 
-<EditorPane bind:this={editorPane} {workbench} label={passed && fresh ? '' : m.test}>
+<EditorPane bind:this={editorPane} {workbench} label={passed && verdictIsCurrent ? '' : m.test}>
   {#snippet bar()}
     <span>{workbench.downloadStatus || clinicCase.file}</span>
-    <button type="button" class="btn aside" onclick={() => workbench.editor.replace(broken)}>
+    <button type="button" class="btn aside" onclick={() => workbench.editor.replace(buggyCode)}>
       {m.reset}
     </button>
   {/snippet}
   <div role="status">
-    {#if told}
-      <p class="told">{told}</p>
+    {#if errorText}
+      <p class="told">{errorText}</p>
     {/if}
-    {#if grading.verdict && fresh && !grading.phase}
+    {#if grading.verdict && verdictIsCurrent && !grading.phase}
       <div
         class="card"
         class:passed
@@ -111,8 +122,8 @@
         {#if failure}
           <p>{simplifyMessage(failure.message[lang])}</p>
         {/if}
-        {#if known}
-          <p>{@html renderInlineMarkdown(known.why[lang])}</p>
+        {#if matchingFix}
+          <p>{@html renderInlineMarkdown(matchingFix.why[lang])}</p>
         {/if}
       </div>
     {/if}

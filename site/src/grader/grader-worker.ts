@@ -1,11 +1,19 @@
-// A Web Worker with one instance of wasm/grader. It answers calls in turn.
+// The web worker that runs one instance of the grader (wasm/grader). Its client is GraderWorker in grader.ts.
 
 import { engine } from '../../../grader/internal/sandbox/host/engine_js.mjs';
 
-interface Api {
+/** The functions that wasm/grader/main.go exposes to JavaScript, by name. */
+interface GraderApi {
   [name: string]: (...args: unknown[]) => unknown;
 }
 
+/**
+ * A request from the main thread. The response repeats its `id`.
+ * - start: instantiates the grader. It must finish before any other request is sent.
+ * - open: loads a learner's program. `order` is the GradingOptions as JSON.
+ * - hunt: runs a random scenario, and reports progress while it shrinks a failure.
+ * - call: calls any other function of the grader.
+ */
 export type WorkerRequest =
   | { id: number; op: 'start'; module: WebAssembly.Module; loader: string }
   | {
@@ -23,16 +31,23 @@ declare const Go: new () => {
   run(i: WebAssembly.Instance): Promise<void>;
 };
 
-const eng = engine();
-let api: Api;
+/** Runs the learner's program on the browser's WebAssembly engine, on behalf of the grader. */
+const hostEngine = engine();
+let api: GraderApi;
 
 async function start(module: WebAssembly.Module, loader: string): Promise<void> {
-  await import(/* @vite-ignore */ loader); // it defines the global Go
+  // Go's loader defines the global class Go.
+  await import(/* @vite-ignore */ loader);
   const go = new Go();
-  const instance = await WebAssembly.instantiate(module, { ...go.importObject, raftlab_engine: eng.imports });
-  eng.bind(instance);
+  const instance = await WebAssembly.instantiate(module, {
+    ...go.importObject,
+    raftlab_engine: hostEngine.imports,
+  });
+  hostEngine.bind(instance);
+
+  // The Go program passes its API to the global function raftlabReady once it is running.
   await new Promise<void>((ready) => {
-    (self as unknown as { raftlabReady: (a: Api) => void }).raftlabReady = (a) => {
+    (self as unknown as { raftlabReady: (a: GraderApi) => void }).raftlabReady = (a) => {
       api = a;
       ready();
     };
@@ -41,34 +56,37 @@ async function start(module: WebAssembly.Module, loader: string): Promise<void> 
 }
 
 self.onmessage = async (e: MessageEvent<WorkerRequest>) => {
-  const c = e.data;
+  const request = e.data;
   try {
     let answer: unknown;
-    switch (c.op) {
+    switch (request.op) {
       case 'start':
-        await start(c.module, c.loader);
+        await start(request.module, request.loader);
         answer = '{}';
         break;
       case 'open': {
-        if (c.compiled) eng.modules.set(c.compiled.hash, c.compiled.module);
-        const opened = api['open']!(c.order, c.wasm) as string;
+        if (request.compiled) hostEngine.modules.set(request.compiled.hash, request.compiled.module);
+        const opened = api['open']!(request.order, request.wasm) as string;
         const { module: hash } = JSON.parse(opened) as { module?: string };
-        // Only the current module is kept, and the newest, which may be its copy with probes.
-        for (const key of [...eng.modules.keys()].slice(0, -1)) if (key !== hash) eng.modules.delete(key);
-        answer = { opened, compiled: hash ? eng.modules.get(hash) : undefined };
+
+        // Evict all compiled modules except the current program and the newest module. The newest may be an
+        // instrumented copy of the current program.
+        for (const key of [...hostEngine.modules.keys()].slice(0, -1))
+          if (key !== hash) hostEngine.modules.delete(key);
+        answer = { opened, compiled: hash ? hostEngine.modules.get(hash) : undefined };
         break;
       }
       case 'hunt':
-        answer = api['hunt']!(c.scenario, (done: number) =>
-          self.postMessage({ id: c.id, progress: { done, total: 0 } }),
+        answer = api['hunt']!(request.scenario, (done: number) =>
+          self.postMessage({ id: request.id, progress: { done, total: 0 } }),
         );
         break;
       case 'call':
-        answer = api[c.name]!(...c.args);
+        answer = api[request.name]!(...request.args);
         break;
     }
-    self.postMessage({ id: c.id, answer });
+    self.postMessage({ id: request.id, answer });
   } catch (err) {
-    self.postMessage({ id: c.id, thrown: String(err instanceof Error ? err.message : err) });
+    self.postMessage({ id: request.id, thrown: String(err instanceof Error ? err.message : err) });
   }
 };

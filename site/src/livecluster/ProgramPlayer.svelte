@@ -1,6 +1,11 @@
 <script lang="ts">
-  // The lessons' bench with one show of the learner's program, and what has to be said about it.
-  // Put it into {#key show}.
+  // Shows one run of the learner's program, on the coding pages and in the bug clinic. It wraps InteractivePlayer and
+  // adds three things:
+  // - notes above the cluster, such as a violated property or the first event that an edit changed;
+  // - the prompts and the result of a guided scenario, which is an exercise's scripted sequence of faults;
+  // - links from events to the lines of code that caused them.
+  //
+  // Times are virtual nanoseconds. The component reads `activeRun` only once, so wrap it in {#key activeRun}.
   import { onMount, type Snippet, untrack } from 'svelte';
   import { download } from '../base/download.ts';
   import type { Lang } from '../base/lang.ts';
@@ -25,57 +30,68 @@
     controller: ClusterController;
     activeRun: ClusterRun;
     lang: Lang;
-    /** The buttons for a learner who has finished a scene. */
+    /** The buttons to show when the learner completes a guided scenario. */
     nextButtons?: Snippet | undefined;
-    /** Replaces the buttons that lead from a test to the learner's own cluster. */
+    /** Replaces the buttons "Take over from here" and "Back to your cluster" while a test is shown. */
     testTools?: Snippet;
-    /** The learner has pointed at something, or has let go. `asked`: they have asked for the code itself. */
-    onhighlight?: (light: CodeHighlight | undefined, asked: boolean) => void;
+    /**
+     * Called with the lines to highlight in the editor, or with undefined to clear the highlight. `codeRequested` is
+     * true if the learner clicked a link to the code, and false if they only selected an event or a message.
+     */
+    onhighlight?: (highlight: CodeHighlight | undefined, codeRequested: boolean) => void;
   }
   let { controller, activeRun, lang, nextButtons, testTools, onhighlight }: Props = $props();
 
   const m = $derived(liveClusterMessages(lang));
   // svelte-ignore state_referenced_locally
   const { session, engine, model, test, runner } = activeRun;
-  /** Commands of one letter have room in a log's cell. */
+  /** The "Propose" actions for a cluster without clients. Each command is one letter, so that it fits a log cell. */
   const quickActions =
     model.clients > 0 ? [] : [...'abcdefghijklmnopqrstuvwxyz'].map((c) => `propose * 1 ${c}`);
 
   let player: InteractivePlayer;
   // svelte-ignore state_referenced_locally
   let playing = $state(activeRun.autoplay);
+  /** The first event that the last edit changed, or null if it changed none. The next action clears this note. */
   // svelte-ignore state_referenced_locally
   let difference = $state.raw(controller.scenarioRequest ? undefined : activeRun.difference);
-  let opened = $state(false);
+  let detailsOpen = $state(false);
   let selected = $state(-1);
   let selectedMessage = $state(0);
+  /** The number of records up to the playhead. */
   let at = $state(0);
+  /** Counts the session's changes. The model is not reactive, so derived values read this counter to stay current. */
   let version = $state(0);
+  // `servers` and `seed` are the inputs of the form that starts a new cluster.
   let servers = $state(Math.min(model.servers, 7));
   let seed = $state(1);
 
-  const given = session.actions;
+  const initialActions = session.actions;
   onMount(() =>
     session.subscribe(() => {
       version++;
-      if (session.actions !== given) difference = undefined;
+      if (session.actions !== initialActions) difference = undefined;
     }),
   );
   $effect(() => {
     if (playing) untrack(() => onhighlight?.(undefined, false));
   });
 
-  const scripted = $derived(runner !== undefined && runner.state !== 'left' && runner.state !== 'missed');
-  /** A scene needs no undo and no timeline until the learner does something else with its cluster. */
-  const calm = $derived(runner !== undefined && !controller.userInteracted);
+  /** Whether there is a guided scenario, and neither the learner nor the cluster has deviated from it. */
+  const followsScenario = $derived(
+    runner !== undefined && runner.state !== 'left' && runner.state !== 'missed',
+  );
+  /** A guided scenario hides the undo buttons and the timeline until the learner interacts with the cluster. */
+  const controlsHidden = $derived(runner !== undefined && !controller.userInteracted);
 
-  function noteTouch(e: Event): void {
+  /** Records a click or key press as an interaction with the cluster, unless it is inside the scenario's prompt. */
+  function noteInteraction(e: Event): void {
     if (!(e.target as Element).closest('.prompt')) controller.userInteracted = true;
   }
 
-  /** The moment at which the scene has something to say. */
-  const stop = $derived(
-    scripted &&
+  /** The time at which the guided scenario shows its next prompt or its result, or Infinity if it shows neither. */
+  const promptTime = $derived(
+    followsScenario &&
       runner!.scenario.resultText &&
       runner!.state !== 'running' &&
       runner!.scenario === controller.scenarioRequest?.scenario &&
@@ -83,45 +99,57 @@
       ? runner!.pauseTime
       : Infinity,
   );
-  const speaks = $derived(runner?.interactive ? controller.time >= stop : controller.time === stop);
-  /** The server that the open question is about. */
-  const aim = $derived(
-    speaks
+  const showsPrompt = $derived(
+    runner?.interactive ? controller.time >= promptTime : controller.time === promptTime,
+  );
+  /**
+   * The number of the server that the visible prompt asks the learner to act on. The styles below highlight that
+   * server. It is undefined if a later line of the prompt's actions is a crash or a restart.
+   */
+  const promptTarget = $derived(
+    showsPrompt
       ? /^(?:crash|restart|propose|cut) S(\d)(?!.*\n(?:crash|restart))/.exec(
           runner!.pendingPrompt?.lines ?? '',
         )?.[1]
       : undefined,
   );
-  /** Time passes a stop only when the learner presses play there. */
-  let approaches = false;
+
+  /**
+   * Whether the playhead was before promptTime when the effect below last ran. Playback pauses only when it crosses
+   * promptTime, so the learner can press play there to continue.
+   */
+  let wasBeforePrompt = false;
   $effect(() => {
-    if (approaches && controller.time >= stop && playing) untrack(() => seek(stop));
-    approaches = controller.time < stop;
+    if (wasBeforePrompt && controller.time >= promptTime && playing) untrack(() => seek(promptTime));
+    wasBeforePrompt = controller.time < promptTime;
   });
 
-  /** Pauses at a moment, without pointing at code. */
+  /** Pauses at the last record up to time t, without highlighting that record's code. */
   function seek(t: number): void {
-    seeks = true;
+    seeking = true;
     player.goToRecord(Math.max(0, model.countAt(t) - 1));
-    seeks = false;
+    seeking = false;
   }
-  let seeks = false;
+  /** True during `seek`, so that highlightPicked ignores the player's onpick callback. */
+  let seeking = false;
 
-  /** Runs the scene on from its open question, and plays up to its next stop. */
-  async function proceed(from: number, run: () => Promise<void>): Promise<void> {
+  /**
+   * Calls `run` to simulate the scenario up to its next prompt or result, and then plays that part from time `from`.
+   */
+  async function continueScenario(from: number, run: () => Promise<void>): Promise<void> {
     playing = false;
     await run();
     seek(from);
-    playing = from < stop;
+    playing = from < promptTime;
   }
 
-  function answer(): void {
-    void proceed(stop, () => runner!.acceptPrompt());
+  function acceptPrompt(): void {
+    void continueScenario(promptTime, () => runner!.acceptPrompt());
   }
 
-  function noteGesture(): void {
+  function onUserAction(): void {
     controller.userInteracted = true;
-    if (runner?.pendingPrompt) void proceed(session.actions.at(-1)!.at, () => runner.onUserAction());
+    if (runner?.pendingPrompt) void continueScenario(session.actions.at(-1)!.at, () => runner.onUserAction());
     else void runner?.onUserAction();
   }
 
@@ -130,57 +158,80 @@
     playing = true;
   }
 
-  const marks = $derived.by(() => {
+  /** The violations ('broken') and program failures such as panics ('fault') that the notes can report. */
+  const problemMarks = $derived.by(() => {
     void version;
-    // A scene says itself what it breaks.
-    return test ? [] : model.marks.filter((k) => (k.kind === 'broken' && !scripted) || k.kind === 'fault');
+    // A guided scenario describes its violations in its own text, so they need no note.
+    return test
+      ? []
+      : model.marks.filter((k) => (k.kind === 'broken' && !followsScenario) || k.kind === 'fault');
   });
-  const broken = $derived(marks.find((k) => k.kind === 'broken' && k.t <= controller.time));
-  const trouble = $derived(marks.findLast((k) => k.kind === 'fault' && k.at < at) ?? broken);
-  const culprit = $derived(trouble ? model.findLastStep(trouble.at, trouble.node, trouble.t) : -1);
+  const violation = $derived(problemMarks.find((k) => k.kind === 'broken' && k.t <= controller.time));
+  /** The problem to report at the playhead: the latest program failure, or else the first violation. */
+  const problem = $derived(problemMarks.findLast((k) => k.kind === 'fault' && k.at < at) ?? violation);
+  /** The record index of the server step that caused the problem, or -1. */
+  const problemStep = $derived(problem ? model.findLastStep(problem.at, problem.node, problem.t) : -1);
+
+  /** The grader's detailed report on `violation`, or null until the grader has replayed the scenario. */
   let failure = $state.raw<Failure | null>(null);
   $effect(() => {
-    const of = broken;
+    const checkedViolation = violation;
     failure = null;
-    if (!of) return;
+    if (!checkedViolation) return;
+
     controller.checkScenario().then(
       (f) => {
-        if (of === broken) failure = f;
+        if (checkedViolation === violation) failure = f;
       },
-      () => undefined, // the name of the property is shown anyway
+      // If the replay fails, the note still names the violated property.
+      () => undefined,
     );
   });
 
-  const has = (kind: number): boolean => version >= 0 && model.records.some((r) => r.kind === kind);
-  /** A question waits until the picture needs its answer. The timer is only a decoration. */
-  const question = $derived(
+  /** Reports whether the run has a record of the given kind. Reading `version` makes callers reactive. */
+  const hasRecord = (kind: number): boolean => version >= 0 && model.records.some((r) => r.kind === kind);
+
+  /**
+   * The first piece of Raft state, such as the log, whose variable the learner has to identify. The learner is asked
+   * only once the cluster view needs the answer: after the first message, and for the snapshot index after the first
+   * snapshot. The election timer is only a decoration, so it never causes a question.
+   */
+  const unassignedMeaning = $derived(
     controller.meanings.find(({ open, name }) => {
-      if (!open || name === 'timer' || !has(Kind.Send)) return false;
+      if (!open || name === 'timer' || !hasRecord(Kind.Send)) return false;
       return name !== 'snapshot' || model.records.some((r) => r.more.length > 0);
     }),
   );
+
+  /** The source text of the line that the test is executing at the playhead. */
   const testLine = $derived.by(() => {
     const line = model.run.testLineBefore(at);
     return line && model.lines[`${line.file}:${line.line}`];
   });
 
-  /** Shows the moment after a record, and the code that ran there. */
-  export function goToRecord(record: number, field = '', asked = false): void {
+  /**
+   * Moves the playhead to just after a record, and highlights the code that ran there. If `field` names a variable,
+   * the highlight centers on the line that changed it.
+   */
+  export function goToRecord(record: number, field = '', codeRequested = false): void {
     player.goToRecord(record);
-    if (model.record(record)?.step) onhighlight?.(model.highlightAt(record, field), asked);
+    if (model.record(record)?.step) onhighlight?.(model.highlightAt(record, field), codeRequested);
   }
 
   export function pause(): void {
     playing = false;
   }
 
-  async function pick(picked: PickedItem): Promise<void> {
-    if (seeks) return;
+  /** Highlights the code behind the event or message that the learner selected in the player. */
+  async function highlightPicked(picked: PickedItem): Promise<void> {
+    if (seeking) return;
+
     let step = -1;
     if ('record' in picked) {
       const { node, t } = model.record(picked.record)!;
       step = model.findLastStep(picked.record, node, t);
     } else if (picked.message > 0) {
+      // The message may still be in flight. If so, simulate 300 ms ahead to find the step that handles it.
       if (model.findHandlerStep(picked.message, at) < 0) await session.runTo(controller.time + 3e8);
       step = model.findHandlerStep(picked.message, at);
     }
@@ -188,7 +239,7 @@
   }
 </script>
 
-{#snippet link(step: number)}
+{#snippet sourceLink(step: number)}
   {@const main = model.highlightAt(step)?.main}
   {#if main}
     <button type="button" class="link" onclick={() => goToRecord(step, '', true)}>
@@ -203,19 +254,23 @@
   {:else if test}
     <button type="button" onclick={() => controller.forkFromTest()}>{m.takeOver}</button>
     <button type="button" onclick={() => controller.leaveTest()}>{m.leave}</button>
-  {:else if controller.scenarioRequest && !scripted}
+  {:else if controller.scenarioRequest && !followsScenario}
     <button type="button" onclick={() => controller.playGuidedScenario(controller.scenarioRequest!)}>
       {m.again}
     </button>
   {/if}
-  <button type="button" aria-pressed={opened} onclick={() => (opened = !opened)}>{m.details}</button>
+  <button type="button" aria-pressed={detailsOpen} onclick={() => (detailsOpen = !detailsOpen)}>
+    {m.details}
+  </button>
 {/snippet}
 
-{#snippet news()}
-  {@const { pendingPrompt: asked, scenario, interactive } = runner!}
-  {#if asked}
-    <ScenarioPrompt kind="question" text={runner!.resolveAliases(asked.text[lang])}>
-      <button type="button" class="now" onclick={answer}>{runner!.resolveAliases(asked.button[lang])}</button>
+{#snippet scenarioCaption()}
+  {@const { pendingPrompt, scenario, interactive } = runner!}
+  {#if pendingPrompt}
+    <ScenarioPrompt kind="question" text={runner!.resolveAliases(pendingPrompt.text[lang])}>
+      <button type="button" class="now" onclick={acceptPrompt}>
+        {runner!.resolveAliases(pendingPrompt.button[lang])}
+      </button>
     </ScenarioPrompt>
   {:else if interactive}
     <ScenarioPrompt
@@ -286,15 +341,15 @@
 
 <div
   class="program-stage"
-  class:calm
-  onclickcapture={noteTouch}
-  onkeydowncapture={noteTouch}
+  class:calm={controlsHidden}
+  onclickcapture={noteInteraction}
+  onkeydowncapture={noteInteraction}
   role="group"
   aria-label={m.label}
   inert={controller.pendingChanges > 0 || controller.error !== ''}
   data-test={test?.name}
   data-scene={runner?.state}
-  data-aim={aim}
+  data-aim={promptTarget}
 >
   <div class="notes" aria-live="polite">
     {#if difference}
@@ -304,7 +359,7 @@
         {old && m.gone(old)}
         {now && m.fresh(now)}
         {#if step >= 0}
-          {@render link(step)}
+          {@render sourceLink(step)}
         {:else}
           <button type="button" class="link" onclick={() => goToRecord(model.countAt(t) - 1)}>
             {m.showIt}
@@ -313,33 +368,33 @@
       </p>
     {:else if !test &&
       !controller.scenarioRequest &&
-      !trouble &&
+      !problem &&
       version > 0 &&
       controller.time > 1e9 &&
-      !has(Kind.Send)}
+      !hasRecord(Kind.Send)}
       <p>{m.quiet}</p>
     {:else if difference === null}
       <p class="same">{m.same}</p>
     {/if}
-    {#if trouble}
+    {#if problem}
       <p class="trouble">
-        {#if failure?.time === trouble.t}
+        {#if failure?.time === problem.t}
           {shortenServerNames(failure.message[lang])}
-          {#if failure.property === 'Durable Term' && !has(Kind.Save)}
+          {#if failure.property === 'Durable Term' && !hasRecord(Kind.Save)}
             <b>{m.needsDisk}</b>
           {/if}
         {:else}
-          {describeRecord(playerMessages(lang), model, model.record(trouble.at)!, trouble.at)}
+          {describeRecord(playerMessages(lang), model, model.record(problem.at)!, problem.at)}
         {/if}
-        {@render link(culprit)}
+        {@render sourceLink(problemStep)}
       </p>
     {/if}
-    {#if question}
+    {#if unassignedMeaning}
       <div class="question">
         <VariablePicker
           {m}
-          meaning={question}
-          onanswer={(option) => controller.assignVariable(question.name, option)}
+          meaning={unassignedMeaning}
+          onanswer={(option) => controller.assignVariable(unassignedMeaning.name, option)}
         />
       </div>
     {/if}
@@ -348,23 +403,23 @@
     bind:this={player}
     {session}
     {lang}
-    details={opened}
-    showUndo={!calm}
+    details={detailsOpen}
+    showUndo={!controlsHidden}
     {quickActions}
     {leadingTools}
     {menuItems}
     startTime={activeRun.startTime}
-    pauseWhenIdle={!test && controller.time >= (stop < Infinity ? stop : 0)}
-    until={stop}
-    customCaption={speaks ? news : undefined}
-    onact={noteGesture}
+    pauseWhenIdle={!test && controller.time >= (promptTime < Infinity ? promptTime : 0)}
+    until={promptTime}
+    customCaption={showsPrompt ? scenarioCaption : undefined}
+    onact={onUserAction}
     locked={test !== undefined}
     view={model.violatingOperations.size > 0 ? 'clients' : 'logs'}
     panel={{ label: reportMessages(lang).servers, body }}
     bind:playing
     bind:selected
     bind:selectedMessage
-    onpick={pick}
+    onpick={highlightPicked}
     onplayhead={(n, time) => {
       at = n;
       controller.time = time;

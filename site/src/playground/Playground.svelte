@@ -1,5 +1,11 @@
 <script lang="ts">
-  // The playground: makes clusters, takes share links in and gives them out.
+  // The playground (/playground/), where a visitor experiments freely with a simulated Raft cluster. This component
+  // creates the cluster, and opens and creates share links. InteractivePlayer draws the cluster and provides the
+  // controls, using the other components in this folder.
+  //
+  // A run is stored as a script: the cluster's configuration and the timed actions, which replay deterministically. On
+  // load, the playground opens the share link in the URL, or else the run that this tab saved (savedRun.ts), or else
+  // the default cluster (scenarios.ts).
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { NoWasmError } from '../cluster/api.ts';
@@ -18,32 +24,39 @@
 
   interface Props {
     lang: Lang;
+    /** The presets that the "Scenario" list offers. */
     scenarios: PresetScenario[];
   }
   let { lang, scenarios }: Props = $props();
   const m = $derived(playgroundMessages(lang));
-  /** ns before its first action at which a scenario is shown. */
-  const LEAD = 3e8;
-  /** A saved run ends at most this many ns after its last action. Replaying hours of heartbeats is slow. */
-  const LONGEST_IDLE = 60e9;
+  /** Playback of a preset starts this long before its first action. */
+  const LEAD_IN_NS = 3e8;
+  /** A saved run ends at most this long after its last action, because replaying hours of heartbeats is slow. */
+  const MAX_IDLE_NS = 60e9;
 
   let session = $state.raw<LiveSession | null>(null);
+  /** The message about a share link that is shown above the player, or ''. */
   let notice = $state('');
-  let short = $state('');
+  let shortUrl = $state('');
+  // `servers`, `clients` and `seed` are the inputs of the "New cluster" form.
   let servers = $state(5);
   let clients = $state(1);
   let seed = $state(1);
-  let failure = $state('');
-  let runs = $state(true);
-  /** Where the player begins, ns; the present if undefined. */
+  let errorText = $state('');
+  let playing = $state(true);
+  /** The initial playhead in virtual nanoseconds, or undefined for the session's current time. */
   let startTime = $state<number | undefined>(undefined);
+  /** The index of the chosen preset in `scenarios`, or -1 for free play. */
   let scenario = $state(-1);
-  /** The moment shown, ns. */
+  /** The playhead, in virtual nanoseconds. */
   let time = $state(0);
-  /** The visitor hasn't acted on the first cluster yet. */
+  /** Whether the default cluster is open and the visitor has not acted on it yet. The caption then shows a hint. */
   let untouched = $state(false);
 
-  /** Replaces the cluster. `prepare` runs before it is shown, and returns the value for `begin`. */
+  /**
+   * Replaces the cluster with a new one that runs `script`, and reports whether that succeeded. `prepare` runs before
+   * the cluster is shown, and returns the value for `startTime`.
+   */
   async function open(
     script: string,
     prepare?: (created: LiveSession) => Promise<number | undefined>,
@@ -54,75 +67,86 @@
       session?.close();
       session = created;
       watchActions(created);
+
       servers = created.initialScript.servers;
       clients = created.initialScript.clients;
       seed = Number(created.initialScript.seed);
       untouched = false;
-      failure = '';
+      errorText = '';
       return true;
     } catch (e) {
-      failure = e instanceof NoWasmError ? m.noWasm : m.failed(e instanceof Error ? e.message : String(e));
+      errorText = e instanceof NoWasmError ? m.noWasm : m.failed(e instanceof Error ? e.message : String(e));
       return false;
     }
   }
 
-  /** Removes a link from the address once the run differs from it. A reload would go back to that link. */
+  function clearNotice(): void {
+    shortUrl = '';
+    notice = '';
+  }
+
+  /**
+   * Removes the share link from the URL. Call it when the run no longer matches the link, because a reload would
+   * open the link instead of the saved run.
+   */
   function dropLink(): void {
-    notice = short = '';
+    clearNotice();
     if (location.hash) history.replaceState(null, '', location.pathname);
   }
 
-  /** Opens a scenario, or the first cluster for -1. */
-  async function choose(i: number): Promise<void> {
+  /** Opens the preset with index i, or the default cluster if i is -1. */
+  async function openPreset(i: number): Promise<void> {
     dropLink();
-    runs = true;
+    playing = true;
     scenario = i;
 
     const chosen = scenarios[i];
     await open(chosen?.script ?? INITIAL_SCRIPT, async (created) => {
       await runActions(asActionTarget(created), chosen?.actions ?? []);
       created.freezeActions();
-      // A scenario has happened already. It is shown from just before its first action.
-      return chosen && Math.max(0, (created.actions[0]?.at ?? 0) - LEAD);
+      // All of a preset's actions are simulated by now. Start playback shortly before the first one.
+      return chosen && Math.max(0, (created.actions[0]?.at ?? 0) - LEAD_IN_NS);
     });
     untouched = !chosen;
   }
 
   async function openEmpty(): Promise<void> {
     dropLink();
-    runs = true;
+    playing = true;
     scenario = -1;
     await open(emptyClusterScript(servers, clients, Math.max(0, Math.floor(seed || 0))));
   }
 
+  /** Saves the run in this tab's sessionStorage, and reports whether that succeeded. */
   function save(): boolean {
     if (!session) return false;
 
-    const given = session.actions.length - session.userActions.length;
-    const until = Math.min(time, (session.actions.at(-1)?.at ?? 0) + LONGEST_IDLE);
+    const frozenCount = session.actions.length - session.userActions.length;
+    const until = Math.min(time, (session.actions.at(-1)?.at ?? 0) + MAX_IDLE_NS);
     return saveRun({
       script: session.scriptUntil(until),
-      given,
+      given: frozenCount,
       time: until,
-      playing: runs,
+      playing,
       scenario,
       untouched,
     });
   }
 
-  /** Opens the run that this tab had before, if there is one. */
+  /** Opens the run that this tab saved. Returns false if there is none, or if it fails to open. */
   async function resume(): Promise<boolean> {
     const saved = loadRun();
     if (!saved) return false;
 
-    runs = saved.playing;
+    playing = saved.playing;
     scenario = saved.scenario;
     const opened = await open(saved.script, async (created) => {
       created.freezeActions(saved.given);
       return Math.ceil(saved.time) < created.model.end ? saved.time : undefined;
     });
     untouched = saved.untouched;
-    failure = ''; // the first cluster replaces a run that doesn't open
+    // Show no error for a saved run that fails to open, because the caller opens the default cluster instead.
+    errorText = '';
     return opened;
   }
 
@@ -134,31 +158,37 @@
       last = watched.actions.at(-1);
       untouched = false;
 
-      // Without storage, the link is all that a reload can bring back.
+      // If saving fails, keep the share link in the URL, so that a reload can at least restore the link's run.
       const saved = save();
       if (saved) dropLink();
     });
   }
 
+  /** Copies a link to the run to the clipboard: a short link if the host can store runs, or else the long link. */
   async function share(): Promise<void> {
     if (!session) return;
     const shared = { engine: ENGINE_VERSION, ...(await session.hashAndScript()) };
-    // The address bar has the link that carries the run and never ends.
+    // The address bar always gets the long link, which contains the whole script and never expires.
     history.replaceState(null, '', `#${await encodeLink(shared)}`);
-    const kept = await uploadRun(SCRIPT_TYPE, serializeRun(shared));
+    const shortLink = await uploadRun(SCRIPT_TYPE, serializeRun(shared));
+
     let copied = true;
     try {
-      await navigator.clipboard.writeText(kept?.link ?? location.href);
+      await navigator.clipboard.writeText(shortLink?.link ?? location.href);
     } catch {
-      copied = false; // the browser does not give pages the clipboard
+      copied = false; // the browser denied access to the clipboard
     }
-    short = kept?.link ?? '';
-    if (kept) notice = m.sharedShort(copied, kept.until);
+
+    shortUrl = shortLink?.link ?? '';
+    if (shortLink) notice = m.sharedShort(copied, shortLink.until);
     else notice = copied ? m.shared : m.sharedBar;
   }
 
-  /** Opens the run of the address, if it has one. */
-  async function fromLink(): Promise<boolean> {
+  /**
+   * Opens the share link in the URL's fragment. Returns false if there is none. If the link cannot be opened, the
+   * default cluster opens with a notice, and the result is still true.
+   */
+  async function openFromUrl(): Promise<boolean> {
     try {
       const fragment = location.hash.slice(1);
       const id = shortId(fragment);
@@ -167,20 +197,21 @@
           ? await decodeLink(fragment)
           : parseRun(new TextDecoder().decode((await fetchRun(id)).bytes));
       if (!shared) return false;
-      runs = false;
-      short = '';
+
+      playing = false;
+      shortUrl = '';
       scenario = -1;
-      if (!(await open(shared.script))) throw new LinkError('broken');
+      const opened = await open(shared.script);
+      if (!opened) throw new LinkError('broken');
+
       const { hash } = await session!.hashAndScript();
-      notice = hash.startsWith(shared.hash)
-        ? shared.engine === ENGINE_VERSION
-          ? m.fromLink
-          : m.differs
-        : m.differsHash;
+      if (!hash.startsWith(shared.hash)) notice = m.differsHash;
+      else if (shared.engine !== ENGINE_VERSION) notice = m.differs;
+      else notice = m.fromLink;
       return true;
     } catch (e) {
       if (!(e instanceof LinkError)) throw e;
-      await choose(-1);
+      await openPreset(-1);
       notice = { newer: m.newerLink, gone: m.goneLink, offline: m.offlineLink, broken: m.brokenLink }[e.code];
       return true;
     }
@@ -188,10 +219,10 @@
 
   onMount(() => {
     void (async () => {
-      const opened = (await fromLink()) || (await resume());
-      if (!opened) await choose(-1);
+      const opened = (await openFromUrl()) || (await resume());
+      if (!opened) await openPreset(-1);
     })();
-    const onhash = () => void fromLink();
+    const onhash = () => void openFromUrl();
     addEventListener('hashchange', onhash);
     return () => {
       removeEventListener('hashchange', onhash);
@@ -200,7 +231,7 @@
   });
 </script>
 
-<!-- A phone may discard a hidden tab without any further event. -->
+<!-- Save as soon as the tab is hidden, because a phone may discard a hidden tab without another event. -->
 <svelte:document onvisibilitychange={save} />
 <svelte:window onpagehide={save} />
 
@@ -232,7 +263,7 @@
     <select
       aria-label={m.scenario}
       value={scenario}
-      onchange={(e) => void choose(Number(e.currentTarget.value))}
+      onchange={(e) => void openPreset(Number(e.currentTarget.value))}
     >
       <option value={-1}>{m.free}</option>
       {#each scenarios as s, i (s.title)}
@@ -246,20 +277,20 @@
 <div class="playground">
   {#if notice}
     <p class="notice" role="status">
-      {notice}{#if short}
-        {' '}<a class="short" href={short}>{short}</a>
+      {notice}{#if shortUrl}
+        {' '}<a class="short" href={shortUrl}>{shortUrl}</a>
       {/if}
-      <button type="button" aria-label={m.close} onclick={() => (notice = short = '')}>✕</button>
+      <button type="button" aria-label={m.close} onclick={clearNotice}>✕</button>
     </p>
   {/if}
-  {#if failure}
-    <p class="notice" role="alert">{failure}</p>
+  {#if errorText}
+    <p class="notice" role="alert">{errorText}</p>
   {:else if session}
     {#key session}
       <InteractivePlayer
         {session}
         {lang}
-        bind:playing={runs}
+        bind:playing
         {startTime}
         {leadingTools}
         {menuItems}
@@ -281,7 +312,7 @@
   .playground > :global(.bench) {
     grid-row: 2;
   }
-  /* It is as high as the caption that replaces it, so the cluster stays in place. */
+  /* The hint is as tall as the caption that later replaces it, so the cluster does not move. */
   .instruction {
     grid-column: 1 / -1;
     margin: 0;
@@ -294,7 +325,7 @@
     background: var(--now-soft);
     border-radius: 8px;
   }
-  /* A finger can't draw a line, because that scrolls the page. */
+  /* Touch screens get a different hint, because dragging a finger scrolls the page instead of drawing a line. */
   @media (pointer: coarse) {
     .mouse {
       display: none;
@@ -366,7 +397,7 @@
     .scenario span {
       display: none;
     }
-    /* It shrinks when "Heal all links" appears. */
+    /* The scenario list shrinks to make room when the "Heal all links" button appears. */
     .playground label.scenario {
       flex: 0 1 8rem;
       min-inline-size: 0;
