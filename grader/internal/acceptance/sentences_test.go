@@ -245,7 +245,7 @@ func (c *claim) handling(reply *rpcMessage, what string, fits func(*serverState)
 
 // ruleSources returns the Go files that define rules.
 func ruleSources(t *testing.T) (text string) {
-	for _, pkg := range []string{"diagnosis", "observer"} {
+	for _, pkg := range []string{"analysis/diagnosis", "protocol/observer"} {
 		files, _ := filepath.Glob("internal/" + pkg + "/*.go")
 		for _, file := range keepIf(files, func(name string) bool { return !strings.HasSuffix(name, "_test.go") }) {
 			data, err := os.ReadFile(file)
