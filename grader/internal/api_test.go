@@ -14,8 +14,8 @@ import (
 
 var addAPI = flag.Bool("add", false, "add new names to testdata/api.txt, before a release")
 
-// public lists the packages that other modules import, as docs/architecture.md says.
-var public = []string{"raft", "labs/...", "grader", "grader/..."}
+// publicPackages lists the packages that other modules import, as docs/architecture.md says.
+var publicPackages = []string{"raft", "labs/...", "grader", "grader/..."}
 
 // Other modules use the exported names of every release. testdata/api.txt lists them. A line may be
 // added, but none may disappear: keep an old name as an alias of the new one.
@@ -26,7 +26,7 @@ func TestReleasedAPI(t *testing.T) {
 		t.Fatal(err)
 	}
 	released := strings.Split(strings.TrimSpace(string(b)), "\n")
-	current := exported(t)
+	current := listExported(t)
 	for _, name := range released {
 		if _, found := slices.BinarySearch(current, name); !found {
 			t.Errorf("released, but missing or changed: %s", name)
@@ -39,10 +39,10 @@ func TestReleasedAPI(t *testing.T) {
 	}
 }
 
-// exported returns a line for each exported name of the public packages, sorted.
-func exported(t *testing.T) []string {
+// listExported returns a line for each exported name of the public packages, sorted.
+func listExported(t *testing.T) []string {
 	var patterns, lines []string
-	for _, p := range public {
+	for _, p := range publicPackages {
 		patterns = append(patterns, module+p)
 	}
 	list, err := packages.Load(&packages.Config{Mode: packages.NeedName | packages.NeedTypes | packages.NeedImports}, patterns...)
@@ -113,12 +113,12 @@ func describe(o types.Object) []string {
 // typeText returns a type without the names of parameters, which callers don't see.
 func typeText(t types.Type) string {
 	if s, ok := t.(*types.Signature); ok {
-		t = types.NewSignatureType(nil, nil, nil, unnamed(s.Params()), unnamed(s.Results()), s.Variadic())
+		t = types.NewSignatureType(nil, nil, nil, withoutNames(s.Params()), withoutNames(s.Results()), s.Variadic())
 	}
 	return types.TypeString(t, func(p *types.Package) string { return strings.TrimPrefix(p.Path(), module) })
 }
 
-func unnamed(tuple *types.Tuple) *types.Tuple {
+func withoutNames(tuple *types.Tuple) *types.Tuple {
 	var vars []*types.Var
 	for v := range tuple.Variables() {
 		vars = append(vars, types.NewVar(0, nil, "", v.Type()))

@@ -21,8 +21,8 @@ type source struct {
 	lines *token.FileSet
 }
 
-// sources parses all Go files but the fixtures.
-func sources(t *testing.T) (all []source) {
+// parseSources parses all Go files but the fixtures.
+func parseSources(t *testing.T) (all []source) {
 	root := os.DirFS("../..")
 	lines := token.NewFileSet()
 	err := fs.WalkDir(root, ".", func(name string, e fs.DirEntry, err error) error {
@@ -56,7 +56,7 @@ func sources(t *testing.T) (all []source) {
 func TestEachReaderKnowsEachRequest(t *testing.T) {
 	var requests []string
 	readers := map[string][]string{} // the requests that a switch or a map names, by its place
-	for _, src := range sources(t) {
+	for _, src := range parseSources(t) {
 		note := func(reader ast.Node, e ast.Expr) {
 			place := src.lines.Position(reader.Pos()).String()
 			readers[place] = append(readers[place], types.ExprString(e))
@@ -103,7 +103,7 @@ func TestMixedConditionsHaveParentheses(t *testing.T) {
 		b, ok := e.(*ast.BinaryExpr)
 		return ok && b.Op == token.LAND
 	}
-	for _, src := range sources(t) {
+	for _, src := range parseSources(t) {
 		for n := range ast.Preorder(src.File) {
 			if b, ok := n.(*ast.BinaryExpr); ok && b.Op == token.LOR && (isAnd(b.X) || isAnd(b.Y)) {
 				t.Errorf("%v: name the parts of this condition, or add parentheses", src.lines.Position(b.Pos()))

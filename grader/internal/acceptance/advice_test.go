@@ -26,13 +26,13 @@ func (f fixture) judgeAdvice(t *testing.T, p *grader.Program, passed *grader.Tes
 			}
 			upToThere.Failure = &grader.Failure{Seed: run.Seed, Time: v.Time}
 			checkCauses(t, p, &upToThere, v.Cause)
-			return f.nearBug(t, v.Cause), v.Cause.Rule
+			return f.findLineNearBug(t, v.Cause), v.Cause.Rule
 		}
 		if run.Causes != nil {
 			whole := *passed
 			whole.Failure = &grader.Failure{Seed: run.Seed, Time: run.Virtual}
 			checkCauses(t, p, &whole, &run.Causes[0])
-			return f.nearBug(t, &run.Causes[0]), run.Causes[0].Rule
+			return f.findLineNearBug(t, &run.Causes[0]), run.Causes[0].Rule
 		}
 	}
 	return "", ""
@@ -66,7 +66,7 @@ func TestAdviceNamesItsLine(t *testing.T) {
 
 func TestCauseNamesOtherPlaces(t *testing.T) {
 	t.Parallel()
-	p := setup{Dir: layCase(t, "term-unsaved-twice"), Lab: strictLab}.mustBuild(t)
+	p := setup{Dir: writeCase(t, "term-unsaved-twice"), Lab: strictLab}.mustBuild(t)
 	res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^persistence/(learned_term|crash_points)$"), FailFast: true})
 	findCauses(t, p, res.Parts[0].Tests...)
 	i := slices.IndexFunc(res.Parts[0].Tests, func(x grader.TestResult) bool {
@@ -92,7 +92,7 @@ func TestCauseNamesOtherPlaces(t *testing.T) {
 // the module with probes.
 func TestCostOfCauses(t *testing.T) {
 	soakOnly(t)
-	for _, f := range selected(t, fixtures(t), func(f fixture) string { return f.name }) {
+	for _, f := range selectByFlags(t, fixtures(t), func(f fixture) string { return f.name }) {
 		lab := labNamed(t, f.lab)
 		p, err := grader.Build(t.Context(), lab, submission.Source{Dir: ".", Files: f.files(t), OnReference: f.onReference}, build.Options{})
 		if err != nil {
@@ -101,7 +101,7 @@ func TestCostOfCauses(t *testing.T) {
 		res := mustGrade(t, p, grader.Spec{Seeds: *seedsFlag})
 		failed := 0
 		for _, part := range res.Parts {
-			failed += len(keepIf(part.Tests, func(x grader.TestResult) bool { return x.Failure != nil }))
+			failed += len(filter(part.Tests, func(x grader.TestResult) bool { return x.Failure != nil }))
 		}
 		runtime.GC()
 		begin := cpuTime()

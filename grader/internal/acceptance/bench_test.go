@@ -17,8 +17,8 @@ import (
 // make bench runs these benchmarks also with an older version of the other files, so they use
 // only what the package exports.
 
-// buildIn builds a program with the caches in dir.
-func buildIn(b *testing.B, dir string, files fs.FS) *grader.Program {
+// buildWithCaches builds a program with the caches in dir.
+func buildWithCaches(b *testing.B, dir string, files fs.FS) *grader.Program {
 	lab, err := grader.OpenLab("raft")
 	if err != nil {
 		b.Fatal(err)
@@ -30,10 +30,10 @@ func buildIn(b *testing.B, dir string, files fs.FS) *grader.Program {
 	return p
 }
 
-// builtBefore returns a folder with the caches that a student has before an edit.
-func builtBefore(b *testing.B) string {
+// warmCaches returns a folder with the caches that a student has before an edit.
+func warmCaches(b *testing.B) string {
 	dir := b.TempDir()
-	buildIn(b, dir, os.DirFS("testdata/correct")).Close()
+	buildWithCaches(b, dir, os.DirFS("testdata/correct")).Close()
 	return dir
 }
 
@@ -47,10 +47,10 @@ func BenchmarkCorrectServer(b *testing.B) {
 		b.Fatal(err)
 	}
 	for b.Loop() {
-		dir := builtBefore(b)
+		dir := warmCaches(b)
 		begin := time.Now()
 		cpu := cpuTime()
-		p := buildIn(b, dir, files)
+		p := buildWithCaches(b, dir, files)
 		r, err := grader.Grade(b.Context(), p, grader.Spec{}, grader.Options{})
 		if err != nil {
 			b.Fatal(err)
@@ -74,7 +74,7 @@ func BenchmarkFirstFailure(b *testing.B) {
 	const count = 50
 	for b.Loop() {
 		var cpu, real []float64
-		dir := builtBefore(b)
+		dir := warmCaches(b)
 		for i := range count {
 			files, err := bugs[i*len(bugs)/count].Apply(os.DirFS("testdata/correct"))
 			if err != nil {
@@ -82,7 +82,7 @@ func BenchmarkFirstFailure(b *testing.B) {
 			}
 			begin := time.Now()
 			used := cpuTime()
-			p := buildIn(b, dir, files)
+			p := buildWithCaches(b, dir, files)
 			ctx, stop := context.WithCancel(b.Context())
 			grader.Grade(ctx, p, grader.Spec{}, grader.Options{Progress: func(now grader.Progress) {
 				if now.Failed != nil && ctx.Err() == nil {

@@ -27,7 +27,7 @@ func hashWithCaches(t *testing.T, o build.Options) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	allPass(t, r)
+	checkAllPass(t, r)
 	return r.Module + r.Hash
 }
 
@@ -41,8 +41,8 @@ func zeroBlock(file string) error {
 	return os.WriteFile(file, b, 0o666)
 }
 
-// underFile returns a folder that nobody can create, not even root.
-func underFile(t *testing.T) string {
+// uncreatableDir returns a folder that nobody can create, not even root.
+func uncreatableDir(t *testing.T) string {
 	file := filepath.Join(t.TempDir(), "file")
 	if err := os.WriteFile(file, nil, 0o666); err != nil {
 		t.Fatal(err)
@@ -60,7 +60,7 @@ func TestCacheNeverChangesResult(t *testing.T) {
 		t.Fatalf("expected a module, machine code and passed runs, found %q", files)
 	}
 	damages := []func(string) error{zeroBlock, func(file string) error { return os.Truncate(file, 0) }, os.Remove}
-	if hashWithCaches(t, build.Options{ModuleDir: underFile(t)}) != want {
+	if hashWithCaches(t, build.Options{ModuleDir: uncreatableDir(t)}) != want {
 		t.Error("a cache that can't be written changed the result")
 	}
 	for i, damage := range damages {

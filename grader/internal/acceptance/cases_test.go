@@ -10,7 +10,7 @@ import (
 	"golang.org/x/tools/txtar"
 )
 
-// layCase writes the submission testdata/cases/NAME.txtar into a temporary
+// writeCase writes the submission testdata/cases/NAME.txtar into a temporary
 // folder and returns the folder to grade.
 //
 // A case is a correct solution with some lines replaced. Its first line names the
@@ -19,14 +19,14 @@ import (
 // "base services2025" for all labs of 2025. "base variants/actor" names another design,
 // and "base correct-kv" adds our own service to testdata/correct.
 // The sections are those of testdata/bugs: "1/file", "1/old", "1/new", and so on. Others are new files.
-func layCase(t *testing.T, name string) string {
+func writeCase(t *testing.T, name string) string {
 	t.Helper()
 	archive, err := txtar.ParseFile("testdata/cases/" + name + ".txtar")
 	if err != nil {
 		t.Fatal(err)
 	}
 	first, _, _ := strings.Cut(string(archive.Comment), "\n")
-	dir := layBase(t, strings.TrimPrefix(first, "base "))
+	dir := writeBase(t, strings.TrimPrefix(first, "base "))
 
 	edits := slices.DeleteFunc(archive.Files, func(f txtar.File) bool {
 		file := filepath.Join(dir, filepath.FromSlash(f.Name))
@@ -59,8 +59,8 @@ func layCase(t *testing.T, name string) string {
 	return dir
 }
 
-// layBase writes the correct solution that a case starts from.
-func layBase(t *testing.T, base string) string {
+// writeBase writes the correct solution that a case starts from.
+func writeBase(t *testing.T, base string) string {
 	t.Helper()
 	if base == "lab" {
 		base = "correct"
@@ -73,28 +73,28 @@ func layBase(t *testing.T, base string) string {
 		return dir
 	}
 	if base == "correct-kv" {
-		dir := layBase(t, "correct")
+		dir := writeBase(t, "correct")
 		if err := os.CopyFS(dir, os.DirFS("testdata/correct-kv")); err != nil {
 			t.Fatal(err)
 		}
 		return dir
 	}
 	if base == "shardkv2024" {
-		return withService(t, "2024", "../shardkv/2024").lay(t)
+		return withService(t, "2024", "../shardkv/2024").writeSolution(t)
 	}
 	if base == "services2025" {
-		return layServices2025(t)
+		return writeServices2025(t)
 	}
 	if year, ok := strings.CutPrefix(base, "kvraft"); ok {
-		return kvraftYear(t, year).lay(t)
+		return kvraftYear(t, year).writeSolution(t)
 	}
 	year, ok := strings.CutPrefix(base, "y")
 	if !ok {
 		t.Fatalf("unknown base %q", base)
 	}
 	y := readYear(t, year)
-	y.grade = "."
-	return y.lay(t)
+	y.gradedDir = "."
+	return y.writeSolution(t)
 }
 
 // Every case can be laid out: its old lines are still in the solution.
@@ -104,6 +104,6 @@ func TestCasesApply(t *testing.T) {
 		t.Fatal(files, err)
 	}
 	for _, file := range files {
-		layCase(t, strings.TrimSuffix(filepath.Base(file), ".txtar"))
+		writeCase(t, strings.TrimSuffix(filepath.Base(file), ".txtar"))
 	}
 }

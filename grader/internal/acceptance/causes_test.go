@@ -82,7 +82,7 @@ func TestReportsNameTheWrongStep(t *testing.T) {
 
 func TestAStuckRaftIsNotBlamedOnTheService(t *testing.T) {
 	t.Parallel()
-	p := setup{Dir: layCase(t, "raft-refuses-below-snapshot"), Lab: labNamed(t, "kvraft").Files()}.mustBuild(t)
+	p := setup{Dir: writeCase(t, "raft-refuses-below-snapshot"), Lab: labNamed(t, "kvraft").Files()}.mustBuild(t)
 	failed := firstFailed(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^snapshots/failover$"), FailFast: true}))
 	if failed == nil {
 		t.Fatal("the test passed")
@@ -100,13 +100,13 @@ func programNamed(t *testing.T, name string) fs.FS {
 	if i := slices.IndexFunc(all, func(f fixture) bool { return f.name == name }); i >= 0 {
 		return all[i].files(t)
 	}
-	return os.DirFS(layCase(t, name))
+	return os.DirFS(writeCase(t, name))
 }
 
 // checkNoCause searches some runs of a correct program as if they had broken a safety property. FindCauses
 // limits its work, so each program begins with other tests.
 func (f fixture) checkNoCause(t *testing.T, p *grader.Program, passed []grader.TestResult) {
-	if f.lacks != nil {
+	if f.missingParts != nil {
 		return
 	}
 	rand.New(rand.NewPCG(*firstFlag, uint64(crc32.ChecksumIEEE([]byte(f.name))))).Shuffle(len(passed),
@@ -132,13 +132,13 @@ func (f fixture) checkNoCause(t *testing.T, p *grader.Program, passed []grader.T
 	}
 }
 
-// A locator counts the safety and liveness bugs whose reports name their line.
-type locator struct{ raft, services tally }
+// A lineStats counts the safety and liveness bugs whose reports name their line.
+type lineStats struct{ raft, services tally }
 
 type tally struct{ bugs, found atomic.Int64 }
 
-func newLocator(t *testing.T) *locator {
-	l := new(locator)
+func newLineStats(t *testing.T) *lineStats {
+	l := new(lineStats)
 	t.Cleanup(func() {
 		l.raft.print("")
 		l.services.print(" of services")
@@ -153,8 +153,8 @@ func (n *tally) print(of string) {
 	}
 }
 
-// line returns the Line for the row of a bug.
-func (l *locator) line(t *testing.T, f fixture, p *grader.Program, failed *grader.TestResult) string {
+// findLine returns the Line for the row of a bug.
+func (l *lineStats) findLine(t *testing.T, f fixture, p *grader.Program, failed *grader.TestResult) string {
 	if f.base == nil || f.onReference || failed == nil || failed.Failure == nil {
 		return ""
 	}
@@ -171,15 +171,15 @@ func (l *locator) line(t *testing.T, f fixture, p *grader.Program, failed *grade
 	if cause == nil || cause.Lines == nil {
 		return "no line"
 	}
-	line := f.nearBug(t, cause)
+	line := f.findLineNearBug(t, cause)
 	if line != "elsewhere" {
 		count.found.Add(1)
 	}
 	return line
 }
 
-// nearBug returns the place of a cause's first line that is near the planted bug, or "elsewhere".
-func (f fixture) nearBug(t *testing.T, cause *grader.Cause) string {
+// findLineNearBug returns the place of a cause's first line that is near the planted bug, or "elsewhere".
+func (f fixture) findLineNearBug(t *testing.T, cause *grader.Cause) string {
 	for _, other := range cause.Others {
 		t.Logf("also at %s: %s", other.Lines[0].Place(), other.What)
 	}

@@ -11,8 +11,8 @@ import (
 	"golang.org/x/tools/txtar"
 )
 
-// layServices2025 writes a checkout of 2025 in which all labs are correct.
-func layServices2025(t *testing.T) string {
+// writeServices2025 writes a checkout of 2025 in which all labs are correct.
+func writeServices2025(t *testing.T) string {
 	t.Helper()
 	lock, err := txtar.ParseFile("testdata/kvsrv/lock.txtar")
 	if err != nil {
@@ -23,7 +23,7 @@ func layServices2025(t *testing.T) string {
 		files["src/"+f.Name] = &fstest.MapFile{Data: f.Data}
 	}
 	dir := t.TempDir()
-	if err := os.CopyFS(dir, layers(t, correctShards2025(t), files)); err != nil {
+	if err := os.CopyFS(dir, overlay(t, correctShards2025(t), files)); err != nil {
 		t.Fatal(err)
 	}
 	return dir
@@ -32,7 +32,7 @@ func layServices2025(t *testing.T) string {
 // withReplaced returns a copy of files in which one file has another text.
 func withReplaced(t *testing.T, files fs.FS, name, from, to string) fs.FS {
 	t.Helper()
-	out := layers(t, files)
+	out := overlay(t, files)
 	if out[name] == nil || !strings.Contains(string(out[name].Data), from) {
 		t.Fatalf("%s doesn't contain %q", name, from)
 	}
@@ -40,8 +40,8 @@ func withReplaced(t *testing.T, files fs.FS, name, from, to string) fs.FS {
 	return out
 }
 
-// failsWith checks the message of a grading's first failure.
-func failsWith(t *testing.T, s setup, message string) {
+// checkFailsWith checks the message of a grading's first failure.
+func checkFailsWith(t *testing.T, s setup, message string) {
 	t.Helper()
 	s.Seeds = 1
 	if f := firstFailure(grade(t, s)); f == nil {
@@ -59,8 +59,8 @@ func TestUnusualServicesPass(t *testing.T) {
 		{"rsm-needless-election", "kvraft", "^rsm/"},
 	} {
 		t.Run(x.name, func(t *testing.T) {
-			s := setup{Dir: layCase(t, x.name), Lab: labNamed(t, x.lab).Files(), Match: regexp.MustCompile(x.match)}
-			allPass(t, grade(t, s))
+			s := setup{Dir: writeCase(t, x.name), Lab: labNamed(t, x.lab).Files(), Match: regexp.MustCompile(x.match)}
+			checkAllPass(t, grade(t, s))
 		})
 	}
 }
@@ -68,10 +68,10 @@ func TestUnusualServicesPass(t *testing.T) {
 // A clerk of kvraft that knows one server can't find a leader, but it works with kvsrv.
 func TestControllerWithOneServerKeepsKVSrv(t *testing.T) {
 	t.Parallel()
-	files := withReplaced(t, os.DirFS(layCase(t, "shards-on-kvraft")), "src/shardkv1/shardctrler/shardctrler.go",
+	files := withReplaced(t, os.DirFS(writeCase(t, "shards-on-kvraft")), "src/shardkv1/shardctrler/shardctrler.go",
 		"for i := range 3 {\n\t\tnames = append(names, tester.ServerName(tester.GRP0, i))\n\t}",
 		"names = append(names, tester.ServerName(tester.GRP0, 0))")
-	allPass(t, grade(t, setup{
+	checkAllPass(t, grade(t, setup{
 		Dir: ".", Files: files, Lab: labNamed(t, "shardkv").Files(), Match: regexp.MustCompile("^shards/static$"), Seeds: 3,
 	}))
 }
@@ -80,7 +80,7 @@ func TestLeasesNumberedByCounter(t *testing.T) {
 	t.Parallel()
 	files := withReplaced(t, correctKV(t), "lock/lock.go", "fmt.Sprint(rand.Int63())}\n}",
 		"next()}\n}\n\nvar handles, _ = 0, rand.Int\n\nfunc next() string { handles++; return fmt.Sprint(handles) }")
-	allPass(t, grade(t, setup{Dir: ".", Files: files, Lab: labNamed(t, "lock").Files(), Parts: []string{"lock"}, Seeds: 1}))
+	checkAllPass(t, grade(t, setup{Dir: ".", Files: files, Lab: labNamed(t, "lock").Files(), Parts: []string{"lock"}, Seeds: 1}))
 }
 
 func TestShardClerksNumberedByCounter(t *testing.T) {
@@ -94,7 +94,7 @@ def third(c):
 test(third, servers = 6, group_size = 3, clients = 3)`)},
 	}
 	// The clients make 0, 1 and 2 idle clerks before their own, which so get the numbers 1, 3 and 6.
-	failsWith(t, setup{Dir: layCase(t, "shards-clerk-counter"), Lab: lab}, "clerk 6")
+	checkFailsWith(t, setup{Dir: writeCase(t, "shards-clerk-counter"), Lab: lab}, "clerk 6")
 }
 
 // Only a request that a leader has refused excuses an extra write.
@@ -102,14 +102,14 @@ func TestWriteAppliedTwiceFails(t *testing.T) {
 	const apply = "value := rsm.sm.DoOp(op.Req)"
 	files := withReplaced(t, correctShards2025(t), "src/kvraft1/rsm/rsm.go", apply,
 		"if msg.CommandIndex == 1 { rsm.sm.DoOp(op.Req) }\n"+apply)
-	failsWith(t, setup{Dir: ".", Files: files, Lab: labNamed(t, "kvraft").Files(), Match: regexp.MustCompile("^rsm/basic$")},
+	checkFailsWith(t, setup{Dir: ".", Files: files, Lab: labNamed(t, "kvraft").Files(), Match: regexp.MustCompile("^rsm/basic$")},
 		"Submit returned a wrong count")
 }
 
 func TestSlowClerkIsNoLabError(t *testing.T) {
 	t.Parallel()
 	const head = "func MakeClerk(clnt *tester.Clnt, server string) kvtest.IKVClerk {"
-	after := func(wait string) setup {
+	withDelay := func(wait string) setup {
 		return setup{
 			Dir: ".", Files: withReplaced(t, correctLock(t), "kvsrv1/client.go", head, head+wait),
 			Lab: fstest.MapFS{
@@ -118,13 +118,13 @@ func TestSlowClerkIsNoLabError(t *testing.T) {
 			},
 		}
 	}
-	allPass(t, grade(t, after("time.Sleep(2 * time.Second)")))
-	failsWith(t, after("time.Sleep(time.Hour)"), "10s")
+	checkAllPass(t, grade(t, withDelay("time.Sleep(2 * time.Second)")))
+	checkFailsWith(t, withDelay("time.Sleep(time.Hour)"), "10s")
 }
 
 // docs/students/mit-labs.md lists this difference from the course's tests of 2020.
 func TestSavedAppliedIndexFails(t *testing.T) {
-	failsWith(t, setup{Dir: layCase(t, "saves-applied"), Match: regexp.MustCompile("^persistence/all_restart$")}, "right after index 0")
+	checkFailsWith(t, setup{Dir: writeCase(t, "saves-applied"), Match: regexp.MustCompile("^persistence/all_restart$")}, "right after index 0")
 }
 
 func TestSignatureErrorNamesTheRightFunction(t *testing.T) {
@@ -136,11 +136,11 @@ func TestSignatureErrorNamesTheRightFunction(t *testing.T) {
 		want, not string
 	}{
 		"two calls in a line": {
-			setup{Dir: layCase(t, "shards-one-more-parameter"), Lab: shards},
+			setup{Dir: writeCase(t, "shards-one-more-parameter"), Lab: shards},
 			"MakeShardCtrler has the wrong signature", "MakeClerk",
 		},
 		"one name in two packages": {
-			setup{Dir: ".", Lab: shards, Files: withReplaced(t, os.DirFS(layCase(t, "shards-on-kvraft")),
+			setup{Dir: ".", Lab: shards, Files: withReplaced(t, os.DirFS(writeCase(t, "shards-on-kvraft")),
 				"src/kvraft1/server.go", "func StartKVServer(", "func StartKVServer(extra bool, ")},
 			"kvraft1/server.go", "kvsrv1",
 		},

@@ -18,7 +18,7 @@ def boots(c):
     c.sleep(20 * ms)
 test(boots)`)},
 	}
-	p := setup{Dir: layCase(t, "collects-garbage-in-the-kit"), Lab: lab}.mustBuild(t)
+	p := setup{Dir: writeCase(t, "collects-garbage-in-the-kit"), Lab: lab}.mustBuild(t)
 	test := mustGrade(t, p, grader.Spec{Seeds: 100}).Parts[0].Tests[0]
 	for _, run := range test.Runs {
 		if run.Status == grader.Failed {

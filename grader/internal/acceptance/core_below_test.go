@@ -13,10 +13,10 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 )
 
-// without leaves out a folder of files.
-func without(t *testing.T, files fs.FS, dir string) fstest.MapFS {
+// withoutFolder leaves out a folder of files.
+func withoutFolder(t *testing.T, files fs.FS, dir string) fstest.MapFS {
 	t.Helper()
-	out := layers(t, files)
+	out := overlay(t, files)
 	maps.DeleteFunc(out, func(p string, _ *fstest.MapFile) bool { return strings.HasPrefix(p, dir+"/") })
 	return out
 }
@@ -24,13 +24,13 @@ func without(t *testing.T, files fs.FS, dir string) fstest.MapFS {
 // Services pass on the reference Raft, also in a folder that has no Raft.
 func TestCorrectServicePassesOnTheCore(t *testing.T) {
 	t.Parallel()
-	own := without(t, correctKV(t), "raft")
+	own := withoutFolder(t, correctKV(t), "raft")
 	for lab, files := range map[string]fs.FS{"kv": own, "lock": own, "kvraft": checkout("kvraft2025")(t)} {
 		r := grade(t, setup{
-			Dir: ".", Files: files, Lab: labNamed(t, lab).Files(), OnCore: true, Seeds: 1,
+			Dir: ".", Files: files, Lab: labNamed(t, lab).Files(), OnReference: true, Seeds: 1,
 			Match: regexp.MustCompile("^(snapshots/(restarts|install)|lock/many|rsm/basic)$"),
 		})
-		allPass(t, r)
+		checkAllPass(t, r)
 		if r.Raft != grader.ReferenceRaft || (lab != "kvraft" && len(r.SkippedFiles) > 0) {
 			t.Errorf("%s: the result says that the Raft is %q, and that %q was left out", lab, r.Raft, r.SkippedFiles)
 		}
@@ -42,12 +42,12 @@ func TestTheCoreReplacesTheFoldersRaft(t *testing.T) {
 	t.Parallel()
 	var was *grader.Result
 	raft := fstest.MapFS{"raft/raft.go": {Data: []byte("package raft // and nothing else\n"), Mode: 0o444}}
-	for i, files := range []fs.FS{without(t, correctKV(t), "raft"), correctKV(t), over(t, labNamed(t, "kv").Files(), without(t, correctKV(t), "raft"), raft)} {
+	for i, files := range []fs.FS{withoutFolder(t, correctKV(t), "raft"), correctKV(t), overlaySkeleton(t, labNamed(t, "kv").Files(), withoutFolder(t, correctKV(t), "raft"), raft)} {
 		r := grade(t, setup{
-			Dir: ".", Files: files, Lab: labNamed(t, "kv").Files(), OnCore: true, Match: regexp.MustCompile("^(service/basic|faults/half_done|snapshots/walk)$"),
+			Dir: ".", Files: files, Lab: labNamed(t, "kv").Files(), OnReference: true, Match: regexp.MustCompile("^(service/basic|faults/half_done|snapshots/walk)$"),
 			Seed: 7, Workers: 1 + i%2,
 		})
-		allPass(t, r)
+		checkAllPass(t, r)
 		if i == 0 {
 			was = r
 			continue
@@ -61,10 +61,10 @@ func TestTheCoreReplacesTheFoldersRaft(t *testing.T) {
 	}
 }
 
-// edited is the correct service, without a Raft, with a text of its server replaced.
-func edited(t *testing.T, old, new string) fs.FS {
+// editedService is the correct service, without a Raft, with a text of its server replaced.
+func editedService(t *testing.T, old, new string) fs.FS {
 	t.Helper()
-	files := without(t, correctKV(t), "raft")
+	files := withoutFolder(t, correctKV(t), "raft")
 	server := string(files["kv/server.go"].Data)
 	if strings.Count(server, old) != 1 {
 		t.Fatalf("expected once in the server, found %d times: %s", strings.Count(server, old), old)
@@ -86,7 +86,7 @@ func TestStacksOnTheCoreAreTheServicesOwn(t *testing.T) {
 		{"labgob.Register(Op{})", "_ = labgob.Register", check.Fault, []string{"kv.(*KVServer).Do(", "not registered"}},
 		{"kv.waiting[index] = w\n\tkv.mu.Unlock()\n", "kv.waiting[index] = w\n", check.Fault, []string{"Mutex held for", "kv.(*KVServer).Do("}},
 	} {
-		r := grade(t, setup{Dir: ".", Files: edited(t, x.old, x.new), Lab: labNamed(t, "kv").Files(), OnCore: true, Match: regexp.MustCompile("^service/basic$"), Seeds: 1})
+		r := grade(t, setup{Dir: ".", Files: editedService(t, x.old, x.new), Lab: labNamed(t, "kv").Files(), OnReference: true, Match: regexp.MustCompile("^service/basic$"), Seeds: 1})
 		f := firstFailure(r)
 		if f == nil || f.Kind != x.kind {
 			t.Errorf("%q: expected a %s, found %+v", x.new, x.kind, f)

@@ -46,7 +46,7 @@ func TestDescendantsOfMIT(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			r := grade(t, setup{Dir: ".", Files: c.files(t), Lab: labNamed(t, c.lab).Files(), Match: regexp.MustCompile(c.match), Seeds: 1})
-			allPass(t, r)
+			checkAllPass(t, r)
 			var absent []string
 			for _, p := range r.Parts {
 				if p.Status == grader.Absent {
@@ -103,7 +103,7 @@ func TestLayouts(t *testing.T) {
 }
 
 func TestSecondLockPackageIsIgnored(t *testing.T) {
-	files := layers(t, checkout("services2025")(t), fstest.MapFS{"src/shardkv1/kvsrv1/lock/lock.go": {Data: []byte("package lock")}})
+	files := overlay(t, checkout("services2025")(t), fstest.MapFS{"src/shardkv1/kvsrv1/lock/lock.go": {Data: []byte("package lock")}})
 	tree, err := submission.Prepare(submission.Source{Files: files, Lab: labNamed(t, "kvlock").Submission()})
 	if err != nil {
 		t.Fatal(err)
@@ -114,7 +114,7 @@ func TestSecondLockPackageIsIgnored(t *testing.T) {
 }
 
 func TestGivenFilesChangeTheLabHash(t *testing.T) {
-	changed := layers(t, otherCourse, fstest.MapFS{"given/rpc/more.go": {Data: []byte("package rpc")}})
+	changed := overlay(t, otherCourse, fstest.MapFS{"given/rpc/more.go": {Data: []byte("package rpc")}})
 	if (setup{Lab: changed}).lab(t).Hash == (setup{Lab: otherCourse}).lab(t).Hash {
 		t.Error("the hash is the same")
 	}

@@ -4,7 +4,7 @@ package acceptance
 
 import "time"
 
-var begun = time.Now()
+var processStart = time.Now()
 
 // cpuTime is the wall time where the CPU time is not known.
-func cpuTime() time.Duration { return time.Since(begun) }
+func cpuTime() time.Duration { return time.Since(processStart) }

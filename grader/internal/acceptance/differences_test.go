@@ -65,11 +65,11 @@ func (x example) check(t *testing.T, number, cell string) {
 	if number != strconv.Itoa(len(want)) {
 		t.Errorf("the guide counts %s tests, but the reference names %d", number, len(want))
 	}
-	x.failsOnly(t, want)
+	x.checkFailsOnly(t, want)
 }
 
-// failsOnly grades the example, which must fail exactly these tests.
-func (x example) failsOnly(t *testing.T, want []string) (*grader.Program, *grader.Result) {
+// checkFailsOnly grades the example, which must fail exactly these tests.
+func (x example) checkFailsOnly(t *testing.T, want []string) (*grader.Program, *grader.Result) {
 	if !strings.HasPrefix(runtime.Version(), tableGo) {
 		t.Skip("the rows are for the runs of " + tableGo + "x")
 	}
@@ -94,7 +94,7 @@ func (x example) failsOnly(t *testing.T, want []string) (*grader.Program, *grade
 
 func (x example) files(t *testing.T) fs.FS {
 	if !strings.HasPrefix(x.name, "bugs/") {
-		return os.DirFS(layCase(t, x.name))
+		return os.DirFS(writeCase(t, x.name))
 	}
 	for _, b := range bugsIn(t, "bugs") {
 		if "bugs/"+b.Name == x.name {

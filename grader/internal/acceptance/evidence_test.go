@@ -38,7 +38,7 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 	} {
 		t.Run(c.program, func(t *testing.T) {
 			t.Parallel()
-			p := setup{Dir: ".", Files: programNamed(t, c.program), Lab: labNamed(t, c.lab).Files(), OnCore: c.lab == "kvraft"}.mustBuild(t)
+			p := setup{Dir: ".", Files: programNamed(t, c.program), Lab: labNamed(t, c.lab).Files(), OnReference: c.lab == "kvraft"}.mustBuild(t)
 			res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile(c.tests), FailFast: true})
 			if err := explain.Failures(t.Context(), p, res, explain.Options{Causes: true, Variables: c.lab == "kvraft"}); err != nil {
 				t.Fatal(err)

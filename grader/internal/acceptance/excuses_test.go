@@ -22,7 +22,7 @@ func gradeTest(t *testing.T, files source, lab, test string) (*grader.Program, *
 
 // fromCase lays out a submission in testdata/cases.
 func fromCase(name string) source {
-	return func(t *testing.T) fs.FS { return os.DirFS(layCase(t, name)) }
+	return func(t *testing.T) fs.FS { return os.DirFS(writeCase(t, name)) }
 }
 
 func TestHoldsExcuseNoRealBug(t *testing.T) {

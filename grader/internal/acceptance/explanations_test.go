@@ -21,7 +21,7 @@ func TestExplanationsOfCases(t *testing.T) {
 		strict         bool // use strictLab
 		seed           uint64
 		message        string   // a part of it
-		so             string   // the conclusion, "" for none
+		conclusion     string   // the conclusion, "" for none
 		hint           string   // a part of the first hint, "" for no hint at all
 		evidence       string   // a part of some evidence, or ""
 		steps          []string // how the explanation ends
@@ -31,7 +31,7 @@ func TestExplanationsOfCases(t *testing.T) {
 		{
 			name: "small-letter-printed", run: "election/initial", seed: 1,
 			message: "no leader", hint: "lower-case letter", evidence: "lower-case field voteGranted of RequestVoteReply", prints: "votes for S",
-			so: "Server 0 encodes a RequestVoteReply without its field voteGranted, because that name begins with a lower-case letter.",
+			conclusion: "Server 0 encodes a RequestVoteReply without its field voteGranted, because that name begins with a lower-case letter.",
 		},
 		{
 			name: "kv-not-registered", lab: "kvraft", run: "service/basic", seed: 1,
@@ -40,17 +40,17 @@ func TestExplanationsOfCases(t *testing.T) {
 		{
 			name: "kv-waits-for-heartbeat", lab: "kvraft", run: "service/speed", seed: 1,
 			message: "time for 200 operations", hint: "only when a timer fires",
-			so: "So an operation took 100 ms on average. For 98 ms of that, server 0 had the operation but sent nothing to the other servers until a timer fired.",
+			conclusion: "So an operation took 100 ms on average. For 98 ms of that, server 0 had the operation but sent nothing to the other servers until a timer fired.",
 		},
 		{
 			name: "kv-wrong-until-told", lab: "kvraft", run: "service/answers", seed: 1,
 			message: `client 0's Get("a") has not returned`, hint: "The leader replies", evidence: "non-default variable/field WrongLeader",
-			so: `So server 1, the leader, replied 364 times to client 0's KVServer.Do (WrongLeader:false Err:"ErrNoKey" Value:""), but Get("a") did not return.`,
+			conclusion: `So server 1, the leader, replied 364 times to client 0's KVServer.Do (WrongLeader:false Err:"ErrNoKey" Value:""), but Get("a") did not return.`,
 		},
 		{
 			name: "loop-variable", run: "election/reelection", seed: 1,
 			message: "no leader", hint: "Every peer must get its own call",
-			so: "So server 0 sent all its 30 calls of Raft.RequestVote to server 2, and none to the others.",
+			conclusion: "So server 0 sent all its 30 calls of Raft.RequestVote to server 2, and none to the others.",
 		},
 		{
 			name: "apply-without-order", run: "persistence/churn", seed: 2,
@@ -66,7 +66,7 @@ func TestExplanationsOfCases(t *testing.T) {
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			o := setup{Dir: layCase(t, c.name), Match: regexp.MustCompile("^" + c.run + "$"), Seed: c.seed, Seeds: 1}
+			o := setup{Dir: writeCase(t, c.name), Match: regexp.MustCompile("^" + c.run + "$"), Seed: c.seed, Seeds: 1}
 			if c.lab != "" {
 				o.Lab, _ = labs.Named(c.lab)
 			} else if c.strict {
@@ -79,8 +79,8 @@ func TestExplanationsOfCases(t *testing.T) {
 			if !strings.Contains(f.Message.En, c.message) {
 				t.Errorf("message %q, want one with %q", f.Message, c.message)
 			}
-			if f.Conclusion.En != c.so {
-				t.Errorf("conclusion %q, want %q", f.Conclusion, c.so)
+			if f.Conclusion.En != c.conclusion {
+				t.Errorf("conclusion %q, want %q", f.Conclusion, c.conclusion)
 			}
 			if (c.hint == "" && len(f.Hints) > 0) || (c.hint != "" && (len(f.Hints) == 0 || !strings.Contains(f.Hints[0].En, c.hint))) {
 				t.Errorf("hints %v, want the first with %q", f.Hints, c.hint)
@@ -91,14 +91,14 @@ func TestExplanationsOfCases(t *testing.T) {
 			if !slices.ContainsFunc(f.Prints, func(p grader.Print) bool { return strings.Contains(p.Text, c.prints) }) && c.prints != "" {
 				t.Errorf("prints %+v, want one with %q", f.Prints, c.prints)
 			}
-			endsWith(t, "steps", f.Steps, c.steps)
-			endsWith(t, "event log", slices.DeleteFunc(slices.Clone(f.Events), func(e grader.TimelineEvent) bool { return e.Server != f.Server }), c.log)
+			checkLastEvents(t, "steps", f.Steps, c.steps)
+			checkLastEvents(t, "event log", slices.DeleteFunc(slices.Clone(f.Events), func(e grader.TimelineEvent) bool { return e.Server != f.Server }), c.log)
 		})
 	}
 }
 
-// endsWith compares the beginnings of the last events.
-func endsWith(t *testing.T, name string, events []grader.TimelineEvent, want []string) {
+// requireLastEntry compares the beginnings of the last events.
+func checkLastEvents(t *testing.T, name string, events []grader.TimelineEvent, want []string) {
 	t.Helper()
 	if len(events) < len(want) {
 		t.Fatalf("%s: found %+v, want it to end with %q", name, events, want)
@@ -122,7 +122,7 @@ func failureOf(t *testing.T, o setup) *grader.Failure {
 
 func TestPointOfNoReturn(t *testing.T) {
 	t.Parallel()
-	o := setup{Dir: layCase(t, "leader-id-zero"), Match: regexp.MustCompile("^election/reelection$"), Seed: 1, Seeds: 1}
+	o := setup{Dir: writeCase(t, "leader-id-zero"), Match: regexp.MustCompile("^election/reelection$"), Seed: 1, Seeds: 1}
 	program := o.mustBuild(t)
 	res, err := grader.Grade(t.Context(), program, o.spec(), grader.Options{})
 	if err != nil {

@@ -49,8 +49,8 @@ func soakOnly(t *testing.T) {
 	}
 }
 
-// selected returns what -bugs names, or else all. -share takes every n-th of them, so that shares cost about the same.
-func selected[T any](t *testing.T, all []T, name func(T) string) (list []T) {
+// selectByFlags returns what -bugs names, or else all. -share takes every n-th of them, so that shares cost about the same.
+func selectByFlags[T any](t *testing.T, all []T, name func(T) string) (list []T) {
 	t.Helper()
 	if *bugsFlag != "" {
 		words := strings.Split(*bugsFlag, ",")
@@ -73,5 +73,5 @@ func selected[T any](t *testing.T, all []T, name func(T) string) (list []T) {
 
 func selectBugs(t *testing.T, bugs []corpus.Bug) []corpus.Bug {
 	t.Helper()
-	return selected(t, bugs, func(b corpus.Bug) string { return b.Name })
+	return selectByFlags(t, bugs, func(b corpus.Bug) string { return b.Name })
 }

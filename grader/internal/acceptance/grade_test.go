@@ -21,8 +21,8 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// allPass reports every failure, and whether there was none.
-func allPass(t *testing.T, r *grader.Result) {
+// checkAllPass reports every failure, and whether there was none.
+func checkAllPass(t *testing.T, r *grader.Result) {
 	t.Helper()
 	for _, p := range r.Parts {
 		for _, x := range p.Tests {
@@ -45,7 +45,7 @@ func TestCorePassesEveryTest(t *testing.T) {
 	t.Parallel()
 	first, seeds := seedsOf(0)
 	r := grade(t, setup{Seed: first, Seeds: seeds})
-	allPass(t, r)
+	checkAllPass(t, r)
 	if r.Max != 100 {
 		t.Errorf("the lab has %g points, expected 100", r.Max)
 	}
@@ -70,7 +70,7 @@ func TestEveryClockElects(t *testing.T) {
 	}
 }
 
-const sliceOfTests = "election/(restarts|bad_network)|persistence/crash_points|compaction/late_snapshots"
+const hashedTests = "election/(restarts|bad_network)|persistence/crash_points|compaction/late_snapshots"
 
 // hashedServers are the folders of the servers whose hashes are compared; "" is the reference.
 var hashedServers = map[string]string{"core": "", "module": "testdata/correct"}
@@ -82,12 +82,12 @@ var hashFlag = flag.String("hash", "", "print the hash of a run of `core|module`
 func TestSameHashAnywhere(t *testing.T) {
 	t.Parallel()
 	if mode := *hashFlag; mode != "" {
-		fmt.Println("hash:", grade(t, setup{Dir: hashedServers[mode], Match: regexp.MustCompile(sliceOfTests), Seeds: 1, Workers: 1}).Hash)
+		fmt.Println("hash:", grade(t, setup{Dir: hashedServers[mode], Match: regexp.MustCompile(hashedTests), Seeds: 1, Workers: 1}).Hash)
 		return
 	}
 	for _, mode := range []string{"core", "module"} {
 		var want string
-		o := setup{Dir: hashedServers[mode], Match: regexp.MustCompile(sliceOfTests), Seeds: 1}
+		o := setup{Dir: hashedServers[mode], Match: regexp.MustCompile(hashedTests), Seeds: 1}
 		for _, workers := range []int{1, 2, 7} {
 			o.Workers = workers
 			stop := make(chan struct{})

@@ -25,8 +25,8 @@ import (
 
 // A limit is a row of a handout's table.
 type limit struct {
-	what   i18n.Text
-	most   float64
+	name   i18n.Text
+	value  float64
 	unit   i18n.Text
 	advice bool
 	tests  []string // nil: all other tests
@@ -97,24 +97,24 @@ func limitsOf(t *testing.T, p *grader.Program) []limit {
 			t.Fatalf("%v: %+v, %v", run, out, err)
 		}
 		for what, d := range out.Deadlines {
-			times = addLimit(times, limit{what: what, most: float64(d) / float64(sim.Second), unit: seconds}, run)
+			times = addLimit(times, limit{name: what, value: float64(d) / float64(sim.Second), unit: seconds}, run)
 		}
 		for _, m := range out.Run.Budgets {
 			what := i18n.Text{En: oneServer.ReplaceAllString(m.Name.En, "a server"), Zh: oneServer.ReplaceAllString(m.Name.Zh, "服务器")}
-			budgets = addLimit(budgets, limit{what: what, most: m.Limit, unit: m.Unit, advice: m.Advice != ""}, run)
+			budgets = addLimit(budgets, limit{name: what, value: m.Limit, unit: m.Unit, advice: m.Advice != ""}, run)
 		}
 	}
-	return slices.Concat(usualAndShorter(times), budgets, []limit{
-		{what: i18n.New("RPCs of a server in any second", "一台服务器任意一秒内的 RPC 数"), most: limits.CallsPerSecond},
-		{what: i18n.New("wake-ups of a server per second", "一台服务器每秒醒来的次数"), most: limits.TicksPerSecond, advice: true},
-		{what: i18n.New("memory of a server", "一台服务器的内存"), most: limits.Memory >> 20, unit: i18n.Verbatim("MiB")},
-		{what: i18n.New("loop iterations of a server without waiting", "一台服务器不等待而连续循环的次数"), most: instrument.StartFuel},
-		{what: i18n.New("loop iterations of a Raft group in one run", "一个 Raft 集群在一次运行中的循环次数"), most: host.RunFuel},
+	return slices.Concat(keepUsualAndShorter(times), budgets, []limit{
+		{name: i18n.New("RPCs of a server in any second", "一台服务器任意一秒内的 RPC 数"), value: limits.CallsPerSecond},
+		{name: i18n.New("wake-ups of a server per second", "一台服务器每秒醒来的次数"), value: limits.TicksPerSecond, advice: true},
+		{name: i18n.New("memory of a server", "一台服务器的内存"), value: limits.Memory >> 20, unit: i18n.Verbatim("MiB")},
+		{name: i18n.New("loop iterations of a server without waiting", "一台服务器不等待而连续循环的次数"), value: instrument.StartFuel},
+		{name: i18n.New("loop iterations of a Raft group in one run", "一个 Raft 集群在一次运行中的循环次数"), value: host.RunFuel},
 	})
 }
 
 func addLimit(list []limit, l limit, run grader.Run) []limit {
-	i := slices.IndexFunc(list, func(o limit) bool { return o.what == l.what && o.most == l.most && o.advice == l.advice })
+	i := slices.IndexFunc(list, func(o limit) bool { return o.name == l.name && o.value == l.value && o.advice == l.advice })
 	if i < 0 {
 		i = len(list)
 		list = append(list, l)
@@ -123,20 +123,20 @@ func addLimit(list []limit, l limit, run grader.Run) []limit {
 	return list
 }
 
-// usualAndShorter keeps the time limit that most tests have for something, and the shorter ones.
-func usualAndShorter(times []limit) (list []limit) {
+// keepUsualAndShorter keeps the time limit that most tests have for something, and the shorter ones.
+func keepUsualAndShorter(times []limit) (list []limit) {
 	slices.SortFunc(times, func(a, b limit) int {
-		return cmp.Or(cmp.Compare(a.what.En, b.what.En), len(b.tests)-len(a.tests), cmp.Compare(a.most, b.most))
+		return cmp.Or(cmp.Compare(a.name.En, b.name.En), len(b.tests)-len(a.tests), cmp.Compare(a.value, b.value))
 	})
 	var usual limit
 	for _, l := range times {
-		if l.what != usual.what {
+		if l.name != usual.name {
 			usual = l
 			if len(l.tests) > 1 {
 				l.tests = nil
 			}
 		}
-		if l.most <= usual.most {
+		if l.value <= usual.value {
 			list = append(list, l)
 		}
 	}
@@ -154,9 +154,9 @@ func formatLimits(list []limit, lang string) string {
 		rows := ""
 		for _, l := range list {
 			if l.advice == advice {
-				most := strings.TrimSpace(message.NewPrinter(language.English).Sprint(number.Decimal(l.most)) + " " + l.unit.In(lang))
+				most := strings.TrimSpace(message.NewPrinter(language.English).Sprint(number.Decimal(l.value)) + " " + l.unit.In(lang))
 				tests := cmp.Or(report.TestNames(l.tests, lang), i18n.New("any", "不限").In(lang))
-				rows += fmt.Sprintf("| %s | %s | %s |\n", l.what.In(lang), most, tests)
+				rows += fmt.Sprintf("| %s | %s | %s |\n", l.name.In(lang), most, tests)
 			}
 		}
 		if rows != "" {

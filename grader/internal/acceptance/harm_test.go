@@ -55,7 +55,7 @@ func TestPointsGoOnlyForHarm(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			p, res := example{c.name, c.lab}.failsOnly(t, slices.Sorted(strings.FieldsSeq(c.fails)))
+			p, res := example{c.name, c.lab}.checkFailsOnly(t, slices.Sorted(strings.FieldsSeq(c.fails)))
 			if c.advice == "" {
 				return
 			}
@@ -110,7 +110,7 @@ func labThatFails(name string) fs.FS {
 // A lab without only_harm, such as one that an earlier release has stored, still fails a broken rule.
 func TestOtherLabsFailWithoutHarm(t *testing.T) {
 	t.Parallel()
-	o := setup{Dir: layCase(t, "term-saved-later"), Lab: strictLab, Match: regexp.MustCompile("learned_term")}
+	o := setup{Dir: writeCase(t, "term-saved-later"), Lab: strictLab, Match: regexp.MustCompile("learned_term")}
 	if f := grade(t, o).Parts[0].Tests[0].Failure; f == nil || f.Property != string(check.DurableTerm) {
 		t.Errorf("expected Durable Term, found %+v", f)
 	}
@@ -127,7 +127,7 @@ func TestOtherLabsDoNotSlowPolling(t *testing.T) {
 
 func TestSubmitMustReturnAfterKill(t *testing.T) {
 	t.Parallel()
-	o := setup{Dir: layCase(t, "rsm-waits-after-kill"), Lab: labNamed(t, "kvraft").Files(), Match: regexp.MustCompile("rsm/crash")}
+	o := setup{Dir: writeCase(t, "rsm-waits-after-kill"), Lab: labNamed(t, "kvraft").Files(), Match: regexp.MustCompile("rsm/crash")}
 	if f := grade(t, o).Parts[0].Tests[0].Failure; f == nil || f.Property != string(check.KillStops) {
 		t.Errorf("expected Kill Stops, found %+v", f)
 	}
@@ -135,7 +135,7 @@ func TestSubmitMustReturnAfterKill(t *testing.T) {
 
 func TestAWatchdogThatNoticesAHoldCostsNoPoints(t *testing.T) {
 	t.Parallel()
-	p := setup{Dir: layCase(t, "lock-with-watchdog")}.mustBuild(t)
+	p := setup{Dir: writeCase(t, "lock-with-watchdog")}.mustBuild(t)
 	test := &mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^agreement/held$")}).Parts[0].Tests[0]
 	if advice := p.Lab().EnforceAdvice(test).Failure; test.Failure != nil || advice == nil || advice.Property != string(check.NoPanic) {
 		t.Errorf("want only advice about the panic, got %+v and the advice %+v", test.Failure, advice)

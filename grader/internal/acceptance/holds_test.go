@@ -14,7 +14,7 @@ func TestReportNamesTheHeldLine(t *testing.T) {
 	bugs := plantedBugs(t)
 	bug := bugs[slices.IndexFunc(bugs, func(f fixture) bool { return f.name == "bugs-in/plain/signal-between-rounds" })]
 	p := setup{Dir: ".", Files: bug.files(t)}.mustBuild(t)
-	failed, _ := findings(t, p, grader.Spec{Match: regexp.MustCompile("^agreement/held$"), Seeds: 20, FailFast: true})
+	failed, _ := findFailureAndAdvice(t, p, grader.Spec{Match: regexp.MustCompile("^agreement/held$"), Seeds: 20, FailFast: true})
 	if failed == nil {
 		t.Fatal("the test passes")
 	}
@@ -34,7 +34,7 @@ func TestNewClerksCanCountTheirIDs(t *testing.T) {
 	counting := checkout("kvraft2024").with(
 		`(return &Clerk\{servers: servers, me: )(.*)\}\n\}`, "clerks++\n\t${1}clerks + 0*${2}}\n}\n\nvar clerks int64")
 	p := setup{Dir: ".", Files: counting(t), Lab: labNamed(t, "kvraft").Files()}.mustBuild(t)
-	if failed, _ := findings(t, p, grader.Spec{Match: regexp.MustCompile("^snapshots/walk$"), Seeds: 1}); failed != nil {
+	if failed, _ := findFailureAndAdvice(t, p, grader.Spec{Match: regexp.MustCompile("^snapshots/walk$"), Seeds: 1}); failed != nil {
 		t.Error(failed.Failure.Message)
 	}
 }

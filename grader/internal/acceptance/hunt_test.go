@@ -22,12 +22,12 @@ const (
 	// huntCPU is what a hunt may take to find a bug: a minute of one core. It is
 	// counted in CPU time, so that the machine's other work has no influence.
 	huntCPU = time.Minute
-	// huntWorlds is more than one core runs in a minute.
-	huntWorlds = 1500
+	// huntScenarios is more than one core runs in a minute.
+	huntScenarios = 1500
 )
 
-// huntSlice are bugs that depend on who wins which election.
-var huntSlice = strings.Fields("old-append-reply-counted old-votes-counted timer-reset-by-any-candidate")
+// defaultHuntBugs are bugs that depend on who wins which election.
+var defaultHuntBugs = strings.Fields("old-append-reply-counted old-votes-counted timer-reset-by-any-candidate")
 
 // TestHuntFinds plants bugs that a hunt must find, by their names, within a minute of
 // one core's time.
@@ -35,7 +35,7 @@ func TestHuntFinds(t *testing.T) {
 	soakOnly(t)
 	bugs := bugsIn(t, "bugs")
 	if *bugsFlag == "" {
-		bugs = slices.DeleteFunc(bugs, func(b corpus.Bug) bool { return !slices.Contains(huntSlice, b.Name) })
+		bugs = slices.DeleteFunc(bugs, func(b corpus.Bug) bool { return !slices.Contains(defaultHuntBugs, b.Name) })
 	}
 	bugs = selectBugs(t, bugs)
 	huntBugs(t, bugs, os.DirFS("testdata/correct"), len(bugs))
@@ -53,7 +53,7 @@ func TestHuntFindsInServices(t *testing.T) {
 
 // huntBugs plants bugs into a correct solution, and fails those that a hunt finds
 // under another name, or late, and finding fewer than enough.
-func huntBugs(t *testing.T, bugs []corpus.Bug, correct fs.FS, enough int) {
+func huntBugs(t *testing.T, bugs []corpus.Bug, correct fs.FS, minFound int) {
 	found, short := 0, 0
 	for _, b := range bugs {
 		files, err := b.Apply(correct)
@@ -67,10 +67,10 @@ func huntBugs(t *testing.T, bugs []corpus.Bug, correct fs.FS, enough int) {
 			continue
 		}
 		begin := cpuTime()
-		var at time.Duration
-		r, err := grader.Hunt(t.Context(), p, grader.HuntSpec{Scenarios: huntWorlds}, grader.Options{Progress: func(p grader.Progress) {
-			if p.Stage == grader.StageShrink && at == 0 {
-				at = cpuTime() - begin
+		var cpuToFind time.Duration
+		r, err := grader.Hunt(t.Context(), p, grader.HuntSpec{Scenarios: huntScenarios}, grader.Options{Progress: func(p grader.Progress) {
+			if p.Stage == grader.StageShrink && cpuToFind == 0 {
+				cpuToFind = cpuTime() - begin
 			}
 		}})
 		cpu := cpuTime() - begin
@@ -82,13 +82,13 @@ func huntBugs(t *testing.T, bugs []corpus.Bug, correct fs.FS, enough int) {
 			t.Logf("MISSED   %-32s %d worlds, %.0f s virtual, %.1f CPU s", b.Name, r.Scenarios, float64(r.Virtual)/1e9, cpu.Seconds())
 		default:
 			f := r.Found.Test.Failure
-			line := fmt.Sprintf("%-32s world %4d, %5.1f CPU s; %2d actions of %3d, %3d runs, %5.1f CPU s; %s: %s", b.Name, r.Found.Scenario, at.Seconds(),
-				r.Found.Actions, r.Found.ActionsBefore, r.Found.ScenariosTried, (cpu - at).Seconds(), f.Property, f.Message)
+			line := fmt.Sprintf("%-32s world %4d, %5.1f CPU s; %2d actions of %3d, %3d runs, %5.1f CPU s; %s: %s", b.Name, r.Found.Scenario, cpuToFind.Seconds(),
+				r.Found.Actions, r.Found.ActionsBefore, r.Found.ScenariosTried, (cpu - cpuToFind).Seconds(), f.Property, f.Message)
 			if !slices.Contains(b.Properties, check.Property(f.Property)) {
 				t.Errorf("MISNAMED %s\n    accepted: %v", line, b.Properties)
 				break
 			}
-			if at > huntCPU {
+			if cpuToFind > huntCPU {
 				t.Logf("SLOW     %s", line) // not found, as one that is missed
 				break
 			}
@@ -102,8 +102,8 @@ func huntBugs(t *testing.T, bugs []corpus.Bug, correct fs.FS, enough int) {
 			}
 		}
 	}
-	if found < enough {
-		t.Errorf("%d of %d found, expected %d", found, len(bugs), enough)
+	if found < minFound {
+		t.Errorf("%d of %d found, expected %d", found, len(bugs), minFound)
 	}
 	t.Logf("%d of %d found, %d of these with at most %d actions", found, len(bugs), short, hunt.ShortScenario)
 	if 10*short < 9*found {
@@ -137,22 +137,22 @@ var scenariosFlag = flag.Int("scenarios", 20, "try `N` random scenarios on each 
 func TestHuntIsSilent(t *testing.T) {
 	t.Parallel()
 	type server struct {
-		what   string
-		dir    string
-		files  fs.FS
-		lab    fs.FS
-		onCore bool
+		what        string
+		dir         string
+		files       fs.FS
+		lab         fs.FS
+		onReference bool
 	}
 	scenarios := *scenariosFlag
 	servers := []server{
 		{what: "the core"}, {what: "a Raft", dir: "testdata/correct"}, {what: "an actor", dir: "testdata/variants/actor"},
-		{what: "a service", dir: ".", files: correctKV(t), lab: labNamed(t, "kv").Files()}, {what: "a service on the core", dir: ".", files: correctKV(t), lab: labNamed(t, "kv").Files(), onCore: true},
+		{what: "a service", dir: ".", files: correctKV(t), lab: labNamed(t, "kv").Files()}, {what: "a service on the core", dir: ".", files: correctKV(t), lab: labNamed(t, "kv").Files(), onReference: true},
 		{what: "a lock", dir: ".", files: correctKV(t), lab: labNamed(t, "lock").Files()},
-		{what: "the course's, 2024", dir: kvraftYear(t, "2024").lay(t), lab: labNamed(t, "kvraft").Files()},
-		{what: "the course's, 2025", dir: kvraftYear(t, "2025").lay(t), lab: labNamed(t, "kvraft").Files()},
+		{what: "the course's, 2024", dir: kvraftYear(t, "2024").writeSolution(t), lab: labNamed(t, "kvraft").Files()},
+		{what: "the course's, 2025", dir: kvraftYear(t, "2025").writeSolution(t), lab: labNamed(t, "kvraft").Files()},
 	}
 	for _, x := range servers {
-		p := setup{Dir: x.dir, Files: x.files, Lab: x.lab, OnCore: x.onCore}.mustBuild(t)
+		p := setup{Dir: x.dir, Files: x.files, Lab: x.lab, OnReference: x.onReference}.mustBuild(t)
 		r, err := grader.Hunt(t.Context(), p, grader.HuntSpec{Scenarios: scenarios}, grader.Options{})
 		switch {
 		case err != nil:

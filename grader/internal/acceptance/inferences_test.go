@@ -20,7 +20,7 @@ import (
 // In these runs, GetState reports a term after the requests of the next term have gone out.
 func TestLateGetStateIsNoFalseAlarm(t *testing.T) {
 	t.Parallel()
-	p := setup{Dir: ".", Files: os.DirFS(layCase(t, "sleeps-with-lock"))}.mustBuild(t)
+	p := setup{Dir: ".", Files: os.DirFS(writeCase(t, "sleeps-with-lock"))}.mustBuild(t)
 	for _, s := range []grader.Spec{
 		{Match: regexp.MustCompile("^persistence/figure8$")},
 		{Match: regexp.MustCompile("^persistence/copies$"), Seed: 32, Seeds: 1},
@@ -75,9 +75,9 @@ scenario(run, seed = 1, servers = 3, preempt = 0)
 	}
 }
 
-// slow lets a design hold its lock nearly all the time. With late, Start and GetState also return long after
+// slowDesign lets a design hold its lock nearly all the time. With late, Start and GetState also return long after
 // they have released it.
-func slow(name string, late bool) source {
+func slowDesign(name string, late bool) source {
 	s := design(name).with(
 		`(?m)^const nobody .*$`, "$0\nfunc nap(ms int) { time.Sleep(time.Duration(1+rand.Intn(ms)) * time.Millisecond) }",
 		`(?m)^\tgo rf\.applier\(\)$`, "$0\ngo func() { for { rf.mu.Lock(); nap(20); rf.mu.Unlock() } }()")
@@ -104,7 +104,7 @@ def run(c):
 
 scenario(run, seed = %d, servers = 5, preempt = 0)
 `
-	p := setup{Dir: ".", Files: slow("noop", false)(t)}.mustBuild(t)
+	p := setup{Dir: ".", Files: slowDesign("noop", false)(t)}.mustBuild(t)
 	for _, seed := range []int{1, 10, 12, 32} {
 		if e := runScenario(t, p, fmt.Sprintf(scenario, seed)); e != nil {
 			t.Errorf("seed %d: %v", seed, e.Message)
@@ -131,8 +131,8 @@ func withEqualCommands(seed uint64) string {
 func TestSlowServersAreSafeInRandomScenarios(t *testing.T) {
 	t.Parallel()
 	for name, files := range map[string]source{
-		"plain, late": slow("plain", true), "noop": slow("noop", false), "noop, late": slow("noop", true),
-		"early-commit": slow("early-commit", false), "early-commit, late": slow("early-commit", true),
+		"plain, late": slowDesign("plain", true), "noop": slowDesign("noop", false), "noop, late": slowDesign("noop", true),
+		"early-commit": slowDesign("early-commit", false), "early-commit, late": slowDesign("early-commit", true),
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

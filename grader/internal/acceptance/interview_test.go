@@ -16,7 +16,7 @@ func TestInterview(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: "testdata/correct"}.mustBuild(t)
 	run := grader.Run{Part: "persistence", Test: "acknowledged", Seed: 1}
-	all := interview(t, p, run)
+	all := checkInterview(t, p, run)
 	first := grader.ChooseQuestions(all, 1)
 	other := grader.ChooseQuestions(all, 2)
 	if len(first) != grader.Questions || slices.EqualFunc(first, other, func(a, b grader.Question) bool { return a.Record == b.Record }) {
@@ -47,13 +47,13 @@ func TestInterviewsOfWrongServers(t *testing.T) {
 				t.Fatal(err)
 			}
 			p := setup{Dir: ".", Files: files}.mustBuild(t)
-			interview(t, p, grader.Run{Part: "persistence", Test: "acknowledged", Seed: 1})
+			checkInterview(t, p, grader.Run{Part: "persistence", Test: "acknowledged", Seed: 1})
 		})
 	}
 }
 
-// interview checks that each question is about a moment in the trace, in both languages.
-func interview(t *testing.T, p *grader.Program, run grader.Run) []grader.Question {
+// checkInterview checks that each question is about a moment in the trace, in both languages.
+func checkInterview(t *testing.T, p *grader.Program, run grader.Run) []grader.Question {
 	t.Helper()
 	rec, questions, err := p.Interview(t.Context(), run)
 	if err != nil {

@@ -16,18 +16,18 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// over lays folders over the skeleton of a lab.
-func over(t *testing.T, lab fs.FS, folders ...fs.FS) fs.FS {
+// overlaySkeleton lays folders over the skeleton of a lab.
+func overlaySkeleton(t *testing.T, lab fs.FS, folders ...fs.FS) fs.FS {
 	t.Helper()
 	skeleton, err := labs.Skeleton(lab)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return layers(t, append([]fs.FS{skeleton}, folders...)...)
+	return overlay(t, append([]fs.FS{skeleton}, folders...)...)
 }
 
-// layers lays folders over each other.
-func layers(t *testing.T, folders ...fs.FS) fstest.MapFS {
+// overlay lays folders over each other.
+func overlay(t *testing.T, folders ...fs.FS) fstest.MapFS {
 	t.Helper()
 	out := fstest.MapFS{}
 	for _, files := range folders {
@@ -59,13 +59,13 @@ func TestSkeletonsOfServices(t *testing.T) {
 		}
 		kv[name] = &fstest.MapFile{Data: data, Mode: 0o444}
 	}
-	course := inOwnLayout(t, "kvsrv/2025", "kvsrv/lock", "kvraft/2025", "shardkv/2025")
+	course := inSkeletonLayout(t, "kvsrv/2025", "kvsrv/lock", "kvraft/2025", "shardkv/2025")
 	const controller = "shardctrler/shardctrler.go"
-	skeleton, err := fs.ReadFile(over(t, labNamed(t, "shardkv").Files()), controller)
+	skeleton, err := fs.ReadFile(overlaySkeleton(t, labNamed(t, "shardkv").Files()), controller)
 	if err != nil {
 		t.Fatal(err)
 	}
-	first := fstest.MapFS{controller: {Mode: 0o444, Data: []byte(strings.NewReplacer(
+	basicController := fstest.MapFS{controller: {Mode: 0o444, Data: []byte(strings.NewReplacer(
 		"\t// TODO part 1: Choose a key, and put cfg.String() there.\n", "\tsck.Put(\"config\", cfg.String(), 0)\n",
 		"\treturn nil\n", "\ttext, _, _ := sck.Get(\"config\")\n\treturn shardcfg.FromString(text)\n",
 	).Replace(string(skeleton)))}}
@@ -86,13 +86,13 @@ func TestSkeletonsOfServices(t *testing.T) {
 		{"lock without a server", "kvlock", nil, "Mutual Exclusion", "the client has not asked the key/value server for anything"},
 		{"lock on a server", "kvlock", []fs.FS{course("kvsrv")}, "Mutual Exclusion", "the client has not asked the key/value server for anything"},
 		{"shards alone", "shardkv", nil, "Shard Assignment", "Query returned nil"},
-		{"shards without groups", "shardkv", []fs.FS{course("kvsrv"), first}, "Linearizability", `Put("k0", "<1.0>", 0) returned the error ""`},
-		{"shards that don't move", "shardkv", []fs.FS{raft, course("kvsrv", "rsm", "shardgrp", "shardkv"), first}, "Shard Assignment", "Query doesn't return the configuration"},
+		{"shards without groups", "shardkv", []fs.FS{course("kvsrv"), basicController}, "Linearizability", `Put("k0", "<1.0>", 0) returned the error ""`},
+		{"shards that don't move", "shardkv", []fs.FS{raft, course("kvsrv", "rsm", "shardgrp", "shardkv"), basicController}, "Shard Assignment", "Query doesn't return the configuration"},
 		{"lock on a service", "lock", []fs.FS{raft, kv}, "Fencing Token", `got the lock "l" with token 0, but token 0 had already been issued`},
 	} {
 		t.Run(x.name, func(t *testing.T) {
 			lab, _ := labs.Named(x.lab)
-			r, err := tryGrade(t, setup{Dir: ".", Files: over(t, lab, x.done...), Lab: lab, Seeds: 1})
+			r, err := tryGrade(t, setup{Dir: ".", Files: overlaySkeleton(t, lab, x.done...), Lab: lab, Seeds: 1})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -128,7 +128,7 @@ func TestSkeletonTellsItsLabs(t *testing.T) {
 		"raft": "raft", "kv": "raft kv", "lock": "raft kv lock", "kvlock": "raft kvlock", "shardkv": "raft kvlock shardkv",
 	} {
 		dir := t.TempDir()
-		if err := os.CopyFS(dir, over(t, labNamed(t, lab).Files())); err != nil {
+		if err := os.CopyFS(dir, overlaySkeleton(t, labNamed(t, lab).Files())); err != nil {
 			t.Fatal(err)
 		}
 		var begun []string
@@ -143,9 +143,9 @@ func TestSkeletonTellsItsLabs(t *testing.T) {
 	}
 }
 
-// inOwnLayout returns a function that selects folders and files of correct servers for the MIT course, in
+// inSkeletonLayout returns a function that selects folders and files of correct servers for the MIT course, in
 // the layout of the skeletons.
-func inOwnLayout(t *testing.T, archives ...string) func(names ...string) fs.FS {
+func inSkeletonLayout(t *testing.T, archives ...string) func(names ...string) fs.FS {
 	t.Helper()
 	folders := strings.NewReplacer("src/", "", "kvraft1/rsm", "rsm", "kvsrv1/rpc", "rpc", "kvsrv1/lock", "lock", "kvsrv1/", "kvsrv/",
 		"shardkv1/shard", "shard", "shardkv1/", "shardkv/")
@@ -177,7 +177,7 @@ func inOwnLayout(t *testing.T, archives ...string) func(names ...string) fs.FS {
 // What has been written in the layout of the skeletons passes.
 func TestLabsOfCourseInOwnLayout(t *testing.T) {
 	t.Parallel()
-	course := inOwnLayout(t, "kvsrv/2025", "kvsrv/lock", "kvraft/2025", "shardkv/2025")
+	course := inSkeletonLayout(t, "kvsrv/2025", "kvsrv/lock", "kvraft/2025", "shardkv/2025")
 	for _, x := range []struct {
 		lab, match string
 		files      []fs.FS
@@ -186,11 +186,11 @@ func TestLabsOfCourseInOwnLayout(t *testing.T) {
 		{"shardkv", "^(shards/join_leave|recovery/unfinished)$", []fs.FS{os.DirFS("testdata/correct"), course("kvsrv", "rsm", "shardctrler", "shardgrp", "shardkv")}},
 	} {
 		t.Run(x.lab, func(t *testing.T) {
-			o := setup{Dir: ".", Files: over(t, labNamed(t, x.lab).Files(), x.files...), Lab: labNamed(t, x.lab).Files(), Seeds: 1}
+			o := setup{Dir: ".", Files: overlaySkeleton(t, labNamed(t, x.lab).Files(), x.files...), Lab: labNamed(t, x.lab).Files(), Seeds: 1}
 			if x.match != "" {
 				o.Match = regexp.MustCompile(x.match)
 			}
-			allPass(t, grade(t, o))
+			checkAllPass(t, grade(t, o))
 		})
 	}
 }

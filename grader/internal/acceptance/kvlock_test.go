@@ -43,7 +43,7 @@ func TestLabWithoutRaftIgnoresRaftAPI(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	files := layers(t, correctLock(t), fstest.MapFS{
+	files := overlay(t, correctLock(t), fstest.MapFS{
 		"raftapi/raftapi.go": {Data: append(src, "\n// Extra is the student's.\ntype Extra int\n"...), Mode: 0o444},
 	})
 	setup{Dir: ".", Files: files, Lab: labNamed(t, "kvlock").Files()}.mustBuild(t)

@@ -20,7 +20,7 @@ import (
 func withService(t *testing.T, name, service string) *year {
 	t.Helper()
 	y := readYear(t, name)
-	y.grade = "."
+	y.gradedDir = "."
 	archive, err := txtar.ParseFile("testdata/kvraft/" + service + ".txtar")
 	if err != nil {
 		t.Fatal(err)
@@ -73,10 +73,10 @@ func TestCourseServicePasses(t *testing.T) {
 		"2026": {"rsm": "4A", "service": "4B", "snapshots": "4C"},
 	} {
 		t.Run(year, func(t *testing.T) {
-			o := setup{Dir: kvraftYear(t, year).lay(t), Lab: labNamed(t, "kvraft").Files(), Seeds: 1}
+			o := setup{Dir: kvraftYear(t, year).writeSolution(t), Lab: labNamed(t, "kvraft").Files(), Seeds: 1}
 			o.Match = regexp.MustCompile("^(rsm/basic|service/one_key|snapshots/install)$")
 			r := grade(t, o)
-			allPass(t, r)
+			checkAllPass(t, r)
 			got := map[string]string{}
 			for _, p := range r.Parts {
 				if p.Status != grader.Absent {
@@ -211,7 +211,7 @@ func TestFreshCourseServiceGetsNothing(t *testing.T) {
 		"2025": {`client 0's Get("a") returned the error ""`, "no Submit returned OK within 10000 ms"},
 	} {
 		t.Run(year, func(t *testing.T) {
-			r := grade(t, setup{Dir: withService(t, year, "fresh-"+year).lay(t), Lab: labNamed(t, "kvraft").Files(), Seeds: 1})
+			r := grade(t, setup{Dir: withService(t, year, "fresh-"+year).writeSolution(t), Lab: labNamed(t, "kvraft").Files(), Seeds: 1})
 			if r.Points != 0 || r.Max < 80 {
 				t.Errorf("%g points of %g", r.Points, r.Max)
 			}
@@ -280,7 +280,7 @@ test(at_once, clients = 2)
 	if err != nil {
 		t.Fatal(err)
 	}
-	f := failureOf(t, setup{Dir: layCase(t, "kv-leader-reads-alone"), Lab: lab, Seeds: 1})
+	f := failureOf(t, setup{Dir: writeCase(t, "kv-leader-reads-alone"), Lab: lab, Seeds: 1})
 	if f == nil || f.Property != string(check.Linearizability) {
 		t.Errorf("expected a violation of Linearizability, found %+v", f)
 	}
@@ -290,7 +290,7 @@ test(at_once, clients = 2)
 func TestHistoryIsShort(t *testing.T) {
 	t.Parallel()
 	f := failureOf(t, setup{
-		Dir: layCase(t, "kv-read-index-of-new-leader"), Lab: labNamed(t, "kvraft").Files(),
+		Dir: writeCase(t, "kv-read-index-of-new-leader"), Lab: labNamed(t, "kvraft").Files(),
 		Match: regexp.MustCompile("^service/failover$"), Seeds: 1,
 	})
 	if f == nil || len(f.History) != 2 || f.History[0].Operation != `Append("k", ",9")` {

@@ -17,7 +17,7 @@ func TestALatentMistakeCostsOnce(t *testing.T) {
 	for _, name := range []string{"snapshot-saves-twice", "snapshot-rolls-back"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			p := setup{Dir: layCase(t, name)}.mustBuild(t)
+			p := setup{Dir: writeCase(t, name)}.mustBuild(t)
 			res := mustGrade(t, p, grader.Spec{Parts: []string{"compaction"}, FailFast: true})
 			if lost := res.Max - res.Points; lost < 1 || lost > 5 {
 				t.Errorf("it costs %g points, want 1 to 5", lost)

@@ -21,7 +21,7 @@ func TestARunThatWaitsInVainEndsItsTest(t *testing.T) {
 		runs, left int
 	}{{hung, 0, 1, 1}, {hung, 2, 2, 0}, {wrong, 0, 2, 0}} {
 		for _, workers := range []int{1, 2} {
-			r := grade(t, setup{Dir: ".", Files: edited(t, x.edit[0], x.edit[1]), Lab: labNamed(t, "kv").Files(), OnCore: true, Match: regexp.MustCompile("^service/basic$"), Seeds: x.seeds, Workers: workers})
+			r := grade(t, setup{Dir: ".", Files: editedService(t, x.edit[0], x.edit[1]), Lab: labNamed(t, "kv").Files(), OnReference: true, Match: regexp.MustCompile("^service/basic$"), Seeds: x.seeds, Workers: workers})
 			test := r.Parts[0].Tests[0]
 			if test.Status != grader.Failed || test.Failure.Seed != 1 || test.Points != 0 {
 				t.Errorf("%q: %s with %g points, first with %+v", x.edit[1], test.Status, test.Points, test.Failure)

@@ -23,7 +23,7 @@ func withModules(t *testing.T) fstest.MapFS {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return layers(t, os.DirFS("testdata/correct"), files)
+	return overlay(t, os.DirFS("testdata/correct"), files)
 }
 
 // addModuleFiles adds n empty files to each of some new packages that the logger imports.
@@ -43,7 +43,7 @@ func TestModulesArePorted(t *testing.T) {
 	t.Parallel()
 	files := withModules(t)
 	addModuleFiles(files, 2, 150)
-	allPass(t, grade(t, setup{Dir: ".", Files: files, Match: regexp.MustCompile("^election/initial$"), Seeds: 1}))
+	checkAllPass(t, grade(t, setup{Dir: ".", Files: files, Match: regexp.MustCompile("^election/initial$"), Seeds: 1}))
 }
 
 func TestModuleProblemNamesTheImport(t *testing.T) {

@@ -52,7 +52,7 @@ func TestMutants(t *testing.T) {
 	for _, dir := range dirs {
 		one := tally{}
 		files := os.DirFS(dir)
-		_, failing, err := kill(t, files, nil)
+		_, failing, err := gradeMutant(t, files, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -68,7 +68,7 @@ func TestMutants(t *testing.T) {
 				t.Fatal(err)
 			}
 			found := ""
-			t.Run(m.ID, func(t *testing.T) { found, _, err = kill(t, changed, failing) }) // its end frees the program
+			t.Run(m.ID, func(t *testing.T) { found, _, err = gradeMutant(t, changed, failing) }) // its end frees the program
 			var notBuilt *submission.Error
 			if errors.As(err, &notBuilt) {
 				continue // the change doesn't compile
@@ -128,10 +128,10 @@ func sampleMutants(t *testing.T, files fs.FS, dir string) []*mutate.Mutant {
 	return chosen[:min(*mutantsFlag, len(chosen))]
 }
 
-// kill returns what finds the mistake first: a test and a property, or "". It ignores the
+// gradeMutant returns what finds the mistake first: a test and a property, or "". It ignores the
 // tests in failing, which the original fails. If failing is nil, it runs all tests and
 // returns those that fail.
-func kill(t *testing.T, files fs.FS, failing map[string]bool) (string, map[string]bool, error) {
+func gradeMutant(t *testing.T, files fs.FS, failing map[string]bool) (string, map[string]bool, error) {
 	t.Helper()
 	s := setup{Dir: ".", Files: files, FailFast: true}
 	p, err := s.build(t)

@@ -18,16 +18,16 @@ var (
 	quickFlag = flag.Bool("quick", false, "narrow the table to a sample of the bugs, and one seed of the other programs")
 )
 
-// A narrowing selects some rows of the table of verdicts, and some runs of the programs without bugs. A selected bug
+// A selection selects some rows of the table of verdicts, and some runs of the programs without bugs. A selected bug
 // is judged as always, so its row can be rewritten. The row of another program needs all runs, so it is only checked.
-type narrowing struct {
-	tests map[string][]string // the selected tests of each lab, as "part/test"
-	known map[string]bool     // all tests, as "lab/part/test"
-	quick bool
+type selection struct {
+	tests    map[string][]string // the selected tests of each lab, as "part/test"
+	allTests map[string]bool     // all tests, as "lab/part/test"
+	quick    bool
 }
 
-// narrow selects the tests whose names match a pattern. It returns nil if it would leave nothing out.
-func narrow(t *testing.T, pattern string, quick bool) *narrowing {
+// newSelection selects the tests whose names match a pattern. It returns nil if it would leave nothing out.
+func newSelection(t *testing.T, pattern string, quick bool) *selection {
 	if pattern == "" && !quick {
 		return nil
 	}
@@ -35,12 +35,12 @@ func narrow(t *testing.T, pattern string, quick bool) *narrowing {
 	if err != nil {
 		t.Fatalf("-tests: %v", err)
 	}
-	n := &narrowing{tests: make(map[string][]string), known: make(map[string]bool), quick: quick}
+	n := &selection{tests: make(map[string][]string), allTests: make(map[string]bool), quick: quick}
 	for _, lab := range labs.Names {
 		for _, part := range labNamed(t, lab).Parts {
 			for _, test := range part.Tests {
 				name := part.Name + "/" + test.Name
-				n.known[lab+"/"+name] = true
+				n.allTests[lab+"/"+name] = true
 				if match.MatchString(name) || match.MatchString(lab+"/"+name) {
 					n.tests[lab] = append(n.tests[lab], name)
 				}
@@ -54,7 +54,7 @@ func narrow(t *testing.T, pattern string, quick bool) *narrowing {
 }
 
 // programs returns the bugs whose rows name a selected test, and the other programs of the labs with such tests.
-func (n *narrowing) programs(all []fixture, table *verdicts.Table) []fixture {
+func (n *selection) programs(all []fixture, table *verdicts.Table) []fixture {
 	labOf := make(map[string]string)
 	var rows []verdicts.Row
 	for _, f := range all {
@@ -73,7 +73,7 @@ func (n *narrowing) programs(all []fixture, table *verdicts.Table) []fixture {
 		row := table.Row(f.name)
 		part, test, _, found := row.Run()
 		// Any test may find a bug that has no row yet, or whose test has been renamed or removed.
-		needsSearch := row.Program == "" || (found && !n.known[f.lab+"/"+part+"/"+test])
+		needsSearch := row.Program == "" || (found && !n.allTests[f.lab+"/"+part+"/"+test])
 		if f.bug == nil || needsSearch {
 			return n.tests[f.lab] == nil
 		}
@@ -82,11 +82,11 @@ func (n *narrowing) programs(all []fixture, table *verdicts.Table) []fixture {
 }
 
 // spec returns the selected runs of a program without bugs, or false if there are none.
-func (n *narrowing) spec(f fixture, all []verdicts.Run) (grader.Spec, bool) {
+func (n *selection) spec(f fixture, all []verdicts.Run) (grader.Spec, bool) {
 	var names []string
 	for _, run := range all {
 		// With fewer seeds, unwritten code could pass more tests than its row says.
-		if n.quick && slices.Contains(f.lacks, run.Part) {
+		if n.quick && slices.Contains(f.missingParts, run.Part) {
 			break
 		}
 		if name := run.Part + "/" + run.Test; slices.Contains(n.tests[f.lab], name) {
@@ -103,7 +103,7 @@ func (n *narrowing) spec(f fixture, all []verdicts.Run) (grader.Spec, bool) {
 
 // check compares the selected runs of a program without bugs with its row. Unless the runs are exactly those
 // of the table, it only refuses a failure of a program that should pass.
-func (n *narrowing) check(t *testing.T, f fixture, p *grader.Program, row verdicts.Row, exact bool) {
+func (n *selection) check(t *testing.T, f fixture, p *grader.Program, row verdicts.Row, exact bool) {
 	all := runsOf(t, p, wholeSpec())
 	spec, ok := n.spec(f, all)
 	if !ok {
@@ -151,7 +151,7 @@ func TestNarrowingSelectsRows(t *testing.T) {
 		{"", true, "correct/raft correct/kv correct/kvraft bugs/duel bugs/gap bugs/new bugs/orphan bugs-kv/stale"},
 	} {
 		var got []string
-		for _, f := range narrow(t, c.tests, c.quick).programs(all, table) {
+		for _, f := range newSelection(t, c.tests, c.quick).programs(all, table) {
 			got = append(got, f.name)
 		}
 		if strings.Join(got, " ") != c.want {

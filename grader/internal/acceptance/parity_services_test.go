@@ -57,7 +57,7 @@ func serviceParityPrograms() []fixture {
 	}
 	for _, b := range counterpartBugs() {
 		bug := &corpus.Bug{Part: b.part, Properties: []check.Property{b.property}}
-		list = append(list, fixture{name: b.row(), lab: b.lab, files: b.files, bug: bug, labelled: bug.Properties})
+		list = append(list, fixture{name: b.row(), lab: b.lab, files: b.files, bug: bug, expectedProperties: bug.Properties})
 	}
 	return list
 }

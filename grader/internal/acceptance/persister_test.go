@@ -8,7 +8,7 @@ import (
 // With the course's Save, this server would lose its snapshots.
 func TestChangedSaveIsCompiled(t *testing.T) {
 	t.Parallel()
-	r := grade(t, setup{Dir: layCase(t, "changed-save"), Match: regexp.MustCompile("^compaction/(all_crash|init)$"), Seeds: 1})
+	r := grade(t, setup{Dir: writeCase(t, "changed-save"), Match: regexp.MustCompile("^compaction/(all_crash|init)$"), Seeds: 1})
 	if e := firstFailure(r); e != nil {
 		t.Error(e.Message)
 	}

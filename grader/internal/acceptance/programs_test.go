@@ -23,13 +23,13 @@ type fixture struct {
 	onReference bool
 
 	bug *corpus.Bug // nil for a correct program
-	// labelled has the properties that the author of the bug expected it to break.
-	labelled []check.Property
+	// expectedProperties has the properties that the author of the bug expected it to break.
+	expectedProperties []check.Property
 	// base is the program without the bug, or nil.
 	base source
 
-	// lacks has the parts whose code isn't written yet. The program passes all parts before the first one.
-	lacks []string
+	// missingParts has the parts whose code isn't written yet. The program passes all parts before the first one.
+	missingParts []string
 	// passesAnyway has the course's tests in those parts that don't notice the missing code.
 	passesAnyway []string
 }
@@ -42,7 +42,7 @@ func folder(dir string) source {
 }
 
 func checkout(base string) source {
-	return func(t *testing.T) fs.FS { return os.DirFS(layBase(t, base)) }
+	return func(t *testing.T) fs.FS { return os.DirFS(writeBase(t, base)) }
 }
 
 // mit2025 is the correct Raft in a checkout of the course of 2025.
@@ -52,7 +52,7 @@ func mit2025(t *testing.T) fs.FS {
 
 // correctKV is the correct Raft with the correct service and lock on top.
 func correctKV(t *testing.T) fs.FS {
-	return layers(t, os.DirFS("testdata/correct"), os.DirFS("testdata/correct-kv"))
+	return overlay(t, os.DirFS("testdata/correct"), os.DirFS("testdata/correct-kv"))
 }
 
 // etcd lays out go.etcd.io/raft behind the lab's interface, and downloads the module.
@@ -69,7 +69,7 @@ func etcd(t *testing.T) fs.FS {
 // and its replacement.
 func (s source) with(pairs ...string) source {
 	return func(t *testing.T) fs.FS {
-		files := layers(t, s(t))
+		files := overlay(t, s(t))
 		for pair := range slices.Chunk(pairs, 2) {
 			old := regexp.MustCompile(pair[0])
 			found := false
@@ -95,7 +95,7 @@ func (s source) stub(method, results string) source {
 func fixtures(t *testing.T) []fixture {
 	list := slices.Concat(correctPrograms(t), unfinishedRafts(), unfinishedServices(), plantedBugs(t), serviceParityPrograms())
 	for _, f := range list {
-		if f.lacks == nil && (f.lab == "kv" || f.lab == "lock" || (f.lab == "kvraft" && strings.HasPrefix(f.name, "correct/"))) {
+		if f.missingParts == nil && (f.lab == "kv" || f.lab == "lock" || (f.lab == "kvraft" && strings.HasPrefix(f.name, "correct/"))) {
 			f.name = f.name + "-on-reference"
 			f.onReference = true
 			list = append(list, f)
@@ -163,20 +163,20 @@ func unfinishedRafts() (list []fixture) {
 		noDisk := noSnapshots.stub(`Raft\) (persist|save)`, "")
 		noLog := noDisk.stub(`Raft\) Start`, "-1, 0, false")
 		list = append(list,
-			unfinished(style.name, noLog, "agreement", "persistence", "partition", "compaction"),
-			unfinished(style.name, noDisk, "persistence", "compaction"),
-			unfinished(style.name, noSnapshots, "compaction"))
+			unfinishedFixture(style.name, noLog, "agreement", "persistence", "partition", "compaction"),
+			unfinishedFixture(style.name, noDisk, "persistence", "compaction"),
+			unfinishedFixture(style.name, noSnapshots, "compaction"))
 	}
 	return list
 }
 
-// unfinished returns a program that lacks the code for some parts. Its name begins with that of its lab.
-func unfinished(name string, files source, lacks ...string) fixture {
+// unfinishedFixture returns a program that lacks the code for some parts. Its name begins with that of its lab.
+func unfinishedFixture(name string, files source, lacks ...string) fixture {
 	lab, _, _ := strings.Cut(name, "-")
-	return fixture{name: "stages/" + name + "-before-" + lacks[0], lab: lab, files: files, lacks: lacks}
+	return fixture{name: "stages/" + name + "-before-" + lacks[0], lab: lab, files: files, missingParts: lacks}
 }
 
-func (f fixture) passing(tests ...string) fixture {
+func (f fixture) withPassingTests(tests ...string) fixture {
 	f.passesAnyway = tests
 	return f
 }
@@ -200,20 +200,20 @@ func unfinishedServices() []fixture {
 		"_, v, _ := sck.Get(changeTo(next.Num)); sck.Put(changeTo(next.Num), next.String(), v)",
 		`sck\.Put\(current, next\.String\(\), version\)`, "_, version, _ = sck.Get(current); $0")
 	return []fixture{
-		unfinished("kv", trusting, "faults", "snapshots"),
-		unfinished("kv", kv, "snapshots"),
-		unfinished("lock", source(correctKV).with(`const lease = .*`, "const lease = time.Hour"), "leases"),
-		unfinished("kvsrv", noRetries, "faults"),
-		unfinished("kvlock", noRetries, "loss"),
-		unfinished("kvraft-2024", checkout("kvraft2024").with(noSnapshots...), "snapshots"),
-		unfinished("kvraft-2025", kvraft.stub(`Clerk\) Put`, `""`).stub(`Clerk\) Get`, `"", 0, ""`), "service", "rsm_snapshots", "snapshots"),
-		unfinished("kvraft-2025", kvraft, "rsm_snapshots", "snapshots"),
-		unfinished("shardkv-2024", emptyShards, "shards"),
-		unfinished("shardkv-2025", source(correctShards2025).stub(`ShardCtrler\) ChangeConfigTo`, ""), "shards", "recovery", "fencing").
-			passing("shards/init_query", "shards/one_group", "fencing/rivals", "fencing/rivals_unreliable"),
-		unfinished("shardkv-2025", noFencing.with(`InitController\(\) \{.*`, "InitController() {}"), "recovery", "fencing").
-			passing("recovery/group_down"),
-		unfinished("shardkv-2025", noFencing, "fencing").passing("fencing/returns", "fencing/clerks"),
+		unfinishedFixture("kv", trusting, "faults", "snapshots"),
+		unfinishedFixture("kv", kv, "snapshots"),
+		unfinishedFixture("lock", source(correctKV).with(`const lease = .*`, "const lease = time.Hour"), "leases"),
+		unfinishedFixture("kvsrv", noRetries, "faults"),
+		unfinishedFixture("kvlock", noRetries, "loss"),
+		unfinishedFixture("kvraft-2024", checkout("kvraft2024").with(noSnapshots...), "snapshots"),
+		unfinishedFixture("kvraft-2025", kvraft.stub(`Clerk\) Put`, `""`).stub(`Clerk\) Get`, `"", 0, ""`), "service", "rsm_snapshots", "snapshots"),
+		unfinishedFixture("kvraft-2025", kvraft, "rsm_snapshots", "snapshots"),
+		unfinishedFixture("shardkv-2024", emptyShards, "shards"),
+		unfinishedFixture("shardkv-2025", source(correctShards2025).stub(`ShardCtrler\) ChangeConfigTo`, ""), "shards", "recovery", "fencing").
+			withPassingTests("shards/init_query", "shards/one_group", "fencing/rivals", "fencing/rivals_unreliable"),
+		unfinishedFixture("shardkv-2025", noFencing.with(`InitController\(\) \{.*`, "InitController() {}"), "recovery", "fencing").
+			withPassingTests("recovery/group_down"),
+		unfinishedFixture("shardkv-2025", noFencing, "fencing").withPassingTests("fencing/returns", "fencing/clerks"),
 	}
 }
 
@@ -222,7 +222,7 @@ func design(name string) source {
 	if name == "plain" {
 		return folder("correct")
 	}
-	return func(t *testing.T) fs.FS { return os.DirFS(layCase(t, "../designs/"+name)) }
+	return func(t *testing.T) fs.FS { return os.DirFS(writeCase(t, "../designs/"+name)) }
 }
 
 // bugsOf returns the bugs of a set. Most sets are folders.
@@ -270,23 +270,23 @@ func plantedBugs(t *testing.T) (list []fixture) {
 			if strings.HasPrefix(set.dir, "ruler/") { // these were labelled without knowing the tests
 				b.Part, b.Properties = "", nil
 			}
-			list = append(list, fixture{name: set.dir + "/" + b.Name, lab: b.Lab, files: files, bug: &b, labelled: labelled, base: base})
+			list = append(list, fixture{name: set.dir + "/" + b.Name, lab: b.Lab, files: files, bug: &b, expectedProperties: labelled, base: base})
 		}
 	}
 	list = append(list, fixture{
 		name: "bugs-shardkv/group-clerk-not-kept", lab: "shardkv", bug: &corpus.Bug{Part: "shards"},
-		files:    source(correctShards2026).with("return group, known", "return group, known && false"),
-		labelled: []check.Property{check.ClientProgress},
+		files:              source(correctShards2026).with("return group, known", "return group, known && false"),
+		expectedProperties: []check.Property{check.ClientProgress},
 	})
 	for _, b := range courseBugs {
 		files := func(t *testing.T) fs.FS {
 			y := kvraftYear(t, b.year)
 			y.edit(t, b.edits)
-			return os.DirFS(y.lay(t))
+			return os.DirFS(y.writeSolution(t))
 		}
 		name := "bugs-kvraft/" + b.year + "-" + strings.ReplaceAll(b.name, " ", "-")
 		bug := &corpus.Bug{Part: b.part, Properties: b.properties}
-		list = append(list, fixture{name: name, lab: "kvraft", files: files, bug: bug, labelled: b.properties})
+		list = append(list, fixture{name: name, lab: "kvraft", files: files, bug: bug, expectedProperties: b.properties})
 	}
 	for _, b := range []struct{ name, part, old, new string }{
 		{"clerk-hides-the-doubt", "faults", "if again && reply", "if again && false && reply"},
@@ -302,7 +302,7 @@ func plantedBugs(t *testing.T) (list []fixture) {
 		files := source(correctLock).with(b.old, b.new)
 		list = append(list, fixture{
 			name: "bugs-kvsrv/" + b.name, lab: "kvsrv", files: files, bug: &corpus.Bug{Part: b.part},
-			labelled: []check.Property{check.Linearizability},
+			expectedProperties: []check.Property{check.Linearizability},
 		})
 	}
 	return list

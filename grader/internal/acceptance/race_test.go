@@ -44,7 +44,7 @@ func defaultRaces(t *testing.T, p *grader.Program, workers int) *grader.Result {
 // line of the report. A bar separates alternatives. With a base, the edits apply to that checkout of the course.
 type plantedRace struct {
 	corpus.Bug
-	head map[string]string
+	header map[string]string
 }
 
 func readRace(t *testing.T, file string) plantedRace {
@@ -52,12 +52,12 @@ func readRace(t *testing.T, file string) plantedRace {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := plantedRace{head: map[string]string{}}
+	r := plantedRace{header: map[string]string{}}
 	for line := range strings.Lines(string(a.Comment)) {
 		key, value, _ := strings.Cut(strings.TrimSpace(line), ": ")
-		r.head[key] = value
+		r.header[key] = value
 	}
-	if r.head["first"] == "" || r.head["second"] == "" || len(a.Files)%3 != 0 {
+	if r.header["first"] == "" || r.header["second"] == "" || len(a.Files)%3 != 0 {
 		t.Fatalf("%s: want the lines first: and second:, and edits", file)
 	}
 	for e := range slices.Chunk(a.Files, 3) {
@@ -68,27 +68,27 @@ func readRace(t *testing.T, file string) plantedRace {
 
 func (r plantedRace) build(t *testing.T) *grader.Program {
 	base := correctKV
-	if r.head["lab"] == "kvraft" {
+	if r.header["lab"] == "kvraft" {
 		base = checkout("kvraft2024")
 	}
-	if r.head["base"] != "" {
-		base = checkout(r.head["base"])
+	if r.header["base"] != "" {
+		base = checkout(r.header["base"])
 	}
 	files, err := r.Apply(base(t))
 	if err != nil {
 		t.Fatal(err)
 	}
-	return setup{Dir: ".", Files: files, Lab: labNamed(t, r.head["lab"]).Files()}.mustBuild(t)
+	return setup{Dir: ".", Files: files, Lab: labNamed(t, r.header["lab"]).Files()}.mustBuild(t)
 }
 
-func (r plantedRace) is(found grader.Race) bool {
+func (r plantedRace) matches(found grader.Race) bool {
 	for i, key := range []string{"first", "second"} {
 		a := found.Accesses[i]
-		if a.Near || !slices.ContainsFunc(strings.Split(r.head[key], "|"), func(s string) bool { return strings.Contains(a.Text, s) }) {
+		if a.Near || !slices.ContainsFunc(strings.Split(r.header[key], "|"), func(s string) bool { return strings.Contains(a.Text, s) }) {
 			return false
 		}
 	}
-	return found.Variable == r.head["variable"]
+	return found.Variable == r.header["variable"]
 }
 
 func TestPlantedRacesAreFoundAtTheirLines(t *testing.T) {
@@ -101,8 +101,8 @@ func TestPlantedRacesAreFoundAtTheirLines(t *testing.T) {
 		t.Run(strings.TrimSuffix(filepath.Base(file), ".txtar"), func(t *testing.T) {
 			t.Parallel()
 			planted := readRace(t, file)
-			if found := defaultRaces(t, planted.build(t), 1).Races(); !slices.ContainsFunc(found, planted.is) {
-				t.Errorf("want %v, got %+v", planted.head, found)
+			if found := defaultRaces(t, planted.build(t), 1).Races(); !slices.ContainsFunc(found, planted.matches) {
+				t.Errorf("want %v, got %+v", planted.header, found)
 			}
 		})
 	}
@@ -206,20 +206,20 @@ func TestValidProgramsHaveNoRaces(t *testing.T) {
 	for _, year := range []string{"2020", "2021", "2022", "2023", "2024", "2025", "2026"} {
 		valid = append(valid, fixture{name: "years/" + year, files: func(t *testing.T) fs.FS {
 			y := readYear(t, year)
-			y.grade = "." // a file system has no parent folder
-			return os.DirFS(y.lay(t))
+			y.gradedDir = "." // a file system has no parent folder
+			return os.DirFS(y.writeSolution(t))
 		}})
 	}
 	valid = append(valid, fixture{name: "json-before-the-lock", files: folder("correct").with(
 		`(?s)\t"slices"(.*\) AppendEntries\([^\n]*\n)`, "\t\"encoding/json\"\n$0\tjson.Marshal(args)\n")})
 
-	for _, f := range selected(t, valid, func(f fixture) string { return f.name }) {
+	for _, f := range selectByFlags(t, valid, func(f fixture) string { return f.name }) {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
-			p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Files(), OnCore: f.onReference}.mustBuild(t)
+			p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Files(), OnReference: f.onReference}.mustBuild(t)
 			res := defaultRaces(t, p, 1)
 			// In a part that it lacks, a server can repeat a repair until the test gives up.
-			excused := len(f.lacks) > 0 && strings.Contains(res.RacesUnchecked.En, "stopped early")
+			excused := len(f.missingParts) > 0 && strings.Contains(res.RacesUnchecked.En, "stopped early")
 			if found := res.Races(); found != nil || (!res.RacesUnchecked.IsZero() && !excused) {
 				t.Errorf("%+v %s", found, res.RacesUnchecked)
 			}

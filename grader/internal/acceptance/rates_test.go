@@ -27,7 +27,7 @@ var rateExceptions = map[string]string{
 func TestRates(t *testing.T) {
 	soakOnly(t)
 	table := verdicts.Open(t, verdictsFile, false)
-	for _, f := range selected(t, safetyBugs(t, table), func(f fixture) string { return f.name }) {
+	for _, f := range selectByFlags(t, safetyBugs(t, table), func(f fixture) string { return f.name }) {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
 			p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Files()}.mustBuild(t)
@@ -84,7 +84,7 @@ func safetyBugs(t *testing.T, table *verdicts.Table) (list []fixture) {
 	unsafe := func(p check.Property) bool { return check.KindOf(p) == check.Safety }
 	preVote := design("prevote")(t)
 	for _, f := range plantedBugs(t) {
-		if !slices.ContainsFunc(f.labelled, unsafe) || strings.Contains(table.Row(f.name).Reason, "data race") {
+		if !slices.ContainsFunc(f.expectedProperties, unsafe) || strings.Contains(table.Row(f.name).Reason, "data race") {
 			continue
 		}
 		list = append(list, f)

@@ -29,7 +29,7 @@ func (s source) renamed(style rename.Style) source {
 // raftFixtures returns the programs of the Raft lab that the flags select.
 func raftFixtures(t *testing.T, all []fixture) []fixture {
 	all = slices.DeleteFunc(all, func(f fixture) bool { return f.lab != "raft" })
-	return selected(t, all, func(f fixture) string { return f.name })
+	return selectByFlags(t, all, func(f fixture) string { return f.name })
 }
 
 // Students choose the names of their RPCs and fields. So other names must not cost a correct server

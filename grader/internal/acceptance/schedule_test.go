@@ -17,7 +17,7 @@ func TestServersThatRelyOnTheScheduleFail(t *testing.T) {
 		{"late-candidate", "election/rivals", "Election Safety"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			o := setup{Dir: layCase(t, c.name), Match: regexp.MustCompile("^" + c.test + "$"), FailFast: true}
+			o := setup{Dir: writeCase(t, c.name), Match: regexp.MustCompile("^" + c.test + "$"), FailFast: true}
 			f := firstFailure(grade(t, o))
 			if f == nil {
 				t.Fatalf("%s passes", c.test)
@@ -29,9 +29,9 @@ func TestServersThatRelyOnTheScheduleFail(t *testing.T) {
 	}
 }
 
-// countsClerks makes the clerks of the service since 2025 number themselves, and
+// clerkCounterEdits makes the clerks of the service since 2025 number themselves, and
 // its servers remember by these numbers what was done.
-var countsClerks = []string{
+var clerkCounterEdits = []string{
 	"src/kvsrv1/rpc/rpc.go", "\t\tVersion Tversion\n\t}\n\tPutReply", "\t\tVersion Tversion\n\t\tClient  int64\n\t\tSerial  Tversion\n\t}\n\tPutReply",
 	"src/kvraft1/client.go", "\t\"time\"\n", "\t\"sync/atomic\"\n\t\"time\"\n",
 	"src/kvraft1/client.go", "// Clerk is a client.", "var clerks int64 // how many there are\n\n// Clerk is a client.",
@@ -68,10 +68,10 @@ func TestClerksNumberedByAPackageVariablePass(t *testing.T) {
 		t.Run(year, func(t *testing.T) {
 			o := setup{Lab: labNamed(t, "kvraft").Files(), Seeds: 1}
 			if year == "2024" {
-				o.Dir = layCase(t, "kv-clerk-counter")
+				o.Dir = writeCase(t, "kv-clerk-counter")
 			} else {
 				y := kvraftYear(t, year)
-				edits := countsClerks
+				edits := clerkCounterEdits
 				if year == "2022" {
 					edits = []string{
 						"src/kvraft/client.go", "\t\"crypto/rand\"\n\t\"encoding/binary\"\n", "\t\"sync/atomic\"\n",
@@ -80,9 +80,9 @@ func TestClerksNumberedByAPackageVariablePass(t *testing.T) {
 					}
 				}
 				y.edit(t, edits)
-				o.Dir = y.lay(t)
+				o.Dir = y.writeSolution(t)
 			}
-			allPass(t, grade(t, o))
+			checkAllPass(t, grade(t, o))
 		})
 	}
 }

@@ -27,30 +27,30 @@ func (r *failedRun) clientCalls() (calls []*clientCall) {
 		texts, _ := wire.ParseTexts(e.Data)
 		texts = append(texts, "", "")
 		o := &clientCall{client: e.Node - r.servers, name: e.Name, key: texts[0], value: texts[1], begin: e}
-		o.end = firstThat(r.events[e.position:], func(x *runEvent) bool { return x.Kind == sim.RecRespond && x.ID == e.ID })
-		o.requests = keepIf(r.requests(e.Node), func(m *rpcMessage) bool { return o.during(m.runEvent) })
+		o.end = findFirst(r.events[e.position:], func(x *runEvent) bool { return x.Kind == sim.RecRespond && x.ID == e.ID })
+		o.requests = filter(r.requests(e.Node), func(m *rpcMessage) bool { return o.spans(m.runEvent) })
 		calls = append(calls, o)
 	}
 	return calls
 }
 
-func (o *clientCall) during(e *runEvent) bool {
+func (o *clientCall) spans(e *runEvent) bool {
 	return o.begin.position < e.position && (o.end == nil || e.position < o.end.position)
 }
 
-// operation returns an operation of a client. An empty name stands for any.
-func (c *claim) operation(client int, name, what string, fits func(*clientCall) bool) *clientCall {
-	o := firstThat(c.clientCalls(), func(o *clientCall) bool {
-		return o.client == client && (name == "" || o.name == strings.ToLower(name)) && fits(o)
+// requireOperation returns an operation of a client. An empty name stands for any.
+func (c *claim) requireOperation(client int, name, what string, match func(*clientCall) bool) *clientCall {
+	o := findFirst(c.clientCalls(), func(o *clientCall) bool {
+		return o.client == client && (name == "" || o.name == strings.ToLower(name)) && match(o)
 	})
 	c.require(o != nil, "client %d has an operation %s that %s", client, name, what)
 	return o
 }
 
-// serves returns the reply that the claim's server sends to an operation at its time.
-func (c *claim) serves(client int, name string) (reply *rpcMessage) {
-	c.operation(client, name, "gets a reply at that time", func(o *clientCall) bool {
-		reply = firstThat(c.messages, func(m *rpcMessage) bool {
+// requireReplyToClient returns the reply that the claim's server sends to an operation at its time.
+func (c *claim) requireReplyToClient(client int, name string) (reply *rpcMessage) {
+	c.requireOperation(client, name, "gets a reply at that time", func(o *clientCall) bool {
+		reply = findFirst(c.messages, func(m *rpcMessage) bool {
 			return m.Node == c.server && m.T == c.time && slices.Contains(o.requests, m.request)
 		})
 		return reply != nil
@@ -69,27 +69,27 @@ func (c *claim) readsOf(key string, from sim.Time) (values []string) {
 	return values
 }
 
-// holdsData requires the name that our services give the map with their values.
-func (c *claim) holdsData(field string) {
+// requireDataField requires the name that our services give the map with their values.
+func (c *claim) requireDataField(field string) {
 	c.require(strings.EqualFold(field, "data"), "%s holds the values", field)
 }
 
-// returns returns the operation of a client that ends with an error at the claim's time.
-func (c *claim) returns(client int, name, err string) *clientCall {
-	return c.operation(client, name, "returns "+err+" at that time", func(o *clientCall) bool {
+// requireReturn returns the operation of a client that ends with an error at the claim's time.
+func (c *claim) requireReturn(client int, name, err string) *clientCall {
+	return c.requireOperation(client, name, "returns "+err+" at that time", func(o *clientCall) bool {
 		return o.end != nil && o.end.T == c.time && bytes.Contains(o.end.Data, []byte(err))
 	})
 }
 
-// deposedSubmit requires a Submit during which the claim's server stops leading. fits gets its return, or nil.
-func (c *claim) deposedSubmit(fits func(end *runEvent) bool) {
+// requireDeposedSubmit requires a Submit during which the claim's server stops leading. match gets its return, or nil.
+func (c *claim) requireDeposedSubmit(match func(end *runEvent) bool) {
 	states := c.eventsOf(c.server, sim.RecObserve)
 	c.require(slices.ContainsFunc(c.eventsOf(c.server, sim.RecRequest), func(call *runEvent) bool {
-		before := lastThat(states, func(e *runEvent) bool { return e.position < call.position })
+		before := findLast(states, func(e *runEvent) bool { return e.position < call.position })
 		if (call.Name != "append" && call.Name != "get") || before == nil || before.Status.Role != sim.Leader {
 			return false
 		}
-		return fits(c.answerTo(call)) && slices.ContainsFunc(states, func(e *runEvent) bool {
+		return match(c.answerTo(call)) && slices.ContainsFunc(states, func(e *runEvent) bool {
 			return e.position > call.position && e.Status.Role != sim.Leader
 		})
 	}), "the server stops leading during such a Submit")
@@ -99,8 +99,8 @@ func (c *claim) deposedSubmit(fits func(end *runEvent) bool) {
 var evidentSentences = []causeSentence{
 	{"missing-maybe", "Client # sends a Put more than once. It takes effect, but the clerk returns ErrVersion instead of ErrMaybe.",
 		func(c *claim, client int) {
-			o := c.returns(client, "Put", "ErrVersion")
-			puts := keepIf(o.requests, func(m *rpcMessage) bool { return m.method == "Put" })
+			o := c.requireReturn(client, "Put", "ErrVersion")
+			puts := filter(o.requests, func(m *rpcMessage) bool { return m.method == "Put" })
 			c.require(len(puts) > 1, "it sends the Put more than once")
 			confirmed := slices.ContainsFunc(c.messages, func(m *rpcMessage) bool {
 				return slices.Contains(puts, m.request) && bytes.Contains(m.Data, []byte("OK"))
@@ -108,34 +108,34 @@ var evidentSentences = []causeSentence{
 			c.require(confirmed || slices.Contains(c.readsOf(o.key, o.begin.T), o.value), "the Put takes effect")
 		}},
 	{"refusal-returned", "Client # returns NAME from NAME, instead of trying again.", func(c *claim, client int, err, name string) {
-		c.returns(client, name, err)
+		c.requireReturn(client, name, err)
 	}},
 	{"foreign-result", "Server # stops being the leader while Submit waits, and then Submit returns OK.", func(c *claim, _ int) {
-		c.deposedSubmit(func(end *runEvent) bool {
+		c.requireDeposedSubmit(func(end *runEvent) bool {
 			return end != nil && end.T == c.time && bytes.Contains(end.Data, []byte("OK"))
 		})
 	}},
 	{"submit-waits", "Server # stops being the leader while Submit waits, and Submit keeps waiting.", func(c *claim, _ int) {
-		c.deposedSubmit(func(end *runEvent) bool { return end == nil })
+		c.requireDeposedSubmit(func(end *runEvent) bool { return end == nil })
 	}},
 }
 
 var clientSentences = []causeSentence{
 	{"not-restored", "Server # restarts with a saved snapshot, but its service goes on without restoring it, and so loses that state.",
 		func(c *claim, server int) {
-			boot := c.event(sim.RecBoot, "restarts", func(e *runEvent) bool { return e.ID > 1 })
-			saved := lastThat(c.eventsOf(server, sim.RecSave), func(e *runEvent) bool { return e.position < boot.position })
+			boot := c.requireEvent(sim.RecBoot, "restarts", func(e *runEvent) bool { return e.ID > 1 })
+			saved := findLast(c.eventsOf(server, sim.RecSave), func(e *runEvent) bool { return e.position < boot.position })
 			c.require(saved != nil && len(saved.More) > 0, "it has saved a snapshot")
 		}},
 	{"raft-silent", "Server # calls Start, but Raft delivers nothing to its service in the last # s. " +
 		"The same holds for all # servers that client # reaches.",
 		func(c *claim, _, seconds, servers, client int) {
 			from := c.end - sim.Time(seconds)*sim.Second
-			o := c.operation(client, "", "waits all that time", func(o *clientCall) bool { return o.end == nil && o.begin.T <= from })
+			o := c.requireOperation(client, "", "waits all that time", func(o *clientCall) bool { return o.end == nil && o.begin.T <= from })
 			reached := func(server int) bool {
 				return slices.ContainsFunc(o.requests, func(m *rpcMessage) bool { return m.Peer == server && m.T >= from && m.arrivedBy(c.end) })
 			}
-			c.require(reached(c.server) && c.count(reached) == servers, "it reaches %d servers", servers)
+			c.require(reached(c.server) && c.countServers(reached) == servers, "it reaches %d servers", servers)
 			commits := map[int]bool{}
 			for _, m := range c.messages {
 				if m.T >= from && m.request == nil && m.method == "AppendEntries" && reached(m.Node) {
@@ -146,19 +146,19 @@ var clientSentences = []causeSentence{
 		}},
 	{"no-reply", "Client # returns from NAME before any reply has arrived.",
 		func(c *claim, client int, name string) {
-			c.operation(client, name, "returns at that time without a reply", func(o *clientCall) bool {
-				return o.end != nil && o.end.T == c.time && !slices.ContainsFunc(c.eventsOf(c.server, sim.RecReceive), o.during)
+			c.requireOperation(client, name, "returns at that time without a reply", func(o *clientCall) bool {
+				return o.end != nil && o.end.T == c.time && !slices.ContainsFunc(c.eventsOf(c.server, sim.RecReceive), o.spans)
 			})
 		}},
 	{"wrong-restore", "Server # decodes a value for NAME that no server has had for that key.",
 		func(c *claim, _ int, field string) {
-			c.holdsData(field)
+			c.requireDataField(field)
 			c.require(len(c.diskAt(c.server, c.time).snapshot) > 0, "the server has a snapshot")
 		}},
 	{"applied-twice", "Server # applies an Append of client # to NAME a second time.",
 		func(c *claim, _, client int, field string) {
-			c.holdsData(field)
-			c.operation(client, "Append", "shows twice in a later Get", func(o *clientCall) bool {
+			c.requireDataField(field)
+			c.requireOperation(client, "Append", "shows twice in a later Get", func(o *clientCall) bool {
 				return o.begin.T <= c.time && slices.ContainsFunc(c.readsOf(o.key, c.time), func(value string) bool {
 					return strings.Count(value, o.value) > 1
 				})
@@ -167,21 +167,21 @@ var clientSentences = []causeSentence{
 	{"values-differ", "Server # stores a value in NAME that conflicts with an earlier one on server #. " +
 		"Clients only append to this key, but neither value begins with the other.",
 		func(c *claim, _ int, field string, other int) {
-			c.holdsData(field)
+			c.requireDataField(field)
 			c.require(other < c.servers, "there is a server %d", other)
 			c.require(slices.ContainsFunc(c.clientCalls(), func(o *clientCall) bool {
 				return o.name == "append" && slices.ContainsFunc(c.eventsOf(c.server, sim.RecReceive), func(e *runEvent) bool {
-					m := firstThat(c.messages, func(m *rpcMessage) bool { return m.ID == e.ID })
+					m := findFirst(c.messages, func(m *rpcMessage) bool { return m.ID == e.ID })
 					return e.T <= c.time && bytes.Contains(m.Data, []byte(o.value))
 				})
 			}), "the server has received an Append")
 		}},
 	{"same-numbers", "Client # sends NAME with the same NAME and NAME as another operation, NAME of client #.",
 		func(c *claim, client int, name, a, b, otherName string, otherClient int) {
-			o := c.operation(client, name, "sends its first request at that time", func(o *clientCall) bool {
+			o := c.requireOperation(client, name, "sends its first request at that time", func(o *clientCall) bool {
 				return o.requests != nil && o.requests[0].T == c.time
 			})
-			c.operation(otherClient, otherName, "has the same numbers", func(other *clientCall) bool {
+			c.requireOperation(otherClient, otherName, "has the same numbers", func(other *clientCall) bool {
 				same := func(field string) bool {
 					return o.requests[0].field(field).Kind != "" && o.requests[0].field(field).Text == other.requests[0].field(field).Text
 				}
@@ -190,18 +190,18 @@ var clientSentences = []causeSentence{
 		}},
 	{"not-started", "Server # answers this request of client #'s NAME without calling Start.",
 		func(c *claim, _, client int, name string) {
-			reply := c.serves(client, name)
-			before := lastThat(c.events[:reply.position], func(e *runEvent) bool {
+			reply := c.requireReplyToClient(client, name)
+			before := findLast(c.events[:reply.position], func(e *runEvent) bool {
 				return e.Node == c.server && (e.Kind < sim.RecSend || e.Kind == sim.RecSave)
 			})
-			arrival := lastThat(c.events[:reply.position], func(e *runEvent) bool { return e.Node == c.server && e.Kind < sim.RecSend })
+			arrival := findLast(c.events[:reply.position], func(e *runEvent) bool { return e.Node == c.server && e.Kind < sim.RecSend })
 			c.require(arrival.ID != reply.request.ID || before == arrival, "the request adds nothing to the saved log")
 		}},
 	{"not-awaited", "Server # calls Start, and answers client #'s NAME before Raft has delivered anything more.",
 		func(c *claim, _, client int, name string) {
-			reply := c.serves(client, name)
+			reply := c.requireReplyToClient(client, name)
 			c.require(slices.ContainsFunc(c.eventsOf(c.server, sim.RecSave), func(e *runEvent) bool {
-				return reply.asked() <= e.T && e.position < reply.position
+				return reply.requestArrival() <= e.T && e.position < reply.position
 			}), "the server saves its log before it answers")
 		}},
 }

@@ -14,12 +14,12 @@ const (
 // diskSentences are about what servers save and restore.
 var diskSentences = []causeSentence{
 	{"vote-unsaved", "Server # votes for server # in term #, but it has not saved this vote.", func(c *claim, server, candidate, term int) {
-		reply := c.answersCandidate(candidate, true)
+		reply := c.requireVoteReply(candidate, true)
 		c.require(reply.request.term() == term, "the vote is for that term")
-		c.require(!keptVote(candidate, term)(c.disk(server, reply.position), nil), "its disk lacks the vote")
+		c.require(!hasVote(candidate, term)(c.disk(server, reply.position), nil), "its disk lacks the vote")
 	}},
 	{"term-unsaved", "Server # sends a message in term #, but it has not saved that term.", func(c *claim, server, term int) {
-		m := firstThat(c.messages, func(m *rpcMessage) bool { return m.Node == server && m.T == c.time })
+		m := findFirst(c.messages, func(m *rpcMessage) bool { return m.Node == server && m.T == c.time })
 		c.require(m != nil, "the server sends a message at that time")
 		// A server can enter a term and leave it in one step. Then only its messages show that term.
 		inTerm := slices.ContainsFunc(c.states(server, c.time-1, c.time), func(s *serverState) bool { return s.term == term })
@@ -29,122 +29,126 @@ var diskSentences = []causeSentence{
 	}},
 	{"vote-forgotten", "Server # has voted for server # in term #, but now it saves that term without the vote.",
 		func(c *claim, server, candidate, term int) {
-			vote := c.ballot(server, candidate, term)
+			vote := c.findVote(server, candidate, term)
 			c.require(vote != nil && vote.T <= c.time, "it has given that vote")
-			c.saves(func(_, now *serverState) bool { return now.term == term && now.vote != candidate })
+			c.requireSave(func(_, now *serverState) bool { return now.term == term && now.vote != candidate })
 		}},
 	{"entry-unsaved", "Server # confirms entry # to server #, but its saved log doesn't have that entry.",
 		func(c *claim, server, index, leader int) {
-			reply := c.answers(func(m *rpcMessage) bool { return m.Peer == leader && m.accepts() && m.request.log().has(index) })
-			c.require(c.disk(server, reply.position).lost(index, reply.request.log().at(index)), "its disk lacks the entry")
+			reply := c.requireReply(func(m *rpcMessage) bool { return m.Peer == leader && m.accepts() && m.request.log().has(index) })
+			c.require(c.disk(server, reply.position).lacksOnDisk(index, reply.request.log().at(index)), "its disk lacks the entry")
 		}},
 	{"entry-dropped", "Server # removes entry # from its saved log, although the entry doesn't conflict with the leader's log.",
 		func(c *claim, _, index int) {
-			old, now := c.saves(func(old, now *serverState) bool { return old.has(index) && now.lost(index, old.at(index)) })
-			c.leaderHas(now.term, index, old.at(index))
+			old, now := c.requireSave(func(old, now *serverState) bool { return old.has(index) && now.lacksOnDisk(index, old.at(index)) })
+			c.requireLeaderHas(now.term, index, old.at(index))
 		}},
 	{"entry-dropped", "Server # removes entry # from its saved log, although a server has already applied that entry.",
 		func(c *claim, _, index int) {
-			old, _ := c.saves(func(old, now *serverState) bool { return old.has(index) && now.lost(index, old.at(index)) })
+			old, _ := c.requireSave(func(old, now *serverState) bool { return old.has(index) && now.lacksOnDisk(index, old.at(index)) })
 			c.require(slices.ContainsFunc(c.events, func(e *runEvent) bool {
 				return e.Kind == sim.RecApply && e.T <= c.time && commandIn(e) == old.at(index).command
 			}), "a server has applied the entry")
 		}},
 	{"applied-early", "Server # applies entry #, but # of the # servers don't have it in their saved logs.",
 		func(c *claim, _, index, without, servers int) {
-			apply := c.applies(index)
-			found := c.count(func(s int) bool { return c.disk(s, apply.position).lost(index, serverEntry{command: commandIn(apply)}) })
+			apply := c.requireApply(index)
+			found := c.countServers(func(s int) bool {
+				return c.disk(s, apply.position).lacksOnDisk(index, serverEntry{command: commandIn(apply)})
+			})
 			c.require(found == without && servers == c.servers, "that many lack it: %d of %d do", found, c.servers)
-			c.require(!c.majority(servers-without), "the others are no majority")
+			c.require(!c.isMajority(servers-without), "the others are no majority")
 		}},
 	{"log-gap", "Server # saves a state in which entry # is neither in the log nor in the snapshot.", func(c *claim, _, index int) {
-		entry := c.applied(index)
+		entry := c.appliedEntry(index)
 		c.require(entry.term != 0, "there is such an entry")
-		c.saves(func(_, now *serverState) bool { return now.lost(index, entry) })
+		c.requireSave(func(_, now *serverState) bool { return now.lacksOnDisk(index, entry) })
 	}},
 	{"log-gap", "Server # saves a log that begins after index #, with DATA as its snapshot.", func(c *claim, _, base int, data string) {
-		c.saves(func(_, now *serverState) bool {
+		c.requireSave(func(_, now *serverState) bool {
 			return now.base == base && describesSnapshot(data, now.snapshot) && snapshotIndex(now.snapshot) < base
 		})
 	}},
 
 	{"term-lost", "Server # restarts without term #" + hadWhenSaved, func(c *claim, _, term int) {
-		c.failsToRestore(keptTerm(term))
+		c.requireNotRestored(hasTerm(term))
 	}},
 	{"term-lost", "Server # doesn't save term #" + lostInCrash, func(c *claim, _, term int, crash string) {
-		c.failsToSave(keptTerm(term), crash)
+		c.requireNotSaved(hasTerm(term), crash)
 	}},
 	{"vote-lost", "Server # restarts without its vote for server # in term #" + hadWhenSaved, func(c *claim, _, candidate, term int) {
-		c.failsToRestore(keptVote(candidate, term))
+		c.requireNotRestored(hasVote(candidate, term))
 	}},
 	{"vote-lost", "Server # doesn't save its vote for server # in term #" + lostInCrash,
-		func(c *claim, _, candidate, term int, crash string) { c.failsToSave(keptVote(candidate, term), crash) }},
+		func(c *claim, _, candidate, term int, crash string) {
+			c.requireNotSaved(hasVote(candidate, term), crash)
+		}},
 	{"entry-lost", "Server # restarts without entry #" + hadWhenSaved, func(c *claim, _, index int) {
-		c.failsToRestore(keptEntry(index))
+		c.requireNotRestored(hasEntry(index))
 	}},
 	{"entry-lost", "Server # doesn't save entry #" + lostInCrash, func(c *claim, _, index int, crash string) {
-		c.failsToSave(keptEntry(index), crash)
+		c.requireNotSaved(hasEntry(index), crash)
 	}},
 	{"wrong-snapshot", "Server # restarts without its snapshot's index #" + hadWhenSaved, func(c *claim, _, index int) {
-		c.failsToRestore(keptSnapshot(index))
+		c.requireNotRestored(hasSnapshot(index))
 	}},
 	{"wrong-snapshot", "Server # doesn't save its snapshot's index #" + lostInCrash, func(c *claim, _, index int, crash string) {
-		c.failsToSave(keptSnapshot(index), crash)
+		c.requireNotSaved(hasSnapshot(index), crash)
 	}},
 	{"follower-commit", "Server # restarts with NAME at #, but no leader has committed that entry.",
 		func(c *claim, _ int, variable string, index int) {
-			c.justRestarted()
-			now := c.now()
+			c.requireRestart()
+			now := c.currentState()
 			c.require(now.number(variable) == index && now.commit == index && now.has(index), "it has committed that entry")
 			c.require(!c.committedByLeader(index, now.at(index).term, c.time), "no leader has committed the entry")
 		}},
 
 	{"wrong-snapshot", "Server # sends DATA as the snapshot up to index #.", func(c *claim, _ int, data string, index int) {
-		c.sendsWrongSnapshot(data, index)
+		c.requireWrongSnapshotSent(data, index)
 	}},
 	{"wrong-snapshot", "Server # sends DATA as the snapshot up to index #. It has restarted at SECONDS s.",
 		func(c *claim, server int, data string, index int, restart string) {
-			c.sendsWrongSnapshot(data, index)
+			c.requireWrongSnapshotSent(data, index)
 			c.require(slices.ContainsFunc(c.eventsOf(server, sim.RecBoot), func(e *runEvent) bool {
 				return e.ID > 1 && e.T <= c.time && secondsText(e.T) == restart
 			}), "it has restarted then")
 		}},
 }
 
-// saves returns what the claim's server has on its disk before and after a save at its time.
-func (c *claim) saves(fits func(old, now *serverState) bool) (old, now *serverState) {
-	c.event(sim.RecSave, "saves that", func(e *runEvent) bool {
+// requireSave returns what the claim's server has on its disk before and after a save at its time.
+func (c *claim) requireSave(match func(old, now *serverState) bool) (old, now *serverState) {
+	c.requireEvent(sim.RecSave, "saves that", func(e *runEvent) bool {
 		old, now = c.disk(c.server, e.position), c.disk(c.server, e.position+1)
-		return fits(old, now)
+		return match(old, now)
 	})
 	return old, now
 }
 
-// A keptThing reports whether a state has something that the server had in the state before its crash.
-type keptThing func(s, beforeCrash *serverState) bool
+// A stateCheck reports whether a state has something that the server had in the state before its crash.
+type stateCheck func(s, beforeCrash *serverState) bool
 
-func keptTerm(term int) keptThing {
+func hasTerm(term int) stateCheck {
 	return func(s, _ *serverState) bool { return s.term >= term }
 }
 
-func keptVote(candidate, term int) keptThing {
+func hasVote(candidate, term int) stateCheck {
 	return func(s, _ *serverState) bool { return s.term == term && s.vote == candidate }
 }
 
-func keptEntry(index int) keptThing {
+func hasEntry(index int) stateCheck {
 	return func(s, beforeCrash *serverState) bool { return !s.lacks(index, beforeCrash.at(index).term) }
 }
 
-func keptSnapshot(index int) keptThing {
+func hasSnapshot(index int) stateCheck {
 	return func(s, _ *serverState) bool { return s.base == index }
 }
 
-// losesInCrash checks that the claim's server has something before a crash, and lacks it when it has restarted.
+// requireLostInCrash checks that the claim's server has something before a crash, and lacks it when it has restarted.
 // It returns the state before the crash.
-func (c *claim) losesInCrash(kept keptThing, crash *runEvent) *serverState {
-	boot := firstThat(c.eventsOf(c.server, sim.RecBoot), func(e *runEvent) bool { return e.position > crash.position })
+func (c *claim) requireLostInCrash(kept stateCheck, crash *runEvent) *serverState {
+	boot := findFirst(c.eventsOf(c.server, sim.RecBoot), func(e *runEvent) bool { return e.position > crash.position })
 	c.require(boot != nil, "it restarts after the crash")
-	states := c.states(c.server, crash.T-1, boot.T+heldUp)
+	states := c.states(c.server, crash.T-1, boot.T+maxDelay)
 	restarted := slices.IndexFunc(states, func(s *serverState) bool { return s.incarnation == int(boot.ID) })
 	c.require(restarted > 0, "it has variables before and after the crash")
 	before := states[restarted-1]
@@ -154,34 +158,34 @@ func (c *claim) losesInCrash(kept keptThing, crash *runEvent) *serverState {
 	return before
 }
 
-func (c *claim) failsToRestore(kept keptThing) {
-	boot := c.justRestarted()
-	crash := lastThat(c.eventsOf(c.server, sim.RecCrash), func(e *runEvent) bool { return e.position < boot.position })
+func (c *claim) requireNotRestored(kept stateCheck) {
+	boot := c.requireRestart()
+	crash := findLast(c.eventsOf(c.server, sim.RecCrash), func(e *runEvent) bool { return e.position < boot.position })
 	c.require(crash != nil, "it has crashed")
-	before := c.losesInCrash(kept, crash)
+	before := c.requireLostInCrash(kept, crash)
 	saved := c.disk(c.server, boot.position).time
 	c.require(slices.ContainsFunc(c.states(c.server, saved, saved), func(s *serverState) bool { return kept(s, before) }),
 		"it had that when it last saved")
 }
 
-func (c *claim) failsToSave(kept keptThing, seconds string) {
-	crashes := keepIf(c.eventsOf(c.server, sim.RecCrash), func(e *runEvent) bool { return e.T >= c.time })
+func (c *claim) requireNotSaved(kept stateCheck, seconds string) {
+	crashes := filter(c.eventsOf(c.server, sim.RecCrash), func(e *runEvent) bool { return e.T >= c.time })
 	c.require(crashes != nil, "it crashes")
-	crash := lastThat(crashes, func(e *runEvent) bool { return secondsText(e.T) == seconds })
+	crash := findLast(crashes, func(e *runEvent) bool { return secondsText(e.T) == seconds })
 	c.require(crash != nil, "it crashes then: its next crash is at %s s", secondsText(crashes[0].T))
-	before := c.losesInCrash(kept, crash)
+	before := c.requireLostInCrash(kept, crash)
 	c.require(!kept(c.disk(c.server, crash.position), before), "its disk lacks that")
 	c.require(slices.ContainsFunc(c.states(c.server, c.time, c.time), func(s *serverState) bool { return kept(s, before) }),
 		"it has that at that time")
 }
 
-func (c *claim) sendsWrongSnapshot(data string, index int) {
-	c.sends(func(m *rpcMessage) bool {
-		return m.method == "InstallSnapshot" && m.index() == index && wrongSnapshotData(data, m.snapshot(), index)
+func (c *claim) requireWrongSnapshotSent(data string, index int) {
+	c.requireRequest(func(m *rpcMessage) bool {
+		return m.method == "InstallSnapshot" && m.index() == index && isWrongSnapshot(data, m.snapshot(), index)
 	})
 }
 
-// wrongSnapshotData reports whether some words describe the data, and that isn't the snapshot up to an index.
-func wrongSnapshotData(words string, data []byte, index int) bool {
+// isWrongSnapshot reports whether some words describe the data, and that isn't the snapshot up to an index.
+func isWrongSnapshot(words string, data []byte, index int) bool {
 	return describesSnapshot(words, data) && snapshotIndex(data) != index
 }

@@ -12,39 +12,39 @@ const commitsAlone = "Server #, a follower, commits its entry # of term #, which
 var logSentences = []causeSentence{
 	// Followers.
 	{"old-snapshot", "Server # moves the start of its log back from index # to #.", func(c *claim, _, from, to int) {
-		c.changes("moves the start of its log back", func(old, now *serverState) bool {
+		c.requireChange("moves the start of its log back", func(old, now *serverState) bool {
 			return old.base+1 == from && now.base+1 == to && to < from
 		})
 	}},
 	{"entry-dropped", "Server # removes entry # from its log, although the entry doesn't conflict with the leader's log.",
 		func(c *claim, _, index int) {
-			old, now := c.changes("removes that entry", func(old, now *serverState) bool {
+			old, now := c.requireChange("removes that entry", func(old, now *serverState) bool {
 				return old.has(index) && now.lacks(index, old.at(index).term)
 			})
-			c.leaderHas(now.term, index, old.at(index))
+			c.requireLeaderHas(now.term, index, old.at(index))
 		}},
 	{"wrong-entry", "Server # keeps the entries after index #, although its entry there conflicts with the snapshot.",
 		func(c *claim, _, index int) {
-			old, _ := c.changes("keeps the entries after a new snapshot", func(old, now *serverState) bool {
+			old, _ := c.requireChange("keeps the entries after a new snapshot", func(old, now *serverState) bool {
 				return old.has(index) && now.base == index && now.has(index+1) && now.at(index+1) == old.at(index+1)
 			})
-			inSnapshot := c.applied(index).term
+			inSnapshot := c.appliedEntry(index).term
 			c.require(inSnapshot != 0 && old.lacks(index, inSnapshot), "the snapshot has another entry there")
 		}},
 	{"wrong-entry", "Server # puts an entry of term # at index #, where the leader of that term has no such entry.",
 		func(c *claim, _, term, index int) {
-			c.adds(index, term)
-			leader := c.inOffice(term, c.time)
+			c.requireNewEntry(index, term)
+			leader := c.lastLeaderState(term, c.time)
 			c.require(leader != nil && c.termOf(leader, index) != term, "the leader has no such entry")
 		}},
 	{"wrong-entry", "Server # confirms server #'s entry #, but it has not put that entry into its log.",
 		func(c *claim, _, leader, index int) {
-			reply := c.answers(func(m *rpcMessage) bool { return m.Peer == leader && m.accepts() && m.request.log().has(index) })
-			c.require(c.now().lacks(index, reply.request.log().at(index).term), "its log lacks the entry")
+			reply := c.requireReply(func(m *rpcMessage) bool { return m.Peer == leader && m.accepts() && m.request.log().has(index) })
+			c.require(c.currentState().lacks(index, reply.request.log().at(index).term), "its log lacks the entry")
 		}},
 	{"no-match", "Server # accepts server #'s NAME, although it lacks the previous entry, number # of term #.",
 		func(c *claim, server, leader int, method string, index, term int) {
-			reply := firstThat(c.messages, func(m *rpcMessage) bool {
+			reply := findFirst(c.messages, func(m *rpcMessage) bool {
 				return m.Node == server && m.Peer == leader && m.accepts() && slices.Contains(m.request.arrivals, c.time)
 			})
 			c.require(reply != nil && reply.method == method, "it accepts a request that arrives at that time")
@@ -54,113 +54,113 @@ var logSentences = []causeSentence{
 	{"leader-refused",
 		"Server # refuses the NAME of its leader, server #, although their logs agree up to index #, where the request begins.",
 		func(c *claim, _ int, method string, leader, index int) {
-			reply := c.answers(func(m *rpcMessage) bool { return m.Peer == leader && m.method == method && !m.accepts() })
-			request, own := reply.request, c.now()
+			reply := c.requireReply(func(m *rpcMessage) bool { return m.Peer == leader && m.method == method && !m.accepts() })
+			request, own := reply.request, c.currentState()
 			c.require(request.index() == index, "the request begins there")
-			c.require(request.term() == own.term && c.won(leader, own.term, request.T), "it is from the leader of its term")
+			c.require(request.term() == own.term && c.hasWon(leader, own.term, request.T), "it is from the leader of its term")
 			theirs := c.state(leader, request.T)
 			for i := 1; i <= index; i++ {
 				c.require(i <= own.last() && c.termOf(own, i) == c.termOf(theirs, i), "the logs agree at index %d", i)
 			}
 		}},
-	{"follower-commit", commitsAlone, func(c *claim, _, index, term int) { c.commitsAlone(index, term) }},
+	{"follower-commit", commitsAlone, func(c *claim, _, index, term int) { c.requireCommitWithoutLeader(index, term) }},
 	{"follower-commit", commitsAlone + " Its last request has NAME #, and reaches up to entry #.",
 		func(c *claim, server, index, term int, field string, commit, last int) {
-			c.commitsAlone(index, term)
-			requests := keepIf(c.messages, func(m *rpcMessage) bool { return m.Peer == server && m.request == nil })
+			c.requireCommitWithoutLeader(index, term)
+			requests := filter(c.messages, func(m *rpcMessage) bool { return m.Peer == server && m.request == nil })
 			var request *rpcMessage
-			for _, e := range keepIf(c.eventsOf(server, sim.RecReceive), func(e *runEvent) bool { return e.T <= c.time }) {
-				if m := firstThat(requests, func(m *rpcMessage) bool { return m.ID == e.ID }); m != nil {
+			for _, e := range filter(c.eventsOf(server, sim.RecReceive), func(e *runEvent) bool { return e.T <= c.time }) {
+				if m := findFirst(requests, func(m *rpcMessage) bool { return m.ID == e.ID }); m != nil {
 					request = m
 				}
 			}
-			c.require(request != nil && request.says(field, commit) && request.log().last() == last, "that is its last request")
+			c.require(request != nil && request.hasValue(field, commit) && request.log().last() == last, "that is its last request")
 		}},
 
 	// Leaders.
 	{"wrong-entry", "Server # leads term #, but it gives its new entry # term #.", func(c *claim, _, own, index, term int) {
-		now := c.adds(index, term)
+		now := c.requireNewEntry(index, term)
 		c.require(now.leads && now.term == own && own != term, "it leads that other term")
 	}},
 	{"wrong-request", "Server # sends NAME #, although no majority has that entry.", func(c *claim, _ int, field string, index int) {
-		c.sends(func(m *rpcMessage) bool { return m.says(field, index) && m.commit() == index })
-		c.fewHave(index, c.now().at(index).term)
+		c.requireRequest(func(m *rpcMessage) bool { return m.hasValue(field, index) && m.commit() == index })
+		c.requireNoMajorityHas(index, c.currentState().at(index).term)
 	}},
 	{"wrong-request", "Server # sends NAME with NAME #, but its entry # has term #.",
 		func(c *claim, _ int, method, field string, said, index, term int) {
-			request := c.sends(func(m *rpcMessage) bool {
-				return m.method == method && m.says(field, said) && m.logTerm() == said && m.index() == index
+			request := c.requireRequest(func(m *rpcMessage) bool {
+				return m.method == method && m.hasValue(field, said) && m.logTerm() == said && m.index() == index
 			})
-			c.ledWith(request.term(), index, term)
+			c.requireEntryAsLeader(request.term(), index, term)
 			c.require(said != term, "the terms differ")
 		}},
 	{"wrong-request", "Server # sends an entry of term # for index #. In its log as the leader of term #, that entry has term #.",
 		func(c *claim, _, sent, index, own, term int) {
-			c.sends(func(m *rpcMessage) bool { return m.term() == own && m.log().at(index).term == sent })
-			c.ledWith(own, index, term)
+			c.requireRequest(func(m *rpcMessage) bool { return m.term() == own && m.log().at(index).term == sent })
+			c.requireEntryAsLeader(own, index, term)
 			c.require(sent != term, "the terms differ")
 		}},
 	{"match-too-high", "Server # begins to lead term # with NAME still at # for server #, which has confirmed nothing in this term.",
 		func(c *claim, _, term int, variable string, index, follower int) {
-			_, now := c.changes("begins to lead with that value", func(old, now *serverState) bool {
+			_, now := c.requireChange("begins to lead with that value", func(old, now *serverState) bool {
 				return !old.leads && now.leads && old.matchOf(follower) == index && now.matchOf(follower) == index
 			})
 			c.require(now.term == term, "it leads that term")
 			c.require(now.text(variable) != "" || (variable == "match" && now.text("peers") != ""), "it has that variable")
-			c.hasConfirmed(follower, term, 0, index)
+			c.requireConfirmedUpTo(follower, term, 0, index)
 		}},
 	{"match-too-high", "Server # records that server # has entry #, but server # has confirmed nothing in this term.",
 		func(c *claim, _, follower, index, same int) {
-			c.hasConfirmed(same, c.records(follower, same, index), 0, index)
+			c.requireConfirmedUpTo(same, c.requireMatchUpdate(follower, same, index), 0, index)
 		}},
 	{"match-too-high", "Server # records that server # has entry #, but server # has confirmed only the entries up to #.",
 		func(c *claim, _, follower, index, same, confirmed int) {
-			c.hasConfirmed(same, c.records(follower, same, index), confirmed, index)
+			c.requireConfirmedUpTo(same, c.requireMatchUpdate(follower, same, index), confirmed, index)
 		}},
 	{"old-reply", "Server # leads term #. After a reply to a request of term #, it records that server # has entry #.",
 		func(c *claim, server, term, old, follower, index int) {
-			c.require(c.records(follower, follower, index) == term && old < term, "it leads that later term")
+			c.require(c.requireMatchUpdate(follower, follower, index) == term && old < term, "it leads that later term")
 			c.require(slices.ContainsFunc(c.replies(server, c.time), func(m *rpcMessage) bool {
-				return m.Node == follower && m.request.term() == old && slices.Max(m.arrivals) >= c.time-heldUp
+				return m.Node == follower && m.request.term() == old && slices.Max(m.arrivals) >= c.time-maxDelay
 			}), "it has just got such a reply")
 		}},
 	{"leader-commit", "Server # commits entry #, although no majority has it.", func(c *claim, _, index int) {
-		c.fewHave(index, c.commits(index).at(index).term)
+		c.requireNoMajorityHas(index, c.requireCommit(index).at(index).term)
 	}},
 	{"leader-commit", "Server # commits entry # of term # before a majority has confirmed any entry of its own term #.",
 		func(c *claim, server, index, term, own int) {
-			now := c.commits(index)
+			now := c.requireCommit(index)
 			c.require(now.at(index).term == term && now.term == own && term != own, "the entry and the server have those terms")
 			c.require(!c.mayCommit(server, own, 1, c.time), "no majority has confirmed an entry of its term")
 		}},
 }
 
-// adds returns the state in which the claim's server has got a new entry.
-func (c *claim) adds(index, term int) *serverState {
-	_, now := c.changes("adds that entry", func(old, now *serverState) bool {
+// requireNewEntry returns the state in which the claim's server has got a new entry.
+func (c *claim) requireNewEntry(index, term int) *serverState {
+	_, now := c.requireChange("adds that entry", func(old, now *serverState) bool {
 		return now.has(index) && now.at(index).term == term && old.at(index) != now.at(index)
 	})
 	return now
 }
 
-// commits returns the state in which the claim's server has committed its log up to an index.
-func (c *claim) commits(index int) *serverState {
-	_, now := c.changes("commits that entry", func(old, now *serverState) bool {
+// requireCommit returns the state in which the claim's server has committed its log up to an index.
+func (c *claim) requireCommit(index int) *serverState {
+	_, now := c.requireChange("commits that entry", func(old, now *serverState) bool {
 		return min(old.commit, old.last()) < index && min(now.commit, now.last()) == index
 	})
 	return now
 }
 
-func (c *claim) commitsAlone(index, term int) {
-	now := c.commits(index)
+func (c *claim) requireCommitWithoutLeader(index, term int) {
+	now := c.requireCommit(index)
 	c.require(!now.leads && now.at(index).term == term, "it is a follower with that entry")
 	c.require(!c.committedByLeader(index, term, c.time), "no leader has committed the entry")
 }
 
-// leaderHas checks that the last leader up to a term has an entry.
-func (c *claim) leaderHas(term, index int, e serverEntry) {
+// requireLeaderHas checks that the last leader up to a term has an entry.
+func (c *claim) requireLeaderHas(term, index int, e serverEntry) {
 	for ; term > 0; term-- {
-		if leader := c.inOffice(term, c.time); leader != nil {
+		if leader := c.lastLeaderState(term, c.time); leader != nil {
 			droppedItsOwn := e.term == term && c.termOf(leader, index) == 0 // with the same bug. That is no conflict
 			c.require(c.termOf(leader, index) == e.term || droppedItsOwn, "the leader of term %d has the entry", term)
 			return
@@ -169,22 +169,22 @@ func (c *claim) leaderHas(term, index int, e serverEntry) {
 	c.require(false, "there is a leader")
 }
 
-// ledWith checks the term that an entry had in the log of the claim's server as a leader.
-func (c *claim) ledWith(own, index, term int) {
-	leader := c.inOffice(own, c.time)
-	c.require(leader != nil && c.won(c.server, own, c.time), "it has led term %d", own)
+// requireEntryAsLeader checks the term that an entry had in the log of the claim's server as a leader.
+func (c *claim) requireEntryAsLeader(own, index, term int) {
+	leader := c.lastLeaderState(own, c.time)
+	c.require(leader != nil && c.hasWon(c.server, own, c.time), "it has led term %d", own)
 	c.require(c.termOf(leader, index) == term, "its entry has that term: it has %d", c.termOf(leader, index))
 }
 
-func (c *claim) fewHave(index, term int) {
-	holders := c.holders(index, term, c.time)
-	c.require(term != 0 && !c.majority(holders), "no majority has the entry: %d servers do", holders)
+func (c *claim) requireNoMajorityHas(index, term int) {
+	holders := c.countReplicas(index, term, c.time)
+	c.require(term != 0 && !c.isMajority(holders), "no majority has the entry: %d servers do", holders)
 }
 
-// records returns the term in which the claim's server notes that a follower has an entry. The sentence may name
+// requireMatchUpdate returns the term in which the claim's server notes that a follower has an entry. The sentence may name
 // the follower twice.
-func (c *claim) records(follower, same, index int) (term int) {
-	_, now := c.changes("records that", func(old, now *serverState) bool {
+func (c *claim) requireMatchUpdate(follower, same, index int) (term int) {
+	_, now := c.requireChange("records that", func(old, now *serverState) bool {
 		known := old.leads && old.matchOf(follower) == index
 		return now.leads && now.matchOf(follower) == index && !known
 	})
@@ -192,8 +192,8 @@ func (c *claim) records(follower, same, index int) (term int) {
 	return now.term
 }
 
-// hasConfirmed checks how far a follower has confirmed the log to the claim's server, and that this is before an index.
-func (c *claim) hasConfirmed(follower, term, confirmed, before int) {
-	found := c.confirmed(c.server, follower, term, c.time)
+// requireConfirmedUpTo checks how far a follower has confirmed the log to the claim's server, and that this is before an index.
+func (c *claim) requireConfirmedUpTo(follower, term, confirmed, before int) {
+	found := c.confirmedIndex(c.server, follower, term, c.time)
 	c.require(found == confirmed && confirmed < before, "the follower has confirmed only that: it has confirmed %d", found)
 }

@@ -24,11 +24,11 @@ type failedRun struct {
 	events   []*runEvent
 	messages []*rpcMessage
 
-	// look repeats the run, and returns the variables of the servers at one time and after their steps up to another.
-	look func(from, to sim.Time) []*serverState
-	// memory is what look has returned for the times from and to.
-	memory   []*serverState
-	from, to sim.Time
+	// readStates repeats the run, and returns the variables of the servers at one time and after their steps up to another.
+	readStates func(cachedFrom, cachedTo sim.Time) []*serverState
+	// cachedStates is what look has returned for the times from and to.
+	cachedStates         []*serverState
+	cachedFrom, cachedTo sim.Time
 }
 
 // A runEvent is a record with its position in the trace.
@@ -80,29 +80,29 @@ func newFailedRun(trace *sim.Trace, end sim.Time, stack string) (*failedRun, err
 	return r, err
 }
 
-// keepIf returns the elements that fit.
-func keepIf[T any](all []T, fits func(T) bool) (some []T) {
+// filter returns the elements that fit.
+func filter[T any](all []T, match func(T) bool) (some []T) {
 	for _, x := range all {
-		if fits(x) {
+		if match(x) {
 			some = append(some, x)
 		}
 	}
 	return some
 }
 
-// lastThat returns the last element that fits, or nil.
-func lastThat[T any](all []*T, fits func(*T) bool) *T {
+// findLast returns the last element that match, or nil.
+func findLast[T any](all []*T, match func(*T) bool) *T {
 	for _, x := range slices.Backward(all) {
-		if fits(x) {
+		if match(x) {
 			return x
 		}
 	}
 	return nil
 }
 
-// firstThat returns the first element that fits, or nil.
-func firstThat[T any](all []*T, fits func(*T) bool) *T {
-	if i := slices.IndexFunc(all, fits); i >= 0 {
+// findFirst returns the first element that match, or nil.
+func findFirst[T any](all []*T, match func(*T) bool) *T {
+	if i := slices.IndexFunc(all, match); i >= 0 {
 		return all[i]
 	}
 	return nil
@@ -123,14 +123,14 @@ func (m *rpcMessage) number(names ...string) int {
 	return n
 }
 
-// says reports whether the message has a field with this name and value.
-func (m *rpcMessage) says(name string, value int) bool {
+// hasValue reports whether the message has a field with this name and value.
+func (m *rpcMessage) hasValue(name string, value int) bool {
 	return m.field(name).Text == strconv.Itoa(value)
 }
 
-func (m *rpcMessage) term() int     { return m.number("Term") }
-func (m *rpcMessage) commit() int   { return m.number("LeaderCommit", "Commit") }
-func (m *rpcMessage) forVote() bool { return m.method == "RequestVote" }
+func (m *rpcMessage) term() int       { return m.number("Term") }
+func (m *rpcMessage) commit() int     { return m.number("LeaderCommit", "Commit") }
+func (m *rpcMessage) isVoteRPC() bool { return m.method == "RequestVote" }
 
 // fromLeader reports whether the message is a request that only leaders send.
 func (m *rpcMessage) fromLeader() bool {
@@ -164,8 +164,8 @@ func (m *rpcMessage) accepts() bool {
 
 func (m *rpcMessage) arrivedBy(t sim.Time) bool { return len(m.arrivals) > 0 && m.arrivals[0] <= t }
 
-// asked returns when the request of a reply had first arrived.
-func (m *rpcMessage) asked() sim.Time { return m.request.arrivals[0] }
+// requestArrival returns when the request of a reply had first arrived.
+func (m *rpcMessage) requestArrival() sim.Time { return m.request.arrivals[0] }
 
 func (m *rpcMessage) snapshot() []byte {
 	data, _ := hex.DecodeString(m.field("Data").Text)
@@ -192,22 +192,22 @@ func describesSnapshot(words string, data []byte) bool {
 
 // eventsOf returns the events of one kind on a server.
 func (r *failedRun) eventsOf(server int, kind sim.RecordKind) []*runEvent {
-	return keepIf(r.events, func(e *runEvent) bool { return e.Node == server && e.Kind == kind })
+	return filter(r.events, func(e *runEvent) bool { return e.Node == server && e.Kind == kind })
 }
 
 // requests returns those that a server has sent.
 func (r *failedRun) requests(server int) []*rpcMessage {
-	return keepIf(r.messages, func(m *rpcMessage) bool { return m.Node == server && m.request == nil })
+	return filter(r.messages, func(m *rpcMessage) bool { return m.Node == server && m.request == nil })
 }
 
 // replies returns those that have reached a server by a time.
 func (r *failedRun) replies(server int, by sim.Time) []*rpcMessage {
-	return keepIf(r.messages, func(m *rpcMessage) bool { return m.Peer == server && m.request != nil && m.arrivedBy(by) })
+	return filter(r.messages, func(m *rpcMessage) bool { return m.Peer == server && m.request != nil && m.arrivedBy(by) })
 }
 
 // incarnation returns how often a server has started by a time, or 0 if it is down.
 func (r *failedRun) incarnation(server int, t sim.Time) int {
-	last := lastThat(r.events, func(e *runEvent) bool {
+	last := findLast(r.events, func(e *runEvent) bool {
 		return e.Node == server && e.T <= t && slices.Contains([]sim.RecordKind{sim.RecBoot, sim.RecCrash, sim.RecFault}, e.Kind)
 	})
 	if last == nil || last.Kind != sim.RecBoot {
@@ -216,12 +216,12 @@ func (r *failedRun) incarnation(server int, t sim.Time) int {
 	return int(last.ID)
 }
 
-func (r *failedRun) majority(n int) bool { return 2*n > r.servers }
+func (r *failedRun) isMajority(n int) bool { return 2*n > r.servers }
 
-// count returns the number of servers that fit.
-func (r *failedRun) count(fits func(server int) bool) (n int) {
+// countServers returns the number of servers that fit.
+func (r *failedRun) countServers(match func(server int) bool) (n int) {
 	for server := range r.servers {
-		if fits(server) {
+		if match(server) {
 			n++
 		}
 	}
@@ -232,22 +232,22 @@ func (r *failedRun) count(fits func(server int) bool) (n int) {
 func (r *failedRun) votesOf(candidate, term int, by sim.Time) int {
 	voters := map[int]bool{candidate: true}
 	for _, m := range r.replies(candidate, by) {
-		if m.forVote() && m.accepts() && m.request.term() == term {
+		if m.isVoteRPC() && m.accepts() && m.request.term() == term {
 			voters[m.Node] = true
 		}
 	}
 	return len(voters)
 }
 
-func (r *failedRun) won(candidate, term int, by sim.Time) bool {
-	return r.majority(r.votesOf(candidate, term, by))
+func (r *failedRun) hasWon(candidate, term int, by sim.Time) bool {
+	return r.isMajority(r.votesOf(candidate, term, by))
 }
 
-// ballot returns the first message with which a server votes for a candidate in a term, or nil. It votes for itself
+// findVote returns the first message with which a server votes for a candidate in a term, or nil. It votes for itself
 // by asking for votes.
-func (r *failedRun) ballot(voter, candidate, term int) *rpcMessage {
-	return firstThat(r.messages, func(m *rpcMessage) bool {
-		if m.Node != voter || !m.forVote() {
+func (r *failedRun) findVote(voter, candidate, term int) *rpcMessage {
+	return findFirst(r.messages, func(m *rpcMessage) bool {
+		if m.Node != voter || !m.isVoteRPC() {
 			return false
 		}
 		if m.request == nil {
@@ -260,13 +260,13 @@ func (r *failedRun) ballot(voter, candidate, term int) *rpcMessage {
 // confirmations returns the replies with which a follower has accepted requests of a term, as far as they have
 // reached their leader by a time.
 func (r *failedRun) confirmations(leader, follower, term int, by sim.Time) []*rpcMessage {
-	return keepIf(r.replies(leader, by), func(m *rpcMessage) bool {
+	return filter(r.replies(leader, by), func(m *rpcMessage) bool {
 		return m.Node == follower && m.request.fromLeader() && m.request.term() == term && m.accepts()
 	})
 }
 
-// confirmed returns the highest index in the confirmations.
-func (r *failedRun) confirmed(leader, follower, term int, by sim.Time) (index int) {
+// confirmedIndex returns the highest index in the confirmations.
+func (r *failedRun) confirmedIndex(leader, follower, term int, by sim.Time) (index int) {
 	for _, m := range r.confirmations(leader, follower, term, by) {
 		index = max(index, m.request.log().last())
 	}
@@ -279,20 +279,20 @@ func (r *failedRun) mayCommit(leader, term, index int, by sim.Time) bool {
 		l := m.request.log()
 		return l.last() >= index && cmp.Or(l.at(l.last()).term, m.request.logTerm()) == term
 	}
-	return r.majority(r.count(func(s int) bool {
+	return r.isMajority(r.countServers(func(s int) bool {
 		return s == leader || slices.ContainsFunc(r.confirmations(leader, s, term, by), ownEntry)
 	}))
 }
 
 // startOf returns the call of Start that an event answers, or nil.
 func (r *failedRun) startOf(answer *runEvent) *runEvent {
-	return firstThat(r.eventsOf(answer.Node, sim.RecRequest), func(e *runEvent) bool {
+	return findFirst(r.eventsOf(answer.Node, sim.RecRequest), func(e *runEvent) bool {
 		return e.ID == answer.ID && e.Name == "start"
 	})
 }
 
-// started returns the entries to which Start has given an index.
-func (r *failedRun) started(index int) (entries []serverEntry) {
+// startedEntries returns the entries to which Start has given an index.
+func (r *failedRun) startedEntries(index int) (entries []serverEntry) {
 	for _, e := range r.events {
 		if e.Kind != sim.RecRespond || int(e.Index) != index || !e.Flag {
 			continue
@@ -304,10 +304,10 @@ func (r *failedRun) started(index int) (entries []serverEntry) {
 	return entries
 }
 
-// applied returns the entry that the services have got at an index, or the zero entry.
-func (r *failedRun) applied(index int) serverEntry {
-	apply := firstThat(r.events, func(e *runEvent) bool { return e.Kind == sim.RecApply && int(e.Index) == index })
-	for _, e := range r.started(index) {
+// appliedEntry returns the entry that the services have got at an index, or the zero entry.
+func (r *failedRun) appliedEntry(index int) serverEntry {
+	apply := findFirst(r.events, func(e *runEvent) bool { return e.Kind == sim.RecApply && int(e.Index) == index })
+	for _, e := range r.startedEntries(index) {
 		if apply != nil && e.command == commandIn(apply) {
 			return e
 		}
@@ -331,7 +331,7 @@ func (r *failedRun) serviceIndex(server, position int) (index int) {
 
 // leaderStatus returns the first event in which GetState says that a server leads a term, or nil.
 func (r *failedRun) leaderStatus(server, term int) *runEvent {
-	return firstThat(r.eventsOf(server, sim.RecObserve), func(e *runEvent) bool { return e.leads(term) })
+	return findFirst(r.eventsOf(server, sim.RecObserve), func(e *runEvent) bool { return e.leads(term) })
 }
 
 func (e *runEvent) leads(term int) bool {

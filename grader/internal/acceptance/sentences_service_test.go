@@ -14,26 +14,26 @@ import (
 var serviceSentences = []causeSentence{
 	{"not-leader", "Server # accepts a command in term #, although it has not won that election.", func(c *claim, server, term int) {
 		// The term may change while Start runs. Then the new entry shows in which one the server has accepted it.
-		call := c.event(sim.RecRequest, "accepts a command in that term", func(e *runEvent) bool {
+		call := c.requireEvent(sim.RecRequest, "accepts a command in that term", func(e *runEvent) bool {
 			answer := c.answerTo(e)
 			if e.Name != "start" || answer == nil || !answer.Flag {
 				return false
 			}
 			return int(answer.Term) == term || slices.Contains(c.state(server, answer.T).entries, serverEntry{term, commandIn(e)})
 		})
-		c.require(!c.won(server, term, c.answerTo(call).T), "it lacks a majority")
+		c.require(!c.hasWon(server, term, c.answerTo(call).T), "it lacks a majority")
 	}},
 	{"start-result", "Server # puts a command at index # of its log, but Start returns index #.", func(c *claim, _, index, returned int) {
-		inLog := c.now().at(index).command
-		c.acceptsCommand(func(call, answer *runEvent) bool { return commandIn(call) == inLog && int(answer.Index) == returned })
+		inLog := c.currentState().at(index).command
+		c.requireAcceptedCommand(func(call, answer *runEvent) bool { return commandIn(call) == inLog && int(answer.Index) == returned })
 		c.require(index != returned, "the indexes differ")
 	}},
 	{"start-result", "Server # accepts a command, and Start returns index # and term #.", func(c *claim, _, index, term int) {
-		c.acceptsCommand(func(_, answer *runEvent) bool { return int(answer.Index) == index && int(answer.Term) == term })
+		c.requireAcceptedCommand(func(_, answer *runEvent) bool { return int(answer.Index) == index && int(answer.Term) == term })
 	}},
 
 	{"uncommitted", "Server # applies entry # before any leader may commit it.", func(c *claim, _, index int) {
-		c.applies(index)
+		c.requireApply(index)
 		for _, e := range c.events {
 			if e.Kind == sim.RecObserve && e.Status.Role == sim.Leader {
 				c.require(!c.mayCommit(e.Node, int(e.Status.Term), index, c.time), "server %d may not commit it", e.Node)
@@ -41,31 +41,31 @@ var serviceSentences = []causeSentence{
 		}
 	}},
 	{"apply-order", "Server # hands its service entry #, but the service is at index #.", func(c *claim, _, index, before int) {
-		c.serviceIsAt(before, c.applies(index).position)
+		c.requireServiceIndex(before, c.requireApply(index).position)
 		c.require(index != before+1, "the entry is out of order")
 	}},
 	{"apply-order", "Server # hands its service a snapshot up to index #, but the service is already at index #.",
 		func(c *claim, _, index, before int) {
-			c.serviceIsAt(before, c.appliesSnapshot(index).position)
+			c.requireServiceIndex(before, c.requireSnapshotApply(index).position)
 			c.require(index < before, "the snapshot is outdated")
 		}},
 	{"wrong-snapshot", "Server # hands its service DATA as the snapshot up to index #.", func(c *claim, _ int, data string, index int) {
-		c.require(wrongSnapshotData(data, c.appliesSnapshot(index).Data, index), "the snapshot has that data")
+		c.require(isWrongSnapshot(data, c.requireSnapshotApply(index).Data, index), "the snapshot has that data")
 	}},
 	{"wrong-command", "Server # hands its service another command for index # than its log has there.", func(c *claim, server, index int) {
-		command := commandIn(c.applies(index))
+		command := commandIn(c.requireApply(index))
 		// A snapshot may replace the entry in the same step.
-		s := lastThat(c.states(server, c.time-1, c.time), func(s *serverState) bool { return s.at(index).term != 0 })
+		s := findLast(c.states(server, c.time-1, c.time), func(s *serverState) bool { return s.at(index).term != 0 })
 		c.require(s != nil && s.at(index).command != command, "its log has another command there")
 	}},
 	{"wrong-command", "Server # hands its service the same command for the indexes # and #.", func(c *claim, server, first, second int) {
-		command := commandIn(c.applies(second))
+		command := commandIn(c.requireApply(second))
 		c.require(first != second && slices.ContainsFunc(c.eventsOf(server, sim.RecApply), func(e *runEvent) bool {
 			return int(e.Index) == first && commandIn(e) == command
 		}), "it has applied the command at the other index")
 	}},
 	{"wrong-command", "Server # hands its service entry # as a command, although nobody has called Start.", func(c *claim, _, index int) {
-		before := c.events[:c.applies(index).position]
+		before := c.events[:c.requireApply(index).position]
 		c.require(!slices.ContainsFunc(before, func(e *runEvent) bool { return e.Kind == sim.RecRequest && e.Name == "start" }),
 			"nobody has called Start")
 	}},
@@ -94,7 +94,7 @@ var serviceSentences = []causeSentence{
 	{"lower-case-field", "Server # encodes a NAME without its field NAME, because that name begins with a lower-case letter.",
 		func(c *claim, _ int, structure, field string) {
 			c.require(unicode.IsLower(rune(field[0])), "the name begins with a lower-case letter")
-			c.event(sim.RecPrint, "gets labgob's warning", func(e *runEvent) bool {
+			c.requireEvent(sim.RecPrint, "gets labgob's warning", func(e *runEvent) bool {
 				return strings.Contains(string(e.Data), "field "+field+" of "+structure)
 			})
 		}},
@@ -102,25 +102,25 @@ var serviceSentences = []causeSentence{
 
 // answerTo returns the event in which a call of Start returns, or nil.
 func (c *claim) answerTo(call *runEvent) *runEvent {
-	return firstThat(c.eventsOf(call.Node, sim.RecRespond), func(e *runEvent) bool { return e.ID == call.ID })
+	return findFirst(c.eventsOf(call.Node, sim.RecRespond), func(e *runEvent) bool { return e.ID == call.ID })
 }
 
-// acceptsCommand checks that a call of Start returns at the claim's time.
-func (c *claim) acceptsCommand(fits func(call, answer *runEvent) bool) {
-	c.event(sim.RecRespond, "returns that from Start", func(e *runEvent) bool {
-		return e.Flag && c.startOf(e) != nil && fits(c.startOf(e), e)
+// requireAcceptedCommand checks that a call of Start returns at the claim's time.
+func (c *claim) requireAcceptedCommand(match func(call, answer *runEvent) bool) {
+	c.requireEvent(sim.RecRespond, "returns that from Start", func(e *runEvent) bool {
+		return e.Flag && c.startOf(e) != nil && match(c.startOf(e), e)
 	})
 }
 
-func (c *claim) applies(index int) *runEvent {
-	return c.event(sim.RecApply, "applies that entry", func(e *runEvent) bool { return int(e.Index) == index })
+func (c *claim) requireApply(index int) *runEvent {
+	return c.requireEvent(sim.RecApply, "applies that entry", func(e *runEvent) bool { return int(e.Index) == index })
 }
 
-func (c *claim) appliesSnapshot(index int) *runEvent {
-	return c.event(sim.RecApplySnapshot, "applies that snapshot", func(e *runEvent) bool { return int(e.Index) == index })
+func (c *claim) requireSnapshotApply(index int) *runEvent {
+	return c.requireEvent(sim.RecApplySnapshot, "applies that snapshot", func(e *runEvent) bool { return int(e.Index) == index })
 }
 
-func (c *claim) serviceIsAt(index, position int) {
+func (c *claim) requireServiceIndex(index, position int) {
 	found := c.serviceIndex(c.server, position)
 	c.require(found == index, "the service is at that index: it is at %d", found)
 }

@@ -77,7 +77,7 @@ type serverState struct {
 // disk returns what a server has saved before a position. Our servers save their term, their vote and the index
 // before their log, in this order. Then comes either that entry's term and the log, or the log with that entry.
 func (r *failedRun) disk(server, position int) *serverState {
-	save := lastThat(r.events[:position], func(e *runEvent) bool { return e.Node == server && e.Kind == sim.RecSave })
+	save := findLast(r.events[:position], func(e *runEvent) bool { return e.Node == server && e.Kind == sim.RecSave })
 	if save == nil {
 		return &serverState{vote: -1}
 	}
@@ -103,83 +103,83 @@ func (r *failedRun) diskAt(server int, t sim.Time) *serverState {
 	return r.disk(server, position)
 }
 
-// lost reports whether a disk has an entry neither in its log nor in its snapshot.
-func (s *serverState) lost(index int, e serverEntry) bool {
+// lacksOnDisk reports whether a disk has an entry neither in its log nor in its snapshot.
+func (s *serverState) lacksOnDisk(index int, e serverEntry) bool {
 	return index > snapshotIndex(s.snapshot) && !s.hasCommand(e.command)
 }
 
-// An onlooker reads the variables of a run's servers between two times. That takes longer than their steps.
-type onlooker struct {
+// An stateReader reads the variables of a run's servers between two times. That takes longer than their steps.
+type stateReader struct {
 	*failedRun
 	from, to sim.Time
 	stop     func() // ends the run
-	live     map[int]*watchedServer
-	seen     []*serverState
+	running  map[int]*watchedServer
+	captured []*serverState
 }
 
 type watchedServer struct {
 	sim.Server
-	onlooker          *onlooker
+	reader            *stateReader
 	node, incarnation int
 }
 
-func (o *onlooker) wrap(factory sim.Factory) sim.Factory {
+func (o *stateReader) wrap(factory sim.Factory) sim.Factory {
 	return func(node, incarnation int, seed uint64) sim.Server {
 		s := factory(node, incarnation, seed)
 		if node >= o.servers {
 			return s
 		}
-		o.live[node] = &watchedServer{s, o, node, incarnation}
-		return o.live[node]
+		o.running[node] = &watchedServer{s, o, node, incarnation}
+		return o.running[node]
 	}
 }
 
 func (s *watchedServer) Close() {
-	delete(s.onlooker.live, s.node)
+	delete(s.reader.running, s.node)
 	s.Server.Close()
 }
 
 func (s *watchedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
-	o := s.onlooker
-	if now >= o.from && o.seen == nil {
-		o.seen = []*serverState{}
-		for _, other := range o.live {
-			other.note(o.from - 1)
+	o := s.reader
+	if now >= o.from && o.captured == nil {
+		o.captured = []*serverState{}
+		for _, other := range o.running {
+			other.captureState(o.from - 1)
 		}
 	}
 	fx, next := s.Server.Step(now, ev, fx)
 	if now > o.to {
 		o.stop()
 	} else if now >= o.from {
-		s.note(now)
+		s.captureState(now)
 	}
 	return fx, next
 }
 
-// note adds the server's variables to what the onlooker has seen. There are none until Make has returned.
-func (s *watchedServer) note(t sim.Time) {
+// captureState adds the server's variables to what the onlooker has seen. There are none until Make has returned.
+func (s *watchedServer) captureState(t sim.Time) {
 	variables := map[string]string{}
 	for _, f := range s.Server.(host.Inspector).State() {
 		variables[strings.TrimPrefix(f.Name, "s.")] = f.Value // the pure server keeps them all in its field s
 	}
 	if len(variables) > 0 {
-		s.onlooker.seen = append(s.onlooker.seen, &serverState{server: s.node, incarnation: s.incarnation, time: t, variables: variables})
+		s.reader.captured = append(s.reader.captured, &serverState{server: s.node, incarnation: s.incarnation, time: t, variables: variables})
 	}
 }
 
-// remember makes sure that memory covers the span between two times.
-func (r *failedRun) remember(from, to sim.Time) {
-	if r.memory != nil && r.from <= from && to <= r.to {
+// loadStates makes sure that memory covers the span between two times.
+func (r *failedRun) loadStates(from, to sim.Time) {
+	if r.cachedStates != nil && r.cachedFrom <= from && to <= r.cachedTo {
 		return
 	}
-	if r.memory != nil {
-		from = min(from, r.from)
-		to = max(to, r.to)
+	if r.cachedStates != nil {
+		from = min(from, r.cachedFrom)
+		to = max(to, r.cachedTo)
 	}
-	r.from, r.to = from-2*heldUp, to+2*heldUp // the next question is usually about a time nearby
-	r.memory = r.look(r.from, min(r.to, r.end))
+	r.cachedFrom, r.cachedTo = from-2*maxDelay, to+2*maxDelay // the next question is usually about a time nearby
+	r.cachedStates = r.readStates(r.cachedFrom, min(r.cachedTo, r.end))
 	latest := map[int]serverLog{}
-	for _, s := range r.memory {
+	for _, s := range r.cachedStates {
 		s.parseVariables()
 		s.parseLog(latest[s.server], func() serverLog { return r.diskAt(s.server, s.time).serverLog })
 		latest[s.server] = s.serverLog
@@ -267,10 +267,10 @@ func (l serverLog) fillFrom(other serverLog) {
 
 // states returns those in which a running server has been from one time to another.
 func (r *failedRun) states(server int, from, to sim.Time) []*serverState {
-	r.remember(from, to)
-	all := keepIf(r.memory, func(s *serverState) bool { return s.server == server && s.time <= to })
-	states := keepIf(all, func(s *serverState) bool { return s.time >= from })
-	first := lastThat(all, func(s *serverState) bool { return s.time <= from })
+	r.loadStates(from, to)
+	all := filter(r.cachedStates, func(s *serverState) bool { return s.server == server && s.time <= to })
+	states := filter(all, func(s *serverState) bool { return s.time >= from })
+	first := findLast(all, func(s *serverState) bool { return s.time <= from })
 	if first != nil && first.time < from && first.incarnation == r.incarnation(server, from) {
 		return append([]*serverState{first}, states...)
 	}
@@ -288,48 +288,48 @@ func (r *failedRun) state(server int, t sim.Time) *serverState {
 // termOf returns the term of an entry that a server has in its log or its snapshot, or else 0.
 func (r *failedRun) termOf(s *serverState, index int) int {
 	if index <= s.base {
-		return r.applied(index).term
+		return r.appliedEntry(index).term
 	}
 	return s.at(index).term
 }
 
-// older reports whether the first log is less up to date than the second (§5.4.1).
-func (r *failedRun) older(a, b *serverState) bool {
+// isOlder reports whether the first log is less up to date than the second (§5.4.1).
+func (r *failedRun) isOlder(a, b *serverState) bool {
 	return cmp.Or(cmp.Compare(r.termOf(a, a.last()), r.termOf(b, b.last())), cmp.Compare(a.last(), b.last())) < 0
 }
 
-// inOffice returns the last state up to a time in which the winner of a term leads it, or nil.
-func (r *failedRun) inOffice(term int, by sim.Time) *serverState {
+// lastLeaderState returns the last state up to a time in which the winner of a term leads it, or nil.
+func (r *failedRun) lastLeaderState(term int, by sim.Time) *serverState {
 	for server := range r.servers {
-		if !r.won(server, term, by) {
+		if !r.hasWon(server, term, by) {
 			continue
 		}
 		until := by
-		if left := firstThat(r.events, func(e *runEvent) bool { return e.Node == server && r.endsOffice(e, term) }); left != nil {
+		if left := findFirst(r.events, func(e *runEvent) bool { return e.Node == server && r.endsLeadership(e, term) }); left != nil {
 			until = min(by, left.T)
 		}
-		if s := lastThat(r.states(server, until-heldUp, until), func(s *serverState) bool { return s.leads && s.term == term }); s != nil {
+		if s := findLast(r.states(server, until-maxDelay, until), func(s *serverState) bool { return s.leads && s.term == term }); s != nil {
 			return s
 		}
 	}
 	return nil
 }
 
-// endsOffice reports whether an event shows that the winner of a term no longer leads it.
-func (r *failedRun) endsOffice(e *runEvent, term int) bool {
+// endsLeadership reports whether an event shows that the winner of a term no longer leads it.
+func (r *failedRun) endsLeadership(e *runEvent, term int) bool {
 	if e.Kind != sim.RecCrash && (e.Kind != sim.RecObserve || e.leads(term)) {
 		return false
 	}
 	elected := r.leaderStatus(e.Node, term)
 	if elected == nil { // it may have lost its office before GetState could answer
-		return r.won(e.Node, term, e.T)
+		return r.hasWon(e.Node, term, e.T)
 	}
 	return elected.position < e.position
 }
 
-// holders returns how many servers may have an entry at a time.
-func (r *failedRun) holders(index, term int, t sim.Time) int {
-	return r.count(func(server int) bool { return !r.state(server, t).lacks(index, term) })
+// countReplicas returns how many servers may have an entry at a time.
+func (r *failedRun) countReplicas(index, term int, t sim.Time) int {
+	return r.countServers(func(server int) bool { return !r.state(server, t).lacks(index, term) })
 }
 
 // committedByLeader reports whether a leader has committed an entry by a time.
@@ -339,7 +339,7 @@ func (r *failedRun) committedByLeader(index, term int, by sim.Time) bool {
 		latest = max(latest, m.term())
 	}
 	for own := term; own <= latest; own++ {
-		if s := r.inOffice(own, by); s != nil && s.commit >= index && r.termOf(s, index) == term {
+		if s := r.lastLeaderState(own, by); s != nil && s.commit >= index && r.termOf(s, index) == term {
 			return true
 		}
 	}

@@ -58,13 +58,13 @@ type claim struct {
 	text   string
 }
 
-// An objection ends the check of a claim.
-type objection struct{ error }
+// An claimError ends the check of a claim.
+type claimError struct{ error }
 
 // require ends the check unless the run shows something. The text says what it would have to show.
 func (c *claim) require(shown bool, format string, args ...any) {
 	if !shown {
-		panic(objection{fmt.Errorf("the run doesn't show that "+format, args...)})
+		panic(claimError{fmt.Errorf("the run doesn't show that "+format, args...)})
 	}
 }
 
@@ -82,7 +82,7 @@ func (c *claim) call(check reflect.Value, words []string) (err error) {
 	defer func() {
 		switch p := recover().(type) {
 		case nil:
-		case objection:
+		case claimError:
 			err = p
 		default:
 			panic(p)
@@ -107,8 +107,8 @@ func (c *claim) call(check reflect.Value, words []string) (err error) {
 
 var sentenceNumber = regexp.MustCompile(`\d+`)
 
-// falsified returns a copy of the claim for each number in its sentence, with that number raised.
-func (c claim) falsified(by int) (claims []claim) {
+// withWrongNumbers returns a copy of the claim for each number in its sentence, with that number raised.
+func (c claim) withWrongNumbers(by int) (claims []claim) {
 	for _, at := range sentenceNumber.FindAllStringIndex(c.text, -1) {
 		n, _ := strconv.Atoi(c.text[at[0]:at[1]])
 		wrong := c
@@ -118,8 +118,8 @@ func (c claim) falsified(by int) (claims []claim) {
 	return claims
 }
 
-// absurd is more than any index, term or number of milliseconds in a run.
-const absurd = 1_000_000
+// hugeOffset is more than any index, term or number of milliseconds in a run.
+const hugeOffset = 1_000_000
 
 // checkCauses compares causes of a test's failure with its run, and likewise the run's wrong steps. Each check
 // must also reject its sentence if any of the numbers is absurd. A cause may be nil.
@@ -129,7 +129,7 @@ func checkCauses(t *testing.T, p *grader.Program, failed *grader.TestResult, cau
 		if err := c.verify(); err != nil {
 			t.Errorf("%s/%s seed %d at %d, rule %s: %s\n%v", failed.Part, failed.Name, failed.Failure.Seed, c.time, c.rule, c.text, err)
 		}
-		for _, wrong := range c.falsified(absurd) {
+		for _, wrong := range c.withWrongNumbers(hugeOffset) {
 			if wrong.verify() == nil {
 				t.Errorf("the check of rule %s accepts %q", c.rule, wrong.text)
 			}
@@ -139,7 +139,7 @@ func checkCauses(t *testing.T, p *grader.Program, failed *grader.TestResult, cau
 
 func claimsOf(t *testing.T, p *grader.Program, failed *grader.TestResult, causes ...*grader.Cause) (claims []claim) {
 	t.Helper()
-	causes = keepIf(causes, func(c *grader.Cause) bool { return c != nil && !slices.Contains(rulesWithoutSentence, c.Rule) })
+	causes = filter(causes, func(c *grader.Cause) bool { return c != nil && !slices.Contains(rulesWithoutSentence, c.Rule) })
 	if causes == nil {
 		return nil
 	}
@@ -172,62 +172,62 @@ func repeatFailure(t *testing.T, p *grader.Program, failed *grader.TestResult) (
 	must(err)
 	run, err := newFailedRun(trace, failed.Failure.Time, failed.Failure.Stack)
 	must(err)
-	run.look = func(from, to sim.Time) []*serverState {
+	run.readStates = func(from, to sim.Time) []*serverState {
 		ctx, stop := context.WithCancel(t.Context())
 		defer stop()
-		o := &onlooker{failedRun: run, from: from, to: to, stop: stop, live: map[int]*watchedServer{}}
+		o := &stateReader{failedRun: run, from: from, to: to, stop: stop, running: map[int]*watchedServer{}}
 		if _, err := p.WithServers(o.wrap).Repeat(ctx, which, out); ctx.Err() == nil {
 			must(err)
 		}
-		return o.seen
+		return o.captured
 	}
 	return run, out.Run
 }
 
-// heldUp is longer than the simulation holds up a goroutine. What a server does at once may take this long.
-const heldUp = 50 * sim.Millisecond
+// maxDelay is longer than the simulation holds up a goroutine. What a server does at once may take this long.
+const maxDelay = 50 * sim.Millisecond
 
 func wholeMilliseconds(d sim.Time) int { return int(d / sim.Millisecond) }
 func secondsText(t sim.Time) string    { return fmt.Sprintf("%.3f", float64(t)/float64(sim.Second)) }
 
-// event returns an event on the claim's server at its time.
-func (c *claim) event(kind sim.RecordKind, what string, fits func(*runEvent) bool) *runEvent {
-	e := lastThat(c.eventsOf(c.server, kind), func(e *runEvent) bool { return e.T == c.time && fits(e) })
+// requireEvent returns an event on the claim's server at its time.
+func (c *claim) requireEvent(kind sim.RecordKind, what string, match func(*runEvent) bool) *runEvent {
+	e := findLast(c.eventsOf(c.server, kind), func(e *runEvent) bool { return e.T == c.time && match(e) })
 	c.require(e != nil, "the server %s at that time", what)
 	return e
 }
 
-// sends returns a request that the claim's server sends at its time.
-func (c *claim) sends(fits func(*rpcMessage) bool) *rpcMessage {
-	m := firstThat(c.requests(c.server), func(m *rpcMessage) bool { return m.T == c.time && fits(m) })
+// requireRequest returns a request that the claim's server sends at its time.
+func (c *claim) requireRequest(match func(*rpcMessage) bool) *rpcMessage {
+	m := findFirst(c.requests(c.server), func(m *rpcMessage) bool { return m.T == c.time && match(m) })
 	c.require(m != nil, "the server sends that request at that time")
 	return m
 }
 
-// answers returns a reply that the claim's server sends at its time.
-func (c *claim) answers(fits func(*rpcMessage) bool) *rpcMessage {
-	m := firstThat(c.messages, func(m *rpcMessage) bool {
-		return m.Node == c.server && m.request != nil && m.T == c.time && fits(m)
+// requireReply returns a reply that the claim's server sends at its time.
+func (c *claim) requireReply(match func(*rpcMessage) bool) *rpcMessage {
+	m := findFirst(c.messages, func(m *rpcMessage) bool {
+		return m.Node == c.server && m.request != nil && m.T == c.time && match(m)
 	})
 	c.require(m != nil, "the server sends that reply at that time")
 	return m
 }
 
-// gets returns a reply that reaches the claim's server at its time.
-func (c *claim) gets(fits func(*rpcMessage) bool) *rpcMessage {
-	m := firstThat(c.replies(c.server, c.time), func(m *rpcMessage) bool { return slices.Contains(m.arrivals, c.time) && fits(m) })
+// requireReplyArrival returns a reply that reaches the claim's server at its time.
+func (c *claim) requireReplyArrival(match func(*rpcMessage) bool) *rpcMessage {
+	m := findFirst(c.replies(c.server, c.time), func(m *rpcMessage) bool { return slices.Contains(m.arrivals, c.time) && match(m) })
 	c.require(m != nil, "the server gets that reply at that time")
 	return m
 }
 
-// now returns the state of the claim's server at its time.
-func (c *claim) now() *serverState { return c.state(c.server, c.time) }
+// currentState returns the state of the claim's server at its time.
+func (c *claim) currentState() *serverState { return c.state(c.server, c.time) }
 
-// changes returns two states of the claim's server, from before and after its time.
-func (c *claim) changes(what string, fits func(old, now *serverState) bool) (old, now *serverState) {
-	for _, now := range c.states(c.server, c.time, c.time+heldUp) {
-		for _, old := range slices.Backward(c.states(c.server, c.time-heldUp, c.time-1)) {
-			if fits(old, now) {
+// requireChange returns two states of the claim's server, from before and after its time.
+func (c *claim) requireChange(what string, match func(old, now *serverState) bool) (old, now *serverState) {
+	for _, now := range c.states(c.server, c.time, c.time+maxDelay) {
+		for _, old := range slices.Backward(c.states(c.server, c.time-maxDelay, c.time-1)) {
+			if match(old, now) {
 				return old, now
 			}
 		}
@@ -236,9 +236,9 @@ func (c *claim) changes(what string, fits func(old, now *serverState) bool) (old
 	return nil, nil
 }
 
-// handling returns a state in which the sender of a reply has been between the request and the reply.
-func (c *claim) handling(reply *rpcMessage, what string, fits func(*serverState) bool) *serverState {
-	s := firstThat(c.states(reply.Node, reply.asked()-1, reply.T), fits)
+// requireStateInHandler returns a state in which the sender of a reply has been between the request and the reply.
+func (c *claim) requireStateInHandler(reply *rpcMessage, what string, match func(*serverState) bool) *serverState {
+	s := findFirst(c.states(reply.Node, reply.requestArrival()-1, reply.T), match)
 	c.require(s != nil, "the server %s when it handles the request", what)
 	return s
 }
@@ -247,7 +247,7 @@ func (c *claim) handling(reply *rpcMessage, what string, fits func(*serverState)
 func ruleSources(t *testing.T) (text string) {
 	for _, pkg := range []string{"analysis/diagnosis", "protocol/observer"} {
 		files, _ := filepath.Glob("internal/" + pkg + "/*.go")
-		for _, file := range keepIf(files, func(name string) bool { return !strings.HasSuffix(name, "_test.go") }) {
+		for _, file := range filter(files, func(name string) bool { return !strings.HasSuffix(name, "_test.go") }) {
 			data, err := os.ReadFile(file)
 			if err != nil {
 				t.Fatal(err)
@@ -299,7 +299,7 @@ func TestFalseSentencesAreRejected(t *testing.T) {
 	table := verdicts.Open(t, verdictsFile, false)
 	for _, name := range []string{"bugs/vote-not-saved", "bugs/snapshot-loses-term"} {
 		p := setup{Dir: ".", Files: programNamed(t, name)}.mustBuild(t)
-		failed := repeat(t, p, table.Row(name))
+		failed := repeatRowRun(t, p, table.Row(name))
 		if failed == nil {
 			t.Skipf("the seeds in the table are for %sx", tableGo)
 		}
@@ -318,7 +318,7 @@ func TestFalseSentencesAreRejected(t *testing.T) {
 		earlier.time -= sim.Second
 		unknown.text += " The moon is full."
 		otherRule.rule = "term-falls"
-		for _, wrong := range append(c.falsified(1), earlier, unknown, otherRule) {
+		for _, wrong := range append(c.withWrongNumbers(1), earlier, unknown, otherRule) {
 			if wrong.verify() == nil {
 				t.Errorf("%s: accepted %q at %d for rule %s", name, wrong.text, wrong.time, wrong.rule)
 			}
@@ -343,7 +343,7 @@ func TestSentencesOfCases(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			p := setup{Dir: layCase(t, c.name), Lab: labThatFails(c.name)}.mustBuild(t)
+			p := setup{Dir: writeCase(t, c.name), Lab: labThatFails(c.name)}.mustBuild(t)
 			failed := firstFailed(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^" + c.test + "$"), FailFast: true}))
 			if failed == nil {
 				t.Fatal("the test passed")

@@ -21,8 +21,8 @@ type setup struct {
 	Dir   string
 	Files fs.FS
 	Lab   fs.FS // nil: the Raft lab
-	// OnCore runs a service on the reference Raft.
-	OnCore bool
+	// OnReference runs a service on the reference Raft.
+	OnReference bool
 
 	Parts    []string
 	Match    *regexp.Regexp
@@ -67,7 +67,7 @@ func (s setup) build(t testing.TB) (*grader.Program, error) {
 		return grader.Reference(lab), nil
 	}
 	tier.Long(t)
-	p, err := grader.Build(t.Context(), lab, submission.Source{Dir: s.Dir, Files: s.Files, OnReference: s.OnCore},
+	p, err := grader.Build(t.Context(), lab, submission.Source{Dir: s.Dir, Files: s.Files, OnReference: s.OnReference},
 		build.Options{ModuleDir: filepath.Join(cacheDir(t), "modules")})
 	if err == nil {
 		open := p

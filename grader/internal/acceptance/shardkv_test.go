@@ -16,7 +16,7 @@ import (
 // correctShards returns a checkout with a correct sharded service.
 func correctShards(t *testing.T) fs.FS {
 	t.Helper()
-	return os.DirFS(withService(t, "2024", "../shardkv/2024").lay(t))
+	return os.DirFS(withService(t, "2024", "../shardkv/2024").writeSolution(t))
 }
 
 // correctShards2025 returns a checkout of 2025, in which clients control the groups.
@@ -64,7 +64,7 @@ func withShards2025(t *testing.T, y *year) fs.FS {
 			}
 		}
 	}
-	return os.DirFS(y.lay(t))
+	return os.DirFS(y.writeSolution(t))
 }
 
 // The table of verdicts has one failing test for each bug. These verdicts are those of the course's own tester.
@@ -109,8 +109,8 @@ func TestGroupsStartBeforeTheyJoin(t *testing.T) {
 		t.Fatalf("%s doesn't contain %q", file, begin)
 	}
 	y.files[file] = []byte(code)
-	allPass(t, grade(t, setup{
-		Dir: ".", Files: os.DirFS(y.lay(t)), Lab: labNamed(t, "shardkv").Files(),
+	checkAllPass(t, grade(t, setup{
+		Dir: ".", Files: os.DirFS(y.writeSolution(t)), Lab: labNamed(t, "shardkv").Files(),
 		Match: regexp.MustCompile("^shards/join_leave$"), Seeds: 3,
 	}))
 }
@@ -140,7 +140,7 @@ func TestSameHashOfServices(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			allPass(t, r)
+			checkAllPass(t, r)
 			if want == "" {
 				want = r.Hash
 			}

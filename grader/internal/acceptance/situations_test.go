@@ -23,7 +23,7 @@ func TestSituations(t *testing.T) {
 	styles := []source{design("plain"), folder("variants/beginner"), design("prevote"), folder("ruler/server")}
 	var counts []map[string]int
 	for _, files := range styles {
-		counts = append(counts, countSituations(t, setup{Dir: ".", Files: files(t)}.mustBuild(t)))
+		counts = append(counts, countCoverage(t, setup{Dir: ".", Files: files(t)}.mustBuild(t)))
 	}
 	got := "# What a default grading reaches (x) in four servers: plain, beginner, prevote, ruler. Rewrite it with make golden.\n"
 	for _, s := range observer.Situations() {
@@ -45,7 +45,7 @@ func TestSituations(t *testing.T) {
 	}
 }
 
-func countSituations(t *testing.T, p *grader.Program) map[string]int {
+func countCoverage(t *testing.T, p *grader.Program) map[string]int {
 	counts := map[string]int{}
 	for _, part := range p.Lab().Parts {
 		for _, x := range part.Tests {

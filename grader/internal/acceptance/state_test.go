@@ -8,9 +8,9 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// tellingFields has, for planted bugs of different kinds, the variable whose values give
+// revealingFields has, for planted bugs of different kinds, the variable whose values give
 // the bug away.
-var tellingFields = map[string]string{
+var revealingFields = map[string]string{
 	"always-truncates":             "log",
 	"appends-without-looking":      "log",
 	"applier-waits-before-looking": "lastApplied",
@@ -40,7 +40,7 @@ func TestStateTableHasTheTellingField(t *testing.T) {
 	bugs := bugsIn(t, "bugs")
 	found := 0
 	for _, b := range bugs {
-		want := tellingFields[b.Name]
+		want := revealingFields[b.Name]
 		if want == "" {
 			continue
 		}
@@ -84,7 +84,7 @@ func TestStateTableHasTheTellingField(t *testing.T) {
 			}
 		})
 	}
-	if found != len(tellingFields) {
-		t.Errorf("%d of %d bugs are in the corpus", found, len(tellingFields))
+	if found != len(revealingFields) {
+		t.Errorf("%d of %d bugs are in the corpus", found, len(revealingFields))
 	}
 }

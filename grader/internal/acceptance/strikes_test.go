@@ -96,13 +96,13 @@ func quietLab(uses, settings string) fs.FS {
 }
 
 const (
-	withStrikes = `strikes = "raft/strike.star", only_harm = True`
-	beforeDisk  = `["log"]`
-	everything  = `["log", "disk", "snapshots"]`
+	withTargetedFaults = `strikes = "raft/strike.star", only_harm = True`
+	usesLog            = `["log"]`
+	usesAll            = `["log", "disk", "snapshots"]`
 )
 
-// gradeQuietly returns the program and its result in one of quietTests.
-func gradeQuietly(t *testing.T, program, test string, lab fs.FS) (*grader.Program, *grader.TestResult) {
+// gradeQuietTest returns the program and its result in one of quietTests.
+func gradeQuietTest(t *testing.T, program, test string, lab fs.FS) (*grader.Program, *grader.TestResult) {
 	p := setup{Dir: ".", Files: programNamed(t, program), Lab: lab}.mustBuild(t)
 	res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^quiet/" + test + "$"), FailFast: true})
 	return p, &res.Parts[0].Tests[0]
@@ -123,7 +123,7 @@ func TestEachStrikeShowsHarm(t *testing.T) {
 	} {
 		t.Run(x.program, func(t *testing.T) {
 			t.Parallel()
-			p, res := gradeQuietly(t, x.program, x.test, quietLab(everything, withStrikes))
+			p, res := gradeQuietTest(t, x.program, x.test, quietLab(usesAll, withTargetedFaults))
 			if run := res.Runs[len(res.Runs)-1]; run.Strike == nil || run.Strike.Name != x.strike {
 				t.Fatalf("want a failure by %s, got %+v with %+v", x.strike, res.Failure, run.Strike)
 			}
@@ -143,13 +143,13 @@ func TestStrikesNeedTheLabAndTheDisk(t *testing.T) {
 		lab                 fs.FS
 		fails               bool
 	}{
-		{"no strikes", "bugs/repair-not-saved", "old_leader", quietLab(everything, ""), false},
-		{"an earlier part", "bugs/append-not-saved", "commits", quietLab(beforeDisk, withStrikes), false},
-		{"a test of the course", "bugs/append-not-saved", "mirrored", quietLab(everything, withStrikes), false},
-		{"a strike for other tests", "bugs/vote-not-saved", "commits", quietLab(everything, withStrikes), false},
-		{"the part needs it", "bugs/append-not-saved", "commits", quietLab(everything, withStrikes), true},
+		{"no strikes", "bugs/repair-not-saved", "old_leader", quietLab(usesAll, ""), false},
+		{"an earlier part", "bugs/append-not-saved", "commits", quietLab(usesLog, withTargetedFaults), false},
+		{"a test of the course", "bugs/append-not-saved", "mirrored", quietLab(usesAll, withTargetedFaults), false},
+		{"a strike for other tests", "bugs/vote-not-saved", "commits", quietLab(usesAll, withTargetedFaults), false},
+		{"the part needs it", "bugs/append-not-saved", "commits", quietLab(usesAll, withTargetedFaults), true},
 	} {
-		_, res := gradeQuietly(t, x.program, x.test, x.lab)
+		_, res := gradeQuietTest(t, x.program, x.test, x.lab)
 		wrong := slices.ContainsFunc(res.Runs, func(r grader.RunResult) bool { return len(r.WrongSteps) > 0 })
 		if (res.Failure != nil) != x.fails || !wrong {
 			t.Errorf("%s: the failure is %+v, and a wrong step was seen: %t", x.name, res.Failure, wrong)
@@ -167,7 +167,7 @@ func TestStrikesAreRepeated(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	p, res := gradeQuietly(t, "bugs/append-answered-before-saved", "commits", quietLab(everything, withStrikes))
+	p, res := gradeQuietTest(t, "bugs/append-answered-before-saved", "commits", quietLab(usesAll, withTargetedFaults))
 	failed := res.Runs[len(res.Runs)-1]
 	if failed.Strike == nil {
 		t.Fatalf("want a strike, got %+v", res.Failure)

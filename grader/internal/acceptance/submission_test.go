@@ -28,11 +28,11 @@ func TestWhatTheCourseCompilesIsGraded(t *testing.T) {
 		{name: "raftapi-longer", test: "rsm/basic", service: true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			o := setup{Dir: layCase(t, c.name), Match: regexp.MustCompile("^" + c.test + "$"), Seeds: 1}
+			o := setup{Dir: writeCase(t, c.name), Match: regexp.MustCompile("^" + c.test + "$"), Seeds: 1}
 			if c.service {
 				o.Lab = labNamed(t, "kvraft").Files()
 			}
-			allPass(t, grade(t, o))
+			checkAllPass(t, grade(t, o))
 		})
 	}
 }
@@ -44,7 +44,7 @@ func TestVendoredModule(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	allPass(t, grade(t, setup{Dir: ".", Files: files, Match: regexp.MustCompile("^election/initial$"), Seeds: 1}))
+	checkAllPass(t, grade(t, setup{Dir: ".", Files: files, Match: regexp.MustCompile("^election/initial$"), Seeds: 1}))
 }
 
 // grade vet finds nothing in correct code, whatever its shape, and the loop
@@ -56,7 +56,7 @@ func TestVetOfCases(t *testing.T) {
 	}
 	lib := vet.NewLibrary(os.DirFS(filepath.Join(root, "src")))
 	for name, want := range map[string]string{"vet-queue": "", "vet-helper": "", "vet-switch": "", "loop-variable": "loopclosure"} {
-		tree, err := submission.Prepare(submission.Source{Lab: labNamed(t, "").Submission(), Dir: layCase(t, name), GoVersion: version})
+		tree, err := submission.Prepare(submission.Source{Lab: labNamed(t, "").Submission(), Dir: writeCase(t, name), GoVersion: version})
 		if err != nil {
 			t.Fatal(err)
 		}

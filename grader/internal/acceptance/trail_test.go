@@ -30,7 +30,7 @@ func TestTrailLeadsToTheMistake(t *testing.T) {
 	} {
 		t.Run(c.program, func(t *testing.T) {
 			t.Parallel()
-			p := setup{Dir: layCase(t, c.program), Lab: labThatFails(c.program)}.mustBuild(t)
+			p := setup{Dir: writeCase(t, c.program), Lab: labThatFails(c.program)}.mustBuild(t)
 			failed := report.FixFirst(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^" + c.test + "$"), FailFast: true}))
 			if failed == nil {
 				t.Fatal("the test passes")

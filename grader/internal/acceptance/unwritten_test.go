@@ -17,13 +17,13 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// body gives a method such as "Clerk.Get" another body, in a folder with this name. The old one stays under the name _,
+// withBody gives a method such as "Clerk.Get" another body, in a folder with this name. The old one stays under the name _,
 // so that its imports are still used.
-func (s source) body(folder, method, body string) source {
+func (s source) withBody(folder, method, body string) source {
 	receiver, name, _ := strings.Cut(method, ".")
 	head := regexp.MustCompile(`(?m)^(func \(\w+ \*` + receiver + `\) )` + name + `(\(.*? \{)`)
 	return func(t *testing.T) fs.FS {
-		files := layers(t, s(t))
+		files := overlay(t, s(t))
 		for file, f := range files {
 			if path.Base(path.Dir(file)) == folder && head.Match(f.Data) {
 				f.Data = head.ReplaceAll(f.Data, []byte("${1}"+name+"$2\n"+body+"\n}\n\n${1}_$2"))
@@ -61,30 +61,30 @@ func freshRaft(year string) source {
 }
 
 func freshService(year string) source {
-	return func(t *testing.T) fs.FS { return os.DirFS(withService(t, year, "fresh-"+year).lay(t)) }
+	return func(t *testing.T) fs.FS { return os.DirFS(withService(t, year, "fresh-"+year).writeSolution(t)) }
 }
 
-func named(program string) source {
+func fromProgram(program string) source {
 	return func(t *testing.T) fs.FS { return programNamed(t, program) }
 }
 
-// A diagnosed program fails a test, and gets a certain cause and hint.
-type diagnosed struct {
+// A diagnosisCase program fails a test, and gets a certain cause and hint.
+type diagnosisCase struct {
 	name string
 	run  string // "LAB PART/TEST", and then "reference" to run on the reference Raft
 	// function has one of the cause's lines, unless it is empty.
 	function string
-	// says is a regular expression for the failure's message, the cause's sentence and the first hint, in this order.
-	says  string
-	files source
+	// wantText is a regular expression for the failure's message, the cause's sentence and the first hint, in this order.
+	wantText string
+	files    source
 }
 
 // maxSeedsTried is for the mistakes that show only with some seeds. All others fail with the first one.
 const maxSeedsTried = 12
 
-func (d diagnosed) check(t *testing.T) *grader.TestResult {
+func (d diagnosisCase) check(t *testing.T) *grader.TestResult {
 	words := strings.Fields(d.run)
-	s := setup{Dir: ".", Files: d.files(t), Lab: labNamed(t, words[0]).Files(), OnCore: len(words) > 2}
+	s := setup{Dir: ".", Files: d.files(t), Lab: labNamed(t, words[0]).Files(), OnReference: len(words) > 2}
 	p := s.mustBuild(t)
 	var res *grader.Result
 	for seed := uint64(1); res == nil || firstFailed(res) == nil; seed++ {
@@ -99,8 +99,8 @@ func (d diagnosed) check(t *testing.T) *grader.TestResult {
 	}
 
 	o := explain.Options{Causes: true}
-	if !s.OnCore {
-		s.OnCore = true
+	if !s.OnReference {
+		s.OnReference = true
 		o.OnReference = func() (*grader.Program, error) { return s.build(t) }
 	}
 	if err := explain.Failures(t.Context(), p, res, o); err != nil {
@@ -116,8 +116,8 @@ func (d diagnosed) check(t *testing.T) *grader.TestResult {
 	if len(f.Hints) > 0 {
 		said += " " + f.Hints[0].En
 	}
-	if !regexp.MustCompile("(?s)" + d.says).MatchString(said) {
-		t.Errorf("the failure doesn't say %q", d.says)
+	if !regexp.MustCompile("(?s)" + d.wantText).MatchString(said) {
+		t.Errorf("the failure doesn't say %q", d.wantText)
 	}
 	if d.function != "" && !slices.Contains(functionsOf(f.Cause), d.function) {
 		t.Errorf("the cause has lines in %v, but none in %s", functionsOf(f.Cause), d.function)
@@ -134,7 +134,7 @@ func functionsOf(c *grader.Cause) (names []string) {
 	return names
 }
 
-func checkNextSteps(t *testing.T, programs []diagnosed) {
+func checkNextSteps(t *testing.T, programs []diagnosisCase) {
 	t.Parallel()
 	for _, d := range programs {
 		t.Run(d.name, func(t *testing.T) {
@@ -153,7 +153,7 @@ func checkNextSteps(t *testing.T, programs []diagnosed) {
 func TestNextStepInSkeletons(t *testing.T) {
 	kvsrv := source(correctLock)
 	shards := source(correctShards2025)
-	checkNextSteps(t, []diagnosed{
+	checkNextSteps(t, []diagnosisCase{
 		{"raft", "raft election/initial", "ticker", "No server asks for votes", skeleton("raft")},
 		{"kv", "kv service/basic", "ticker", "No server asks for votes.*--raft reference", skeleton("kv")},
 		{"kv on reference", "kv service/basic reference", "Get", "package kv sends no RPC", skeleton("kv")},
@@ -168,22 +168,22 @@ func TestNextStepInSkeletons(t *testing.T) {
 		{"kvraft 2025", "kvraft service/basic", "Get", "package kvraft sends no RPC", freshService("2025")},
 		{"rsm 2025", "kvraft rsm/basic reference", "Submit", "Submit never calls Start", freshService("2025")},
 		{"kvsrv 2025", "kvsrv basic/many", "Put", "sends no RPC yet in Get and Put",
-			kvsrv.body("kvsrv1", "Clerk.Get", `return "", 0, rpc.ErrNoKey`).body("kvsrv1", "Clerk.Put", "return rpc.ErrNoKey")},
+			kvsrv.withBody("kvsrv1", "Clerk.Get", `return "", 0, rpc.ErrNoKey`).withBody("kvsrv1", "Clerk.Put", "return rpc.ErrNoKey")},
 		{"kvlock 2025", "kvlock mutex/many", "Acquire", "Acquire doesn't write",
-			kvsrv.body("lock", "Lock.Acquire", "").body("lock", "Lock.Release", "")},
+			kvsrv.withBody("lock", "Lock.Acquire", "").withBody("lock", "Lock.Release", "")},
 		{"controller 2024", "shardkv controller/basic", "Do", "handler is not written.*Start",
-			source(correctShards).body("shardctrler", "ShardCtrler.Do", "")},
+			source(correctShards).withBody("shardctrler", "ShardCtrler.Do", "")},
 		{"shardkv 2024", "shardkv shards/static", "Do", "handler is not written.*Start",
-			source(correctShards).body("shardkv", "ShardKV.Do", "")},
+			source(correctShards).withBody("shardkv", "ShardKV.Do", "")},
 		{"shardkv 2025", "shardkv shards/static reference", "Query", "in InitConfig and Query",
-			shards.body("shardctrler", "ShardCtrler.InitConfig", "").body("shardctrler", "ShardCtrler.Query", "return nil")},
+			shards.withBody("shardctrler", "ShardCtrler.InitConfig", "").withBody("shardctrler", "ShardCtrler.Query", "return nil")},
 	})
 }
 
 func TestNextStepInRaft(t *testing.T) {
 	raft := folder("correct")
-	without := func(method, body string) source { return raft.body("raft", "Raft."+method, body) }
-	checkNextSteps(t, []diagnosed{
+	without := func(method, body string) source { return raft.withBody("raft", "Raft."+method, body) }
+	checkNextSteps(t, []diagnosisCase{
 		{"elections", "raft election/initial", "ticker", "No server asks for votes", without("ticker", "")},
 		{"voting", "raft election/initial", "RequestVote", "handler is not written", without("RequestVote", `fmt.Println(rf.me, args)`)},
 		{"GetState", "raft election/initial", "GetState", "returns a constant", without("GetState", "return 0, false")},
@@ -199,7 +199,7 @@ func TestNextStepInRaft(t *testing.T) {
 		{"storing entries", "raft agreement/basic", "AppendEntries", "never reads Entries",
 			without("AppendEntries", "rf.resetElectionTimer()\nreply.Term = args.Term")},
 		{"commit", "raft agreement/basic", "", "doesn't advance commitIndex", raft.with(`rf\.commitIndex = `, "_ = ")},
-		{"applier", "raft agreement/basic", "applier", "nothing on applyCh", raft.with(`go rf\.applier\(\)`, "").body("raft", "Raft.InstallSnapshot", "")},
+		{"applier", "raft agreement/basic", "applier", "nothing on applyCh", raft.with(`go rf\.applier\(\)`, "").withBody("raft", "Raft.InstallSnapshot", "")},
 		{"persist", "raft persistence/all_restart", "persist", "saves nothing", without("persist", "")},
 		{"calls of persist", "raft persistence/all_restart", "persist", "nothing calls persist", raft.with(`(defer )?rf\.persist\(\)`, "")},
 		{"readPersist", "raft persistence/all_restart", "readPersist", "doesn't read its saved state", without("readPersist", "")},
@@ -212,27 +212,27 @@ func TestNextStepInRaft(t *testing.T) {
 func TestNextStepInServices(t *testing.T) {
 	kvsrv := source(correctLock)
 	kvraft := checkout("kvraft2025")
-	checkNextSteps(t, []diagnosed{
+	checkNextSteps(t, []diagnosisCase{
 		{"handlers", "kvsrv basic/answers", "", "handler is not written.*reply.Err",
-			kvsrv.body("kvsrv1", "KVServer.Get", "").body("kvsrv1", "KVServer.Put", "")},
-		{"retries", "kvsrv faults/retries", "Put", "doesn't keep trying yet in Put", kvsrv.body("kvsrv1", "Clerk.Put", `var reply rpc.PutReply
+			kvsrv.withBody("kvsrv1", "KVServer.Get", "").withBody("kvsrv1", "KVServer.Put", "")},
+		{"retries", "kvsrv faults/retries", "Put", "doesn't keep trying yet in Put", kvsrv.withBody("kvsrv1", "Clerk.Put", `var reply rpc.PutReply
 			ck.clnt.Call(ck.server, "KVServer.Put", &rpc.PutArgs{Key: key, Value: value, Version: version}, &reply)
 			return reply.Err`)},
-		{"Release", "kvlock mutex/many", "Release", "Release doesn't write", kvsrv.body("lock", "Lock.Release", "")},
+		{"Release", "kvlock mutex/many", "Release", "Release doesn't write", kvsrv.withBody("lock", "Lock.Release", "")},
 		{"reader", "kvraft rsm/basic reference", "MakeRSM", "Nothing reads the commands", kvraft.with(`go rsm\.reader\(\)`, "")},
 		{"call of DoOp", "kvraft rsm/basic reference", "reader", "never calls DoOp", kvraft.with(`rsm\.sm\.DoOp`, "")},
 		{"waiting", "kvraft rsm/basic reference", "Submit", "doesn't wait", kvraft.with(`r := <-w\.ch`, "r := result{err: rpc.OK}")},
 		{"waking", "kvraft rsm/basic reference", "reader", "nothing sends it", kvraft.with(`(\w+)\.ch <- `, "_, _ = $1, ")},
 		{"Submit in handlers", "kvraft service/basic reference", "", "don't pass any operation",
 			kvraft.with(`kv\.rsm\.Submit\(\*args\)`, "rpc.Err(rpc.ErrWrongLeader), kv.DoOp(*args)")},
-		{"DoOp", "kvraft service/basic reference", "DoOp", "DoOp is not written", kvraft.body("kvraft1", "KVServer.DoOp", "return nil")},
+		{"DoOp", "kvraft service/basic reference", "DoOp", "DoOp is not written", kvraft.withBody("kvraft1", "KVServer.DoOp", "return nil")},
 		{"a case of DoOp", "kvraft service/basic reference", "DoOp", "PutArgs, but DoOp has no case",
 			kvraft.with(`(?s)case rpc\.PutArgs:.*?PutReply\{Err: rpc\.OK\}`, "")},
 		{"taking snapshots", "kvraft rsm_snapshots/snapshot reference", "reader", "takes no snapshots",
 			kvraft.with(`(?s)if rsm\.maxraftstate > 0.*?\}`, "")},
 		{"Snapshot", "kvraft snapshots/recover reference", "Snapshot", "snapshot is empty",
-			kvraft.body("kvraft1", "KVServer.Snapshot", "return nil").body("kvraft1", "KVServer.Restore", "")},
-		{"Restore", "kvraft snapshots/recover reference", "Restore", "Restore is not written", kvraft.body("kvraft1", "KVServer.Restore", "")},
+			kvraft.withBody("kvraft1", "KVServer.Snapshot", "return nil").withBody("kvraft1", "KVServer.Restore", "")},
+		{"Restore", "kvraft snapshots/recover reference", "Restore", "Restore is not written", kvraft.withBody("kvraft1", "KVServer.Restore", "")},
 		{"snapshots from Raft", "kvraft snapshots/install reference", "reader", "doesn't handle snapshots",
 			kvraft.with(`if msg\.SnapshotValid \{\s+rsm.*\s+continue\s+\}`, "")},
 	})
@@ -245,18 +245,18 @@ func TestNextStepInShards(t *testing.T) {
 	// As in the course, the groups' clerk has a method for each step.
 	steps := shards.with(`// Move moves a shard`, "func (ck *Clerk) FreezeShard() bool { return true }\n\n$0",
 		`if !shardgrp\.Move\(`, "if !shardgrp.MakeClerk(nil, nil).FreezeShard() && !shardgrp.Move(")
-	checkNextSteps(t, []diagnosed{
-		{"clerk", moves, "Put", "asks no group", shards.body("shardkv1", "Clerk.Put", `return ""`)},
-		{"clerk of a group", moves, "Put", "package shardgrp sends no RPC", shards.body("shardgrp", "Clerk.Put", `return "", false`)},
-		{"ChangeConfigTo", moves, "ChangeConfigTo", "does nothing yet", shards.body("shardctrler", "ShardCtrler.ChangeConfigTo", "")},
-		{"moves", moves, "ChangeConfigTo", "moves no shards", shards.body("shardctrler", "ShardCtrler.finish", "").
-			body("shardctrler", "ShardCtrler.ChangeConfigTo", "_, v, _ := sck.Get(current)\nsck.Put(current, next.String(), v)")},
+	checkNextSteps(t, []diagnosisCase{
+		{"clerk", moves, "Put", "asks no group", shards.withBody("shardkv1", "Clerk.Put", `return ""`)},
+		{"clerk of a group", moves, "Put", "package shardgrp sends no RPC", shards.withBody("shardgrp", "Clerk.Put", `return "", false`)},
+		{"ChangeConfigTo", moves, "ChangeConfigTo", "does nothing yet", shards.withBody("shardctrler", "ShardCtrler.ChangeConfigTo", "")},
+		{"moves", moves, "ChangeConfigTo", "moves no shards", shards.withBody("shardctrler", "ShardCtrler.finish", "").
+			withBody("shardctrler", "ShardCtrler.ChangeConfigTo", "_, v, _ := sck.Get(current)\nsck.Put(current, next.String(), v)")},
 		{"a step of a move", moves, "FreezeShard", "no RPC yet in FreezeShard", steps},
 		{"ErrWrongGroup", moves, "DoOp", "no group answers ErrWrongGroup", shards.with(`Err: rpc\.ErrWrongGroup`, "Err: rpc.ErrNoKey")},
 		{"InitController", "shardkv recovery/unfinished reference", "InitController", "does nothing yet",
-			shards.body("shardctrler", "ShardCtrler.InitController", "")},
+			shards.withBody("shardctrler", "ShardCtrler.InitController", "")},
 		{"configurations 2024", moves, "StartServer", "don't ask the controller", old.with(`go kv\.lead\(\)`, "")},
-		{"moves 2024", moves, "lead", "send each other no shards", old.body("shardkv", "ShardKV.ask", "return nil")},
+		{"moves 2024", moves, "lead", "send each other no shards", old.withBody("shardkv", "ShardKV.ask", "return nil")},
 	})
 }
 
@@ -266,22 +266,22 @@ func TestCorrectCodeIsNotBlamed(t *testing.T) {
 	kvraft := checkout("kvraft2025")
 	shards := source(correctShards2025)
 	const maybe = "takes effect, but the clerk returns ErrVersion.*must then return ErrMaybe"
-	for _, d := range []diagnosed{
-		{"ErrMaybe in kvsrv", "kvsrv faults/retries", "Put", maybe, named("bugs-kvsrv/clerk-hides-the-doubt")},
+	for _, d := range []diagnosisCase{
+		{"ErrMaybe in kvsrv", "kvsrv faults/retries", "Put", maybe, fromProgram("bugs-kvsrv/clerk-hides-the-doubt")},
 		{"ErrMaybe in kvraft", "kvraft service/unreliable", "Put", maybe, kvraft.with(`again = true`, "")},
 		{"ErrMaybe between groups", "shardkv shards/walk", "Put", maybe, shards.with(`maybe \|\| again`, "again")},
-		{"ErrMaybe in a lock", "kvlock loss/one", "Acquire", "ErrMaybe. Read the key again", named("bugs-kvlock/own-name-not-recognized")},
+		{"ErrMaybe in a lock", "kvlock loss/one", "Acquire", "ErrMaybe. Read the key again", fromProgram("bugs-kvlock/own-name-not-recognized")},
 		{"no search for the leader", "kvraft service/basic reference", "", "returns ErrWrongLeader.*next server",
 			kvraft.with(` && reply\.Err != rpc\.ErrWrongLeader`, "")},
 		{"result of another Op", "kvraft rsm/leader_partition reference", "Submit", "another operation.*must return ErrWrongLeader",
-			named("submit-takes-any-result")},
+			fromProgram("submit-takes-any-result")},
 		{"lost Op", "kvraft rsm/leader_partition reference", "Submit", "keeps waiting.*GetState", kvraft.with(`go rsm\.watch\(\)`, "")},
 		{"snapshot not restored", "kvraft rsm_snapshots/snapshot", "MakeRSM", "without restoring it.*ReadSnapshot",
 			kvraft.with(`if snapshot := persister.*\s+sm\.Restore.*\s+\}`, "")},
 		{"Restore without a snapshot", "kvraft rsm/basic", "MakeRSM", "although there is no snapshot",
 			kvraft.with(`; len\(snapshot\) > 0`, "; true")},
 		{"first group without shards", "shardkv shards/join_leave reference", "", "Gid1", shards.with(`gid == shardcfg\.Gid1`, "false")},
-		{"shard checked by the handler", "shardkv shards/join_leave", "", "", named("shard-checked-by-handler")},
+		{"shard checked by the handler", "shardkv shards/join_leave", "", "", fromProgram("shard-checked-by-handler")},
 	} {
 		t.Run(d.name, func(t *testing.T) {
 			t.Parallel()
@@ -289,7 +289,7 @@ func TestCorrectCodeIsNotBlamed(t *testing.T) {
 			if f.Unfinished {
 				t.Error("the mistake is taken for unwritten code")
 			}
-			if d.says == maybe && f.Cause != nil {
+			if d.wantText == maybe && f.Cause != nil {
 				for _, l := range f.Cause.Lines {
 					if path.Base(l.File) != "client.go" || path.Base(path.Dir(l.File)) == "shardgrp" {
 						t.Errorf("%s is not in the faulty clerk", l.Place())

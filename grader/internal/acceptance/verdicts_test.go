@@ -40,12 +40,12 @@ func TestVerdicts(t *testing.T) {
 	if *update && !exact {
 		t.Fatalf("the table is for %sx and the default seeds", tableGo)
 	}
-	shrunk := newShrinker(t)
-	located := newLocator(t)
-	programs := selected(t, fixtures(t), func(f fixture) string { return f.name })
-	narrowed := narrow(t, *testsFlag, *quickFlag)
-	if narrowed != nil {
-		programs = narrowed.programs(programs, table)
+	shrinks := newShrinkStats(t)
+	lines := newLineStats(t)
+	programs := selectByFlags(t, fixtures(t), func(f fixture) string { return f.name })
+	subset := newSelection(t, *testsFlag, *quickFlag)
+	if subset != nil {
+		programs = subset.programs(programs, table)
 		if len(programs) == 0 {
 			t.Fatal("-tests leaves none of the programs that -bugs and -share select")
 		}
@@ -58,39 +58,39 @@ func TestVerdicts(t *testing.T) {
 					fmt.Println("--- FAIL:", t.Name())
 				}
 			}()
-			p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Files(), OnCore: f.onReference}.mustBuild(t)
-			if f.bug == nil && narrowed != nil {
-				narrowed.check(t, f, p, table.Row(f.name), exact)
+			p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Files(), OnReference: f.onReference}.mustBuild(t)
+			if f.bug == nil && subset != nil {
+				subset.check(t, f, p, table.Row(f.name), exact)
 				return
 			}
 
 			got := verdicts.Row{}
-			deserved := verdicts.Fails
+			ideal := verdicts.Fails
 			if f.bug == nil {
 				got = f.gradeCorrect(t, p)
-				deserved = verdicts.Passes
+				ideal = verdicts.Passes
 			} else {
 				var found *grader.TestResult
 				if exact && !*searchFlag {
-					found = repeat(t, p, table.Row(f.name))
+					found = repeatRowRun(t, p, table.Row(f.name))
 				}
 				if found == nil {
 					found = f.search(t, p)
 				}
 				f.checkUnwritten(t, found)
 				got = f.judgeBug(t, p, found)
-				got.Line, got.Rule = f.judgeCause(t, p, found, located)
-				shrunk.add(t, p, found)
+				got.Line, got.Rule = f.judgeCause(t, p, found, lines)
+				shrinks.add(t, p, found)
 			}
 
 			var err error
 			switch {
 			case *update:
-				err = table.Update(got, deserved)
+				err = table.Update(got, ideal)
 			case exact:
-				err = table.Check(got, deserved)
+				err = table.Check(got, ideal)
 			case got.Result != table.Row(f.name).Result:
-				_, err = table.Accept(got, deserved)
+				_, err = table.Accept(got, ideal)
 			}
 			if err != nil {
 				t.Error(err)
@@ -156,7 +156,7 @@ func (f fixture) gradeCorrect(t *testing.T, p *grader.Program) verdicts.Row {
 // hasWritten reports whether the program has the code for a part and for all parts before it.
 func (f fixture) hasWritten(lab *grader.Lab, part string) bool {
 	for _, earlier := range lab.Parts {
-		if slices.Contains(f.lacks, earlier.Name) {
+		if slices.Contains(f.missingParts, earlier.Name) {
 			return false
 		}
 		if earlier.Name == part {
@@ -176,7 +176,7 @@ func (f fixture) gradeRuns(t *testing.T, p *grader.Program, s grader.Spec) verdi
 			continue
 		}
 		got.Points[part.Name] = part.Points
-		if s.Match == nil && slices.Contains(f.lacks, part.Name) && part.Points > part.Max/10 {
+		if s.Match == nil && slices.Contains(f.missingParts, part.Name) && part.Points > part.Max/10 {
 			for _, x := range part.Tests {
 				if x.Failure == nil && !slices.Contains(f.passesAnyway, x.Part+"/"+x.Name) {
 					t.Errorf("%s/%s passes without the work: %.4g of %.4g points", x.Part, x.Name, part.Points, part.Max)
@@ -212,9 +212,9 @@ func (f fixture) gradeRuns(t *testing.T, p *grader.Program, s grader.Spec) verdi
 	return got
 }
 
-// repeat does the one run that a row names. It returns nil if the run shows nothing, or isn't a part of
+// repeatRowRun does the one run that a row names. It returns nil if the run shows nothing, or isn't a part of
 // a default grading.
-func repeat(t *testing.T, p *grader.Program, row verdicts.Row) *grader.TestResult {
+func repeatRowRun(t *testing.T, p *grader.Program, row verdicts.Row) *grader.TestResult {
 	part, test, seed, ok := row.Run()
 	runs, err := p.Runs(grader.Spec{})
 	if err != nil {
@@ -223,7 +223,7 @@ func repeat(t *testing.T, p *grader.Program, row verdicts.Row) *grader.TestResul
 	if !ok || !slices.Contains(runs, grader.Run{Part: part, Test: test, Seed: seed}) {
 		return nil
 	}
-	failed, advised := findings(t, p, grader.Spec{Match: regexp.MustCompile("^" + part + "/" + test + "$"), Seed: seed, Seeds: 1})
+	failed, advised := findFailureAndAdvice(t, p, grader.Spec{Match: regexp.MustCompile("^" + part + "/" + test + "$"), Seed: seed, Seeds: 1})
 	if failed == nil && row.Result == verdicts.Advice {
 		return advised
 	}
@@ -237,7 +237,7 @@ func (f fixture) search(t *testing.T, p *grader.Program) (advice *grader.TestRes
 		if f.bug.Part != "" && f.bug.Part != part.Name {
 			continue
 		}
-		failed, advised := findings(t, p, grader.Spec{Parts: []string{part.Name}, Seed: *firstFlag, Seeds: *seedsFlag, FailFast: true})
+		failed, advised := findFailureAndAdvice(t, p, grader.Spec{Parts: []string{part.Name}, Seed: *firstFlag, Seeds: *seedsFlag, FailFast: true})
 		if failed != nil {
 			return failed
 		}
@@ -248,9 +248,9 @@ func (f fixture) search(t *testing.T, p *grader.Program) (advice *grader.TestRes
 	return advice
 }
 
-// findings returns the first test that fails and the first one with advice. It compares the
+// findFailureAndAdvice returns the first test that fails and the first one with advice. It compares the
 // explanations of all failures with their traces.
-func findings(t *testing.T, p *grader.Program, s grader.Spec) (failed, advised *grader.TestResult) {
+func findFailureAndAdvice(t *testing.T, p *grader.Program, s grader.Spec) (failed, advised *grader.TestResult) {
 	for _, part := range slices.Backward(mustGrade(t, p, s).Parts) {
 		for _, x := range slices.Backward(part.Tests) {
 			if x.Failure != nil {
@@ -316,7 +316,7 @@ func (f fixture) judgeBug(t *testing.T, p *grader.Program, found *grader.TestRes
 
 // judgeCause returns the Line and the Rule for the row of a bug. It compares what the report says about the cause
 // with the run, both before and after the search with probes.
-func (f fixture) judgeCause(t *testing.T, p *grader.Program, found *grader.TestResult, located *locator) (line, rule string) {
+func (f fixture) judgeCause(t *testing.T, p *grader.Program, found *grader.TestResult, lines *lineStats) (line, rule string) {
 	if found == nil {
 		return "", ""
 	}
@@ -324,7 +324,7 @@ func (f fixture) judgeCause(t *testing.T, p *grader.Program, found *grader.TestR
 		return f.judgeAdvice(t, p, found)
 	}
 	evident := found.Failure.Cause
-	line = located.line(t, f, p, found)
+	line = lines.findLine(t, f, p, found)
 	if line == "" { // otherwise, it has searched already
 		findCauses(t, p, *found)
 	}
@@ -336,11 +336,11 @@ func (f fixture) judgeCause(t *testing.T, p *grader.Program, found *grader.TestR
 	return line, cause.Rule
 }
 
-// A shrinker checks that nine of ten failures shrink to a short scenario, if -shrink asks for that.
-type shrinker struct{ failures, short atomic.Int64 }
+// A shrinkStats checks that nine of ten failures shrink to a short scenario, if -shrink asks for that.
+type shrinkStats struct{ failures, short atomic.Int64 }
 
-func newShrinker(t *testing.T) *shrinker {
-	s := new(shrinker)
+func newShrinkStats(t *testing.T) *shrinkStats {
+	s := new(shrinkStats)
 	t.Cleanup(func() {
 		if short, all := s.short.Load(), s.failures.Load(); 10*short < 9*all {
 			t.Errorf("%d of %d scenarios have at most %d actions, expected nine of ten", short, all, hunt.ShortScenario)
@@ -349,7 +349,7 @@ func newShrinker(t *testing.T) *shrinker {
 	return s
 }
 
-func (s *shrinker) add(t *testing.T, p *grader.Program, found *grader.TestResult) {
+func (s *shrinkStats) add(t *testing.T, p *grader.Program, found *grader.TestResult) {
 	if !*shrinkFlag || found == nil || found.Failure == nil {
 		return
 	}

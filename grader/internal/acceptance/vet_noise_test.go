@@ -34,12 +34,12 @@ func TestVetNoise(t *testing.T) {
 		}
 		return vet.Check(tree, lib, version)
 	}
-	right := map[string]submission.Source{}
+	correct := map[string]submission.Source{}
 	for _, dir := range []string{"correct", "variants/actor", "variants/polling", "variants/seeded"} {
-		right[dir] = submission.Source{Dir: "testdata/" + dir, Lab: labNamed(t, "").Submission()}
+		correct[dir] = submission.Source{Dir: "testdata/" + dir, Lab: labNamed(t, "").Submission()}
 	}
 	for _, service := range []string{"kv", "lock"} {
-		right[service] = submission.Source{Dir: ".", Files: correctKV(t), Lab: labNamed(t, service).Submission()}
+		correct[service] = submission.Source{Dir: ".", Files: correctKV(t), Lab: labNamed(t, service).Submission()}
 	}
 	years, err := filepath.Glob("testdata/years/*.txtar")
 	if err != nil || len(years) < 7 {
@@ -47,14 +47,14 @@ func TestVetNoise(t *testing.T) {
 	}
 	for _, file := range years {
 		year := strings.TrimSuffix(filepath.Base(file), ".txtar")
-		right[year] = submission.Source{Dir: readYear(t, year).lay(t), Lab: labNamed(t, "").Submission()}
+		correct[year] = submission.Source{Dir: readYear(t, year).writeSolution(t), Lab: labNamed(t, "").Submission()}
 	}
 	for _, year := range []string{"2022", "2024", "2025", "2026"} {
-		right["kvraft "+year] = submission.Source{Dir: kvraftYear(t, year).lay(t), Lab: labNamed(t, "kvraft").Submission()}
+		correct["kvraft "+year] = submission.Source{Dir: kvraftYear(t, year).writeSolution(t), Lab: labNamed(t, "kvraft").Submission()}
 	}
 	sum := 0
-	for _, name := range slices.Sorted(maps.Keys(right)) {
-		found, err := check(right[name])
+	for _, name := range slices.Sorted(maps.Keys(correct)) {
+		found, err := check(correct[name])
 		if err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
@@ -63,17 +63,17 @@ func TestVetNoise(t *testing.T) {
 			t.Errorf("%s: %s", name, f)
 		}
 	}
-	t.Logf("%d correct servers: %d findings", len(right), sum)
+	t.Logf("%d correct servers: %d findings", len(correct), sum)
 
-	public := *codeFlag
-	if public == "" {
+	codeDir := *codeFlag
+	if codeDir == "" {
 		return
 	}
-	entries, err := os.ReadDir(public)
+	entries, err := os.ReadDir(codeDir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	read, without := 0, 0
+	read, clean := 0, 0
 	sum = 0
 	count := map[string]int{}
 	begin := time.Now()
@@ -81,7 +81,7 @@ func TestVetNoise(t *testing.T) {
 		if !e.IsDir() {
 			continue
 		}
-		found, err := check(submission.Source{Dir: filepath.Join(public, e.Name()), Lab: labNamed(t, "").Submission()})
+		found, err := check(submission.Source{Dir: filepath.Join(codeDir, e.Name()), Lab: labNamed(t, "").Submission()})
 		if err != nil {
 			first, _, _ := strings.Cut(err.Error(), "\n")
 			t.Logf("%-24s not read: %s", e.Name(), first)
@@ -89,7 +89,7 @@ func TestVetNoise(t *testing.T) {
 		}
 		read++
 		if len(found) == 0 {
-			without++
+			clean++
 		}
 		for _, f := range found {
 			count[f.Check]++
@@ -97,7 +97,7 @@ func TestVetNoise(t *testing.T) {
 			t.Logf("%-24s %s", e.Name(), f)
 		}
 	}
-	t.Logf("%d folders read in %.1f s: %d findings in %d of them", read, time.Since(begin).Seconds(), sum, read-without)
+	t.Logf("%d folders read in %.1f s: %d findings in %d of them", read, time.Since(begin).Seconds(), sum, read-clean)
 	for _, name := range slices.Sorted(maps.Keys(count)) {
 		t.Logf("    %-14s %d", name, count[name])
 	}

@@ -16,16 +16,16 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// A runWithVocabulary has a run with elections, lost messages and snapshots, and the vocabulary of its program.
-type runWithVocabulary struct {
+// A runWithSchema has a run with elections, lost messages and snapshots, and the vocabulary of its program.
+type runWithSchema struct {
 	*grader.Outcome
-	records    []sim.Record
-	vocabulary *schema.Schema
+	records []sim.Record
+	schema  *schema.Schema
 }
 
-func observedRun(t *testing.T, files source) (w runWithVocabulary) {
+func observedRun(t *testing.T, files source) (w runWithSchema) {
 	p := setup{Dir: ".", Files: files(t)}.mustBuild(t).WithServers(func(f sim.Factory) sim.Factory {
-		w.vocabulary = schema.Learn(f)
+		w.schema = schema.Learn(f)
 		return f
 	})
 	out, err := p.Run(t.Context(), grader.Run{Part: "compaction", Test: "install_unreliable", Seed: 1})
@@ -45,8 +45,8 @@ func observedRun(t *testing.T, files source) (w runWithVocabulary) {
 	return w
 }
 
-// reading returns what a vocabulary says about each call, without the names.
-func (w runWithVocabulary) reading(v *schema.Schema) (lines []string) {
+// describeCalls returns what a vocabulary says about each call, without the names.
+func (w runWithSchema) describeCalls(v *schema.Schema) (lines []string) {
 	calls := schema.NewCalls(v)
 	for i := range w.records {
 		c := calls.Watch(&w.records[i], i+1)
@@ -62,7 +62,7 @@ func (w runWithVocabulary) reading(v *schema.Schema) (lines []string) {
 
 // The names of the correct server are the paper's, so they are the independent truth.
 func TestExperimentsFindWhatTheUsualNamesSay(t *testing.T) {
-	want := observedRun(t, folder("correct")).reading(nil)
+	want := observedRun(t, folder("correct")).describeCalls(nil)
 	for _, kind := range []schema.Kind{schema.Vote, schema.Append, schema.Snapshot} {
 		if !strings.Contains("\n"+strings.Join(want, "\n"), fmt.Sprintf("\n%d ", kind)) {
 			t.Fatalf("the run has no call of kind %d", kind)
@@ -70,10 +70,10 @@ func TestExperimentsFindWhatTheUsualNamesSay(t *testing.T) {
 	}
 	for _, style := range []rename.Style{rename.Misleading, rename.Meaningless} {
 		w := observedRun(t, folder("correct").renamed(style))
-		if d := cmp.Diff(want, w.reading(w.vocabulary)); d != "" || w.vocabulary.Gaps() != nil {
-			t.Errorf("with %s names, the gaps are %v, and the calls read differently:\n%s", style, w.vocabulary.Gaps(), d)
+		if d := cmp.Diff(want, w.describeCalls(w.schema)); d != "" || w.schema.Gaps() != nil {
+			t.Errorf("with %s names, the gaps are %v, and the calls read differently:\n%s", style, w.schema.Gaps(), d)
 		}
-		if name := w.vocabulary.EntryTerm(); name == "" || name == "Term" {
+		if name := w.schema.EntryTerm(); name == "" || name == "Term" {
 			t.Errorf("with %s names, the term of an entry is in the field %q", style, name)
 		}
 	}
@@ -105,7 +105,7 @@ func TestGapsNameWhatCannotBeRead(t *testing.T) {
 		t.Run(x.name, func(t *testing.T) {
 			t.Parallel()
 			w := observedRun(t, x.files)
-			gaps := w.vocabulary.Gaps()
+			gaps := w.schema.Gaps()
 			if w.Failure != nil || w.Run.WrongSteps != nil || len(gaps) != len(x.gaps) {
 				t.Fatalf("failure %v, wrong steps %v, gaps %v", w.Failure, w.Run.WrongSteps, gaps)
 			}

@@ -30,8 +30,8 @@ func TestWorkIsLimited(t *testing.T) {
 		return r.Parts[0].Tests
 	}
 	used := func(r grader.TestResult) int64 { return int64(r.Runs[0].Fuel) }
-	free := run("basic|concurrent", 0, 2)
-	fuel := 10 * (used(free[0]) + used(free[1])) / 2
+	baseline := run("basic|concurrent", 0, 2)
+	fuel := 10 * (used(baseline[0]) + used(baseline[1])) / 2
 	together := run("basic|concurrent", fuel, 1)
 	if d := cmp.Diff(together, run("basic|concurrent", fuel, 4)); d != "" {
 		t.Errorf("with 4 workers (- expected, + found):\n%s", d)
@@ -41,7 +41,7 @@ func TestWorkIsLimited(t *testing.T) {
 			t.Errorf("%s next to another test (- expected, + found):\n%s", test.Name, d)
 		}
 		f := test.Failure
-		switch cheap := used(free[i]) < fuel/10; {
+		switch cheap := used(baseline[i]) < fuel/10; {
 		case cheap && f != nil:
 			t.Errorf("%s needs less than its limit, but it failed: %v", test.Name, f.Message)
 		case !cheap && (f == nil || f.Property != string(check.Work) || f.Stack == "" || len(f.Hints) == 0):
@@ -79,10 +79,10 @@ func TestLargeGroupsMayWorkMore(t *testing.T) {
 func TestWastefulPollingIsAdvice(t *testing.T) {
 	t.Parallel()
 	r := grade(t, setup{
-		Dir: layCase(t, "kv-polls-with-labels"), Lab: labNamed(t, "kvraft").Files(),
+		Dir: writeCase(t, "kv-polls-with-labels"), Lab: labNamed(t, "kvraft").Files(),
 		Match: regexp.MustCompile("^service/linearizable$"),
 	})
-	allPass(t, r)
+	checkAllPass(t, r)
 	if advice := r.Parts[0].Tests[0].Advice(); len(advice) != 1 || advice[0].Advice != check.Work || advice[0].Limit != 160 {
 		t.Errorf("expected advice about more than 160 million loop iterations, found %+v", advice)
 	}
@@ -90,7 +90,7 @@ func TestWastefulPollingIsAdvice(t *testing.T) {
 
 // withLoop is the correct server with another goroutine.
 func withLoop(t *testing.T, loop string) fstest.MapFS {
-	files := layers(t, os.DirFS("testdata/correct"))
+	files := overlay(t, os.DirFS("testdata/correct"))
 	code := string(files["raft/raft.go"].Data)
 	files["raft/raft.go"].Data = []byte(strings.Replace(code, "\tgo rf.ticker()\n", "\tgo rf.loop()\n\tgo rf.ticker()\n", 1))
 	files["raft/loop.go"] = &fstest.MapFile{Mode: 0o444, Data: []byte(`package raft
@@ -112,7 +112,7 @@ func (rf *Raft) loop() {
 func TestExpensiveServersEndSoon(t *testing.T) {
 	t.Parallel()
 	// Each change saves 4 MiB. In one piece, they would make the server run out of memory first.
-	saves := layers(t, os.DirFS("testdata/correct"))
+	saves := overlay(t, os.DirFS("testdata/correct"))
 	persist := saves["raft/persist.go"]
 	persist.Data = []byte(strings.Replace(string(persist.Data), "\trf.persister.Save(w.Bytes(), rf.snapshot)",
 		"\tcopy(padded, w.Bytes())\n\tfor range 32 { rf.persister.Save(padded, rf.snapshot) }", 1) +
@@ -151,7 +151,7 @@ func TestExpensiveServersEndSoon(t *testing.T) {
 // the runs name the line.
 func TestBusyLoopIsAdvice(t *testing.T) {
 	t.Parallel()
-	o := setup{Dir: layCase(t, "looks-without-a-pause")}
+	o := setup{Dir: writeCase(t, "looks-without-a-pause")}
 	// In the first run of these tests, no server reports the loop. That takes 100 ms without a wait.
 	silent := []string{"persistence/unreliable_agree", "compaction/own_snapshots"}
 	for _, p := range grade(t, o).Parts {
@@ -181,5 +181,5 @@ func TestBusyLoopIsAdvice(t *testing.T) {
 // A server that looks for work every millisecond passes all tests.
 func TestPollingServerPasses(t *testing.T) {
 	t.Parallel()
-	allPass(t, grade(t, setup{Dir: layCase(t, "looks-every-millisecond")}))
+	checkAllPass(t, grade(t, setup{Dir: writeCase(t, "looks-every-millisecond")}))
 }

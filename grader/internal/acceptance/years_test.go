@@ -21,10 +21,10 @@ import (
 
 // year is a checkout of one year of the MIT lab: testdata/years/README.md.
 type year struct {
-	profile, raft, grade string
-	replace              []string // old, new, ...
-	edits                []corpus.Edit
-	files                map[string][]byte
+	profile, raftDir, gradedDir string
+	replace                     []string // old, new, ...
+	edits                       []corpus.Edit
+	files                       map[string][]byte
 }
 
 func readYear(t *testing.T, name string) *year {
@@ -42,9 +42,9 @@ func readYear(t *testing.T, name string) *year {
 		case "profile":
 			y.profile = rest
 		case "raft":
-			y.raft = rest
+			y.raftDir = rest
 		case "grade":
-			y.grade = rest
+			y.gradedDir = rest
 		case "replace":
 			for _, s := range strings.Split(rest, " => ") {
 				u, err := strconv.Unquote(s)
@@ -71,8 +71,8 @@ func readYear(t *testing.T, name string) *year {
 	return y
 }
 
-// lay writes the checkout into a folder and returns it.
-func (y *year) lay(t *testing.T) string {
+// writeSolution writes the checkout into a folder and returns it.
+func (y *year) writeSolution(t *testing.T) string {
 	t.Helper()
 	solution, err := corpus.Bug{Name: "year", Edits: y.edits}.Apply(os.DirFS("testdata/correct"))
 	if err != nil {
@@ -102,18 +102,18 @@ func (y *year) lay(t *testing.T) string {
 			used[i] = used[i] || strings.Contains(text, y.replace[i])
 			text = strings.ReplaceAll(text, y.replace[i], y.replace[i+1])
 		}
-		y.files[path.Join(y.raft, path.Base(name))] = []byte(text)
+		y.files[path.Join(y.raftDir, path.Base(name))] = []byte(text)
 	}
 	for i := 0; i < len(used); i += 2 {
 		if !used[i] {
 			t.Errorf("nothing to replace: %q", y.replace[i])
 		}
 	}
-	return y.write(t)
+	return y.writeFiles(t)
 }
 
-// write writes the files into a folder, and returns the one to grade.
-func (y *year) write(t *testing.T) string {
+// writeFiles writes the files into a folder, and returns the one to grade.
+func (y *year) writeFiles(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	for name, data := range y.files {
@@ -128,7 +128,7 @@ func (y *year) write(t *testing.T) string {
 			t.Fatal(err)
 		}
 	}
-	return filepath.Join(dir, filepath.FromSlash(y.grade))
+	return filepath.Join(dir, filepath.FromSlash(y.gradedDir))
 }
 
 // A correct solution of every course year passes in its own checkout, and its year is
@@ -143,10 +143,10 @@ func TestEveryYear(t *testing.T) {
 		name := strings.TrimSuffix(filepath.Base(file), ".txtar")
 		t.Run(name, func(t *testing.T) {
 			y := readYear(t, name)
-			o := setup{Dir: y.lay(t)}
+			o := setup{Dir: y.writeSolution(t)}
 			o.Seed, o.Seeds = seedsOf(0)
 			r := grade(t, o)
-			allPass(t, r)
+			checkAllPass(t, r)
 			if r.Edition != y.profile {
 				t.Errorf("recognised as %s, expected %s", r.Edition, y.profile)
 			}
@@ -176,11 +176,11 @@ func TestFreshSkeletonGetsNothing(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			y := &year{files: map[string][]byte{}, grade: "."}
+			y := &year{files: map[string][]byte{}, gradedDir: "."}
 			for _, f := range archive.Files {
 				y.files[f.Name] = f.Data
 			}
-			r := grade(t, setup{Dir: y.write(t), Seeds: 1})
+			r := grade(t, setup{Dir: y.writeFiles(t), Seeds: 1})
 			if r.Edition != profile {
 				t.Errorf("recognised as %s, expected %s", r.Edition, profile)
 			}
@@ -228,9 +228,9 @@ func TestEveryYearFromEveryFolder(t *testing.T) {
 		name := strings.TrimSuffix(filepath.Base(file), ".txtar")
 		t.Run(name, func(t *testing.T) {
 			y := readYear(t, name)
-			y.grade = "."
-			root := y.lay(t)
-			for _, dir := range []string{".", path.Dir(y.raft), y.raft} {
+			y.gradedDir = "."
+			root := y.writeSolution(t)
+			for _, dir := range []string{".", path.Dir(y.raftDir), y.raftDir} {
 				tree, err := submission.Prepare(submission.Source{Lab: labNamed(t, "").Submission(), Dir: filepath.Join(root, filepath.FromSlash(dir))})
 				if err != nil {
 					t.Errorf("from %s: %v", dir, err)
@@ -250,7 +250,7 @@ func TestCourseCodeIsNoAddition(t *testing.T) {
 	for _, name := range []string{"2020", "2021", "2022", "2023", "2024", "2025", "2026"} {
 		t.Run(name, func(t *testing.T) {
 			y := readYear(t, name)
-			y.grade = "."
+			y.gradedDir = "."
 			method := regexp.MustCompile(`(?m)^func \(\w+ \*?\w+\) (\w+)`)
 			var code strings.Builder
 			code.WriteString("package raft\n\nfunc selects(x any) {\n")
@@ -266,8 +266,8 @@ func TestCourseCodeIsNoAddition(t *testing.T) {
 			if strings.Count(code.String(), "\n") < 20 {
 				t.Fatalf("the course has more methods than this:\n%s", &code)
 			}
-			y.files[y.raft+"/selects.go"] = []byte(code.String() + "}\n")
-			tree, err := submission.Prepare(submission.Source{Lab: labNamed(t, "").Submission(), Dir: y.lay(t)})
+			y.files[y.raftDir+"/selects.go"] = []byte(code.String() + "}\n")
+			tree, err := submission.Prepare(submission.Source{Lab: labNamed(t, "").Submission(), Dir: y.writeSolution(t)})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -291,7 +291,7 @@ func TestConstantSeedIsNoLockstep(t *testing.T) {
 	y := readYear(t, "2025") // go 1.22, which still obeys Seed
 	y.replace = append(y.replace, "rf.resetElectionTimer()\n\n\tgo rf.ticker()", "rand.Seed(1)\n\trf.resetElectionTimer()\n\n\tgo rf.ticker()")
 	_, seeds := seedsOf(10)
-	allPass(t, grade(t, setup{Dir: y.lay(t), Match: regexp.MustCompile("election/(restarts|many|bad_network|split_votes)$"), Seeds: seeds}))
+	checkAllPass(t, grade(t, setup{Dir: y.writeSolution(t), Match: regexp.MustCompile("election/(restarts|many|bad_network|split_votes)$"), Seeds: seeds}))
 }
 
 // Noise is contained, and what ends a server is told with the student's line.
@@ -310,9 +310,9 @@ func TestNoiseOfACheckout(t *testing.T) {
 					y.replace = append(y.replace, "\t\"math/rand\"\n", "\t\""+pkg+"\"\n\t\"math/rand\"\n")
 				}
 			}
-			r := grade(t, setup{Dir: y.lay(t), Match: regexp.MustCompile("election/initial$"), Seeds: 2})
+			r := grade(t, setup{Dir: y.writeSolution(t), Match: regexp.MustCompile("election/initial$"), Seeds: 2})
 			if c.property == "" {
-				allPass(t, r)
+				checkAllPass(t, r)
 				return
 			}
 			f := r.Parts[0].Tests[0].Failure

@@ -78,9 +78,9 @@ func Main() {
 }
 `
 
-// program returns a program with one function for each body. The functions have the parameters
+// newProgram returns a program with one function for each body. The functions have the parameters
 // a, b int64. They are called with every stride-th pair of values.
-func program(name string, stride int, bodies []string) Program {
+func newProgram(name string, stride int, bodies []string) Program {
 	var functions, names strings.Builder
 	for i, body := range bodies {
 		fmt.Fprintf(&functions, "\nfunc case%d(a, b int64) {\n%s\n}\n", i, body)

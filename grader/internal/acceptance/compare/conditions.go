@@ -33,7 +33,7 @@ func Conditions(integer, limit string) Program {
 			}
 		}
 	}
-	return program("conditions "+integer+" "+strings.ToLower(limit), 2, bodies)
+	return newProgram("conditions "+integer+" "+strings.ToLower(limit), 2, bodies)
 }
 
 // width returns the bits of an integer type, in WebAssembly and on every system that we release for.

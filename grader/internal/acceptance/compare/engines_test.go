@@ -36,7 +36,7 @@ func engines(t *testing.T) []engine {
 	if *onlyCompiler {
 		return list
 	}
-	node := inNode(t)
+	node := newNodeRunner(t)
 	return append(list, engine{interpreter, false, interpreted}, engine{"Node", false, node}, engine{"Node with probes", true, node})
 }
 
@@ -48,8 +48,8 @@ func wazeroName() string {
 	return "original wazero"
 }
 
-// inNode returns a function that runs modules on the browser's engine.
-func inNode(t *testing.T) func(wasm []byte, n int) ([]Outcome, error) {
+// newNodeRunner returns a function that runs modules on the browser's engine.
+func newNodeRunner(t *testing.T) func(wasm []byte, n int) ([]Outcome, error) {
 	if _, err := exec.LookPath("node"); err != nil {
 		t.Fatal("the browser's engine needs Node; install it, or pass -compiled")
 	}

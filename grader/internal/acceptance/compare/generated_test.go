@@ -17,13 +17,13 @@ var (
 	soak         = flag.Int("soak", 0, "compare `N` more random programs")
 )
 
-// perProgram is the number of cases in a random program.
-const perProgram = 100
+// casesPerProgram is the number of cases in a random program.
+const casesPerProgram = 100
 
 func TestGeneratedProgramsMatchNativeGo(t *testing.T) {
 	tier.Long(t)
 	// wazero has compiled signed a&b > 0 wrongly, so the first pack has all conditions of that form.
-	packs := [][]Program{{Conditions("int", "0"), Random(*firstSeed, perProgram)}}
+	packs := [][]Program{{Conditions("int", "0"), Random(*firstSeed, casesPerProgram)}}
 	var conditions []Program
 	for _, integer := range Integers {
 		conditions = append(conditions, Conditions(integer, "0"), Conditions(integer, "y"), Conditions(integer, "WIDE"))
@@ -50,18 +50,18 @@ func TestManyRandomPrograms(t *testing.T) {
 	}
 	engines := engines(t)
 	cases := map[string]int{}
-	for seed := *firstSeed; seed < *firstSeed+uint64(*soak) && !t.Failed(); seed += perPack {
+	for seed := *firstSeed; seed < *firstSeed+uint64(*soak) && !t.Failed(); seed += programsPerPack {
 		compareCases(t, engines, randomPack(seed), cases)
-		t.Logf("seeds %d to %d: cases so far: %v", seed, seed+perPack-1, cases)
+		t.Logf("seeds %d to %d: cases so far: %v", seed, seed+programsPerPack-1, cases)
 	}
 }
 
-// perPack is the number of random programs in one module.
-const perPack = 5
+// programsPerPack is the number of random programs in one module.
+const programsPerPack = 5
 
 func randomPack(first uint64) (pack []Program) {
-	for i := range uint64(perPack) {
-		pack = append(pack, Random(first+i, perProgram))
+	for i := range uint64(programsPerPack) {
+		pack = append(pack, Random(first+i, casesPerProgram))
 	}
 	return pack
 }
@@ -108,7 +108,7 @@ func TestSeedDeterminesProgram(t *testing.T) {
 
 // Cases with equal results would hide a generator that computes nothing, for example because all its cases panic.
 func TestRandomCasesHaveDistinctResults(t *testing.T) {
-	native, err := RunNative(t.Context(), []Program{Random(1, perProgram)})
+	native, err := RunNative(t.Context(), []Program{Random(1, casesPerProgram)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -117,7 +117,7 @@ func TestRandomCasesHaveDistinctResults(t *testing.T) {
 		_, hash, _ := strings.Cut(line, ": ")
 		results[hash] = true
 	}
-	if len(results) < perProgram*95/100 {
-		t.Errorf("%d cases have only %d results", perProgram, len(results))
+	if len(results) < casesPerProgram*95/100 {
+		t.Errorf("%d cases have only %d results", casesPerProgram, len(results))
 	}
 }

@@ -41,7 +41,7 @@ func TestGoTestsMatchNativeGo(t *testing.T) {
 	size := 0
 	for _, test := range all {
 		if !match.MatchString(test.Name) || c.skip(test.Name, cmp.Or(test.Skip, limits[test.Name])) ||
-			c.skip(test.Name, refusal(t, test.Program)) {
+			c.skip(test.Name, refusalReason(t, test.Program)) {
 			continue
 		}
 		if len(pack) == packPrograms || (size+sourceSize(test.Program) > packSource && len(pack) > 0) {
@@ -72,8 +72,8 @@ func sourceSize(p Program) (n int) {
 	return n
 }
 
-// refusal returns why the grader would refuse a program, or "".
-func refusal(t *testing.T, p Program) string {
+// refusalReason returns why the grader would refuse a program, or "".
+func refusalReason(t *testing.T, p Program) string {
 	_, err := submission.Prepare(source(t, p))
 	var refused *submission.Error
 	if errors.As(err, &refused) && refused.Kind == submission.Refused {

@@ -44,7 +44,7 @@ func runProcess(ctx context.Context, command string, program int) Outcome {
 	cmd := exec.CommandContext(ctx, command)
 	cmd.Dir, cmd.Env = filepath.Dir(command), []string{"PROGRAM=" + strconv.Itoa(program)}
 	out, err := cmd.CombinedOutput()
-	o := Outcome{Output: ownOutput(string(out))}
+	o := Outcome{Output: programOutput(string(out))}
 	switch {
 	case err != nil:
 		o.Fault = err.Error()

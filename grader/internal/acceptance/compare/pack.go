@@ -120,8 +120,8 @@ type Outcome struct {
 // NoEnd is the fault of a program that still waits or runs when its time is up.
 const NoEnd = "no end"
 
-// ownOutput returns the part of a process's output that its program has printed.
-func ownOutput(all string) string {
+// programOutput returns the part of a process's output that its program has printed.
+func programOutput(all string) string {
 	_, own, _ := strings.Cut(all, beginLine)
 	own, _, _ = strings.Cut(own, endLine)
 	return own

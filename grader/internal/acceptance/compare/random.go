@@ -14,7 +14,7 @@ func Random(seed uint64, n int) Program {
 		g := &generator{Rand: rand.New(rand.NewPCG(seed, uint64(i)))}
 		bodies[i] = g.body()
 	}
-	return program(fmt.Sprint("random ", seed), 11, bodies)
+	return newProgram(fmt.Sprint("random ", seed), 11, bodies)
 }
 
 // A generator writes one case. Each case has a slice s, a map m, and some variables.

@@ -55,16 +55,16 @@ func runServer(s sim.Server, boot *sim.BootInfo) Outcome {
 			case e.Kind == sim.Print:
 				printed.Write(e.Data)
 				if strings.Contains(string(e.Data), endLine) {
-					return Outcome{Output: ownOutput(printed.String())}
+					return Outcome{Output: programOutput(printed.String())}
 				}
 			case e.Kind == sim.Fault && e.Text == sim.FaultExit && e.Index == 0:
-				return Outcome{Output: ownOutput(printed.String()), Fault: exitedEarly}
+				return Outcome{Output: programOutput(printed.String()), Fault: exitedEarly}
 			case e.Kind == sim.Fault:
-				return Outcome{Output: ownOutput(printed.String()), Fault: e.Text, Detail: string(e.Data)}
+				return Outcome{Output: programOutput(printed.String()), Fault: e.Text, Detail: string(e.Data)}
 			}
 		}
 		if next > maxTime {
-			return Outcome{Output: ownOutput(printed.String()), Fault: NoEnd}
+			return Outcome{Output: programOutput(printed.String()), Fault: NoEnd}
 		}
 		effects, next = s.Step(next, &sim.Event{Kind: sim.Tick}, effects[:0])
 	}

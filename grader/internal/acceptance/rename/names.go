@@ -57,11 +57,11 @@ var swaps = map[kind][][2]string{
 func (style Style) assign(symbols []*symbol) map[types.Object]string {
 	names := map[types.Object]string{}
 	for i, s := range symbols {
-		var wishes []string
+		var candidates []string
 		if style == Misleading {
-			wishes = s.misleadingNames()
+			candidates = s.misleadingNames()
 		}
-		name := s.take(wishes, i+1)
+		name := s.reserveName(candidates, i+1)
 		for _, object := range s.objects {
 			names[object] = name
 		}
@@ -81,13 +81,13 @@ func (s *symbol) misleadingNames() []string {
 	return append(partners, others...)
 }
 
-// take reserves the first wish that is free, or else a meaningless name with at least this number.
-func (s *symbol) take(wishes []string, number int) string {
+// reserveName reserves the first wish that is free, or else a meaningless name with at least this number.
+func (s *symbol) reserveName(candidates []string, number int) string {
 	for {
 		var name string
-		if len(wishes) > 0 {
-			name = wishes[0]
-			wishes = wishes[1:]
+		if len(candidates) > 0 {
+			name = candidates[0]
+			candidates = candidates[1:]
 		} else {
 			name = fmt.Sprintf("%c%d", "MTF"[s.kind], number)
 			number++

@@ -51,7 +51,7 @@ func Server(files fs.FS, style Style) (fstest.MapFS, error) {
 	if err != nil {
 		return nil, fmt.Errorf("with the new names: %w", err)
 	}
-	if err := sameMeaning(before, after); err != nil {
+	if err := checkSameBindings(before, after); err != nil {
 		return nil, err
 	}
 	for name, data := range renamed {
@@ -106,9 +106,9 @@ func (p *program) rewrite(names map[types.Object]string) (map[string][]byte, err
 	return out, nil
 }
 
-// sameMeaning returns an error if an identifier refers to another declaration than before, because
+// checkSameBindings returns an error if an identifier refers to another declaration than before, because
 // a new name hides an old one or is hidden by it.
-func sameMeaning(before, after *program) error {
+func checkSameBindings(before, after *program) error {
 	was := before.bindings()
 	is := after.bindings()
 	for i, word := range before.words {

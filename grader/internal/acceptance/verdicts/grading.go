@@ -51,17 +51,17 @@ func (g Grading) Row(program string, all []Run) Row {
 
 // Fits returns an error if a grading that did only some of all runs contradicts the program's row.
 func (g Grading) Fits(row Row, done, all []Run) error {
-	left := slices.DeleteFunc(slices.Clone(all), func(run Run) bool { return slices.Contains(done, run) })
+	skipped := slices.DeleteFunc(slices.Clone(all), func(run Run) bool { return slices.Contains(done, run) })
 	var err error
 	switch row.Result {
 	case Passes:
 		points, advice, _ := strings.Cut(row.Detail, adviceMark)
 		err = errors.Join(
-			g.failuresFit(nil, done),
-			g.adviceFits(strings.Fields(advice), left),
-			g.pointsFit(strings.Fields(points), partsOf(all), partsOf(left)))
+			g.checkFailures(nil, done),
+			g.checkAdvice(strings.Fields(advice), skipped),
+			g.checkPoints(strings.Fields(points), partsOf(all), partsOf(skipped)))
 	case Fails:
-		err = g.failuresFit(strings.Split(row.Detail, ", "), done)
+		err = g.checkFailures(strings.Split(row.Detail, ", "), done)
 	default:
 		return errors.New("the program has no row. Run make verdicts BUGS=NAME, without TESTS or QUICK")
 	}
@@ -72,7 +72,7 @@ func (g Grading) Fits(row Row, done, all []Run) error {
 	return nil
 }
 
-func (g Grading) failuresFit(listed []string, done []Run) error {
+func (g Grading) checkFailures(listed []string, done []Run) error {
 	want := slices.DeleteFunc(listed, func(caught string) bool {
 		part, test, seed, _ := Row{Detail: caught}.Run()
 		return !slices.Contains(done, Run{part, test, seed})
@@ -83,7 +83,7 @@ func (g Grading) failuresFit(listed []string, done []Run) error {
 	return nil
 }
 
-func (g Grading) adviceFits(listed []string, left []Run) error {
+func (g Grading) checkAdvice(listed []string, skipped []Run) error {
 	for _, test := range g.Advice {
 		if !slices.Contains(listed, test) {
 			return fmt.Errorf("%s gives new advice", test)
@@ -91,7 +91,7 @@ func (g Grading) adviceFits(listed []string, left []Run) error {
 	}
 	for _, test := range listed {
 		// The row doesn't say which seed gives the advice, so it may be one that didn't run.
-		unsure := slices.ContainsFunc(left, func(run Run) bool { return run.Part+"/"+run.Test == test })
+		unsure := slices.ContainsFunc(skipped, func(run Run) bool { return run.Part+"/"+run.Test == test })
 		if !unsure && !slices.Contains(g.Advice, test) {
 			return fmt.Errorf("%s gives no advice any more", test)
 		}
@@ -99,8 +99,8 @@ func (g Grading) adviceFits(listed []string, left []Run) error {
 	return nil
 }
 
-// pointsFit expects the listed points for each part that ran whole, and at most those for an incomplete one.
-func (g Grading) pointsFit(listed, parts, incomplete []string) error {
+// checkPoints expects the listed points for each part that ran whole, and at most those for an incomplete one.
+func (g Grading) checkPoints(listed, parts, incomplete []string) error {
 	if len(listed) != len(parts) {
 		return fmt.Errorf("the program has the parts %v", parts)
 	}

@@ -129,22 +129,22 @@ func (t *Table) Row(program string) Row {
 
 // Accept returns the row that may replace the program's current one. It refuses any other result than
 // the deserved one, unless the current row already has that verdict and a reason.
-func (t *Table) Accept(got Row, deserved Result) (Row, error) {
-	if got.Result == deserved {
+func (t *Table) Accept(got Row, ideal Result) (Row, error) {
+	if got.Result == ideal {
 		return got, nil
 	}
 	old := t.Row(got.Program)
 	if old.Result != got.Result || old.Reason == "" || (got.Result == Fails && old.Detail != got.Detail) {
 		return old, fmt.Errorf("expected %q, but the verdict is\n%v\nFix the lab. If the verdict is right, "+
-			"write this row into the table, and add # and the reason", deserved, got)
+			"write this row into the table, and add # and the reason", ideal, got)
 	}
 	got.Reason = old.Reason
 	return got, nil
 }
 
 // Check returns an error unless the table has this verdict.
-func (t *Table) Check(got Row, deserved Result) error {
-	got, err := t.Accept(got, deserved)
+func (t *Table) Check(got Row, ideal Result) error {
+	got, err := t.Accept(got, ideal)
 	if old := t.Row(got.Program); err == nil && got != old {
 		return fmt.Errorf("the verdict has changed. Run make verdicts, and read the diff:\n- %v\n+ %v", old, got)
 	}
@@ -152,8 +152,8 @@ func (t *Table) Check(got Row, deserved Result) error {
 }
 
 // Update replaces the program's row, unless Accept refuses that.
-func (t *Table) Update(got Row, deserved Result) error {
-	got, err := t.Accept(got, deserved)
+func (t *Table) Update(got Row, ideal Result) error {
+	got, err := t.Accept(got, ideal)
 	if err == nil {
 		t.mu.Lock()
 		defer t.mu.Unlock()

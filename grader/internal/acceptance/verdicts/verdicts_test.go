@@ -9,7 +9,7 @@ import (
 func TestUpdateRefusesRegressions(t *testing.T) {
 	for _, c := range []struct {
 		name, old, got string
-		deserved       Result
+		ideal          Result
 		want           string // "" if the update is refused
 	}{
 		{"a new bug", "", "p fails a/b 1 Memory", Fails, "p fails a/b 1 Memory"},
@@ -33,10 +33,10 @@ func TestUpdateRefusesRegressions(t *testing.T) {
 		}
 		table := parse(c.old)
 		got := parse(c.got).Row("p")
-		if err := table.Check(got, c.deserved); (err == nil) != (c.want == c.old) {
+		if err := table.Check(got, c.ideal); (err == nil) != (c.want == c.old) {
 			t.Errorf("%s: Check returned %v", c.name, err)
 		}
-		err := table.Update(got, c.deserved)
+		err := table.Update(got, c.ideal)
 		if want := parse(cmp.Or(c.want, c.old)); (err != nil) != (c.want == "") || table.String() != want.String() {
 			t.Errorf("%s: Update returned %v, and the table is %v", c.name, err, table)
 		}
