@@ -14,11 +14,11 @@ import (
 
 var addAPI = flag.Bool("add", false, "add new names to testdata/api.txt, before a release")
 
-// publicPackages lists the packages that other modules import, as docs/architecture.md says.
+// publicPackages contains the patterns of the packages that other modules may import.
 var publicPackages = []string{"raft", "labs/...", "grader", "grader/..."}
 
-// Other modules use the exported names of every release. testdata/api.txt lists them. A line may be
-// added, but none may disappear: keep an old name as an alias of the new one.
+// Other modules may depend on any exported name that was ever released. testdata/api.txt lists these names with their
+// types. Lines may be added, but never removed or changed. To rename something, keep the old name as an alias.
 func TestReleasedAPI(t *testing.T) {
 	const file = "testdata/api.txt"
 	b, err := os.ReadFile(file)
@@ -26,12 +26,14 @@ func TestReleasedAPI(t *testing.T) {
 		t.Fatal(err)
 	}
 	released := strings.Split(strings.TrimSpace(string(b)), "\n")
+
 	current := listExported(t)
 	for _, name := range released {
 		if _, found := slices.BinarySearch(current, name); !found {
 			t.Errorf("released, but missing or changed: %s", name)
 		}
 	}
+
 	if *addAPI && !t.Failed() {
 		if err := os.WriteFile(file, []byte(strings.Join(current, "\n")+"\n"), 0o666); err != nil {
 			t.Fatal(err)
@@ -49,7 +51,9 @@ func listExported(t *testing.T) []string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var moved []string // the name of an internal type, then that of its public alias
+
+	// moved contains pairs of names: a type in an internal package, and its public alias.
+	var moved []string
 	for _, p := range list {
 		if len(p.Errors) > 0 {
 			t.Fatal(p.Errors)
@@ -66,6 +70,9 @@ func listExported(t *testing.T) []string {
 			}
 		}
 	}
+
+	// A released type may have moved into an internal package and left an alias behind. Also list each line with the
+	// alias's name, so that the released lines still match.
 	aliases := strings.NewReplacer(moved...)
 	for _, line := range lines {
 		lines = append(lines, aliases.Replace(line))
@@ -74,7 +81,8 @@ func listExported(t *testing.T) []string {
 	return slices.Compact(lines)
 }
 
-// describe returns a line for an object and, if it is a type, for each field and method.
+// describe returns the lines of api.txt for an object. A type gets an additional line for each exported field and
+// method.
 func describe(o types.Object) []string {
 	at := func(name string) string {
 		return strings.TrimPrefix(o.Pkg().Path(), module) + "." + name
@@ -87,6 +95,7 @@ func describe(o types.Object) []string {
 	case *types.Func:
 		return []string{fmt.Sprintf("func %s%s", at(o.Name()), typeText(o.Type())[len("func"):])}
 	}
+
 	lines := []string{"type " + at(o.Name())}
 	for m := range types.NewMethodSet(types.NewPointer(o.Type())).Methods() {
 		if m.Obj().Exported() {
@@ -110,7 +119,7 @@ func describe(o types.Object) []string {
 	return lines
 }
 
-// typeText returns a type without the names of parameters, which callers don't see.
+// typeText formats a type. It omits the parameter names of a function, because renaming them doesn't affect callers.
 func typeText(t types.Type) string {
 	if s, ok := t.(*types.Signature); ok {
 		t = types.NewSignatureType(nil, nil, nil, withoutNames(s.Params()), withoutNames(s.Results()), s.Variadic())

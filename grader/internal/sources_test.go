@@ -1,5 +1,7 @@
 package internal_test
 
+// This file enforces coding rules on all Go source files of the repository.
+
 import (
 	"go/ast"
 	"go/parser"
@@ -17,11 +19,11 @@ import (
 // A source is a Go file of the repository.
 type source struct {
 	*ast.File
-	name  string // from the repository's root, with slashes
+	name  string // the slash-separated path from the repository's root
 	lines *token.FileSet
 }
 
-// parseSources parses all Go files but the fixtures.
+// parseSources parses all Go files of the repository, except for test data, build output and dependencies.
 func parseSources(t *testing.T) (all []source) {
 	root := os.DirFS("../..")
 	lines := token.NewFileSet()
@@ -39,6 +41,7 @@ func parseSources(t *testing.T) (all []source) {
 		if !strings.HasSuffix(name, ".go") {
 			return nil
 		}
+
 		text, err := fs.ReadFile(root, name)
 		if err != nil {
 			return err
@@ -53,9 +56,12 @@ func parseSources(t *testing.T) (all []source) {
 	return all
 }
 
+// Package request defines the operations that a lab's test can ask of a server. A switch or a map literal that
+// mentions one of these constants must mention all of them, so that a new operation can't be overlooked.
 func TestEachReaderKnowsEachRequest(t *testing.T) {
 	var requests []string
-	readers := map[string][]string{} // the requests that a switch or a map names, by its place
+	// readers maps the position of each switch or composite literal to its case expressions or keys.
+	readers := map[string][]string{}
 	for _, src := range parseSources(t) {
 		note := func(reader ast.Node, e ast.Expr) {
 			place := src.lines.Position(reader.Pos()).String()
@@ -82,11 +88,12 @@ func TestEachReaderKnowsEachRequest(t *testing.T) {
 			}
 		}
 	}
+
 	found := false
 	for _, place := range slices.Sorted(maps.Keys(readers)) {
 		missing := slices.DeleteFunc(slices.Clone(requests), func(r string) bool { return slices.Contains(readers[place], r) })
 		if len(missing) == len(requests) {
-			continue // it is about something else
+			continue // this switch or literal mentions no request
 		}
 		found = true
 		if len(missing) > 0 {

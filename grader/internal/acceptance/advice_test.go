@@ -1,5 +1,8 @@
 package acceptance
 
+// This file tests the search for causes beyond a run's first failure: the source lines of advice (a remark that costs
+// no points), and other places with the same mistake. It also measures the cost of the search.
+
 import (
 	"fmt"
 	"regexp"
@@ -14,20 +17,24 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// judgeAdvice returns the Line and the Rule for the row of a bug that only gets advice. It compares the sentences of
-// the advice with the run.
+// judgeAdvice returns the Line and the Rule of the verdicts.Row for a planted bug that passes with advice. It also
+// checks the explanation of the advice against the run's trace.
 func (f fixture) judgeAdvice(t *testing.T, p *grader.Program, passed *grader.TestResult) (line, rule string) {
 	findCauses(t, p, *passed)
+
 	for _, run := range passed.Runs {
 		if len(run.Harmless) > 0 && run.Harmless[0].Cause != nil {
 			v, upToThere := run.Harmless[0], *passed
 			if v.Cause.What.IsZero() { // it is only a stack
 				return "", v.Cause.Rule
 			}
+
+			// checkCauses reads a run up to its failure, so pretend that the run failed at the violation.
 			upToThere.Failure = &grader.Failure{Seed: run.Seed, Time: v.Time}
 			checkCauses(t, p, &upToThere, v.Cause)
 			return f.findLineNearBug(t, v.Cause), v.Cause.Rule
 		}
+
 		if run.Causes != nil {
 			whole := *passed
 			whole.Failure = &grader.Failure{Seed: run.Seed, Time: run.Virtual}
@@ -69,15 +76,18 @@ func TestCauseNamesOtherPlaces(t *testing.T) {
 	p := setup{Dir: writeCase(t, "term-unsaved-twice"), Lab: strictLab}.mustBuild(t)
 	res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^persistence/(learned_term|crash_points)$"), FailFast: true})
 	findCauses(t, p, res.Parts[0].Tests...)
+
 	i := slices.IndexFunc(res.Parts[0].Tests, func(x grader.TestResult) bool {
 		return x.Failure != nil && x.Failure.Cause != nil && x.Failure.Cause.Others != nil
 	})
 	if i < 0 {
 		t.Fatal("no cause has another place")
 	}
+
 	failed := &res.Parts[0].Tests[i]
 	cause := failed.Failure.Cause
 	checkCauses(t, p, failed, cause)
+
 	var shown strings.Builder
 	report.New(&shown, report.Options{}).Brief(failed)
 	if want := "also has such a step at " + cause.Others[0].Lines[0].Place(); !strings.Contains(shown.String(), want) {
@@ -88,8 +98,8 @@ func TestCauseNamesOtherPlaces(t *testing.T) {
 	}
 }
 
-// TestCostOfCauses prints the CPU time of the search after a whole grading. Without a cache, that includes compiling
-// the module with probes.
+// TestCostOfCauses prints, for each fixture, the CPU time that grader.FindCauses takes after a full grading. No cache
+// is used, so the time includes compiling the instrumented module that records the executed lines.
 func TestCostOfCauses(t *testing.T) {
 	soakOnly(t)
 	for _, f := range selectByFlags(t, fixtures(t), func(f fixture) string { return f.name }) {
@@ -98,11 +108,13 @@ func TestCostOfCauses(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		res := mustGrade(t, p, grader.Spec{Seeds: *seedsFlag})
 		failed := 0
 		for _, part := range res.Parts {
 			failed += len(filter(part.Tests, func(x grader.TestResult) bool { return x.Failure != nil }))
 		}
+
 		runtime.GC()
 		begin := cpuTime()
 		if err := grader.FindCauses(t.Context(), p, res); err != nil {

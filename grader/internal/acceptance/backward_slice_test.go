@@ -9,13 +9,14 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// In each case, the step that fails is far from the mistake.
+// In each of these programs, the symptom appears far from the faulty line. The diagnosis must follow the execution
+// trace backward to that line.
 func TestTrailLeadsToTheMistake(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		program, test, rule string
-		place               int    // among the cause's lines
-		line                string // its beginning
+		place               int    // the index of the faulty line in Cause.Lines
+		line                string // a prefix of the faulty line
 	}{
 		{"old-snapshot-term", "compaction/crash_points", "leader-refused", 0, "entries := []LogEntry{{Term: rf.baseTerm}}"},
 		{"cut-log-panics-later", "agreement/reordered", "entry-dropped", 0, "rf.log = append(rf.log[:prev+1-rf.baseIndex]"},
@@ -35,6 +36,7 @@ func TestTrailLeadsToTheMistake(t *testing.T) {
 			if failed == nil {
 				t.Fatal("the test passes")
 			}
+
 			findCauses(t, p, *failed)
 			cause := failed.Failure.Cause
 			if cause == nil || cause.Rule != c.rule || len(cause.Lines) <= c.place {
@@ -43,7 +45,9 @@ func TestTrailLeadsToTheMistake(t *testing.T) {
 			if !strings.HasPrefix(cause.Lines[c.place].Text, c.line) {
 				t.Errorf("want %q, got %+v", c.line, cause.Lines)
 			}
-			if c.program != "vote-is-a-number" { // the check of sentences knows only replies with a bool
+
+			// checkCauses can read a vote only if the reply's field is a bool.
+			if c.program != "vote-is-a-number" {
 				checkCauses(t, p, failed, cause)
 			}
 		})

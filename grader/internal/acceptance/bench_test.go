@@ -14,10 +14,10 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// make bench runs these benchmarks also with an older version of the other files, so they use
-// only what the package exports.
+// "make bench" copies this file and cpu_*_test.go into an older revision of the repository, to compare the speed of
+// both revisions. The benchmarks therefore use only exported APIs, and no other helper of this package.
 
-// buildWithCaches builds a program with the caches in dir.
+// buildWithCaches builds a program for the Raft lab, and uses dir as the cache of compiled modules.
 func buildWithCaches(b *testing.B, dir string, files fs.FS) *grader.Program {
 	lab, err := grader.OpenLab("raft")
 	if err != nil {
@@ -30,14 +30,15 @@ func buildWithCaches(b *testing.B, dir string, files fs.FS) *grader.Program {
 	return p
 }
 
-// warmCaches returns a folder with the caches that a student has before an edit.
+// warmCaches returns a cache folder in which the correct server was already built, as it would be before a student's
+// next edit.
 func warmCaches(b *testing.B) string {
 	dir := b.TempDir()
 	buildWithCaches(b, dir, os.DirFS("testdata/correct")).Close()
 	return dir
 }
 
-// BenchmarkCorrectServer takes the time from an edit to the full verdict.
+// BenchmarkCorrectServer measures the time from an edit of the correct server to the full verdict.
 func BenchmarkCorrectServer(b *testing.B) {
 	edit := corpus.Bug{Edits: []corpus.Edit{{
 		File: "raft/election.go", Old: "\trf.role = leader\n", New: "\trf.role = leader\n\tif rf.killed() {\n\t\trf.persist()\n\t}\n",
@@ -46,6 +47,7 @@ func BenchmarkCorrectServer(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
+
 	for b.Loop() {
 		dir := warmCaches(b)
 		begin := time.Now()
@@ -56,6 +58,7 @@ func BenchmarkCorrectServer(b *testing.B) {
 			b.Fatal(err)
 		}
 		p.Close()
+
 		if r.Status != grader.Passed {
 			b.Fatalf("%s with %g points of %g", r.Status, r.Points, r.Max)
 		}
@@ -65,12 +68,13 @@ func BenchmarkCorrectServer(b *testing.B) {
 	b.ReportMetric(0, "ns/op")
 }
 
-// BenchmarkFirstFailure takes the time from an edit to the first failure, for 50 planted bugs.
+// BenchmarkFirstFailure measures the median time from an edit to the first failure, over 50 planted bugs.
 func BenchmarkFirstFailure(b *testing.B) {
 	bugs, err := corpus.Load(os.DirFS("testdata/bugs"))
 	if err != nil {
 		b.Fatal(err)
 	}
+
 	const count = 50
 	for b.Loop() {
 		var cpu, real []float64
@@ -80,6 +84,7 @@ func BenchmarkFirstFailure(b *testing.B) {
 			if err != nil {
 				b.Fatal(err)
 			}
+
 			begin := time.Now()
 			used := cpuTime()
 			p := buildWithCaches(b, dir, files)
@@ -93,6 +98,7 @@ func BenchmarkFirstFailure(b *testing.B) {
 			stop()
 			p.Close()
 		}
+
 		slices.Sort(cpu)
 		slices.Sort(real)
 		b.ReportMetric(float64(len(cpu)), "found")
@@ -102,8 +108,8 @@ func BenchmarkFirstFailure(b *testing.B) {
 	b.ReportMetric(0, "ns/op")
 }
 
-// gradeTime returns the processor time from the code of a fixture to its verdict, in seconds. As in a batch, no
-// machine code is cached. TestWriteBenchPrograms has written the code.
+// gradeTime returns the CPU time in seconds to build and grade a fixture. As in batch grading, no machine code is
+// cached. TestWriteBenchPrograms must first write the fixture to the folder $BENCH_PROGRAMS.
 func gradeTime(b *testing.B, labName, fixture string, want grader.Status) float64 {
 	programs := os.Getenv("BENCH_PROGRAMS")
 	if programs == "" {
@@ -113,6 +119,7 @@ func gradeTime(b *testing.B, labName, fixture string, want grader.Status) float6
 	if err != nil {
 		b.Fatal(err)
 	}
+
 	begin := cpuTime()
 	p, err := grader.Build(b.Context(), lab, submission.Source{Dir: programs + "/" + fixture, Confine: true}, build.Options{})
 	if err != nil {
@@ -123,6 +130,7 @@ func gradeTime(b *testing.B, labName, fixture string, want grader.Status) float6
 	if err != nil || r.Status != want {
 		b.Fatalf("%s has not %s: %v", fixture, want, err)
 	}
+
 	b.ReportMetric(0, "ns/op")
 	return (cpuTime() - begin).Seconds()
 }
@@ -139,7 +147,8 @@ func BenchmarkShards(b *testing.B) {
 	}
 }
 
-// BenchmarkSlowBugs grades a busy loop and a flood of calls, the kinds of bugs that take longest.
+// BenchmarkSlowBugs grades a busy loop and a flood of RPCs, the two kinds of bugs that take longest to grade. It also
+// grades the correct server for comparison.
 func BenchmarkSlowBugs(b *testing.B) {
 	for b.Loop() {
 		b.ReportMetric(gradeTime(b, "raft", "correct/raft", grader.Passed), "correct-cpu-s")

@@ -1,5 +1,9 @@
 package acceptance
 
+// This file measures how well the Raft lab finds bugs that it was not designed for. The benchmark set in
+// testdata/ruler contains typical mistakes of students. Its folder b is held out: the authors of the lab's tests must
+// not read it.
+
 import (
 	"os"
 	"slices"
@@ -9,12 +13,12 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// heldOutFound is how many mistakes of the ruler's half b a default run finds. heldOutFail of them fail a test,
-// and the others get advice.
+// A default grading must notice at least heldOutFound of the held-out bugs. At least heldOutFail must fail a test, and
+// the others may get only advice.
 const heldOutFound, heldOutFail = 18, 16
 
-// TestRulerScore counts the mistakes of the unseen half that a default run finds. They have no rows in the
-// table of verdicts, and this test doesn't name them, so that nobody tunes the lab for them.
+// TestRulerScore counts the held-out bugs that a default grading finds. They have no rows in the table of verdicts,
+// and this test doesn't print their names, so that nobody tunes the lab for them.
 func TestRulerScore(t *testing.T) {
 	t.Parallel()
 	mistakes := bugsIn(t, "ruler/b")
@@ -26,6 +30,7 @@ func TestRulerScore(t *testing.T) {
 			t.Fatal(err)
 		}
 		p := setup{Files: files}.mustBuild(t)
+
 		noticed := false
 		if slices.ContainsFunc(p.Lab().Parts, func(part *script.Part) bool {
 			res := mustGrade(t, p, grader.Spec{Parts: []string{part.Name}, FailFast: true})
@@ -41,6 +46,7 @@ func TestRulerScore(t *testing.T) {
 		}
 		p.Close()
 	}
+
 	t.Logf("found %d of %d, and %d fail a test", found, len(mistakes), failing)
 	if found < heldOutFound || failing < heldOutFail {
 		t.Errorf("expected at least %d and %d", heldOutFound, heldOutFail)

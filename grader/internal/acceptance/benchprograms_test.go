@@ -7,14 +7,17 @@ import (
 	"testing"
 )
 
-// TestWriteBenchPrograms lays out fixtures for make bench, so that both revisions grade the same code.
+// TestWriteBenchPrograms writes the fixtures to the folder $BENCH_PROGRAMS. "make bench" compares two revisions of the
+// grader, and this folder lets both grade the same code.
 func TestWriteBenchPrograms(t *testing.T) {
 	dir := os.Getenv("BENCH_PROGRAMS")
 	if dir == "" {
 		t.Skip("only for make bench")
 	}
+
 	for _, f := range fixtures(t) {
-		if !strings.HasPrefix(f.name, "designs/") { // some download modules
+		// Some of the alternative designs would have to download Go modules.
+		if !strings.HasPrefix(f.name, "designs/") {
 			if err := os.CopyFS(filepath.Join(dir, f.name), f.files(t)); err != nil {
 				t.Fatal(err)
 			}

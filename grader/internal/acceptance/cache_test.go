@@ -1,5 +1,7 @@
 package acceptance
 
+// This file checks that a missing, damaged or unwritable build cache never changes a result.
+
 import (
 	"bytes"
 	"os"
@@ -13,7 +15,8 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// hashWithCaches grades one run of the correct server, and returns the hashes of the module and the result.
+// hashWithCaches grades one run of the correct server with the caches in o. It returns the hash of the compiled module
+// followed by the hash of the result.
 func hashWithCaches(t *testing.T, o build.Options) string {
 	t.Helper()
 	tier.Long(t)
@@ -22,6 +25,7 @@ func hashWithCaches(t *testing.T, o build.Options) string {
 		t.Fatal(err)
 	}
 	defer p.Close()
+
 	spec := grader.Spec{Match: regexp.MustCompile("^election/initial$"), Seeds: 1}
 	r, err := grader.Grade(t.Context(), p, spec, grader.Options{PassedDir: o.ModuleDir})
 	if err != nil {
@@ -31,7 +35,8 @@ func hashWithCaches(t *testing.T, o build.Options) string {
 	return r.Module + r.Hash
 }
 
-// zeroBlock zeroes the second block of a file, or the second half of a small one.
+// zeroBlock overwrites the second 4 KiB block of a file with zeros, or the second half if the file is smaller than 8
+// KiB.
 func zeroBlock(file string) error {
 	b, err := os.ReadFile(file)
 	if err != nil {
@@ -41,7 +46,7 @@ func zeroBlock(file string) error {
 	return os.WriteFile(file, b, 0o666)
 }
 
-// uncreatableDir returns a folder that nobody can create, not even root.
+// uncreatableDir returns the path of a folder that not even root can create, because its parent is a regular file.
 func uncreatableDir(t *testing.T) string {
 	file := filepath.Join(t.TempDir(), "file")
 	if err := os.WriteFile(file, nil, 0o666); err != nil {
@@ -50,7 +55,8 @@ func uncreatableDir(t *testing.T) string {
 	return filepath.Join(file, "cache")
 }
 
-// All kinds of files are damaged at once, because a whole one would keep the next kind from being read.
+// The test damages all cached files at once. Otherwise, a hit in an intact file could keep the grader from reading the
+// damaged one.
 func TestCacheNeverChangesResult(t *testing.T) {
 	t.Parallel()
 	o := build.Options{ModuleDir: t.TempDir()}
@@ -59,6 +65,7 @@ func TestCacheNeverChangesResult(t *testing.T) {
 	if len(files) < 3 {
 		t.Fatalf("expected a module, machine code and passed runs, found %q", files)
 	}
+
 	damages := []func(string) error{zeroBlock, func(file string) error { return os.Truncate(file, 0) }, os.Remove}
 	if hashWithCaches(t, build.Options{ModuleDir: uncreatableDir(t)}) != want {
 		t.Error("a cache that can't be written changed the result")
@@ -80,7 +87,8 @@ func TestCacheNeverChangesResult(t *testing.T) {
 	}
 }
 
-// A changed string in a cached package would still link.
+// The test changes a string in the compiled runtime inside Go's build cache. The linker accepts such a package, so the
+// grader must detect the damage itself.
 func TestGoCacheNeverChangesModule(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
@@ -92,6 +100,7 @@ func TestGoCacheNeverChangesModule(t *testing.T) {
 		}
 		return m.Hash
 	}
+
 	want, changed := module(), 0
 	files, _ := filepath.Glob(filepath.Join(o.CacheDir, "go-build", "*", "*-d"))
 	for _, file := range files {
@@ -100,6 +109,7 @@ func TestGoCacheNeverChangesModule(t *testing.T) {
 			changed++
 		}
 	}
+
 	if got := module(); got != want || changed == 0 {
 		t.Errorf("after damage to %d packages, the module is %s, expected %s", changed, got, want)
 	}

@@ -10,15 +10,20 @@ import (
 	"golang.org/x/tools/txtar"
 )
 
-// writeCase writes the submission testdata/cases/NAME.txtar into a temporary
-// folder and returns the folder to grade.
+// writeCase writes the submission testdata/cases/NAME.txtar into a temporary folder, and returns the folder to grade.
 //
-// A case is a correct solution with some lines replaced. Its first line names the
-// solution: "base lab" for testdata/correct, "base y2021" for the Raft of that
-// course year, "base kvraft2024" for that year's key/value service, and
-// "base services2025" for all labs of 2025. "base variants/actor" names another design,
-// and "base correct-kv" adds our own service to testdata/correct.
-// The sections are those of testdata/bugs: "1/file", "1/old", "1/new", and so on. Others are new files.
+// A case is a correct solution with some lines replaced. The first line of the archive names that solution:
+//
+//	base lab             testdata/correct
+//	base variants/actor  another design of Raft
+//	base correct-kv      testdata/correct with our key/value service and lock
+//	base y2021           the Raft of that course year
+//	base kvraft2024      the key/value service of that course year
+//	base shardkv2024     the sharded service of 2024
+//	base services2025    all labs of 2025
+//
+// As in testdata/bugs, each edit has three sections, such as "1/file", "1/old" and "1/new". Any other section is a
+// file to add.
 func writeCase(t *testing.T, name string) string {
 	t.Helper()
 	archive, err := txtar.ParseFile("testdata/cases/" + name + ".txtar")
@@ -28,6 +33,7 @@ func writeCase(t *testing.T, name string) string {
 	first, _, _ := strings.Cut(string(archive.Comment), "\n")
 	dir := writeBase(t, strings.TrimPrefix(first, "base "))
 
+	// Write the added files, and keep the sections of the edits, whose names start with a digit.
 	edits := slices.DeleteFunc(archive.Files, func(f txtar.File) bool {
 		file := filepath.Join(dir, filepath.FromSlash(f.Name))
 		if f.Name[0] <= '9' {
@@ -41,12 +47,14 @@ func writeCase(t *testing.T, name string) string {
 	if len(edits)%3 != 0 {
 		t.Fatalf("%s: each edit needs the sections file, old and new, but there are %d sections", name, len(edits))
 	}
+
 	for ; len(edits) > 0; edits = edits[3:] {
 		file := filepath.Join(dir, filepath.FromSlash(strings.TrimSpace(string(edits[0].Data))))
 		text, err := os.ReadFile(file)
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		from := string(edits[1].Data)
 		to := string(edits[2].Data)
 		if n := strings.Count(string(text), from); n != 1 {
@@ -59,7 +67,7 @@ func writeCase(t *testing.T, name string) string {
 	return dir
 }
 
-// writeBase writes the correct solution that a case starts from.
+// writeBase writes one of the correct solutions listed at writeCase, and returns its folder.
 func writeBase(t *testing.T, base string) string {
 	t.Helper()
 	if base == "lab" {
@@ -79,6 +87,7 @@ func writeBase(t *testing.T, base string) string {
 		}
 		return dir
 	}
+
 	if base == "shardkv2024" {
 		return withService(t, "2024", "../shardkv/2024").writeSolution(t)
 	}
@@ -88,6 +97,7 @@ func writeBase(t *testing.T, base string) string {
 	if year, ok := strings.CutPrefix(base, "kvraft"); ok {
 		return kvraftYear(t, year).writeSolution(t)
 	}
+
 	year, ok := strings.CutPrefix(base, "y")
 	if !ok {
 		t.Fatalf("unknown base %q", base)
@@ -97,7 +107,7 @@ func writeBase(t *testing.T, base string) string {
 	return y.writeSolution(t)
 }
 
-// Every case can be laid out: its old lines are still in the solution.
+// The lines that each case replaces must still exist in its base solution.
 func TestCasesApply(t *testing.T) {
 	files, err := filepath.Glob("testdata/cases/*.txtar")
 	if err != nil || len(files) == 0 {

@@ -1,5 +1,8 @@
 package acceptance
 
+// This file tests the cause that a report gives for a failure: the first action that Raft forbids (the "wrong step"),
+// and the source lines behind it.
+
 import (
 	"bytes"
 	"errors"
@@ -21,6 +24,8 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
+// findCauses runs grader.FindCauses on some test results. The caller sees the causes in its own results, because a
+// copy of a TestResult shares the Failure and the Runs.
 func findCauses(t *testing.T, p *grader.Program, tests ...grader.TestResult) {
 	t.Helper()
 	if err := grader.FindCauses(t.Context(), p, &grader.Result{Parts: []grader.PartResult{{Tests: tests}}}); err != nil {
@@ -32,8 +37,8 @@ func TestReportsNameTheWrongStep(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		program, tests string
-		what           string // a regular expression
-		line           string // the beginning of one of the lines
+		what           string // a regular expression for the cause's sentence
+		line           string // a prefix of one of the cause's source lines
 	}{
 		{"ruler/loop/match-is-all",
 			"agreement/basic", `records that server \d has entry 1, but .* confirmed nothing`,
@@ -62,12 +67,14 @@ func TestReportsNameTheWrongStep(t *testing.T) {
 			p := setup{Dir: ".", Files: programNamed(t, c.program), Lab: labThatFails(c.program)}.mustBuild(t)
 			res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile(c.tests), FailFast: true})
 			findCauses(t, p, res.Parts[0].Tests...)
+
 			var shown bytes.Buffer
 			report.New(&shown, report.Options{Hints: 2}).Result(res)
 			failed := report.FixFirst(res)
 			if failed == nil || failed.Failure.Cause == nil {
 				t.Fatalf("the report has no cause:\n%s", &shown)
 			}
+
 			cause := failed.Failure.Cause
 			found := false
 			for _, l := range cause.Lines {
@@ -94,7 +101,8 @@ func TestAStuckRaftIsNotBlamedOnTheService(t *testing.T) {
 	checkCauses(t, p, failed, failed.Failure.Cause)
 }
 
-// programNamed returns a fixture, or else a case.
+// programNamed returns the files of the fixture with this name, such as "bugs/vote-not-saved". If there is no such
+// fixture, the name refers to a file in testdata/cases.
 func programNamed(t *testing.T, name string) fs.FS {
 	all := fixtures(t)
 	if i := slices.IndexFunc(all, func(f fixture) bool { return f.name == name }); i >= 0 {
@@ -103,22 +111,26 @@ func programNamed(t *testing.T, name string) fs.FS {
 	return os.DirFS(writeCase(t, name))
 }
 
-// checkNoCause searches some runs of a correct program as if they had broken a safety property. FindCauses
-// limits its work, so each program begins with other tests.
+// checkNoCause checks that the diagnosis finds nothing wrong in a correct program. It marks the passed tests as safety
+// failures, which modifies the slice, and then searches for their causes. Unfinished programs are skipped.
 func (f fixture) checkNoCause(t *testing.T, p *grader.Program, passed []grader.TestResult) {
 	if f.missingParts != nil {
 		return
 	}
+
+	// FindCauses stops after a limited amount of work. Shuffling makes it examine different tests for each program.
 	rand.New(rand.NewPCG(*firstFlag, uint64(crc32.ChecksumIEEE([]byte(f.name))))).Shuffle(len(passed),
 		reflect.Swapper(passed))
 	for i, x := range passed {
 		passed[i].Failure = &grader.Failure{Property: string(check.StateMachineSafety), Seed: x.Runs[0].Seed, Time: x.Runs[0].Virtual}
 		if f.lab != "raft" {
-			// No operation fits this history, so only wrong steps count, and not the way of a wrong answer.
+			// This dummy history matches no real operation. The search can therefore report only wrong steps, and
+			// can't fall back to the lines that produced an operation's result.
 			passed[i].Failure.Property = string(check.Linearizability)
 			passed[i].Failure.History = []check.Operation{{}}
 		}
 	}
+
 	findCauses(t, p, passed...)
 	for _, x := range passed {
 		if c := x.Failure.Cause; c != nil {
@@ -132,11 +144,13 @@ func (f fixture) checkNoCause(t *testing.T, p *grader.Program, passed []grader.T
 	}
 }
 
-// A lineStats counts the safety and liveness bugs whose reports name their line.
+// lineStats counts how often the report on a planted safety or liveness bug names the right source line.
 type lineStats struct{ raft, services tally }
 
+// A tally counts the examined bugs, and the bugs whose report names the right line.
 type tally struct{ bugs, found atomic.Int64 }
 
+// newLineStats returns statistics that are printed when the test ends.
 func newLineStats(t *testing.T) *lineStats {
 	l := new(lineStats)
 	t.Cleanup(func() {
@@ -153,7 +167,8 @@ func (n *tally) print(of string) {
 	}
 }
 
-// findLine returns the Line for the row of a bug.
+// findLine searches for the cause of a planted bug's failure, counts the outcome, and returns the Line of the bug's
+// verdicts.Row. It returns "" without searching if the failure doesn't count for the statistics.
 func (l *lineStats) findLine(t *testing.T, f fixture, p *grader.Program, failed *grader.TestResult) string {
 	if f.base == nil || f.onReference || failed == nil || failed.Failure == nil {
 		return ""
@@ -161,11 +176,13 @@ func (l *lineStats) findLine(t *testing.T, f fixture, p *grader.Program, failed 
 	if kind := failed.Failure.Kind; kind != check.Safety && kind != check.Liveness {
 		return ""
 	}
+
 	count := &l.raft
 	if f.lab != "raft" {
 		count = &l.services
 	}
 	count.bugs.Add(1)
+
 	findCauses(t, p, *failed)
 	cause := failed.Failure.Cause
 	if cause == nil || cause.Lines == nil {
@@ -178,11 +195,13 @@ func (l *lineStats) findLine(t *testing.T, f fixture, p *grader.Program, failed 
 	return line
 }
 
-// findLineNearBug returns the place of a cause's first line that is near the planted bug, or "elsewhere".
+// findLineNearBug returns the position ("file:line") of the first of the cause's lines that is close to the planted
+// bug, or "elsewhere" if none is.
 func (f fixture) findLineNearBug(t *testing.T, cause *grader.Cause) string {
 	for _, other := range cause.Others {
 		t.Logf("also at %s: %s", other.Lines[0].Place(), other.What)
 	}
+
 	for _, line := range cause.Lines {
 		t.Logf("%s: %s %s // %s", cause.Rule, line.Place(), line.Text, line.Role)
 		correct, err1 := fs.ReadFile(f.base(t), line.File)

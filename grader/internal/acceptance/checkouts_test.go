@@ -1,5 +1,8 @@
 package acceptance
 
+// This file grades services that are written in unusual ways. Most of them are in a checkout, that is, a copy of the
+// repository of MIT's course.
+
 import (
 	"io/fs"
 	"os"
@@ -22,6 +25,7 @@ func writeServices2025(t *testing.T) string {
 	for _, f := range lock.Files {
 		files["src/"+f.Name] = &fstest.MapFile{Data: f.Data}
 	}
+
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, overlay(t, correctShards2025(t), files)); err != nil {
 		t.Fatal(err)
@@ -29,7 +33,7 @@ func writeServices2025(t *testing.T) string {
 	return dir
 }
 
-// withReplaced returns a copy of files in which one file has another text.
+// withReplaced returns a copy of files in which the first occurrence of from in the named file is replaced by to.
 func withReplaced(t *testing.T, files fs.FS, name, from, to string) fs.FS {
 	t.Helper()
 	out := overlay(t, files)
@@ -40,7 +44,7 @@ func withReplaced(t *testing.T, files fs.FS, name, from, to string) fs.FS {
 	return out
 }
 
-// checkFailsWith checks the message of a grading's first failure.
+// checkFailsWith grades s with one seed, and checks that the message of the first failure contains the given text.
 func checkFailsWith(t *testing.T, s setup, message string) {
 	t.Helper()
 	s.Seeds = 1
@@ -65,7 +69,9 @@ func TestUnusualServicesPass(t *testing.T) {
 	}
 }
 
-// A clerk of kvraft that knows one server can't find a leader, but it works with kvsrv.
+// The shard controller stores its configurations either in the replicated service kvraft or in the single server
+// kvsrv. This controller uses a kvraft clerk that knows only one server. Such a clerk can't search for a leader, so
+// the grader must give it kvsrv.
 func TestControllerWithOneServerKeepsKVSrv(t *testing.T) {
 	t.Parallel()
 	files := withReplaced(t, os.DirFS(writeCase(t, "shards-on-kvraft")), "src/shardkv1/shardctrler/shardctrler.go",
@@ -93,11 +99,13 @@ def third(c):
     c.get(2, "number")
 test(third, servers = 6, group_size = 3, clients = 3)`)},
 	}
-	// The clients make 0, 1 and 2 idle clerks before their own, which so get the numbers 1, 3 and 6.
+	// Client i first creates i unused clerks to imitate the clients before it, and all clients share the counter. The
+	// three real clerks therefore get the numbers 1, 3 and 6. Get("number") panics with the clerk's number.
 	checkFailsWith(t, setup{Dir: writeCase(t, "shards-clerk-counter"), Lab: lab}, "clerk 6")
 }
 
-// Only a request that a leader has refused excuses an extra write.
+// The lab tolerates an extra write only if a leader refused a request, which may still have taken effect. This server
+// applies its first entry twice without such a refusal.
 func TestWriteAppliedTwiceFails(t *testing.T) {
 	const apply = "value := rsm.sm.DoOp(op.Req)"
 	files := withReplaced(t, correctShards2025(t), "src/kvraft1/rsm/rsm.go", apply,
@@ -106,6 +114,8 @@ func TestWriteAppliedTwiceFails(t *testing.T) {
 		"Submit returned a wrong count")
 }
 
+// A MakeClerk that takes two seconds is allowed. If it takes too long, the student's test fails, and the lab itself
+// reports no error.
 func TestSlowClerkIsNoLabError(t *testing.T) {
 	t.Parallel()
 	const head = "func MakeClerk(clnt *tester.Clnt, server string) kvtest.IKVClerk {"
@@ -118,11 +128,13 @@ func TestSlowClerkIsNoLabError(t *testing.T) {
 			},
 		}
 	}
+
 	checkAllPass(t, grade(t, withDelay("time.Sleep(2 * time.Second)")))
 	checkFailsWith(t, withDelay("time.Sleep(time.Hour)"), "10s")
 }
 
-// docs/students/mit-labs.md lists this difference from the course's tests of 2020.
+// A server that saves lastApplied and continues from there after a restart fails here, although MIT's tests of 2020
+// accept it. docs/students/mit-labs.md lists this difference.
 func TestSavedAppliedIndexFails(t *testing.T) {
 	checkFailsWith(t, setup{Dir: writeCase(t, "saves-applied"), Match: regexp.MustCompile("^persistence/all_restart$")}, "right after index 0")
 }

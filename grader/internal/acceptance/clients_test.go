@@ -1,5 +1,7 @@
 package acceptance
 
+// This file tests how the clients of a key/value service execute the operations that a lab's test gives them.
+
 import (
 	"errors"
 	"strings"
@@ -9,7 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// clientLab is a lab of one test for a service, whose function has this body.
+// clientLab returns a key/value lab with two clients and a single test, whose Starlark function has the given body.
 func clientLab(body string) fstest.MapFS {
 	return fstest.MapFS{
 		"lab.star": {Data: []byte(`lab(name = "own", extends = "kv", parts = ["p.star"])`)},
@@ -17,8 +19,8 @@ func clientLab(body string) fstest.MapFS {
 	}
 }
 
-// A client that is asked without being waited for does one thing after the other,
-// in the order in which it was asked, and what is waited for comes after them.
+// A client executes its operations one at a time, in the order in which the test issued them, even with wait = False.
+// The scripts that should succeed end with c.fail, which proves that they reached their last line.
 func TestAClientDoesOneThingAfterTheOther(t *testing.T) {
 	t.Parallel()
 	files := correctKV(t)
@@ -55,6 +57,7 @@ c.sleep(9 * s)`, "Client Progress", `client 0's Append("a", "y") has not returne
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			f := r.Parts[0].Tests[0].Failure
 			if f == nil || f.Property != x.property || !strings.Contains(f.Message.En, x.message) {
 				t.Errorf("expected %s: %s, found %+v", x.property, x.message, f)
@@ -63,7 +66,8 @@ c.sleep(9 * s)`, "Client Progress", `client 0's Append("a", "y") has not returne
 	}
 }
 
-// What a client is asked before it is up is the test's mistake, not the server's.
+// An operation on a client that doesn't exist or isn't running yet is an error in the lab's script. It must not count
+// as a failure of the student's code.
 func TestAClientThatIsNotUpIsAMistakeOfTheTest(t *testing.T) {
 	t.Parallel()
 	files := correctKV(t)

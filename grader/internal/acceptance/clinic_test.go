@@ -1,5 +1,8 @@
 package acceptance
 
+// This file tests the bug clinic (labs/clinic). Each of its cases shows a learner a failing run of a buggy server, and
+// offers several fixes to choose from.
+
 import (
 	"bytes"
 	"compress/gzip"
@@ -15,8 +18,8 @@ import (
 	"github.com/raftlab/raftlab/labs/clinic"
 )
 
-// Each case of the bug clinic fails in the way it describes. With -update, this test
-// records the runs that the page shows.
+// Each case must violate the property that it names, and the explanation must contain the case's clue. With -update,
+// this test also records the runs that the website shows.
 func TestClinicRuns(t *testing.T) {
 	t.Parallel()
 	for _, c := range clinicCases(t) {
@@ -25,6 +28,7 @@ func TestClinicRuns(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			o := clinicSetup(t, c, code)
 			o.Seed, o.Seeds = c.Seed, 1
 			program := o.mustBuild(t)
@@ -32,10 +36,12 @@ func TestClinicRuns(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			test := &res.Parts[0].Tests[0]
 			if test.Failure == nil {
 				t.Fatalf("%s passes, expected a failure", c.Test)
 			}
+
 			var steps []string
 			for _, s := range test.Failure.Steps {
 				steps = append(steps, s.What.En)
@@ -44,6 +50,7 @@ func TestClinicRuns(t *testing.T) {
 				t.Errorf("%s breaks %s, expected %s, with a step that matches %+v:\n%s",
 					c.Test, test.Failure.Property, c.Property, c.Clue, strings.Join(steps, "\n"))
 			}
+
 			if *update {
 				recordCase(t, c, program, test)
 			}
@@ -51,7 +58,7 @@ func TestClinicRuns(t *testing.T) {
 	}
 }
 
-// None of a case's wrong fixes helps. The correct one does.
+// The correct fix of each case must make the case's test pass, and the wrong fixes must not.
 func TestClinicFixes(t *testing.T) {
 	t.Parallel()
 	for _, c := range clinicCases(t) {
@@ -79,6 +86,7 @@ func clinicCases(t *testing.T) []clinic.Case {
 	return cases
 }
 
+// clinicSetup returns a setup that runs the case's test on a server with the given code.
 func clinicSetup(t *testing.T, c clinic.Case, code string) setup {
 	t.Helper()
 	files, err := c.Server(code)
@@ -88,6 +96,7 @@ func clinicSetup(t *testing.T, c clinic.Case, code string) setup {
 	return setup{Dir: ".", Files: files, Match: regexp.MustCompile("^" + c.Test + "$")}
 }
 
+// recordCase writes the case's failing run to labs/clinic/runs, as gzipped JSON.
 func recordCase(t *testing.T, c clinic.Case, program *grader.Program, test *grader.TestResult) {
 	t.Helper()
 	rec, err := program.Record(t.Context(), grader.Run{Part: test.Part, Test: test.Name, Seed: c.Seed}, 0)
@@ -102,6 +111,7 @@ func recordCase(t *testing.T, c clinic.Case, program *grader.Program, test *grad
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	page := report.ReplayPage{Test: test, Run: &test.Runs[0], Trace: trace, Variables: variables}
 	var b bytes.Buffer
 	z := gzip.NewWriter(&b)
@@ -121,6 +131,7 @@ func bugsIn(t *testing.T, folder string) []corpus.Bug {
 	return bugs
 }
 
+// bugNamed returns the planted bug testdata/bugs/NAME.txtar.
 func bugNamed(t *testing.T, name string) corpus.Bug {
 	t.Helper()
 	data, err := os.ReadFile("testdata/bugs/" + name + ".txtar")

@@ -1,5 +1,8 @@
 package acceptance
 
+// This file tests services that generate IDs from a package variable. That works in MIT's tests, where the nodes share
+// one process. In raftlab each node has its own memory, so the grader copies integer counters between nodes.
+
 import (
 	"regexp"
 	"strings"
@@ -10,7 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 )
 
-// The clerks of this service get their numbers long after MakeClerk has returned.
+// The clerks of this service take their IDs from the counter long after MakeClerk returns.
 func TestCountersAreSharedWheneverTheyAreUsed(t *testing.T) {
 	t.Parallel()
 	if _, res := gradeTest(t, fromCase("group-clerk-counter"), "shardkv", "shards/concurrent"); res.Failure != nil {
@@ -18,6 +21,8 @@ func TestCountersAreSharedWheneverTheyAreUsed(t *testing.T) {
 	}
 }
 
+// The grader can't share a slice between nodes. The failure must name the variable, and must not count as a safety
+// violation.
 func TestAVariableThatIsNotSharedIsNamed(t *testing.T) {
 	t.Parallel()
 	registry := fromCase("group-clerk-counter").with(
@@ -30,8 +35,8 @@ func TestAVariableThatIsNotSharedIsNamed(t *testing.T) {
 	}
 }
 
-// Until 2025, the course runs all servers in one process, so a counter also outlives their crashes. Since 2026, each
-// server has its own process.
+// Up to 2025, MIT's tests run all servers in one process, so a counter is shared and survives a server's crash. Since
+// 2026, each server has its own process.
 func TestServersShareCountersUntil2025(t *testing.T) {
 	t.Parallel()
 	lab := fstest.MapFS{
@@ -43,12 +48,14 @@ def restart(c):
     c.sleep(100 * ms)
 test(restart, component = "rsm", seeds = 1)`)},
 	}
+
 	for year, wantShared := range map[string]bool{"2025": true, "2026": false} {
 		counting := checkout("kvraft"+year).with(
 			`rsm\.serial = time.*`, "$0\n\tif starts.n++; starts.n > 3 {\n\t\tpanic(\"the fourth start\")\n\t}",
 			`(?m)^func MakeRSM`, "var starts struct{ n int16 }\n\n$0")
 		p := setup{Dir: ".", Files: counting(t), Lab: lab}.mustBuild(t)
 		f := firstFailure(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("restart")}))
+
 		if shared := f != nil && strings.Contains(f.Message.En, "the fourth start"); shared != wantShared || (f != nil && !shared) {
 			t.Errorf("%s: the failure is %+v", year, f)
 		}

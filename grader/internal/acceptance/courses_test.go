@@ -1,5 +1,8 @@
 package acceptance
 
+// This file tests submissions from courses other than MIT's current one, and how the grader finds the student's code
+// in unusual folder layouts.
+
 import (
 	"errors"
 	"io/fs"
@@ -14,9 +17,10 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
+// otherCourse is the example lab from the instructors' guide, for a course whose Raft interface differs from MIT's.
 var otherCourse = os.DirFS("../docs/instructors/other-course")
 
-// Courses that descend from MIT's need no configuration.
+// The built-in labs grade courses that were derived from MIT's, without any configuration.
 func TestDescendantsOfMIT(t *testing.T) {
 	t.Parallel()
 	asIn2016 := []string{
@@ -24,9 +28,12 @@ func TestDescendantsOfMIT(t *testing.T) {
 		`"[^"]*/labgob"`, `labgob "encoding/gob"`,
 	}
 	raftkv := checkout("kvraft2024").with("package kvraft", "package raftkv")
+
 	for _, c := range []struct {
-		name, lab              string
-		files                  source
+		name, lab string
+		files     source
+		// match selects the tests to run. edition is the expected course year, and absent lists the parts of the lab
+		// that this year doesn't have.
 		match, edition, absent string
 	}{
 		{"ApplyMsg of 2016", "raft", checkout("y2020").with(asIn2016...), "/basic$", "6.824-2016", "compaction"},
@@ -47,6 +54,7 @@ func TestDescendantsOfMIT(t *testing.T) {
 			t.Parallel()
 			r := grade(t, setup{Dir: ".", Files: c.files(t), Lab: labNamed(t, c.lab).Files(), Match: regexp.MustCompile(c.match), Seeds: 1})
 			checkAllPass(t, r)
+
 			var absent []string
 			for _, p := range r.Parts {
 				if p.Status == grader.Absent {
@@ -64,9 +72,12 @@ func TestLayouts(t *testing.T) {
 	const unrecognized, zero = "not graded", "0 points"
 	mit, _ := os.ReadFile("testdata/variants/beginner/raft/raft.go")
 	other, _ := os.ReadFile("testdata/other-course/raft/raft.go")
+
 	for _, c := range []struct {
-		lab                fs.FS
-		code               []byte
+		lab  fs.FS  // nil for the Raft lab
+		code []byte // the contents of each raft.go
+		// dirs lists the folders that contain a raft.go, and folder is the value of submission.Source.Folder. want is
+		// the folder that the grader should choose, or one of the two constants above.
 		dirs, folder, want string
 	}{
 		{nil, mit, "a3/src/raft a4/src/raft", "", unrecognized},
@@ -89,6 +100,7 @@ func TestLayouts(t *testing.T) {
 		for dir := range strings.FieldsSeq(c.dirs) {
 			files[path.Join(dir, "raft.go")] = &fstest.MapFile{Data: c.code}
 		}
+
 		tree, err := submission.Prepare(submission.Source{Files: files, Folder: c.folder, Lab: setup{Lab: c.lab}.lab(t).Submission()})
 		got := zero
 		if e, failed := errors.AsType[*submission.Error](err); !failed {

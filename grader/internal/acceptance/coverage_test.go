@@ -14,17 +14,21 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/sched"
 )
 
-// TestSituations compares the situations that a default grading reaches with testdata/situations.txt.
+// TestSituations checks which coverage points the Raft lab reaches in four correct servers, and compares them with
+// testdata/situations.txt. A coverage point is a case of the protocol, such as "RequestVote of an older term to a
+// leader". Covering these cases helps to find bugs for which nobody wrote a test.
 func TestSituations(t *testing.T) {
 	if !strings.HasPrefix(runtime.Version(), tableGo) {
 		t.Skip("the file is for the runs of " + tableGo + "x")
 	}
 	t.Parallel()
+
 	styles := []source{design("plain"), folder("variants/beginner"), design("prevote"), folder("ruler/server")}
 	var counts []map[string]int
 	for _, files := range styles {
 		counts = append(counts, countCoverage(t, setup{Dir: ".", Files: files(t)}.mustBuild(t)))
 	}
+
 	got := "# What a default grading reaches (x) in four servers: plain, beginner, prevote, ruler. Rewrite it with make golden.\n"
 	for _, s := range observer.Situations() {
 		for _, count := range counts {
@@ -33,6 +37,7 @@ func TestSituations(t *testing.T) {
 		got += fmt.Sprintln("", s)
 		t.Log(counts[0][s], counts[1][s], counts[2][s], counts[3][s], s)
 	}
+
 	const file = "testdata/situations.txt"
 	if *update {
 		if err := os.WriteFile(file, []byte(got), 0o666); err != nil {
@@ -45,6 +50,7 @@ func TestSituations(t *testing.T) {
 	}
 }
 
+// countCoverage executes all runs of a default grading, and returns how often each coverage point was reached.
 func countCoverage(t *testing.T, p *grader.Program) map[string]int {
 	counts := map[string]int{}
 	for _, part := range p.Lab().Parts {
@@ -54,6 +60,7 @@ func countCoverage(t *testing.T, p *grader.Program) map[string]int {
 				if err != nil {
 					t.Fatal(err)
 				}
+
 				data, err := out.Trace.Encode()
 				if err != nil {
 					t.Fatal(err)

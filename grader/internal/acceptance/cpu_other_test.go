@@ -6,5 +6,5 @@ import "time"
 
 var processStart = time.Now()
 
-// cpuTime is the wall time where the CPU time is not known.
+// cpuTime returns the wall time since the process started, because this system has no getrusage.
 func cpuTime() time.Duration { return time.Since(processStart) }

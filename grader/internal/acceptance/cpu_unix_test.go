@@ -7,8 +7,7 @@ import (
 	"time"
 )
 
-// cpuTime is the CPU time that this process has used, and the compilers that it
-// has waited for.
+// cpuTime returns the CPU time used by this process and by its finished child processes, such as the Go compiler.
 func cpuTime() time.Duration {
 	var sum time.Duration
 	for _, who := range []int{syscall.RUSAGE_SELF, syscall.RUSAGE_CHILDREN} {

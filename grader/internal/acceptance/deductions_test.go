@@ -1,5 +1,8 @@
 package acceptance
 
+// This file tests which deviations from the handout cost points, and which get only advice. The lab setting only_harm
+// makes this distinction. "Harm" means a violation of safety or liveness.
+
 import (
 	"io/fs"
 	"regexp"
@@ -13,16 +16,16 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// A server that departs from the handout fails only for harm, for a missing feature, or where the course's test of
-// that name fails.
+// A deviation from the handout may fail a test for only three reasons: it violates safety or liveness, a required
+// feature is missing, or the MIT test of the same name fails too.
 func TestPointsGoOnlyForHarm(t *testing.T) {
 	t.Parallel()
 	const expectCommands = `agreement/basic agreement/payload agreement/follower_fails agreement/leader_fails
 		agreement/no_majority persistence/churn persistence/unreliable_churn`
 	for _, c := range []struct {
 		name, lab string
-		fails     string // all failing tests
-		advice    string // a pattern for a line of advice, after its test
+		fails     string // all tests that must fail, separated by white space
+		advice    string // a regular expression for an expected line "part/test: advice"
 	}{
 		{name: "empty-entry", fails: expectCommands, advice: `election/initial: .*empty entry <nil> at index 1`},
 		{name: "named-empty-entry", fails: expectCommands},
@@ -30,13 +33,15 @@ func TestPointsGoOnlyForHarm(t *testing.T) {
 		{name: "forty-heartbeats", fails: "agreement/counts", advice: `election/heartbeats: RPCs per second`},
 		{name: "bugs/back-up-by-one", fails: "partition/figure8_unreliable", advice: `persistence/fast_backup: .* 10 s`},
 		{
-			name: "bugs/lock-held-while-applying", advice: `agreement/unread: Start.*applyCh`, // Snapshot never returns
+			// The compaction tests fail because Snapshot never returns.
+			name: "bugs/lock-held-while-applying", advice: `agreement/unread: Start.*applyCh`,
 			fails: `compaction/basic compaction/install compaction/install_unreliable compaction/install_crash
 				compaction/install_crash_unreliable compaction/late_snapshots compaction/unread compaction/interleaved
 				compaction/held`,
 		},
 		{
-			name:  "bugs/install-ignored-by-longer-log", // only further tests may fail, because MIT's tests miss it
+			// MIT's tests miss this bug, so only raftlab's extra tests may fail.
+			name:  "bugs/install-ignored-by-longer-log",
 			fails: "compaction/diverged compaction/replaced_log compaction/first_message compaction/held",
 		},
 		{name: "applies-with-lock", advice: `agreement/unread: Start.*applyCh.* See raft/apply.go.*takes the lock`},
@@ -59,6 +64,7 @@ func TestPointsGoOnlyForHarm(t *testing.T) {
 			if c.advice == "" {
 				return
 			}
+
 			if err := grader.FindCauses(t.Context(), p, res); err != nil {
 				t.Fatal(err)
 			}
@@ -67,7 +73,8 @@ func TestPointsGoOnlyForHarm(t *testing.T) {
 	}
 }
 
-// checkAdvice looks for a line of advice. A course that enforces it takes the test's points, but caps nothing.
+// checkAdvice checks that some line of advice in res matches want. If a course enforces the advice, the test must lose
+// its points without counting as a safety violation. If a course hides source lines, the advice must not show any.
 func checkAdvice(t *testing.T, lab *grader.Lab, res *grader.Result, want *regexp.Regexp) {
 	for _, part := range res.Parts {
 		for _, test := range part.Tests {
@@ -77,6 +84,7 @@ func checkAdvice(t *testing.T, lab *grader.Lab, res *grader.Result, want *regexp
 					t.Log(line)
 					continue
 				}
+
 				if enforced := lab.EnforceAdvice(&test); enforced.Points != 0 || enforced.Failure.Kind == check.Safety {
 					t.Errorf("enforced advice gives %g points, and %+v", enforced.Points, enforced.Failure)
 				}
@@ -90,14 +98,17 @@ func checkAdvice(t *testing.T, lab *grader.Lab, res *grader.Result, want *regexp
 	t.Errorf("no advice matches %s", want)
 }
 
-// strictLab has the Raft lab's tests, without only_harm.
+// strictLab runs tests of the Raft lab without the setting only_harm, so a broken rule of Raft fails a test even if it
+// has no consequences.
 var strictLab = fstest.MapFS{"lab.star": {Data: []byte(`lab(name = "strict", parts = [
 	"raft/election.star", "raft/agreement.star", "raft/persistence.star", "raft/compaction.star",
 ])`)}}
 
-// labThatFails returns a lab in which a case fails, for the tests of explanations. nil is the Raft lab.
+// labThatFails returns a lab in which the named program from testdata/cases fails, so that there is a failure to
+// explain. It returns nil, which means the Raft lab, if that lab is strict enough.
 func labThatFails(name string) fs.FS {
-	harmless := []string{ // in the tests that they are run with
+	// With the tests that the callers select, these programs don't fail in the Raft lab.
+	harmless := []string{
 		"follower-keeps-term", "heartbeat-timer-used-up", "held-lock-and-cut-log", "only-start-sends-entries",
 		"own-names-timer", "restarts-as-leader", "term-unsaved-and-unsent",
 	}
@@ -107,7 +118,7 @@ func labThatFails(name string) fs.FS {
 	return nil
 }
 
-// A lab without only_harm, such as one that an earlier release has stored, still fails a broken rule.
+// In a lab without only_harm, such as a lab stored by an earlier release, a broken rule of Raft still fails the test.
 func TestOtherLabsFailWithoutHarm(t *testing.T) {
 	t.Parallel()
 	o := setup{Dir: writeCase(t, "term-saved-later"), Lab: strictLab, Match: regexp.MustCompile("learned_term")}
@@ -116,6 +127,8 @@ func TestOtherLabsFailWithoutHarm(t *testing.T) {
 	}
 }
 
+// With only_harm, the simulator slows down a clerk that retries without waiting. In other labs, such a clerk exceeds
+// the RPC budget.
 func TestOtherLabsDoNotSlowPolling(t *testing.T) {
 	t.Parallel()
 	lab := fstest.MapFS{"lab.star": {Data: []byte(`lab(name = "own", extends = "kv", parts = ["kv/faults.star"])`)}}
@@ -133,6 +146,8 @@ func TestSubmitMustReturnAfterKill(t *testing.T) {
 	}
 }
 
+// This server panics if it can't get its lock within a second, and agreement/held pauses goroutines for longer than
+// that.
 func TestAWatchdogThatNoticesAHoldCostsNoPoints(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: writeCase(t, "lock-with-watchdog")}.mustBuild(t)

@@ -5,8 +5,9 @@ import (
 	"testing"
 )
 
-// With some of these seeds, the leader is deposed right after the test's last command. The next leader need not
-// commit that command until there is another one, so the test must not just wait for it.
+// With some of these seeds, the leader loses its leadership right after the test's last command. Raft doesn't require
+// the next leader to commit that command until a new command arrives. The lab's test must therefore not just wait for
+// the commit.
 func TestLeaderMayChangeAfterLastCommand(t *testing.T) {
 	t.Parallel()
 	for _, x := range []struct {

@@ -1,5 +1,8 @@
 package acceptance
 
+// A few behaviors of a server get a different verdict from raftlab than from MIT's tests. The students' manual lists
+// these differences in two tables, and this file checks the tables by grading an example of each difference.
+
 import (
 	"io/fs"
 	"maps"
@@ -17,7 +20,8 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// The guide says how many tests each difference costs, and the reference names them.
+// The table in the guide gives the number of tests that each difference fails. The table in the reference gives their
+// names.
 const (
 	differencesGuide     = "../docs/students/mit-labs.md"
 	differencesReference = "../docs/students/mit-tests.md"
@@ -25,11 +29,11 @@ const (
 
 // An example is a program that differs from a correct one in only one way.
 type example struct {
-	name string // in testdata/cases, or "bugs/NAME"
+	name string // the name of a file in testdata/cases, or "bugs/NAME"
 	lab  string // "" is the Raft lab
 }
 
-// examples has the program for each row, by its first column.
+// examples maps the first cell of each table row to a program with that difference.
 var examples = map[string]example{
 	"never takes a snapshot":                                             {name: "snapshot-not-written"},
 	"elects a new leader after each election timeout":                    {name: "leader-times-out-often"},
@@ -53,7 +57,8 @@ func TestDifferencesInGuide(t *testing.T) {
 	}
 }
 
-// check compares the tests that the example fails with their number in the guide, and their cell in the reference.
+// check grades the example, and compares the failing tests with the two tables. number is the count from the guide.
+// cell is the list from the reference, in the form "TESTS" or "TESTS except TESTS".
 func (x example) check(t *testing.T, number, cell string) {
 	lab := labNamed(t, x.lab)
 	failing, passing, _ := strings.Cut(cell, " except ")
@@ -68,7 +73,8 @@ func (x example) check(t *testing.T, number, cell string) {
 	x.checkFailsOnly(t, want)
 }
 
-// checkFailsOnly grades the example, which must fail exactly these tests.
+// checkFailsOnly grades the example, and checks that it fails exactly the tests in want, a sorted list of "part/test"
+// names.
 func (x example) checkFailsOnly(t *testing.T, want []string) (*grader.Program, *grader.Result) {
 	if !strings.HasPrefix(runtime.Version(), tableGo) {
 		t.Skip("the rows are for the runs of " + tableGo + "x")
@@ -85,6 +91,7 @@ func (x example) checkFailsOnly(t *testing.T, want []string) (*grader.Program, *
 			}
 		}
 	}
+
 	slices.Sort(got)
 	if d := cmp.Diff(want, got); d != "" {
 		t.Errorf("failing tests (- expected, + found):\n%s", d)
@@ -109,9 +116,10 @@ func (x example) files(t *testing.T) fs.FS {
 	return nil
 }
 
-// readDifferences returns the cells of each row, by the first one. The table must have a row for each example, and no other.
+// readDifferences parses the table of differences in a Markdown file, and maps the first cell of each row to all of
+// the row's cells. The rows must correspond exactly to the keys of examples.
 func readDifferences(t *testing.T, name string, columns int) map[string][]string {
-	file, err := filepath.Abs(name) // see TestMain
+	file, err := filepath.Abs(name) // relative to the folder grader, which TestMain makes the working directory
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -119,10 +127,12 @@ func readDifferences(t *testing.T, name string, columns int) map[string][]string
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	table := regexp.MustCompile(`(?m)^\| what your server does .*\n.*\n((?:\|.*\n)+)`).FindSubmatch(page)
 	if table == nil {
 		t.Fatalf("%s has no table of differences", name)
 	}
+
 	rows := map[string][]string{}
 	for line := range strings.Lines(string(table[1])) {
 		cells := strings.Split(strings.Trim(line, "| \n"), " | ")
@@ -131,13 +141,15 @@ func readDifferences(t *testing.T, name string, columns int) map[string][]string
 		}
 		rows[cells[0]] = cells
 	}
+
 	if d := cmp.Diff(slices.Sorted(maps.Keys(rows)), slices.Sorted(maps.Keys(examples))); d != "" {
 		t.Fatalf("each row of %s needs an example (- rows, + examples):\n%s", name, d)
 	}
 	return rows
 }
 
-// testsIn returns the tests that a text names as `part/test` or `part`, sorted.
+// testsIn returns the sorted names of the tests that a Markdown text mentions, either as `part/test` or as a whole
+// `part`.
 func testsIn(t *testing.T, lab *grader.Lab, text string) (names []string) {
 	for _, m := range regexp.MustCompile("`([^`]+)`").FindAllStringSubmatch(text, -1) {
 		before := len(names)

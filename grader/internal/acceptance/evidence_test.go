@@ -14,11 +14,15 @@ import (
 	"github.com/raftlab/raftlab/internal/explain"
 )
 
+// The default report on each of these bugs must show the observations that lead to the mistake, and must leave out
+// misleading ones.
 func TestReportsShowTheirEvidence(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		program, lab, tests string
-		has, lacks          string // regular expressions for the default report, on one line
+		// The report must match the regular expression has, and must not match lacks. Its white space is collapsed
+		// first.
+		has, lacks string
 	}{
 		{"restart-changes-term", "raft", "^compaction/",
 			`persist.go:37 .* after a restart, log\[0\].Term is \d+`, `comes from|decides`},
@@ -43,12 +47,14 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 			if err := explain.Failures(t.Context(), p, res, explain.Options{Causes: true, Variables: c.lab == "kvraft"}); err != nil {
 				t.Fatal(err)
 			}
+
 			var shown strings.Builder
 			report.New(&shown, report.Options{Hints: 1, Width: 100, State: true}).Result(res)
 			text := strings.Join(strings.Fields(shown.String()), " ")
 			if !regexp.MustCompile(c.has).MatchString(text) || regexp.MustCompile(c.lacks).MatchString(text) {
 				t.Fatalf("want %s and not %s:\n%s", c.has, c.lacks, &shown)
 			}
+
 			for _, step := range report.FixFirst(res).WithoutLines().Failure.Steps {
 				if strings.Contains(fmt.Sprintf("%+v", step), ".go:") {
 					t.Errorf("a course that withholds lines shows %+v", step)
@@ -58,6 +64,8 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 	}
 }
 
+// Record reads the servers' variables after every step of a run, and RecordOnDemand reads them only when asked. Both
+// must give the same values.
 func TestVariablesOnDemandAreTheSame(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: "testdata/correct"}.mustBuild(t)
@@ -67,10 +75,12 @@ func TestVariablesOnDemandAreTheSame(t *testing.T) {
 	if err := errors.Join(err1, err2); err != nil {
 		t.Fatal(err)
 	}
+
 	last := len(whole.Steps)
 	if len(lazy.Steps) != last || lazy.Steps[0].Changes != nil {
 		t.Fatalf("got %d steps, want %d without changes", len(lazy.Steps), last)
 	}
+
 	crash := slices.IndexFunc(whole.Steps, func(s grader.Step) bool { return s.Down })
 	for _, n := range []int{last, crash, crash + 1, last / 2, 1} {
 		if !reflect.DeepEqual(lazy.State(n), whole.State(n)) || !reflect.DeepEqual(lazy.Steps[n-1], whole.Steps[n-1]) {

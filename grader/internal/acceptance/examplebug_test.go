@@ -11,8 +11,8 @@ import (
 	"github.com/raftlab/raftlab/grader/corpus"
 )
 
-// The example that the README grades is the correct server with one bug of the
-// corpus.
+// The README grades testdata/example-bug. That folder must equal the correct server with the planted bug
+// vote-not-saved. The flag -update regenerates it.
 func TestExampleBugIsFresh(t *testing.T) {
 	bugs := bugsIn(t, "bugs")
 	i := slices.IndexFunc(bugs, func(b corpus.Bug) bool { return b.Name == "vote-not-saved" })
@@ -23,6 +23,7 @@ func TestExampleBugIsFresh(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	const dir = "testdata/example-bug"
 	if *update {
 		if err := os.RemoveAll(dir); err != nil {
@@ -32,6 +33,7 @@ func TestExampleBugIsFresh(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	err = fs.WalkDir(want, ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err

@@ -12,21 +12,21 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// A failure's explanation names what the run shows, its hints fit that, and the event
-// log ends with the event that broke the property.
+// Each of these programs fails one run. The explanation must describe that run, the hints must fit the mistake, and
+// the event log must end with the event that violated the property.
 func TestExplanationsOfCases(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name, lab, run string
 		strict         bool // use strictLab
 		seed           uint64
-		message        string   // a part of it
-		conclusion     string   // the conclusion, "" for none
-		hint           string   // a part of the first hint, "" for no hint at all
-		evidence       string   // a part of some evidence, or ""
-		steps          []string // how the explanation ends
-		log            []string // the rows of the event log about the server that failed, as it ends
-		prints         string   // a part of some print, or ""
+		message        string   // a substring of the failure's message
+		conclusion     string   // the exact conclusion, or "" for none
+		hint           string   // a substring of the first hint, or "" if there must be no hints
+		evidence       string   // a substring of one item of evidence, or "" for no check
+		steps          []string // prefixes of the last events of the explanation
+		log            []string // prefixes of the failing server's last rows in the event log
+		prints         string   // a substring of a line that a server printed, or "" for no check
 	}{
 		{
 			name: "small-letter-printed", run: "election/initial", seed: 1,
@@ -76,6 +76,7 @@ func TestExplanationsOfCases(t *testing.T) {
 			if f == nil {
 				t.Fatal("the test passed")
 			}
+
 			if !strings.Contains(f.Message.En, c.message) {
 				t.Errorf("message %q, want one with %q", f.Message, c.message)
 			}
@@ -85,19 +86,21 @@ func TestExplanationsOfCases(t *testing.T) {
 			if (c.hint == "" && len(f.Hints) > 0) || (c.hint != "" && (len(f.Hints) == 0 || !strings.Contains(f.Hints[0].En, c.hint))) {
 				t.Errorf("hints %v, want the first with %q", f.Hints, c.hint)
 			}
+
 			if !slices.ContainsFunc(f.Evidence, func(e i18n.Text) bool { return strings.Contains(e.En, c.evidence) }) && c.evidence != "" {
 				t.Errorf("evidence %q, want some with %q", f.Evidence, c.evidence)
 			}
 			if !slices.ContainsFunc(f.Prints, func(p grader.Print) bool { return strings.Contains(p.Text, c.prints) }) && c.prints != "" {
 				t.Errorf("prints %+v, want one with %q", f.Prints, c.prints)
 			}
+
 			checkLastEvents(t, "steps", f.Steps, c.steps)
 			checkLastEvents(t, "event log", slices.DeleteFunc(slices.Clone(f.Events), func(e grader.TimelineEvent) bool { return e.Server != f.Server }), c.log)
 		})
 	}
 }
 
-// requireLastEntry compares the beginnings of the last events.
+// checkLastEvents checks that the texts of the last len(want) events start with the strings in want.
 func checkLastEvents(t *testing.T, name string, events []grader.TimelineEvent, want []string) {
 	t.Helper()
 	if len(events) < len(want) {
@@ -120,6 +123,7 @@ func failureOf(t *testing.T, o setup) *grader.Failure {
 	return res.Parts[0].Tests[0].Failure
 }
 
+// The point of no return is the time in a run at which the failure became certain.
 func TestPointOfNoReturn(t *testing.T) {
 	t.Parallel()
 	o := setup{Dir: writeCase(t, "leader-id-zero"), Match: regexp.MustCompile("^election/reelection$"), Seed: 1, Seeds: 1}
@@ -128,6 +132,7 @@ func TestPointOfNoReturn(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	r, err := program.Reproducer(&res.Parts[0].Tests[0])
 	if err != nil {
 		t.Fatal(err)
@@ -138,7 +143,8 @@ func TestPointOfNoReturn(t *testing.T) {
 	}
 }
 
-// A lock is not held for ever if the server only waits for a test that doesn't read applyCh.
+// This server holds its lock while it sends on applyCh, and the lab's test stops reading that channel. The report must
+// mention the unread channel instead of claiming that the lock is held forever.
 func TestReportNamesUnreadChannel(t *testing.T) {
 	t.Parallel()
 	files, err := bugNamed(t, "lock-held-while-applying").Apply(os.DirFS("testdata/correct"))
@@ -149,6 +155,7 @@ func TestReportNamesUnreadChannel(t *testing.T) {
 	if f == nil {
 		t.Fatal("the test passed")
 	}
+
 	if !strings.Contains(f.Message.En, "is stuck while its service doesn't read applyCh") {
 		t.Errorf("message %q", f.Message)
 	}

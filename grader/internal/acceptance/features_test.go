@@ -1,5 +1,8 @@
 package acceptance
 
+// This file checks that the labs enforce their handouts. testdata/features.txt lists each required feature, together
+// with a planted bug that removes the feature.
+
 import (
 	"os"
 	"slices"
@@ -12,12 +15,13 @@ import (
 
 const featuresFile = "testdata/features.txt"
 
-// A feature is something that the handout of a part demands.
+// A feature is a requirement from the handout of one part of a lab.
 type feature struct {
 	lab, part string
-	bug       string // the row of a program that lacks it
-	what      string
-	// verdict is Advice for tuning and waste, and Fails for everything else.
+	bug       string // the name of a planted bug that removes the feature
+	what      string // a description, such as "a server votes once per term"
+	// verdict is the expected result for the bug. It is Advice if the missing feature only wastes time or resources,
+	// and Fails otherwise.
 	verdict verdicts.Result
 }
 
@@ -26,11 +30,13 @@ func readFeatures(t *testing.T) (list []feature) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for line := range strings.Lines(string(text)) {
 		words := strings.Fields(line)
 		if len(words) == 0 || strings.HasPrefix(line, "#") {
 			continue
 		}
+
 		f := feature{verdict: verdicts.Fails}
 		if words[0] == string(verdicts.Advice) {
 			f.verdict = verdicts.Advice
@@ -46,13 +52,15 @@ func readFeatures(t *testing.T) (list []feature) {
 	return list
 }
 
-// A program that lacks a demanded feature fails a test of the part that demands it. TestVerdicts checks the rows.
+// A program without a required feature must be caught in the part that requires the feature. This test only reads the
+// table of verdicts. TestVerdicts checks that the table is true.
 func TestEachMissingFeatureFailsItsPart(t *testing.T) {
 	table := verdicts.Open(t, verdictsFile, false)
 	labOf := map[string]string{}
 	for _, f := range plantedBugs(t) {
 		labOf[f.name] = f.lab
 	}
+
 	for _, f := range readFeatures(t) {
 		row := table.Row(f.bug)
 		part, _, _, _ := row.Run()

@@ -22,8 +22,8 @@ var (
 	soakFlag  = flag.Bool("soak", false, "also run the searches that take minutes")
 )
 
-// cacheDir is where the command keeps compiled modules too, so that no test
-// compiles again what an earlier one or an earlier run has compiled.
+// cacheDir returns the cache folder of the grade command. The tests keep their compiled modules there, so that they
+// can reuse them across tests and across invocations of go test.
 func cacheDir(t testing.TB) string {
 	t.Helper()
 	dir, err := os.UserCacheDir()
@@ -33,8 +33,8 @@ func cacheDir(t testing.TB) string {
 	return filepath.Join(dir, "raftlab")
 }
 
-// seedsOf returns the first seed and the number of seeds for each test of a
-// correct server: what the flags say, else 1 with -short, else the standard number.
+// seedsOf returns the first seed and the number of seeds for grading a correct server. The number is the value of
+// -seeds if that is set, 1 with -short, and standard otherwise. Zero means each test's own default.
 func seedsOf(standard int) (first uint64, n int) {
 	if testing.Short() {
 		standard = 1
@@ -42,14 +42,15 @@ func seedsOf(standard int) (first uint64, n int) {
 	return *firstFlag, cmp.Or(*seedsFlag, standard)
 }
 
-// soakOnly skips a search, which belongs to make soak.
+// soakOnly skips a long-running test unless -soak is set.
 func soakOnly(t *testing.T) {
 	if !*soakFlag {
 		t.Skip("needs -soak")
 	}
 }
 
-// selectByFlags returns what -bugs names, or else all. -share takes every n-th of them, so that shares cost about the same.
+// selectByFlags returns the elements of all that -bugs and -share select, and may modify all. "-share 2/4" takes every
+// fourth element, starting with the second, so that all shares take about equally long.
 func selectByFlags[T any](t *testing.T, all []T, name func(T) string) (list []T) {
 	t.Helper()
 	if *bugsFlag != "" {
@@ -61,6 +62,7 @@ func selectByFlags[T any](t *testing.T, all []T, name func(T) string) (list []T)
 			t.Fatalf("no name contains one of %q", words)
 		}
 	}
+
 	part, of := 1, 1
 	if k, _ := fmt.Sscanf(*shareFlag, "%d/%d", &part, &of); k != 2 || part < 1 || part > of {
 		t.Fatalf("-share: want a share such as 2/4, got %q", *shareFlag)

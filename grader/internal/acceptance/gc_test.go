@@ -7,8 +7,9 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// Go may switch goroutines at any allocation, when that starts or assists a garbage collection. The kit's own state
-// must survive that, or a correct server is blamed for a panic or for changing the framework.
+// Go may switch goroutines at any allocation that starts or assists a garbage collection. The kit, which is the
+// framework compiled into each student's server, must keep its state consistent across such a switch. Otherwise, a
+// correct server would be blamed for a panic or for changing the framework.
 func TestKitSurvivesGarbageCollections(t *testing.T) {
 	t.Parallel()
 	lab := fstest.MapFS{
@@ -18,6 +19,7 @@ def boots(c):
     c.sleep(20 * ms)
 test(boots)`)},
 	}
+
 	p := setup{Dir: writeCase(t, "collects-garbage-in-the-kit"), Lab: lab}.mustBuild(t)
 	test := mustGrade(t, p, grader.Spec{Seeds: 100}).Parts[0].Tests[0]
 	for _, run := range test.Runs {

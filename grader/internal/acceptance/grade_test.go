@@ -1,5 +1,8 @@
 package acceptance
 
+// This file tests the basics of grader.Grade: determinism, the selection of tests, custom labs and cancellation.
+// "Core" in a name means raftlab's reference Raft.
+
 import (
 	"context"
 	"errors"
@@ -21,7 +24,8 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// checkAllPass reports every failure, and whether there was none.
+// checkAllPass checks that a result has full points. It reports each failed test, and each client history that was too
+// long for the linearizability check.
 func checkAllPass(t *testing.T, r *grader.Result) {
 	t.Helper()
 	for _, p := range r.Parts {
@@ -51,8 +55,8 @@ func TestCorePassesEveryTest(t *testing.T) {
 	}
 }
 
-// No two servers share a clock, so a server that seeds math/rand from time.Now
-// elects a leader, and so does one that polls every 10 ms.
+// Each simulated server has its own clock. Servers that seed math/rand from time.Now therefore get different timeouts
+// and elect a leader. So do servers that check their timeout only every 10 ms.
 func TestEveryClockElects(t *testing.T) {
 	t.Parallel()
 	first, seeds := seedsOf(250)
@@ -70,9 +74,10 @@ func TestEveryClockElects(t *testing.T) {
 	}
 }
 
+// hashedTests selects the lab's tests that TestSameHashAnywhere runs.
 const hashedTests = "election/(restarts|bad_network)|persistence/crash_points|compaction/late_snapshots"
 
-// hashedServers are the folders of the servers whose hashes are compared; "" is the reference.
+// hashedServers maps each value of -hash to the folder of a server. The empty folder means the reference Raft.
 var hashedServers = map[string]string{"core": "", "module": "testdata/correct"}
 
 var hashFlag = flag.String("hash", "", "print the hash of a run of `core|module` (TestSameHashAnywhere starts itself with it)")
@@ -82,9 +87,11 @@ var hashFlag = flag.String("hash", "", "print the hash of a run of `core|module`
 func TestSameHashAnywhere(t *testing.T) {
 	t.Parallel()
 	if mode := *hashFlag; mode != "" {
+		// This is the child process that the test starts below.
 		fmt.Println("hash:", grade(t, setup{Dir: hashedServers[mode], Match: regexp.MustCompile(hashedTests), Seeds: 1, Workers: 1}).Hash)
 		return
 	}
+
 	for _, mode := range []string{"core", "module"} {
 		var want string
 		o := setup{Dir: hashedServers[mode], Match: regexp.MustCompile(hashedTests), Seeds: 1}
@@ -93,7 +100,7 @@ func TestSameHashAnywhere(t *testing.T) {
 			stop := make(chan struct{})
 			if workers == 2 {
 				for range 4 {
-					go spin(stop) // both cores are busy with something else
+					go spin(stop) // simulate a busy machine
 				}
 			}
 			got := grade(t, o).Hash
@@ -105,6 +112,7 @@ func TestSameHashAnywhere(t *testing.T) {
 				t.Errorf("%s: hash %s with %d workers, %s with 1", mode, got, workers, want)
 			}
 		}
+
 		out, err := exec.Command(os.Args[0], "-test.run", "^TestSameHashAnywhere$", "-test.v", "-hash", mode).CombinedOutput()
 		if err != nil || !strings.Contains(string(out), "hash: "+want) {
 			t.Errorf("%s: another process: %v\n%s\nexpected hash: %s", mode, err, out, want)
@@ -112,6 +120,7 @@ func TestSameHashAnywhere(t *testing.T) {
 	}
 }
 
+// spin keeps one CPU busy until stop is closed.
 func spin(stop chan struct{}) {
 	for {
 		select {
@@ -122,7 +131,7 @@ func spin(stop chan struct{}) {
 	}
 }
 
-// An index below zero, which only a mistake can give, is told as the server gave it.
+// If a buggy server applies a negative index, the message and the event log must show that negative number.
 func TestIndexBelowZeroIsTold(t *testing.T) {
 	t.Parallel()
 	bug := corpus.Bug{Name: "index-below-zero", Edits: []corpus.Edit{{
@@ -132,12 +141,14 @@ func TestIndexBelowZeroIsTold(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	o := setup{Dir: ".", Files: files, Match: regexp.MustCompile("^agreement/basic$"), Seeds: 1}
 	for _, p := range grade(t, o).Parts {
 		for _, x := range p.Tests {
 			if x.Name != "basic" {
 				continue
 			}
+
 			f := x.Failure
 			if f == nil || f.Property != string(check.ApplyOrder) || !strings.Contains(f.Message.En, "applied index -1 right after index 0") {
 				t.Fatalf("found %+v", f)
@@ -166,7 +177,8 @@ func TestPartsAndRun(t *testing.T) {
 	}
 }
 
-// A lab of one's own whose test fails: the core must be told apart from the lab.
+// In a custom lab, c.fail is a failure of the graded server, but a mistake in the script is an error of the lab. The
+// grader must distinguish the two.
 func TestOwnLab(t *testing.T) {
 	t.Parallel()
 	lab := func(body string) fstest.MapFS {
@@ -176,10 +188,12 @@ func TestOwnLab(t *testing.T) {
 			"README.md": {Data: []byte("not read")},
 		}
 	}
+
 	r := grade(t, setup{Lab: lab(`c.fail("Agreement", "as asked")`)})
 	if f := r.Parts[0].Tests[0].Failure; f == nil || f.Property != "Agreement" || f.Test != "p.star:3" || f.Kind != check.Liveness || r.Points != 0 || r.Max != 3 {
 		t.Errorf("got %+v", r)
 	}
+
 	for _, body := range []string{"c.nothing()", "c.sleep(-1)", "x = 1 // 0", "c.start(9, 1)", `c.fail("No Such Property", "")`, "c.wait_until(lambda: False, within = 3600*s)"} {
 		_, err := tryGrade(t, setup{Lab: lab(body)})
 		var le *script.Error
@@ -189,20 +203,22 @@ func TestOwnLab(t *testing.T) {
 	}
 }
 
-// With FirstFailure a test has the verdict that all its runs give, and nothing
-// tells which of the runs after the first failure were done.
+// With FailFast, a test stops at its first failing run, and gets the same verdict as with all runs. Parallel workers
+// may already have finished later runs, but the result must not depend on that.
 func TestFirstFailureEndsATest(t *testing.T) {
 	t.Parallel()
 	lab := fstest.MapFS{
 		"lab.star": {Data: []byte(`lab(name = "own", parts = ["p.star"])`)},
 		"p.star":   {Data: []byte("part(\"p\", points = 3)\ndef t(c):\n    if c.chance(0.25):\n        c.fail(\"Agreement\", \"as drawn\")\ndef u(c):\n    c.sleep(1*s)\ntest(t)\ntest(u)\n")},
 	}
+
 	all := grade(t, setup{Lab: lab, Seeds: 24})
 	want := *all
 	first := slices.IndexFunc(all.Parts[0].Tests[0].Runs, func(r grader.RunResult) bool { return r.Status == grader.Failed })
 	if first < 1 || first > 12 {
 		t.Fatalf("the first of 24 runs to fail is %d: choose other seeds", first)
 	}
+
 	for _, workers := range []int{1, 4} {
 		got := grade(t, setup{Lab: lab, Seeds: 24, FailFast: true, Workers: workers})
 		a := &want.Parts[0].Tests[0]
@@ -213,6 +229,7 @@ func TestFirstFailureEndsATest(t *testing.T) {
 		if b.SkippedRuns != len(a.Runs)-len(b.Runs) {
 			t.Errorf("%d workers: %d of %d runs done, and %d left out", workers, len(b.Runs), len(a.Runs), b.SkippedRuns)
 		}
+
 		b.Runs = a.Runs
 		b.SkippedRuns = 0
 		if d := cmp.Diff(want.Parts, got.Parts); d != "" {

@@ -1,5 +1,8 @@
 package acceptance
 
+// This file generates and checks the tables of limits in the labs' handouts, such as the time allowed for an election.
+// The tables are derived from real runs, so they can't drift away from the tests.
+
 import (
 	"bytes"
 	"cmp"
@@ -23,13 +26,13 @@ import (
 	"golang.org/x/text/number"
 )
 
-// A limit is a row of a handout's table.
+// A limit is one row in a handout's table of limits.
 type limit struct {
 	name   i18n.Text
-	value  float64
+	value  float64 // the highest allowed value
 	unit   i18n.Text
-	advice bool
-	tests  []string // nil: all other tests
+	advice bool     // exceeding the limit costs no points
+	tests  []string // the tests with this limit, as "part/test"; nil if it is the default
 }
 
 var (
@@ -38,13 +41,14 @@ var (
 	seconds     = i18n.New("s", "秒")
 )
 
-// The handouts list the limits that the tests apply to a correct program. make golden writes the tables.
+// Each handout must list the limits that the lab's tests apply to a correct program. "make golden" rewrites the
+// tables.
 func TestHandoutsStateEveryLimit(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		lab   string
-		files source // nil: the reference
-		pages string // a pattern for the files
+		files source // a correct program, or nil for the reference Raft
+		pages string // a glob pattern for the handouts
 	}{
 		{"raft", nil, "labs/raft/handout/*.md"},
 		{"kv", correctKV, "labs/kv/handout/*.md"},
@@ -59,6 +63,7 @@ func TestHandoutsStateEveryLimit(t *testing.T) {
 				o.Dir, o.Files = ".", c.files(t)
 			}
 			list := limitsOf(t, o.mustBuild(t))
+
 			pages, _ := filepath.Glob("../" + c.pages)
 			if len(pages) == 0 {
 				t.Fatalf("no file matches %s", c.pages)
@@ -70,6 +75,7 @@ func TestHandoutsStateEveryLimit(t *testing.T) {
 	}
 }
 
+// checkLimits checks that the file page contains table. With -update, it first replaces the file's old table.
 func checkLimits(t *testing.T, page, table string) {
 	text, err := os.ReadFile(page)
 	if err == nil && *update {
@@ -84,12 +90,14 @@ func checkLimits(t *testing.T, page, table string) {
 	}
 }
 
-// limitsOf runs each test once, and returns the limits that it meets.
+// limitsOf runs each test once, and returns the time limits and budgets that the runs applied, followed by the fixed
+// limits of the sandbox.
 func limitsOf(t *testing.T, p *grader.Program) []limit {
 	runs, err := p.Runs(grader.Spec{Seeds: 1})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var times, budgets []limit
 	for _, run := range runs {
 		out, err := p.Run(t.Context(), run)
@@ -104,6 +112,7 @@ func limitsOf(t *testing.T, p *grader.Program) []limit {
 			budgets = addLimit(budgets, limit{name: what, value: m.Limit, unit: m.Unit, advice: m.Advice != ""}, run)
 		}
 	}
+
 	return slices.Concat(keepUsualAndShorter(times), budgets, []limit{
 		{name: i18n.New("RPCs of a server in any second", "一台服务器任意一秒内的 RPC 数"), value: limits.CallsPerSecond},
 		{name: i18n.New("wake-ups of a server per second", "一台服务器每秒醒来的次数"), value: limits.TicksPerSecond, advice: true},
@@ -113,6 +122,7 @@ func limitsOf(t *testing.T, p *grader.Program) []limit {
 	})
 }
 
+// addLimit records in list that the run's test applies the limit l. Equal limits share one element.
 func addLimit(list []limit, l limit, run grader.Run) []limit {
 	i := slices.IndexFunc(list, func(o limit) bool { return o.name == l.name && o.value == l.value && o.advice == l.advice })
 	if i < 0 {
@@ -123,11 +133,13 @@ func addLimit(list []limit, l limit, run grader.Run) []limit {
 	return list
 }
 
-// keepUsualAndShorter keeps the time limit that most tests have for something, and the shorter ones.
+// keepUsualAndShorter shortens a list of time limits. Among the limits with the same name, it keeps the most common
+// value and all stricter ones. The most common value becomes the default, unless only one test uses it.
 func keepUsualAndShorter(times []limit) (list []limit) {
 	slices.SortFunc(times, func(a, b limit) int {
 		return cmp.Or(cmp.Compare(a.name.En, b.name.En), len(b.tests)-len(a.tests), cmp.Compare(a.value, b.value))
 	})
+
 	var usual limit
 	for _, l := range times {
 		if l.name != usual.name {
@@ -143,6 +155,7 @@ func keepUsualAndShorter(times []limit) (list []limit) {
 	return list
 }
 
+// formatLimits returns the limits as Markdown: one table for limits that cost points, and one for advice.
 func formatLimits(list []limit, lang string) string {
 	var b strings.Builder
 	b.WriteString("<!-- limits -->\n")
@@ -151,6 +164,7 @@ func formatLimits(list []limit, lang string) string {
 		if advice {
 			head = i18n.New("| advice | at most | tests |", "| 建议 | 上限 | 测试 |")
 		}
+
 		rows := ""
 		for _, l := range list {
 			if l.advice == advice {

@@ -1,5 +1,8 @@
 package acceptance
 
+// This file tests "grade hunt". A hunt runs random scenarios of faults and requests until one fails, and then shrinks
+// that scenario to a short script.
+
 import (
 	"flag"
 	"fmt"
@@ -19,18 +22,18 @@ import (
 )
 
 const (
-	// huntCPU is what a hunt may take to find a bug: a minute of one core. It is
-	// counted in CPU time, so that the machine's other work has no influence.
+	// huntCPU is the time within which a hunt must find a bug. It is CPU time, so other load on the machine doesn't
+	// affect the test.
 	huntCPU = time.Minute
-	// huntScenarios is more than one core runs in a minute.
+	// huntScenarios limits the length of a hunt. One core needs more than huntCPU for this many scenarios.
 	huntScenarios = 1500
 )
 
-// defaultHuntBugs are bugs that depend on who wins which election.
+// defaultHuntBugs lists the bugs that TestHuntFinds uses unless -bugs is set. They show only if particular servers win
+// particular elections.
 var defaultHuntBugs = strings.Fields("old-append-reply-counted old-votes-counted timer-reset-by-any-candidate")
 
-// TestHuntFinds plants bugs that a hunt must find, by their names, within a minute of
-// one core's time.
+// A hunt must find each selected Raft bug within huntCPU, and must report one of the bug's expected properties.
 func TestHuntFinds(t *testing.T) {
 	soakOnly(t)
 	bugs := bugsIn(t, "bugs")
@@ -41,8 +44,8 @@ func TestHuntFinds(t *testing.T) {
 	huntBugs(t, bugs, os.DirFS("testdata/correct"), len(bugs))
 }
 
-// Of the bugs planted into the service and the lock, a hunt finds nine of ten. It
-// doesn't look for exceeded budgets.
+// A hunt must find 90% of the bugs planted in the key/value service and the lock. It can't find all of them, because
+// hunts don't check budgets, such as the number of RPCs.
 func TestHuntFindsInServices(t *testing.T) {
 	soakOnly(t)
 	bugs := bugsIn(t, "bugs-kv")
@@ -51,8 +54,9 @@ func TestHuntFindsInServices(t *testing.T) {
 	huntBugs(t, bugs, correctKV(t), enough)
 }
 
-// huntBugs plants bugs into a correct solution, and fails those that a hunt finds
-// under another name, or late, and finding fewer than enough.
+// huntBugs plants each bug in the correct solution, and runs a hunt on it. At least minFound bugs must be found within
+// huntCPU, and 90% of those must shrink to a short script. A failure with a property that the bug doesn't list is an
+// error.
 func huntBugs(t *testing.T, bugs []corpus.Bug, correct fs.FS, minFound int) {
 	found, short := 0, 0
 	for _, b := range bugs {
@@ -66,6 +70,7 @@ func huntBugs(t *testing.T, bugs []corpus.Bug, correct fs.FS, minFound int) {
 			t.Errorf("%s: %v", b.Name, err)
 			continue
 		}
+
 		begin := cpuTime()
 		var cpuToFind time.Duration
 		r, err := grader.Hunt(t.Context(), p, grader.HuntSpec{Scenarios: huntScenarios}, grader.Options{Progress: func(p grader.Progress) {
@@ -74,7 +79,8 @@ func huntBugs(t *testing.T, bugs []corpus.Bug, correct fs.FS, minFound int) {
 			}
 		}})
 		cpu := cpuTime() - begin
-		p.Close() // all of them need too much memory
+		p.Close() // keeping all programs open until the test ends would use too much memory
+
 		switch {
 		case err != nil:
 			t.Errorf("%s: %v", b.Name, err)
@@ -89,9 +95,10 @@ func huntBugs(t *testing.T, bugs []corpus.Bug, correct fs.FS, minFound int) {
 				break
 			}
 			if cpuToFind > huntCPU {
-				t.Logf("SLOW     %s", line) // not found, as one that is missed
+				t.Logf("SLOW     %s", line) // counts as missed
 				break
 			}
+
 			found++
 			if r.Found.Actions <= hunt.ShortScenario {
 				short++
@@ -102,6 +109,7 @@ func huntBugs(t *testing.T, bugs []corpus.Bug, correct fs.FS, minFound int) {
 			}
 		}
 	}
+
 	if found < minFound {
 		t.Errorf("%d of %d found, expected %d", found, len(bugs), minFound)
 	}
@@ -111,7 +119,8 @@ func huntBugs(t *testing.T, bugs []corpus.Bug, correct fs.FS, minFound int) {
 	}
 }
 
-// The page hunts one scenario at a time. That must be the same search.
+// The website runs a hunt one scenario at a time. It must get the same scenarios as a single long hunt, which this
+// test checks by comparing the total virtual time.
 func TestHuntInSteps(t *testing.T) {
 	p := grader.Reference(labNamed(t, ""))
 	search := func(h grader.HuntSpec) *grader.HuntResult {
@@ -122,6 +131,7 @@ func TestHuntInSteps(t *testing.T) {
 		}
 		return r
 	}
+
 	whole := search(grader.HuntSpec{Scenarios: 3})
 	for i := range whole.Scenarios {
 		whole.Virtual -= search(grader.HuntSpec{First: i, Scenarios: 1}).Virtual
@@ -151,6 +161,7 @@ func TestHuntIsSilent(t *testing.T) {
 		{what: "the course's, 2024", dir: kvraftYear(t, "2024").writeSolution(t), lab: labNamed(t, "kvraft").Files()},
 		{what: "the course's, 2025", dir: kvraftYear(t, "2025").writeSolution(t), lab: labNamed(t, "kvraft").Files()},
 	}
+
 	for _, x := range servers {
 		p := setup{Dir: x.dir, Files: x.files, Lab: x.lab, OnReference: x.onReference}.mustBuild(t)
 		r, err := grader.Hunt(t.Context(), p, grader.HuntSpec{Scenarios: scenarios}, grader.Options{})
@@ -165,8 +176,8 @@ func TestHuntIsSilent(t *testing.T) {
 	}
 }
 
-// What breaks in the very moment in which a message arrives can be told as a
-// short script too: the failures of the bundled example bug.
+// The failures of testdata/example-bug depend on the exact time at which a message arrives. They must still shrink to
+// a short script.
 func TestFailuresOfTheExampleBugShrink(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: "testdata/example-bug"}.mustBuild(t)
@@ -180,6 +191,7 @@ func TestFailuresOfTheExampleBugShrink(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		c, err := grader.Shrink(t.Context(), p, r, grader.Options{})
 		switch {
 		case err != nil:

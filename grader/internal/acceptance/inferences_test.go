@@ -14,10 +14,11 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Some checks infer what a server can know: who can have voted for it, and who can have its entry. These
-// tests give them correct servers and runs that make this hard.
+// Two safety checks infer from the paths of messages what a server can know: which servers may have voted for it, and
+// which servers may store its entry. This file looks for false positives of those checks, with correct servers that
+// are very slow or that get the same command several times.
 
-// In these runs, GetState reports a term after the requests of the next term have gone out.
+// In these runs, GetState reports a term only after the server already sent requests for the next term.
 func TestLateGetStateIsNoFalseAlarm(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: ".", Files: os.DirFS(writeCase(t, "sleeps-with-lock"))}.mustBuild(t)
@@ -31,7 +32,7 @@ func TestLateGetStateIsNoFalseAlarm(t *testing.T) {
 	}
 }
 
-// runScenario returns the failure of a program in a scenario, or nil.
+// runScenario runs a Starlark scenario on a program, and returns the failure, or nil if the run passes.
 func runScenario(t *testing.T, p *grader.Program, scenario string) *grader.Failure {
 	t.Helper()
 	r, err := grader.ReadScenario("scenario.star", []byte(scenario))
@@ -49,7 +50,8 @@ func runScenario(t *testing.T, p *grader.Program, scenario string) *grader.Failu
 	return out.Failure
 }
 
-// A command is started twice, applied once, and started again. Then its second entry is applied.
+// The scenario submits the command 7 twice, lets the first entry commit, and submits 7 a third time. Then the second
+// entry commits. The checks must not confuse it with the third entry, which no follower has confirmed yet.
 func TestSameCommandAgainIsNoFalseAlarm(t *testing.T) {
 	t.Parallel()
 	const scenario = `
@@ -75,8 +77,8 @@ scenario(run, seed = 1, servers = 3, preempt = 0)
 	}
 }
 
-// slowDesign lets a design hold its lock nearly all the time. With late, Start and GetState also return long after
-// they have released it.
+// slowDesign returns a correct Raft with an extra goroutine that holds the lock nearly all the time. If late is true,
+// Start and GetState also sometimes sleep for up to 400 ms after they release the lock.
 func slowDesign(name string, late bool) source {
 	s := design(name).with(
 		`(?m)^const nobody .*$`, "$0\nfunc nap(ms int) { time.Sleep(time.Duration(1+rand.Intn(ms)) * time.Millisecond) }",
@@ -87,7 +89,8 @@ func slowDesign(name string, late bool) source {
 	return s
 }
 
-// The second leader commits the command with a no-op entry. GetState says too late that it leads.
+// The second leader commits the first leader's command by appending a no-op entry. Its GetState is slow, so the grader
+// learns only later that this server is the leader.
 func TestSlowNoOpIsNoFalseAlarm(t *testing.T) {
 	t.Parallel()
 	const scenario = `
@@ -112,8 +115,8 @@ scenario(run, seed = %d, servers = 5, preempt = 0)
 	}
 }
 
-// withEqualCommands returns a random scenario in which a few commands are started again and again. It ends
-// before the first demand for progress, which a slow server need not meet.
+// withEqualCommands returns the script of a random scenario that uses only three different commands. The script ends
+// before the first liveness check, which a slow server need not pass.
 func withEqualCommands(seed uint64) string {
 	sc := hunt.Generate(seed, script.Service{}, true)
 	rng := sim.NewRNG(seed, 0)
@@ -127,7 +130,7 @@ func withEqualCommands(seed uint64) string {
 	return sc.Script("", "")
 }
 
-// -scenarios and -first choose other scenarios.
+// Use the flags -scenarios and -first to try more or different scenarios.
 func TestSlowServersAreSafeInRandomScenarios(t *testing.T) {
 	t.Parallel()
 	for name, files := range map[string]source{

@@ -1,5 +1,8 @@
 package acceptance
 
+// This file tests interviews: generated questions about events in a run of a student's server, with model answers for
+// the instructor.
+
 import (
 	"os"
 	"slices"
@@ -10,8 +13,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// An interview has questions with answers about moments in the run. Another number chooses other
-// ones.
+// Different numbers must choose different questions. The answer about a refused vote must mention the request, the
+// server's variables, the reply and the source line.
 func TestInterview(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: "testdata/correct"}.mustBuild(t)
@@ -22,6 +25,7 @@ func TestInterview(t *testing.T) {
 	if len(first) != grader.Questions || slices.EqualFunc(first, other, func(a, b grader.Question) bool { return a.Record == b.Record }) {
 		t.Errorf("%+v\n%+v", first, other)
 	}
+
 	i := slices.IndexFunc(all, func(q grader.Question) bool { return strings.Contains(q.Ask.En, "refuse to vote") })
 	if i < 0 {
 		t.Fatalf("no question about a vote: %+v", all)
@@ -37,7 +41,7 @@ func TestInterview(t *testing.T) {
 	}
 }
 
-// Wrong servers can be asked too.
+// Interviews also work for servers with bugs.
 func TestInterviewsOfWrongServers(t *testing.T) {
 	t.Parallel()
 	for _, b := range bugsIn(t, "bugs")[:20] {
@@ -52,7 +56,8 @@ func TestInterviewsOfWrongServers(t *testing.T) {
 	}
 }
 
-// checkInterview checks that each question is about a moment in the trace, in both languages.
+// checkInterview returns all questions about a run. It checks that each question refers to a record of the trace, has
+// an answer, and is translated into Chinese.
 func checkInterview(t *testing.T, p *grader.Program, run grader.Run) []grader.Question {
 	t.Helper()
 	rec, questions, err := p.Interview(t.Context(), run)
@@ -67,6 +72,7 @@ func checkInterview(t *testing.T, p *grader.Program, run grader.Run) []grader.Qu
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if len(questions) < grader.Questions {
 		t.Errorf("only %d questions", len(questions))
 	}

@@ -1,5 +1,8 @@
 package acceptance
 
+// This file tests the skeletons of the service labs. A skeleton is the code that "grade init" gives a student to start
+// from.
+
 import (
 	"io/fs"
 	"os"
@@ -16,7 +19,7 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// overlaySkeleton lays folders over the skeleton of a lab.
+// overlaySkeleton returns the skeleton of a lab with the given folders copied over it.
 func overlaySkeleton(t *testing.T, lab fs.FS, folders ...fs.FS) fs.FS {
 	t.Helper()
 	skeleton, err := labs.Skeleton(lab)
@@ -26,7 +29,7 @@ func overlaySkeleton(t *testing.T, lab fs.FS, folders ...fs.FS) fs.FS {
 	return overlay(t, append([]fs.FS{skeleton}, folders...)...)
 }
 
-// overlay lays folders over each other.
+// overlay merges folders into a new file system. If several folders contain the same file, the last one wins.
 func overlay(t *testing.T, folders ...fs.FS) fstest.MapFS {
 	t.Helper()
 	out := fstest.MapFS{}
@@ -46,8 +49,8 @@ func overlay(t *testing.T, folders ...fs.FS) fstest.MapFS {
 	return out
 }
 
-// A skeleton gets no point, and each failure tells a beginner what is missing:
-// at first a Raft, then the service, then the lock.
+// A skeleton gets no points, and its first failure tells a beginner what to write next: first Raft, then the service,
+// then the lock.
 func TestSkeletonsOfServices(t *testing.T) {
 	t.Parallel()
 	raft := os.DirFS("testdata/correct")
@@ -59,27 +62,31 @@ func TestSkeletonsOfServices(t *testing.T) {
 		}
 		kv[name] = &fstest.MapFile{Data: data, Mode: 0o444}
 	}
+
 	course := inSkeletonLayout(t, "kvsrv/2025", "kvsrv/lock", "kvraft/2025", "shardkv/2025")
 	const controller = "shardctrler/shardctrler.go"
 	skeleton, err := fs.ReadFile(overlaySkeleton(t, labNamed(t, "shardkv").Files()), controller)
 	if err != nil {
 		t.Fatal(err)
 	}
+
+	// This shard controller can only store and return the first configuration.
 	basicController := fstest.MapFS{controller: {Mode: 0o444, Data: []byte(strings.NewReplacer(
 		"\t// TODO part 1: Choose a key, and put cfg.String() there.\n", "\tsck.Put(\"config\", cfg.String(), 0)\n",
 		"\treturn nil\n", "\ttext, _, _ := sck.Get(\"config\")\n\treturn shardcfg.FromString(text)\n",
 	).Replace(string(skeleton)))}}
 
-	// As in the course, these tests need only the controller's store, or only one group.
+	// passing lists the tests that two of the programs below already pass. Like MIT's tests, they need only the
+	// controller's storage, or only one replica group.
 	passing := map[string][]string{
 		"shards without groups":  {"shards/init_query"},
 		"shards that don't move": {"shards/init_query", "shards/one_group", "fencing/rivals", "fencing/rivals_unreliable"},
 	}
 	for _, x := range []struct {
 		name, lab string
-		done      []fs.FS
-		property  string // of the first failure
-		message   string // in it
+		done      []fs.FS // the finished code, which is copied over the skeleton
+		property  string  // the property of the first failure
+		message   string  // a substring of that failure's message
 	}{
 		{"kv alone", "kv", nil, "Leader Elected", "no server sent an RPC"},
 		{"kv on a Raft", "kv", []fs.FS{raft}, "Linearizability", "Get of a missing key must return ErrNoKey and version 0"},
@@ -99,6 +106,7 @@ func TestSkeletonsOfServices(t *testing.T) {
 			if r.Points != 0 && passing[x.name] == nil {
 				t.Errorf("expected 0 points, found %g", r.Points)
 			}
+
 			var passed []string
 			for _, p := range r.Parts {
 				for _, test := range p.Tests {
@@ -112,6 +120,7 @@ func TestSkeletonsOfServices(t *testing.T) {
 					}
 				}
 			}
+
 			if !slices.Equal(passed, passing[x.name]) {
 				t.Errorf("%v pass, want %v", passed, passing[x.name])
 			}
@@ -122,7 +131,7 @@ func TestSkeletonsOfServices(t *testing.T) {
 	}
 }
 
-// The folder from grade init tells which labs it is for.
+// The grader recognizes from the files of a skeleton which labs the student is working on.
 func TestSkeletonTellsItsLabs(t *testing.T) {
 	for lab, want := range map[string]string{
 		"raft": "raft", "kv": "raft kv", "lock": "raft kv lock", "kvlock": "raft kvlock", "shardkv": "raft kvlock shardkv",
@@ -131,6 +140,7 @@ func TestSkeletonTellsItsLabs(t *testing.T) {
 		if err := os.CopyFS(dir, overlaySkeleton(t, labNamed(t, lab).Files())); err != nil {
 			t.Fatal(err)
 		}
+
 		var begun []string
 		for _, name := range labs.Names {
 			if l := labNamed(t, name); labs.FirstFile(l.Files()) != "" && l.Submission().Begun(dir) {
@@ -143,8 +153,8 @@ func TestSkeletonTellsItsLabs(t *testing.T) {
 	}
 }
 
-// inSkeletonLayout returns a function that selects folders and files of correct servers for the MIT course, in
-// the layout of the skeletons.
+// inSkeletonLayout reads archives in testdata that contain solutions of MIT's labs, and converts their paths and
+// imports to the layout of raftlab's skeletons. The returned function selects folders or files of the result by name.
 func inSkeletonLayout(t *testing.T, archives ...string) func(names ...string) fs.FS {
 	t.Helper()
 	folders := strings.NewReplacer("src/", "", "kvraft1/rsm", "rsm", "kvsrv1/rpc", "rpc", "kvsrv1/lock", "lock", "kvsrv1/", "kvsrv/",
@@ -152,6 +162,7 @@ func inSkeletonLayout(t *testing.T, archives ...string) func(names ...string) fs
 	code := strings.NewReplacer(`"6.5840/kvraft1/rsm"`, `"raftlab.example/lab/rsm"`, `"6.5840/kvsrv1"`, `"raftlab.example/lab/kvsrv"`,
 		`"6.5840/kvsrv1/`, `"raftlab.example/lab/`, `"6.5840/shardkv1/`, `"raftlab.example/lab/`, "1\"\n", "\"\n", `"6.5840/`, `"raftlab.example/lab/`,
 		"[]tester.IService", "[]any", "StartKVServer(ends", "StartKVServer(tc *tester.TesterClnt, ends")
+
 	all := fstest.MapFS{}
 	for _, name := range archives {
 		a, err := txtar.ParseFile("testdata/" + name + ".txtar")
@@ -163,6 +174,7 @@ func inSkeletonLayout(t *testing.T, archives ...string) func(names ...string) fs
 			all[folders.Replace(f.Name)] = &fstest.MapFile{Data: []byte(text), Mode: 0o444}
 		}
 	}
+
 	return func(names ...string) fs.FS {
 		some := fstest.MapFS{}
 		for file, f := range all {
@@ -174,7 +186,7 @@ func inSkeletonLayout(t *testing.T, archives ...string) func(names ...string) fs
 	}
 }
 
-// What has been written in the layout of the skeletons passes.
+// Correct solutions of MIT's labs also pass in the layout of raftlab's skeletons.
 func TestLabsOfCourseInOwnLayout(t *testing.T) {
 	t.Parallel()
 	course := inSkeletonLayout(t, "kvsrv/2025", "kvsrv/lock", "kvraft/2025", "shardkv/2025")
@@ -195,8 +207,8 @@ func TestLabsOfCourseInOwnLayout(t *testing.T) {
 	}
 }
 
-// What goes wrong without a fencing token is seen in the store that the lock
-// guards: a client that slept longer than its lease writes over its successor.
+// Without fencing tokens, a client that sleeps past the end of its lease overwrites the data of the next lock holder.
+// The failure must describe that lost write.
 func TestALockWithoutFencingLosesAWrite(t *testing.T) {
 	t.Parallel()
 	bugs := bugsIn(t, "bugs-kv")
@@ -208,10 +220,12 @@ func TestALockWithoutFencingLosesAWrite(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	r, err := tryGrade(t, setup{Dir: ".", Files: files, Lab: labNamed(t, "lock").Files(), Match: regexp.MustCompile("^leases/paused_holder$")})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	f := firstFailure(r)
 	if f == nil || f.Property != "Fencing Token" {
 		t.Fatalf("expected a failure of Fencing Token, found %+v", f)

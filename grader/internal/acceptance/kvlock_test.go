@@ -11,7 +11,8 @@ import (
 	"github.com/raftlab/raftlab/labs/kit"
 )
 
-// correctLock returns the correct server without Raft, with a lock on it.
+// correctLock returns the correct solution of the labs kvsrv and kvlock: a single key/value server without Raft, and a
+// lock built on that server.
 func correctLock(t *testing.T) fs.FS {
 	t.Helper()
 	var a txtar.Archive
@@ -29,14 +30,15 @@ func correctLock(t *testing.T) fs.FS {
 	return files
 }
 
-// correctLock2026 is correctLock with the signatures of 2026.
+// correctLock2026 is like correctLock, but has the function signatures of the course year 2026.
 func correctLock2026(t *testing.T) fs.FS {
 	return source(correctLock).with(
 		`func StartKVServer\(`, "${0}tc *tester.TesterClnt, ",
 		`\[\]tester\.IService`, "[]any")(t)
 }
 
-// Only a lab with a Raft needs the checkout's own raftapi.
+// A student may have extended package raftapi for the Raft lab. A lab without Raft doesn't need those changes, and
+// must still build.
 func TestLabWithoutRaftIgnoresRaftAPI(t *testing.T) {
 	t.Parallel()
 	src, err := fs.ReadFile(kit.FS, "raftapi/raftapi.go")

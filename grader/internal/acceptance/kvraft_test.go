@@ -1,5 +1,7 @@
 package acceptance
 
+// This file contains the programs and tests for kvraft, MIT's lab in which students build a key/value service on Raft.
+
 import (
 	"io/fs"
 	"maps"
@@ -16,7 +18,8 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// withService is a checkout of a year with a correct Raft, and a service.
+// withService returns a checkout of the named course year, with a correct Raft and the files of
+// testdata/kvraft/SERVICE.txtar.
 func withService(t *testing.T, name, service string) *year {
 	t.Helper()
 	y := readYear(t, name)
@@ -34,18 +37,19 @@ func withService(t *testing.T, name, service string) *year {
 	return y
 }
 
-// kvraftYear is a checkout with a correct Raft and a correct service.
+// kvraftYear returns a checkout of a course year with a correct Raft and a correct key/value service.
 func kvraftYear(t *testing.T, year string) *year {
 	t.Helper()
 	y := withService(t, year, map[string]string{"2022": "2024", "2024": "2024", "2025": "2025", "2026": "2025"}[year])
 	if year == "2022" {
-		// The service asks Raft before it takes a snapshot.
+		// In 2022, the service calls CondInstallSnapshot before it installs a snapshot.
 		server := "src/kvraft/server.go"
 		y.files[server] = []byte(strings.Replace(string(y.files[server]), "if msg.SnapshotValid && msg.SnapshotIndex > kv.applied {",
 			"if msg.SnapshotValid && kv.rf.CondInstallSnapshot(msg.SnapshotTerm, msg.SnapshotIndex, msg.Snapshot) {", 1))
 	}
+
 	if year == "2026" {
-		// Servers are processes, and start themselves; nobody needs IService.
+		// In 2026, each server is a process that calls NewServer, and tester.IService is no longer used.
 		server := "src/kvraft1/server.go"
 		y.files[server] = []byte(strings.ReplaceAll(string(y.files[server]), "[]tester.IService", "[]any") + `
 // NewServer is called by the server's process.
@@ -62,8 +66,7 @@ func (ck *Clerk) Leader() int { return ck.leader }
 	return y
 }
 
-// Correct services of the course's years pass, and their parts go by that year's
-// names.
+// The correct service of each course year passes, and the result uses that year's names for the parts, such as "4A".
 func TestCourseServicePasses(t *testing.T) {
 	t.Parallel()
 	for year, parts := range map[string]map[string]string{
@@ -77,6 +80,7 @@ func TestCourseServicePasses(t *testing.T) {
 			o.Match = regexp.MustCompile("^(rsm/basic|service/one_key|snapshots/install)$")
 			r := grade(t, o)
 			checkAllPass(t, r)
+
 			got := map[string]string{}
 			for _, p := range r.Parts {
 				if p.Status != grader.Absent {
@@ -91,12 +95,12 @@ func TestCourseServicePasses(t *testing.T) {
 	}
 }
 
-// courseBug is a mistake planted into one of the correct services.
+// A courseBug is a bug planted in the correct key/value service of a course year.
 type courseBug struct {
 	year, name string
-	edits      []string // file, old, new, ...
-	part       string   // whose tests find it
-	properties []check.Property
+	edits      []string         // triples of a file name, an old text and a new text
+	part       string           // the part of the lab whose tests must find the bug
+	properties []check.Property // the properties that the failure may name
 }
 
 var courseBugs = []courseBug{
@@ -202,8 +206,8 @@ var courseBugs = []courseBug{
 	}, "service", []check.Property{"Client Progress"}},
 }
 
-// Who has not begun to write gets nothing, and is told what was expected, in both
-// languages.
+// An untouched skeleton of the service gets no points. Each failure states the expected behavior in English and
+// Chinese.
 func TestFreshCourseServiceGetsNothing(t *testing.T) {
 	t.Parallel()
 	for year, says := range map[string][]string{
@@ -215,6 +219,7 @@ func TestFreshCourseServiceGetsNothing(t *testing.T) {
 			if r.Points != 0 || r.Max < 80 {
 				t.Errorf("%g points of %g", r.Points, r.Max)
 			}
+
 			said := map[string]bool{}
 			for _, p := range r.Parts {
 				for _, x := range p.Tests {
@@ -233,6 +238,7 @@ func TestFreshCourseServiceGetsNothing(t *testing.T) {
 					}
 				}
 			}
+
 			t.Log(slices.Sorted(maps.Keys(said)))
 			for _, s := range says {
 				if !slices.ContainsFunc(slices.Collect(maps.Keys(said)), func(m string) bool { return strings.Contains(m, s) }) {
@@ -243,13 +249,15 @@ func TestFreshCourseServiceGetsNothing(t *testing.T) {
 	}
 }
 
-// A call that begins at the moment at which another returned comes after it.
+// If a Get starts at the exact virtual time at which a write returns, the linearizability check must order the Get
+// after the write.
 func TestStaleReadRightAfterWrite(t *testing.T) {
 	t.Parallel()
 	adapter, err := fs.Sub(labNamed(t, "kvraft").Files(), "adapter")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	lab := fstest.MapFS{
 		"lab.star": {Data: []byte(`lab(name = "ties", packages = ["kvraft", "rsm", "raft"], model = "kv", extends = "kv", parts = ["ties.star"])`)},
 		"ties.star": {Data: []byte(`
@@ -269,6 +277,7 @@ def at_once(c):
 test(at_once, clients = 2)
 `)},
 	}
+
 	err = fs.WalkDir(adapter, ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
@@ -280,13 +289,14 @@ test(at_once, clients = 2)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	f := failureOf(t, setup{Dir: writeCase(t, "kv-leader-reads-alone"), Lab: lab, Seeds: 1})
 	if f == nil || f.Property != string(check.Linearizability) {
 		t.Errorf("expected a violation of Linearizability, found %+v", f)
 	}
 }
 
-// A long history is shown as the two operations that contradict each other.
+// A failure doesn't show the whole history of operations, but only the two that contradict each other.
 func TestHistoryIsShort(t *testing.T) {
 	t.Parallel()
 	f := failureOf(t, setup{

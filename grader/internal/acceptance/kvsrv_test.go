@@ -10,6 +10,8 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
+// grader.GradeFolder builds and grades a folder in one call. This test tries it on the correct solution of kvsrv, the
+// lab with a single key/value server.
 func TestGradeFolder(t *testing.T) {
 	tier.Long(t)
 	archive, err := txtar.ParseFile("testdata/kvsrv/2025.txtar")
@@ -24,6 +26,7 @@ func TestGradeFolder(t *testing.T) {
 	if err := os.CopyFS(dir, files); err != nil {
 		t.Fatal(err)
 	}
+
 	r, err := grader.GradeFolder(t.Context(), "kvsrv", dir)
 	if err != nil {
 		t.Fatal(err)

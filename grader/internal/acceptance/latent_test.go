@@ -12,6 +12,9 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
+// A latent mistake breaks a rule of Raft, but has no consequences under a test's own faults. For example, a server
+// saves a snapshot in two writes, which matters only if the grader injects a crash between them. Such a mistake
+// appears in many tests, but must cost points only once.
 func TestALatentMistakeCostsOnce(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"snapshot-saves-twice", "snapshot-rolls-back"} {
@@ -23,6 +26,7 @@ func TestALatentMistakeCostsOnce(t *testing.T) {
 				t.Errorf("it costs %g points, want 1 to 5", lost)
 			}
 
+			// A test that keeps its points must name the test that lost points for the same mistake.
 			tests := res.Parts[0].Tests
 			i := slices.IndexFunc(tests, func(x grader.TestResult) bool { return x.SameMistakeAs != "" })
 			if i < 0 {
@@ -35,7 +39,8 @@ func TestALatentMistakeCostsOnce(t *testing.T) {
 				t.Errorf("%s has %g points and the advice %q, after %s", spared.Name, spared.Points, advice, spared.SameMistakeAs)
 			}
 
-			// A course that drops the failing tests still takes points for the mistake, and only once.
+			// If a course excludes the failing tests from grading, the mistake must still cost points, and again only
+			// once.
 			var course batch.Course
 			for _, x := range tests {
 				if x.Status == grader.Failed {
@@ -46,7 +51,8 @@ func TestALatentMistakeCostsOnce(t *testing.T) {
 				t.Errorf("without the failing tests, it gets %g of %g points", counted.Points, counted.Max)
 			}
 
-			// On its own, the test shows the failure. An instructor can verify that result too.
+			// The test that kept its points fails when it runs alone. An instructor must be able to verify that result
+			// too.
 			alone := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^compaction/" + spared.Name + "$")})
 			verified, err := batch.VerifyResult(t.Context(), p, alone)
 			if err != nil {

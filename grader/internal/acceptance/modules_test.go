@@ -1,5 +1,7 @@
 package acceptance
 
+// This file tests submissions that vendor third-party Go modules, which were not written for the WebAssembly sandbox.
+
 import (
 	"fmt"
 	"io/fs"
@@ -26,7 +28,8 @@ func withModules(t *testing.T) fstest.MapFS {
 	return overlay(t, os.DirFS("testdata/correct"), files)
 }
 
-// addModuleFiles adds n empty files to each of some new packages that the logger imports.
+// addModuleFiles adds new packages with n empty files each to the vendored module example.com/note, and makes the
+// module import them.
 func addModuleFiles(files fstest.MapFS, packages, n int) {
 	list := files["vendor/modules.txt"]
 	for p := range packages {
@@ -52,6 +55,7 @@ func TestModuleProblemNamesTheImport(t *testing.T) {
 	set := func(name, text string) func(fstest.MapFS) {
 		return func(f fstest.MapFS) { f[note+name] = &fstest.MapFile{Data: []byte(text)} }
 	}
+
 	for name, x := range map[string]struct {
 		change func(fstest.MapFS)
 		says   string

@@ -29,13 +29,14 @@ var (
 	mutantHunt   = flag.Int("mutanthunt", 0, "search survivors in `N` random scenarios too")
 )
 
-// TestMutants derives programs with one small mistake from correct ones, and counts how
-// many of them a default run finds. It lists the survivors: each is a gap in the tests, or
-// it behaves like the original. testdata/mutants.txt says which of them do, and why.
+// TestMutants does mutation testing. It derives programs with one small automatic change (mutants) from correct ones,
+// and counts how many of them a default grading detects. It also lists the undetected mutants. Each of these either
+// reveals a weakness of the lab, or behaves like the original and belongs in testdata/mutants.txt.
 func TestMutants(t *testing.T) {
 	if *mutantsFlag == 0 && *mutantFlag == "" {
 		t.Skip("a measurement: make mutants")
 	}
+
 	equivalent := readEquivalent(t)
 	var dirs []string
 	for _, pattern := range strings.Split(*programsFlag, ",") {
@@ -59,6 +60,7 @@ func TestMutants(t *testing.T) {
 		if len(failing) > 0 {
 			t.Logf("%s fails without a change: %v", dir, slices.Sorted(maps.Keys(failing)))
 		}
+
 		for _, m := range sampleMutants(t, files, dir) {
 			if reason := equivalent[m.ID]; reason != "" {
 				continue
@@ -67,8 +69,10 @@ func TestMutants(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			found := ""
-			t.Run(m.ID, func(t *testing.T) { found, _, err = gradeMutant(t, changed, failing) }) // its end frees the program
+			// The subtest's cleanup releases the memory of the compiled mutant.
+			t.Run(m.ID, func(t *testing.T) { found, _, err = gradeMutant(t, changed, failing) })
 			var notBuilt *submission.Error
 			if errors.As(err, &notBuilt) {
 				continue // the change doesn't compile
@@ -76,6 +80,7 @@ func TestMutants(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			o := byOperator[m.Operator]
 			if o == nil {
 				o = &tally{}
@@ -95,6 +100,7 @@ func TestMutants(t *testing.T) {
 		all.killed = all.killed + one.killed
 		all.survived = all.survived + one.survived
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(byOperator)) {
 		o := byOperator[name]
 		t.Logf("  %-12s %3d of %3d", name, o.killed, o.killed+o.survived)
@@ -102,7 +108,8 @@ func TestMutants(t *testing.T) {
 	t.Logf("all programs: %d of %d mutants found (%.1f %%)", all.killed, all.killed+all.survived, 100*float64(all.killed)/float64(max(1, all.killed+all.survived)))
 }
 
-// sampleMutants chooses mutants evenly over the source, always the same ones.
+// sampleMutants returns the mutants named by -mutant, or else a sample of the size -mutants. Sorting by a hash of the
+// ID spreads the sample over the source, and makes it repeatable.
 func sampleMutants(t *testing.T, files fs.FS, dir string) []*mutate.Mutant {
 	t.Helper()
 	tree, err := submission.Prepare(submission.Source{Lab: labNamed(t, "").Submission(), Dir: dir})
@@ -116,9 +123,12 @@ func sampleMutants(t *testing.T, files fs.FS, dir string) []*mutate.Mutant {
 	if *mutantFlag != "" {
 		return slices.DeleteFunc(all, func(m *mutate.Mutant) bool { return !strings.Contains(*mutantFlag, m.ID) })
 	}
-	all = slices.DeleteFunc(all, func(m *mutate.Mutant) bool { // a checkout's files of the course
+
+	// Drop the mutants in files that the grader doesn't compile, such as the framework files in an MIT checkout.
+	all = slices.DeleteFunc(all, func(m *mutate.Mutant) bool {
 		return !slices.ContainsFunc(tree.Sources, func(f submission.SourceFile) bool { return f.Path == m.File })
 	})
+
 	order := func(m *mutate.Mutant) uint32 {
 		h := fnv.New32a()
 		h.Write([]byte(m.ID))
@@ -128,9 +138,11 @@ func sampleMutants(t *testing.T, files fs.FS, dir string) []*mutate.Mutant {
 	return chosen[:min(*mutantsFlag, len(chosen))]
 }
 
-// gradeMutant returns what finds the mistake first: a test and a property, or "". It ignores the
-// tests in failing, which the original fails. If failing is nil, it runs all tests and
-// returns those that fail.
+// gradeMutant grades a mutant until a test fails, and returns a description of that failure, or "" if the mutant
+// survives. It ignores the tests in failing, which the original program fails too.
+//
+// To compute that set, pass the original program and a nil map. gradeMutant then runs all tests, and returns the
+// failing ones, keyed by "part/test".
 func gradeMutant(t *testing.T, files fs.FS, failing map[string]bool) (string, map[string]bool, error) {
 	t.Helper()
 	s := setup{Dir: ".", Files: files, FailFast: true}
@@ -139,6 +151,7 @@ func gradeMutant(t *testing.T, files fs.FS, failing map[string]bool) (string, ma
 		return "", nil, err
 	}
 	defer p.Close()
+
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	found := ""
@@ -148,6 +161,7 @@ func gradeMutant(t *testing.T, files fs.FS, failing map[string]bool) (string, ma
 	if *mutantTests != "" {
 		spec.Match = regexp.MustCompile(*mutantTests)
 	}
+
 	_, err = grader.Grade(ctx, p, spec, grader.Options{Progress: func(p grader.Progress) {
 		f := p.Failed
 		if f != nil {
@@ -164,6 +178,7 @@ func gradeMutant(t *testing.T, files fs.FS, failing map[string]bool) (string, ma
 	case err != nil || failing == nil || *mutantHunt == 0:
 		return "", failed, err
 	}
+
 	r, err := grader.Hunt(t.Context(), p, grader.HuntSpec{Scenarios: *mutantHunt}, grader.Options{})
 	if err == nil && r.Found != nil {
 		found = fmt.Sprintf("a hunt, scenario %d: %s", r.Found.Scenario, r.Found.Test.Failure.Property)
@@ -171,8 +186,8 @@ func gradeMutant(t *testing.T, files fs.FS, failing map[string]bool) (string, ma
 	return found, nil, err
 }
 
-// readEquivalent reads which mutants behave like the original: an ID and the reason on each
-// line.
+// readEquivalent reads testdata/mutants.txt, which lists the mutants that behave like the original. It maps each
+// mutant's ID to the reason.
 func readEquivalent(t *testing.T) map[string]string {
 	t.Helper()
 	b, err := os.ReadFile("testdata/mutants.txt")

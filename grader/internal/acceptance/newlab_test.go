@@ -9,7 +9,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// A new lab for a new kind of server is a folder: nothing in Go knows it.
+// A lab for a new kind of server can be defined entirely by a folder of files, without changing the grader.
 func TestNewLabIsOnlyAFolder(t *testing.T) {
 	t.Parallel()
 	archive, err := txtar.ParseFile("testdata/newlab.txtar")
@@ -27,6 +27,7 @@ func TestNewLabIsOnlyAFolder(t *testing.T) {
 		}
 		return files
 	}
+
 	r := grade(t, setup{Dir: ".", Files: sub("student"), Lab: sub("lab")})
 	if r.Lab != "register" || r.Status != grader.Passed || r.Points != 10 {
 		t.Errorf("%s: %s with %g points", r.Lab, r.Status, r.Points)

@@ -9,11 +9,12 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
+// A report must present the most important cause first, and must fit into 35 lines without truncating any.
 func TestReportsPutCausesInOrder(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		program, tests string
-		want           []string // in this order
+		want           []string // substrings of the report, in this order
 	}{
 		{"held-lock-and-cut-log", "agreement/(unread|late_requests)", []string{
 			"Leader Completeness", "doesn't conflict with the leader's log.",
@@ -32,6 +33,7 @@ func TestReportsPutCausesInOrder(t *testing.T) {
 			p := setup{Dir: ".", Files: programNamed(t, c.program), Lab: labThatFails(c.program)}.mustBuild(t)
 			res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile(c.tests), FailFast: true})
 			findCauses(t, p, res.Parts[0].Tests...)
+
 			var shown strings.Builder
 			report.New(&shown, report.Options{Hints: 2, Width: 80}).Result(res)
 			if strings.Count(shown.String(), "\n") > 35 || strings.Contains(shown.String(), "…") {
@@ -40,6 +42,7 @@ func TestReportsPutCausesInOrder(t *testing.T) {
 			if strings.Contains(shown.String(), "have both been candidates") {
 				t.Errorf("no case has timeouts that split the votes:\n%s", &shown)
 			}
+
 			rest := strings.Join(strings.Fields(shown.String()), " ")
 			found := false
 			for _, want := range c.want {

@@ -1,5 +1,7 @@
 package acceptance
 
+// This file tests how a report traces a wrong value back to the source line that produced it.
+
 import (
 	"regexp"
 	"strings"
@@ -24,12 +26,14 @@ func briefFailure(t *testing.T, program, lab, test string) string {
 	return text.String()
 }
 
+// This server's heartbeats omit PrevLogTerm. The report must not blame the line that sets the field in other requests.
 func TestOriginOfAFieldIsNotAnotherRequest(t *testing.T) {
 	t.Parallel()
 	checkText(t, briefFailure(t, "heartbeat-lacks-previous-term", "raft", "agreement/basic"),
 		`with PrevLogTerm 0`, `beat, .* sends the request`, `!sets PrevLogTerm`)
 }
 
+// This service reads a value before it waits for Raft. The report must point at that read.
 func TestOriginOfAnAnswerEndsAtItsRead(t *testing.T) {
 	t.Parallel()
 	checkText(t, briefFailure(t, "kv-reads-before-waiting", "kv", "(service|faults)/.*"),

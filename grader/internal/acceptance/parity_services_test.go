@@ -1,5 +1,8 @@
 package acceptance
 
+// This file checks that the labs kvsrv and kvraft accept and reject the same services as MIT's tests. The counterpart
+// of an MIT test is the raftlab test that imitates it.
+
 import (
 	"testing"
 
@@ -8,7 +11,8 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
 )
 
-// A counterpartBug is a mistake that a test of the MIT course finds, so that test's counterpart must find it too.
+// A counterpartBug is a bug that one of MIT's tests finds. The fields part and test name the counterpart of that test,
+// which must find the bug too.
 type counterpartBug struct {
 	lab, name  string
 	files      source
@@ -16,6 +20,7 @@ type counterpartBug struct {
 	property   check.Property
 }
 
+// row returns the bug's name in the table of verdicts.
 func (b counterpartBug) row() string { return "bugs-" + b.lab + "/" + b.name }
 
 func counterpartBugs() []counterpartBug {
@@ -37,14 +42,16 @@ func counterpartBugs() []counterpartBug {
 	}
 }
 
-// loggingKeys makes a kvsrv keep a few bytes for each Put. That is within the limit of 2025, but not that of 2026.
+// loggingKeys makes a key/value server leak a few bytes for each Put. The leak is within the memory limit of the
+// course year 2025, but exceeds the limit of 2026.
 func loggingKeys(kvsrv source) source {
 	return kvsrv.with(
 		`\tdata map\[string\]entry\n`, "${0}log []string\n",
 		`kv\.data\[args\.Key\] = entry`, "kv.log = append(kv.log, args.Key); $0")
 }
 
-// serviceParityPrograms returns services on both sides of what the course's tests of kvsrv and kvraft accept.
+// serviceParityPrograms returns fixtures close to the limits of MIT's tests: unusual services that must pass, and the
+// counterpartBugs, which must fail.
 func serviceParityPrograms() []fixture {
 	recentValues := source(correctLock2026).with(
 		`\tdata map\[string\]entry\n`, "${0}recent [150]string\n",

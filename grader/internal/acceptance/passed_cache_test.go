@@ -10,11 +10,13 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// TestPassedRunsAreNotRepeated tests that a second grading of the same code runs only what failed,
-// and gives the same result; that other code and more seeds run; and that damaged files are ignored.
+// The grader caches passed runs. Grading the same code again repeats only the failed runs, and gives the same result.
+// Different code and new seeds miss the cache, and damaged cache files are ignored.
 func TestPassedRunsAreNotRepeated(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
+
+	// grade returns the result as JSON. known is the expected number of cache hits.
 	grade := func(p *grader.Program, seeds, known int) []byte {
 		t.Helper()
 		spec := grader.Spec{Match: regexp.MustCompile("^election/(initial|two_candidates)$"), Seeds: seeds}
@@ -38,6 +40,7 @@ func TestPassedRunsAreNotRepeated(t *testing.T) {
 	bug := setup{Dir: "testdata/example-bug"}.mustBuild(t)
 	first := grade(bug, 1, 0)
 	same(grade(bug, 1, 1), first)
+
 	correct := setup{Dir: "testdata/correct"}.mustBuild(t)
 	first = grade(correct, 1, 0)
 	second := grade(correct, 2, 2)

@@ -9,6 +9,8 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
+// The lab's test agreement/held pauses goroutines for seconds. If a pause exposes a bug, the report must name the
+// source line at which the goroutine was paused.
 func TestReportNamesTheHeldLine(t *testing.T) {
 	t.Parallel()
 	bugs := plantedBugs(t)
@@ -18,6 +20,7 @@ func TestReportNamesTheHeldLine(t *testing.T) {
 	if failed == nil {
 		t.Fatal("the test passes")
 	}
+
 	// The applier misses its signal between the Unlock in line 13 and the Lock in line 10.
 	want := regexp.MustCompile(fmt.Sprintf(`held a goroutine of server %d at raft/apply.go:1[03],`, failed.Failure.Server))
 	if got := fmt.Sprint(failed.Failure.Evidence); !want.MatchString(got) {
@@ -28,7 +31,8 @@ func TestReportNamesTheHeldLine(t *testing.T) {
 	}
 }
 
-// In the course, all clerks are in one process, so a counter gives each its own ID.
+// MIT's tests run all clerks in one process, so a package-level counter gives each clerk a unique ID. That must also
+// work for clerks that are created in the middle of a run.
 func TestNewClerksCanCountTheirIDs(t *testing.T) {
 	t.Parallel()
 	counting := checkout("kvraft2024").with(

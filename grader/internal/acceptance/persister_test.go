@@ -5,7 +5,8 @@ import (
 	"testing"
 )
 
-// With the course's Save, this server would lose its snapshots.
+// This student changed Persister.Save so that a nil snapshot keeps the saved one. The grader must compile the changed
+// method, because the server would lose its snapshots with MIT's original.
 func TestChangedSaveIsCompiled(t *testing.T) {
 	t.Parallel()
 	r := grade(t, setup{Dir: writeCase(t, "changed-save"), Match: regexp.MustCompile("^compaction/(all_crash|init)$"), Seeds: 1})

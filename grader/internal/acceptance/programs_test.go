@@ -1,5 +1,8 @@
 package acceptance
 
+// This file lists the correct, unfinished and buggy programs whose expected results are in the table of verdicts,
+// testdata/verdicts.txt.
+
 import (
 	"io/fs"
 	"os"
@@ -16,46 +19,52 @@ import (
 
 // A fixture is a program with a row in the table of verdicts.
 type fixture struct {
-	name  string
+	name  string // the name of the row, such as "bugs/vote-not-saved"
 	lab   string
 	files source
 	// onReference runs a service on the reference Raft.
 	onReference bool
 
-	bug *corpus.Bug // nil for a correct program
-	// expectedProperties has the properties that the author of the bug expected it to break.
+	bug *corpus.Bug // the planted bug, or nil for a correct or unfinished program
+	// expectedProperties lists the properties that the bug's author expected it to violate.
 	expectedProperties []check.Property
-	// base is the program without the bug, or nil.
+	// base is the program without the bug. If it is nil, the source line in the bug's report isn't checked.
 	base source
 
-	// missingParts has the parts whose code isn't written yet. The program passes all parts before the first one.
+	// missingParts lists the parts of the lab that an unfinished program doesn't implement. The program must pass all
+	// parts before the first missing one.
 	missingParts []string
-	// passesAnyway has the course's tests in those parts that don't notice the missing code.
+	// passesAnyway lists the tests in missingParts, as "part/test", that pass without the missing code, as their MIT
+	// originals do.
 	passesAnyway []string
 }
 
-// A source lays out a program when a test needs it.
+// A source produces the files of a program. It is a function so that the work is done only if a test needs the
+// program.
 type source func(*testing.T) fs.FS
 
+// folder returns the program in a folder of testdata.
 func folder(dir string) source {
 	return func(*testing.T) fs.FS { return os.DirFS("testdata/" + dir) }
 }
 
+// checkout returns a correct solution in a copy of MIT's repository. base is a name for writeBase, such as "y2024" or
+// "kvraft2025".
 func checkout(base string) source {
 	return func(t *testing.T) fs.FS { return os.DirFS(writeBase(t, base)) }
 }
 
-// mit2025 is the correct Raft in a checkout of the course of 2025.
+// mit2025 returns the correct Raft in the layout of MIT's course of 2025.
 func mit2025(t *testing.T) fs.FS {
 	return derived.MIT2025(t, os.DirFS("testdata/correct"))
 }
 
-// correctKV is the correct Raft with the correct service and lock on top.
+// correctKV returns the correct Raft together with the correct key/value service and lock.
 func correctKV(t *testing.T) fs.FS {
 	return overlay(t, os.DirFS("testdata/correct"), os.DirFS("testdata/correct-kv"))
 }
 
-// etcd lays out go.etcd.io/raft behind the lab's interface, and downloads the module.
+// etcd returns a server that adapts go.etcd.io/raft to the lab's interface. It downloads that module if necessary.
 func etcd(t *testing.T) fs.FS {
 	cmd := exec.Command("go", "mod", "download")
 	cmd.Dir, cmd.Env = "testdata/etcd", append(os.Environ(), "GOWORK=off")
@@ -65,8 +74,8 @@ func etcd(t *testing.T) fs.FS {
 	return os.DirFS(cmd.Dir)
 }
 
-// with replaces texts in the program. The arguments are pairs of a regular expression, which must match,
-// and its replacement.
+// with returns the program with text replaced in all its files. The arguments are pairs of a regular expression, which
+// must match somewhere, and a replacement, in which $0 is the matched text.
 func (s source) with(pairs ...string) source {
 	return func(t *testing.T) fs.FS {
 		files := overlay(t, s(t))
@@ -85,15 +94,18 @@ func (s source) with(pairs ...string) source {
 	}
 }
 
-// stub lets a method return at once, as in a skeleton. method is a regular expression for its type
-// and name, such as `Raft\) Start`.
+// stub makes a method return the given results immediately, as if it were not written yet. method is a regular
+// expression for the receiver type and the name, such as `Raft\) Start`.
 func (s source) stub(method, results string) source {
 	return s.with(`(?m)^func \(\w+ \*`+method+`\(.*\{$`, "$0\n\treturn "+results)
 }
 
-// fixtures returns all programs, except for the hostile submissions of package batch.
+// fixtures returns all programs in the table of verdicts, except for the hostile submissions, which package batch
+// tests.
 func fixtures(t *testing.T) []fixture {
 	list := slices.Concat(correctPrograms(t), unfinishedRafts(), unfinishedServices(), plantedBugs(t), serviceParityPrograms())
+
+	// Some services get a second row, for which they run on the reference Raft.
 	for _, f := range list {
 		if f.missingParts == nil && (f.lab == "kv" || f.lab == "lock" || (f.lab == "kvraft" && strings.HasPrefix(f.name, "correct/"))) {
 			f.name = f.name + "-on-reference"
@@ -123,6 +135,7 @@ func correctPrograms(t *testing.T) []fixture {
 		{name: "designs/etcd", lab: "raft", files: etcd},
 		{name: "designs/etcd-prevote", lab: "raft", files: source(etcd).with("guarded = false", "guarded = true")},
 	}
+
 	for _, year := range []string{"2022", "2024", "2025", "2026"} {
 		list = append(list, fixture{name: "correct/kvraft-" + year, lab: "kvraft", files: checkout("kvraft" + year)})
 	}
@@ -135,7 +148,7 @@ func correctPrograms(t *testing.T) []fixture {
 	return list
 }
 
-// namesIn lists a folder of testdata, without the extension of archives.
+// namesIn returns the names of the entries in a folder of testdata, without the extension ".txtar".
 func namesIn(t *testing.T, dir string) (names []string) {
 	entries, err := os.ReadDir("testdata/" + dir)
 	if err != nil {
@@ -147,7 +160,8 @@ func namesIn(t *testing.T, dir string) (names []string) {
 	return names
 }
 
-// unfinishedRafts returns correct servers whose authors have not begun a part yet.
+// unfinishedRafts returns Raft servers that are correct in the first parts of the lab, and don't implement the later
+// ones.
 func unfinishedRafts() (list []fixture) {
 	for _, style := range []struct {
 		name  string
@@ -170,7 +184,8 @@ func unfinishedRafts() (list []fixture) {
 	return list
 }
 
-// unfinishedFixture returns a program that lacks the code for some parts. Its name begins with that of its lab.
+// unfinishedFixture returns a fixture for a program that doesn't implement the parts in lacks. name must start with
+// the name of the lab, as in "raft-actor".
 func unfinishedFixture(name string, files source, lacks ...string) fixture {
 	lab, _, _ := strings.Cut(name, "-")
 	return fixture{name: "stages/" + name + "-before-" + lacks[0], lab: lab, files: files, missingParts: lacks}
@@ -184,21 +199,29 @@ func (f fixture) withPassingTests(tests ...string) fixture {
 func unfinishedServices() []fixture {
 	noSnapshots := []string{`\w+\.maxraftstate > 0`, "false"}
 	kv := source(correctKV).with(noSnapshots...)
-	// It has no timeouts, remembers no client, and takes any entry at its index for its own.
+
+	// This service has no timeouts, doesn't detect duplicate requests, and doesn't check which command was committed
+	// at the index that Start returned.
 	trusting := kv.stub(`KVServer\) deposed`, "").with(
 		`retryAfter = .*`, "retryAfter = time.Hour",
 		`kv\.clients\[op\.Client\] = .*`, "",
 		`if w\.op\.Client != .*`, "if false {")
-	// Its clerk sends each request once.
+
+	// This clerk waits an hour before a retry, so it effectively sends each request once.
 	noRetries := source(correctLock).with(`time\.Sleep\(100 \* time\.Millisecond\)`, "time.Sleep(time.Hour)")
 	kvraft := checkout("kvraft2025").with(noSnapshots...)
-	// Its groups follow the configurations, but begin each new shard without data.
+
+	// These replica groups follow the configurations, but start each newly assigned shard empty instead of fetching
+	// its data.
 	emptyShards := source(correctShards).with(`if before == 0 && gid == kv\.gid`, "if before != kv.gid && gid == kv.gid")
+
+	// This service has no protection against outdated or concurrent controllers.
 	noFencing := source(correctShards2025).with(
 		`if r\.Num < s\.Num \{`, "if false {",
 		`sck\.Put\(changeTo\(next\.Num\), next\.String\(\), 0\)`,
 		"_, v, _ := sck.Get(changeTo(next.Num)); sck.Put(changeTo(next.Num), next.String(), v)",
 		`sck\.Put\(current, next\.String\(\), version\)`, "_, version, _ = sck.Get(current); $0")
+
 	return []fixture{
 		unfinishedFixture("kv", trusting, "faults", "snapshots"),
 		unfinishedFixture("kv", kv, "snapshots"),
@@ -217,7 +240,7 @@ func unfinishedServices() []fixture {
 	}
 }
 
-// design returns a correct design. The one named plain is testdata/correct.
+// design returns the correct Raft testdata/designs/NAME.txtar. The name "plain" means testdata/correct.
 func design(name string) source {
 	if name == "plain" {
 		return folder("correct")
@@ -225,14 +248,17 @@ func design(name string) source {
 	return func(t *testing.T) fs.FS { return os.DirFS(writeCase(t, "../designs/"+name)) }
 }
 
-// bugsOf returns the bugs of a set. Most sets are folders.
+// bugsOf returns the planted bugs of a set. Except for "bugs-in/saved-commit", each set is a folder of testdata.
 func bugsOf(t *testing.T, set string) []corpus.Bug {
-	if set == "bugs-in/saved-commit" { // the check of §5.4.2 is off for this design, so other checks must find these
+	// The grader can't apply its check of §5.4.2 of the Raft paper to a server that saves commitIndex. This set shows
+	// that other checks still find wrong commits in that design.
+	if set == "bugs-in/saved-commit" {
 		return []corpus.Bug{bugNamed(t, "commit-quorum-too-small"), bugNamed(t, "commit-without-followers"), bugNamed(t, "commits-old-term")}
 	}
 	return bugsIn(t, set)
 }
 
+// plantedBugs returns a fixture for each bug in testdata, for each of the courseBugs, and for the bugs defined below.
 func plantedBugs(t *testing.T) (list []fixture) {
 	type bugSet struct {
 		dir  string
@@ -253,10 +279,12 @@ func plantedBugs(t *testing.T) (list []fixture) {
 		sets = append(sets, bugSet{"bugs-in/" + name, design(name)})
 	}
 	sets = append(sets, bugSet{"bugs-in/saved-commit", design("saved-commit")})
+
 	for _, set := range sets {
 		for _, b := range bugsOf(t, set.dir) {
 			base := set.base
-			if strings.HasPrefix(b.Edits[0].File, "src/shardkv1/") { // the folder since 2025
+			// The folder shardkv1 exists since 2025, so a bug that edits it needs the solution of that year.
+			if strings.HasPrefix(b.Edits[0].File, "src/shardkv1/") {
 				base = correctShards2025
 			}
 			files := func(t *testing.T) fs.FS {
@@ -266,18 +294,23 @@ func plantedBugs(t *testing.T) (list []fixture) {
 				}
 				return files
 			}
+
 			labelled := b.Properties
-			if strings.HasPrefix(set.dir, "ruler/") { // these were labelled without knowing the tests
+			if strings.HasPrefix(set.dir, "ruler/") {
+				// The bugs of the benchmark set were written without knowledge of the lab's tests.
+				// Any part may find them, with any property.
 				b.Part, b.Properties = "", nil
 			}
 			list = append(list, fixture{name: set.dir + "/" + b.Name, lab: b.Lab, files: files, bug: &b, expectedProperties: labelled, base: base})
 		}
 	}
+
 	list = append(list, fixture{
 		name: "bugs-shardkv/group-clerk-not-kept", lab: "shardkv", bug: &corpus.Bug{Part: "shards"},
 		files:              source(correctShards2026).with("return group, known", "return group, known && false"),
 		expectedProperties: []check.Property{check.ClientProgress},
 	})
+
 	for _, b := range courseBugs {
 		files := func(t *testing.T) fs.FS {
 			y := kvraftYear(t, b.year)
@@ -288,6 +321,7 @@ func plantedBugs(t *testing.T) (list []fixture) {
 		bug := &corpus.Bug{Part: b.part, Properties: b.properties}
 		list = append(list, fixture{name: name, lab: "kvraft", files: files, bug: bug, expectedProperties: b.properties})
 	}
+
 	for _, b := range []struct{ name, part, old, new string }{
 		{"clerk-hides-the-doubt", "faults", "if again && reply", "if again && false && reply"},
 		{"clerk-keeps-the-doubt", "faults", `(?s)(\tserver string\n)(.*)again := false; ; again = true(.*)if again &&`,

@@ -1,5 +1,8 @@
 package acceptance
 
+// This file tests the grader's data race detector on whole programs. It must find the races planted in testdata/races
+// and testdata/races-kv, and none in correct programs.
+
 import (
 	"io/fs"
 	"os"
@@ -20,7 +23,8 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// defaultRaces returns a result with the races that a default grading finds. It skips the grading itself.
+// defaultRaces returns a result with the data races that a default grading would report. To save time, it pretends
+// that all runs passed, and only searches for races.
 func defaultRaces(t *testing.T, p *grader.Program, workers int) *grader.Result {
 	runs, err := p.Runs(grader.Spec{Seed: *firstFlag})
 	if err != nil {
@@ -30,6 +34,7 @@ func defaultRaces(t *testing.T, p *grader.Program, workers int) *grader.Result {
 	for _, r := range runs {
 		outcomes = append(outcomes, &grader.Outcome{Run: grader.RunResult{Seed: r.Seed, Status: grader.Passed}})
 	}
+
 	res, err := p.Verdict(grader.Spec{Seed: *firstFlag}, outcomes)
 	if err == nil {
 		err = grader.FindRaces(t.Context(), p, res, grader.Options{Workers: workers})
@@ -40,10 +45,16 @@ func defaultRaces(t *testing.T, p *grader.Program, workers int) *grader.Result {
 	return res
 }
 
-// A plantedRace has edits like a bug. Its head names the lab and the variable, and quotes from the first and the second
-// line of the report. A bar separates alternatives. With a base, the edits apply to that checkout of the course.
+// A plantedRace is an edit that adds a data race to a correct program.
 type plantedRace struct {
 	corpus.Bug
+
+	// header contains the "key: value" lines at the top of the archive:
+	//
+	//	variable       the variable that the report must name
+	//	first, second  substrings of the two racing source lines; "|" separates alternatives
+	//	lab            the lab, unless it is the Raft lab
+	//	base           optional: the solution to edit, as a name for writeBase
 	header map[string]string
 }
 
@@ -52,6 +63,7 @@ func readRace(t *testing.T, file string) plantedRace {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	r := plantedRace{header: map[string]string{}}
 	for line := range strings.Lines(string(a.Comment)) {
 		key, value, _ := strings.Cut(strings.TrimSpace(line), ": ")
@@ -60,6 +72,7 @@ func readRace(t *testing.T, file string) plantedRace {
 	if r.header["first"] == "" || r.header["second"] == "" || len(a.Files)%3 != 0 {
 		t.Fatalf("%s: want the lines first: and second:, and edits", file)
 	}
+
 	for e := range slices.Chunk(a.Files, 3) {
 		r.Edits = append(r.Edits, corpus.Edit{File: strings.TrimSpace(string(e[0].Data)), Old: string(e[1].Data), New: string(e[2].Data)})
 	}
@@ -81,6 +94,8 @@ func (r plantedRace) build(t *testing.T) *grader.Program {
 	return setup{Dir: ".", Files: files, Lab: labNamed(t, r.header["lab"]).Files()}.mustBuild(t)
 }
 
+// matches reports whether a detected race has the planted race's variable and source lines. An access whose line is
+// only approximate (Near) doesn't match.
 func (r plantedRace) matches(found grader.Race) bool {
 	for i, key := range []string{"first", "second"} {
 		a := found.Accesses[i]
@@ -108,7 +123,7 @@ func TestPlantedRacesAreFoundAtTheirLines(t *testing.T) {
 	}
 }
 
-// Kill can't race where nobody calls it.
+// These servers set a flag in Kill without synchronization. That is no race in a lab whose tests never call Kill.
 func TestKillHasNoRaceInLabsThatNeverCallIt(t *testing.T) {
 	tier.Long(t)
 	plainFlag := []string{`dead +atomic\.Bool`, "dead bool", `dead\.Store\(true\)`, "dead = true", `dead\.Load\(\)`, "dead", `\t"sync/atomic"\n`, ""}
@@ -162,7 +177,7 @@ func racesInOneRun(t *testing.T, files source, test string) grader.RaceRun {
 	return runs[0]
 }
 
-// No test fails for these two bugs.
+// These two bugs from the benchmark set (testdata/ruler) fail no test, so only the race detector can find them.
 func TestRacesOfTheRulerAreFound(t *testing.T) {
 	all := fixtures(t)
 	for _, name := range []string{"ruler/loop/entries-shared", "ruler/loop/getstate-unguarded"} {
@@ -174,7 +189,7 @@ func TestRacesOfTheRulerAreFound(t *testing.T) {
 	}
 }
 
-// Nothing of ours calls build.Race, but it was released.
+// raftlab itself doesn't call build.Race, but the function is part of the released API and must keep working.
 func TestNativeBuildWithGosDetectorStarts(t *testing.T) {
 	tier.Long(t)
 	native, err := build.Race(t.Context(), submission.Source{Dir: "testdata/correct", Lab: labNamed(t, "").Submission()}, build.Options{})
@@ -192,6 +207,7 @@ func TestRacesDoNotDependOnWorkers(t *testing.T) {
 	if !reflect.DeepEqual(one, defaultRaces(t, p, 3)) {
 		t.Error("three workers have found other races than one")
 	}
+
 	want := one.Races()[0]
 	spec := grader.Spec{Match: regexp.MustCompile("^" + want.Test + "$"), Seed: want.Seed, Seeds: 1}
 	if again, err := grader.CheckRaces(t.Context(), p, spec, grader.Options{}); err != nil || !slices.ContainsFunc(again[0].Races, want.SameLines) {
@@ -199,14 +215,15 @@ func TestRacesDoNotDependOnWorkers(t *testing.T) {
 	}
 }
 
-// Each correct or unfinished program runs the tests of a default check. With -soak, it runs all tests.
+// Correct and unfinished programs must have no races in the tests that the detector runs by default. With -soak, the
+// detector runs all tests.
 func TestValidProgramsHaveNoRaces(t *testing.T) {
 	tier.Long(t)
 	valid := slices.DeleteFunc(fixtures(t), func(f fixture) bool { return f.bug != nil })
 	for _, year := range []string{"2020", "2021", "2022", "2023", "2024", "2025", "2026"} {
 		valid = append(valid, fixture{name: "years/" + year, files: func(t *testing.T) fs.FS {
 			y := readYear(t, year)
-			y.gradedDir = "." // a file system has no parent folder
+			y.gradedDir = "." // an fs.FS can't reach its parent folder, so start at the root
 			return os.DirFS(y.writeSolution(t))
 		}})
 	}
@@ -218,11 +235,14 @@ func TestValidProgramsHaveNoRaces(t *testing.T) {
 			t.Parallel()
 			p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Files(), OnReference: f.onReference}.mustBuild(t)
 			res := defaultRaces(t, p, 1)
-			// In a part that it lacks, a server can repeat a repair until the test gives up.
+
+			// In a part that it doesn't implement, a server may retry a log repair until the run is cut off. An
+			// incomplete check is acceptable then.
 			excused := len(f.missingParts) > 0 && strings.Contains(res.RacesUnchecked.En, "stopped early")
 			if found := res.Races(); found != nil || (!res.RacesUnchecked.IsZero() && !excused) {
 				t.Errorf("%+v %s", found, res.RacesUnchecked)
 			}
+
 			if !*soakFlag {
 				return
 			}

@@ -1,5 +1,8 @@
 package acceptance
 
+// This file measures how reliably the labs find bugs. With one server and fixed seeds, a test that finds a bug only
+// one time in three can look perfect. "make rates" therefore varies both the seeds and the server's design.
+
 import (
 	"fmt"
 	"io/fs"
@@ -14,16 +17,17 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
 )
 
-// A planted safety bug must fail the default grading with minRate of firstSeeds first seeds.
+// Each planted safety bug is graded firstSeeds times, each time starting from a different seed. At least minRate of
+// these gradings must fail.
 const minRate, firstSeeds = 9, 10
 
-// rateExceptions says why some bugs stay below minRate.
+// rateExceptions maps the bugs that may stay below minRate to the reason.
 var rateExceptions = map[string]string{
 	"bugs-in/plain/same-candidate-unchecked+prevote": "the pre-vote compares the logs first",
 	"bugs-beginner/install-not-saved":                "the leader sends the lost snapshot again",
 }
 
-// TestRates prints how often a default grading finds each planted safety bug, and which tests do.
+// TestRates prints how often a default grading finds each planted safety bug, and which tests find it.
 func TestRates(t *testing.T) {
 	soakOnly(t)
 	table := verdicts.Open(t, verdictsFile, false)
@@ -31,7 +35,8 @@ func TestRates(t *testing.T) {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
 			p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Files()}.mustBuild(t)
-			runs, err := p.Runs(grader.Spec{Seeds: 1}) // without the parts that the program's year lacks
+			// Unlike the lab's list of tests, Runs omits the parts that the program's course year doesn't have.
+			runs, err := p.Runs(grader.Spec{Seeds: 1})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -39,7 +44,9 @@ func TestRates(t *testing.T) {
 			for _, run := range runs {
 				tests = append(tests, run.Part+"/"+run.Test)
 			}
-			// The order only saves time.
+
+			// prefer moves the tests with a prefix to the front. Trying the most promising tests first saves time, and
+			// doesn't affect the rate.
 			prefer := func(prefix string) {
 				other := func(name string) bool { return !strings.HasPrefix(name, prefix) }
 				first := slices.DeleteFunc(slices.Clone(tests), other)
@@ -67,19 +74,22 @@ func TestRates(t *testing.T) {
 					prefer(tests[i])
 				}
 			}
+
 			fmt.Printf("%2d of %d  %-55s %s\n", rate, firstSeeds, f.name, strings.TrimPrefix(fmt.Sprint(finders), "map"))
 			if rate < minRate && rateExceptions[f.name] == "" {
-				fmt.Println("--- FAIL:", t.Name()) // make soak may stop before Go says so
+				// Report the failure now, because "make soak" may stop the process before go test prints it.
+				fmt.Println("--- FAIL:", t.Name())
 				t.Fail()
 			}
 		})
 	}
 }
 
+// withPreVote is appended to the name of a bug when it is planted in the server with PreVote.
 const withPreVote = "+prevote"
 
-// safetyBugs returns the planted bugs that can break a safety property, except for data races.
-// Those in the plain Raft server are also planted in the one with PreVote, if their lines exist there.
+// safetyBugs returns the planted bugs that can violate a safety property, except for data races. A bug for
+// testdata/correct is also planted in the design with PreVote, if its edits apply there.
 func safetyBugs(t *testing.T, table *verdicts.Table) (list []fixture) {
 	unsafe := func(p check.Property) bool { return check.KindOf(p) == check.Safety }
 	preVote := design("prevote")(t)
@@ -88,6 +98,7 @@ func safetyBugs(t *testing.T, table *verdicts.Table) (list []fixture) {
 			continue
 		}
 		list = append(list, f)
+
 		if dir := path.Dir(f.name); dir != "bugs" && dir != "bugs-in/plain" {
 			continue
 		}

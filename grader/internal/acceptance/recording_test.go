@@ -1,5 +1,8 @@
 package acceptance
 
+// This file tests recordings. A recording is a repeated run in which the grader reads the servers' variables after
+// each step.
+
 import (
 	"os"
 	"regexp"
@@ -11,8 +14,8 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
 )
 
-// Looking at the variables changes neither a correct server's run nor a wrong one's. Of a wrong server, it records
-// the test that finds the bug. With -soak, it records the whole part up to the failure.
+// Reading the variables must not change a run, whether the server is correct or buggy. For a buggy server, the test
+// records the run that finds the bug. With -soak, it records all tests of the bug's part up to the first failure.
 func TestRecordingChangesNoRun(t *testing.T) {
 	t.Parallel()
 	bugs := bugsIn(t, "bugs")
@@ -25,6 +28,7 @@ func TestRecordingChangesNoRun(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			for _, r := range runs {
 				out, err := p.Run(t.Context(), r)
 				if err != nil {
@@ -43,6 +47,7 @@ func TestRecordingChangesNoRun(t *testing.T) {
 			}
 		})
 	}
+
 	compare("correct", setup{Dir: "testdata/correct"})
 	table := verdicts.Open(t, verdictsFile, false)
 	for _, b := range bugs[:50] {
@@ -65,6 +70,7 @@ func TestMessageIsInFlightUntilItsStep(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	arrivals := 0
 	for n, step := range rec.Steps {
 		if !strings.Contains(step.Cause.En, "AppendEntries") {
@@ -80,7 +86,8 @@ func TestMessageIsInFlightUntilItsStep(t *testing.T) {
 	}
 }
 
-// The player can show that a server holds a vote in memory but not on its disk.
+// A recording contains the variables both in memory and on disk, so the HTML replay can show that a vote was not
+// saved.
 func TestVariablesCompareMemoryWithTheDisk(t *testing.T) {
 	t.Parallel()
 	files, err := bugNamed(t, "vote-not-saved").Apply(os.DirFS("testdata/correct"))
@@ -101,7 +108,9 @@ func TestVariablesCompareMemoryWithTheDisk(t *testing.T) {
 	if field < 0 {
 		t.Fatalf("the fields are %q, expected votedFor among them", v.Fields)
 	}
-	// last returns a server's value after a record.
+
+	// last returns a server's value of votedFor after the given record of the trace. The four elements of a
+	// VariableChange are the record, the server, the field and the index of the new value.
 	last := func(changes []grader.VariableChange, server, record int) (value string) {
 		for _, c := range changes {
 			if c[0] <= record && c[1] == server && c[2] == field {
@@ -117,6 +126,7 @@ func TestVariablesCompareMemoryWithTheDisk(t *testing.T) {
 	if !differs {
 		t.Error("memory and disk never differ in votedFor")
 	}
+
 	records := rec.Outcome.Run.Records
 	for _, c := range slices.Concat(v.Memory, v.Disk) {
 		if c[0] < 0 || c[0] >= int(records) {

@@ -1,5 +1,8 @@
 package acceptance
 
+// This file tests "--raft reference", which runs a student's service on raftlab's own Raft instead of the student's.
+// The names of the tests call that Raft "the core".
+
 import (
 	"io/fs"
 	"maps"
@@ -13,7 +16,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 )
 
-// withoutFolder leaves out a folder of files.
+// withoutFolder returns a copy of files without the folder dir.
 func withoutFolder(t *testing.T, files fs.FS, dir string) fstest.MapFS {
 	t.Helper()
 	out := overlay(t, files)
@@ -21,7 +24,7 @@ func withoutFolder(t *testing.T, files fs.FS, dir string) fstest.MapFS {
 	return out
 }
 
-// Services pass on the reference Raft, also in a folder that has no Raft.
+// Correct services pass on the reference Raft, even if the submission contains no Raft.
 func TestCorrectServicePassesOnTheCore(t *testing.T) {
 	t.Parallel()
 	own := withoutFolder(t, correctKV(t), "raft")
@@ -37,7 +40,8 @@ func TestCorrectServicePassesOnTheCore(t *testing.T) {
 	}
 }
 
-// Whatever Raft the folder holds, the module is the same, and so is each run.
+// The compiled module and all runs are the same whether the submission has no Raft, a correct Raft, or an empty
+// package raft.
 func TestTheCoreReplacesTheFoldersRaft(t *testing.T) {
 	t.Parallel()
 	var was *grader.Result
@@ -52,6 +56,7 @@ func TestTheCoreReplacesTheFoldersRaft(t *testing.T) {
 			was = r
 			continue
 		}
+
 		if r.Module != was.Module || r.Hash != was.Hash {
 			t.Errorf("folder %d: module %.12s and runs %.12s, expected %.12s and %.12s", i, r.Module, r.Hash, was.Module, was.Hash)
 		}
@@ -61,7 +66,7 @@ func TestTheCoreReplacesTheFoldersRaft(t *testing.T) {
 	}
 }
 
-// editedService is the correct service, without a Raft, with a text of its server replaced.
+// editedService returns the correct key/value service without a Raft, with old replaced by new in kv/server.go.
 func editedService(t *testing.T, old, new string) fs.FS {
 	t.Helper()
 	files := withoutFolder(t, correctKV(t), "raft")
@@ -73,9 +78,9 @@ func editedService(t *testing.T, old, new string) fs.FS {
 	return files
 }
 
-// What a report shows of stacks is the student's code alone: a command that cannot
-// be saved ends the server with the line that gave it to Raft, and a lock that is
-// kept is shown with who keeps it.
+// The stack traces in a report show only the student's code, and no frames of the reference Raft. If a command can't
+// be encoded, the stack shows the function that passed it to Raft. If a lock is never released, the stack shows the
+// function that holds it.
 func TestStacksOnTheCoreAreTheServicesOwn(t *testing.T) {
 	t.Parallel()
 	for _, x := range []struct {
@@ -92,6 +97,7 @@ func TestStacksOnTheCoreAreTheServicesOwn(t *testing.T) {
 			t.Errorf("%q: expected a %s, found %+v", x.new, x.kind, f)
 			continue
 		}
+
 		for _, text := range x.stack {
 			if !strings.Contains(f.Message.En+"\n"+f.Stack, text) {
 				t.Errorf("%q: expected %s in the stack, found %s\n%s", x.new, text, f.Message, f.Stack)

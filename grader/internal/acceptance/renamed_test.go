@@ -15,7 +15,7 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// renamed gives other names to the RPCs and messages of a Raft server.
+// renamed returns the Raft server with different names for its RPCs, message types and message fields.
 func (s source) renamed(style rename.Style) source {
 	return func(t *testing.T) fs.FS {
 		files, err := rename.Server(s(t), style)
@@ -32,19 +32,21 @@ func raftFixtures(t *testing.T, all []fixture) []fixture {
 	return selectByFlags(t, all, func(f fixture) string { return f.name })
 }
 
-// Students choose the names of their RPCs and fields. So other names must not cost a correct server
-// points, or get it accused of a wrong step.
+// Students choose the names of their RPCs and fields. Unusual names must neither cost a correct server points nor make
+// the grader report a mistake.
 func TestRenamedDesignsAreNotAccused(t *testing.T) {
 	gradeRenamed(t, raftFixtures(t, correctPrograms(t))...)
 }
 
-// make test-all renames one design, and leaves the others to make test-matrix.
+// This is a cheap sample of TestRenamedDesignsAreNotAccused for "make test-all". "make test-matrix" runs the full
+// test.
 func TestOneRenamedDesignIsNotAccused(t *testing.T) {
 	t.Parallel()
 	gradeRenamed(t, fixture{name: "designs/prevote", lab: "raft", files: design("prevote")})
 }
 
-// gradeRenamed expects correct programs to get the score in their rows with each style of names.
+// gradeRenamed renames each correct program in each style, and checks that it still gets the score listed in the table
+// of verdicts.
 func gradeRenamed(t *testing.T, programs ...fixture) {
 	tier.Long(t)
 	table := verdicts.Open(t, verdictsFile, false)
@@ -53,7 +55,7 @@ func gradeRenamed(t *testing.T, programs ...fixture) {
 			t.Run(f.name+"/"+string(style), func(t *testing.T) {
 				t.Parallel()
 				p := setup{Dir: ".", Files: f.files.renamed(style)(t)}.mustBuild(t)
-				// gradeCorrect reports wrong steps and causes.
+				// gradeCorrect itself fails the test if the diagnosis reports any mistake.
 				got := f.gradeCorrect(t, p)
 				want := table.Row(f.name)
 				if !slices.Equal(score(got), score(want)) {
@@ -64,8 +66,8 @@ func gradeRenamed(t *testing.T, programs ...fixture) {
 	}
 }
 
-// score returns the points of each part, or else the tests that fail. It leaves out seeds, and the advice
-// about limits, because the length of names changes the size of messages.
+// score returns the points of each part for a passing row, and the names of the failing tests for a failing row. It
+// omits seeds and advice, which may differ because the length of names affects the size of messages.
 func score(row verdicts.Row) []string {
 	if row.Result == verdicts.Fails {
 		return regexp.MustCompile(`\w+/\w+`).FindAllString(row.Detail, -1)
@@ -74,8 +76,8 @@ func score(row verdicts.Row) []string {
 	return strings.Fields(points)
 }
 
-// The cause of a bug should follow from what the server does, not from its names. Bugs that get no cause
-// with their own names have nothing to keep, and don't count.
+// The diagnosis of a bug should depend on the server's behavior, and not on its names. Bugs that get no cause even
+// with their original names don't count.
 func TestRenamedBugsKeepTheirCauses(t *testing.T) {
 	soakOnly(t)
 	const wantPercent = 80
@@ -93,6 +95,7 @@ func TestRenamedBugsKeepTheirCauses(t *testing.T) {
 			t.Errorf("expected at least %d %%", wantPercent)
 		}
 	})
+
 	table := verdicts.Open(t, verdictsFile, false)
 	for _, f := range raftFixtures(t, plantedBugs(t)) {
 		t.Run(f.name, func(t *testing.T) {
@@ -106,6 +109,7 @@ func TestRenamedBugsKeepTheirCauses(t *testing.T) {
 			if want == "" {
 				t.Skip("no cause, even with the bug's own names")
 			}
+
 			explained.Add(1)
 			if got := ruleAndLine(t, f.files.renamed(rename.Meaningless), row); got == want {
 				kept.Add(1)
@@ -116,13 +120,14 @@ func TestRenamedBugsKeepTheirCauses(t *testing.T) {
 	}
 }
 
-// ruleAndLine does the run that a row names. It returns the rule and the first line of the failure's
-// cause, or "" if there is no cause.
+// ruleAndLine executes the run named in a row of the table of verdicts. It returns the diagnosis rule and the first
+// source line of the failure's cause, or "" if there is no cause.
 func ruleAndLine(t *testing.T, files source, row verdicts.Row) string {
 	part, test, seed, ok := row.Run()
 	if !ok {
 		t.Fatalf("the row names no run: %v", row)
 	}
+
 	p := setup{Dir: ".", Files: files(t)}.mustBuild(t)
 	spec := grader.Spec{Match: regexp.MustCompile("^" + part + "/" + test + "$"), Seed: seed, Seeds: 1}
 	failed := firstFailed(mustGrade(t, p, spec))
@@ -130,6 +135,7 @@ func ruleAndLine(t *testing.T, files source, row verdicts.Row) string {
 		t.Logf("%s/%s passes with seed %d", part, test, seed)
 		return ""
 	}
+
 	findCauses(t, p, *failed)
 	switch cause := failed.Failure.Cause; {
 	case cause == nil:

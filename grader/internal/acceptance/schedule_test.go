@@ -6,9 +6,9 @@ import (
 	"testing"
 )
 
-// Servers that rely on how a simulation happens to schedule them fail: on the order
-// of go statements, on a next command that wakes what missed its wake-up, and on
-// no message that arrives while a new goroutine has not run yet.
+// A server that works only with a lucky schedule of goroutines must fail. The three servers assume, respectively, that
+// goroutines run in the order of their go statements, that a later command makes up for a missed wake-up, and that no
+// message arrives before a new goroutine starts to run.
 func TestServersThatRelyOnTheScheduleFail(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ name, test, property string }{
@@ -29,8 +29,8 @@ func TestServersThatRelyOnTheScheduleFail(t *testing.T) {
 	}
 }
 
-// clerkCounterEdits makes the clerks of the service since 2025 number themselves, and
-// its servers remember by these numbers what was done.
+// clerkCounterEdits changes the key/value service of 2025 and later: clerks take their IDs from a package-level
+// counter, and servers use these IDs to detect duplicate requests. The list is an argument for year.edit.
 var clerkCounterEdits = []string{
 	"src/kvsrv1/rpc/rpc.go", "\t\tVersion Tversion\n\t}\n\tPutReply", "\t\tVersion Tversion\n\t\tClient  int64\n\t\tSerial  Tversion\n\t}\n\tPutReply",
 	"src/kvraft1/client.go", "\t\"time\"\n", "\t\"sync/atomic\"\n\t\"time\"\n",
@@ -60,8 +60,7 @@ func (kv *KVServer) put(r rpc.PutArgs) rpc.PutReply {
 	"src/kvraft1/server.go", "\t\tkv.data[r.Key] = entry{r.Value, r.Version + 1}\n\t\treturn rpc.PutReply{Err: rpc.OK}\n\t}\n\tpanic(\"kvraft: an operation of no kind\")\n", "\tkv.data[r.Key] = entry{r.Value, r.Version + 1}\n\treturn rpc.PutReply{Err: rpc.OK}\n",
 }
 
-// Clerks may be numbered by a package variable: the course makes all of them in one
-// process.
+// Clerks may take their IDs from a package variable, because MIT's tests create all clerks in one process.
 func TestClerksNumberedByAPackageVariablePass(t *testing.T) {
 	t.Parallel()
 	for _, year := range []string{"2022", "2024", "2025", "2026"} {
@@ -82,13 +81,14 @@ func TestClerksNumberedByAPackageVariablePass(t *testing.T) {
 				y.edit(t, edits)
 				o.Dir = y.writeSolution(t)
 			}
+
 			checkAllPass(t, grade(t, o))
 		})
 	}
 }
 
-// edit replaces text in the checkout's files: file, old, new, ... Each old text must
-// be there once.
+// edit replaces text in the checkout's files. edits consists of triples of a file name, an old text and a new text.
+// Each old text must occur exactly once in its file.
 func (y *year) edit(t *testing.T, edits []string) {
 	t.Helper()
 	for i := 0; i < len(edits); i += 3 {

@@ -1,5 +1,8 @@
 package acceptance
 
+// This file tests how the grader learns a program's message schema: which RPC asks for votes, which field is the term,
+// and so on. Students choose their own names, so the grader finds the meanings by experiments on the server.
+
 import (
 	"fmt"
 	"io/fs"
@@ -16,13 +19,14 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// A runWithSchema has a run with elections, lost messages and snapshots, and the vocabulary of its program.
+// A runWithSchema is a run together with the message schema that was learned for its program.
 type runWithSchema struct {
 	*grader.Outcome
 	records []sim.Record
 	schema  *schema.Schema
 }
 
+// observedRun learns the schema of a program, and executes a run with elections, lost messages and snapshots.
 func observedRun(t *testing.T, files source) (w runWithSchema) {
 	p := setup{Dir: ".", Files: files(t)}.mustBuild(t).WithServers(func(f sim.Factory) sim.Factory {
 		w.schema = schema.Learn(f)
@@ -32,6 +36,7 @@ func observedRun(t *testing.T, files source) (w runWithSchema) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	data, err := out.Trace.Encode()
 	if err != nil {
 		t.Fatal(err)
@@ -45,7 +50,8 @@ func observedRun(t *testing.T, files source) (w runWithSchema) {
 	return w
 }
 
-// describeCalls returns what a vocabulary says about each call, without the names.
+// describeCalls returns one line for each answered RPC, with the values as the schema v interprets them. The lines
+// contain no names from the program. A nil schema interprets fields by their usual names.
 func (w runWithSchema) describeCalls(v *schema.Schema) (lines []string) {
 	calls := schema.NewCalls(v)
 	for i := range w.records {
@@ -60,7 +66,8 @@ func (w runWithSchema) describeCalls(v *schema.Schema) (lines []string) {
 	return lines
 }
 
-// The names of the correct server are the paper's, so they are the independent truth.
+// The correct server uses the names from the Raft paper, so interpreting its messages by name gives the expected
+// values without any experiment. The learned schemas of its renamed copies must give the same values.
 func TestExperimentsFindWhatTheUsualNamesSay(t *testing.T) {
 	want := observedRun(t, folder("correct")).describeCalls(nil)
 	for _, kind := range []schema.Kind{schema.Vote, schema.Append, schema.Snapshot} {
@@ -68,6 +75,7 @@ func TestExperimentsFindWhatTheUsualNamesSay(t *testing.T) {
 			t.Fatalf("the run has no call of kind %d", kind)
 		}
 	}
+
 	for _, style := range []rename.Style{rename.Misleading, rename.Meaningless} {
 		w := observedRun(t, folder("correct").renamed(style))
 		if d := cmp.Diff(want, w.describeCalls(w.schema)); d != "" || w.schema.Gaps() != nil {
@@ -79,6 +87,7 @@ func TestExperimentsFindWhatTheUsualNamesSay(t *testing.T) {
 	}
 }
 
+// Schema.Gaps must list exactly the messages and saved data that the grader can't interpret.
 func TestGapsNameWhatCannotBeRead(t *testing.T) {
 	correct := folder("correct")
 	for _, x := range []struct {
@@ -118,7 +127,8 @@ func TestGapsNameWhatCannotBeRead(t *testing.T) {
 	}
 }
 
-// Earlier releases read messages by their names alone, so they aimed other faults at a server with unusual names.
+// Earlier releases interpreted messages only by their names, so they injected different faults into a server with
+// unusual names. A failure saved by such a release must still replay with the same hash.
 func TestFailureOfAnEarlierReleaseReplaysByNames(t *testing.T) {
 	files := source(func(t *testing.T) fs.FS { return programNamed(t, "bugs/append-answered-before-saved") })
 	p := setup{Dir: ".", Files: files.renamed(rename.Meaningless)(t)}.mustBuild(t)
@@ -131,7 +141,7 @@ func TestFailureOfAnEarlierReleaseReplaysByNames(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	// A program from NewProgram has no vocabulary.
+	// NewProgram learns no schema, so its run is like the run of an earlier release.
 	run := grader.Run{Part: failed.Part, Test: failed.Name, Seed: r.Seed}
 	var servers sim.Factory
 	if _, err := p.WithServers(func(f sim.Factory) sim.Factory { servers = f; return f }).Run(t.Context(), run); err != nil {

@@ -1,5 +1,8 @@
 package acceptance
 
+// This file implements the flags -tests and -quick, which make TestVerdicts check only a part of the table of
+// verdicts.
+
 import (
 	"flag"
 	"regexp"
@@ -18,15 +21,17 @@ var (
 	quickFlag = flag.Bool("quick", false, "narrow the table to a sample of the bugs, and one seed of the other programs")
 )
 
-// A selection selects some rows of the table of verdicts, and some runs of the programs without bugs. A selected bug
-// is judged as always, so its row can be rewritten. The row of another program needs all runs, so it is only checked.
+// A selection restricts TestVerdicts to some planted bugs, and to some runs of the programs without bugs.
+//
+// A selected bug is graded as usual, so -update can rewrite its row. The row of a program without bugs depends on all
+// runs, so a selection can check that row but never rewrite it.
 type selection struct {
-	tests    map[string][]string // the selected tests of each lab, as "part/test"
-	allTests map[string]bool     // all tests, as "lab/part/test"
-	quick    bool
+	tests    map[string][]string // the selected tests as "part/test", by lab
+	allTests map[string]bool     // the set of all existing tests, as "lab/part/test"
+	quick    bool                // use only a sample of the bugs, and one seed for the other programs
 }
 
-// newSelection selects the tests whose names match a pattern. It returns nil if it would leave nothing out.
+// newSelection selects the tests whose names match pattern. It returns nil if neither argument restricts anything.
 func newSelection(t *testing.T, pattern string, quick bool) *selection {
 	if pattern == "" && !quick {
 		return nil
@@ -35,6 +40,7 @@ func newSelection(t *testing.T, pattern string, quick bool) *selection {
 	if err != nil {
 		t.Fatalf("-tests: %v", err)
 	}
+
 	n := &selection{tests: make(map[string][]string), allTests: make(map[string]bool), quick: quick}
 	for _, lab := range labs.Names {
 		for _, part := range labNamed(t, lab).Parts {
@@ -53,7 +59,8 @@ func newSelection(t *testing.T, pattern string, quick bool) *selection {
 	return n
 }
 
-// programs returns the bugs whose rows name a selected test, and the other programs of the labs with such tests.
+// programs returns the fixtures to grade. A planted bug is included if its row names a selected test. A program
+// without bugs is included if its lab has a selected test.
 func (n *selection) programs(all []fixture, table *verdicts.Table) []fixture {
 	labOf := make(map[string]string)
 	var rows []verdicts.Row
@@ -72,7 +79,8 @@ func (n *selection) programs(all []fixture, table *verdicts.Table) []fixture {
 	return slices.DeleteFunc(slices.Clone(all), func(f fixture) bool {
 		row := table.Row(f.name)
 		part, test, _, found := row.Run()
-		// Any test may find a bug that has no row yet, or whose test has been renamed or removed.
+		// If a bug has no row yet, or its row names a test that no longer exists, any selected test might find the
+		// bug.
 		needsSearch := row.Program == "" || (found && !n.allTests[f.lab+"/"+part+"/"+test])
 		if f.bug == nil || needsSearch {
 			return n.tests[f.lab] == nil
@@ -85,7 +93,8 @@ func (n *selection) programs(all []fixture, table *verdicts.Table) []fixture {
 func (n *selection) spec(f fixture, all []verdicts.Run) (grader.Spec, bool) {
 	var names []string
 	for _, run := range all {
-		// With fewer seeds, unwritten code could pass more tests than its row says.
+		// Stop at the first part that the program doesn't implement. With only one seed, the program could pass more
+		// tests there than its row allows.
 		if n.quick && slices.Contains(f.missingParts, run.Part) {
 			break
 		}
@@ -93,6 +102,7 @@ func (n *selection) spec(f fixture, all []verdicts.Run) (grader.Spec, bool) {
 			names = append(names, regexp.QuoteMeta(name))
 		}
 	}
+
 	spec := wholeSpec()
 	spec.Match = regexp.MustCompile("^(" + strings.Join(slices.Compact(names), "|") + ")$")
 	if n.quick {
@@ -101,14 +111,16 @@ func (n *selection) spec(f fixture, all []verdicts.Run) (grader.Spec, bool) {
 	return spec, len(names) > 0
 }
 
-// check compares the selected runs of a program without bugs with its row. Unless the runs are exactly those
-// of the table, it only refuses a failure of a program that should pass.
+// check grades the selected runs of a program without bugs, and compares the outcome with the program's row. exact is
+// false if the seeds or the Go release differ from the table's. Then the only error is a failure of a program that
+// should pass.
 func (n *selection) check(t *testing.T, f fixture, p *grader.Program, row verdicts.Row, exact bool) {
 	all := runsOf(t, p, wholeSpec())
 	spec, ok := n.spec(f, all)
 	if !ok {
 		t.Skip("the program has none of the selected tests")
 	}
+
 	got := f.gradeRuns(t, p, spec)
 	if !exact {
 		if len(got.Failures) > 0 && row.Result != verdicts.Fails {

@@ -1,5 +1,9 @@
 package acceptance
 
+// This file verifies the sentences in which reports describe mistakes of a key/value service or its clients. Each list
+// entry has a diagnosis rule, a sentence with placeholders, and a function that checks the sentence against the run.
+// sentences_test.go explains the mechanism.
+
 import (
 	"bytes"
 	"slices"
@@ -9,16 +13,17 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// A clientCall is an operation of a client, as the test has recorded it.
+// A clientCall is one operation of a client, such as a Get, as recorded in the trace.
 type clientCall struct {
 	client     int
-	name       string // in lower case
+	name       string // the operation in lower case, such as "get"
 	key, value string
 	begin      *runEvent
-	end        *runEvent // or nil
-	requests   []*rpcMessage
+	end        *runEvent     // nil if the operation didn't return
+	requests   []*rpcMessage // the RPCs that the client sent during the operation
 }
 
+// clientCalls returns the operations of all clients, in the order in which they began.
 func (r *failedRun) clientCalls() (calls []*clientCall) {
 	for _, e := range r.events {
 		if e.Kind != sim.RecRequest || e.Node < r.servers {
@@ -34,11 +39,13 @@ func (r *failedRun) clientCalls() (calls []*clientCall) {
 	return calls
 }
 
+// spans reports whether e happened while the operation was in progress.
 func (o *clientCall) spans(e *runEvent) bool {
 	return o.begin.position < e.position && (o.end == nil || e.position < o.end.position)
 }
 
-// requireOperation returns an operation of a client. An empty name stands for any.
+// requireOperation returns the client's first matching operation with the given name, or with any name if name is
+// empty. what describes the condition for the error message.
 func (c *claim) requireOperation(client int, name, what string, match func(*clientCall) bool) *clientCall {
 	o := findFirst(c.clientCalls(), func(o *clientCall) bool {
 		return o.client == client && (name == "" || o.name == strings.ToLower(name)) && match(o)
@@ -47,7 +54,7 @@ func (c *claim) requireOperation(client int, name, what string, match func(*clie
 	return o
 }
 
-// requireReplyToClient returns the reply that the claim's server sends to an operation at its time.
+// requireReplyToClient returns the reply that the claim's server sends to the client's operation at the claim's time.
 func (c *claim) requireReplyToClient(client int, name string) (reply *rpcMessage) {
 	c.requireOperation(client, name, "gets a reply at that time", func(o *clientCall) bool {
 		reply = findFirst(c.messages, func(m *rpcMessage) bool {
@@ -58,7 +65,7 @@ func (c *claim) requireReplyToClient(client int, name string) (reply *rpcMessage
 	return reply
 }
 
-// readsOf returns what the Gets of a key have returned from a time on.
+// readsOf returns the results of all Gets of a key that returned at or after the given time.
 func (c *claim) readsOf(key string, from sim.Time) (values []string) {
 	for _, o := range c.clientCalls() {
 		if o.name == "get" && o.key == key && o.end != nil && o.end.T >= from {
@@ -69,19 +76,21 @@ func (c *claim) readsOf(key string, from sim.Time) (values []string) {
 	return values
 }
 
-// requireDataField requires the name that our services give the map with their values.
+// requireDataField requires field to be "data", the name of the key/value map in our test services.
 func (c *claim) requireDataField(field string) {
 	c.require(strings.EqualFold(field, "data"), "%s holds the values", field)
 }
 
-// requireReturn returns the operation of a client that ends with an error at the claim's time.
+// requireReturn returns the client's operation that ends with the error err at the claim's time.
 func (c *claim) requireReturn(client int, name, err string) *clientCall {
 	return c.requireOperation(client, name, "returns "+err+" at that time", func(o *clientCall) bool {
 		return o.end != nil && o.end.T == c.time && bytes.Contains(o.end.Data, []byte(err))
 	})
 }
 
-// requireDeposedSubmit requires a Submit during which the claim's server stops leading. match gets its return, or nil.
+// requireDeposedSubmit requires that Submit is called on the claim's server while it is the leader, and that the
+// server later loses its leadership. match must accept the event in which Submit returns, which is nil if it never
+// does.
 func (c *claim) requireDeposedSubmit(match func(end *runEvent) bool) {
 	states := c.eventsOf(c.server, sim.RecObserve)
 	c.require(slices.ContainsFunc(c.eventsOf(c.server, sim.RecRequest), func(call *runEvent) bool {
@@ -95,7 +104,7 @@ func (c *claim) requireDeposedSubmit(match func(end *runEvent) bool) {
 	}), "the server stops leading during such a Submit")
 }
 
-// evidentSentences are in a failure even before its run is repeated with probes.
+// evidentSentences describe the causes that the grader finds in the first run, without an execution trace.
 var evidentSentences = []causeSentence{
 	{"missing-maybe", "Client # sends a Put more than once. It takes effect, but the clerk returns ErrVersion instead of ErrMaybe.",
 		func(c *claim, client int) {
@@ -120,6 +129,7 @@ var evidentSentences = []causeSentence{
 	}},
 }
 
+// clientSentences describe the causes in a service for which the grader needs an execution trace.
 var clientSentences = []causeSentence{
 	{"not-restored", "Server # restarts with a saved snapshot, but its service goes on without restoring it, and so loses that state.",
 		func(c *claim, server int) {
@@ -136,6 +146,7 @@ var clientSentences = []causeSentence{
 				return slices.ContainsFunc(o.requests, func(m *rpcMessage) bool { return m.Peer == server && m.T >= from && m.arrivedBy(c.end) })
 			}
 			c.require(reached(c.server) && c.countServers(reached) == servers, "it reaches %d servers", servers)
+
 			commits := map[int]bool{}
 			for _, m := range c.messages {
 				if m.T >= from && m.request == nil && m.method == "AppendEntries" && reached(m.Node) {
@@ -191,6 +202,7 @@ var clientSentences = []causeSentence{
 	{"not-started", "Server # answers this request of client #'s NAME without calling Start.",
 		func(c *claim, _, client int, name string) {
 			reply := c.requireReplyToClient(client, name)
+			// The record kinds below RecSend are the inputs of a server, such as a message or a timer.
 			before := findLast(c.events[:reply.position], func(e *runEvent) bool {
 				return e.Node == c.server && (e.Kind < sim.RecSend || e.Kind == sim.RecSave)
 			})

@@ -1,17 +1,22 @@
 package acceptance
 
+// This file verifies the sentences in which reports describe mistakes with persistence. Each list entry has a
+// diagnosis rule, a sentence with placeholders, and a function that checks the sentence against the run.
+// sentences_test.go explains the mechanism.
+
 import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
+// Endings that several sentences share.
 const (
 	hadWhenSaved = ", which it had when it last saved its state."
 	lostInCrash  = ", and loses it in a crash at SECONDS s."
 )
 
-// diskSentences are about what servers save and restore.
+// diskSentences describe mistakes in saving and restoring state.
 var diskSentences = []causeSentence{
 	{"vote-unsaved", "Server # votes for server # in term #, but it has not saved this vote.", func(c *claim, server, candidate, term int) {
 		reply := c.requireVoteReply(candidate, true)
@@ -115,7 +120,8 @@ var diskSentences = []causeSentence{
 		}},
 }
 
-// requireSave returns what the claim's server has on its disk before and after a save at its time.
+// requireSave requires a matching save by the claim's server at the claim's time. It returns the contents of the disk
+// before and after that save.
 func (c *claim) requireSave(match func(old, now *serverState) bool) (old, now *serverState) {
 	c.requireEvent(sim.RecSave, "saves that", func(e *runEvent) bool {
 		old, now = c.disk(c.server, e.position), c.disk(c.server, e.position+1)
@@ -124,7 +130,8 @@ func (c *claim) requireSave(match func(old, now *serverState) bool) (old, now *s
 	return old, now
 }
 
-// A stateCheck reports whether a state has something that the server had in the state before its crash.
+// A stateCheck reports whether the state s contains a value that must survive a crash, such as a term or a vote.
+// beforeCrash is the server's last state before the crash.
 type stateCheck func(s, beforeCrash *serverState) bool
 
 func hasTerm(term int) stateCheck {
@@ -143,7 +150,7 @@ func hasSnapshot(index int) stateCheck {
 	return func(s, _ *serverState) bool { return s.base == index }
 }
 
-// requireLostInCrash checks that the claim's server has something before a crash, and lacks it when it has restarted.
+// requireLostInCrash requires that kept is true for the claim's server before the crash, and false after the restart.
 // It returns the state before the crash.
 func (c *claim) requireLostInCrash(kept stateCheck, crash *runEvent) *serverState {
 	boot := findFirst(c.eventsOf(c.server, sim.RecBoot), func(e *runEvent) bool { return e.position > crash.position })
@@ -151,6 +158,7 @@ func (c *claim) requireLostInCrash(kept stateCheck, crash *runEvent) *serverStat
 	states := c.states(c.server, crash.T-1, boot.T+maxDelay)
 	restarted := slices.IndexFunc(states, func(s *serverState) bool { return s.incarnation == int(boot.ID) })
 	c.require(restarted > 0, "it has variables before and after the crash")
+
 	before := states[restarted-1]
 	after := states[restarted]
 	c.require(kept(before, before), "it has that before the crash")
@@ -158,6 +166,8 @@ func (c *claim) requireLostInCrash(kept stateCheck, crash *runEvent) *serverStat
 	return before
 }
 
+// requireNotRestored requires that the claim's server just restarted without a value that it had in memory at its last
+// save.
 func (c *claim) requireNotRestored(kept stateCheck) {
 	boot := c.requireRestart()
 	crash := findLast(c.eventsOf(c.server, sim.RecCrash), func(e *runEvent) bool { return e.position < boot.position })
@@ -168,11 +178,14 @@ func (c *claim) requireNotRestored(kept stateCheck) {
 		"it had that when it last saved")
 }
 
+// requireNotSaved requires that the claim's server has a value in memory at the claim's time, doesn't save it, and
+// loses it in a crash. seconds is the time of the crash as the sentence prints it.
 func (c *claim) requireNotSaved(kept stateCheck, seconds string) {
 	crashes := filter(c.eventsOf(c.server, sim.RecCrash), func(e *runEvent) bool { return e.T >= c.time })
 	c.require(crashes != nil, "it crashes")
 	crash := findLast(crashes, func(e *runEvent) bool { return secondsText(e.T) == seconds })
 	c.require(crash != nil, "it crashes then: its next crash is at %s s", secondsText(crashes[0].T))
+
 	before := c.requireLostInCrash(kept, crash)
 	c.require(!kept(c.disk(c.server, crash.position), before), "its disk lacks that")
 	c.require(slices.ContainsFunc(c.states(c.server, c.time, c.time), func(s *serverState) bool { return kept(s, before) }),
@@ -185,7 +198,7 @@ func (c *claim) requireWrongSnapshotSent(data string, index int) {
 	})
 }
 
-// isWrongSnapshot reports whether some words describe the data, and that isn't the snapshot up to an index.
+// isWrongSnapshot reports whether words describes data correctly, and data is not the snapshot up to index.
 func isWrongSnapshot(words string, data []byte, index int) bool {
 	return describesSnapshot(words, data) && snapshotIndex(data) != index
 }

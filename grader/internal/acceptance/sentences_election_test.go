@@ -1,5 +1,9 @@
 package acceptance
 
+// This file verifies the sentences in which reports describe mistakes in elections. Each list entry has a diagnosis
+// rule, a sentence with placeholders, and a function that checks the sentence against the run. sentences_test.go
+// explains the mechanism.
+
 import (
 	"slices"
 
@@ -8,7 +12,7 @@ import (
 
 const bothLogsEnd = " The candidate's log ends with entry # of term #, and its own with entry # of term #."
 
-// electionSentences are about terms, votes and who leads.
+// electionSentences describe mistakes with terms, votes and leadership.
 var electionSentences = []causeSentence{
 	{"term-falls", "Server # lowers its term from # to #.", func(c *claim, _, from, to int) {
 		c.requireChange("lowers its term", func(old, now *serverState) bool { return old.term == from && now.term == to && to < from })
@@ -114,6 +118,7 @@ var electionSentences = []causeSentence{
 			before := c.state(server, reply.requestArrival()-1)
 			after := c.state(server, reply.T)
 			c.require(before.timer != "" && before.timer == after.timer, "its timer stays as it is")
+
 			next := findFirst(c.requests(server), func(m *rpcMessage) bool { return m.position > reply.position })
 			c.require(next != nil && next.isVoteRPC() && next.term() > reply.term(), "its next request starts an election")
 			c.require(wholeMilliseconds(next.T-reply.T) == ms, "that is so much later")
@@ -159,7 +164,8 @@ func (c *claim) requireLeaderStatus(term int) *runEvent {
 	return c.requireEvent(sim.RecObserve, "says that it leads", func(e *runEvent) bool { return e.leads(term) })
 }
 
-// requireRestart returns the event in which the claim's server has started again.
+// requireRestart requires that the claim's server restarted at most maxDelay before the claim's time. It returns the
+// boot event.
 func (c *claim) requireRestart() *runEvent {
 	boot := findLast(c.eventsOf(c.server, sim.RecBoot), func(e *runEvent) bool { return e.T <= c.time })
 	c.require(boot != nil && boot.ID > 1 && boot.T >= c.time-maxDelay, "the server has just restarted")
@@ -175,7 +181,8 @@ func (c *claim) requireVoteReply(candidate int, grants bool) *rpcMessage {
 	return c.requireReply(func(m *rpcMessage) bool { return m.Peer == candidate && m.isVoteRPC() && m.accepts() == grants })
 }
 
-// logsAt returns the states of the candidate when it asked, and of the voter when it answered.
+// logsAt takes a reply to RequestVote. It returns the candidate's state when it sent the request, and the voter's
+// state when it replied.
 func (c *claim) logsAt(reply *rpcMessage) (candidate, voter *serverState) {
 	return c.state(reply.Peer, reply.request.T), c.state(reply.Node, reply.T)
 }
@@ -195,7 +202,8 @@ func (c *claim) requireTimerReset(reply *rpcMessage) {
 	c.requireStateInHandler(reply, "restarts its timer", func(s *serverState) bool { return s.timer != before.timer })
 }
 
-// shortestTimeout returns the least time from a server's confirmation to its next election, without a restart.
+// shortestTimeout estimates the minimum election timeout. It returns the shortest time in the run between a server
+// accepting a leader's request and starting an election, with no restart in between.
 func (c *claim) shortestTimeout() sim.Time {
 	shortest := c.end
 	for _, m := range c.messages {
@@ -212,7 +220,8 @@ func (c *claim) shortestTimeout() sim.Time {
 	return shortest
 }
 
-// requireNeedlessRefusal checks that the claim's server has no reason to refuse a candidate. It returns their logs.
+// requireNeedlessRefusal requires that the claim's server refuses a vote that it should grant. It returns the states
+// of the candidate and of the server.
 func (c *claim) requireNeedlessRefusal(candidate, term int) (theirs, own *serverState) {
 	reply := c.requireVoteReply(candidate, false)
 	c.require(reply.request.term() == term && c.currentState().term <= term, "the request is for that term, and isn't outdated")
@@ -220,6 +229,7 @@ func (c *claim) requireNeedlessRefusal(candidate, term int) (theirs, own *server
 		vote := c.findVote(c.server, other, term)
 		return vote != nil && vote.T <= c.time
 	}) == 0, "it has not voted")
+
 	theirs, own = c.logsAt(reply)
 	c.require(!c.isOlder(theirs, own), "the candidate's log is up to date")
 	return theirs, own

@@ -1,5 +1,9 @@
 package acceptance
 
+// This file verifies the sentences in which reports describe mistakes with the log. Each list entry has a diagnosis
+// rule, a sentence with placeholders, and a function that checks the sentence against the run. sentences_test.go
+// explains the mechanism.
+
 import (
 	"slices"
 
@@ -8,9 +12,9 @@ import (
 
 const commitsAlone = "Server #, a follower, commits its entry # of term #, which no leader has committed."
 
-// logSentences are about replicating and committing entries.
+// logSentences describe mistakes in replicating and committing entries.
 var logSentences = []causeSentence{
-	// Followers.
+	// Mistakes of followers.
 	{"old-snapshot", "Server # moves the start of its log back from index # to #.", func(c *claim, _, from, to int) {
 		c.requireChange("moves the start of its log back", func(old, now *serverState) bool {
 			return old.base+1 == from && now.base+1 == to && to < from
@@ -77,7 +81,7 @@ var logSentences = []causeSentence{
 			c.require(request != nil && request.hasValue(field, commit) && request.log().last() == last, "that is its last request")
 		}},
 
-	// Leaders.
+	// Mistakes of leaders.
 	{"wrong-entry", "Server # leads term #, but it gives its new entry # term #.", func(c *claim, _, own, index, term int) {
 		now := c.requireNewEntry(index, term)
 		c.require(now.leads && now.term == own && own != term, "it leads that other term")
@@ -135,7 +139,8 @@ var logSentences = []causeSentence{
 		}},
 }
 
-// requireNewEntry returns the state in which the claim's server has got a new entry.
+// requireNewEntry requires that the claim's server adds an entry with this index and term to its log. It returns the
+// new state.
 func (c *claim) requireNewEntry(index, term int) *serverState {
 	_, now := c.requireChange("adds that entry", func(old, now *serverState) bool {
 		return now.has(index) && now.at(index).term == term && old.at(index) != now.at(index)
@@ -143,7 +148,7 @@ func (c *claim) requireNewEntry(index, term int) *serverState {
 	return now
 }
 
-// requireCommit returns the state in which the claim's server has committed its log up to an index.
+// requireCommit requires that the claim's server advances its commit index to index. It returns the new state.
 func (c *claim) requireCommit(index int) *serverState {
 	_, now := c.requireChange("commits that entry", func(old, now *serverState) bool {
 		return min(old.commit, old.last()) < index && min(now.commit, now.last()) == index
@@ -157,11 +162,13 @@ func (c *claim) requireCommitWithoutLeader(index, term int) {
 	c.require(!c.committedByLeader(index, term, c.time), "no leader has committed the entry")
 }
 
-// requireLeaderHas checks that the last leader up to a term has an entry.
+// requireLeaderHas requires that the leader of term has the entry e at index. If that term had no leader, it examines
+// the most recent earlier leader.
 func (c *claim) requireLeaderHas(term, index int, e serverEntry) {
 	for ; term > 0; term-- {
 		if leader := c.lastLeaderState(term, c.time); leader != nil {
-			droppedItsOwn := e.term == term && c.termOf(leader, index) == 0 // with the same bug. That is no conflict
+			// The leader runs the same buggy code, so it may have dropped its own entry too. That is not a conflict.
+			droppedItsOwn := e.term == term && c.termOf(leader, index) == 0
 			c.require(c.termOf(leader, index) == e.term || droppedItsOwn, "the leader of term %d has the entry", term)
 			return
 		}
@@ -169,7 +176,8 @@ func (c *claim) requireLeaderHas(term, index int, e serverEntry) {
 	c.require(false, "there is a leader")
 }
 
-// requireEntryAsLeader checks the term that an entry had in the log of the claim's server as a leader.
+// requireEntryAsLeader requires that the claim's server was the leader of the term own, and that its entry at index
+// then had the given term.
 func (c *claim) requireEntryAsLeader(own, index, term int) {
 	leader := c.lastLeaderState(own, c.time)
 	c.require(leader != nil && c.hasWon(c.server, own, c.time), "it has led term %d", own)
@@ -181,8 +189,8 @@ func (c *claim) requireNoMajorityHas(index, term int) {
 	c.require(term != 0 && !c.isMajority(holders), "no majority has the entry: %d servers do", holders)
 }
 
-// requireMatchUpdate returns the term in which the claim's server notes that a follower has an entry. The sentence may name
-// the follower twice.
+// requireMatchUpdate requires that the claim's server, as leader, sets a follower's matchIndex to index. It returns
+// the leader's term. Some sentences name the follower twice, so same must equal follower.
 func (c *claim) requireMatchUpdate(follower, same, index int) (term int) {
 	_, now := c.requireChange("records that", func(old, now *serverState) bool {
 		known := old.leads && old.matchOf(follower) == index
@@ -192,7 +200,8 @@ func (c *claim) requireMatchUpdate(follower, same, index int) (term int) {
 	return now.term
 }
 
-// requireConfirmedUpTo checks how far a follower has confirmed the log to the claim's server, and that this is before an index.
+// requireConfirmedUpTo requires that the highest index that the follower acknowledged to the claim's server in this
+// term equals confirmed, and that confirmed < before.
 func (c *claim) requireConfirmedUpTo(follower, term, confirmed, before int) {
 	found := c.confirmedIndex(c.server, follower, term, c.time)
 	c.require(found == confirmed && confirmed < before, "the follower has confirmed only that: it has confirmed %d", found)

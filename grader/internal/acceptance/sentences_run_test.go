@@ -1,5 +1,8 @@
 package acceptance
 
+// This file answers questions about the events and messages in the trace of a failed run, such as how many votes a
+// candidate received. The checks in sentences*_test.go use the answers to verify the sentences in a report.
+
 import (
 	"cmp"
 	"encoding/hex"
@@ -13,25 +16,26 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// A failedRun is what a run did before it broke a property. It guesses no meanings: it knows the names that our
-// fixtures give their messages and variables.
+// A failedRun is the trace of a run up to its failure. Unlike the grader, it doesn't have to infer the meaning of
+// messages and variables, because it knows the names that our test programs use.
 type failedRun struct {
-	servers  int
-	end      sim.Time
-	stack    string     // of the failure
-	dumps    []sim.Time // when the test has asked for stacks, also after the end
+	servers  int        // the number of servers; node IDs from this number up are clients
+	end      sim.Time   // the time of the failure
+	stack    string     // the held locks and stack traces in the failure
+	dumps    []sim.Time // the times at which the test requested stack traces, even after end
 	types    *payload.Types
 	events   []*runEvent
 	messages []*rpcMessage
 
-	// readStates repeats the run, and returns the variables of the servers at one time and after their steps up to another.
+	// readStates repeats the run. It returns the variables of all servers just before from, and after each step up to
+	// the time to.
 	readStates func(cachedFrom, cachedTo sim.Time) []*serverState
-	// cachedStates is what look has returned for the times from and to.
+	// cachedStates is the result of readStates for the interval from cachedFrom to cachedTo.
 	cachedStates         []*serverState
 	cachedFrom, cachedTo sim.Time
 }
 
-// A runEvent is a record with its position in the trace.
+// A runEvent is a record of the trace, with its index in failedRun.events.
 type runEvent struct {
 	sim.Record
 	position int
@@ -39,11 +43,11 @@ type runEvent struct {
 
 // An rpcMessage is a request or a reply.
 type rpcMessage struct {
-	*runEvent
-	method   string // without the type
-	fields   []payload.Field
-	request  *rpcMessage // nil unless it is a reply
-	arrivals []sim.Time
+	*runEvent        // the event that sent the message from Node to Peer
+	method    string // such as "RequestVote", without the prefix "Raft."
+	fields    []payload.Field
+	request   *rpcMessage // the request that this reply answers; nil in a request
+	arrivals  []sim.Time  // the delivery times: none if the message was lost, several if it was duplicated
 }
 
 func newFailedRun(trace *sim.Trace, end sim.Time, stack string) (*failedRun, error) {
@@ -54,6 +58,7 @@ func newFailedRun(trace *sim.Trace, end sim.Time, stack string) (*failedRun, err
 			r.dumps = append(r.dumps, record.T)
 		}
 	}
+
 	byID := map[uint64]*rpcMessage{}
 	for position, record := range trace.Records {
 		if record.Kind == sim.RecViolation || record.T > end {
@@ -68,6 +73,7 @@ func newFailedRun(trace *sim.Trace, end sim.Time, stack string) (*failedRun, err
 			if values, _ := types.Values(e.Data); len(values) == 1 {
 				m.fields = values[0].Fields
 			}
+			// In a RecSend record, Term contains the kind of the message.
 			if sim.MsgKind(e.Term) == sim.MsgReply {
 				m.request = byID[e.Call]
 			}
@@ -80,7 +86,7 @@ func newFailedRun(trace *sim.Trace, end sim.Time, stack string) (*failedRun, err
 	return r, err
 }
 
-// filter returns the elements that fit.
+// filter returns the matching elements, or nil if there are none.
 func filter[T any](all []T, match func(T) bool) (some []T) {
 	for _, x := range all {
 		if match(x) {
@@ -90,7 +96,7 @@ func filter[T any](all []T, match func(T) bool) (some []T) {
 	return some
 }
 
-// findLast returns the last element that match, or nil.
+// findLast returns the last matching element, or nil.
 func findLast[T any](all []*T, match func(*T) bool) *T {
 	for _, x := range slices.Backward(all) {
 		if match(x) {
@@ -100,7 +106,7 @@ func findLast[T any](all []*T, match func(*T) bool) *T {
 	return nil
 }
 
-// findFirst returns the first element that match, or nil.
+// findFirst returns the first matching element, or nil.
 func findFirst[T any](all []*T, match func(*T) bool) *T {
 	if i := slices.IndexFunc(all, match); i >= 0 {
 		return all[i]
@@ -108,7 +114,8 @@ func findFirst[T any](all []*T, match func(*T) bool) *T {
 	return nil
 }
 
-// field returns the first field with one of the names. Its Kind is empty if there is none.
+// field returns the value of the message's first field that has one of the names. If there is none, the value's Kind
+// is empty.
 func (m *rpcMessage) field(names ...string) payload.Value {
 	for _, f := range m.fields {
 		if slices.Contains(names, f.Name) {
@@ -137,11 +144,13 @@ func (m *rpcMessage) fromLeader() bool {
 	return m.request == nil && (m.method == "AppendEntries" || m.method == "InstallSnapshot")
 }
 
-// index and logTerm name the entry before the new ones, a candidate's last one, or the last one in a snapshot.
+// index returns the log index that a request refers to: PrevLogIndex in AppendEntries, LastLogIndex in RequestVote,
+// and LastIncludedIndex in InstallSnapshot.
 func (m *rpcMessage) index() int {
 	return m.number("PrevLogIndex", "PrevIndex", "LastLogIndex", "LastIndex", "LastIncludedIndex")
 }
 
+// logTerm returns the term that a request gives for the entry at m.index().
 func (m *rpcMessage) logTerm() int {
 	return m.number("PrevLogTerm", "PrevTerm", "LastLogTerm", "LastTerm", "LastIncludedTerm")
 }
@@ -151,7 +160,8 @@ func (m *rpcMessage) log() serverLog {
 	return serverLog{m.index(), decodedEntries(m.field("Entries"))}
 }
 
-// accepts reports whether the message is a reply that grants a vote, or confirms all of its request.
+// accepts reports whether the message is a positive reply: a granted vote, or a successful AppendEntries or
+// InstallSnapshot.
 func (m *rpcMessage) accepts() bool {
 	if m.request == nil {
 		return false
@@ -164,7 +174,7 @@ func (m *rpcMessage) accepts() bool {
 
 func (m *rpcMessage) arrivedBy(t sim.Time) bool { return len(m.arrivals) > 0 && m.arrivals[0] <= t }
 
-// requestArrival returns when the request of a reply had first arrived.
+// requestArrival returns the time at which the request for the reply m first arrived.
 func (m *rpcMessage) requestArrival() sim.Time { return m.request.arrivals[0] }
 
 func (m *rpcMessage) snapshot() []byte {
@@ -178,7 +188,7 @@ func snapshotIndex(data []byte) int {
 	return int(digest.Index)
 }
 
-// describesSnapshot reports whether some words of a sentence fit the data.
+// describesSnapshot reports whether words, the value of a sentence's placeholder DATA, describes data correctly.
 func describesSnapshot(words string, data []byte) bool {
 	digest, err := wire.ParseDigest(data)
 	switch {
@@ -195,17 +205,17 @@ func (r *failedRun) eventsOf(server int, kind sim.RecordKind) []*runEvent {
 	return filter(r.events, func(e *runEvent) bool { return e.Node == server && e.Kind == kind })
 }
 
-// requests returns those that a server has sent.
+// requests returns all RPC requests that a server sent.
 func (r *failedRun) requests(server int) []*rpcMessage {
 	return filter(r.messages, func(m *rpcMessage) bool { return m.Node == server && m.request == nil })
 }
 
-// replies returns those that have reached a server by a time.
+// replies returns the RPC replies that reached a server up to the given time.
 func (r *failedRun) replies(server int, by sim.Time) []*rpcMessage {
 	return filter(r.messages, func(m *rpcMessage) bool { return m.Peer == server && m.request != nil && m.arrivedBy(by) })
 }
 
-// incarnation returns how often a server has started by a time, or 0 if it is down.
+// incarnation returns the number of times that a server was started up to time t, or 0 if it is down at t.
 func (r *failedRun) incarnation(server int, t sim.Time) int {
 	last := findLast(r.events, func(e *runEvent) bool {
 		return e.Node == server && e.T <= t && slices.Contains([]sim.RecordKind{sim.RecBoot, sim.RecCrash, sim.RecFault}, e.Kind)
@@ -218,7 +228,7 @@ func (r *failedRun) incarnation(server int, t sim.Time) int {
 
 func (r *failedRun) isMajority(n int) bool { return 2*n > r.servers }
 
-// countServers returns the number of servers that fit.
+// countServers returns the number of servers for which match is true.
 func (r *failedRun) countServers(match func(server int) bool) (n int) {
 	for server := range r.servers {
 		if match(server) {
@@ -228,7 +238,8 @@ func (r *failedRun) countServers(match func(server int) bool) (n int) {
 	return n
 }
 
-// votesOf returns how many servers' votes for a term a candidate has by a time, with its own.
+// votesOf returns the number of votes that a candidate received for a term up to the given time, including its own
+// vote.
 func (r *failedRun) votesOf(candidate, term int, by sim.Time) int {
 	voters := map[int]bool{candidate: true}
 	for _, m := range r.replies(candidate, by) {
@@ -243,8 +254,8 @@ func (r *failedRun) hasWon(candidate, term int, by sim.Time) bool {
 	return r.isMajority(r.votesOf(candidate, term, by))
 }
 
-// findVote returns the first message with which a server votes for a candidate in a term, or nil. It votes for itself
-// by asking for votes.
+// findVote returns the first message in which voter votes for candidate in a term, or nil. A candidate's RequestVote
+// counts as its vote for itself.
 func (r *failedRun) findVote(voter, candidate, term int) *rpcMessage {
 	return findFirst(r.messages, func(m *rpcMessage) bool {
 		if m.Node != voter || !m.isVoteRPC() {
@@ -257,15 +268,16 @@ func (r *failedRun) findVote(voter, candidate, term int) *rpcMessage {
 	})
 }
 
-// confirmations returns the replies with which a follower has accepted requests of a term, as far as they have
-// reached their leader by a time.
+// confirmations returns the follower's positive replies to the leader's requests of a term. Only replies that reached
+// the leader up to the given time count.
 func (r *failedRun) confirmations(leader, follower, term int, by sim.Time) []*rpcMessage {
 	return filter(r.replies(leader, by), func(m *rpcMessage) bool {
 		return m.Node == follower && m.request.fromLeader() && m.request.term() == term && m.accepts()
 	})
 }
 
-// confirmedIndex returns the highest index in the confirmations.
+// confirmedIndex returns the highest log index that the follower acknowledged to the leader in a term, up to the given
+// time.
 func (r *failedRun) confirmedIndex(leader, follower, term int, by sim.Time) (index int) {
 	for _, m := range r.confirmations(leader, follower, term, by) {
 		index = max(index, m.request.log().last())
@@ -273,7 +285,8 @@ func (r *failedRun) confirmedIndex(leader, follower, term int, by sim.Time) (ind
 	return index
 }
 
-// mayCommit reports whether a majority has confirmed to a leader an entry of its own term at or after an index.
+// mayCommit reports whether Raft allows the leader to commit index at the given time. A majority must have
+// acknowledged an entry of the leader's own term at or after index (§5.4.2 of the Raft paper).
 func (r *failedRun) mayCommit(leader, term, index int, by sim.Time) bool {
 	ownEntry := func(m *rpcMessage) bool {
 		l := m.request.log()
@@ -284,14 +297,15 @@ func (r *failedRun) mayCommit(leader, term, index int, by sim.Time) bool {
 	}))
 }
 
-// startOf returns the call of Start that an event answers, or nil.
+// startOf returns the call of Start that belongs to a RecRespond event, or nil if the event answers another request.
 func (r *failedRun) startOf(answer *runEvent) *runEvent {
 	return findFirst(r.eventsOf(answer.Node, sim.RecRequest), func(e *runEvent) bool {
 		return e.ID == answer.ID && e.Name == "start"
 	})
 }
 
-// startedEntries returns the entries to which Start has given an index.
+// startedEntries returns the entries for which Start returned this index. Leaders of different terms can each return
+// the same index.
 func (r *failedRun) startedEntries(index int) (entries []serverEntry) {
 	for _, e := range r.events {
 		if e.Kind != sim.RecRespond || int(e.Index) != index || !e.Flag {
@@ -304,7 +318,7 @@ func (r *failedRun) startedEntries(index int) (entries []serverEntry) {
 	return entries
 }
 
-// appliedEntry returns the entry that the services have got at an index, or the zero entry.
+// appliedEntry returns the first entry that any server applied at index, or the zero entry if it is unknown.
 func (r *failedRun) appliedEntry(index int) serverEntry {
 	apply := findFirst(r.events, func(e *runEvent) bool { return e.Kind == sim.RecApply && int(e.Index) == index })
 	for _, e := range r.startedEntries(index) {
@@ -315,7 +329,8 @@ func (r *failedRun) appliedEntry(index int) serverEntry {
 	return serverEntry{}
 }
 
-// serviceIndex returns how far a server's service is before a position. It starts from the saved snapshot.
+// serviceIndex returns the last index that a server delivered to its service before the given position in the trace. A
+// restart resets it to the index of the saved snapshot.
 func (r *failedRun) serviceIndex(server, position int) (index int) {
 	for _, e := range r.events[:position] {
 		switch {

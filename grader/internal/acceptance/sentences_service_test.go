@@ -1,5 +1,9 @@
 package acceptance
 
+// This file verifies the sentences in which reports describe mistakes at the interface between Raft and its service.
+// Each list entry has a diagnosis rule, a sentence with placeholders, and a function that checks the sentence against
+// the run. sentences_test.go explains the mechanism.
+
 import (
 	"regexp"
 	"slices"
@@ -10,10 +14,11 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// serviceSentences are about Start, the messages to the service, and mistakes in Go.
+// serviceSentences describe mistakes with Start and applyCh, and Go mistakes such as a missing Unlock.
 var serviceSentences = []causeSentence{
 	{"not-leader", "Server # accepts a command in term #, although it has not won that election.", func(c *claim, server, term int) {
-		// The term may change while Start runs. Then the new entry shows in which one the server has accepted it.
+		// The server's term may change while Start runs. In that case, the term of the new entry counts instead of the
+		// returned term.
 		call := c.requireEvent(sim.RecRequest, "accepts a command in that term", func(e *runEvent) bool {
 			answer := c.answerTo(e)
 			if e.Name != "start" || answer == nil || !answer.Flag {
@@ -54,7 +59,7 @@ var serviceSentences = []causeSentence{
 	}},
 	{"wrong-command", "Server # hands its service another command for index # than its log has there.", func(c *claim, server, index int) {
 		command := commandIn(c.requireApply(index))
-		// A snapshot may replace the entry in the same step.
+		// A snapshot may remove the entry from the log in the same step, so also look at the state before the step.
 		s := findLast(c.states(server, c.time-1, c.time), func(s *serverState) bool { return s.at(index).term != 0 })
 		c.require(s != nil && s.at(index).command != command, "its log has another command there")
 	}},
@@ -77,7 +82,8 @@ var serviceSentences = []causeSentence{
 		age, _ := strconv.Atoi(held[1])
 		c.require(slices.ContainsFunc(c.dumps, func(t sim.Time) bool { return int((t-c.time)/sim.Microsecond) == age }),
 			"it takes the lock at that time")
-		// Other calls of the function may be waiting for the lock.
+
+		// The function must not be on any stack, except in other calls that are waiting at the same Lock.
 		frames := regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(held[2]) + `\(.*\n\t(\S+:\d+)`)
 		for _, frame := range frames.FindAllStringSubmatch(goroutines, -1) {
 			c.require(frame[1] == held[3], "the function has returned: it is at %s", frame[1])
@@ -100,12 +106,13 @@ var serviceSentences = []causeSentence{
 		}},
 }
 
-// answerTo returns the event in which a call of Start returns, or nil.
+// answerTo returns the event in which a call from the test, such as Start, returns. It returns nil if the call never
+// returns.
 func (c *claim) answerTo(call *runEvent) *runEvent {
 	return findFirst(c.eventsOf(call.Node, sim.RecRespond), func(e *runEvent) bool { return e.ID == call.ID })
 }
 
-// requireAcceptedCommand checks that a call of Start returns at the claim's time.
+// requireAcceptedCommand requires that a matching call of Start returns successfully at the claim's time.
 func (c *claim) requireAcceptedCommand(match func(call, answer *runEvent) bool) {
 	c.requireEvent(sim.RecRespond, "returns that from Start", func(e *runEvent) bool {
 		return e.Flag && c.startOf(e) != nil && match(c.startOf(e), e)

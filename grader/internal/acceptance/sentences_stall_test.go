@@ -1,5 +1,9 @@
 package acceptance
 
+// This file verifies the sentences in which reports describe why a cluster makes no progress. Each list entry has a
+// diagnosis rule, a sentence with placeholders, and a function that checks the sentence against the run.
+// sentences_test.go explains the mechanism.
+
 import (
 	"bytes"
 	"slices"
@@ -7,10 +11,10 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// minRepeats is how often something must happen at least for a sentence to say that it keeps happening.
+// minRepeats is the number of repetitions that justifies words such as "again and again" in a sentence.
 const minRepeats = 4
 
-// stallSentences are about runs that get nowhere.
+// stallSentences describe the causes of liveness failures.
 var stallSentences = []causeSentence{
 	{"no-return", "On server #, NAME has not returned after # ms.", func(c *claim, server int, function string, ms int) {
 		if function == "Start" {
@@ -27,7 +31,7 @@ var stallSentences = []causeSentence{
 		c.require(wholeMilliseconds(c.end-c.time) == ms, "the run goes on for that long")
 	}},
 
-	// Elections.
+	// Stalled elections.
 	{"early-election", "Server # starts an election # ms after it has answered its leader's NAME.",
 		func(c *claim, server, ms int, method string) {
 			term := c.requireElection()
@@ -88,11 +92,14 @@ var stallSentences = []causeSentence{
 		now := c.currentState()
 		elected := c.leaderStatus(server, term)
 		c.require(now.leads && now.term == term && elected != nil && peer < c.servers, "it leads that term")
+
 		since := elected.T
 		if m := findLast(c.messages, func(m *rpcMessage) bool { return m.Node == server && m.Peer == peer && m.T < c.time }); m != nil {
 			since = max(since, m.T)
 		}
-		// A sentence about the end of a run has the time of the servers' last step.
+
+		// A claim about the end of a run carries the time of the last step of any server. The silence then lasts
+		// beyond the claim's time, until the run ends.
 		until := c.time
 		if findLast(c.events, func(e *runEvent) bool { return e.T > c.time && e.Kind < sim.RecCrash }) == nil {
 			until = c.end
@@ -101,7 +108,7 @@ var stallSentences = []causeSentence{
 			"it has been silent for that long: it is %d ms", wholeMilliseconds(c.time-since))
 	}},
 
-	// Replication.
+	// Stalled replication.
 	{"not-sent", "Server # keeps sending NAME without entries to server #, which lacks entry #.",
 		func(c *claim, server int, method string, follower, index int) {
 			sent := filter(c.requests(server), func(m *rpcMessage) bool { return m.Peer == follower && m.T <= c.time })
@@ -192,18 +199,20 @@ var stallSentences = []causeSentence{
 		}},
 }
 
-// requireUpSince checks that the claim's server is up from a time to the end.
+// requireUpSince requires that the claim's server runs without a crash from time t to the end of the run.
 func (c *claim) requireUpSince(t sim.Time) {
 	then := c.incarnation(c.server, t)
 	c.require(then > 0 && then == c.incarnation(c.server, c.end), "the server is up all that time")
 }
 
-// requireElection returns the term in which the claim's server first asks for votes at its time.
+// requireElection requires that the claim's server starts an election at the claim's time, and returns the election's
+// term.
 func (c *claim) requireElection() (term int) {
 	return c.requireRequest(func(m *rpcMessage) bool { return m == c.findVote(c.server, c.server, m.term()) }).term()
 }
 
-// requireNoElection checks the last milliseconds of the run, and returns when they begin.
+// requireNoElection requires that the claim's server is up and starts no election during the last ms milliseconds of
+// the run. It returns the start of that interval.
 func (c *claim) requireNoElection(ms int) (since sim.Time) {
 	since = c.end - sim.Time(ms)*sim.Millisecond
 	c.requireUpSince(since)
@@ -215,7 +224,8 @@ func (c *claim) requireNoElection(ms int) (since sim.Time) {
 	return since
 }
 
-// repliesInTerm returns the replies from a follower that the claim's server has got in the term of the latest one.
+// repliesInTerm requires that a reply from the follower reaches the claim's server at the claim's time. It returns all
+// of the follower's replies so far to AppendEntries and InstallSnapshot requests of the same term.
 func (c *claim) repliesInTerm(follower int) []*rpcMessage {
 	term := c.requireReplyArrival(func(m *rpcMessage) bool { return m.Node == follower }).request.term()
 	return filter(c.replies(c.server, c.time), func(m *rpcMessage) bool {

@@ -1,5 +1,9 @@
 package acceptance
 
+// This file reconstructs the state of each server at any time of a failed run. The saved state is decoded from the
+// trace. The state in memory is obtained by repeating the run, and parsing the server's variables from their printed
+// form. The checks in sentences*_test.go use both to verify the sentences in a report.
+
 import (
 	"cmp"
 	"regexp"
@@ -13,18 +17,19 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// A serverEntry is an entry of a log. Its zero value stands for none, or for one that the run doesn't show.
+// A serverEntry is a log entry. The zero value means that the entry is missing or unknown.
 type serverEntry struct {
 	term    int
-	command string // the beginning of its text
+	command string // the command as text, truncated by shortCommand
 }
 
-// shortCommand cuts the text of a command, because messages and variables shorten long ones in different ways.
+// shortCommand truncates the text of a command to 40 bytes. Messages and variables abbreviate long commands
+// differently, so only the beginnings are comparable.
 func shortCommand(text string) string { return text[:min(len(text), 40)] }
 
 func commandIn(e *runEvent) string { return shortCommand(wire.CommandText(e.Data)) }
 
-// A serverLog has the entries after the index base.
+// A serverLog is a range of a Raft log. entries[0] has the index base+1.
 type serverLog struct {
 	base    int
 	entries []serverEntry
@@ -40,7 +45,8 @@ func (l serverLog) at(index int) serverEntry {
 	return l.entries[index-l.base-1]
 }
 
-// lacks reports whether an entry is certain to be neither in the log nor before it.
+// lacks reports whether the log certainly doesn't contain the entry with this index and term. It returns false if the
+// entry at index is compacted or unknown.
 func (l serverLog) lacks(index, term int) bool {
 	found := l.at(index)
 	return index > l.last() || (found != (serverEntry{}) && found.term != term)
@@ -58,30 +64,32 @@ func decodedEntries(list payload.Value) (entries []serverEntry) {
 	return entries
 }
 
-// A serverState is what a server has on its disk, or in its variables after a step.
+// A serverState is the Raft state of a server, either on its disk or in its memory after a step.
 type serverState struct {
 	time       sim.Time
 	term, vote int
 	serverLog
-	snapshot []byte // only on a disk
+	snapshot []byte // set only for a state on disk
 
-	// Only in variables.
+	// The remaining fields are set only for a state in memory.
 	server, incarnation int
 	leads               bool
 	commit              int
-	match               []int
-	timer               string // changes when the election timer restarts
-	variables           map[string]string
+	match               []int             // matchIndex, by follower
+	timer               string            // changes when the election timer restarts
+	variables           map[string]string // the printed value of each variable, by name
 }
 
-// disk returns what a server has saved before a position. Our servers save their term, their vote and the index
-// before their log, in this order. Then comes either that entry's term and the log, or the log with that entry.
+// disk returns the last state that a server saved before the given position in the trace.
 func (r *failedRun) disk(server, position int) *serverState {
 	save := findLast(r.events[:position], func(e *runEvent) bool { return e.Node == server && e.Kind == sim.RecSave })
 	if save == nil {
 		return &serverState{vote: -1}
 	}
 	s := &serverState{time: save.T, snapshot: save.More}
+
+	// Our test servers save the term, the vote and the snapshot's last index, in this order. Some then save the
+	// snapshot's last term and the log. Others save only the log, whose first entry is a placeholder for the snapshot.
 	values, _ := r.types.Values(save.Data)
 	if len(values) < 4 {
 		return s
@@ -97,26 +105,28 @@ func (r *failedRun) disk(server, position int) *serverState {
 	return s
 }
 
-// diskAt returns what a server has saved up to a time.
+// diskAt returns the last state that a server saved at or before time t.
 func (r *failedRun) diskAt(server int, t sim.Time) *serverState {
 	position, _ := slices.BinarySearchFunc(r.events, t+1, func(e *runEvent, t sim.Time) int { return cmp.Compare(e.T, t) })
 	return r.disk(server, position)
 }
 
-// lacksOnDisk reports whether a disk has an entry neither in its log nor in its snapshot.
+// lacksOnDisk reports whether the saved state s contains the entry e neither in its log nor in its snapshot.
 func (s *serverState) lacksOnDisk(index int, e serverEntry) bool {
 	return index > snapshotIndex(s.snapshot) && !s.hasCommand(e.command)
 }
 
-// An stateReader reads the variables of a run's servers between two times. That takes longer than their steps.
+// A stateReader captures the servers' variables during a repeated run. Reading variables is slower than executing a
+// step, so it reads them only between the times from and to.
 type stateReader struct {
 	*failedRun
 	from, to sim.Time
-	stop     func() // ends the run
-	running  map[int]*watchedServer
+	stop     func()                 // ends the run
+	running  map[int]*watchedServer // by server ID
 	captured []*serverState
 }
 
+// A watchedServer wraps a simulated server, and passes its variables to a stateReader after each step.
 type watchedServer struct {
 	sim.Server
 	reader            *stateReader
@@ -142,11 +152,13 @@ func (s *watchedServer) Close() {
 func (s *watchedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	o := s.reader
 	if now >= o.from && o.captured == nil {
+		// This is the first step in the interval. Capture the state that each server had before it.
 		o.captured = []*serverState{}
 		for _, other := range o.running {
 			other.captureState(o.from - 1)
 		}
 	}
+
 	fx, next := s.Server.Step(now, ev, fx)
 	if now > o.to {
 		o.stop()
@@ -156,18 +168,20 @@ func (s *watchedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]si
 	return fx, next
 }
 
-// captureState adds the server's variables to what the onlooker has seen. There are none until Make has returned.
+// captureState adds the server's current variables to the reader. It adds nothing before Make returns, because the
+// variables can't be read yet.
 func (s *watchedServer) captureState(t sim.Time) {
 	variables := map[string]string{}
 	for _, f := range s.Server.(host.Inspector).State() {
-		variables[strings.TrimPrefix(f.Name, "s.")] = f.Value // the pure server keeps them all in its field s
+		// The server in testdata/variants/pure keeps all its variables in a field named s.
+		variables[strings.TrimPrefix(f.Name, "s.")] = f.Value
 	}
 	if len(variables) > 0 {
 		s.reader.captured = append(s.reader.captured, &serverState{server: s.node, incarnation: s.incarnation, time: t, variables: variables})
 	}
 }
 
-// loadStates makes sure that memory covers the span between two times.
+// loadStates makes cachedStates cover the interval between from and to. It repeats the run if necessary.
 func (r *failedRun) loadStates(from, to sim.Time) {
 	if r.cachedStates != nil && r.cachedFrom <= from && to <= r.cachedTo {
 		return
@@ -176,8 +190,11 @@ func (r *failedRun) loadStates(from, to sim.Time) {
 		from = min(from, r.cachedFrom)
 		to = max(to, r.cachedTo)
 	}
+
+	// Read a little more than necessary, because the next query is usually about a nearby time.
 	r.cachedFrom, r.cachedTo = from-2*maxDelay, to+2*maxDelay // the next question is usually about a time nearby
 	r.cachedStates = r.readStates(r.cachedFrom, min(r.cachedTo, r.end))
+
 	latest := map[int]serverLog{}
 	for _, s := range r.cachedStates {
 		s.parseVariables()
@@ -203,16 +220,21 @@ func (s *serverState) number(names ...string) int {
 
 var (
 	listedNumber = regexp.MustCompile(`(-?\d+)`)
-	listedPeer   = regexp.MustCompile(`\{-?\d+ (-?\d+) |nil`)
-	// listedEntry matches an entry, or the number of those that a long list leaves out.
+	// listedPeer matches one element of the variable peers, and captures its match index.
+	listedPeer = regexp.MustCompile(`\{-?\d+ (-?\d+) |nil`)
+	// listedEntry matches a printed log entry, such as "{2 100}", or the marker for omitted entries, such as "...5
+	// more".
 	listedEntry = regexp.MustCompile(`\{(-?\d+) ([^}]*)\}|\.\.\.(\d+) more`)
 )
 
+// parseVariables fills in the fields of s, except for the log entries, from s.variables. It tries the variable names
+// of all our test servers.
 func (s *serverState) parseVariables() {
 	s.term, s.vote, s.commit = s.number("currentTerm", "term"), s.number("votedFor"), s.number("commitIndex", "commit")
 	s.base = s.number("baseIndex", "base", "lastIncludedIndex", "log.Base", "log.base")
 	s.leads = s.text("role") == "2" || s.text("role") == `"leader"`
 	s.timer = s.text("electionDeadline", "deadline", "timeout", "alarm")
+
 	matches := listedNumber.FindAllStringSubmatch(s.text("matchIndex", "match"), -1)
 	for _, m := range append(matches, listedPeer.FindAllStringSubmatch(s.text("peers"), -1)...) {
 		n, _ := strconv.Atoi(m[1])
@@ -220,7 +242,7 @@ func (s *serverState) parseVariables() {
 	}
 }
 
-// matchOf returns how far a leader believes a follower's log to match.
+// matchOf returns the leader's matchIndex for a follower, or 0 if there is none.
 func (s *serverState) matchOf(follower int) int {
 	if follower >= len(s.match) {
 		return 0
@@ -228,14 +250,16 @@ func (s *serverState) matchOf(follower int) int {
 	return s.match[follower]
 }
 
-// parseLog reads the log. A variable shows only both ends of a long one. The entries between them come from the
-// disk or from the state before, if that has the entry which follows them.
+// parseLog fills in s.entries from the printed log. A long log is printed without its middle. The omitted entries are
+// copied from old, which is the server's previous log, or else from the disk.
 func (s *serverState) parseLog(old serverLog, disk func() serverLog) {
 	text := s.text("log", "log.slots", "log.Entries")
-	if strings.HasSuffix(text, "...") { // long commands leave no room for the end
+	if strings.HasSuffix(text, "...") {
+		// The commands are so long that even the end of the log was cut off.
 		s.entries = disk().entries
 		return
 	}
+
 	for _, m := range listedEntry.FindAllStringSubmatch(text, -1) {
 		if hidden, err := strconv.Atoi(m[3]); err == nil {
 			s.entries = append(s.entries, make([]serverEntry, hidden)...)
@@ -245,8 +269,9 @@ func (s *serverState) parseLog(old serverLog, disk func() serverLog) {
 		s.entries = append(s.entries, serverEntry{term, shortCommand(m[2])})
 	}
 	if s.text("log.Entries") == "" && len(s.entries) > 0 {
-		s.entries = s.entries[1:] // the first one stands for the snapshot
+		s.entries = s.entries[1:] // the first entry is a placeholder for the snapshot
 	}
+
 	if slices.Contains(s.entries, serverEntry{}) {
 		s.fillFrom(old)
 	}
@@ -255,7 +280,8 @@ func (s *serverState) parseLog(old serverLog, disk func() serverLog) {
 	}
 }
 
-// fillFrom copies each unknown entry from another log that has the same entry after it.
+// fillFrom copies unknown entries of l from another log, wherever both logs agree on the following entry. By Raft's
+// Log Matching property, they then agree on the earlier entries too.
 func (l serverLog) fillFrom(other serverLog) {
 	for index := l.last() - 1; index > l.base; index-- {
 		next := l.at(index + 1)
@@ -265,7 +291,8 @@ func (l serverLog) fillFrom(other serverLog) {
 	}
 }
 
-// states returns those in which a running server has been from one time to another.
+// states returns the in-memory states of a server between the times from and to, in order. It includes the state that
+// was current at from. It returns nil if the server was down all that time.
 func (r *failedRun) states(server int, from, to sim.Time) []*serverState {
 	r.loadStates(from, to)
 	all := filter(r.cachedStates, func(s *serverState) bool { return s.server == server && s.time <= to })
@@ -277,7 +304,7 @@ func (r *failedRun) states(server int, from, to sim.Time) []*serverState {
 	return states
 }
 
-// state returns what a server has at a time: its variables, or its disk while it is down.
+// state returns a server's in-memory state at time t, or its saved state if the server is down.
 func (r *failedRun) state(server int, t sim.Time) *serverState {
 	if states := r.states(server, t, t); states != nil {
 		return states[len(states)-1]
@@ -285,7 +312,8 @@ func (r *failedRun) state(server int, t sim.Time) *serverState {
 	return r.diskAt(server, t)
 }
 
-// termOf returns the term of an entry that a server has in its log or its snapshot, or else 0.
+// termOf returns the term of the entry at index in the log or the snapshot of s, or 0 if the entry is missing or
+// unknown.
 func (r *failedRun) termOf(s *serverState, index int) int {
 	if index <= s.base {
 		return r.appliedEntry(index).term
@@ -293,17 +321,19 @@ func (r *failedRun) termOf(s *serverState, index int) int {
 	return s.at(index).term
 }
 
-// isOlder reports whether the first log is less up to date than the second (§5.4.1).
+// isOlder reports whether the log of a is less up to date than the log of b (§5.4.1 of the Raft paper).
 func (r *failedRun) isOlder(a, b *serverState) bool {
 	return cmp.Or(cmp.Compare(r.termOf(a, a.last()), r.termOf(b, b.last())), cmp.Compare(a.last(), b.last())) < 0
 }
 
-// lastLeaderState returns the last state up to a time in which the winner of a term leads it, or nil.
+// lastLeaderState returns the latest state, up to the given time, in which the elected leader of a term was still its
+// leader. It returns nil if there is no such state.
 func (r *failedRun) lastLeaderState(term int, by sim.Time) *serverState {
 	for server := range r.servers {
 		if !r.hasWon(server, term, by) {
 			continue
 		}
+
 		until := by
 		if left := findFirst(r.events, func(e *runEvent) bool { return e.Node == server && r.endsLeadership(e, term) }); left != nil {
 			until = min(by, left.T)
@@ -315,29 +345,32 @@ func (r *failedRun) lastLeaderState(term int, by sim.Time) *serverState {
 	return nil
 }
 
-// endsLeadership reports whether an event shows that the winner of a term no longer leads it.
+// endsLeadership reports whether an event shows that the elected leader of a term crashed or stepped down.
 func (r *failedRun) endsLeadership(e *runEvent, term int) bool {
 	if e.Kind != sim.RecCrash && (e.Kind != sim.RecObserve || e.leads(term)) {
 		return false
 	}
 	elected := r.leaderStatus(e.Node, term)
-	if elected == nil { // it may have lost its office before GetState could answer
+	if elected == nil {
+		// The server may have lost its leadership before GetState could report it.
 		return r.hasWon(e.Node, term, e.T)
 	}
 	return elected.position < e.position
 }
 
-// countReplicas returns how many servers may have an entry at a time.
+// countReplicas returns the number of servers that may store an entry at time t. A server counts unless it certainly
+// lacks the entry.
 func (r *failedRun) countReplicas(index, term int, t sim.Time) int {
 	return r.countServers(func(server int) bool { return !r.state(server, t).lacks(index, term) })
 }
 
-// committedByLeader reports whether a leader has committed an entry by a time.
+// committedByLeader reports whether any leader committed the entry with this index and term up to the given time.
 func (r *failedRun) committedByLeader(index, term int, by sim.Time) bool {
 	latest := term
 	for _, m := range r.messages {
 		latest = max(latest, m.term())
 	}
+
 	for own := term; own <= latest; own++ {
 		if s := r.lastLeaderState(own, by); s != nil && s.commit >= index && r.termOf(s, index) == term {
 			return true

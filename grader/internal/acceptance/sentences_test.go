@@ -1,7 +1,10 @@
 package acceptance
 
-// The files sentences*_test.go check what a report says about the cause of a failure against the run itself. They
-// share no code with the packages that find causes.
+// The files sentences*_test.go check that the cause in a report is true. A diagnosis rule describes a cause in a
+// sentence, such as "Server 1 lowers its term from 3 to 2." Each possible sentence has a pattern and a check function
+// here (causeSentence). The function looks for the claimed events in the run's trace and in the servers' variables.
+//
+// These files don't call the packages that find causes, so a bug in a rule can't hide itself.
 
 import (
 	"context"
@@ -23,11 +26,12 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A causeSentence is one of the things that a rule can say.
+// A causeSentence is the pattern of a sentence that a diagnosis rule can produce, with a function that verifies the
+// sentence.
 type causeSentence struct {
 	rule string
-	// text has # for a number, NAME for a name in the program, SECONDS for a time, and DATA for a description of
-	// a snapshot.
+	// text is the sentence with placeholders: # for a number, NAME for an identifier in the program, SECONDS for a
+	// time, and DATA for a description of a snapshot.
 	text string
 	// check is a function that takes a *claim, and then an int for each # and a string for each other placeholder.
 	check any
@@ -36,10 +40,11 @@ type causeSentence struct {
 var causeSentences = slices.Concat(electionSentences, logSentences, diskSentences, serviceSentences, stallSentences,
 	clientSentences, evidentSentences)
 
-// rulesWithoutSentence only name lines, because the failure's message says the rest. The sentences of
-// the rule unwritten are about the code and not the run, so unwritten_test.go checks them.
+// rulesWithoutSentence lists the diagnosis rules that need no pattern. Most of them only point at source lines. The
+// rule "unwritten" describes the code instead of the run, and unwritten_test.go checks it.
 var rulesWithoutSentence = []string{"stopped", "deadlock", "lock-taken", "answer-source", "client-waits", "unwritten"}
 
+// sentencePatterns returns a regular expression for each element of causeSentences, with one group per placeholder.
 var sentencePatterns = sync.OnceValue(func() (patterns []*regexp.Regexp) {
 	placeholders := strings.NewReplacer("#", `(-?\d+)`, "NAME", `(\w+)`, "SECONDS", `(\d+\.\d{3})`,
 		"DATA", `(empty data|data that no service has made|the data for index \d+)`)
@@ -49,26 +54,29 @@ var sentencePatterns = sync.OnceValue(func() (patterns []*regexp.Regexp) {
 	return patterns
 })
 
-// A claim is a rule's sentence about a server at a time.
+// A claim is a sentence from a report, which states what a server did at a certain time of a run.
+//
+// Its methods named requireX abort the verification unless the run confirms X. They refer to the claim's server and
+// time, unless their arguments name others.
 type claim struct {
 	*failedRun
 	rule   string
-	server int
+	server int // a node ID; clients are numbered after the servers
 	time   sim.Time
 	text   string
 }
 
-// An claimError ends the check of a claim.
+// A claimError is the panic value with which require aborts the verification of a claim.
 type claimError struct{ error }
 
-// require ends the check unless the run shows something. The text says what it would have to show.
+// require aborts the verification unless shown is true. The formatted text describes the required fact.
 func (c *claim) require(shown bool, format string, args ...any) {
 	if !shown {
 		panic(claimError{fmt.Errorf("the run doesn't show that "+format, args...)})
 	}
 }
 
-// verify returns an error unless the run shows all that the claim says.
+// verify returns an error unless the run confirms the whole claim.
 func (c claim) verify() error {
 	for i, s := range causeSentences {
 		if words := sentencePatterns()[i].FindStringSubmatch(c.text); words != nil && s.rule == c.rule {
@@ -78,6 +86,8 @@ func (c claim) verify() error {
 	return errors.New("no pattern of the rule matches it. Add one to causeSentences")
 }
 
+// call calls a sentence's check function with the values of the placeholders, and returns the first failed requirement
+// as an error.
 func (c *claim) call(check reflect.Value, words []string) (err error) {
 	defer func() {
 		switch p := recover().(type) {
@@ -88,6 +98,7 @@ func (c *claim) call(check reflect.Value, words []string) (err error) {
 			panic(p)
 		}
 	}()
+
 	args := []reflect.Value{reflect.ValueOf(c)}
 	for _, word := range words {
 		if n, err := strconv.Atoi(word); err == nil {
@@ -96,6 +107,8 @@ func (c *claim) call(check reflect.Value, words []string) (err error) {
 			args = append(args, reflect.ValueOf(word))
 		}
 	}
+
+	// The first placeholder of every sentence is the number of the server or client that the claim is about.
 	subject := c.server
 	if strings.HasPrefix(c.text, "Client ") {
 		subject -= c.servers
@@ -107,7 +120,8 @@ func (c *claim) call(check reflect.Value, words []string) (err error) {
 
 var sentenceNumber = regexp.MustCompile(`\d+`)
 
-// withWrongNumbers returns a copy of the claim for each number in its sentence, with that number raised.
+// withWrongNumbers returns one false copy of the claim for each number in its sentence. In each copy, that number is
+// increased by the given amount.
 func (c claim) withWrongNumbers(by int) (claims []claim) {
 	for _, at := range sentenceNumber.FindAllStringIndex(c.text, -1) {
 		n, _ := strconv.Atoi(c.text[at[0]:at[1]])
@@ -118,11 +132,12 @@ func (c claim) withWrongNumbers(by int) (claims []claim) {
 	return claims
 }
 
-// hugeOffset is more than any index, term or number of milliseconds in a run.
+// hugeOffset is larger than any index, term or number of milliseconds in a run.
 const hugeOffset = 1_000_000
 
-// checkCauses compares causes of a test's failure with its run, and likewise the run's wrong steps. Each check
-// must also reject its sentence if any of the numbers is absurd. A cause may be nil.
+// checkCauses verifies the given causes of a failure, and all wrong steps reported for the run. To show that no check
+// ignores a number, it also requires each sentence to be rejected if hugeOffset is added to one of its numbers. Nil
+// causes are skipped.
 func checkCauses(t *testing.T, p *grader.Program, failed *grader.TestResult, causes ...*grader.Cause) {
 	t.Helper()
 	for _, c := range claimsOf(t, p, failed, causes...) {
@@ -137,12 +152,15 @@ func checkCauses(t *testing.T, p *grader.Program, failed *grader.TestResult, cau
 	}
 }
 
+// claimsOf returns the claims made by the causes and by the run's wrong steps. It returns nil if no cause has a
+// sentence.
 func claimsOf(t *testing.T, p *grader.Program, failed *grader.TestResult, causes ...*grader.Cause) (claims []claim) {
 	t.Helper()
 	causes = filter(causes, func(c *grader.Cause) bool { return c != nil && !slices.Contains(rulesWithoutSentence, c.Rule) })
 	if causes == nil {
 		return nil
 	}
+
 	run, result := repeatFailure(t, p, failed)
 	for _, c := range causes {
 		claims = append(claims, claim{run, c.Rule, c.Server, c.Time, c.What.En})
@@ -156,13 +174,14 @@ func claimsOf(t *testing.T, p *grader.Program, failed *grader.TestResult, causes
 	return slices.Compact(claims)
 }
 
-// repeatFailure repeats a failing run for its trace.
+// repeatFailure repeats the failing run of a test to obtain its trace.
 func repeatFailure(t *testing.T, p *grader.Program, failed *grader.TestResult) (*failedRun, grader.RunResult) {
 	must := func(err error) {
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	which := grader.Run{Part: failed.Part, Test: failed.Name, Seed: failed.Failure.Seed}
 	out, err := p.Run(t.Context(), which)
 	must(err)
@@ -172,10 +191,12 @@ func repeatFailure(t *testing.T, p *grader.Program, failed *grader.TestResult) (
 	must(err)
 	run, err := newFailedRun(trace, failed.Failure.Time, failed.Failure.Stack)
 	must(err)
+
 	run.readStates = func(from, to sim.Time) []*serverState {
 		ctx, stop := context.WithCancel(t.Context())
 		defer stop()
 		o := &stateReader{failedRun: run, from: from, to: to, stop: stop, running: map[int]*watchedServer{}}
+		// The reader cancels the run when it has read enough, so an error after the cancellation is expected.
 		if _, err := p.WithServers(o.wrap).Repeat(ctx, which, out); ctx.Err() == nil {
 			must(err)
 		}
@@ -184,27 +205,29 @@ func repeatFailure(t *testing.T, p *grader.Program, failed *grader.TestResult) (
 	return run, out.Run
 }
 
-// maxDelay is longer than the simulation holds up a goroutine. What a server does at once may take this long.
+// maxDelay is an upper bound on the short delays that the simulator adds to goroutines. An immediate reaction of a
+// server may take this long.
 const maxDelay = 50 * sim.Millisecond
 
 func wholeMilliseconds(d sim.Time) int { return int(d / sim.Millisecond) }
 func secondsText(t sim.Time) string    { return fmt.Sprintf("%.3f", float64(t)/float64(sim.Second)) }
 
-// requireEvent returns an event on the claim's server at its time.
+// requireEvent returns the last matching event of the given kind on the claim's server at the claim's time. what
+// describes the event for the error message.
 func (c *claim) requireEvent(kind sim.RecordKind, what string, match func(*runEvent) bool) *runEvent {
 	e := findLast(c.eventsOf(c.server, kind), func(e *runEvent) bool { return e.T == c.time && match(e) })
 	c.require(e != nil, "the server %s at that time", what)
 	return e
 }
 
-// requireRequest returns a request that the claim's server sends at its time.
+// requireRequest returns a matching request that the claim's server sends at the claim's time.
 func (c *claim) requireRequest(match func(*rpcMessage) bool) *rpcMessage {
 	m := findFirst(c.requests(c.server), func(m *rpcMessage) bool { return m.T == c.time && match(m) })
 	c.require(m != nil, "the server sends that request at that time")
 	return m
 }
 
-// requireReply returns a reply that the claim's server sends at its time.
+// requireReply returns a matching reply that the claim's server sends at the claim's time.
 func (c *claim) requireReply(match func(*rpcMessage) bool) *rpcMessage {
 	m := findFirst(c.messages, func(m *rpcMessage) bool {
 		return m.Node == c.server && m.request != nil && m.T == c.time && match(m)
@@ -213,17 +236,18 @@ func (c *claim) requireReply(match func(*rpcMessage) bool) *rpcMessage {
 	return m
 }
 
-// requireReplyArrival returns a reply that reaches the claim's server at its time.
+// requireReplyArrival returns a matching reply that reaches the claim's server at the claim's time.
 func (c *claim) requireReplyArrival(match func(*rpcMessage) bool) *rpcMessage {
 	m := findFirst(c.replies(c.server, c.time), func(m *rpcMessage) bool { return slices.Contains(m.arrivals, c.time) && match(m) })
 	c.require(m != nil, "the server gets that reply at that time")
 	return m
 }
 
-// currentState returns the state of the claim's server at its time.
+// currentState returns the state of the claim's server at the claim's time.
 func (c *claim) currentState() *serverState { return c.state(c.server, c.time) }
 
-// requireChange returns two states of the claim's server, from before and after its time.
+// requireChange returns a matching pair of states of the claim's server: one from up to maxDelay before the claim's
+// time, and one from up to maxDelay after it.
 func (c *claim) requireChange(what string, match func(old, now *serverState) bool) (old, now *serverState) {
 	for _, now := range c.states(c.server, c.time, c.time+maxDelay) {
 		for _, old := range slices.Backward(c.states(c.server, c.time-maxDelay, c.time-1)) {
@@ -236,14 +260,15 @@ func (c *claim) requireChange(what string, match func(old, now *serverState) boo
 	return nil, nil
 }
 
-// requireStateInHandler returns a state in which the sender of a reply has been between the request and the reply.
+// requireStateInHandler returns a matching state that the sender of a reply had between receiving the request and
+// replying.
 func (c *claim) requireStateInHandler(reply *rpcMessage, what string, match func(*serverState) bool) *serverState {
 	s := findFirst(c.states(reply.Node, reply.requestArrival()-1, reply.T), match)
 	c.require(s != nil, "the server %s when it handles the request", what)
 	return s
 }
 
-// ruleSources returns the Go files that define rules.
+// ruleSources returns the concatenated source code of the packages that define diagnosis rules.
 func ruleSources(t *testing.T) (text string) {
 	for _, pkg := range []string{"analysis/diagnosis", "protocol/observer"} {
 		files, _ := filepath.Glob("internal/" + pkg + "/*.go")
@@ -264,6 +289,7 @@ func TestEveryRuleHasPatterns(t *testing.T) {
 	for _, m := range regexp.MustCompile(`\b(?:name:|Rule:|Rule +=) +"([a-z-]+)"`).FindAllStringSubmatch(source, -1) {
 		defined[m[1]] = true
 	}
+
 	checked := slices.Clone(rulesWithoutSentence)
 	for i, s := range causeSentences {
 		checked = append(checked, s.rule)
@@ -280,7 +306,7 @@ func TestEveryRuleHasPatterns(t *testing.T) {
 		}
 	}
 
-	// This also covers the sentences that no planted bug brings up.
+	// Each format string in the rules' source must have a pattern, even if no planted bug triggers that sentence.
 	verbs := regexp.MustCompile(`%(\\\[\d\\\])?(d|s|v|\\\.3f)`)
 	placeholders := map[byte]string{'d': "#", 's': "NAME", 'f': "SECONDS", 'v': ".*"}
 	for _, m := range regexp.MustCompile(`"((?:Servers?|On server) %d[^"]*)"`).FindAllStringSubmatch(source, -1) {
@@ -293,7 +319,8 @@ func TestEveryRuleHasPatterns(t *testing.T) {
 	}
 }
 
-// A true sentence becomes false with a number that is one too high, or at another time.
+// The checks must reject a true claim after a small change: a number that is off by one, a different time, extra text,
+// or a different rule.
 func TestFalseSentencesAreRejected(t *testing.T) {
 	t.Parallel()
 	table := verdicts.Open(t, verdictsFile, false)
@@ -303,6 +330,7 @@ func TestFalseSentencesAreRejected(t *testing.T) {
 		if failed == nil {
 			t.Skipf("the seeds in the table are for %sx", tableGo)
 		}
+
 		findCauses(t, p, *failed)
 		claims := claimsOf(t, p, failed, failed.Failure.Cause)
 		if claims == nil {
@@ -312,6 +340,7 @@ func TestFalseSentencesAreRejected(t *testing.T) {
 		if err := c.verify(); err != nil {
 			t.Errorf("%s: %v", c.text, err)
 		}
+
 		earlier := c
 		unknown := c
 		otherRule := c
@@ -326,7 +355,7 @@ func TestFalseSentencesAreRejected(t *testing.T) {
 	}
 }
 
-// These cases bring up sentences that no row in the table of verdicts has.
+// These programs trigger sentences that no planted bug in the table of verdicts triggers.
 func TestSentencesOfCases(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ name, test, rule, words string }{
@@ -348,6 +377,7 @@ func TestSentencesOfCases(t *testing.T) {
 			if failed == nil {
 				t.Fatal("the test passed")
 			}
+
 			findCauses(t, p, *failed)
 			cause := failed.Failure.Cause
 			if cause == nil || cause.Rule != c.rule || !strings.Contains(cause.What.En, c.words) {

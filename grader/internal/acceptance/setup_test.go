@@ -1,5 +1,7 @@
 package acceptance
 
+// This file contains the helpers with which the tests build and grade programs.
+
 import (
 	"io/fs"
 	"log"
@@ -16,14 +18,17 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// A setup is what a test grades: a submission, or the reference Raft without one.
+// A setup describes one grading: the program, the lab, and the tests to run. The zero value grades raftlab's reference
+// Raft with the whole Raft lab.
 type setup struct {
+	// Dir and Files locate the submission, as in submission.Source. If both are unset, the reference Raft is graded.
 	Dir   string
 	Files fs.FS
-	Lab   fs.FS // nil: the Raft lab
-	// OnReference runs a service on the reference Raft.
+	Lab   fs.FS // the files of the lab, or nil for the Raft lab
+	// OnReference runs a service on the reference Raft instead of the submission's Raft.
 	OnReference bool
 
+	// The remaining fields are passed on in grader.Spec and grader.Options.
 	Parts    []string
 	Match    *regexp.Regexp
 	Seed     uint64
@@ -59,13 +64,15 @@ func (s setup) spec() grader.Spec {
 	return grader.Spec{Parts: s.Parts, Match: s.Match, Seed: s.Seed, Seeds: s.Seeds, FailFast: s.FailFast}
 }
 
-// build makes the program, which the test's end closes. With -short, it skips a test that needs a compiled one.
+// build compiles the program, and arranges to close it when the test ends. With -short, it skips the test instead of
+// compiling.
 func (s setup) build(t testing.TB) (*grader.Program, error) {
 	t.Helper()
 	lab := s.lab(t)
 	if s.Dir == "" && s.Files == nil {
 		return grader.Reference(lab), nil
 	}
+
 	tier.Long(t)
 	p, err := grader.Build(t.Context(), lab, submission.Source{Dir: s.Dir, Files: s.Files, OnReference: s.OnReference},
 		build.Options{ModuleDir: filepath.Join(cacheDir(t), "modules")})
@@ -73,13 +80,15 @@ func (s setup) build(t testing.TB) (*grader.Program, error) {
 		open := p
 		t.Cleanup(func() {
 			open.Close()
-			open = nil // package testing keeps this function, and so the module, until all parallel subtests have ended
+			// Package testing keeps this closure until all parallel subtests end. Clearing the variable lets the
+			// compiled module be collected earlier.
+			open = nil
 		})
 	}
 	return p, err
 }
 
-// mustBuild is build for a submission that compiles.
+// mustBuild is like build, but fails the test on an error.
 func (s setup) mustBuild(t testing.TB) *grader.Program {
 	t.Helper()
 	p, err := s.build(t)
@@ -89,6 +98,7 @@ func (s setup) mustBuild(t testing.TB) *grader.Program {
 	return p
 }
 
+// tryGrade builds and grades a program.
 func tryGrade(t testing.TB, s setup) (*grader.Result, error) {
 	t.Helper()
 	p, err := s.build(t)
@@ -98,7 +108,7 @@ func tryGrade(t testing.TB, s setup) (*grader.Result, error) {
 	return grader.Grade(t.Context(), p, s.spec(), grader.Options{Workers: s.Workers})
 }
 
-// grade returns the verdict on a submission that compiles.
+// grade is like tryGrade, but fails the test on an error. A failing verdict is not an error.
 func grade(t testing.TB, s setup) *grader.Result {
 	t.Helper()
 	r, err := tryGrade(t, s)
@@ -108,7 +118,7 @@ func grade(t testing.TB, s setup) *grader.Result {
 	return r
 }
 
-// firstFailure returns the failure of the first failing test, nil if all pass.
+// firstFailure returns the failure of the first failing test, or nil if all tests pass.
 func firstFailure(r *grader.Result) *grader.Failure {
 	if t := firstFailed(r); t != nil {
 		return t.Failure
@@ -116,6 +126,7 @@ func firstFailure(r *grader.Result) *grader.Failure {
 	return nil
 }
 
+// firstFailed returns the first failing test, or nil if all tests pass.
 func firstFailed(r *grader.Result) *grader.TestResult {
 	for _, p := range r.Parts {
 		for i, t := range p.Tests {
@@ -127,14 +138,16 @@ func firstFailed(r *grader.Result) *grader.TestResult {
 	return nil
 }
 
-// TestMain lets all tests name the fixtures as testdata/NAME.
+// TestMain changes the working directory to grader, so that tests can refer to grader/testdata as "testdata".
 func TestMain(m *testing.M) {
-	if _, err := os.Stat("testdata"); err != nil { // a test may have started this process
+	// A child process started by a test is already in the right directory.
+	if _, err := os.Stat("testdata"); err != nil {
 		if err := os.Chdir("../.."); err != nil {
 			log.Fatal(err)
 		}
 	}
-	// As in the command, so that the memories of closed programs don't pile up.
+
+	// Set a soft memory limit, as the grade command does, so that the memory of closed programs is collected in time.
 	debug.SetMemoryLimit(1 << 30)
 	m.Run()
 }

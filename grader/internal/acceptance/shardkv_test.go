@@ -1,5 +1,8 @@
 package acceptance
 
+// This file contains the programs and tests for shardkv, MIT's lab in which several Raft groups serve a sharded
+// key/value store. A checkout is a copy of the course's repository.
+
 import (
 	"io/fs"
 	"os"
@@ -13,19 +16,21 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// correctShards returns a checkout with a correct sharded service.
+// correctShards returns a checkout of 2024 with a correct sharded service.
 func correctShards(t *testing.T) fs.FS {
 	t.Helper()
 	return os.DirFS(withService(t, "2024", "../shardkv/2024").writeSolution(t))
 }
 
-// correctShards2025 returns a checkout of 2025, in which clients control the groups.
+// correctShards2025 returns a checkout of 2025 with a correct sharded service. Since that year, the controller is a
+// client that moves the shards between the groups.
 func correctShards2025(t *testing.T) fs.FS {
 	t.Helper()
 	return withShards2025(t, kvraftYear(t, "2025"))
 }
 
-// correctShards2026 has the signatures of 2026, and the methods with which that year's tests find a group's leader.
+// correctShards2026 is like correctShards2025, but has the function signatures of 2026. It adds the methods Leader and
+// GetClerk, which that year's tests use to find a group's leader.
 func correctShards2026(t *testing.T) fs.FS {
 	t.Helper()
 	base := source(func(t *testing.T) fs.FS { return withShards2025(t, kvraftYear(t, "2026")) })
@@ -41,7 +46,8 @@ func correctShards2026(t *testing.T) fs.FS {
 $0`)(t)
 }
 
-// retiringController is correct. A controller that has lost a change to another one makes no more changes.
+// retiringController returns a correct sharded service with an unusual design: a controller that loses a race against
+// another controller makes no more changes.
 func retiringController(t *testing.T) fs.FS {
 	return source(correctShards2025).with(
 		`type ShardCtrler struct \{`, "$0\n\tretired bool",
@@ -67,7 +73,8 @@ func withShards2025(t *testing.T, y *year) fs.FS {
 	return os.DirFS(y.writeSolution(t))
 }
 
-// The table of verdicts has one failing test for each bug. These verdicts are those of the course's own tester.
+// These programs must get the same verdict in the named tests as they get from MIT's own tester. The table of verdicts
+// can't express that, because it lists only one failing test for each bug.
 func TestShardedServicesGetTheCoursesVerdict(t *testing.T) {
 	t.Parallel()
 	all := fixtures(t)
@@ -94,8 +101,8 @@ func TestShardedServicesGetTheCoursesVerdict(t *testing.T) {
 	}
 }
 
-// Some servers ask the controller while they start. The course lets a group join only when its servers have
-// started, and so do the tests.
+// Some students' servers query the controller during startup. MIT's tests let a group join only after its servers have
+// started, so our tests must wait too.
 func TestGroupsStartBeforeTheyJoin(t *testing.T) {
 	t.Parallel()
 	y := withService(t, "2024", "../shardkv/2024")
@@ -109,14 +116,15 @@ func TestGroupsStartBeforeTheyJoin(t *testing.T) {
 		t.Fatalf("%s doesn't contain %q", file, begin)
 	}
 	y.files[file] = []byte(code)
+
 	checkAllPass(t, grade(t, setup{
 		Dir: ".", Files: os.DirFS(y.writeSolution(t)), Lab: labNamed(t, "shardkv").Files(),
 		Match: regexp.MustCompile("^shards/join_leave$"), Seeds: 3,
 	}))
 }
 
-// A verdict on several groups, or on a lock, does not depend on the number of workers, or on how busy the
-// machine is.
+// The results of the sharded service and of the lock must not depend on the number of workers or on the load of the
+// machine.
 func TestSameHashOfServices(t *testing.T) {
 	t.Parallel()
 	for _, x := range []struct {
@@ -140,6 +148,7 @@ func TestSameHashOfServices(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			checkAllPass(t, r)
 			if want == "" {
 				want = r.Hash

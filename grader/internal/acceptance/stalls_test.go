@@ -1,5 +1,9 @@
 package acceptance
 
+// This file tests how reports and "grade debug" explain a stall, that is, a run that stops making progress. They show
+// paths, which are the sequences of source lines that a server keeps executing, and waits, which are the lines at
+// which its goroutines are blocked.
+
 import (
 	"regexp"
 	"strings"
@@ -10,8 +14,8 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// checkText matches a text against regular expressions, with single spaces for all white space. An expression that
-// begins with "!" must not match.
+// checkText checks that text matches each regular expression, after collapsing white space to single spaces. An
+// expression with the prefix "!" must not match.
 func checkText(t *testing.T, text string, patterns ...string) {
 	t.Helper()
 	joined := strings.Join(strings.Fields(text), " ")
@@ -31,7 +35,7 @@ func TestStallsShowPathsAndWaits(t *testing.T) {
 	}{
 		{"nil-channel-stops-timer", "raft", "election/initial", []string{
 			`1× clock raft/raft.go:174 sends on a nil channel`, `rf.role=follower`, `!random number|sets a timer|has ended`,
-			`leads := rf.GetState`, `!× GetState`, // the student's calls, but not the grader's
+			`leads := rf.GetState`, `!× GetState`, // show the student's calls of GetState, but not the grader's
 			`echo paths S0 \| grade debug --run election/initial --seed 1 --seeds 1$`,
 		}},
 		{"ticker-has-ended", "raft", "election/initial", []string{
@@ -59,6 +63,7 @@ func TestStallsShowPathsAndWaits(t *testing.T) {
 			if failed == nil || len(failed.Failure.Activity) == 0 || failed.Failure.Activity[0].Waits == nil {
 				t.Fatalf("want a failure that has waits without a second run, got %+v", failed)
 			}
+
 			copied := *failed.Failure
 			findCauses(t, p, *failed)
 			if a := copied.Activity[0]; len(a.Paths)+a.MorePaths > 0 {
@@ -74,6 +79,8 @@ func TestStallsShowPathsAndWaits(t *testing.T) {
 	}
 }
 
+// openDebugger starts the debugger on a run with seed 1. It returns the debugger's initial output, and a function that
+// executes a command and returns its output.
 func openDebugger(t *testing.T, program, lab, part, test string) (first string, do func(command string) string) {
 	p := setup{Dir: ".", Files: programNamed(t, program), Lab: labNamed(t, lab).Files()}.mustBuild(t)
 	rec, err := p.RecordOnDemand(t.Context(), grader.Run{Part: part, Test: test, Seed: 1})
@@ -94,9 +101,11 @@ func TestDebuggerExaminesAStall(t *testing.T) {
 	first, do := openDebugger(t, "snapshot-reply-ignored", "raft", "compaction", "install")
 	checkText(t, first, `similar calls`, `snapshot.go:74`, `S2 gets the reply to Raft.InstallSnapshot`, `LeaderCommit:\d`, `!dump|…`)
 	checkText(t, do("paths"), `^1× sendSnapshot`, `!ticker`)
+	// The two forbidden patterns are statements that the raw execution trace lists although they didn't run.
 	checkText(t, do("paths S2 all"), `rf.unsent: true→false`, `earlier: applier`, `Where server 2 waits`,
-		`!continue`, `!if !ok { \S+ rf.unsent = false`) // the tape lists both where they don't run
+		`!continue`, `!if !ok { \S+ rf.unsent = false`)
 	checkText(t, do("paths S2 0s all"), `go rf.ticker`, `rf.role: candidate→leader`)
+
 	later := do("paths S2 2 s")
 	checkText(t, later, `from 2.000 s on`)
 	if !strings.Contains(later, "\n   1×  applier") {
@@ -138,7 +147,8 @@ func TestPathsOfHeartbeats(t *testing.T) {
 	t.Parallel()
 	_, do := openDebugger(t, "sends-through-helpers", "raft", "election", "initial")
 	paths := do("paths S0 0s all") + do("paths S1 0s all") + do("paths S2 0s all")
-	checkText(t, paths, `prev :=`, `!prev :=[^×]* sends AppendEntries`) // the starter's statement
+	// "prev :=" runs in the parent goroutine, so it must not appear in the path of the goroutine that sends.
+	checkText(t, paths, `prev :=`, `!prev :=[^×]* sends AppendEntries`)
 	checkText(t, paths, `answered := [^×]* sends AppendEntries`, `!(if|return) answered[^×]* sends AppendEntries`)
 	checkText(t, paths, `go func\(to int\)`, `!reply to AppendEntries[^×]* go func`)
 	checkText(t, paths, `counts S\d, S\d together[^×]* sends AppendEntries`, `!× AppendEntries from[^×]* together`)
@@ -160,7 +170,7 @@ func TestDeadlockShowsWaits(t *testing.T) {
 		`<-w.ch // waits to receive from a channel`, `waits at the end .* applier kv/server.go:\d+ waits for a lock`, `!latest values`)
 }
 
-// A tape of all servers is full before this run ends.
+// In this run, an execution trace of all servers reaches its size limit before the run ends.
 func TestDebuggerOpensAtTheLockOfAShardedService(t *testing.T) {
 	t.Parallel()
 	first, _ := openDebugger(t, "shards-lock-twice", "shardkv", "shards", "join_leave")

@@ -8,8 +8,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// revealingFields has, for planted bugs of different kinds, the variable whose values give
-// the bug away.
+// revealingFields maps some planted bugs to the server variable whose values reveal the bug.
 var revealingFields = map[string]string{
 	"always-truncates":             "log",
 	"appends-without-looking":      "log",
@@ -33,8 +32,8 @@ var revealingFields = map[string]string{
 	"snapshot-saved-after-state":   "baseIndex",
 }
 
-// The short table of variables in a report has the one that gives the bug away. Recording
-// the variables doesn't change the run.
+// A report shows only a few of the servers' variables, and the variable that reveals the bug must be among them.
+// Recording the variables must not change the run.
 func TestStateTableHasTheTellingField(t *testing.T) {
 	t.Parallel()
 	bugs := bugsIn(t, "bugs")
@@ -60,6 +59,7 @@ func TestStateTableHasTheTellingField(t *testing.T) {
 			if failed == nil {
 				t.Fatal("no test fails")
 			}
+
 			run := failed.Runs[len(failed.Runs)-1]
 			rec, err := p.Record(t.Context(), grader.Run{Part: failed.Part, Test: failed.Name, Seed: run.Seed}, 0)
 			if err != nil {
@@ -84,6 +84,7 @@ func TestStateTableHasTheTellingField(t *testing.T) {
 			}
 		})
 	}
+
 	if found != len(revealingFields) {
 		t.Errorf("%d of %d bugs are in the corpus", found, len(revealingFields))
 	}

@@ -1,5 +1,9 @@
 package acceptance
 
+// This file checks that the events, the conclusion and the evidence in a failure's explanation are true. Each possible
+// statement, such as "server 1 crashes", has a pattern here, and a function that looks for the event in the run's
+// trace. sentences_test.go does the same for the failure's cause.
+
 import (
 	"fmt"
 	"path"
@@ -16,9 +20,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// checkStatements repeats a failing run and reads its trace without the code that explains failures.
-// It returns each sentence of the explanation that doesn't follow from the trace, and each that no
-// rule below covers.
+// checkStatements repeats a failing run, and compares the failure's explanation with the trace. It returns an error
+// message for each statement that the trace doesn't confirm or that matches no pattern.
 func checkStatements(t *testing.T, p *grader.Program, failed *grader.TestResult) (wrong []string) {
 	t.Helper()
 	f := failed.Failure
@@ -38,7 +41,8 @@ func checkStatements(t *testing.T, p *grader.Program, failed *grader.TestResult)
 	if err != nil {
 		t.Fatal(err)
 	}
-	// After a stall, the run goes on for a moment, to find out which goroutines are stuck.
+
+	// Ignore the records after the failure. A stalled run continues briefly to find out which goroutines are stuck.
 	end := slices.IndexFunc(trace.Records, func(r sim.Record) bool { return r.Kind == sim.RecViolation || r.T > f.Time })
 	c := &traceChecker{servers: trace.Header.Servers, records: trace.Records[:end], types: types, sends: map[uint64]int{}, end: f.Time}
 	for i, r := range c.records {
@@ -62,6 +66,7 @@ func checkStatements(t *testing.T, p *grader.Program, failed *grader.TestResult)
 		}
 		wrong = append(wrong, fmt.Sprintf("no rule checks %q", text))
 	}
+
 	for _, s := range f.Steps {
 		m := eventRemarks.FindStringSubmatch(s.What.En)
 		judge(s.Time, m[2])
@@ -69,13 +74,16 @@ func checkStatements(t *testing.T, p *grader.Program, failed *grader.TestResult)
 			wrong = append(wrong, fmt.Sprintf("the trace doesn't confirm the remarks in %q", s.What.En))
 		}
 	}
+
 	switch {
-	case f.Unfinished: // the sentence is about the code: see checkUnwritten
+	case f.Unfinished:
+		// The conclusion describes the source code instead of the run. checkUnwritten covers this case.
 	case f.Cause != nil && slices.ContainsFunc(evidentSentences, func(s causeSentence) bool { return s.rule == f.Cause.Rule }):
 		checkCauses(t, p, failed, f.Cause)
 	case !f.Conclusion.IsZero():
 		judge(f.Time, f.Conclusion.En)
 	}
+
 	for _, e := range f.Evidence {
 		judge(f.Time, e.En)
 	}
@@ -85,10 +93,12 @@ func checkStatements(t *testing.T, p *grader.Program, failed *grader.TestResult)
 	return wrong
 }
 
-// eventRemarks splits a step into a key that moves, the sentence, a loss, and the number of repeats.
+// eventRemarks splits the text of an event into four groups: a key whose shard moves, the statement itself, a remark
+// that the message is lost, and the number of similar calls. Only the statement is always present.
 var eventRemarks = regexp.MustCompile(`(?s)^(?:the key "(.*?)" leaves or enters a group: )?(.*?)(, which gets lost)?(?:; similar calls: (?:at least )?(\d+) more)?$`)
 
-// confirmsRemarks checks the remarks about the message in a record.
+// confirmsRemarks reports whether the optional groups of eventRemarks are true for the message in a record. The
+// message must contain key, must never arrive if lost is set, and must have at least the given number of repeats.
 func (c *traceChecker) confirmsRemarks(record int, key string, lost bool, repeats string) bool {
 	m := c.findSend(c.records[record].ID)
 	alike := 0
@@ -104,19 +114,19 @@ func (c *traceChecker) confirmsRemarks(record int, key string, lost bool, repeat
 	return n <= alike && strings.Contains(string(m.Data), key)
 }
 
-// traceChecker answers questions about a trace.
+// A traceChecker checks one statement at a time against the trace of a run.
 type traceChecker struct {
 	servers int
-	records []sim.Record // before the violation
+	records []sim.Record // the trace up to the failure
 	types   *payload.Types
-	sends   map[uint64]int // positions of messages
-	end     sim.Time       // of the violation
-	time    sim.Time       // of the statement
-	words   []string       // what the statement's pattern has found
+	sends   map[uint64]int // maps a message ID to the index of its RecSend record
+	end     sim.Time       // the time of the failure
+	time    sim.Time       // the time of the current statement
+	words   []string       // the values of the current statement's placeholders
 }
 
-// number returns the word at a position as a number. "server 2" is 2, and "client 0" the node after
-// the servers.
+// number returns c.words[i] as a number or node ID. "server 2" is node 2, and "client 0" is the first node after the
+// servers.
 func (c *traceChecker) number(i int) int {
 	word := c.words[i]
 	if n, ok := strings.CutPrefix(word, "client "); ok {
@@ -130,7 +140,7 @@ func (c *traceChecker) number(i int) int {
 	return k
 }
 
-// hasRecord reports whether a record has this kind and node, and match.
+// hasRecord reports whether the trace contains a matching record of the given kind and node.
 func (c *traceChecker) hasRecord(kind sim.RecordKind, node int, match func(r *sim.Record) bool) bool {
 	return c.count(kind, node, match) > 0
 }
@@ -146,7 +156,8 @@ func (c *traceChecker) count(kind sim.RecordKind, node int, match func(r *sim.Re
 
 func (c *traceChecker) isNow(r *sim.Record) bool { return r.T == c.time }
 
-// findSend returns a message, or an empty one.
+// findSend returns the record that sent the message with this ID. If there is none, it returns a dummy record whose
+// nodes are -1.
 func (c *traceChecker) findSend(id uint64) *sim.Record {
 	if i, ok := c.sends[id]; ok {
 		return &c.records[i]
@@ -178,7 +189,8 @@ func isReply(r *sim.Record, method string) bool {
 	return r.Kind == sim.RecSend && sim.MsgKind(r.Term) == sim.MsgReply && strings.Contains(r.Name, method)
 }
 
-// showsLeader reports whether a record shows that its server leads a term.
+// showsLeader reports whether a record is a result of GetState or Start in which the server claims to be the leader of
+// term.
 func showsLeader(r *sim.Record, term int) bool {
 	return (r.Kind == sim.RecObserve && r.Status.Role == sim.Leader && r.Status.Term == uint64(term)) ||
 		(r.Kind == sim.RecRespond && r.Flag && r.Term == uint64(term))
@@ -194,7 +206,7 @@ func (c *traceChecker) hasApplied(server, index int) bool {
 		c.hasRecord(sim.RecApplySnapshot, server, func(r *sim.Record) bool { return int(r.Index) >= index })
 }
 
-// isCut reports whether messages between two nodes are lost in one direction.
+// isCut reports whether the link from one node to another is cut at the time of the failure.
 func (c *traceChecker) isCut(from, to int) (cut bool) {
 	for _, r := range c.records {
 		if (r.Kind == sim.RecCut || r.Kind == sim.RecHeal) && (r.Node == from || r.Node == -1) && (r.Peer == to || r.Peer == -1) {
@@ -204,14 +216,15 @@ func (c *traceChecker) isCut(from, to int) (cut bool) {
 	return cut
 }
 
+// duration parses c.words[i], such as "500 ms" or "2 s".
 func (c *traceChecker) duration(i int) sim.Time {
 	n, unit, _ := strings.Cut(c.words[i], " ")
 	d, _ := strconv.Atoi(n)
 	return sim.Time(d) * map[string]sim.Time{"s": sim.Second, "ms": sim.Millisecond}[unit]
 }
 
-// matchesMessage reports whether a record is a message with the method of word i and, in parentheses, the
-// beginning of its fields.
+// matchesMessage reports whether a message matches the placeholder M. c.words[method] is the name of the RPC, and the
+// next word is either empty or the message's fields in parentheses.
 func (c *traceChecker) matchesMessage(r *sim.Record, method int) bool {
 	if r.Name != c.words[method] {
 		return false
@@ -220,13 +233,20 @@ func (c *traceChecker) matchesMessage(r *sim.Record, method int) bool {
 	return c.words[method+1] == "" || (len(values) == 1 && c.words[method+1] == " ("+values[0].Uncut(120)+")")
 }
 
+// A statement is the pattern of a sentence in an explanation, with a function that verifies the sentence.
 type statement struct {
 	text   *regexp.Regexp
 	isTrue func(c *traceChecker) bool
 }
 
-// newStatement compiles a pattern in which N stands for a node, # for a number, D for a duration and M for a
-// method, with the fields of the message.
+// newStatement compiles a pattern with these placeholders:
+//
+//	N       a node, such as "server 2" or "client 0"
+//	#       a number
+//	D       a duration
+//	METHOD  the name of an RPC
+//	M       the name of an RPC and optionally its fields; fills two elements of traceChecker.words
+//	ANY     any text
 func newStatement(pattern string, isTrue func(c *traceChecker) bool) statement {
 	p := regexp.QuoteMeta(pattern)
 	for _, word := range [][2]string{
@@ -238,7 +258,8 @@ func newStatement(pattern string, isTrue func(c *traceChecker) bool) statement {
 	return statement{regexp.MustCompile("^" + p + "$"), isTrue}
 }
 
-// recordExists returns a rule: there is a record of this kind at the statement's time.
+// recordExists returns a check that the statement's first node has a matching record of the given kind at the
+// statement's time.
 func recordExists(kind sim.RecordKind, match func(c *traceChecker, r *sim.Record) bool) func(c *traceChecker) bool {
 	return func(c *traceChecker) bool {
 		return c.hasRecord(kind, c.number(0), func(r *sim.Record) bool { return c.isNow(r) && match(c, r) })
@@ -247,8 +268,9 @@ func recordExists(kind sim.RecordKind, match func(c *traceChecker, r *sim.Record
 
 func anyRecord(*traceChecker, *sim.Record) bool { return true }
 
+// statements lists all known statements. The first matching pattern is used.
 var statements = []statement{
-	// Steps.
+	// Events that lead up to the failure.
 	newStatement("N crashes", recordExists(sim.RecCrash, anyRecord)),
 	newStatement("N restarts", recordExists(sim.RecBoot, func(_ *traceChecker, r *sim.Record) bool { return r.ID > 1 })),
 	newStatement("N replies to N's M", recordExists(sim.RecSend, func(c *traceChecker, r *sim.Record) bool {
@@ -320,7 +342,7 @@ var statements = []statement{
 		return n >= c.number(2) && bytes >= c.number(5)
 	}),
 
-	// Elections.
+	// Conclusions about elections.
 	newStatement("Server # votes twice in term #: for N and for N.", func(c *traceChecker) bool {
 		return c.number(2) != c.number(3) && c.hasVoted(c.number(0), c.number(2), c.number(1)) && c.hasVoted(c.number(0), c.number(3), c.number(1))
 	}),
@@ -336,7 +358,8 @@ var statements = []statement{
 		return n == c.number(1) && c.servers-1 == c.number(2) && 2*(n+1) <= c.servers
 	}),
 
-	// Logs. The observer's tests check what it says about disks.
+	// Conclusions about logs. These checks don't decode the saved state. The tests of package observer cover that
+	// part.
 	newStatement("Server # has saved entry # of term #, but it votes for N, whose log is older.", func(c *traceChecker) bool {
 		return confirmsSavedEntry(c) && c.hasRecord(sim.RecSend, c.number(0), func(r *sim.Record) bool { return r.Peer == c.number(3) && isReply(r, "Vote") })
 	}),
@@ -353,7 +376,7 @@ var statements = []statement{
 		return c.hasRecord(sim.RecPrint, c.number(0), func(r *sim.Record) bool { return strings.Contains(string(r.Data), c.words[2]+" of "+c.words[1]) })
 	}),
 
-	// Stalls.
+	// Conclusions about runs that make no progress.
 	newStatement("So N sent all its # calls of METHOD to N, and none to the others.", func(c *traceChecker) bool {
 		calls := func(r *sim.Record) bool { return isCall(r, c.words[2]) }
 		return c.count(sim.RecSend, c.number(0), calls) == c.number(1) &&
@@ -363,7 +386,7 @@ var statements = []statement{
 		return c.count(sim.RecReceive, c.number(2), func(r *sim.Record) bool { return isReply(c.findSend(r.ID), c.words[3]) }) >= c.number(1)
 	}),
 
-	// Evidence.
+	// Items of Failure.Evidence.
 	newStatement("N printed: ANY", func(c *traceChecker) bool {
 		return c.hasRecord(sim.RecPrint, c.number(0), func(r *sim.Record) bool { return strings.Contains(string(r.Data), c.words[1]) })
 	}),
@@ -392,15 +415,17 @@ func (c *traceChecker) hasVoted(voter, candidate, term int) bool {
 	})
 }
 
+// confirmsVote checks a statement whose first three placeholders are a voter, a candidate and a term.
 func confirmsVote(c *traceChecker) bool { return c.hasVoted(c.number(0), c.number(1), c.number(2)) }
 
-// confirmsSavedEntry reports whether the server of word 0 has saved anything, and Start has returned the index of word 1.
+// confirmsSavedEntry loosely checks a statement whose first two placeholders are a server and a log index. The server
+// must have saved something, and some call of Start must have returned the index.
 func confirmsSavedEntry(c *traceChecker) bool {
 	return c.hasRecord(sim.RecSave, c.number(0), func(*sim.Record) bool { return true }) &&
 		slices.ContainsFunc(c.records, func(r sim.Record) bool { return r.Kind == sim.RecRespond && int(r.Index) == c.number(1) })
 }
 
-// A wrong statement is noticed, and so is one that no rule covers.
+// checkStatements must report false statements, and statements that match no pattern.
 func TestStatementsAreChecked(t *testing.T) {
 	t.Parallel()
 	o := setup{Dir: writeCase(t, "applier-waits-first"), Match: regexp.MustCompile("^agreement/unread$"), Seeds: 1}
@@ -409,6 +434,7 @@ func TestStatementsAreChecked(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	failed := firstFailed(r)
 	if failed == nil || failed.Failure.Property != string(check.Recovery) {
 		t.Fatalf("expected a violation of Recovery, found %+v", failed)
@@ -416,6 +442,7 @@ func TestStatementsAreChecked(t *testing.T) {
 	if wrong := checkStatements(t, p, failed); len(wrong) > 0 {
 		t.Errorf("expected only true statements: %q", wrong)
 	}
+
 	f := failed.Failure
 	f.Steps[0].What.En = "server 0 crashes"
 	f.Conclusion.En = "Server 0 votes twice in term 1: for server 1 and for server 2."

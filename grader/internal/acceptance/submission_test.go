@@ -15,8 +15,8 @@ import (
 	"github.com/raftlab/raftlab/grader/vet"
 )
 
-// A submission that compiles with the course's own tests is graded, even if its
-// signatures or its framework packages differ from the course's.
+// A submission that compiles with MIT's own tests must be graded, even if the student changed function signatures or
+// framework packages.
 func TestWhatTheCourseCompilesIsGraded(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -37,7 +37,7 @@ func TestWhatTheCourseCompilesIsGraded(t *testing.T) {
 	}
 }
 
-// So is one that imports a module from its folder vendor.
+// A submission may import a third-party module from its vendor folder.
 func TestVendoredModule(t *testing.T) {
 	t.Parallel()
 	files, err := corpus.Solution(os.DirFS("testdata/correct"), os.DirFS("testdata/vendored"))
@@ -47,14 +47,15 @@ func TestVendoredModule(t *testing.T) {
 	checkAllPass(t, grade(t, setup{Dir: ".", Files: files, Match: regexp.MustCompile("^election/initial$"), Seeds: 1}))
 }
 
-// grade vet finds nothing in correct code, whatever its shape, and the loop
-// variable that old modules share.
+// "grade vet" must report nothing in three correct programs with unusual code. It must report a goroutine that
+// captures a loop variable in a module older than Go 1.22.
 func TestVetOfCases(t *testing.T) {
 	root, version, err := build.FindGo(t.Context(), build.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	lib := vet.NewLibrary(os.DirFS(filepath.Join(root, "src")))
+
 	for name, want := range map[string]string{"vet-queue": "", "vet-helper": "", "vet-switch": "", "loop-variable": "loopclosure"} {
 		tree, err := submission.Prepare(submission.Source{Lab: labNamed(t, "").Submission(), Dir: writeCase(t, name), GoVersion: version})
 		if err != nil {
@@ -64,6 +65,7 @@ func TestVetOfCases(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		checks := map[string]bool{}
 		for _, f := range found {
 			checks[f.Check] = true

@@ -1,5 +1,9 @@
 package acceptance
 
+// This file tests targeted fault injection. A run can pass although a server took a wrong step, such as confirming an
+// entry before saving it. The grader then repeats the run, and injects a fault right after that step to provoke a real
+// violation. The API and the labs call such a fault a "strike".
+
 import (
 	"bytes"
 	"io/fs"
@@ -12,7 +16,8 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// quietTests let servers take wrong steps, but cause no fault that would punish them.
+// quietTests is a Starlark file with tests that lead buggy servers to take wrong steps, but inject no fault that would
+// turn those steps into violations.
 const quietTests = `
 load("raft/aim.star", "hide", "next_scene", "offer", "propose")
 
@@ -87,7 +92,8 @@ test(commits, name = "walk", seeds = 3, preempt = 0)
 test(commits, name = "mirrored", like = "TestBasicAgreeB", seeds = 3, preempt = 0)
 `
 
-// quietLab has quietTests and the Raft lab's persistence. settings are further arguments of lab.
+// quietLab returns a lab with quietTests and the persistence tests of the Raft lab. uses is the Starlark list of
+// features that quietTests may rely on. settings contains additional arguments for the Starlark function lab.
 func quietLab(uses, settings string) fs.FS {
 	return fstest.MapFS{
 		"lab.star":   {Data: []byte(`lab(name = "quiet", parts = ["quiet.star", "raft/persistence.star"], ` + settings + `)`)},
@@ -95,13 +101,14 @@ func quietLab(uses, settings string) fs.FS {
 	}
 }
 
+// Arguments for quietLab.
 const (
 	withTargetedFaults = `strikes = "raft/strike.star", only_harm = True`
 	usesLog            = `["log"]`
 	usesAll            = `["log", "disk", "snapshots"]`
 )
 
-// gradeQuietTest returns the program and its result in one of quietTests.
+// gradeQuietTest builds the named program, and grades it with one of the tests in quietTests.
 func gradeQuietTest(t *testing.T, program, test string, lab fs.FS) (*grader.Program, *grader.TestResult) {
 	p := setup{Dir: ".", Files: programNamed(t, program), Lab: lab}.mustBuild(t)
 	res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^quiet/" + test + "$"), FailFast: true})
@@ -134,8 +141,12 @@ func TestEachStrikeShowsHarm(t *testing.T) {
 	}
 }
 
-// A wrong step stays advice in a lab without strikes, such as one that an earlier release has stored. It also does
-// if only a restart would show the harm, and the part has no restarts, or if the strike is not for the test.
+// The grader injects no targeted fault, and a wrong step gets only advice, in these cases:
+//
+//   - The lab defines no targeted faults, like the labs that earlier releases stored.
+//   - The fault needs a restart, but the part doesn't require persistence yet.
+//   - The test imitates one of MIT's tests.
+//   - The fault is restricted to other tests.
 func TestStrikesNeedTheLabAndTheDisk(t *testing.T) {
 	t.Parallel()
 	for _, x := range []struct {
@@ -157,7 +168,7 @@ func TestStrikesNeedTheLabAndTheDisk(t *testing.T) {
 	}
 }
 
-// Whatever repeats a failure repeats its strike.
+// Every way to reproduce a failure must inject the same targeted fault again.
 func TestStrikesAreRepeated(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
@@ -167,6 +178,7 @@ func TestStrikesAreRepeated(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	p, res := gradeQuietTest(t, "bugs/append-answered-before-saved", "commits", quietLab(usesAll, withTargetedFaults))
 	failed := res.Runs[len(res.Runs)-1]
 	if failed.Strike == nil {
@@ -209,6 +221,7 @@ func TestStrikesAreRepeated(t *testing.T) {
 	if point != nil {
 		t.Errorf("a strike belongs to one schedule, but others were counted: %+v", point)
 	}
+
 	small, err := grader.Shrink(ctx, p, r, grader.Options{})
 	must(err)
 	if f := small.Test.Failure; f == nil || f.Property != r.Property {

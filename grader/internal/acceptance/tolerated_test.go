@@ -1,5 +1,11 @@
 package acceptance
 
+// This file tests which violations the grader tolerates.
+//
+// Some tests of the labs pause goroutines for seconds (the API calls a pause a "hold"). A pause can upset a correct
+// server, for example by triggering its own watchdog. The grader tolerates such a violation if the same seed passes
+// without pauses, and records it in RunResult.Excused. Real bugs must still fail.
+
 import (
 	"io/fs"
 	"os"
@@ -13,21 +19,22 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// gradeTest returns a program and the result of one of its tests. lab "" is the Raft lab.
+// gradeTest builds a program, and grades it with one test, given as "part/test". An empty lab means the Raft lab.
 func gradeTest(t *testing.T, files source, lab, test string) (*grader.Program, *grader.TestResult) {
 	p := setup{Dir: ".", Files: files(t), Lab: labNamed(t, lab).Files()}.mustBuild(t)
 	res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^" + test + "$")})
 	return p, &res.Parts[0].Tests[0]
 }
 
-// fromCase lays out a submission in testdata/cases.
+// fromCase returns the program testdata/cases/NAME.txtar.
 func fromCase(name string) source {
 	return func(t *testing.T) fs.FS { return os.DirFS(writeCase(t, name)) }
 }
 
 func TestHoldsExcuseNoRealBug(t *testing.T) {
 	t.Parallel()
-	// The watchdog of this case panics only after a hold. Here, Go's runtime panics in its place.
+	// This server's watchdog calls panic only after a long pause, which is tolerated. The edit replaces that call with
+	// a runtime error, which is not.
 	indexOutOfRange := fromCase("lock-with-watchdog").with(`panic\(.*\)`, "_ = []int{}[time.Now().Year()]")
 	for _, c := range []struct {
 		name      string
@@ -49,6 +56,7 @@ func TestHoldsExcuseNoRealBug(t *testing.T) {
 	}
 }
 
+// The student's own panic is tolerated even if its message looks like an error of the Go runtime.
 func TestAWatchdogsWordsDoNotMatter(t *testing.T) {
 	t.Parallel()
 	files := fromCase("lock-with-watchdog").with(`panic\(.*\)`, `panic("runtime error: sync: stuck")`)
@@ -67,7 +75,7 @@ func TestAPanicThatNeedsNoHoldFails(t *testing.T) {
 		t.Fatalf("want a run that fails without holds, got %+v", res.Runs)
 	}
 
-	// Whatever repeats that failure also leaves out the holds.
+	// Record and Repeat must reproduce the failing run, so they must leave out the pauses too.
 	which := grader.Run{Part: res.Part, Test: res.Name, Seed: res.Runs[i].Seed}
 	recording, err := p.Record(t.Context(), which, 0)
 	if err != nil {
@@ -82,7 +90,8 @@ func TestAPanicThatNeedsNoHoldFails(t *testing.T) {
 	}
 }
 
-// These servers pass the course's tests, and do no harm.
+// These servers deviate from the handout, but they pass MIT's tests and violate neither safety nor liveness. They get
+// advice and lose no points.
 func TestOdditiesAreOnlyAdvice(t *testing.T) {
 	t.Parallel()
 	commandWithBothFlags := folder("correct").with(`CommandValid: +true,`, "$0 SnapshotValid: true,")

@@ -1,5 +1,8 @@
 package acceptance
 
+// If a feature isn't written yet, the report says "Write this next" instead of describing a bug. This file checks that
+// code which exists is not mistaken for unwritten code. unwritten_test.go tests the opposite direction.
+
 import (
 	"os"
 	"regexp"
@@ -11,7 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// These servers have the code, although it has no effect.
+// These servers contain the code for a feature, but a bug keeps it from having any effect.
 func TestCodeWithoutEffectIsNotUnwritten(t *testing.T) {
 	t.Parallel()
 	edit := func(file, old, new string) corpus.Edit { return corpus.Edit{File: "raft/" + file, Old: old, New: new} }
@@ -29,6 +32,7 @@ func TestCodeWithoutEffectIsNotUnwritten(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			p := setup{Dir: ".", Files: files}.mustBuild(t)
 			part, test, _ := strings.Cut(c.test, "/")
 			run := grader.Run{Part: part, Test: test, Seed: 1}
@@ -39,6 +43,7 @@ func TestCodeWithoutEffectIsNotUnwritten(t *testing.T) {
 			if out.Failure == nil {
 				t.Fatal("the test passes")
 			}
+
 			if err := grader.FindCause(t.Context(), p, run, out); err != nil {
 				t.Fatal(err)
 			}
@@ -49,7 +54,8 @@ func TestCodeWithoutEffectIsNotUnwritten(t *testing.T) {
 	}
 }
 
-// election/timeouts loses all messages, so nobody votes there. That says nothing about the code.
+// The lab's test election/timeouts drops all messages, so no server votes. The report must not conclude that the code
+// for voting is missing.
 func TestLostMessagesAreNoMissingCode(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: ".", Files: programNamed(t, "one-timeout-and-swapped-state"), Lab: strictLab}.mustBuild(t)
@@ -57,6 +63,7 @@ func TestLostMessagesAreNoMissingCode(t *testing.T) {
 	if err := grader.FindCauses(t.Context(), p, res); err != nil {
 		t.Fatal(err)
 	}
+
 	var shown strings.Builder
 	report.New(&shown, report.Options{Hints: 2, Verbose: true}).Result(res)
 	for text, want := range map[string]bool{"Write this next": false, "rf.patience = ": true, "restarts without term": true} {
@@ -66,7 +73,8 @@ func TestLostMessagesAreNoMissingCode(t *testing.T) {
 	}
 }
 
-// This server saves only its entries, so a run without commands sees no save.
+// This server saves its state only if its log has entries. It never saves in a run without commands, although the code
+// for saving exists.
 func TestCodeThatARunMissesIsNotUnwritten(t *testing.T) {
 	t.Parallel()
 	const save = "	rf.persister.Save(w.Bytes(), rf.snapshot)\n"
@@ -75,6 +83,7 @@ func TestCodeThatARunMissesIsNotUnwritten(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	p := setup{Dir: ".", Files: files}.mustBuild(t)
 	f := report.FixFirst(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("persistence/one_vote"), Seeds: 1})).Failure
 	if f.Unfinished || strings.Contains(f.Hints[0].En, "Write this next") {

@@ -1,5 +1,8 @@
 package acceptance
 
+// This file tests the diagnosis of unfinished programs. If a feature isn't written yet, the report must name the
+// feature and the function to edit, with a hint that starts with "Write this next".
+
 import (
 	"io/fs"
 	"os"
@@ -17,8 +20,8 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// withBody gives a method such as "Clerk.Get" another body, in a folder with this name. The old one stays under the name _,
-// so that its imports are still used.
+// withBody replaces the body of a method, such as "Clerk.Get", in the folder with the given base name. The old method
+// stays in the file under the name _, so that its imports are still used.
 func (s source) withBody(folder, method, body string) source {
 	receiver, name, _ := strings.Cut(method, ".")
 	head := regexp.MustCompile(`(?m)^(func \(\w+ \*` + receiver + `\) )` + name + `(\(.*? \{)`)
@@ -35,7 +38,7 @@ func (s source) withBody(folder, method, body string) source {
 	}
 }
 
-// skeleton returns the files that grade init writes.
+// skeleton returns the starter code that "grade init" writes for a lab.
 func skeleton(lab string) source {
 	return func(t *testing.T) fs.FS {
 		files, err := labs.Skeleton(labNamed(t, lab).Files())
@@ -46,6 +49,7 @@ func skeleton(lab string) source {
 	}
 }
 
+// freshRaft returns an MIT checkout in which the student hasn't written any code yet.
 func freshRaft(year string) source {
 	return func(t *testing.T) fs.FS {
 		archive, err := txtar.ParseFile("testdata/fresh/" + year + ".txtar")
@@ -60,6 +64,7 @@ func freshRaft(year string) source {
 	}
 }
 
+// freshService returns an MIT checkout with a correct Raft, in which the key/value service isn't written yet.
 func freshService(year string) source {
 	return func(t *testing.T) fs.FS { return os.DirFS(withService(t, year, "fresh-"+year).writeSolution(t)) }
 }
@@ -68,24 +73,26 @@ func fromProgram(program string) source {
 	return func(t *testing.T) fs.FS { return programNamed(t, program) }
 }
 
-// A diagnosisCase program fails a test, and gets a certain cause and hint.
+// A diagnosisCase is a program that fails a test, together with the expected explanation.
 type diagnosisCase struct {
 	name string
-	run  string // "LAB PART/TEST", and then "reference" to run on the reference Raft
-	// function has one of the cause's lines, unless it is empty.
+	run  string // "LAB PART/TEST", or "LAB PART/TEST reference" to use the reference Raft
+	// function must contain one of the cause's source lines. If it is empty, the lines aren't checked.
 	function string
-	// wantText is a regular expression for the failure's message, the cause's sentence and the first hint, in this order.
+	// wantText is a regular expression for the failure's message, conclusion and first hint, joined by spaces.
 	wantText string
 	files    source
 }
 
-// maxSeedsTried is for the mistakes that show only with some seeds. All others fail with the first one.
+// maxSeedsTried limits the search for a failing seed. Most programs fail with the first seed.
 const maxSeedsTried = 12
 
+// check finds a failing run of the program, checks its explanation, and returns the failed test.
 func (d diagnosisCase) check(t *testing.T) *grader.TestResult {
 	words := strings.Fields(d.run)
 	s := setup{Dir: ".", Files: d.files(t), Lab: labNamed(t, words[0]).Files(), OnReference: len(words) > 2}
 	p := s.mustBuild(t)
+
 	var res *grader.Result
 	for seed := uint64(1); res == nil || firstFailed(res) == nil; seed++ {
 		if seed > maxSeedsTried {
@@ -93,6 +100,7 @@ func (d diagnosisCase) check(t *testing.T) *grader.TestResult {
 		}
 		res = mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^" + words[1] + "$"), Seed: seed, Seeds: 1})
 	}
+
 	failed := firstFailed(res)
 	for _, wrong := range checkStatements(t, p, failed) {
 		t.Error(wrong)
@@ -134,6 +142,8 @@ func functionsOf(c *grader.Cause) (names []string) {
 	return names
 }
 
+// checkNextSteps checks that each program is recognized as unfinished, and gets the expected hint about what to write
+// next.
 func checkNextSteps(t *testing.T, programs []diagnosisCase) {
 	t.Parallel()
 	for _, d := range programs {
@@ -242,7 +252,8 @@ func TestNextStepInShards(t *testing.T) {
 	const moves = "shardkv shards/join_leave reference"
 	shards := source(correctShards2025)
 	old := source(correctShards)
-	// As in the course, the groups' clerk has a method for each step.
+	// As in MIT's skeleton, this group clerk has a separate method for the first phase of a shard move. The method
+	// sends no RPC yet.
 	steps := shards.with(`// Move moves a shard`, "func (ck *Clerk) FreezeShard() bool { return true }\n\n$0",
 		`if !shardgrp\.Move\(`, "if !shardgrp.MakeClerk(nil, nil).FreezeShard() && !shardgrp.Move(")
 	checkNextSteps(t, []diagnosisCase{
@@ -260,7 +271,8 @@ func TestNextStepInShards(t *testing.T) {
 	})
 }
 
-// These programs have a mistake in one place. Their Rafts are correct.
+// Each of these services has one mistake, and runs on a correct Raft. The report must neither blame Raft nor claim
+// that code is unwritten.
 func TestCorrectCodeIsNotBlamed(t *testing.T) {
 	t.Parallel()
 	kvraft := checkout("kvraft2025")
@@ -312,4 +324,5 @@ func TestCorrectCodeIsNotBlamed(t *testing.T) {
 	}
 }
 
+// aboutRaft matches texts that would send a student to look for the bug in Raft.
 var aboutRaft = regexp.MustCompile(`your Raft|Raft lab|AppendEntries|leaderCommit|readPersist`)

@@ -1,5 +1,8 @@
 package acceptance
 
+// This file checks the table of verdicts, testdata/verdicts.txt. The table has a row with the expected result of each
+// correct, unfinished and buggy program (fixture) in programs_test.go. "make verdicts" rewrites it.
+
 import (
 	"errors"
 	"flag"
@@ -27,7 +30,8 @@ var (
 	firstFlag  = flag.Uint64("first", 1, "start with this `seed`, and compare only the kind of each verdict")
 )
 
-// tableGo is the Go release for which the table has its seeds. With another one, the runs differ.
+// tableGo is the version prefix of the Go release with which the table was generated. With another release, the same
+// seed gives a different run.
 const tableGo = "go1.26."
 
 const verdictsFile = "testdata/verdicts.txt"
@@ -36,10 +40,12 @@ const verdictsFile = "testdata/verdicts.txt"
 func TestVerdicts(t *testing.T) {
 	tier.Long(t)
 	table := verdicts.Open(t, verdictsFile, *update)
+	// Rows can be compared in every detail only if the runs are the same as when the table was generated.
 	exact := strings.HasPrefix(runtime.Version(), tableGo) && *firstFlag == 1 && *seedsFlag == 0
 	if *update && !exact {
 		t.Fatalf("the table is for %sx and the default seeds", tableGo)
 	}
+
 	shrinks := newShrinkStats(t)
 	lines := newLineStats(t)
 	programs := selectByFlags(t, fixtures(t), func(f fixture) string { return f.name })
@@ -50,14 +56,18 @@ func TestVerdicts(t *testing.T) {
 			t.Fatal("-tests leaves none of the programs that -bugs and -share select")
 		}
 	}
+
 	for _, f := range programs {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
 			defer func() {
-				if t.Failed() { // Go says so only when all have ended, and make soak may stop before that
+				// go test reports failures only after all subtests end, and "make soak" may stop the process before
+				// that.
+				if t.Failed() {
 					fmt.Println("--- FAIL:", t.Name())
 				}
 			}()
+
 			p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Files(), OnReference: f.onReference}.mustBuild(t)
 			if f.bug == nil && subset != nil {
 				subset.check(t, f, p, table.Row(f.name), exact)
@@ -111,6 +121,7 @@ func TestEveryProgramHasOneRow(t *testing.T) {
 	if d := cmp.Diff(want, rows); d != "" {
 		t.Errorf("run make verdicts, or remove the row (- programs, + rows):\n%s", d)
 	}
+
 	for _, lab := range labs.Names {
 		for _, kind := range []string{"correct/", "stages/"} {
 			if !slices.ContainsFunc(fixtures(t), func(f fixture) bool { return f.lab == lab && strings.HasPrefix(f.name, kind) }) {
@@ -120,6 +131,8 @@ func TestEveryProgramHasOneRow(t *testing.T) {
 	}
 }
 
+// mustGrade grades a program, and fails the test on an error. It also fails the test if a part of the lab relies on a
+// feature that the part doesn't declare, such as persistence.
 func mustGrade(t *testing.T, p *grader.Program, s grader.Spec) *grader.Result {
 	t.Helper()
 	r, err := grader.Grade(t.Context(), p, s, grader.Options{})
@@ -132,7 +145,7 @@ func mustGrade(t *testing.T, p *grader.Program, s grader.Spec) *grader.Result {
 	return r
 }
 
-// wholeSpec returns the runs on which the row of a program without bugs rests.
+// wholeSpec returns the Spec for a full grading, from which the row of a program without bugs is computed.
 func wholeSpec() grader.Spec {
 	return grader.Spec{Seed: *firstFlag, Seeds: *seedsFlag, FailFast: true}
 }
@@ -148,7 +161,7 @@ func runsOf(t *testing.T, p *grader.Program, s grader.Spec) (list []verdicts.Run
 	return list
 }
 
-// gradeCorrect returns the verdict on a program without bugs.
+// gradeCorrect grades a program without bugs in full, and returns its row for the table.
 func (f fixture) gradeCorrect(t *testing.T, p *grader.Program) verdicts.Row {
 	return f.gradeRuns(t, p, wholeSpec()).Row(f.name, runsOf(t, p, wholeSpec()))
 }
@@ -166,8 +179,8 @@ func (f fixture) hasWritten(lab *grader.Lab, part string) bool {
 	return true
 }
 
-// gradeRuns grades a program without bugs. If all tests run, it may get at most a tenth of the points
-// for a part that it lacks, unless they all come from the tests in passesAnyway.
+// gradeRuns grades a program without bugs, and checks that the diagnosis reports no mistake in the parts that the
+// program implements.
 func (f fixture) gradeRuns(t *testing.T, p *grader.Program, s grader.Spec) verdicts.Grading {
 	got := verdicts.Grading{Points: make(map[string]float64)}
 	var passed []grader.TestResult
@@ -176,6 +189,9 @@ func (f fixture) gradeRuns(t *testing.T, p *grader.Program, s grader.Spec) verdi
 			continue
 		}
 		got.Points[part.Name] = part.Points
+
+		// In a full grading, a part that isn't implemented may earn at most a tenth of its points, unless all points
+		// come from the tests in passesAnyway.
 		if s.Match == nil && slices.Contains(f.missingParts, part.Name) && part.Points > part.Max/10 {
 			for _, x := range part.Tests {
 				if x.Failure == nil && !slices.Contains(f.passesAnyway, x.Part+"/"+x.Name) {
@@ -183,6 +199,7 @@ func (f fixture) gradeRuns(t *testing.T, p *grader.Program, s grader.Spec) verdi
 				}
 			}
 		}
+
 		if !f.hasWritten(p.Lab(), part.Name) {
 			continue
 		}
@@ -198,6 +215,7 @@ func (f fixture) gradeRuns(t *testing.T, p *grader.Program, s grader.Spec) verdi
 			if x.Failure == nil {
 				passed = append(passed, x)
 			}
+
 			for _, run := range x.Runs {
 				for _, step := range run.WrongSteps {
 					t.Errorf("%s/%s seed %d at %d: %s", x.Part, x.Name, run.Seed, step.Time, step.What)
@@ -208,12 +226,13 @@ func (f fixture) gradeRuns(t *testing.T, p *grader.Program, s grader.Spec) verdi
 			}
 		}
 	}
+
 	f.checkNoCause(t, p, passed)
 	return got
 }
 
-// repeatRowRun does the one run that a row names. It returns nil if the run shows nothing, or isn't a part of
-// a default grading.
+// repeatRowRun executes the single run that a bug's row names, and returns the test's result. It returns nil if the
+// run no longer detects the bug, or if a default grading doesn't include the run.
 func repeatRowRun(t *testing.T, p *grader.Program, row verdicts.Row) *grader.TestResult {
 	part, test, seed, ok := row.Run()
 	runs, err := p.Runs(grader.Spec{})
@@ -223,6 +242,7 @@ func repeatRowRun(t *testing.T, p *grader.Program, row verdicts.Row) *grader.Tes
 	if !ok || !slices.Contains(runs, grader.Run{Part: part, Test: test, Seed: seed}) {
 		return nil
 	}
+
 	failed, advised := findFailureAndAdvice(t, p, grader.Spec{Match: regexp.MustCompile("^" + part + "/" + test + "$"), Seed: seed, Seeds: 1})
 	if failed == nil && row.Result == verdicts.Advice {
 		return advised
@@ -230,8 +250,8 @@ func repeatRowRun(t *testing.T, p *grader.Program, row verdicts.Row) *grader.Tes
 	return failed
 }
 
-// search returns the first test that fails, or else the first one with advice, or nil. A bug that belongs
-// to a part has to be found there, because students run one part at a time.
+// search grades a planted bug. It returns the first failing test, or else the first test with advice, or nil. If the
+// bug names a part of the lab, only that part is graded, because students run one part at a time.
 func (f fixture) search(t *testing.T, p *grader.Program) (advice *grader.TestResult) {
 	for _, part := range p.Lab().Parts {
 		if f.bug.Part != "" && f.bug.Part != part.Name {
@@ -248,8 +268,8 @@ func (f fixture) search(t *testing.T, p *grader.Program) (advice *grader.TestRes
 	return advice
 }
 
-// findFailureAndAdvice returns the first test that fails and the first one with advice. It compares the
-// explanations of all failures with their traces.
+// findFailureAndAdvice grades a program, and returns the first failing test and the first passing test with advice.
+// Either may be nil. It also checks the explanation of every failure against the run's trace.
 func findFailureAndAdvice(t *testing.T, p *grader.Program, s grader.Spec) (failed, advised *grader.TestResult) {
 	for _, part := range slices.Backward(mustGrade(t, p, s).Parts) {
 		for _, x := range slices.Backward(part.Tests) {
@@ -266,8 +286,8 @@ func findFailureAndAdvice(t *testing.T, p *grader.Program, s grader.Spec) (faile
 	return failed, advised
 }
 
-// removedFeatures has the planted bugs that leave no code for a whole feature, so that nobody could tell them from an
-// unfinished program. Each may be told that this feature is unwritten, in a sentence with these words.
+// removedFeatures lists the planted bugs that delete a whole feature, and so look exactly like an unfinished program.
+// Their reports may call the feature unwritten. Each value is a substring of the allowed message.
 var removedFeatures = map[string]string{
 	"bugs/heartbeats-never-sent":          "sends no heartbeats",
 	"bugs/log-not-cut":                    "Snapshot is not written",
@@ -280,7 +300,7 @@ var removedFeatures = map[string]string{
 	"bugs-beginner/no-heartbeats":         "sends no heartbeats",
 }
 
-// checkUnwritten checks that a finished program is not told that it has unwritten code. result may be nil.
+// checkUnwritten checks that the report on finished code doesn't claim that a feature is unwritten. result may be nil.
 func (f fixture) checkUnwritten(t *testing.T, result *grader.TestResult) {
 	if result == nil || result.Failure == nil || !result.Failure.Unfinished {
 		return
@@ -291,14 +311,17 @@ func (f fixture) checkUnwritten(t *testing.T, result *grader.TestResult) {
 	}
 }
 
-// judgeBug returns the verdict on a bug. The test that has found it must name one of its properties.
+// judgeBug returns the row for a planted bug, without Line and Rule. found is the test that detected the bug, or nil.
+// The violated property must be one of those that the bug lists.
 func (f fixture) judgeBug(t *testing.T, p *grader.Program, found *grader.TestResult) verdicts.Row {
 	row := verdicts.Row{Program: f.name, Result: verdicts.Missed}
 	if found == nil {
 		return row
 	}
+
 	row.Result = verdicts.Fails
 	if p.Lab().EnforceAdvice(found).Failure == nil {
+		// No property was violated. The advice only mentions an action that Raft forbids.
 		run := found.Runs[slices.IndexFunc(found.Runs, func(r grader.RunResult) bool { return r.WrongSteps != nil })]
 		row.Result, row.Detail = verdicts.Advice, verdicts.Caught(found.Part, found.Name, run.Seed, "wrong step")
 		return row
@@ -306,6 +329,7 @@ func (f fixture) judgeBug(t *testing.T, p *grader.Program, found *grader.TestRes
 	if found.Failure == nil {
 		row.Result, found = verdicts.Advice, p.Lab().EnforceAdvice(found)
 	}
+
 	e := found.Failure
 	row.Detail = verdicts.Caught(found.Part, found.Name, e.Seed, e.Property)
 	if f.bug.Properties != nil && !slices.Contains(f.bug.Properties, check.Property(e.Property)) {
@@ -314,8 +338,8 @@ func (f fixture) judgeBug(t *testing.T, p *grader.Program, found *grader.TestRes
 	return row
 }
 
-// judgeCause returns the Line and the Rule for the row of a bug. It compares what the report says about the cause
-// with the run, both before and after the search with probes.
+// judgeCause returns the Line and the Rule for the row of a planted bug. It checks two causes against the run's trace:
+// the preliminary cause from the first run, and the cause that grader.FindCauses finds.
 func (f fixture) judgeCause(t *testing.T, p *grader.Program, found *grader.TestResult, lines *lineStats) (line, rule string) {
 	if found == nil {
 		return "", ""
@@ -323,11 +347,13 @@ func (f fixture) judgeCause(t *testing.T, p *grader.Program, found *grader.TestR
 	if found.Failure == nil {
 		return f.judgeAdvice(t, p, found)
 	}
+
 	evident := found.Failure.Cause
 	line = lines.findLine(t, f, p, found)
-	if line == "" { // otherwise, it has searched already
+	if line == "" { // findLine didn't search for the cause
 		findCauses(t, p, *found)
 	}
+
 	cause := found.Failure.Cause
 	if cause == nil {
 		return line, ""
@@ -336,9 +362,10 @@ func (f fixture) judgeCause(t *testing.T, p *grader.Program, found *grader.TestR
 	return line, cause.Rule
 }
 
-// A shrinkStats checks that nine of ten failures shrink to a short scenario, if -shrink asks for that.
+// shrinkStats counts the failures that were shrunk because of -shrink, and how many of them became a short scenario.
 type shrinkStats struct{ failures, short atomic.Int64 }
 
+// newShrinkStats returns statistics that fail the test at its end unless 90% of the scenarios are short.
 func newShrinkStats(t *testing.T) *shrinkStats {
 	s := new(shrinkStats)
 	t.Cleanup(func() {
@@ -349,6 +376,7 @@ func newShrinkStats(t *testing.T) *shrinkStats {
 	return s
 }
 
+// add shrinks the failure in found, and counts the outcome. It does nothing without -shrink.
 func (s *shrinkStats) add(t *testing.T, p *grader.Program, found *grader.TestResult) {
 	if !*shrinkFlag || found == nil || found.Failure == nil {
 		return
@@ -358,8 +386,10 @@ func (s *shrinkStats) add(t *testing.T, p *grader.Program, found *grader.TestRes
 		t.Fatal(err)
 	}
 	s.failures.Add(1)
+
 	switch scenario, err := grader.Shrink(t.Context(), p, r, grader.Options{}); {
-	case errors.Is(err, grader.ErrNoScript): // the failure rests on what the test has measured
+	case errors.Is(err, grader.ErrNoScript):
+		// The failure depends on a measurement by the lab's test, so no scenario can reproduce it.
 	case err != nil:
 		t.Fatal(err)
 	case scenario.Actions <= hunt.ShortScenario:

@@ -17,9 +17,8 @@ import (
 
 var codeFlag = flag.String("code", "", "vet the submissions in the subfolders of `DIR` too")
 
-// TestVetNoise: grade vet finds nothing in the correct servers, in the shape of
-// each year of the course and of each service. -code names a folder of submissions
-// to list findings for; whether those are right is for a reader to say.
+// TestVetNoise checks that "grade vet" reports nothing in the correct servers and services of all course years. With
+// -code, it also logs the findings in a folder of other submissions, for a person to review.
 func TestVetNoise(t *testing.T) {
 	root, version, err := build.FindGo(t.Context(), build.Options{})
 	if err != nil {
@@ -34,6 +33,7 @@ func TestVetNoise(t *testing.T) {
 		}
 		return vet.Check(tree, lib, version)
 	}
+
 	correct := map[string]submission.Source{}
 	for _, dir := range []string{"correct", "variants/actor", "variants/polling", "variants/seeded"} {
 		correct[dir] = submission.Source{Dir: "testdata/" + dir, Lab: labNamed(t, "").Submission()}
@@ -52,6 +52,7 @@ func TestVetNoise(t *testing.T) {
 	for _, year := range []string{"2022", "2024", "2025", "2026"} {
 		correct["kvraft "+year] = submission.Source{Dir: kvraftYear(t, year).writeSolution(t), Lab: labNamed(t, "kvraft").Submission()}
 	}
+
 	sum := 0
 	for _, name := range slices.Sorted(maps.Keys(correct)) {
 		found, err := check(correct[name])
@@ -73,6 +74,7 @@ func TestVetNoise(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	read, clean := 0, 0
 	sum = 0
 	count := map[string]int{}
@@ -97,6 +99,7 @@ func TestVetNoise(t *testing.T) {
 			t.Logf("%-24s %s", e.Name(), f)
 		}
 	}
+
 	t.Logf("%d folders read in %.1f s: %d findings in %d of them", read, time.Since(begin).Seconds(), sum, read-clean)
 	for _, name := range slices.Sorted(maps.Keys(count)) {
 		t.Logf("    %-14s %d", name, count[name])

@@ -9,9 +9,8 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// Messages are no part of a run: with other words, every run has the same hash. The
-// servers here break the rules in ways that the checks, the tests, the kit and the host
-// have messages for. Reword affects the whole process, so this test isn't parallel.
+// Rewording a message must not change the hash of any run. These servers trigger messages from the property checks,
+// the labs' tests, the kit and the sandbox. i18n.Reword is global, so this test isn't parallel.
 func TestRewordingChangesNoHash(t *testing.T) {
 	for _, c := range []struct {
 		name string
@@ -28,6 +27,7 @@ func TestRewordingChangesNoHash(t *testing.T) {
 			if before.Status == grader.Passed {
 				t.Fatal("expected a failure, so that there are messages to reword")
 			}
+
 			i18n.Reword = func(s string) string { return "in other words: " + s }
 			defer func() { i18n.Reword = nil }()
 			after := grade(t, o)

@@ -1,5 +1,8 @@
 package acceptance
 
+// This file tests the limit on a program's computation. The sandbox measures work as fuel, which counts loop
+// iterations. In one run, a group of three servers may use a tenth of Spec.Fuel.
+
 import (
 	"fmt"
 	"os"
@@ -16,8 +19,8 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// A run that needs too much work fails, and names the line that was running. Other tests have the
-// same result as alone, with any number of workers.
+// A run that exceeds its fuel fails, and the failure names the line that was executing. Each test gets the same result
+// as when it runs alone, with any number of workers.
 func TestWorkIsLimited(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: "testdata/correct"}.mustBuild(t)
@@ -30,12 +33,15 @@ func TestWorkIsLimited(t *testing.T) {
 		return r.Parts[0].Tests
 	}
 	used := func(r grader.TestResult) int64 { return int64(r.Runs[0].Fuel) }
+
+	// Choose a limit halfway between the needs of the two tests.
 	baseline := run("basic|concurrent", 0, 2)
 	fuel := 10 * (used(baseline[0]) + used(baseline[1])) / 2
 	together := run("basic|concurrent", fuel, 1)
 	if d := cmp.Diff(together, run("basic|concurrent", fuel, 4)); d != "" {
 		t.Errorf("with 4 workers (- expected, + found):\n%s", d)
 	}
+
 	for i, test := range together {
 		if d := cmp.Diff(run(test.Name, fuel, 1)[0], test); d != "" {
 			t.Errorf("%s next to another test (- expected, + found):\n%s", test.Name, d)
@@ -46,13 +52,15 @@ func TestWorkIsLimited(t *testing.T) {
 			t.Errorf("%s needs less than its limit, but it failed: %v", test.Name, f.Message)
 		case !cheap && (f == nil || f.Property != string(check.Work) || f.Stack == "" || len(f.Hints) == 0):
 			t.Errorf("expected %s to use up its limit, with a stack and hints, found %+v", test.Name, f)
-		case !cheap && strings.Contains(f.Stack, "\traft/") != strings.HasPrefix(f.Code, "raft/"): // it may stop in the kit
+		case !cheap && strings.Contains(f.Stack, "\traft/") != strings.HasPrefix(f.Code, "raft/"):
+			// The fuel may run out in the framework, so a student's line is expected only if the stack contains one.
 			t.Errorf("%s names the line %q for this stack:\n%s", test.Name, f.Code, f.Stack)
 		}
 	}
 }
 
-// A group of five may work twice as much as a group of three. It gets advice if it needs more than they may.
+// A group of five servers may use twice as much fuel as a group of three. It gets advice if it exceeds the limit for
+// three.
 func TestLargeGroupsMayWorkMore(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: "testdata/correct"}.mustBuild(t)
@@ -75,7 +83,8 @@ func TestLargeGroupsMayWorkMore(t *testing.T) {
 	}
 }
 
-// Seven servers that look for work every millisecond, and format a text each time, only get advice.
+// These seven servers poll every millisecond, and format a string each time. The waste gets advice but costs no
+// points.
 func TestWastefulPollingIsAdvice(t *testing.T) {
 	t.Parallel()
 	r := grade(t, setup{
@@ -88,7 +97,7 @@ func TestWastefulPollingIsAdvice(t *testing.T) {
 	}
 }
 
-// withLoop is the correct server with another goroutine.
+// withLoop returns the correct server with an extra goroutine that keeps executing the statements in loop.
 func withLoop(t *testing.T, loop string) fstest.MapFS {
 	files := overlay(t, os.DirFS("testdata/correct"))
 	code := string(files["raft/raft.go"].Data)
@@ -108,15 +117,17 @@ func (rf *Raft) loop() {
 	return files
 }
 
-// A program that does far too much work ends each test with its first failing run.
+// If a run exceeds its fuel, the grader skips the test's remaining seeds.
 func TestExpensiveServersEndSoon(t *testing.T) {
 	t.Parallel()
-	// Each change saves 4 MiB. In one piece, they would make the server run out of memory first.
+	// This server saves 4 MiB for each change. It uses 32 calls, because with a single large buffer it would run out
+	// of memory before it runs out of fuel.
 	saves := overlay(t, os.DirFS("testdata/correct"))
 	persist := saves["raft/persist.go"]
 	persist.Data = []byte(strings.Replace(string(persist.Data), "\trf.persister.Save(w.Bytes(), rf.snapshot)",
 		"\tcopy(padded, w.Bytes())\n\tfor range 32 { rf.persister.Save(padded, rf.snapshot) }", 1) +
 		"\nvar padded = make([]byte, 128<<10)\n")
+
 	for _, x := range []struct {
 		name, code string
 		files      fstest.MapFS
@@ -130,6 +141,7 @@ func TestExpensiveServersEndSoon(t *testing.T) {
 			if len(tests) != 13 {
 				t.Errorf("expected 13 tests, found %d", len(tests))
 			}
+
 			var passes []string
 			for _, test := range tests {
 				failed := slices.IndexFunc(test.Runs, func(r grader.RunResult) bool { return r.Status == grader.Failed })
@@ -147,13 +159,14 @@ func TestExpensiveServersEndSoon(t *testing.T) {
 	}
 }
 
-// A busy loop gets advice in the test that looks for one. Everything else is judged as without it, and
-// the runs name the line.
+// A busy loop gets advice in election/heartbeats, which checks for such loops. All other tests pass, and their runs
+// record the loop's line.
 func TestBusyLoopIsAdvice(t *testing.T) {
 	t.Parallel()
 	o := setup{Dir: writeCase(t, "looks-without-a-pause")}
-	// In the first run of these tests, no server reports the loop. That takes 100 ms without a wait.
+	// A loop is recorded only after it spins for 100 ms. That doesn't happen in the first run of these two tests.
 	silent := []string{"persistence/unreliable_agree", "compaction/own_snapshots"}
+
 	for _, p := range grade(t, o).Parts {
 		for _, test := range p.Tests {
 			f := test.Failure
@@ -178,7 +191,7 @@ func TestBusyLoopIsAdvice(t *testing.T) {
 	}
 }
 
-// A server that looks for work every millisecond passes all tests.
+// A server that polls every millisecond passes all tests.
 func TestPollingServerPasses(t *testing.T) {
 	t.Parallel()
 	checkAllPass(t, grade(t, setup{Dir: writeCase(t, "looks-every-millisecond")}))

@@ -1,5 +1,8 @@
 package acceptance
 
+// MIT's labs change their folders, imports and signatures from year to year. This file converts the correct Raft into
+// a checkout (a copy of the course's repository) of each year, and checks that the grader handles all of them.
+
 import (
 	"fmt"
 	"io/fs"
@@ -19,20 +22,22 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// year is a checkout of one year of the MIT lab: testdata/years/README.md.
+// A year describes a checkout of one course year. testdata/years/README.md explains the file format.
 type year struct {
 	profile, raftDir, gradedDir string
-	replace                     []string // old, new, ...
-	edits                       []corpus.Edit
-	files                       map[string][]byte
+	replace                     []string          // pairs of old and new text, for all files of the correct Raft
+	edits                       []corpus.Edit     // applied to the correct Raft before the replacements
+	files                       map[string][]byte // the files of the checkout, by path
 }
 
+// readYear parses testdata/years/NAME.txtar.
 func readYear(t *testing.T, name string) *year {
 	t.Helper()
 	archive, err := txtar.ParseFile("testdata/years/" + name + ".txtar")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	y := &year{files: map[string][]byte{}}
 	for line := range strings.Lines(string(archive.Comment)) {
 		word, rest, _ := strings.Cut(strings.TrimSpace(line), " ")
@@ -55,6 +60,7 @@ func readYear(t *testing.T, name string) *year {
 			}
 		}
 	}
+
 	for _, f := range archive.Files {
 		n := len(y.edits) - 1
 		switch _, what, _ := strings.Cut(f.Name, "/"); what {
@@ -71,7 +77,8 @@ func readYear(t *testing.T, name string) *year {
 	return y
 }
 
-// writeSolution writes the checkout into a folder and returns it.
+// writeSolution adds the correct Raft to y.files, writes the checkout into a temporary folder, and returns the folder
+// to grade.
 func (y *year) writeSolution(t *testing.T) string {
 	t.Helper()
 	solution, err := corpus.Bug{Name: "year", Edits: y.edits}.Apply(os.DirFS("testdata/correct"))
@@ -82,15 +89,18 @@ func (y *year) writeSolution(t *testing.T) string {
 	if err != nil || len(names) == 0 {
 		t.Fatal(names, err)
 	}
+
+	// The checkout's other files get only the replacements of import paths, which start with a quote.
 	for name, data := range y.files {
 		text := string(data)
 		for i := 0; i < len(y.replace); i += 2 {
-			if strings.HasPrefix(y.replace[i], `"`) { // an import
+			if strings.HasPrefix(y.replace[i], `"`) {
 				text = strings.ReplaceAll(text, y.replace[i], y.replace[i+1])
 			}
 		}
 		y.files[name] = []byte(text)
 	}
+
 	used := make([]bool, len(y.replace))
 	for _, name := range names {
 		data, err := fs.ReadFile(solution, name)
@@ -104,6 +114,7 @@ func (y *year) writeSolution(t *testing.T) string {
 		}
 		y.files[path.Join(y.raftDir, path.Base(name))] = []byte(text)
 	}
+
 	for i := 0; i < len(used); i += 2 {
 		if !used[i] {
 			t.Errorf("nothing to replace: %q", y.replace[i])
@@ -112,13 +123,13 @@ func (y *year) writeSolution(t *testing.T) string {
 	return y.writeFiles(t)
 }
 
-// writeFiles writes the files into a folder, and returns the one to grade.
+// writeFiles writes y.files into a temporary folder, and returns the folder to grade.
 func (y *year) writeFiles(t *testing.T) string {
 	t.Helper()
 	dir := t.TempDir()
 	for name, data := range y.files {
 		if len(data) == 0 {
-			continue // taken out of the base's checkout
+			continue // an empty section deletes a file inherited from the base year
 		}
 		to := filepath.Join(dir, filepath.FromSlash(name))
 		if err := os.MkdirAll(filepath.Dir(to), 0o777); err != nil {
@@ -131,14 +142,14 @@ func (y *year) writeFiles(t *testing.T) string {
 	return filepath.Join(dir, filepath.FromSlash(y.gradedDir))
 }
 
-// A correct solution of every course year passes in its own checkout, and its year is
-// recognised.
+// The correct Raft passes in the checkout of every course year, and the grader detects the year.
 func TestEveryYear(t *testing.T) {
 	t.Parallel()
 	files, err := filepath.Glob("testdata/years/*.txtar")
 	if err != nil || len(files) < 7 {
 		t.Fatal(files, err)
 	}
+
 	for _, file := range files {
 		name := strings.TrimSuffix(filepath.Base(file), ".txtar")
 		t.Run(name, func(t *testing.T) {
@@ -150,6 +161,8 @@ func TestEveryYear(t *testing.T) {
 			if r.Edition != y.profile {
 				t.Errorf("recognised as %s, expected %s", r.Edition, y.profile)
 			}
+
+			// Raft was MIT's lab 2 up to 2023, and is lab 3 since 2024.
 			number := map[bool]string{true: "2", false: "3"}[name < "2024"]
 			for _, p := range r.Parts {
 				absent := name == "2020" && p.Name == "compaction"
@@ -166,8 +179,7 @@ func TestEveryYear(t *testing.T) {
 	}
 }
 
-// Who has written nothing yet gets nothing, and is told where to begin, in both
-// languages.
+// An untouched skeleton gets no points. Each failure tells the student where to begin, in English and Chinese.
 func TestFreshSkeletonGetsNothing(t *testing.T) {
 	t.Parallel()
 	for name, profile := range map[string]string{"2025": "6.5840-2025", "2021": "6.824-2021"} {
@@ -180,6 +192,7 @@ func TestFreshSkeletonGetsNothing(t *testing.T) {
 			for _, f := range archive.Files {
 				y.files[f.Name] = f.Data
 			}
+
 			r := grade(t, setup{Dir: y.writeFiles(t), Seeds: 1})
 			if r.Edition != profile {
 				t.Errorf("recognised as %s, expected %s", r.Edition, profile)
@@ -187,6 +200,7 @@ func TestFreshSkeletonGetsNothing(t *testing.T) {
 			if r.Points != 0 || r.Max != 100 {
 				t.Errorf("%g points of %g", r.Points, r.Max)
 			}
+
 			said := map[string]int{}
 			for _, p := range r.Parts {
 				for _, x := range p.Tests {
@@ -209,6 +223,7 @@ func TestFreshSkeletonGetsNothing(t *testing.T) {
 					}
 				}
 			}
+
 			t.Logf("%v", said)
 			if said["silent"] == 0 || said["start"] == 0 {
 				t.Errorf("both were to be said: %v", said)
@@ -217,13 +232,14 @@ func TestFreshSkeletonGetsNothing(t *testing.T) {
 	}
 }
 
-// A checkout is recognised as the same from its root, from src and from the
-// folder of package raft.
+// The grader detects the same course year whether it is given the checkout's root, its folder src, or the folder of
+// package raft.
 func TestEveryYearFromEveryFolder(t *testing.T) {
 	files, err := filepath.Glob("testdata/years/*.txtar")
 	if err != nil || len(files) < 7 {
 		t.Fatal(files, err)
 	}
+
 	for _, file := range files {
 		name := strings.TrimSuffix(filepath.Base(file), ".txtar")
 		t.Run(name, func(t *testing.T) {
@@ -244,13 +260,14 @@ func TestEveryYearFromEveryFolder(t *testing.T) {
 	}
 }
 
-// The course's own code is never taken for a student's addition, no matter which names the
-// server selects.
+// The grader compiles methods that a student added to MIT's framework packages. It must not mistake MIT's own methods
+// for such additions, even if the student's code calls methods with the same names.
 func TestCourseCodeIsNoAddition(t *testing.T) {
 	for _, name := range []string{"2020", "2021", "2022", "2023", "2024", "2025", "2026"} {
 		t.Run(name, func(t *testing.T) {
 			y := readYear(t, name)
 			y.gradedDir = "."
+
 			method := regexp.MustCompile(`(?m)^func \(\w+ \*?\w+\) (\w+)`)
 			var code strings.Builder
 			code.WriteString("package raft\n\nfunc selects(x any) {\n")
@@ -267,6 +284,7 @@ func TestCourseCodeIsNoAddition(t *testing.T) {
 				t.Fatalf("the course has more methods than this:\n%s", &code)
 			}
 			y.files[y.raftDir+"/selects.go"] = []byte(code.String() + "}\n")
+
 			tree, err := submission.Prepare(submission.Source{Lab: labNamed(t, "").Submission(), Dir: y.writeSolution(t)})
 			if err != nil {
 				t.Fatal(err)
@@ -284,17 +302,18 @@ func TestCourseCodeIsNoAddition(t *testing.T) {
 	}
 }
 
-// A constant seed is no lockstep: in the course all servers share one stream of
-// random numbers.
+// Servers that call rand.Seed with a constant must still get different election timeouts. They do in MIT's tests,
+// where all servers share one random number generator.
 func TestConstantSeedIsNoLockstep(t *testing.T) {
 	t.Parallel()
-	y := readYear(t, "2025") // go 1.22, which still obeys Seed
+	y := readYear(t, "2025") // its go.mod says go 1.22, where rand.Seed still has an effect
 	y.replace = append(y.replace, "rf.resetElectionTimer()\n\n\tgo rf.ticker()", "rand.Seed(1)\n\trf.resetElectionTimer()\n\n\tgo rf.ticker()")
 	_, seeds := seedsOf(10)
 	checkAllPass(t, grade(t, setup{Dir: y.writeSolution(t), Match: regexp.MustCompile("election/(restarts|many|bad_network|split_votes)$"), Seeds: seeds}))
 }
 
-// Noise is contained, and what ends a server is told with the student's line.
+// Large amounts of debug output don't fail a test. If a server exits or panics, the failure shows the line in the
+// student's code.
 func TestNoiseOfACheckout(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ name, code, property, message, stack string }{
@@ -310,11 +329,13 @@ func TestNoiseOfACheckout(t *testing.T) {
 					y.replace = append(y.replace, "\t\"math/rand\"\n", "\t\""+pkg+"\"\n\t\"math/rand\"\n")
 				}
 			}
+
 			r := grade(t, setup{Dir: y.writeSolution(t), Match: regexp.MustCompile("election/initial$"), Seeds: 2})
 			if c.property == "" {
 				checkAllPass(t, r)
 				return
 			}
+
 			f := r.Parts[0].Tests[0].Failure
 			if f == nil {
 				t.Fatal("it passes")

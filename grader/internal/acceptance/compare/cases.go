@@ -1,5 +1,8 @@
 package compare
 
+// This file contains the frame that all generated programs share. A generated program consists of cases. A case is a
+// small function that computes with two integers, and produces one line of output.
+
 import (
 	"fmt"
 	"strings"
@@ -10,8 +13,9 @@ var Integers = []string{"int", "int8", "int16", "int32", "int64", "uint", "uint8
 
 var comparisons = []string{"<", "<=", ">", ">=", "==", "!="}
 
-// casesSource calls each case with pairs of values, and prints a hash of everything that it passes to see.
-// All panics count as the same, because Go doesn't say which of two in one expression comes first.
+// casesSource is the fixed part of a generated program. It calls each case with many pairs of arguments, and prints a
+// hash of the values that the case passes to the function see. All panics have the same hash, because Go doesn't
+// specify which of two panics in one expression happens first.
 const casesSource = `package cases
 
 import (
@@ -78,8 +82,8 @@ func Main() {
 }
 `
 
-// newProgram returns a program with one function for each body. The functions have the parameters
-// a, b int64. They are called with every stride-th pair of values.
+// newProgram returns a program with one case for each function body. A body can use the parameters a and b, of type
+// int64. To save time, only every stride-th pair of arguments is tried.
 func newProgram(name string, stride int, bodies []string) Program {
 	var functions, names strings.Builder
 	for i, body := range bodies {

@@ -5,14 +5,15 @@ import (
 	"strings"
 )
 
-// terms are operations that a compiler may merge with the comparison that follows. Their constants fit into
-// every type, except for WIDE.
+// terms lists operations that a compiler may fuse with a following comparison. WIDE is a placeholder for a large
+// constant that depends on the integer type. The other constants fit into every type.
 var terms = []string{
 	"x&y", "x|y", "x^y", "x&^y", "x-y", "x&(1<<uint(y&7))", "x&WIDE", "x&(WIDE-16)", "x+WIDE",
 	"x<<(uint(y)&31)", "x>>3", "(x+WIDE)/(y|1)",
 }
 
-// branches are the places of a condition. Go compiles each to other jumps.
+// branches lists statements in which %s stands for a condition. Go compiles each of them to a different pattern of
+// jumps.
 var branches = []string{
 	"if %s { hash += 3 }; see(uint64(x))",
 	"for i := 0; i < 2; i++ { if %s { continue }; hash++ }; see(0)",
@@ -36,7 +37,8 @@ func Conditions(integer, limit string) Program {
 	return newProgram("conditions "+integer+" "+strings.ToLower(limit), 2, bodies)
 }
 
-// width returns the bits of an integer type, in WebAssembly and on every system that we release for.
+// width returns the size of an integer type in bits. int, uint and uintptr have 64 bits in WebAssembly and on every
+// system that we release for.
 func width(integer string) int {
 	for _, bits := range []int{8, 16, 32} {
 		if strings.HasSuffix(integer, fmt.Sprint(bits)) {

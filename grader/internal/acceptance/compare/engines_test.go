@@ -15,18 +15,20 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// An engine runs the first n programs of a module.
+// An engine is one way to execute a WebAssembly module.
 type engine struct {
 	name   string
-	probes bool
-	run    func(wasm []byte, n int) ([]Outcome, error)
+	probes bool // run the module that WithProbes returns
+	// run executes the first n programs in the module.
+	run func(wasm []byte, n int) ([]Outcome, error)
 }
 
 const interpreter = "wazero's interpreter"
 
-// engines returns every way in which we run a module. The first one gives the verdicts.
+// engines returns every way in which raftlab runs a module. The first engine is the one used for grading.
 func engines(t *testing.T) []engine {
-	// The patched wazero builds each module from the functions of the previous one, as after a student's edit.
+	// With a shared cache, the patched wazero reuses compiled functions of the previous module, as it does after a
+	// student's edit.
 	cache := t.TempDir()
 	compiled := func(wasm []byte, n int) ([]Outcome, error) { return Run(t.Context(), wasm, n, cache) }
 	interpreted := func(wasm []byte, n int) ([]Outcome, error) {
@@ -36,11 +38,13 @@ func engines(t *testing.T) []engine {
 	if *onlyCompiler {
 		return list
 	}
+
 	node := newNodeRunner(t)
 	return append(list, engine{interpreter, false, interpreted}, engine{"Node", false, node}, engine{"Node with probes", true, node})
 }
 
-// wazeroName says which wazero go test has used. The patched one comes from a workspace.
+// wazeroName returns the name of the wazero variant in this test binary. The patched variant is selected by a Go
+// workspace.
 func wazeroName() string {
 	if strings.HasSuffix(os.Getenv("GOWORK"), "go.work") {
 		return "patched wazero"
@@ -48,11 +52,12 @@ func wazeroName() string {
 	return "original wazero"
 }
 
-// newNodeRunner returns a function that runs modules on the browser's engine.
+// newNodeRunner returns a function that runs modules in Node.js, with the engine that the website uses.
 func newNodeRunner(t *testing.T) func(wasm []byte, n int) ([]Outcome, error) {
 	if _, err := exec.LookPath("node"); err != nil {
 		t.Fatal("the browser's engine needs Node; install it, or pass -compiled")
 	}
+
 	dir := t.TempDir()
 	command := filepath.Join(dir, "innode")
 	input := filepath.Join(dir, "module")
@@ -62,18 +67,20 @@ func newNodeRunner(t *testing.T) func(wasm []byte, n int) ([]Outcome, error) {
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
+
 	root := goroot(t)
 	return func(wasm []byte, n int) (outcomes []Outcome, err error) {
 		if err := os.WriteFile(input, wasm, 0o666); err != nil {
 			return nil, err
 		}
 		cmd := exec.CommandContext(t.Context(), "node", "../../sandbox/host/node_js.mjs", root, command, strconv.Itoa(n), input, output)
-		// Go's loader has little room for the environment.
+		// Go's WebAssembly loader limits the size of the environment, so pass only PATH.
 		cmd.Env = []string{"PATH=" + os.Getenv("PATH")}
 		cmd.Stderr = os.Stderr
 		if err := cmd.Run(); err != nil {
 			return nil, err
 		}
+
 		file, err := os.Open(output)
 		if err != nil {
 			return nil, err
@@ -101,8 +108,9 @@ func source(t *testing.T, programs ...Program) submission.Source {
 	return submission.Source{Dir: ".", Files: Submission(programs), Lab: lab.Submission()}
 }
 
-// runEverywhere builds the programs like a student's server, and passes their outcomes on each engine to
-// check. It also checks that the engines burn the same fuel, because fuel decides verdicts too.
+// runEverywhere builds the programs like a student's server, runs them on each engine, and passes each outcome to
+// check. It also checks that all engines use the same amount of fuel, because running out of fuel fails a student's
+// test.
 func runEverywhere(t *testing.T, engines []engine, programs []Program, check func(e engine, program int, got Outcome)) {
 	m, err := build.Build(t.Context(), source(t, programs...), build.Options{})
 	if err != nil {
@@ -112,7 +120,9 @@ func runEverywhere(t *testing.T, engines []engine, programs []Program, check fun
 	if err != nil {
 		t.Fatal(err)
 	}
-	first := map[bool][]Outcome{} // with and without probes
+
+	// first contains the outcomes of the first engine with probes (true) and of the first without (false).
+	first := map[bool][]Outcome{}
 	for _, e := range engines {
 		wasm := m.Wasm
 		if e.probes {
@@ -122,6 +132,7 @@ func runEverywhere(t *testing.T, engines []engine, programs []Program, check fun
 		if err != nil || len(outcomes) != len(programs) {
 			t.Fatalf("%s: %d outcomes for %d programs: %v", e.name, len(outcomes), len(programs), err)
 		}
+
 		if first[e.probes] == nil {
 			first[e.probes] = outcomes
 		}

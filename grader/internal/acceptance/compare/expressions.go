@@ -5,8 +5,9 @@ import (
 	"strings"
 )
 
-// Expressions have no side effects except for panics, because Go leaves their order open. None is
-// constant, because the compiler rejects constants that overflow.
+// This file generates random Go expressions as source text. They have no side effects except for panics, because Go
+// doesn't fully specify the order of evaluation. Each contains a variable, because the compiler rejects constant
+// expressions that overflow.
 
 // operand returns a variable, field or element, converted to the type t.
 func (g *generator) operand(t string) string {
@@ -30,6 +31,8 @@ func (g *generator) constant(t string) string {
 	case 3:
 		v = g.Uint64()
 	}
+
+	// Truncate v to the width of t.
 	unused := 64 - width(t)
 	if strings.HasPrefix(t, "u") {
 		return fmt.Sprintf("%s(%d)", t, v<<unused>>unused)
@@ -42,6 +45,7 @@ func (g *generator) expression(t string, depth int) string {
 	if depth == 0 {
 		return g.operand(t)
 	}
+
 	sub := func(t string) string { return g.expression(t, g.IntN(depth)) }
 	op := oneOf(g, []string{"+", "-", "*", "&", "&", "|", "^", "&^"})
 	switch g.IntN(16) {
@@ -72,6 +76,7 @@ func (g *generator) expression(t string, depth int) string {
 	return fmt.Sprintf("%s(%s)", t, oneOf(g, []string{"len(s)", "len(m)", "m[" + g.key() + "]", "s[" + g.index() + "]"}))
 }
 
+// bitFunction returns a call of a function in math/bits. sub generates an argument of a given type.
 func (g *generator) bitFunction(sub func(t string) string) string {
 	bits := oneOf(g, []string{"8", "16", "32", "64"})
 	name := oneOf(g, []string{"OnesCount", "LeadingZeros", "TrailingZeros", "Len", "Reverse", "RotateLeft"})
@@ -81,7 +86,8 @@ func (g *generator) bitFunction(sub func(t string) string) string {
 	return fmt.Sprintf("bits.%s%s(%s)", name, bits, sub("uint"+bits))
 }
 
-// Divisors, shift counts and indexes rarely cause a panic, because a panic skips the rest of a case.
+// The following methods only rarely generate a divisor, shift count or index that can panic, because a panic skips the
+// rest of the generated function.
 
 func (g *generator) divisor(t string) string {
 	switch g.IntN(8) {

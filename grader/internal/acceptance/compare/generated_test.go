@@ -22,7 +22,8 @@ const casesPerProgram = 100
 
 func TestGeneratedProgramsMatchNativeGo(t *testing.T) {
 	tier.Long(t)
-	// wazero has compiled signed a&b > 0 wrongly, so the first pack has all conditions of that form.
+	// A pack is a list of programs that are built into one module. wazero is known to have miscompiled a&b > 0 for
+	// signed integers, so the first pack contains the conditions of that form.
 	packs := [][]Program{{Conditions("int", "0"), Random(*firstSeed, casesPerProgram)}}
 	var conditions []Program
 	for _, integer := range Integers {
@@ -43,7 +44,8 @@ func TestGeneratedProgramsMatchNativeGo(t *testing.T) {
 	}
 }
 
-// TestManyRandomPrograms ends with its first failure, because make soak stops it when its time is up.
+// TestManyRandomPrograms stops at its first failure, so that the failure is reported before "make soak" runs out of
+// time and ends the process.
 func TestManyRandomPrograms(t *testing.T) {
 	if *soak == 0 {
 		t.Skip("a search; pass -soak N")
@@ -66,12 +68,14 @@ func randomPack(first uint64) (pack []Program) {
 	return pack
 }
 
-// compareCases compares each case of generated programs with native Go, and counts the cases of each engine.
+// compareCases runs generated programs natively and on each engine, and compares the outputs line by line. It adds the
+// number of compared cases to the map cases, by engine name.
 func compareCases(t *testing.T, engines []engine, programs []Program, cases map[string]int) {
 	native, err := RunNative(t.Context(), programs)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	runEverywhere(t, engines, programs, func(e engine, i int, outcome Outcome) {
 		p := programs[i]
 		want := slices.Collect(strings.Lines(native[i].Output))
@@ -83,6 +87,7 @@ func compareCases(t *testing.T, engines []engine, programs []Program, cases map[
 			t.Errorf("%s: %s: %d of %d cases ran: %s\n%s", e.name, p.Name, len(got), len(want), outcome.Fault, outcome.Detail)
 			return
 		}
+
 		var wrong []int
 		for n := range want {
 			cases[e.name]++
@@ -106,7 +111,8 @@ func TestSeedDeterminesProgram(t *testing.T) {
 	}
 }
 
-// Cases with equal results would hide a generator that computes nothing, for example because all its cases panic.
+// Nearly all random cases must have different results. If they didn't, for example because all of them panic early,
+// the comparison with native Go would prove nothing.
 func TestRandomCasesHaveDistinctResults(t *testing.T) {
 	native, err := RunNative(t.Context(), []Program{Random(1, casesPerProgram)})
 	if err != nil {

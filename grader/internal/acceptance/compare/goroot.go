@@ -1,5 +1,7 @@
 package compare
 
+// This file converts the test programs that ship with a Go release into Programs that can run in the sandbox.
+
 import (
 	"context"
 	"errors"
@@ -19,7 +21,7 @@ import (
 
 // A GoTest is a file from the tests of a Go release.
 type GoTest struct {
-	Program        // only its Name if Skip is set
+	Program        // if Skip is set, only the Name is valid
 	Want    string // the output that the release expects
 	Skip    string // why the file can't be a Program, or ""
 }
@@ -35,7 +37,7 @@ func FromGo(ctx context.Context, goroot string) ([]GoTest, error) {
 	}
 	err = fs.WalkDir(files, "test", func(name string, _ fs.DirEntry, err error) error {
 		switch path.Ext(name) {
-		case ".dir": // belongs to the file of the same name
+		case ".dir": // x.dir contains additional packages of the test x.go
 			return fs.SkipDir
 		case ".go":
 			names = append(names, name)
@@ -57,11 +59,13 @@ func FromGo(ctx context.Context, goroot string) ([]GoTest, error) {
 	return tests, nil
 }
 
+// readTest converts one test file, or sets Skip if that isn't possible.
 func readTest(ctx context.Context, file string) (GoTest, error) {
 	source, err := os.ReadFile(file)
 	if err != nil {
 		return GoTest{}, err
 	}
+
 	action, args := actionOf(string(source))
 	switch {
 	case strings.HasSuffix(file, "_test.go"):
@@ -80,7 +84,7 @@ func readTest(ctx context.Context, file string) (GoTest, error) {
 		return GoTest{Skip: "needs flags or arguments"}, nil
 	}
 
-	if action == "runoutput" { // it prints the real test
+	if action == "runoutput" { // the file is a generator that prints the actual test program
 		cmd := exec.CommandContext(ctx, "go", append([]string{"run", filepath.Base(file)}, args...)...)
 		cmd.Dir, cmd.Env = filepath.Dir(file), append(os.Environ(), "GOWORK=off")
 		source, err = cmd.Output()
@@ -88,6 +92,7 @@ func readTest(ctx context.Context, file string) (GoTest, error) {
 			return GoTest{}, err
 		}
 	}
+
 	want, err := os.ReadFile(strings.TrimSuffix(file, ".go") + ".out")
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return GoTest{}, err
@@ -97,7 +102,8 @@ func readTest(ctx context.Context, file string) (GoTest, error) {
 	return GoTest{Program: p, Want: renamePackage(string(want))}, err
 }
 
-// actionOf returns the first comment of a file that is not a build constraint. It says what to do with the file.
+// actionOf parses the first comment of a test file that is not a build constraint. That comment, such as "// run" or
+// "// errorcheck", tells Go's test runner what to do with the file.
 func actionOf(source string) (action string, args []string) {
 	for line := range strings.Lines(source) {
 		words := strings.Fields(strings.TrimPrefix(line, "//"))
@@ -119,7 +125,8 @@ func buildsOnBoth(file string) bool {
 	return here && there
 }
 
-// renamePackage changes names like main.T in a text that a test compares with its results.
+// renamePackage replaces names such as main.T with prog.T in an expected output or a string literal, because asProgram
+// renames the package.
 func renamePackage(text string) string { return strings.ReplaceAll(text, "main.", "prog.") }
 
 // testingSource replaces package testing, which students can't import. Tests that pass print nothing.
@@ -136,22 +143,24 @@ func (*testingT) Fatal(args ...any)                { panic(fmt.Sprint(args...)) 
 func (*testingT) Fatalf(f string, args ...any)     { panic(fmt.Sprintf(f, args...)) }
 `
 
-// asProgram turns a command or a file of tests into a package that can share a module with others. Its
-// init functions run only when its Main is called. All lines keep their numbers.
+// asProgram converts a main package or a _test.go file into a package named prog, which can share a module with other
+// programs. The file's init functions run only when Main is called. Line numbers are preserved.
 func asProgram(name, source string) (Program, error) {
 	fset := token.NewFileSet()
 	file, err := parser.ParseFile(fset, name, source, parser.SkipObjectResolution)
 	if err != nil {
 		return Program{}, err
 	}
+
 	var out strings.Builder
-	copied := 0
+	copied := 0 // the offset in source up to which out is complete
 	replace := func(n ast.Node, text string) {
 		out.WriteString(source[copied:fset.File(n.Pos()).Offset(n.Pos())] + text)
 		copied = fset.File(n.Pos()).Offset(n.End())
 	}
 
 	var inits, mains []string
+	// During the walk, files is non-empty exactly if the source imports package testing.
 	files := map[string]string{}
 	replace(file.Name, "prog")
 	ast.Inspect(file, func(n ast.Node) bool {
@@ -183,6 +192,7 @@ func asProgram(name, source string) (Program, error) {
 		}
 		return true
 	})
+
 	if len(mains) == 0 {
 		return Program{}, errors.New("found neither main nor a test")
 	}

@@ -17,7 +17,8 @@ import (
 
 var goTests = flag.String("gotests", "", "compare only those of Go's tests whose names match `REGEXP`")
 
-// A pack of Go's tests stays below these sizes, so that it is within the limits for a submission.
+// Go's test programs are built in packs, with one module for each pack. These limits keep a pack small enough to be
+// accepted as a submission.
 const (
 	packPrograms = 150
 	packSource   = 1 << 20 // bytes
@@ -32,11 +33,13 @@ func TestGoTestsMatchNativeGo(t *testing.T) {
 	if err != nil {
 		t.Fatalf("this test needs a Go installation with its folder test, as from go.dev/dl: %v", err)
 	}
+
 	match := regexp.MustCompile(*goTests)
 	limits := readLimits(t)
 	// The interpreter would add many minutes.
 	fast := slices.DeleteFunc(engines(t), func(e engine) bool { return e.name == interpreter })
 	c := &goComparison{t: t, engines: fast, passed: map[string]int{}, skipped: map[string][]string{}}
+
 	var pack []GoTest
 	size := 0
 	for _, test := range all {
@@ -44,6 +47,7 @@ func TestGoTestsMatchNativeGo(t *testing.T) {
 			c.skip(test.Name, refusalReason(t, test.Program)) {
 			continue
 		}
+
 		if len(pack) == packPrograms || (size+sourceSize(test.Program) > packSource && len(pack) > 0) {
 			c.compare(pack)
 			pack, size = nil, 0
@@ -72,7 +76,7 @@ func sourceSize(p Program) (n int) {
 	return n
 }
 
-// refusalReason returns why the grader would refuse a program, or "".
+// refusalReason returns the reason why the grader would refuse p as a submission, or "" if it accepts p.
 func refusalReason(t *testing.T, p Program) string {
 	_, err := submission.Prepare(source(t, p))
 	var refused *submission.Error
@@ -89,14 +93,15 @@ func refusalReason(t *testing.T, p Program) string {
 	return ""
 }
 
+// A goComparison runs Go's test programs on the engines, and collects statistics.
 type goComparison struct {
 	t       *testing.T
 	engines []engine
-	passed  map[string]int      // by engine
-	skipped map[string][]string // names of tests by reason
+	passed  map[string]int      // the number of passed tests, by engine name
+	skipped map[string][]string // the names of the skipped tests, by reason
 }
 
-// skip counts a test as skipped, unless why is "". It reports whether it did.
+// skip records that a test is skipped for the given reason.
 func (c *goComparison) skip(name, why string) bool {
 	if why != "" {
 		c.skipped[why] = append(c.skipped[why], name)
@@ -104,7 +109,7 @@ func (c *goComparison) skip(name, why string) bool {
 	return why != ""
 }
 
-// runNative returns the tests that compile, and their outcomes.
+// runNative runs a pack with native Go. It returns the tests that compile, and their outcomes.
 func (c *goComparison) runNative(pack []GoTest) ([]GoTest, []Outcome) {
 	var programs []Program
 	for _, test := range pack {
@@ -114,6 +119,8 @@ func (c *goComparison) runNative(pack []GoTest) ([]GoTest, []Outcome) {
 	if err == nil {
 		return pack, outcomes
 	}
+
+	// The build failed. Drop the tests whose packages appear in the compiler's errors, and try again.
 	rest := slices.DeleteFunc(pack, func(test GoTest) bool {
 		return strings.Contains(err.Error(), "# "+module+"/"+test.folder()+"\n") && c.skip(test.Name, "doesn't compile alone")
 	})
@@ -123,6 +130,7 @@ func (c *goComparison) runNative(pack []GoTest) ([]GoTest, []Outcome) {
 	return c.runNative(rest)
 }
 
+// compare checks that each test in a pack behaves on every engine as it does in native Go.
 func (c *goComparison) compare(pack []GoTest) {
 	t := c.t
 	pack, native := c.runNative(pack)
@@ -130,7 +138,8 @@ func (c *goComparison) compare(pack []GoTest) {
 	var want []Outcome
 	for i, test := range pack {
 		if o := native[i]; o.Output != test.Want || (o.Fault != "" && o.Fault != exitedEarly) {
-			// For example, it looks at its package's path, or prints while its variables are initialized.
+			// Packing broke the test. For example, it inspects its package path, or prints while its variables are
+			// initialized.
 			c.skip(test.Name, "fails natively when packed")
 			continue
 		}
@@ -149,7 +158,8 @@ func (c *goComparison) compare(pack []GoTest) {
 	})
 }
 
-// readLimits returns the reasons in testdata/limits.txt by the names of their tests.
+// readLimits parses testdata/limits.txt. It maps the name of each listed test to the sandbox limit that the test
+// exceeds.
 func readLimits(t *testing.T) map[string]string {
 	b, err := os.ReadFile("testdata/limits.txt")
 	if err != nil {

@@ -24,6 +24,7 @@ func RunNative(ctx context.Context, programs []Program) ([]Outcome, error) {
 	if err := os.CopyFS(dir, pack(programs, "main.go", commandSource)); err != nil {
 		return nil, err
 	}
+
 	command := filepath.Join(dir, "programs.exe")
 	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-buildvcs=false", "-ldflags=-w", "-o", command)
 	build.Dir, build.Env = dir, append(os.Environ(), "GOWORK=off", "GOFLAGS=")
@@ -38,12 +39,14 @@ func RunNative(ctx context.Context, programs []Program) ([]Outcome, error) {
 	return outcomes, ctx.Err()
 }
 
+// runProcess runs the program with the given index in the native executable command.
 func runProcess(ctx context.Context, command string, program int) Outcome {
 	ctx, cancel := context.WithTimeout(ctx, nativeTimeout)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, command)
 	cmd.Dir, cmd.Env = filepath.Dir(command), []string{"PROGRAM=" + strconv.Itoa(program)}
 	out, err := cmd.CombinedOutput()
+
 	o := Outcome{Output: programOutput(string(out))}
 	switch {
 	case err != nil:

@@ -1,5 +1,8 @@
 package compare
 
+// This file packs many programs into one Go module, so that a single build serves all of them. The module is either a
+// submission for the Raft lab or a native command.
+
 import (
 	"fmt"
 	"strings"
@@ -10,11 +13,12 @@ import (
 type Program struct {
 	Name  string
 	Files map[string]string // source code by file name
-	// Cases has the source code behind each line of a generated program's output.
+	// Cases is set for generated programs. Cases[i] is the source code that produces line i of the output.
 	Cases []string
 }
 
-// folder depends only on the name, so that Go's cache finds the package in any pack.
+// folder returns the program's folder in the module. It depends only on the name, so Go's build cache can reuse the
+// package when it is packed with other programs.
 func (p Program) folder() string {
 	return "programs/" + strings.NewReplacer("/", "-", " ", "-", ".", "-").Replace(p.Name)
 }
@@ -23,11 +27,13 @@ const (
 	module = "raftlab.example/lab"
 	goMod  = "module " + module + "\n\ngo 1.26\n"
 
-	// These lines enclose a program's output. Before it, all packages initialize their variables.
+	// These markers enclose a program's output. They separate it from anything that the packages print during
+	// initialization.
 	beginLine = "<begin>\n"
 	endLine   = "<end>\n"
 )
 
+// serverSource is a dummy Raft server that runs the program whose index is the server's ID.
 const serverSource = `package raft
 
 import (
@@ -51,6 +57,7 @@ func (rf *Raft) PersistBytes() int                   { return 0 }
 func (rf *Raft) Kill()                               {}
 `
 
+// commandSource is a native command that runs the program whose index is in $PROGRAM.
 const commandSource = `package main
 
 import (
@@ -69,6 +76,7 @@ func main() {
 }
 `
 
+// programsSource is the format string for the package that starts a program by its index.
 const programsSource = `package programs
 
 import (
@@ -90,7 +98,8 @@ func Submission(programs []Program) fstest.MapFS {
 	return pack(programs, "raft/raft.go", serverSource)
 }
 
-// pack returns a module with the programs, and with one more file that starts them.
+// pack returns a Go module with the programs. name and source are the path and the contents of the file that starts
+// them.
 func pack(programs []Program, name, source string) fstest.MapFS {
 	files := fstest.MapFS{}
 	add := func(name, source string) { files[name] = &fstest.MapFile{Data: []byte(source)} }
@@ -109,18 +118,18 @@ func pack(programs []Program, name, source string) fstest.MapFS {
 	return files
 }
 
-// An Outcome is what a program did.
+// An Outcome is the result of running one program.
 type Outcome struct {
 	Output string // standard output and standard error
 	Fault  string // why Main did not return, or ""; in the sandbox, a sim.Fault constant or NoEnd
-	Detail string // more about the fault
-	Fuel   int64  // 0 in native runs
+	Detail string // details of the fault, such as a stack trace
+	Fuel   int64  // the computation that the sandbox counted; 0 in native runs
 }
 
 // NoEnd is the fault of a program that still waits or runs when its time is up.
 const NoEnd = "no end"
 
-// programOutput returns the part of a process's output that its program has printed.
+// programOutput returns the text between beginLine and endLine.
 func programOutput(all string) string {
 	_, own, _ := strings.Cut(all, beginLine)
 	own, _, _ = strings.Cut(own, endLine)

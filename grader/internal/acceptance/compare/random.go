@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// Random returns a program with n random cases. The seed determines it. The Go specification determines
-// its output: nothing depends on the order of a map or on the capacity that append chooses.
+// Random returns a program with n random functions (cases). The same seed gives the same program. The Go specification
+// fully determines the output: nothing depends on the iteration order of a map or on the capacity that append chooses.
 func Random(seed uint64, n int) Program {
 	bodies := make([]string, n)
 	for i := range bodies {
@@ -17,21 +17,24 @@ func Random(seed uint64, n int) Program {
 	return newProgram(fmt.Sprint("random ", seed), 11, bodies)
 }
 
-// A generator writes one case. Each case has a slice s, a map m, and some variables.
+// A generator produces the source code of one random function. The function works on a slice s, a map m and some
+// integer variables. It reports results by calling see(v), which casesSource defines.
 type generator struct {
 	*rand.Rand
 	variables         []variable
-	elemType, keyType string // of s and m
-	labels            int
+	elemType, keyType string // the element type of s and m, and the key type of m
+	labels            int    // the number of loop labels generated so far
 }
 
+// A variable is an assignable expression, such as "x" or "p.f", with the name of its integer type.
 type variable struct{ name, integer string }
 
 func oneOf[T any](g *generator, list []T) T { return list[g.IntN(len(list))] }
 
-// integer returns the type of one of the variables.
+// integer returns the type of a randomly chosen variable.
 func (g *generator) integer() string { return oneOf(g, g.variables).integer }
 
+// body returns the whole function body: declarations, random statements, and code that hashes the final values.
 func (g *generator) body() string {
 	t := oneOf(g, Integers)
 	u := oneOf(g, Integers)
@@ -42,7 +45,9 @@ func (g *generator) body() string {
 		fmt.Sprintf("s := []%s{%[1]s(a), %[1]s(b), %s}", g.elemType, g.constant(g.elemType)),
 		fmt.Sprintf("m := map[%s]%s{%[1]s(a): 7}", g.keyType, g.elemType),
 	}
-	// Most operands are plain variables, because only those stay in registers.
+
+	// Listing x, y and z several times makes them the most frequent operands. Only such plain variables stay in
+	// registers.
 	x := variable{"x", t}
 	y := variable{"y", t}
 	z := variable{"z", u}
@@ -130,6 +135,7 @@ func (g *generator) switchStatement(depth int) string {
 		head = fmt.Sprintf("[]any{x, z, nil, s}[%s%%4].(type)", g.operand("uint8"))
 		cases = []string{"int, int16, uint8, uint32", "int64, uint64, nil"}
 	}
+
 	s := "switch " + head + " {\n"
 	for i, c := range cases {
 		s += fmt.Sprintf("case %s:\nhash += %d\n%s\n", c, i+1, g.statement(depth-1))
@@ -140,7 +146,8 @@ func (g *generator) switchStatement(depth int) string {
 	return s + "default:\n" + g.statement(depth-1) + "\n}"
 }
 
-// loop returns one of the loops that the grader leaves alone, or one of those that it makes pause.
+// loop returns a random loop. The grader rewrites some forms of loops so that they pause after many iterations, and
+// leaves others unchanged. Both kinds are generated.
 func (g *generator) loop(depth int) string {
 	g.labels++
 	label := fmt.Sprint("loop", g.labels)
@@ -149,6 +156,7 @@ func (g *generator) loop(depth int) string {
 	labeled := func(head, first string) string {
 		return fmt.Sprintf("%s:\nfor %s {\n%s\n%s\n%s\n}", label, head, first, exit, g.block(depth))
 	}
+
 	switch g.IntN(7) {
 	case 0:
 		return labeled("i, n := 0, "+rounds+"; i < n; i++", "see(uint64(i))")
@@ -164,7 +172,7 @@ func (g *generator) loop(depth int) string {
 		return fmt.Sprintf("{\nn := %s\n%s:\n{\n%s\n}\nif n--; n > 0 && %s { goto %[2]s }\n}",
 			rounds, label, g.block(depth), g.condition(1))
 	}
-	// With the first pair of values, this loop runs long enough to pause.
+	// If the arguments a and b are both 0, this loop has enough iterations to be paused.
 	return fmt.Sprintf("for n := pick(a|b == 0, 4200, 2); ; n-- {\nif n == 0 { break }\nx += y + 1\nif %s { hash++ }\n}",
 		g.condition(0))
 }

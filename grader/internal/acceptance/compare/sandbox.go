@@ -11,13 +11,14 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// exitedEarly is the fault of a program that calls os.Exit(0), in the sandbox too.
+// exitedEarly is the Outcome.Fault of a program that calls os.Exit(0), both natively and in the sandbox.
 const exitedEarly = "exit status 0"
 
-// maxTime is the virtual time after which a program has NoEnd.
+// maxTime is the virtual time after which a program is stopped with the fault NoEnd.
 const maxTime = 600 * sim.Second
 
-// WithProbes returns the module of a Submission with a probe in each block of its programs.
+// WithProbes instruments a compiled Submission as the grader does for an execution trace. It adds a probe, which
+// records that the code ran, to each block of the programs.
 func WithProbes(wasm []byte) ([]byte, error) {
 	probed, blocks, err := instrument.Probes(wasm, func(file string) bool { return strings.HasPrefix(file, module+"/programs/") })
 	if err == nil && len(blocks) == 0 {
@@ -26,14 +27,15 @@ func WithProbes(wasm []byte) ([]byte, error) {
 	return probed, err
 }
 
-// Run runs the first n programs in the module of a Submission, each as a new server with a student's limits.
-// cacheDir keeps machine code, unless it is "".
+// Run runs the first n programs of a compiled Submission in the sandbox. Each runs in a new server, with the same
+// limits as a student's code. Machine code is cached in cacheDir, unless it is "".
 func Run(ctx context.Context, wasm []byte, n int, cacheDir string) ([]Outcome, error) {
 	m, err := host.Compile(ctx, wasm, host.Options{CacheDir: cacheDir, Probed: true})
 	if err != nil {
 		return nil, err
 	}
 	defer m.Close()
+
 	outcomes := make([]Outcome, n)
 	for i := range outcomes {
 		factory, fuel := m.FactoryWithFuel(ctx, 0)
@@ -45,7 +47,7 @@ func Run(ctx context.Context, wasm []byte, n int, cacheDir string) ([]Outcome, e
 	return outcomes, ctx.Err()
 }
 
-// runServer boots a server, and lets time pass until its program has ended.
+// runServer boots a server, and advances virtual time until its program ends.
 func runServer(s sim.Server, boot *sim.BootInfo) Outcome {
 	var printed strings.Builder
 	effects, next := s.Step(0, &sim.Event{Kind: sim.Boot, Boot: boot}, nil)
@@ -63,6 +65,7 @@ func runServer(s sim.Server, boot *sim.BootInfo) Outcome {
 				return Outcome{Output: programOutput(printed.String()), Fault: e.Text, Detail: string(e.Data)}
 			}
 		}
+
 		if next > maxTime {
 			return Outcome{Output: programOutput(printed.String()), Fault: NoEnd}
 		}

@@ -18,15 +18,16 @@ import (
 	"sync"
 )
 
-// A program is a package with its types.
+// A program is the parsed and type-checked package of a Raft server.
 type program struct {
-	sources map[string][]byte
+	sources map[string][]byte // by file name
 	fset    *token.FileSet
 	pkg     *types.Package
 	info    types.Info
 	words   []ast.Node // identifiers and literals, in the order of the source
 }
 
+// load parses and type-checks a package. It ignores errors about imports of third-party modules.
 func load(sources map[string][]byte) (*program, error) {
 	p := &program{
 		sources: sources,
@@ -58,7 +59,8 @@ func load(sources map[string][]byte) (*program, error) {
 	return p, errors.Join(mistakes...)
 }
 
-// declaration returns the object that gives an identifier its name, or nil if that is unknown.
+// declaration returns the object that an identifier declares or refers to, or nil if it is unknown. For an embedded
+// field, it returns the field's type, because both must be renamed together.
 func (p *program) declaration(id *ast.Ident) types.Object {
 	switch object := p.info.ObjectOf(id).(type) {
 	case *types.Var:
@@ -71,11 +73,12 @@ func (p *program) declaration(id *ast.Ident) types.Object {
 	}
 }
 
-// errOtherModule leaves the types of a package unknown. That is harmless unless the program uses a field
-// of that package with the same name as a field of a message.
+// errOtherModule is the importer's error for a third-party package, whose types then remain unknown. That matters only
+// if the program uses a field of such a type that has the same name as a message field.
 var errOtherModule = errors.New("the package belongs to another module")
 
-// kit has the lab's packages by the last element of their import paths, which differ between courses.
+// kit maps the last element of a framework package's import path to its folder in labs/kit. The rest of the import
+// path differs between courses.
 var kit = map[string]string{"labgob": "labgob", "labrpc": "labrpc", "raftapi": "raftapi", "tester": "tester", "tester1": "tester"}
 
 // A sharedImporter loads the standard library and the lab's packages, once for all programs.
@@ -93,11 +96,13 @@ func (s *sharedImporter) Import(name string) (*types.Package, error) {
 	} else if strings.Contains(host, ".") {
 		return nil, errOtherModule
 	}
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.compiled.Import(name)
 }
 
+// exportData opens the compiler's type information for a package. The go command builds the package if necessary.
 func exportData(name string) (io.ReadCloser, error) {
 	var stderr strings.Builder
 	cmd := exec.Command("go", "list", "-export", "-f", "{{.Export}}", name)

@@ -19,7 +19,8 @@ const (
 	Misleading Style = "misleading"
 )
 
-// swaps has pairs of names that stand for each other. If a name has several partners, it takes the first.
+// swaps lists the pairs of names that the style Misleading exchanges. If a name appears in several pairs, the earliest
+// pair is preferred.
 var swaps = map[kind][][2]string{
 	method: {
 		{"RequestVote", "AppendEntries"},
@@ -69,7 +70,8 @@ func (style Style) assign(symbols []*symbol) map[types.Object]string {
 	return names
 }
 
-// misleadingNames returns the symbol's partners, and then all familiar names of its kind.
+// misleadingNames returns the candidates for the symbol's new name, best first: the names paired with it in swaps,
+// followed by all names of the same kind in swaps.
 func (s *symbol) misleadingNames() []string {
 	var partners, others []string
 	for _, pair := range swaps[s.kind] {
@@ -81,7 +83,8 @@ func (s *symbol) misleadingNames() []string {
 	return append(partners, others...)
 }
 
-// reserveName reserves the first wish that is free, or else a meaningless name with at least this number.
+// reserveName chooses a new name that is unused in all of the symbol's scopes, and marks it as used. It tries the
+// candidates first, and then meaningless names such as F7, counting up from number.
 func (s *symbol) reserveName(candidates []string, number int) string {
 	for {
 		var name string
@@ -92,12 +95,16 @@ func (s *symbol) reserveName(candidates []string, number int) string {
 			name = fmt.Sprintf("%c%d", "MTF"[s.kind], number)
 			number++
 		}
-		if !token.IsExported(s.name) { // an unexported field isn't sent, and that may be the planted bug
+
+		// An unexported name must stay unexported. RPCs don't transmit such a field, which may be the bug that a test
+		// expects.
+		if !token.IsExported(s.name) {
 			name = strings.ToLower(name[:1]) + name[1:]
 		}
 		if name == s.name || slices.ContainsFunc(s.scopes, func(in scope) bool { return in[name] }) {
 			continue
 		}
+
 		for _, in := range s.scopes {
 			in[name] = true
 		}

@@ -14,9 +14,9 @@ import (
 	"testing/fstest"
 )
 
-// Server returns a copy of a submission in which the package in the folder raft or raft1 has new names.
-// It fails if the package doesn't compile, has no RPCs, or might mean something else with the new names.
-// It needs the go command, and a working directory in this repository.
+// Server returns a copy of a submission in which the RPCs and messages in the folder raft or raft1 are renamed. It
+// returns an error if that package doesn't compile or has no RPCs, or if renaming might change its behavior. It needs
+// the go command, and a working directory inside this repository.
 func Server(files fs.FS, style Style) (fstest.MapFS, error) {
 	out := fstest.MapFS{}
 	sources := map[string][]byte{}
@@ -43,10 +43,12 @@ func Server(files fs.FS, style Style) (fstest.MapFS, error) {
 	if len(symbols) == 0 {
 		return nil, errors.New("the server has no RPC handlers in a folder raft or raft1")
 	}
+
 	renamed, err := before.rewrite(style.assign(symbols))
 	if err != nil {
 		return nil, err
 	}
+
 	after, err := load(renamed)
 	if err != nil {
 		return nil, fmt.Errorf("with the new names: %w", err)
@@ -54,6 +56,7 @@ func Server(files fs.FS, style Style) (fstest.MapFS, error) {
 	if err := checkSameBindings(before, after); err != nil {
 		return nil, err
 	}
+
 	for name, data := range renamed {
 		out[name].Data = data
 	}
@@ -70,14 +73,14 @@ func isRaftSource(name string) bool {
 
 // rewrite returns the program's files with the new names.
 func (p *program) rewrite(names map[types.Object]string) (map[string][]byte, error) {
-	fields := map[string]bool{}
-	calls := map[string]string{}
+	fields := map[string]bool{}  // the old names of the renamed fields
+	calls := map[string]string{} // maps string literals that name an RPC to their replacements
 	for object, name := range names {
 		switch object.(type) {
 		case *types.Var:
 			fields[object.Name()] = true
 		case *types.Func:
-			// A helper may add the prefix, so the bare name counts too.
+			// A server may build the string at run time, as in "Raft." + name, so also replace the bare method name.
 			calls[strconv.Quote(object.Name())] = strconv.Quote(name)
 			calls[strconv.Quote("Raft."+object.Name())] = strconv.Quote("Raft." + name)
 		}
@@ -93,11 +96,13 @@ func (p *program) rewrite(names map[types.Object]string) (map[string][]byte, err
 			text = calls[word.Value]
 		case *ast.Ident:
 			object := p.declaration(word)
-			if object == nil && fields[word.Name] { // a missed field may still compile, as another one
+			if object == nil && fields[word.Name] {
+				// This may be a use of a renamed field. If it kept its name, it could silently refer to another field.
 				return nil, fmt.Errorf("%v: can't tell what %s refers to", at, word.Name)
 			}
 			text = names[object]
 		}
+
 		if text != "" {
 			data, end := out[at.Filename], p.fset.Position(word.End()).Offset
 			out[at.Filename] = fmt.Appendf(nil, "%s%s%s", data[:at.Offset], text, data[end:])
@@ -106,8 +111,8 @@ func (p *program) rewrite(names map[types.Object]string) (map[string][]byte, err
 	return out, nil
 }
 
-// checkSameBindings returns an error if an identifier refers to another declaration than before, because
-// a new name hides an old one or is hidden by it.
+// checkSameBindings returns an error if renaming made an identifier refer to a different declaration. That happens if
+// a new name shadows an existing name, or is shadowed by one.
 func checkSameBindings(before, after *program) error {
 	was := before.bindings()
 	is := after.bindings()
@@ -119,13 +124,14 @@ func checkSameBindings(before, after *program) error {
 	return nil
 }
 
-// bindings returns, for each word, the number of the word that declares it. Numbers start at 1, and 0 means
-// that the program doesn't declare the word.
+// bindings returns, for each element of p.words, the 1-based index in p.words of the declaration that it refers to.
+// The value is 0 if the element is not a use of a name declared in this package.
 func (p *program) bindings() []int {
 	numbers := map[token.Pos]int{}
 	for i, word := range p.words {
 		numbers[word.Pos()] = i + 1
 	}
+
 	list := make([]int, len(p.words))
 	for i, word := range p.words {
 		id, _ := word.(*ast.Ident)

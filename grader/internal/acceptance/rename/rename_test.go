@@ -8,7 +8,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// server has each name that should change as «old meaningless misleading».
+// server is a template for the input and the expected outputs. Each name that should change is written as «original
+// meaningless misleading».
 const server = `package raft
 
 import (
@@ -50,7 +51,7 @@ func (rf *Raft) «Sync M8 RequestVote»(args *«AppendEntriesArgs T9 RequestVote
 func (rf *Raft) Snapshot(index int, snapshot []byte) {}
 `
 
-// version returns server with the n-th name of each group.
+// version expands the template server with the original (n = 0), meaningless (1) or misleading (2) names.
 func version(n int) string {
 	parts := strings.Split(server, "«")
 	for i, part := range parts[1:] {

@@ -1,5 +1,8 @@
 package rename
 
+// This file finds the names to replace: the RPC handlers of a Raft server, and all types and fields reachable from
+// their parameters.
+
 import (
 	"go/types"
 	"slices"
@@ -13,13 +16,14 @@ const (
 	field
 )
 
-// A symbol is a name that gets replaced. All fields with the same name are one symbol, because the
-// receiver of a message may decode it into another type, which matches fields by name.
+// A symbol is a name to replace, with all objects that have this name. Fields of different structs share a symbol if
+// their names are equal, because gob matches fields by name, and a receiver may decode a message into a different
+// type.
 type symbol struct {
 	kind    kind
 	name    string
 	objects []types.Object
-	scopes  []scope // the new name must be free in all of them
+	scopes  []scope // the scopes that declare the objects; the new name must be unused in each
 }
 
 // A scope is the set of names that are taken in a package or a type.
@@ -39,10 +43,12 @@ func findSymbols(pkg *types.Package) []*symbol {
 	if raft == nil {
 		return nil
 	}
+
 	f := finder{pkg: pkg, topLevel: scope{}, seen: map[types.Type]bool{}}
 	for _, name := range pkg.Scope().Names() {
 		f.topLevel[name] = true
 	}
+
 	members := membersOf(raft.Type())
 	for m := range types.NewMethodSet(types.NewPointer(raft.Type())).Methods() {
 		handler := m.Obj().(*types.Func)
@@ -59,8 +65,9 @@ func findSymbols(pkg *types.Package) []*symbol {
 	return f.symbols
 }
 
-// isHandler reports whether a method takes a request and fills in a reply. An unexported one counts if both
-// look like messages, because a server may pack them into the bytes of another message.
+// isHandler reports whether a method has the signature of an RPC handler: a request, a pointer to a reply, and no
+// results. An unexported method counts only if both parameters are structs with exported fields. A server may send
+// such structs encoded inside another message.
 func isHandler(m *types.Func) bool {
 	params := m.Signature().Params()
 	if params.Len() != 2 || m.Signature().Results().Len() != 0 {
@@ -85,6 +92,7 @@ func (f *finder) visit(t types.Type) {
 		return
 	}
 	f.seen[t] = true
+
 	switch t := types.Unalias(t).(type) {
 	case *types.Named:
 		for argument := range t.TypeArgs().Types() {
@@ -121,7 +129,7 @@ func (f *finder) visitFields(t types.Type) {
 	}
 }
 
-// add records that an object gives up its name in a scope.
+// add marks an object for renaming, and frees its old name in the scope that declares it.
 func (f *finder) add(k kind, object types.Object, in scope) {
 	delete(in, object.Name())
 	i := slices.IndexFunc(f.symbols, func(s *symbol) bool { return s.kind == k && s.name == object.Name() })

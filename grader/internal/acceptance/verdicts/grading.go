@@ -1,5 +1,8 @@
 package verdicts
 
+// This file handles the rows of programs without bugs. It computes a row from a full grading, and checks a partial
+// grading against an existing row.
+
 import (
 	"errors"
 	"fmt"
@@ -10,8 +13,8 @@ import (
 
 // A Grading is the outcome of all or some runs of a program without bugs.
 type Grading struct {
-	Points   map[string]float64 // for each part that ran
-	Failures []string           // as Caught returns them
+	Points   map[string]float64 // by part; contains only the parts that ran
+	Failures []string           // each as "part/test seed property"
 	Advice   []string           // the tests with advice, as "part/test"
 }
 
@@ -21,6 +24,7 @@ type Run struct {
 	Seed       uint64
 }
 
+// adviceMark separates the points from the tests with advice in Row.Detail.
 const adviceMark = " with advice in "
 
 func formatPoints(points float64) string { return fmt.Sprintf("%.4g", points) }
@@ -33,7 +37,7 @@ func partsOf(runs []Run) (parts []string) {
 	return slices.Compact(parts)
 }
 
-// Row returns the verdict on a grading that did all runs of the program's lab.
+// Row returns the table row for a full grading. all lists the runs of the lab in order.
 func (g Grading) Row(program string, all []Run) Row {
 	if len(g.Failures) > 0 {
 		return Row{Program: program, Result: Fails, Detail: strings.Join(g.Failures, ", ")}
@@ -49,7 +53,8 @@ func (g Grading) Row(program string, all []Run) Row {
 	return Row{Program: program, Result: Passes, Detail: detail}
 }
 
-// Fits returns an error if a grading that did only some of all runs contradicts the program's row.
+// Fits returns an error if a partial grading contradicts the program's row. done lists the runs that were executed,
+// and all lists the runs of a full grading.
 func (g Grading) Fits(row Row, done, all []Run) error {
 	skipped := slices.DeleteFunc(slices.Clone(all), func(run Run) bool { return slices.Contains(done, run) })
 	var err error
@@ -65,6 +70,7 @@ func (g Grading) Fits(row Row, done, all []Run) error {
 	default:
 		return errors.New("the program has no row. Run make verdicts BUGS=NAME, without TESTS or QUICK")
 	}
+
 	if err != nil {
 		return fmt.Errorf("%w\nThe row is\n%v\nIf it should change, run make verdicts BUGS=%s, without TESTS or QUICK",
 			err, row, row.Program)
@@ -72,6 +78,7 @@ func (g Grading) Fits(row Row, done, all []Run) error {
 	return nil
 }
 
+// checkFailures checks that the grading has exactly the listed failures, ignoring those whose runs are not in done.
 func (g Grading) checkFailures(listed []string, done []Run) error {
 	want := slices.DeleteFunc(listed, func(caught string) bool {
 		part, test, seed, _ := Row{Detail: caught}.Run()
@@ -83,12 +90,14 @@ func (g Grading) checkFailures(listed []string, done []Run) error {
 	return nil
 }
 
+// checkAdvice checks that exactly the listed tests gave advice, as far as the executed runs can show.
 func (g Grading) checkAdvice(listed []string, skipped []Run) error {
 	for _, test := range g.Advice {
 		if !slices.Contains(listed, test) {
 			return fmt.Errorf("%s gives new advice", test)
 		}
 	}
+
 	for _, test := range listed {
 		// The row doesn't say which seed gives the advice, so it may be one that didn't run.
 		unsure := slices.ContainsFunc(skipped, func(run Run) bool { return run.Part+"/"+run.Test == test })
@@ -99,7 +108,8 @@ func (g Grading) checkAdvice(listed []string, skipped []Run) error {
 	return nil
 }
 
-// checkPoints expects the listed points for each part that ran whole, and at most those for an incomplete one.
+// checkPoints compares the points of each part with the listed points. They must be equal, except that a part in
+// incomplete may have fewer points, because some of its runs were skipped.
 func (g Grading) checkPoints(listed, parts, incomplete []string) error {
 	if len(listed) != len(parts) {
 		return fmt.Errorf("the program has the parts %v", parts)

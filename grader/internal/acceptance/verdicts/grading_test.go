@@ -22,11 +22,12 @@ func TestSomeRunsMustFitTheRow(t *testing.T) {
 	partA := all[:3]
 	partB := all[3:]
 	a := func(points float64) map[string]float64 { return map[string]float64{"a": points} }
+
 	for _, c := range []struct {
 		name, row string
 		done      []Run
 		got       Grading
-		want      string // a part of the error, or ""
+		want      string // a substring of the expected error, or "" for no error
 	}{
 		{"a whole part", "p passes 13.33 5", partA, Grading{Points: a(40.0 / 3)}, ""},
 		{"fewer points in a whole part", "p passes 10 5", partA, Grading{Points: a(5)}, "5 points instead of 10"},
@@ -80,6 +81,7 @@ func TestSampleHasEachTraitOnce(t *testing.T) {
 	for _, name := range table.Programs() {
 		rows = append(rows, table.Row(name))
 	}
+
 	labOf := func(program string) string {
 		if program == "bugs/7-other-lab" {
 			return "kv"

@@ -2,14 +2,16 @@ package verdicts
 
 import "strings"
 
-// Nearby is how far a line may be from a bug to count as its line.
+// Nearby is the maximum distance, in lines, at which a reported line still counts as the location of a bug.
 const Nearby = 3
 
-// Near reports whether a line of a file is at most Nearby lines from code that differs from the correct file.
-// Comments, empty lines and indentation make no difference. Removed code counts as the line after it.
+// Near reports whether a line number in the source text wrong is at most Nearby lines away from a difference to the
+// source text correct. Changes to comments, blank lines and indentation are ignored. A deletion is attributed to the
+// line that follows it.
 func Near(correct, wrong string, line int) bool {
 	a := codeLines(correct)
 	b := codeLines(wrong)
+
 	// common[i][k] is the length of the longest common subsequence of a[i:] and b[k:].
 	common := make([][]int, len(a)+1)
 	for i := len(a); i >= 0; i-- {
@@ -21,6 +23,8 @@ func Near(correct, wrong string, line int) bool {
 			}
 		}
 	}
+
+	// Walk through the diff of a and b.
 	for i, k := 0, 0; i < len(a) || k < len(b); {
 		changed, at := "", k+1
 		switch {
@@ -38,6 +42,7 @@ func Near(correct, wrong string, line int) bool {
 	return false
 }
 
+// codeLines returns the lines of a source text without comments and surrounding white space.
 func codeLines(text string) (lines []string) {
 	for line := range strings.Lines(text) {
 		code, _, _ := strings.Cut(line, "//")

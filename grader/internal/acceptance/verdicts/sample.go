@@ -6,8 +6,9 @@ import (
 	"strings"
 )
 
-// Sample returns a few of the rows of bugs, in their order. Together they have each test, property, rule and
-// set of bugs that the given rows have. labOf returns the lab of a program, because labs share names of tests.
+// Sample returns a small subset of the rows of planted bugs, in their original order. The subset covers every test,
+// property, diagnosis rule and folder of bugs that occurs in rows. labOf returns the lab of a program, which is needed
+// because different labs have tests with the same name.
 func Sample(rows []Row, labOf func(program string) string) []Row {
 	type trait struct{ kind, value string }
 	const kinds = 4
@@ -22,7 +23,7 @@ func Sample(rows []Row, labOf func(program string) string) []Row {
 		return append(list, trait{"set", path.Dir(r.Program)})
 	}
 
-	// The rows that add the most go first, which keeps the sample small.
+	// Choose greedily to keep the sample small: first the rows that cover four new traits, then three, and so on.
 	covered := make(map[trait]bool)
 	chosen := make(map[string]bool)
 	for wanted := kinds; wanted > 0; wanted-- {

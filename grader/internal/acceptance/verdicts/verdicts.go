@@ -16,7 +16,7 @@ type Result string
 const (
 	Passes   Result = "passes"   // the program gets all points for what it implements
 	Fails    Result = "fails"    // a test fails
-	Advice   Result = "advice"   // all tests pass, but one shows the bug as advice
+	Advice   Result = "advice"   // all tests pass, but one remarks on the bug without taking points
 	Missed   Result = "missed"   // no test notices the bug
 	Rejected Result = "rejected" // the program is not graded
 )
@@ -25,15 +25,16 @@ const (
 type Row struct {
 	Program string
 	Result  Result
-	// Detail is "part/test seed property" for Fails and Advice. For Passes, it has the points of each
-	// part and the tests with advice.
+	// Detail is "part/test seed property" for Fails and Advice. For Passes, it lists the points of each part, followed
+	// by the tests that give advice.
 	Detail string
-	// Line is the line near the bug that the report names, "elsewhere" or "no line". It is "" unless the bug
-	// breaks the safety or liveness of Raft.
+	// Line records whether the report points at the planted bug. It is "file:line" if a reported line is near the bug,
+	// "elsewhere" if all reported lines are far from it, and "no line" if the report has none. It is "" if the
+	// location isn't checked, as for a panic.
 	Line string
-	// Rule is the rule of the failure's cause, or "" if the report names no cause.
+	// Rule is the name of the diagnosis rule that found the cause, or "" if the report names no cause.
 	Rule string
-	// Reason is written by hand. It says why the result isn't the one that the program deserves.
+	// Reason is a handwritten justification for an exception, such as a bug that no test finds.
 	Reason string
 }
 
@@ -52,12 +53,12 @@ func (r Row) String() string {
 	return strings.TrimSpace(line)
 }
 
-// Caught returns the Detail for a run that shows a bug.
+// Caught formats the Row.Detail for a run that violates a property.
 func Caught(part, test string, seed uint64, property string) string {
 	return fmt.Sprintf("%s/%s %d %s", part, test, seed, property)
 }
 
-// Run returns the run that Detail names, if it names one.
+// Run parses the test and the seed at the start of r.Detail. ok is false if Detail doesn't name a run.
 func (r Row) Run() (part, test string, seed uint64, ok bool) {
 	_, err := fmt.Sscan(r.Detail, &test, &seed)
 	part, test, ok = strings.Cut(test, "/")
@@ -68,7 +69,7 @@ func (r Row) Run() (part, test string, seed uint64, ok bool) {
 type Table struct {
 	comment string // the lines before the first row
 	mu      sync.Mutex
-	rows    map[string]Row
+	rows    map[string]Row // by program name
 }
 
 // Parse reads a table. Each line is a comment, or a row as Row.String writes it.
@@ -86,6 +87,7 @@ func Parse(text string) (*Table, error) {
 			}
 			continue
 		}
+
 		results := []Result{Passes, Fails, Advice, Missed, Rejected}
 		if len(words) < 2 || !slices.Contains(results, Result(words[1])) {
 			return nil, fmt.Errorf("line %d: expected a program and one of %v, found %q", i+1, results, line)
@@ -93,6 +95,7 @@ func Parse(text string) (*Table, error) {
 		if _, twice := t.rows[words[0]]; twice {
 			return nil, fmt.Errorf("line %d: %s has two rows. Remove one", i+1, words[0])
 		}
+
 		t.rows[words[0]] = Row{
 			Program: words[0], Result: Result(words[1]), Detail: strings.Join(words[2:], " "),
 			Line:   strings.TrimSpace(named),
@@ -103,7 +106,7 @@ func Parse(text string) (*Table, error) {
 	return t, nil
 }
 
-// String returns the table's file.
+// String returns the table in its file format.
 func (t *Table) String() string {
 	var b strings.Builder
 	b.WriteString(t.comment + "\n")
@@ -127,12 +130,16 @@ func (t *Table) Row(program string) Row {
 	return t.rows[program]
 }
 
-// Accept returns the row that may replace the program's current one. It refuses any other result than
-// the deserved one, unless the current row already has that verdict and a reason.
+// Accept decides whether got may replace the program's current row, and returns the row to store. ideal is the result
+// that the program should get, such as Fails for a planted bug.
+//
+// Any other result is an error, unless the current row already documents the exception: it must have the same result,
+// a Reason, and for Fails also the same Detail.
 func (t *Table) Accept(got Row, ideal Result) (Row, error) {
 	if got.Result == ideal {
 		return got, nil
 	}
+
 	old := t.Row(got.Program)
 	if old.Result != got.Result || old.Reason == "" || (got.Result == Fails && old.Detail != got.Detail) {
 		return old, fmt.Errorf("expected %q, but the verdict is\n%v\nFix the lab. If the verdict is right, "+
@@ -142,7 +149,7 @@ func (t *Table) Accept(got Row, ideal Result) (Row, error) {
 	return got, nil
 }
 
-// Check returns an error unless the table has this verdict.
+// Check returns an error if Accept refuses got, or if got differs from the program's current row.
 func (t *Table) Check(got Row, ideal Result) error {
 	got, err := t.Accept(got, ideal)
 	if old := t.Row(got.Program); err == nil && got != old {
@@ -151,7 +158,7 @@ func (t *Table) Check(got Row, ideal Result) error {
 	return err
 }
 
-// Update replaces the program's row, unless Accept refuses that.
+// Update replaces the program's row with got, unless Accept returns an error.
 func (t *Table) Update(got Row, ideal Result) error {
 	got, err := t.Accept(got, ideal)
 	if err == nil {
@@ -162,7 +169,7 @@ func (t *Table) Update(got Row, ideal Result) error {
 	return err
 }
 
-// Open reads the table in a file. With update, the end of the test writes it back.
+// Open reads a table from a file. If update is true, the table is written back when the test ends.
 func Open(t testing.TB, file string, update bool) *Table {
 	t.Helper()
 	text, err := os.ReadFile(file)
@@ -173,6 +180,7 @@ func Open(t testing.TB, file string, update bool) *Table {
 	if err != nil {
 		t.Fatalf("%s: %v", file, err)
 	}
+
 	if update {
 		t.Cleanup(func() {
 			if err := os.WriteFile(file, []byte(table.String()), 0o666); err != nil {

@@ -10,7 +10,7 @@ func TestUpdateRefusesRegressions(t *testing.T) {
 	for _, c := range []struct {
 		name, old, got string
 		ideal          Result
-		want           string // "" if the update is refused
+		want           string // the row after the update, or "" if the update must be refused
 	}{
 		{"a new bug", "", "p fails a/b 1 Memory", Fails, "p fails a/b 1 Memory"},
 		{"another seed", "p fails a/b 1 Memory", "p fails a/b 2 Memory", Fails, "p fails a/b 2 Memory"},
@@ -31,11 +31,13 @@ func TestUpdateRefusesRegressions(t *testing.T) {
 			}
 			return table
 		}
+
 		table := parse(c.old)
 		got := parse(c.got).Row("p")
 		if err := table.Check(got, c.ideal); (err == nil) != (c.want == c.old) {
 			t.Errorf("%s: Check returned %v", c.name, err)
 		}
+
 		err := table.Update(got, c.ideal)
 		if want := parse(cmp.Or(c.want, c.old)); (err != nil) != (c.want == "") || table.String() != want.String() {
 			t.Errorf("%s: Update returned %v, and the table is %v", c.name, err, table)

@@ -1,7 +1,10 @@
-// Command innode runs the first programs in a module, and writes their outcomes to a file. With GOOS=js
-// and grader/internal/sandbox/host/node_js.mjs, it uses the browser's engine.
+// Command innode calls compare.Run inside Node.js, so that tests can check the WebAssembly engine that the website
+// uses. Build it with GOOS=js, and start it with grader/internal/sandbox/host/node_js.mjs.
 //
 //	innode PROGRAMS MODULE OUTCOMES
+//
+// PROGRAMS is the number of programs to run from the WebAssembly file MODULE. Their outcomes are written to the file
+// OUTCOMES.
 package main
 
 import (
@@ -26,16 +29,18 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
+
 	outcomes, err := compare.Run(context.Background(), wasm, n, "")
 	if err != nil {
 		log.Fatal(err)
 	}
+
 	file, err := os.Create(os.Args[3])
 	if err != nil {
 		log.Fatal(err)
 	}
 	defer file.Close()
-	// Output may be invalid UTF-8, which JSON would change.
+	// Use gob, because JSON would alter output that isn't valid UTF-8.
 	if err := gob.NewEncoder(file).Encode(outcomes); err != nil {
 		log.Fatal(err)
 	}

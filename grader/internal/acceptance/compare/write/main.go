@@ -1,5 +1,5 @@
-// Command write writes a submission with three generated programs, and prints their native outputs as a
-// JSON array. The website's tests compile and run it with the page's toolchain.
+// Command write writes a submission with three generated programs to DIR, and prints their native outputs as a JSON
+// array. The website's tests build the submission with the in-browser Go toolchain, and compare the outputs.
 //
 //	write DIR
 package main
@@ -17,14 +17,17 @@ func main() {
 	if len(os.Args) != 2 {
 		log.Fatal("usage: write DIR")
 	}
+
 	programs := []compare.Program{compare.Conditions("int", "0"), compare.Random(1, 100), compare.Random(2, 100)}
 	if err := os.CopyFS(os.Args[1], compare.Submission(programs)); err != nil {
 		log.Fatal(err)
 	}
+
 	outcomes, err := compare.RunNative(context.Background(), programs)
 	if err != nil {
 		log.Fatal(err)
 	}
+
 	var outputs []string
 	for i, o := range outcomes {
 		if o.Fault != "" {
