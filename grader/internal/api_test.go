@@ -64,7 +64,9 @@ func listExported(t *testing.T) []string {
 		for _, name := range p.Types.Scope().Names() {
 			if o := p.Types.Scope().Lookup(name); o.Exported() {
 				lines = append(lines, describe(o)...)
-				if target := typeText(types.Unalias(o.Type())); o.Type() != types.Unalias(o.Type()) && strings.Contains(target, "/internal/") {
+				target := typeText(types.Unalias(o.Type()))
+				isAlias := o.Type() != types.Unalias(o.Type())
+				if isAlias && strings.Contains(target, "/internal/") {
 					moved = append(moved, target, typeText(o.Type()))
 				}
 			}

@@ -24,15 +24,17 @@ func (f fixture) judgeAdvice(t *testing.T, p *grader.Program, passed *grader.Tes
 
 	for _, run := range passed.Runs {
 		if len(run.Harmless) > 0 && run.Harmless[0].Cause != nil {
-			v, upToThere := run.Harmless[0], *passed
-			if v.Cause.What.IsZero() { // it is only a stack
-				return "", v.Cause.Rule
+			violation := run.Harmless[0]
+			if violation.Cause.What.IsZero() {
+				// The cause comes from a stack trace, and has no sentence to check.
+				return "", violation.Cause.Rule
 			}
 
 			// checkCauses reads a run up to its failure, so pretend that the run failed at the violation.
-			upToThere.Failure = &grader.Failure{Seed: run.Seed, Time: v.Time}
-			checkCauses(t, p, &upToThere, v.Cause)
-			return f.findLineNearBug(t, v.Cause), v.Cause.Rule
+			asFailed := *passed
+			asFailed.Failure = &grader.Failure{Seed: run.Seed, Time: violation.Time}
+			checkCauses(t, p, &asFailed, violation.Cause)
+			return f.findLineNearBug(t, violation.Cause), violation.Cause.Rule
 		}
 
 		if run.Causes != nil {

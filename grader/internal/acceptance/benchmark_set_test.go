@@ -6,11 +6,9 @@ package acceptance
 
 import (
 	"os"
-	"slices"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/script"
 )
 
 // A default grading must notice at least heldOutFound of the held-out bugs. At least heldOutFail must fail a test, and
@@ -32,14 +30,15 @@ func TestRulerScore(t *testing.T) {
 		p := setup{Files: files}.mustBuild(t)
 
 		noticed := false
-		if slices.ContainsFunc(p.Lab().Parts, func(part *script.Part) bool {
+		for _, part := range p.Lab().Parts {
 			res := mustGrade(t, p, grader.Spec{Parts: []string{part.Name}, FailFast: true})
 			for _, test := range res.Parts[0].Tests {
 				noticed = noticed || p.Lab().EnforceAdvice(&test).Failure != nil
 			}
-			return res.Status == grader.Failed
-		}) {
-			failing++
+			if res.Status == grader.Failed {
+				failing++
+				break
+			}
 		}
 		if noticed {
 			found++

@@ -105,7 +105,11 @@ func TestGoCacheNeverChangesModule(t *testing.T) {
 	files, _ := filepath.Glob(filepath.Join(o.CacheDir, "go-build", "*", "*-d"))
 	for _, file := range files {
 		b, _ := os.ReadFile(file)
-		if c := bytes.ReplaceAll(b, []byte("are asleep"), []byte("are awake!")); !bytes.Equal(b, c) && os.WriteFile(file, c, 0o666) == nil {
+		damaged := bytes.ReplaceAll(b, []byte("are asleep"), []byte("are awake!"))
+		if bytes.Equal(b, damaged) {
+			continue
+		}
+		if err := os.WriteFile(file, damaged, 0o666); err == nil {
 			changed++
 		}
 	}

@@ -136,9 +136,10 @@ func (f fixture) checkNoCause(t *testing.T, p *grader.Program, passed []grader.T
 		if c := x.Failure.Cause; c != nil {
 			t.Errorf("%s/%s seed %d at %d: %s", x.Part, x.Name, x.Failure.Seed, c.Time, c.What)
 		}
-		for _, gap := range x.Failure.Unread {
-			if strings.Contains(gap.En, "line by line") { // without a tape, the search would find nothing anyway
-				t.Errorf("%s/%s seed %d: %s", x.Part, x.Name, x.Failure.Seed, gap)
+		for _, reason := range x.Failure.Unread {
+			// This message means that there is no execution trace, so the absence of a cause would prove nothing.
+			if strings.Contains(reason.En, "line by line") {
+				t.Errorf("%s/%s seed %d: %s", x.Part, x.Name, x.Failure.Seed, reason)
 			}
 		}
 	}
@@ -161,7 +162,9 @@ func newLineStats(t *testing.T) *lineStats {
 }
 
 func (n *tally) print(of string) {
-	if found, all := n.found.Load(), n.bugs.Load(); all > 0 {
+	found := n.found.Load()
+	all := n.bugs.Load()
+	if all > 0 {
 		fmt.Printf("the report names the line, within %d, for %d of %d safety and liveness bugs%s (%d %%)\n",
 			verdicts.Nearby, found, all, of, 100*found/all)
 	}

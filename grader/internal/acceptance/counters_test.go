@@ -56,7 +56,9 @@ test(restart, component = "rsm", seeds = 1)`)},
 		p := setup{Dir: ".", Files: counting(t), Lab: lab}.mustBuild(t)
 		f := firstFailure(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("restart")}))
 
-		if shared := f != nil && strings.Contains(f.Message.En, "the fourth start"); shared != wantShared || (f != nil && !shared) {
+		shared := f != nil && strings.Contains(f.Message.En, "the fourth start")
+		otherFailure := f != nil && !shared
+		if shared != wantShared || otherFailure {
 			t.Errorf("%s: the failure is %+v", year, f)
 		}
 	}

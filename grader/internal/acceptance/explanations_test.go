@@ -83,19 +83,23 @@ func TestExplanationsOfCases(t *testing.T) {
 			if f.Conclusion.En != c.conclusion {
 				t.Errorf("conclusion %q, want %q", f.Conclusion, c.conclusion)
 			}
-			if (c.hint == "" && len(f.Hints) > 0) || (c.hint != "" && (len(f.Hints) == 0 || !strings.Contains(f.Hints[0].En, c.hint))) {
+			firstHintMatches := len(f.Hints) > 0 && strings.Contains(f.Hints[0].En, c.hint)
+			if (c.hint == "" && len(f.Hints) > 0) || (c.hint != "" && !firstHintMatches) {
 				t.Errorf("hints %v, want the first with %q", f.Hints, c.hint)
 			}
 
-			if !slices.ContainsFunc(f.Evidence, func(e i18n.Text) bool { return strings.Contains(e.En, c.evidence) }) && c.evidence != "" {
+			isEvidence := func(e i18n.Text) bool { return strings.Contains(e.En, c.evidence) }
+			if !slices.ContainsFunc(f.Evidence, isEvidence) && c.evidence != "" {
 				t.Errorf("evidence %q, want some with %q", f.Evidence, c.evidence)
 			}
-			if !slices.ContainsFunc(f.Prints, func(p grader.Print) bool { return strings.Contains(p.Text, c.prints) }) && c.prints != "" {
+			isPrint := func(p grader.Print) bool { return strings.Contains(p.Text, c.prints) }
+			if !slices.ContainsFunc(f.Prints, isPrint) && c.prints != "" {
 				t.Errorf("prints %+v, want one with %q", f.Prints, c.prints)
 			}
 
 			checkLastEvents(t, "steps", f.Steps, c.steps)
-			checkLastEvents(t, "event log", slices.DeleteFunc(slices.Clone(f.Events), func(e grader.TimelineEvent) bool { return e.Server != f.Server }), c.log)
+			onOtherServer := func(e grader.TimelineEvent) bool { return e.Server != f.Server }
+			checkLastEvents(t, "event log", slices.DeleteFunc(slices.Clone(f.Events), onOtherServer), c.log)
 		})
 	}
 }

@@ -108,7 +108,10 @@ func limitsOf(t *testing.T, p *grader.Program) []limit {
 			times = addLimit(times, limit{name: what, value: float64(d) / float64(sim.Second), unit: seconds}, run)
 		}
 		for _, m := range out.Run.Budgets {
-			what := i18n.Text{En: oneServer.ReplaceAllString(m.Name.En, "a server"), Zh: oneServer.ReplaceAllString(m.Name.Zh, "服务器")}
+			what := i18n.Text{
+				En: oneServer.ReplaceAllString(m.Name.En, "a server"),
+				Zh: oneServer.ReplaceAllString(m.Name.Zh, "服务器"),
+			}
 			budgets = addLimit(budgets, limit{name: what, value: m.Limit, unit: m.Unit, advice: m.Advice != ""}, run)
 		}
 	}

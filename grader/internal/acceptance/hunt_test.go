@@ -73,11 +73,12 @@ func huntBugs(t *testing.T, bugs []corpus.Bug, correct fs.FS, minFound int) {
 
 		begin := cpuTime()
 		var cpuToFind time.Duration
-		r, err := grader.Hunt(t.Context(), p, grader.HuntSpec{Scenarios: huntScenarios}, grader.Options{Progress: func(p grader.Progress) {
+		progress := func(p grader.Progress) {
 			if p.Stage == grader.StageShrink && cpuToFind == 0 {
 				cpuToFind = cpuTime() - begin
 			}
-		}})
+		}
+		r, err := grader.Hunt(t.Context(), p, grader.HuntSpec{Scenarios: huntScenarios}, grader.Options{Progress: progress})
 		cpu := cpuTime() - begin
 		p.Close() // keeping all programs open until the test ends would use too much memory
 
@@ -155,8 +156,11 @@ func TestHuntIsSilent(t *testing.T) {
 	}
 	scenarios := *scenariosFlag
 	servers := []server{
-		{what: "the core"}, {what: "a Raft", dir: "testdata/correct"}, {what: "an actor", dir: "testdata/variants/actor"},
-		{what: "a service", dir: ".", files: correctKV(t), lab: labNamed(t, "kv").Files()}, {what: "a service on the core", dir: ".", files: correctKV(t), lab: labNamed(t, "kv").Files(), onReference: true},
+		{what: "the core"},
+		{what: "a Raft", dir: "testdata/correct"},
+		{what: "an actor", dir: "testdata/variants/actor"},
+		{what: "a service", dir: ".", files: correctKV(t), lab: labNamed(t, "kv").Files()},
+		{what: "a service on the core", dir: ".", files: correctKV(t), lab: labNamed(t, "kv").Files(), onReference: true},
 		{what: "a lock", dir: ".", files: correctKV(t), lab: labNamed(t, "lock").Files()},
 		{what: "the course's, 2024", dir: kvraftYear(t, "2024").writeSolution(t), lab: labNamed(t, "kvraft").Files()},
 		{what: "the course's, 2025", dir: kvraftYear(t, "2025").writeSolution(t), lab: labNamed(t, "kvraft").Files()},

@@ -47,7 +47,8 @@ func TestALatentMistakeCostsOnce(t *testing.T) {
 					course.Tests.Drop = append(course.Tests.Drop, x.Part+"/"+x.Name)
 				}
 			}
-			if counted, _ := course.Apply(p.Lab(), res, time.Time{}); counted.Max-counted.Points <= 0 || counted.Max-counted.Points > 2 {
+			counted, _ := course.Apply(p.Lab(), res, time.Time{})
+			if lost := counted.Max - counted.Points; lost <= 0 || lost > 2 {
 				t.Errorf("without the failing tests, it gets %g of %g points", counted.Points, counted.Max)
 			}
 

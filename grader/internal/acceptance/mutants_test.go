@@ -97,15 +97,16 @@ func TestMutants(t *testing.T) {
 			}
 		}
 		t.Logf("%s: %d of %d mutants found", dir, one.killed, one.killed+one.survived)
-		all.killed = all.killed + one.killed
-		all.survived = all.survived + one.survived
+		all.killed += one.killed
+		all.survived += one.survived
 	}
 
 	for _, name := range slices.Sorted(maps.Keys(byOperator)) {
 		o := byOperator[name]
 		t.Logf("  %-12s %3d of %3d", name, o.killed, o.killed+o.survived)
 	}
-	t.Logf("all programs: %d of %d mutants found (%.1f %%)", all.killed, all.killed+all.survived, 100*float64(all.killed)/float64(max(1, all.killed+all.survived)))
+	total := all.killed + all.survived
+	t.Logf("all programs: %d of %d mutants found (%.1f %%)", all.killed, total, 100*float64(all.killed)/float64(max(1, total)))
 }
 
 // sampleMutants returns the mutants named by -mutant, or else a sample of the size -mutants. Sorting by a hash of the

@@ -107,8 +107,9 @@ func fixtures(t *testing.T) []fixture {
 
 	// Some services get a second row, for which they run on the reference Raft.
 	for _, f := range list {
-		if f.missingParts == nil && (f.lab == "kv" || f.lab == "lock" || (f.lab == "kvraft" && strings.HasPrefix(f.name, "correct/"))) {
-			f.name = f.name + "-on-reference"
+		correctKVRaft := f.lab == "kvraft" && strings.HasPrefix(f.name, "correct/")
+		if f.missingParts == nil && (f.lab == "kv" || f.lab == "lock" || correctKVRaft) {
+			f.name += "-on-reference"
 			f.onReference = true
 			list = append(list, f)
 		}
@@ -295,13 +296,16 @@ func plantedBugs(t *testing.T) (list []fixture) {
 				return files
 			}
 
-			labelled := b.Properties
+			expected := b.Properties
 			if strings.HasPrefix(set.dir, "ruler/") {
 				// The bugs of the benchmark set were written without knowledge of the lab's tests.
 				// Any part may find them, with any property.
-				b.Part, b.Properties = "", nil
+				b.Part = ""
+				b.Properties = nil
 			}
-			list = append(list, fixture{name: set.dir + "/" + b.Name, lab: b.Lab, files: files, bug: &b, expectedProperties: labelled, base: base})
+			list = append(list, fixture{
+				name: set.dir + "/" + b.Name, lab: b.Lab, files: files, bug: &b, expectedProperties: expected, base: base,
+			})
 		}
 	}
 

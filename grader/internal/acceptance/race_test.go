@@ -99,7 +99,8 @@ func (r plantedRace) build(t *testing.T) *grader.Program {
 func (r plantedRace) matches(found grader.Race) bool {
 	for i, key := range []string{"first", "second"} {
 		a := found.Accesses[i]
-		if a.Near || !slices.ContainsFunc(strings.Split(r.header[key], "|"), func(s string) bool { return strings.Contains(a.Text, s) }) {
+		inLine := func(s string) bool { return strings.Contains(a.Text, s) }
+		if a.Near || !slices.ContainsFunc(strings.Split(r.header[key], "|"), inLine) {
 			return false
 		}
 	}
@@ -210,7 +211,8 @@ func TestRacesDoNotDependOnWorkers(t *testing.T) {
 
 	want := one.Races()[0]
 	spec := grader.Spec{Match: regexp.MustCompile("^" + want.Test + "$"), Seed: want.Seed, Seeds: 1}
-	if again, err := grader.CheckRaces(t.Context(), p, spec, grader.Options{}); err != nil || !slices.ContainsFunc(again[0].Races, want.SameLines) {
+	again, err := grader.CheckRaces(t.Context(), p, spec, grader.Options{})
+	if err != nil || !slices.ContainsFunc(again[0].Races, want.SameLines) {
 		t.Errorf("%s has not repeated the race: %v", want.Command(), err)
 	}
 }
@@ -238,8 +240,8 @@ func TestValidProgramsHaveNoRaces(t *testing.T) {
 
 			// In a part that it doesn't implement, a server may retry a log repair until the run is cut off. An
 			// incomplete check is acceptable then.
-			excused := len(f.missingParts) > 0 && strings.Contains(res.RacesUnchecked.En, "stopped early")
-			if found := res.Races(); found != nil || (!res.RacesUnchecked.IsZero() && !excused) {
+			mayBeIncomplete := len(f.missingParts) > 0 && strings.Contains(res.RacesUnchecked.En, "stopped early")
+			if found := res.Races(); found != nil || (!res.RacesUnchecked.IsZero() && !mayBeIncomplete) {
 				t.Errorf("%+v %s", found, res.RacesUnchecked)
 			}
 

@@ -46,7 +46,13 @@ func TestTheCoreReplacesTheFoldersRaft(t *testing.T) {
 	t.Parallel()
 	var was *grader.Result
 	raft := fstest.MapFS{"raft/raft.go": {Data: []byte("package raft // and nothing else\n"), Mode: 0o444}}
-	for i, files := range []fs.FS{withoutFolder(t, correctKV(t), "raft"), correctKV(t), overlaySkeleton(t, labNamed(t, "kv").Files(), withoutFolder(t, correctKV(t), "raft"), raft)} {
+	submissions := []fs.FS{
+		withoutFolder(t, correctKV(t), "raft"),
+		correctKV(t),
+		overlaySkeleton(t, labNamed(t, "kv").Files(), withoutFolder(t, correctKV(t), "raft"), raft),
+	}
+
+	for i, files := range submissions {
 		r := grade(t, setup{
 			Dir: ".", Files: files, Lab: labNamed(t, "kv").Files(), OnReference: true, Match: regexp.MustCompile("^(service/basic|faults/half_done|snapshots/walk)$"),
 			Seed: 7, Workers: 1 + i%2,

@@ -144,10 +144,15 @@ func TestFailureOfAnEarlierReleaseReplaysByNames(t *testing.T) {
 	// NewProgram learns no schema, so its run is like the run of an earlier release.
 	run := grader.Run{Part: failed.Part, Test: failed.Name, Seed: r.Seed}
 	var servers sim.Factory
-	if _, err := p.WithServers(func(f sim.Factory) sim.Factory { servers = f; return f }).Run(t.Context(), run); err != nil {
+	captureFactory := func(f sim.Factory) sim.Factory {
+		servers = f
+		return f
+	}
+	if _, err := p.WithServers(captureFactory).Run(t.Context(), run); err != nil {
 		t.Fatal(err)
 	}
-	byNames, err := grader.NewProgram(p.Lab(), submission.Edition{}, func(grader.Run) sim.Factory { return servers }).Run(t.Context(), run)
+	withoutSchema := grader.NewProgram(p.Lab(), submission.Edition{}, func(grader.Run) sim.Factory { return servers })
+	byNames, err := withoutSchema.Run(t.Context(), run)
 	if err != nil || byNames.Run.Hash == r.Hash {
 		t.Fatalf("the vocabulary doesn't change the run (%v)", err)
 	}

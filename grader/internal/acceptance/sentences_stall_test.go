@@ -94,8 +94,9 @@ var stallSentences = []causeSentence{
 		c.require(now.leads && now.term == term && elected != nil && peer < c.servers, "it leads that term")
 
 		since := elected.T
-		if m := findLast(c.messages, func(m *rpcMessage) bool { return m.Node == server && m.Peer == peer && m.T < c.time }); m != nil {
-			since = max(since, m.T)
+		lastSent := findLast(c.messages, func(m *rpcMessage) bool { return m.Node == server && m.Peer == peer && m.T < c.time })
+		if lastSent != nil {
+			since = max(since, lastSent.T)
 		}
 
 		// A claim about the end of a run carries the time of the last step of any server. The silence then lasts

@@ -192,7 +192,8 @@ func (r *failedRun) loadStates(from, to sim.Time) {
 	}
 
 	// Read a little more than necessary, because the next query is usually about a nearby time.
-	r.cachedFrom, r.cachedTo = from-2*maxDelay, to+2*maxDelay // the next question is usually about a time nearby
+	r.cachedFrom = from - 2*maxDelay
+	r.cachedTo = to + 2*maxDelay
 	r.cachedStates = r.readStates(r.cachedFrom, min(r.cachedTo, r.end))
 
 	latest := map[int]serverLog{}
@@ -335,10 +336,12 @@ func (r *failedRun) lastLeaderState(term int, by sim.Time) *serverState {
 		}
 
 		until := by
-		if left := findFirst(r.events, func(e *runEvent) bool { return e.Node == server && r.endsLeadership(e, term) }); left != nil {
+		left := findFirst(r.events, func(e *runEvent) bool { return e.Node == server && r.endsLeadership(e, term) })
+		if left != nil {
 			until = min(by, left.T)
 		}
-		if s := findLast(r.states(server, until-maxDelay, until), func(s *serverState) bool { return s.leads && s.term == term }); s != nil {
+		isLeader := func(s *serverState) bool { return s.leads && s.term == term }
+		if s := findLast(r.states(server, until-maxDelay, until), isLeader); s != nil {
 			return s
 		}
 	}

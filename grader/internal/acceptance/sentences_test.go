@@ -296,7 +296,9 @@ func TestEveryRuleHasPatterns(t *testing.T) {
 		if !defined[s.rule] {
 			t.Errorf("there is no rule %s", s.rule)
 		}
-		if got, want := reflect.TypeOf(s.check).NumIn()-1, sentencePatterns()[i].NumSubexp(); got != want {
+		got := reflect.TypeOf(s.check).NumIn() - 1
+		want := sentencePatterns()[i].NumSubexp()
+		if got != want {
 			t.Errorf("%q has %d placeholders, but its check takes %d", s.text, want, got)
 		}
 	}
@@ -342,10 +344,10 @@ func TestFalseSentencesAreRejected(t *testing.T) {
 		}
 
 		earlier := c
-		unknown := c
-		otherRule := c
 		earlier.time -= sim.Second
+		unknown := c
 		unknown.text += " The moon is full."
+		otherRule := c
 		otherRule.rule = "term-falls"
 		for _, wrong := range append(c.withWrongNumbers(1), earlier, unknown, otherRule) {
 			if wrong.verify() == nil {

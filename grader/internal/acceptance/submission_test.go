@@ -56,7 +56,8 @@ func TestVetOfCases(t *testing.T) {
 	}
 	lib := vet.NewLibrary(os.DirFS(filepath.Join(root, "src")))
 
-	for name, want := range map[string]string{"vet-queue": "", "vet-helper": "", "vet-switch": "", "loop-variable": "loopclosure"} {
+	wantChecks := map[string]string{"vet-queue": "", "vet-helper": "", "vet-switch": "", "loop-variable": "loopclosure"}
+	for name, want := range wantChecks {
 		tree, err := submission.Prepare(submission.Source{Lab: labNamed(t, "").Submission(), Dir: writeCase(t, name), GoVersion: version})
 		if err != nil {
 			t.Fatal(err)

@@ -306,7 +306,8 @@ func (f fixture) checkUnwritten(t *testing.T, result *grader.TestResult) {
 		return
 	}
 	said := result.Failure.Cause.What.En
-	if words, removed := removedFeatures[strings.TrimSuffix(f.name, "-on-reference")]; !removed || !strings.Contains(said, words) {
+	allowed, removed := removedFeatures[strings.TrimSuffix(f.name, "-on-reference")]
+	if !removed || !strings.Contains(said, allowed) {
 		t.Errorf("%s/%s: a finished program is told: %s", result.Part, result.Name, said)
 	}
 }
@@ -369,7 +370,9 @@ type shrinkStats struct{ failures, short atomic.Int64 }
 func newShrinkStats(t *testing.T) *shrinkStats {
 	s := new(shrinkStats)
 	t.Cleanup(func() {
-		if short, all := s.short.Load(), s.failures.Load(); 10*short < 9*all {
+		short := s.short.Load()
+		all := s.failures.Load()
+		if 10*short < 9*all {
 			t.Errorf("%d of %d scenarios have at most %d actions, expected nine of ten", short, all, hunt.ShortScenario)
 		}
 	})
@@ -387,7 +390,8 @@ func (s *shrinkStats) add(t *testing.T, p *grader.Program, found *grader.TestRes
 	}
 	s.failures.Add(1)
 
-	switch scenario, err := grader.Shrink(t.Context(), p, r, grader.Options{}); {
+	scenario, err := grader.Shrink(t.Context(), p, r, grader.Options{})
+	switch {
 	case errors.Is(err, grader.ErrNoScript):
 		// The failure depends on a measurement by the lab's test, so no scenario can reproduce it.
 	case err != nil:

@@ -24,10 +24,12 @@ import (
 
 // A year describes a checkout of one course year. testdata/years/README.md explains the file format.
 type year struct {
-	profile, raftDir, gradedDir string
-	replace                     []string          // pairs of old and new text, for all files of the correct Raft
-	edits                       []corpus.Edit     // applied to the correct Raft before the replacements
-	files                       map[string][]byte // the files of the checkout, by path
+	profile   string            // the course year that the grader must detect, such as "6.5840-2025"
+	raftDir   string            // the folder of package raft
+	gradedDir string            // the folder to pass to the grader
+	replace   []string          // pairs of old and new text, for all files of the correct Raft
+	edits     []corpus.Edit     // applied to the correct Raft before the replacements
+	files     map[string][]byte // the files of the checkout, by path
 }
 
 // readYear parses testdata/years/NAME.txtar.

@@ -43,8 +43,15 @@ func TestGoTestsMatchNativeGo(t *testing.T) {
 	var pack []GoTest
 	size := 0
 	for _, test := range all {
-		if !match.MatchString(test.Name) || c.skip(test.Name, cmp.Or(test.Skip, limits[test.Name])) ||
-			c.skip(test.Name, refusalReason(t, test.Program)) {
+		if !match.MatchString(test.Name) {
+			continue
+		}
+		reason := cmp.Or(test.Skip, limits[test.Name])
+		if reason == "" {
+			reason = refusalReason(t, test.Program)
+		}
+		if reason != "" {
+			c.skip(test.Name, reason)
 			continue
 		}
 
@@ -102,11 +109,8 @@ type goComparison struct {
 }
 
 // skip records that a test is skipped for the given reason.
-func (c *goComparison) skip(name, why string) bool {
-	if why != "" {
-		c.skipped[why] = append(c.skipped[why], name)
-	}
-	return why != ""
+func (c *goComparison) skip(name, reason string) {
+	c.skipped[reason] = append(c.skipped[reason], name)
 }
 
 // runNative runs a pack with native Go. It returns the tests that compile, and their outcomes.
@@ -122,7 +126,11 @@ func (c *goComparison) runNative(pack []GoTest) ([]GoTest, []Outcome) {
 
 	// The build failed. Drop the tests whose packages appear in the compiler's errors, and try again.
 	rest := slices.DeleteFunc(pack, func(test GoTest) bool {
-		return strings.Contains(err.Error(), "# "+module+"/"+test.folder()+"\n") && c.skip(test.Name, "doesn't compile alone")
+		failed := strings.Contains(err.Error(), "# "+module+"/"+test.folder()+"\n")
+		if failed {
+			c.skip(test.Name, "doesn't compile alone")
+		}
+		return failed
 	})
 	if len(rest) == len(pack) {
 		c.t.Fatal(err)

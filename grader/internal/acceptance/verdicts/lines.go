@@ -31,9 +31,11 @@ func Near(correct, wrong string, line int) bool {
 		case i < len(a) && k < len(b) && a[i] == b[k]:
 			i, k = i+1, k+1
 		case k == len(b) || (i < len(a) && common[i+1][k] >= common[i][k+1]):
-			changed, i = a[i], i+1
+			changed = a[i] // a deleted line
+			i++
 		default:
-			changed, k = b[k], k+1
+			changed = b[k] // an inserted line
+			k++
 		}
 		if changed != "" && max(at-line, line-at) <= Nearby {
 			return true

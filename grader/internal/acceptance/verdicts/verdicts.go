@@ -141,7 +141,8 @@ func (t *Table) Accept(got Row, ideal Result) (Row, error) {
 	}
 
 	old := t.Row(got.Program)
-	if old.Result != got.Result || old.Reason == "" || (got.Result == Fails && old.Detail != got.Detail) {
+	sameVerdict := old.Result == got.Result && (got.Result != Fails || old.Detail == got.Detail)
+	if !sameVerdict || old.Reason == "" {
 		return old, fmt.Errorf("expected %q, but the verdict is\n%v\nFix the lab. If the verdict is right, "+
 			"write this row into the table, and add # and the reason", ideal, got)
 	}
