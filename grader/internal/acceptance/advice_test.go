@@ -57,7 +57,8 @@ func TestAdviceNamesItsLine(t *testing.T) {
 			t.Parallel()
 			p := setup{Dir: ".", Files: programNamed(t, c.program)}.mustBuild(t)
 			res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^" + c.test + "$")})
-			passed, before := &res.Parts[0].Tests[0], string(res.JSON())
+			passed := &res.Parts[0].Tests[0]
+			before := string(res.JSON())
 			findCauses(t, p, *passed)
 
 			var shown strings.Builder
@@ -106,7 +107,9 @@ func TestCostOfCauses(t *testing.T) {
 	soakOnly(t)
 	for _, f := range selectByFlags(t, fixtures(t), func(f fixture) string { return f.name }) {
 		lab := labNamed(t, f.lab)
-		p, err := grader.Build(t.Context(), lab, submission.Source{Dir: ".", Files: f.files(t), OnReference: f.onReference}, build.Options{})
+		p, err := grader.Build(t.Context(), lab, submission.Source{
+			Dir: ".", Files: f.files(t), OnReference: f.onReference,
+		}, build.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}

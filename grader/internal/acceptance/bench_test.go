@@ -41,7 +41,8 @@ func warmCaches(b *testing.B) string {
 // BenchmarkCorrectServer measures the time from an edit of the correct server to the full verdict.
 func BenchmarkCorrectServer(b *testing.B) {
 	edit := corpus.Bug{Edits: []corpus.Edit{{
-		File: "raft/election.go", Old: "\trf.role = leader\n", New: "\trf.role = leader\n\tif rf.killed() {\n\t\trf.persist()\n\t}\n",
+		File: "raft/election.go", Old: "\trf.role = leader\n",
+		New: "\trf.role = leader\n\tif rf.killed() {\n\t\trf.persist()\n\t}\n",
 	}}}
 	files, err := edit.Apply(os.DirFS("testdata/correct"))
 	if err != nil {
@@ -91,7 +92,8 @@ func BenchmarkFirstFailure(b *testing.B) {
 			ctx, stop := context.WithCancel(b.Context())
 			grader.Grade(ctx, p, grader.Spec{}, grader.Options{Progress: func(now grader.Progress) {
 				if now.Failed != nil && ctx.Err() == nil {
-					cpu, real = append(cpu, (cpuTime()-used).Seconds()), append(real, time.Since(begin).Seconds())
+					cpu = append(cpu, (cpuTime() - used).Seconds())
+					real = append(real, time.Since(begin).Seconds())
 					stop()
 				}
 			}})

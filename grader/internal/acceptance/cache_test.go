@@ -101,7 +101,8 @@ func TestGoCacheNeverChangesModule(t *testing.T) {
 		return m.Hash
 	}
 
-	want, changed := module(), 0
+	want := module()
+	changed := 0
 	files, _ := filepath.Glob(filepath.Join(o.CacheDir, "go-build", "*", "*-d"))
 	for _, file := range files {
 		b, _ := os.ReadFile(file)

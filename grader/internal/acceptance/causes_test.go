@@ -122,7 +122,9 @@ func (f fixture) checkNoCause(t *testing.T, p *grader.Program, passed []grader.T
 	rand.New(rand.NewPCG(*firstFlag, uint64(crc32.ChecksumIEEE([]byte(f.name))))).Shuffle(len(passed),
 		reflect.Swapper(passed))
 	for i, x := range passed {
-		passed[i].Failure = &grader.Failure{Property: string(check.StateMachineSafety), Seed: x.Runs[0].Seed, Time: x.Runs[0].Virtual}
+		passed[i].Failure = &grader.Failure{
+			Property: string(check.StateMachineSafety), Seed: x.Runs[0].Seed, Time: x.Runs[0].Virtual,
+		}
 		if f.lab != "raft" {
 			// This dummy history matches no real operation. The search can therefore report only wrong steps, and
 			// can't fall back to the lines that produced an operation's result.

@@ -124,7 +124,9 @@ func TestSlowClerkIsNoLabError(t *testing.T) {
 			Dir: ".", Files: withReplaced(t, correctLock(t), "kvsrv1/client.go", head, head+wait),
 			Lab: fstest.MapFS{
 				"lab.star": {Data: []byte(`lab(name = "own", extends = "kvsrv", parts = ["p.star"])`)},
-				"p.star":   {Data: []byte("part('p', points = 1)\ndef t(c):\n    c.get(0, 'a')\ntest(t, servers = 1, clients = 1)")},
+				"p.star": {
+					Data: []byte("part('p', points = 1)\ndef t(c):\n    c.get(0, 'a')\ntest(t, servers = 1, clients = 1)"),
+				},
 			},
 		}
 	}

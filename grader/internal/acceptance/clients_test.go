@@ -15,7 +15,9 @@ import (
 func clientLab(body string) fstest.MapFS {
 	return fstest.MapFS{
 		"lab.star": {Data: []byte(`lab(name = "own", extends = "kv", parts = ["p.star"])`)},
-		"p.star":   {Data: []byte("part(\"p\", points = 1)\ndef t(c):\n    " + strings.ReplaceAll(strings.TrimSpace(body), "\n", "\n    ") + "\ntest(t, clients = 2)\n")},
+		"p.star": {
+			Data: []byte("part(\"p\", points = 1)\ndef t(c):\n    " + strings.ReplaceAll(strings.TrimSpace(body), "\n", "\n    ") + "\ntest(t, clients = 2)\n"),
+		},
 	}
 }
 

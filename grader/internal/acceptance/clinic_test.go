@@ -30,7 +30,8 @@ func TestClinicRuns(t *testing.T) {
 			}
 
 			o := clinicSetup(t, c, code)
-			o.Seed, o.Seeds = c.Seed, 1
+			o.Seed = c.Seed
+			o.Seeds = 1
 			program := o.mustBuild(t)
 			res, err := grader.Grade(t.Context(), program, o.spec(), grader.Options{})
 			if err != nil {

@@ -26,7 +26,8 @@ func TestCountersAreSharedWheneverTheyAreUsed(t *testing.T) {
 func TestAVariableThatIsNotSharedIsNamed(t *testing.T) {
 	t.Parallel()
 	registry := fromCase("group-clerk-counter").with(
-		`var made atomic.Int64.*`, "var made []*atomic.Bool\n\nfunc count() int64 { made = append(made, nil); return int64(len(made)) }",
+		`var made atomic.Int64.*`,
+		"var made []*atomic.Bool\n\nfunc count() int64 { made = append(made, nil); return int64(len(made)) }",
 		`made\.Add\(1\)`, "count()")
 	_, res := gradeTest(t, registry, "shardkv", "shards/concurrent")
 	f := res.Failure

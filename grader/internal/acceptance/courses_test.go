@@ -52,7 +52,10 @@ func TestDescendantsOfMIT(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			r := grade(t, setup{Dir: ".", Files: c.files(t), Lab: labNamed(t, c.lab).Files(), Match: regexp.MustCompile(c.match), Seeds: 1})
+			r := grade(t, setup{
+				Dir: ".", Files: c.files(t), Lab: labNamed(t, c.lab).Files(), Match: regexp.MustCompile(c.match),
+				Seeds: 1,
+			})
 			checkAllPass(t, r)
 
 			var absent []string
@@ -101,7 +104,9 @@ func TestLayouts(t *testing.T) {
 			files[path.Join(dir, "raft.go")] = &fstest.MapFile{Data: c.code}
 		}
 
-		tree, err := submission.Prepare(submission.Source{Files: files, Folder: c.folder, Lab: setup{Lab: c.lab}.lab(t).Submission()})
+		tree, err := submission.Prepare(submission.Source{
+			Files: files, Folder: c.folder, Lab: setup{Lab: c.lab}.lab(t).Submission(),
+		})
 		got := zero
 		if e, failed := errors.AsType[*submission.Error](err); !failed {
 			got = tree.Edition.Dir
@@ -115,7 +120,9 @@ func TestLayouts(t *testing.T) {
 }
 
 func TestSecondLockPackageIsIgnored(t *testing.T) {
-	files := overlay(t, checkout("services2025")(t), fstest.MapFS{"src/shardkv1/kvsrv1/lock/lock.go": {Data: []byte("package lock")}})
+	files := overlay(t, checkout("services2025")(t), fstest.MapFS{
+		"src/shardkv1/kvsrv1/lock/lock.go": {Data: []byte("package lock")},
+	})
 	tree, err := submission.Prepare(submission.Source{Files: files, Lab: labNamed(t, "kvlock").Submission()})
 	if err != nil {
 		t.Fatal(err)

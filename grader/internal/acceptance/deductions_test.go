@@ -140,7 +140,10 @@ func TestOtherLabsDoNotSlowPolling(t *testing.T) {
 
 func TestSubmitMustReturnAfterKill(t *testing.T) {
 	t.Parallel()
-	o := setup{Dir: writeCase(t, "rsm-waits-after-kill"), Lab: labNamed(t, "kvraft").Files(), Match: regexp.MustCompile("rsm/crash")}
+	o := setup{
+		Dir: writeCase(t, "rsm-waits-after-kill"), Lab: labNamed(t, "kvraft").Files(),
+		Match: regexp.MustCompile("rsm/crash"),
+	}
 	if f := grade(t, o).Parts[0].Tests[0].Failure; f == nil || f.Property != string(check.KillStops) {
 		t.Errorf("expected Kill Stops, found %+v", f)
 	}
@@ -152,7 +155,8 @@ func TestAWatchdogThatNoticesAHoldCostsNoPoints(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: writeCase(t, "lock-with-watchdog")}.mustBuild(t)
 	test := &mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^agreement/held$")}).Parts[0].Tests[0]
-	if advice := p.Lab().EnforceAdvice(test).Failure; test.Failure != nil || advice == nil || advice.Property != string(check.NoPanic) {
+	advice := p.Lab().EnforceAdvice(test).Failure
+	if test.Failure != nil || advice == nil || advice.Property != string(check.NoPanic) {
 		t.Errorf("want only advice about the panic, got %+v and the advice %+v", test.Failure, advice)
 	}
 }

@@ -27,10 +27,12 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 		{"restart-changes-term", "raft", "^compaction/",
 			`persist.go:37 .* after a restart, log\[0\].Term is \d+`, `comes from|decides`},
 		{"vote-cleared-later", "raft", "election/(many|duels)", `election.go:54 rf.votedFor = nobody`, `decides`},
-		{"panic-waits-for-lock", "raft", "agreement/(basic|rejoin)$", `No Panic.* Stack .*sender.*replication.go:120`, `eadlock|Where it stops`},
+		{"panic-waits-for-lock", "raft", "agreement/(basic|rejoin)$", `No Panic.* Stack .*sender.*replication.go:120`,
+			`eadlock|Where it stops`},
 		{"leader-calls-itself", "raft", "agreement/(basic|rejoin)$",
 			`entry\(.*sendTo\(.*sendEntries\(.*created by.* server 0's .*nextIndex\[0\] \d→0 \(replication.go:171\)`, `snapshot`},
-		{"bugs/lock-held-while-applying", "raft", "compaction/(basic|install)$", `holds the lock │ goroutine \d+ \[chan send`, `held since`},
+		{"bugs/lock-held-while-applying", "raft", "compaction/(basic|install)$",
+			`holds the lock │ goroutine \d+ \[chan send`, `held since`},
 		{"entries-copied-into-nothing", "raft", "agreement/(basic|rejoin)$",
 			`gives index 1 to 100 server 0's log.len 1→2 .*Entries:\[\].* built at replication.go:140.* similar calls: \d+ more`, `Write this next|in the last`},
 		{"index-and-term-swapped", "raft", "agreement/(basic|rejoin)$",
@@ -38,11 +40,15 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 		{"kv-repeat-not-answered", "kvraft", "service/one_key",
 			`server.go:103.* client \d calls Append.* never replies.*server.go:71`, `decides|never be committed|core\.`},
 		{"shard-without-duplicates", "shardkv", "shards/(unreliable|static)",
-			`Data\["\d"\] .* the key "\d" leaves or enters a group: .*Fetch .*Last:\{\}.*server.go:172.*Data\["\d"\]`, `snapshot`},
+			`Data\["\d"\] .* the key "\d" leaves or enters a group: .*Fetch .*Last:\{\}.*server.go:172.*Data\["\d"\]`,
+			`snapshot`},
 	} {
 		t.Run(c.program, func(t *testing.T) {
 			t.Parallel()
-			p := setup{Dir: ".", Files: programNamed(t, c.program), Lab: labNamed(t, c.lab).Files(), OnReference: c.lab == "kvraft"}.mustBuild(t)
+			p := setup{
+				Dir: ".", Files: programNamed(t, c.program), Lab: labNamed(t, c.lab).Files(),
+				OnReference: c.lab == "kvraft",
+			}.mustBuild(t)
 			res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile(c.tests), FailFast: true})
 			if err := explain.Failures(t.Context(), p, res, explain.Options{Causes: true, Variables: c.lab == "kvraft"}); err != nil {
 				t.Fatal(err)

@@ -30,7 +30,8 @@ func TestExplanationsOfCases(t *testing.T) {
 	}{
 		{
 			name: "small-letter-printed", run: "election/initial", seed: 1,
-			message: "no leader", hint: "lower-case letter", evidence: "lower-case field voteGranted of RequestVoteReply", prints: "votes for S",
+			message: "no leader", hint: "lower-case letter",
+			evidence: "lower-case field voteGranted of RequestVoteReply", prints: "votes for S",
 			conclusion: "Server 0 encodes a RequestVoteReply without its field voteGranted, because that name begins with a lower-case letter.",
 		},
 		{
@@ -44,7 +45,8 @@ func TestExplanationsOfCases(t *testing.T) {
 		},
 		{
 			name: "kv-wrong-until-told", lab: "kvraft", run: "service/answers", seed: 1,
-			message: `client 0's Get("a") has not returned`, hint: "The leader replies", evidence: "non-default variable/field WrongLeader",
+			message: `client 0's Get("a") has not returned`, hint: "The leader replies",
+			evidence:   "non-default variable/field WrongLeader",
 			conclusion: `So server 1, the leader, replied 364 times to client 0's KVServer.Do (WrongLeader:false Err:"ErrNoKey" Value:""), but Get("a") did not return.`,
 		},
 		{
@@ -55,14 +57,18 @@ func TestExplanationsOfCases(t *testing.T) {
 		{
 			name: "apply-without-order", run: "persistence/churn", seed: 2,
 			message: "server 4 applied index 13 right after index 11", hint: "The service runs whatever",
-			steps: []string{"server 4 applies 1011 at index 11", "server 4 gets server 2's reply to its Raft.AppendEntries", "server 4 applies 1013 at index 13"},
-			log:   []string{"applies 1013 at index 13", "Apply Order violated"},
+			steps: []string{
+				"server 4 applies 1011 at index 11", "server 4 gets server 2's reply to its Raft.AppendEntries",
+				"server 4 applies 1013 at index 13",
+			},
+			log: []string{"applies 1013 at index 13", "Apply Order violated"},
 		},
 		{
 			name: "persist-without-snapshot", strict: true, run: "compaction/installed", seed: 1,
-			message: "after a crash, the service did not get the installed snapshot back", hint: "A snapshot replaces the beginning of the log",
-			steps: []string{"server 1 restarts"},
-			log:   []string{"enters term 4", "Snapshot Integrity violated"},
+			message: "after a crash, the service did not get the installed snapshot back",
+			hint:    "A snapshot replaces the beginning of the log",
+			steps:   []string{"server 1 restarts"},
+			log:     []string{"enters term 4", "Snapshot Integrity violated"},
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {

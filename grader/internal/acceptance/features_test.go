@@ -46,7 +46,8 @@ func readFeatures(t *testing.T) (list []feature) {
 			t.Fatalf("%s: expected lab/part, a bug and a feature, found %q", featuresFile, line)
 		}
 		f.lab, f.part, _ = strings.Cut(words[0], "/")
-		f.bug, f.what = words[1], strings.Join(words[2:], " ")
+		f.bug = words[1]
+		f.what = strings.Join(words[2:], " ")
 		list = append(list, f)
 	}
 	return list

@@ -31,11 +31,13 @@ func checkAllPass(t *testing.T, r *grader.Result) {
 	for _, p := range r.Parts {
 		for _, x := range p.Tests {
 			if f := x.Failure; f != nil {
-				t.Errorf("%s/%s seed %d: %s at %.3f s: %s (%s)", x.Part, x.Name, f.Seed, f.Property, float64(f.Time)/1e9, f.Message, f.Test)
+				t.Errorf("%s/%s seed %d: %s at %.3f s: %s (%s)",
+					x.Part, x.Name, f.Seed, f.Property, float64(f.Time)/1e9, f.Message, f.Test)
 			}
 			for _, run := range x.Runs {
 				if len(run.Undecided) > 0 {
-					t.Errorf("%s/%s seed %d: the history of %q was too long to be searched", x.Part, x.Name, run.Seed, run.Undecided)
+					t.Errorf("%s/%s seed %d: the history of %q was too long to be searched",
+						x.Part, x.Name, run.Seed, run.Undecided)
 				}
 			}
 		}
@@ -62,7 +64,10 @@ func TestEveryClockElects(t *testing.T) {
 	first, seeds := seedsOf(250)
 	for _, d := range []string{"seeded", "polling"} {
 		t.Run(d, func(t *testing.T) {
-			r := grade(t, setup{Dir: "testdata/variants/" + d, Match: regexp.MustCompile("^election/initial$"), Seed: first, Seeds: seeds})
+			r := grade(t, setup{
+				Dir: "testdata/variants/" + d, Match: regexp.MustCompile("^election/initial$"), Seed: first,
+				Seeds: seeds,
+			})
 			x := r.Parts[0].Tests[0]
 			if len(x.Runs) != seeds {
 				t.Fatalf("%d runs, expected %d", len(x.Runs), seeds)
@@ -88,7 +93,9 @@ func TestSameHashAnywhere(t *testing.T) {
 	t.Parallel()
 	if mode := *hashFlag; mode != "" {
 		// This is the child process that the test starts below.
-		fmt.Println("hash:", grade(t, setup{Dir: hashedServers[mode], Match: regexp.MustCompile(hashedTests), Seeds: 1, Workers: 1}).Hash)
+		fmt.Println("hash:", grade(t, setup{
+			Dir: hashedServers[mode], Match: regexp.MustCompile(hashedTests), Seeds: 1, Workers: 1,
+		}).Hash)
 		return
 	}
 
@@ -135,7 +142,8 @@ func spin(stop chan struct{}) {
 func TestIndexBelowZeroIsTold(t *testing.T) {
 	t.Parallel()
 	bug := corpus.Bug{Name: "index-below-zero", Edits: []corpus.Edit{{
-		File: "raft/apply.go", Old: "\t\t\t\t\tCommandIndex: rf.lastApplied,\n", New: "\t\t\t\t\tCommandIndex: rf.lastApplied - 2,\n",
+		File: "raft/apply.go", Old: "\t\t\t\t\tCommandIndex: rf.lastApplied,\n",
+		New: "\t\t\t\t\tCommandIndex: rf.lastApplied - 2,\n",
 	}}}
 	files, err := bug.Apply(os.DirFS("testdata/correct"))
 	if err != nil {
@@ -150,7 +158,8 @@ func TestIndexBelowZeroIsTold(t *testing.T) {
 			}
 
 			f := x.Failure
-			if f == nil || f.Property != string(check.ApplyOrder) || !strings.Contains(f.Message.En, "applied index -1 right after index 0") {
+			if f == nil || f.Property != string(check.ApplyOrder) ||
+				!strings.Contains(f.Message.En, "applied index -1 right after index 0") {
 				t.Fatalf("found %+v", f)
 			}
 			for _, e := range f.Events {
@@ -190,7 +199,9 @@ func TestOwnLab(t *testing.T) {
 	}
 
 	r := grade(t, setup{Lab: lab(`c.fail("Agreement", "as asked")`)})
-	if f := r.Parts[0].Tests[0].Failure; f == nil || f.Property != "Agreement" || f.Test != "p.star:3" || f.Kind != check.Liveness || r.Points != 0 || r.Max != 3 {
+	f := r.Parts[0].Tests[0].Failure
+	if f == nil || f.Property != "Agreement" || f.Test != "p.star:3" ||
+		f.Kind != check.Liveness || r.Points != 0 || r.Max != 3 {
 		t.Errorf("got %+v", r)
 	}
 
@@ -209,7 +220,9 @@ func TestFirstFailureEndsATest(t *testing.T) {
 	t.Parallel()
 	lab := fstest.MapFS{
 		"lab.star": {Data: []byte(`lab(name = "own", parts = ["p.star"])`)},
-		"p.star":   {Data: []byte("part(\"p\", points = 3)\ndef t(c):\n    if c.chance(0.25):\n        c.fail(\"Agreement\", \"as drawn\")\ndef u(c):\n    c.sleep(1*s)\ntest(t)\ntest(u)\n")},
+		"p.star": {
+			Data: []byte("part(\"p\", points = 3)\ndef t(c):\n    if c.chance(0.25):\n        c.fail(\"Agreement\", \"as drawn\")\ndef u(c):\n    c.sleep(1*s)\ntest(t)\ntest(u)\n"),
+		},
 	}
 
 	all := grade(t, setup{Lab: lab, Seeds: 24})

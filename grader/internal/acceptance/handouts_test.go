@@ -60,7 +60,8 @@ func TestHandoutsStateEveryLimit(t *testing.T) {
 		t.Run(c.lab, func(t *testing.T) {
 			o := setup{Lab: labNamed(t, c.lab).Files()}
 			if c.files != nil {
-				o.Dir, o.Files = ".", c.files(t)
+				o.Dir = "."
+				o.Files = c.files(t)
 			}
 			list := limitsOf(t, o.mustBuild(t))
 

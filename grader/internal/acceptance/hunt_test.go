@@ -86,11 +86,14 @@ func huntBugs(t *testing.T, bugs []corpus.Bug, correct fs.FS, minFound int) {
 		case err != nil:
 			t.Errorf("%s: %v", b.Name, err)
 		case r.Found == nil:
-			t.Logf("MISSED   %-32s %d worlds, %.0f s virtual, %.1f CPU s", b.Name, r.Scenarios, float64(r.Virtual)/1e9, cpu.Seconds())
+			t.Logf("MISSED   %-32s %d worlds, %.0f s virtual, %.1f CPU s",
+				b.Name, r.Scenarios, float64(r.Virtual)/1e9, cpu.Seconds())
 		default:
 			f := r.Found.Test.Failure
-			line := fmt.Sprintf("%-32s world %4d, %5.1f CPU s; %2d actions of %3d, %3d runs, %5.1f CPU s; %s: %s", b.Name, r.Found.Scenario, cpuToFind.Seconds(),
-				r.Found.Actions, r.Found.ActionsBefore, r.Found.ScenariosTried, (cpu - cpuToFind).Seconds(), f.Property, f.Message)
+			line := fmt.Sprintf("%-32s world %4d, %5.1f CPU s; %2d actions of %3d, %3d runs, %5.1f CPU s; %s: %s",
+				b.Name, r.Found.Scenario, cpuToFind.Seconds(),
+				r.Found.Actions, r.Found.ActionsBefore, r.Found.ScenariosTried,
+				(cpu - cpuToFind).Seconds(), f.Property, f.Message)
 			if !slices.Contains(b.Properties, check.Property(f.Property)) {
 				t.Errorf("MISNAMED %s\n    accepted: %v", line, b.Properties)
 				break
@@ -173,9 +176,11 @@ func TestHuntIsSilent(t *testing.T) {
 		case err != nil:
 			t.Fatal(err)
 		case r.Found != nil:
-			t.Errorf("%s: world %d: %s: %s\n%s", x.what, r.Found.Scenario, r.Found.Test.Failure.Property, r.Found.Test.Failure.Message, r.Found.Script)
+			t.Errorf("%s: world %d: %s: %s\n%s",
+				x.what, r.Found.Scenario, r.Found.Test.Failure.Property, r.Found.Test.Failure.Message, r.Found.Script)
 		default:
-			t.Logf("%-26s %d worlds, %.0f s virtual in %.1f s: nothing broke", x.what, r.Scenarios, float64(r.Virtual)/1e9, r.Timing.Run.Seconds())
+			t.Logf("%-26s %d worlds, %.0f s virtual in %.1f s: nothing broke",
+				x.what, r.Scenarios, float64(r.Virtual)/1e9, r.Timing.Run.Seconds())
 		}
 	}
 }
@@ -201,7 +206,8 @@ func TestFailuresOfTheExampleBugShrink(t *testing.T) {
 		case err != nil:
 			t.Errorf("seed %d: %v", seed, err)
 		case c.Actions > hunt.ShortScenario:
-			t.Errorf("seed %d: %d actions of %d are left, expected at most %d:\n%s", seed, c.Actions, c.ActionsBefore, hunt.ShortScenario, c.Script)
+			t.Errorf("seed %d: %d actions of %d are left, expected at most %d:\n%s",
+				seed, c.Actions, c.ActionsBefore, hunt.ShortScenario, c.Script)
 		case c.Test.Failure == nil || c.Test.Failure.Property != r.Property:
 			t.Errorf("seed %d: the script breaks %+v, expected %s:\n%s", seed, c.Test.Failure, r.Property, c.Script)
 		default:

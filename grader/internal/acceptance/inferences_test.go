@@ -124,7 +124,8 @@ func withEqualCommands(seed uint64) string {
 	sc.Actions = append(sc.Actions[:end], hunt.Action{Op: hunt.EndFaults}, hunt.Action{Op: hunt.Wait, Pause: 2 * sim.Second})
 	for i := range sc.Actions {
 		if a := &sc.Actions[i]; a.Op == hunt.Start {
-			a.Value, a.NoWait = int(rng.N(3)), rng.Chance(0.5)
+			a.Value = int(rng.N(3))
+			a.NoWait = rng.Chance(0.5)
 		}
 	}
 	return sc.Script("", "")

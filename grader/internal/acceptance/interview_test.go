@@ -22,7 +22,8 @@ func TestInterview(t *testing.T) {
 	all := checkInterview(t, p, run)
 	first := grader.ChooseQuestions(all, 1)
 	other := grader.ChooseQuestions(all, 2)
-	if len(first) != grader.Questions || slices.EqualFunc(first, other, func(a, b grader.Question) bool { return a.Record == b.Record }) {
+	if len(first) != grader.Questions ||
+		slices.EqualFunc(first, other, func(a, b grader.Question) bool { return a.Record == b.Record }) {
 		t.Errorf("%+v\n%+v", first, other)
 	}
 

@@ -90,12 +90,18 @@ func TestSkeletonsOfServices(t *testing.T) {
 	}{
 		{"kv alone", "kv", nil, "Leader Elected", "no server sent an RPC"},
 		{"kv on a Raft", "kv", []fs.FS{raft}, "Linearizability", "Get of a missing key must return ErrNoKey and version 0"},
-		{"lock without a server", "kvlock", nil, "Mutual Exclusion", "the client has not asked the key/value server for anything"},
-		{"lock on a server", "kvlock", []fs.FS{course("kvsrv")}, "Mutual Exclusion", "the client has not asked the key/value server for anything"},
+		{"lock without a server", "kvlock", nil, "Mutual Exclusion",
+			"the client has not asked the key/value server for anything"},
+		{"lock on a server", "kvlock", []fs.FS{course("kvsrv")}, "Mutual Exclusion",
+			"the client has not asked the key/value server for anything"},
 		{"shards alone", "shardkv", nil, "Shard Assignment", "Query returned nil"},
-		{"shards without groups", "shardkv", []fs.FS{course("kvsrv"), basicController}, "Linearizability", `Put("k0", "<1.0>", 0) returned the error ""`},
-		{"shards that don't move", "shardkv", []fs.FS{raft, course("kvsrv", "rsm", "shardgrp", "shardkv"), basicController}, "Shard Assignment", "Query doesn't return the configuration"},
-		{"lock on a service", "lock", []fs.FS{raft, kv}, "Fencing Token", `got the lock "l" with token 0, but token 0 had already been issued`},
+		{"shards without groups", "shardkv", []fs.FS{course("kvsrv"), basicController}, "Linearizability",
+			`Put("k0", "<1.0>", 0) returned the error ""`},
+		{"shards that don't move", "shardkv",
+			[]fs.FS{raft, course("kvsrv", "rsm", "shardgrp", "shardkv"), basicController},
+			"Shard Assignment", "Query doesn't return the configuration"},
+		{"lock on a service", "lock", []fs.FS{raft, kv}, "Fencing Token",
+			`got the lock "l" with token 0, but token 0 had already been issued`},
 	} {
 		t.Run(x.name, func(t *testing.T) {
 			lab, _ := labs.Named(x.lab)
@@ -116,7 +122,8 @@ func TestSkeletonsOfServices(t *testing.T) {
 						continue
 					}
 					if f.Kind == check.Fault || f.Kind == check.Engine || f.Message.IsZero() || len(f.Hints) == 0 {
-						t.Errorf("%s/%s: expected a failure that helps, found %s %s: %q, %d hints", p.Name, test.Name, f.Kind, f.Property, f.Message, len(f.Hints))
+						t.Errorf("%s/%s: expected a failure that helps, found %s %s: %q, %d hints",
+							p.Name, test.Name, f.Kind, f.Property, f.Message, len(f.Hints))
 					}
 				}
 			}
@@ -157,11 +164,25 @@ func TestSkeletonTellsItsLabs(t *testing.T) {
 // imports to the layout of raftlab's skeletons. The returned function selects folders or files of the result by name.
 func inSkeletonLayout(t *testing.T, archives ...string) func(names ...string) fs.FS {
 	t.Helper()
-	folders := strings.NewReplacer("src/", "", "kvraft1/rsm", "rsm", "kvsrv1/rpc", "rpc", "kvsrv1/lock", "lock", "kvsrv1/", "kvsrv/",
-		"shardkv1/shard", "shard", "shardkv1/", "shardkv/")
-	code := strings.NewReplacer(`"6.5840/kvraft1/rsm"`, `"raftlab.example/lab/rsm"`, `"6.5840/kvsrv1"`, `"raftlab.example/lab/kvsrv"`,
-		`"6.5840/kvsrv1/`, `"raftlab.example/lab/`, `"6.5840/shardkv1/`, `"raftlab.example/lab/`, "1\"\n", "\"\n", `"6.5840/`, `"raftlab.example/lab/`,
-		"[]tester.IService", "[]any", "StartKVServer(ends", "StartKVServer(tc *tester.TesterClnt, ends")
+	folders := strings.NewReplacer(
+		"src/", "",
+		"kvraft1/rsm", "rsm",
+		"kvsrv1/rpc", "rpc",
+		"kvsrv1/lock", "lock",
+		"kvsrv1/", "kvsrv/",
+		"shardkv1/shard", "shard",
+		"shardkv1/", "shardkv/",
+	)
+	code := strings.NewReplacer(
+		`"6.5840/kvraft1/rsm"`, `"raftlab.example/lab/rsm"`,
+		`"6.5840/kvsrv1"`, `"raftlab.example/lab/kvsrv"`,
+		`"6.5840/kvsrv1/`, `"raftlab.example/lab/`,
+		`"6.5840/shardkv1/`, `"raftlab.example/lab/`,
+		"1\"\n", "\"\n",
+		`"6.5840/`, `"raftlab.example/lab/`,
+		"[]tester.IService", "[]any",
+		"StartKVServer(ends", "StartKVServer(tc *tester.TesterClnt, ends",
+	)
 
 	all := fstest.MapFS{}
 	for _, name := range archives {
@@ -195,10 +216,14 @@ func TestLabsOfCourseInOwnLayout(t *testing.T) {
 		files      []fs.FS
 	}{
 		{"kvlock", "", []fs.FS{course("kvsrv", "lock")}},
-		{"shardkv", "^(shards/join_leave|recovery/unfinished)$", []fs.FS{os.DirFS("testdata/correct"), course("kvsrv", "rsm", "shardctrler", "shardgrp", "shardkv")}},
+		{"shardkv", "^(shards/join_leave|recovery/unfinished)$",
+			[]fs.FS{os.DirFS("testdata/correct"), course("kvsrv", "rsm", "shardctrler", "shardgrp", "shardkv")}},
 	} {
 		t.Run(x.lab, func(t *testing.T) {
-			o := setup{Dir: ".", Files: overlaySkeleton(t, labNamed(t, x.lab).Files(), x.files...), Lab: labNamed(t, x.lab).Files(), Seeds: 1}
+			o := setup{
+				Dir: ".", Files: overlaySkeleton(t, labNamed(t, x.lab).Files(), x.files...),
+				Lab: labNamed(t, x.lab).Files(), Seeds: 1,
+			}
 			if x.match != "" {
 				o.Match = regexp.MustCompile(x.match)
 			}
@@ -221,7 +246,10 @@ func TestALockWithoutFencingLosesAWrite(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	r, err := tryGrade(t, setup{Dir: ".", Files: files, Lab: labNamed(t, "lock").Files(), Match: regexp.MustCompile("^leases/paused_holder$")})
+	r, err := tryGrade(t, setup{
+		Dir: ".", Files: files, Lab: labNamed(t, "lock").Files(),
+		Match: regexp.MustCompile("^leases/paused_holder$"),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}

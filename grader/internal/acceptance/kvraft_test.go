@@ -61,7 +61,8 @@ func NewServer(tc *tester.TesterClnt, ends []*labrpc.ClientEnd, grp tester.Tgid,
 // Leader returns the server that has answered last.
 func (ck *Clerk) Leader() int { return ck.leader }
 `)
-		y.files["src/kvraft1/test.go"] = append(y.files["src/kvraft1/test.go"], "\n// Gid is the group.\nconst Gid = tester.GRP0\n"...)
+		y.files["src/kvraft1/test.go"] = append(y.files["src/kvraft1/test.go"],
+			"\n// Gid is the group.\nconst Gid = tester.GRP0\n"...)
 	}
 	return y
 }
@@ -109,7 +110,8 @@ var courseBugs = []courseBug{
 		"src/kvraft/server.go", "; d.Serial == args.Serial {", "; args.Kind == \"Get\" && d.Serial == args.Serial {",
 	}, "service", []check.Property{"Exactly Once", "Linearizability"}},
 	{"2024", "a leader answers reads with what it has", []string{
-		"src/kvraft/server.go", "\tindex, term, leader := kv.rf.Start(*args)\n", `	if _, leads := kv.rf.GetState(); leads && args.Kind == "Get" {
+		"src/kvraft/server.go", "\tindex, term, leader := kv.rf.Start(*args)\n",
+		`	if _, leads := kv.rf.GetState(); leads && args.Kind == "Get" {
 		*reply = Reply{Err: OK, Value: kv.data[args.Key]}
 		kv.mu.Unlock()
 		return
@@ -132,7 +134,8 @@ var courseBugs = []courseBug{
 		"src/kvraft/server.go", " || d.Decode(&clients) != nil", "",
 	}, "snapshots", []check.Property{"Exactly Once", "Linearizability"}},
 	{"2024", "a snapshot leaves known clients as they are", []string{
-		"src/kvraft/server.go", "\tkv.data, kv.clients, kv.applied = data, clients, applied\n", `	kv.data, kv.applied = data, applied
+		"src/kvraft/server.go", "\tkv.data, kv.clients, kv.applied = data, clients, applied\n",
+		`	kv.data, kv.applied = data, applied
 	for client, d := range clients {
 		if _, known := kv.clients[client]; !known {
 			kv.clients[client] = d
@@ -143,7 +146,8 @@ var courseBugs = []courseBug{
 	{"2024", "silent clients are forgotten", []string{
 		"src/kvraft/server.go", "\tapplied int\n", "\tseen    map[int64]time.Time\n\tapplied int\n",
 		"src/kvraft/server.go", "\tkv.restore(persister.", "\tkv.seen = make(map[int64]time.Time)\n\tkv.restore(persister.",
-		"src/kvraft/server.go", "= done{args.Serial, reply}\n", "= done{args.Serial, reply}\n\tkv.seen[args.Client] = time.Now()\n",
+		"src/kvraft/server.go", "= done{args.Serial, reply}\n",
+		"= done{args.Serial, reply}\n\tkv.seen[args.Client] = time.Now()\n",
 		"src/kvraft/server.go", "\t\tfor index, w := range kv.waiting {\n", `		for client, at := range kv.seen {
 			if time.Since(at) > 3*time.Second {
 				delete(kv.clients, client)
@@ -162,7 +166,8 @@ var courseBugs = []courseBug{
 		"src/kvraft1/client.go", "if again && reply.Err == rpc.ErrVersion {", "if false && again {",
 	}, "service", []check.Property{"Exactly Once", "Linearizability"}},
 	{"2025", "a server answers reads with what it has", []string{
-		"src/kvraft1/server.go", "\terr, result := kv.rsm.Submit(*args)\n\tif err != rpc.OK {\n\t\treply.Err = err\n\t\treturn\n\t}\n\t*reply = result.(rpc.GetReply)\n", `	if _, leads := kv.rsm.Raft().GetState(); !leads {
+		"src/kvraft1/server.go",
+		"\terr, result := kv.rsm.Submit(*args)\n\tif err != rpc.OK {\n\t\treply.Err = err\n\t\treturn\n\t}\n\t*reply = result.(rpc.GetReply)\n", `	if _, leads := kv.rsm.Raft().GetState(); !leads {
 		reply.Err = rpc.ErrWrongLeader
 		return
 	}
@@ -180,11 +185,13 @@ var courseBugs = []courseBug{
 		"src/kvraft1/rsm/rsm.go", "if w.op.Me == op.Me && w.op.Id == op.Id {", "if true {",
 	}, "rsm", []check.Property{"Commit Without Majority", "Linearizability"}},
 	{"2025", "Submit waits for ever for an entry that is lost", []string{
-		"src/kvraft1/rsm/rsm.go", "if w.op.Me == op.Me && w.op.Id == op.Id {", "if w.op.Me != op.Me || w.op.Id != op.Id {\n\t\t\t\trsm.waiting[-msg.CommandIndex] = w\n\t\t\t} else if true {",
+		"src/kvraft1/rsm/rsm.go", "if w.op.Me == op.Me && w.op.Id == op.Id {",
+		"if w.op.Me != op.Me || w.op.Id != op.Id {\n\t\t\t\trsm.waiting[-msg.CommandIndex] = w\n\t\t\t} else if true {",
 		"src/kvraft1/rsm/rsm.go", "if w.term != term {", "if false && w.term != term {",
 	}, "rsm", []check.Property{"Client Progress"}},
 	{"2025", "DoOp on the leader alone", []string{
-		"src/kvraft1/rsm/rsm.go", "\t\tvalue := rsm.sm.DoOp(op.Req)\n", "\t\tvar value any\n\t\tif op.Me == rsm.me {\n\t\t\tvalue = rsm.sm.DoOp(op.Req)\n\t\t}\n",
+		"src/kvraft1/rsm/rsm.go", "\t\tvalue := rsm.sm.DoOp(op.Req)\n",
+		"\t\tvar value any\n\t\tif op.Me == rsm.me {\n\t\t\tvalue = rsm.sm.DoOp(op.Req)\n\t\t}\n",
 	}, "rsm", []check.Property{"Agreement", "Linearizability"}},
 	{"2025", "a snapshot that is installed is not restored", []string{
 		"src/kvraft1/rsm/rsm.go", "\t\t\trsm.sm.Restore(msg.Snapshot)\n\t\t\tcontinue\n", "\t\t\tcontinue\n",
@@ -215,7 +222,10 @@ func TestFreshCourseServiceGetsNothing(t *testing.T) {
 		"2025": {`client 0's Get("a") returned the error ""`, "no Submit returned OK within 10000 ms"},
 	} {
 		t.Run(year, func(t *testing.T) {
-			r := grade(t, setup{Dir: withService(t, year, "fresh-"+year).writeSolution(t), Lab: labNamed(t, "kvraft").Files(), Seeds: 1})
+			r := grade(t, setup{
+				Dir: withService(t, year, "fresh-"+year).writeSolution(t), Lab: labNamed(t, "kvraft").Files(),
+				Seeds: 1,
+			})
 			if r.Points != 0 || r.Max < 80 {
 				t.Errorf("%g points of %g", r.Points, r.Max)
 			}
@@ -259,7 +269,9 @@ func TestStaleReadRightAfterWrite(t *testing.T) {
 	}
 
 	lab := fstest.MapFS{
-		"lab.star": {Data: []byte(`lab(name = "ties", packages = ["kvraft", "rsm", "raft"], model = "kv", extends = "kv", parts = ["ties.star"])`)},
+		"lab.star": {
+			Data: []byte(`lab(name = "ties", packages = ["kvraft", "rsm", "raft"], model = "kv", extends = "kv", parts = ["ties.star"])`),
+		},
 		"ties.star": {Data: []byte(`
 part("ties", title = "Ties", points = 1)
 

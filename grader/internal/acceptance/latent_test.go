@@ -35,7 +35,8 @@ func TestALatentMistakeCostsOnce(t *testing.T) {
 			spared := &tests[i]
 			payer := slices.IndexFunc(tests, func(x grader.TestResult) bool { return x.Part+"/"+x.Name == spared.SameMistakeAs })
 			advice := strings.Join(report.Advice(spared, "en"), "\n")
-			if spared.Points != spared.Max || payer < 0 || tests[payer].Points != 0 || !strings.Contains(advice, spared.SameMistakeAs) {
+			if spared.Points != spared.Max || payer < 0 || tests[payer].Points != 0 ||
+				!strings.Contains(advice, spared.SameMistakeAs) {
 				t.Errorf("%s has %g points and the advice %q, after %s", spared.Name, spared.Points, advice, spared.SameMistakeAs)
 			}
 

@@ -22,11 +22,12 @@ import (
 
 var (
 	mutantsFlag  = flag.Int("mutants", 0, "test `N` mutants of each program")
-	programsFlag = flag.String("programs", "testdata/correct,testdata/variants/*", "derive mutants from the correct servers in `DIRS`")
-	mutantFlag   = flag.String("mutant", "", "test only the mutants with these `IDS`")
-	mutantTests  = flag.String("mutanttests", "", "run only the tests that match `REGEXP`")
-	mutantSeeds  = flag.Int("mutantseeds", 0, "with `N` seeds each")
-	mutantHunt   = flag.Int("mutanthunt", 0, "search survivors in `N` random scenarios too")
+	programsFlag = flag.String("programs", "testdata/correct,testdata/variants/*",
+		"derive mutants from the correct servers in `DIRS`")
+	mutantFlag  = flag.String("mutant", "", "test only the mutants with these `IDS`")
+	mutantTests = flag.String("mutanttests", "", "run only the tests that match `REGEXP`")
+	mutantSeeds = flag.Int("mutantseeds", 0, "with `N` seeds each")
+	mutantHunt  = flag.Int("mutanthunt", 0, "search survivors in `N` random scenarios too")
 )
 
 // TestMutants does mutation testing. It derives programs with one small automatic change (mutants) from correct ones,
@@ -135,7 +136,9 @@ func sampleMutants(t *testing.T, files fs.FS, dir string) []*mutate.Mutant {
 		h.Write([]byte(m.ID))
 		return h.Sum32()
 	}
-	chosen := slices.SortedFunc(slices.Values(all), func(a, b *mutate.Mutant) int { return int(int64(order(a)) - int64(order(b))) })
+	chosen := slices.SortedFunc(slices.Values(all), func(a, b *mutate.Mutant) int {
+		return int(int64(order(a)) - int64(order(b)))
+	})
 	return chosen[:min(*mutantsFlag, len(chosen))]
 }
 

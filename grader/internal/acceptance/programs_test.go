@@ -67,7 +67,8 @@ func correctKV(t *testing.T) fs.FS {
 // etcd returns a server that adapts go.etcd.io/raft to the lab's interface. It downloads that module if necessary.
 func etcd(t *testing.T) fs.FS {
 	cmd := exec.Command("go", "mod", "download")
-	cmd.Dir, cmd.Env = "testdata/etcd", append(os.Environ(), "GOWORK=off")
+	cmd.Dir = "testdata/etcd"
+	cmd.Env = append(os.Environ(), "GOWORK=off")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("go mod download: %v\n%s", err, out)
 	}
@@ -230,12 +231,15 @@ func unfinishedServices() []fixture {
 		unfinishedFixture("kvsrv", noRetries, "faults"),
 		unfinishedFixture("kvlock", noRetries, "loss"),
 		unfinishedFixture("kvraft-2024", checkout("kvraft2024").with(noSnapshots...), "snapshots"),
-		unfinishedFixture("kvraft-2025", kvraft.stub(`Clerk\) Put`, `""`).stub(`Clerk\) Get`, `"", 0, ""`), "service", "rsm_snapshots", "snapshots"),
+		unfinishedFixture("kvraft-2025", kvraft.stub(`Clerk\) Put`, `""`).stub(`Clerk\) Get`, `"", 0, ""`),
+			"service", "rsm_snapshots", "snapshots"),
 		unfinishedFixture("kvraft-2025", kvraft, "rsm_snapshots", "snapshots"),
 		unfinishedFixture("shardkv-2024", emptyShards, "shards"),
-		unfinishedFixture("shardkv-2025", source(correctShards2025).stub(`ShardCtrler\) ChangeConfigTo`, ""), "shards", "recovery", "fencing").
+		unfinishedFixture("shardkv-2025", source(correctShards2025).stub(`ShardCtrler\) ChangeConfigTo`, ""),
+			"shards", "recovery", "fencing").
 			withPassingTests("shards/init_query", "shards/one_group", "fencing/rivals", "fencing/rivals_unreliable"),
-		unfinishedFixture("shardkv-2025", noFencing.with(`InitController\(\) \{.*`, "InitController() {}"), "recovery", "fencing").
+		unfinishedFixture("shardkv-2025",
+			noFencing.with(`InitController\(\) \{.*`, "InitController() {}"), "recovery", "fencing").
 			withPassingTests("recovery/group_down"),
 		unfinishedFixture("shardkv-2025", noFencing, "fencing").withPassingTests("fencing/returns", "fencing/clerks"),
 	}
@@ -254,7 +258,10 @@ func bugsOf(t *testing.T, set string) []corpus.Bug {
 	// The grader can't apply its check of §5.4.2 of the Raft paper to a server that saves commitIndex. This set shows
 	// that other checks still find wrong commits in that design.
 	if set == "bugs-in/saved-commit" {
-		return []corpus.Bug{bugNamed(t, "commit-quorum-too-small"), bugNamed(t, "commit-without-followers"), bugNamed(t, "commits-old-term")}
+		return []corpus.Bug{
+			bugNamed(t, "commit-quorum-too-small"), bugNamed(t, "commit-without-followers"),
+			bugNamed(t, "commits-old-term"),
+		}
 	}
 	return bugsIn(t, set)
 }

@@ -74,7 +74,9 @@ func readRace(t *testing.T, file string) plantedRace {
 	}
 
 	for e := range slices.Chunk(a.Files, 3) {
-		r.Edits = append(r.Edits, corpus.Edit{File: strings.TrimSpace(string(e[0].Data)), Old: string(e[1].Data), New: string(e[2].Data)})
+		r.Edits = append(r.Edits, corpus.Edit{
+			File: strings.TrimSpace(string(e[0].Data)), Old: string(e[1].Data), New: string(e[2].Data),
+		})
 	}
 	return r
 }
@@ -127,7 +129,12 @@ func TestPlantedRacesAreFoundAtTheirLines(t *testing.T) {
 // These servers set a flag in Kill without synchronization. That is no race in a lab whose tests never call Kill.
 func TestKillHasNoRaceInLabsThatNeverCallIt(t *testing.T) {
 	tier.Long(t)
-	plainFlag := []string{`dead +atomic\.Bool`, "dead bool", `dead\.Store\(true\)`, "dead = true", `dead\.Load\(\)`, "dead", `\t"sync/atomic"\n`, ""}
+	plainFlag := []string{
+		`dead +atomic\.Bool`, "dead bool",
+		`dead\.Store\(true\)`, "dead = true",
+		`dead\.Load\(\)`, "dead",
+		`\t"sync/atomic"\n`, "",
+	}
 	for name, files := range map[string]source{
 		"our lab": folder("correct").with(plainFlag...),
 		"2026":    checkout("y2026").with(append(plainFlag, `\(rf \*Raft\) stop\(`, "(rf *Raft) Kill(")...),
@@ -193,7 +200,9 @@ func TestRacesOfTheRulerAreFound(t *testing.T) {
 // raftlab itself doesn't call build.Race, but the function is part of the released API and must keep working.
 func TestNativeBuildWithGosDetectorStarts(t *testing.T) {
 	tier.Long(t)
-	native, err := build.Race(t.Context(), submission.Source{Dir: "testdata/correct", Lab: labNamed(t, "").Submission()}, build.Options{})
+	native, err := build.Race(t.Context(), submission.Source{
+		Dir: "testdata/correct", Lab: labNamed(t, "").Submission(),
+	}, build.Options{})
 	if e, ok := err.(*submission.Error); ok && e.Kind == submission.Detector {
 		t.Skip(err)
 	} else if err != nil {

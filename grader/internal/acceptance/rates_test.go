@@ -103,7 +103,8 @@ func safetyBugs(t *testing.T, table *verdicts.Table) (list []fixture) {
 			continue
 		}
 		if files, err := f.bug.Apply(preVote); err == nil {
-			f.name, f.files = f.name+withPreVote, func(*testing.T) fs.FS { return files }
+			f.name += withPreVote
+			f.files = func(*testing.T) fs.FS { return files }
 			list = append(list, f)
 		}
 	}

@@ -66,7 +66,8 @@ func TestRecordingChangesNoRun(t *testing.T) {
 
 func TestMessageIsInFlightUntilItsStep(t *testing.T) {
 	t.Parallel()
-	rec, err := setup{Dir: "testdata/correct"}.mustBuild(t).Record(t.Context(), grader.Run{Part: "election", Test: "initial", Seed: 1}, 0)
+	rec, err := setup{Dir: "testdata/correct"}.mustBuild(t).Record(t.Context(),
+		grader.Run{Part: "election", Test: "initial", Seed: 1}, 0)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -54,8 +54,9 @@ func TestTheCoreReplacesTheFoldersRaft(t *testing.T) {
 
 	for i, files := range submissions {
 		r := grade(t, setup{
-			Dir: ".", Files: files, Lab: labNamed(t, "kv").Files(), OnReference: true, Match: regexp.MustCompile("^(service/basic|faults/half_done|snapshots/walk)$"),
-			Seed: 7, Workers: 1 + i%2,
+			Dir: ".", Files: files, Lab: labNamed(t, "kv").Files(), OnReference: true,
+			Match: regexp.MustCompile("^(service/basic|faults/half_done|snapshots/walk)$"),
+			Seed:  7, Workers: 1 + i%2,
 		})
 		checkAllPass(t, r)
 		if i == 0 {
@@ -64,7 +65,8 @@ func TestTheCoreReplacesTheFoldersRaft(t *testing.T) {
 		}
 
 		if r.Module != was.Module || r.Hash != was.Hash {
-			t.Errorf("folder %d: module %.12s and runs %.12s, expected %.12s and %.12s", i, r.Module, r.Hash, was.Module, was.Hash)
+			t.Errorf("folder %d: module %.12s and runs %.12s, expected %.12s and %.12s",
+				i, r.Module, r.Hash, was.Module, was.Hash)
 		}
 		if !slices.ContainsFunc(r.SkippedFiles, func(f grader.SkippedFile) bool { return f.File == "raft/raft.go" }) {
 			t.Errorf("folder %d: the result does not say that raft/raft.go was left out, but %q", i, r.SkippedFiles)
@@ -95,9 +97,13 @@ func TestStacksOnTheCoreAreTheServicesOwn(t *testing.T) {
 		stack    []string
 	}{
 		{"labgob.Register(Op{})", "_ = labgob.Register", check.Fault, []string{"kv.(*KVServer).Do(", "not registered"}},
-		{"kv.waiting[index] = w\n\tkv.mu.Unlock()\n", "kv.waiting[index] = w\n", check.Fault, []string{"Mutex held for", "kv.(*KVServer).Do("}},
+		{"kv.waiting[index] = w\n\tkv.mu.Unlock()\n", "kv.waiting[index] = w\n", check.Fault,
+			[]string{"Mutex held for", "kv.(*KVServer).Do("}},
 	} {
-		r := grade(t, setup{Dir: ".", Files: editedService(t, x.old, x.new), Lab: labNamed(t, "kv").Files(), OnReference: true, Match: regexp.MustCompile("^service/basic$"), Seeds: 1})
+		r := grade(t, setup{
+			Dir: ".", Files: editedService(t, x.old, x.new), Lab: labNamed(t, "kv").Files(), OnReference: true,
+			Match: regexp.MustCompile("^service/basic$"), Seeds: 1,
+		})
 		f := firstFailure(r)
 		if f == nil || f.Kind != x.kind {
 			t.Errorf("%q: expected a %s, found %+v", x.new, x.kind, f)

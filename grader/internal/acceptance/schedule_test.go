@@ -32,12 +32,14 @@ func TestServersThatRelyOnTheScheduleFail(t *testing.T) {
 // clerkCounterEdits changes the key/value service of 2025 and later: clerks take their IDs from a package-level
 // counter, and servers use these IDs to detect duplicate requests. The list is an argument for year.edit.
 var clerkCounterEdits = []string{
-	"src/kvsrv1/rpc/rpc.go", "\t\tVersion Tversion\n\t}\n\tPutReply", "\t\tVersion Tversion\n\t\tClient  int64\n\t\tSerial  Tversion\n\t}\n\tPutReply",
+	"src/kvsrv1/rpc/rpc.go", "\t\tVersion Tversion\n\t}\n\tPutReply",
+	"\t\tVersion Tversion\n\t\tClient  int64\n\t\tSerial  Tversion\n\t}\n\tPutReply",
 	"src/kvraft1/client.go", "\t\"time\"\n", "\t\"sync/atomic\"\n\t\"time\"\n",
 	"src/kvraft1/client.go", "// Clerk is a client.", "var clerks int64 // how many there are\n\n// Clerk is a client.",
 	"src/kvraft1/client.go", "\tleader  int\n", "\tleader  int\n\tme      int64\n\tserial  rpc.Tversion\n",
 	"src/kvraft1/client.go", "servers: servers}", "servers: servers, me: atomic.AddInt64(&clerks, 1)}",
-	"src/kvraft1/client.go", "\targs := rpc.PutArgs{Key: key, Value: value, Version: version}\n\tagain := false // an earlier one may have been done\n", "\tck.serial++\n\targs := rpc.PutArgs{Key: key, Value: value, Version: version, Client: ck.me, Serial: ck.serial}\n",
+	"src/kvraft1/client.go",
+	"\targs := rpc.PutArgs{Key: key, Value: value, Version: version}\n\tagain := false // an earlier one may have been done\n", "\tck.serial++\n\targs := rpc.PutArgs{Key: key, Value: value, Version: version, Client: ck.me, Serial: ck.serial}\n",
 	"src/kvraft1/client.go", "\t\t\tif again && reply.Err == rpc.ErrVersion {\n\t\t\t\treturn rpc.ErrMaybe\n\t\t\t}\n", "",
 	"src/kvraft1/client.go", "\t\t// A server that no longer leads may have let it into its log.\n\t\tagain = true\n", "",
 	"src/kvraft1/server.go", "\t\"bytes\"\n", "\t\"bytes\"\n\t\"strconv\"\n",
@@ -57,7 +59,8 @@ func (kv *KVServer) put(r rpc.PutArgs) rpc.PutReply {
 	e, ok := kv.data[r.Key]
 	switch {
 `,
-	"src/kvraft1/server.go", "\t\tkv.data[r.Key] = entry{r.Value, r.Version + 1}\n\t\treturn rpc.PutReply{Err: rpc.OK}\n\t}\n\tpanic(\"kvraft: an operation of no kind\")\n", "\tkv.data[r.Key] = entry{r.Value, r.Version + 1}\n\treturn rpc.PutReply{Err: rpc.OK}\n",
+	"src/kvraft1/server.go",
+	"\t\tkv.data[r.Key] = entry{r.Value, r.Version + 1}\n\t\treturn rpc.PutReply{Err: rpc.OK}\n\t}\n\tpanic(\"kvraft: an operation of no kind\")\n", "\tkv.data[r.Key] = entry{r.Value, r.Version + 1}\n\treturn rpc.PutReply{Err: rpc.OK}\n",
 }
 
 // Clerks may take their IDs from a package variable, because MIT's tests create all clerks in one process.
@@ -74,8 +77,10 @@ func TestClerksNumberedByAPackageVariablePass(t *testing.T) {
 				if year == "2022" {
 					edits = []string{
 						"src/kvraft/client.go", "\t\"crypto/rand\"\n\t\"encoding/binary\"\n", "\t\"sync/atomic\"\n",
-						"src/kvraft/client.go", "// Clerk is a client.", "var clerks int64 // how many there are\n\n// Clerk is a client.",
-						"src/kvraft/client.go", "\tvar b [8]byte\n\trand.Read(b[:])\n\treturn &Clerk{servers: servers, me: int64(binary.LittleEndian.Uint64(b[:]) >> 1)}", "\treturn &Clerk{servers: servers, me: atomic.AddInt64(&clerks, 1)}",
+						"src/kvraft/client.go", "// Clerk is a client.",
+						"var clerks int64 // how many there are\n\n// Clerk is a client.",
+						"src/kvraft/client.go",
+						"\tvar b [8]byte\n\trand.Read(b[:])\n\treturn &Clerk{servers: servers, me: int64(binary.LittleEndian.Uint64(b[:]) >> 1)}", "\treturn &Clerk{servers: servers, me: atomic.AddInt64(&clerks, 1)}",
 					}
 				}
 				y.edit(t, edits)

@@ -144,7 +144,10 @@ func TestNarrowingSelectsRows(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	all := []fixture{{name: "correct/raft", lab: "raft"}, {name: "correct/kv", lab: "kv"}, {name: "correct/kvraft", lab: "kvraft"}}
+	all := []fixture{
+		{name: "correct/raft", lab: "raft"}, {name: "correct/kv", lab: "kv"},
+		{name: "correct/kvraft", lab: "kvraft"},
+	}
 	bug := new(corpus.Bug)
 	for _, name := range []string{"duel", "duel-2", "gap", "missed", "new", "orphan"} {
 		all = append(all, fixture{name: "bugs/" + name, lab: "raft", bug: bug})

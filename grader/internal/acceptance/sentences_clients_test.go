@@ -141,9 +141,13 @@ var clientSentences = []causeSentence{
 		"The same holds for all # servers that client # reaches.",
 		func(c *claim, _, seconds, servers, client int) {
 			from := c.end - sim.Time(seconds)*sim.Second
-			o := c.requireOperation(client, "", "waits all that time", func(o *clientCall) bool { return o.end == nil && o.begin.T <= from })
+			o := c.requireOperation(client, "", "waits all that time", func(o *clientCall) bool {
+				return o.end == nil && o.begin.T <= from
+			})
 			reached := func(server int) bool {
-				return slices.ContainsFunc(o.requests, func(m *rpcMessage) bool { return m.Peer == server && m.T >= from && m.arrivedBy(c.end) })
+				return slices.ContainsFunc(o.requests, func(m *rpcMessage) bool {
+					return m.Peer == server && m.T >= from && m.arrivedBy(c.end)
+				})
 			}
 			c.require(reached(c.server) && c.countServers(reached) == servers, "it reaches %d servers", servers)
 
@@ -194,7 +198,8 @@ var clientSentences = []causeSentence{
 			})
 			c.requireOperation(otherClient, otherName, "has the same numbers", func(other *clientCall) bool {
 				same := func(field string) bool {
-					return o.requests[0].field(field).Kind != "" && o.requests[0].field(field).Text == other.requests[0].field(field).Text
+					return o.requests[0].field(field).Kind != "" &&
+						o.requests[0].field(field).Text == other.requests[0].field(field).Text
 				}
 				return other.begin != o.begin && other.requests != nil && same(a) && same(b)
 			})
@@ -206,7 +211,9 @@ var clientSentences = []causeSentence{
 			before := findLast(c.events[:reply.position], func(e *runEvent) bool {
 				return e.Node == c.server && (e.Kind < sim.RecSend || e.Kind == sim.RecSave)
 			})
-			arrival := findLast(c.events[:reply.position], func(e *runEvent) bool { return e.Node == c.server && e.Kind < sim.RecSend })
+			arrival := findLast(c.events[:reply.position], func(e *runEvent) bool {
+				return e.Node == c.server && e.Kind < sim.RecSend
+			})
 			c.require(arrival.ID != reply.request.ID || before == arrival, "the request adds nothing to the saved log")
 		}},
 	{"not-awaited", "Server # calls Start, and answers client #'s NAME before Raft has delivered anything more.",

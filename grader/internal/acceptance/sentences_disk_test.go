@@ -28,7 +28,9 @@ var diskSentences = []causeSentence{
 		c.require(m != nil, "the server sends a message at that time")
 		// A server can enter a term and leave it in one step. Then only its messages show that term.
 		inTerm := slices.ContainsFunc(c.states(server, c.time-1, c.time), func(s *serverState) bool { return s.term == term })
-		named := slices.ContainsFunc(c.messages, func(m *rpcMessage) bool { return m.Node == server && m.T == c.time && m.term() == term })
+		named := slices.ContainsFunc(c.messages, func(m *rpcMessage) bool {
+			return m.Node == server && m.T == c.time && m.term() == term
+		})
 		c.require(inTerm || named, "it is in that term")
 		c.require(c.disk(server, m.position).term < term, "its disk has an older term")
 	}},
@@ -40,17 +42,24 @@ var diskSentences = []causeSentence{
 		}},
 	{"entry-unsaved", "Server # confirms entry # to server #, but its saved log doesn't have that entry.",
 		func(c *claim, server, index, leader int) {
-			reply := c.requireReply(func(m *rpcMessage) bool { return m.Peer == leader && m.accepts() && m.request.log().has(index) })
-			c.require(c.disk(server, reply.position).lacksOnDisk(index, reply.request.log().at(index)), "its disk lacks the entry")
+			reply := c.requireReply(func(m *rpcMessage) bool {
+				return m.Peer == leader && m.accepts() && m.request.log().has(index)
+			})
+			c.require(c.disk(server, reply.position).lacksOnDisk(index, reply.request.log().at(index)),
+				"its disk lacks the entry")
 		}},
 	{"entry-dropped", "Server # removes entry # from its saved log, although the entry doesn't conflict with the leader's log.",
 		func(c *claim, _, index int) {
-			old, now := c.requireSave(func(old, now *serverState) bool { return old.has(index) && now.lacksOnDisk(index, old.at(index)) })
+			old, now := c.requireSave(func(old, now *serverState) bool {
+				return old.has(index) && now.lacksOnDisk(index, old.at(index))
+			})
 			c.requireLeaderHas(now.term, index, old.at(index))
 		}},
 	{"entry-dropped", "Server # removes entry # from its saved log, although a server has already applied that entry.",
 		func(c *claim, _, index int) {
-			old, _ := c.requireSave(func(old, now *serverState) bool { return old.has(index) && now.lacksOnDisk(index, old.at(index)) })
+			old, _ := c.requireSave(func(old, now *serverState) bool {
+				return old.has(index) && now.lacksOnDisk(index, old.at(index))
+			})
 			c.require(slices.ContainsFunc(c.events, func(e *runEvent) bool {
 				return e.Kind == sim.RecApply && e.T <= c.time && commandIn(e) == old.at(index).command
 			}), "a server has applied the entry")
@@ -124,7 +133,8 @@ var diskSentences = []causeSentence{
 // before and after that save.
 func (c *claim) requireSave(match func(old, now *serverState) bool) (old, now *serverState) {
 	c.requireEvent(sim.RecSave, "saves that", func(e *runEvent) bool {
-		old, now = c.disk(c.server, e.position), c.disk(c.server, e.position+1)
+		old = c.disk(c.server, e.position)
+		now = c.disk(c.server, e.position+1)
 		return match(old, now)
 	})
 	return old, now

@@ -15,7 +15,9 @@ const bothLogsEnd = " The candidate's log ends with entry # of term #, and its o
 // electionSentences describe mistakes with terms, votes and leadership.
 var electionSentences = []causeSentence{
 	{"term-falls", "Server # lowers its term from # to #.", func(c *claim, _, from, to int) {
-		c.requireChange("lowers its term", func(old, now *serverState) bool { return old.term == from && now.term == to && to < from })
+		c.requireChange("lowers its term", func(old, now *serverState) bool {
+			return old.term == from && now.term == to && to < from
+		})
 	}},
 	{"old-request", "Server # is in term #, but it accepts server #'s NAME of term #.",
 		func(c *claim, _, own, leader int, method string, term int) {
@@ -43,7 +45,8 @@ var electionSentences = []causeSentence{
 			return m.Peer == server && m.method == method && m.arrivedBy(c.time) && m.arrivals[0] >= c.time-maxDelay
 		}), "it has just got that request from itself")
 	}},
-	{"steps-down", "Server # stops leading term #, but stays in that term.", func(c *claim, _, term int) { c.requireStepDown(term) }},
+	{"steps-down", "Server # stops leading term #, but stays in that term.",
+		func(c *claim, _, term int) { c.requireStepDown(term) }},
 
 	{"not-elected", "Server # restarts, and at once calls itself leader of term #.", func(c *claim, _, term int) {
 		c.requireLeaderStatus(term)
@@ -80,7 +83,8 @@ var electionSentences = []causeSentence{
 		func(c *claim, server, votes, servers, term int) {
 			c.requireVotes(term, votes, servers)
 			status := findLast(c.eventsOf(server, sim.RecObserve), func(e *runEvent) bool { return e.T <= c.time })
-			c.require(c.isMajority(votes) && status != nil && int(status.Status.Term) <= term, "it has a majority before the term ends")
+			c.require(c.isMajority(votes) && status != nil && int(status.Status.Term) <= term,
+				"it has a majority before the term ends")
 			c.require(c.leaderStatus(server, term) == nil, "GetState never says that it leads")
 			c.require(!slices.ContainsFunc(c.requests(server), func(m *rpcMessage) bool { return m.fromLeader() && m.term() == term }),
 				"it never acts as the leader")
@@ -236,7 +240,8 @@ func (c *claim) requireNeedlessRefusal(candidate, term int) (theirs, own *server
 }
 
 func (c *claim) requireTwoVotes(term, a, b int) (first, second *rpcMessage) {
-	first, second = c.findVote(c.server, a, term), c.findVote(c.server, b, term)
+	first = c.findVote(c.server, a, term)
+	second = c.findVote(c.server, b, term)
 	c.require(first != nil && second != nil && a != b, "it gives both votes")
 	c.require(max(first.T, second.T) <= c.time, "it has given both by that time")
 	return first, second

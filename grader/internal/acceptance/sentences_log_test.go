@@ -43,7 +43,9 @@ var logSentences = []causeSentence{
 		}},
 	{"wrong-entry", "Server # confirms server #'s entry #, but it has not put that entry into its log.",
 		func(c *claim, _, leader, index int) {
-			reply := c.requireReply(func(m *rpcMessage) bool { return m.Peer == leader && m.accepts() && m.request.log().has(index) })
+			reply := c.requireReply(func(m *rpcMessage) bool {
+				return m.Peer == leader && m.accepts() && m.request.log().has(index)
+			})
 			c.require(c.currentState().lacks(index, reply.request.log().at(index).term), "its log lacks the entry")
 		}},
 	{"no-match", "Server # accepts server #'s NAME, although it lacks the previous entry, number # of term #.",
@@ -59,7 +61,8 @@ var logSentences = []causeSentence{
 		"Server # refuses the NAME of its leader, server #, although their logs agree up to index #, where the request begins.",
 		func(c *claim, _ int, method string, leader, index int) {
 			reply := c.requireReply(func(m *rpcMessage) bool { return m.Peer == leader && m.method == method && !m.accepts() })
-			request, own := reply.request, c.currentState()
+			request := reply.request
+			own := c.currentState()
 			c.require(request.index() == index, "the request begins there")
 			c.require(request.term() == own.term && c.hasWon(leader, own.term, request.T), "it is from the leader of its term")
 			theirs := c.state(leader, request.T)
@@ -78,7 +81,8 @@ var logSentences = []causeSentence{
 					request = m
 				}
 			}
-			c.require(request != nil && request.hasValue(field, commit) && request.log().last() == last, "that is its last request")
+			c.require(request != nil && request.hasValue(field, commit) && request.log().last() == last,
+				"that is its last request")
 		}},
 
 	// Mistakes of leaders.

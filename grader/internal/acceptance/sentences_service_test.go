@@ -30,7 +30,9 @@ var serviceSentences = []causeSentence{
 	}},
 	{"start-result", "Server # puts a command at index # of its log, but Start returns index #.", func(c *claim, _, index, returned int) {
 		inLog := c.currentState().at(index).command
-		c.requireAcceptedCommand(func(call, answer *runEvent) bool { return commandIn(call) == inLog && int(answer.Index) == returned })
+		c.requireAcceptedCommand(func(call, answer *runEvent) bool {
+			return commandIn(call) == inLog && int(answer.Index) == returned
+		})
 		c.require(index != returned, "the indexes differ")
 	}},
 	{"start-result", "Server # accepts a command, and Start returns index # and term #.", func(c *claim, _, index, term int) {

@@ -36,9 +36,11 @@ var stallSentences = []causeSentence{
 		func(c *claim, server, ms int, method string) {
 			term := c.requireElection()
 			reply := findLast(c.messages, func(m *rpcMessage) bool {
-				return m.Node == server && m.T <= c.time && m.request != nil && m.request.fromLeader() && m.request.term() == term-1
+				return m.Node == server && m.T <= c.time && m.request != nil && m.request.fromLeader() &&
+					m.request.term() == term-1
 			})
-			c.require(reply != nil && reply.method == method && c.hasWon(reply.Peer, term-1, c.time), "it has answered its leader")
+			c.require(reply != nil && reply.method == method && c.hasWon(reply.Peer, term-1, c.time),
+				"it has answered its leader")
 			c.require(wholeMilliseconds(c.time-reply.T) == ms, "that was so long ago")
 		}},
 	{"leader-stands", "Server # leads term #, and a majority answers it. But it starts an election.",
@@ -65,7 +67,8 @@ var stallSentences = []causeSentence{
 		}},
 	{"split-votes", "Servers # and # have both been candidates in term #. They start the next election # ms apart.",
 		func(c *claim, server, rival, term, ms int) {
-			c.require(server != rival && c.findVote(server, server, term) != nil && c.findVote(rival, rival, term) != nil, "both are candidates")
+			c.require(server != rival && c.findVote(server, server, term) != nil &&
+				c.findVote(rival, rival, term) != nil, "both are candidates")
 			c.require(slices.ContainsFunc(c.messages, func(m *rpcMessage) bool {
 				return m.Node == rival && m.Peer == server && m.request != nil && m.isVoteRPC() && m.request.term() == term
 			}), "the rival answers it in that term")
@@ -75,7 +78,9 @@ var stallSentences = []causeSentence{
 		}},
 	{"no-election", "Server # refuses server #'s NAME, but it restarts its timer. It starts no election for # ms.",
 		func(c *claim, _, peer int, method string, ms int) {
-			c.requireTimerReset(c.requireReply(func(m *rpcMessage) bool { return m.Peer == peer && m.method == method && !m.accepts() }))
+			c.requireTimerReset(c.requireReply(func(m *rpcMessage) bool {
+				return m.Peer == peer && m.method == method && !m.accepts()
+			}))
 			c.require(c.requireNoElection(ms) <= c.time, "the refusal is within that time")
 		}},
 	{"no-election", "Server # has not heard from a current leader for # ms, but it asks for no votes in a new term.",
@@ -117,7 +122,8 @@ var stallSentences = []causeSentence{
 			for _, m := range sent[len(sent)-minRepeats:] {
 				c.require(m.method == method && m.log().entries == nil, "its last requests have no entries")
 			}
-			c.require(c.currentState().last() >= index && c.state(follower, c.time).last() < index, "only the leader has the entry")
+			c.require(c.currentState().last() >= index && c.state(follower, c.time).last() < index,
+				"only the leader has the entry")
 		}},
 	{"slow-back-up", "Server # has gone back by a single entry after each of # refusals from server #.",
 		func(c *claim, _, refusals, follower int) {
@@ -144,14 +150,19 @@ var stallSentences = []causeSentence{
 		}},
 	{"same-request", "Server # sends NAME with NAME # again and again, and server # refuses it each time.",
 		func(c *claim, _ int, method, field string, index, follower int) {
-			replies := filter(c.repliesInTerm(follower), func(m *rpcMessage) bool { return m.method == method && m.request.hasValue(field, index) })
+			replies := filter(c.repliesInTerm(follower), func(m *rpcMessage) bool {
+				return m.method == method && m.request.hasValue(field, index)
+			})
 			c.require(len(replies) >= minRepeats, "it repeats the request: there are %d replies", len(replies))
 			// The follower may have accepted such a request before the repeats began.
-			c.require(!slices.ContainsFunc(replies[len(replies)-minRepeats:], (*rpcMessage).accepts), "the follower refuses it each time")
+			c.require(!slices.ContainsFunc(replies[len(replies)-minRepeats:], (*rpcMessage).accepts),
+				"the follower refuses it each time")
 		}},
 	{"sent-again", "Server # sends server # the entries from index # on, although that server has confirmed them up to #.",
 		func(c *claim, server, follower, from, confirmed int) {
-			request := c.requireRequest(func(m *rpcMessage) bool { return m.Peer == follower && m.index()+1 == from && m.log().has(from) })
+			request := c.requireRequest(func(m *rpcMessage) bool {
+				return m.Peer == follower && m.index()+1 == from && m.log().has(from)
+			})
 			found := c.confirmedIndex(server, follower, request.term(), c.time)
 			c.require(found == confirmed && from <= confirmed, "the follower has confirmed them: it has confirmed %d", found)
 		}},
@@ -162,7 +173,8 @@ var stallSentences = []causeSentence{
 			c.require(c.mayCommit(server, term, index, c.time), "a majority has confirmed the entry")
 			later := c.states(server, c.time, min(c.time+sim.Second, c.end))
 			last := later[len(later)-1]
-			c.require(last.number(variable) == commit && last.commit == commit && commit < index, "it stays at that: it is at %d", last.commit)
+			c.require(last.number(variable) == commit && last.commit == commit && commit < index,
+				"it stays at that: it is at %d", last.commit)
 		}},
 	{"not-committed", "Server # leads term # and knows that a majority has its entry #, but NAME stays at # until SECONDS s.",
 		func(c *claim, server, term, index int, variable string, commit int, until string) {
@@ -176,11 +188,13 @@ var stallSentences = []causeSentence{
 	{"commit-ignored", "Server # accepts a request which says that entry # is committed, but its NAME stays at #.",
 		func(c *claim, server, index int, variable string, commit int) {
 			c.require(slices.ContainsFunc(c.messages, func(m *rpcMessage) bool {
-				return m.Node == server && m.T == c.time && m.accepts() && min(m.request.commit(), m.request.log().last()) == index
+				return m.Node == server && m.T == c.time && m.accepts() &&
+					min(m.request.commit(), m.request.log().last()) == index
 			}), "it accepts a request which says so")
 			c.requireUpSince(c.time)
 			last := c.state(server, c.end)
-			c.require(last.number(variable) == commit && last.commit == commit && commit < index, "it stays at that: it is at %d", last.commit)
+			c.require(last.number(variable) == commit && last.commit == commit && commit < index,
+				"it stays at that: it is at %d", last.commit)
 		}},
 	{"not-applied", "Server # knows that entry # is committed, but its service gets no further than index #.",
 		func(c *claim, server, index, applied int) {
@@ -189,7 +203,8 @@ var stallSentences = []causeSentence{
 				if m.accepts() {
 					request = m.request
 				}
-				return m.Node == server && m.T == c.time && request.fromLeader() && min(request.commit(), request.log().last()) == index
+				return m.Node == server && m.T == c.time && request.fromLeader() &&
+					min(request.commit(), request.log().last()) == index
 			}), "it sends or accepts a request which says so")
 			c.requireUpSince(c.time)
 			c.requireServiceIndex(applied, len(c.events))

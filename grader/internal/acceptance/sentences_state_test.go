@@ -177,7 +177,9 @@ func (s *watchedServer) captureState(t sim.Time) {
 		variables[strings.TrimPrefix(f.Name, "s.")] = f.Value
 	}
 	if len(variables) > 0 {
-		s.reader.captured = append(s.reader.captured, &serverState{server: s.node, incarnation: s.incarnation, time: t, variables: variables})
+		s.reader.captured = append(s.reader.captured, &serverState{
+			server: s.node, incarnation: s.incarnation, time: t, variables: variables,
+		})
 	}
 }
 
@@ -231,7 +233,9 @@ var (
 // parseVariables fills in the fields of s, except for the log entries, from s.variables. It tries the variable names
 // of all our test servers.
 func (s *serverState) parseVariables() {
-	s.term, s.vote, s.commit = s.number("currentTerm", "term"), s.number("votedFor"), s.number("commitIndex", "commit")
+	s.term = s.number("currentTerm", "term")
+	s.vote = s.number("votedFor")
+	s.commit = s.number("commitIndex", "commit")
 	s.base = s.number("baseIndex", "base", "lastIncludedIndex", "log.Base", "log.base")
 	s.leads = s.text("role") == "2" || s.text("role") == `"leader"`
 	s.timer = s.text("electionDeadline", "deadline", "timeout", "alarm")

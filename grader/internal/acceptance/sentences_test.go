@@ -142,7 +142,8 @@ func checkCauses(t *testing.T, p *grader.Program, failed *grader.TestResult, cau
 	t.Helper()
 	for _, c := range claimsOf(t, p, failed, causes...) {
 		if err := c.verify(); err != nil {
-			t.Errorf("%s/%s seed %d at %d, rule %s: %s\n%v", failed.Part, failed.Name, failed.Failure.Seed, c.time, c.rule, c.text, err)
+			t.Errorf("%s/%s seed %d at %d, rule %s: %s\n%v",
+				failed.Part, failed.Name, failed.Failure.Seed, c.time, c.rule, c.text, err)
 		}
 		for _, wrong := range c.withWrongNumbers(hugeOffset) {
 			if wrong.verify() == nil {
@@ -238,7 +239,9 @@ func (c *claim) requireReply(match func(*rpcMessage) bool) *rpcMessage {
 
 // requireReplyArrival returns a matching reply that reaches the claim's server at the claim's time.
 func (c *claim) requireReplyArrival(match func(*rpcMessage) bool) *rpcMessage {
-	m := findFirst(c.replies(c.server, c.time), func(m *rpcMessage) bool { return slices.Contains(m.arrivals, c.time) && match(m) })
+	m := findFirst(c.replies(c.server, c.time), func(m *rpcMessage) bool {
+		return slices.Contains(m.arrivals, c.time) && match(m)
+	})
 	c.require(m != nil, "the server gets that reply at that time")
 	return m
 }

@@ -39,11 +39,13 @@ func TestStallsShowPathsAndWaits(t *testing.T) {
 			`echo paths S0 \| grade debug --run election/initial --seed 1 --seeds 1$`,
 		}},
 		{"ticker-has-ended", "raft", "election/initial", []string{
-			`ticker raft/raft.go:\d+ was started here, and has ended`, `applier raft/apply.go:32 waits in Cond.Wait`, `!waits here|sleeps`,
+			`ticker raft/raft.go:\d+ was started here, and has ended`,
+			`applier raft/apply.go:32 waits in Cond.Wait`, `!waits here|sleeps`,
 		}},
 		{"refuses-unless-at-end", "raft", "agreement/leader_fails", []string{
 			`\d\d× AppendEntries from server \d \(.*LeaderCommit:1\)`, `args.Term=2 rf.currentTerm=2`,
-			`replication.go:57 if !rf.fits.* replication.go:93 .* replies \(Term:2 Success:false`, `× ticker raft.go`, `!lowers nextIndex|rf.nextIndex`,
+			`replication.go:57 if !rf.fits.* replication.go:93 .* replies \(Term:2 Success:false`, `× ticker raft.go`,
+			`!lowers nextIndex|rf.nextIndex`,
 		}},
 		{"snapshot-reply-ignored", "raft", "compaction/install", []string{
 			`reply to InstallSnapshot \(Term:\d+\) snapshot.go:67 .* snapshot.go:74 if !ok { \d+×`,
@@ -99,7 +101,8 @@ func openDebugger(t *testing.T, program, lab, part, test string) (first string, 
 func TestDebuggerExaminesAStall(t *testing.T) {
 	t.Parallel()
 	first, do := openDebugger(t, "snapshot-reply-ignored", "raft", "compaction", "install")
-	checkText(t, first, `similar calls`, `snapshot.go:74`, `S2 gets the reply to Raft.InstallSnapshot`, `LeaderCommit:\d`, `!dump|…`)
+	checkText(t, first, `similar calls`, `snapshot.go:74`, `S2 gets the reply to Raft.InstallSnapshot`,
+		`LeaderCommit:\d`, `!dump|…`)
 	checkText(t, do("paths"), `^1× sendSnapshot`, `!ticker`)
 	// The two forbidden patterns are statements that the raw execution trace lists although they didn't run.
 	checkText(t, do("paths S2 all"), `rf.unsent: true→false`, `earlier: applier`, `Where server 2 waits`,
@@ -130,7 +133,8 @@ func TestJumpTakesTheTimeOfTheCause(t *testing.T) {
 func TestWhenFindsAnEqualAssignment(t *testing.T) {
 	t.Parallel()
 	_, do := openDebugger(t, "next-index-stays-zero", "raft", "agreement", "basic")
-	checkText(t, do("when S0.nextIndex"), `assigns to nextIndex, which was \[0 0 0\] raft/election.go:105`, `this value since #2\b`)
+	checkText(t, do("when S0.nextIndex"),
+		`assigns to nextIndex, which was \[0 0 0\] raft/election.go:105`, `this value since #2\b`)
 	checkText(t, do("when S0.nextIndex"), `^#2 \S+ s S0 starts`)
 
 	// The variables can't be read until Make returns, and must not appear as 0.
@@ -167,7 +171,8 @@ func TestDebuggerExaminesAService(t *testing.T) {
 func TestDeadlockShowsWaits(t *testing.T) {
 	t.Parallel()
 	checkText(t, briefFailure(t, "bugs-kv/handler-holds-lock", "kv", "service/basic"),
-		`<-w.ch // waits to receive from a channel`, `waits at the end .* applier kv/server.go:\d+ waits for a lock`, `!latest values`)
+		`<-w.ch // waits to receive from a channel`,
+		`waits at the end .* applier kv/server.go:\d+ waits for a lock`, `!latest values`)
 }
 
 // In this run, an execution trace of all servers reaches its size limit before the run ends.

@@ -44,7 +44,10 @@ func checkStatements(t *testing.T, p *grader.Program, failed *grader.TestResult)
 
 	// Ignore the records after the failure. A stalled run continues briefly to find out which goroutines are stuck.
 	end := slices.IndexFunc(trace.Records, func(r sim.Record) bool { return r.Kind == sim.RecViolation || r.T > f.Time })
-	c := &traceChecker{servers: trace.Header.Servers, records: trace.Records[:end], types: types, sends: map[uint64]int{}, end: f.Time}
+	c := &traceChecker{
+		servers: trace.Header.Servers, records: trace.Records[:end], types: types, sends: map[uint64]int{},
+		end: f.Time,
+	}
 	for i, r := range c.records {
 		if r.Kind == sim.RecSend {
 			c.sends[r.ID] = i
@@ -198,7 +201,8 @@ func showsLeader(r *sim.Record, term int) bool {
 
 // grantsVote reports whether a reply grants a vote in a term.
 func (c *traceChecker) grantsVote(r *sim.Record, term int) bool {
-	return isReply(r, "RequestVote") && (c.hasValue(r, "VoteGranted", true) || c.hasValue(r, "Granted", true)) && c.hasValue(c.findSend(r.Call), "Term", term)
+	return isReply(r, "RequestVote") && (c.hasValue(r, "VoteGranted", true) || c.hasValue(r, "Granted", true)) &&
+		c.hasValue(c.findSend(r.Call), "Term", term)
 }
 
 func (c *traceChecker) hasApplied(server, index int) bool {
@@ -281,7 +285,8 @@ var statements = []statement{
 	})),
 	newStatement("N gets N's reply to its M, a request that is # ms old", recordExists(sim.RecReceive, func(c *traceChecker, r *sim.Record) bool {
 		m := c.findSend(r.ID)
-		return isReply(m, "") && m.Node == c.number(1) && c.matchesMessage(m, 2) && (r.T-c.findSend(m.Call).T)/sim.Millisecond == sim.Time(c.number(4))
+		return isReply(m, "") && m.Node == c.number(1) && c.matchesMessage(m, 2) &&
+			(r.T-c.findSend(m.Call).T)/sim.Millisecond == sim.Time(c.number(4))
 	})),
 	newStatement("N gets N's reply to its M", recordExists(sim.RecReceive, func(c *traceChecker, r *sim.Record) bool {
 		m := c.findSend(r.ID)
@@ -292,7 +297,8 @@ var statements = []statement{
 	})),
 	newStatement("N gets N's M, sent # ms earlier", recordExists(sim.RecReceive, func(c *traceChecker, r *sim.Record) bool {
 		m := c.findSend(r.ID)
-		return isCall(m, "") && m.Node == c.number(1) && c.matchesMessage(m, 2) && (r.T-m.T)/sim.Millisecond == sim.Time(c.number(4))
+		return isCall(m, "") && m.Node == c.number(1) && c.matchesMessage(m, 2) &&
+			(r.T-m.T)/sim.Millisecond == sim.Time(c.number(4))
 	})),
 	newStatement("N gets N's M", recordExists(sim.RecReceive, func(c *traceChecker, r *sim.Record) bool {
 		m := c.findSend(r.ID)
@@ -301,11 +307,15 @@ var statements = []statement{
 	newStatement("N applies the snapshot up to index #", recordExists(sim.RecApplySnapshot, func(c *traceChecker, r *sim.Record) bool {
 		return r.Index == uint64(c.number(1))
 	})),
-	newStatement("N applies ANY at index #", recordExists(sim.RecApply, func(c *traceChecker, r *sim.Record) bool { return r.Index == uint64(c.number(2)) })),
+	newStatement("N applies ANY at index #", recordExists(sim.RecApply, func(c *traceChecker, r *sim.Record) bool {
+		return r.Index == uint64(c.number(2))
+	})),
 	newStatement("N, leader of term #, gives index # to ANY", recordExists(sim.RecRespond, func(c *traceChecker, r *sim.Record) bool {
 		return showsLeader(r, c.number(1)) && r.Index == uint64(c.number(2))
 	})),
-	newStatement("N is in term #", recordExists(sim.RecObserve, func(c *traceChecker, r *sim.Record) bool { return r.Status.Term == uint64(c.number(1)) })),
+	newStatement("N is in term #", recordExists(sim.RecObserve, func(c *traceChecker, r *sim.Record) bool {
+		return r.Status.Term == uint64(c.number(1))
+	})),
 	newStatement("N asks for votes in term #", recordExists(sim.RecSend, func(c *traceChecker, r *sim.Record) bool {
 		return isCall(r, "RequestVote") && c.hasValue(r, "Term", c.number(1))
 	})),
@@ -313,7 +323,9 @@ var statements = []statement{
 		return r.Peer == c.number(1) && c.grantsVote(r, c.number(2))
 	})),
 	newStatement("N becomes leader of term #", func(c *traceChecker) bool {
-		first := slices.IndexFunc(c.records, func(r sim.Record) bool { return r.Node == c.number(0) && showsLeader(&r, c.number(1)) })
+		first := slices.IndexFunc(c.records, func(r sim.Record) bool {
+			return r.Node == c.number(0) && showsLeader(&r, c.number(1))
+		})
 		return first >= 0 && c.records[first].T == c.time
 	}),
 	newStatement("N gets N's METHOD, and never replies", recordExists(sim.RecReceive, func(c *traceChecker, r *sim.Record) bool {
@@ -344,7 +356,8 @@ var statements = []statement{
 
 	// Conclusions about elections.
 	newStatement("Server # votes twice in term #: for N and for N.", func(c *traceChecker) bool {
-		return c.number(2) != c.number(3) && c.hasVoted(c.number(0), c.number(2), c.number(1)) && c.hasVoted(c.number(0), c.number(3), c.number(1))
+		return c.number(2) != c.number(3) && c.hasVoted(c.number(0), c.number(2), c.number(1)) &&
+			c.hasVoted(c.number(0), c.number(3), c.number(1))
 	}),
 	newStatement("Server # votes for N in term #, but it has not saved this vote.", confirmsVote),
 	newStatement("Server # has voted for N in term #, but now it saves that term without the vote.", confirmsVote),
@@ -361,38 +374,51 @@ var statements = []statement{
 	// Conclusions about logs. These checks don't decode the saved state. The tests of package observer cover that
 	// part.
 	newStatement("Server # has saved entry # of term #, but it votes for N, whose log is older.", func(c *traceChecker) bool {
-		return confirmsSavedEntry(c) && c.hasRecord(sim.RecSend, c.number(0), func(r *sim.Record) bool { return r.Peer == c.number(3) && isReply(r, "Vote") })
+		return confirmsSavedEntry(c) && c.hasRecord(sim.RecSend, c.number(0), func(r *sim.Record) bool {
+			return r.Peer == c.number(3) && isReply(r, "Vote")
+		})
 	}),
 	newStatement("Server # removes entry # from its saved log, although the entry doesn't conflict with the leader's log.", confirmsSavedEntry),
-	newStatement("Server # removes entry # from its saved log, although a server has already applied that entry.", confirmsSavedEntry),
+	newStatement("Server # removes entry # from its saved log, although a server has already applied that entry.",
+		confirmsSavedEntry),
 	newStatement("Server # saves a state in which entry # is neither in the log nor in the snapshot.", confirmsSavedEntry),
 	newStatement("Server # confirms entry # to N, but its saved log doesn't have that entry.", func(c *traceChecker) bool {
-		return c.hasRecord(sim.RecSend, c.number(0), func(r *sim.Record) bool { return r.Peer == c.number(2) && isReply(r, "Append") })
+		return c.hasRecord(sim.RecSend, c.number(0), func(r *sim.Record) bool {
+			return r.Peer == c.number(2) && isReply(r, "Append")
+		})
 	}),
 	newStatement("Server # applies entry #, but # of the # servers don't have it in their saved logs.", func(c *traceChecker) bool {
 		return c.hasApplied(c.number(0), c.number(1)) && c.number(3) == c.servers && 2*c.number(2) >= c.servers
 	}),
 	newStatement("Server # encodes a ANY without its field ANY, because that name begins with a lower-case letter.", func(c *traceChecker) bool {
-		return c.hasRecord(sim.RecPrint, c.number(0), func(r *sim.Record) bool { return strings.Contains(string(r.Data), c.words[2]+" of "+c.words[1]) })
+		return c.hasRecord(sim.RecPrint, c.number(0), func(r *sim.Record) bool {
+			return strings.Contains(string(r.Data), c.words[2]+" of "+c.words[1])
+		})
 	}),
 
 	// Conclusions about runs that make no progress.
 	newStatement("So N sent all its # calls of METHOD to N, and none to the others.", func(c *traceChecker) bool {
 		calls := func(r *sim.Record) bool { return isCall(r, c.words[2]) }
 		return c.count(sim.RecSend, c.number(0), calls) == c.number(1) &&
-			c.count(sim.RecSend, c.number(0), func(r *sim.Record) bool { return calls(r) && r.Peer == c.number(3) }) == c.number(1)
+			c.count(sim.RecSend, c.number(0),
+				func(r *sim.Record) bool { return calls(r) && r.Peer == c.number(3) }) == c.number(1)
 	}),
 	newStatement("So N, the leader, replied # times to N's M, but ANY did not return.", func(c *traceChecker) bool {
-		return c.count(sim.RecReceive, c.number(2), func(r *sim.Record) bool { return isReply(c.findSend(r.ID), c.words[3]) }) >= c.number(1)
+		return c.count(sim.RecReceive, c.number(2),
+			func(r *sim.Record) bool { return isReply(c.findSend(r.ID), c.words[3]) }) >= c.number(1)
 	}),
 
 	// Items of Failure.Evidence.
 	newStatement("N printed: ANY", func(c *traceChecker) bool {
-		return c.hasRecord(sim.RecPrint, c.number(0), func(r *sim.Record) bool { return strings.Contains(string(r.Data), c.words[1]) })
+		return c.hasRecord(sim.RecPrint, c.number(0), func(r *sim.Record) bool {
+			return strings.Contains(string(r.Data), c.words[1])
+		})
 	}),
 	newStatement("The test's own faults did no harm. But N took a wrong step at ANY s, so grade repeated the run and caused other faults from there.",
 		func(c *traceChecker) bool {
-			i := slices.IndexFunc(c.records, func(r sim.Record) bool { return r.Kind == sim.RecLine && strings.Contains(r.Name, "strike.star:") })
+			i := slices.IndexFunc(c.records, func(r sim.Record) bool {
+				return r.Kind == sim.RecLine && strings.Contains(r.Name, "strike.star:")
+			})
 			return i >= 0 && secondsText(c.records[i].T) == c.words[1]
 		}),
 	newStatement("grade held a goroutine of N at ANY, from ANY s to ANY s.", func(c *traceChecker) bool {

@@ -58,7 +58,9 @@ func TestVetOfCases(t *testing.T) {
 
 	wantChecks := map[string]string{"vet-queue": "", "vet-helper": "", "vet-switch": "", "loop-variable": "loopclosure"}
 	for name, want := range wantChecks {
-		tree, err := submission.Prepare(submission.Source{Lab: labNamed(t, "").Submission(), Dir: writeCase(t, name), GoVersion: version})
+		tree, err := submission.Prepare(submission.Source{
+			Lab: labNamed(t, "").Submission(), Dir: writeCase(t, name), GoVersion: version,
+		})
 		if err != nil {
 			t.Fatal(err)
 		}

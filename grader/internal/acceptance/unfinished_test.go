@@ -22,9 +22,12 @@ func TestCodeWithoutEffectIsNotUnwritten(t *testing.T) {
 		test, hint string
 		edits      []corpus.Edit
 	}{
-		{"election/initial", "An election has three steps", []corpus.Edit{edit("election.go", "	rf.role = candidate\n", "	rf.resetElectionTimer()\n	return\n")}},
-		{"agreement/basic", "sends the next entry to applyCh", []corpus.Edit{edit("apply.go", "			rf.applyCh <- msg\n", "			_ = msg\n")}},
-		{"compaction/basic", "The old commands are", []corpus.Edit{edit("snapshot.go", "	if index <= rf.baseIndex || index > rf.commitIndex {\n", "	if true {\n")}},
+		{"election/initial", "An election has three steps",
+			[]corpus.Edit{edit("election.go", "	rf.role = candidate\n", "	rf.resetElectionTimer()\n	return\n")}},
+		{"agreement/basic", "sends the next entry to applyCh",
+			[]corpus.Edit{edit("apply.go", "			rf.applyCh <- msg\n", "			_ = msg\n")}},
+		{"compaction/basic", "The old commands are",
+			[]corpus.Edit{edit("snapshot.go", "	if index <= rf.baseIndex || index > rf.commitIndex {\n", "	if true {\n")}},
 	} {
 		t.Run(c.hint, func(t *testing.T) {
 			bug := corpus.Bug{Edits: c.edits}
@@ -78,7 +81,9 @@ func TestLostMessagesAreNoMissingCode(t *testing.T) {
 func TestCodeThatARunMissesIsNotUnwritten(t *testing.T) {
 	t.Parallel()
 	const save = "	rf.persister.Save(w.Bytes(), rf.snapshot)\n"
-	edit := corpus.Bug{Edits: []corpus.Edit{{File: "raft/persist.go", Old: save, New: "	if rf.lastIndex() > 0 {\n" + save + "	}\n"}}}
+	edit := corpus.Bug{
+		Edits: []corpus.Edit{{File: "raft/persist.go", Old: save, New: "	if rf.lastIndex() > 0 {\n" + save + "	}\n"}},
+	}
 	files, err := edit.Apply(os.DirFS("testdata/correct"))
 	if err != nil {
 		t.Fatal(err)

@@ -243,7 +243,9 @@ func repeatRowRun(t *testing.T, p *grader.Program, row verdicts.Row) *grader.Tes
 		return nil
 	}
 
-	failed, advised := findFailureAndAdvice(t, p, grader.Spec{Match: regexp.MustCompile("^" + part + "/" + test + "$"), Seed: seed, Seeds: 1})
+	failed, advised := findFailureAndAdvice(t, p, grader.Spec{
+		Match: regexp.MustCompile("^" + part + "/" + test + "$"), Seed: seed, Seeds: 1,
+	})
 	if failed == nil && row.Result == verdicts.Advice {
 		return advised
 	}
@@ -257,7 +259,9 @@ func (f fixture) search(t *testing.T, p *grader.Program) (advice *grader.TestRes
 		if f.bug.Part != "" && f.bug.Part != part.Name {
 			continue
 		}
-		failed, advised := findFailureAndAdvice(t, p, grader.Spec{Parts: []string{part.Name}, Seed: *firstFlag, Seeds: *seedsFlag, FailFast: true})
+		failed, advised := findFailureAndAdvice(t, p, grader.Spec{
+			Parts: []string{part.Name}, Seed: *firstFlag, Seeds: *seedsFlag, FailFast: true,
+		})
 		if failed != nil {
 			return failed
 		}
@@ -324,11 +328,13 @@ func (f fixture) judgeBug(t *testing.T, p *grader.Program, found *grader.TestRes
 	if p.Lab().EnforceAdvice(found).Failure == nil {
 		// No property was violated. The advice only mentions an action that Raft forbids.
 		run := found.Runs[slices.IndexFunc(found.Runs, func(r grader.RunResult) bool { return r.WrongSteps != nil })]
-		row.Result, row.Detail = verdicts.Advice, verdicts.Caught(found.Part, found.Name, run.Seed, "wrong step")
+		row.Result = verdicts.Advice
+		row.Detail = verdicts.Caught(found.Part, found.Name, run.Seed, "wrong step")
 		return row
 	}
 	if found.Failure == nil {
-		row.Result, found = verdicts.Advice, p.Lab().EnforceAdvice(found)
+		row.Result = verdicts.Advice
+		found = p.Lab().EnforceAdvice(found)
 	}
 
 	e := found.Failure

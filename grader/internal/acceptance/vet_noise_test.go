@@ -50,7 +50,9 @@ func TestVetNoise(t *testing.T) {
 		correct[year] = submission.Source{Dir: readYear(t, year).writeSolution(t), Lab: labNamed(t, "").Submission()}
 	}
 	for _, year := range []string{"2022", "2024", "2025", "2026"} {
-		correct["kvraft "+year] = submission.Source{Dir: kvraftYear(t, year).writeSolution(t), Lab: labNamed(t, "kvraft").Submission()}
+		correct["kvraft "+year] = submission.Source{
+			Dir: kvraftYear(t, year).writeSolution(t), Lab: labNamed(t, "kvraft").Submission(),
+		}
 	}
 
 	sum := 0

@@ -16,9 +16,15 @@ func TestRewordingChangesNoHash(t *testing.T) {
 		name string
 		o    setup
 	}{
-		{"nothing is written yet", setup{Dir: ".", Files: overlaySkeleton(t, labs.Raft()), Match: regexp.MustCompile("^(election/initial|agreement/basic)$")}},
+		{"nothing is written yet", setup{
+			Dir: ".", Files: overlaySkeleton(t, labs.Raft()),
+			Match: regexp.MustCompile("^(election/initial|agreement/basic)$"),
+		}},
 		{"two votes in a term", setup{Dir: "testdata/example-bug", Match: regexp.MustCompile("^(election|persistence)/")}},
-		{"a type is not registered", setup{Dir: writeCase(t, "kv-not-registered"), Lab: labNamed(t, "kvraft").Files(), Match: regexp.MustCompile("^service/basic$")}},
+		{"a type is not registered", setup{
+			Dir: writeCase(t, "kv-not-registered"), Lab: labNamed(t, "kvraft").Files(),
+			Match: regexp.MustCompile("^service/basic$"),
+		}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			o := c.o

@@ -211,9 +211,11 @@ func TestFreshSkeletonGetsNothing(t *testing.T) {
 						continue
 					}
 					switch f := x.Failure; {
-					case strings.HasPrefix(f.Message.En, "no server sent an RPC within ") && strings.Contains(f.Expected.En, "RequestVote"):
+					case strings.HasPrefix(f.Message.En, "no server sent an RPC within ") &&
+						strings.Contains(f.Expected.En, "RequestVote"):
 						said["silent"]++
-					case strings.Contains(f.Message.En, "returned index -1 and term -1, but both start at 1") && strings.Contains(f.Expected.En, "isLeader = false"):
+					case strings.Contains(f.Message.En, "returned index -1 and term -1, but both start at 1") &&
+						strings.Contains(f.Expected.En, "isLeader = false"):
 						said["start"]++
 					default:
 						t.Errorf("%s/%s: %s: %q, expected %q", x.Part, x.Name, f.Property, f.Message, f.Expected)
@@ -249,7 +251,9 @@ func TestEveryYearFromEveryFolder(t *testing.T) {
 			y.gradedDir = "."
 			root := y.writeSolution(t)
 			for _, dir := range []string{".", path.Dir(y.raftDir), y.raftDir} {
-				tree, err := submission.Prepare(submission.Source{Lab: labNamed(t, "").Submission(), Dir: filepath.Join(root, filepath.FromSlash(dir))})
+				tree, err := submission.Prepare(submission.Source{
+					Lab: labNamed(t, "").Submission(), Dir: filepath.Join(root, filepath.FromSlash(dir)),
+				})
 				if err != nil {
 					t.Errorf("from %s: %v", dir, err)
 					continue
@@ -309,9 +313,13 @@ func TestCourseCodeIsNoAddition(t *testing.T) {
 func TestConstantSeedIsNoLockstep(t *testing.T) {
 	t.Parallel()
 	y := readYear(t, "2025") // its go.mod says go 1.22, where rand.Seed still has an effect
-	y.replace = append(y.replace, "rf.resetElectionTimer()\n\n\tgo rf.ticker()", "rand.Seed(1)\n\trf.resetElectionTimer()\n\n\tgo rf.ticker()")
+	y.replace = append(y.replace, "rf.resetElectionTimer()\n\n\tgo rf.ticker()",
+		"rand.Seed(1)\n\trf.resetElectionTimer()\n\n\tgo rf.ticker()")
 	_, seeds := seedsOf(10)
-	checkAllPass(t, grade(t, setup{Dir: y.writeSolution(t), Match: regexp.MustCompile("election/(restarts|many|bad_network|split_votes)$"), Seeds: seeds}))
+	checkAllPass(t, grade(t, setup{
+		Dir: y.writeSolution(t), Match: regexp.MustCompile("election/(restarts|many|bad_network|split_votes)$"),
+		Seeds: seeds,
+	}))
 }
 
 // Large amounts of debug output don't fail a test. If a server exits or panics, the failure shows the line in the
@@ -319,9 +327,11 @@ func TestConstantSeedIsNoLockstep(t *testing.T) {
 func TestNoiseOfACheckout(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ name, code, property, message, stack string }{
-		{"megabytes of debug prints", "go func() {\n\t\tfor {\n\t\t\tprintln(strings.Repeat(\"debug \", 2000))\n\t\t\ttime.Sleep(5 * time.Millisecond)\n\t\t}\n\t}()", "", "", ""},
+		{"megabytes of debug prints",
+			"go func() {\n\t\tfor {\n\t\t\tprintln(strings.Repeat(\"debug \", 2000))\n\t\t\ttime.Sleep(5 * time.Millisecond)\n\t\t}\n\t}()", "", "", ""},
 		{"log.Fatal", "go func() {\n\t\ttime.Sleep(time.Second)\n\t\tlog.Fatalf(\"server %d: term went backwards\", me)\n\t}()", "No Exit", "exited with code 1", "raft1/raft.go:"},
-		{"a panic", "go func() {\n\t\ttime.Sleep(time.Second)\n\t\tpanic(\"unexpected\")\n\t}()", "No Panic", "panicked", "raft1/raft.go:"},
+		{"a panic", "go func() {\n\t\ttime.Sleep(time.Second)\n\t\tpanic(\"unexpected\")\n\t}()", "No Panic",
+			"panicked", "raft1/raft.go:"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			y := readYear(t, "2025")

@@ -40,7 +40,8 @@ func engines(t *testing.T) []engine {
 	}
 
 	node := newNodeRunner(t)
-	return append(list, engine{interpreter, false, interpreted}, engine{"Node", false, node}, engine{"Node with probes", true, node})
+	return append(list, engine{interpreter, false, interpreted}, engine{"Node", false, node},
+		engine{"Node with probes", true, node})
 }
 
 // wazeroName returns the name of the wazero variant in this test binary. The patched variant is selected by a Go
@@ -73,7 +74,8 @@ func newNodeRunner(t *testing.T) func(wasm []byte, n int) ([]Outcome, error) {
 		if err := os.WriteFile(input, wasm, 0o666); err != nil {
 			return nil, err
 		}
-		cmd := exec.CommandContext(t.Context(), "node", "../../sandbox/host/node_js.mjs", root, command, strconv.Itoa(n), input, output)
+		cmd := exec.CommandContext(t.Context(), "node", "../../sandbox/host/node_js.mjs", root, command,
+			strconv.Itoa(n), input, output)
 		// Go's WebAssembly loader limits the size of the environment, so pass only PATH.
 		cmd.Env = []string{"PATH=" + os.Getenv("PATH")}
 		cmd.Stderr = os.Stderr

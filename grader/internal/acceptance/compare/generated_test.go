@@ -81,7 +81,8 @@ func compareCases(t *testing.T, engines []engine, programs []Program, cases map[
 		want := slices.Collect(strings.Lines(native[i].Output))
 		got := slices.Collect(strings.Lines(outcome.Output))
 		if native[i].Fault != "" || len(want) != len(p.Cases) {
-			t.Fatalf("%s: %d of %d cases ran natively: %s\n%s", p.Name, len(want), len(p.Cases), native[i].Fault, native[i].Detail)
+			t.Fatalf("%s: %d of %d cases ran natively: %s\n%s",
+				p.Name, len(want), len(p.Cases), native[i].Fault, native[i].Detail)
 		}
 		if outcome.Fault != "" || len(got) != len(want) {
 			t.Errorf("%s: %s: %d of %d cases ran: %s\n%s", e.name, p.Name, len(got), len(want), outcome.Fault, outcome.Detail)

@@ -86,7 +86,8 @@ func readTest(ctx context.Context, file string) (GoTest, error) {
 
 	if action == "runoutput" { // the file is a generator that prints the actual test program
 		cmd := exec.CommandContext(ctx, "go", append([]string{"run", filepath.Base(file)}, args...)...)
-		cmd.Dir, cmd.Env = filepath.Dir(file), append(os.Environ(), "GOWORK=off")
+		cmd.Dir = filepath.Dir(file)
+		cmd.Env = append(os.Environ(), "GOWORK=off")
 		source, err = cmd.Output()
 		if err != nil {
 			return GoTest{}, err

@@ -59,7 +59,8 @@ func TestGoTestsMatchNativeGo(t *testing.T) {
 			c.compare(pack)
 			pack, size = nil, 0
 		}
-		pack, size = append(pack, test), size+sourceSize(test.Program)
+		pack = append(pack, test)
+		size += sourceSize(test.Program)
 	}
 	c.compare(pack)
 

@@ -27,7 +27,8 @@ func RunNative(ctx context.Context, programs []Program) ([]Outcome, error) {
 
 	command := filepath.Join(dir, "programs.exe")
 	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-buildvcs=false", "-ldflags=-w", "-o", command)
-	build.Dir, build.Env = dir, append(os.Environ(), "GOWORK=off", "GOFLAGS=")
+	build.Dir = dir
+	build.Env = append(os.Environ(), "GOWORK=off", "GOFLAGS=")
 	if out, err := build.CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("building natively: %w\n%s", err, out)
 	}
@@ -44,7 +45,8 @@ func runProcess(ctx context.Context, command string, program int) Outcome {
 	ctx, cancel := context.WithTimeout(ctx, nativeTimeout)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, command)
-	cmd.Dir, cmd.Env = filepath.Dir(command), []string{"PROGRAM=" + strconv.Itoa(program)}
+	cmd.Dir = filepath.Dir(command)
+	cmd.Env = []string{"PROGRAM=" + strconv.Itoa(program)}
 	out, err := cmd.CombinedOutput()
 
 	o := Outcome{Output: programOutput(string(out))}

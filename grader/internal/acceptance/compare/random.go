@@ -38,7 +38,8 @@ func (g *generator) integer() string { return oneOf(g, g.variables).integer }
 func (g *generator) body() string {
 	t := oneOf(g, Integers)
 	u := oneOf(g, Integers)
-	g.elemType, g.keyType = oneOf(g, []string{t, u}), oneOf(g, Integers)
+	g.elemType = oneOf(g, []string{t, u})
+	g.keyType = oneOf(g, Integers)
 	lines := []string{
 		fmt.Sprintf("x, y, z := %s(a), %[1]s(b), %s(a>>%d - b)", t, u, g.IntN(40)),
 		fmt.Sprintf("p := &struct{ f %s; g [2]%s }{f: z + 1, g: [2]%[2]s{y, x}}", u, t),
@@ -184,7 +185,8 @@ func (g *generator) closure(depth int) string {
 		return fmt.Sprintf("defer func(v %s) {\nsee(uint64(v))\n%s\n%s\n}(%s)",
 			v.integer, g.block(depth), g.observation(), g.expression(v.integer, 2))
 	case 1:
-		return fmt.Sprintf("func() {\ndefer caught()\n%s\nif %s { panic(x) }\n%s\n}()", g.block(depth), g.condition(1), g.assignment())
+		return fmt.Sprintf("func() {\ndefer caught()\n%s\nif %s { panic(x) }\n%s\n}()",
+			g.block(depth), g.condition(1), g.assignment())
 	case 2:
 		return fmt.Sprintf("{\nv := func() (r %s) {\ndefer func() { r ^= %s }()\n%s\nreturn %s\n}()\n%s = v\n}",
 			v.integer, g.operand(v.integer), g.block(depth), g.expression(v.integer, 2), v.name)

@@ -89,7 +89,8 @@ func (p *program) rewrite(names map[types.Object]string) (map[string][]byte, err
 	out := maps.Clone(p.sources)
 	// Going backward keeps the offsets of the remaining words valid.
 	for i := len(p.words) - 1; i >= 0; i-- {
-		word, text := p.words[i], ""
+		word := p.words[i]
+		text := ""
 		at := p.fset.Position(word.Pos())
 		switch word := word.(type) {
 		case *ast.BasicLit:
@@ -104,7 +105,8 @@ func (p *program) rewrite(names map[types.Object]string) (map[string][]byte, err
 		}
 
 		if text != "" {
-			data, end := out[at.Filename], p.fset.Position(word.End()).Offset
+			data := out[at.Filename]
+			end := p.fset.Position(word.End()).Offset
 			out[at.Filename] = fmt.Appendf(nil, "%s%s%s", data[:at.Offset], text, data[end:])
 		}
 	}

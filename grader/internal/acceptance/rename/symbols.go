@@ -134,7 +134,8 @@ func (f *finder) add(k kind, object types.Object, in scope) {
 	delete(in, object.Name())
 	i := slices.IndexFunc(f.symbols, func(s *symbol) bool { return s.kind == k && s.name == object.Name() })
 	if i < 0 {
-		i, f.symbols = len(f.symbols), append(f.symbols, &symbol{kind: k, name: object.Name()})
+		i = len(f.symbols)
+		f.symbols = append(f.symbols, &symbol{kind: k, name: object.Name()})
 	}
 	s := f.symbols[i]
 	s.objects = append(s.objects, object)

@@ -26,7 +26,8 @@ func Near(correct, wrong string, line int) bool {
 
 	// Walk through the diff of a and b.
 	for i, k := 0, 0; i < len(a) || k < len(b); {
-		changed, at := "", k+1
+		changed := ""
+		at := k + 1
 		switch {
 		case i < len(a) && k < len(b) && a[i] == b[k]:
 			i, k = i+1, k+1

@@ -14,7 +14,8 @@ func TestUpdateRefusesRegressions(t *testing.T) {
 	}{
 		{"a new bug", "", "p fails a/b 1 Memory", Fails, "p fails a/b 1 Memory"},
 		{"another seed", "p fails a/b 1 Memory", "p fails a/b 2 Memory", Fails, "p fails a/b 2 Memory"},
-		{"another rule", "p fails a/b 1 Recovery @ (not-sent)", "p fails a/b 1 Recovery @ (not-applied)", Fails, "p fails a/b 1 Recovery @ (not-applied)"},
+		{"another rule", "p fails a/b 1 Recovery @ (not-sent)", "p fails a/b 1 Recovery @ (not-applied)", Fails,
+			"p fails a/b 1 Recovery @ (not-applied)"},
 		{"a lost bug", "p fails a/b 1 Memory", "p missed", Fails, ""},
 		{"a bug that becomes advice", "p fails a/b 1 Memory", "p advice a/b 1 Memory", Fails, ""},
 		{"an edit without a reason", "p missed", "p missed", Fails, ""},
