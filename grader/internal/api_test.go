@@ -14,11 +14,11 @@ import (
 
 var addAPI = flag.Bool("add", false, "add new names to testdata/api.txt, before a release")
 
-// public lists the packages that other modules import, as docs/architecture.md says.
-var public = []string{"raft", "labs/...", "grader", "grader/..."}
+// publicPackages contains the patterns of the packages that other modules may import.
+var publicPackages = []string{"raft", "labs/...", "grader", "grader/..."}
 
-// Other modules use the exported names of every release. testdata/api.txt lists them. A line may be
-// added, but none may disappear: keep an old name as an alias of the new one.
+// Other modules may depend on any exported name that was ever released. testdata/api.txt lists these names with their
+// types. Lines may be added, but never removed or changed. To rename something, keep the old name as an alias.
 func TestReleasedAPI(t *testing.T) {
 	const file = "testdata/api.txt"
 	b, err := os.ReadFile(file)
@@ -26,12 +26,14 @@ func TestReleasedAPI(t *testing.T) {
 		t.Fatal(err)
 	}
 	released := strings.Split(strings.TrimSpace(string(b)), "\n")
-	current := exported(t)
+
+	current := listExported(t)
 	for _, name := range released {
 		if _, found := slices.BinarySearch(current, name); !found {
 			t.Errorf("released, but missing or changed: %s", name)
 		}
 	}
+
 	if *addAPI && !t.Failed() {
 		if err := os.WriteFile(file, []byte(strings.Join(current, "\n")+"\n"), 0o666); err != nil {
 			t.Fatal(err)
@@ -39,17 +41,19 @@ func TestReleasedAPI(t *testing.T) {
 	}
 }
 
-// exported returns a line for each exported name of the public packages, sorted.
-func exported(t *testing.T) []string {
+// listExported returns a line for each exported name of the public packages, sorted.
+func listExported(t *testing.T) []string {
 	var patterns, lines []string
-	for _, p := range public {
+	for _, p := range publicPackages {
 		patterns = append(patterns, module+p)
 	}
 	list, err := packages.Load(&packages.Config{Mode: packages.NeedName | packages.NeedTypes | packages.NeedImports}, patterns...)
 	if err != nil {
 		t.Fatal(err)
 	}
-	var moved []string // the name of an internal type, then that of its public alias
+
+	// moved contains pairs of names: a type in an internal package, and its public alias.
+	var moved []string
 	for _, p := range list {
 		if len(p.Errors) > 0 {
 			t.Fatal(p.Errors)
@@ -60,12 +64,17 @@ func exported(t *testing.T) []string {
 		for _, name := range p.Types.Scope().Names() {
 			if o := p.Types.Scope().Lookup(name); o.Exported() {
 				lines = append(lines, describe(o)...)
-				if target := typeText(types.Unalias(o.Type())); o.Type() != types.Unalias(o.Type()) && strings.Contains(target, "/internal/") {
+				target := typeText(types.Unalias(o.Type()))
+				isAlias := o.Type() != types.Unalias(o.Type())
+				if isAlias && strings.Contains(target, "/internal/") {
 					moved = append(moved, target, typeText(o.Type()))
 				}
 			}
 		}
 	}
+
+	// A released type may have moved into an internal package and left an alias behind. Also list each line with the
+	// alias's name, so that the released lines still match.
 	aliases := strings.NewReplacer(moved...)
 	for _, line := range lines {
 		lines = append(lines, aliases.Replace(line))
@@ -74,7 +83,8 @@ func exported(t *testing.T) []string {
 	return slices.Compact(lines)
 }
 
-// describe returns a line for an object and, if it is a type, for each field and method.
+// describe returns the lines of api.txt for an object. A type gets an additional line for each exported field and
+// method.
 func describe(o types.Object) []string {
 	at := func(name string) string {
 		return strings.TrimPrefix(o.Pkg().Path(), module) + "." + name
@@ -87,6 +97,7 @@ func describe(o types.Object) []string {
 	case *types.Func:
 		return []string{fmt.Sprintf("func %s%s", at(o.Name()), typeText(o.Type())[len("func"):])}
 	}
+
 	lines := []string{"type " + at(o.Name())}
 	for m := range types.NewMethodSet(types.NewPointer(o.Type())).Methods() {
 		if m.Obj().Exported() {
@@ -110,15 +121,15 @@ func describe(o types.Object) []string {
 	return lines
 }
 
-// typeText returns a type without the names of parameters, which callers don't see.
+// typeText formats a type. It omits the parameter names of a function, because renaming them doesn't affect callers.
 func typeText(t types.Type) string {
 	if s, ok := t.(*types.Signature); ok {
-		t = types.NewSignatureType(nil, nil, nil, unnamed(s.Params()), unnamed(s.Results()), s.Variadic())
+		t = types.NewSignatureType(nil, nil, nil, withoutNames(s.Params()), withoutNames(s.Results()), s.Variadic())
 	}
 	return types.TypeString(t, func(p *types.Package) string { return strings.TrimPrefix(p.Path(), module) })
 }
 
-func unnamed(tuple *types.Tuple) *types.Tuple {
+func withoutNames(tuple *types.Tuple) *types.Tuple {
 	var vars []*types.Var
 	for v := range tuple.Variables() {
 		vars = append(vars, types.NewVar(0, nil, "", v.Type()))

@@ -1,5 +1,7 @@
 package internal_test
 
+// This file enforces coding rules on all Go source files of the repository.
+
 import (
 	"go/ast"
 	"go/parser"
@@ -17,12 +19,12 @@ import (
 // A source is a Go file of the repository.
 type source struct {
 	*ast.File
-	name  string // from the repository's root, with slashes
+	name  string // the slash-separated path from the repository's root
 	lines *token.FileSet
 }
 
-// sources parses all Go files but the fixtures.
-func sources(t *testing.T) (all []source) {
+// parseSources parses all Go files of the repository, except for test data, build output and dependencies.
+func parseSources(t *testing.T) (all []source) {
 	root := os.DirFS("../..")
 	lines := token.NewFileSet()
 	err := fs.WalkDir(root, ".", func(name string, e fs.DirEntry, err error) error {
@@ -39,6 +41,7 @@ func sources(t *testing.T) (all []source) {
 		if !strings.HasSuffix(name, ".go") {
 			return nil
 		}
+
 		text, err := fs.ReadFile(root, name)
 		if err != nil {
 			return err
@@ -53,10 +56,13 @@ func sources(t *testing.T) (all []source) {
 	return all
 }
 
+// Package request defines the operations that a lab's test can ask of a server. A switch or a map literal that
+// mentions one of these constants must mention all of them, so that a new operation can't be overlooked.
 func TestEachReaderKnowsEachRequest(t *testing.T) {
 	var requests []string
-	readers := map[string][]string{} // the requests that a switch or a map names, by its place
-	for _, src := range sources(t) {
+	// readers maps the position of each switch or composite literal to its case expressions or keys.
+	readers := map[string][]string{}
+	for _, src := range parseSources(t) {
 		note := func(reader ast.Node, e ast.Expr) {
 			place := src.lines.Position(reader.Pos()).String()
 			readers[place] = append(readers[place], types.ExprString(e))
@@ -82,11 +88,12 @@ func TestEachReaderKnowsEachRequest(t *testing.T) {
 			}
 		}
 	}
+
 	found := false
 	for _, place := range slices.Sorted(maps.Keys(readers)) {
 		missing := slices.DeleteFunc(slices.Clone(requests), func(r string) bool { return slices.Contains(readers[place], r) })
 		if len(missing) == len(requests) {
-			continue // it is about something else
+			continue // this switch or literal mentions no request
 		}
 		found = true
 		if len(missing) > 0 {
@@ -103,7 +110,7 @@ func TestMixedConditionsHaveParentheses(t *testing.T) {
 		b, ok := e.(*ast.BinaryExpr)
 		return ok && b.Op == token.LAND
 	}
-	for _, src := range sources(t) {
+	for _, src := range parseSources(t) {
 		for n := range ast.Preorder(src.File) {
 			if b, ok := n.(*ast.BinaryExpr); ok && b.Op == token.LOR && (isAnd(b.X) || isAnd(b.Y)) {
 				t.Errorf("%v: name the parts of this condition, or add parentheses", src.lines.Position(b.Pos()))

@@ -14,11 +14,11 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// make bench runs these benchmarks also with an older version of the other files, so they use
-// only what the package exports.
+// "make bench" copies this file and cpu_*_test.go into an older revision of the repository, to compare the speed of
+// both revisions. The benchmarks therefore use only exported APIs, and no other helper of this package.
 
-// buildIn builds a program with the caches in dir.
-func buildIn(b *testing.B, dir string, files fs.FS) *grader.Program {
+// buildWithCaches builds a program for the Raft lab, and uses dir as the cache of compiled modules.
+func buildWithCaches(b *testing.B, dir string, files fs.FS) *grader.Program {
 	lab, err := grader.OpenLab("raft")
 	if err != nil {
 		b.Fatal(err)
@@ -30,32 +30,36 @@ func buildIn(b *testing.B, dir string, files fs.FS) *grader.Program {
 	return p
 }
 
-// builtBefore returns a folder with the caches that a student has before an edit.
-func builtBefore(b *testing.B) string {
+// warmCaches returns a cache folder in which the correct server was already built, as it would be before a student's
+// next edit.
+func warmCaches(b *testing.B) string {
 	dir := b.TempDir()
-	buildIn(b, dir, os.DirFS("testdata/correct")).Close()
+	buildWithCaches(b, dir, os.DirFS("testdata/correct")).Close()
 	return dir
 }
 
-// BenchmarkCorrectServer takes the time from an edit to the full verdict.
+// BenchmarkCorrectServer measures the time from an edit of the correct server to the full verdict.
 func BenchmarkCorrectServer(b *testing.B) {
 	edit := corpus.Bug{Edits: []corpus.Edit{{
-		File: "raft/election.go", Old: "\trf.role = leader\n", New: "\trf.role = leader\n\tif rf.killed() {\n\t\trf.persist()\n\t}\n",
+		File: "raft/election.go", Old: "\trf.role = leader\n",
+		New: "\trf.role = leader\n\tif rf.killed() {\n\t\trf.persist()\n\t}\n",
 	}}}
 	files, err := edit.Apply(os.DirFS("testdata/correct"))
 	if err != nil {
 		b.Fatal(err)
 	}
+
 	for b.Loop() {
-		dir := builtBefore(b)
+		dir := warmCaches(b)
 		begin := time.Now()
 		cpu := cpuTime()
-		p := buildIn(b, dir, files)
+		p := buildWithCaches(b, dir, files)
 		r, err := grader.Grade(b.Context(), p, grader.Spec{}, grader.Options{})
 		if err != nil {
 			b.Fatal(err)
 		}
 		p.Close()
+
 		if r.Status != grader.Passed {
 			b.Fatalf("%s with %g points of %g", r.Status, r.Points, r.Max)
 		}
@@ -65,34 +69,38 @@ func BenchmarkCorrectServer(b *testing.B) {
 	b.ReportMetric(0, "ns/op")
 }
 
-// BenchmarkFirstFailure takes the time from an edit to the first failure, for 50 planted bugs.
+// BenchmarkFirstFailure measures the median time from an edit to the first failure, over 50 planted bugs.
 func BenchmarkFirstFailure(b *testing.B) {
 	bugs, err := corpus.Load(os.DirFS("testdata/bugs"))
 	if err != nil {
 		b.Fatal(err)
 	}
+
 	const count = 50
 	for b.Loop() {
 		var cpu, real []float64
-		dir := builtBefore(b)
+		dir := warmCaches(b)
 		for i := range count {
 			files, err := bugs[i*len(bugs)/count].Apply(os.DirFS("testdata/correct"))
 			if err != nil {
 				b.Fatal(err)
 			}
+
 			begin := time.Now()
 			used := cpuTime()
-			p := buildIn(b, dir, files)
+			p := buildWithCaches(b, dir, files)
 			ctx, stop := context.WithCancel(b.Context())
 			grader.Grade(ctx, p, grader.Spec{}, grader.Options{Progress: func(now grader.Progress) {
 				if now.Failed != nil && ctx.Err() == nil {
-					cpu, real = append(cpu, (cpuTime()-used).Seconds()), append(real, time.Since(begin).Seconds())
+					cpu = append(cpu, (cpuTime() - used).Seconds())
+					real = append(real, time.Since(begin).Seconds())
 					stop()
 				}
 			}})
 			stop()
 			p.Close()
 		}
+
 		slices.Sort(cpu)
 		slices.Sort(real)
 		b.ReportMetric(float64(len(cpu)), "found")
@@ -102,8 +110,8 @@ func BenchmarkFirstFailure(b *testing.B) {
 	b.ReportMetric(0, "ns/op")
 }
 
-// gradeTime returns the processor time from the code of a fixture to its verdict, in seconds. As in a batch, no
-// machine code is cached. TestWriteBenchPrograms has written the code.
+// gradeTime returns the CPU time in seconds to build and grade a fixture. As in batch grading, no machine code is
+// cached. TestWriteBenchPrograms must first write the fixture to the folder $BENCH_PROGRAMS.
 func gradeTime(b *testing.B, labName, fixture string, want grader.Status) float64 {
 	programs := os.Getenv("BENCH_PROGRAMS")
 	if programs == "" {
@@ -113,6 +121,7 @@ func gradeTime(b *testing.B, labName, fixture string, want grader.Status) float6
 	if err != nil {
 		b.Fatal(err)
 	}
+
 	begin := cpuTime()
 	p, err := grader.Build(b.Context(), lab, submission.Source{Dir: programs + "/" + fixture, Confine: true}, build.Options{})
 	if err != nil {
@@ -123,6 +132,7 @@ func gradeTime(b *testing.B, labName, fixture string, want grader.Status) float6
 	if err != nil || r.Status != want {
 		b.Fatalf("%s has not %s: %v", fixture, want, err)
 	}
+
 	b.ReportMetric(0, "ns/op")
 	return (cpuTime() - begin).Seconds()
 }
@@ -139,7 +149,8 @@ func BenchmarkShards(b *testing.B) {
 	}
 }
 
-// BenchmarkSlowBugs grades a busy loop and a flood of calls, the kinds of bugs that take longest.
+// BenchmarkSlowBugs grades a busy loop and a flood of RPCs, the two kinds of bugs that take longest to grade. It also
+// grades the correct server for comparison.
 func BenchmarkSlowBugs(b *testing.B) {
 	for b.Loop() {
 		b.ReportMetric(gradeTime(b, "raft", "correct/raft", grader.Passed), "correct-cpu-s")

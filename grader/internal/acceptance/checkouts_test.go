@@ -1,5 +1,8 @@
 package acceptance
 
+// This file grades services that are written in unusual ways. Most of them are in a checkout, that is, a copy of the
+// repository of MIT's course.
+
 import (
 	"io/fs"
 	"os"
@@ -11,8 +14,8 @@ import (
 	"golang.org/x/tools/txtar"
 )
 
-// layServices2025 writes a checkout of 2025 in which all labs are correct.
-func layServices2025(t *testing.T) string {
+// writeServices2025 writes a checkout of 2025 in which all labs are correct.
+func writeServices2025(t *testing.T) string {
 	t.Helper()
 	lock, err := txtar.ParseFile("testdata/kvsrv/lock.txtar")
 	if err != nil {
@@ -22,17 +25,18 @@ func layServices2025(t *testing.T) string {
 	for _, f := range lock.Files {
 		files["src/"+f.Name] = &fstest.MapFile{Data: f.Data}
 	}
+
 	dir := t.TempDir()
-	if err := os.CopyFS(dir, layers(t, correctShards2025(t), files)); err != nil {
+	if err := os.CopyFS(dir, overlay(t, correctShards2025(t), files)); err != nil {
 		t.Fatal(err)
 	}
 	return dir
 }
 
-// withReplaced returns a copy of files in which one file has another text.
+// withReplaced returns a copy of files in which the first occurrence of from in the named file is replaced by to.
 func withReplaced(t *testing.T, files fs.FS, name, from, to string) fs.FS {
 	t.Helper()
-	out := layers(t, files)
+	out := overlay(t, files)
 	if out[name] == nil || !strings.Contains(string(out[name].Data), from) {
 		t.Fatalf("%s doesn't contain %q", name, from)
 	}
@@ -40,8 +44,8 @@ func withReplaced(t *testing.T, files fs.FS, name, from, to string) fs.FS {
 	return out
 }
 
-// failsWith checks the message of a grading's first failure.
-func failsWith(t *testing.T, s setup, message string) {
+// checkFailsWith grades s with one seed, and checks that the message of the first failure contains the given text.
+func checkFailsWith(t *testing.T, s setup, message string) {
 	t.Helper()
 	s.Seeds = 1
 	if f := firstFailure(grade(t, s)); f == nil {
@@ -59,19 +63,21 @@ func TestUnusualServicesPass(t *testing.T) {
 		{"rsm-needless-election", "kvraft", "^rsm/"},
 	} {
 		t.Run(x.name, func(t *testing.T) {
-			s := setup{Dir: layCase(t, x.name), Lab: labNamed(t, x.lab).Files(), Match: regexp.MustCompile(x.match)}
-			allPass(t, grade(t, s))
+			s := setup{Dir: writeCase(t, x.name), Lab: labNamed(t, x.lab).Files(), Match: regexp.MustCompile(x.match)}
+			checkAllPass(t, grade(t, s))
 		})
 	}
 }
 
-// A clerk of kvraft that knows one server can't find a leader, but it works with kvsrv.
+// The shard controller stores its configurations either in the replicated service kvraft or in the single server
+// kvsrv. This controller uses a kvraft clerk that knows only one server. Such a clerk can't search for a leader, so
+// the grader must give it kvsrv.
 func TestControllerWithOneServerKeepsKVSrv(t *testing.T) {
 	t.Parallel()
-	files := withReplaced(t, os.DirFS(layCase(t, "shards-on-kvraft")), "src/shardkv1/shardctrler/shardctrler.go",
+	files := withReplaced(t, os.DirFS(writeCase(t, "shards-on-kvraft")), "src/shardkv1/shardctrler/shardctrler.go",
 		"for i := range 3 {\n\t\tnames = append(names, tester.ServerName(tester.GRP0, i))\n\t}",
 		"names = append(names, tester.ServerName(tester.GRP0, 0))")
-	allPass(t, grade(t, setup{
+	checkAllPass(t, grade(t, setup{
 		Dir: ".", Files: files, Lab: labNamed(t, "shardkv").Files(), Match: regexp.MustCompile("^shards/static$"), Seeds: 3,
 	}))
 }
@@ -80,7 +86,7 @@ func TestLeasesNumberedByCounter(t *testing.T) {
 	t.Parallel()
 	files := withReplaced(t, correctKV(t), "lock/lock.go", "fmt.Sprint(rand.Int63())}\n}",
 		"next()}\n}\n\nvar handles, _ = 0, rand.Int\n\nfunc next() string { handles++; return fmt.Sprint(handles) }")
-	allPass(t, grade(t, setup{Dir: ".", Files: files, Lab: labNamed(t, "lock").Files(), Parts: []string{"lock"}, Seeds: 1}))
+	checkAllPass(t, grade(t, setup{Dir: ".", Files: files, Lab: labNamed(t, "lock").Files(), Parts: []string{"lock"}, Seeds: 1}))
 }
 
 func TestShardClerksNumberedByCounter(t *testing.T) {
@@ -93,38 +99,46 @@ def third(c):
     c.get(2, "number")
 test(third, servers = 6, group_size = 3, clients = 3)`)},
 	}
-	// The clients make 0, 1 and 2 idle clerks before their own, which so get the numbers 1, 3 and 6.
-	failsWith(t, setup{Dir: layCase(t, "shards-clerk-counter"), Lab: lab}, "clerk 6")
+	// Client i first creates i unused clerks to imitate the clients before it, and all clients share the counter. The
+	// three real clerks therefore get the numbers 1, 3 and 6. Get("number") panics with the clerk's number.
+	checkFailsWith(t, setup{Dir: writeCase(t, "shards-clerk-counter"), Lab: lab}, "clerk 6")
 }
 
-// Only a request that a leader has refused excuses an extra write.
+// The lab tolerates an extra write only if a leader refused a request, which may still have taken effect. This server
+// applies its first entry twice without such a refusal.
 func TestWriteAppliedTwiceFails(t *testing.T) {
 	const apply = "value := rsm.sm.DoOp(op.Req)"
 	files := withReplaced(t, correctShards2025(t), "src/kvraft1/rsm/rsm.go", apply,
 		"if msg.CommandIndex == 1 { rsm.sm.DoOp(op.Req) }\n"+apply)
-	failsWith(t, setup{Dir: ".", Files: files, Lab: labNamed(t, "kvraft").Files(), Match: regexp.MustCompile("^rsm/basic$")},
+	checkFailsWith(t, setup{Dir: ".", Files: files, Lab: labNamed(t, "kvraft").Files(), Match: regexp.MustCompile("^rsm/basic$")},
 		"Submit returned a wrong count")
 }
 
+// A MakeClerk that takes two seconds is allowed. If it takes too long, the student's test fails, and the lab itself
+// reports no error.
 func TestSlowClerkIsNoLabError(t *testing.T) {
 	t.Parallel()
 	const head = "func MakeClerk(clnt *tester.Clnt, server string) kvtest.IKVClerk {"
-	after := func(wait string) setup {
+	withDelay := func(wait string) setup {
 		return setup{
 			Dir: ".", Files: withReplaced(t, correctLock(t), "kvsrv1/client.go", head, head+wait),
 			Lab: fstest.MapFS{
 				"lab.star": {Data: []byte(`lab(name = "own", extends = "kvsrv", parts = ["p.star"])`)},
-				"p.star":   {Data: []byte("part('p', points = 1)\ndef t(c):\n    c.get(0, 'a')\ntest(t, servers = 1, clients = 1)")},
+				"p.star": {
+					Data: []byte("part('p', points = 1)\ndef t(c):\n    c.get(0, 'a')\ntest(t, servers = 1, clients = 1)"),
+				},
 			},
 		}
 	}
-	allPass(t, grade(t, after("time.Sleep(2 * time.Second)")))
-	failsWith(t, after("time.Sleep(time.Hour)"), "10s")
+
+	checkAllPass(t, grade(t, withDelay("time.Sleep(2 * time.Second)")))
+	checkFailsWith(t, withDelay("time.Sleep(time.Hour)"), "10s")
 }
 
-// docs/students/mit-labs.md lists this difference from the course's tests of 2020.
+// A server that saves lastApplied and continues from there after a restart fails here, although MIT's tests of 2020
+// accept it. docs/students/mit-labs.md lists this difference.
 func TestSavedAppliedIndexFails(t *testing.T) {
-	failsWith(t, setup{Dir: layCase(t, "saves-applied"), Match: regexp.MustCompile("^persistence/all_restart$")}, "right after index 0")
+	checkFailsWith(t, setup{Dir: writeCase(t, "saves-applied"), Match: regexp.MustCompile("^persistence/all_restart$")}, "right after index 0")
 }
 
 func TestSignatureErrorNamesTheRightFunction(t *testing.T) {
@@ -136,11 +150,11 @@ func TestSignatureErrorNamesTheRightFunction(t *testing.T) {
 		want, not string
 	}{
 		"two calls in a line": {
-			setup{Dir: layCase(t, "shards-one-more-parameter"), Lab: shards},
+			setup{Dir: writeCase(t, "shards-one-more-parameter"), Lab: shards},
 			"MakeShardCtrler has the wrong signature", "MakeClerk",
 		},
 		"one name in two packages": {
-			setup{Dir: ".", Lab: shards, Files: withReplaced(t, os.DirFS(layCase(t, "shards-on-kvraft")),
+			setup{Dir: ".", Lab: shards, Files: withReplaced(t, os.DirFS(writeCase(t, "shards-on-kvraft")),
 				"src/kvraft1/server.go", "func StartKVServer(", "func StartKVServer(extra bool, ")},
 			"kvraft1/server.go", "kvsrv1",
 		},

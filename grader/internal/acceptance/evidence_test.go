@@ -14,19 +14,25 @@ import (
 	"github.com/raftlab/raftlab/internal/explain"
 )
 
+// The default report on each of these bugs must show the observations that lead to the mistake, and must leave out
+// misleading ones.
 func TestReportsShowTheirEvidence(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		program, lab, tests string
-		has, lacks          string // regular expressions for the default report, on one line
+		// The report must match the regular expression has, and must not match lacks. Its white space is collapsed
+		// first.
+		has, lacks string
 	}{
 		{"restart-changes-term", "raft", "^compaction/",
 			`persist.go:37 .* after a restart, log\[0\].Term is \d+`, `comes from|decides`},
 		{"vote-cleared-later", "raft", "election/(many|duels)", `election.go:54 rf.votedFor = nobody`, `decides`},
-		{"panic-waits-for-lock", "raft", "agreement/(basic|rejoin)$", `No Panic.* Stack .*sender.*replication.go:120`, `eadlock|Where it stops`},
+		{"panic-waits-for-lock", "raft", "agreement/(basic|rejoin)$", `No Panic.* Stack .*sender.*replication.go:120`,
+			`eadlock|Where it stops`},
 		{"leader-calls-itself", "raft", "agreement/(basic|rejoin)$",
 			`entry\(.*sendTo\(.*sendEntries\(.*created by.* server 0's .*nextIndex\[0\] \d→0 \(replication.go:171\)`, `snapshot`},
-		{"bugs/lock-held-while-applying", "raft", "compaction/(basic|install)$", `holds the lock │ goroutine \d+ \[chan send`, `held since`},
+		{"bugs/lock-held-while-applying", "raft", "compaction/(basic|install)$",
+			`holds the lock │ goroutine \d+ \[chan send`, `held since`},
 		{"entries-copied-into-nothing", "raft", "agreement/(basic|rejoin)$",
 			`gives index 1 to 100 server 0's log.len 1→2 .*Entries:\[\].* built at replication.go:140.* similar calls: \d+ more`, `Write this next|in the last`},
 		{"index-and-term-swapped", "raft", "agreement/(basic|rejoin)$",
@@ -34,21 +40,27 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 		{"kv-repeat-not-answered", "kvraft", "service/one_key",
 			`server.go:103.* client \d calls Append.* never replies.*server.go:71`, `decides|never be committed|core\.`},
 		{"shard-without-duplicates", "shardkv", "shards/(unreliable|static)",
-			`Data\["\d"\] .* the key "\d" leaves or enters a group: .*Fetch .*Last:\{\}.*server.go:172.*Data\["\d"\]`, `snapshot`},
+			`Data\["\d"\] .* the key "\d" leaves or enters a group: .*Fetch .*Last:\{\}.*server.go:172.*Data\["\d"\]`,
+			`snapshot`},
 	} {
 		t.Run(c.program, func(t *testing.T) {
 			t.Parallel()
-			p := setup{Dir: ".", Files: programNamed(t, c.program), Lab: labNamed(t, c.lab).Files(), OnCore: c.lab == "kvraft"}.mustBuild(t)
+			p := setup{
+				Dir: ".", Files: programNamed(t, c.program), Lab: labNamed(t, c.lab).Files(),
+				OnReference: c.lab == "kvraft",
+			}.mustBuild(t)
 			res := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile(c.tests), FailFast: true})
 			if err := explain.Failures(t.Context(), p, res, explain.Options{Causes: true, Variables: c.lab == "kvraft"}); err != nil {
 				t.Fatal(err)
 			}
+
 			var shown strings.Builder
 			report.New(&shown, report.Options{Hints: 1, Width: 100, State: true}).Result(res)
 			text := strings.Join(strings.Fields(shown.String()), " ")
 			if !regexp.MustCompile(c.has).MatchString(text) || regexp.MustCompile(c.lacks).MatchString(text) {
 				t.Fatalf("want %s and not %s:\n%s", c.has, c.lacks, &shown)
 			}
+
 			for _, step := range report.FixFirst(res).WithoutLines().Failure.Steps {
 				if strings.Contains(fmt.Sprintf("%+v", step), ".go:") {
 					t.Errorf("a course that withholds lines shows %+v", step)
@@ -58,6 +70,8 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 	}
 }
 
+// Record reads the servers' variables after every step of a run, and RecordOnDemand reads them only when asked. Both
+// must give the same values.
 func TestVariablesOnDemandAreTheSame(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: "testdata/correct"}.mustBuild(t)
@@ -67,10 +81,12 @@ func TestVariablesOnDemandAreTheSame(t *testing.T) {
 	if err := errors.Join(err1, err2); err != nil {
 		t.Fatal(err)
 	}
+
 	last := len(whole.Steps)
 	if len(lazy.Steps) != last || lazy.Steps[0].Changes != nil {
 		t.Fatalf("got %d steps, want %d without changes", len(lazy.Steps), last)
 	}
+
 	crash := slices.IndexFunc(whole.Steps, func(s grader.Step) bool { return s.Down })
 	for _, n := range []int{last, crash, crash + 1, last / 2, 1} {
 		if !reflect.DeepEqual(lazy.State(n), whole.State(n)) || !reflect.DeepEqual(lazy.Steps[n-1], whole.Steps[n-1]) {

@@ -12,26 +12,27 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// A failure's explanation names what the run shows, its hints fit that, and the event
-// log ends with the event that broke the property.
+// Each of these programs fails one run. The explanation must describe that run, the hints must fit the mistake, and
+// the event log must end with the event that violated the property.
 func TestExplanationsOfCases(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name, lab, run string
 		strict         bool // use strictLab
 		seed           uint64
-		message        string   // a part of it
-		so             string   // the conclusion, "" for none
-		hint           string   // a part of the first hint, "" for no hint at all
-		evidence       string   // a part of some evidence, or ""
-		steps          []string // how the explanation ends
-		log            []string // the rows of the event log about the server that failed, as it ends
-		prints         string   // a part of some print, or ""
+		message        string   // a substring of the failure's message
+		conclusion     string   // the exact conclusion, or "" for none
+		hint           string   // a substring of the first hint, or "" if there must be no hints
+		evidence       string   // a substring of one item of evidence, or "" for no check
+		steps          []string // prefixes of the last events of the explanation
+		log            []string // prefixes of the failing server's last rows in the event log
+		prints         string   // a substring of a line that a server printed, or "" for no check
 	}{
 		{
 			name: "small-letter-printed", run: "election/initial", seed: 1,
-			message: "no leader", hint: "lower-case letter", evidence: "lower-case field voteGranted of RequestVoteReply", prints: "votes for S",
-			so: "Server 0 encodes a RequestVoteReply without its field voteGranted, because that name begins with a lower-case letter.",
+			message: "no leader", hint: "lower-case letter",
+			evidence: "lower-case field voteGranted of RequestVoteReply", prints: "votes for S",
+			conclusion: "Server 0 encodes a RequestVoteReply without its field voteGranted, because that name begins with a lower-case letter.",
 		},
 		{
 			name: "kv-not-registered", lab: "kvraft", run: "service/basic", seed: 1,
@@ -40,33 +41,38 @@ func TestExplanationsOfCases(t *testing.T) {
 		{
 			name: "kv-waits-for-heartbeat", lab: "kvraft", run: "service/speed", seed: 1,
 			message: "time for 200 operations", hint: "only when a timer fires",
-			so: "So an operation took 100 ms on average. For 98 ms of that, server 0 had the operation but sent nothing to the other servers until a timer fired.",
+			conclusion: "So an operation took 100 ms on average. For 98 ms of that, server 0 had the operation but sent nothing to the other servers until a timer fired.",
 		},
 		{
 			name: "kv-wrong-until-told", lab: "kvraft", run: "service/answers", seed: 1,
-			message: `client 0's Get("a") has not returned`, hint: "The leader replies", evidence: "non-default variable/field WrongLeader",
-			so: `So server 1, the leader, replied 364 times to client 0's KVServer.Do (WrongLeader:false Err:"ErrNoKey" Value:""), but Get("a") did not return.`,
+			message: `client 0's Get("a") has not returned`, hint: "The leader replies",
+			evidence:   "non-default variable/field WrongLeader",
+			conclusion: `So server 1, the leader, replied 364 times to client 0's KVServer.Do (WrongLeader:false Err:"ErrNoKey" Value:""), but Get("a") did not return.`,
 		},
 		{
 			name: "loop-variable", run: "election/reelection", seed: 1,
 			message: "no leader", hint: "Every peer must get its own call",
-			so: "So server 0 sent all its 30 calls of Raft.RequestVote to server 2, and none to the others.",
+			conclusion: "So server 0 sent all its 30 calls of Raft.RequestVote to server 2, and none to the others.",
 		},
 		{
 			name: "apply-without-order", run: "persistence/churn", seed: 2,
 			message: "server 4 applied index 13 right after index 11", hint: "The service runs whatever",
-			steps: []string{"server 4 applies 1011 at index 11", "server 4 gets server 2's reply to its Raft.AppendEntries", "server 4 applies 1013 at index 13"},
-			log:   []string{"applies 1013 at index 13", "Apply Order violated"},
+			steps: []string{
+				"server 4 applies 1011 at index 11", "server 4 gets server 2's reply to its Raft.AppendEntries",
+				"server 4 applies 1013 at index 13",
+			},
+			log: []string{"applies 1013 at index 13", "Apply Order violated"},
 		},
 		{
 			name: "persist-without-snapshot", strict: true, run: "compaction/installed", seed: 1,
-			message: "after a crash, the service did not get the installed snapshot back", hint: "A snapshot replaces the beginning of the log",
-			steps: []string{"server 1 restarts"},
-			log:   []string{"enters term 4", "Snapshot Integrity violated"},
+			message: "after a crash, the service did not get the installed snapshot back",
+			hint:    "A snapshot replaces the beginning of the log",
+			steps:   []string{"server 1 restarts"},
+			log:     []string{"enters term 4", "Snapshot Integrity violated"},
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			o := setup{Dir: layCase(t, c.name), Match: regexp.MustCompile("^" + c.run + "$"), Seed: c.seed, Seeds: 1}
+			o := setup{Dir: writeCase(t, c.name), Match: regexp.MustCompile("^" + c.run + "$"), Seed: c.seed, Seeds: 1}
 			if c.lab != "" {
 				o.Lab, _ = labs.Named(c.lab)
 			} else if c.strict {
@@ -76,29 +82,36 @@ func TestExplanationsOfCases(t *testing.T) {
 			if f == nil {
 				t.Fatal("the test passed")
 			}
+
 			if !strings.Contains(f.Message.En, c.message) {
 				t.Errorf("message %q, want one with %q", f.Message, c.message)
 			}
-			if f.Conclusion.En != c.so {
-				t.Errorf("conclusion %q, want %q", f.Conclusion, c.so)
+			if f.Conclusion.En != c.conclusion {
+				t.Errorf("conclusion %q, want %q", f.Conclusion, c.conclusion)
 			}
-			if (c.hint == "" && len(f.Hints) > 0) || (c.hint != "" && (len(f.Hints) == 0 || !strings.Contains(f.Hints[0].En, c.hint))) {
+			firstHintMatches := len(f.Hints) > 0 && strings.Contains(f.Hints[0].En, c.hint)
+			if (c.hint == "" && len(f.Hints) > 0) || (c.hint != "" && !firstHintMatches) {
 				t.Errorf("hints %v, want the first with %q", f.Hints, c.hint)
 			}
-			if !slices.ContainsFunc(f.Evidence, func(e i18n.Text) bool { return strings.Contains(e.En, c.evidence) }) && c.evidence != "" {
+
+			isEvidence := func(e i18n.Text) bool { return strings.Contains(e.En, c.evidence) }
+			if !slices.ContainsFunc(f.Evidence, isEvidence) && c.evidence != "" {
 				t.Errorf("evidence %q, want some with %q", f.Evidence, c.evidence)
 			}
-			if !slices.ContainsFunc(f.Prints, func(p grader.Print) bool { return strings.Contains(p.Text, c.prints) }) && c.prints != "" {
+			isPrint := func(p grader.Print) bool { return strings.Contains(p.Text, c.prints) }
+			if !slices.ContainsFunc(f.Prints, isPrint) && c.prints != "" {
 				t.Errorf("prints %+v, want one with %q", f.Prints, c.prints)
 			}
-			endsWith(t, "steps", f.Steps, c.steps)
-			endsWith(t, "event log", slices.DeleteFunc(slices.Clone(f.Events), func(e grader.TimelineEvent) bool { return e.Server != f.Server }), c.log)
+
+			checkLastEvents(t, "steps", f.Steps, c.steps)
+			onOtherServer := func(e grader.TimelineEvent) bool { return e.Server != f.Server }
+			checkLastEvents(t, "event log", slices.DeleteFunc(slices.Clone(f.Events), onOtherServer), c.log)
 		})
 	}
 }
 
-// endsWith compares the beginnings of the last events.
-func endsWith(t *testing.T, name string, events []grader.TimelineEvent, want []string) {
+// checkLastEvents checks that the texts of the last len(want) events start with the strings in want.
+func checkLastEvents(t *testing.T, name string, events []grader.TimelineEvent, want []string) {
 	t.Helper()
 	if len(events) < len(want) {
 		t.Fatalf("%s: found %+v, want it to end with %q", name, events, want)
@@ -120,14 +133,16 @@ func failureOf(t *testing.T, o setup) *grader.Failure {
 	return res.Parts[0].Tests[0].Failure
 }
 
+// The point of no return is the time in a run at which the failure became certain.
 func TestPointOfNoReturn(t *testing.T) {
 	t.Parallel()
-	o := setup{Dir: layCase(t, "leader-id-zero"), Match: regexp.MustCompile("^election/reelection$"), Seed: 1, Seeds: 1}
+	o := setup{Dir: writeCase(t, "leader-id-zero"), Match: regexp.MustCompile("^election/reelection$"), Seed: 1, Seeds: 1}
 	program := o.mustBuild(t)
 	res, err := grader.Grade(t.Context(), program, o.spec(), grader.Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	r, err := program.Reproducer(&res.Parts[0].Tests[0])
 	if err != nil {
 		t.Fatal(err)
@@ -138,7 +153,8 @@ func TestPointOfNoReturn(t *testing.T) {
 	}
 }
 
-// A lock is not held for ever if the server only waits for a test that doesn't read applyCh.
+// This server holds its lock while it sends on applyCh, and the lab's test stops reading that channel. The report must
+// mention the unread channel instead of claiming that the lock is held forever.
 func TestReportNamesUnreadChannel(t *testing.T) {
 	t.Parallel()
 	files, err := bugNamed(t, "lock-held-while-applying").Apply(os.DirFS("testdata/correct"))
@@ -149,6 +165,7 @@ func TestReportNamesUnreadChannel(t *testing.T) {
 	if f == nil {
 		t.Fatal("the test passed")
 	}
+
 	if !strings.Contains(f.Message.En, "is stuck while its service doesn't read applyCh") {
 		t.Errorf("message %q", f.Message)
 	}

@@ -1,5 +1,8 @@
 package acceptance
 
+// This file tests "grade hunt". A hunt runs random scenarios of faults and requests until one fails, and then shrinks
+// that scenario to a short script.
+
 import (
 	"flag"
 	"fmt"
@@ -19,30 +22,30 @@ import (
 )
 
 const (
-	// huntCPU is what a hunt may take to find a bug: a minute of one core. It is
-	// counted in CPU time, so that the machine's other work has no influence.
+	// huntCPU is the time within which a hunt must find a bug. It is CPU time, so other load on the machine doesn't
+	// affect the test.
 	huntCPU = time.Minute
-	// huntWorlds is more than one core runs in a minute.
-	huntWorlds = 1500
+	// huntScenarios limits the length of a hunt. One core needs more than huntCPU for this many scenarios.
+	huntScenarios = 1500
 )
 
-// huntSlice are bugs that depend on who wins which election.
-var huntSlice = strings.Fields("old-append-reply-counted old-votes-counted timer-reset-by-any-candidate")
+// defaultHuntBugs lists the bugs that TestHuntFinds uses unless -bugs is set. They show only if particular servers win
+// particular elections.
+var defaultHuntBugs = strings.Fields("old-append-reply-counted old-votes-counted timer-reset-by-any-candidate")
 
-// TestHuntFinds plants bugs that a hunt must find, by their names, within a minute of
-// one core's time.
+// A hunt must find each selected Raft bug within huntCPU, and must report one of the bug's expected properties.
 func TestHuntFinds(t *testing.T) {
 	soakOnly(t)
 	bugs := bugsIn(t, "bugs")
 	if *bugsFlag == "" {
-		bugs = slices.DeleteFunc(bugs, func(b corpus.Bug) bool { return !slices.Contains(huntSlice, b.Name) })
+		bugs = slices.DeleteFunc(bugs, func(b corpus.Bug) bool { return !slices.Contains(defaultHuntBugs, b.Name) })
 	}
 	bugs = selectBugs(t, bugs)
 	huntBugs(t, bugs, os.DirFS("testdata/correct"), len(bugs))
 }
 
-// Of the bugs planted into the service and the lock, a hunt finds nine of ten. It
-// doesn't look for exceeded budgets.
+// A hunt must find 90% of the bugs planted in the key/value service and the lock. It can't find all of them, because
+// hunts don't check budgets, such as the number of RPCs.
 func TestHuntFindsInServices(t *testing.T) {
 	soakOnly(t)
 	bugs := bugsIn(t, "bugs-kv")
@@ -51,9 +54,10 @@ func TestHuntFindsInServices(t *testing.T) {
 	huntBugs(t, bugs, correctKV(t), enough)
 }
 
-// huntBugs plants bugs into a correct solution, and fails those that a hunt finds
-// under another name, or late, and finding fewer than enough.
-func huntBugs(t *testing.T, bugs []corpus.Bug, correct fs.FS, enough int) {
+// huntBugs plants each bug in the correct solution, and runs a hunt on it. At least minFound bugs must be found within
+// huntCPU, and 90% of those must shrink to a short script. A failure with a property that the bug doesn't list is an
+// error.
+func huntBugs(t *testing.T, bugs []corpus.Bug, correct fs.FS, minFound int) {
 	found, short := 0, 0
 	for _, b := range bugs {
 		files, err := b.Apply(correct)
@@ -66,32 +70,39 @@ func huntBugs(t *testing.T, bugs []corpus.Bug, correct fs.FS, enough int) {
 			t.Errorf("%s: %v", b.Name, err)
 			continue
 		}
+
 		begin := cpuTime()
-		var at time.Duration
-		r, err := grader.Hunt(t.Context(), p, grader.HuntSpec{Scenarios: huntWorlds}, grader.Options{Progress: func(p grader.Progress) {
-			if p.Stage == grader.StageShrink && at == 0 {
-				at = cpuTime() - begin
+		var cpuToFind time.Duration
+		progress := func(p grader.Progress) {
+			if p.Stage == grader.StageShrink && cpuToFind == 0 {
+				cpuToFind = cpuTime() - begin
 			}
-		}})
+		}
+		r, err := grader.Hunt(t.Context(), p, grader.HuntSpec{Scenarios: huntScenarios}, grader.Options{Progress: progress})
 		cpu := cpuTime() - begin
-		p.Close() // all of them need too much memory
+		p.Close() // keeping all programs open until the test ends would use too much memory
+
 		switch {
 		case err != nil:
 			t.Errorf("%s: %v", b.Name, err)
 		case r.Found == nil:
-			t.Logf("MISSED   %-32s %d worlds, %.0f s virtual, %.1f CPU s", b.Name, r.Scenarios, float64(r.Virtual)/1e9, cpu.Seconds())
+			t.Logf("MISSED   %-32s %d worlds, %.0f s virtual, %.1f CPU s",
+				b.Name, r.Scenarios, float64(r.Virtual)/1e9, cpu.Seconds())
 		default:
 			f := r.Found.Test.Failure
-			line := fmt.Sprintf("%-32s world %4d, %5.1f CPU s; %2d actions of %3d, %3d runs, %5.1f CPU s; %s: %s", b.Name, r.Found.Scenario, at.Seconds(),
-				r.Found.Actions, r.Found.ActionsBefore, r.Found.ScenariosTried, (cpu - at).Seconds(), f.Property, f.Message)
+			line := fmt.Sprintf("%-32s world %4d, %5.1f CPU s; %2d actions of %3d, %3d runs, %5.1f CPU s; %s: %s",
+				b.Name, r.Found.Scenario, cpuToFind.Seconds(),
+				r.Found.Actions, r.Found.ActionsBefore, r.Found.ScenariosTried,
+				(cpu - cpuToFind).Seconds(), f.Property, f.Message)
 			if !slices.Contains(b.Properties, check.Property(f.Property)) {
 				t.Errorf("MISNAMED %s\n    accepted: %v", line, b.Properties)
 				break
 			}
-			if at > huntCPU {
-				t.Logf("SLOW     %s", line) // not found, as one that is missed
+			if cpuToFind > huntCPU {
+				t.Logf("SLOW     %s", line) // counts as missed
 				break
 			}
+
 			found++
 			if r.Found.Actions <= hunt.ShortScenario {
 				short++
@@ -102,8 +113,9 @@ func huntBugs(t *testing.T, bugs []corpus.Bug, correct fs.FS, enough int) {
 			}
 		}
 	}
-	if found < enough {
-		t.Errorf("%d of %d found, expected %d", found, len(bugs), enough)
+
+	if found < minFound {
+		t.Errorf("%d of %d found, expected %d", found, len(bugs), minFound)
 	}
 	t.Logf("%d of %d found, %d of these with at most %d actions", found, len(bugs), short, hunt.ShortScenario)
 	if 10*short < 9*found {
@@ -111,7 +123,8 @@ func huntBugs(t *testing.T, bugs []corpus.Bug, correct fs.FS, enough int) {
 	}
 }
 
-// The page hunts one scenario at a time. That must be the same search.
+// The website runs a hunt one scenario at a time. It must get the same scenarios as a single long hunt, which this
+// test checks by comparing the total virtual time.
 func TestHuntInSteps(t *testing.T) {
 	p := grader.Reference(labNamed(t, ""))
 	search := func(h grader.HuntSpec) *grader.HuntResult {
@@ -122,6 +135,7 @@ func TestHuntInSteps(t *testing.T) {
 		}
 		return r
 	}
+
 	whole := search(grader.HuntSpec{Scenarios: 3})
 	for i := range whole.Scenarios {
 		whole.Virtual -= search(grader.HuntSpec{First: i, Scenarios: 1}).Virtual
@@ -137,36 +151,42 @@ var scenariosFlag = flag.Int("scenarios", 20, "try `N` random scenarios on each 
 func TestHuntIsSilent(t *testing.T) {
 	t.Parallel()
 	type server struct {
-		what   string
-		dir    string
-		files  fs.FS
-		lab    fs.FS
-		onCore bool
+		what        string
+		dir         string
+		files       fs.FS
+		lab         fs.FS
+		onReference bool
 	}
 	scenarios := *scenariosFlag
 	servers := []server{
-		{what: "the core"}, {what: "a Raft", dir: "testdata/correct"}, {what: "an actor", dir: "testdata/variants/actor"},
-		{what: "a service", dir: ".", files: correctKV(t), lab: labNamed(t, "kv").Files()}, {what: "a service on the core", dir: ".", files: correctKV(t), lab: labNamed(t, "kv").Files(), onCore: true},
+		{what: "the core"},
+		{what: "a Raft", dir: "testdata/correct"},
+		{what: "an actor", dir: "testdata/variants/actor"},
+		{what: "a service", dir: ".", files: correctKV(t), lab: labNamed(t, "kv").Files()},
+		{what: "a service on the core", dir: ".", files: correctKV(t), lab: labNamed(t, "kv").Files(), onReference: true},
 		{what: "a lock", dir: ".", files: correctKV(t), lab: labNamed(t, "lock").Files()},
-		{what: "the course's, 2024", dir: kvraftYear(t, "2024").lay(t), lab: labNamed(t, "kvraft").Files()},
-		{what: "the course's, 2025", dir: kvraftYear(t, "2025").lay(t), lab: labNamed(t, "kvraft").Files()},
+		{what: "the course's, 2024", dir: kvraftYear(t, "2024").writeSolution(t), lab: labNamed(t, "kvraft").Files()},
+		{what: "the course's, 2025", dir: kvraftYear(t, "2025").writeSolution(t), lab: labNamed(t, "kvraft").Files()},
 	}
+
 	for _, x := range servers {
-		p := setup{Dir: x.dir, Files: x.files, Lab: x.lab, OnCore: x.onCore}.mustBuild(t)
+		p := setup{Dir: x.dir, Files: x.files, Lab: x.lab, OnReference: x.onReference}.mustBuild(t)
 		r, err := grader.Hunt(t.Context(), p, grader.HuntSpec{Scenarios: scenarios}, grader.Options{})
 		switch {
 		case err != nil:
 			t.Fatal(err)
 		case r.Found != nil:
-			t.Errorf("%s: world %d: %s: %s\n%s", x.what, r.Found.Scenario, r.Found.Test.Failure.Property, r.Found.Test.Failure.Message, r.Found.Script)
+			t.Errorf("%s: world %d: %s: %s\n%s",
+				x.what, r.Found.Scenario, r.Found.Test.Failure.Property, r.Found.Test.Failure.Message, r.Found.Script)
 		default:
-			t.Logf("%-26s %d worlds, %.0f s virtual in %.1f s: nothing broke", x.what, r.Scenarios, float64(r.Virtual)/1e9, r.Timing.Run.Seconds())
+			t.Logf("%-26s %d worlds, %.0f s virtual in %.1f s: nothing broke",
+				x.what, r.Scenarios, float64(r.Virtual)/1e9, r.Timing.Run.Seconds())
 		}
 	}
 }
 
-// What breaks in the very moment in which a message arrives can be told as a
-// short script too: the failures of the bundled example bug.
+// The failures of testdata/example-bug depend on the exact time at which a message arrives. They must still shrink to
+// a short script.
 func TestFailuresOfTheExampleBugShrink(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: "testdata/example-bug"}.mustBuild(t)
@@ -180,12 +200,14 @@ func TestFailuresOfTheExampleBugShrink(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		c, err := grader.Shrink(t.Context(), p, r, grader.Options{})
 		switch {
 		case err != nil:
 			t.Errorf("seed %d: %v", seed, err)
 		case c.Actions > hunt.ShortScenario:
-			t.Errorf("seed %d: %d actions of %d are left, expected at most %d:\n%s", seed, c.Actions, c.ActionsBefore, hunt.ShortScenario, c.Script)
+			t.Errorf("seed %d: %d actions of %d are left, expected at most %d:\n%s",
+				seed, c.Actions, c.ActionsBefore, hunt.ShortScenario, c.Script)
 		case c.Test.Failure == nil || c.Test.Failure.Property != r.Property:
 			t.Errorf("seed %d: the script breaks %+v, expected %s:\n%s", seed, c.Test.Failure, r.Property, c.Script)
 		default:

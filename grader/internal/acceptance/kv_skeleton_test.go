@@ -1,5 +1,8 @@
 package acceptance
 
+// This file tests the skeletons of the service labs. A skeleton is the code that "grade init" gives a student to start
+// from.
+
 import (
 	"io/fs"
 	"os"
@@ -16,18 +19,18 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// over lays folders over the skeleton of a lab.
-func over(t *testing.T, lab fs.FS, folders ...fs.FS) fs.FS {
+// overlaySkeleton returns the skeleton of a lab with the given folders copied over it.
+func overlaySkeleton(t *testing.T, lab fs.FS, folders ...fs.FS) fs.FS {
 	t.Helper()
 	skeleton, err := labs.Skeleton(lab)
 	if err != nil {
 		t.Fatal(err)
 	}
-	return layers(t, append([]fs.FS{skeleton}, folders...)...)
+	return overlay(t, append([]fs.FS{skeleton}, folders...)...)
 }
 
-// layers lays folders over each other.
-func layers(t *testing.T, folders ...fs.FS) fstest.MapFS {
+// overlay merges folders into a new file system. If several folders contain the same file, the last one wins.
+func overlay(t *testing.T, folders ...fs.FS) fstest.MapFS {
 	t.Helper()
 	out := fstest.MapFS{}
 	for _, files := range folders {
@@ -46,8 +49,8 @@ func layers(t *testing.T, folders ...fs.FS) fstest.MapFS {
 	return out
 }
 
-// A skeleton gets no point, and each failure tells a beginner what is missing:
-// at first a Raft, then the service, then the lock.
+// A skeleton gets no points, and its first failure tells a beginner what to write next: first Raft, then the service,
+// then the lock.
 func TestSkeletonsOfServices(t *testing.T) {
 	t.Parallel()
 	raft := os.DirFS("testdata/correct")
@@ -59,46 +62,57 @@ func TestSkeletonsOfServices(t *testing.T) {
 		}
 		kv[name] = &fstest.MapFile{Data: data, Mode: 0o444}
 	}
-	course := inOwnLayout(t, "kvsrv/2025", "kvsrv/lock", "kvraft/2025", "shardkv/2025")
+
+	course := inSkeletonLayout(t, "kvsrv/2025", "kvsrv/lock", "kvraft/2025", "shardkv/2025")
 	const controller = "shardctrler/shardctrler.go"
-	skeleton, err := fs.ReadFile(over(t, labNamed(t, "shardkv").Files()), controller)
+	skeleton, err := fs.ReadFile(overlaySkeleton(t, labNamed(t, "shardkv").Files()), controller)
 	if err != nil {
 		t.Fatal(err)
 	}
-	first := fstest.MapFS{controller: {Mode: 0o444, Data: []byte(strings.NewReplacer(
+
+	// This shard controller can only store and return the first configuration.
+	basicController := fstest.MapFS{controller: {Mode: 0o444, Data: []byte(strings.NewReplacer(
 		"\t// TODO part 1: Choose a key, and put cfg.String() there.\n", "\tsck.Put(\"config\", cfg.String(), 0)\n",
 		"\treturn nil\n", "\ttext, _, _ := sck.Get(\"config\")\n\treturn shardcfg.FromString(text)\n",
 	).Replace(string(skeleton)))}}
 
-	// As in the course, these tests need only the controller's store, or only one group.
+	// passing lists the tests that two of the programs below already pass. Like MIT's tests, they need only the
+	// controller's storage, or only one replica group.
 	passing := map[string][]string{
 		"shards without groups":  {"shards/init_query"},
 		"shards that don't move": {"shards/init_query", "shards/one_group", "fencing/rivals", "fencing/rivals_unreliable"},
 	}
 	for _, x := range []struct {
 		name, lab string
-		done      []fs.FS
-		property  string // of the first failure
-		message   string // in it
+		done      []fs.FS // the finished code, which is copied over the skeleton
+		property  string  // the property of the first failure
+		message   string  // a substring of that failure's message
 	}{
 		{"kv alone", "kv", nil, "Leader Elected", "no server sent an RPC"},
 		{"kv on a Raft", "kv", []fs.FS{raft}, "Linearizability", "Get of a missing key must return ErrNoKey and version 0"},
-		{"lock without a server", "kvlock", nil, "Mutual Exclusion", "the client has not asked the key/value server for anything"},
-		{"lock on a server", "kvlock", []fs.FS{course("kvsrv")}, "Mutual Exclusion", "the client has not asked the key/value server for anything"},
+		{"lock without a server", "kvlock", nil, "Mutual Exclusion",
+			"the client has not asked the key/value server for anything"},
+		{"lock on a server", "kvlock", []fs.FS{course("kvsrv")}, "Mutual Exclusion",
+			"the client has not asked the key/value server for anything"},
 		{"shards alone", "shardkv", nil, "Shard Assignment", "Query returned nil"},
-		{"shards without groups", "shardkv", []fs.FS{course("kvsrv"), first}, "Linearizability", `Put("k0", "<1.0>", 0) returned the error ""`},
-		{"shards that don't move", "shardkv", []fs.FS{raft, course("kvsrv", "rsm", "shardgrp", "shardkv"), first}, "Shard Assignment", "Query doesn't return the configuration"},
-		{"lock on a service", "lock", []fs.FS{raft, kv}, "Fencing Token", `got the lock "l" with token 0, but token 0 had already been issued`},
+		{"shards without groups", "shardkv", []fs.FS{course("kvsrv"), basicController}, "Linearizability",
+			`Put("k0", "<1.0>", 0) returned the error ""`},
+		{"shards that don't move", "shardkv",
+			[]fs.FS{raft, course("kvsrv", "rsm", "shardgrp", "shardkv"), basicController},
+			"Shard Assignment", "Query doesn't return the configuration"},
+		{"lock on a service", "lock", []fs.FS{raft, kv}, "Fencing Token",
+			`got the lock "l" with token 0, but token 0 had already been issued`},
 	} {
 		t.Run(x.name, func(t *testing.T) {
 			lab, _ := labs.Named(x.lab)
-			r, err := tryGrade(t, setup{Dir: ".", Files: over(t, lab, x.done...), Lab: lab, Seeds: 1})
+			r, err := tryGrade(t, setup{Dir: ".", Files: overlaySkeleton(t, lab, x.done...), Lab: lab, Seeds: 1})
 			if err != nil {
 				t.Fatal(err)
 			}
 			if r.Points != 0 && passing[x.name] == nil {
 				t.Errorf("expected 0 points, found %g", r.Points)
 			}
+
 			var passed []string
 			for _, p := range r.Parts {
 				for _, test := range p.Tests {
@@ -108,10 +122,12 @@ func TestSkeletonsOfServices(t *testing.T) {
 						continue
 					}
 					if f.Kind == check.Fault || f.Kind == check.Engine || f.Message.IsZero() || len(f.Hints) == 0 {
-						t.Errorf("%s/%s: expected a failure that helps, found %s %s: %q, %d hints", p.Name, test.Name, f.Kind, f.Property, f.Message, len(f.Hints))
+						t.Errorf("%s/%s: expected a failure that helps, found %s %s: %q, %d hints",
+							p.Name, test.Name, f.Kind, f.Property, f.Message, len(f.Hints))
 					}
 				}
 			}
+
 			if !slices.Equal(passed, passing[x.name]) {
 				t.Errorf("%v pass, want %v", passed, passing[x.name])
 			}
@@ -122,15 +138,16 @@ func TestSkeletonsOfServices(t *testing.T) {
 	}
 }
 
-// The folder from grade init tells which labs it is for.
+// The grader recognizes from the files of a skeleton which labs the student is working on.
 func TestSkeletonTellsItsLabs(t *testing.T) {
 	for lab, want := range map[string]string{
 		"raft": "raft", "kv": "raft kv", "lock": "raft kv lock", "kvlock": "raft kvlock", "shardkv": "raft kvlock shardkv",
 	} {
 		dir := t.TempDir()
-		if err := os.CopyFS(dir, over(t, labNamed(t, lab).Files())); err != nil {
+		if err := os.CopyFS(dir, overlaySkeleton(t, labNamed(t, lab).Files())); err != nil {
 			t.Fatal(err)
 		}
+
 		var begun []string
 		for _, name := range labs.Names {
 			if l := labNamed(t, name); labs.FirstFile(l.Files()) != "" && l.Submission().Begun(dir) {
@@ -143,15 +160,30 @@ func TestSkeletonTellsItsLabs(t *testing.T) {
 	}
 }
 
-// inOwnLayout returns a function that selects folders and files of correct servers for the MIT course, in
-// the layout of the skeletons.
-func inOwnLayout(t *testing.T, archives ...string) func(names ...string) fs.FS {
+// inSkeletonLayout reads archives in testdata that contain solutions of MIT's labs, and converts their paths and
+// imports to the layout of raftlab's skeletons. The returned function selects folders or files of the result by name.
+func inSkeletonLayout(t *testing.T, archives ...string) func(names ...string) fs.FS {
 	t.Helper()
-	folders := strings.NewReplacer("src/", "", "kvraft1/rsm", "rsm", "kvsrv1/rpc", "rpc", "kvsrv1/lock", "lock", "kvsrv1/", "kvsrv/",
-		"shardkv1/shard", "shard", "shardkv1/", "shardkv/")
-	code := strings.NewReplacer(`"6.5840/kvraft1/rsm"`, `"raftlab.example/lab/rsm"`, `"6.5840/kvsrv1"`, `"raftlab.example/lab/kvsrv"`,
-		`"6.5840/kvsrv1/`, `"raftlab.example/lab/`, `"6.5840/shardkv1/`, `"raftlab.example/lab/`, "1\"\n", "\"\n", `"6.5840/`, `"raftlab.example/lab/`,
-		"[]tester.IService", "[]any", "StartKVServer(ends", "StartKVServer(tc *tester.TesterClnt, ends")
+	folders := strings.NewReplacer(
+		"src/", "",
+		"kvraft1/rsm", "rsm",
+		"kvsrv1/rpc", "rpc",
+		"kvsrv1/lock", "lock",
+		"kvsrv1/", "kvsrv/",
+		"shardkv1/shard", "shard",
+		"shardkv1/", "shardkv/",
+	)
+	code := strings.NewReplacer(
+		`"6.5840/kvraft1/rsm"`, `"raftlab.example/lab/rsm"`,
+		`"6.5840/kvsrv1"`, `"raftlab.example/lab/kvsrv"`,
+		`"6.5840/kvsrv1/`, `"raftlab.example/lab/`,
+		`"6.5840/shardkv1/`, `"raftlab.example/lab/`,
+		"1\"\n", "\"\n",
+		`"6.5840/`, `"raftlab.example/lab/`,
+		"[]tester.IService", "[]any",
+		"StartKVServer(ends", "StartKVServer(tc *tester.TesterClnt, ends",
+	)
+
 	all := fstest.MapFS{}
 	for _, name := range archives {
 		a, err := txtar.ParseFile("testdata/" + name + ".txtar")
@@ -163,6 +195,7 @@ func inOwnLayout(t *testing.T, archives ...string) func(names ...string) fs.FS {
 			all[folders.Replace(f.Name)] = &fstest.MapFile{Data: []byte(text), Mode: 0o444}
 		}
 	}
+
 	return func(names ...string) fs.FS {
 		some := fstest.MapFS{}
 		for file, f := range all {
@@ -174,29 +207,33 @@ func inOwnLayout(t *testing.T, archives ...string) func(names ...string) fs.FS {
 	}
 }
 
-// What has been written in the layout of the skeletons passes.
+// Correct solutions of MIT's labs also pass in the layout of raftlab's skeletons.
 func TestLabsOfCourseInOwnLayout(t *testing.T) {
 	t.Parallel()
-	course := inOwnLayout(t, "kvsrv/2025", "kvsrv/lock", "kvraft/2025", "shardkv/2025")
+	course := inSkeletonLayout(t, "kvsrv/2025", "kvsrv/lock", "kvraft/2025", "shardkv/2025")
 	for _, x := range []struct {
 		lab, match string
 		files      []fs.FS
 	}{
 		{"kvlock", "", []fs.FS{course("kvsrv", "lock")}},
-		{"shardkv", "^(shards/join_leave|recovery/unfinished)$", []fs.FS{os.DirFS("testdata/correct"), course("kvsrv", "rsm", "shardctrler", "shardgrp", "shardkv")}},
+		{"shardkv", "^(shards/join_leave|recovery/unfinished)$",
+			[]fs.FS{os.DirFS("testdata/correct"), course("kvsrv", "rsm", "shardctrler", "shardgrp", "shardkv")}},
 	} {
 		t.Run(x.lab, func(t *testing.T) {
-			o := setup{Dir: ".", Files: over(t, labNamed(t, x.lab).Files(), x.files...), Lab: labNamed(t, x.lab).Files(), Seeds: 1}
+			o := setup{
+				Dir: ".", Files: overlaySkeleton(t, labNamed(t, x.lab).Files(), x.files...),
+				Lab: labNamed(t, x.lab).Files(), Seeds: 1,
+			}
 			if x.match != "" {
 				o.Match = regexp.MustCompile(x.match)
 			}
-			allPass(t, grade(t, o))
+			checkAllPass(t, grade(t, o))
 		})
 	}
 }
 
-// What goes wrong without a fencing token is seen in the store that the lock
-// guards: a client that slept longer than its lease writes over its successor.
+// Without fencing tokens, a client that sleeps past the end of its lease overwrites the data of the next lock holder.
+// The failure must describe that lost write.
 func TestALockWithoutFencingLosesAWrite(t *testing.T) {
 	t.Parallel()
 	bugs := bugsIn(t, "bugs-kv")
@@ -208,10 +245,15 @@ func TestALockWithoutFencingLosesAWrite(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	r, err := tryGrade(t, setup{Dir: ".", Files: files, Lab: labNamed(t, "lock").Files(), Match: regexp.MustCompile("^leases/paused_holder$")})
+
+	r, err := tryGrade(t, setup{
+		Dir: ".", Files: files, Lab: labNamed(t, "lock").Files(),
+		Match: regexp.MustCompile("^leases/paused_holder$"),
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	f := firstFailure(r)
 	if f == nil || f.Property != "Fencing Token" {
 		t.Fatalf("expected a failure of Fencing Token, found %+v", f)

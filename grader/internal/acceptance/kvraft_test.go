@@ -1,5 +1,7 @@
 package acceptance
 
+// This file contains the programs and tests for kvraft, MIT's lab in which students build a key/value service on Raft.
+
 import (
 	"io/fs"
 	"maps"
@@ -16,11 +18,12 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// withService is a checkout of a year with a correct Raft, and a service.
+// withService returns a checkout of the named course year, with a correct Raft and the files of
+// testdata/kvraft/SERVICE.txtar.
 func withService(t *testing.T, name, service string) *year {
 	t.Helper()
 	y := readYear(t, name)
-	y.grade = "."
+	y.gradedDir = "."
 	archive, err := txtar.ParseFile("testdata/kvraft/" + service + ".txtar")
 	if err != nil {
 		t.Fatal(err)
@@ -34,18 +37,19 @@ func withService(t *testing.T, name, service string) *year {
 	return y
 }
 
-// kvraftYear is a checkout with a correct Raft and a correct service.
+// kvraftYear returns a checkout of a course year with a correct Raft and a correct key/value service.
 func kvraftYear(t *testing.T, year string) *year {
 	t.Helper()
 	y := withService(t, year, map[string]string{"2022": "2024", "2024": "2024", "2025": "2025", "2026": "2025"}[year])
 	if year == "2022" {
-		// The service asks Raft before it takes a snapshot.
+		// In 2022, the service calls CondInstallSnapshot before it installs a snapshot.
 		server := "src/kvraft/server.go"
 		y.files[server] = []byte(strings.Replace(string(y.files[server]), "if msg.SnapshotValid && msg.SnapshotIndex > kv.applied {",
 			"if msg.SnapshotValid && kv.rf.CondInstallSnapshot(msg.SnapshotTerm, msg.SnapshotIndex, msg.Snapshot) {", 1))
 	}
+
 	if year == "2026" {
-		// Servers are processes, and start themselves; nobody needs IService.
+		// In 2026, each server is a process that calls NewServer, and tester.IService is no longer used.
 		server := "src/kvraft1/server.go"
 		y.files[server] = []byte(strings.ReplaceAll(string(y.files[server]), "[]tester.IService", "[]any") + `
 // NewServer is called by the server's process.
@@ -57,13 +61,13 @@ func NewServer(tc *tester.TesterClnt, ends []*labrpc.ClientEnd, grp tester.Tgid,
 // Leader returns the server that has answered last.
 func (ck *Clerk) Leader() int { return ck.leader }
 `)
-		y.files["src/kvraft1/test.go"] = append(y.files["src/kvraft1/test.go"], "\n// Gid is the group.\nconst Gid = tester.GRP0\n"...)
+		y.files["src/kvraft1/test.go"] = append(y.files["src/kvraft1/test.go"],
+			"\n// Gid is the group.\nconst Gid = tester.GRP0\n"...)
 	}
 	return y
 }
 
-// Correct services of the course's years pass, and their parts go by that year's
-// names.
+// The correct service of each course year passes, and the result uses that year's names for the parts, such as "4A".
 func TestCourseServicePasses(t *testing.T) {
 	t.Parallel()
 	for year, parts := range map[string]map[string]string{
@@ -73,10 +77,11 @@ func TestCourseServicePasses(t *testing.T) {
 		"2026": {"rsm": "4A", "service": "4B", "snapshots": "4C"},
 	} {
 		t.Run(year, func(t *testing.T) {
-			o := setup{Dir: kvraftYear(t, year).lay(t), Lab: labNamed(t, "kvraft").Files(), Seeds: 1}
+			o := setup{Dir: kvraftYear(t, year).writeSolution(t), Lab: labNamed(t, "kvraft").Files(), Seeds: 1}
 			o.Match = regexp.MustCompile("^(rsm/basic|service/one_key|snapshots/install)$")
 			r := grade(t, o)
-			allPass(t, r)
+			checkAllPass(t, r)
+
 			got := map[string]string{}
 			for _, p := range r.Parts {
 				if p.Status != grader.Absent {
@@ -91,12 +96,12 @@ func TestCourseServicePasses(t *testing.T) {
 	}
 }
 
-// courseBug is a mistake planted into one of the correct services.
+// A courseBug is a bug planted in the correct key/value service of a course year.
 type courseBug struct {
 	year, name string
-	edits      []string // file, old, new, ...
-	part       string   // whose tests find it
-	properties []check.Property
+	edits      []string         // triples of a file name, an old text and a new text
+	part       string           // the part of the lab whose tests must find the bug
+	properties []check.Property // the properties that the failure may name
 }
 
 var courseBugs = []courseBug{
@@ -105,7 +110,8 @@ var courseBugs = []courseBug{
 		"src/kvraft/server.go", "; d.Serial == args.Serial {", "; args.Kind == \"Get\" && d.Serial == args.Serial {",
 	}, "service", []check.Property{"Exactly Once", "Linearizability"}},
 	{"2024", "a leader answers reads with what it has", []string{
-		"src/kvraft/server.go", "\tindex, term, leader := kv.rf.Start(*args)\n", `	if _, leads := kv.rf.GetState(); leads && args.Kind == "Get" {
+		"src/kvraft/server.go", "\tindex, term, leader := kv.rf.Start(*args)\n",
+		`	if _, leads := kv.rf.GetState(); leads && args.Kind == "Get" {
 		*reply = Reply{Err: OK, Value: kv.data[args.Key]}
 		kv.mu.Unlock()
 		return
@@ -128,7 +134,8 @@ var courseBugs = []courseBug{
 		"src/kvraft/server.go", " || d.Decode(&clients) != nil", "",
 	}, "snapshots", []check.Property{"Exactly Once", "Linearizability"}},
 	{"2024", "a snapshot leaves known clients as they are", []string{
-		"src/kvraft/server.go", "\tkv.data, kv.clients, kv.applied = data, clients, applied\n", `	kv.data, kv.applied = data, applied
+		"src/kvraft/server.go", "\tkv.data, kv.clients, kv.applied = data, clients, applied\n",
+		`	kv.data, kv.applied = data, applied
 	for client, d := range clients {
 		if _, known := kv.clients[client]; !known {
 			kv.clients[client] = d
@@ -139,7 +146,8 @@ var courseBugs = []courseBug{
 	{"2024", "silent clients are forgotten", []string{
 		"src/kvraft/server.go", "\tapplied int\n", "\tseen    map[int64]time.Time\n\tapplied int\n",
 		"src/kvraft/server.go", "\tkv.restore(persister.", "\tkv.seen = make(map[int64]time.Time)\n\tkv.restore(persister.",
-		"src/kvraft/server.go", "= done{args.Serial, reply}\n", "= done{args.Serial, reply}\n\tkv.seen[args.Client] = time.Now()\n",
+		"src/kvraft/server.go", "= done{args.Serial, reply}\n",
+		"= done{args.Serial, reply}\n\tkv.seen[args.Client] = time.Now()\n",
 		"src/kvraft/server.go", "\t\tfor index, w := range kv.waiting {\n", `		for client, at := range kv.seen {
 			if time.Since(at) > 3*time.Second {
 				delete(kv.clients, client)
@@ -158,7 +166,8 @@ var courseBugs = []courseBug{
 		"src/kvraft1/client.go", "if again && reply.Err == rpc.ErrVersion {", "if false && again {",
 	}, "service", []check.Property{"Exactly Once", "Linearizability"}},
 	{"2025", "a server answers reads with what it has", []string{
-		"src/kvraft1/server.go", "\terr, result := kv.rsm.Submit(*args)\n\tif err != rpc.OK {\n\t\treply.Err = err\n\t\treturn\n\t}\n\t*reply = result.(rpc.GetReply)\n", `	if _, leads := kv.rsm.Raft().GetState(); !leads {
+		"src/kvraft1/server.go",
+		"\terr, result := kv.rsm.Submit(*args)\n\tif err != rpc.OK {\n\t\treply.Err = err\n\t\treturn\n\t}\n\t*reply = result.(rpc.GetReply)\n", `	if _, leads := kv.rsm.Raft().GetState(); !leads {
 		reply.Err = rpc.ErrWrongLeader
 		return
 	}
@@ -176,11 +185,13 @@ var courseBugs = []courseBug{
 		"src/kvraft1/rsm/rsm.go", "if w.op.Me == op.Me && w.op.Id == op.Id {", "if true {",
 	}, "rsm", []check.Property{"Commit Without Majority", "Linearizability"}},
 	{"2025", "Submit waits for ever for an entry that is lost", []string{
-		"src/kvraft1/rsm/rsm.go", "if w.op.Me == op.Me && w.op.Id == op.Id {", "if w.op.Me != op.Me || w.op.Id != op.Id {\n\t\t\t\trsm.waiting[-msg.CommandIndex] = w\n\t\t\t} else if true {",
+		"src/kvraft1/rsm/rsm.go", "if w.op.Me == op.Me && w.op.Id == op.Id {",
+		"if w.op.Me != op.Me || w.op.Id != op.Id {\n\t\t\t\trsm.waiting[-msg.CommandIndex] = w\n\t\t\t} else if true {",
 		"src/kvraft1/rsm/rsm.go", "if w.term != term {", "if false && w.term != term {",
 	}, "rsm", []check.Property{"Client Progress"}},
 	{"2025", "DoOp on the leader alone", []string{
-		"src/kvraft1/rsm/rsm.go", "\t\tvalue := rsm.sm.DoOp(op.Req)\n", "\t\tvar value any\n\t\tif op.Me == rsm.me {\n\t\t\tvalue = rsm.sm.DoOp(op.Req)\n\t\t}\n",
+		"src/kvraft1/rsm/rsm.go", "\t\tvalue := rsm.sm.DoOp(op.Req)\n",
+		"\t\tvar value any\n\t\tif op.Me == rsm.me {\n\t\t\tvalue = rsm.sm.DoOp(op.Req)\n\t\t}\n",
 	}, "rsm", []check.Property{"Agreement", "Linearizability"}},
 	{"2025", "a snapshot that is installed is not restored", []string{
 		"src/kvraft1/rsm/rsm.go", "\t\t\trsm.sm.Restore(msg.Snapshot)\n\t\t\tcontinue\n", "\t\t\tcontinue\n",
@@ -202,8 +213,8 @@ var courseBugs = []courseBug{
 	}, "service", []check.Property{"Client Progress"}},
 }
 
-// Who has not begun to write gets nothing, and is told what was expected, in both
-// languages.
+// An untouched skeleton of the service gets no points. Each failure states the expected behavior in English and
+// Chinese.
 func TestFreshCourseServiceGetsNothing(t *testing.T) {
 	t.Parallel()
 	for year, says := range map[string][]string{
@@ -211,10 +222,14 @@ func TestFreshCourseServiceGetsNothing(t *testing.T) {
 		"2025": {`client 0's Get("a") returned the error ""`, "no Submit returned OK within 10000 ms"},
 	} {
 		t.Run(year, func(t *testing.T) {
-			r := grade(t, setup{Dir: withService(t, year, "fresh-"+year).lay(t), Lab: labNamed(t, "kvraft").Files(), Seeds: 1})
+			r := grade(t, setup{
+				Dir: withService(t, year, "fresh-"+year).writeSolution(t), Lab: labNamed(t, "kvraft").Files(),
+				Seeds: 1,
+			})
 			if r.Points != 0 || r.Max < 80 {
 				t.Errorf("%g points of %g", r.Points, r.Max)
 			}
+
 			said := map[string]bool{}
 			for _, p := range r.Parts {
 				for _, x := range p.Tests {
@@ -233,6 +248,7 @@ func TestFreshCourseServiceGetsNothing(t *testing.T) {
 					}
 				}
 			}
+
 			t.Log(slices.Sorted(maps.Keys(said)))
 			for _, s := range says {
 				if !slices.ContainsFunc(slices.Collect(maps.Keys(said)), func(m string) bool { return strings.Contains(m, s) }) {
@@ -243,15 +259,19 @@ func TestFreshCourseServiceGetsNothing(t *testing.T) {
 	}
 }
 
-// A call that begins at the moment at which another returned comes after it.
+// If a Get starts at the exact virtual time at which a write returns, the linearizability check must order the Get
+// after the write.
 func TestStaleReadRightAfterWrite(t *testing.T) {
 	t.Parallel()
 	adapter, err := fs.Sub(labNamed(t, "kvraft").Files(), "adapter")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	lab := fstest.MapFS{
-		"lab.star": {Data: []byte(`lab(name = "ties", packages = ["kvraft", "rsm", "raft"], model = "kv", extends = "kv", parts = ["ties.star"])`)},
+		"lab.star": {
+			Data: []byte(`lab(name = "ties", packages = ["kvraft", "rsm", "raft"], model = "kv", extends = "kv", parts = ["ties.star"])`),
+		},
 		"ties.star": {Data: []byte(`
 part("ties", title = "Ties", points = 1)
 
@@ -269,6 +289,7 @@ def at_once(c):
 test(at_once, clients = 2)
 `)},
 	}
+
 	err = fs.WalkDir(adapter, ".", func(name string, d fs.DirEntry, err error) error {
 		if err != nil || d.IsDir() {
 			return err
@@ -280,17 +301,18 @@ test(at_once, clients = 2)
 	if err != nil {
 		t.Fatal(err)
 	}
-	f := failureOf(t, setup{Dir: layCase(t, "kv-leader-reads-alone"), Lab: lab, Seeds: 1})
+
+	f := failureOf(t, setup{Dir: writeCase(t, "kv-leader-reads-alone"), Lab: lab, Seeds: 1})
 	if f == nil || f.Property != string(check.Linearizability) {
 		t.Errorf("expected a violation of Linearizability, found %+v", f)
 	}
 }
 
-// A long history is shown as the two operations that contradict each other.
+// A failure doesn't show the whole history of operations, but only the two that contradict each other.
 func TestHistoryIsShort(t *testing.T) {
 	t.Parallel()
 	f := failureOf(t, setup{
-		Dir: layCase(t, "kv-read-index-of-new-leader"), Lab: labNamed(t, "kvraft").Files(),
+		Dir: writeCase(t, "kv-read-index-of-new-leader"), Lab: labNamed(t, "kvraft").Files(),
 		Match: regexp.MustCompile("^service/failover$"), Seeds: 1,
 	})
 	if f == nil || len(f.History) != 2 || f.History[0].Operation != `Append("k", ",9")` {

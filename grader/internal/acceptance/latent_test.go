@@ -12,17 +12,21 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
+// A latent mistake breaks a rule of Raft, but has no consequences under a test's own faults. For example, a server
+// saves a snapshot in two writes, which matters only if the grader injects a crash between them. Such a mistake
+// appears in many tests, but must cost points only once.
 func TestALatentMistakeCostsOnce(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"snapshot-saves-twice", "snapshot-rolls-back"} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			p := setup{Dir: layCase(t, name)}.mustBuild(t)
+			p := setup{Dir: writeCase(t, name)}.mustBuild(t)
 			res := mustGrade(t, p, grader.Spec{Parts: []string{"compaction"}, FailFast: true})
 			if lost := res.Max - res.Points; lost < 1 || lost > 5 {
 				t.Errorf("it costs %g points, want 1 to 5", lost)
 			}
 
+			// A test that keeps its points must name the test that lost points for the same mistake.
 			tests := res.Parts[0].Tests
 			i := slices.IndexFunc(tests, func(x grader.TestResult) bool { return x.SameMistakeAs != "" })
 			if i < 0 {
@@ -31,22 +35,26 @@ func TestALatentMistakeCostsOnce(t *testing.T) {
 			spared := &tests[i]
 			payer := slices.IndexFunc(tests, func(x grader.TestResult) bool { return x.Part+"/"+x.Name == spared.SameMistakeAs })
 			advice := strings.Join(report.Advice(spared, "en"), "\n")
-			if spared.Points != spared.Max || payer < 0 || tests[payer].Points != 0 || !strings.Contains(advice, spared.SameMistakeAs) {
+			if spared.Points != spared.Max || payer < 0 || tests[payer].Points != 0 ||
+				!strings.Contains(advice, spared.SameMistakeAs) {
 				t.Errorf("%s has %g points and the advice %q, after %s", spared.Name, spared.Points, advice, spared.SameMistakeAs)
 			}
 
-			// A course that drops the failing tests still takes points for the mistake, and only once.
+			// If a course excludes the failing tests from grading, the mistake must still cost points, and again only
+			// once.
 			var course batch.Course
 			for _, x := range tests {
 				if x.Status == grader.Failed {
 					course.Tests.Drop = append(course.Tests.Drop, x.Part+"/"+x.Name)
 				}
 			}
-			if counted, _ := course.Apply(p.Lab(), res, time.Time{}); counted.Max-counted.Points <= 0 || counted.Max-counted.Points > 2 {
+			counted, _ := course.Apply(p.Lab(), res, time.Time{})
+			if lost := counted.Max - counted.Points; lost <= 0 || lost > 2 {
 				t.Errorf("without the failing tests, it gets %g of %g points", counted.Points, counted.Max)
 			}
 
-			// On its own, the test shows the failure. An instructor can verify that result too.
+			// The test that kept its points fails when it runs alone. An instructor must be able to verify that result
+			// too.
 			alone := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^compaction/" + spared.Name + "$")})
 			verified, err := batch.VerifyResult(t.Context(), p, alone)
 			if err != nil {

@@ -1,5 +1,8 @@
 package acceptance
 
+// This file lists the correct, unfinished and buggy programs whose expected results are in the table of verdicts,
+// testdata/verdicts.txt.
+
 import (
 	"io/fs"
 	"os"
@@ -16,60 +19,67 @@ import (
 
 // A fixture is a program with a row in the table of verdicts.
 type fixture struct {
-	name  string
+	name  string // the name of the row, such as "bugs/vote-not-saved"
 	lab   string
 	files source
 	// onReference runs a service on the reference Raft.
 	onReference bool
 
-	bug *corpus.Bug // nil for a correct program
-	// labelled has the properties that the author of the bug expected it to break.
-	labelled []check.Property
-	// base is the program without the bug, or nil.
+	bug *corpus.Bug // the planted bug, or nil for a correct or unfinished program
+	// expectedProperties lists the properties that the bug's author expected it to violate.
+	expectedProperties []check.Property
+	// base is the program without the bug. If it is nil, the source line in the bug's report isn't checked.
 	base source
 
-	// lacks has the parts whose code isn't written yet. The program passes all parts before the first one.
-	lacks []string
-	// passesAnyway has the course's tests in those parts that don't notice the missing code.
+	// missingParts lists the parts of the lab that an unfinished program doesn't implement. The program must pass all
+	// parts before the first missing one.
+	missingParts []string
+	// passesAnyway lists the tests in missingParts, as "part/test", that pass without the missing code, as their MIT
+	// originals do.
 	passesAnyway []string
 }
 
-// A source lays out a program when a test needs it.
+// A source produces the files of a program. It is a function so that the work is done only if a test needs the
+// program.
 type source func(*testing.T) fs.FS
 
+// folder returns the program in a folder of testdata.
 func folder(dir string) source {
 	return func(*testing.T) fs.FS { return os.DirFS("testdata/" + dir) }
 }
 
+// checkout returns a correct solution in a copy of MIT's repository. base is a name for writeBase, such as "y2024" or
+// "kvraft2025".
 func checkout(base string) source {
-	return func(t *testing.T) fs.FS { return os.DirFS(layBase(t, base)) }
+	return func(t *testing.T) fs.FS { return os.DirFS(writeBase(t, base)) }
 }
 
-// mit2025 is the correct Raft in a checkout of the course of 2025.
+// mit2025 returns the correct Raft in the layout of MIT's course of 2025.
 func mit2025(t *testing.T) fs.FS {
 	return derived.MIT2025(t, os.DirFS("testdata/correct"))
 }
 
-// correctKV is the correct Raft with the correct service and lock on top.
+// correctKV returns the correct Raft together with the correct key/value service and lock.
 func correctKV(t *testing.T) fs.FS {
-	return layers(t, os.DirFS("testdata/correct"), os.DirFS("testdata/correct-kv"))
+	return overlay(t, os.DirFS("testdata/correct"), os.DirFS("testdata/correct-kv"))
 }
 
-// etcd lays out go.etcd.io/raft behind the lab's interface, and downloads the module.
+// etcd returns a server that adapts go.etcd.io/raft to the lab's interface. It downloads that module if necessary.
 func etcd(t *testing.T) fs.FS {
 	cmd := exec.Command("go", "mod", "download")
-	cmd.Dir, cmd.Env = "testdata/etcd", append(os.Environ(), "GOWORK=off")
+	cmd.Dir = "testdata/etcd"
+	cmd.Env = append(os.Environ(), "GOWORK=off")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("go mod download: %v\n%s", err, out)
 	}
 	return os.DirFS(cmd.Dir)
 }
 
-// with replaces texts in the program. The arguments are pairs of a regular expression, which must match,
-// and its replacement.
+// with returns the program with text replaced in all its files. The arguments are pairs of a regular expression, which
+// must match somewhere, and a replacement, in which $0 is the matched text.
 func (s source) with(pairs ...string) source {
 	return func(t *testing.T) fs.FS {
-		files := layers(t, s(t))
+		files := overlay(t, s(t))
 		for pair := range slices.Chunk(pairs, 2) {
 			old := regexp.MustCompile(pair[0])
 			found := false
@@ -85,18 +95,22 @@ func (s source) with(pairs ...string) source {
 	}
 }
 
-// stub lets a method return at once, as in a skeleton. method is a regular expression for its type
-// and name, such as `Raft\) Start`.
+// stub makes a method return the given results immediately, as if it were not written yet. method is a regular
+// expression for the receiver type and the name, such as `Raft\) Start`.
 func (s source) stub(method, results string) source {
 	return s.with(`(?m)^func \(\w+ \*`+method+`\(.*\{$`, "$0\n\treturn "+results)
 }
 
-// fixtures returns all programs, except for the hostile submissions of package batch.
+// fixtures returns all programs in the table of verdicts, except for the hostile submissions, which package batch
+// tests.
 func fixtures(t *testing.T) []fixture {
 	list := slices.Concat(correctPrograms(t), unfinishedRafts(), unfinishedServices(), plantedBugs(t), serviceParityPrograms())
+
+	// Some services get a second row, for which they run on the reference Raft.
 	for _, f := range list {
-		if f.lacks == nil && (f.lab == "kv" || f.lab == "lock" || (f.lab == "kvraft" && strings.HasPrefix(f.name, "correct/"))) {
-			f.name = f.name + "-on-reference"
+		correctKVRaft := f.lab == "kvraft" && strings.HasPrefix(f.name, "correct/")
+		if f.missingParts == nil && (f.lab == "kv" || f.lab == "lock" || correctKVRaft) {
+			f.name += "-on-reference"
 			f.onReference = true
 			list = append(list, f)
 		}
@@ -123,6 +137,7 @@ func correctPrograms(t *testing.T) []fixture {
 		{name: "designs/etcd", lab: "raft", files: etcd},
 		{name: "designs/etcd-prevote", lab: "raft", files: source(etcd).with("guarded = false", "guarded = true")},
 	}
+
 	for _, year := range []string{"2022", "2024", "2025", "2026"} {
 		list = append(list, fixture{name: "correct/kvraft-" + year, lab: "kvraft", files: checkout("kvraft" + year)})
 	}
@@ -135,7 +150,7 @@ func correctPrograms(t *testing.T) []fixture {
 	return list
 }
 
-// namesIn lists a folder of testdata, without the extension of archives.
+// namesIn returns the names of the entries in a folder of testdata, without the extension ".txtar".
 func namesIn(t *testing.T, dir string) (names []string) {
 	entries, err := os.ReadDir("testdata/" + dir)
 	if err != nil {
@@ -147,7 +162,8 @@ func namesIn(t *testing.T, dir string) (names []string) {
 	return names
 }
 
-// unfinishedRafts returns correct servers whose authors have not begun a part yet.
+// unfinishedRafts returns Raft servers that are correct in the first parts of the lab, and don't implement the later
+// ones.
 func unfinishedRafts() (list []fixture) {
 	for _, style := range []struct {
 		name  string
@@ -163,20 +179,21 @@ func unfinishedRafts() (list []fixture) {
 		noDisk := noSnapshots.stub(`Raft\) (persist|save)`, "")
 		noLog := noDisk.stub(`Raft\) Start`, "-1, 0, false")
 		list = append(list,
-			unfinished(style.name, noLog, "agreement", "persistence", "partition", "compaction"),
-			unfinished(style.name, noDisk, "persistence", "compaction"),
-			unfinished(style.name, noSnapshots, "compaction"))
+			unfinishedFixture(style.name, noLog, "agreement", "persistence", "partition", "compaction"),
+			unfinishedFixture(style.name, noDisk, "persistence", "compaction"),
+			unfinishedFixture(style.name, noSnapshots, "compaction"))
 	}
 	return list
 }
 
-// unfinished returns a program that lacks the code for some parts. Its name begins with that of its lab.
-func unfinished(name string, files source, lacks ...string) fixture {
+// unfinishedFixture returns a fixture for a program that doesn't implement the parts in lacks. name must start with
+// the name of the lab, as in "raft-actor".
+func unfinishedFixture(name string, files source, lacks ...string) fixture {
 	lab, _, _ := strings.Cut(name, "-")
-	return fixture{name: "stages/" + name + "-before-" + lacks[0], lab: lab, files: files, lacks: lacks}
+	return fixture{name: "stages/" + name + "-before-" + lacks[0], lab: lab, files: files, missingParts: lacks}
 }
 
-func (f fixture) passing(tests ...string) fixture {
+func (f fixture) withPassingTests(tests ...string) fixture {
 	f.passesAnyway = tests
 	return f
 }
@@ -184,55 +201,72 @@ func (f fixture) passing(tests ...string) fixture {
 func unfinishedServices() []fixture {
 	noSnapshots := []string{`\w+\.maxraftstate > 0`, "false"}
 	kv := source(correctKV).with(noSnapshots...)
-	// It has no timeouts, remembers no client, and takes any entry at its index for its own.
+
+	// This service has no timeouts, doesn't detect duplicate requests, and doesn't check which command was committed
+	// at the index that Start returned.
 	trusting := kv.stub(`KVServer\) deposed`, "").with(
 		`retryAfter = .*`, "retryAfter = time.Hour",
 		`kv\.clients\[op\.Client\] = .*`, "",
 		`if w\.op\.Client != .*`, "if false {")
-	// Its clerk sends each request once.
+
+	// This clerk waits an hour before a retry, so it effectively sends each request once.
 	noRetries := source(correctLock).with(`time\.Sleep\(100 \* time\.Millisecond\)`, "time.Sleep(time.Hour)")
 	kvraft := checkout("kvraft2025").with(noSnapshots...)
-	// Its groups follow the configurations, but begin each new shard without data.
+
+	// These replica groups follow the configurations, but start each newly assigned shard empty instead of fetching
+	// its data.
 	emptyShards := source(correctShards).with(`if before == 0 && gid == kv\.gid`, "if before != kv.gid && gid == kv.gid")
+
+	// This service has no protection against outdated or concurrent controllers.
 	noFencing := source(correctShards2025).with(
 		`if r\.Num < s\.Num \{`, "if false {",
 		`sck\.Put\(changeTo\(next\.Num\), next\.String\(\), 0\)`,
 		"_, v, _ := sck.Get(changeTo(next.Num)); sck.Put(changeTo(next.Num), next.String(), v)",
 		`sck\.Put\(current, next\.String\(\), version\)`, "_, version, _ = sck.Get(current); $0")
+
 	return []fixture{
-		unfinished("kv", trusting, "faults", "snapshots"),
-		unfinished("kv", kv, "snapshots"),
-		unfinished("lock", source(correctKV).with(`const lease = .*`, "const lease = time.Hour"), "leases"),
-		unfinished("kvsrv", noRetries, "faults"),
-		unfinished("kvlock", noRetries, "loss"),
-		unfinished("kvraft-2024", checkout("kvraft2024").with(noSnapshots...), "snapshots"),
-		unfinished("kvraft-2025", kvraft.stub(`Clerk\) Put`, `""`).stub(`Clerk\) Get`, `"", 0, ""`), "service", "rsm_snapshots", "snapshots"),
-		unfinished("kvraft-2025", kvraft, "rsm_snapshots", "snapshots"),
-		unfinished("shardkv-2024", emptyShards, "shards"),
-		unfinished("shardkv-2025", source(correctShards2025).stub(`ShardCtrler\) ChangeConfigTo`, ""), "shards", "recovery", "fencing").
-			passing("shards/init_query", "shards/one_group", "fencing/rivals", "fencing/rivals_unreliable"),
-		unfinished("shardkv-2025", noFencing.with(`InitController\(\) \{.*`, "InitController() {}"), "recovery", "fencing").
-			passing("recovery/group_down"),
-		unfinished("shardkv-2025", noFencing, "fencing").passing("fencing/returns", "fencing/clerks"),
+		unfinishedFixture("kv", trusting, "faults", "snapshots"),
+		unfinishedFixture("kv", kv, "snapshots"),
+		unfinishedFixture("lock", source(correctKV).with(`const lease = .*`, "const lease = time.Hour"), "leases"),
+		unfinishedFixture("kvsrv", noRetries, "faults"),
+		unfinishedFixture("kvlock", noRetries, "loss"),
+		unfinishedFixture("kvraft-2024", checkout("kvraft2024").with(noSnapshots...), "snapshots"),
+		unfinishedFixture("kvraft-2025", kvraft.stub(`Clerk\) Put`, `""`).stub(`Clerk\) Get`, `"", 0, ""`),
+			"service", "rsm_snapshots", "snapshots"),
+		unfinishedFixture("kvraft-2025", kvraft, "rsm_snapshots", "snapshots"),
+		unfinishedFixture("shardkv-2024", emptyShards, "shards"),
+		unfinishedFixture("shardkv-2025", source(correctShards2025).stub(`ShardCtrler\) ChangeConfigTo`, ""),
+			"shards", "recovery", "fencing").
+			withPassingTests("shards/init_query", "shards/one_group", "fencing/rivals", "fencing/rivals_unreliable"),
+		unfinishedFixture("shardkv-2025",
+			noFencing.with(`InitController\(\) \{.*`, "InitController() {}"), "recovery", "fencing").
+			withPassingTests("recovery/group_down"),
+		unfinishedFixture("shardkv-2025", noFencing, "fencing").withPassingTests("fencing/returns", "fencing/clerks"),
 	}
 }
 
-// design returns a correct design. The one named plain is testdata/correct.
+// design returns the correct Raft testdata/designs/NAME.txtar. The name "plain" means testdata/correct.
 func design(name string) source {
 	if name == "plain" {
 		return folder("correct")
 	}
-	return func(t *testing.T) fs.FS { return os.DirFS(layCase(t, "../designs/"+name)) }
+	return func(t *testing.T) fs.FS { return os.DirFS(writeCase(t, "../designs/"+name)) }
 }
 
-// bugsOf returns the bugs of a set. Most sets are folders.
+// bugsOf returns the planted bugs of a set. Except for "bugs-in/saved-commit", each set is a folder of testdata.
 func bugsOf(t *testing.T, set string) []corpus.Bug {
-	if set == "bugs-in/saved-commit" { // the check of §5.4.2 is off for this design, so other checks must find these
-		return []corpus.Bug{bugNamed(t, "commit-quorum-too-small"), bugNamed(t, "commit-without-followers"), bugNamed(t, "commits-old-term")}
+	// The grader can't apply its check of §5.4.2 of the Raft paper to a server that saves commitIndex. This set shows
+	// that other checks still find wrong commits in that design.
+	if set == "bugs-in/saved-commit" {
+		return []corpus.Bug{
+			bugNamed(t, "commit-quorum-too-small"), bugNamed(t, "commit-without-followers"),
+			bugNamed(t, "commits-old-term"),
+		}
 	}
 	return bugsIn(t, set)
 }
 
+// plantedBugs returns a fixture for each bug in testdata, for each of the courseBugs, and for the bugs defined below.
 func plantedBugs(t *testing.T) (list []fixture) {
 	type bugSet struct {
 		dir  string
@@ -253,10 +287,12 @@ func plantedBugs(t *testing.T) (list []fixture) {
 		sets = append(sets, bugSet{"bugs-in/" + name, design(name)})
 	}
 	sets = append(sets, bugSet{"bugs-in/saved-commit", design("saved-commit")})
+
 	for _, set := range sets {
 		for _, b := range bugsOf(t, set.dir) {
 			base := set.base
-			if strings.HasPrefix(b.Edits[0].File, "src/shardkv1/") { // the folder since 2025
+			// The folder shardkv1 exists since 2025, so a bug that edits it needs the solution of that year.
+			if strings.HasPrefix(b.Edits[0].File, "src/shardkv1/") {
 				base = correctShards2025
 			}
 			files := func(t *testing.T) fs.FS {
@@ -266,28 +302,37 @@ func plantedBugs(t *testing.T) (list []fixture) {
 				}
 				return files
 			}
-			labelled := b.Properties
-			if strings.HasPrefix(set.dir, "ruler/") { // these were labelled without knowing the tests
-				b.Part, b.Properties = "", nil
+
+			expected := b.Properties
+			if strings.HasPrefix(set.dir, "ruler/") {
+				// The bugs of the benchmark set were written without knowledge of the lab's tests.
+				// Any part may find them, with any property.
+				b.Part = ""
+				b.Properties = nil
 			}
-			list = append(list, fixture{name: set.dir + "/" + b.Name, lab: b.Lab, files: files, bug: &b, labelled: labelled, base: base})
+			list = append(list, fixture{
+				name: set.dir + "/" + b.Name, lab: b.Lab, files: files, bug: &b, expectedProperties: expected, base: base,
+			})
 		}
 	}
+
 	list = append(list, fixture{
 		name: "bugs-shardkv/group-clerk-not-kept", lab: "shardkv", bug: &corpus.Bug{Part: "shards"},
-		files:    source(correctShards2026).with("return group, known", "return group, known && false"),
-		labelled: []check.Property{check.ClientProgress},
+		files:              source(correctShards2026).with("return group, known", "return group, known && false"),
+		expectedProperties: []check.Property{check.ClientProgress},
 	})
+
 	for _, b := range courseBugs {
 		files := func(t *testing.T) fs.FS {
 			y := kvraftYear(t, b.year)
 			y.edit(t, b.edits)
-			return os.DirFS(y.lay(t))
+			return os.DirFS(y.writeSolution(t))
 		}
 		name := "bugs-kvraft/" + b.year + "-" + strings.ReplaceAll(b.name, " ", "-")
 		bug := &corpus.Bug{Part: b.part, Properties: b.properties}
-		list = append(list, fixture{name: name, lab: "kvraft", files: files, bug: bug, labelled: b.properties})
+		list = append(list, fixture{name: name, lab: "kvraft", files: files, bug: bug, expectedProperties: b.properties})
 	}
+
 	for _, b := range []struct{ name, part, old, new string }{
 		{"clerk-hides-the-doubt", "faults", "if again && reply", "if again && false && reply"},
 		{"clerk-keeps-the-doubt", "faults", `(?s)(\tserver string\n)(.*)again := false; ; again = true(.*)if again &&`,
@@ -302,7 +347,7 @@ func plantedBugs(t *testing.T) (list []fixture) {
 		files := source(correctLock).with(b.old, b.new)
 		list = append(list, fixture{
 			name: "bugs-kvsrv/" + b.name, lab: "kvsrv", files: files, bug: &corpus.Bug{Part: b.part},
-			labelled: []check.Property{check.Linearizability},
+			expectedProperties: []check.Property{check.Linearizability},
 		})
 	}
 	return list

@@ -6,9 +6,9 @@ import (
 	"testing"
 )
 
-// Servers that rely on how a simulation happens to schedule them fail: on the order
-// of go statements, on a next command that wakes what missed its wake-up, and on
-// no message that arrives while a new goroutine has not run yet.
+// A server that works only with a lucky schedule of goroutines must fail. The three servers assume, respectively, that
+// goroutines run in the order of their go statements, that a later command makes up for a missed wake-up, and that no
+// message arrives before a new goroutine starts to run.
 func TestServersThatRelyOnTheScheduleFail(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ name, test, property string }{
@@ -17,7 +17,7 @@ func TestServersThatRelyOnTheScheduleFail(t *testing.T) {
 		{"late-candidate", "election/rivals", "Election Safety"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			o := setup{Dir: layCase(t, c.name), Match: regexp.MustCompile("^" + c.test + "$"), FailFast: true}
+			o := setup{Dir: writeCase(t, c.name), Match: regexp.MustCompile("^" + c.test + "$"), FailFast: true}
 			f := firstFailure(grade(t, o))
 			if f == nil {
 				t.Fatalf("%s passes", c.test)
@@ -29,15 +29,17 @@ func TestServersThatRelyOnTheScheduleFail(t *testing.T) {
 	}
 }
 
-// countsClerks makes the clerks of the service since 2025 number themselves, and
-// its servers remember by these numbers what was done.
-var countsClerks = []string{
-	"src/kvsrv1/rpc/rpc.go", "\t\tVersion Tversion\n\t}\n\tPutReply", "\t\tVersion Tversion\n\t\tClient  int64\n\t\tSerial  Tversion\n\t}\n\tPutReply",
+// clerkCounterEdits changes the key/value service of 2025 and later: clerks take their IDs from a package-level
+// counter, and servers use these IDs to detect duplicate requests. The list is an argument for year.edit.
+var clerkCounterEdits = []string{
+	"src/kvsrv1/rpc/rpc.go", "\t\tVersion Tversion\n\t}\n\tPutReply",
+	"\t\tVersion Tversion\n\t\tClient  int64\n\t\tSerial  Tversion\n\t}\n\tPutReply",
 	"src/kvraft1/client.go", "\t\"time\"\n", "\t\"sync/atomic\"\n\t\"time\"\n",
 	"src/kvraft1/client.go", "// Clerk is a client.", "var clerks int64 // how many there are\n\n// Clerk is a client.",
 	"src/kvraft1/client.go", "\tleader  int\n", "\tleader  int\n\tme      int64\n\tserial  rpc.Tversion\n",
 	"src/kvraft1/client.go", "servers: servers}", "servers: servers, me: atomic.AddInt64(&clerks, 1)}",
-	"src/kvraft1/client.go", "\targs := rpc.PutArgs{Key: key, Value: value, Version: version}\n\tagain := false // an earlier one may have been done\n", "\tck.serial++\n\targs := rpc.PutArgs{Key: key, Value: value, Version: version, Client: ck.me, Serial: ck.serial}\n",
+	"src/kvraft1/client.go",
+	"\targs := rpc.PutArgs{Key: key, Value: value, Version: version}\n\tagain := false // an earlier one may have been done\n", "\tck.serial++\n\targs := rpc.PutArgs{Key: key, Value: value, Version: version, Client: ck.me, Serial: ck.serial}\n",
 	"src/kvraft1/client.go", "\t\t\tif again && reply.Err == rpc.ErrVersion {\n\t\t\t\treturn rpc.ErrMaybe\n\t\t\t}\n", "",
 	"src/kvraft1/client.go", "\t\t// A server that no longer leads may have let it into its log.\n\t\tagain = true\n", "",
 	"src/kvraft1/server.go", "\t\"bytes\"\n", "\t\"bytes\"\n\t\"strconv\"\n",
@@ -57,38 +59,41 @@ func (kv *KVServer) put(r rpc.PutArgs) rpc.PutReply {
 	e, ok := kv.data[r.Key]
 	switch {
 `,
-	"src/kvraft1/server.go", "\t\tkv.data[r.Key] = entry{r.Value, r.Version + 1}\n\t\treturn rpc.PutReply{Err: rpc.OK}\n\t}\n\tpanic(\"kvraft: an operation of no kind\")\n", "\tkv.data[r.Key] = entry{r.Value, r.Version + 1}\n\treturn rpc.PutReply{Err: rpc.OK}\n",
+	"src/kvraft1/server.go",
+	"\t\tkv.data[r.Key] = entry{r.Value, r.Version + 1}\n\t\treturn rpc.PutReply{Err: rpc.OK}\n\t}\n\tpanic(\"kvraft: an operation of no kind\")\n", "\tkv.data[r.Key] = entry{r.Value, r.Version + 1}\n\treturn rpc.PutReply{Err: rpc.OK}\n",
 }
 
-// Clerks may be numbered by a package variable: the course makes all of them in one
-// process.
+// Clerks may take their IDs from a package variable, because MIT's tests create all clerks in one process.
 func TestClerksNumberedByAPackageVariablePass(t *testing.T) {
 	t.Parallel()
 	for _, year := range []string{"2022", "2024", "2025", "2026"} {
 		t.Run(year, func(t *testing.T) {
 			o := setup{Lab: labNamed(t, "kvraft").Files(), Seeds: 1}
 			if year == "2024" {
-				o.Dir = layCase(t, "kv-clerk-counter")
+				o.Dir = writeCase(t, "kv-clerk-counter")
 			} else {
 				y := kvraftYear(t, year)
-				edits := countsClerks
+				edits := clerkCounterEdits
 				if year == "2022" {
 					edits = []string{
 						"src/kvraft/client.go", "\t\"crypto/rand\"\n\t\"encoding/binary\"\n", "\t\"sync/atomic\"\n",
-						"src/kvraft/client.go", "// Clerk is a client.", "var clerks int64 // how many there are\n\n// Clerk is a client.",
-						"src/kvraft/client.go", "\tvar b [8]byte\n\trand.Read(b[:])\n\treturn &Clerk{servers: servers, me: int64(binary.LittleEndian.Uint64(b[:]) >> 1)}", "\treturn &Clerk{servers: servers, me: atomic.AddInt64(&clerks, 1)}",
+						"src/kvraft/client.go", "// Clerk is a client.",
+						"var clerks int64 // how many there are\n\n// Clerk is a client.",
+						"src/kvraft/client.go",
+						"\tvar b [8]byte\n\trand.Read(b[:])\n\treturn &Clerk{servers: servers, me: int64(binary.LittleEndian.Uint64(b[:]) >> 1)}", "\treturn &Clerk{servers: servers, me: atomic.AddInt64(&clerks, 1)}",
 					}
 				}
 				y.edit(t, edits)
-				o.Dir = y.lay(t)
+				o.Dir = y.writeSolution(t)
 			}
-			allPass(t, grade(t, o))
+
+			checkAllPass(t, grade(t, o))
 		})
 	}
 }
 
-// edit replaces text in the checkout's files: file, old, new, ... Each old text must
-// be there once.
+// edit replaces text in the checkout's files. edits consists of triples of a file name, an old text and a new text.
+// Each old text must occur exactly once in its file.
 func (y *year) edit(t *testing.T, edits []string) {
 	t.Helper()
 	for i := 0; i < len(edits); i += 3 {

@@ -1,7 +1,10 @@
 package acceptance
 
-// The files sentences*_test.go check what a report says about the cause of a failure against the run itself. They
-// share no code with the packages that find causes.
+// The files sentences*_test.go check that the cause in a report is true. A diagnosis rule describes a cause in a
+// sentence, such as "Server 1 lowers its term from 3 to 2." Each possible sentence has a pattern and a check function
+// here (causeSentence). The function looks for the claimed events in the run's trace and in the servers' variables.
+//
+// These files don't call the packages that find causes, so a bug in a rule can't hide itself.
 
 import (
 	"context"
@@ -23,11 +26,12 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A causeSentence is one of the things that a rule can say.
+// A causeSentence is the pattern of a sentence that a diagnosis rule can produce, with a function that verifies the
+// sentence.
 type causeSentence struct {
 	rule string
-	// text has # for a number, NAME for a name in the program, SECONDS for a time, and DATA for a description of
-	// a snapshot.
+	// text is the sentence with placeholders: # for a number, NAME for an identifier in the program, SECONDS for a
+	// time, and DATA for a description of a snapshot.
 	text string
 	// check is a function that takes a *claim, and then an int for each # and a string for each other placeholder.
 	check any
@@ -36,10 +40,11 @@ type causeSentence struct {
 var causeSentences = slices.Concat(electionSentences, logSentences, diskSentences, serviceSentences, stallSentences,
 	clientSentences, evidentSentences)
 
-// rulesWithoutSentence only name lines, because the failure's message says the rest. The sentences of
-// the rule unwritten are about the code and not the run, so unwritten_test.go checks them.
+// rulesWithoutSentence lists the diagnosis rules that need no pattern. Most of them only point at source lines. The
+// rule "unwritten" describes the code instead of the run, and unwritten_test.go checks it.
 var rulesWithoutSentence = []string{"stopped", "deadlock", "lock-taken", "answer-source", "client-waits", "unwritten"}
 
+// sentencePatterns returns a regular expression for each element of causeSentences, with one group per placeholder.
 var sentencePatterns = sync.OnceValue(func() (patterns []*regexp.Regexp) {
 	placeholders := strings.NewReplacer("#", `(-?\d+)`, "NAME", `(\w+)`, "SECONDS", `(\d+\.\d{3})`,
 		"DATA", `(empty data|data that no service has made|the data for index \d+)`)
@@ -49,26 +54,29 @@ var sentencePatterns = sync.OnceValue(func() (patterns []*regexp.Regexp) {
 	return patterns
 })
 
-// A claim is a rule's sentence about a server at a time.
+// A claim is a sentence from a report, which states what a server did at a certain time of a run.
+//
+// Its methods named requireX abort the verification unless the run confirms X. They refer to the claim's server and
+// time, unless their arguments name others.
 type claim struct {
 	*failedRun
 	rule   string
-	server int
+	server int // a node ID; clients are numbered after the servers
 	time   sim.Time
 	text   string
 }
 
-// An objection ends the check of a claim.
-type objection struct{ error }
+// A claimError is the panic value with which require aborts the verification of a claim.
+type claimError struct{ error }
 
-// require ends the check unless the run shows something. The text says what it would have to show.
+// require aborts the verification unless shown is true. The formatted text describes the required fact.
 func (c *claim) require(shown bool, format string, args ...any) {
 	if !shown {
-		panic(objection{fmt.Errorf("the run doesn't show that "+format, args...)})
+		panic(claimError{fmt.Errorf("the run doesn't show that "+format, args...)})
 	}
 }
 
-// verify returns an error unless the run shows all that the claim says.
+// verify returns an error unless the run confirms the whole claim.
 func (c claim) verify() error {
 	for i, s := range causeSentences {
 		if words := sentencePatterns()[i].FindStringSubmatch(c.text); words != nil && s.rule == c.rule {
@@ -78,16 +86,19 @@ func (c claim) verify() error {
 	return errors.New("no pattern of the rule matches it. Add one to causeSentences")
 }
 
+// call calls a sentence's check function with the values of the placeholders, and returns the first failed requirement
+// as an error.
 func (c *claim) call(check reflect.Value, words []string) (err error) {
 	defer func() {
 		switch p := recover().(type) {
 		case nil:
-		case objection:
+		case claimError:
 			err = p
 		default:
 			panic(p)
 		}
 	}()
+
 	args := []reflect.Value{reflect.ValueOf(c)}
 	for _, word := range words {
 		if n, err := strconv.Atoi(word); err == nil {
@@ -96,6 +107,8 @@ func (c *claim) call(check reflect.Value, words []string) (err error) {
 			args = append(args, reflect.ValueOf(word))
 		}
 	}
+
+	// The first placeholder of every sentence is the number of the server or client that the claim is about.
 	subject := c.server
 	if strings.HasPrefix(c.text, "Client ") {
 		subject -= c.servers
@@ -107,8 +120,9 @@ func (c *claim) call(check reflect.Value, words []string) (err error) {
 
 var sentenceNumber = regexp.MustCompile(`\d+`)
 
-// falsified returns a copy of the claim for each number in its sentence, with that number raised.
-func (c claim) falsified(by int) (claims []claim) {
+// withWrongNumbers returns one false copy of the claim for each number in its sentence. In each copy, that number is
+// increased by the given amount.
+func (c claim) withWrongNumbers(by int) (claims []claim) {
 	for _, at := range sentenceNumber.FindAllStringIndex(c.text, -1) {
 		n, _ := strconv.Atoi(c.text[at[0]:at[1]])
 		wrong := c
@@ -118,18 +132,20 @@ func (c claim) falsified(by int) (claims []claim) {
 	return claims
 }
 
-// absurd is more than any index, term or number of milliseconds in a run.
-const absurd = 1_000_000
+// hugeOffset is larger than any index, term or number of milliseconds in a run.
+const hugeOffset = 1_000_000
 
-// checkCauses compares causes of a test's failure with its run, and likewise the run's wrong steps. Each check
-// must also reject its sentence if any of the numbers is absurd. A cause may be nil.
+// checkCauses verifies the given causes of a failure, and all wrong steps reported for the run. To show that no check
+// ignores a number, it also requires each sentence to be rejected if hugeOffset is added to one of its numbers. Nil
+// causes are skipped.
 func checkCauses(t *testing.T, p *grader.Program, failed *grader.TestResult, causes ...*grader.Cause) {
 	t.Helper()
 	for _, c := range claimsOf(t, p, failed, causes...) {
 		if err := c.verify(); err != nil {
-			t.Errorf("%s/%s seed %d at %d, rule %s: %s\n%v", failed.Part, failed.Name, failed.Failure.Seed, c.time, c.rule, c.text, err)
+			t.Errorf("%s/%s seed %d at %d, rule %s: %s\n%v",
+				failed.Part, failed.Name, failed.Failure.Seed, c.time, c.rule, c.text, err)
 		}
-		for _, wrong := range c.falsified(absurd) {
+		for _, wrong := range c.withWrongNumbers(hugeOffset) {
 			if wrong.verify() == nil {
 				t.Errorf("the check of rule %s accepts %q", c.rule, wrong.text)
 			}
@@ -137,12 +153,15 @@ func checkCauses(t *testing.T, p *grader.Program, failed *grader.TestResult, cau
 	}
 }
 
+// claimsOf returns the claims made by the causes and by the run's wrong steps. It returns nil if no cause has a
+// sentence.
 func claimsOf(t *testing.T, p *grader.Program, failed *grader.TestResult, causes ...*grader.Cause) (claims []claim) {
 	t.Helper()
-	causes = keepIf(causes, func(c *grader.Cause) bool { return c != nil && !slices.Contains(rulesWithoutSentence, c.Rule) })
+	causes = filter(causes, func(c *grader.Cause) bool { return c != nil && !slices.Contains(rulesWithoutSentence, c.Rule) })
 	if causes == nil {
 		return nil
 	}
+
 	run, result := repeatFailure(t, p, failed)
 	for _, c := range causes {
 		claims = append(claims, claim{run, c.Rule, c.Server, c.Time, c.What.En})
@@ -156,13 +175,14 @@ func claimsOf(t *testing.T, p *grader.Program, failed *grader.TestResult, causes
 	return slices.Compact(claims)
 }
 
-// repeatFailure repeats a failing run for its trace.
+// repeatFailure repeats the failing run of a test to obtain its trace.
 func repeatFailure(t *testing.T, p *grader.Program, failed *grader.TestResult) (*failedRun, grader.RunResult) {
 	must := func(err error) {
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	which := grader.Run{Part: failed.Part, Test: failed.Name, Seed: failed.Failure.Seed}
 	out, err := p.Run(t.Context(), which)
 	must(err)
@@ -172,62 +192,69 @@ func repeatFailure(t *testing.T, p *grader.Program, failed *grader.TestResult) (
 	must(err)
 	run, err := newFailedRun(trace, failed.Failure.Time, failed.Failure.Stack)
 	must(err)
-	run.look = func(from, to sim.Time) []*serverState {
+
+	run.readStates = func(from, to sim.Time) []*serverState {
 		ctx, stop := context.WithCancel(t.Context())
 		defer stop()
-		o := &onlooker{failedRun: run, from: from, to: to, stop: stop, live: map[int]*watchedServer{}}
+		o := &stateReader{failedRun: run, from: from, to: to, stop: stop, running: map[int]*watchedServer{}}
+		// The reader cancels the run when it has read enough, so an error after the cancellation is expected.
 		if _, err := p.WithServers(o.wrap).Repeat(ctx, which, out); ctx.Err() == nil {
 			must(err)
 		}
-		return o.seen
+		return o.captured
 	}
 	return run, out.Run
 }
 
-// heldUp is longer than the simulation holds up a goroutine. What a server does at once may take this long.
-const heldUp = 50 * sim.Millisecond
+// maxDelay is an upper bound on the short delays that the simulator adds to goroutines. An immediate reaction of a
+// server may take this long.
+const maxDelay = 50 * sim.Millisecond
 
 func wholeMilliseconds(d sim.Time) int { return int(d / sim.Millisecond) }
 func secondsText(t sim.Time) string    { return fmt.Sprintf("%.3f", float64(t)/float64(sim.Second)) }
 
-// event returns an event on the claim's server at its time.
-func (c *claim) event(kind sim.RecordKind, what string, fits func(*runEvent) bool) *runEvent {
-	e := lastThat(c.eventsOf(c.server, kind), func(e *runEvent) bool { return e.T == c.time && fits(e) })
+// requireEvent returns the last matching event of the given kind on the claim's server at the claim's time. what
+// describes the event for the error message.
+func (c *claim) requireEvent(kind sim.RecordKind, what string, match func(*runEvent) bool) *runEvent {
+	e := findLast(c.eventsOf(c.server, kind), func(e *runEvent) bool { return e.T == c.time && match(e) })
 	c.require(e != nil, "the server %s at that time", what)
 	return e
 }
 
-// sends returns a request that the claim's server sends at its time.
-func (c *claim) sends(fits func(*rpcMessage) bool) *rpcMessage {
-	m := firstThat(c.requests(c.server), func(m *rpcMessage) bool { return m.T == c.time && fits(m) })
+// requireRequest returns a matching request that the claim's server sends at the claim's time.
+func (c *claim) requireRequest(match func(*rpcMessage) bool) *rpcMessage {
+	m := findFirst(c.requests(c.server), func(m *rpcMessage) bool { return m.T == c.time && match(m) })
 	c.require(m != nil, "the server sends that request at that time")
 	return m
 }
 
-// answers returns a reply that the claim's server sends at its time.
-func (c *claim) answers(fits func(*rpcMessage) bool) *rpcMessage {
-	m := firstThat(c.messages, func(m *rpcMessage) bool {
-		return m.Node == c.server && m.request != nil && m.T == c.time && fits(m)
+// requireReply returns a matching reply that the claim's server sends at the claim's time.
+func (c *claim) requireReply(match func(*rpcMessage) bool) *rpcMessage {
+	m := findFirst(c.messages, func(m *rpcMessage) bool {
+		return m.Node == c.server && m.request != nil && m.T == c.time && match(m)
 	})
 	c.require(m != nil, "the server sends that reply at that time")
 	return m
 }
 
-// gets returns a reply that reaches the claim's server at its time.
-func (c *claim) gets(fits func(*rpcMessage) bool) *rpcMessage {
-	m := firstThat(c.replies(c.server, c.time), func(m *rpcMessage) bool { return slices.Contains(m.arrivals, c.time) && fits(m) })
+// requireReplyArrival returns a matching reply that reaches the claim's server at the claim's time.
+func (c *claim) requireReplyArrival(match func(*rpcMessage) bool) *rpcMessage {
+	m := findFirst(c.replies(c.server, c.time), func(m *rpcMessage) bool {
+		return slices.Contains(m.arrivals, c.time) && match(m)
+	})
 	c.require(m != nil, "the server gets that reply at that time")
 	return m
 }
 
-// now returns the state of the claim's server at its time.
-func (c *claim) now() *serverState { return c.state(c.server, c.time) }
+// currentState returns the state of the claim's server at the claim's time.
+func (c *claim) currentState() *serverState { return c.state(c.server, c.time) }
 
-// changes returns two states of the claim's server, from before and after its time.
-func (c *claim) changes(what string, fits func(old, now *serverState) bool) (old, now *serverState) {
-	for _, now := range c.states(c.server, c.time, c.time+heldUp) {
-		for _, old := range slices.Backward(c.states(c.server, c.time-heldUp, c.time-1)) {
-			if fits(old, now) {
+// requireChange returns a matching pair of states of the claim's server: one from up to maxDelay before the claim's
+// time, and one from up to maxDelay after it.
+func (c *claim) requireChange(what string, match func(old, now *serverState) bool) (old, now *serverState) {
+	for _, now := range c.states(c.server, c.time, c.time+maxDelay) {
+		for _, old := range slices.Backward(c.states(c.server, c.time-maxDelay, c.time-1)) {
+			if match(old, now) {
 				return old, now
 			}
 		}
@@ -236,18 +263,19 @@ func (c *claim) changes(what string, fits func(old, now *serverState) bool) (old
 	return nil, nil
 }
 
-// handling returns a state in which the sender of a reply has been between the request and the reply.
-func (c *claim) handling(reply *rpcMessage, what string, fits func(*serverState) bool) *serverState {
-	s := firstThat(c.states(reply.Node, reply.asked()-1, reply.T), fits)
+// requireStateInHandler returns a matching state that the sender of a reply had between receiving the request and
+// replying.
+func (c *claim) requireStateInHandler(reply *rpcMessage, what string, match func(*serverState) bool) *serverState {
+	s := findFirst(c.states(reply.Node, reply.requestArrival()-1, reply.T), match)
 	c.require(s != nil, "the server %s when it handles the request", what)
 	return s
 }
 
-// ruleSources returns the Go files that define rules.
+// ruleSources returns the concatenated source code of the packages that define diagnosis rules.
 func ruleSources(t *testing.T) (text string) {
-	for _, pkg := range []string{"diagnosis", "observer"} {
+	for _, pkg := range []string{"analysis/diagnosis", "protocol/observer"} {
 		files, _ := filepath.Glob("internal/" + pkg + "/*.go")
-		for _, file := range keepIf(files, func(name string) bool { return !strings.HasSuffix(name, "_test.go") }) {
+		for _, file := range filter(files, func(name string) bool { return !strings.HasSuffix(name, "_test.go") }) {
 			data, err := os.ReadFile(file)
 			if err != nil {
 				t.Fatal(err)
@@ -264,13 +292,16 @@ func TestEveryRuleHasPatterns(t *testing.T) {
 	for _, m := range regexp.MustCompile(`\b(?:name:|Rule:|Rule +=) +"([a-z-]+)"`).FindAllStringSubmatch(source, -1) {
 		defined[m[1]] = true
 	}
+
 	checked := slices.Clone(rulesWithoutSentence)
 	for i, s := range causeSentences {
 		checked = append(checked, s.rule)
 		if !defined[s.rule] {
 			t.Errorf("there is no rule %s", s.rule)
 		}
-		if got, want := reflect.TypeOf(s.check).NumIn()-1, sentencePatterns()[i].NumSubexp(); got != want {
+		got := reflect.TypeOf(s.check).NumIn() - 1
+		want := sentencePatterns()[i].NumSubexp()
+		if got != want {
 			t.Errorf("%q has %d placeholders, but its check takes %d", s.text, want, got)
 		}
 	}
@@ -280,7 +311,7 @@ func TestEveryRuleHasPatterns(t *testing.T) {
 		}
 	}
 
-	// This also covers the sentences that no planted bug brings up.
+	// Each format string in the rules' source must have a pattern, even if no planted bug triggers that sentence.
 	verbs := regexp.MustCompile(`%(\\\[\d\\\])?(d|s|v|\\\.3f)`)
 	placeholders := map[byte]string{'d': "#", 's': "NAME", 'f': "SECONDS", 'v': ".*"}
 	for _, m := range regexp.MustCompile(`"((?:Servers?|On server) %d[^"]*)"`).FindAllStringSubmatch(source, -1) {
@@ -293,16 +324,18 @@ func TestEveryRuleHasPatterns(t *testing.T) {
 	}
 }
 
-// A true sentence becomes false with a number that is one too high, or at another time.
+// The checks must reject a true claim after a small change: a number that is off by one, a different time, extra text,
+// or a different rule.
 func TestFalseSentencesAreRejected(t *testing.T) {
 	t.Parallel()
 	table := verdicts.Open(t, verdictsFile, false)
 	for _, name := range []string{"bugs/vote-not-saved", "bugs/snapshot-loses-term"} {
 		p := setup{Dir: ".", Files: programNamed(t, name)}.mustBuild(t)
-		failed := repeat(t, p, table.Row(name))
+		failed := repeatRowRun(t, p, table.Row(name))
 		if failed == nil {
 			t.Skipf("the seeds in the table are for %sx", tableGo)
 		}
+
 		findCauses(t, p, *failed)
 		claims := claimsOf(t, p, failed, failed.Failure.Cause)
 		if claims == nil {
@@ -312,13 +345,14 @@ func TestFalseSentencesAreRejected(t *testing.T) {
 		if err := c.verify(); err != nil {
 			t.Errorf("%s: %v", c.text, err)
 		}
+
 		earlier := c
-		unknown := c
-		otherRule := c
 		earlier.time -= sim.Second
+		unknown := c
 		unknown.text += " The moon is full."
+		otherRule := c
 		otherRule.rule = "term-falls"
-		for _, wrong := range append(c.falsified(1), earlier, unknown, otherRule) {
+		for _, wrong := range append(c.withWrongNumbers(1), earlier, unknown, otherRule) {
 			if wrong.verify() == nil {
 				t.Errorf("%s: accepted %q at %d for rule %s", name, wrong.text, wrong.time, wrong.rule)
 			}
@@ -326,7 +360,7 @@ func TestFalseSentencesAreRejected(t *testing.T) {
 	}
 }
 
-// These cases bring up sentences that no row in the table of verdicts has.
+// These programs trigger sentences that no planted bug in the table of verdicts triggers.
 func TestSentencesOfCases(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ name, test, rule, words string }{
@@ -343,11 +377,12 @@ func TestSentencesOfCases(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
-			p := setup{Dir: layCase(t, c.name), Lab: labThatFails(c.name)}.mustBuild(t)
+			p := setup{Dir: writeCase(t, c.name), Lab: labThatFails(c.name)}.mustBuild(t)
 			failed := firstFailed(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^" + c.test + "$"), FailFast: true}))
 			if failed == nil {
 				t.Fatal("the test passed")
 			}
+
 			findCauses(t, p, *failed)
 			cause := failed.Failure.Cause
 			if cause == nil || cause.Rule != c.rule || !strings.Contains(cause.What.En, c.words) {

@@ -1,5 +1,8 @@
 package acceptance
 
+// This file checks the table of verdicts, testdata/verdicts.txt. The table has a row with the expected result of each
+// correct, unfinished and buggy program (fixture) in programs_test.go. "make verdicts" rewrites it.
+
 import (
 	"errors"
 	"flag"
@@ -27,7 +30,8 @@ var (
 	firstFlag  = flag.Uint64("first", 1, "start with this `seed`, and compare only the kind of each verdict")
 )
 
-// tableGo is the Go release for which the table has its seeds. With another one, the runs differ.
+// tableGo is the version prefix of the Go release with which the table was generated. With another release, the same
+// seed gives a different run.
 const tableGo = "go1.26."
 
 const verdictsFile = "testdata/verdicts.txt"
@@ -36,61 +40,67 @@ const verdictsFile = "testdata/verdicts.txt"
 func TestVerdicts(t *testing.T) {
 	tier.Long(t)
 	table := verdicts.Open(t, verdictsFile, *update)
+	// Rows can be compared in every detail only if the runs are the same as when the table was generated.
 	exact := strings.HasPrefix(runtime.Version(), tableGo) && *firstFlag == 1 && *seedsFlag == 0
 	if *update && !exact {
 		t.Fatalf("the table is for %sx and the default seeds", tableGo)
 	}
-	shrunk := newShrinker(t)
-	located := newLocator(t)
-	programs := selected(t, fixtures(t), func(f fixture) string { return f.name })
-	narrowed := narrow(t, *testsFlag, *quickFlag)
-	if narrowed != nil {
-		programs = narrowed.programs(programs, table)
+
+	shrinks := newShrinkStats(t)
+	lines := newLineStats(t)
+	programs := selectByFlags(t, fixtures(t), func(f fixture) string { return f.name })
+	subset := newSelection(t, *testsFlag, *quickFlag)
+	if subset != nil {
+		programs = subset.programs(programs, table)
 		if len(programs) == 0 {
 			t.Fatal("-tests leaves none of the programs that -bugs and -share select")
 		}
 	}
+
 	for _, f := range programs {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
 			defer func() {
-				if t.Failed() { // Go says so only when all have ended, and make soak may stop before that
+				// go test reports failures only after all subtests end, and "make soak" may stop the process before
+				// that.
+				if t.Failed() {
 					fmt.Println("--- FAIL:", t.Name())
 				}
 			}()
-			p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Files(), OnCore: f.onReference}.mustBuild(t)
-			if f.bug == nil && narrowed != nil {
-				narrowed.check(t, f, p, table.Row(f.name), exact)
+
+			p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Files(), OnReference: f.onReference}.mustBuild(t)
+			if f.bug == nil && subset != nil {
+				subset.check(t, f, p, table.Row(f.name), exact)
 				return
 			}
 
 			got := verdicts.Row{}
-			deserved := verdicts.Fails
+			ideal := verdicts.Fails
 			if f.bug == nil {
 				got = f.gradeCorrect(t, p)
-				deserved = verdicts.Passes
+				ideal = verdicts.Passes
 			} else {
 				var found *grader.TestResult
 				if exact && !*searchFlag {
-					found = repeat(t, p, table.Row(f.name))
+					found = repeatRowRun(t, p, table.Row(f.name))
 				}
 				if found == nil {
 					found = f.search(t, p)
 				}
 				f.checkUnwritten(t, found)
 				got = f.judgeBug(t, p, found)
-				got.Line, got.Rule = f.judgeCause(t, p, found, located)
-				shrunk.add(t, p, found)
+				got.Line, got.Rule = f.judgeCause(t, p, found, lines)
+				shrinks.add(t, p, found)
 			}
 
 			var err error
 			switch {
 			case *update:
-				err = table.Update(got, deserved)
+				err = table.Update(got, ideal)
 			case exact:
-				err = table.Check(got, deserved)
+				err = table.Check(got, ideal)
 			case got.Result != table.Row(f.name).Result:
-				_, err = table.Accept(got, deserved)
+				_, err = table.Accept(got, ideal)
 			}
 			if err != nil {
 				t.Error(err)
@@ -111,6 +121,7 @@ func TestEveryProgramHasOneRow(t *testing.T) {
 	if d := cmp.Diff(want, rows); d != "" {
 		t.Errorf("run make verdicts, or remove the row (- programs, + rows):\n%s", d)
 	}
+
 	for _, lab := range labs.Names {
 		for _, kind := range []string{"correct/", "stages/"} {
 			if !slices.ContainsFunc(fixtures(t), func(f fixture) bool { return f.lab == lab && strings.HasPrefix(f.name, kind) }) {
@@ -120,6 +131,8 @@ func TestEveryProgramHasOneRow(t *testing.T) {
 	}
 }
 
+// mustGrade grades a program, and fails the test on an error. It also fails the test if a part of the lab relies on a
+// feature that the part doesn't declare, such as persistence.
 func mustGrade(t *testing.T, p *grader.Program, s grader.Spec) *grader.Result {
 	t.Helper()
 	r, err := grader.Grade(t.Context(), p, s, grader.Options{})
@@ -132,7 +145,7 @@ func mustGrade(t *testing.T, p *grader.Program, s grader.Spec) *grader.Result {
 	return r
 }
 
-// wholeSpec returns the runs on which the row of a program without bugs rests.
+// wholeSpec returns the Spec for a full grading, from which the row of a program without bugs is computed.
 func wholeSpec() grader.Spec {
 	return grader.Spec{Seed: *firstFlag, Seeds: *seedsFlag, FailFast: true}
 }
@@ -148,7 +161,7 @@ func runsOf(t *testing.T, p *grader.Program, s grader.Spec) (list []verdicts.Run
 	return list
 }
 
-// gradeCorrect returns the verdict on a program without bugs.
+// gradeCorrect grades a program without bugs in full, and returns its row for the table.
 func (f fixture) gradeCorrect(t *testing.T, p *grader.Program) verdicts.Row {
 	return f.gradeRuns(t, p, wholeSpec()).Row(f.name, runsOf(t, p, wholeSpec()))
 }
@@ -156,7 +169,7 @@ func (f fixture) gradeCorrect(t *testing.T, p *grader.Program) verdicts.Row {
 // hasWritten reports whether the program has the code for a part and for all parts before it.
 func (f fixture) hasWritten(lab *grader.Lab, part string) bool {
 	for _, earlier := range lab.Parts {
-		if slices.Contains(f.lacks, earlier.Name) {
+		if slices.Contains(f.missingParts, earlier.Name) {
 			return false
 		}
 		if earlier.Name == part {
@@ -166,8 +179,8 @@ func (f fixture) hasWritten(lab *grader.Lab, part string) bool {
 	return true
 }
 
-// gradeRuns grades a program without bugs. If all tests run, it may get at most a tenth of the points
-// for a part that it lacks, unless they all come from the tests in passesAnyway.
+// gradeRuns grades a program without bugs, and checks that the diagnosis reports no mistake in the parts that the
+// program implements.
 func (f fixture) gradeRuns(t *testing.T, p *grader.Program, s grader.Spec) verdicts.Grading {
 	got := verdicts.Grading{Points: make(map[string]float64)}
 	var passed []grader.TestResult
@@ -176,13 +189,17 @@ func (f fixture) gradeRuns(t *testing.T, p *grader.Program, s grader.Spec) verdi
 			continue
 		}
 		got.Points[part.Name] = part.Points
-		if s.Match == nil && slices.Contains(f.lacks, part.Name) && part.Points > part.Max/10 {
+
+		// In a full grading, a part that isn't implemented may earn at most a tenth of its points, unless all points
+		// come from the tests in passesAnyway.
+		if s.Match == nil && slices.Contains(f.missingParts, part.Name) && part.Points > part.Max/10 {
 			for _, x := range part.Tests {
 				if x.Failure == nil && !slices.Contains(f.passesAnyway, x.Part+"/"+x.Name) {
 					t.Errorf("%s/%s passes without the work: %.4g of %.4g points", x.Part, x.Name, part.Points, part.Max)
 				}
 			}
 		}
+
 		if !f.hasWritten(p.Lab(), part.Name) {
 			continue
 		}
@@ -198,6 +215,7 @@ func (f fixture) gradeRuns(t *testing.T, p *grader.Program, s grader.Spec) verdi
 			if x.Failure == nil {
 				passed = append(passed, x)
 			}
+
 			for _, run := range x.Runs {
 				for _, step := range run.WrongSteps {
 					t.Errorf("%s/%s seed %d at %d: %s", x.Part, x.Name, run.Seed, step.Time, step.What)
@@ -208,13 +226,14 @@ func (f fixture) gradeRuns(t *testing.T, p *grader.Program, s grader.Spec) verdi
 			}
 		}
 	}
+
 	f.checkNoCause(t, p, passed)
 	return got
 }
 
-// repeat does the one run that a row names. It returns nil if the run shows nothing, or isn't a part of
-// a default grading.
-func repeat(t *testing.T, p *grader.Program, row verdicts.Row) *grader.TestResult {
+// repeatRowRun executes the single run that a bug's row names, and returns the test's result. It returns nil if the
+// run no longer detects the bug, or if a default grading doesn't include the run.
+func repeatRowRun(t *testing.T, p *grader.Program, row verdicts.Row) *grader.TestResult {
 	part, test, seed, ok := row.Run()
 	runs, err := p.Runs(grader.Spec{})
 	if err != nil {
@@ -223,21 +242,26 @@ func repeat(t *testing.T, p *grader.Program, row verdicts.Row) *grader.TestResul
 	if !ok || !slices.Contains(runs, grader.Run{Part: part, Test: test, Seed: seed}) {
 		return nil
 	}
-	failed, advised := findings(t, p, grader.Spec{Match: regexp.MustCompile("^" + part + "/" + test + "$"), Seed: seed, Seeds: 1})
+
+	failed, advised := findFailureAndAdvice(t, p, grader.Spec{
+		Match: regexp.MustCompile("^" + part + "/" + test + "$"), Seed: seed, Seeds: 1,
+	})
 	if failed == nil && row.Result == verdicts.Advice {
 		return advised
 	}
 	return failed
 }
 
-// search returns the first test that fails, or else the first one with advice, or nil. A bug that belongs
-// to a part has to be found there, because students run one part at a time.
+// search grades a planted bug. It returns the first failing test, or else the first test with advice, or nil. If the
+// bug names a part of the lab, only that part is graded, because students run one part at a time.
 func (f fixture) search(t *testing.T, p *grader.Program) (advice *grader.TestResult) {
 	for _, part := range p.Lab().Parts {
 		if f.bug.Part != "" && f.bug.Part != part.Name {
 			continue
 		}
-		failed, advised := findings(t, p, grader.Spec{Parts: []string{part.Name}, Seed: *firstFlag, Seeds: *seedsFlag, FailFast: true})
+		failed, advised := findFailureAndAdvice(t, p, grader.Spec{
+			Parts: []string{part.Name}, Seed: *firstFlag, Seeds: *seedsFlag, FailFast: true,
+		})
 		if failed != nil {
 			return failed
 		}
@@ -248,9 +272,9 @@ func (f fixture) search(t *testing.T, p *grader.Program) (advice *grader.TestRes
 	return advice
 }
 
-// findings returns the first test that fails and the first one with advice. It compares the
-// explanations of all failures with their traces.
-func findings(t *testing.T, p *grader.Program, s grader.Spec) (failed, advised *grader.TestResult) {
+// findFailureAndAdvice grades a program, and returns the first failing test and the first passing test with advice.
+// Either may be nil. It also checks the explanation of every failure against the run's trace.
+func findFailureAndAdvice(t *testing.T, p *grader.Program, s grader.Spec) (failed, advised *grader.TestResult) {
 	for _, part := range slices.Backward(mustGrade(t, p, s).Parts) {
 		for _, x := range slices.Backward(part.Tests) {
 			if x.Failure != nil {
@@ -266,8 +290,8 @@ func findings(t *testing.T, p *grader.Program, s grader.Spec) (failed, advised *
 	return failed, advised
 }
 
-// removedFeatures has the planted bugs that leave no code for a whole feature, so that nobody could tell them from an
-// unfinished program. Each may be told that this feature is unwritten, in a sentence with these words.
+// removedFeatures lists the planted bugs that delete a whole feature, and so look exactly like an unfinished program.
+// Their reports may call the feature unwritten. Each value is a substring of the allowed message.
 var removedFeatures = map[string]string{
 	"bugs/heartbeats-never-sent":          "sends no heartbeats",
 	"bugs/log-not-cut":                    "Snapshot is not written",
@@ -280,32 +304,39 @@ var removedFeatures = map[string]string{
 	"bugs-beginner/no-heartbeats":         "sends no heartbeats",
 }
 
-// checkUnwritten checks that a finished program is not told that it has unwritten code. result may be nil.
+// checkUnwritten checks that the report on finished code doesn't claim that a feature is unwritten. result may be nil.
 func (f fixture) checkUnwritten(t *testing.T, result *grader.TestResult) {
 	if result == nil || result.Failure == nil || !result.Failure.Unfinished {
 		return
 	}
 	said := result.Failure.Cause.What.En
-	if words, removed := removedFeatures[strings.TrimSuffix(f.name, "-on-reference")]; !removed || !strings.Contains(said, words) {
+	allowed, removed := removedFeatures[strings.TrimSuffix(f.name, "-on-reference")]
+	if !removed || !strings.Contains(said, allowed) {
 		t.Errorf("%s/%s: a finished program is told: %s", result.Part, result.Name, said)
 	}
 }
 
-// judgeBug returns the verdict on a bug. The test that has found it must name one of its properties.
+// judgeBug returns the row for a planted bug, without Line and Rule. found is the test that detected the bug, or nil.
+// The violated property must be one of those that the bug lists.
 func (f fixture) judgeBug(t *testing.T, p *grader.Program, found *grader.TestResult) verdicts.Row {
 	row := verdicts.Row{Program: f.name, Result: verdicts.Missed}
 	if found == nil {
 		return row
 	}
+
 	row.Result = verdicts.Fails
 	if p.Lab().EnforceAdvice(found).Failure == nil {
+		// No property was violated. The advice only mentions an action that Raft forbids.
 		run := found.Runs[slices.IndexFunc(found.Runs, func(r grader.RunResult) bool { return r.WrongSteps != nil })]
-		row.Result, row.Detail = verdicts.Advice, verdicts.Caught(found.Part, found.Name, run.Seed, "wrong step")
+		row.Result = verdicts.Advice
+		row.Detail = verdicts.Caught(found.Part, found.Name, run.Seed, "wrong step")
 		return row
 	}
 	if found.Failure == nil {
-		row.Result, found = verdicts.Advice, p.Lab().EnforceAdvice(found)
+		row.Result = verdicts.Advice
+		found = p.Lab().EnforceAdvice(found)
 	}
+
 	e := found.Failure
 	row.Detail = verdicts.Caught(found.Part, found.Name, e.Seed, e.Property)
 	if f.bug.Properties != nil && !slices.Contains(f.bug.Properties, check.Property(e.Property)) {
@@ -314,20 +345,22 @@ func (f fixture) judgeBug(t *testing.T, p *grader.Program, found *grader.TestRes
 	return row
 }
 
-// judgeCause returns the Line and the Rule for the row of a bug. It compares what the report says about the cause
-// with the run, both before and after the search with probes.
-func (f fixture) judgeCause(t *testing.T, p *grader.Program, found *grader.TestResult, located *locator) (line, rule string) {
+// judgeCause returns the Line and the Rule for the row of a planted bug. It checks two causes against the run's trace:
+// the preliminary cause from the first run, and the cause that grader.FindCauses finds.
+func (f fixture) judgeCause(t *testing.T, p *grader.Program, found *grader.TestResult, lines *lineStats) (line, rule string) {
 	if found == nil {
 		return "", ""
 	}
 	if found.Failure == nil {
 		return f.judgeAdvice(t, p, found)
 	}
+
 	evident := found.Failure.Cause
-	line = located.line(t, f, p, found)
-	if line == "" { // otherwise, it has searched already
+	line = lines.findLine(t, f, p, found)
+	if line == "" { // findLine didn't search for the cause
 		findCauses(t, p, *found)
 	}
+
 	cause := found.Failure.Cause
 	if cause == nil {
 		return line, ""
@@ -336,20 +369,24 @@ func (f fixture) judgeCause(t *testing.T, p *grader.Program, found *grader.TestR
 	return line, cause.Rule
 }
 
-// A shrinker checks that nine of ten failures shrink to a short scenario, if -shrink asks for that.
-type shrinker struct{ failures, short atomic.Int64 }
+// shrinkStats counts the failures that were shrunk because of -shrink, and how many of them became a short scenario.
+type shrinkStats struct{ failures, short atomic.Int64 }
 
-func newShrinker(t *testing.T) *shrinker {
-	s := new(shrinker)
+// newShrinkStats returns statistics that fail the test at its end unless 90% of the scenarios are short.
+func newShrinkStats(t *testing.T) *shrinkStats {
+	s := new(shrinkStats)
 	t.Cleanup(func() {
-		if short, all := s.short.Load(), s.failures.Load(); 10*short < 9*all {
+		short := s.short.Load()
+		all := s.failures.Load()
+		if 10*short < 9*all {
 			t.Errorf("%d of %d scenarios have at most %d actions, expected nine of ten", short, all, hunt.ShortScenario)
 		}
 	})
 	return s
 }
 
-func (s *shrinker) add(t *testing.T, p *grader.Program, found *grader.TestResult) {
+// add shrinks the failure in found, and counts the outcome. It does nothing without -shrink.
+func (s *shrinkStats) add(t *testing.T, p *grader.Program, found *grader.TestResult) {
 	if !*shrinkFlag || found == nil || found.Failure == nil {
 		return
 	}
@@ -358,8 +395,11 @@ func (s *shrinker) add(t *testing.T, p *grader.Program, found *grader.TestResult
 		t.Fatal(err)
 	}
 	s.failures.Add(1)
-	switch scenario, err := grader.Shrink(t.Context(), p, r, grader.Options{}); {
-	case errors.Is(err, grader.ErrNoScript): // the failure rests on what the test has measured
+
+	scenario, err := grader.Shrink(t.Context(), p, r, grader.Options{})
+	switch {
+	case errors.Is(err, grader.ErrNoScript):
+		// The failure depends on a measurement by the lab's test, so no scenario can reproduce it.
 	case err != nil:
 		t.Fatal(err)
 	case scenario.Actions <= hunt.ShortScenario:

@@ -17,13 +17,14 @@ var (
 	soak         = flag.Int("soak", 0, "compare `N` more random programs")
 )
 
-// perProgram is the number of cases in a random program.
-const perProgram = 100
+// casesPerProgram is the number of cases in a random program.
+const casesPerProgram = 100
 
 func TestGeneratedProgramsMatchNativeGo(t *testing.T) {
 	tier.Long(t)
-	// wazero has compiled signed a&b > 0 wrongly, so the first pack has all conditions of that form.
-	packs := [][]Program{{Conditions("int", "0"), Random(*firstSeed, perProgram)}}
+	// A pack is a list of programs that are built into one module. wazero is known to have miscompiled a&b > 0 for
+	// signed integers, so the first pack contains the conditions of that form.
+	packs := [][]Program{{Conditions("int", "0"), Random(*firstSeed, casesPerProgram)}}
 	var conditions []Program
 	for _, integer := range Integers {
 		conditions = append(conditions, Conditions(integer, "0"), Conditions(integer, "y"), Conditions(integer, "WIDE"))
@@ -43,46 +44,51 @@ func TestGeneratedProgramsMatchNativeGo(t *testing.T) {
 	}
 }
 
-// TestManyRandomPrograms ends with its first failure, because make soak stops it when its time is up.
+// TestManyRandomPrograms stops at its first failure, so that the failure is reported before "make soak" runs out of
+// time and ends the process.
 func TestManyRandomPrograms(t *testing.T) {
 	if *soak == 0 {
 		t.Skip("a search; pass -soak N")
 	}
 	engines := engines(t)
 	cases := map[string]int{}
-	for seed := *firstSeed; seed < *firstSeed+uint64(*soak) && !t.Failed(); seed += perPack {
+	for seed := *firstSeed; seed < *firstSeed+uint64(*soak) && !t.Failed(); seed += programsPerPack {
 		compareCases(t, engines, randomPack(seed), cases)
-		t.Logf("seeds %d to %d: cases so far: %v", seed, seed+perPack-1, cases)
+		t.Logf("seeds %d to %d: cases so far: %v", seed, seed+programsPerPack-1, cases)
 	}
 }
 
-// perPack is the number of random programs in one module.
-const perPack = 5
+// programsPerPack is the number of random programs in one module.
+const programsPerPack = 5
 
 func randomPack(first uint64) (pack []Program) {
-	for i := range uint64(perPack) {
-		pack = append(pack, Random(first+i, perProgram))
+	for i := range uint64(programsPerPack) {
+		pack = append(pack, Random(first+i, casesPerProgram))
 	}
 	return pack
 }
 
-// compareCases compares each case of generated programs with native Go, and counts the cases of each engine.
+// compareCases runs generated programs natively and on each engine, and compares the outputs line by line. It adds the
+// number of compared cases to the map cases, by engine name.
 func compareCases(t *testing.T, engines []engine, programs []Program, cases map[string]int) {
 	native, err := RunNative(t.Context(), programs)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	runEverywhere(t, engines, programs, func(e engine, i int, outcome Outcome) {
 		p := programs[i]
 		want := slices.Collect(strings.Lines(native[i].Output))
 		got := slices.Collect(strings.Lines(outcome.Output))
 		if native[i].Fault != "" || len(want) != len(p.Cases) {
-			t.Fatalf("%s: %d of %d cases ran natively: %s\n%s", p.Name, len(want), len(p.Cases), native[i].Fault, native[i].Detail)
+			t.Fatalf("%s: %d of %d cases ran natively: %s\n%s",
+				p.Name, len(want), len(p.Cases), native[i].Fault, native[i].Detail)
 		}
 		if outcome.Fault != "" || len(got) != len(want) {
 			t.Errorf("%s: %s: %d of %d cases ran: %s\n%s", e.name, p.Name, len(got), len(want), outcome.Fault, outcome.Detail)
 			return
 		}
+
 		var wrong []int
 		for n := range want {
 			cases[e.name]++
@@ -106,9 +112,10 @@ func TestSeedDeterminesProgram(t *testing.T) {
 	}
 }
 
-// Cases with equal results would hide a generator that computes nothing, for example because all its cases panic.
+// Nearly all random cases must have different results. If they didn't, for example because all of them panic early,
+// the comparison with native Go would prove nothing.
 func TestRandomCasesHaveDistinctResults(t *testing.T) {
-	native, err := RunNative(t.Context(), []Program{Random(1, perProgram)})
+	native, err := RunNative(t.Context(), []Program{Random(1, casesPerProgram)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -117,7 +124,7 @@ func TestRandomCasesHaveDistinctResults(t *testing.T) {
 		_, hash, _ := strings.Cut(line, ": ")
 		results[hash] = true
 	}
-	if len(results) < perProgram*95/100 {
-		t.Errorf("%d cases have only %d results", perProgram, len(results))
+	if len(results) < casesPerProgram*95/100 {
+		t.Errorf("%d cases have only %d results", casesPerProgram, len(results))
 	}
 }

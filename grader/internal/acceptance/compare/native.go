@@ -24,9 +24,11 @@ func RunNative(ctx context.Context, programs []Program) ([]Outcome, error) {
 	if err := os.CopyFS(dir, pack(programs, "main.go", commandSource)); err != nil {
 		return nil, err
 	}
+
 	command := filepath.Join(dir, "programs.exe")
 	build := exec.CommandContext(ctx, "go", "build", "-trimpath", "-buildvcs=false", "-ldflags=-w", "-o", command)
-	build.Dir, build.Env = dir, append(os.Environ(), "GOWORK=off", "GOFLAGS=")
+	build.Dir = dir
+	build.Env = append(os.Environ(), "GOWORK=off", "GOFLAGS=")
 	if out, err := build.CombinedOutput(); err != nil {
 		return nil, fmt.Errorf("building natively: %w\n%s", err, out)
 	}
@@ -38,13 +40,16 @@ func RunNative(ctx context.Context, programs []Program) ([]Outcome, error) {
 	return outcomes, ctx.Err()
 }
 
+// runProcess runs the program with the given index in the native executable command.
 func runProcess(ctx context.Context, command string, program int) Outcome {
 	ctx, cancel := context.WithTimeout(ctx, nativeTimeout)
 	defer cancel()
 	cmd := exec.CommandContext(ctx, command)
-	cmd.Dir, cmd.Env = filepath.Dir(command), []string{"PROGRAM=" + strconv.Itoa(program)}
+	cmd.Dir = filepath.Dir(command)
+	cmd.Env = []string{"PROGRAM=" + strconv.Itoa(program)}
 	out, err := cmd.CombinedOutput()
-	o := Outcome{Output: ownOutput(string(out))}
+
+	o := Outcome{Output: programOutput(string(out))}
 	switch {
 	case err != nil:
 		o.Fault = err.Error()

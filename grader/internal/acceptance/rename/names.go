@@ -19,7 +19,8 @@ const (
 	Misleading Style = "misleading"
 )
 
-// swaps has pairs of names that stand for each other. If a name has several partners, it takes the first.
+// swaps lists the pairs of names that the style Misleading exchanges. If a name appears in several pairs, the earliest
+// pair is preferred.
 var swaps = map[kind][][2]string{
 	method: {
 		{"RequestVote", "AppendEntries"},
@@ -57,11 +58,11 @@ var swaps = map[kind][][2]string{
 func (style Style) assign(symbols []*symbol) map[types.Object]string {
 	names := map[types.Object]string{}
 	for i, s := range symbols {
-		var wishes []string
+		var candidates []string
 		if style == Misleading {
-			wishes = s.misleadingNames()
+			candidates = s.misleadingNames()
 		}
-		name := s.take(wishes, i+1)
+		name := s.reserveName(candidates, i+1)
 		for _, object := range s.objects {
 			names[object] = name
 		}
@@ -69,7 +70,8 @@ func (style Style) assign(symbols []*symbol) map[types.Object]string {
 	return names
 }
 
-// misleadingNames returns the symbol's partners, and then all familiar names of its kind.
+// misleadingNames returns the candidates for the symbol's new name, best first: the names paired with it in swaps,
+// followed by all names of the same kind in swaps.
 func (s *symbol) misleadingNames() []string {
 	var partners, others []string
 	for _, pair := range swaps[s.kind] {
@@ -81,23 +83,28 @@ func (s *symbol) misleadingNames() []string {
 	return append(partners, others...)
 }
 
-// take reserves the first wish that is free, or else a meaningless name with at least this number.
-func (s *symbol) take(wishes []string, number int) string {
+// reserveName chooses a new name that is unused in all of the symbol's scopes, and marks it as used. It tries the
+// candidates first, and then meaningless names such as F7, counting up from number.
+func (s *symbol) reserveName(candidates []string, number int) string {
 	for {
 		var name string
-		if len(wishes) > 0 {
-			name = wishes[0]
-			wishes = wishes[1:]
+		if len(candidates) > 0 {
+			name = candidates[0]
+			candidates = candidates[1:]
 		} else {
 			name = fmt.Sprintf("%c%d", "MTF"[s.kind], number)
 			number++
 		}
-		if !token.IsExported(s.name) { // an unexported field isn't sent, and that may be the planted bug
+
+		// An unexported name must stay unexported. RPCs don't transmit such a field, which may be the bug that a test
+		// expects.
+		if !token.IsExported(s.name) {
 			name = strings.ToLower(name[:1]) + name[1:]
 		}
 		if name == s.name || slices.ContainsFunc(s.scopes, func(in scope) bool { return in[name] }) {
 			continue
 		}
+
 		for _, in := range s.scopes {
 			in[name] = true
 		}

@@ -9,12 +9,13 @@ import (
 func TestUpdateRefusesRegressions(t *testing.T) {
 	for _, c := range []struct {
 		name, old, got string
-		deserved       Result
-		want           string // "" if the update is refused
+		ideal          Result
+		want           string // the row after the update, or "" if the update must be refused
 	}{
 		{"a new bug", "", "p fails a/b 1 Memory", Fails, "p fails a/b 1 Memory"},
 		{"another seed", "p fails a/b 1 Memory", "p fails a/b 2 Memory", Fails, "p fails a/b 2 Memory"},
-		{"another rule", "p fails a/b 1 Recovery @ (not-sent)", "p fails a/b 1 Recovery @ (not-applied)", Fails, "p fails a/b 1 Recovery @ (not-applied)"},
+		{"another rule", "p fails a/b 1 Recovery @ (not-sent)", "p fails a/b 1 Recovery @ (not-applied)", Fails,
+			"p fails a/b 1 Recovery @ (not-applied)"},
 		{"a lost bug", "p fails a/b 1 Memory", "p missed", Fails, ""},
 		{"a bug that becomes advice", "p fails a/b 1 Memory", "p advice a/b 1 Memory", Fails, ""},
 		{"an edit without a reason", "p missed", "p missed", Fails, ""},
@@ -31,12 +32,14 @@ func TestUpdateRefusesRegressions(t *testing.T) {
 			}
 			return table
 		}
+
 		table := parse(c.old)
 		got := parse(c.got).Row("p")
-		if err := table.Check(got, c.deserved); (err == nil) != (c.want == c.old) {
+		if err := table.Check(got, c.ideal); (err == nil) != (c.want == c.old) {
 			t.Errorf("%s: Check returned %v", c.name, err)
 		}
-		err := table.Update(got, c.deserved)
+
+		err := table.Update(got, c.ideal)
 		if want := parse(cmp.Or(c.want, c.old)); (err != nil) != (c.want == "") || table.String() != want.String() {
 			t.Errorf("%s: Update returned %v, and the table is %v", c.name, err, table)
 		}

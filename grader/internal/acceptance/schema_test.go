@@ -1,5 +1,8 @@
 package acceptance
 
+// This file tests how the grader learns a program's message schema: which RPC asks for votes, which field is the term,
+// and so on. Students choose their own names, so the grader finds the meanings by experiments on the server.
+
 import (
 	"fmt"
 	"io/fs"
@@ -16,22 +19,24 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// A runWithVocabulary has a run with elections, lost messages and snapshots, and the vocabulary of its program.
-type runWithVocabulary struct {
+// A runWithSchema is a run together with the message schema that was learned for its program.
+type runWithSchema struct {
 	*grader.Outcome
-	records    []sim.Record
-	vocabulary *schema.Schema
+	records []sim.Record
+	schema  *schema.Schema
 }
 
-func observedRun(t *testing.T, files source) (w runWithVocabulary) {
+// observedRun learns the schema of a program, and executes a run with elections, lost messages and snapshots.
+func observedRun(t *testing.T, files source) (w runWithSchema) {
 	p := setup{Dir: ".", Files: files(t)}.mustBuild(t).WithServers(func(f sim.Factory) sim.Factory {
-		w.vocabulary = schema.Learn(f)
+		w.schema = schema.Learn(f)
 		return f
 	})
 	out, err := p.Run(t.Context(), grader.Run{Part: "compaction", Test: "install_unreliable", Seed: 1})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	data, err := out.Trace.Encode()
 	if err != nil {
 		t.Fatal(err)
@@ -45,8 +50,9 @@ func observedRun(t *testing.T, files source) (w runWithVocabulary) {
 	return w
 }
 
-// reading returns what a vocabulary says about each call, without the names.
-func (w runWithVocabulary) reading(v *schema.Schema) (lines []string) {
+// describeCalls returns one line for each answered RPC, with the values as the schema v interprets them. The lines
+// contain no names from the program. A nil schema interprets fields by their usual names.
+func (w runWithSchema) describeCalls(v *schema.Schema) (lines []string) {
 	calls := schema.NewCalls(v)
 	for i := range w.records {
 		c := calls.Watch(&w.records[i], i+1)
@@ -60,25 +66,28 @@ func (w runWithVocabulary) reading(v *schema.Schema) (lines []string) {
 	return lines
 }
 
-// The names of the correct server are the paper's, so they are the independent truth.
+// The correct server uses the names from the Raft paper, so interpreting its messages by name gives the expected
+// values without any experiment. The learned schemas of its renamed copies must give the same values.
 func TestExperimentsFindWhatTheUsualNamesSay(t *testing.T) {
-	want := observedRun(t, folder("correct")).reading(nil)
+	want := observedRun(t, folder("correct")).describeCalls(nil)
 	for _, kind := range []schema.Kind{schema.Vote, schema.Append, schema.Snapshot} {
 		if !strings.Contains("\n"+strings.Join(want, "\n"), fmt.Sprintf("\n%d ", kind)) {
 			t.Fatalf("the run has no call of kind %d", kind)
 		}
 	}
+
 	for _, style := range []rename.Style{rename.Misleading, rename.Meaningless} {
 		w := observedRun(t, folder("correct").renamed(style))
-		if d := cmp.Diff(want, w.reading(w.vocabulary)); d != "" || w.vocabulary.Gaps() != nil {
-			t.Errorf("with %s names, the gaps are %v, and the calls read differently:\n%s", style, w.vocabulary.Gaps(), d)
+		if d := cmp.Diff(want, w.describeCalls(w.schema)); d != "" || w.schema.Gaps() != nil {
+			t.Errorf("with %s names, the gaps are %v, and the calls read differently:\n%s", style, w.schema.Gaps(), d)
 		}
-		if name := w.vocabulary.EntryTerm(); name == "" || name == "Term" {
+		if name := w.schema.EntryTerm(); name == "" || name == "Term" {
 			t.Errorf("with %s names, the term of an entry is in the field %q", style, name)
 		}
 	}
 }
 
+// Schema.Gaps must list exactly the messages and saved data that the grader can't interpret.
 func TestGapsNameWhatCannotBeRead(t *testing.T) {
 	correct := folder("correct")
 	for _, x := range []struct {
@@ -105,7 +114,7 @@ func TestGapsNameWhatCannotBeRead(t *testing.T) {
 		t.Run(x.name, func(t *testing.T) {
 			t.Parallel()
 			w := observedRun(t, x.files)
-			gaps := w.vocabulary.Gaps()
+			gaps := w.schema.Gaps()
 			if w.Failure != nil || w.Run.WrongSteps != nil || len(gaps) != len(x.gaps) {
 				t.Fatalf("failure %v, wrong steps %v, gaps %v", w.Failure, w.Run.WrongSteps, gaps)
 			}
@@ -118,7 +127,8 @@ func TestGapsNameWhatCannotBeRead(t *testing.T) {
 	}
 }
 
-// Earlier releases read messages by their names alone, so they aimed other faults at a server with unusual names.
+// Earlier releases interpreted messages only by their names, so they injected different faults into a server with
+// unusual names. A failure saved by such a release must still replay with the same hash.
 func TestFailureOfAnEarlierReleaseReplaysByNames(t *testing.T) {
 	files := source(func(t *testing.T) fs.FS { return programNamed(t, "bugs/append-answered-before-saved") })
 	p := setup{Dir: ".", Files: files.renamed(rename.Meaningless)(t)}.mustBuild(t)
@@ -131,13 +141,18 @@ func TestFailureOfAnEarlierReleaseReplaysByNames(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	// A program from NewProgram has no vocabulary.
+	// NewProgram learns no schema, so its run is like the run of an earlier release.
 	run := grader.Run{Part: failed.Part, Test: failed.Name, Seed: r.Seed}
 	var servers sim.Factory
-	if _, err := p.WithServers(func(f sim.Factory) sim.Factory { servers = f; return f }).Run(t.Context(), run); err != nil {
+	captureFactory := func(f sim.Factory) sim.Factory {
+		servers = f
+		return f
+	}
+	if _, err := p.WithServers(captureFactory).Run(t.Context(), run); err != nil {
 		t.Fatal(err)
 	}
-	byNames, err := grader.NewProgram(p.Lab(), submission.Edition{}, func(grader.Run) sim.Factory { return servers }).Run(t.Context(), run)
+	withoutSchema := grader.NewProgram(p.Lab(), submission.Edition{}, func(grader.Run) sim.Factory { return servers })
+	byNames, err := withoutSchema.Run(t.Context(), run)
 	if err != nil || byNames.Run.Hash == r.Hash {
 		t.Fatalf("the vocabulary doesn't change the run (%v)", err)
 	}

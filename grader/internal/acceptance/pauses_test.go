@@ -9,15 +9,18 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
+// The lab's test agreement/held pauses goroutines for seconds. If a pause exposes a bug, the report must name the
+// source line at which the goroutine was paused.
 func TestReportNamesTheHeldLine(t *testing.T) {
 	t.Parallel()
 	bugs := plantedBugs(t)
 	bug := bugs[slices.IndexFunc(bugs, func(f fixture) bool { return f.name == "bugs-in/plain/signal-between-rounds" })]
 	p := setup{Dir: ".", Files: bug.files(t)}.mustBuild(t)
-	failed, _ := findings(t, p, grader.Spec{Match: regexp.MustCompile("^agreement/held$"), Seeds: 20, FailFast: true})
+	failed, _ := findFailureAndAdvice(t, p, grader.Spec{Match: regexp.MustCompile("^agreement/held$"), Seeds: 20, FailFast: true})
 	if failed == nil {
 		t.Fatal("the test passes")
 	}
+
 	// The applier misses its signal between the Unlock in line 13 and the Lock in line 10.
 	want := regexp.MustCompile(fmt.Sprintf(`held a goroutine of server %d at raft/apply.go:1[03],`, failed.Failure.Server))
 	if got := fmt.Sprint(failed.Failure.Evidence); !want.MatchString(got) {
@@ -28,13 +31,14 @@ func TestReportNamesTheHeldLine(t *testing.T) {
 	}
 }
 
-// In the course, all clerks are in one process, so a counter gives each its own ID.
+// MIT's tests run all clerks in one process, so a package-level counter gives each clerk a unique ID. That must also
+// work for clerks that are created in the middle of a run.
 func TestNewClerksCanCountTheirIDs(t *testing.T) {
 	t.Parallel()
 	counting := checkout("kvraft2024").with(
 		`(return &Clerk\{servers: servers, me: )(.*)\}\n\}`, "clerks++\n\t${1}clerks + 0*${2}}\n}\n\nvar clerks int64")
 	p := setup{Dir: ".", Files: counting(t), Lab: labNamed(t, "kvraft").Files()}.mustBuild(t)
-	if failed, _ := findings(t, p, grader.Spec{Match: regexp.MustCompile("^snapshots/walk$"), Seeds: 1}); failed != nil {
+	if failed, _ := findFailureAndAdvice(t, p, grader.Spec{Match: regexp.MustCompile("^snapshots/walk$"), Seeds: 1}); failed != nil {
 		t.Error(failed.Failure.Message)
 	}
 }
