@@ -57,7 +57,7 @@ func (p *Program) newFailure(
 		if p.lab.Lab.Hints != 0 {
 			x = events.Explain(v, messages, p.messageSchema())
 			c = p.examineSource(t, v, events, messages, x)
-			f.EvidenceWithLines = events.Holds(v, p.firstStudentLine)
+			f.EvidenceWithLines = events.DescribePauses(v, p.firstStudentLine)
 			x.Evidence = append(x.Evidence, f.EvidenceWithLines...)
 			if f.Kind == check.Liveness && !diagnosis.IsUnwritten(c) {
 				p.addWaits(f, x.Stuck, out.Dumps)
@@ -97,7 +97,7 @@ func (p *Program) examineSource(
 	t *script.Test, v *check.Violation, events *timeline.Timeline, m *timeline.Messages, x *timeline.Explanation,
 ) *Cause {
 	s := diagnosis.Setting{
-		Violation: v, Timeline: events, Messages: m, Vocabulary: p.messageSchema(),
+		Violation: v, Timeline: events, Messages: m, Schema: p.messageSchema(),
 		Servers: t.Servers, Clients: t.Clients, Service: p.lab.Service.Model != "", Snapshots: t.Config.MaxRaftState > 0,
 	}
 	for _, f := range p.Sources() {

@@ -132,7 +132,7 @@ func (p *Program) verdict(pl *plan, outcomes []*Outcome) (*Result, error) {
 	res.Seed = pl.spec.Seed
 	res.Seeds = pl.spec.Seeds
 	if p.lab.Lab.Hints != 0 {
-		res.Unread = p.messageSchema().Gaps()
+		res.Unread = p.messageSchema().Limitations()
 	}
 
 	for _, part := range pl.parts {

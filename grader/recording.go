@@ -260,7 +260,7 @@ func (r *Recording) findWrites(i int, field string, sets func(*exectrace.Stateme
 		return nil
 	}
 
-	from := t.Of(step.record)
+	from := t.PositionAtOrAfter(step.record)
 	for at := t.Last(step.Server, from, t.StepEnd(from), sets); at >= 0; at = t.Last(step.Server, from, at-1, sets) {
 		file, line := t.Position(t.Statement(at).Node.Pos())
 		c := Change{Field: field, Code: fmt.Sprintf("%s:%d", file, line), Source: t.Text(file, line)}

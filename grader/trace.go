@@ -125,7 +125,7 @@ func findCauseInTrace(t *sim.Trace, f *Failure) *Cause {
 	for i := range t.Records {
 		rec.Watch(&t.Records[i])
 	}
-	return diagnosis.Find(rec.Tape(), roles.Infer([]*exectrace.Trace{rec.Tape()}, nil), nil, f.symptom())
+	return diagnosis.Find(rec.Trace(), roles.Infer([]*exectrace.Trace{rec.Trace()}, nil), nil, f.symptom())
 }
 
 // failureText returns the failure's message by language, for sim.Header.Failure, or nil if f is nil.

@@ -120,7 +120,7 @@ func (t *tracer) recordRun(
 		records.Watch(r)
 	}, rec.Full)
 	t.cost += rec.Cost()
-	return rec.Tape(), records
+	return rec.Trace(), records
 }
 
 // repeat returns the execution trace of a run, or nil if the run behaves differently with probes.

@@ -258,7 +258,7 @@ func ParseCourse(name string, b []byte) (*Course, error) {
 	if err != nil {
 		return nil, &CourseError{File: name, Msg: i18n.Message(err)}
 	}
-	b = coursefile.Plain(text)
+	b = coursefile.CleanPasted(text)
 
 	var file struct {
 		Course

@@ -42,7 +42,7 @@ func (s *Store) Course() (*Course, error) {
 func (s *Store) relocateCourse(log ledger.Log, c *ledger.Course) *ledger.Course {
 	entry := log[slices.IndexFunc(log, func(f *ledger.Entry) bool { return f.Course == c })]
 	moved := *c
-	moved.Source = ledger.Moved(c.Source, entry.Home, absolutePath(s.dir))
+	moved.Source = ledger.MovePath(c.Source, entry.Home, absolutePath(s.dir))
 	if _, err := os.Stat(moved.Source); err != nil {
 		return c
 	}

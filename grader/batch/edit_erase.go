@@ -71,7 +71,7 @@ func (s *Store) Erase(name string, lab *grader.Lab, ask func(warning i18n.Text) 
 // An eraser rewrites the ledger of a folder without one student.
 type eraser struct {
 	*folder
-	fullRoster    *roster.Roll    // also covers the input files that were withdrawn or corrected
+	fullRoster    *roster.Roster  // also covers the input files that were withdrawn or corrected
 	student       *roster.Student // from the folder's roster if possible, otherwise from fullRoster
 	personKeys    map[string]bool // the Person.Key of every mention of the student
 	names         *redactor
@@ -94,13 +94,13 @@ func newEraser(f *folder, name string) (*eraser, error) {
 
 	persons := f.Persons(e.student)
 	attempts := e.student.Attempts
-	if s := e.fullRoster.Of(&e.student.Ref); s != nil {
+	if s := e.fullRoster.StudentOf(&e.student.Ref); s != nil {
 		persons = append(persons, e.fullRoster.Persons(s)...)
 		attempts = slices.Concat(attempts, s.Attempts)
 	}
 	// A table that was withdrawn as wrong may have linked the student to other people, who must not be erased.
 	persons = slices.DeleteFunc(persons, func(p ledger.Person) bool {
-		return f.Of(&p) != nil && f.Of(&p) != e.student
+		return f.StudentOf(&p) != nil && f.StudentOf(&p) != e.student
 	})
 	for _, p := range persons {
 		e.personKeys[p.Key()] = true
@@ -108,10 +108,10 @@ func newEraser(f *folder, name string) (*eraser, error) {
 	e.names = newRedactor(e.student.ID, persons, f.store.dir)
 
 	for _, a := range e.student.Attempts {
-		forTeam := a.Author() == e.student && !a.Own && len(a.Team) > 1
+		forTeam := a.Author() == e.student && !a.MemberCopy && len(a.Team) > 1
 		// If the student appears only in withdrawn files, the attempt doesn't count, and no teammate has to take it
 		// over.
-		if forTeam && f.Of(&e.student.Ref) == e.student {
+		if forTeam && f.StudentOf(&e.student.Ref) == e.student {
 			e.teamAttempts = append(e.teamAttempts, a)
 		}
 	}
@@ -145,7 +145,7 @@ func (e *eraser) find(name string) (*roster.Student, error) {
 		return nil, err
 	}
 	for _, p := range e.fullRoster.Persons(s) {
-		if other := e.Of(&p); other != nil {
+		if other := e.StudentOf(&p); other != nil {
 			return nil, i18n.Errorf(
 				"%q is only in a withdrawn or corrected file, where it seems to mean %s. To erase that student, write %[2]q",
 				"%q 只出现在已撤回或已更正的文件里，在那里似乎是指 %s。要抹除这名学生，请写 %[2]q", name, other.ID)
@@ -185,7 +185,7 @@ func (e *eraser) erasedFolder() (*folder, error) {
 	// pin every ID that would change.
 	namesakes := make(map[string]ledger.Person)
 	for _, s := range e.Students {
-		if after := now.Of(&s.Ref); s != e.student && after != nil && after.ID != s.ID {
+		if after := now.StudentOf(&s.Ref); s != e.student && after != nil && after.ID != s.ID {
 			namesakes[s.ID] = s.Ref
 		}
 	}
@@ -271,7 +271,7 @@ func (e *eraser) removeFromInput(f *ledger.Entry, index int) {
 	in.Notes = slices.DeleteFunc(slices.Clone(in.Notes), func(t i18n.Text) bool { return e.names.MatchString(t.En) })
 
 	for _, a := range slices.Backward(e.teamAttempts) {
-		if a.Fact() != index {
+		if a.EntryIndex() != index {
 			continue
 		}
 		teammate := a.Team[slices.IndexFunc(a.Team, func(s *roster.Student) bool { return s != e.student })]
@@ -326,8 +326,8 @@ func (e *eraser) redactCourse(text string) (string, error) {
 // checkOtherGrades returns an error if erasing the student would change another grade or add a student. now is the
 // folder after the erasure.
 func (e *eraser) checkOtherGrades(now *folder, lab *grader.Lab) error {
-	for _, s := range enrolledStudents(now.Roll) {
-		if before := e.Of(&s.Ref); before == nil || before.Removed {
+	for _, s := range enrolledStudents(now.Roster) {
+		if before := e.StudentOf(&s.Ref); before == nil || before.Removed {
 			return &InputError{i18n.Sprintf(
 				"erasing %s would add %s to the grades. First withdraw the files with that name, or pass a class list that has its members",
 				"抹除 %s 会让 %s 出现在成绩里。请先撤回含有这个名称的文件，或给出列有其成员的学生名单", e.student.ID, s.ID)}
@@ -340,7 +340,7 @@ func (e *eraser) checkOtherGrades(now *folder, lab *grader.Lab) error {
 	}
 	var changes []string
 	for _, g := range e.gradeBook(lab).Students {
-		if final := after[now.Of(&g.student.Ref)]; g.student != e.student && final != g.Final {
+		if final := after[now.StudentOf(&g.student.Ref)]; g.student != e.student && final != g.Final {
 			changes = append(changes, g.ID+" ("+formatNumber(g.Final)+" → "+formatNumber(final)+")")
 		}
 	}

@@ -73,12 +73,12 @@ func Merge(s *Store, dirs []string) (int, error) {
 
 		others = append(others, other)
 		logs = append(logs, other.log)
-		newEntries := slices.Concat(old.log, imported).Take(other.log, knownPath(absolutePath(dir)), empty)
+		newEntries := slices.Concat(old.log, imported).EntriesToMerge(other.log, knownPath(absolutePath(dir)), empty)
 		imported = append(imported, newEntries...)
 	}
-	imported = append(imported, old.log.Retake(logs)...)
+	imported = append(imported, old.log.UndoMergeWithdrawals(logs)...)
 
-	log := old.log.Hold(ledger.Entry{Home: home}, imported, time.Now())
+	log := old.log.Embed(ledger.Entry{Home: home}, imported, time.Now())
 	n := 0
 	wanted := referencedHashes(log, spec)
 	for _, other := range others {
@@ -91,7 +91,7 @@ func Merge(s *Store, dirs []string) (int, error) {
 
 	if empty {
 		removed := removedEverywhere(new(Course).buildRoster(log), others)
-		log = old.log.Hold(ledger.Entry{Home: home, Removed: removed}, imported, time.Now())
+		log = old.log.Embed(ledger.Entry{Home: home, Removed: removed}, imported, time.Now())
 	}
 	if err := log.Save(s.ledgerDir()); err != nil {
 		return n, err
@@ -110,16 +110,16 @@ func Merge(s *Store, dirs []string) (int, error) {
 }
 
 // removedEverywhere returns the students of a merged class who are enrolled in none of the folders.
-func removedEverywhere(merged *roster.Roll, folders []*folder) (all []ledger.Person) {
+func removedEverywhere(merged *roster.Roster, folders []*folder) (all []ledger.Person) {
 	stays := make(map[*roster.Student]bool)
 	for _, f := range folders {
-		for _, s := range enrolledStudents(f.Roll) {
-			stays[merged.Of(&s.Ref)] = true
+		for _, s := range enrolledStudents(f.Roster) {
+			stays[merged.StudentOf(&s.Ref)] = true
 		}
 	}
 	for _, f := range folders {
 		for _, s := range f.Students {
-			if !stays[merged.Of(&s.Ref)] {
+			if !stays[merged.StudentOf(&s.Ref)] {
 				all = append(all, s.Ref)
 			}
 		}
@@ -148,7 +148,7 @@ func (f *folder) announceMerge(other *folder, ours map[string]bool) {
 
 	removed := make(map[bool][]string) // keyed by whether the other folder removed the student
 	for _, theirs := range other.Students {
-		if s := f.Of(&theirs.Ref); s != nil && s.Removed != theirs.Removed {
+		if s := f.StudentOf(&theirs.Ref); s != nil && s.Removed != theirs.Removed {
 			removed[theirs.Removed] = append(removed[theirs.Removed], s.ID)
 		}
 	}

@@ -54,7 +54,7 @@ func (s *Store) Remove(class *Class, names []string, others bool) ([]string, err
 
 // studentsToRemove returns the named students. If onlyThese is set, it adds the students who are missing from the last
 // input. It fails if a name is unknown or if no student would remain.
-func studentsToRemove(r *roster.Roll, names []string, onlyThese bool) (gone []*roster.Student, err error) {
+func studentsToRemove(r *roster.Roster, names []string, onlyThese bool) (gone []*roster.Student, err error) {
 	named := make(map[*roster.Student]bool)
 	for _, name := range names {
 		s, err := findStudent(r, name)
@@ -80,7 +80,7 @@ func studentsToRemove(r *roster.Roll, names []string, onlyThese bool) (gone []*r
 }
 
 // findStudent is like r.Find, but returns an error for an unknown name.
-func findStudent(r *roster.Roll, name string) (*roster.Student, error) {
+func findStudent(r *roster.Roster, name string) (*roster.Student, error) {
 	s, err := r.Find(name)
 	if s == nil && err == nil {
 		err = i18n.Errorf("there is no student %q. Write the name as in grades.csv", "没有学生 %q。请使用 grades.csv 里的名称", name)

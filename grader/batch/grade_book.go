@@ -98,7 +98,7 @@ func (f *folder) gradeBook(lab *grader.Lab) *GradeBook {
 		return withoutParts(labOf(r).ForEdition(cmp.Or(r.courseYear(), usual)), absent[r.Spec.Profile])
 	}
 
-	for _, s := range enrolledStudents(f.Roll) {
+	for _, s := range enrolledStudents(f.Roster) {
 		var attempts []*Grade
 		for _, a := range f.candidates(s) {
 			attempts = append(attempts, b.score(s, a))

@@ -119,7 +119,7 @@ func (f *folder) findAttempt(s *roster.Student, label, key string) *roster.Attem
 
 func (f *folder) findTeam(names []string, key string) (team []*roster.Student) {
 	for _, name := range names {
-		s, err := findStudent(f.Roll, name)
+		s, err := findStudent(f.Roster, name)
 		f.addSettingError(key, err)
 		if s != nil && !slices.Contains(team, s) {
 			team = append(team, s)

@@ -120,7 +120,7 @@ func inputFromEntries(entries []Entry, c *Class) *ledger.Input {
 		if e.Path != "" {
 			a := e.attempt("")
 			a.Submission = e.Submission
-			a.Own = true
+			a.MemberCopy = true
 			a.Failed = e.wasNotRead()
 			in.Attempts = append(in.Attempts, a)
 		}
@@ -165,7 +165,7 @@ func (c *Class) trialEntry() *ledger.Entry {
 }
 
 // setStudents sets c.Students to the enrolled students of r, each with their last attempt.
-func (c *Class) setStudents(r *roster.Roll) {
+func (c *Class) setStudents(r *roster.Roster) {
 	c.Students = []Student{}
 	for _, s := range enrolledStudents(r) {
 		var last *roster.Attempt

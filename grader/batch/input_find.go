@@ -98,8 +98,8 @@ func FindStudents(args []string) (*Class, error) {
 	c.Students = []Student{}
 	c.originalStudents = []Student{}
 	r := new(Course).buildRoster(ledger.Log{c.trialEntry()})
-	if r.Twice != nil {
-		return nil, r.Twice
+	if r.DuplicateErr != nil {
+		return nil, r.DuplicateErr
 	}
 	c.setStudents(r)
 	if len(c.Students) == 0 {
@@ -239,7 +239,7 @@ func (c *Class) addDownload(d *lms.Download, from string) {
 			people.Rows = append(people.Rows, st.row())
 		}
 		if a := st.attempt(people.Source); st.Path != "" {
-			a.Own = s.Group != ""
+			a.MemberCopy = s.Group != ""
 			c.attempts = append(c.attempts, a)
 		}
 	}

@@ -29,7 +29,7 @@ func (b *batchRun) readClones(ctx context.Context, log ledger.Log, in *ledger.In
 
 	var all []ledger.Attempt
 	for _, a := range in.Attempts {
-		attempts, err := b.readClone(ctx, a, submitted[a.Work()])
+		attempts, err := b.readClone(ctx, a, submitted[a.CodeKey()])
 		if err != nil {
 			return err
 		}

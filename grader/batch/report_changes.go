@@ -227,7 +227,7 @@ func (b *GradeBook) formatAttemptTime(g *Grade, a *roster.Attempt) string {
 // Explain returns lines of text for the instructor that list a student's attempts and show the calculation from the
 // test points to the final grade. b must come from MakeGradeBook or Report.
 func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
-	s, err := findStudent(b.folder.Roll, name)
+	s, err := findStudent(b.folder.Roster, name)
 	if err != nil {
 		return nil, err
 	}

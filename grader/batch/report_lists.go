@@ -37,7 +37,7 @@ func (b *GradeBook) writeAttempts(buf *bytes.Buffer) error {
 
 	w := csv.NewWriter(buf)
 	w.Write([]string{"student", "number", "attempt", "counts_for", "points", "submitted", "time_from", "team", "source"})
-	for _, s := range enrolledStudents(b.folder.Roll) {
+	for _, s := range enrolledStudents(b.folder.Roster) {
 		g := grades[s]
 		if g == nil {
 			g = &Grade{Verdict: Ungraded}

@@ -20,8 +20,8 @@ import (
 type subjectFunc func(*Grade) string
 
 // rosterAssumption returns the subjectFunc for an assumption that package roster made while matching the input.
-func rosterAssumption(guess roster.Guess) subjectFunc {
-	return func(g *Grade) string { return g.student.Guesses[guess] }
+func rosterAssumption(guess roster.Assumption) subjectFunc {
+	return func(g *Grade) string { return g.student.Assumptions[guess] }
 }
 
 // attemptsWhere returns a subjectFunc that lists the student's attempts for which applies is true.
@@ -78,7 +78,7 @@ func (r *review) checkPeople() {
 			"有一行与成绩册和下载文件里的学生都对不上，所以算作另一名学生"),
 		i18n.New("Write the name as in grades.csv, and pass the list again",
 			"请使用 grades.csv 里的名称，再给出一次名单"),
-		rosterAssumption(roster.Stranger))
+		rosterAssumption(roster.UnmatchedRow))
 
 	r.noteAssumption("shared-number",
 		i18n.New("Files count for one student, because their names have the same number, which looks like a user ID in Canvas",
@@ -87,7 +87,7 @@ func (r *review) checkPeople() {
 			"如果它们来自不同的学生，请用 --withdraw 撤回，把每个文件改成学生的名称，再给出一次"),
 		rosterAssumption(roster.SharedNumber))
 
-	gone := findDropouts(r.folder.Roll)
+	gone := findDropouts(r.folder.Roster)
 	r.noteAssumption("dropout",
 		i18n.New("Not in the newest grade book, so the upload has their rows from an older one",
 			"不在最新的成绩册里，所以上传文件沿用较早成绩册里的行"),
@@ -105,7 +105,7 @@ func (r *review) checkPeople() {
 		i18n.New("An extension still counts, although a later list with the same name lacks it", "之后的同名名单里没有这次延期，但它仍然有效"),
 		i18n.New("To replace the earlier list, --withdraw it",
 			"要取代较早的名单，请用 --withdraw 撤回它"),
-		rosterAssumption(roster.TwinList))
+		rosterAssumption(roster.SameNameRoster))
 
 	r.noteAssumption("group-kind",
 		i18n.New("A group counts as a team if one member submitted, and as a section if several did",
@@ -221,7 +221,7 @@ func (r *review) checkAttempts() {
 		i18n.New("To leave it out, write team.ID = [] under [students.NAME] in the course file, with the attempt's ID",
 			"如果不想计入，请在课程文件的 [students.NAME] 下写 team.ID = []，ID 是这次提交的编号"),
 		lastAttemptWhere(func(g *Grade, a *roster.Attempt) bool {
-			return a.Label == g.student.Guesses[roster.Draft] && g.partsOf(a) != nil
+			return a.Label == g.student.Assumptions[roster.Draft] && g.partsOf(a) != nil
 		}))
 
 	r.noteAssumption("outdated-download",
@@ -265,7 +265,7 @@ func (r *review) checkTimes() {
 		i18n.New("A table has a time that fits no attempt, so it is not used", "表格里的时间与任何一次提交都对不上，所以没有使用"),
 		pairFilesRemedy.Add(i18n.New(
 			". If a team is named, it has no code: correct its list, and pass that again",
-			"。如果列出了小组，说明它没有代码：请改正它的名单，再给出一次")), rosterAssumption(roster.StrayTime))
+			"。如果列出了小组，说明它没有代码：请改正它的名单，再给出一次")), rosterAssumption(roster.UnmatchedTime))
 	r.checkSeparateTimes()
 
 	r.noteAssumption("late-before-deadline",
@@ -298,8 +298,8 @@ func (r *review) checkTimes() {
 // attempt if its download had no times and the next command supplied them, as the instructor was asked to do.
 func (r *review) checkSeparateTimes() {
 	const noteID = "time-apart"
-	apart := countedAttemptsWhere(func(_ *Grade, a *roster.Attempt) bool { return a.Apart })
-	unasked := countedAttemptsWhere(func(_ *Grade, a *roster.Attempt) bool { return a.Apart && !a.FollowedUp })
+	apart := countedAttemptsWhere(func(_ *Grade, a *roster.Attempt) bool { return a.TimeApart })
+	unasked := countedAttemptsWhere(func(_ *Grade, a *roster.Attempt) bool { return a.TimeApart && !a.FollowedUp })
 
 	r.keepConfirmations(noteID, apart)
 	r.noteAssumption(noteID, i18n.New(

@@ -36,7 +36,7 @@ func (r *review) lateWithoutMark() subjectFunc {
 	for _, g := range r.Students {
 		for _, a := range g.student.Attempts {
 			if at, _ := c.resolveTime(a.When()); unmarked(a) {
-				latest[a.Fact()] = laterTime(latest[a.Fact()], at)
+				latest[a.EntryIndex()] = laterTime(latest[a.EntryIndex()], at)
 			}
 			for _, p := range g.lab.Parts {
 				attempted[p.Name] = attempted[p.Name] || c.isAttemptFor(a, p)
@@ -56,7 +56,7 @@ func (r *review) lateWithoutMark() subjectFunc {
 			}
 			// A download for a later deadline is late for this part and correctly has no mark. But if nobody made an
 			// attempt for this part at all, its deadline is suspect, and the file is listed anyway.
-			forOtherPart := attempted[p.Name] && !c.isClosestDeadline(latest[a.Fact()], p)
+			forOtherPart := attempted[p.Name] && !c.isClosestDeadline(latest[a.EntryIndex()], p)
 			at, _ := c.resolveTime(a.When(), g.deadlines...)
 			if forOtherPart || c.latePolicy().Days(f.attemptDeadline(g.student, a, p), at) == 0 {
 				return false
@@ -90,7 +90,7 @@ func (r *review) filesOfOtherGroup() subjectFunc {
 		// The file's name matches no team. That is suspicious if the name changed while the team stayed the same, or
 		// if other teams' files do match.
 		renamed := slices.ContainsFunc(author.Attempts, func(x *roster.Attempt) bool {
-			return x.Number == a.Number && x.ID != a.ID && x.Fact() < a.Fact() && joinIDs(x.Team) == joinIDs(a.Team)
+			return x.Number == a.Number && x.ID != a.ID && x.EntryIndex() < a.EntryIndex() && joinIDs(x.Team) == joinIDs(a.Team)
 		})
 		unlisted := sameNames && a.TeamName != ""
 		return (renamed || unlisted) && author.Name != "" && !roster.Resembles(a.ID, author.Name)
@@ -99,7 +99,7 @@ func (r *review) filesOfOtherGroup() subjectFunc {
 	return func(g *Grade) string {
 		var files []string
 		for _, a := range g.student.Attempts {
-			if !a.TeamSet && !a.Own && isNamedByCanvas(a) && contradicts(a) {
+			if !a.TeamSet && !a.MemberCopy && isNamedByCanvas(a) && contradicts(a) {
 				files = append(files, filepath.Base(a.Path)+": "+a.ID+"_"+a.Number)
 			}
 		}

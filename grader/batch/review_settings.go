@@ -35,12 +35,12 @@ func (r *review) checkSettings(lab *grader.Lab, now time.Time) {
 
 	graded := slices.DeleteFunc(slices.Clone(lab.Parts), func(p *script.Part) bool { return !c.gradesPart(p) })
 	for _, finding := range slices.Concat(c.rawSettings.Check(), f.ineffectiveExceptions(graded), []coursefile.Finding{
-		coursefile.Idle("overridden", c.ineffectiveSettings(lab, graded, now),
+		coursefile.NoEffect("overridden", c.ineffectiveSettings(lab, graded, now),
 			i18n.New("another setting overrides it, or its tests don't count", "它被别的设置覆盖，或相应的测试不计分")),
-		coursefile.Idle("unknown-student", f.unknownNames, i18n.New(
+		coursefile.NoEffect("unknown-student", f.unknownNames, i18n.New(
 			"the student is not in grades.csv",
 			" grades.csv 里没有这项例外的学生")),
-		coursefile.Idle("no-teams", f.ineffectiveGroups(), i18n.New("nobody is in a team", "没有人属于任何小组")),
+		coursefile.NoEffect("no-teams", f.ineffectiveGroups(), i18n.New("nobody is in a team", "没有人属于任何小组")),
 	}) {
 		finding.Keys = slices.DeleteFunc(slices.Clone(finding.Keys), func(key string) bool {
 			return r.updateConfirmation(wholeClass, finding.ID, key+c.rawSettings.Text(key))
@@ -188,7 +188,7 @@ func (f *folder) ineffectiveExceptions(graded []*script.Part) []coursefile.Findi
 	})
 
 	// Check the extensions from rosters and grade books, except those that were replaced or canceled on purpose.
-	for _, s := range enrolledStudents(f.Roll) {
+	for _, s := range enrolledStudents(f.Roster) {
 		for i, e := range s.Extensions {
 			replaced := slices.ContainsFunc(s.Extensions[i+1:], func(x roster.Extension) bool { return x.From == e.From })
 			for _, stamp := range e.All {
@@ -211,10 +211,10 @@ func (f *folder) ineffectiveExceptions(graded []*script.Part) []coursefile.Findi
 			What:   i18n.New("An extension makes the deadline earlier", "延期反而提前了截止时间"),
 			Remedy: i18n.New("Correct its date", "请改正日期"),
 		},
-		coursefile.Idle("unused-extension", unused, i18n.New(
+		coursefile.NoEffect("unused-extension", unused, i18n.New(
 			"the extension moves no deadline, or a longer one counts",
 			"延期没有推迟任何截止时间，或另有更长的延期")),
 		coursefile.FreeLateness(free),
-		coursefile.Idle("empty-exception", empty, i18n.New("the exception changes nothing", "这项例外没有改变任何内容")),
+		coursefile.NoEffect("empty-exception", empty, i18n.New("the exception changes nothing", "这项例外没有改变任何内容")),
 	}
 }

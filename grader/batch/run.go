@@ -234,7 +234,7 @@ func NewSpec(c *Course, lab *grader.Lab, goRelease string) (Spec, error) {
 // batch's submissions come first. The order is the same on all shards.
 func (b *batchRun) neededGradings() []*grading {
 	students := make(map[string]string) // a student ID for each submission hash
-	for _, s := range enrolledStudents(b.updated.Roll) {
+	for _, s := range enrolledStudents(b.updated.Roster) {
 		candidates := b.updated.candidates(s)
 		for _, a := range s.Attempts {
 			if slices.Contains(candidates, a) || b.submissions[a.Submission] != nil || !b.updated.hasCode(a.Submission) {

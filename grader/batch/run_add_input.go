@@ -56,15 +56,15 @@ func (b *batchRun) addInput(ctx context.Context) error {
 	// appear only in this input, and an input that changes nothing is not stored.
 	trial := o.Course.buildRoster(append(log, &ledger.Entry{Input: in}))
 	gone, err := studentsToRemove(trial, o.Remove, o.OnlyThese)
-	if err = cmp.Or(trial.Twice, err); err != nil {
+	if err = cmp.Or(trial.DuplicateErr, err); err != nil {
 		return &InputError{i18n.Message(err)}
 	}
 	byName, _ := studentsToRemove(trial, o.Remove, false) // cannot fail, because the call above accepted the names
 
 	passed := make(map[string][]string) // the hashes of this command's submissions, by student ID
-	changesFolder := trial.Revives || !log.Repeats(in)
+	changesFolder := trial.RevertsFile || !log.Repeats(in)
 	for _, s := range trial.Students {
-		passed[s.ID] = s.Passed
+		passed[s.ID] = s.LastSubmissions
 		switch {
 		case slices.Contains(byName, s) || hasPerson(o.Class.removed, s.Ref):
 			b.entry.Removed = append(b.entry.Removed, s.Refs()...)
@@ -114,7 +114,7 @@ func (b *batchRun) checkInput() error {
 		return err
 	}
 	// Ignore the warning, because Report describes the same problem in a note.
-	_, err := checkUpload(b.updated.Roll, b.o.Class.Books, b.o.Course, b.lab)
+	_, err := checkUpload(b.updated.Roster, b.o.Class.Books, b.o.Course, b.lab)
 	return err
 }
 
@@ -126,7 +126,7 @@ func (f *folder) ambiguityError() error {
 	}
 
 	for _, name := range slices.Concat(f.course.ReplaceOnly, f.course.Confirm) {
-		if _, err := findStudent(f.Roll, name); err != nil && name != everyone {
+		if _, err := findStudent(f.Roster, name); err != nil && name != everyone {
 			return &InputError{i18n.Message(err)}
 		}
 	}
@@ -183,7 +183,7 @@ func (b *batchRun) storeAttempt(a *ledger.Attempt, files *Files, err error) erro
 // precedence. passed maps student IDs to the hashes of this command's submissions.
 func (b *batchRun) announceSupersededAttempts(passed map[string][]string) {
 	var names []string
-	for _, s := range enrolledStudents(b.updated.Roll) {
+	for _, s := range enrolledStudents(b.updated.Roster) {
 		given := func(a *roster.Attempt) bool {
 			return slices.Contains(passed[s.ID], a.Submission) && b.updated.hasCode(a.Submission)
 		}
@@ -205,14 +205,14 @@ func announceNewTeams(old, now *folder, notify func(i18n.Text)) {
 	before := make(map[string]string)
 	for _, s := range old.Students {
 		for _, a := range s.Attempts {
-			before[a.Work()+a.Label] = joinIDs(a.Team)
+			before[a.CodeKey()+a.Label] = joinIDs(a.Team)
 		}
 	}
 
 	var names []string
-	for _, s := range enrolledStudents(now.Roll) {
+	for _, s := range enrolledStudents(now.Roster) {
 		if slices.ContainsFunc(s.Attempts, func(a *roster.Attempt) bool {
-			was, known := before[a.Work()+a.Label]
+			was, known := before[a.CodeKey()+a.Label]
 			return known && !a.TeamSet && was != joinIDs(a.Team)
 		}) {
 			names = append(names, formatStudents(s))

@@ -87,7 +87,7 @@ func (s *Store) readLedger() (ledger.Log, error) {
 		return nil, err
 	}
 	if m.Derived {
-		return nil, ledger.Missing(s.ledgerDir())
+		return nil, ledger.MissingError(s.ledgerDir())
 	}
 	return s.importManifest(log, m), nil
 }
@@ -102,7 +102,7 @@ func (s *Store) hasDerivedManifest() bool {
 
 // A folder is the in-memory state of a results folder, derived from its ledger and a course file.
 type folder struct {
-	*roster.Roll
+	*roster.Roster
 	store        *Store
 	log          ledger.Log          // all entries, including withdrawn inputs and unsaved entries
 	course       *Course             // never nil
@@ -137,13 +137,13 @@ func (s *Store) openGraded(c *Course) (*folder, error) {
 
 // derive computes the state of the folder for a ledger, which may contain unsaved entries.
 func (s *Store) derive(log ledger.Log, c *Course) (*folder, error) {
-	f := &folder{Roll: c.buildRoster(log), store: s, course: c, hasCodeCache: make(map[string]bool)}
+	f := &folder{Roster: c.buildRoster(log), store: s, course: c, hasCodeCache: make(map[string]bool)}
 	f.findExceptions()
 	return f, f.setLog(log)
 }
 
 // buildRoster derives the students, teams and attempts from a ledger, using the course's settings.
-func (c *Course) buildRoster(log ledger.Log) *roster.Roll {
+func (c *Course) buildRoster(log ledger.Log) *roster.Roster {
 	var same [][2]string
 	for _, name := range slices.Sorted(maps.Keys(c.Students)) {
 		if other := c.Students[name].SameAs; other != "" {
@@ -171,7 +171,7 @@ func (f *folder) setLog(log ledger.Log) error {
 }
 
 // enrolledStudents returns the students who were not removed.
-func enrolledStudents(r *roster.Roll) []*roster.Student {
+func enrolledStudents(r *roster.Roster) []*roster.Student {
 	return slices.DeleteFunc(slices.Clone(r.Students), func(s *roster.Student) bool { return s.Removed })
 }
 
@@ -278,12 +278,12 @@ func (f *folder) manifest() *Manifest {
 		m.Class = &Class{Systems: in.Systems, Unused: in.Unused, Notes: in.Notes}
 	}
 	for _, system := range uploadSystems {
-		for _, b := range slices.Backward(booksOf(f.Roll, system)) {
+		for _, b := range slices.Backward(booksOf(f.Roster, system)) {
 			m.Class.Books = append(m.Class.Books, b.GradeBook)
 		}
 	}
 
-	for _, s := range enrolledStudents(f.Roll) {
+	for _, s := range enrolledStudents(f.Roster) {
 		all := f.candidates(s)
 		e, _ := f.entry(s, all[len(all)-1])
 		m.Entries = append(m.Entries, e)
@@ -298,7 +298,7 @@ func (f *folder) save() error {
 	}
 
 	// batch.json refers to a record for every student, so store one for each student who submitted nothing.
-	for _, s := range enrolledStudents(f.Roll) {
+	for _, s := range enrolledStudents(f.Roster) {
 		if len(s.Attempts) > 0 {
 			continue
 		}

@@ -170,7 +170,7 @@ func keepCanvasAuthors(log ledger.Log, in *ledger.Input) {
 	authors := make(map[string]*ledger.Attempt) // by file name
 	firstName := make(map[string]string)
 	shared := make(map[string]bool)
-	for _, entry := range log.InForce() {
+	for _, entry := range log.Effective() {
 		if entry.Input == nil {
 			continue
 		}

@@ -63,7 +63,7 @@ func (c *Class) CheckUpload(course *Course, lab *grader.Lab) (warning i18n.Text,
 }
 
 // checkUpload implements CheckUpload. books are the grade books that this command adds.
-func checkUpload(r *roster.Roll, books []*lms.GradeBook, course *Course, lab *grader.Lab) (warning i18n.Text, err error) {
+func checkUpload(r *roster.Roster, books []*lms.GradeBook, course *Course, lab *grader.Lab) (warning i18n.Text, err error) {
 	for _, book := range books {
 		if !slices.Contains(uploadSystems, book.System) {
 			continue
@@ -125,7 +125,7 @@ func (b lmsBook) filter(keep func(*roster.Student) bool) lmsBook {
 
 // booksOf returns the exported grade books of an LMS, from newest to oldest. An older book keeps only the students who
 // are missing from the newer books, such as the students of another section.
-func booksOf(r *roster.Roll, system lms.System) (all []lmsBook) {
+func booksOf(r *roster.Roster, system lms.System) (all []lmsBook) {
 	seen := make(map[*roster.Student]bool)
 	for _, x := range r.Books {
 		if x.Book.System != system {
@@ -153,7 +153,7 @@ func booksOf(r *roster.Roll, system lms.System) (all []lmsBook) {
 // An export may cover only some sections of the class. A student therefore counts only if newer exports contain at
 // least half of the student's section. If the grade book has no sections, newer exports from merged folders are
 // ignored, because they may cover only one assistant's students.
-func findDropouts(r *roster.Roll) map[*roster.Student]lms.System {
+func findDropouts(r *roster.Roster) map[*roster.Student]lms.System {
 	gone := make(map[*roster.Student]lms.System)
 	seen := make(map[*roster.Student]*roster.Book) // the newest export that contains each student
 	for _, b := range r.Books {
@@ -203,7 +203,7 @@ func sectionsOf(b *lms.GradeBook) map[string]string {
 
 // findUnmatched returns the IDs of the students who submitted but are in no exported grade book. It also returns an
 // error if such a student may be in a grade book under another name, because that row would get 0 points.
-func findUnmatched(r *roster.Roll) (names []string, err error) {
+func findUnmatched(r *roster.Roster) (names []string, err error) {
 	found := make(map[*roster.Student]bool)
 	exported := make(map[lms.System]bool)
 	type person struct {
@@ -294,7 +294,7 @@ func (s *Store) writeUploads(b *GradeBook, past *pastBook, v view, now time.Time
 		}
 	}
 
-	names, matchErr := findUnmatched(b.folder.Roll)
+	names, matchErr := findUnmatched(b.folder.Roster)
 	if len(names) > 0 && matchErr == nil {
 		b.Notes = append(b.Notes, i18n.Sprintf(
 			"These students submitted, but are not in the grade book: %s",
@@ -327,7 +327,7 @@ var isUpload = regexp.MustCompile(`^grades-(canvas|moodle)(-selected)?(-book\d+)
 func (u *uploader) addUploads(system lms.System, matchErr error) {
 	c := u.folder.course
 	stem := "grades-" + strings.ToLower(string(system))
-	books := booksOf(u.folder.Roll, system)
+	books := booksOf(u.folder.Roster, system)
 	exported := books != nil
 	if !exported {
 		// Create a grade book for the students who submitted through this LMS.

@@ -270,7 +270,7 @@ func (t *Test) ClusterSeed(seed uint64) uint64 {
 // termReader returns a function that decodes the term of an RPC request and reports whether only leaders send that
 // request. It tries o.LeaderTerm first and falls back to the message schema. An unknown term is 0.
 func (o RunConfig) termReader() func(string, []byte) (uint64, bool) {
-	messageSchema := schema.Among(o.Watch)
+	messageSchema := schema.FromWatchers(o.Watch)
 	return func(method string, body []byte) (uint64, bool) {
 		if o.LeaderTerm != nil {
 			if term, ok := o.LeaderTerm(method, body); ok {
@@ -297,7 +297,7 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 		lastCommand:    1000,
 		recorder:       o.Recorder,
 		history:        history.New(),
-		observer:       observer.For(t.Servers, schema.Among(o.Watch)),
+		observer:       observer.New(t.Servers, schema.FromWatchers(o.Watch)),
 		requests:       sentRequests{},
 		acceptedStarts: map[startResult]bool{},
 	}

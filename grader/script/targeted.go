@@ -52,10 +52,10 @@ func (r *runner) addFaultTarget(v *check.Violation) {
 	switch v.Property {
 	case check.DurableTerm, check.TermMonotonicity:
 		step.Rule = termBack
-		r.observer.Aim(step, 0)
+		r.observer.ReportTarget(step, 0)
 	case check.CommitWithoutMajority:
 		step.Rule = earlyCommit
-		r.observer.Aim(step, int64(r.checker.Committed()))
+		r.observer.ReportTarget(step, int64(r.checker.Committed()))
 	}
 }
 

@@ -23,15 +23,15 @@ type Settings map[string]any
 // fences matches the lines that open and close a Markdown code block.
 var fences = regexp.MustCompile("(?m)^```.*$")
 
-// Plain repairs a course file that was pasted from a web page. It removes Markdown code fences, and replaces
+// CleanPasted repairs a course file that was pasted from a web page. It removes Markdown code fences, and replaces
 // non-breaking spaces with ordinary ones.
-func Plain(text string) []byte {
+func CleanPasted(text string) []byte {
 	return []byte(fences.ReplaceAllString(strings.ReplaceAll(text, "\u00a0", " "), ""))
 }
 
 // Decode returns the settings in a course file without checking them.
 func Decode(text string) (all Settings, err error) {
-	err = toml.Unmarshal(Plain(text), &all)
+	err = toml.Unmarshal(CleanPasted(text), &all)
 	return all, err
 }
 
@@ -66,8 +66,8 @@ type Finding struct {
 	What, Remedy i18n.Text
 }
 
-// Idle returns a finding for settings that have no effect, for the given reason.
-func Idle(id string, keys []string, because i18n.Text) Finding {
+// NoEffect returns a finding for settings that have no effect, for the given reason.
+func NoEffect(id string, keys []string, because i18n.Text) Finding {
 	return Finding{
 		ID: id, Keys: keys,
 		What:   i18n.Sprintf("No effect, because %s", "没有效果，因为%s", because),
@@ -77,7 +77,7 @@ func Idle(id string, keys []string, because i18n.Text) Finding {
 
 // FreeLateness returns the finding for settings about late work in a course without a late penalty.
 func FreeLateness(keys []string) Finding {
-	return Idle("free-lateness", keys, i18n.New("lateness costs nothing without late.per_day", "没有 late.per_day，迟交不扣分"))
+	return NoEffect("free-lateness", keys, i18n.New("lateness costs nothing without late.per_day", "没有 late.per_day，迟交不扣分"))
 }
 
 // keysMatching returns the keys whose whole value, as text, matches the regular expression pattern.
@@ -97,11 +97,11 @@ func (s Settings) Check() []Finding {
 		{"below-one-percent", s.keysMatching(`0\.\d+`, "late.per_day", "safety.part_cap", "safety.total_cap"),
 			i18n.New("Less than one percent", "不到百分之一"),
 			i18n.New("For 20%, write 20", "20% 应写成 20")},
-		Idle("means-default",
+		NoEffect("means-default",
 			s.keysMatching(`0[smh]?|\[\]`, "parts", "seeds.first", "seeds.count", "limits.work", "limits.cpu", "limits.time"),
 			i18n.New("0 or an empty list means the default", " 0 或空列表表示使用默认值")),
-		Idle("not-a-number", s.keysMatching("NaN", "late.per_day", "limits.work"), i18n.New("nan is not a number", " nan 不是数字")),
-		Idle("cap-of-100", s.keysMatching("100", "safety.part_cap", "safety.total_cap"),
+		NoEffect("not-a-number", s.keysMatching("NaN", "late.per_day", "limits.work"), i18n.New("nan is not a number", " nan 不是数字")),
+		NoEffect("cap-of-100", s.keysMatching("100", "safety.part_cap", "safety.total_cap"),
 			i18n.New("a cap of 100 leaves all points", "上限 100 会保留全部分数")),
 	}
 

@@ -30,7 +30,7 @@ func TestSituations(t *testing.T) {
 	}
 
 	got := "# What a default grading reaches (x) in four servers: plain, beginner, prevote, ruler. Rewrite it with make golden.\n"
-	for _, s := range observer.Situations() {
+	for _, s := range observer.CoveragePoints() {
 		for _, count := range counts {
 			got += []string{"- ", "x "}[min(1, count[s])]
 		}
@@ -69,7 +69,7 @@ func countCoverage(t *testing.T, p *grader.Program) map[string]int {
 				if err != nil {
 					t.Fatal(err)
 				}
-				observer.CountSituations(trace, x.Config.Preempt == sched.Every, counts)
+				observer.CountCoverage(trace, x.Config.Preempt == sched.Every, counts)
 			}
 		}
 	}

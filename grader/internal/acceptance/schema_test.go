@@ -78,8 +78,8 @@ func TestExperimentsFindWhatTheUsualNamesSay(t *testing.T) {
 
 	for _, style := range []rename.Style{rename.Misleading, rename.Meaningless} {
 		w := observedRun(t, folder("correct").renamed(style))
-		if d := cmp.Diff(want, w.describeCalls(w.schema)); d != "" || w.schema.Gaps() != nil {
-			t.Errorf("with %s names, the gaps are %v, and the calls read differently:\n%s", style, w.schema.Gaps(), d)
+		if d := cmp.Diff(want, w.describeCalls(w.schema)); d != "" || w.schema.Limitations() != nil {
+			t.Errorf("with %s names, the gaps are %v, and the calls read differently:\n%s", style, w.schema.Limitations(), d)
 		}
 		if name := w.schema.EntryTerm(); name == "" || name == "Term" {
 			t.Errorf("with %s names, the term of an entry is in the field %q", style, name)
@@ -87,7 +87,7 @@ func TestExperimentsFindWhatTheUsualNamesSay(t *testing.T) {
 	}
 }
 
-// Schema.Gaps must list exactly the messages and saved data that the grader can't interpret.
+// Schema.Limitations must list exactly the messages and saved data that the grader can't interpret.
 func TestGapsNameWhatCannotBeRead(t *testing.T) {
 	correct := folder("correct")
 	for _, x := range []struct {
@@ -114,7 +114,7 @@ func TestGapsNameWhatCannotBeRead(t *testing.T) {
 		t.Run(x.name, func(t *testing.T) {
 			t.Parallel()
 			w := observedRun(t, x.files)
-			gaps := w.schema.Gaps()
+			gaps := w.schema.Limitations()
 			if w.Failure != nil || w.Run.WrongSteps != nil || len(gaps) != len(x.gaps) {
 				t.Fatalf("failure %v, wrong steps %v, gaps %v", w.Failure, w.Run.WrongSteps, gaps)
 			}

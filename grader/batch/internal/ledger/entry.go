@@ -141,7 +141,7 @@ type Attempt struct {
 
 	// MemberCopy means that the source contains a separate copy of the attempt for each member of the team, as
 	// Gradescope's export does. Each copy counts only for its own student.
-	Own bool `json:"own,omitempty"`
+	MemberCopy bool `json:"own,omitempty"`
 	// Failed means that the code couldn't be read, through no fault of the student.
 	Failed bool `json:"failed,omitempty"`
 }
@@ -155,7 +155,7 @@ func (a *Attempt) FileName() string {
 }
 
 // CodeKey returns a map key that combines the submitter's ID and number with the hash of the code.
-func (a *Attempt) Work() string { return a.ID + "\x00" + a.Number + "\x00" + a.Submission }
+func (a *Attempt) CodeKey() string { return a.ID + "\x00" + a.Number + "\x00" + a.Submission }
 
 // Grouping is the meaning of a table's group column. The members of a team share their submissions, and the members of
 // a course section don't.

@@ -161,7 +161,7 @@ const (
 
 // Effective returns the log as if the withdrawn files had never been passed, and as if each corrected table had been
 // right from the start. The entries are shallow copies at their original indexes, and must not be saved.
-func (l Log) InForce() Log { return l.resolve().log }
+func (l Log) Effective() Log { return l.resolve().log }
 
 // Everything returns a log of all inputs that were ever passed, ignoring withdrawals and corrections of roster files.
 // Erasing a student uses it to find all of the student's data. The result must not be saved.
@@ -213,7 +213,7 @@ func (l Log) resolve() *resolution {
 		if e.Input != nil {
 			newCode := false
 			for _, a := range e.Input.Attempts {
-				if work := a.Work(); !a.Failed && !known[work] {
+				if work := a.CodeKey(); !a.Failed && !known[work] {
 					known[work] = true
 					newCode = true
 				}

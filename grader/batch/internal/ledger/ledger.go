@@ -73,14 +73,14 @@ func Read(dir string) (Log, error) {
 
 	for _, id := range needed {
 		if byID[id] == nil {
-			return nil, Missing(filepath.Join(dir, id+".json"))
+			return nil, MissingError(filepath.Join(dir, id+".json"))
 		}
 	}
 	return slices.SortedFunc(maps.Values(byID), compareEntries), nil
 }
 
 // MissingError returns the error for an entry's file, or the whole folder of entries, that no longer exists.
-func Missing(name string) error {
+func MissingError(name string) error {
 	return i18n.Errorf(
 		"%s is missing, and grades depend on it. Restore it from a backup, or pass all files again with a new folder for the results",
 		"缺少 %s，而成绩依赖于它。请从备份中恢复，或换一个结果文件夹，重新给出所有文件", name)
@@ -175,7 +175,7 @@ func (l Log) headIDs() (ids []string) {
 
 // Embed is like Add, but also embeds entries in the new entry, so that all of them are saved in one file. They replace
 // the entries of l with the same IDs.
-func (l Log) Hold(e Entry, entries Log, now time.Time) Log {
+func (l Log) Embed(e Entry, entries Log, now time.Time) Log {
 	e.Embedded = make(map[string]*Entry)
 	for _, embedded := range entries {
 		embedded.Embedded = nil
@@ -211,7 +211,7 @@ func (l Log) Rewrite(next Entry, edit func(*Entry), now time.Time) Log {
 		e.Withdrawn = slices.DeleteFunc(slices.Clone(e.Withdrawn), func(w Withdrawal) bool { return !stored[w.Ref] })
 	}
 
-	return l.Hold(next, all, now)
+	return l.Embed(next, all, now)
 }
 
 // EntriesToMerge returns copies of the entries of other that l lacks, to be passed to Embed. from is the path of the
@@ -219,7 +219,7 @@ func (l Log) Rewrite(next Entry, edit func(*Entry), now time.Time) Log {
 //
 // The copies keep their inputs and results, and also their course files if courses is true. They don't remove
 // students, and don't withdraw files that were passed directly to l.
-func (l Log) Take(other Log, from string, courses bool) (taken Log) {
+func (l Log) EntriesToMerge(other Log, from string, courses bool) (taken Log) {
 	known := make(map[string]bool)
 	own := make(map[string]bool)
 	for _, e := range l {
@@ -259,7 +259,7 @@ func (l Log) Take(other Log, from string, courses bool) (taken Log) {
 // UndoMergeWithdrawals handles a results folder that was merged, withdrawn as a whole, and is now merged again. It
 // returns copies of the withdrawing entries, to be passed to Embed. The copies no longer withdraw the files that one
 // of the logs in others uses.
-func (l Log) Retake(others []Log) (changed Log) {
+func (l Log) UndoMergeWithdrawals(others []Log) (changed Log) {
 	used := make(map[Ref]bool)
 	for _, other := range others {
 		for _, g := range other.Given() {

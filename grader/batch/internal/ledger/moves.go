@@ -10,7 +10,7 @@ import (
 
 // MovePath returns the new path of a file that moved along with the results folder. For example, if the folder moves
 // from /a/results to /b/results, then /a/teams.csv becomes /b/teams.csv.
-func Moved(path, oldHome, home string) string {
+func MovePath(path, oldHome, home string) string {
 	rel, err := filepath.Rel(oldHome, path)
 	if err != nil || oldHome == "" {
 		return path
@@ -38,7 +38,7 @@ func (l Log) Paths(home string) func(path string) string {
 
 	return func(path string) string {
 		for _, old := range homes {
-			if was := Moved(path, home, old); known[was] {
+			if was := MovePath(path, home, old); known[was] {
 				return was
 			}
 		}

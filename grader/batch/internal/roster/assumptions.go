@@ -12,14 +12,14 @@ import (
 
 // An Assumption is a conclusion about a student that the input files don't prove. Package batch shows each one to the
 // instructor, who can confirm it or correct the input.
-type Guess int
+type Assumption int
 
 const (
 	// UnmatchedRow assumes that a row that matches no known student is an additional student, and not a typo.
-	Stranger Guess = iota
+	UnmatchedRow Assumption = iota
 	// UnmatchedTime assumes that a submission time that fits no attempt can be ignored. In particular, a team without
 	// code submitted nothing, even if a member has a time.
-	StrayTime
+	UnmatchedTime
 	// Outdated assumes that the last downloaded attempt counts, although a grade book shows a later submission.
 	Outdated
 	// Draft assumes that a draft in Moodle counts as a submission.
@@ -29,7 +29,7 @@ const (
 	OtherAssignment
 	// SameNameRoster assumes that the extensions of two roster files both count if the files have the same name but
 	// are in different folders.
-	TwinList
+	SameNameRoster
 	// GroupKind assumes that a group is a team if one member submitted, and a course section if several did.
 	GroupKind
 	// Backdated assumes that the first table of teams applies to all earlier attempts if it came without a download.
@@ -46,11 +46,11 @@ const (
 )
 
 // assume records an assumption about the student. about names the file, group or attempt concerned.
-func (s *Student) assume(g Guess, about string) {
-	if s.Guesses == nil {
-		s.Guesses = make(map[Guess]string)
+func (s *Student) assume(g Assumption, about string) {
+	if s.Assumptions == nil {
+		s.Assumptions = make(map[Assumption]string)
 	}
-	s.Guesses[g] = about
+	s.Assumptions[g] = about
 }
 
 // markUnmatchedRows records UnmatchedRow for the students without code whose row in a roster file may be a misspelling
@@ -101,7 +101,7 @@ func (b *builder) markUnmatchedRows() {
 			outside := knowsClass && !enrolled[s]
 			suspect := len(lists[s]) == 1 && (idleExtension || lacksSomeone || otherNames)
 			if s.occurrences == nil && (outside || suspect) {
-				s.assume(Stranger, filepath.Base(t.Source))
+				s.assume(UnmatchedRow, filepath.Base(t.Source))
 			}
 		}
 	}
@@ -141,7 +141,7 @@ func (b *builder) markSameNameRosters() {
 				s := old.rows[k].root().student
 				for _, until := range row.Extensions() {
 					if !slices.ContainsFunc(s.lastExtension(t.Source).All, until.Equal) {
-						s.assume(TwinList, old.Source)
+						s.assume(SameNameRoster, old.Source)
 					}
 				}
 			}

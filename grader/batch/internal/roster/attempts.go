@@ -71,7 +71,7 @@ type Attempt struct {
 	TeamName string     // "" if there is no team, or if SetTeam was called
 	TeamSet  bool       // SetTeam was called
 	// TimeApart means that the submission time and the code came from different commands.
-	Apart bool
+	TimeApart bool
 	// FollowedUp marks the expected case of TimeApart. The code came from a source without times (Canvas, or a single
 	// student's file), and a roster file in the very next input supplied the time.
 	FollowedUp bool
@@ -88,7 +88,7 @@ func (a *Attempt) When() ledger.Stamp { return a.submitTime.stamp }
 func (a *Attempt) TimeSource() string { return a.submitTime.source }
 
 // EntryIndex returns the index of the ledger entry that determines the attempt's team.
-func (a *Attempt) Fact() int { return a.entry }
+func (a *Attempt) EntryIndex() int { return a.entry }
 
 // Author returns the student who submitted the attempt, or nil if the submission is named after a team.
 func (a *Attempt) Author() *Student { return a.author }
@@ -297,7 +297,7 @@ func (b *builder) assignToTeam(a *Attempt) {
 	}
 
 	owners := a.Team
-	if a.Own {
+	if a.MemberCopy {
 		owners = []*Student{a.author}
 	}
 
@@ -320,7 +320,7 @@ func (b *builder) assignToTeam(a *Attempt) {
 
 		if !s.Removed && a.occurrences[len(a.occurrences)-1].entry == b.lastInput {
 			s.InLast = true
-			s.Passed = append(s.Passed, a.Submission)
+			s.LastSubmissions = append(s.LastSubmissions, a.Submission)
 		}
 	}
 
@@ -345,7 +345,7 @@ func (a *Attempt) supersedes(duplicate *Attempt) bool {
 }
 
 // coversWholeTeam reports whether o counts for a whole team, while x, which has the same code, is one member's copy.
-func (o *occurrence) coversWholeTeam(x *occurrence) bool { return x.Own && !o.Own }
+func (o *occurrence) coversWholeTeam(x *occurrence) bool { return x.MemberCopy && !o.MemberCopy }
 
 // Attempt returns the student's attempt with the given label, or nil. It also accepts a prefix of the code's hash with
 // at least 8 digits.
@@ -378,9 +378,9 @@ func (a *Attempt) SetTime(t time.Time, source string) {
 	a.forEachCopy(func(s *Student, i int) {
 		x := s.Attempts[i]
 		x.submitTime = timeReport{stamp: ledger.Stamp{Time: t}, at: t, source: source, fromCourse: true}
-		x.Apart = false
+		x.TimeApart = false
 		s.Attempts = sortBySubmission(s.Attempts)
-		delete(s.Guesses, StrayTime)
+		delete(s.Assumptions, UnmatchedTime)
 	})
 }
 

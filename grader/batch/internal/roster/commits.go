@@ -47,8 +47,8 @@ func (b *builder) listCommits() {
 			continue
 		}
 		for _, st := range o.namedCommits() {
-			if !slices.Contains(b.Commits[o.Work()], st.commit) {
-				b.Commits[o.Work()] = append(b.Commits[o.Work()], st.commit)
+			if !slices.Contains(b.Commits[o.CodeKey()], st.commit) {
+				b.Commits[o.CodeKey()] = append(b.Commits[o.CodeKey()], st.commit)
 			}
 		}
 	}

@@ -323,7 +323,7 @@ func (m *mention) label() string {
 
 // Find returns the student with the given ID, email address, login or name. It returns nil if no student matches, and
 // an error if several do.
-func (r *Roll) Find(name string) (*Student, error) {
+func (r *Roster) Find(name string) (*Student, error) {
 	if s := r.byID[idKey(name)]; s != nil {
 		return s, nil
 	}
@@ -334,11 +334,11 @@ func (r *Roll) Find(name string) (*Student, error) {
 }
 
 // FindRemoved is like Find, but searches only the removed students. Find matches a removed student only by ID.
-func (r *Roll) FindRemoved(name string) (*Student, error) {
+func (r *Roster) FindRemoved(name string) (*Student, error) {
 	return r.find(name, func(m *mention) bool { return m.student != nil && m.removed })
 }
 
-func (r *Roll) find(name string, among func(*mention) bool) (*Student, error) {
+func (r *Roster) find(name string, among func(*mention) bool) (*Student, error) {
 	switch found := r.people.lookUp(&ledger.Person{ID: name}, byIdentifier, among); len(found) {
 	case 0:
 		return nil, nil
@@ -356,7 +356,7 @@ func (r *Roll) find(name string, among func(*mention) bool) (*Student, error) {
 }
 
 // StudentOf returns the student for a Person from an input file, or nil. All fields of p must match.
-func (r *Roll) Of(p *ledger.Person) *Student {
+func (r *Roster) StudentOf(p *ledger.Person) *Student {
 	if m := r.firstMentions[p.Key()]; m != nil {
 		return m.root().student
 	}
@@ -364,7 +364,7 @@ func (r *Roll) Of(p *ledger.Person) *Student {
 }
 
 // Persons returns all the ways in which the input files identify s.
-func (r *Roll) Persons(s *Student) (all []ledger.Person) {
+func (r *Roster) Persons(s *Student) (all []ledger.Person) {
 	for _, m := range r.people.all {
 		if m.root().student == s {
 			all = append(all, m.Person)

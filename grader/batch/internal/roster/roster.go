@@ -27,7 +27,7 @@ type Options struct {
 }
 
 // A Roster is the students of a class, with their teams and attempts.
-type Roll struct {
+type Roster struct {
 	Students []*Student    // sorted by ID, including removed students
 	Books    []*Book       // the grade books, the newest first
 	Last     *ledger.Input // the last input that is not withdrawn, or nil
@@ -35,10 +35,10 @@ type Roll struct {
 	// not matched to anyone, and such a group shares no submissions.
 	Questions []i18n.Text
 	// DuplicateErr is not nil if the last input contains two submissions of one student whose order is unknown.
-	Twice error
+	DuplicateErr error
 	// RevertsFile means that the last input goes back to an earlier version of a file. The input then has an effect
 	// even if it repeats an earlier command.
-	Revives bool
+	RevertsFile bool
 	// Overruled lists the paths of the tables in the last input that were passed before, and that a newer table has
 	// overridden since.
 	Overruled []string
@@ -54,14 +54,14 @@ type Roll struct {
 
 // A Student combines the data about one person from all input files.
 type Student struct {
-	ledger.Person                       // its ID is unique in the class
-	Numbers       map[lms.System]string // the student's latest user number in each system
-	Ref           ledger.Person         // identifies the student in a ledger entry, such as a removal
-	Joined        []ledger.Person       // the Ref of each account that Options.Same joins
-	Removed       bool
-	Restored      bool     // the student was removed, and the last input enrolled them again
-	InLast        bool     // the last input names the student, or contains an attempt for them
-	Passed        []string // the code hashes of the student's attempts in the last input
+	ledger.Person                         // its ID is unique in the class
+	Numbers         map[lms.System]string // the student's latest user number in each system
+	Ref             ledger.Person         // identifies the student in a ledger entry, such as a removal
+	Joined          []ledger.Person       // the Ref of each account that Options.Same joins
+	Removed         bool
+	Restored        bool     // the student was removed, and the last input enrolled them again
+	InLast          bool     // the last input names the student, or contains an attempt for them
+	LastSubmissions []string // the code hashes of the student's attempts in the last input
 
 	Team       string      // the name of the current team, or ""
 	Mates      []*Student  // the members of the current team, always including the student
@@ -69,7 +69,7 @@ type Student struct {
 	Extensions []Extension // in the order of the tables
 	// Assumptions maps each assumption about the student to its subject, such as a file name, a group name or an
 	// attempt's label.
-	Guesses map[Guess]string
+	Assumptions map[Assumption]string
 
 	sharesErasedName bool // an erased student had the same name, so the name alone is ambiguous
 	draft            bool // the newest grade book shows the submission as a draft
@@ -83,7 +83,7 @@ type Student struct {
 
 // builder is the state of Build.
 type builder struct {
-	*Roll
+	*Roster
 	Options
 	log         ledger.Log    // the result of Log.Effective
 	lastInput   int           // the index of the latest entry read so far that has an input
@@ -110,12 +110,12 @@ type command struct {
 }
 
 // Build derives the class from the log, after applying its withdrawals and corrections.
-func Build(log ledger.Log, o Options) *Roll { return build(log.InForce(), o) }
+func Build(log ledger.Log, o Options) *Roster { return build(log.Effective(), o) }
 
 // build is like Build, but takes the result of Log.Effective. It may modify the entries.
-func build(log ledger.Log, o Options) *Roll {
+func build(log ledger.Log, o Options) *Roster {
 	b := &builder{
-		Roll:           &Roll{firstMentions: make(map[string]*mention)},
+		Roster:         &Roster{firstMentions: make(map[string]*mention)},
 		Options:        o,
 		log:            log,
 		commands:       make([]command, len(log)),
@@ -131,7 +131,7 @@ func build(log ledger.Log, o Options) *Roll {
 		if e.Input != nil {
 			b.lastInput = i
 			b.Last = e.Input
-			b.Revives = false
+			b.RevertsFile = false
 			named := b.readInput(e)
 			b.restore(e, named)
 			b.removeUnnamed(e, named)
@@ -156,7 +156,7 @@ func build(log ledger.Log, o Options) *Roll {
 	b.markOtherAssignments()
 	b.markSameNameRosters()
 	b.markSharedNumbers()
-	return b.Roll
+	return b.Roster
 }
 
 func (b *builder) addMention(p ledger.Person) *mention {
@@ -191,17 +191,17 @@ func (b *builder) readInput(e *ledger.Entry) (named []*mention) {
 		o := &occurrence{Attempt: a, entry: b.lastInput, download: downloads[a.Source], canvasFileID: findCanvasFileID(a)}
 		b.occurrences = append(b.occurrences, o)
 		if !a.Failed {
-			codeKey := a.Work()
+			codeKey := a.CodeKey()
 			pathID := pathKey(e, a.Source) + "\x00" + a.ID + "\x00" + a.Number
 			o.reverted = b.knownCode[codeKey] && b.hasChanged(pathID, a.Submission)
 			b.commands[b.lastInput].newCode = b.commands[b.lastInput].newCode || !b.knownCode[codeKey]
 			b.knownCode[codeKey] = true
 			contents[pathID] = append(contents[pathID], a.Submission)
-			b.Revives = b.Revives || o.reverted
+			b.RevertsFile = b.RevertsFile || o.reverted
 		}
 
 		// A submission that is named after a team must not create a student. buildAttempts finds the members later.
-		if !a.Own && b.teamNames[table.Fold(a.ID)] {
+		if !a.MemberCopy && b.teamNames[table.Fold(a.ID)] {
 			continue
 		}
 
@@ -238,7 +238,7 @@ func (b *builder) readInput(e *ledger.Entry) (named []*mention) {
 		case b.hasChanged(pathID, t.Hash()) && (t.Book != nil || b.commands[b.lastInput].newCode), b.isDisplaced(known):
 			// The instructor went back to an earlier table, so it counts as new.
 			s.rows = known.rows
-			b.Revives = true
+			b.RevertsFile = true
 		default:
 			// The table is only repeated. Running an old command again must not undo the effect of later tables.
 			s.rows = known.rows

@@ -153,7 +153,7 @@ func (b *builder) assignTimes() {
 				unordered := compareAttempts(a, x) == 0 && a.Submission != x.Submission
 				bothPinned := a.isPinned() && x.isPinned()
 				if unordered && k.entry == b.lastInput && !bothPinned {
-					b.Twice = i18n.Errorf(
+					b.DuplicateErr = i18n.Errorf(
 						"%q has two submissions, %s and %s. Remove one, or use a CSV file that names the right one",
 						"%q 有两份提交：%s 和 %s。请删除一份，或用 CSV 文件指定其中一份", a.ID, a.Path, x.Path)
 				}
@@ -334,7 +334,7 @@ func (b *builder) matchRemainingTimes(s *Student) {
 		if st.corrects(a.submitTime) {
 			a.FollowedUp = !a.submitTime.isKnown() && b.isFollowUp(st, a)
 			a.submitTime = st
-			a.Apart = true
+			a.TimeApart = true
 		}
 	}
 
@@ -412,7 +412,7 @@ func (b *builder) markUnmatchedTimes(s *Student) {
 			s.assume(Outdated, about)
 		case st.fromRoster || st.entry == b.lastInput:
 			// Earlier grade books are exempt, because they may show an attempt that was never downloaded.
-			s.assume(StrayTime, about+s.formatTeamWithoutCode(st.entry))
+			s.assume(UnmatchedTime, about+s.formatTeamWithoutCode(st.entry))
 		}
 	}
 }

@@ -22,7 +22,7 @@ func (c *call) isVote() bool      { return c.request.Kind == schema.Vote }
 func (c *call) isAppend() bool    { return c.request.Kind == schema.Append }
 
 // namesEntry reports whether the request's index and logTerm are both known.
-func (c *call) namesEntry() bool { return c.request.Located() }
+func (c *call) namesEntry() bool { return c.request.NamesEntry() }
 
 // These methods return a field of the request, or 0 if the field is unknown. index and logTerm identify the
 // candidate's last entry in RequestVote, the previous entry in AppendEntries, and the last included entry in

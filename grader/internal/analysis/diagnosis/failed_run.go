@@ -24,11 +24,11 @@ type (
 
 // A Setting describes a failed run.
 type Setting struct {
-	Violation  *check.Violation
-	Timeline   *timeline.Timeline
-	Messages   *timeline.Messages
-	Vocabulary *schema.Schema
-	Files      []callgraph.File
+	Violation *check.Violation
+	Timeline  *timeline.Timeline
+	Messages  *timeline.Messages
+	Schema    *schema.Schema
+	Files     []callgraph.File
 
 	Servers, Clients int
 	Service          bool // whether the lab tests a service instead of Raft itself

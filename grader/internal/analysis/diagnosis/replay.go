@@ -90,7 +90,7 @@ const longestPause = 50
 func newReplay(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, rules []*rule) *replay {
 	r := &replay{
 		Trace: t, Roles: known, rules: rules, schema: v,
-		observer: observer.For(t.Servers, v), calls: schema.NewCalls(v), starts: roles.NewStarts(),
+		observer: observer.New(t.Servers, v), calls: schema.NewCalls(v), starts: roles.NewStarts(),
 		leaderships: map[int64]*leadership{}, committed: map[int64]int64{}, hasSnapshots: roles.HasSnapshots(t),
 		stateStruct: known.StateStruct(), stateType: stateTypeOf(t, known.StateStruct()),
 	}
@@ -280,7 +280,7 @@ func (r *replay) handleSave(s *server, snapshot []byte) {
 func (r *replay) handleApply(s *server, rec *sim.Record) {
 	m := applyMsg{Record: rec, index: int64(rec.Index), command: roles.CommandNumber(rec.Data)}
 	m.differs = rec.Kind == sim.RecApply && s.log.Has(m.index) && s.log.Command(m.index) != m.command
-	if r.Broke(r.now) {
+	if r.ViolatedAfter(r.now) {
 		checkRules(r, s, m, func(x *rule) condition[applyMsg] { return x.onFailedApply })
 	} else if m.differs {
 		// The message was valid, so the program must number the commands differently on applyCh and in its log.

@@ -50,7 +50,7 @@ var startResult = &rule{
 				"Server %d puts a command at index %d of its log, but Start returns index %d.",
 				"服务器 %d 把命令放在日志的索引 %d，Start 却返回索引 %d。", index, c.Index,
 			).isHarmless = func() bool { return r.renumbers }
-		case r.Broke(r.now):
+		case r.ViolatedAfter(r.now):
 			r.report(s, r.now, r.blameStartResult(c),
 				"Server %d accepts a command, and Start returns index %d and term %d.",
 				"服务器 %d 接受了命令，Start 返回索引 %d 和任期 %d。", c.Index, c.Term)

@@ -400,7 +400,7 @@ func TestRules(t *testing.T) {
 		t.Run(c.rule.name, func(t *testing.T) {
 			for _, wrong := range []bool{true, false} {
 				s := afterElection(func(s *script) { c.play(s, wrong) })
-				said := reportedMessages(newReplay(s.Tape(), known, nil, replayRules), c.rule)
+				said := reportedMessages(newReplay(s.Trace(), known, nil, replayRules), c.rule)
 				if wrong && !slices.Contains(said, c.says) {
 					t.Errorf("got %q, want %q", said, c.says)
 				}
@@ -428,7 +428,7 @@ func TestEveryRuleHasACase(t *testing.T) {
 
 func TestCorrectRunConfirmsAllRolesAndBreaksNoRule(t *testing.T) {
 	known := scriptRoles()
-	if gaps := known.Gaps(); gaps != nil || !known.Complete() {
+	if gaps := known.DescribeUnconfirmed(); gaps != nil || !known.Complete() {
 		t.Errorf("the roles are incomplete: %v", gaps)
 	}
 	if said := reportedMessages(newReplay(correctRun(), known, nil, replayRules), nil); said != nil {
@@ -444,11 +444,11 @@ func TestWithoutRolesOnlyRecordsCount(t *testing.T) {
 		s.apply(0, 1, commandAt(1, 1))
 	})
 	unknown := new(roles.Roles)
-	r := newReplay(s.Tape(), unknown, nil, replayRules)
+	r := newReplay(s.Trace(), unknown, nil, replayRules)
 	if said := reportedMessages(r, nil); len(said) != 1 || r.findings[0].rule != appliedEarly {
 		t.Errorf("got %q, want only the early apply", said)
 	}
-	if len(unknown.Gaps()) == 0 {
+	if len(unknown.DescribeUnconfirmed()) == 0 {
 		t.Error("nothing says that the variables were not checked")
 	}
 }
@@ -460,7 +460,7 @@ func TestFastElectionAfterRestartIsNoWrongStep(t *testing.T) {
 		s.frozen = true
 		s.elect(1, 2, 2)
 	})
-	if said := reportedMessages(newReplay(s.Tape(), scriptRoles(), nil, replayRules), notElected); said != nil {
+	if said := reportedMessages(newReplay(s.Trace(), scriptRoles(), nil, replayRules), notElected); said != nil {
 		t.Errorf("got %q", said)
 	}
 }
@@ -494,7 +494,7 @@ func TestTitleSaysWhetherAStepIsLinkedToTheFailure(t *testing.T) {
 			s.wait(6000)
 		}, Symptom{check.LeaderStability, -1}, termFalls, false},
 	} {
-		got := Find(afterElection(c.play).Tape(), scriptRoles(), nil, c.symptom)
+		got := Find(afterElection(c.play).Trace(), scriptRoles(), nil, c.symptom)
 		if got == nil || got.Rule != c.rule.name || got.Kind != either(c.sure, kindWrong, kindUnrelated) {
 			t.Errorf("%s: got %+v", name, got)
 		}
@@ -505,7 +505,7 @@ func TestTitleSaysWhetherAStepIsLinkedToTheFailure(t *testing.T) {
 func TestDamagedRunsCauseNoPanic(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	for _, c := range ruleCases {
-		whole := afterElection(func(s *script) { c.play(s, true) }).Tape()
+		whole := afterElection(func(s *script) { c.play(s, true) }).Trace()
 		for range 20 {
 			rec := exectrace.NewRecorder(exectrace.Parse(nil), 3, sim.Never, 1_000_000)
 			for at := range whole.Marks {
@@ -526,7 +526,7 @@ func TestDamagedRunsCauseNoPanic(t *testing.T) {
 				rec.Watch(&r)
 			}
 			for _, p := range []check.Property{check.ElectionSafety, check.StateMachineSafety, check.Agreement} {
-				Find(rec.Tape(), roles.Infer([]*exectrace.Trace{rec.Tape()}, nil), nil, Symptom{p, 0})
+				Find(rec.Trace(), roles.Infer([]*exectrace.Trace{rec.Trace()}, nil), nil, Symptom{p, 0})
 			}
 		}
 	}

@@ -355,7 +355,7 @@ func correctRun() *exectrace.Trace {
 	s.wait(400)
 	s.elect(1, 2, 2)
 	s.replicate(1, 0)
-	return s.Tape()
+	return s.Trace()
 }
 
 // scriptRoles returns the roles of a script's variables, as inferred from correct runs.

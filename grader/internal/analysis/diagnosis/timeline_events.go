@@ -27,7 +27,7 @@ func AddCode(t *exectrace.Trace, steps []timeline.TimelineEvent) []timeline.Time
 	r := newReplay(t, new(roles.Roles), nil, nil)
 	steps = slices.Clone(steps)
 	for i, step := range steps {
-		if at := t.Numbered(step.Record); step.Record > 0 && at >= 0 && t.Time(at) == step.Time {
+		if at := t.PositionOfRecord(step.Record); step.Record > 0 && at >= 0 && t.Time(at) == step.Time {
 			r.addCode(&steps[i], at)
 		}
 	}

@@ -35,7 +35,7 @@ func (r *FailedRun) backgroundCode() decls { return r.raft.Named("Make").Reach()
 // deadCode returns Raft's code that can never run.
 func (r *FailedRun) deadCode() decls { return r.raft.Without(r.raft.Live()) }
 
-func (r *FailedRun) isVote(method string) bool { return r.Vocabulary.KindOf(method).AsksForVotes() }
+func (r *FailedRun) isVote(method string) bool { return r.Schema.KindOf(method).AsksForVotes() }
 
 // rpcsIn looks for RPC names such as "Raft.RequestVote" in code. It reports whether it found an RPC that asks for
 // votes, and whether it found any other Raft RPC.

@@ -67,8 +67,8 @@ func (r *Recorder) Cost() int { return r.cost + r.otherCost }
 // Full reports whether the Recorder has reached its limit.
 func (r *Recorder) Full() bool { return r.trace.Full }
 
-// Tape returns the execution trace. Call it after the run.
-func (r *Recorder) Tape() *Trace { return &r.trace }
+// Trace returns the execution trace. Call it after the run.
+func (r *Recorder) Trace() *Trace { return &r.trace }
 
 // Wrap returns a factory whose servers report to r. The module behind factory must contain probes.
 func (r *Recorder) Wrap(factory sim.Factory) sim.Factory {

@@ -143,8 +143,8 @@ func (t *Trace) Record(at int) *sim.Record {
 	return &t.records[t.Marks[at].index].Record
 }
 
-// Broke reports whether a property was violated immediately after the record at a position.
-func (t *Trace) Broke(at int) bool {
+// ViolatedAfter reports whether a property was violated immediately after the record at a position.
+func (t *Trace) ViolatedAfter(at int) bool {
 	last := t.records[len(t.records)-1]
 	return t.violated && last.at == at && last.T == t.End
 }
@@ -165,18 +165,18 @@ func (t *Trace) Since(time sim.Time) int {
 	return len(t.Marks)
 }
 
-// Of returns the position of the run's record with the given number. If t omits that record, it returns the position
+// PositionAtOrAfter returns the position of the run's record with the given number. If t omits that record, it returns the position
 // of the next record, or len(t.Marks) if there is none.
-func (t *Trace) Of(number int) int {
+func (t *Trace) PositionAtOrAfter(number int) int {
 	if n := sort.Search(len(t.records), func(i int) bool { return t.records[i].number >= number }); n < len(t.records) {
 		return t.records[n].at
 	}
 	return len(t.Marks)
 }
 
-// Numbered returns the position of the run's record with the given number, or -1 if t omits that record.
-func (t *Trace) Numbered(number int) int {
-	if at := t.Of(number); at < len(t.Marks) && t.records[t.Marks[at].index].number == number {
+// PositionOfRecord returns the position of the run's record with the given number, or -1 if t omits that record.
+func (t *Trace) PositionOfRecord(number int) int {
+	if at := t.PositionAtOrAfter(number); at < len(t.Marks) && t.records[t.Marks[at].index].number == number {
 		return at
 	}
 	return -1

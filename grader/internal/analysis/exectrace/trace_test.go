@@ -60,8 +60,8 @@ func TestCrashCutsOffTheRestOfAStep(t *testing.T) {
 	r.Watch(&sim.Record{Kind: sim.RecViolation})
 
 	want := []Mark{{Kind: Ran}, {Kind: Recorded, Goroutine: 7}, {Kind: Recorded, index: 1}}
-	if !slices.Equal(r.Tape().Marks, want) {
-		t.Errorf("got %v, want %v", r.Tape().Marks, want)
+	if !slices.Equal(r.Trace().Marks, want) {
+		t.Errorf("got %v, want %v", r.Trace().Marks, want)
 	}
 }
 

@@ -65,8 +65,8 @@ func (r *Roles) Persistent(v variable) bool {
 	return slices.Contains([]variable{n.Term, n.Vote, n.Log, n.Base, n.Snapshot, n.SnapshotTerm}, v)
 }
 
-// Gaps returns a sentence for each unconfirmed role. It tells the student which checks were skipped as a result.
-func (r *Roles) Gaps() (notes []i18n.Text) {
+// DescribeUnconfirmed returns a sentence for each unconfirmed role. It tells the student which checks were skipped as a result.
+func (r *Roles) DescribeUnconfirmed() (notes []i18n.Text) {
 	add := func(missing bool, en, zh string) {
 		if missing {
 			notes = append(notes, i18n.New(en, zh))

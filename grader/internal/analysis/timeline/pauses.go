@@ -50,9 +50,9 @@ func (tl *Timeline) watchPauses(r *sim.Record) bool {
 	return true
 }
 
-// Holds returns a sentence for each of the last pauses before a violation. Pauses on the violating server come first.
+// DescribePauses returns a sentence for each of the last pauses before a violation. Pauses on the violating server come first.
 // place must return the location in a stack that belongs to the student's code, or "" if there is none.
-func (tl *Timeline) Holds(v *check.Violation, place func(stack string) string) (list []i18n.Text) {
+func (tl *Timeline) DescribePauses(v *check.Violation, place func(stack string) string) (list []i18n.Text) {
 	// Rank a finished pause by its end and an ongoing pause by its beginning. A goroutine that just resumed is a more
 	// likely cause than one that is still paused.
 	lastChange := func(p pause) sim.Time {

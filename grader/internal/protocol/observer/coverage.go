@@ -32,9 +32,9 @@ const (
 	restartSuffix = ", then a restart" // the receiver crashed before its next request arrived
 )
 
-// Situations returns the names of all coverage points. They are the externally visible cases of Figures 2 and 13 of
+// CoveragePoints returns the names of all coverage points. They are the externally visible cases of Figures 2 and 13 of
 // the Raft paper, and the pairs of calls that can run concurrently in a server, such as "Start meets a handler".
-func Situations() (list []string) {
+func CoveragePoints() (list []string) {
 	// add appends every name that can be formed by concatenating one string from each factor.
 	add := func(factors ...[]string) {
 		product := []string{""}
@@ -91,11 +91,11 @@ type coverageCounter struct {
 	lastPoints     map[int][]string // the coverage points of the last request that each server received
 }
 
-// CountSituations increments counts for each coverage point that a trace reaches. switches tells whether the run
+// CountCoverage increments counts for each coverage point that a trace reaches. switches tells whether the run
 // switched goroutines at every lock. Only then are pairs of concurrent calls counted.
-func CountSituations(t *sim.Trace, switches bool, counts map[string]int) {
+func CountCoverage(t *sim.Trace, switches bool, counts map[string]int) {
 	c := coverageCounter{
-		Observer:       For(t.Header.Servers, nil),
+		Observer:       New(t.Header.Servers, nil),
 		counts:         counts,
 		highestIDs:     map[[3]int]uint64{},
 		candidateTerms: map[int]int64{},

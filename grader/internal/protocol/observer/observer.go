@@ -104,9 +104,9 @@ type message struct {
 // maxMessages limits the Observer's memory. After this many messages, it ignores the rest of the run.
 const maxMessages = 1 << 16
 
-// For returns an Observer for a cluster of at most 64 servers. v is the program's message schema. If v is nil, fields
+// New returns an Observer for a cluster of at most 64 servers. v is the program's message schema. If v is nil, fields
 // are recognized by their usual names.
-func For(servers int, v *schema.Schema) *Observer {
+func New(servers int, v *schema.Schema) *Observer {
 	o := &Observer{
 		schema: v, calls: schema.NewCalls(v), servers: make([]server, servers), leaders: map[int64]int{},
 		entries: map[schema.Command]*entry{}, starts: map[uint64]*entry{}, applied: map[int64]*entry{},

@@ -109,7 +109,7 @@ func (s *scenario) applies(index int) {
 // newScenario returns a cluster in term 5. Server 0 leads and has three entries, server 1 has two, and server 2 has
 // none. Entry 1 is applied.
 func newScenario() *scenario {
-	s := &scenario{Observer: For(3, nil)}
+	s := &scenario{Observer: New(3, nil)}
 	for n, role := range []sim.Role{sim.Leader, sim.Follower, sim.Follower} {
 		s.setStatus(n, 5, role)
 	}

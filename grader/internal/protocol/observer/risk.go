@@ -58,9 +58,9 @@ type Target struct {
 	Without []int
 }
 
-// Aim calls OnTarget for a wrong step that was detected outside of this package. index is the log index of the applied
+// ReportTarget calls OnTarget for a wrong step that was detected outside of this package. index is the log index of the applied
 // entry that could be lost, or 0.
-func (o *Observer) Aim(step WrongStep, index int64) {
+func (o *Observer) ReportTarget(step WrongStep, index int64) {
 	if o.OnTarget != nil && !o.stopped {
 		o.OnTarget(o.newTarget(step, o.applied[index]))
 	}

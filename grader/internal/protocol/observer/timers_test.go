@@ -79,7 +79,7 @@ func TestTimerKept(t *testing.T) {
 			s.answer(s.ask(2, 1, 2), answer{2, true})
 		}},
 	} {
-		s := &timedScenario{Observer: For(3, nil), clock: sim.Second}
+		s := &timedScenario{Observer: New(3, nil), clock: sim.Second}
 		if c.timeout > 0 {
 			s.answer(s.request(0, 2, "AppendEntries", appendArgs{Term: 1}), answer{1, true})
 			s.wait(c.timeout)

@@ -143,7 +143,7 @@ func (o *Observer) checkGrantedVote(c *schema.Call) {
 // candidate's disk.
 func (o *Observer) hasOlderLog(c *schema.Call, e *entry) bool {
 	q := c.Request()
-	if !o.lacks(c.From, e) || !q.Located() || !q.Term.Above(e.term) {
+	if !o.lacks(c.From, e) || !q.NamesEntry() || !q.Term.Above(e.term) {
 		return false
 	}
 	older := q.LogTerm.Below(e.term) || (q.LogTerm.Is(e.term) && q.Index.Below(e.index))

@@ -42,7 +42,7 @@ func TestUselessServersLeaveTheNamesInForce(t *testing.T) {
 	} {
 		v := learnFrom(x.server)
 		gaps := ""
-		for _, gap := range v.Gaps() {
+		for _, gap := range v.Limitations() {
 			gaps += gap.En
 		}
 		if (gaps == "") != (x.gap == "") || !strings.Contains(gaps, x.gap) {

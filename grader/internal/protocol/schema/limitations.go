@@ -45,7 +45,7 @@ func (l *learner) findLimitation(method string) i18n.Text {
 			continue
 		}
 		readable = true
-		namesEntry = namesEntry || q.Located()
+		namesEntry = namesEntry || q.NamesEntry()
 		if e.reply != nil {
 			r := l.Reply(q, e.replyBody)
 			replied = true

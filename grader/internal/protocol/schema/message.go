@@ -62,8 +62,8 @@ type Request struct {
 	rpc *rpc // needed to decode the reply; nil if the method is unknown
 }
 
-// Located reports whether both Index and LogTerm are known.
-func (q *Request) Located() bool { return q.Index.Known() && q.LogTerm.Known() }
+// NamesEntry reports whether both Index and LogTerm are known.
+func (q *Request) NamesEntry() bool { return q.Index.Known() && q.LogTerm.Known() }
 
 // End returns the index of the last entry that the request covers: Index plus the number of entries. The result has
 // the field name of Index.

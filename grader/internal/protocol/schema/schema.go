@@ -113,8 +113,8 @@ func (v *Schema) Err() error { return v.orDefault().err }
 // of watchers.
 func (*Schema) Watch(*sim.Record) {}
 
-// Among returns the first Schema in a list of watchers, or nil.
-func Among(watchers []sim.Watcher) *Schema {
+// FromWatchers returns the first Schema in a list of watchers, or nil.
+func FromWatchers(watchers []sim.Watcher) *Schema {
 	for _, w := range watchers {
 		if v, ok := w.(*Schema); ok {
 			return v
@@ -123,9 +123,9 @@ func Among(watchers []sim.Watcher) *Schema {
 	return nil
 }
 
-// Gaps returns a message for the student about each RPC or saved state that the schema can't fully interpret. The
+// Limitations returns a message for the student about each RPC or saved state that the schema can't fully interpret. The
 // message names the checks that are skipped as a result.
-func (v *Schema) Gaps() []i18n.Text { return v.orDefault().limitations }
+func (v *Schema) Limitations() []i18n.Text { return v.orDefault().limitations }
 
 // EntryTerm returns the name of the term field of a log entry, or "" if no experiment found it.
 func (v *Schema) EntryTerm() string { return v.orDefault().entryTermField }
