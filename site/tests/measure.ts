@@ -7,7 +7,7 @@ import { ENGINE_VERSION, encodeLink } from '../src/cluster/share.ts';
 import { openSite, pageWeight } from './browser/browser.ts';
 import { setPace } from './browser/playground.ts';
 
-const line = (what: string, figure: string, budget: string): void =>
+const printRow = (what: string, figure: string, budget: string): void =>
   console.log(`${what.padEnd(58)} ${figure.padStart(14)}   ${budget}`);
 
 for (const path of [
@@ -18,18 +18,18 @@ for (const path of [
   'zh/lessons/10-divergence/',
 ]) {
   const { bytes } = await pageWeight(path);
-  line(`/${path} without wasm, compressed`, `${(bytes / 1000).toFixed(0)} kB`, 'budget 230 kB');
+  printRow(`/${path} without wasm, compressed`, `${(bytes / 1000).toFixed(0)} kB`, 'budget 230 kB');
 }
 const wasm = readFileSync(fileURLToPath(new URL('../public/wasm/cluster.wasm', import.meta.url)));
 const packed = brotliCompressSync(wasm, {
   params: { [constants.BROTLI_PARAM_QUALITY]: 11, [constants.BROTLI_PARAM_LGWIN]: 24 },
 });
-line('cluster.wasm, brotli', `${(packed.length / 1000).toFixed(0)} kB`, 'budget 820 kB');
+printRow('cluster.wasm, brotli', `${(packed.length / 1000).toFixed(0)} kB`, 'budget 820 kB');
 
 const site = await openSite({ serviceWorkers: 'block' });
 try {
   // A lesson, warm: the text, and the living cluster.
-  const warm = async (): Promise<{ text: number; alive: number }> => {
+  const timeLessonLoad = async (): Promise<{ text: number; alive: number }> => {
     const page = await site.context.newPage();
     // The page's own clock says when; asking from outside would add the asking.
     await page.addInitScript(() => {
@@ -49,17 +49,17 @@ try {
     await page.close();
     return times;
   };
-  await warm();
+  await timeLessonLoad();
   const runs: { text: number; alive: number }[] = [];
-  for (let i = 0; i < 5; i++) runs.push(await warm());
+  for (let i = 0; i < 5; i++) runs.push(await timeLessonLoad());
   const median = (of: (r: { text: number; alive: number }) => number): number =>
     runs.map(of).sort((a, b) => a - b)[2]!;
-  line(
+  printRow(
     'lesson 3, warm: text is readable (median of 5)',
     `${median((r) => r.text).toFixed(0)} ms`,
     'before any wasm',
   );
-  line(
+  printRow(
     'lesson 3, warm: the cluster is alive (median of 5)',
     `${median((r) => r.alive).toFixed(0)} ms`,
     'budget 1000 ms',
@@ -79,9 +79,9 @@ try {
   // Processor time of the page's thread: on a busy machine, frames come late all the same.
   const cdp = await site.context.newCDPSession(page);
   await cdp.send('Performance.enable', { timeDomain: 'threadTicks' });
-  const worked = async (): Promise<number> =>
+  const cpuTimeMs = async (): Promise<number> =>
     (await cdp.send('Performance.getMetrics')).metrics.find((m) => m.name === 'TaskDuration')!.value * 1000;
-  const before = await worked();
+  const before = await cpuTimeMs();
   const { frames, late } = await page.evaluate(
     () =>
       new Promise<{ frames: number; late: number }>((done) => {
@@ -99,15 +99,15 @@ try {
         requestAnimationFrame(tick);
       }),
   );
-  const work = (await worked()) - before;
-  line('7 servers at 1x: frames a second', (frames / 5).toFixed(1), 'budget 60');
-  line('    of these later than 25 ms', `${late} of ${frames}`, '');
-  line('    processor time a frame', `${(work / frames).toFixed(1)} ms`, 'of 16.7 ms');
-  line('    virtual time meanwhile', `${(((await clock()) - t0) / 1000).toFixed(1)} s`, 'in about 5 s');
+  const work = (await cpuTimeMs()) - before;
+  printRow('7 servers at 1x: frames a second', (frames / 5).toFixed(1), 'budget 60');
+  printRow('    of these later than 25 ms', `${late} of ${frames}`, '');
+  printRow('    processor time a frame', `${(work / frames).toFixed(1)} ms`, 'of 16.7 ms');
+  printRow('    virtual time meanwhile', `${(((await clock()) - t0) / 1000).toFixed(1)} s`, 'in about 5 s');
   await page.close();
 
   // Full speed: a shared run opens by running it through, records and all.
-  const opens = async (seconds: number): Promise<number> => {
+  const timeOpeningLink = async (seconds: number): Promise<number> => {
     const script = `raftlab-cluster 1\nkind raft\nservers 5\nclients 1\nseed 1\nuntil ${seconds * 1e9}\n`;
     const { page: p } = await site.open('404.html'); // only a link with a new fragment is timed
     await p.goto(`${site.url}playground/`);
@@ -129,9 +129,13 @@ try {
     await p.close();
     return took / 1000;
   };
-  const least = await opens(0);
-  const most = await opens(300);
-  line('full speed, 5 servers: virtual seconds a second', (300 / (most - least)).toFixed(0), 'budget 300');
+  const least = await timeOpeningLink(0);
+  const most = await timeOpeningLink(300);
+  printRow(
+    'full speed, 5 servers: virtual seconds a second',
+    (300 / (most - least)).toFixed(0),
+    'budget 300',
+  );
 } finally {
   await site.close();
 }

@@ -20,7 +20,7 @@ interface Picture {
 }
 
 /** The button in front of a sentence of "What happened". */
-const moment = (page: Page, sentence: string) =>
+const clickEvent = (page: Page, sentence: string) =>
   page.locator('.chain li', { hasText: sentence }).getByRole('button').click();
 
 const pictures: Picture[] = [
@@ -33,7 +33,7 @@ const pictures: Picture[] = [
     bug: 'snapshot-term-is-current',
     test: 'compaction/snapshot_term',
     async set(page) {
-      await moment(page, 'server 2 asks for votes');
+      await clickEvent(page, 'server 2 asks for votes');
       await page.click('[data-view=logs]');
     },
   },

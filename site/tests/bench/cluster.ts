@@ -5,7 +5,7 @@ import { openSite } from '../browser/browser.ts';
 import { openCoding, readFolder, root, waitForNewRun } from '../browser/coding.ts';
 import { setPace } from '../browser/playground.ts';
 
-const row = (what: string, value: string, goal = ''): void =>
+const printRow = (what: string, value: string, goal = ''): void =>
   console.log(
     `${what.padEnd(58)} ${value.padStart(12)}  ${goal.padEnd(22)} load ${loadavg()[0]!.toFixed(1)}`,
   );
@@ -24,7 +24,7 @@ async function memory(): Promise<number> {
 }
 
 /** Presses an action of S0, and returns the ms until the frame that shows its effect. */
-async function gesture(name: string): Promise<number> {
+async function timeAction(name: string): Promise<number> {
   await page.locator('[data-node="0"]').click();
   return page.getByRole('button', { name, exact: true }).evaluate(async (button: HTMLElement) => {
     const picture = (): string =>
@@ -37,7 +37,7 @@ async function gesture(name: string): Promise<number> {
 }
 
 /** Changes the compiled code, and returns the seconds until the new cluster's clock moves. */
-async function edit(n: number): Promise<number> {
+async function timeEdit(n: number): Promise<number> {
   await page.locator('.cm-content').press('Control+End');
   const begin = performance.now();
   await waitForNewRun(page, () => page.keyboard.insertText(`\nfunc init() { time.Sleep(-${n + 1}) }`));
@@ -48,7 +48,7 @@ async function edit(n: number): Promise<number> {
 }
 
 await page.locator('.node.leader').waitFor();
-const gestures: number[] = [];
+const actionTimes: number[] = [];
 for (const name of [
   'Cut off',
   'Heal its links',
@@ -58,25 +58,25 @@ for (const name of [
   'Heal its links',
   'Crash',
 ]) {
-  gestures.push(await gesture(name));
+  actionTimes.push(await timeAction(name));
   await page.waitForTimeout(2000);
 }
-row(
+printRow(
   'live cluster: gesture to its effect, median of 7',
-  `${median(gestures).toFixed(0)} ms`,
+  `${median(actionTimes).toFixed(0)} ms`,
   'at most 100 ms',
 );
-row('  the story is this long', await page.locator('.clock').innerText());
+printRow('  the story is this long', await page.locator('.clock').innerText());
 
-const edits: number[] = [];
+const editTimes: number[] = [];
 const sizes: number[] = [];
 for (let n = 0; n < 30; n++) {
-  edits.push(await edit(n));
+  editTimes.push(await timeEdit(n));
   if (process.platform === 'linux') sizes.push(await memory());
 }
-row('  edit to a moving cluster, median of 30', `${median(edits).toFixed(2)} s`, 'at most 3 s');
+printRow('  edit to a moving cluster, median of 30', `${median(editTimes).toFixed(2)} s`, 'at most 3 s');
 for (let n = 0; n < sizes.length; n += 10)
-  row(
+  printRow(
     `  memory, median after edits ${n + 1} to ${n + 10}`,
     `${median(sizes.slice(n, n + 10)).toFixed(0)} MB`,
     'no growth',
@@ -92,5 +92,5 @@ const frames = await page.evaluate(async () => {
     await new Promise(requestAnimationFrame);
   return n / 5;
 });
-row('  frames a second, five servers in real time', frames.toFixed(1), '60');
+printRow('  frames a second, five servers in real time', frames.toFixed(1), '60');
 await site.close();

@@ -19,21 +19,21 @@ const sizes = JSON.parse(readFileSync(`${root}site/dist/toolchain/sizes.json`, '
   files: Record<string, { packed: number }>;
 };
 const mb = (n: number): string => `${(n / 1e6).toFixed(2)} MB`;
-const sum = (re: RegExp): number =>
+const compressedSize = (re: RegExp): number =>
   Object.entries(sizes.files).reduce((n, [f, s]) => (re.test(f) ? n + s.packed : n), 0);
 const load = (): string => `load ${loadavg()[0]!.toFixed(1)}`;
-const row = (what: string, value: string, budget = ''): void =>
+const printRow = (what: string, value: string, budget = ''): void =>
   console.log(`${what.padEnd(58)} ${value.padStart(12)}  ${budget.padEnd(22)} ${load()}`);
 
 console.log(`${cpus().length} cores, ${lines} lines of Go, brotli ${sizes.quality}`);
-row('download: grader, checker and types (first)', mb(sum(/^grader\.wasm|go\/export/)));
-row('download: compiler, linker, library, kit', mb(sum(/go\/(compile|link|objects|kit)/)));
-row(
+printRow('download: grader, checker and types (first)', mb(compressedSize(/^grader\.wasm|go\/export/)));
+printRow('download: compiler, linker, library, kit', mb(compressedSize(/go\/(compile|link|objects|kit)/)));
+printRow(
   'download: all of it',
-  mb(sum(/^grader\.wasm|go\/(export|compile|link|objects|kit)/)),
+  mb(compressedSize(/^grader\.wasm|go\/(export|compile|link|objects|kit)/)),
   'at most 16 MB (brotli 11)',
 );
-row('download: rarer packages, on demand', mb(sum(/go\/more/)));
+printRow('download: rarer packages, on demand', mb(compressedSize(/go\/more/)));
 
 async function visit(
   profile: string,
@@ -64,19 +64,19 @@ const time = async (f: () => Promise<unknown>): Promise<number> => {
 };
 const s = (n: number): string => `${n.toFixed(2)} s`;
 
-const newcomer = mkdtempSync(`${tmpdir()}/raftlab-bench-`);
-await visit(newcomer, 'allow', async (page) => {
+const emptyProfile = mkdtempSync(`${tmpdir()}/raftlab-bench-`);
+await visit(emptyProfile, 'allow', async (page) => {
   await page.addInitScript(recordFirstMovement);
   await page.goto(`${server.url}steps/`);
   const moved = await page.locator('html[data-moved]').getAttribute('data-moved');
-  row('step 1, first visit: the recording moves', s(Number(moved) / 1000), 'at most 2 s');
+  printRow('step 1, first visit: the recording moves', s(Number(moved) / 1000), 'at most 2 s');
 
   await page.locator('.program-stage').waitFor();
-  row(
+  printRow(
     'step 1, first visit: the learner’s code runs',
     s((await page.evaluate(() => performance.now())) / 1000),
   );
-}).finally(() => rmSync(newcomer, { recursive: true }));
+}).finally(() => rmSync(emptyProfile, { recursive: true }));
 
 /** Chooses what to run, presses Run, waits for the verdict; the page's own account of it. */
 async function grade(page: Page, what: string): Promise<{ seconds: number; text: string }> {
@@ -117,7 +117,7 @@ for (const workers of ['block', 'allow'] as const) {
     await visit(profile, workers, async (page) => {
       await page.goto(`${server.url}licenses-none`); // an origin to keep files for
       await storeFolder(page, correct);
-      row(
+      printRow(
         `first visit, ${how}: one can type`,
         s(
           await time(async () => {
@@ -126,13 +126,16 @@ for (const workers of ['block', 'allow'] as const) {
           }),
         ),
       );
-      row('  the checker is here', s(await time(() => page.locator('.coding[data-ready=yes]').waitFor())));
-      row('  the compiler is here and warm', s(await time(() => waitForCompiler(page))));
+      printRow(
+        '  the checker is here',
+        s(await time(() => page.locator('.coding[data-ready=yes]').waitFor())),
+      );
+      printRow('  the compiler is here and warm', s(await time(() => waitForCompiler(page))));
       const first = await grade(page, 'election/initial');
-      row('  one test, the first Run ever', s(first.seconds), 'at most 6 s');
+      printRow('  one test, the first Run ever', s(first.seconds), 'at most 6 s');
       for (let i = 0; i < 3; i++) {
         await edit(page);
-        row(
+        printRow(
           '  one test after an edit, warm',
           s((await grade(page, 'election/initial')).seconds),
           'at most 2 s',
@@ -148,12 +151,12 @@ for (const workers of ['block', 'allow'] as const) {
       for (let i = 0; i < 2; i++) {
         await edit(page);
         const part = await grade(page, 'part');
-        row('  the election part after an edit', s(part.seconds), 'at most 5 s');
+        printRow('  the election part after an edit', s(part.seconds), 'at most 5 s');
       }
       for (let i = 0; i < 2; i++) {
         await edit(page);
         const all = await grade(page, 'all');
-        row('  the whole suite after an edit', s(all.seconds), 'at most 15 s');
+        printRow('  the whole suite after an edit', s(all.seconds), 'at most 15 s');
         console.log(`    ${all.text}`);
       }
       const waits: number[] = [];
@@ -172,7 +175,7 @@ for (const workers of ['block', 'allow'] as const) {
         for (let k = 0; k < 16; k++) await page.keyboard.press('Backspace');
         await page.waitForFunction(() => !document.querySelector('.cm-lintRange-error'));
       }
-      row(
+      printRow(
         '  last key to type error, median of 8',
         `${waits.sort((a, b) => a - b)[4]!.toFixed(0)} ms`,
         'at most 300 ms',
@@ -194,8 +197,8 @@ for (const workers of ['block', 'allow'] as const) {
         await page.goto(address);
         await waitForCompiler(page);
       });
-      row(`second visit, ${how}: compiler here and warm`, s(wait), `${mb(fetched)} fetched`);
-      row(
+      printRow(`second visit, ${how}: compiler here and warm`, s(wait), `${mb(fetched)} fetched`);
+      printRow(
         '  one test, the first Run of the visit',
         s((await grade(page, 'election/initial')).seconds),
         'at most 3 s',

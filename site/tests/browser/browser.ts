@@ -32,9 +32,9 @@ export const FLAGS = [
  * Optimizes only the WebAssembly that runs longest: what Chromium spends on the rest doesn't pay
  * off in short runs. Optimizing none makes the Go compiler too slow.
  */
-const QUICK = '--js-flags=--wasm-tiering-budget=1000000000';
+const LESS_OPTIMIZATION = '--js-flags=--wasm-tiering-budget=1000000000';
 /** ms. Generous: even on a busy machine, only a hang takes this long. HANGS=20000 fails sooner. */
-const HANGS = Number(process.env['HANGS'] ?? 240_000);
+const TIMEOUT_MS = Number(process.env['HANGS'] ?? 240_000);
 /** The variable in which tests/setup.ts hands on the addresses of what it started. */
 export const SHARED_SERVERS_ENV = 'SHARED_SERVERS';
 const dist = fileURLToPath(new URL('../../dist', import.meta.url));
@@ -52,7 +52,7 @@ export function launchChromium({ quick = false } = {}): Promise<BrowserServer> {
   return chromium.launchServer({
     executablePath: EXECUTABLE,
     headless: true,
-    args: quick ? [...FLAGS, QUICK] : FLAGS,
+    args: quick ? [...FLAGS, LESS_OPTIMIZATION] : FLAGS,
   });
 }
 
@@ -62,17 +62,17 @@ export function serveSite({ quick = false } = {}): ReturnType<typeof serve> {
 }
 
 /** Opens a fresh profile, on the built site or on a server that runs at an address. */
-export async function openSite(options: BrowserContextOptions = {}, at?: string): Promise<Site> {
+export async function openSite(options: BrowserContextOptions = {}, serverUrl?: string): Promise<Site> {
   const shared = JSON.parse(process.env[SHARED_SERVERS_ENV] ?? 'null') as {
     browser: string;
     site: string;
   } | null;
   const own = shared ? null : await launchChromium();
-  const server = at ? null : shared ? null : await serveSite();
-  const url = at ?? shared?.site ?? server!.url;
+  const server = serverUrl ? null : shared ? null : await serveSite();
+  const url = serverUrl ?? shared?.site ?? server!.url;
   const browser = await chromium.connect(shared?.browser ?? own!.wsEndpoint());
   const context = await browser.newContext({ viewport: { width: 1280, height: 900 }, ...options });
-  context.setDefaultTimeout(HANGS);
+  context.setDefaultTimeout(TIMEOUT_MS);
   return {
     url,
     context,

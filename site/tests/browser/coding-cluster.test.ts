@@ -24,7 +24,7 @@ const activeLine = () => page.locator('.cm-activeLine').innerText();
 const VOTE = 'rf.votedFor = args.Candidate';
 
 /** Asserts that something can be seen without scrolling. */
-async function inView(what: Locator): Promise<void> {
+async function assertInView(what: Locator): Promise<void> {
   const share = await what.evaluate(
     (e) =>
       new Promise<number>((done) =>
@@ -121,11 +121,11 @@ for (const [fault, says] of [
     assert.ok((await activeLine()).includes(fault));
 
     await page.locator('.tools .menu > summary').click();
-    const story = (await captureDownload(page, () => button('Save as a test').click())).bytes.toString();
+    const scenario = (await captureDownload(page, () => button('Save as a test').click())).bytes.toString();
     const dir = cli.folder({
       ...readTxtar(`${root}labs/raft/skeleton.txtar`),
       'raft/raft.go': code,
-      'story.star': story,
+      'story.star': scenario,
     });
     const { status, stdout } = spawnSync(GRADE, ['replay', '--json', `${dir}/story.star`, dir], {
       encoding: 'utf8',
@@ -141,8 +141,8 @@ test('the simplest failure fits on the screen, at the moment that its text descr
   await waitForNewRun(page, () => runTests(page));
   assert.equal(await page.locator('.program-stage').getAttribute('data-test'), 'election/initial');
   for (const what of ['.failure h2', '.failure .place', '.live .stage'])
-    await inView(page.locator(what).first());
-  await inView(button('Show a hint'));
+    await assertInView(page.locator(what).first());
+  await assertInView(button('Show a hint'));
   const seconds = Number(/([\d.]+) s/.exec(await page.locator('.failure .kind').innerText())![1]);
   assert.ok(Math.abs(Number.parseFloat(await page.locator('.clock').innerText()) - 1000 * seconds) < 1);
 });
@@ -164,13 +164,13 @@ test('a result has the count, the cause and one button, and folds the rest', asy
 });
 
 test('a test that passes opens too, and the learner takes over', async () => {
-  const odd = Object.fromEntries(
+  const renamedLog = Object.fromEntries(
     Object.entries(readFolder(`${root}grader/testdata/correct`)).map(([name, text]) => [
       name,
       text.replace(/(rf\.|\t)log\b(?!\.)/g, '$1buch'),
     ]),
   );
-  await waitForNewRun(page, () => importFiles(page, odd));
+  await waitForNewRun(page, () => importFiles(page, renamedLog));
   await page.locator('.runbar select.what').selectOption('agreement/basic');
   await waitForNewRun(page, async () => assert.match(await runTests(page), /PASSED/));
   // A vote that is saved in its own step doesn't count as missing from the disk.
@@ -189,7 +189,7 @@ test('a test that passes opens too, and the learner takes over', async () => {
   await button('Propose a').click();
   await leader().locator('.entry:not(.open)', { hasText: 'a' }).waitFor();
   await openFile(page, 'raft/raft.go');
-  await replaceCode(page, `${odd['raft/raft.go']}\n`);
+  await replaceCode(page, `${renamedLog['raft/raft.go']}\n`);
   await leader().locator('.entry', { hasText: 'a' }).waitFor();
   assert.equal(await page.locator('.question').count(), 0, 'it asks only once');
 });

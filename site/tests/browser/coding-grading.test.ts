@@ -33,12 +33,12 @@ beforeEach(async () => {
   await page.locator('.files > summary').click();
 });
 
-async function choose(test: string): Promise<void> {
+async function selectTest(test: string): Promise<void> {
   await page.locator('.runbar select.what').selectOption(test);
 }
 
 /** What the page saves as the submission: the Result and the graded files. */
-async function submission(): Promise<
+async function downloadSubmission(): Promise<
   Result & { format: number; files: Record<string, string>; text: string }
 > {
   const { bytes } = await captureDownload(page, () => button('Save the submission').click());
@@ -50,11 +50,11 @@ async function submission(): Promise<
 
 test('the correct server passes, and the command verifies the submission', async () => {
   await importFiles(page, correct);
-  await choose('election/initial');
+  await selectTest('election/initial');
   assert.match(await runTests(page), /PASSED/);
   await page.locator('.tests summary').click();
   assert.match(await page.locator('li[data-test="election/initial"]').innerText(), /ok/);
-  const s = await submission();
+  const s = await downloadSubmission();
   assert.equal(s.format, 2);
   assert.deepEqual(s.files, correct);
   // The command grades the submission's files again, and compares every run.
@@ -65,7 +65,7 @@ test('the correct server passes, and the command verifies the submission', async
 
 test('a wasteful server passes with advice', async () => {
   await importFiles(page, withPlantedBug(correct, 'retry-at-once').files);
-  await choose('agreement/lossy_link');
+  await selectTest('agreement/lossy_link');
   assert.match(await runTests(page), /PASSED/);
   assert.match(await page.locator('.advice').innerText(), /RPCs\/s\. Aim for at most 80\./);
 });
@@ -77,7 +77,7 @@ test('data races come after the verdict, and are those that the command finds', 
     'races',
   );
   await importFiles(page, files);
-  await choose('agreement/old_leader');
+  await selectTest('agreement/old_leader');
   assert.match(await runTests(page), /PASSED/);
   await page.locator('.races[aria-busy=false]').waitFor();
   const shown = await page.locator('.races details').allTextContents();
@@ -97,7 +97,7 @@ test('data races come after the verdict, and are those that the command finds', 
 test('advice leads to its line, and a repair shows which causes are gone and which are new', async () => {
   const change = async (): Promise<string> => page.locator('.change[aria-busy=false]').innerText();
   await importFiles(page, withPlantedBug(correct, 'vote-not-saved').files);
-  await choose('election/heartbeats');
+  await selectTest('election/heartbeats');
   assert.match(await runTests(page), /PASSED/);
   await page.locator('.advice button', { hasText: 'raft/election.go' }).click();
   await page.locator('.cm-activeLine', { hasText: 'rf.votedFor = args.CandidateID' }).waitFor();
@@ -110,14 +110,14 @@ test('advice leads to its line, and a repair shows which causes are gone and whi
   );
   await importFiles(page, correct);
   assert.match(await runTests(page), /PASSED 1 more test passes, none broke/);
-  const before = (await submission()).text;
+  const before = (await downloadSubmission()).text;
   assert.match(await change(), /no longer seen AppendEntries Server \d starts an election/);
-  assert.equal((await submission()).text, before, 'the comparison changes no result');
+  assert.equal((await downloadSubmission()).text, before, 'the comparison changes no result');
 });
 
 test('a violation without harm is advice, with its line', async () => {
   await importFiles(page, withPlantedBug(correct, 'heartbeat-resets-no-timer').files);
-  await choose('election/initial');
+  await selectTest('election/initial');
   assert.match(await runTests(page), /PASSED/);
   await page.locator('.advice button', { hasText: 'raft/replication.go' }).waitFor();
   assert.match(await page.locator('.advice').innerText(), /although nothing failed.*Expected: /);
@@ -126,18 +126,18 @@ test('a violation without harm is advice, with its line', async () => {
 test('a failing test shows the run at the failing moment, and a link carries that run', async () => {
   const { files } = withPlantedBug(correct, 'vote-not-saved');
   await importFiles(page, files);
-  await choose('election/initial');
+  await selectTest('election/initial');
   assert.match(await runTests(page), /PASSED/);
   assert.match(await page.locator('.advice').innerText(), /vote.*did no harm in this run/);
-  await choose('persistence/two_candidates');
+  await selectTest('persistence/two_candidates');
   assert.match(await runTests(page), /FAILED/);
   // The module, the runs and every word are those of the command.
-  const mine = await submission();
-  const theirs = cli.json(cli.folder(files), '--run', '^persistence/two_candidates$', '--seeds', '2');
-  assert.deepEqual(comparableResult(mine), comparableResult(theirs));
+  const websiteResult = await downloadSubmission();
+  const cliResult = cli.json(cli.folder(files), '--run', '^persistence/two_candidates$', '--seeds', '2');
+  assert.deepEqual(comparableResult(websiteResult), comparableResult(cliResult));
 
   // The cause follows the verdict, and its lines lead into the editor.
-  await assertSameExplanation(page, theirs);
+  await assertSameExplanation(page, cliResult);
   const failure = page.locator('.failure');
   await page.locator('.cm-activeLine.cm-wrong', { hasText: 'rf.votedFor = args.CandidateID' }).waitFor();
   assert.doesNotMatch(await page.locator('.result').innerText(), /\.star|virtual time|compiled in/);
@@ -149,15 +149,15 @@ test('a failing test shows the run at the failing moment, and a link carries tha
   const crash = failure.locator('.chain button', { hasText: /S\d crashes/ });
   await crash.click();
   assert.equal(await crash.getAttribute('aria-current'), 'step');
-  const stage = page.locator('.live');
-  await stage.locator('.caption', { hasText: 'crashes' }).waitFor();
+  const cluster = page.locator('.live');
+  await cluster.locator('.caption', { hasText: 'crashes' }).waitFor();
   await page.getByRole('button', { name: 'Details' }).click();
-  assert.match(await stage.locator('.test').innerText(), /c\.\w+\(/);
+  assert.match(await cluster.locator('.test').innerText(), /c\.\w+\(/);
   // What the servers sent and saved is shown field by field.
-  await stage.locator('.servers').getByText('On its disk').first().waitFor();
-  await stage.locator('.servers tr', { hasText: 'votedFor' }).getByText('disk: -1').first().waitFor();
-  await stage.getByRole('tab', { name: 'Events' }).click();
-  await stage
+  await cluster.locator('.servers').getByText('On its disk').first().waitFor();
+  await cluster.locator('.servers tr', { hasText: 'votedFor' }).getByText('disk: -1').first().waitFor();
+  await cluster.getByRole('tab', { name: 'Events' }).click();
+  await cluster
     .getByText(/RequestVote.*\{Term: \d+/)
     .first()
     .waitFor();
@@ -171,7 +171,7 @@ test('a failing test shows the run at the failing moment, and a link carries tha
   const other = await openSite({ serviceWorkers: 'block' });
   try {
     const opened = await other.open(link.slice(site.url.length));
-    await shows(opened.page, failedRun(mine), 'Election Safety');
+    await assertShowsRun(opened.page, failedRunHash(websiteResult), 'Election Safety');
     // The page itself cannot read what a student's servers sent; the grader can, once it is asked for.
     assert.equal(await opened.page.getByText(/\{Term: \d+/).count(), 0);
     await opened.page.getByRole('button', { name: /Show what messages carry.*MB/ }).click();
@@ -196,14 +196,14 @@ test('a failing test shows the run at the failing moment, and a link carries tha
 });
 
 /** The hash of the run in which the first test failed. */
-const failedRun = (r: Result): string =>
+const failedRunHash = (r: Result): string =>
   r.parts
     .flatMap((p) => p.tests)
     .find((t) => t.failure)!
     .runs.find((x) => x.status === 'failed')!.hash;
 
 /** The page of runs shows the run with this hash. */
-async function shows(at: Page, hash: string, property: string): Promise<void> {
+async function assertShowsRun(at: Page, hash: string, property: string): Promise<void> {
   await at.waitForSelector('.raftlab-player .node');
   assert.match(await at.locator('.about').innerText(), new RegExp(`hash ${hash.slice(0, 16)}`));
   assert.match(await at.locator('.raftlab-player').innerText(), new RegExp(property));
@@ -211,7 +211,7 @@ async function shows(at: Page, hash: string, property: string): Promise<void> {
 
 test('the first cause appears while the other tests go on', async () => {
   await importFiles(page, withPlantedBug(correct, 'heartbeat-resets-no-timer').files);
-  await choose('all');
+  await selectTest('all');
   await button('Run').click();
   await page.locator('.failure .cause .place', { hasText: 'raft/replication.go' }).first().waitFor();
   assert.equal(await page.locator('.verdict').count(), 0);
@@ -229,7 +229,7 @@ test('a service stands on the grader’s own Raft; its failing run does not fit 
   await importFiles(page, { ...service.files, 'go.mod': correct['go.mod']! });
   await page.locator('select.lab').selectOption('kv');
   await page.locator('select.raft').selectOption('reference');
-  await choose('service/concurrent');
+  await selectTest('service/concurrent');
   assert.match(await runTests(page), /FAILED[\s\S]*on the grader’s own Raft/);
 
   // The operations that show the failure are marked among all operations.
@@ -261,7 +261,7 @@ test('a service stands on the grader’s own Raft; its failing run does not fit 
     mimeType: 'application/octet-stream',
     buffer: file.bytes,
   });
-  await shows(runs.page, hash, 'Linearizability');
+  await assertShowsRun(runs.page, hash, 'Linearizability');
   assert.equal(
     await runs.page.locator('[role=tabpanel] li.witness').count(),
     listed.length,
@@ -287,7 +287,7 @@ test('a repaired function of the bug clinic fits into the correct server', async
   const { server, code } = extractBuggyFunction(c, correct);
   const fixed = code.replace(c.broken, () => c.fixes.find((f) => f.correct)!.code);
   await importFiles(page, { ...server, 'raft/x.go': withImports(server, fixed) });
-  await choose(c.test);
+  await selectTest(c.test);
   assert.match(await runTests(page), /PASSED/);
 });
 
@@ -342,7 +342,7 @@ test('the editor completes, explains, finds, fixes and renames', async () => {
 });
 
 test('a hunt finds a scenario in which the server fails; after the fix, the scenario passes', async () => {
-  await importFiles(page, startingWith('panic("no")', correct));
+  await importFiles(page, prependToMake('panic("no")', correct));
   await button('Find more bugs').click();
   await page.locator('.verdict[data-status=failed]').waitFor();
   await openReport(page);
@@ -369,8 +369,8 @@ test('gofmt, compare, start over and its undo, zip', async () => {
 });
 
 test('Cancel ends a run at once; in the next one an endless loop ends by itself', async () => {
-  await importFiles(page, startingWith('for {\n\t}', correct));
-  await choose('election/initial');
+  await importFiles(page, prependToMake('for {\n\t}', correct));
+  await selectTest('election/initial');
   await button('Run').click();
   await button('Cancel').click();
   await page.locator('.told', { hasText: 'Cancelled' }).waitFor();
@@ -379,7 +379,7 @@ test('Cancel ends a run at once; in the next one an endless loop ends by itself'
 });
 
 /** The server with a statement at the beginning of Make. */
-function startingWith(statement: string, files: Record<string, string>): Record<string, string> {
+function prependToMake(statement: string, files: Record<string, string>): Record<string, string> {
   const begin = /\nfunc Make\([^{]*\{\n/;
   assert.match(files['raft/raft.go']!, begin);
   return {

@@ -74,13 +74,17 @@ export async function waitForSave(page: Page): Promise<void> {
   await page.locator('.coding[data-saving=""]').waitFor();
 }
 
-async function counter(page: Page, name: 'version' | 'ended'): Promise<number> {
+async function readCounter(page: Page, name: 'version' | 'ended'): Promise<number> {
   return Number(await page.locator('.coding').getAttribute(`data-${name}`));
 }
 
 /** Does something and waits until it has changed a counter of the page. */
-async function counted(page: Page, name: 'version' | 'ended', act: () => Promise<unknown>): Promise<void> {
-  const before = await counter(page, name);
+async function waitForIncrement(
+  page: Page,
+  name: 'version' | 'ended',
+  act: () => Promise<unknown>,
+): Promise<void> {
+  const before = await readCounter(page, name);
   await act();
   await page.waitForFunction(
     ([n, was]) =>
@@ -92,7 +96,7 @@ async function counted(page: Page, name: 'version' | 'ended', act: () => Promise
 /** Opens a zip of other files, without loading everything anew. */
 export async function importFiles(page: Page, files: Record<string, string>): Promise<void> {
   const zip = { name: 'raft.zip', mimeType: 'application/zip', buffer: Buffer.from(toZip(files)) };
-  await counted(page, 'version', () => page.locator('input[type=file]').setInputFiles(zip));
+  await waitForIncrement(page, 'version', () => page.locator('input[type=file]').setInputFiles(zip));
 }
 
 export async function openFile(page: Page, name: string): Promise<void> {
@@ -106,7 +110,7 @@ export async function clickMenuItem(page: Page, name: string): Promise<void> {
 }
 
 /** The verdict's text after PASSED or FAILED, or the complaint's. */
-const outcome = (page: Page): Promise<string> =>
+const readOutcome = (page: Page): Promise<string> =>
   page
     .locator('.verdict, .told.refused')
     .first()
@@ -120,16 +124,16 @@ export async function openReport(page: Page): Promise<void> {
 
 /** Drops a module compiled elsewhere and waits for its verdict. */
 export async function dropModule(page: Page, file: string): Promise<string> {
-  await counted(page, 'ended', () => page.locator('input[type=file]').setInputFiles(file));
+  await waitForIncrement(page, 'ended', () => page.locator('input[type=file]').setInputFiles(file));
   await openReport(page);
-  return outcome(page);
+  return readOutcome(page);
 }
 
 /** Presses Run, opens the full report, and returns the verdict's text or the complaint's. */
 export async function runTests(page: Page): Promise<string> {
-  await counted(page, 'ended', () => page.getByRole('button', { name: 'Run', exact: true }).click());
+  await waitForIncrement(page, 'ended', () => page.getByRole('button', { name: 'Run', exact: true }).click());
   await openReport(page);
-  return outcome(page);
+  return readOutcome(page);
 }
 
 /** Asserts that the page shows the cause, lines and hints that the command has found for a single test. */

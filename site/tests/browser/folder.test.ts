@@ -30,22 +30,23 @@ after(async () => {
 });
 
 /** Puts the cursor at the beginning, once the page shows what was kept. */
-async function begin(page: Page): Promise<void> {
+async function focusEditor(page: Page): Promise<void> {
   await waitForSave(page);
   await page.locator('.cm-content').click();
   await page.keyboard.press('Control+Home');
 }
 
-async function edit(): Promise<Page> {
+async function openEditor(): Promise<Page> {
   const { page } = await site.open('code/agreement/');
-  await begin(page);
+  await focusEditor(page);
   return page;
 }
-const line = (page: Page, text: string): Promise<void> =>
+const waitForLine = (page: Page, text: string): Promise<void> =>
   page.locator('.cm-line', { hasText: text }).waitFor();
-const complains = (page: Page, text: string): Promise<void> =>
+const waitForError = (page: Page, text: string): Promise<void> =>
   page.locator('.told.bad', { hasText: text }).waitFor();
-const nothingWrong = (page: Page): Promise<void> => page.locator('.told.bad').waitFor({ state: 'detached' });
+const waitForNoError = (page: Page): Promise<void> =>
+  page.locator('.told.bad').waitFor({ state: 'detached' });
 
 test('the list of parts leads to each', async () => {
   const { page } = await site.open('zh/code/');
@@ -57,7 +58,7 @@ test('the list of parts leads to each', async () => {
 });
 
 test('a slow disk is not another tab, and loses nothing', async () => {
-  const page = await edit();
+  const page = await openEditor();
   // A long transaction, as a disk that does not answer: what the page saves waits behind it.
   const release = await page.evaluateHandle(
     () =>
@@ -87,7 +88,7 @@ test('a slow disk is not another tab, and loses nothing', async () => {
   assert.equal(await page.locator('.told.bad').count(), 0);
   await page.keyboard.type('// third');
   await page.reload();
-  await line(page, '// first// second// third');
+  await waitForLine(page, '// first// second// third');
   await page.close();
 });
 
@@ -100,40 +101,40 @@ test('a page that was left, and came back, does not lose what it saved then', as
       return put.apply(this, args);
     };
   });
-  const full = (is: boolean): Promise<void> =>
+  const setStorageFull = (is: boolean): Promise<void> =>
     page.evaluate((f) => {
       (globalThis as { full?: boolean }).full = f;
     }, is);
   await page.goto(`${site.url}code/agreement/`);
-  await begin(page);
+  await focusEditor(page);
   // It is closed before it can save: what it has is noted. Then the browser's "back" brings it to life.
-  await full(true);
+  await setStorageFull(true);
   await page.keyboard.type('// older');
   await page.evaluate(() => dispatchEvent(new PageTransitionEvent('pagehide', { persisted: true })));
-  await complains(page, 'did not keep');
+  await waitForError(page, 'did not keep');
   assert.match(await page.locator('.cm-content').innerText(), /\/\/ older/);
   assert.match(await page.evaluate(() => Object.values(localStorage).join()), /\/\/ older/);
-  await full(false);
+  await setStorageFull(false);
   await page.keyboard.type('// newer');
   await waitForSave(page);
-  await nothingWrong(page);
+  await waitForNoError(page);
   await page.reload();
-  await line(page, '// older// newer');
+  await waitForLine(page, '// older// newer');
   // What could not be saved at all is still noted.
-  await begin(page);
-  await full(true);
+  await focusEditor(page);
+  await setStorageFull(true);
   await page.keyboard.type('// newest');
-  await complains(page, 'did not keep');
+  await waitForError(page, 'did not keep');
   await page.reload();
-  await line(page, '// newest// older// newer');
+  await waitForLine(page, '// newest// older// newer');
   await page.close();
 });
 
 test('two tabs show the same files, and lose nothing when both write', async () => {
-  const mine = await edit();
-  const other = await edit();
+  const mine = await openEditor();
+  const other = await openEditor();
   await other.keyboard.type('// other');
-  await line(mine, '// other');
+  await waitForLine(mine, '// other');
   await Promise.all([mine.keyboard.type('// mine'), other.keyboard.type('// more')]);
   await waitForSave(mine);
   await waitForSave(other);
@@ -148,7 +149,7 @@ test('two tabs show the same files, and lose nothing when both write', async () 
 });
 
 test('files that were chosen are added to the folder', async () => {
-  const page = await edit();
+  const page = await openEditor();
   const file = (name: string) => ({ name, mimeType: 'text/plain', buffer: Buffer.from('package raft\n') });
   await page.locator('input[type=file]').setInputFiles([file('a.go'), file('b.go')]);
   await page.locator('.told', { hasText: '2 files were opened' }).waitFor();
@@ -165,7 +166,7 @@ test('a service begins with its skeleton, next to the other files', async () => 
   assert.equal(await page.locator('select.lab').inputValue(), 'kv');
   assert.equal(await page.locator('.runbar select.what').inputValue(), 'part');
   await openFile(page, 'raft/raft.go');
-  await line(page, '// nothing yet');
+  await waitForLine(page, '// nothing yet');
   // Which Raft it stands on is kept, as the folder is.
   await page.locator('select.raft').selectOption('reference');
   await page.reload();
@@ -175,16 +176,16 @@ test('a service begins with its skeleton, next to the other files', async () => 
 });
 
 test('the page speaks Chinese, fits a phone, and is accessible', async () => {
-  const own = await openSite({
+  const phone = await openSite({
     serviceWorkers: 'block',
     viewport: PHONE,
     hasTouch: true,
     isMobile: true,
   });
   try {
-    const asked: string[] = [];
-    own.context.on('request', (r) => asked.push(r.url()));
-    const { page } = await own.open('zh/code/persistence/');
+    const requested: string[] = [];
+    phone.context.on('request', (r) => requested.push(r.url()));
+    const { page } = await phone.open('zh/code/persistence/');
     await page.getByRole('button', { name: '运行', exact: true }).waitFor();
     assert.ok((await page.locator('.editor').boundingBox())!.y < PHONE.height - 150, 'the editor is in view');
     await page.locator('.coding[data-ready=yes]').waitFor();
@@ -196,11 +197,11 @@ test('the page speaks Chinese, fits a phone, and is accessible', async () => {
     assert.deepEqual(await findAxeViolations(page), []);
     assert.equal(await findOverflow(page), '');
     assert.deepEqual(
-      asked.filter((url) => COMPILER.test(url)),
+      requested.filter((url) => COMPILER.test(url)),
       [],
       'a phone fetches the compiler when it is needed',
     );
   } finally {
-    await own.close();
+    await phone.close();
   }
 });

@@ -18,7 +18,7 @@ after(async () => {
 });
 
 /** Opens an empty page in a browser that has stored only this. */
-async function having(texts: Record<string, string>): Promise<Page> {
+async function openWithStorage(texts: Record<string, string>): Promise<Page> {
   const { page } = await openEmpty(site);
   await page.evaluate((all) => {
     localStorage.clear();
@@ -32,21 +32,21 @@ const progress = (...ids: string[]) => ({
 });
 
 /** Opens the home page, and returns where its main button leads. */
-async function onward(page: Page, lang = ''): Promise<string | null> {
+async function continueHref(page: Page, lang = ''): Promise<string | null> {
   await page.goto(site.url + lang);
   return page.locator('.go[data-ready] a').getAttribute('href');
 }
 
-const counts = async (page: Page): Promise<string[]> => {
+const chapterRows = async (page: Page): Promise<string[]> => {
   await page.waitForSelector('.chapters[data-ready]');
   return (await page.locator('.chapters a').allInnerTexts()).map((t) => t.replace(/\s+/g, ' '));
 };
 
 test('a new visitor sees one way in, no progress and no review', async () => {
-  const page = await having({});
-  assert.equal(await onward(page), '/lessons/00-crash-the-leader/');
+  const page = await openWithStorage({});
+  assert.equal(await continueHref(page), '/lessons/00-crash-the-leader/');
   assert.equal(await page.locator('.hero a').count(), 1);
-  assert.doesNotMatch(String(await counts(page)), / of /);
+  assert.doesNotMatch(String(await chapterRows(page)), / of /);
   await page.waitForSelector('[data-due="0"]', { state: 'attached' });
   assert.equal(await page.getByRole('link', { name: 'Review' }).count(), 0);
   await page.close();
@@ -57,7 +57,7 @@ test('the still picture needs no script, and is the first frame of the live clus
     await page.evaluate(() => document.fonts.ready);
     return [await page.locator('.hero').boundingBox(), await page.locator('.ring').screenshot()];
   };
-  const page = await having({});
+  const page = await openWithStorage({});
   await page.emulateMedia({ reducedMotion: 'reduce' }); // the cluster waits for Play
   await page.route('**/*.js', (r) => r.abort());
   await page.goto(site.url);
@@ -96,11 +96,11 @@ test('the cluster plays by itself, and its picture stays without WebAssembly', a
 });
 
 test('the chapters count what is finished, and no lab is called done', async () => {
-  const page = await having(
+  const page = await openWithStorage(
     progress('00-crash-the-leader/crash-the-leader', 'steps/confirm', 'code/election'),
   );
-  assert.equal(await onward(page), '/steps/#commit');
-  assert.deepEqual(await counts(page), [
+  assert.equal(await continueHref(page), '/steps/#commit');
+  assert.deepEqual(await chapterRows(page), [
     'Lessons 0–3',
     'Lessons 4–5',
     ...['Lessons 6–9', 'Steps 1–9 9 of 9', 'Exam 1 of 1'],
@@ -116,13 +116,13 @@ test('the chapters count what is finished, and no lab is called done', async () 
 
 test('the progress of each release shows, and continues', async () => {
   const releases = new Map(RELEASED);
-  let page = await having(releases.get('b13967f')!.localStorage);
-  assert.equal(await onward(page), '/lessons/02-split-brain/');
+  let page = await openWithStorage(releases.get('b13967f')!.localStorage);
+  assert.equal(await continueHref(page), '/lessons/02-split-brain/');
   await page.close();
-  page = await having(releases.get('47a1d1d5')!.localStorage);
-  assert.equal(await onward(page), '/steps/#exam-persistence'); // the only code that is left
+  page = await openWithStorage(releases.get('47a1d1d5')!.localStorage);
+  assert.equal(await continueHref(page), '/steps/#exam-persistence'); // the only code that is left
   assert.deepEqual(
-    (await counts(page)).filter((row) => !row.startsWith('Lesson')),
+    (await chapterRows(page)).filter((row) => !row.startsWith('Lesson')),
     [
       ...['Steps 1–9 9 of 9', 'Exam 1 of 1', 'Steps 10–20 11 of 11', 'Exam 1 of 1'],
       ...['Steps 21–24 4 of 4', 'Exam', 'Steps 25–26 2 of 2', 'Exam 1 of 1'],
@@ -132,7 +132,7 @@ test('the progress of each release shows, and continues', async () => {
 });
 
 test('Continue follows the learner’s work in either language, but not their reading', async () => {
-  const page = await having({});
+  const page = await openWithStorage({});
   for (const place of ['steps/#vote', 'code/agreement/']) {
     await page.goto(site.url + place);
     const editor = page.locator('.cm-content');
@@ -142,19 +142,19 @@ test('Continue follows the learner’s work in either language, but not their re
       await editor.focus();
       await page.keyboard.type('@');
     }
-    assert.equal(await onward(page, 'zh/'), `/zh/${place}`);
+    assert.equal(await continueHref(page, 'zh/'), `/zh/${place}`);
   }
   await page.goto(`${site.url}zh/lessons/03-majority/`);
   await page.locator('.scenes[data-ready] .next').click();
-  assert.equal(await onward(page), '/code/agreement/');
+  assert.equal(await continueHref(page), '/code/agreement/');
   await page.goto(`${site.url}zh/lessons/03-majority/`);
   await page.locator('[data-cluster=on] [data-node="0"]').click();
-  assert.equal(await onward(page), '/lessons/03-majority/');
+  assert.equal(await continueHref(page), '/lessons/03-majority/');
   await page.close();
 });
 
 test('the menu announces exactly the questions that the review asks', async () => {
-  const page = await having(progress('03-majority/challenge', '03-majority/why-odd', 'steps/vote'));
+  const page = await openWithStorage(progress('03-majority/challenge', '03-majority/why-odd', 'steps/vote'));
   await page.goto(site.url);
   assert.equal(await page.getAttribute('[data-due]', 'data-due'), '1');
   await page.getByRole('link', { name: 'Review' }).click();
@@ -171,7 +171,7 @@ test('the menu announces exactly the questions that the review asks', async () =
 });
 
 test('lesson 0 ends by offering step 1, and the header leads to the steps and the labs', async () => {
-  const page = await having({});
+  const page = await openWithStorage({});
   await page.goto(`${site.url}lessons/00-crash-the-leader/`);
   await page.waitForSelector('.scenes[data-ready]');
   const print = page.getByRole('button', { name: 'Print the summary' });

@@ -25,11 +25,11 @@ export async function playStory(page: Page): Promise<void> {
 /** Opens the scene of a task or question, and waits until it answers. */
 export async function openPageWith(page: Page, selector: string): Promise<void> {
   await page.waitForSelector('.scenes[data-ready]');
-  const scene = await page.locator(selector).evaluate((e) => {
+  const pageIndex = await page.locator(selector).evaluate((e) => {
     const all = [...document.querySelectorAll('[data-scene]')];
     return all.indexOf(e.closest('[data-scene]')!);
   });
-  if (scene >= 0) await page.locator('.scenes li a').nth(scene).click();
+  if (pageIndex >= 0) await page.locator('.scenes li a').nth(pageIndex).click();
   await playStory(page);
   while (!(await page.locator(selector).isVisible())) {
     const before = page.locator('.lesson-scene.open .task:not([data-over])').first();
@@ -87,7 +87,7 @@ export async function completeLesson(site: Site, lang: 'en' | 'zh', name: string
 }
 
 /** Opens a task and says what will happen, if it asks. */
-async function start(page: Page, id: string): Promise<Locator> {
+async function startTask(page: Page, id: string): Promise<Locator> {
   const box = `[data-task="${id}"]`;
   const task = page.locator(box);
   await openPageWith(page, box);
@@ -120,7 +120,7 @@ export async function askForHelp(site: Site, name: string, ids: string[], pause 
   for (const id of ids) {
     // A challenge's solution can fail if it starts at another moment, such as just before a heartbeat.
     const { challenge } = readLesson(name).tasks.find((t) => t.id === id)!;
-    const task = await (challenge ? openChallenge(page, id) : start(page, id));
+    const task = await (challenge ? openChallenge(page, id) : startTask(page, id));
     const gaveUp = await watchFor(task, lessonMessages('en').stuck);
     await task.locator('summary').click();
     const help = task.locator('button:enabled', { hasText: 'Show the next action' });
@@ -152,7 +152,7 @@ export async function askForHelp(site: Site, name: string, ids: string[], pause 
 export async function pressQuickActions(site: Site, name: string): Promise<string[]> {
   const { page, errors } = await site.open(`lessons/${name}/`);
   for (const { id } of readLesson(name).tasks) {
-    await start(page, id);
+    await startTask(page, id);
     await setPace(page, '10');
     for (let round = 0; round < 8; round++) {
       await page.locator('.lesson-stage button:visible').evaluateAll((all) => {

@@ -18,7 +18,7 @@ for (const [name, path] of [
 ] as const) {
   test(`in ${name}, a menu leaves its server visible`, async () => {
     const { page, errors } = await site.open(path);
-    const apart = (server: number) =>
+    const waitForNoOverlap = (server: number) =>
       page.waitForFunction((node) => {
         const menu = document.querySelector('.pop')?.getBoundingClientRect();
         const body = document.querySelector(`.selected[data-node="${node}"] .body`)?.getBoundingClientRect();
@@ -29,9 +29,9 @@ for (const [name, path] of [
       }, server);
     for (let i = 0; i < 5; i++) {
       await page.click(`[data-node="${i}"] .body`);
-      await apart(i);
+      await waitForNoOverlap(i);
       await page.click('.pop [aria-expanded=false]');
-      await apart(i);
+      await waitForNoOverlap(i);
       await page.click('.pop [aria-expanded=true]');
       await page.keyboard.press('Escape');
       await page.locator('.pop').waitFor({ state: 'detached' });

@@ -16,15 +16,15 @@ const root = fileURLToPath(new URL('../../..', import.meta.url));
 const dist = join(root, 'site/dist');
 const nginx = ['/usr/sbin/nginx', '/usr/local/sbin/nginx', '/usr/bin/nginx'].find(existsSync);
 const skip = nginx && existsSync('/etc/nginx/mime.types') ? false : 'there is no nginx here: sh .ci/nginx';
-const packer = '/usr/lib/nginx/modules/ngx_http_brotli_static_module.so';
-const packs = existsSync(packer);
+const brotliModule = '/usr/lib/nginx/modules/ngx_http_brotli_static_module.so';
+const hasBrotli = existsSync(brotliModule);
 
 let folder = '';
 let server: ChildProcess | undefined;
 let url = '';
 
 /** The file as it stands in the docs, but for what names a machine: port, certificate, folders. */
-function here(port: number): string {
+function localConfig(port: number): string {
   const change = (text: string, from: RegExp, to: string): string => {
     assert.match(text, from);
     return text.replace(from, to);
@@ -38,7 +38,7 @@ function here(port: number): string {
     /include \/etc\/nginx\/raftlab-headers.conf;/,
     `include ${folder}/raftlab-headers.conf;`,
   );
-  return packs ? text : change(text, /^ *location \/toolchain\/ \{\n *brotli_static on;\n *\}\n/m, '');
+  return hasBrotli ? text : change(text, /^ *location \/toolchain\/ \{\n *brotli_static on;\n *\}\n/m, '');
 }
 
 before(async () => {
@@ -58,18 +58,18 @@ before(async () => {
   writeFileSync(
     `${folder}/main.conf`,
     `${process.getuid?.() === 0 ? 'user root;\n' : ''}daemon off;\nworker_processes 1;\npid ${folder}/pid;\nerror_log stderr;\n` +
-      `${packs ? `load_module ${packer};\n` : ''}events {}\nhttp {\n` +
+      `${hasBrotli ? `load_module ${brotliModule};\n` : ''}events {}\nhttp {\n` +
       ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi']
         .map((t) => `${t}_temp_path ${folder}/${t};\n`)
         .join('') +
-      `access_log off;\ninclude /etc/nginx/mime.types;\ndefault_type application/octet-stream;\n${here(port)}}\n`,
+      `access_log off;\ninclude /etc/nginx/mime.types;\ndefault_type application/octet-stream;\n${localConfig(port)}}\n`,
   );
   server = spawn(nginx!, ['-c', `${folder}/main.conf`, '-p', folder], {
     stdio: ['ignore', 'ignore', 'pipe'],
   });
-  let said = '';
+  let errorLog = '';
   server.stderr!.on('data', (d: Buffer) => {
-    said += d.toString();
+    errorLog += d.toString();
   });
   for (let i = 0; ; i++) {
     if (
@@ -79,7 +79,7 @@ before(async () => {
       )
     )
       break;
-    if (i === 100 || server.exitCode !== null) throw new Error(`nginx does not answer: ${said}`);
+    if (i === 100 || server.exitCode !== null) throw new Error(`nginx does not answer: ${errorLog}`);
     await new Promise((go) => setTimeout(go, 100));
   }
 });
@@ -119,7 +119,7 @@ test('nginx sends the headers, the types and the compressed copies', { skip }, a
   assert.deepEqual([moved.status, moved.headers.get('location')], [301, '/playground/']);
   for (const [path, encoding] of [
     ['wasm/cluster.wasm', 'gzip'],
-    ...(packs
+    ...(hasBrotli
       ? [
           ['toolchain/go/compile.wasm', 'br'],
           ['toolchain/go/objects.pack', 'br'],

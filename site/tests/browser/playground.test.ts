@@ -37,12 +37,12 @@ afterEach(() => {
 });
 
 /** Lets the cluster run to its next leader, and pauses there. */
-async function toLeader(): Promise<number> {
+async function runToLeader(): Promise<number> {
   await jumpToEvent(page, 'elected');
   return Number(await page.getAttribute('.node.leader', 'data-node'));
 }
 
-async function saysNow(text: string): Promise<void> {
+async function waitForStatus(text: string): Promise<void> {
   await page.waitForFunction(
     (t) => document.querySelector('.said')?.textContent?.toLowerCase().includes(t),
     text.toLowerCase(),
@@ -52,23 +52,23 @@ async function saysNow(text: string): Promise<void> {
 const select = (node: number): Promise<void> => selectServer(page, node);
 
 /** Opens or closes a part of the menu. */
-async function menu(part: string): Promise<void> {
+async function toggleMenu(part: string): Promise<void> {
   await page.locator('.tools .menu > summary').click();
   if (part) await page.locator('.sheet summary', { hasText: part }).click();
 }
 
 test('everything that can be done to a server', async () => {
-  const lead = await toLeader();
+  const lead = await runToLeader();
   const other = (lead + 1) % 5;
   await select(lead);
   await page.getByRole('button', { name: 'Propose' }).click();
-  await saysNow('propose');
+  await waitForStatus('propose');
   await page.selectOption('select[aria-label^="Crash between"]', 'save');
-  await saysNow('write to disk');
+  await waitForStatus('write to disk');
   await page.getByRole('button', { name: 'Propose' }).click();
   await page.waitForSelector(`[data-node="${lead}"].down`);
   await page.getByRole('button', { name: 'Restart', exact: true }).click();
-  await saysNow('restart');
+  await waitForStatus('restart');
   await select(other);
   for (const [button, says] of [
     ['Time out', 'time out'],
@@ -81,26 +81,26 @@ test('everything that can be done to a server', async () => {
     ['Heal all links', 'heal all links'],
   ] as const) {
     await page.getByRole('button', { name: button, exact: true }).click();
-    await saysNow(says);
+    await waitForStatus(says);
   }
   assert.equal(await page.locator('.channel').count(), 0);
   await page.getByRole('button', { name: 'Undo' }).click();
-  await saysNow('Undone: heal all links');
+  await waitForStatus('Undone: heal all links');
   assert.ok((await page.locator('.channel').count()) > 0, 'there is water around the server that is cut off');
 });
 
 test('clients work by themselves, and their histories show a stale read', async () => {
-  await toLeader();
+  await runToLeader();
   await page.getByRole('tab', { name: 'Clients' }).click();
   await page.getByText('No client has asked for anything yet.').waitFor();
   await select(5);
   await page.getByRole('button', { name: 'Send requests' }).click();
-  await saysNow('sends requests');
+  await waitForStatus('sends requests');
   await setPace(page, '1');
   await page.getByRole('button', { name: 'Play' }).click();
   await page.waitForFunction(() => document.querySelectorAll('[role=tabpanel] ol li').length > 3);
   await page.getByRole('button', { name: 'Stop' }).click();
-  await saysNow('stops');
+  await waitForStatus('stops');
   assert.equal(await page.getByRole('button', { name: 'Send requests' }).count(), 1);
   await page.locator('[role=tabpanel] li').last().filter({ hasText: '→' }).waitFor(); // nothing is under way any more
   const history = await page.locator('[role=tabpanel] ol li').allTextContents();
@@ -111,15 +111,15 @@ test('clients work by themselves, and their histories show a stale read', async 
   await page.keyboard.press('Escape');
 
   // A follower that lags answers by itself: the property breaks, and the operation is marked.
-  await menu('Settings');
+  await toggleMenu('Settings');
   await page.getByLabel('Reads').selectOption('any');
-  await saysNow('by any server');
-  await menu('');
+  await waitForStatus('by any server');
+  await toggleMenu('');
   const lead = Number(await page.getAttribute('.node.leader', 'data-node'));
   const behind = (lead + 1) % 5;
   await select(behind);
   await page.getByRole('button', { name: 'Cut incoming' }).click();
-  await saysNow('cut all');
+  await waitForStatus('cut all');
   await select(5);
   const operate = async (op: string, server: number, shown: RegExp): Promise<void> => {
     await page
@@ -137,7 +137,7 @@ test('clients work by themselves, and their histories show a stale read', async 
 });
 
 test('messages in flight are dropped, delayed and doubled', async () => {
-  await toLeader();
+  await runToLeader();
   const ids = await page
     .locator('.message')
     .evaluateAll((all) => all.map((m) => (m as SVGElement).dataset['message']));
@@ -146,14 +146,14 @@ test('messages in flight are dropped, delayed and doubled', async () => {
     await page.keyboard.press('Escape');
     await page.locator(`[data-message="${ids[i]}"]`).dispatchEvent('click');
     await page.getByRole('button', { name: button, exact: true }).click();
-    await saysNow(`${button.toLowerCase()} message ${ids[i]}`);
+    await waitForStatus(`${button.toLowerCase()} message ${ids[i]}`);
   }
   assert.equal(await page.locator(`[data-message="${ids[0]}"]`).count(), 0);
   assert.equal(await page.locator(`[data-message="${ids[2]}"] .copies`).count(), 1);
 });
 
 test('dragging cuts a direction, and a line across the ring divides it', async () => {
-  await toLeader();
+  await runToLeader();
   const centre = async (n: number): Promise<{ x: number; y: number }> => {
     const b = (await page.locator(`[data-node="${n}"] .token .body`).boundingBox())!;
     return { x: b.x + b.width / 2, y: b.y + b.height / 2 };
@@ -166,33 +166,33 @@ test('dragging cuts a direction, and a line across the ring divides it', async (
     await page.mouse.up();
   };
   await drag(await centre(0), await centre(1));
-  await saysNow('cut S1 → S2');
+  await waitForStatus('cut S1 → S2');
   await drag(await centre(0), await centre(1));
-  await saysNow('heal S1 → S2');
+  await waitForStatus('heal S1 → S2');
   const top = await centre(0);
   const left = await centre(4);
   await drag(
     { x: left.x - 50, y: (top.y + left.y) / 2 },
     { x: top.x + (top.x - left.x) + 50, y: (top.y + left.y) / 2 },
   );
-  await saysNow('divide S1 | ');
+  await waitForStatus('divide S1 | ');
   assert.ok((await page.locator('.channel').count()) > 0);
 });
 
 test('settings change while it runs, and a property breaks without persistence', async () => {
-  const lead = await toLeader();
-  await menu('Settings');
+  const lead = await runToLeader();
+  await toggleMenu('Settings');
   for (const name of ['PreVote', 'CheckQuorum', 'Rule of section 5.4.2', 'Random timeouts', 'Persistence']) {
     await page.getByRole('checkbox', { name }).setChecked(false);
-    await saysNow(': off');
+    await waitForStatus(': off');
   }
   await page.getByRole('checkbox', { name: 'Random timeouts' }).setChecked(true);
   await page.getByRole('slider', { name: 'Election timeout, least' }).fill('200');
-  await saysNow('Election timeout: 200–300');
+  await waitForStatus('Election timeout: 200–300');
   await page.getByRole('slider', { name: 'Loss of messages' }).fill('0.1');
-  await saysNow('Loss of messages: 0.1');
+  await waitForStatus('Loss of messages: 0.1');
   await page.getByRole('slider', { name: 'Loss of messages' }).fill('0');
-  await menu('');
+  await toggleMenu('');
   assert.equal(await page.getByText('is asked: tune').count(), 0);
   await select(lead);
   await page.getByRole('button', { name: 'Propose' }).click();
@@ -203,9 +203,9 @@ test('settings change while it runs, and a property breaks without persistence',
     await page.getByRole('button', { name: 'Crash', exact: true }).click();
     await page.waitForSelector(`[data-node="${n}"].down`);
     await page.getByRole('button', { name: 'Restart', exact: true }).click();
-    await saysNow(`restart S${n + 1}`);
+    await waitForStatus(`restart S${n + 1}`);
   }
-  await toLeader();
+  await runToLeader();
   await page.waitForSelector('p.broken');
   assert.match(
     (await page.textContent('p.broken'))!,
@@ -251,7 +251,7 @@ test('the keyboard alone plays, steps, and changes the view', async () => {
 });
 
 test('without a mouse: a message in flight, a partition, one direction of a link, and the events spoken', async () => {
-  await toLeader();
+  await runToLeader();
   const press = async (name: string): Promise<void> => {
     await page.getByRole('button', { name, exact: true }).focus();
     await page.keyboard.press('Enter');
@@ -264,7 +264,7 @@ test('without a mouse: a message in flight, a partition, one direction of a link
   assert.notEqual(id, first);
   assert.match((await page.textContent('.caption'))!, /S\d → S\d \w+\(T\d/, 'the message is spoken');
   await press('Drop');
-  await saysNow(`drop message ${id}`);
+  await waitForStatus(`drop message ${id}`);
   await page.locator('.tools .menu > summary').focus();
   await page.keyboard.press('Enter');
   await page.getByText('Network', { exact: true }).focus();
@@ -275,17 +275,17 @@ test('without a mouse: a message in flight, a partition, one direction of a link
       .focus()
       .then(() => page.keyboard.press('Space'));
   await press('Divide');
-  await saysNow('divide S1,S2 | S3,S4,S5,C1');
+  await waitForStatus('divide S1,S2 | S3,S4,S5,C1');
   await page.getByRole('combobox', { name: 'from' }).focus();
   await page.keyboard.press('ArrowDown');
   await page.getByRole('combobox', { name: 'to', exact: true }).focus();
   await page.keyboard.press('ArrowUp');
   await press('Cut');
-  await saysNow('cut S2 → S1');
+  await waitForStatus('cut S2 → S1');
 });
 
 test('a crash falls between the two effects that were chosen', async () => {
-  const lead = await toLeader();
+  const lead = await runToLeader();
   for (const [point, last] of [
     ['before send', 'answer'],
     ['save', 'save'],
@@ -294,7 +294,7 @@ test('a crash falls between the two effects that were chosen', async () => {
   ] as const) {
     await select(lead);
     await page.selectOption('select[aria-label^="Crash between"]', point);
-    await saysNow(point.startsWith('before') ? 'just before' : 'right after');
+    await waitForStatus(point.startsWith('before') ? 'just before' : 'right after');
     await page.getByRole('button', { name: 'Propose' }).click();
     await page.waitForSelector(`[data-node="${lead}"].down`);
     await page.focus(player);
@@ -310,15 +310,15 @@ test('a crash falls between the two effects that were chosen', async () => {
     }[last];
     assert.match(before, says, `${point}: ${events.slice(-4).join(' | ')}`);
     await page.getByRole('button', { name: 'Undo' }).click();
-    await saysNow('Undone: propose');
+    await waitForStatus('Undone: propose');
     await page.waitForSelector(`[data-node="${lead}"].leader`);
     await page.getByRole('button', { name: 'Undo' }).click();
-    await saysNow('Undone: crash');
+    await waitForStatus('Undone: crash');
   }
 });
 
 test('acting in the past begins another history; undo brings the first one back, redo the second', async () => {
-  const lead = await toLeader();
+  const lead = await runToLeader();
   const end = await page.textContent('.clock');
   await page.focus(player);
   await page.keyboard.press('Home');
@@ -326,26 +326,26 @@ test('acting in the past begins another history; undo brings the first one back,
   await page.keyboard.press('ArrowRight'); // the servers have started by then
   await select(lead);
   await page.getByRole('button', { name: 'Crash', exact: true }).click();
-  await saysNow('crash');
+  await waitForStatus('crash');
   await page.waitForSelector(`[data-node="${lead}"].down`);
   assert.equal(await page.locator('.fork').count(), 0, 'this is the present now');
-  const other = await toLeader();
+  const other = await runToLeader();
   assert.notEqual(other, lead);
   await page.getByRole('button', { name: 'Undo' }).click();
-  await saysNow('Undone: crash');
+  await waitForStatus('Undone: crash');
   await jumpToEvent(page, 'elected');
   await page.waitForSelector(`[data-node="${lead}"].leader`);
   assert.equal(await page.textContent('.clock'), end);
   await page.getByRole('button', { name: 'Redo' }).click();
-  await saysNow('Done again: crash');
+  await waitForStatus('Done again: crash');
   await jumpToEvent(page, 'elected');
   await page.waitForSelector(`[data-node="${other}"].leader`);
-  await menu('Your actions (1)');
+  await toggleMenu('Your actions (1)');
   assert.match((await page.textContent('.history'))!, /ms crash S\d/i);
 });
 
 test('an action is shown, although the player has moved on while it was under way', async () => {
-  const follower = ((await toLeader()) + 1) % 5;
+  const follower = ((await runToLeader()) + 1) % 5;
   await page.focus(player);
   await page.keyboard.press('End');
   await select(follower);
@@ -362,12 +362,12 @@ test('an action is shown, although the player has moved on while it was under wa
   await page.getByRole('button', { name: 'Crash', exact: true }).press('Enter');
   await page.keyboard.press('Shift+ArrowRight');
   await held.evaluate((call) => call.release());
-  await saysNow('crash');
+  await waitForStatus('crash');
   await page.waitForSelector(`.down[data-node="${follower}"]:focus`);
 });
 
 test('following an entry and a term', async () => {
-  const lead = await toLeader();
+  const lead = await runToLeader();
   await select(lead);
   await page.getByRole('button', { name: 'Propose' }).click();
   await jumpToEvent(page, 'committed');
@@ -388,7 +388,7 @@ test('following an entry and a term', async () => {
 test('reduced motion: messages rest at the middle of their way', async () => {
   await page.emulateMedia({ reducedMotion: 'reduce' });
   after(() => page.emulateMedia({ reducedMotion: null }));
-  await toLeader();
+  await runToLeader();
   // Each stays where it is, whatever the time.
   const places = (): Promise<[string, string][]> =>
     page
@@ -405,12 +405,12 @@ test('reduced motion: messages rest at the middle of their way', async () => {
 });
 
 test('a share link replays to the hash of a native run', async () => {
-  const lead = await toLeader();
+  const lead = await runToLeader();
   await select(lead);
   await page.getByRole('button', { name: 'Propose' }).click();
   await page.getByRole('button', { name: 'Crash', exact: true }).click();
-  await saysNow('crash');
-  await toLeader();
+  await waitForStatus('crash');
+  await runToLeader();
   await page.getByRole('button', { name: 'Copy link' }).click();
   await page.waitForFunction(() => location.hash !== '');
   const link = new URL(page.url()).hash;
@@ -423,11 +423,11 @@ test('a share link replays to the hash of a native run', async () => {
 
 test('one and nine servers', async () => {
   for (const n of [1, 9]) {
-    await menu('');
+    await toggleMenu('');
     await page.getByRole('spinbutton', { name: 'Servers' }).fill(String(n));
     await page.getByRole('button', { name: 'New cluster' }).click();
     await page.waitForFunction((k) => document.querySelectorAll('.node:not(.client)').length === k, n);
-    await toLeader();
+    await runToLeader();
   }
 });
 
@@ -447,17 +447,17 @@ test('a long log scrolls inside its panel', async () => {
 });
 
 test('offline after the first visit', async () => {
-  const kept = await openSite();
+  const cachedSite = await openSite();
   try {
-    const first = await kept.open('playground/');
+    const first = await cachedSite.open('playground/');
     await first.page.waitForFunction(
       async () => (await navigator.serviceWorker.ready).active?.state === 'activated',
     );
-    await kept.context.setOffline(true);
-    await first.page.goto(`${kept.url}zh/playground/`);
+    await cachedSite.context.setOffline(true);
+    await first.page.goto(`${cachedSite.url}zh/playground/`);
     await first.page.waitForSelector('.node:not(.down)');
   } finally {
-    await kept.close();
+    await cachedSite.close();
   }
 });
 

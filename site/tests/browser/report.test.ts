@@ -135,13 +135,13 @@ test('what no order explains is listed with its times, marked among the clients,
   );
   // Among the clients: these are marked, by a sign that has a name, and no other.
   const ids = history.map((o) => o.id).sort((a, b) => a - b);
-  const marked = (): Promise<number[]> =>
+  const markedIds = (): Promise<number[]> =>
     page
       .locator('[role=tabpanel] li.witness')
       .evaluateAll((l) =>
         l.map((e) => Number((e as HTMLElement).dataset['operation'])).sort((a, b) => a - b),
       );
-  assert.deepEqual(await marked(), ids);
+  assert.deepEqual(await markedIds(), ids);
   assert.equal(
     await page
       .locator('[role=tabpanel]')
@@ -155,7 +155,7 @@ test('what no order explains is listed with its times, marked among the clients,
   assert.ok(await page.locator('[role=tabpanel] li.witness').first().isVisible(), 'though it is long past');
   await page.getByRole('button', { name: `Only these ${ids.length}` }).click();
   await page.waitForFunction(() => !document.querySelector('[role=tabpanel] li.quiet'));
-  assert.deepEqual(await marked(), ids);
+  assert.deepEqual(await markedIds(), ids);
   assert.match(await page.innerText('.legend'), /◆\s+belongs to the smallest history/);
   assert.deepEqual(errors, []);
   await page.close();
@@ -163,25 +163,25 @@ test('what no order explains is listed with its times, marked among the clients,
 
 test('its operations can be gone to: from the list, one after the other, all in the diagram', async () => {
   const { page, errors } = await views.open('put-version-ignored');
-  const clock = async (t: number): Promise<void> => {
+  const waitForClock = async (t: number): Promise<void> => {
     await page.locator('.clock', { hasText: `${ms(t)} ms` }).waitFor();
   };
   const o = history[0]!;
   await page.getByRole('button', { name: `Go to ${o.client}’s answer at ${ms(o.return)} ms` }).click();
-  await clock(o.return);
+  await waitForClock(o.return);
   await page.getByRole('button', { name: `Go to ${o.client}’s request at ${ms(o.call)} ms` }).click();
-  await clock(o.call);
+  await waitForClock(o.call);
   const moments = history.flatMap((h) => [h.call, h.return]).sort((a, b) => a - b);
   for (const t of moments.slice(1)) {
     await page.getByRole('button', { name: 'The one after' }).click();
-    await clock(t);
+    await waitForClock(t);
   }
   await page.click('[data-view=events]');
   await page.locator('[role=tabpanel] button.witness[aria-current]', { hasText: '◆' }).waitFor();
   await page.getByRole('button', { name: /^✸ .*, at \d+ ms/ }).click();
   await page.click('[data-view=spacetime]');
   // The diagram is a picture: in the colour of the marks there is something only when they are in view.
-  const painted = (): Promise<number> =>
+  const countMarkerPixels = (): Promise<number> =>
     page.locator('[role=tabpanel] canvas').evaluate((c) => {
       const { width, height } = c as HTMLCanvasElement;
       const { data } = (c as HTMLCanvasElement).getContext('2d')!.getImageData(0, 0, width, height);
@@ -190,10 +190,10 @@ test('its operations can be gone to: from the list, one after the other, all in 
         if (data[i] === 0x7a && data[i + 1] === 0x2f && data[i + 2] === 0xd0) n++;
       return n;
     });
-  assert.equal(await painted(), 0);
+  assert.equal(await countMarkerPixels(), 0);
   await page.getByRole('button', { name: 'All in view' }).click();
-  await clock(moments.at(-1)!);
-  while ((await painted()) <= 200) await page.evaluate(() => new Promise(requestAnimationFrame)); // it is painted in a later frame
+  await waitForClock(moments.at(-1)!);
+  while ((await countMarkerPixels()) <= 200) await page.evaluate(() => new Promise(requestAnimationFrame)); // it is painted in a later frame
   assert.deepEqual(errors, []);
   await page.close();
 });

@@ -12,7 +12,7 @@ const BUG = 'served-before-the-data-came';
 const SERVER = 'src/shardkv/server.go';
 
 /** Each server prints the shards that it has, whenever they change. */
-const TELL = `package shardkv
+const PRINT_SHARDS = `package shardkv
 
 import (
 	"fmt"
@@ -40,7 +40,7 @@ before(async () => {
   views.writeShards(BUG, 'shards/join_leave', (files) => {
     const server = files[SERVER]!.replace(/^(\t+)kv\.apply\(.*\n/m, '$&$1kv.tell()\n');
     assert.notEqual(server, files[SERVER]);
-    return { ...files, [SERVER]: server, 'src/shardkv/tell.go': TELL };
+    return { ...files, [SERVER]: server, 'src/shardkv/tell.go': PRINT_SHARDS };
   });
 });
 after(async () => {
@@ -62,7 +62,7 @@ test('the picture and the table show where each shard is, also while it moves', 
   await page.keyboard.press('Home');
   await page.click('details.more summary');
   /** Goes on to an event of this kind whose caption has the text. */
-  const go = async (kind: string, text: RegExp): Promise<string> => {
+  const jumpTo = async (kind: string, text: RegExp): Promise<string> => {
     for (let said = (await page.locator('.caption').textContent())!.trim(); ; ) {
       await page.selectOption('select.jump', kind);
       await page.waitForFunction(
@@ -75,11 +75,11 @@ test('the picture and the table show where each shard is, also while it moves', 
     }
   };
 
-  await go('configuration', /^Configuration 1: shards 0 1 2 3 4 5 6 7 8 9 → group 100/);
+  await jumpTo('configuration', /^Configuration 1: shards 0 1 2 3 4 5 6 7 8 9 → group 100/);
   assert.deepEqual(await shards(page, 100), ['', '0 1 2 3 4 5 6 7 8 9', '']);
-  const first = await go('note', /^S[345] prints: has \[([\d ]+)\]/);
+  const first = await jumpTo('note', /^S[345] prints: has \[([\d ]+)\]/);
 
-  const moved = await go('configuration', /^Configuration 2: shards ([\d ]+) → group 101/);
+  const moved = await jumpTo('configuration', /^Configuration 2: shards ([\d ]+) → group 101/);
   assert.deepEqual(await shards(page, 100), [first, '', moved]);
   assert.deepEqual(await shards(page, 101), ['', moved, '']);
   await page.click('[data-view=shards]');
@@ -87,13 +87,13 @@ test('the picture and the table show where each shard is, also while it moves', 
   assert.equal(table[0], '0\tgroup 100\tgroup 100');
   assert.equal(table[9], '9\tgroup 101\tgroup 100');
 
-  const kept = await go('note', /^S[345] prints: has \[([\d ]+)\]/);
+  const kept = await jumpTo('note', /^S[345] prints: has \[([\d ]+)\]/);
   assert.equal(`${kept} ${moved}`, first);
   assert.deepEqual(await shards(page, 100), [kept, '', '']);
   assert.deepEqual(await shards(page, 101), ['', moved, '']);
 
   // The bug: the new group says that it has them, but no data has come.
-  assert.equal(await go('note', /^S[678] prints: has \[([\d ]+)\]/), moved);
+  assert.equal(await jumpTo('note', /^S[678] prints: has \[([\d ]+)\]/), moved);
   assert.deepEqual(await shards(page, 101), ['', moved, '']);
   assert.deepEqual(errors, []);
   await page.close();

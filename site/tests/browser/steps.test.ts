@@ -27,18 +27,20 @@ test('a build without solutions contains none', async () => {
 test('the page and the terminal have the same code at each step', async (t) => {
   const dir = mkdtempSync(join(tmpdir(), 'steps-'));
   t.after(() => rmSync(dir, { recursive: true }));
-  const path = await loadExercises('zh', true);
-  for (const { number, name } of path.steps) {
+  const exerciseSet = await loadExercises('zh', true);
+  for (const { number, name } of exerciseSet.steps) {
     execFileSync(GRADE, ['init', '--lang', 'zh', '--step', `${number}`, join(dir, name)]);
     const terminal = readFolder(join(dir, name));
-    assert.deepEqual({ ...terminal, ...solvedFolder(path, number - 1) }, terminal);
-    assert.deepEqual(addCodeUpTo(path, terminal, 1), terminal);
+    assert.deepEqual({ ...terminal, ...solvedFolder(exerciseSet, number - 1) }, terminal);
+    assert.deepEqual(addCodeUpTo(exerciseSet, terminal, 1), terminal);
   }
 });
 
 test('Continue leads to no step that lacks the code before it', () => {
   const kinds = { l: 'lesson', s: 'step', e: 'exam' } as const;
-  const route = 'l1 s1 l2 s2 e1 s3 l3'.split(' ').map((id) => ({ kind: kinds[id[0] as 'l'], ids: [id] }));
+  const curriculum = 'l1 s1 l2 s2 e1 s3 l3'
+    .split(' ')
+    .map((id) => ({ kind: kinds[id[0] as 'l'], ids: [id] }));
   for (const [done, next] of [
     ['l1', 's1'],
     ['l1 s1', 'l2'],
@@ -49,7 +51,7 @@ test('Continue leads to no step that lacks the code before it', () => {
     ['s2 e1', 's3'],
     ['l1 s1 l2 s2 e1 s3 l3', undefined],
   ])
-    assert.equal(nextItem(route, new Set(done!.split(' ')))?.ids[0], next, done!);
+    assert.equal(nextItem(curriculum, new Set(done!.split(' ')))?.ids[0], next, done!);
 });
 
 test('a step plays its problem before the compiler has loaded, and the learner can type', async (t) => {
@@ -90,7 +92,7 @@ describe('a learner on a laptop', () => {
   let page: Page;
   let errors: string[];
   let steps: ReturnType<typeof exercisePage>;
-  const own = 'rf.currentTerm += 1; rf.role = candidate; rf.votedFor = rf.me; rf.votes = 1';
+  const ownSolution = 'rf.currentTerm += 1; rf.role = candidate; rf.votedFor = rf.me; rf.votes = 1';
   const verdict = () => page.locator('.failed h2').innerText();
 
   beforeEach(async () => {
@@ -104,7 +106,7 @@ describe('a learner on a laptop', () => {
   });
 
   test('code that uses the state without the lock is shown as a race', async () => {
-    await steps.write(`${own}\ngo func() { println(rf.currentTerm) }()`);
+    await steps.write(`${ownSolution}\ngo func() { println(rf.currentTerm) }()`);
     await steps.check();
     await page.locator('.passed').waitFor();
     const races = page.locator('.races[aria-busy=false]');
@@ -120,7 +122,7 @@ describe('a learner on a laptop', () => {
   });
 
   test('Esc and Tab leave the editor, also with a selection', async () => {
-    await steps.write(own);
+    await steps.write(ownSolution);
     for (const key of ['ControlOrMeta+a', 'Escape', 'Tab']) await page.keyboard.press(key);
     assert.equal(await page.locator('.cm-content:focus').count(), 0);
   });
@@ -183,11 +185,11 @@ describe('a learner on a laptop', () => {
   });
 
   test('a step fails, passes, and shows its success before the next problem', async () => {
-    await steps.write(own.replace('votes = 1', 'votes = 0'));
+    await steps.write(ownSolution.replace('votes = 1', 'votes = 0'));
     await steps.check();
     assert.equal(await verdict(), 'Step 1 isn’t right yet');
     assert.equal(await page.locator('.races').count(), 0);
-    await steps.write(own);
+    await steps.write(ownSolution);
     await steps.check();
     assert.match(await page.locator('.passed').innerText(), /Step 1 works\s+Next: Step 2/);
     assert.equal(await steps.act(), 'Your servers run for election');
@@ -204,7 +206,7 @@ describe('a learner on a laptop', () => {
   });
 
   test('a mistake in an earlier step is named and marked there, and then repaired', async () => {
-    await steps.write(own);
+    await steps.write(ownSolution);
     await steps.open('vote');
     await page.getByText('haven’t written yet: 2. Wait').waitFor();
     await steps.fromWorkingCode();
@@ -243,7 +245,7 @@ describe('a learner on a laptop', () => {
       .waitFor();
   });
 
-  async function gapInView(step: number): Promise<void> {
+  async function waitForGapInView(step: number): Promise<void> {
     for (const mark of [`STEP ${step}`, `END ${step}`])
       await page.waitForFunction((text) => {
         const line = [...document.querySelectorAll('.cm-gap')].find((l) => l.textContent.includes(text));
@@ -257,21 +259,21 @@ describe('a learner on a laptop', () => {
 
   test('a gap far down a file is in view when its step opens', async () => {
     await steps.open('restrict');
-    await gapInView(20);
+    await waitForGapInView(20);
   });
 
   test('a gap at the end of a long function stays in view when the editor loses room', async () => {
     await steps.open('learn');
-    await gapInView(15);
+    await waitForGapInView(15);
     await page.setViewportSize({ width: 1366, height: 568 });
-    await gapInView(15);
+    await waitForGapInView(15);
     await page.setViewportSize({ width: 1366, height: 768 });
   });
 
   test('zips go to the terminal and back, and no draft is lost', async (t) => {
     const dir = mkdtempSync(join(tmpdir(), 'steps-'));
     t.after(() => rmSync(dir, { recursive: true }));
-    await steps.write(own);
+    await steps.write(ownSolution);
     await steps.open('restrict');
     await steps.fromWorkingCode();
     execFileSync(GRADE, ['init', '--lang', 'en', '--step', '20', dir]);
@@ -285,7 +287,7 @@ describe('a learner on a laptop', () => {
     await page.waitForURL(/#follow$/);
     await page.reload();
     await steps.draft(0);
-    assert.ok((await steps.files())['raft/election.go']!.includes(own));
+    assert.ok((await steps.files())['raft/election.go']!.includes(ownSolution));
   });
 
   test('undo brings back nothing from another draft', async () => {
@@ -301,9 +303,9 @@ describe('a learner on a laptop', () => {
 });
 
 describe('a visitor with a link', async () => {
-  const path = await loadExercises('en', true);
-  const theirs = solvedFolder(path, path.steps.length);
-  const link = await encodeFolderLink(path.skeleton, theirs);
+  const exerciseSet = await loadExercises('en', true);
+  const theirs = solvedFolder(exerciseSet, exerciseSet.steps.length);
+  const link = await encodeFolderLink(exerciseSet.skeleton, theirs);
   let site: Site;
   let page: Page;
   let errors: string[];
@@ -369,7 +371,7 @@ describe('a visitor with a link', async () => {
     assert.equal(await notice().count(), 0);
     const drafts = await steps.stored();
     assert.equal(drafts['raftlab-steps'], '1');
-    assert.deepEqual(JSON.parse(drafts['raftlab-steps/0']!), solvedFolder(path, 0));
+    assert.deepEqual(JSON.parse(drafts['raftlab-steps/0']!), solvedFolder(exerciseSet, 0));
     assert.match(drafts['raftlab-steps/1']!, /\/\/ mine/);
 
     await follow(link);

@@ -31,8 +31,8 @@ after(async () => {
 type Folders = Record<string, unknown>;
 
 /** Opens a page, by default a coding page, in a browser that has stored this. */
-async function stored(
-  has: {
+async function openWithStorage(
+  storage: {
     localStorage?: Record<string, string>;
     sessionStorage?: Record<string, string>;
     folders: Folders;
@@ -60,14 +60,14 @@ async function stored(
         };
       });
     },
-    has,
+    storage,
   );
   await page.goto(site.url + path);
   return page;
 }
 
 /** Everything in the database. */
-const folders = (page: Page): Promise<Folders> =>
+const readFolders = (page: Page): Promise<Folders> =>
   page.evaluate(
     () =>
       new Promise<Folders>((done, fail) => {
@@ -94,14 +94,14 @@ async function write(page: Page, text: string): Promise<void> {
   await page.keyboard.type(text);
 }
 
-const line = (page: Page, text: string): Promise<void> =>
+const waitForLine = (page: Page, text: string): Promise<void> =>
   page.locator('.cm-line', { hasText: text }).waitFor();
 
 const press = (page: Page, name: string): Promise<void> =>
   page.getByRole('button', { name, exact: true }).click();
 
 /** All files of the folder that the page has open. */
-const openFiles = async (page: Page): Promise<Files> =>
+const downloadFiles = async (page: Page): Promise<Files> =>
   fromZip((await captureDownload(page, () => clickMenuItem(page, 'Save as zip'))).bytes);
 
 const releases = new Map(RELEASED);
@@ -114,25 +114,28 @@ const storageOf = (r: Released) => ({
 });
 
 test('the folder of release b13967f opens, with what a closed page had noted', async () => {
-  const page = await stored(storageOf(releases.get('b13967f')!));
-  await line(page, '// written just before the page was closed');
+  const page = await openWithStorage(storageOf(releases.get('b13967f')!));
+  await waitForLine(page, '// written just before the page was closed');
   await page.close();
 });
 
 for (const [release, r] of RELEASED) {
   test(`the folder of release ${release} opens whole`, async () => {
-    const notes = Object.entries(r.localStorage)
+    const backups = Object.entries(r.localStorage)
       .filter(([key]) => key.startsWith('raftlab-code'))
       .map(([, text]) => (JSON.parse(text) as { files: Files }).files);
-    const page = await stored(storageOf(r));
+    const page = await openWithStorage(storageOf(r));
     await waitForSave(page);
-    assert.deepEqual(await openFiles(page), Object.assign({}, r.indexedDB.folders['raft']!.files, ...notes));
+    assert.deepEqual(
+      await downloadFiles(page),
+      Object.assign({}, r.indexedDB.folders['raft']!.files, ...backups),
+    );
     await page.close();
   });
 }
 
 /** Asserts that the page of the steps marks these steps and exams as finished, and nothing else. */
-async function showsFinishedSteps(page: Page, names: string[]): Promise<void> {
+async function assertFinishedItems(page: Page, names: string[]): Promise<void> {
   await page.locator('.cm-content').waitFor();
   const finished = await page
     .getByLabel('Step', { exact: true })
@@ -142,7 +145,7 @@ async function showsFinishedSteps(page: Page, names: string[]): Promise<void> {
 }
 
 /** What the pages show for the progress and the links of a release. */
-const SHOWS = {
+const EXPECTED = {
   '47a1d1d5': {
     // The last step is done, and its check has covered all others.
     finished: [...releases.get('47a1d1d5')!.steps!, 'exam-election', 'exam-agreement', 'exam-compaction'],
@@ -161,13 +164,13 @@ const SHOWS = {
   },
 };
 
-for (const [release, shows] of Object.entries(SHOWS)) {
+for (const [release, shows] of Object.entries(EXPECTED)) {
   describe(`the files and links of release ${release}`, () => {
     const r = releases.get(release)!;
     const { done, answered } = progressOf(r);
 
     test('the progress file is imported whole', async () => {
-      const page = await stored({ folders: {} }, 'lessons/');
+      const page = await openWithStorage({ folders: {} }, 'lessons/');
       await page.locator('[data-keep]').scrollIntoViewIfNeeded();
       await page.locator('[data-keep][data-ready] input').setInputFiles({
         name: 'raftlab-progress.json',
@@ -179,12 +182,12 @@ for (const [release, shows] of Object.entries(SHOWS)) {
       const now = JSON.parse(bytes.toString()) as { done: string[]; answered: unknown };
       assert.deepEqual([new Set(now.done), now.answered], [done, answered]);
       await page.goto(`${site.url}steps/`);
-      await showsFinishedSteps(page, shows.finished);
+      await assertFinishedItems(page, shows.finished);
       await page.close();
     });
 
     test('the zip of the steps opens whole, at its step', async () => {
-      const page = await stored({ folders: {} }, 'steps/');
+      const page = await openWithStorage({ folders: {} }, 'steps/');
       await page.locator('.cm-content').waitFor();
       await page.locator('input[type=file]').setInputFiles(savedFile(`${release}/step-26.zip`));
       await page.waitForURL(/#install$/);
@@ -193,11 +196,11 @@ for (const [release, shows] of Object.entries(SHOWS)) {
     });
 
     test('the zip of the labs opens whole', async () => {
-      const page = await stored({ folders: {} });
+      const page = await openWithStorage({ folders: {} });
       await waitForSave(page);
       await page.locator('input[type=file]').setInputFiles(savedFile(`${release}/lab.zip`));
       await page.locator('.told', { hasText: 'files of the zip' }).waitFor();
-      assert.deepEqual(await openFiles(page), readSavedZip(`${release}/lab.zip`));
+      assert.deepEqual(await downloadFiles(page), readSavedZip(`${release}/lab.zip`));
       await page.close();
     });
 
@@ -229,8 +232,8 @@ for (const [release, shows] of Object.entries(SHOWS)) {
 describe('release 47a1d1d5', () => {
   const r = releases.get('47a1d1d5')!;
   test('finished steps, exams and cases stay finished', async () => {
-    const page = await stored(storageOf(r), 'steps/');
-    await showsFinishedSteps(page, SHOWS['47a1d1d5'].finished);
+    const page = await openWithStorage(storageOf(r), 'steps/');
+    await assertFinishedItems(page, EXPECTED['47a1d1d5'].finished);
     await page.goto(`${site.url}clinic/03-two-of-five/`);
     // The case itself, and the questions about the property and the moment.
     await page.locator('[data-case=on] .kind', { hasText: '✓' }).nth(2).waitFor();
@@ -243,10 +246,10 @@ describe('release 47a1d1d5', () => {
         'raftlab-progress': JSON.stringify({ raftlab: 'progress', version: 1, done }),
         'raftlab-steps/0': JSON.stringify(draftsOf(r)[1]),
       };
-      return stored({ localStorage, folders: {} }, 'steps/#finale');
+      return openWithStorage({ localStorage, folders: {} }, 'steps/#finale');
     };
     let page = await withEarlyDraft(['steps/term', 'code/compaction']);
-    await line(page, '// STEP 26');
+    await waitForLine(page, '// STEP 26');
     assert.equal(await page.locator('option', { hasText: /✓ \d+\./ }).count(), 4);
     await page.close();
 
@@ -257,13 +260,13 @@ describe('release 47a1d1d5', () => {
 
   test('both drafts of the steps open whole', async () => {
     const [complete, { [STUBS_FILE]: _, ...begun } = {}] = draftsOf(r);
-    const page = await stored(storageOf(r), 'steps/#install');
-    await line(page, '// STEP 26');
+    const page = await openWithStorage(storageOf(r), 'steps/#install');
+    await waitForLine(page, '// STEP 26');
     assert.deepEqual(await exercisePage(page).files(), { ...complete, 'raft-step.txt': '26\n' });
 
     await page.getByLabel('Step', { exact: true }).selectOption('term');
     await exercisePage(page).draft(1);
-    await line(page, 'fmt.Println("seeTerm"');
+    await waitForLine(page, 'fmt.Println("seeTerm"');
     // The page generates STUBS_FILE, so a release may change it.
     const { [STUBS_FILE]: later, ...now } = await exercisePage(page).files();
     assert.deepEqual(now, { ...begun, 'raft-step.txt': '4\n' });
@@ -276,9 +279,9 @@ describe('release 40a43ab2', () => {
   const r = releases.get('40a43ab2')!;
 
   test('finished steps and exams stay finished, and the draft opens whole', async () => {
-    const page = await stored(storageOf(r), 'steps/#install');
-    await showsFinishedSteps(page, SHOWS['40a43ab2'].finished);
-    await line(page, '// STEP 26');
+    const page = await openWithStorage(storageOf(r), 'steps/#install');
+    await assertFinishedItems(page, EXPECTED['40a43ab2'].finished);
+    await waitForLine(page, '// STEP 26');
     assert.deepEqual(await exercisePage(page).files(), { ...draftsOf(r)[0], 'raft-step.txt': '26\n' });
     await page.close();
   });
@@ -289,30 +292,30 @@ describe('release 40a43ab2', () => {
         .filter(([name]) => name.startsWith('raft/'))
         .sort();
     for (const folders of [{}, r.indexedDB.folders]) {
-      const page = await stored({ ...storageOf(r), folders }, 'steps/#finale');
+      const page = await openWithStorage({ ...storageOf(r), folders }, 'steps/#finale');
       await page.getByRole('link', { name: 'Survive crashes' }).waitFor();
       await page.getByRole('link', { name: 'Open the key/value lab' }).click();
       if (folders === r.indexedDB.folders) {
         await page.getByText('That replaces the files').waitFor();
-        assert.deepEqual(raft(await openFiles(page)), raft(r.indexedDB.folders['raft']!.files));
+        assert.deepEqual(raft(await downloadFiles(page)), raft(r.indexedDB.folders['raft']!.files));
         const [backup] = await Promise.all([page.waitForEvent('download'), press(page, 'Use that Raft')]);
         assert.equal(backup.suggestedFilename(), 'raft-before.zip');
       }
       await page.getByText('now runs on the Raft from your steps').waitFor();
-      assert.deepEqual(raft(await openFiles(page)), raft(draftsOf(r)[0]!));
+      assert.deepEqual(raft(await downloadFiles(page)), raft(draftsOf(r)[0]!));
       await waitForSave(page);
       await page.close();
     }
   });
 
   test('Continue leads to where the learner last worked', async () => {
-    const page = await stored(storageOf(r), '');
+    const page = await openWithStorage(storageOf(r), '');
     assert.equal(await page.locator('.go[data-ready] a').getAttribute('href'), '/clinic/04-forgotten-vote/');
     await page.close();
   });
 
   test('the link to a finished Raft opens all of its code', async () => {
-    const page = await stored({ folders: {} }, r.links.code);
+    const page = await openWithStorage({ folders: {} }, r.links.code);
     await page.getByRole('link', { name: 'Read the code' }).click();
     await page.getByText('This is someone else’s code').waitFor();
     assert.deepEqual(
@@ -325,11 +328,11 @@ describe('release 40a43ab2', () => {
 
 test('fields of a later release stay', async () => {
   const raft = { files: { 'raft/raft.go': 'package raft // theirs\n' }, revision: 7, history: [1, 2] };
-  const page = await stored({ folders: { raft, other: 'x' } });
-  await line(page, '// theirs');
+  const page = await openWithStorage({ folders: { raft, other: 'x' } });
+  await waitForLine(page, '// theirs');
   await write(page, '// mine ');
   await waitForSave(page);
-  const { raft: now, other } = await folders(page);
+  const { raft: now, other } = await readFolders(page);
   const { history, revision, files } = now as typeof raft;
   assert.deepEqual(
     { history, revision, files, other },
@@ -345,23 +348,26 @@ test('fields of a later release stay', async () => {
 
 test('a later format is never overwritten', async () => {
   const later = { raft: { tree: 'later' } };
-  const page = await stored({ folders: later, version: 2 });
+  const page = await openWithStorage({ folders: later, version: 2 });
   await page.locator('.told.bad', { hasText: 'newer version of this page' }).waitFor();
   await write(page, '// mine ');
   await page.reload();
   await page.locator('.told.bad', { hasText: 'newer version of this page' }).waitFor();
-  assert.deepEqual(await folders(page), later);
+  assert.deepEqual(await readFolders(page), later);
   assert.deepEqual(await page.evaluate(() => Object.keys(localStorage)), ['raftlab-last']);
   await page.close();
 });
 
 test('what is broken is set aside, and notes of others stay', async () => {
   const broken = { files: { 'raft/raft.go': 7 }, revision: 3 };
-  const page = await stored({ folders: { raft: broken }, localStorage: { 'raftlab-code': '{"mine":' } });
+  const page = await openWithStorage({
+    folders: { raft: broken },
+    localStorage: { 'raftlab-code': '{"mine":' },
+  });
   await waitForSave(page);
   await write(page, '// mine ');
   await waitForSave(page);
-  const now = await folders(page);
+  const now = await readFolders(page);
   assert.deepEqual(now['raft-broken'], broken);
   assert.match(JSON.stringify(now['raft']), /\/\/ mine/);
   assert.equal(await page.evaluate(() => localStorage.getItem('raftlab-code')), '{"mine":');
@@ -369,11 +375,11 @@ test('what is broken is set aside, and notes of others stay', async () => {
 });
 
 test('two pages that could not save before they were closed lose nothing', async () => {
-  const note = (name: string): string =>
+  const unloadBackup = (name: string): string =>
     JSON.stringify({ files: { [`raft/${name}.go`]: 'package raft\n' }, revision: 3, by: name, change: 1 });
-  const page = await stored({
+  const page = await openWithStorage({
     folders: { raft: { files: { 'raft/raft.go': 'package raft\n' }, revision: 3, by: 'x', change: 9 } },
-    localStorage: { 'raftlab-code-a': note('a'), 'raftlab-code-b': note('b') },
+    localStorage: { 'raftlab-code-a': unloadBackup('a'), 'raftlab-code-b': unloadBackup('b') },
   });
   for (const name of ['a', 'b']) await openFile(page, `raft/${name}.go`);
   assert.equal(await page.evaluate(() => localStorage.length), 0);

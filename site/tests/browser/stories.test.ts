@@ -44,7 +44,8 @@ async function open(
   return page;
 }
 
-const heard = (page: Page, n: number) => page.waitForSelector(`.open .narration[data-heard="${n}"]`);
+const waitForSentence = (page: Page, n: number) =>
+  page.waitForSelector(`.open .narration[data-heard="${n}"]`);
 const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();
 
 async function act(page: Page, node: string, name: string): Promise<void> {
@@ -55,7 +56,7 @@ async function act(page: Page, node: string, name: string): Promise<void> {
 
 test('the first sentence plays at once, and a story can be paused', async (t) => {
   const page = await open(t, FIGURE_8, { still: false });
-  await heard(page, 1);
+  await waitForSentence(page, 1);
   assert.equal(await page.locator('.sentence:visible').count(), 1);
   await page.evaluate(async () => {
     document.querySelector<HTMLElement>('.scenes .next')!.click();
@@ -63,7 +64,7 @@ test('the first sentence plays at once, and a story can be paused', async (t) =>
     document.querySelector<HTMLElement>('[aria-label="Pause the story"]')!.click();
   });
   await press(page, 'Continue the story');
-  await heard(page, 2);
+  await waitForSentence(page, 2);
 });
 
 test('the arrow keys move through a story, which is announced, and names light up', async (t) => {

@@ -15,7 +15,7 @@ import {
 import { sampleRun, send } from './worker.ts';
 
 const ROUNDS = Number(process.env['ROUNDS'] ?? 200);
-const MOST = 2;
+const MAX_SLOWDOWN = 2;
 const folder = join(mkdtempSync(`${tmpdir()}/raftlab-hello-`), 'worker');
 buildWorker(folder, './wasm/edge/testdata/hello');
 const { Miniflare } = await import('miniflare');
@@ -28,9 +28,9 @@ const hello = new Miniflare({
   modules: workerModules(folder, 'worker.mjs') as never,
   modulesRoot: folder,
 });
-const open = { simple: { limit: 1_000_000, period: 60 as const } };
+const highLimit = { simple: { limit: 1_000_000, period: 60 as const } };
 const edge = await startEdge({
-  limits: { WRITES: { namespace_id: '1', ...open }, READS: { namespace_id: '2', ...open } },
+  limits: { WRITES: { namespace_id: '1', ...highLimit }, READS: { namespace_id: '2', ...highLimit } },
 });
 const run = sampleRun().run;
 const { id, link } = (await (await send(edge.url, run)).json()) as { id: string; link: string };
@@ -66,9 +66,9 @@ for (const [name, list] of times) {
 }
 const size = workerSize(`${outDir}/worker`);
 console.log(
-  `the Worker: ${(size / 1e6).toFixed(2)} MB gzip, at most ${MAX_WORKER_BYTES / 1e6}; hello world ${(workerSize(folder) / 1e6).toFixed(2)}; slowest dynamic route ${worst.toFixed(2)} times hello world, at most ${MOST}`,
+  `the Worker: ${(size / 1e6).toFixed(2)} MB gzip, at most ${MAX_WORKER_BYTES / 1e6}; hello world ${(workerSize(folder) / 1e6).toFixed(2)}; slowest dynamic route ${worst.toFixed(2)} times hello world, at most ${MAX_SLOWDOWN}`,
 );
 await edge.close();
 await hello.dispose();
 rmSync(join(folder, '..'), { recursive: true });
-process.exit(worst <= MOST && size <= MAX_WORKER_BYTES ? 0 : 1);
+process.exit(worst <= MAX_SLOWDOWN && size <= MAX_WORKER_BYTES ? 0 : 1);

@@ -18,14 +18,14 @@ import {
   withoutGo,
 } from './worker.ts';
 
-const many = {
+const highLimits = {
   WRITES: { namespace_id: '1', simple: { limit: 10_000, period: 60 as const } },
   READS: { namespace_id: '2', simple: { limit: 10_000, period: 60 as const } },
 };
 let edge: Edge;
 const good = sampleRun();
 before(async () => {
-  edge = await startEdge({ limits: many });
+  edge = await startEdge({ limits: highLimits });
 });
 after(async () => {
   await edge?.close();
@@ -37,19 +37,19 @@ const get = (path: string, init: RequestInit = {}): Promise<Response> =>
   fetch(edge.url + path, { redirect: 'manual', ...init });
 
 /** No browser runs, sniffs, frames or caches what is no kept run. */
-function locked(r: Response): void {
+function assertSecurityHeaders(r: Response): void {
   assert.match(r.headers.get('content-security-policy')!, /default-src 'none'.*sandbox/);
   assert.equal(r.headers.get('x-content-type-options'), 'nosniff');
   assert.equal(r.headers.get('cross-origin-resource-policy'), 'same-origin');
   assert.equal(r.headers.get('access-control-allow-origin'), null);
 }
 
-async function refused(r: Response, status: number, code: string, says: RegExp): Promise<void> {
+async function assertRefused(r: Response, status: number, code: string, says: RegExp): Promise<void> {
   const text = await r.text();
   assert.equal(r.status, status, text);
   assert.equal(r.headers.get('content-type'), 'application/json');
   assert.equal(r.headers.get('cache-control'), 'no-store');
-  locked(r);
+  assertSecurityHeaders(r);
   const body = JSON.parse(text) as { code: string; error: string };
   assert.equal(body.code, code);
   assert.match(body.error, says);
@@ -62,20 +62,27 @@ test('a run is kept under the name of its content, for its time, and given back 
   ] as const) {
     const first = await send(edge.url, body, { type });
     assert.equal(first.status, 201);
-    locked(first);
-    const told = (await first.json()) as { id: string; link: string; until: string };
-    assert.match(told.id, new RegExp(`^${kind}[\\w-]{20}$`));
-    assert.equal(told.link, `/s/${told.id}`);
+    assertSecurityHeaders(first);
+    const created = (await first.json()) as { id: string; link: string; until: string };
+    assert.match(created.id, new RegExp(`^${kind}[\\w-]{20}$`));
+    assert.equal(created.link, `/s/${created.id}`);
     const again = await send(edge.url, body, { type });
     assert.equal(again.status, 201);
-    assert.equal(((await again.json()) as typeof told).link, told.link, 'the same run has the same link');
-    const key = (await keys()).find((k) => k.name === told.id)!;
+    assert.equal(
+      ((await again.json()) as typeof created).link,
+      created.link,
+      'the same run has the same link',
+    );
+    const key = (await keys()).find((k) => k.name === created.id)!;
     const days = (key.expiration! - Date.now() / 1000) / 86_400;
     assert.ok(Math.abs(days - edge.days) < 0.1, `${days} days`);
-    assert.ok(Math.abs(Date.parse(told.until) / 1000 - key.expiration!) < 60, 'the page is told the truth');
-    const r = await get(`api/runs/${told.id}`);
+    assert.ok(
+      Math.abs(Date.parse(created.until) / 1000 - key.expiration!) < 60,
+      'the page is told the truth',
+    );
+    const r = await get(`api/runs/${created.id}`);
     assert.equal(r.status, 200);
-    locked(r);
+    assertSecurityHeaders(r);
     assert.equal(r.headers.get('content-type'), type);
     assert.match(
       r.headers.get('content-disposition')!,
@@ -83,7 +90,7 @@ test('a run is kept under the name of its content, for its time, and given back 
     );
     assert.match(r.headers.get('cache-control')!, /immutable/);
     assert.deepEqual(Buffer.from(await r.arrayBuffer()), back);
-    const head = await get(`api/runs/${told.id}`, { method: 'HEAD' });
+    const head = await get(`api/runs/${created.id}`, { method: 'HEAD' });
     assert.equal(head.status, 200);
     assert.equal((await head.arrayBuffer()).byteLength, 0);
     const page = kind === 'r' ? 'playground' : 'run';
@@ -92,10 +99,10 @@ test('a run is kept under the name of its content, for its time, and given back 
       ['zh-CN,zh;q=0.9', 'zh/'],
       ['de,zh', ''],
     ] as const) {
-      const s = await get(`s/${told.id}`, { headers: { 'accept-language': language } });
+      const s = await get(`s/${created.id}`, { headers: { 'accept-language': language } });
       assert.equal(s.status, 302);
-      assert.equal(s.headers.get('location'), `/${folder}${page}/#s1.${told.id}`);
-      locked(s);
+      assert.equal(s.headers.get('location'), `/${folder}${page}/#s1.${created.id}`);
+      assertSecurityHeaders(s);
     }
   }
 });
@@ -122,7 +129,7 @@ test('a run that is shared again is kept anew', async () => {
 test('what is not kept, and what is no route', async () => {
   const none = `r${'A'.repeat(20)}`;
   for (const path of [`api/runs/${none}`, `s/${none}`])
-    await refused(await get(path), 404, 'gone', /180 days/);
+    await assertRefused(await get(path), 404, 'gone', /180 days/);
   for (const path of [`api/runs/r${'A'.repeat(19)}%`, 's/%ff', 's/%']) {
     const r = await get(path);
     assert.equal(r.status, 404);
@@ -138,11 +145,11 @@ test('what is not kept, and what is no route', async () => {
     '..%2f..%2fx',
     'r%2e'.padEnd(30, 'A'),
   ]) {
-    await refused(await get(`api/runs/${id}`), 404, 'id', /r or t and 20/);
-    if (id) await refused(await get(`s/${id}`), 404, 'id', /r or t and 20/);
+    await assertRefused(await get(`api/runs/${id}`), 404, 'id', /r or t and 20/);
+    if (id) await assertRefused(await get(`s/${id}`), 404, 'id', /r or t and 20/);
   }
   for (const path of ['api/', 'api/x', 'api/Runs', 'api//runs'])
-    await refused(await get(path), 404, 'no-route', /POST \/api\/runs/);
+    await assertRefused(await get(path), 404, 'no-route', /POST \/api\/runs/);
 });
 
 test('methods that are not a route’s', async () => {
@@ -157,13 +164,13 @@ test('methods that are not a route’s', async () => {
   ] as const) {
     const r = await get(path, { method });
     assert.equal(r.headers.get('allow'), allow);
-    await refused(r, 405, 'method', /expected/);
+    await assertRefused(r, 405, 'method', /expected/);
   }
 });
 
 const bytes = (...parts: (string | Uint8Array)[]): Uint8Array =>
   Buffer.concat(parts.map((p) => Buffer.from(p as Uint8Array)));
-const changed = (b: Uint8Array, at: number, to: number): Uint8Array => {
+const withByte = (b: Uint8Array, at: number, to: number): Uint8Array => {
   const c = Uint8Array.from(b);
   c[at < 0 ? c.length + at : at] = to;
   return c;
@@ -262,11 +269,11 @@ test('bad input of each kind is told what was expected, and nothing of it is kep
     ['a trace as a run', good.trace, {}, 422, 'content', /line 1/],
     ['a run as a trace', good.run, T, 422, 'content', /does not start with RAFTLAB/],
     ['half a trace', good.trace.subarray(0, good.trace.length >> 1), T, 422, 'content', /record|byte/],
-    ['a changed record', changed(good.trace, good.trace.length >> 1, 0x7f), T, 422, 'content', /trace/],
-    ['a changed hash', changed(good.trace, -1, good.trace.at(-1)! ^ 1), T, 422, 'content', /damaged/],
+    ['a changed record', withByte(good.trace, good.trace.length >> 1, 0x7f), T, 422, 'content', /trace/],
+    ['a changed hash', withByte(good.trace, -1, good.trace.at(-1)! ^ 1), T, 422, 'content', /damaged/],
     ['bytes after the end', bytes(good.trace, 'more'), T, 422, 'content', /32-byte hash/],
-    ['a trace of another version', changed(good.trace, 7, 9), T, 422, 'content', /version 9/],
-    ['a header that is no JSON', changed(good.trace, 10, 0), T, 422, 'content', /header/],
+    ['a trace of another version', withByte(good.trace, 7, 9), T, 422, 'content', /version 9/],
+    ['a header that is no JSON', withByte(good.trace, 10, 0), T, 422, 'content', /header/],
     [
       'a huge number of servers',
       bytes(good.trace.subarray(0, 8), ...header('{"servers":1000000,"seed":1}'), records()),
@@ -305,7 +312,7 @@ test('bad input of each kind is told what was expected, and nothing of it is kep
     ],
   ];
   for (const [name, body, sent, status, code, says] of cases) {
-    await refused(await send(edge.url, body, sent), status, code, says).catch((e: unknown) => {
+    await assertRefused(await send(edge.url, body, sent), status, code, says).catch((e: unknown) => {
       throw new Error(`${name}: ${String(e)}`);
     });
   }
@@ -349,8 +356,8 @@ test('unknown fields of a trace’s header say nothing, and are not kept', async
 test('size limits, with and without a length before', async () => {
   const before = await keys();
   const big = `raftlab-run 1\nengine ${ENGINE_VERSION}\nhash ${'a'.repeat(64)}\nraftlab-cluster 1\n${'set loss 0.1\n'.repeat(22_000)}`;
-  await refused(await send(edge.url, big), 413, 'size', /262144/);
-  await refused(
+  await assertRefused(await send(edge.url, big), 413, 'size', /262144/);
+  await assertRefused(
     await send(edge.url, Buffer.alloc((1 << 20) + 1), { type: TRACE_TYPE }),
     413,
     'size',
@@ -363,7 +370,7 @@ test('size limits, with and without a length before', async () => {
     },
   });
   let sent = 0;
-  await refused(
+  await assertRefused(
     await fetch(`${edge.url}api/runs`, {
       method: 'POST',
       headers: { 'content-type': TRACE_TYPE },
@@ -380,7 +387,7 @@ test('size limits, with and without a length before', async () => {
     ...header('{"servers":1}'),
     Buffer.alloc(1_000_000, Buffer.from([48, 0, 0])),
   );
-  await refused(await send(edge.url, tiny, { type: TRACE_TYPE }), 422, 'content', /trace/);
+  await assertRefused(await send(edge.url, tiny, { type: TRACE_TYPE }), 422, 'content', /trace/);
   assert.deepEqual(await keys(), before);
 });
 
@@ -413,7 +420,7 @@ test('a client that sends too many requests in a minute is told to wait', async 
       }
       assert.ok(passed >= 2, `${passed} requests`);
       assert.equal(r.headers.get('retry-after'), '60');
-      await refused(r, 429, 'rate', /a minute/);
+      await assertRefused(r, 429, 'rate', /a minute/);
     }
     assert.deepEqual(await keys(strict), []);
   } finally {
@@ -508,13 +515,13 @@ test('when Go cannot start, or dies over a request, the answer is 503 "busy", at
     const worker = workerModules(`${outDir}/worker`).map((m) =>
       m.type === 'CompiledWasm' ? { ...m, contents: Buffer.from(module) } : m,
     );
-    let said = '';
+    let output = '';
     const broken = await startEdge({
       worker,
       stdio: (stdout, stderr) => {
         for (const s of [stdout, stderr])
           s.on('data', (d: unknown) => {
-            said += String(d);
+            output += String(d);
           });
       },
     });
@@ -533,7 +540,7 @@ test('when Go cannot start, or dies over a request, the answer is 503 "busy", at
         assert.match(error, /try again, or use the link that carries the run/);
       }
       assert.equal((await fetch(broken.url)).status, 200, `${what}: the page`);
-      assert.match(said, /edge: Go does not answer/, what);
+      assert.match(output, /edge: Go does not answer/, what);
       assert.deepEqual(await keys(broken), []);
     } finally {
       await broken.close();

@@ -11,23 +11,23 @@ import { runNative } from '../unit/engine.ts';
 import { Cli } from '../unit/graders.ts';
 
 let edge: Awaited<ReturnType<typeof startEdge>>;
-const open: Site[] = [];
+const openSites: Site[] = [];
 before(async () => {
   edge = await startEdge();
 });
 after(async () => {
-  for (const s of open) await s.close();
+  for (const s of openSites) await s.close();
   await edge?.close();
 });
 
-async function fresh(locale = 'en', serviceWorkers: 'allow' | 'block' = 'block'): Promise<Site> {
+async function openProfile(locale = 'en', serviceWorkers: 'allow' | 'block' = 'block'): Promise<Site> {
   const s = await openSite({ locale, serviceWorkers }, edge.url);
-  open.push(s);
+  openSites.push(s);
   return s;
 }
 
 test('made here, opened elsewhere', async () => {
-  const maker = await fresh('en', 'allow'); // the site's service worker leaves the Worker's routes alone
+  const maker = await openProfile('en', 'allow'); // the site's service worker leaves the Worker's routes alone
   const { page, errors } = await maker.open('playground/');
   await page.waitForSelector('.raftlab-player');
   await page.waitForSelector('.node.leader');
@@ -48,7 +48,7 @@ test('made here, opened elsewhere', async () => {
   const shared = parseRun(kept);
   assert.equal(runNative(shared.script).hash, shared.hash, 'the hash of a native run');
 
-  const other = await fresh('zh-CN');
+  const other = await openProfile('zh-CN');
   for (const [path, lang] of [
     [link, 'zh/'],
     [long, ''],
@@ -81,7 +81,7 @@ test('a failing test, shared where it was graded, opens elsewhere as the same ru
   const dir = cli.folder(files);
   // Compiled by the command, so that the page needs no compiler.
   cli.build(dir);
-  const maker = await fresh();
+  const maker = await openProfile();
   await stallRequests(maker, COMPILER);
   const { page, errors } = await maker.open('code/election/');
   await page.locator('.runbar select').selectOption('persistence/two_candidates'); // the lab is here
@@ -98,7 +98,7 @@ test('a failing test, shared where it was graded, opens elsewhere as the same ru
   const { hash } = decodeTrace(kept);
   assert.ok(!Buffer.from(kept).includes('func (rf *Raft)'), 'the code is not shared');
 
-  const other = await fresh('zh-CN');
+  const other = await openProfile('zh-CN');
   const opened = await other.open(link.slice(edge.url.length));
   await opened.page.waitForSelector('.raftlab-player .node');
   assert.ok(opened.page.url().includes('/zh/run/#s1.t'), opened.page.url());
@@ -114,7 +114,7 @@ test('a failing test, shared where it was graded, opens elsewhere as the same ru
 });
 
 test('a short link that is not kept any more, or is damaged, says so', async () => {
-  const site = await fresh();
+  const site = await openProfile();
   const { page } = await site.open(`playground/#s1.r${'A'.repeat(20)}`);
   await page.waitForSelector('.notice:has-text("not kept any more")');
   await page.waitForSelector('.raftlab-player');

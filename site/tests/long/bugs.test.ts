@@ -78,7 +78,7 @@ after(async () => {
 });
 
 /** Grades in the page; the Result comes out of the submission. */
-async function inPage(
+async function gradeInBrowser(
   files: Record<string, string>,
   what: string,
   lab = 'raft',
@@ -99,23 +99,28 @@ async function inPage(
 }
 
 test('the correct server, the whole suite', async () => {
-  const mine = await inPage(correct, 'all');
-  assert.equal(mine.points, mine.max);
-  assert.deepEqual(comparableResult(mine), comparableResult(cli.json(cli.folder(correct))));
+  const websiteResult = await gradeInBrowser(correct, 'all');
+  assert.equal(websiteResult.points, websiteResult.max);
+  assert.deepEqual(comparableResult(websiteResult), comparableResult(cli.json(cli.folder(correct))));
 });
 
 const table = readFileSync(`${root}grader/testdata/verdicts.txt`, 'utf8');
 
 /** Runs the test that finds a bug according to the table of verdicts, from the seed that the table names. */
-async function findsBug(base: Record<string, string>, from: string, bug: string, lab: string): Promise<void> {
+async function assertFindsBug(
+  base: Record<string, string>,
+  from: string,
+  bug: string,
+  lab: string,
+): Promise<void> {
   const [, result, name, seed, property] =
     new RegExp(`^${from}/${bug} +(fails|advice) +(\\S+) (\\d+) (.+?)( +[@#] .*)?$`, 'm').exec(table) ?? [];
   assert.ok(name && seed, `the table has no test for ${bug}`);
   const { files } = withPlantedBug(base, bug, from);
-  const mine = await inPage(files, name, lab, seed);
-  const [found] = mine.parts.flatMap((p) => p.tests);
+  const websiteResult = await gradeInBrowser(files, name, lab, seed);
+  const [found] = websiteResult.parts.flatMap((p) => p.tests);
   assert.equal((result === 'fails' ? found?.failure : found?.runs[0]?.harmless?.[0])?.property, property);
-  const theirs = cli.json(
+  const cliResult = cli.json(
     cli.folder(files),
     '--lab',
     lab,
@@ -126,19 +131,23 @@ async function findsBug(base: Record<string, string>, from: string, bug: string,
     '--seeds',
     '2',
   );
-  assert.deepEqual(comparableResult(mine), comparableResult(theirs));
-  if (result === 'fails') await assertSameExplanation(page, theirs);
+  assert.deepEqual(comparableResult(websiteResult), comparableResult(cliResult));
+  if (result === 'fails') await assertSameExplanation(page, cliResult);
 }
 
-for (const bug of BUGS) test(bug, () => findsBug(correct, 'bugs', bug, 'raft'));
+for (const bug of BUGS) test(bug, () => assertFindsBug(correct, 'bugs', bug, 'raft'));
 
 for (const lab of ['kv', 'lock']) {
   test(`the correct service, the whole suite of ${lab}`, async () => {
-    const mine = await inPage(service, 'all', lab);
-    assert.equal(mine.lab, lab);
-    assert.equal(mine.points, mine.max);
-    assert.deepEqual(comparableResult(mine), comparableResult(cli.json(cli.folder(service), '--lab', lab)));
+    const websiteResult = await gradeInBrowser(service, 'all', lab);
+    assert.equal(websiteResult.lab, lab);
+    assert.equal(websiteResult.points, websiteResult.max);
+    assert.deepEqual(
+      comparableResult(websiteResult),
+      comparableResult(cli.json(cli.folder(service), '--lab', lab)),
+    );
   });
 }
 
-for (const [lab, bug] of SERVICE_BUGS) test(`${lab}: ${bug}`, () => findsBug(service, 'bugs-kv', bug, lab));
+for (const [lab, bug] of SERVICE_BUGS)
+  test(`${lab}: ${bug}`, () => assertFindsBug(service, 'bugs-kv', bug, lab));

@@ -10,11 +10,11 @@ import { readTxtar, root, stallRequests, TOOLCHAIN } from '../browser/coding.ts'
 import { NodeGrader } from '../unit/graders.ts';
 
 let site: Site;
-let studio: NodeGrader;
+let grader: NodeGrader;
 before(async () => {
   site = await openSite({ serviceWorkers: 'block' });
   await stallRequests(site, TOOLCHAIN);
-  studio = await NodeGrader.load();
+  grader = await NodeGrader.load();
 });
 after(async () => {
   await site?.close();
@@ -44,13 +44,13 @@ for (const name of cases) {
       await page.close();
     }
     const files = { ...server, [`raft/${name}.go`]: withImports(server, fixed) };
-    const order = { go: studio.manifest.go, files, lang: 'en', run: `^${c.test}$` };
-    assert.equal(studio.grade(studio.compile(files), order).status, 'passed');
+    const options = { go: grader.manifest.go, files, lang: 'en', run: `^${c.test}$` };
+    assert.equal(grader.grade(grader.compile(files), options).status, 'passed');
   });
 }
 
 test('the page tests a repair, and then tells the rule', async (t) => {
-  const whole = await openSite({ serviceWorkers: 'block' });
-  t.after(() => whole.close());
-  await solve(whole, 'zh', cases[0]!);
+  const siteWithCompiler = await openSite({ serviceWorkers: 'block' });
+  t.after(() => siteWithCompiler.close());
+  await solve(siteWithCompiler, 'zh', cases[0]!);
 });

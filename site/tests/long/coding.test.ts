@@ -33,7 +33,7 @@ after(async () => {
   cli.close();
 });
 
-async function choose(test: string): Promise<void> {
+async function selectTest(test: string): Promise<void> {
   await page.locator('.runbar select.what').selectOption(test);
 }
 
@@ -44,7 +44,7 @@ test('a memory bomb ends, and the page goes on', async () => {
     ...correct,
     'raft/raft.go': `${make.slice(0, start)}\tvar x [][]byte\n\tfor {\n\t\tx = append(x, make([]byte, 1<<20))\n\t}\n${make.slice(start)}`,
   });
-  await choose('election/initial');
+  await selectTest('election/initial');
   assert.match(await runTests(page), /FAILED/);
   assert.match(await page.locator('.failure').first().innerText(), /Memory/i);
 });
@@ -52,7 +52,7 @@ test('a memory bomb ends, and the page goes on', async () => {
 test('a run opens in which a message was doubled, and lost twice', async () => {
   const dir = cli.folder(withPlantedBug(correct, 'election-quorum-too-small').files);
   cli.build(dir);
-  await choose('election/bad_network');
+  await selectTest('election/bad_network');
   assert.match(await dropModule(page, `${dir}/server.wasm`), /FAILED/);
   await page.locator('[data-test="election/bad_network"] .node').first().waitFor();
   assert.deepEqual(
@@ -63,7 +63,7 @@ test('a run opens in which a message was doubled, and lost twice', async () => {
 
 test('after a panic, the editor is at its line, and the step before it has the variables', async () => {
   await importFiles(page, withPlantedBug(correct, 'short-log-panics').files);
-  await choose('agreement/backup');
+  await selectTest('agreement/backup');
   assert.match(await runTests(page), /FAILED/);
   const line = (await page.locator('.failure .place').first().innerText()).split(':')[1];
   await page.locator('.cm-lineNumbers .cm-activeLineGutter', { hasText: line! }).waitFor();
@@ -118,9 +118,9 @@ test('on the grader’s own Raft the skeleton of a service fails and the correct
 
 test('after the first visit it works offline', async () => {
   const server = await serveSite({ quick: true });
-  const kept = await openSite({}, server.url);
+  const cachedSite = await openSite({}, server.url);
   try {
-    const { page: p } = await openCoding(kept, 'code/election/', correct);
+    const { page: p } = await openCoding(cachedSite, 'code/election/', correct);
 
     await waitForCompiler(p);
     // The worker keeps the big files in its own time.
@@ -133,13 +133,13 @@ test('after the first visit it works offline', async () => {
     )
       await p.waitForTimeout(200);
     server.close();
-    await kept.context.setOffline(true);
+    await cachedSite.context.setOffline(true);
     await p.reload();
     await waitForCompiler(p);
     await p.locator('.runbar select.what').selectOption('election/initial');
     assert.match(await runTests(p), /PASSED/);
   } finally {
-    await kept.close();
+    await cachedSite.close();
     server.close();
   }
 });

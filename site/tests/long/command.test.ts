@@ -22,17 +22,17 @@ const mit2025 = {
 };
 
 /** Compares two results, and prints what they agree on. */
-function same(what: string, page: Result, command: Result): void {
+function assertSameResult(what: string, page: Result, command: Result): void {
   assert.deepEqual(comparableResult(page), comparableResult(command));
   console.log(`${what}: both ${page.status}, ${page.points}/${page.max}, hash ${page.hash.slice(0, 16)}`);
 }
 
 describe('the page against the command', () => {
-  let studio: NodeGrader;
+  let grader: NodeGrader;
   let cli: Cli;
   before(async () => {
     cli = new Cli();
-    studio = await NodeGrader.load();
+    grader = await NodeGrader.load();
   });
   after(() => cli.close());
 
@@ -42,11 +42,11 @@ describe('the page against the command', () => {
     ['a checkout of the course', mit2025],
   ] as const) {
     it(`${name}: the module is the same to the byte`, () => {
-      const mine = studio.compile(files);
-      const theirs = cli.build(cli.folder(files));
+      const fromWebsite = grader.compile(files);
+      const fromCli = cli.build(cli.folder(files));
       assert.ok(
-        Buffer.compare(mine, theirs) === 0,
-        `the page's module has ${mine.length} bytes, the command's ${theirs.length}`,
+        Buffer.compare(fromWebsite, fromCli) === 0,
+        `the page's module has ${fromWebsite.length} bytes, the command's ${fromCli.length}`,
       );
     });
   }
@@ -57,30 +57,30 @@ describe('the page against the command', () => {
       'raft/more.go':
         'package raft\n\nimport "encoding/json"\n\nfunc text(v any) string {\n\tb, _ := json.Marshal(v)\n\treturn string(b)\n}\n\nvar _ = text\n',
     };
-    const plan = studio.api.plan(JSON.stringify(files));
+    const plan = grader.api.plan(JSON.stringify(files));
     assert.ok(typeof plan !== 'string');
-    assert.ok(studio.toolchain.needs(plan.commands).has('more'));
-    assert.ok(Buffer.compare(studio.compile(files), cli.build(cli.folder(files))) === 0);
+    assert.ok(grader.toolchain.needs(plan.commands).has('more'));
+    assert.ok(Buffer.compare(grader.compile(files), cli.build(cli.folder(files))) === 0);
   });
 
   it('the correct server: the same verdict, points and hashes', () => {
-    const wasm = studio.compile(correct);
-    const order = { go: studio.manifest.go, files: correct, lang, parts: ['election'] };
-    same('correct', studio.grade(wasm, order), cli.json(cli.folder(correct), 'election'));
+    const wasm = grader.compile(correct);
+    const options = { go: grader.manifest.go, files: correct, lang, parts: ['election'] };
+    assertSameResult('correct', grader.grade(wasm, options), cli.json(cli.folder(correct), 'election'));
   });
 
   // bugs.test.ts compares the other ways to fail, and the services on the learner's Raft.
   it('a panic: the same verdict, and the same words', () => {
     const { files, part } = withPlantedBug(correct, 'short-log-panics');
-    const mine = studio.grade(studio.compile(files), {
-      go: studio.manifest.go,
+    const fromWebsite = grader.grade(grader.compile(files), {
+      go: grader.manifest.go,
       files,
       lang,
       seeds: 2,
       parts: [part],
     });
-    assert.equal(mine.status, 'failed');
-    same('a panic', mine, cli.json(cli.folder(files), '--seeds', '2', part));
+    assert.equal(fromWebsite.status, 'failed');
+    assertSameResult('a panic', fromWebsite, cli.json(cli.folder(files), '--seeds', '2', part));
   });
 
   const course = {
@@ -94,42 +94,46 @@ describe('the page against the command', () => {
   };
   it("the course's service of 2025: the same verdict", () => {
     const [lab, run] = ['kvraft', '^(rsm/basic|service/old_leader)$'];
-    const mine = studio.grade(studio.compile(course, lab), {
-      go: studio.manifest.go,
+    const fromWebsite = grader.grade(grader.compile(course, lab), {
+      go: grader.manifest.go,
       lab,
       files: course,
       lang,
       seeds: 1,
       run,
     });
-    assert.equal(mine.status, 'passed');
-    assert.ok(mine.parts.some((p) => p.tests.length > 0));
-    same(lab, mine, cli.json(cli.folder(course), '--lab', lab, '--seeds', '1', '--run', run));
+    assert.equal(fromWebsite.status, 'passed');
+    assert.ok(fromWebsite.parts.some((p) => p.tests.length > 0));
+    assertSameResult(
+      lab,
+      fromWebsite,
+      cli.json(cli.folder(course), '--lab', lab, '--seeds', '1', '--run', run),
+    );
   });
 
   // A folder that has no Raft: the service stands on the grader's own.
-  const without = readFolder(`${root}grader/testdata/correct-kv`);
+  const withoutRaft = readFolder(`${root}grader/testdata/correct-kv`);
   for (const [lab, name, files, run, status] of [
     [
       'kv',
       'the correct service',
-      without,
+      withoutRaft,
       '^(service/concurrent|faults/old_leader|snapshots/restarts)$',
       'passed',
     ],
     [
       'kv',
       'a service that answers reads on its own',
-      withPlantedBug(without, 'read-from-leaders-map', 'bugs-kv').files,
+      withPlantedBug(withoutRaft, 'read-from-leaders-map', 'bugs-kv').files,
       '^faults/',
       'failed',
     ],
-    ['lock', 'the correct lock', without, '^lock/one$', 'passed'],
+    ['lock', 'the correct lock', withoutRaft, '^lock/one$', 'passed'],
   ] as const) {
     it(`${lab} on the grader's own Raft: ${name}: the same verdict, and the same words`, () => {
-      assert.deepEqual(JSON.parse(studio.api.check(JSON.stringify(files), lab, 'reference')), {});
-      const mine = studio.grade(studio.compile(files, lab, 'reference'), {
-        go: studio.manifest.go,
+      assert.deepEqual(JSON.parse(grader.api.check(JSON.stringify(files), lab, 'reference')), {});
+      const fromWebsite = grader.grade(grader.compile(files, lab, 'reference'), {
+        go: grader.manifest.go,
         lab,
         raft: 'reference',
         files,
@@ -137,7 +141,7 @@ describe('the page against the command', () => {
         seeds: 1,
         run,
       });
-      const theirs = cli.json(
+      const fromCli = cli.json(
         cli.folder(files),
         '--raft',
         'reference',
@@ -148,25 +152,25 @@ describe('the page against the command', () => {
         '--run',
         run,
       );
-      assert.equal(mine.status, status);
-      assert.equal(mine.raft, 'reference');
-      assert.ok(mine.parts.some((p) => p.tests.length > 0));
-      same(`${lab} on the grader's own Raft: ${name}`, mine, theirs);
+      assert.equal(fromWebsite.status, status);
+      assert.equal(fromWebsite.raft, 'reference');
+      assert.ok(fromWebsite.parts.some((p) => p.tests.length > 0));
+      assertSameResult(`${lab} on the grader's own Raft: ${name}`, fromWebsite, fromCli);
     });
   }
 
   it('what the compiler says is what the checker says', () => {
     const files = { ...correct, 'raft/x.go': 'package raft\n\nfunc f() int {\n\treturn "three"\n}\n' };
-    const plan = studio.api.plan(JSON.stringify(files));
+    const plan = grader.api.plan(JSON.stringify(files));
     assert.ok(typeof plan !== 'string');
     const problems = (text: string): ErrorResponse['problems'] =>
       (JSON.parse(text) as ErrorResponse).problems;
     let output = '';
     try {
-      studio.toolchain.build(plan.commands);
+      grader.toolchain.build(plan.commands);
     } catch (e) {
       output = (e as { output?: string }).output ?? String(e);
     }
-    assert.deepEqual(problems(studio.api.explain(output)), problems(studio.api.check(JSON.stringify(files))));
+    assert.deepEqual(problems(grader.api.explain(output)), problems(grader.api.check(JSON.stringify(files))));
   });
 });

@@ -58,12 +58,12 @@ class Firefox {
       { stdio: ['ignore', 'ignore', 'pipe'] },
     );
     const url = await new Promise<string>((done, fail) => {
-      let said = '';
+      let output = '';
       process.stderr!.on('data', (b) => {
-        const m = /WebDriver BiDi listening on (ws:\/\/\S+)/.exec((said += String(b)));
+        const m = /WebDriver BiDi listening on (ws:\/\/\S+)/.exec((output += String(b)));
         if (m) done(m[1]!);
       });
-      process.on('exit', () => fail(new Error(`Firefox ended:\n${said}`)));
+      process.on('exit', () => fail(new Error(`Firefox ended:\n${output}`)));
     });
     const socket = new WebSocket(`${url}/session`);
     await new Promise((done, fail) => {
@@ -151,11 +151,14 @@ test('Firefox runs the live cluster, and grades as the command does', async () =
       return JSON.stringify({ seconds, agent: navigator.userAgent, saved: await blob.text() });
     })()`);
     const { seconds, agent, saved } = JSON.parse(text) as { seconds: number; agent: string; saved: string };
-    const mine = JSON.parse(saved) as { hash: string; module: string; status: string };
-    const theirs = cli.json(cli.folder(correct), 'election');
-    assert.deepEqual([mine.status, mine.hash, mine.module], [theirs.status, theirs.hash, theirs.module]);
+    const websiteResult = JSON.parse(saved) as { hash: string; module: string; status: string };
+    const cliResult = cli.json(cli.folder(correct), 'election');
+    assert.deepEqual(
+      [websiteResult.status, websiteResult.hash, websiteResult.module],
+      [cliResult.status, cliResult.hash, cliResult.module],
+    );
     console.log(
-      `${/Firefox\/[\d.]+/.exec(agent)?.[0]}: the election part in ${seconds.toFixed(1)} s, ${mine.hash.slice(0, 12)}`,
+      `${/Firefox\/[\d.]+/.exec(agent)?.[0]}: the election part in ${seconds.toFixed(1)} s, ${websiteResult.hash.slice(0, 12)}`,
     );
   } finally {
     await browser.close();

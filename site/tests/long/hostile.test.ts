@@ -14,9 +14,9 @@ import { startEdge } from '../../scripts/edge.mjs';
 import { openStore, SCRIPT_TYPE, sampleRun, send, TRACE_TYPE } from '../edge/worker.ts';
 
 const COUNT = 1000;
-const AT_ONCE = 4;
+const CONCURRENCY = 4;
 /** ms. Generous: even on a busy machine, only a hang takes this long. */
-const HANGS = 600_000;
+const TIMEOUT_MS = 600_000;
 const good = sampleRun();
 let edge: Awaited<ReturnType<typeof startEdge>>;
 let control: import('miniflare').Miniflare;
@@ -27,16 +27,16 @@ let controlURL: URL;
 const agent = new Agent({ keepAlive: true, timeout: 1000 });
 
 /** The engine tells of each broken request, at length. */
-const silent = (...streams: import('node:stream').Readable[]): void => {
+const discardOutput = (...streams: import('node:stream').Readable[]): void => {
   for (const s of streams) s.resume();
 };
 
 before(async () => {
-  const open = { simple: { limit: 1_000_000, period: 60 as const } };
+  const highLimit = { simple: { limit: 1_000_000, period: 60 as const } };
   // Only so that every request reaches the readers: routes.test.ts tests the limits.
   edge = await startEdge({
-    stdio: silent,
-    limits: { WRITES: { namespace_id: '1', ...open }, READS: { namespace_id: '2', ...open } },
+    stdio: discardOutput,
+    limits: { WRITES: { namespace_id: '1', ...highLimit }, READS: { namespace_id: '2', ...highLimit } },
   });
   const { Miniflare, Log, LogLevel } = await import('miniflare');
   control = new Miniflare({
@@ -46,7 +46,7 @@ before(async () => {
     telemetry: { enabled: false },
     compatibilityDate: '2026-07-01',
     log: new Log(LogLevel.NONE),
-    handleRuntimeStdio: silent,
+    handleRuntimeStdio: discardOutput,
     modules: true,
     script: 'export default { fetch: () => new Response("reached") }',
   });
@@ -82,9 +82,9 @@ const bad = [
   '\r\nSet-Cookie: a=b',
   '__proto__',
 ];
-const none = `r${'A'.repeat(20)}`;
+const unknownId = `r${'A'.repeat(20)}`;
 
-interface Hostile {
+interface HostileRequest {
   method?: string;
   path: string;
   headers?: Record<string, string>;
@@ -99,8 +99,8 @@ interface Hostile {
 const post = (
   body: string | Uint8Array,
   type: string = SCRIPT_TYPE,
-  more: Partial<Hostile> = {},
-): Hostile => ({
+  more: Partial<HostileRequest> = {},
+): HostileRequest => ({
   method: 'POST',
   path: '/api/runs',
   ...more,
@@ -151,7 +151,7 @@ function brokenRun(): string {
 }
 
 interface Kind {
-  make: () => Hostile;
+  make: () => HostileRequest;
   /** What it may be answered; 0: the connection is closed. Without: anything below 500. */
   answers?: readonly number[];
   /** No HTTP: the engine may answer it in the Worker's place. */
@@ -298,7 +298,7 @@ const kinds: Record<string, Kind> = {
           '%2e%2e%2f',
           `r${'A'.repeat(random(60))}`,
           `r${'%41'.repeat(20)}`,
-          none,
+          unknownId,
         ]),
     }),
     answers: [404],
@@ -321,14 +321,14 @@ const kinds: Record<string, Kind> = {
   },
   'an odd method': {
     make: () => ({
-      path: pick(['/api/runs', '/s/x', `/api/runs/${none}`, '/playground/']),
+      path: pick(['/api/runs', '/s/x', `/api/runs/${unknownId}`, '/playground/']),
       method: pick(['PUT', 'DELETE', 'PATCH', 'OPTIONS', 'PROPFIND']),
     }),
     answers: [405],
   },
   'odd headers': {
     make: () => ({
-      path: `/s/${none}`,
+      path: `/s/${unknownId}`,
       headers: {
         'accept-language': 'zh,'.repeat(random(500) + 1),
         'x-forwarded-for': 'x'.repeat(random(4000)),
@@ -361,9 +361,9 @@ const kinds: Record<string, Kind> = {
 };
 
 /** The status of the answer, 0 if the connection was closed before one. */
-function ask(to: URL, h: Hostile): Promise<number> {
+function sendHostile(to: URL, h: HostileRequest): Promise<number> {
   return new Promise((done, fail) => {
-    const late = setTimeout(() => fail(new Error(`no answer in ${HANGS} ms`)), HANGS);
+    const late = setTimeout(() => fail(new Error(`no answer in ${TIMEOUT_MS} ms`)), TIMEOUT_MS);
     const end = (status: number): void => {
       clearTimeout(late);
       done(status);
@@ -407,24 +407,25 @@ test(`${COUNT} hostile requests: no 5xx, nothing kept`, async (t) => {
   const seen = new Map(names.map((n) => [n, new Map<string, number>()]));
   const wrong: string[] = [];
   let next = 0;
-  const one = async (): Promise<void> => {
+  const sendLoop = async (): Promise<void> => {
     while (next < COUNT) {
       const i = next++;
       const name = names[i % names.length]!;
       const { make, answers, engine } = kinds[name]!;
       const h = make(); // at once, so that the order of answers changes no request
-      const status = await ask(new URL(edge.url), h);
-      let said = status === 0 ? 'closed' : String(status);
-      if (engine && status >= 500 && (await ask(controlURL, h)) === status) said += ' by the engine';
+      const status = await sendHostile(new URL(edge.url), h);
+      let outcome = status === 0 ? 'closed' : String(status);
+      if (engine && status >= 500 && (await sendHostile(controlURL, h)) === status)
+        outcome += ' by the engine';
       else if (answers ? !answers.includes(status) : status >= 500)
         wrong.push(
-          `request ${i}, ${name}: ${said}, expected ${answers?.join(' or ') ?? 'below 500'}: ${h.method ?? 'GET'} ${h.path} ${h.raw ?? (h.body ?? '').toString().slice(0, 600)}`,
+          `request ${i}, ${name}: ${outcome}, expected ${answers?.join(' or ') ?? 'below 500'}: ${h.method ?? 'GET'} ${h.path} ${h.raw ?? (h.body ?? '').toString().slice(0, 600)}`,
         );
       const row = seen.get(name)!;
-      row.set(said, (row.get(said) ?? 0) + 1);
+      row.set(outcome, (row.get(outcome) ?? 0) + 1);
     }
   };
-  await Promise.all(Array.from({ length: AT_ONCE }, one));
+  await Promise.all(Array.from({ length: CONCURRENCY }, sendLoop));
   for (const [name, row] of seen)
     t.diagnostic(
       `${name.padEnd(24)} ${[...row]

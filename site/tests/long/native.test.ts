@@ -18,11 +18,11 @@ test('the page computes what native Go computes', async (t) => {
   const native = JSON.parse(written) as string[];
   const files = readFolder(dir);
 
-  const studio = await NodeGrader.load();
-  const order = { go: studio.manifest.go, files, run: '^election/initial$', seeds: 1 };
-  const opened = studio.api.open(JSON.stringify(order), studio.compile(files));
+  const grader = await NodeGrader.load();
+  const options = { go: grader.manifest.go, files, run: '^election/initial$', seeds: 1 };
+  const opened = grader.api.open(JSON.stringify(options), grader.compile(files));
   // Each server runs one program. None of them becomes leader, so the run fails and has a trace.
-  const run = studio.api.run(0);
+  const run = grader.api.run(0);
   assert.ok(typeof run !== 'string' && run.trace, opened);
   const prints = decodeTrace(run.trace).records.filter((r) => r.kind === Kind.Print);
 

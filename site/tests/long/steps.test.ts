@@ -10,7 +10,7 @@ import { fromZip } from '../../src/workbench/folder.ts';
 import { captureDownload, openSite, type Site } from '../browser/browser.ts';
 import { exercisePage } from '../browser/steps.ts';
 
-const path = await loadExercises('en', true);
+const exerciseSet = await loadExercises('en', true);
 let site: Site;
 let page: Page;
 let errors: string[];
@@ -26,31 +26,31 @@ afterEach(async () => {
   assert.deepEqual(errors, []);
 });
 
-async function endsWell(name: string): Promise<void> {
+async function assertScenarioSucceeds(name: string): Promise<void> {
   assert.notEqual(await steps.scene(), 'missed', name);
   assert.equal(await steps.act(), (EXERCISE_SCENARIOS[name]?.repaired ?? EXAM_SCENARIOS[name]!).title!.en);
 }
 
 test('each step’s solution ends its problem, and its check shows the repair', async () => {
-  for (const { number, name, solution } of path.steps) {
+  for (const { number, name, solution } of exerciseSet.steps) {
     await steps.open(name);
     assert.equal(await steps.scene(), 'done', `the cluster shows the problem of step ${number}`);
     await page.locator('.prompt.problem').waitFor();
     await steps.write(solution);
     assert.equal(await steps.scene(), 'missed', `the problem of step ${number} is gone`);
     await steps.check();
-    await endsWell(name);
+    await assertScenarioSucceeds(name);
   }
 });
 
 test('each scene also ends well when all later steps are written', async () => {
   await page.goto(
-    `${site.url}steps/#${await encodeFolderLink(path.skeleton, solvedFolder(path, path.steps.length))}`,
+    `${site.url}steps/#${await encodeFolderLink(exerciseSet.skeleton, solvedFolder(exerciseSet, exerciseSet.steps.length))}`,
   );
   await page.getByRole('link', { name: 'Read the code' }).click();
   for (const name of [...Object.keys(EXERCISE_SCENARIOS), ...Object.keys(EXAM_SCENARIOS)]) {
     await steps.open(name);
-    await endsWell(name);
+    await assertScenarioSucceeds(name);
   }
 });
 
@@ -59,7 +59,7 @@ test('a failed exam opens the likeliest step, and offers hints', async () => {
   await steps.fromWorkingCode();
   await steps.open('apply');
   // The step's own check doesn't get as far as this index.
-  await steps.write(`if msg.CommandIndex == 45 { return }\n${path.steps[15]!.solution}`);
+  await steps.write(`if msg.CommandIndex == 45 { return }\n${exerciseSet.steps[15]!.solution}`);
   await steps.open('exam-agreement');
   await steps.check();
   assert.match(await page.locator('.suspects [aria-pressed=true]').innerText(), /^16\. /);
@@ -77,7 +77,7 @@ const MISTAKES: [string, string, string, RegExp?][] = [
 
 for (const [name, right, wrong, says] of MISTAKES)
   test(`the scene of ${name} says only what happened, with “${wrong}” for “${right}”`, async () => {
-    const { solution } = path.steps.find((s) => s.name === name)!;
+    const { solution } = exerciseSet.steps.find((s) => s.name === name)!;
     await steps.open(name);
     await steps.fromWorkingCode();
     await steps.write(solution.replace(right, wrong));
@@ -88,7 +88,7 @@ for (const [name, right, wrong, says] of MISTAKES)
 test('after a chapter’s exam, the home page continues with the next chapter', async () => {
   await steps.open('follow');
   await steps.fromWorkingCode();
-  await steps.write(path.steps[8]!.solution);
+  await steps.write(exerciseSet.steps[8]!.solution);
   await steps.check();
   await page.locator('.passed').getByRole('link', { name: 'Next: Exam' }).click();
   await page.getByText('There is nothing new to write').waitFor();

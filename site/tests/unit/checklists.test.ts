@@ -178,7 +178,7 @@ for (const { name, lesson, task } of CHECKLISTS) {
 }
 
 /** Whether a straight line on a stage of this size can divide the nodes as a partition does. */
-function drawable(partition: string, { model }: SimulatedLearner, width: number, height: number): boolean {
+function isDrawable(partition: string, { model }: SimulatedLearner, width: number, height: number): boolean {
   const { positions } = computeLayout(
     model.servers,
     model.clients,
@@ -207,7 +207,7 @@ test('one line across the stage makes each partition that a list asks for', { sk
       const learner = await SimulatedLearner.open(engine, lesson, task);
       await playUpTo(learner, task, i);
       const fits = (wanted: string): boolean =>
-        drawable(wanted, learner, 900, 560) && drawable(wanted, learner, 390, 250);
+        isDrawable(wanted, learner, 900, 560) && isDrawable(wanted, learner, 390, 250);
       if (!learner.goal.acceptedActions.some(fits)) impossible.push(name);
     }
   }
@@ -255,7 +255,7 @@ test('a challenge needs each action of its solution', { skip: SHORT }, async () 
 });
 
 /** Plays actions in a task, and lets the learner watch. */
-async function tried(name: string, actions: string[]): Promise<SimulatedLearner> {
+async function playTask(name: string, actions: string[]): Promise<SimulatedLearner> {
   const { lesson, task } = TASKS.find((t) => t.name === name)!;
   const learner = await SimulatedLearner.open(engine, lesson, task);
   await learner.play(actions);
@@ -266,7 +266,7 @@ async function tried(name: string, actions: string[]): Promise<SimulatedLearner>
 for (const { name, task } of TASKS) {
   for (const { actions, ...want } of task.mistakes ?? []) {
     test(`${name}: the page explains ${actions.join('; ')}`, { skip: SHORT }, async () => {
-      const { goal, report } = await tried(name, actions);
+      const { goal, report } = await playTask(name, actions);
       const { kind, final, actionsToKeep } = goal.mistake ?? {};
       assert.deepEqual(
         { ticks: goal.completedSubgoals, setback: kind, lost: final, keeps: actionsToKeep },
@@ -280,6 +280,6 @@ for (const { name, task } of TASKS) {
 test('the challenge of lesson 14 takes any two commands', { skip: SHORT }, async () => {
   const { task } = TASKS.find((t) => t.name === '14-membership: challenge')!;
   const actions = task.solution.map((a) => a.replace(/ [ab]$/, ' hello'));
-  const { goal, report } = await tried('14-membership: challenge', actions);
+  const { goal, report } = await playTask('14-membership: challenge', actions);
   assert.ok(goal.solved, report);
 });

@@ -47,7 +47,7 @@ interface Shown {
   says: string;
 }
 
-function shown(node: NodeState): Shown {
+function renderServer(node: NodeState): Shown {
   const note = noteText(m, { graded: false, servers: 1, firstServer: 0 }, node);
   const props = { m, node, name: 'S1', radius: 33, timer: 0, tallies: [], note, follow: null };
   const html = render(ServerIcon, { props }).body.replace(/<!--.*?-->/g, '');
@@ -66,7 +66,7 @@ function shown(node: NodeState): Shown {
 }
 
 /** What the stage may show of a server that is in this state: one of the store's values, if it has any. */
-function right(s: State | null, log: Shown['log']): Shown[] {
+function acceptableViews(s: State | null, log: Shown['log']): Shown[] {
   if (!s) return [{ up: false, leads: false, term: 0, log, says: '' }]; // the log is on its disk
   const [word = '', ...data] = s.note.split(' ');
   const values = Object.entries(s.store ?? {}).map(([key, value]) => `${key} = ${value}`.trim());
@@ -85,7 +85,7 @@ for (const { name, lesson, task } of TASKS) {
     engine.create(scriptOf(scenario));
     // The moments before each action, and after the last one.
     const moments: { script: string; nodes: NodeState[] }[] = [];
-    const look = (): void => {
+    const captureState = (): void => {
       moments.push({ script: engine.script(), nodes: model.stateAfter(model.count).nodes });
     };
     await runActions(
@@ -95,22 +95,22 @@ for (const { name, lesson, task } of TASKS) {
         },
         runTo: (t) => engine.runTo(t),
         act: async (line) => {
-          look();
+          captureState();
           await engine.act(line);
         },
       },
       [...(scenario.actions ?? []), ...task.solution].map(parseTimedAction),
     );
     await engine.runTo(engine.now + 2e9);
-    look();
+    captureState();
     const states = execFileSync(REPLAY, ['-states'], {
       input: moments.map((k) => k.script).join(''),
       encoding: 'utf8',
     });
     for (const [k, line] of states.trim().split('\n').entries()) {
       for (const [i, s] of (JSON.parse(line) as (State | null)[]).entries()) {
-        const found = shown(moments[k]!.nodes[i]!);
-        const want = right(s, found.log);
+        const found = renderServer(moments[k]!.nodes[i]!);
+        const want = acceptableViews(s, found.log);
         const same = want.find((w) => w.says === found.says) ?? want[0];
         assert.deepEqual(found, same, `S${i + 1} after\n${moments[k]!.script}`);
       }
@@ -176,15 +176,22 @@ for (const file of readdirSync(`${root}labs/clinic/runs`)) {
     const { header, records } = decodeTrace(Uint8Array.from(Buffer.from(info.trace, 'base64')));
     const model = new Model(header.servers, header.clients ?? 0, new DecodedRun(info, records));
     model.append(records);
-    const held = new Variables(info.variables!);
-    const [term, role] = ['currentTerm', 'role'].map((name) => held.fields.indexOf(name)) as [number, number];
+    const variables = new Variables(info.variables!);
+    const [term, role] = ['currentTerm', 'role'].map((name) => variables.fields.indexOf(name)) as [
+      number,
+      number,
+    ];
     // What GetState returned is recorded as an observation.
     const seen = records.flatMap((r, i) => (r.kind === Kind.Observe && r.node < header.servers ? [i] : []));
     for (let k = 1; k <= MOMENTS; k++) {
       const at = seen[Math.ceil((seen.length * k) / MOMENTS) - 1]! + 1;
       const { node } = records[at - 1]!;
-      const { up, leads, term: shownTerm } = shown(model.stateAfter(at).nodes[node]!);
-      const want = [true, Number(held.cell(node, term, at).value), held.cell(node, role, at).value === '2'];
+      const { up, leads, term: shownTerm } = renderServer(model.stateAfter(at).nodes[node]!);
+      const want = [
+        true,
+        Number(variables.cell(node, term, at).value),
+        variables.cell(node, role, at).value === '2',
+      ];
       assert.deepEqual([up, shownTerm, leads], want, `server ${node} after ${at} records`);
     }
   });

@@ -15,10 +15,10 @@ import { Cli, comparableResult, NodeGrader } from './graders.ts';
 const correct = readFolder(`${root}grader/testdata/correct`);
 
 describe('the grader in the page', { skip: SHORT }, () => {
-  let studio: NodeGrader;
+  let grader: NodeGrader;
   const cli = new Cli();
   before(async () => {
-    studio = await NodeGrader.load();
+    grader = await NodeGrader.load();
   });
   after(() => cli.close());
 
@@ -27,14 +27,17 @@ describe('the grader in the page', { skip: SHORT }, () => {
       ...readFolder(`${root}grader/testdata/correct-kv`),
       'kv/more.go': 'package kv\n\nimport "raftlab.example/lab/raft"\n\nvar _ = raft.Extra\n',
     };
-    const f = failed(studio.api.check(JSON.stringify(files), 'kv', 'reference'));
+    const f = parseError(grader.api.check(JSON.stringify(files), 'kv', 'reference'));
     assert.match(f.problems![0]!.advice!.en, /grader's own Raft/);
-    assert.match(failed(studio.api.check(JSON.stringify(files), 'kv', 'nonsense')).error, /raft is one of/);
+    assert.match(
+      parseError(grader.api.check(JSON.stringify(files), 'kv', 'nonsense')).error,
+      /raft is one of/,
+    );
   });
 
-  const failed = (text: string): ErrorResponse => JSON.parse(text) as ErrorResponse;
+  const parseError = (text: string): ErrorResponse => JSON.parse(text) as ErrorResponse;
   const check = (more: Record<string, string>): ErrorResponse =>
-    failed(studio.api.check(JSON.stringify({ ...correct, ...more })));
+    parseError(grader.api.check(JSON.stringify({ ...correct, ...more })));
 
   it('errors are found without compiling, at their places', () => {
     assert.equal(check({}).error, undefined);
@@ -52,7 +55,7 @@ describe('the grader in the page', { skip: SHORT }, () => {
 
   it("the lab's checks warn", () => {
     const found = (files: Record<string, string>) =>
-      (JSON.parse(studio.api.vet(JSON.stringify(files))) as { findings: { check: string; file: string }[] })
+      (JSON.parse(grader.api.vet(JSON.stringify(files))) as { findings: { check: string; file: string }[] })
         .findings;
     assert.deepEqual(found(correct), []);
     const { files } = withPlantedBug(correct, 'lock-held-during-call');
@@ -87,32 +90,38 @@ func init() {
 `,
     };
     const dir = cli.folder(files);
-    const order = { go: studio.manifest.go, files, lang: 'en', run: '^election/initial$', seeds: 1 } as const;
-    const mine = studio.grade(cli.build(dir), order);
+    const options = {
+      go: grader.manifest.go,
+      files,
+      lang: 'en',
+      run: '^election/initial$',
+      seeds: 1,
+    } as const;
+    const mine = grader.grade(cli.build(dir), options);
     assert.deepEqual(
       comparableResult(mine),
-      comparableResult(cli.json(dir, '--run', order.run, '--seeds', '1')),
+      comparableResult(cli.json(dir, '--run', options.run, '--seeds', '1')),
     );
     assert.equal(mine.status, 'passed');
   });
 
   it('gofmt formats, and says where it cannot', () => {
     assert.equal(
-      (JSON.parse(studio.api.format('package  x\nvar  a=1')) as { text: string }).text,
+      (JSON.parse(grader.api.format('package  x\nvar  a=1')) as { text: string }).text,
       'package x\n\nvar a = 1\n',
     );
-    assert.equal(failed(studio.api.format('package x\n\nfunc {')).problems![0]!.line, 3);
+    assert.equal(parseError(grader.api.format('package x\n\nfunc {')).problems![0]!.line, 3);
   });
 
   it('nonsense is answered with an error, and the grader goes on', () => {
     assert.match(
-      failed(studio.api.open('{"lang":"en"}', new Uint8Array([1, 2, 3]))).error,
+      parseError(grader.api.open('{"lang":"en"}', new Uint8Array([1, 2, 3]))).error,
       /WebAssembly module/,
     );
-    assert.match(failed(studio.api.open('nonsense', new Uint8Array())).error, /order/);
-    assert.equal(failed(studio.api.plan('{}') as string).kind, 'usage');
-    assert.match(failed(studio.api.run(0) as string).error, /no module is open/);
-    assert.match(failed(studio.api.result('[]')).error, /no module is open/);
+    assert.match(parseError(grader.api.open('nonsense', new Uint8Array())).error, /order/);
+    assert.equal(parseError(grader.api.plan('{}') as string).kind, 'usage');
+    assert.match(parseError(grader.api.run(0) as string).error, /no module is open/);
+    assert.match(parseError(grader.api.result('[]')).error, /no module is open/);
     assert.equal(check({}).error, undefined);
   });
 });
@@ -136,7 +145,7 @@ it('a folder is graded as what it holds', () => {
 });
 
 describe('folders', () => {
-  const trouble = (f: () => unknown): string => {
+  const errorCodeOf = (f: () => unknown): string => {
     try {
       f();
     } catch (e) {
@@ -161,27 +170,27 @@ describe('folders', () => {
   });
   it('what cannot be taken is refused with its reason', () => {
     assert.equal(
-      trouble(() => fromZip(new TextEncoder().encode('no zip'))),
+      errorCodeOf(() => fromZip(new TextEncoder().encode('no zip'))),
       'not-a-zip',
     );
     assert.equal(
-      trouble(() => fromZip(toZip({ 'README.md': 'x' }))),
+      errorCodeOf(() => fromZip(toZip({ 'README.md': 'x' }))),
       'no-go',
     );
     assert.equal(
-      trouble(() => validateFolder({ '../raft.go': 'package raft\n' })),
+      errorCodeOf(() => validateFolder({ '../raft.go': 'package raft\n' })),
       'bad-name',
     );
     assert.equal(
-      trouble(() => validateFolder({ 'raft.go': 'x'.repeat(5 << 20) })),
+      errorCodeOf(() => validateFolder({ 'raft.go': 'x'.repeat(5 << 20) })),
       'too-large',
     );
     assert.equal(
-      trouble(() => fromZip(toZip({ 'raft.go': 'x'.repeat(5 << 20) }))),
+      errorCodeOf(() => fromZip(toZip({ 'raft.go': 'x'.repeat(5 << 20) }))),
       'too-large',
     );
     assert.equal(
-      trouble(() =>
+      errorCodeOf(() =>
         validateFolder(Object.fromEntries(Array.from({ length: 201 }, (_, i) => [`f${i}.go`, '']))),
       ),
       'too-many',

@@ -28,21 +28,21 @@ export class Engine implements ActionTarget {
   }
 
   create(script: string): void {
-    this.moved(this.raw.create(script));
+    this.publishRecords(this.raw.create(script));
   }
 
   rewind(t: number, actions: number): void {
-    this.moved(this.raw.rewind(t, actions));
+    this.publishRecords(this.raw.rewind(t, actions));
   }
 
   async runTo(t: number): Promise<void> {
-    while (this.now < t) this.moved(this.raw.advance(t, 1e9));
+    while (this.now < t) this.publishRecords(this.raw.advance(t, 1e9));
   }
 
   async act(line: string): Promise<void> {
     const r = this.raw.act(line);
     if ('error' in r) throw new ActionError(r.error);
-    this.moved(this.now);
+    this.publishRecords(this.now);
   }
 
   hash(): string {
@@ -53,7 +53,7 @@ export class Engine implements ActionTarget {
     return this.raw.script();
   }
 
-  private moved(r: number | { error: string }): void {
+  private publishRecords(r: number | { error: string }): void {
     if (typeof r === 'object') throw new ActionError(r.error);
     this.now = r;
     const b = this.raw.take();

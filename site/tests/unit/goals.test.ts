@@ -27,10 +27,17 @@ function rec(ms: number, kind: number, fields: Partial<TraceRecord> = {}): Trace
     ...fields,
   };
 }
-const boot = (ms: number, node: number, life = 1): TraceRecord => rec(ms, Kind.Boot, { node, id: life });
+const boot = (ms: number, node: number, incarnation = 1): TraceRecord =>
+  rec(ms, Kind.Boot, { node, id: incarnation });
 const crash = (ms: number, node: number, midStep = false): TraceRecord =>
   rec(ms, Kind.Crash, { node, flag: midStep });
-function see(ms: number, node: number, role: number, term: number, more: Partial<Status> = {}): TraceRecord {
+function observe(
+  ms: number,
+  node: number,
+  role: number,
+  term: number,
+  more: Partial<Status> = {},
+): TraceRecord {
   const status: Status = {
     term,
     role,
@@ -67,13 +74,13 @@ const three = [
   boot(0, 0),
   boot(0, 1),
   boot(0, 2),
-  see(0, 0, Role.Follower, 0),
-  see(0, 1, Role.Follower, 0),
-  see(0, 2, Role.Follower, 0),
+  observe(0, 0, Role.Follower, 0),
+  observe(0, 1, Role.Follower, 0),
+  observe(0, 2, Role.Follower, 0),
 ];
 
 /** When the goal was reached, ms; null: not. */
-function solved(
+function solvedAtMs(
   steps: Subgoal[],
   records: TraceRecord[],
   until: number,
@@ -109,14 +116,14 @@ const cases: [string, Subgoal[], TraceRecord[], number, number | null][] = [
   [
     'crash names the leader as it was before',
     [{ event: 'crash', server: 'leader' }],
-    [...three, see(1, 0, Role.Leader, 1), crash(2, 0)],
+    [...three, observe(1, 0, Role.Leader, 1), crash(2, 0)],
     9,
     2,
   ],
   [
     'crash of another one',
     [{ event: 'crash', server: 'leader' }],
-    [...three, see(1, 0, Role.Leader, 1), crash(2, 1)],
+    [...three, observe(1, 0, Role.Leader, 1), crash(2, 1)],
     9,
     null,
   ],
@@ -167,14 +174,14 @@ const cases: [string, Subgoal[], TraceRecord[], number, number | null][] = [
   [
     'a leader for some time is one and the same',
     [{ state: 'leader', forMs: 100 }],
-    [...three, see(1, 0, Role.Leader, 1), see(60, 0, Role.Leader, 2)],
+    [...three, observe(1, 0, Role.Leader, 1), observe(60, 0, Role.Leader, 2)],
     140,
     null,
   ],
   [
     'nobody may have a greater term',
     [{ state: 'leader' }],
-    [...three, see(1, 0, Role.Leader, 1), see(1, 1, Role.Candidate, 2)],
+    [...three, observe(1, 0, Role.Leader, 1), observe(1, 1, Role.Candidate, 2)],
     9,
     null,
   ],
@@ -202,14 +209,14 @@ const cases: [string, Subgoal[], TraceRecord[], number, number | null][] = [
   [
     'without an event',
     [{ event: 'crash' }, { event: 'elected', without: [{ event: 'restart' }] }],
-    [...three, crash(1, 0), boot(2, 0, 2), see(3, 1, Role.Leader, 1)],
+    [...three, crash(1, 0), boot(2, 0, 2), observe(3, 1, Role.Leader, 1)],
     9,
     null,
   ],
   [
     'without a state',
     [{ event: 'crash' }, { event: 'elected', without: [{ state: 'down', servers: 2 }] }],
-    [...three, crash(1, 0), crash(2, 1), see(3, 2, Role.Leader, 1)],
+    [...three, crash(1, 0), crash(2, 1), observe(3, 2, Role.Leader, 1)],
     9,
     null,
   ],
@@ -247,7 +254,7 @@ const cases: [string, Subgoal[], TraceRecord[], number, number | null][] = [
       { event: 'elected', server: 'S1' },
       { event: 'stepDown', server: 'leader' },
     ],
-    [...three, see(1, 0, Role.Leader, 1), see(2, 0, Role.Follower, 2)],
+    [...three, observe(1, 0, Role.Leader, 1), observe(2, 0, Role.Follower, 2)],
     9,
     2,
   ],
@@ -256,8 +263,8 @@ const cases: [string, Subgoal[], TraceRecord[], number, number | null][] = [
     [{ event: 'accepted', server: 'staleLeader', value: 'x' }],
     [
       ...three,
-      see(1, 0, Role.Leader, 1),
-      see(2, 1, Role.Leader, 2),
+      observe(1, 0, Role.Leader, 1),
+      observe(2, 1, Role.Leader, 2),
       request(3, 0, 7, 'x'),
       respond(3, 0, 7, true),
     ],
@@ -274,14 +281,19 @@ const cases: [string, Subgoal[], TraceRecord[], number, number | null][] = [
   [
     'busy',
     [{ event: 'busy', server: 'leader' }],
-    [...three, see(1, 0, Role.Leader, 1), request(3, 0, 7, 'x'), respond(3, 0, 7, false)],
+    [...three, observe(1, 0, Role.Leader, 1), request(3, 0, 7, 'x'), respond(3, 0, 7, false)],
     9,
     3,
   ],
   [
     'a split vote',
     [{ event: 'splitVote' }],
-    [...three, see(1, 0, Role.Candidate, 1), see(1, 1, Role.Candidate, 1), see(5, 2, Role.Candidate, 2)],
+    [
+      ...three,
+      observe(1, 0, Role.Candidate, 1),
+      observe(1, 1, Role.Candidate, 1),
+      observe(5, 2, Role.Candidate, 2),
+    ],
     9,
     5,
   ],
@@ -290,10 +302,10 @@ const cases: [string, Subgoal[], TraceRecord[], number, number | null][] = [
     [{ event: 'splitVote' }],
     [
       ...three,
-      see(1, 0, Role.Candidate, 1),
-      see(1, 1, Role.Candidate, 1),
-      see(2, 0, Role.Leader, 1),
-      see(5, 2, Role.Candidate, 2),
+      observe(1, 0, Role.Candidate, 1),
+      observe(1, 1, Role.Candidate, 1),
+      observe(2, 0, Role.Leader, 1),
+      observe(5, 2, Role.Candidate, 2),
     ],
     9,
     null,
@@ -330,21 +342,21 @@ const cases: [string, Subgoal[], TraceRecord[], number, number | null][] = [
   [
     'a client’s entry is known by its operation',
     [{ event: 'committed', value: 'put x 1' }],
-    [...three, write(1, 0, 1, '1:put x 1 #C1.1'), see(2, 0, Role.Leader, 1, { commit: 1 })],
+    [...three, write(1, 0, 1, '1:put x 1 #C1.1'), observe(2, 0, Role.Leader, 1, { commit: 1 })],
     9,
     2,
   ],
   [
     'committed of an old term',
     [{ event: 'committed', oldTerm: true }],
-    [...three, write(1, 0, 1, '1:a', '2:b'), see(2, 0, Role.Leader, 2, { commit: 2 })],
+    [...three, write(1, 0, 1, '1:a', '2:b'), observe(2, 0, Role.Leader, 2, { commit: 2 })],
     9,
     2,
   ],
   [
     'one record may commit several',
     [{ event: 'committed', count: 2 }],
-    [...three, write(1, 0, 1, '1:a', '1:b'), see(2, 0, Role.Leader, 1, { commit: 2 })],
+    [...three, write(1, 0, 1, '1:a', '1:b'), observe(2, 0, Role.Leader, 1, { commit: 2 })],
     9,
     2,
   ],
@@ -445,5 +457,5 @@ const cases: [string, Subgoal[], TraceRecord[], number, number | null][] = [
 ];
 
 for (const [name, steps, records, until, want] of cases) {
-  test(name, () => assert.equal(solved(steps, records, until), want));
+  test(name, () => assert.equal(solvedAtMs(steps, records, until), want));
 }

@@ -29,7 +29,7 @@ interface Api {
   format(text: string): string;
   plan(files: string, lab?: string, raft?: string): { commands: BuildCommand[] } | string;
   explain(output: string): string;
-  open(order: string, wasm: Uint8Array): string;
+  open(options: string, wasm: Uint8Array): string;
   run(i: number): { outcome: string; trace?: Uint8Array } | string;
   result(outcomes: string): string;
   blame(question: string): string;
@@ -97,8 +97,8 @@ export class NodeGrader {
     return this.toolchain.build(plan.commands);
   }
 
-  grade(wasm: Uint8Array, order: GradingOptions): Result {
-    const opened = JSON.parse(this.api.open(JSON.stringify(order), wasm)) as {
+  grade(wasm: Uint8Array, options: GradingOptions): Result {
+    const opened = JSON.parse(this.api.open(JSON.stringify(options), wasm)) as {
       runs: Run[];
     } & Partial<ErrorResponse>;
     if (opened.error) throw new Error(opened.error);

@@ -13,7 +13,7 @@ const en = playerMessages('en');
 const zh = playerMessages('zh');
 
 /** Shard 2 is about to move from group 100 to group 101, which has shard 3; nobody serves shard 1. */
-const step: ShardStep = {
+const shardState: ShardStep = {
   at: 7,
   config: 2,
   groups: [100, 100, 101, 101],
@@ -21,30 +21,33 @@ const step: ShardStep = {
 };
 
 test('a group shows what it serves, what it should serve, and what belongs to another one', () => {
-  assert.deepEqual(shardsOf(step, 100), [
+  assert.deepEqual(shardsOf(shardState, 100), [
     { shard: 0, part: 'serves' },
     { shard: 1, part: 'waits' },
     { shard: 2, part: 'extra' },
   ]);
-  assert.deepEqual(shardsOf(step, 101), [
+  assert.deepEqual(shardsOf(shardState, 101), [
     { shard: 2, part: 'waits' },
     { shard: 3, part: 'serves' },
   ]);
   assert.equal(
-    groupText(en, 100, step),
+    groupText(en, 100, shardState),
     'group 100, serves shard 0, should serve shard 1, serves shard 2 of another group',
   );
-  assert.equal(groupText(zh, 101, step), '组 101, 正在服务分片 3, 应当服务但没有服务分片 2');
-  assert.equal(groupText(en, 0, step), 'controller, configuration 2');
+  assert.equal(groupText(zh, 101, shardState), '组 101, 正在服务分片 3, 应当服务但没有服务分片 2');
+  assert.equal(groupText(en, 0, shardState), 'controller, configuration 2');
   assert.equal(groupText(en, 102, undefined), 'group 102');
 });
 
 test('a configuration says which shards it moves', () => {
-  const before: ShardStep = { ...step, config: 1, groups: [100, 100, 100, 0] };
-  assert.equal(describeShardMoves(en, step, before), 'shards 2 3 → group 101');
-  assert.equal(describeShardMoves(en, step, undefined), 'shards 0 1 → group 100; shards 2 3 → group 101');
-  assert.equal(describeShardMoves(zh, { ...step, groups: [0, 100, 100, 0] }, before), '分片 0 → 无');
-  assert.equal(describeShardMoves(en, step, step), '');
+  const before: ShardStep = { ...shardState, config: 1, groups: [100, 100, 100, 0] };
+  assert.equal(describeShardMoves(en, shardState, before), 'shards 2 3 → group 101');
+  assert.equal(
+    describeShardMoves(en, shardState, undefined),
+    'shards 0 1 → group 100; shards 2 3 → group 101',
+  );
+  assert.equal(describeShardMoves(zh, { ...shardState, groups: [0, 100, 100, 0] }, before), '分片 0 → 无');
+  assert.equal(describeShardMoves(en, shardState, shardState), '');
 });
 
 test('each new configuration is an event that can be gone to', () => {
@@ -66,10 +69,10 @@ test('each new configuration is an event that can be gone to', () => {
   });
   const records = [1, 2, 3, 4, 5].map(record);
   const shards = [
-    { ...step, at: 0, config: 0 },
-    { ...step, at: 1, config: 1 },
-    { ...step, at: 2, config: 1, serving: [[100], [100], [], []] },
-    { ...step, at: 4, config: 2 },
+    { ...shardState, at: 0, config: 0 },
+    { ...shardState, at: 1, config: 1 },
+    { ...shardState, at: 2, config: 1, serving: [[100], [100], [], []] },
+    { ...shardState, at: 4, config: 2 },
   ];
   const run = new DecodedRun({ values: [], at: {}, shards }, records);
   const model = Model.fromTrace({ servers: 6, clients: 1, groupSize: 3 }, records, run, true);
@@ -91,7 +94,7 @@ test('each new configuration is an event that can be gone to', () => {
 });
 
 /** Width and height of the stage, and the room at its top: report, coding page, phone, low window, low phone. */
-const STAGES = [
+const VIEW_SIZES = [
   [836, 528, 30],
   [664, 416, 30],
   [358, 523, 54],
@@ -100,7 +103,7 @@ const STAGES = [
 ] as const;
 
 test('servers of groups stand inside their areas, below the shards, and touch nothing', () => {
-  for (const [width, height, inset] of STAGES)
+  for (const [width, height, inset] of VIEW_SIZES)
     for (const groups of [2, 3, 4])
       for (const clients of [1, 4, 6, 10]) {
         const servers = groups * 3;

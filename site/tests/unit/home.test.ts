@@ -13,7 +13,7 @@ import { emptyProgress, type ProgressData } from '../../src/lesson/progress.ts';
 const KINDS = { l: 'lesson', s: 'step', e: 'exam', p: 'part', c: 'case' } as const;
 
 /** A lesson has two tasks, such as l1 and l1+. Exam e1 and part p1 are both stored as p1. */
-const stops = (names: string): CourseItem[] =>
+const makeItems = (names: string): CourseItem[] =>
   names.split(' ').map((name) => ({
     kind: KINDS[name[0] as 'l'],
     name,
@@ -22,17 +22,17 @@ const stops = (names: string): CourseItem[] =>
     href: `/zh/${name}`,
     ids: name[0] === 'l' ? [name, `${name}+`] : [name.replace('e', 'p')],
   }));
-const route = stops('l1 l2 s1 l3 s2 s3 e1 s4 l4');
-const others = stops('c1 c2 p1 p2');
+const curriculum = makeItems('l1 l2 s1 l3 s2 s3 e1 s4 l4');
+const extraItems = makeItems('c1 c2 p1 p2');
 
 function next(done: string, place: string, answered: ProgressData['answered'] = {}): string {
-  const stop = findContinueTarget(
-    route,
-    others,
+  const target = findContinueTarget(
+    curriculum,
+    extraItems,
     { ...emptyProgress(), done: new Set(done.split(' ')), answered },
     place,
   );
-  return typeof stop === 'string' ? stop : stop.name;
+  return typeof target === 'string' ? target : target.name;
 }
 
 for (const [what, done, place, want] of [
@@ -65,7 +65,7 @@ test('without a place, the latest work counts, but no review', () => {
 });
 
 test('a step finishes those before it, and a lab finishes no exam', () => {
-  const names = (done: string) => [...finishedItems(route, new Set(done.split(' ')))].map((s) => s.name);
+  const names = (done: string) => [...finishedItems(curriculum, new Set(done.split(' ')))].map((s) => s.name);
   assert.deepEqual(names('l1 s2'), ['s1', 's2']);
   assert.deepEqual(names('p1'), []);
   assert.deepEqual(names('s3 p1'), ['s1', 's2', 's3', 'e1']);
@@ -73,12 +73,12 @@ test('a step finishes those before it, and a lab finishes no exam', () => {
 
 test('an exam finishes the steps before it, but the same part of a lab does not', () => {
   const steps = (...done: string[]) =>
-    [...finishedItems(route, new Set(done))].filter((s) => s.kind === 'step').length;
+    [...finishedItems(curriculum, new Set(done))].filter((s) => s.kind === 'step').length;
   assert.equal(steps('s1', 'p1'), 3);
   assert.equal(steps('s1', ...idsForPassedPart('p1', new Set(['s1']))), 1);
   assert.equal(steps('s1', 'p1', ...idsForPassedPart('p1', new Set(['s1', 'p1']))), 3, 'the exam came first');
   assert.equal(
-    steps('p1', ...idsForPassedItems(stops('s1'), route, new Set(['p1']))),
+    steps('p1', ...idsForPassedItems(makeItems('s1'), curriculum, new Set(['p1']))),
     1,
     'the lab came first',
   );

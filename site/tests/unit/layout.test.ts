@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { computeLayout, logCellSize, messagePath, positionPopover } from '../../src/player/layout.ts';
 
 /** Width and height of the stage, and the room at its top: playground, phone, home page, result, lesson on a phone. */
-const STAGES = [
+const VIEW_SIZES = [
   [870, 690, 56],
   [390, 330, 50],
   [902, 420, 0],
@@ -13,7 +13,7 @@ const STAGES = [
 ] as const;
 
 test('no message flies through a server that it is not for', () => {
-  for (const [width, height, inset] of STAGES)
+  for (const [width, height, inset] of VIEW_SIZES)
     for (let servers = 1; servers <= 9; servers++)
       for (let clients = 1; clients <= 3; clients++) {
         const nodes = servers + clients;
@@ -38,7 +38,7 @@ test('no message flies through a server that it is not for', () => {
 });
 
 test('up to five servers never touch each other', () => {
-  for (const [width, height, inset] of STAGES)
+  for (const [width, height, inset] of VIEW_SIZES)
     for (let servers = 2; servers <= 5; servers++) {
       const nodes = servers + 1;
       const l = computeLayout(servers, 1, new Uint8Array(nodes * nodes), width, height, inset);
@@ -52,7 +52,7 @@ test('up to five servers never touch each other', () => {
 });
 
 test('the button next to a server covers no server and no value', () => {
-  for (const [width, height, inset] of STAGES) {
+  for (const [width, height, inset] of VIEW_SIZES) {
     const l = computeLayout(5, 1, new Uint8Array(36), width, height, inset);
     for (let selected = 0; selected < 5; selected++) {
       const [w, h] = [104, 52];
@@ -71,7 +71,7 @@ test('the button next to a server covers no server and no value', () => {
 });
 
 test('when links are cut, everything stays in place, and water parts exactly those that cannot talk', () => {
-  for (const [width, height, inset] of STAGES)
+  for (const [width, height, inset] of VIEW_SIZES)
     for (let servers = 2; servers <= 5; servers++)
       for (let left = 1; left < 1 << (servers - 1); left++) {
         const nodes = servers + 1; // the client can talk to all
@@ -103,7 +103,7 @@ test('a client stands on the land of those it can talk to', () => {
   // C1 and S1 on one side, S2, S3 and C2 on the other.
   const side = [0, 1, 1, 0, 1];
   const cuts = Uint8Array.from({ length: 25 }, (_, k) => Number(side[Math.floor(k / 5)] !== side[k % 5]));
-  for (const [width, height, inset] of STAGES.filter(([, h]) => h > 300)) {
+  for (const [width, height, inset] of VIEW_SIZES.filter(([, h]) => h > 300)) {
     const l = computeLayout(3, 2, cuts, width, height, inset);
     assert.deepEqual([l.crossBorderLinks, l.cutLinks, l.oneWayLinks], [[], [], []], `${width}x${height}`);
     assert.ok(l.partitionBorders.length > 0);
@@ -113,7 +113,7 @@ test('a client stands on the land of those it can talk to', () => {
 test('a cut in one direction shows which one still works', () => {
   const cuts = new Uint8Array(9);
   cuts[2 * 3 + 1] = 1;
-  const l = computeLayout(3, 0, cuts, ...STAGES[0]);
+  const l = computeLayout(3, 0, cuts, ...VIEW_SIZES[0]);
   assert.deepEqual([l.cutLinks, l.oneWayLinks], [[[2, 1]], [[1, 2]]]);
 });
 
@@ -121,7 +121,7 @@ test('a cut between a client and any one server is drawn', () => {
   for (let server = 0; server < 5; server++) {
     const cuts = new Uint8Array(36);
     cuts[5 * 6 + server] = cuts[server * 6 + 5] = 1;
-    const l = computeLayout(5, 1, cuts, ...STAGES[0]);
+    const l = computeLayout(5, 1, cuts, ...VIEW_SIZES[0]);
     assert.ok(l.cutLinks.length + l.partitionBorders.length > 0, `S${server}`);
   }
 });
@@ -151,6 +151,6 @@ test('on a phone, no log of five servers touches another server or log', () => {
 test('one client’s cut link doesn’t look as if it cut off the other client', () => {
   const cuts = new Uint8Array(16);
   cuts[2 * 4 + 1] = cuts[1 * 4 + 2] = 1;
-  const l = computeLayout(2, 2, cuts, ...STAGES[0]);
+  const l = computeLayout(2, 2, cuts, ...VIEW_SIZES[0]);
   assert.deepEqual([l.partitionBorders, l.cutLinks], [[], [[2, 1]]]);
 });

@@ -25,14 +25,14 @@ export class SimulatedLearner implements ActionTarget {
   private readonly engine: Engine;
 
   private constructor(engine: Engine, lesson: Lesson, task: Task) {
-    const head = parseScript(scriptOf(scenarioOf(lesson, task)));
+    const script = parseScript(scriptOf(scenarioOf(lesson, task)));
     this.engine = engine;
     this.goal = new GoalChecker(
       task.goal,
-      head,
+      script,
       parseTimedAction(initialTaskScenario(lesson, task).actions!.at(-1) ?? '0 wait').at * MS,
     );
-    this.model = createModel(head);
+    this.model = createModel(script);
     this.listen();
   }
 

@@ -13,7 +13,7 @@ const engine = await Engine.load();
 const MINUTE = 60_000;
 
 for (const { name, lesson, task } of TASKS) {
-  const head = parseScript(scriptOf(scenarioOf(lesson, task)));
+  const script = parseScript(scriptOf(scenarioOf(lesson, task)));
   const solve = async (learner: SimulatedLearner, late: number): Promise<void> => {
     await learner.play(task.solution, late);
     await learner.waitForGoal(15_000);
@@ -34,7 +34,7 @@ for (const { name, lesson, task } of TASKS) {
       return;
     }
     // Only a lesson about lost heartbeats says that leaders change by themselves.
-    if (!Number(head.settings.get('loss')?.[0]))
+    if (!Number(script.settings.get('loss')?.[0]))
       assert.deepEqual(
         model.marks.filter((k) => k.at >= opened && k.kind === 'campaign'),
         [],

@@ -2,9 +2,9 @@ import type { KeyValueStorage } from '../../src/lesson/progress.ts';
 
 /** A browser's storage, in memory. */
 export function memoryStorage(
-  has: Record<string, string> = {},
+  initial: Record<string, string> = {},
 ): KeyValueStorage & { texts: Map<string, string> } {
-  const texts = new Map(Object.entries(has));
+  const texts = new Map(Object.entries(initial));
   return {
     texts,
     getItem: (key) => texts.get(key) ?? null,

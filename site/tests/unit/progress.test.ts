@@ -60,42 +60,42 @@ const BROKEN = 'raftlab-progress-broken';
 const score = (day: string) => ({ day, right: ['terms'], of: 12 });
 
 test('two tabs lose nothing of each other', () => {
-  const keeper = memoryStorage();
-  const a = new ProgressStore(() => keeper);
-  const b = new ProgressStore(() => keeper);
+  const storage = memoryStorage();
+  const a = new ProgressStore(() => storage);
+  const b = new ProgressStore(() => storage);
   a.add(new Set([ids[0]!]));
   b.add(new Set([ids[1]!]));
-  assert.deepEqual(decodeProgress(keeper.getItem(KEY)!).done, new Set(ids));
+  assert.deepEqual(decodeProgress(storage.getItem(KEY)!).done, new Set(ids));
 });
 
 test('two tabs that write at the same moment lose nothing, and come to rest', () => {
-  const keeper = memoryStorage();
-  const a = new ProgressStore(() => keeper);
-  const b = new ProgressStore(() => keeper);
+  const storage = memoryStorage();
+  const a = new ProgressStore(() => storage);
+  const b = new ProgressStore(() => storage);
   a.merge({ ...done, answered: { 'x/a': ['2026-12-01', 1] }, quiz: { before: score('2026-12-01') } });
-  const first = [...keeper.texts];
-  keeper.texts.clear(); // b does not see it yet
+  const first = [...storage.texts];
+  storage.texts.clear(); // b does not see it yet
   b.merge({ ...done, answered: { 'x/b': ['2026-12-01', 1] }, quiz: { before: score('2026-12-01') } });
   // Each browser process then gets the other's events.
-  for (const [key, text] of first) keeper.setItem(key, text);
+  for (const [key, text] of first) storage.setItem(key, text);
   b.load();
   a.load();
-  const both = [...keeper.texts];
-  assert.deepEqual(Object.keys(decodeProgress(keeper.getItem(KEY)!).answered), ['x/a', 'x/b']);
+  const both = [...storage.texts];
+  assert.deepEqual(Object.keys(decodeProgress(storage.getItem(KEY)!).answered), ['x/a', 'x/b']);
   b.load();
   a.load();
-  assert.deepEqual([...keeper.texts], both, 'each writes again after the other');
+  assert.deepEqual([...storage.texts], both, 'each writes again after the other');
 });
 
 test('a tab of the first release drops the quiz and the reviews, and they come back', () => {
-  const keeper = memoryStorage();
+  const storage = memoryStorage();
   const all = { ...done, answered: { [ids[0]!]: ['2026-12-01', 2] }, quiz: { before: score('2026-12-01') } };
-  new ProgressStore(() => keeper).merge(all as ProgressData);
-  keeper.setItem(KEY, '{"raftlab":"progress","version":1,"done":["01-one-decider/why-one"]}');
-  const now = new ProgressStore(() => keeper).all;
+  new ProgressStore(() => storage).merge(all as ProgressData);
+  storage.setItem(KEY, '{"raftlab":"progress","version":1,"done":["01-one-decider/why-one"]}');
+  const now = new ProgressStore(() => storage).all;
   assert.deepEqual(now.done, new Set([...ids, '01-one-decider/why-one']));
   assert.deepEqual([now.answered, now.quiz], [all.answered, all.quiz]);
-  assert.deepEqual(decodeProgress(keeper.getItem(KEY)!), now);
+  assert.deepEqual(decodeProgress(storage.getItem(KEY)!), now);
 });
 
 test('fields of a later release stay, also in a file', () => {
@@ -107,10 +107,10 @@ test('fields of a later release stay, also in a file', () => {
     quiz: { before: { ...score('2026-12-01'), seconds: 90 }, midterm: [1, 2] },
     badges: { first: true },
   };
-  const keeper = memoryStorage({ [KEY]: JSON.stringify(later) });
-  const store = new ProgressStore(() => keeper);
+  const storage = memoryStorage({ [KEY]: JSON.stringify(later) });
+  const store = new ProgressStore(() => storage);
   store.add(new Set(['01-one-decider/why-one']));
-  for (const text of [keeper.getItem(KEY)!, encodeProgress(decodeProgress(encodeProgress(store.all)))]) {
+  for (const text of [storage.getItem(KEY)!, encodeProgress(decodeProgress(encodeProgress(store.all)))]) {
     const { done: d, answered, ...rest } = JSON.parse(text) as typeof later;
     assert.deepEqual(d, ['01-one-decider/why-one', ...ids, '15-later/task/step']);
     assert.deepEqual(answered[ids[0]!], later.answered[ids[0]!]);
@@ -121,11 +121,11 @@ test('fields of a later release stay, also in a file', () => {
 for (const key of [KEY, COPY]) {
   test(`a later format in ${key} is never overwritten`, () => {
     const text = '{"raftlab":"progress","version":2,"done":{}}';
-    const keeper = memoryStorage({ [key]: text });
-    const store = new ProgressStore(() => keeper);
+    const storage = memoryStorage({ [key]: text });
+    const store = new ProgressStore(() => storage);
     assert.equal(store.add(new Set(ids)), 2);
     assert.equal(store.storageError, 'newer');
-    assert.deepEqual([...keeper.texts], [[key, text]]);
+    assert.deepEqual([...storage.texts], [[key, text]]);
   });
 }
 
@@ -137,11 +137,11 @@ test('of a broken text the good parts are used, and the rest is set aside', () =
     [encodeProgress(done).slice(0, -12), []],
     ['null', []],
   ] as const) {
-    const keeper = memoryStorage({ [KEY]: text });
-    const store = new ProgressStore(() => keeper);
+    const storage = memoryStorage({ [KEY]: text });
+    const store = new ProgressStore(() => storage);
     store.add(new Set([ids[1]!]));
-    assert.deepEqual(decodeProgress(keeper.getItem(KEY)!).done, new Set([...kept, ids[1]!]));
-    assert.equal(keeper.getItem(BROKEN), `${text}\n`);
+    assert.deepEqual(decodeProgress(storage.getItem(KEY)!).done, new Set([...kept, ids[1]!]));
+    assert.equal(storage.getItem(BROKEN), `${text}\n`);
   }
 });
 
@@ -167,8 +167,8 @@ test('storage full: it goes on in memory and says so', () => {
 });
 
 test('of two devices, the later answer counts, the first quiz before, and the last one after', () => {
-  const keeper = memoryStorage();
-  const s = new ProgressStore(() => keeper);
+  const storage = memoryStorage();
+  const s = new ProgressStore(() => storage);
   s.merge({
     ...emptyProgress(),
     answered: { 'a/b': ['2026-12-05', 2], 'a/c': ['2026-12-05', 2] },

@@ -20,11 +20,11 @@ const RUNS = `${root}labs/steps/runs`;
 const UPDATE = process.env['UPDATE'] === '1';
 
 /** Plays a step's problem as the page does, with the grader on this thread. */
-async function record(studio: NodeGrader, name: string, files: Record<string, string>): Promise<Recording> {
+async function record(grader: NodeGrader, name: string, files: Record<string, string>): Promise<Recording> {
   const { ClusterController } = await import('../../src/livecluster/controller.svelte.ts');
-  const { api, manifest } = studio;
+  const { api, manifest } = grader;
   const worker = {
-    open: async (order: GradingOptions, wasm: Uint8Array) => api.open(JSON.stringify(order), wasm),
+    open: async (options: GradingOptions, wasm: Uint8Array) => api.open(JSON.stringify(options), wasm),
     callJson: async (_: 'stage', call: string) => JSON.parse(api.stage(call) as string),
     callObject: async (_: 'stage', call: string) => api.stage(call),
   };
@@ -32,7 +32,7 @@ async function record(studio: NodeGrader, name: string, files: Record<string, st
   const controller = new ClusterController(worker as unknown as GraderWorker, 'en');
   controller.playGuidedScenario({ scenario: EXERCISE_SCENARIOS[name]!.problem, interactive: false }, {});
   await controller.loadProgram({
-    wasm: studio.compile(files, EXERCISE_LAB),
+    wasm: grader.compile(files, EXERCISE_LAB),
     options: { go: manifest.go, files, lab: EXERCISE_LAB, lang: 'en' },
   });
   assert.equal(controller.error, '');
@@ -56,17 +56,17 @@ async function record(studio: NodeGrader, name: string, files: Record<string, st
 }
 
 test('each recording is the run that its step has today', { skip: SHORT }, async (t) => {
-  const studio = await NodeGrader.load();
-  const path = await loadExercises('en', true);
+  const grader = await NodeGrader.load();
+  const exerciseSet = await loadExercises('en', true);
 
-  for (const { name, number } of path.steps)
-    await t.test(name, async (step) => {
+  for (const { name, number } of exerciseSet.steps)
+    await t.test(name, async (subtest) => {
       const file = `${RUNS}/${name}.run`;
-      const run = await record(studio, name, solvedFolder(path, number - 1));
+      const run = await record(grader, name, solvedFolder(exerciseSet, number - 1));
       if (UPDATE) writeFileSync(file, gzipSync(encodeRecording(run), { level: 9 }));
 
       const stored = decodeRecording(gunzipSync(readFileSync(file)).toString());
-      if (stored.go !== run.go) return step.skip(`the recording is for ${stored.go}`);
+      if (stored.go !== run.go) return subtest.skip(`the recording is for ${stored.go}`);
       assert.ok(
         encodeRecording(stored) === encodeRecording(run),
         'The run has changed. In site, run: UPDATE=1 npx node --test tests/unit/recordings.test.ts',

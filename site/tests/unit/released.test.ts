@@ -30,7 +30,7 @@ import { root } from './engine.ts';
 import { memoryStorage } from './memoryStorage.ts';
 
 const json = (file: string): unknown => JSON.parse(readFileSync(`${root}labs/${file}`, 'utf8'));
-const path = await loadExercises('en', true);
+const exerciseSet = await loadExercises('en', true);
 
 /** The names of everything that can be done now, or that a lesson has retired. */
 function ids(): Set<string> {
@@ -41,7 +41,7 @@ function ids(): Set<string> {
   });
   const cases = readdirSync(`${root}labs/clinic/cases`).map((f) => `clinic/${f.replace('.json', '')}`);
   const parts = Object.values(LAB_PARTS).flatMap((p) => p.map((name) => `code/${name}`));
-  return new Set([...lessons, ...cases, ...parts, ...path.steps.map((s) => `steps/${s.name}`)]);
+  return new Set([...lessons, ...cases, ...parts, ...exerciseSet.steps.map((s) => `steps/${s.name}`)]);
 }
 
 for (const [release, r] of RELEASED) {
@@ -62,9 +62,9 @@ for (const [release, r] of RELEASED) {
     const was = progressOf(r);
     const file = decodeProgress(r.progressFile);
     assert.deepEqual([file.done, file.answered, file.quiz], [was.done, was.answered, was.quiz]);
-    const keeper = memoryStorage(r.localStorage);
-    new ProgressStore(() => keeper).add(new Set(['03-majority/why-odd']));
-    const { all } = new ProgressStore(() => keeper);
+    const storage = memoryStorage(r.localStorage);
+    new ProgressStore(() => storage).add(new Set(['03-majority/why-odd']));
+    const { all } = new ProgressStore(() => storage);
     assert.deepEqual(all.done, new Set([...was.done, '03-majority/why-odd']));
     assert.deepEqual(all.quiz, was.quiz);
     for (const [id, a] of Object.entries(was.answered)) assert.deepEqual(all.answered[id], a);
@@ -86,24 +86,27 @@ for (const [release, removed] of Object.entries({ '47a1d1d5': [[7], []], '40a43a
   test(`${release}: every step keeps its number, and finds its gap in the drafts`, () => {
     const r = releases.get(release)!;
     assert.deepEqual(
-      path.steps.slice(0, 26).map((s) => s.name),
+      exerciseSet.steps.slice(0, 26).map((s) => s.name),
       r.steps,
     );
     const withoutGap = (files: Files): number[] =>
-      path.steps
+      exerciseSet.steps
         .slice(0, 26)
-        .flatMap((s) => (findGap(s, addCodeUpTo(path, files, s.number)) ? [] : [s.number]));
+        .flatMap((s) => (findGap(s, addCodeUpTo(exerciseSet, files, s.number)) ? [] : [s.number]));
     assert.deepEqual(draftsOf(r).map(withoutGap), removed);
   });
 }
 
 test('40a43ab2: the link to a finished Raft has all of its code', async () => {
-  const files = await decodeFolderLink(path.skeleton, releases.get('40a43ab2')!.links.code!.split('#')[1]!);
+  const files = await decodeFolderLink(
+    exerciseSet.skeleton,
+    releases.get('40a43ab2')!.links.code!.split('#')[1]!,
+  );
   assert.deepEqual(learnersCode(files!), learnersCode(readSavedZip('40a43ab2/step-26.zip')));
 });
 
 /** Writes files into a folder that lasts as long as the test. */
-function written(t: TestContext, files: Files): string {
+function writeTempFolder(t: TestContext, files: Files): string {
   const dir = mkdtempSync(join(tmpdir(), 'released-'));
   t.after(() => rmSync(dir, { recursive: true }));
   for (const [name, text] of Object.entries(files)) {
@@ -119,8 +122,8 @@ function grade(...args: string[]): unknown {
 }
 
 test('47a1d1d5: the draft that stopped at step 4 grows, and passes its steps', { skip: SHORT }, (t) => {
-  const dir = written(t, addCodeUpTo(path, draftsOf(withSteps)[1]!, path.steps.length));
-  const tests = path.steps.slice(0, 4).flatMap((s) => s.tests);
+  const dir = writeTempFolder(t, addCodeUpTo(exerciseSet, draftsOf(withSteps)[1]!, exerciseSet.steps.length));
+  const tests = exerciseSet.steps.slice(0, 4).flatMap((s) => s.tests);
   const result = grade(
     '--lab',
     EXERCISE_LAB,
@@ -137,7 +140,7 @@ test('47a1d1d5: the draft that stopped at step 4 grows, and passes its steps', {
 });
 
 test('47a1d1d5: the command replays the story on the zip of the steps', { skip: SHORT }, (t) => {
-  const dir = written(t, readSavedZip('47a1d1d5/step-26.zip'));
+  const dir = writeTempFolder(t, readSavedZip('47a1d1d5/step-26.zip'));
   const { status, runs } = grade('replay', savedFile('47a1d1d5/story.star'), dir) as {
     status: string;
     runs: { virtual: number }[];
@@ -148,7 +151,7 @@ test('47a1d1d5: the command replays the story on the zip of the steps', { skip: 
 
 for (const zip of ['47a1d1d5/lab.zip', '40a43ab2/lab.zip', '40a43ab2/step-26.zip']) {
   test(`the command grades ${zip}`, { skip: SHORT }, (t) => {
-    const dir = written(t, readSavedZip(zip));
+    const dir = writeTempFolder(t, readSavedZip(zip));
     assert.equal((grade('election/initial', '--seeds', '1', dir) as Result).status, 'passed');
   });
 }

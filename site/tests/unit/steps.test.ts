@@ -33,8 +33,8 @@ import { root } from './engine.ts';
 import { loadGraderApi } from './graders.ts';
 
 const { default: ExerciseVerdict } = await import('../../src/steps/ExerciseVerdict.svelte');
-const path = await loadExercises('en', true);
-const { skeleton, steps } = path;
+const exerciseSet = await loadExercises('en', true);
+const { skeleton, steps } = exerciseSet;
 const first = steps[0]!;
 
 const api = await loadGraderApi();
@@ -53,14 +53,17 @@ test('a gap lies between the lines of its marks', () => {
 test('a huge file without a gap stays as it is', () => {
   for (const filler of ['\n', ' ', '// STEP 1:', '// STEP 1:\n', 'func (', 'func\n(']) {
     const text = `// STEP 1:\n${filler.repeat(1e6)}`;
-    const files = padEmptyGaps([first], addCodeUpTo(path, { [first.file]: text, [STUBS_FILE]: '' }, 1));
+    const files = padEmptyGaps(
+      [first],
+      addCodeUpTo(exerciseSet, { [first.file]: text, [STUBS_FILE]: '' }, 1),
+    );
     assert.ok(files[first.file]!.startsWith(text));
     assert.equal(findGap(first, { [first.file]: text }), undefined);
   }
 });
 
 test('a link carries a finished Raft, with the line ends of the editor', async () => {
-  const folder = solvedFolder(path, steps.length);
+  const folder = solvedFolder(exerciseSet, steps.length);
   const windows = { ...folder, [first.file]: folder[first.file]!.replaceAll('\n', '\r\n') };
   for (const files of [folder, windows])
     assert.deepEqual(await decodeFolderLink(skeleton, (await encodeFolderLink(skeleton, files))!), folder);
@@ -104,7 +107,7 @@ test('a verdict says that its case was prepared, also if two steps share the fun
   const failure = { message: { en: 'S0 is a follower', zh: '' } } as Failure;
   for (const open of [12, 19]) {
     const failed = [{ index: 0, test: 'own/store', failure }];
-    const blamed = blame({ steps, upTo: open, failed, files: solvedFolder(path, open) });
+    const blamed = blame({ steps, upTo: open, failed, files: solvedFolder(exerciseSet, open) });
     assert.equal(blamed.exercise?.number, open);
     const rest = {
       suspects: [],
@@ -123,7 +126,7 @@ test('a verdict says that its case was prepared, also if two steps share the fun
 });
 
 test('a verdict shows the cause that has named its step', () => {
-  const files = solvedFolder(path, 2);
+  const files = solvedFolder(exerciseSet, 2);
   const failure = { message: { en: 'no leader', zh: '' } } as Failure;
   const lines = [
     { file: first.file, line: findGap(first, files)!.first + 1, role: { en: 'votes', zh: '投票' } },
@@ -157,7 +160,7 @@ test('sentences use the stage’s names', () => {
 });
 
 test('an error belongs to the step whose gap or function has it', () => {
-  const files = solvedFolder(path, steps.length);
+  const files = solvedFolder(exerciseSet, steps.length);
   for (const step of steps) {
     assert.equal(findExerciseAt(steps, files, step.file, findGap(step, files)!.first + 1), step);
     assert.equal(findExerciseAt(steps, files, step.file, 1), undefined);
@@ -168,11 +171,11 @@ test('an error belongs to the step whose gap or function has it', () => {
   const atEnd = (folder: typeof files) =>
     findExerciseAt(steps, folder, late.file, findGap(late, folder)!.last + 1);
   assert.equal(atEnd(files), late);
-  assert.equal(atEnd(solvedFolder(path, 6)), undefined);
+  assert.equal(atEnd(solvedFolder(exerciseSet, 6)), undefined);
 });
 
 test('a brace that is missing from any solution gives one error, in that step’s gap', { skip: SHORT }, () => {
-  const files = solvedFolder(path, steps.length);
+  const files = solvedFolder(exerciseSet, steps.length);
   for (const { name, file, solution, number } of steps)
     for (const { index } of solution.matchAll(/\}/g)) {
       const broken = solution.slice(0, index) + solution.slice(index + 1);
@@ -189,7 +192,7 @@ test('a brace that is missing from any solution gives one error, in that step’
 test('a folded editor shows the gap of another step only if it has code', () => {
   /** The steps whose marks the editor shows in one step, after some steps are solved. */
   function marks(exerciseNumber: number, solved: number, folded = true): number[] {
-    const doc = padEmptyGaps(steps, solvedFolder(path, solved))[steps[exerciseNumber - 1]!.file]!;
+    const doc = padEmptyGaps(steps, solvedFolder(exerciseSet, solved))[steps[exerciseNumber - 1]!.file]!;
     const extensions = gapExtension({ exerciseNumber, folded, hidden: String, unfold() {}, refused() {} });
     const state = EditorState.create({
       doc,
@@ -212,9 +215,13 @@ test('a folded editor shows the gap of another step only if it has code', () => 
 test('a failed exam names the steps of its property, after the one that the cause points to', () => {
   const failure = { property: 'Apply Order' } as Failure;
   const named = (upTo: number, more: Partial<Blame> = {}) =>
-    findSuspects(path, upTo, { failure, cluster: undefined, kind: 'probable', lines: [], ...more }).map(
-      (s) => s.number,
-    );
+    findSuspects(exerciseSet, upTo, {
+      failure,
+      cluster: undefined,
+      kind: 'probable',
+      lines: [],
+      ...more,
+    }).map((s) => s.number);
   assert.deepEqual(named(20), [16]);
   assert.deepEqual(named(26), [16, 26, 25, 22]);
   assert.deepEqual(named(26, { exercise: steps[24]! }), [25, 16, 26, 22]);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isBackupNewer, type SavedFolder } from '../../src/code/store.ts';
 
-const of = (by: string, revision: number, change: number): SavedFolder => ({
+const folder = (by: string, revision: number, change: number): SavedFolder => ({
   files: {},
   revision,
   by,
@@ -11,23 +11,23 @@ const of = (by: string, revision: number, change: number): SavedFolder => ({
 });
 
 test('a note counts if nobody has saved since, or only the same page files of before', () => {
-  assert.ok(isBackupNewer(of('a', 0, 1), undefined), 'nothing was ever saved');
-  assert.ok(isBackupNewer(of('a', 3, 1), of('b', 3, 9)), 'the page had read that');
-  assert.ok(isBackupNewer(of('a', 3, 5), of('a', 3, 4)), 'its save failed');
-  assert.ok(isBackupNewer(of('a', 3, 5), of('a', 4, 4)), 'a save of older files was under way');
-  assert.ok(!isBackupNewer(of('a', 3, 5), of('a', 4, 5)), 'its last save got through');
-  assert.ok(!isBackupNewer(of('a', 3, 5), of('b', 4, 1)), 'another page has saved');
+  assert.ok(isBackupNewer(folder('a', 0, 1), undefined), 'nothing was ever saved');
+  assert.ok(isBackupNewer(folder('a', 3, 1), folder('b', 3, 9)), 'the page had read that');
+  assert.ok(isBackupNewer(folder('a', 3, 5), folder('a', 3, 4)), 'its save failed');
+  assert.ok(isBackupNewer(folder('a', 3, 5), folder('a', 4, 4)), 'a save of older files was under way');
+  assert.ok(!isBackupNewer(folder('a', 3, 5), folder('a', 4, 5)), 'its last save got through');
+  assert.ok(!isBackupNewer(folder('a', 3, 5), folder('b', 4, 1)), 'another page has saved');
 });
 
 test('a note of a page that came back and saved newer files does not count', () => {
-  assert.ok(!isBackupNewer(of('a', 3, 5), of('a', 4, 6)), 'once');
-  assert.ok(!isBackupNewer(of('a', 3, 5), of('a', 6, 9)), 'more often');
-  assert.ok(isBackupNewer(of('a', 4, 7), of('a', 4, 6)), 'and was closed again');
+  assert.ok(!isBackupNewer(folder('a', 3, 5), folder('a', 4, 6)), 'once');
+  assert.ok(!isBackupNewer(folder('a', 3, 5), folder('a', 6, 9)), 'more often');
+  assert.ok(isBackupNewer(folder('a', 4, 7), folder('a', 4, 6)), 'and was closed again');
 });
 
 test('what was kept before changes were counted is read', () => {
-  const { change: _, ...old } = of('a', 3, 0);
-  assert.ok(isBackupNewer(of('b', 3, 1), old));
-  assert.ok(isBackupNewer(of('a', 3, 1), old));
+  const { change: _, ...old } = folder('a', 3, 0);
+  assert.ok(isBackupNewer(folder('b', 3, 1), old));
+  assert.ok(isBackupNewer(folder('a', 3, 1), old));
   assert.ok(!isBackupNewer(old, { ...old, revision: 4 }));
 });

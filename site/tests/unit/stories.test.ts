@@ -167,11 +167,11 @@ test('a sentence skips idle time, and gives its messages time at any latency', a
       script,
       actions: ['9000 propose leader 1 a', '9500 wait'],
     });
-    const stretches = planSegments(model, 3e9, 9.5e9);
-    const command = stretches.filter((s) => s.from >= 9e9 && s.to <= 9e9 + latency * 1e6);
+    const segments = planSegments(model, 3e9, 9.5e9);
+    const command = segments.filter((s) => s.from >= 9e9 && s.to <= 9e9 + latency * 1e6);
 
-    assert.ok(totalDuration(stretches.filter((s) => s.to <= 9e9)) <= 2000);
+    assert.ok(totalDuration(segments.filter((s) => s.to <= 9e9)) <= 2000);
     assert.ok(totalDuration(command) >= 700);
-    assert.equal(virtualTimeAfter(stretches, 8001), 9.5e9);
+    assert.equal(virtualTimeAfter(segments, 8001), 9.5e9);
   }
 });

@@ -20,8 +20,8 @@ export interface Recording {
 
 /** Runs a scenario to its end. */
 export async function recordScenario(engine: Engine, scenario: Scenario): Promise<Recording> {
-  const head = parseScript(scriptOf(scenario));
-  const model = createModel(head);
+  const script = parseScript(scriptOf(scenario));
+  const model = createModel(script);
   engine.onrecords = (records, now) => model.append(records, now);
   engine.create(scriptOf(scenario));
   await runActions(engine, (scenario.actions ?? []).map(parseTimedAction));
@@ -29,45 +29,45 @@ export async function recordScenario(engine: Engine, scenario: Scenario): Promis
   const changes = parseScript(engine.script()).actions.filter((a) => a.line.startsWith('set '));
   const settings = (t: number): Map<string, string[]> => {
     const lines = changes.filter((a) => a.at <= t).map((a) => a.line);
-    return new Map([...head.settings, ...parseScript(lines.join('\n')).settings]);
+    return new Map([...script.settings, ...parseScript(lines.join('\n')).settings]);
   };
-  const drawings = new NodeCards(model, settings, 'en');
+  const cards = new NodeCards(model, settings, 'en');
 
-  function factsAt(ms: number): Record<string, string[]> {
+  function claimsAt(ms: number): Record<string, string[]> {
     const state = model.stateAfter(model.countAt(ms * 1e6));
     const nodes = state.nodes.map((node, i) => {
-      const own = i < model.servers ? serverFacts(model, node) : clientFacts(model, state, i);
-      const card = drawings.card(scenario.draws ?? [], i, state, ms * 1e6);
+      const own = i < model.servers ? serverClaims(model, node) : clientClaims(model, state, i);
+      const card = cards.card(scenario.draws ?? [], i, state, ms * 1e6);
       return [nodeName(model, i), [...own, ...card.map((line) => `${line.label}: ${line.value}`)]];
     });
-    return { ...Object.fromEntries(nodes), network: networkFacts(model, state) };
+    return { ...Object.fromEntries(nodes), network: networkClaims(model, state) };
   }
-  return { model, claimsAt: factsAt };
+  return { model, claimsAt };
 }
 
 /** Returns a line for each declared fact that isn't true. */
-export function findFalseClaims(shows: Record<string, string>, facts: Record<string, string[]>): string[] {
+export function findFalseClaims(shows: Record<string, string>, claims: Record<string, string[]>): string[] {
   return Object.entries(shows).flatMap(([subjects, declared]) =>
     subjects.split(' ').flatMap((subject) => {
-      const wrong = declared.split(', ').filter((fact) => !facts[subject]?.includes(fact));
-      return wrong.map((fact) => `${subject}: expected "${fact}", found "${facts[subject]?.join(', ')}"`);
+      const wrong = declared.split(', ').filter((claim) => !claims[subject]?.includes(claim));
+      return wrong.map((claim) => `${subject}: expected "${claim}", found "${claims[subject]?.join(', ')}"`);
     }),
   );
 }
 
-function serverFacts(model: Model, n: NodeState): string[] {
-  const facts = [n.up ? ROLES[n.role]! : 'down'];
-  if (n.up && n.note) facts.push(`${n.note} ${formatBytes(n.noteData)}`.trim());
-  if (!n.full) return facts;
+function serverClaims(model: Model, n: NodeState): string[] {
+  const claims = [n.up ? ROLES[n.role]! : 'down'];
+  if (n.up && n.note) claims.push(`${n.note} ${formatBytes(n.noteData)}`.trim());
+  if (!n.full) return claims;
 
-  facts.push(`term ${n.term}`, `vote ${n.vote < 0 ? 'none' : nodeName(model, n.vote)}`);
-  facts.push(`log ${n.log.map((e) => formatEntry(e.data) || '-').join('|') || 'empty'}`);
-  if (n.log.length > 0) facts.push(`terms ${n.log.map((e) => e.term).join('|')}`);
-  if (n.base > 0) facts.push(`snapshot ${n.base}`);
-  return [...facts, `commit ${n.commit}`, `applied ${n.applied}`];
+  claims.push(`term ${n.term}`, `vote ${n.vote < 0 ? 'none' : nodeName(model, n.vote)}`);
+  claims.push(`log ${n.log.map((e) => formatEntry(e.data) || '-').join('|') || 'empty'}`);
+  if (n.log.length > 0) claims.push(`terms ${n.log.map((e) => e.term).join('|')}`);
+  if (n.base > 0) claims.push(`snapshot ${n.base}`);
+  return [...claims, `commit ${n.commit}`, `applied ${n.applied}`];
 }
 
-function clientFacts(model: Model, state: ClusterState, client: number): string[] {
+function clientClaims(model: Model, state: ClusterState, client: number): string[] {
   const last = [...state.operations.values()].findLast((o) => o.client === client);
   if (!last) return ['idle'];
   return [
@@ -76,24 +76,24 @@ function clientFacts(model: Model, state: ClusterState, client: number): string[
   ];
 }
 
-function networkFacts(model: Model, state: ClusterState): string[] {
+function networkClaims(model: Model, state: ClusterState): string[] {
   const name = (i: number): string => nodeName(model, i);
   const cut = (from: number, to: number): boolean => state.cut[from * model.nodes + to] === 1;
-  const facts = state.cut.includes(1) ? [] : ['healed'];
+  const claims = state.cut.includes(1) ? [] : ['healed'];
 
   const sides = findPartitions(model.servers, cut);
-  if (sides.length > 1) facts.push(sides.map((side) => side.map(name).join(' ')).join(' / '));
+  if (sides.length > 1) claims.push(sides.map((side) => side.map(name).join(' ')).join(' / '));
   for (const a of state.nodes.keys())
     for (const b of state.nodes.keys()) {
       const betweenSides =
         Math.max(a, b) < model.servers && !sides.some((s) => s.includes(a) && s.includes(b));
-      if (cut(a, b) && !(betweenSides && cut(b, a))) facts.push(`cut ${name(a)}>${name(b)}`);
+      if (cut(a, b) && !(betweenSides && cut(b, a))) claims.push(`cut ${name(a)}>${name(b)}`);
     }
 
-  if (state.flights.size === 0) facts.push('quiet');
+  if (state.flights.size === 0) claims.push('quiet');
   for (const { from, to, method, body } of state.flights.values())
-    facts.push(`${name(from)}>${name(to)} ${method}${decodeRaftMessage(method, body)?.reject ? ' no' : ''}`);
+    claims.push(`${name(from)}>${name(to)} ${method}${decodeRaftMessage(method, body)?.reject ? ' no' : ''}`);
 
   const violations = model.records.slice(0, state.at).filter((r) => r.kind === Kind.Violation);
-  return [...facts, ...violations.map((r) => `violated ${r.name}`)];
+  return [...claims, ...violations.map((r) => `violated ${r.name}`)];
 }
