@@ -86,7 +86,7 @@ test('a message leads to its handler, and a variable to its last change', async 
   assert.match(await activeLine(), /rf\.role = "candidate"\s*role: "follower" → "candidate"/);
 });
 
-test('after an edit the story plays again, and one click leads from its difference to the code', async () => {
+test('after an edit the scenario replays, and a click on the difference opens the code', async () => {
   await replaceTheLeader();
   await replaceCode(page, `${PART_1}\n// A harmless edit.\n`);
   await page.locator('.notes .same').waitFor();
@@ -194,7 +194,7 @@ test('a test that passes opens too, and the learner takes over', async () => {
   assert.equal(await page.locator('.question').count(), 0, 'it asks only once');
 });
 
-test('the clients of a service take operations', async () => {
+test('the learner can send operations from the clients of a service', async () => {
   await importFiles(page, {
     ...readFolder(`${root}grader/testdata/correct`),
     ...readFolder(`${root}grader/testdata/correct-kv`),

@@ -115,7 +115,7 @@ test('advice leads to its line, and a repair shows which causes are gone and whi
   assert.equal((await downloadSubmission()).text, before, 'the comparison changes no result');
 });
 
-test('a violation without harm is advice, with its line', async () => {
+test('a violation that breaks neither safety nor liveness is advice, with its line', async () => {
   await importFiles(page, withPlantedBug(correct, 'heartbeat-resets-no-timer').files);
   await selectTest('election/initial');
   assert.match(await runTests(page), /PASSED/);
@@ -219,7 +219,7 @@ test('the first cause appears while the other tests go on', async () => {
   await button('Run').waitFor();
 });
 
-test('a service stands on the grader’s own Raft; its failing run does not fit into a link and becomes a file', async () => {
+test('a service runs on the reference Raft, and a run too large for a link is saved as a file', async () => {
   const service = withPlantedBug(
     readFolder(`${root}grader/testdata/correct-kv`),
     'put-version-ignored',
@@ -291,7 +291,7 @@ test('a repaired function of the bug clinic fits into the correct server', async
   assert.match(await runTests(page), /PASSED/);
 });
 
-test('errors stand on their lines while one types; Run says the same', async () => {
+test('compile errors are marked while the learner types, and Run reports them too', async () => {
   await importFiles(page, { ...correct, 'raft/x.go': 'package raft\n\nfunc three() int {\n\treturn 3\n}\n' });
   await openFile(page, 'raft/x.go');
   await page.locator('.cm-line', { hasText: 'return 3' }).click();
@@ -352,7 +352,7 @@ test('a hunt finds a scenario in which the server fails; after the fix, the scen
   assert.match(await runTests(page), /PASSED/);
 });
 
-test('gofmt, compare, start over and its undo, zip', async () => {
+test('the editor’s menu formats, compares, starts over with undo, and saves a zip', async () => {
   await importFiles(page, { ...correct, 'raft/x.go': 'package  raft\nvar  x=1\n' });
   await openFile(page, 'raft/x.go');
   await clickMenuItem(page, 'Format');

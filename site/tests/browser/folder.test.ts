@@ -48,7 +48,7 @@ const waitForError = (page: Page, text: string): Promise<void> =>
 const waitForNoError = (page: Page): Promise<void> =>
   page.locator('.told.bad').waitFor({ state: 'detached' });
 
-test('the list of parts leads to each', async () => {
+test('the list of lab parts links to their pages', async () => {
   const { page } = await site.open('zh/code/');
   assert.equal(await page.locator('main ol a').count(), 10);
   await page.locator('main ol a').last().click();
@@ -57,7 +57,7 @@ test('the list of parts leads to each', async () => {
   await page.close();
 });
 
-test('a slow disk is not another tab, and loses nothing', async () => {
+test('a slow save is not mistaken for a conflict with another tab, and loses nothing', async () => {
   const page = await openEditor();
   // A long transaction, as a disk that does not answer: what the page saves waits behind it.
   const release = await page.evaluateHandle(
@@ -92,7 +92,7 @@ test('a slow disk is not another tab, and loses nothing', async () => {
   await page.close();
 });
 
-test('a page that was left, and came back, does not lose what it saved then', async () => {
+test('a page restored by the Back button keeps its later edits', async () => {
   const { page } = await openEmpty(site);
   await page.addInitScript(() => {
     const put = IDBObjectStore.prototype.put;
@@ -175,7 +175,7 @@ test('a service begins with its skeleton, next to the other files', async () => 
   await page.close();
 });
 
-test('the page speaks Chinese, fits a phone, and is accessible', async () => {
+test('the Chinese page fits a phone, and is accessible', async () => {
   const phone = await openSite({
     serviceWorkers: 'block',
     viewport: PHONE,

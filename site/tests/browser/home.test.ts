@@ -42,7 +42,7 @@ const chapterRows = async (page: Page): Promise<string[]> => {
   return (await page.locator('.chapters a').allInnerTexts()).map((t) => t.replace(/\s+/g, ' '));
 };
 
-test('a new visitor sees one way in, no progress and no review', async () => {
+test('a new visitor sees one start link, no progress and no review', async () => {
   const page = await openWithStorage({});
   assert.equal(await continueHref(page), '/lessons/00-crash-the-leader/');
   assert.equal(await page.locator('.hero a').count(), 1);
@@ -114,7 +114,7 @@ test('the chapters count what is finished, and no lab is called done', async () 
   await page.close();
 });
 
-test('the progress of each release shows, and continues', async () => {
+test('progress from earlier releases is shown, and Continue follows it', async () => {
   const releases = new Map(RELEASED);
   let page = await openWithStorage(releases.get('b13967f')!.localStorage);
   assert.equal(await continueHref(page), '/lessons/02-split-brain/');

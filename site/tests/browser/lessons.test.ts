@@ -23,10 +23,10 @@ test('each solution reaches its goal, each question is answered', () =>
 test('a solution that is shown keeps the time between its first actions', () =>
   completeLesson(site, 'en', '11-reads'));
 
-test('a learner who asks for help gets one action at a time, and time stands meanwhile', () =>
+test('a learner who asks for help gets one action at a time, while the cluster is paused', () =>
   askForHelp(site, '10-divergence', ['keep-the-unknown'], 2000));
 
-test('pressing what the page offers solves nothing', async () => {
+test('pressing all visible buttons solves no task', async () => {
   assert.deepEqual(await pressQuickActions(site, '12-snapshots'), []);
 });
 
@@ -254,7 +254,7 @@ test('a server’s long menu closes once its item is ticked', async () => {
   await page.close();
 });
 
-test('a played solution ends when one does something oneself', async () => {
+test('the learner’s own action stops the playback of a solution', async () => {
   const { page, errors } = await site.open('lessons/03-majority/');
   const box = '[data-task="two-sides"]';
   await openPageWith(page, box);
@@ -270,7 +270,7 @@ test('a played solution ends when one does something oneself', async () => {
   await page.close();
 });
 
-test('progress leaves as a file and comes back; other files are refused and nothing is lost', async () => {
+test('progress can be exported and imported, and invalid files are refused without loss', async () => {
   const { page, errors } = await site.open('lessons/');
   await page.evaluate(() => {
     localStorage.clear();
@@ -313,7 +313,7 @@ test('progress leaves as a file and comes back; other files are refused and noth
   await page.close();
 });
 
-test('storage refused: the page says so and counts in memory', async () => {
+test('without storage, the page warns and keeps the progress in memory', async () => {
   const page = await site.context.newPage();
   await page.addInitScript(() => {
     Object.defineProperty(globalThis, 'localStorage', {
@@ -363,7 +363,7 @@ test('no JavaScript: text, tasks and questions can be read', async () => {
   }
 });
 
-test('Figure 16 computes itself in sight, and takes ranges of one’s own', async () => {
+test('Figure 16 starts its trials when it is visible, and accepts custom ranges', async () => {
   const { page, errors } = await site.open('lessons/07-timeouts/');
   const figure = page.locator('.figure16');
   const trials = (row: number): Promise<unknown> =>

@@ -40,7 +40,7 @@ for (const [name, path] of [
     await page.close();
   });
 
-  test(`in ${name}, Tab leads through a server’s menu, and out of the stage`, async () => {
+  test(`in ${name}, Tab leads through a server’s menu, and out of the cluster view`, async () => {
     const { page, errors } = await site.open(path);
     const press = async (key: string): Promise<string> => {
       await page.keyboard.press(key);

@@ -132,7 +132,7 @@ test('nginx sends the headers, the types and the compressed copies', { skip }, a
   }
 });
 
-test('the page works behind nginx, and nothing breaks its policy', { skip }, async () => {
+test('the website works behind nginx, within its content security policy', { skip }, async () => {
   const site = await openSite({ serviceWorkers: 'block' }, url);
   try {
     const { page, errors } = await site.open('playground/');

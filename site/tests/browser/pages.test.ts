@@ -42,7 +42,7 @@ for (const [path, theme, device] of [
   });
 }
 
-test('an address without a page leads on', async () => {
+test('the 404 page links to the rest of the website', async () => {
   const { page } = await site.open('zh/nothing/');
   assert.equal(await page.getByRole('link', { name: '中文' }).getAttribute('href'), '/zh/');
   await page.locator('main').getByRole('link', { name: '课程' }).click();
@@ -50,7 +50,7 @@ test('an address without a page leads on', async () => {
   await page.close();
 });
 
-test('a page without its wasm is light, and its text comes first', async () => {
+test('a page fits its size budget, and its text is in the HTML', async () => {
   const { bytes, html } = await pageWeight('lessons/07-timeouts/');
   assert.ok(bytes < MAX_PAGE_BYTES, `${bytes} bytes`);
   // The text is in the page itself, whatever is loaded after it.

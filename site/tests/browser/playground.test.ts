@@ -57,7 +57,7 @@ async function toggleMenu(part: string): Promise<void> {
   if (part) await page.locator('.sheet summary', { hasText: part }).click();
 }
 
-test('everything that can be done to a server', async () => {
+test('each action in a server’s menu works', async () => {
   const lead = await runToLeader();
   const other = (lead + 1) % 5;
   await select(lead);
@@ -250,7 +250,7 @@ test('the keyboard alone plays, steps, and changes the view', async () => {
   await page.waitForSelector('[data-node="1"][aria-pressed=true]');
 });
 
-test('without a mouse: a message in flight, a partition, one direction of a link, and the events spoken', async () => {
+test('the keyboard alone selects and drops a message, partitions the network, and cuts a link', async () => {
   await runToLeader();
   const press = async (name: string): Promise<void> => {
     await page.getByRole('button', { name, exact: true }).focus();
@@ -344,7 +344,7 @@ test('acting in the past begins another history; undo brings the first one back,
   assert.match((await page.textContent('.history'))!, /ms crash S\d/i);
 });
 
-test('an action is shown, although the player has moved on while it was under way', async () => {
+test('an action is shown even if playback advances before the web worker handles it', async () => {
   const follower = ((await runToLeader()) + 1) % 5;
   await page.focus(player);
   await page.keyboard.press('End');
@@ -385,7 +385,7 @@ test('following an entry and a term', async () => {
   await page.waitForSelector('.following:has-text("Following term 1")');
 });
 
-test('reduced motion: messages rest at the middle of their way', async () => {
+test('with reduced motion, messages in flight don’t move', async () => {
   await page.emulateMedia({ reducedMotion: 'reduce' });
   after(() => page.emulateMedia({ reducedMotion: null }));
   await runToLeader();

@@ -70,7 +70,7 @@ test('the variables show what was not saved, and lead to the events that set the
   await page.close();
 });
 
-test('each sentence of what happened leads to its moment', async () => {
+test('a click on a timeline event moves the player to its time', async () => {
   const { page, errors } = await views.open('election');
   const sentences = await page.locator('.chain li').allInnerTexts();
   assert.ok(
@@ -95,7 +95,7 @@ test('each sentence of what happened leads to its moment', async () => {
   await page.close();
 });
 
-test('a stall has its steps, paths and waits on the first screen', async () => {
+test('the report of a stall shows its timeline and blocked goroutines without scrolling', async () => {
   views.writeService('handler-never-woken', 'kv', 'faults/old_leader');
   const { page, errors } = await views.open('handler-never-woken');
   const [server, client] = await page.locator('.activity').allInnerTexts();
@@ -115,7 +115,7 @@ test('a stall has its steps, paths and waits on the first screen', async () => {
 
 const ms = (t: number): string => (t / 1e6).toFixed(t < 1e9 ? 2 : 1);
 
-test('what no order explains is listed with its times, marked among the clients, and can be shown alone', async () => {
+test('non-linearizable operations are listed, marked in the history, and can be shown alone', async () => {
   const { page, errors } = await views.open('put-version-ignored');
   assert.ok(history.length >= 2);
   // Under the failure: who asked what when, and was told what.
@@ -161,7 +161,7 @@ test('what no order explains is listed with its times, marked among the clients,
   await page.close();
 });
 
-test('its operations can be gone to: from the list, one after the other, all in the diagram', async () => {
+test('the player jumps to each violating operation, and the diagram shows them all', async () => {
   const { page, errors } = await views.open('put-version-ignored');
   const waitForClock = async (t: number): Promise<void> => {
     await page.locator('.clock', { hasText: `${ms(t)} ms` }).waitFor();
@@ -198,7 +198,7 @@ test('its operations can be gone to: from the list, one after the other, all in 
   await page.close();
 });
 
-test('the marks speak Chinese, fit a phone, keep every client in the picture, and are accessible', async () => {
+test('the Chinese report fits a phone, keeps every client in view, and is accessible', async () => {
   const { page, errors } = await views.open('put-version-ignored');
   await page.click('text=中文');
   await page.setViewportSize(PHONE);

@@ -14,7 +14,7 @@ after(async () => {
   await site?.close();
 });
 
-test('what was solved is due, and an answer sends it away until later', async () => {
+test('solved questions are due for review, and an answer postpones them', async () => {
   const { page, errors } = await openEmpty(site);
   const done = new Set(['03-majority/why-odd', '02-split-brain/go-on-alone', 'clinic/04-forgotten-vote']);
   await page.evaluate(

@@ -99,7 +99,7 @@ test('the picture and the table show where each shard is, also while it moves', 
   await page.close();
 });
 
-test('on a phone and in Chinese, nothing hangs over an edge, and everything has a name', async () => {
+test('on a phone and in Chinese, nothing overflows, and the report is accessible', async () => {
   const { page, errors } = await views.open(BUG);
   await page.click('text=中文');
   await page.setViewportSize(PHONE);

@@ -24,7 +24,7 @@ test('a build without solutions contains none', async () => {
     assert.ok(!without.includes(JSON.stringify(solution).slice(1, -1)), name);
 });
 
-test('the page and the terminal have the same code at each step', async (t) => {
+test('the website and grade init provide the same code for each exercise', async (t) => {
   const dir = mkdtempSync(join(tmpdir(), 'steps-'));
   t.after(() => rmSync(dir, { recursive: true }));
   const exerciseSet = await loadExercises('zh', true);
@@ -36,7 +36,7 @@ test('the page and the terminal have the same code at each step', async (t) => {
   }
 });
 
-test('Continue leads to no step that lacks the code before it', () => {
+test('Continue never skips an unwritten exercise', () => {
   const kinds = { l: 'lesson', s: 'step', e: 'exam' } as const;
   const curriculum = 'l1 s1 l2 s2 e1 s3 l3'
     .split(' ')
@@ -54,7 +54,7 @@ test('Continue leads to no step that lacks the code before it', () => {
     assert.equal(nextItem(curriculum, new Set(done!.split(' ')))?.ids[0], next, done!);
 });
 
-test('a step plays its problem before the compiler has loaded, and the learner can type', async (t) => {
+test('an exercise plays its problem before the compiler has loaded, and the learner can type', async (t) => {
   const site = await openSite({ serviceWorkers: 'block' });
   t.after(() => site.close());
   let deliver = (): void => {};
@@ -136,7 +136,7 @@ describe('a learner on a laptop', () => {
     assert.match(page.url(), /#candidate$/);
   });
 
-  test('a missing brace is one error in the gap, and other steps name its step', async () => {
+  test('a missing brace is one error in the gap, and other exercises link to it', async () => {
     await steps.open('ask');
     await steps.write('for peer := range rf.peers {\ngo rf.ask(peer, args)');
     const problems = page.locator('.write .list li');
@@ -150,7 +150,7 @@ describe('a learner on a laptop', () => {
     await page.waitForURL(/#ask$/);
   });
 
-  test('a lesson leads to its step', async () => {
+  test('a lesson links to its exercise', async () => {
     await page.goto(`${site.url}lessons/06-terms-and-elections/`);
     await page.waitForSelector('.scenes[data-ready]');
     await page.locator('.scenes li a').last().click();
@@ -158,7 +158,7 @@ describe('a learner on a laptop', () => {
     await page.waitForURL(/steps\/#candidate$/);
   });
 
-  test('step 1 opens on its problem, and only its gap can be edited', async () => {
+  test('exercise 1 first shows its problem, and only its gap can be edited', async () => {
     await page.locator('.prompt', { hasText: 'nothing happens' }).waitFor();
     const height = async (hasText: string) =>
       (await page.locator('.cm-line', { hasText }).boundingBox())!.height;
@@ -184,7 +184,7 @@ describe('a learner on a laptop', () => {
     assert.equal(await verdict(), 'Step 1 isn’t written yet');
   });
 
-  test('a step fails, passes, and shows its success before the next problem', async () => {
+  test('an exercise fails, passes, and shows its success before the next problem', async () => {
     await steps.write(ownSolution.replace('votes = 1', 'votes = 0'));
     await steps.check();
     assert.equal(await verdict(), 'Step 1 isn’t right yet');
@@ -205,7 +205,7 @@ describe('a learner on a laptop', () => {
     await page.locator('.text pre', { hasText: 'randomMillis(300, 600)' }).waitFor();
   });
 
-  test('a mistake in an earlier step is named and marked there, and then repaired', async () => {
+  test('a mistake in an earlier exercise is named and marked there, and then repaired', async () => {
     await steps.write(ownSolution);
     await steps.open('vote');
     await page.getByText('haven’t written yet: 2. Wait').waitFor();
@@ -257,7 +257,7 @@ describe('a learner on a laptop', () => {
       }, mark);
   }
 
-  test('a gap far down a file is in view when its step opens', async () => {
+  test('a gap far down a file is in view when its exercise opens', async () => {
     await steps.open('restrict');
     await waitForGapInView(20);
   });
@@ -338,7 +338,7 @@ describe('a visitor with a link', async () => {
     await page.waitForURL(/#candidate$/);
   });
 
-  test('its code is not stored, and its check finishes no step', async () => {
+  test('the shared code is not stored, and checking it finishes no exercise', async () => {
     await readCode();
     await steps.open('candidate');
     await steps.check();

@@ -113,7 +113,7 @@ const storageOf = (r: Released) => ({
   folders: r.indexedDB.folders,
 });
 
-test('the folder of release b13967f opens, with what a closed page had noted', async () => {
+test('the folder of release b13967f opens, including its unload backup', async () => {
   const page = await openWithStorage(storageOf(releases.get('b13967f')!));
   await waitForLine(page, '// written just before the page was closed');
   await page.close();
@@ -186,7 +186,7 @@ for (const [release, shows] of Object.entries(EXPECTED)) {
       await page.close();
     });
 
-    test('the zip of the steps opens whole, at its step', async () => {
+    test('the zip of the exercises opens whole, at the saved exercise', async () => {
       const page = await openWithStorage({ folders: {} }, 'steps/');
       await page.locator('.cm-content').waitFor();
       await page.locator('input[type=file]').setInputFiles(savedFile(`${release}/step-26.zip`));
@@ -231,7 +231,7 @@ for (const [release, shows] of Object.entries(EXPECTED)) {
 
 describe('release 47a1d1d5', () => {
   const r = releases.get('47a1d1d5')!;
-  test('finished steps, exams and cases stay finished', async () => {
+  test('finished exercises, exams and cases stay finished', async () => {
     const page = await openWithStorage(storageOf(r), 'steps/');
     await assertFinishedItems(page, EXPECTED['47a1d1d5'].finished);
     await page.goto(`${site.url}clinic/03-two-of-five/`);
@@ -240,7 +240,7 @@ describe('release 47a1d1d5', () => {
     await page.close();
   });
 
-  test('a part of the lab ticks no unwritten step, and the finale needs the code', async () => {
+  test('a passed lab part finishes no unwritten exercise, and the finale needs the code', async () => {
     const withEarlyDraft = (done: string[]) => {
       const localStorage = {
         'raftlab-progress': JSON.stringify({ raftlab: 'progress', version: 1, done }),
@@ -258,7 +258,7 @@ describe('release 47a1d1d5', () => {
     await page.close();
   });
 
-  test('both drafts of the steps open whole', async () => {
+  test('both drafts of the exercises open whole', async () => {
     const [complete, { [STUBS_FILE]: _, ...begun } = {}] = draftsOf(r);
     const page = await openWithStorage(storageOf(r), 'steps/#install');
     await waitForLine(page, '// STEP 26');
@@ -278,7 +278,7 @@ describe('release 47a1d1d5', () => {
 describe('release 40a43ab2', () => {
   const r = releases.get('40a43ab2')!;
 
-  test('finished steps and exams stay finished, and the draft opens whole', async () => {
+  test('finished exercises and exams stay finished, and the draft opens whole', async () => {
     const page = await openWithStorage(storageOf(r), 'steps/#install');
     await assertFinishedItems(page, EXPECTED['40a43ab2'].finished);
     await waitForLine(page, '// STEP 26');
@@ -286,7 +286,7 @@ describe('release 40a43ab2', () => {
     await page.close();
   });
 
-  test('the finale names the open exams, and takes the Raft along without replacing another', async () => {
+  test('the finale lists the open exams, and asks before it replaces the lab’s Raft', async () => {
     const raft = (files: Files) =>
       Object.entries(files)
         .filter(([name]) => name.startsWith('raft/'))
@@ -326,7 +326,7 @@ describe('release 40a43ab2', () => {
   });
 });
 
-test('fields of a later release stay', async () => {
+test('saving preserves unknown fields from a later release', async () => {
   const raft = { files: { 'raft/raft.go': 'package raft // theirs\n' }, revision: 7, history: [1, 2] };
   const page = await openWithStorage({ folders: { raft, other: 'x' } });
   await waitForLine(page, '// theirs');
@@ -358,7 +358,7 @@ test('a later format is never overwritten', async () => {
   await page.close();
 });
 
-test('what is broken is set aside, and notes of others stay', async () => {
+test('a damaged folder is backed up, and an unreadable unload backup is left alone', async () => {
   const broken = { files: { 'raft/raft.go': 7 }, revision: 3 };
   const page = await openWithStorage({
     folders: { raft: broken },

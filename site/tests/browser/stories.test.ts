@@ -184,7 +184,7 @@ test('a learner who returns to an open checklist has the tools for it', async (t
   await page.getByRole('button', { name: 'Heal all links' }).waitFor();
 });
 
-test('a learner who acts before the opening of a task is told to start again', async (t) => {
+test('a learner who acts before a task’s start time is told to start again', async (t) => {
   const page = await open(t, '10-divergence/#task-challenge');
   await page.press('.raftlab-player', 'Home');
   await act(page, 'S0', 'Crash');

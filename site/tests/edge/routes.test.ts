@@ -55,7 +55,7 @@ async function assertRefused(r: Response, status: number, code: string, says: Re
   assert.match(body.error, says);
 }
 
-test('a run is kept under the name of its content, for its time, and given back as it was', async () => {
+test('a run is stored under its content hash with an expiry date, and returned unchanged', async () => {
   for (const [type, body, kind, back] of [
     [SCRIPT_TYPE, good.run, 'r', Buffer.from(good.run)],
     [TRACE_TYPE, good.trace, 't', Buffer.from(good.trace)],
@@ -107,7 +107,7 @@ test('a run is kept under the name of its content, for its time, and given back 
   }
 });
 
-test('what says the same has the same link', async () => {
+test('equivalent scripts get the same link', async () => {
   const { id } = (await (await send(edge.url, good.run)).json()) as { id: string };
   const script = SCRIPT.replace('kind raft\nservers 3\n', 'servers 3\nkind raft\n') + '\n\n';
   const other = await send(edge.url, good.run.replace(SCRIPT, script), {
@@ -116,7 +116,7 @@ test('what says the same has the same link', async () => {
   assert.equal(((await other.json()) as { id: string }).id, id);
 });
 
-test('a run that is shared again is kept anew', async () => {
+test('sharing a run again renews its expiry date', async () => {
   const run = sampleRun(SCRIPT.replace('seed 7', 'seed 8')).run;
   const { id } = (await (await send(edge.url, run)).json()) as { id: string };
   const kv = await openStore(edge);
@@ -126,7 +126,7 @@ test('a run that is shared again is kept anew', async () => {
   assert.ok(key.expiration! - Date.now() / 1000 > (edge.days - 1) * 86_400);
 });
 
-test('what is not kept, and what is no route', async () => {
+test('unknown runs, malformed IDs and unknown routes get 404', async () => {
   const none = `r${'A'.repeat(20)}`;
   for (const path of [`api/runs/${none}`, `s/${none}`])
     await assertRefused(await get(path), 404, 'gone', /180 days/);
@@ -152,7 +152,7 @@ test('what is not kept, and what is no route', async () => {
     await assertRefused(await get(path), 404, 'no-route', /POST \/api\/runs/);
 });
 
-test('methods that are not a route’s', async () => {
+test('unsupported methods get 405', async () => {
   for (const [path, method, allow] of [
     ['api/runs', 'GET', 'POST'],
     ['api/runs', 'PUT', 'POST'],
@@ -176,7 +176,7 @@ const withByte = (b: Uint8Array, at: number, to: number): Uint8Array => {
   return c;
 };
 
-test('bad input of each kind is told what was expected, and nothing of it is kept', async () => {
+test('each kind of invalid input gets a specific error, and is not stored', async () => {
   const before = await keys();
   const hash = 'a'.repeat(64);
   const text = (script: string, head = `raftlab-run 1\nengine ${ENGINE_VERSION}\nhash ${hash}\n`): string =>
@@ -339,7 +339,7 @@ function records(): Uint8Array {
   return good.trace.subarray(at + n);
 }
 
-test('unknown fields of a trace’s header say nothing, and are not kept', async () => {
+test('unknown fields of a trace’s header are dropped', async () => {
   const own = bytes(
     good.trace.subarray(0, 8),
     ...header('{"servers":3,"clients":1,"seed":7,"payload":"<script>alert(1)</script>"}'),
@@ -353,7 +353,7 @@ test('unknown fields of a trace’s header say nothing, and are not kept', async
   assert.deepEqual(back.subarray(-32), Buffer.from(good.trace.subarray(-32)));
 });
 
-test('size limits, with and without a length before', async () => {
+test('size limits apply with and without Content-Length', async () => {
   const before = await keys();
   const big = `raftlab-run 1\nengine ${ENGINE_VERSION}\nhash ${'a'.repeat(64)}\nraftlab-cluster 1\n${'set loss 0.1\n'.repeat(22_000)}`;
   await assertRefused(await send(edge.url, big), 413, 'size', /262144/);
@@ -391,7 +391,7 @@ test('size limits, with and without a length before', async () => {
   assert.deepEqual(await keys(), before);
 });
 
-test('a trace of nearly 1 MB is kept', async () => {
+test('a trace of nearly 1 MB is stored', async () => {
   const long = sampleRun(
     SCRIPT.replace('until 2000000000', 'until 60000000000').replace('servers 3', 'servers 5'),
   );
@@ -428,7 +428,7 @@ test('a client that sends too many requests in a minute is told to wait', async 
   }
 });
 
-test('files come from the platform with the headers of _headers', async () => {
+test('static files are served with the headers in _headers', async () => {
   const all = parseHeadersFile(readFileSync(`${outDir}/site/_headers`, 'utf8'));
   const asset = `_astro/${readdirSync(`${outDir}/site/_astro`).find((f) => f.endsWith('.js'))!}`;
   for (const path of [
@@ -465,7 +465,7 @@ test('files come from the platform with the headers of _headers', async () => {
   assert.equal(packed.headers.get('content-encoding'), 'br');
 });
 
-test('only routes pass through Go, no file of the site', async () => {
+test('only dynamic routes reach the Go program', async () => {
   const { ask, close } = await withoutGo();
   try {
     for (const path of ['api/runs', 'api/x', 's/x']) assert.equal(await ask(path), 418, path);
@@ -489,7 +489,7 @@ test('only routes pass through Go, no file of the site', async () => {
   }
 });
 
-test('when Go cannot start, or dies over a request, the answer is 503 "busy", at once, and files are served all the same', async () => {
+test('if the Go program cannot start or crashes, routes answer 503 "busy" and static files still work', async () => {
   const string = (s: string): number[] => [s.length, ...Buffer.from(s)];
   const section = (id: number, ...content: number[]): number[] => [id, content.length, ...content];
   const wasm = (...sections: number[][]): Uint8Array =>

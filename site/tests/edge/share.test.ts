@@ -26,7 +26,7 @@ async function openProfile(locale = 'en', serviceWorkers: 'allow' | 'block' = 'b
   return s;
 }
 
-test('made here, opened elsewhere', async () => {
+test('a playground link opens the same run in another browser profile', async () => {
   const maker = await openProfile('en', 'allow'); // the site's service worker leaves the Worker's routes alone
   const { page, errors } = await maker.open('playground/');
   await page.waitForSelector('.raftlab-player');
@@ -113,7 +113,7 @@ test('a failing test, shared where it was graded, opens elsewhere as the same ru
   assert.deepEqual(opened.errors, []);
 });
 
-test('a short link that is not kept any more, or is damaged, says so', async () => {
+test('an expired or damaged short link shows a notice', async () => {
   const site = await openProfile();
   const { page } = await site.open(`playground/#s1.r${'A'.repeat(20)}`);
   await page.waitForSelector('.notice:has-text("not kept any more")');

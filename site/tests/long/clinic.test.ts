@@ -49,7 +49,7 @@ for (const name of cases) {
   });
 }
 
-test('the page tests a repair, and then tells the rule', async (t) => {
+test('the page tests a repair, and then shows the Raft rule', async (t) => {
   const siteWithCompiler = await openSite({ serviceWorkers: 'block' });
   t.after(() => siteWithCompiler.close());
   await solve(siteWithCompiler, 'zh', cases[0]!);

@@ -49,7 +49,7 @@ test('a memory bomb ends, and the page goes on', async () => {
   assert.match(await page.locator('.failure').first().innerText(), /Memory/i);
 });
 
-test('a run opens in which a message was doubled, and lost twice', async () => {
+test('the player opens a run in which both copies of a duplicated message were lost', async () => {
   const dir = cli.folder(withPlantedBug(correct, 'election-quorum-too-small').files);
   cli.build(dir);
   await selectTest('election/bad_network');
@@ -81,7 +81,7 @@ test('after a panic, the editor is at its line, and the step before it has the v
     .waitFor();
 });
 
-test('closing in the midst of a compilation loses nothing', async () => {
+test('a reload during a compilation loses nothing', async () => {
   await importFiles(page, { ...correct, 'raft/x.go': 'package raft\n\nvar kept = 1\n\nvar _ = kept\n' });
   await page.getByRole('button', { name: 'Run', exact: true }).click();
   await page.reload();

@@ -27,7 +27,7 @@ function assertSameResult(what: string, page: Result, command: Result): void {
   console.log(`${what}: both ${page.status}, ${page.points}/${page.max}, hash ${page.hash.slice(0, 16)}`);
 }
 
-describe('the page against the command', () => {
+describe('the website agrees with the grade command', () => {
   let grader: NodeGrader;
   let cli: Cli;
   before(async () => {
@@ -51,7 +51,7 @@ describe('the page against the command', () => {
     });
   }
 
-  it('an import that is rare needs the other pack, and gives the same module', () => {
+  it('a rare import needs the pack "more", and gives the same module', () => {
     const files = {
       ...correct,
       'raft/more.go':
@@ -70,7 +70,7 @@ describe('the page against the command', () => {
   });
 
   // bugs.test.ts compares the other ways to fail, and the services on the learner's Raft.
-  it('a panic: the same verdict, and the same words', () => {
+  it('a panic: the same verdict and messages', () => {
     const { files, part } = withPlantedBug(correct, 'short-log-panics');
     const fromWebsite = grader.grade(grader.compile(files), {
       go: grader.manifest.go,
@@ -130,7 +130,7 @@ describe('the page against the command', () => {
     ],
     ['lock', 'the correct lock', withoutRaft, '^lock/one$', 'passed'],
   ] as const) {
-    it(`${lab} on the grader's own Raft: ${name}: the same verdict, and the same words`, () => {
+    it(`${lab} on the reference Raft: ${name}: the same verdict and messages`, () => {
       assert.deepEqual(JSON.parse(grader.api.check(JSON.stringify(files), lab, 'reference')), {});
       const fromWebsite = grader.grade(grader.compile(files, lab, 'reference'), {
         go: grader.manifest.go,
@@ -159,7 +159,7 @@ describe('the page against the command', () => {
     });
   }
 
-  it('what the compiler says is what the checker says', () => {
+  it('the compiler and the type checker report the same errors', () => {
     const files = { ...correct, 'raft/x.go': 'package raft\n\nfunc f() int {\n\treturn "three"\n}\n' };
     const plan = grader.api.plan(JSON.stringify(files));
     assert.ok(typeof plan !== 'string');

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { dist, MAX_WORKER_BYTES, outDir, workerSize } from '../../scripts/edge.mjs';
 import { withoutGo } from '../edge/worker.ts';
 
-test('no file of the site, and nothing that is no route, passes through Go', async () => {
+test('no static file or unknown path reaches the Go program', async () => {
   const { ask, close } = await withoutGo();
   try {
     for (const path of ['api/runs', 'api/x', 's/x']) assert.equal(await ask(path), 418, path);
@@ -44,7 +44,7 @@ test('no file of the site, and nothing that is no route, passes through Go', asy
   }
 });
 
-test('the Worker weighs no more than its budget, the files are no more and no larger than Cloudflare takes', () => {
+test('the Worker fits its size budget, and the files fit Cloudflare’s limits', () => {
   const size = workerSize(`${outDir}/worker`);
   assert.ok(size <= MAX_WORKER_BYTES, `${size} bytes`);
   const files = readdirSync(`${outDir}/site`, { recursive: true, withFileTypes: true }).filter((f) =>

@@ -402,7 +402,7 @@ function sendHostile(to: URL, h: HostileRequest): Promise<number> {
   });
 }
 
-test(`${COUNT} hostile requests: no 5xx, nothing kept`, async (t) => {
+test(`${COUNT} hostile requests: no 5xx, nothing stored`, async (t) => {
   const names = Object.keys(kinds);
   const seen = new Map(names.map((n) => [n, new Map<string, number>()]));
   const wrong: string[] = [];

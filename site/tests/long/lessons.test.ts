@@ -39,7 +39,7 @@ describe('what learners do', { concurrency: 2 }, () => {
         name,
         readLesson(name).tasks.map((t) => t.id),
       ));
-    test(`${name}: pressing what the page offers at once solves nothing`, async () => {
+    test(`${name}: pressing all visible buttons solves no task`, async () => {
       const fresh = await openSite({ serviceWorkers: 'block' }); // without the progress of other tests
       try {
         assert.deepEqual(await pressQuickActions(fresh, name), []);

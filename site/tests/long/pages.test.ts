@@ -50,7 +50,7 @@ for (const path of paths) {
   });
 }
 
-test('pages without their wasm are light', async () => {
+test('pages without their wasm fit the size budget', async () => {
   for (const path of ['playground/', 'zh/lessons/10-divergence/', 'clinic/07-everybody-or-nobody/']) {
     const { bytes, files } = await pageWeight(path);
     console.log(`${path}: ${bytes} bytes without wasm, in ${files} files`);

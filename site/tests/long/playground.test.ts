@@ -13,7 +13,7 @@ after(async () => {
   await site?.close();
 });
 
-test('a link that cannot be kept says so, and a cluster is there all the same', async () => {
+test('a damaged or incompatible link shows a notice, and a cluster still opens', async () => {
   const links: [string, string][] = [
     ['r1.1.0123456789abcdef.AAAA', 'damaged'],
     ['r9.what', 'newer version'],

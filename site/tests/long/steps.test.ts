@@ -31,7 +31,7 @@ async function assertScenarioSucceeds(name: string): Promise<void> {
   assert.equal(await steps.act(), (EXERCISE_SCENARIOS[name]?.repaired ?? EXAM_SCENARIOS[name]!).title!.en);
 }
 
-test('each step’s solution ends its problem, and its check shows the repair', async () => {
+test('each exercise’s solution ends its problem, and its check shows the repair', async () => {
   for (const { number, name, solution } of exerciseSet.steps) {
     await steps.open(name);
     assert.equal(await steps.scene(), 'done', `the cluster shows the problem of step ${number}`);
@@ -43,7 +43,7 @@ test('each step’s solution ends its problem, and its check shows the repair', 
   }
 });
 
-test('each scene also ends well when all later steps are written', async () => {
+test('each success scenario also completes when all later exercises are solved', async () => {
   await page.goto(
     `${site.url}steps/#${await encodeFolderLink(exerciseSet.skeleton, solvedFolder(exerciseSet, exerciseSet.steps.length))}`,
   );
@@ -54,7 +54,7 @@ test('each scene also ends well when all later steps are written', async () => {
   }
 });
 
-test('a failed exam opens the likeliest step, and offers hints', async () => {
+test('a failed exam opens the likeliest exercise, and offers hints', async () => {
   await steps.open('exam-agreement');
   await steps.fromWorkingCode();
   await steps.open('apply');
@@ -76,7 +76,7 @@ const MISTAKES: [string, string, string, RegExp?][] = [
 ];
 
 for (const [name, right, wrong, says] of MISTAKES)
-  test(`the scene of ${name} says only what happened, with “${wrong}” for “${right}”`, async () => {
+  test(`the scenario of ${name} reports only what happened, with “${wrong}” for “${right}”`, async () => {
     const { solution } = exerciseSet.steps.find((s) => s.name === name)!;
     await steps.open(name);
     await steps.fromWorkingCode();

@@ -13,7 +13,7 @@ after(async () => {
   await edge?.close();
 });
 
-test('the link of a trace opens the player; a file of the visitor’s does as well', async () => {
+test('the player opens a trace from a short link and from a file', async () => {
   const { trace } = sampleRun();
   const { link } = (await (await send(edge.url, trace, { type: TRACE_TYPE })).json()) as { link: string };
   const site = await openSite({ locale: 'en' }, edge.url);

@@ -6,7 +6,7 @@ import { LiveSession } from '../../src/cluster/session.ts';
 import type { GraderWorker } from '../../src/grader/grader.ts';
 import { ProgramEngine } from '../../src/livecluster/engine.ts';
 
-test('neither drawing nor preparing the next gesture interrupts a gesture', async (t) => {
+test('neither drawing nor preparing for the next action interrupts an action', async (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] });
   const log: string[] = [];
   const worker = {

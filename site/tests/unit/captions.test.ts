@@ -48,7 +48,7 @@ test('a violation says what went wrong, with the whole reason', () => {
   }
 });
 
-test('a new setting is told in words', async () => {
+test('a changed setting has a readable caption', async () => {
   const { model } = await run('set electionMs 110 150');
   const mark = model.marks.findLast((k) => k.kind === 'phase')!;
   assert.equal(eventCaption(playerMessages('en'), model, mark).what, 'Election timeout: 110–150 ms');
@@ -71,7 +71,7 @@ test('the dots count only the replies that have arrived', async () => {
   }
 });
 
-test('the legend has only the signs that are on the stage', async () => {
+test('the legend lists only the symbols that are in the cluster view', async () => {
   const calm = await run();
   assert.deepEqual(visibleLegendItems(calm.model, calm.state), [
     'follower',

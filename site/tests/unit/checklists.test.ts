@@ -141,7 +141,7 @@ for (const { name, lesson, task } of CHECKLISTS) {
     }
   });
 
-  test(`${name}: another server is refused with a reason, or does as well`, { skip: SHORT }, async () => {
+  test(`${name}: another server is refused with a reason, or works too`, { skip: SHORT }, async () => {
     for (const [i, action] of actions.entries()) {
       const reference = await open();
       await playUpTo(reference, task, i);
@@ -199,7 +199,7 @@ function isDrawable(partition: string, { model }: SimulatedLearner, width: numbe
   });
 }
 
-test('one line across the stage makes each partition that a list asks for', { skip: SHORT }, async () => {
+test('a straight line can draw each partition that a checklist asks for', { skip: SHORT }, async () => {
   const impossible: string[] = [];
   for (const { name, lesson, task } of CHECKLISTS) {
     for (const [i, { line }] of solutionActions(task).entries()) {
@@ -224,7 +224,7 @@ const BANS: [RegExp, string][] = [
   [/no client does anything else/, 'client C2 add - x 100'],
 ];
 
-test('a challenge is lost by what it forbids, and forbids nothing in secret', { skip: SHORT }, async () => {
+test('a challenge fails on a forbidden action, and states all its bans', { skip: SHORT }, async () => {
   for (const { name, lesson, task } of CHALLENGES) {
     const bans = BANS.filter(([words]) => words.test(task.text.en));
     const announced = bans.map(([, lines]) => actionKind(lines.split('; ').at(-1)!));

@@ -118,7 +118,7 @@ for (const { name, lesson, task } of TASKS) {
   });
 }
 
-test('a snapshot stands before the entries, while the row has room for it', () => {
+test('a snapshot is drawn before the entries if the row has room for it', () => {
   function row(base: number, commands: string): string {
     const log = [...commands].map((c) => ({ term: 1, data: new TextEncoder().encode(c) }));
     const node = { ...newNode(), up: true, base, log };
@@ -132,7 +132,7 @@ test('a snapshot stands before the entries, while the row has room for it', () =
   assert.equal(row(3, 'defg'), row(0, 'defg'));
 });
 
-test('a snapshot on its way is called a snapshot, and its reply is not', async () => {
+test('an InstallSnapshot request is labeled "snapshot", and its reply is not', async () => {
   const { default: MessageIcon } = (await import('../../src/player/MessageIcon.svelte')) as {
     default: Component;
   };
@@ -152,7 +152,7 @@ test('a snapshot on its way is called a snapshot, and its reply is not', async (
   assert.ok(!named('InstallSnapshotReply', MsgKind.OneWay) && !named('Raft.InstallSnapshot', MsgKind.Reply));
 });
 
-test('an entry on its way has the letter of its cell', () => {
+test('a message shows the command of its last entry if that is a single letter', () => {
   function letter(...commands: Plain[]): string | undefined {
     const e = commands.map((c): Plain => ({ f: [['Command', c]] }));
     const values: Plain[] = [{ f: [['Entries', { n: e.length, e }]] }];

@@ -22,7 +22,7 @@ describe('the grader in the page', { skip: SHORT }, () => {
   });
   after(() => cli.close());
 
-  it('what only a Raft of one’s own has is told', () => {
+  it('using a name that the reference Raft lacks is explained', () => {
     const files = {
       ...readFolder(`${root}grader/testdata/correct-kv`),
       'kv/more.go': 'package kv\n\nimport "raftlab.example/lab/raft"\n\nvar _ = raft.Extra\n',
@@ -66,7 +66,7 @@ describe('the grader in the page', { skip: SHORT }, () => {
   });
 
   // The run's hash covers what a server prints, so this one prints all that it can see.
-  it('a server finds the same system in the page and in the command', () => {
+  it('a server sees the same environment on the website and in the grade command', () => {
     const files = {
       ...correct,
       'raft/x.go': `package raft
@@ -126,7 +126,7 @@ func init() {
   });
 });
 
-it('a folder is graded as what it holds', () => {
+it('the packages in a folder determine the available labs', () => {
   const packages = readPackages((lab) => readFileSync(`${root}labs/${lab}/lab.star`, 'utf8'));
   const offered = (files: Record<string, string>) => availableLabs(files, packages);
   assert.deepEqual(offered({ 'kvsrv1/server.go': '', 'kvsrv1/lock/lock.go': '' }), [
@@ -159,7 +159,7 @@ describe('folders', () => {
     assert.deepEqual(fromZip(toZip(correct)), correct);
     assert.deepEqual(toZip(correct), toZip({ ...correct }));
   });
-  it('a zip of a folder in a folder is that folder', () => {
+  it('a zip’s enclosing folder is removed', () => {
     assert.deepEqual(fromZip(toZip({ 'lab/go.mod': 'module x\n', 'lab/raft/raft.go': 'package raft\n' })), {
       'go.mod': 'module x\n',
       'raft/raft.go': 'package raft\n',
@@ -168,7 +168,7 @@ describe('folders', () => {
       'raft/raft.go': 'package raft\n',
     });
   });
-  it('what cannot be taken is refused with its reason', () => {
+  it('an invalid folder is refused with its reason', () => {
     assert.equal(
       errorCodeOf(() => fromZip(new TextEncoder().encode('no zip'))),
       'not-a-zip',
@@ -196,7 +196,7 @@ describe('folders', () => {
       'too-many',
     );
   });
-  it('paths stay inside', () => {
+  it('paths cannot leave the folder', () => {
     for (const p of ['a/../b.go', '/a.go', 'a//b.go', 'a\\b.go', 'a:b.go', './a.go', ''])
       assert.equal(isValidPath(p), false, p);
     assert.equal(isValidPath('raft/log.go'), true);

@@ -35,7 +35,7 @@ test('a curve does not count trials that were given up', () => {
   );
 });
 
-test('ranges that may be added', () => {
+test('duplicate, reversed and out-of-bounds ranges cannot be added', () => {
   const there = [createSeries(150, 300, false)];
   assert.ok(canAddRange(12, 24, there));
   for (const [a, b] of [

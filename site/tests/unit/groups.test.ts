@@ -50,7 +50,7 @@ test('a configuration says which shards it moves', () => {
   assert.equal(describeShardMoves(en, shardState, shardState), '');
 });
 
-test('each new configuration is an event that can be gone to', () => {
+test('each new configuration is an event on the timeline', () => {
   const record = (t: number): TraceRecord => ({
     t,
     kind: Kind.Send,

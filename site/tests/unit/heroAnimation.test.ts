@@ -30,7 +30,7 @@ async function play(model: Model, frame: number, onlyProposes: boolean): Promise
   return [...captions];
 }
 
-test('the opening ends with three terms in the logs, and a command in flight', () => {
+test('the initial script ends with three terms in the logs, and a command in flight', () => {
   const { servers, leader, flights } = lastFrame(open());
   assert.equal(leader, 0);
   assert.deepEqual(

@@ -58,20 +58,20 @@ for (const [what, done, place, want] of [
 ] as const)
   test(`Continue: ${what}`, () => assert.equal(next(done, place), want));
 
-test('without a place, the latest work counts, but no review', () => {
+test('without a last location, the latest work counts, and reviews don’t', () => {
   assert.equal(next('l1 s2', '', { l1: ['2026-12-02', 0], s2: ['2026-12-01', 0] }), 'l1');
   assert.equal(next('l1 s2', '', { l1: ['2026-12-02', 1], s2: ['2026-12-01', 0] }), 's3');
   assert.equal(next('s3 p1', '', { p1: ['2026-12-02', 0], s3: ['2026-12-01', 0] }), 's4');
 });
 
-test('a step finishes those before it, and a lab finishes no exam', () => {
+test('an exercise finishes the earlier exercises, and a lab finishes no exam', () => {
   const names = (done: string) => [...finishedItems(curriculum, new Set(done.split(' ')))].map((s) => s.name);
   assert.deepEqual(names('l1 s2'), ['s1', 's2']);
   assert.deepEqual(names('p1'), []);
   assert.deepEqual(names('s3 p1'), ['s1', 's2', 's3', 'e1']);
 });
 
-test('an exam finishes the steps before it, but the same part of a lab does not', () => {
+test('an exam finishes the exercises before it, but the same part of a lab does not', () => {
   const steps = (...done: string[]) =>
     [...finishedItems(curriculum, new Set(done))].filter((s) => s.kind === 'step').length;
   assert.equal(steps('s1', 'p1'), 3);

@@ -70,7 +70,7 @@ test('the button next to a server covers no server and no value', () => {
   }
 });
 
-test('when links are cut, everything stays in place, and water parts exactly those that cannot talk', () => {
+test('a partition moves no node, and its border separates exactly the disconnected servers', () => {
   for (const [width, height, inset] of VIEW_SIZES)
     for (let servers = 2; servers <= 5; servers++)
       for (let left = 1; left < 1 << (servers - 1); left++) {
@@ -99,7 +99,7 @@ test('when links are cut, everything stays in place, and water parts exactly tho
       }
 });
 
-test('a client stands on the land of those it can talk to', () => {
+test('a client is drawn in the partition of the servers that it can reach', () => {
   // C1 and S1 on one side, S2, S3 and C2 on the other.
   const side = [0, 1, 1, 0, 1];
   const cuts = Uint8Array.from({ length: 25 }, (_, k) => Number(side[Math.floor(k / 5)] !== side[k % 5]));

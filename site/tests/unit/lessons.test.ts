@@ -43,7 +43,7 @@ for (const { name, lesson, task } of TASKS) {
   });
 }
 
-test('every lesson counts its servers from S0, as the steps do', () => {
+test('every lesson counts its servers from S0, as the exercises do', () => {
   for (const { name, lesson, task } of TASKS)
     for (const scenario of [lesson.scenario, scenarioOf(lesson, task)])
       assert.equal(parseScript(scriptOf(scenario)).firstServer, 0, name);

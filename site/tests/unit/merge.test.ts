@@ -5,14 +5,14 @@ import { mergeFolders } from '../../src/code/merge.ts';
 
 const before = { a: '1', b: '1', c: '1' };
 
-test('changes of different files come together', () => {
+test('changes to different files are combined', () => {
   assert.deepEqual(mergeFolders(before, { a: '2', b: '1', c: '1', d: 'new' }, { a: '1', b: '2' }), {
     files: { a: '2', b: '2', d: 'new' },
     copies: [],
   });
 });
 
-test('what both have changed is kept twice', () => {
+test('if both tabs change a file, both versions are kept', () => {
   const mine = { ...before, a: 'mine', 'a.other.txt': 'older' };
   assert.deepEqual(mergeFolders(before, mine, { ...before, a: 'theirs' }), {
     files: { ...mine, 'a.other2.txt': 'theirs' },

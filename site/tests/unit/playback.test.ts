@@ -5,7 +5,7 @@ import { keyEventsOf, Pacer } from '../../src/player/playback.ts';
 import { decodeTrace } from '../../src/player/trace.ts';
 import { runNative } from './engine.ts';
 
-test('a round of heartbeats ends when none is under way any more', () => {
+test('playback of a heartbeat round ends when no message is in flight', () => {
   for (let until = 3_000; until < 3_100; until += 7) {
     const script = `raftlab-cluster 1\nkind raft\nservers 5\nclients 0\nseed 3\nuntil ${until}000000\n`;
     const model = new Model(5, 0);

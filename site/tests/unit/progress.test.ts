@@ -13,7 +13,7 @@ import { memoryStorage } from './memoryStorage.ts';
 const ids = ['03-majority/two-of-five', '03-majority/why-odd'];
 const done = { ...emptyProgress(), done: new Set(ids) };
 
-test('a file comes back as it was', () => {
+test('progress survives encoding and decoding', () => {
   const all: ProgressData = {
     ...done,
     answered: { [ids[0]!]: ['2026-12-23', 2] },
@@ -22,7 +22,7 @@ test('a file comes back as it was', () => {
   assert.deepEqual(decodeProgress(encodeProgress(all)), all);
 });
 
-test('a file of before the reviews still counts', () => {
+test('a file without review data is still read', () => {
   assert.deepEqual(decodeProgress(`{"raftlab":"progress","version":1,"done":${JSON.stringify(ids)}}`), done);
 });
 
@@ -59,7 +59,7 @@ const COPY = 'raftlab-progress-copy';
 const BROKEN = 'raftlab-progress-broken';
 const score = (day: string) => ({ day, right: ['terms'], of: 12 });
 
-test('two tabs lose nothing of each other', () => {
+test('two tabs don’t overwrite each other’s progress', () => {
   const storage = memoryStorage();
   const a = new ProgressStore(() => storage);
   const b = new ProgressStore(() => storage);
@@ -68,7 +68,7 @@ test('two tabs lose nothing of each other', () => {
   assert.deepEqual(decodeProgress(storage.getItem(KEY)!).done, new Set(ids));
 });
 
-test('two tabs that write at the same moment lose nothing, and come to rest', () => {
+test('two tabs that write at the same time lose nothing, and then stop rewriting', () => {
   const storage = memoryStorage();
   const a = new ProgressStore(() => storage);
   const b = new ProgressStore(() => storage);
@@ -87,7 +87,7 @@ test('two tabs that write at the same moment lose nothing, and come to rest', ()
   assert.deepEqual([...storage.texts], both, 'each writes again after the other');
 });
 
-test('a tab of the first release drops the quiz and the reviews, and they come back', () => {
+test('the quiz and the reviews are restored after a tab of the first release drops them', () => {
   const storage = memoryStorage();
   const all = { ...done, answered: { [ids[0]!]: ['2026-12-01', 2] }, quiz: { before: score('2026-12-01') } };
   new ProgressStore(() => storage).merge(all as ProgressData);
@@ -129,7 +129,7 @@ for (const key of [KEY, COPY]) {
   });
 }
 
-test('of a broken text the good parts are used, and the rest is set aside', () => {
+test('the valid parts of damaged progress are used, and the original is backed up', () => {
   const broken = `{"raftlab":"progress","version":1,"done":["${ids[0]}",7],"answered":{"a/b":"x"},"quiz":[]}`;
   for (const [text, kept] of [
     [broken, [ids[0]!]],
@@ -145,7 +145,7 @@ test('of a broken text the good parts are used, and the rest is set aside', () =
   }
 });
 
-test('storage refused: it goes on in memory and says so', () => {
+test('if storage is denied, progress stays in memory and the error is reported', () => {
   const s = new ProgressStore(() => {
     throw new Error('denied');
   });
@@ -154,7 +154,7 @@ test('storage refused: it goes on in memory and says so', () => {
   assert.deepEqual(s.all.done, new Set(ids));
 });
 
-test('storage full: it goes on in memory and says so', () => {
+test('if storage is full, progress stays in memory and the error is reported', () => {
   const s = new ProgressStore(() => ({
     getItem: () => null,
     setItem: () => {
@@ -166,7 +166,7 @@ test('storage full: it goes on in memory and says so', () => {
   assert.equal(s.storageError, 'refused');
 });
 
-test('of two devices, the later answer counts, the first quiz before, and the last one after', () => {
+test('merging keeps the later answer, the first "before" quiz, and the last "after" quiz', () => {
   const storage = memoryStorage();
   const s = new ProgressStore(() => storage);
   s.merge({

@@ -55,7 +55,7 @@ async function record(grader: NodeGrader, name: string, files: Record<string, st
   };
 }
 
-test('each recording is the run that its step has today', { skip: SHORT }, async (t) => {
+test('each recording matches a fresh run of its exercise', { skip: SHORT }, async (t) => {
   const grader = await NodeGrader.load();
   const exerciseSet = await loadExercises('en', true);
 
@@ -74,7 +74,7 @@ test('each recording is the run that its step has today', { skip: SHORT }, async
     });
 });
 
-test('each step has a recording, made with the Go release in go.mod', () => {
+test('each exercise has a recording, made with the Go release in go.mod', () => {
   const files = Object.keys(EXERCISE_SCENARIOS).map((name) => `${name}.run`);
   assert.deepEqual(readdirSync(RUNS).sort(), files.sort());
 

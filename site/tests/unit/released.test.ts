@@ -45,7 +45,7 @@ function ids(): Set<string> {
 }
 
 for (const [release, r] of RELEASED) {
-  test(`${release}: no task, question, case, part or step has lost its name`, () => {
+  test(`${release}: every task, question, case, part and exercise keeps its ID`, () => {
     const now = ids();
     assert.deepEqual(
       r.ids.filter((id) => !now.has(id)),
@@ -83,7 +83,7 @@ const withSteps = releases.get('47a1d1d5')!;
 
 // The learner of release 47a1d1d5 has removed the marks of step 7 from the first draft.
 for (const [release, removed] of Object.entries({ '47a1d1d5': [[7], []], '40a43ab2': [[]] })) {
-  test(`${release}: every step keeps its number, and finds its gap in the drafts`, () => {
+  test(`${release}: every exercise keeps its number, and finds its gap in the drafts`, () => {
     const r = releases.get(release)!;
     assert.deepEqual(
       exerciseSet.steps.slice(0, 26).map((s) => s.name),
@@ -121,7 +121,7 @@ function grade(...args: string[]): unknown {
   return JSON.parse(execFileSync(GRADE, [...args, '--json'], { encoding: 'utf8' }));
 }
 
-test('47a1d1d5: the draft that stopped at step 4 grows, and passes its steps', { skip: SHORT }, (t) => {
+test('47a1d1d5: a draft at exercise 4 still passes with the later code added', { skip: SHORT }, (t) => {
   const dir = writeTempFolder(t, addCodeUpTo(exerciseSet, draftsOf(withSteps)[1]!, exerciseSet.steps.length));
   const tests = exerciseSet.steps.slice(0, 4).flatMap((s) => s.tests);
   const result = grade(
@@ -139,7 +139,7 @@ test('47a1d1d5: the draft that stopped at step 4 grows, and passes its steps', {
   );
 });
 
-test('47a1d1d5: the command replays the story on the zip of the steps', { skip: SHORT }, (t) => {
+test('47a1d1d5: grade replays the saved scenario on the zip of the exercises', { skip: SHORT }, (t) => {
   const dir = writeTempFolder(t, readSavedZip('47a1d1d5/step-26.zip'));
   const { status, runs } = grade('replay', savedFile('47a1d1d5/story.star'), dir) as {
     status: string;

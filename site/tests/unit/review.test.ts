@@ -25,11 +25,11 @@ test('a question comes back after 1, 3, 7 and 21 days', () => {
   assert.deepEqual(days([]), ['12-02', '12-05', '12-12', '01-02']);
 });
 
-test('after a mistake it starts over', () => {
+test('a wrong answer restarts the intervals', () => {
   assert.deepEqual(days([true, false]), ['12-02', '12-05', '12-06', '12-09', '12-16', '01-06']);
 });
 
-test('only what is done and has a card comes back', () => {
+test('only completed items that have a review card become due', () => {
   const done = new Set([
     '03-majority/challenge',
     'code/election',

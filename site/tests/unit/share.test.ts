@@ -24,7 +24,7 @@ async function code(fragment: string): Promise<string> {
   }
 }
 
-test('a link gives back what was put in', async () => {
+test('a script survives encoding and decoding as a link', async () => {
   const shared = { engine: '1', hash: '0123456789abcdef', script: 'raftlab-cluster 1\nkind raft\n第一\n' };
   assert.deepEqual(await decodeLink(await encodeLink(shared)), shared);
 });
@@ -41,7 +41,7 @@ test('bad and newer links are told apart', async () => {
   assert.equal(await code(bomb), 'broken');
 });
 
-test('a link carries a trace that fits, and no other', async () => {
+test('a link carries a trace only if the trace fits', async () => {
   const { trace } = runNative('raftlab-cluster 1\nkind raft\nservers 3\nseed 1\nuntil 1000000000\n');
   const link = (await encodeTraceLink(trace))!;
   assert.deepEqual(await decodeTraceLink(link), trace);

@@ -78,7 +78,7 @@ test('a link with too much code is neither made nor opened', async () => {
   }
 });
 
-test('a verdict names both steps of one function', () => {
+test('a verdict names both exercises that share a function', () => {
   const failure = { message: { en: 'wrong', zh: '不对' } } as Failure;
   function shown(lang: Lang, open: number, kind: Blame['kind'] = 'wrong'): (string | undefined)[] {
     const blamed = { failure, cluster: undefined, exercise: steps[open - 1]!, kind, lines: [] };
@@ -103,7 +103,7 @@ test('a verdict names both steps of one function', () => {
   assert.deepEqual(shown('en', 19, 'unwritten'), ['Step 19 isn’t written yet', undefined]);
 });
 
-test('a verdict says that its case was prepared, also if two steps share the function', () => {
+test('a verdict describes its test case, also if two exercises share the function', () => {
   const failure = { message: { en: 'S0 is a follower', zh: '' } } as Failure;
   for (const open of [12, 19]) {
     const failed = [{ index: 0, test: 'own/store', failure }];
@@ -125,7 +125,7 @@ test('a verdict says that its case was prepared, also if two steps share the fun
   }
 });
 
-test('a verdict shows the cause that has named its step', () => {
+test('a verdict includes the cause that identified the exercise', () => {
   const files = solvedFolder(exerciseSet, 2);
   const failure = { message: { en: 'no leader', zh: '' } } as Failure;
   const lines = [
@@ -149,7 +149,7 @@ test('the grader contains no solutions', () => {
   for (const { name } of steps) assert.ok(!wasm.includes(`//gap ${name}\n`), name);
 });
 
-test('sentences use the stage’s names', () => {
+test('messages use short server names such as S1', () => {
   assert.equal(
     simplifyMessage('server 1 and servers [0 2] wait for 5s of virtual time'),
     'S1 and S0, S2 wait for 5s.',
@@ -159,7 +159,7 @@ test('sentences use the stage’s names', () => {
   assert.equal(simplifyMessage('服务器 0 和 1 都投票给服务器 2'), 'S0 和 S1 都投票给 S2。');
 });
 
-test('an error belongs to the step whose gap or function has it', () => {
+test('an error belongs to the exercise whose gap or function contains it', () => {
   const files = solvedFolder(exerciseSet, steps.length);
   for (const step of steps) {
     assert.equal(findExerciseAt(steps, files, step.file, findGap(step, files)!.first + 1), step);
@@ -174,7 +174,7 @@ test('an error belongs to the step whose gap or function has it', () => {
   assert.equal(atEnd(solvedFolder(exerciseSet, 6)), undefined);
 });
 
-test('a brace that is missing from any solution gives one error, in that step’s gap', { skip: SHORT }, () => {
+test('a brace that is missing from any solution gives one error, in the right gap', { skip: SHORT }, () => {
   const files = solvedFolder(exerciseSet, steps.length);
   for (const { name, file, solution, number } of steps)
     for (const { index } of solution.matchAll(/\}/g)) {
@@ -189,7 +189,7 @@ test('a brace that is missing from any solution gives one error, in that step’
     }
 });
 
-test('a folded editor shows the gap of another step only if it has code', () => {
+test('a folded editor shows the gap of another exercise only if it has code', () => {
   /** The steps whose marks the editor shows in one step, after some steps are solved. */
   function marks(exerciseNumber: number, solved: number, folded = true): number[] {
     const doc = padEmptyGaps(steps, solvedFolder(exerciseSet, solved))[steps[exerciseNumber - 1]!.file]!;
@@ -212,7 +212,7 @@ test('a folded editor shows the gap of another step only if it has code', () => 
   assert.ok(marks(12, 11, false).includes(19));
 });
 
-test('a failed exam names the steps of its property, after the one that the cause points to', () => {
+test('a failed exam lists the exercise of the cause, and then the suspects for the property', () => {
   const failure = { property: 'Apply Order' } as Failure;
   const named = (upTo: number, more: Partial<Blame> = {}) =>
     findSuspects(exerciseSet, upTo, {

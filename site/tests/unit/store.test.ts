@@ -10,7 +10,7 @@ const folder = (by: string, revision: number, change: number): SavedFolder => ({
   change,
 });
 
-test('a note counts if nobody has saved since, or only the same page files of before', () => {
+test('a backup is newer if no tab saved since, or if its own tab saved only older files', () => {
   assert.ok(isBackupNewer(folder('a', 0, 1), undefined), 'nothing was ever saved');
   assert.ok(isBackupNewer(folder('a', 3, 1), folder('b', 3, 9)), 'the page had read that');
   assert.ok(isBackupNewer(folder('a', 3, 5), folder('a', 3, 4)), 'its save failed');
@@ -19,13 +19,13 @@ test('a note counts if nobody has saved since, or only the same page files of be
   assert.ok(!isBackupNewer(folder('a', 3, 5), folder('b', 4, 1)), 'another page has saved');
 });
 
-test('a note of a page that came back and saved newer files does not count', () => {
+test('a backup is outdated if its tab was restored and saved newer files', () => {
   assert.ok(!isBackupNewer(folder('a', 3, 5), folder('a', 4, 6)), 'once');
   assert.ok(!isBackupNewer(folder('a', 3, 5), folder('a', 6, 9)), 'more often');
   assert.ok(isBackupNewer(folder('a', 4, 7), folder('a', 4, 6)), 'and was closed again');
 });
 
-test('what was kept before changes were counted is read', () => {
+test('a saved folder without a change counter is still compared', () => {
   const { change: _, ...old } = folder('a', 3, 0);
   assert.ok(isBackupNewer(folder('b', 3, 1), old));
   assert.ok(isBackupNewer(folder('a', 3, 1), old));

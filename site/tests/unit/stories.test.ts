@@ -47,7 +47,7 @@ for (const [number, name] of names.entries()) {
     });
 
     if (story.length === 0) continue;
-    test(`${name}: each sentence of ${id} has its moment, and facts about each node that it names`, () => {
+    test(`${name}: the sentences of ${id} are in order, with claims about each node that they name`, () => {
       const [english, chinese] = [en, zh].map((text) => {
         const parts = text.flat().filter((p) => p.kind === 'story' && p.id === id);
         assert.deepEqual(
@@ -144,7 +144,7 @@ test('an English page carries no Chinese lesson', () => {
     assert.doesNotMatch(JSON.stringify(stripForBrowser(readLesson(name), 'en')), /\p{Script=Han}/u);
 });
 
-test('a false fact is found, also in a cluster without Raft', async () => {
+test('a false claim is found, also in a cluster without Raft', async () => {
   const script = ['kind lock', 'fromZero', 'servers 2', 'clients 1'];
   const { claimsAt } = await recordScenario(engine, {
     script,

@@ -155,7 +155,7 @@ test('FORMAT.md has a row for each predicate', () => {
 
 // Markdown does not close an emphasis between a full stop and a Chinese character, nor open one
 // between a character and a quotation mark (CommonMark, 6.2).
-test('each run of asterisks does its work', () => {
+test('each run of asterisks opens or closes an emphasis', () => {
   for (const file of [...names.flatMap((n) => [`lessons/${n}/en.md`, `lessons/${n}/zh.md`]), ...HANDOUTS]) {
     for (const line of readLabFile(file).split('\n')) {
       if (line.startsWith('    ')) continue;

@@ -63,7 +63,7 @@ function bodyLength(b: Uint8Array): number {
   return b.length - 33 - (text.indexOf('}') + 1);
 }
 
-test('an index below zero is told as it is', () => {
+test('a negative index and term are decoded', () => {
   // respond, 0 ns later, flag + node + index + term: S1 answers -1 and the lowest number there is.
   const index = [0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x01];
   const term = [0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x01];
@@ -71,7 +71,7 @@ test('an index below zero is told as it is', () => {
   assert.deepEqual([r!.node, r!.index, r!.term], [0, -1, -(2 ** 63)]);
 });
 
-test('damage is told apart', () => {
+test('each kind of damage has a distinct error code', () => {
   const code = (b: Uint8Array): string => {
     try {
       decodeTrace(b);
@@ -87,7 +87,7 @@ test('damage is told apart', () => {
   assert.equal(code(newer), 'version');
 });
 
-test('the state is the same however one gets there', () => {
+test('seeking forward and backward gives the same states', () => {
   const { records, header } = decodeTrace(trace);
   const model = new Model(header.servers, header.clients);
   model.append(records);
@@ -98,7 +98,7 @@ test('the state is the same however one gets there', () => {
     assert.equal(JSON.stringify(model.stateAfter(i).nodes), forward[--k]);
 });
 
-test('the marks tell what happened', () => {
+test('the timeline has a mark for each kind of event in the run', () => {
   const { records, header } = decodeTrace(trace);
   const model = new Model(header.servers, header.clients);
   model.append(records);
@@ -122,7 +122,7 @@ test('the marks tell what happened', () => {
   assert.equal(end.nodes.filter((n) => n.up).length, 6);
 });
 
-test('after a cut the history goes on from there', () => {
+test('a truncated model accepts further records', () => {
   const { records, header } = decodeTrace(trace);
   const model = new Model(header.servers, header.clients);
   model.append(records);
@@ -141,7 +141,7 @@ test('after a cut the history goes on from there', () => {
   );
 });
 
-test('servers of a test are numbered from 0, its links and violations are told in the reader’s words', () => {
+test('a graded run numbers servers from 0, and describes links and violations in the reader’s language', () => {
   const record = (kind: number, name: string, data: string) => ({
     ...decodeTrace(trace).records[0]!,
     kind,
@@ -207,7 +207,7 @@ test('a jump in a long trace reads few records', () => {
   );
 });
 
-test('the operations that a trace names are taken only from a list of such', () => {
+test('a malformed list of violating operations in a trace’s header is ignored', () => {
   const line = { id: 3, client: 'C0', call: 5, return: 9, operation: 'Get("a")', result: 'OK' };
   const header = (history: string): TraceHeader => ({ servers: 3, clients: 1, extra: { history } });
   assert.deepEqual(
