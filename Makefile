@@ -1,14 +1,22 @@
-# make grade and make test do all the set-up. make help lists the other targets.
+# Start with `make grade` or `make test`, which set up everything that they need. `make help` lists the main targets,
+# and `make help-all` all targets.
+#
+# A "server" here is a program under test, such as a student's Raft. A "planted bug" is a deliberate edit to a correct
+# server. The "table of verdicts", grader/testdata/verdicts.txt, lists the expected result for each such program.
 
 export GO ?= go
 ifeq ($(shell command -v $(GO)),)
 $(error Install Go 1.26 or newer: https://go.dev/dl)
 endif
+
+# SEEDS is the number of seeds to try, starting at FIRST. SHARE=2/12 runs the second of twelve shards of the cases.
+# BUGS=vote,snapshot selects the programs whose names contain one of these words.
 SEEDS ?= 1000
 SHARE ?= 1/1
 FIRST ?= 1
+
 export GOTOOLCHAIN = local
-# With -trimpath a second clone finds in Go's cache what the first one compiled.
+# With -trimpath, clones in different folders share Go's build cache.
 export GOFLAGS += -trimpath
 export GOROOT := $(shell $(GO) env GOROOT)
 
@@ -16,34 +24,37 @@ SITE_TESTS = test-tour test-types test-site test-browser test-edge test-page-lon
 GO_TESTS = test-go test-docs test-cmd test-go-all test-packages test-grader test-batch test-verdicts test-renamed \
 	test-toolchains timings verdicts hostile golden seeds power rates renamed hunts mutants combinations
 
-# These targets use a wazero that compiles students' code to faster machine code. lint shares their compiled packages.
+# These targets use our patched copy of wazero, the WebAssembly runtime, which generates faster machine code. The lint
+# targets are included so that they reuse the same compiled packages.
 FAST = build install release lint lint-go test-changed $(SITE_TESTS) $(GO_TESTS) soak
 $(FAST): bin/wazero/go.work
 $(FAST): export GOWORK = $(CURDIR)/bin/wazero/go.work
 bin/wazero/go.work: go.mod $(shell find grader/internal/sandbox/host/fastwazero -type f)
 	GOWORK=off $(GO) run ./grader/internal/sandbox/host/fastwazero $(@D)
 
-# The Go tests compile several hundred servers. They keep them apart from the user's, in a cache with room for all.
+# The Go tests compile several hundred servers, so they get a larger cache that is separate from the user's.
 export TEST_CACHE := $(or $(TEST_CACHE),$(or $(XDG_CACHE_HOME),$(HOME)/.cache)/raftlab-tests)
 export GOCACHE := $(shell $(GO) env GOCACHE)
 $(GO_TESTS): export XDG_CACHE_HOME = $(TEST_CACHE)
 BIG_CACHE = -X=github.com/raftlab/raftlab/grader/internal/sandbox/cache.megabytes=3000
 
-# Go's test cache doesn't see the files that a test hands to another program, so it stays off. lint runs go vet.
+# -count=1 disables Go's test cache, which doesn't track the files that a test passes to another program. go vet is
+# off because `make lint` runs it.
 TEST_FLAGS = -count=1 -vet=off -timeout 0
 GO_TEST = $(GO) test -ldflags=$(BIG_CACHE) $(TEST_FLAGS)
 ACCEPTANCE = $(GO_TEST) ./grader/internal/acceptance
 
-# The table of verdicts keeps no machine code of whole modules, which would need 11 GB.
+# For the table of verdicts, cache machine code only per function. Caching whole modules would take 11 GB.
 ONLY_FUNCTIONS = -X=github.com/raftlab/raftlab/grader/internal/sandbox/host.onlyFunctions=yes
-# With value, make leaves a $ in the regular expression alone.
+# $(value TESTS) keeps make from expanding a $ in the regular expression.
 TABLE = $(GO) test -ldflags='$(BIG_CACHE) $(ONLY_FUNCTIONS)' $(TEST_FLAGS) ./grader/internal/acceptance \
 	-run '^TestVerdicts$$' -bugs '$(BUGS)' -tests '$(value TESTS)' -quick=$(or $(QUICK),0)
 
-# Runs two targets at a time, and continues after a failure. Both need the patched wazero, so list it as a prerequisite.
+# Runs two targets at a time, and continues after a failure. They need the patched wazero, so a rule that uses
+# IN_PAIRS must list bin/wazero/go.work as a prerequisite.
 IN_PAIRS = $(MAKE) --no-print-directory -j2 -k
 
-# The targets that help lists.
+# The targets that `make help` lists.
 EVERYDAY = build install grade serve test test-changed test-go test-site test-all test-matrix soak lint fmt golden verdicts bench clean help-all
 
 .PHONY: help help-all
@@ -52,14 +63,14 @@ help: ## list the main targets
 help-all: ## list all targets
 	@awk -F ':.*## ' '/^## / { print "\n" substr($$0, 4) } /^[a-z0-9-]+:.*## / { printf "  %-16s %s\n", $$1, $$2 }' Makefile
 
-## The command
+## The grade command
 
 .PHONY: build
 build: ## build bin/grade
 	$(GO) build -o bin/ ./cmd/grade
 
 .PHONY: install
-install: ## install grade in Go's folder for commands
+install: ## install grade with go install
 	$(GO) install ./cmd/grade
 
 .PHONY: grade
@@ -73,18 +84,19 @@ grade: build ## grade the two bundled servers, a correct one and one with a bug
 	@echo
 	@echo 'Both verdicts are as expected.'
 
-## Quick tests: those that compile no server, and two tours
+## Quick tests: unit tests and smoke tests
 
 .PHONY: test
-test: bin/wazero/go.work ## the tests that compile no server, a tour of the commands, and one of the website
+test: bin/wazero/go.work ## run the tests that compile no server, and smoke tests of grade and the website
 	+@$(IN_PAIRS) test-tour test-go
 
-# Compiling servers is what makes tests slow, and their number is the same on every machine.
+# test-go fails if it compiles more than MAX_SERVERS different servers. Compiling them dominates the time of the
+# tests, and unlike a time limit, the count is the same on every machine.
 MAX_SERVERS = 22
 TALLY = $(CURDIR)/bin/servers
 
 .PHONY: test-go
-test-go: ## only the Go tests that compile no server, and the tour of the commands
+test-go: ## run only the quick Go tests, including the smoke test of grade
 	@rm -rf '$(TALLY)' && mkdir '$(TALLY)'
 	$(GO) test -ldflags='$(BIG_CACHE) -X "github.com/raftlab/raftlab/grader/build.tallyDir=$(TALLY)"' \
 		-count=1 -vet=off -timeout 30m -short ./...
@@ -92,30 +104,30 @@ test-go: ## only the Go tests that compile no server, and the tour of the comman
 		[ $$servers -gt 0 ] && [ $$servers -le $(MAX_SERVERS) ] || \
 		{ echo 'Call tier.Long in the new test, or use a server that the tour has already.'; exit 1; }
 
-# Tests need the toolchain's compressed copies, but not small ones. Their programs don't contain the
-# commit, because each commit would rebuild them.
+# Speed up the website's build for tests: compress the toolchain at a low Brotli level, and don't stamp the commit
+# into the programs, which would rebuild them after each commit.
 $(SITE_TESTS): export QUALITY ?= 1
 $(SITE_TESTS): export GOFLAGS += -buildvcs=false
 
 .PHONY: test-tour
-test-tour: site ## only the website's tests that compile no server, and its tour
+test-tour: site ## run only the website's quick tests, including its smoke test
 	sh .ci/chromium
 	cd site && npm run --silent test:quick
 
 .PHONY: timings
-timings: ## the 30 slowest of the quick Go tests, in seconds
+timings: ## list the 30 slowest quick Go tests, with their seconds
 	$(GO_TEST) -short -p 1 -parallel 1 -v ./... >bin/timings.log
 	@sed -n 's/^ *--- PASS: \(.*\) (\(.*\)s)$$/\2 \1/p' bin/timings.log | sort -rn | head -n 30
 
 ## Thorough tests: every deterministic case once
 
 .PHONY: test-all
-test-all: bin/wazero/go.work ## lint, types, the table of verdicts, and every other deterministic case once
+test-all: bin/wazero/go.work ## run the linters, the type check, and every deterministic test once
 	+@$(IN_PAIRS) test-verdicts lint test-types hostile test-site test-grader test-cmd test-batch test-go-all
 
-# internal/changed/table.go says which files select which targets.
+# internal/changed/table.go maps changed files to targets.
 .PHONY: test-changed
-test-changed: ## the tests that the files changed since BASE=main can affect; DRY=1 only prints the commands
+test-changed: ## run the tests affected by the changes since BASE=main; DRY=1 only prints the commands
 	@$(GO) run ./internal/changed -base '$(or $(BASE),main)' -n=$(or $(DRY),0)
 
 STATICCHECK = honnef.co/go/tools/cmd/staticcheck@v0.8.2
@@ -124,17 +136,17 @@ BIOME       = site/node_modules/.bin/biome
 GO_FILES    = $$(git ls-files --cached --others --exclude-standard '*.go')
 
 .PHONY: lint
-lint: lint-go lint-text ## find mistakes, unformatted files, an old player, and words that we avoid (.ci/words)
+lint: lint-go lint-text ## run the linters, and check formatting, wording (.ci/words), and that player.html is up to date
 
 .PHONY: lint-text
-lint-text: site/node_modules ## only the linters for the website and for words
+lint-text: site/node_modules ## lint only the website and the wording
 	$(BIOME) check --error-on-warnings
 	cd site && npm run --silent player -- --check
 	@git grep -niP -f .ci/words -- . ':!.ci/words' ':!grader/report/player/player.html'; \
 		case $$? in 0) echo 'Use plain words in these lines.'; exit 1 ;; 1) ;; *) exit 1 ;; esac
 
 .PHONY: lint-go
-lint-go: ## only the linters for Go and for workflows
+lint-go: ## lint only the Go code and the GitHub workflows
 	@files=$$(gofmt -l $(GO_FILES)); if [ -n "$$files" ]; then echo "run make fmt for:" $$files; exit 1; fi
 	$(GO) vet ./...
 	$(GO) run $(STATICCHECK) ./...
@@ -151,44 +163,44 @@ RENAMED = TestRenamedDesignsAreNotAccused
 TOOLCHAINS = TestASavedFailureIsTheSameRunAfterARebuild|TestGoInstall|TestReleaseArchive|TestGoTestsMatchNativeGo
 
 .PHONY: test-verdicts
-test-verdicts: ## the table of verdicts; BUGS=words, TESTS=regexp, QUICK=1 and SHARE=2/12 narrow it
+test-verdicts: ## check the results in grader/testdata/verdicts.txt; narrow with BUGS=words, TESTS=regexp, QUICK=1 or SHARE=2/12
 	$(TABLE) -share $(SHARE)
 
 .PHONY: hostile
-hostile: ## the table's hostile submissions; ATTACKS=regexp selects some, and shows their CPU time and memory
+hostile: ## grade the submissions that attack the grader; ATTACKS=regexp selects some, and shows their CPU time and memory
 	$(GO_TEST) ./grader/batch -run '^TestHostile$$' $(if $(ATTACKS),-v -attacks '$(ATTACKS)')
 
 .PHONY: test-grader
-test-grader: ## the other acceptance tests: course years, clinic cases, handouts, unseen mistakes; takes RUN=regexp
+test-grader: ## run the other acceptance tests: course years, clinic cases, handouts, held-out bugs; takes RUN=regexp
 	$(ACCEPTANCE) -run '$(value RUN)' -skip '^(TestVerdicts|$(RENAMED))$$'
 
 .PHONY: test-cmd
-test-cmd: ## the command: scripts, semesters, guides, the queue, the steps; takes RUN=regexp
+test-cmd: ## test the grade command: scripts, semesters, guides, the queue, the exercises; takes RUN=regexp
 	$(GO_TEST) -run '$(value RUN)' -skip '^($(TOOLCHAINS))$$' ./cmd/...
 
 .PHONY: test-docs
-test-docs: ## only the commands, examples and links in the guides; test-grader has the table of differences
+test-docs: ## check the commands, examples and links in the guides (test-grader checks the differences from MIT's tests)
 	$(GO_TEST) -run 'Guide|Docs|README' ./cmd/grade ./grader/batch
 
 .PHONY: test-batch
-test-batch: ## the batch and its packages, except for the hostile submissions
+test-batch: ## test batch grading, except for the hostile submissions
 	$(GO_TEST) -skip '^TestHostile$$' ./grader/batch/...
 
 .PHONY: test-go-all
-test-go-all: ## all other Go packages
+test-go-all: ## test all remaining Go packages
 	$(GO_TEST) -skip '^($(TOOLCHAINS))$$' $$($(GO) list ./... | grep -v -e '/acceptance$$' -e /grader/batch -e /cmd/)
 
 .PHONY: test-packages
-test-packages: ## the quick and the long tests of PACKAGES='./grader/sim ./labs/...'
+test-packages: ## run the quick and the long tests of PACKAGES='./grader/sim ./labs/...'
 	$(GO_TEST) -skip '^($(TOOLCHAINS))$$' $(or $(PACKAGES),$(error Name the packages, such as PACKAGES=./grader/sim))
 
 .PHONY: test-types
-test-types: site ## the types of the website, which include those that Astro generates
-	@rm -rf site/.svelte-check # it keeps the files of components that have moved
+test-types: site ## type-check the website, after a build that generates Astro's types
+	@rm -rf site/.svelte-check # this cache keeps stale copies of moved components
 	cd site && npm run --silent check
 
 .PHONY: test-site test-pages test-coding
-test-site: edge ## the website's tests in Node.js, Chromium and workerd
+test-site: edge ## test the website in Node.js, Chromium and workerd (Cloudflare's runtime)
 	sh .ci/chromium
 	sh .ci/nginx
 	cd site && npm test
@@ -196,7 +208,7 @@ test-pages: test-site
 test-coding: test-site
 
 .PHONY: test-browser
-test-browser: site ## only the website's tests in Chromium, or those in FILES='lessons home'
+test-browser: site ## run only the website's tests in Chromium; FILES='lessons home' selects some
 	sh .ci/chromium
 ifeq ($(filter nginx,$(or $(FILES),nginx)),nginx)
 	sh .ci/nginx
@@ -204,36 +216,36 @@ endif
 	cd site && npm run $(if $(FILES),test:files -- $(FILES:%=tests/browser/%.test.ts),test:browser)
 
 .PHONY: test-edge
-test-edge: edge ## only the Worker's tests in workerd and Chromium
+test-edge: edge ## test only the Cloudflare Worker, in workerd and Chromium
 	sh .ci/chromium
 	cd site && npm run test:edge
 
 ## The matrix: known cases in other configurations
 
 .PHONY: test-matrix
-test-matrix: bin/wazero/go.work ## known cases with other names, systems, toolchains and browsers
+test-matrix: bin/wazero/go.work ## repeat known cases with renamed identifiers, and with other systems, toolchains and browsers
 	+@$(IN_PAIRS) test-page-long test-renamed test-toolchains test-wazero cross
 
 .PHONY: test-renamed
-test-renamed: ## each correct Raft with other names for its RPCs and fields; takes BUGS and SHARE
+test-renamed: ## grade each correct Raft with renamed RPCs and fields; takes BUGS and SHARE
 	$(ACCEPTANCE) -run '^$(RENAMED)$$' -bugs '$(BUGS)' -share $(SHARE)
 
 .PHONY: test-toolchains
-test-toolchains: ## other builds of the command, go install, the release archive, and Go's own test programs
+test-toolchains: ## test rebuilds of grade, go install, the release archive, and Go's own test programs
 	$(GO_TEST) -run '^($(TOOLCHAINS))$$' ./...
 
 .PHONY: test-wazero
-test-wazero: ## wazero's own tests on our copy; the hostile servers and the comparison with native Go on the original
+test-wazero: ## run wazero's tests on our patched copy, and our sandbox tests on unpatched wazero
 	sh .ci/wazero
 
 .PHONY: test-page-long
-test-page-long: edge ## the website, or SHARE=2/4 of it: both languages, planted bugs, hostile requests, Firefox
+test-page-long: edge ## run the website's slow tests: both languages, planted bugs, hostile requests, Firefox; takes SHARE
 	sh .ci/chromium
 	sh .ci/firefox
 	cd site && SHARE=$(SHARE) npm run test:long
 
 .PHONY: edge-hostile
-edge-hostile: edge ## only the 1000 hostile requests to the Worker
+edge-hostile: edge ## send 1000 hostile requests to a local Cloudflare Worker
 	cd site && npm run --silent edge:hostile
 
 .PHONY: cross
@@ -250,41 +262,41 @@ soak: ## search for failures for MINUTES=60: seeds, hunts, mutants, fuzzing, ano
 	@sh .ci/soak $(or $(MINUTES),60)
 
 .PHONY: worlds
-worlds: ## the Raft core in 10,000 random clusters, and every bug planted into it
+worlds: ## test package raft in 10,000 random simulations, and with each of its planted bugs
 	$(GO) test -count=1 -timeout 0 -run '^TestRandomFaults$$' ./raft -seeds 10000
 	$(GO) test -count=1 -timeout 0 -v -run '^TestPlantedBugs$$' ./raft -allbugs
 
 .PHONY: seeds
-seeds: ## no false alarm: the correct programs of every lab with SEEDS seeds from FIRST; takes BUGS and SHARE
+seeds: ## look for false positives: grade the correct programs with SEEDS seeds from FIRST; takes BUGS and SHARE
 	$(ACCEPTANCE) -v -run '^Test(Verdicts|CorePassesEveryTest)$$' -bugs '$(or $(BUGS),correct/)' -first $(FIRST) -seeds $(SEEDS) -share $(SHARE)
 
 .PHONY: power
-power: ## grade each planted bug anew, and check all explanations; takes FIRST, BUGS and SHARE
+power: ## search for each planted bug from scratch, and check all explanations; takes FIRST, BUGS and SHARE
 	$(ACCEPTANCE) -v -run '^TestVerdicts$$' -search -bugs '$(or $(BUGS),$(ALL_BUGS))' -first $(FIRST) -share $(SHARE)
 ALL_BUGS = bugs,ruler/
 
 .PHONY: rates
-rates: ## how many of ten default gradings find each planted safety bug; takes FIRST, BUGS and SHARE
+rates: ## count how many of ten default gradings find each planted safety bug; takes FIRST, BUGS and SHARE
 	$(ACCEPTANCE) -v -run '^TestRates$$' -soak -bugs '$(BUGS)' -first $(FIRST) -share $(SHARE)
 
 .PHONY: renamed
-renamed: ## planted bugs keep their rule and line when RPCs and fields have meaningless names; takes BUGS and SHARE
+renamed: ## check that planted bugs keep their diagnosis when RPCs and fields have meaningless names; takes BUGS and SHARE
 	$(ACCEPTANCE) -v -run '^TestRenamedBugs' -soak -bugs '$(BUGS)' -share $(SHARE)
 
 .PHONY: combinations
-combinations: ## every test of each valid program with the race detector, and with recorded variables for each bug
+combinations: ## run the race detector on all tests of the valid programs, and check that recording variables changes no run
 	$(ACCEPTANCE) -v -run '^Test(ValidProgramsHaveNoRaces|RecordingChangesNoRun)$$' -soak
 
 .PHONY: hunts
-hunts: ## grade hunt finds planted bugs, and nothing in correct servers
+hunts: ## check that grade hunt finds planted bugs, and nothing in correct servers
 	$(ACCEPTANCE) -v -run '^TestHunt' -soak -scenarios 1000
 
 .PHONY: native
-native: ## every planted bug fails in the editor's debugger as in the sandbox
+native: ## check that each planted bug fails the same way in the native debugger as in the sandbox
 	$(GO) test -count=1 -timeout 0 -v -run 'TestPlantedBugsFailNatively|TestNativeRunsNeedTheRecording' ./grader/live -soak
 
 .PHONY: mutants
-mutants: ## test MUTANTS=20 small mistakes in each correct server, or in those in PROGRAMS=DIRS: how many are found?
+mutants: ## count how many of MUTANTS=20 mutations of each correct server are found; PROGRAMS=DIRS uses other servers
 	$(ACCEPTANCE) -v -run '^TestMutants$$' -mutants $(or $(MUTANTS),20) $(if $(PROGRAMS),-programs '$(PROGRAMS)')
 
 .PHONY: fuzz
@@ -296,8 +308,7 @@ fuzz: ## run every fuzz target for FUZZTIME (20s)
 
 ## The website
 
-# Not npm ci: the lock file names packages for other systems that a registry
-# may not have, and npm ci then refuses to begin.
+# npm ci would fail if the registry lacks one of the lock file's packages for other platforms, so use npm install.
 site/node_modules: site/package-lock.json
 	@node -e 'process.exit(parseInt(process.versions.node) < 20 ? 1 : 0)' && npm --version >/dev/null || \
 		{ echo 'The website and the tests need Node 20 or newer, with npm: https://nodejs.org'; exit 1; }
@@ -325,10 +336,10 @@ serve: site ## build the website and serve it on this machine
 	cd site && npm run serve
 
 .PHONY: edge
-edge: site ## build the Worker and the website for Cloudflare: bin/edge
+edge: site ## build the Cloudflare Worker and the website for deployment, in bin/edge
 	cd site && npm run edge
 
-# The website's scripts use the native cluster to prepare runs.
+# bin/replay is the native build of the website's simulator. The website's scripts use it to prepare runs.
 .PHONY: replay
 replay:
 	$(GO) build -o bin/ ./wasm/cluster/replay
@@ -339,7 +350,7 @@ screenshots: site replay ## take pictures of the pages, on desktop and phone, li
 	cd site && npm run --silent screenshots
 
 .PHONY: edge-dev
-edge-dev: edge ## run the Worker and the website in workerd on this machine
+edge-dev: edge ## run the Cloudflare Worker and the website locally in workerd
 	cd site && npm run edge:dev
 
 .PHONY: edge-dry-run
@@ -354,29 +365,29 @@ golden: ## rewrite the expected outputs in testdata
 	$(ACCEPTANCE) -run '^Test(ExampleBugIsFresh|ClinicRuns|Handouts|Situations)' -update
 
 .PHONY: verdicts
-verdicts: ## rewrite the table of verdicts, or the rows with BUGS=words, or the bugs' rows with TESTS=regexp
+verdicts: ## regenerate grader/testdata/verdicts.txt; BUGS=words selects rows by name, and TESTS=regexp bugs by test
 	$(TABLE) -update
 ifeq ($(BUGS)$(value TESTS)$(QUICK),)
 	$(GO_TEST) -run '^TestHostile$$' ./grader/batch -update
 endif
 
 .PHONY: player
-player: site/node_modules ## rebuild the player in the command's HTML report
+player: site/node_modules ## rebuild player.html, which grade embeds for its HTML replays
 	cd site && npm run player
 
 .PHONY: pictures
-pictures: build site ## take the pictures of the README, the manual and link previews again
+pictures: build site ## retake the screenshots for the README, the manual and link previews
 	sh .ci/chromium
 	cd site && npm run --silent pictures
 
 .PHONY: figure16
-figure16: ## the Raft paper's Figure 16 in virtual time: tables, and bin/figure16.svg
+figure16: ## reproduce the Raft paper's Figure 16 in virtual time, as tables and bin/figure16.svg
 	@mkdir -p bin
 	$(GO) run ./raft/figure16 -o bin/figure16.svg
 
 .PHONY: release
 SYSTEMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
-release: ## the command for each of SYSTEMS, packed, in bin/release
+release: ## build an archive of grade for each of SYSTEMS, in bin/release
 	@rm -rf bin/release; mkdir -p bin/release
 	@for t in $(SYSTEMS); do \
 		os=$${t%/*} arch=$${t#*/} name=grade; [ $$os = windows ] && name=grade.exe; \
@@ -402,29 +413,29 @@ bench-batch: ## grade 200 submissions: rate, growth, memory; MINUTES=10 stops ea
 	$(GO) test -count=1 -timeout 0 -v -run '^TestBenchBatch$$' ./grader/batch -folder '$(CURDIR)/bin/bench-batch' -minutes $(or $(MINUTES),600)
 
 .PHONY: bench-core
-bench-core: ## the core compared with etcd/raft and hashicorp/raft, and simulation speed
+bench-core: ## compare package raft with etcd/raft and hashicorp/raft, and measure simulation speed
 	cd raft/bench && $(GO) run .
 
 .PHONY: bench-page
-bench-page: site replay ## the coding pages: downloads, seconds to a verdict and to a type error, the live cluster
+bench-page: site replay ## measure the coding pages: downloads, time to a verdict and to a type error, the live cluster
 	sh .ci/chromium
 	cd site && npm run --silent bench:page
 
 .PHONY: bench-edge
-bench-edge: edge replay ## the Worker's routes compared with a hello-world Worker, and its size
+bench-edge: edge replay ## compare the Cloudflare Worker's latency and size with a hello-world Worker
 	cd site && npm run --silent bench:edge
 
 .PHONY: measure-page
-measure-page: site replay ## the website's size, frames per second, and simulation speed
+measure-page: site replay ## measure the website's size, frame rate and simulation speed
 	sh .ci/chromium
 	cd site && npm run measure
 
 .PHONY: lighthouse
-lighthouse: site ## Lighthouse scores (npx fetches Lighthouse)
+lighthouse: site ## print the website's Lighthouse scores (npx fetches Lighthouse)
 	sh .ci/chromium
 	cd site && npm run lighthouse
 
 .PHONY: cover-core
-cover-core: ## test coverage of the core: at least 95 %
+cover-core: ## check that the tests cover at least 95 % of package raft
 	@$(GO) test -count=1 -cover -coverprofile=/dev/null ./raft | tee /dev/stderr | \
 		awk '/coverage:/ { sub("%", "", $$5); if ($$5 < 95) { print "below 95 %"; exit 1 }; found = 1 } END { if (!found) exit 1 }'

@@ -32,7 +32,7 @@ grade:
   stage: "$[[ inputs.stage ]]"
   image:
     name: "$[[ inputs.image ]]"
-    entrypoint: [""] # the runner needs a shell, and our image starts grade
+    entrypoint: [""] # the runner needs a shell, but our image's entry point is grade
   variables:
     GOTOOLCHAIN: local
     GRADE_DIRECTORY: "$[[ inputs.directory ]]"
@@ -45,7 +45,7 @@ grade:
     key: "grade-$GRADE_VERSION"
     paths: [.cache/grade]
   script:
-    # A template for students may have no code yet. The cache has the Go files of modules.
+    # A template repository for students may have no code yet. Ignore .cache, which contains downloaded Go modules.
     - |
       if [ -z "$(find "$GRADE_DIRECTORY" -name .cache -prune -o -name '*.go' -print | head -n 1)" ]; then
         echo "There are no Go files yet, so there is nothing to grade."
@@ -58,14 +58,14 @@ grade:
         GOBIN=/usr/local/bin go install "github.com/raftlab/raftlab/cmd/grade@$GRADE_VERSION"
       fi
     - set -- --lang "$GRADE_LANG" --color never --format junit=junit.xml --format markdown=feedback.md
-    # The course file may have been added after the job was written.
+    # Look for a course file on each run, because it may be added after this job is set up.
     - |
       for file in "$GRADE_DIRECTORY/grade.toml" grade.toml; do
         if [ -z "$GRADE_COURSE" ] && [ -f "$file" ]; then GRADE_COURSE=$file; fi
       done
     - if [ -n "$GRADE_COURSE" ]; then set -- "$@" --course "$GRADE_COURSE"; fi
     - if [ "$GRADE_SEEDS" != 0 ]; then set -- "$@" --seeds "$GRADE_SEEDS"; fi
-    # The parts are separate words, so they must be split.
+    # GRADE_PARTS is unquoted, so that each part becomes a separate argument.
     - grade $GRADE_PARTS "$@" -- "$(realpath "$GRADE_DIRECTORY")"
   artifacts:
     when: always

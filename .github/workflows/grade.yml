@@ -1,5 +1,5 @@
-# Other repositories call this workflow, to grade a folder of theirs. It only calls the action, which
-# has more inputs.
+# A reusable workflow with which other repositories grade their code. It wraps .github/actions/grade, which offers
+# more inputs.
 name: grade
 on:
   workflow_call:

@@ -1,6 +1,5 @@
-# Runs `make test-all`, `make test-matrix` and `make soak` every night.
-# Hostile submissions run here, so the jobs may only read, and the actions are
-# named by their commits.
+# Runs `make test-all`, `make test-matrix` and `make soak` every night. These run hostile submissions, so the jobs
+# have read-only permissions, and the actions are pinned to commit hashes.
 name: nightly
 on:
   schedule:

@@ -1,5 +1,5 @@
-# Publishes the page at GitHub Pages. Started by hand: see docs/instructors/publish-the-page.md.
-# The actions are named by their commits, since this job may write.
+# Publishes the website on GitHub Pages. Start it manually, as docs/instructors/publish-the-page.md describes. The
+# actions are pinned to commit hashes, because this job has write permissions.
 name: pages
 on:
   workflow_dispatch:
@@ -33,7 +33,8 @@ jobs:
         env:
           SITE_BASE: ${{ steps.pages.outputs.base_path }}/
           SITE_ORIGIN: ${{ steps.pages.outputs.origin }}
-      # GitHub compresses by itself, but not packs.
+      # GitHub Pages compresses responses itself, so drop the Brotli copies. It doesn't compress the toolchain's .pack
+      # files, so add gzipped copies of them.
       - run: find site/dist -name '*.br' -delete && node site/scripts/zip-packs.mjs site/dist
       - uses: actions/upload-pages-artifact@fc324d3547104276b827a68afc52ff2a11cc49c9 # v5.0.0
         with:

@@ -1,6 +1,6 @@
 # Builds the command for each system and publishes a release when a version tag, such
 # as v1.2.0, is pushed. `grade version` shows the tag.
-# The actions are named by their commits, since this job may write.
+# The actions are pinned to commit hashes, because this job has write permissions.
 name: release
 on:
   push:

@@ -46,7 +46,7 @@ runs:
       with:
         go-version: "1.26"
         check-latest: true
-        cache: false # it only knows the go.sum of the student's repository
+        cache: false # setup-go would key its cache on the student's go.sum
     - name: Find Go's caches
       id: cache
       shell: bash
@@ -73,7 +73,7 @@ runs:
         cd "$ACTION/../../.."
         go run ./grader/internal/sandbox/host/fastwazero bin/wazero
         GOWORK="$PWD/bin/wazero/go.work" go build -o "$RUNNER_TEMP/grade" ./cmd/grade
-    # Inputs come in as variables: an input in the text of a script would be code.
+    # Pass the inputs as environment variables. Interpolating them into the script would allow code injection.
     - name: Grade
       id: grade
       shell: bash

@@ -1,6 +1,5 @@
 #!/usr/bin/env bash
-# The step of the action that grades. Everything comes in as variables: see
-# action.yml.
+# The grading step of the GitHub action. action.yml passes all inputs as environment variables.
 set -eu
 
 args=(--lang "$LANG_OF_REPORT" --color never --format classroom --format summary --format "annotations=$RUNNER_TEMP/annotations")
@@ -10,7 +9,7 @@ fi
 if [ "$SEEDS" != 0 ]; then
 	args+=(--seeds "$SEEDS")
 fi
-# The course file may have been added after the workflow was written.
+# Look for a course file on each run, because it may be added after the workflow is set up.
 for file in "$DIRECTORY/grade.toml" grade.toml; do
 	if [ -z "$COURSE" ] && [ -f "$file" ]; then
 		COURSE=$file
@@ -25,10 +24,12 @@ fi
 if [ -n "$JUNIT" ]; then
 	args+=(--format "junit=$JUNIT")
 fi
+
 read -r -a parts <<<"$PARTS"
+# Prefix a bare name with ./ so that a folder such as "election" is not mistaken for a part of the lab.
 case $DIRECTORY in
 /* | ./* | ../* | . | ..) ;;
-*) DIRECTORY=./$DIRECTORY ;; # a folder, even if a part has its name
+*) DIRECTORY=./$DIRECTORY ;;
 esac
 
 # A template for students may have no code yet.
@@ -38,14 +39,15 @@ if [ -d "$DIRECTORY" ] && [ -z "$(find "$DIRECTORY" -name '*.go' -print -quit)" 
 	exit 0
 fi
 
-# The report holds what the submission printed. Until the token comes, the runner
-# takes no line of it for a command.
+# The report contains the submission's output, which could imitate workflow commands such as ::error::. stop-commands
+# makes the runner ignore all commands until the random token is printed again.
 rm -f "$RUNNER_TEMP/annotations"
 token=$(od -An -N16 -tx1 /dev/urandom | tr -d ' \n')
 echo "::stop-commands::$token"
 code=0
 "$GRADE" ${parts[@]+"${parts[@]}"} "${args[@]}" -- "$DIRECTORY" || code=$?
 echo "::$token::"
+
 if [ -f "$RUNNER_TEMP/annotations" ]; then
 	cat "$RUNNER_TEMP/annotations"
 fi
