@@ -1,5 +1,5 @@
-// Figures of the page, on the machine that this runs on: `make measure-page`.
-// Nothing fails here but what cannot be measured; the sizes are also a test.
+// Prints the website's download sizes, load times, frame rate and simulation speed. Run it with `make measure-page`.
+// Exceeding a budget doesn't fail this script, but separate tests enforce the size budgets.
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { brotliCompressSync, constants } from 'node:zlib';
@@ -20,6 +20,7 @@ for (const path of [
   const { bytes } = await pageWeight(path);
   printRow(`/${path} without wasm, compressed`, `${(bytes / 1000).toFixed(0)} kB`, 'budget 230 kB');
 }
+
 const wasm = readFileSync(fileURLToPath(new URL('../public/wasm/cluster.wasm', import.meta.url)));
 const packed = brotliCompressSync(wasm, {
   params: { [constants.BROTLI_PARAM_QUALITY]: 11, [constants.BROTLI_PARAM_LGWIN]: 24 },
@@ -28,10 +29,10 @@ printRow('cluster.wasm, brotli', `${(packed.length / 1000).toFixed(0)} kB`, 'bud
 
 const site = await openSite({ serviceWorkers: 'block' });
 try {
-  // A lesson, warm: the text, and the living cluster.
+  // Measure the ms until a lesson shows its text, and until its cluster runs.
   const timeLessonLoad = async (): Promise<{ text: number; alive: number }> => {
     const page = await site.context.newPage();
-    // The page's own clock says when; asking from outside would add the asking.
+    // Take the time inside the page, because polling from Playwright would add latency.
     await page.addInitScript(() => {
       const look = (): void => {
         if (document.querySelector('[data-cluster=on] .node'))
@@ -49,7 +50,8 @@ try {
     await page.close();
     return times;
   };
-  await timeLessonLoad();
+
+  await timeLessonLoad(); // fills the browser's cache
   const runs: { text: number; alive: number }[] = [];
   for (let i = 0; i < 5; i++) runs.push(await timeLessonLoad());
   const median = (of: (r: { text: number; alive: number }) => number): number =>
@@ -65,7 +67,7 @@ try {
     'budget 1000 ms',
   );
 
-  // Frames with seven servers at 1x.
+  // Measure the frame rate with seven servers in real time.
   const { page } = await site.open('playground/');
   await page.waitForSelector('.raftlab-player .node');
   await page.locator('.tools .menu > summary').click();
@@ -74,9 +76,10 @@ try {
   await page.waitForFunction(() => document.querySelectorAll('.node:not(.client)').length === 7);
   await page.locator('.tools .menu > summary').click();
   await setPace(page, '1');
+
   const clock = async (): Promise<number> => Number.parseFloat((await page.textContent('.clock'))!);
   const t0 = await clock();
-  // Processor time of the page's thread: on a busy machine, frames come late all the same.
+  // Also measure the CPU time of the page's thread, because a busy machine delays even cheap frames.
   const cdp = await site.context.newCDPSession(page);
   await cdp.send('Performance.enable', { timeDomain: 'threadTicks' });
   const cpuTimeMs = async (): Promise<number> =>
@@ -99,6 +102,7 @@ try {
         requestAnimationFrame(tick);
       }),
   );
+
   const work = (await cpuTimeMs()) - before;
   printRow('7 servers at 1x: frames a second', (frames / 5).toFixed(1), 'budget 60');
   printRow('    of these later than 25 ms', `${late} of ${frames}`, '');
@@ -106,13 +110,14 @@ try {
   printRow('    virtual time meanwhile', `${(((await clock()) - t0) / 1000).toFixed(1)} s`, 'in about 5 s');
   await page.close();
 
-  // Full speed: a shared run opens by running it through, records and all.
+  // Measure the simulator's top speed. Opening a share link simulates the whole run, including its records.
   const timeOpeningLink = async (seconds: number): Promise<number> => {
     const script = `raftlab-cluster 1\nkind raft\nservers 5\nclients 1\nseed 1\nuntil ${seconds * 1e9}\n`;
-    const { page: p } = await site.open('404.html'); // only a link with a new fragment is timed
+    const { page: p } = await site.open('404.html');
     await p.goto(`${site.url}playground/`);
     await p.waitForSelector('.raftlab-player .node');
     const link = await encodeLink({ engine: ENGINE_VERSION, hash: '0'.repeat(16), script });
+    // Time only the change of the URL fragment, and not the page load.
     const took = await p.evaluate(
       (hash) =>
         new Promise<number>((done) => {
@@ -129,6 +134,7 @@ try {
     await p.close();
     return took / 1000;
   };
+
   const least = await timeOpeningLink(0);
   const most = await timeOpeningLink(300);
   printRow(

@@ -1,5 +1,5 @@
-// The pictures in docs/students/debugging.md: planted bugs as grade view shows them, in
-// docs/students/pictures/*.png. Also docs/live-cluster.png for the README. `make pictures` runs this.
+// Takes the screenshots for the documentation: the HTML replays of planted bugs (docs/students/pictures/*.png), and
+// docs/live-cluster.png for the README. Run it with `make pictures`.
 import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -15,11 +15,11 @@ const out = `${root}docs/students/pictures`;
 interface Picture {
   bug: string;
   test: string;
-  /** What is clicked before the picture is taken. */
+  /** Brings the page into the state for the screenshot. */
   set(page: Page): Promise<void>;
 }
 
-/** The button in front of a sentence of "What happened". */
+/** Clicks the event with this text in the report's "What happened" timeline. */
 const clickEvent = (page: Page, sentence: string) =>
   page.locator('.chain li', { hasText: sentence }).getByRole('button').click();
 
@@ -42,12 +42,14 @@ const pictures: Picture[] = [
     test: 'agreement/basic',
     async set(page) {
       await page.click('[data-view=spacetime]');
-      await page.locator('.zoom input').fill('1'); // as narrow as it gets: 10 ms
+      await page.locator('.zoom input').fill('1'); // the highest zoom, which shows 10 ms
     },
   },
 ];
 
-/** Writes the correct server with one planted bug; grader/corpus describes the files. */
+/**
+ * Copies the correct server to a folder, and plants a bug in it. Package grader/corpus describes the bug's format.
+ */
 function plant(bug: string, folder: string): void {
   cpSync(`${root}grader/testdata/correct`, folder, { recursive: true });
   const [, ...parts] = readFileSync(`${root}grader/testdata/bugs/${bug}.txtar`, 'utf8').split(
@@ -55,6 +57,7 @@ function plant(bug: string, folder: string): void {
   );
   const files = new Map<string, string>();
   for (let i = 0; i + 1 < parts.length; i += 2) files.set(parts[i]!, parts[i + 1]!);
+
   for (let n = 1; files.has(`${n}/file`); n++) {
     const file = `${folder}/${files.get(`${n}/file`)!.trim()}`;
     const [before, after, ...more] = readFileSync(file, 'utf8').split(files.get(`${n}/old`)!);
@@ -89,6 +92,7 @@ try {
       ],
       { stdio: 'inherit' },
     );
+
     const page = await browser.newPage({
       viewport: { width: 1000, height: 900 },
       colorScheme: 'light',
@@ -99,6 +103,7 @@ try {
     await p.set(page);
     await page.mouse.move(0, 0);
     await page.waitForTimeout(300);
+
     const player = (await page.locator('.raftlab-player').boundingBox())!;
     await page.screenshot({
       path: `${out}/${p.bug}.png`,
@@ -112,7 +117,7 @@ try {
   rmSync(dir, { recursive: true, force: true });
 }
 
-// A step that works, next to its cluster. Its problem is repaired.
+// The README's picture shows a solved exercise next to its cluster.
 const site = await openSite({
   serviceWorkers: 'block',
   viewport: { width: 1366, height: 768 },

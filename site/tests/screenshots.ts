@@ -1,4 +1,6 @@
-// Pictures of each kind of page in four forms, to look at: node tests/screenshots.ts FOLDER [PATH...]
+// Takes screenshots of each kind of page for manual review: on a desktop and a phone, in light and dark.
+//
+// Usage: node tests/screenshots.ts FOLDER [PATH...]
 import { mkdirSync } from 'node:fs';
 import { openSite } from './browser/browser.ts';
 import { PHONE, waitForHydration } from './browser/pages.ts';
@@ -21,6 +23,7 @@ const pages =
         'clinic/04-forgotten-vote/',
         'code/election/',
       ];
+
 const desktop = { viewport: { width: 1366, height: 850 } };
 const phone = { viewport: PHONE, hasTouch: true, isMobile: true };
 for (const [name, options] of Object.entries({
@@ -34,8 +37,9 @@ for (const [name, options] of Object.entries({
     const { page, errors } = await site.open(path);
     await waitForHydration(page, path);
     if (path.includes('playground')) await jumpToEvent(page, 'elected');
-    await page.waitForTimeout(1000); // what moves has come to rest
+    await page.waitForTimeout(1000); // let animations finish
     await page.screenshot({ path: `${folder}/${(path || 'home').replaceAll('/', '_')}-${name}.png` });
+
     const wide = await page.evaluate(() => document.documentElement.scrollWidth - innerWidth);
     if (wide > 0) console.log(`${path} ${name}: ${wide} px too wide`);
     if (errors.length > 0) console.log(path, name, errors);

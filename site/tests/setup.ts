@@ -1,5 +1,13 @@
-// Starts what all test files share: one Chromium and one server of the built site.
-// The npm scripts load it with --test-global-setup.
+// The global setup of the website's tests, which the npm scripts load with --test-global-setup. It builds the Go
+// programs, and starts one Chromium and one web server for all test files.
+//
+// The folders are:
+//   - unit: tests that run in Node.js, without a browser
+//   - browser: tests of the built website in Chromium
+//   - edge: tests of the Cloudflare Worker, which stores the runs behind short links
+//   - long: slow, exhaustive tests for `make test-page-long`
+//   - released: data from earlier releases that must stay readable
+//   - bench: benchmarks
 import { launchChromium, SHARED_SERVERS_ENV, serveSite } from './browser/browser.ts';
 import { globalSetup as buildTools } from './tools.ts';
 
@@ -13,7 +21,8 @@ export async function startSharedServers(how: { quick: boolean }): Promise<void>
     await browser.close();
     server.close();
   };
-  // Each test file runs in its own process and inherits this.
+
+  // Each test file runs in its own process, which inherits the environment.
   process.env[SHARED_SERVERS_ENV] = JSON.stringify({ browser: browser.wsEndpoint(), site: server.url });
 }
 

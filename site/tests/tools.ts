@@ -1,5 +1,5 @@
-// Builds what tests compare the page with: the command, and the program that runs
-// a cluster's script natively.
+// Builds the native programs that tests compare the website with: bin/grade, and bin/replay, which runs a cluster
+// script outside the browser.
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
@@ -8,7 +8,7 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 export const GRADE = `${root}bin/grade`;
 export const REPLAY = `${root}bin/replay`;
 
-/** Whether make test is running. As with Go's -short, only the tour may then compile a server. */
+/** Whether only the quick tests run, as in `make test`. Only tour.test.ts may then compile a Raft server. */
 export const SHORT = process.env['SHORT'] === '1';
 
 /** Fails a test that is too slow for make test. Functions that compile a server call it. */

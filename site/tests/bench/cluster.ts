@@ -1,4 +1,5 @@
-// Figures of the learner's live cluster in headless Chromium: `make bench-page` prints them.
+// Benchmarks the live cluster, which runs the learner's code next to the editor, in headless Chromium. It measures the
+// response to actions and edits, the memory use and the frame rate. Run it with `make bench-page`.
 import { readFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { openSite } from '../browser/browser.ts';
@@ -15,7 +16,7 @@ const site = await openSite({ serviceWorkers: 'block', viewport: { width: 1366, 
 const { page } = await openCoding(site, 'code/election/', readFolder(`${root}grader/testdata/correct`));
 const system = await site.context.browser()!.newBrowserCDPSession();
 
-/** MB that the page's process has in memory, with its workers. It needs Linux. */
+/** Returns the resident memory of the page and its web workers, in MB. It works only on Linux. */
 async function memory(): Promise<number> {
   const { processInfo } = await system.send('SystemInfo.getProcessInfo');
   const kB = (id: number): number =>
@@ -23,7 +24,7 @@ async function memory(): Promise<number> {
   return Math.max(...processInfo.filter((p) => p.type === 'renderer').map((p) => kB(p.id))) / 1000;
 }
 
-/** Presses an action of S0, and returns the ms until the frame that shows its effect. */
+/** Clicks an action in the menu of server S0, and returns the ms until a frame shows its effect. */
 async function timeAction(name: string): Promise<number> {
   await page.locator('[data-node="0"]').click();
   return page.getByRole('button', { name, exact: true }).evaluate(async (button: HTMLElement) => {

@@ -1,6 +1,5 @@
-// Figures of the coding pages in headless Chromium: `make bench-page` prints them.
-// Wall times: they mean something on a machine with nothing else to do, so the
-// load is printed too.
+// Benchmarks the coding pages in headless Chromium: download sizes, and the time to a verdict or a type error. Run it
+// with `make bench-page`. Wall times are meaningful only on an idle machine, so each row includes the load.
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { cpus, loadavg, tmpdir } from 'node:os';
 import { type BrowserContext, chromium, type Page } from 'playwright-core';
@@ -18,6 +17,7 @@ const sizes = JSON.parse(readFileSync(`${root}site/dist/toolchain/sizes.json`, '
   quality: number;
   files: Record<string, { packed: number }>;
 };
+
 const mb = (n: number): string => `${(n / 1e6).toFixed(2)} MB`;
 const compressedSize = (re: RegExp): number =>
   Object.entries(sizes.files).reduce((n, [f, s]) => (re.test(f) ? n + s.packed : n), 0);
@@ -35,6 +35,7 @@ printRow(
 );
 printRow('download: rarer packages, on demand', mb(compressedSize(/go\/more/)));
 
+/** Starts Chromium with the given profile folder, and calls f. Reusing a folder simulates a returning visitor. */
 async function visit(
   profile: string,
   workers: 'allow' | 'block',
@@ -78,7 +79,7 @@ await visit(emptyProfile, 'allow', async (page) => {
   );
 }).finally(() => rmSync(emptyProfile, { recursive: true }));
 
-/** Chooses what to run, presses Run, waits for the verdict; the page's own account of it. */
+/** Selects tests and presses Run. Returns the time to the verdict, measured inside the page, and its text. */
 async function grade(page: Page, what: string): Promise<{ seconds: number; text: string }> {
   await page.locator('.runbar select.what').selectOption(what);
   const seconds = await page.evaluate(async () => {
@@ -86,6 +87,7 @@ async function grade(page: Page, what: string): Promise<{ seconds: number; text:
     const button = [...document.querySelectorAll<HTMLButtonElement>('.runbar button')][0]!;
     button.click();
     await new Promise<void>((done) => {
+      // The previous verdict must disappear before a verdict counts as new.
       let gone = !document.querySelector('.verdict');
       const look = (): void => {
         const there = document.querySelector('.verdict, .told.refused');
@@ -115,7 +117,8 @@ for (const workers of ['block', 'allow'] as const) {
   const profile = mkdtempSync(`${tmpdir()}/raftlab-bench-`);
   try {
     await visit(profile, workers, async (page) => {
-      await page.goto(`${server.url}licenses-none`); // an origin to keep files for
+      // IndexedDB belongs to the origin, so any address of the website will do for storing the folder.
+      await page.goto(`${server.url}licenses-none`);
       await storeFolder(page, correct);
       printRow(
         `first visit, ${how}: one can type`,
@@ -131,6 +134,7 @@ for (const workers of ['block', 'allow'] as const) {
         s(await time(() => page.locator('.coding[data-ready=yes]').waitFor())),
       );
       printRow('  the compiler is here and warm', s(await time(() => waitForCompiler(page))));
+
       const first = await grade(page, 'election/initial');
       printRow('  one test, the first Run ever', s(first.seconds), 'at most 6 s');
       for (let i = 0; i < 3; i++) {
@@ -141,13 +145,15 @@ for (const workers of ['block', 'allow'] as const) {
           'at most 2 s',
         );
       }
+
       if (workers === 'allow') {
-        // The worker is there now, and keeps what the page has fetched.
+        // Reload once the service worker is active, so that it caches the downloads for the second visit.
         await page.evaluate(() => navigator.serviceWorker.ready);
         await page.reload();
         await waitForCompiler(page);
         return;
       }
+
       for (let i = 0; i < 2; i++) {
         await edit(page);
         const part = await grade(page, 'part');
@@ -159,6 +165,7 @@ for (const workers of ['block', 'allow'] as const) {
         printRow('  the whole suite after an edit', s(all.seconds), 'at most 15 s');
         console.log(`    ${all.text}`);
       }
+
       const waits: number[] = [];
       for (let i = 0; i < 8; i++) {
         await page.locator('.cm-content').click();
@@ -181,6 +188,7 @@ for (const workers of ['block', 'allow'] as const) {
         'at most 300 ms',
       );
     });
+
     await visit(profile, workers, async (page) => {
       let fetched = 0;
       page.on('response', (r) => {
@@ -193,6 +201,7 @@ for (const workers of ['block', 'allow'] as const) {
             })
             .catch(() => undefined);
       });
+
       const wait = await time(async () => {
         await page.goto(address);
         await waitForCompiler(page);

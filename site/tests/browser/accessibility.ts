@@ -1,4 +1,4 @@
-// What axe-core finds wrong with a page.
+// Checks that a page is accessible (with axe-core) and fits the width of the window.
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { Page } from 'playwright-core';
@@ -14,13 +14,17 @@ interface Axe {
   run(where: object, how: object): Promise<{ violations: Violation[] }>;
 }
 
-/** The serious and critical violations. `rules` limits the check to some rules, `where` to a part of the page. */
+/**
+ * Returns a description of each serious or critical accessibility violation. `rules` limits the check to these axe
+ * rules, and `where` to the elements under a CSS selector.
+ */
 export async function findAxeViolations(
   page: Page,
   { rules, where }: { rules?: string[]; where?: string } = {},
 ): Promise<string[]> {
   if (!(await page.evaluate(() => 'axe' in globalThis))) await page.evaluate(axe);
-  // Starlight's search button has a name that differs from its visible shortcut.
+
+  // Skip the search button of our theme, Starlight, whose accessible name differs from its visible text.
   const part = where ? { include: [where] } : { exclude: ['[data-open-modal]'] };
   const found = await page.evaluate(
     async ([inside, only]) =>
@@ -32,12 +36,13 @@ export async function findAxeViolations(
       ).violations,
     [part, rules] as const,
   );
+
   return found
     .filter((v) => v.impact === 'serious' || v.impact === 'critical')
     .map((v) => `${v.id}: ${v.nodes[0]?.html.slice(0, 160)} ${v.nodes[0]?.failureSummary.slice(0, 200)}`);
 }
 
-/** What is wider than the window: '' if nothing is. */
+/** Describes the first element that overflows the window horizontally. Returns '' if the page fits. */
 export function findOverflow(page: Page): Promise<string> {
   return page.evaluate(() => {
     const w = innerWidth;

@@ -1,4 +1,5 @@
-// Chromium and the built site, for tests and measurements.
+// Starts Chromium and a web server for the built website (site/dist). The browser tests and the benchmarks begin with
+// openSite.
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import {
@@ -11,7 +12,7 @@ import {
 } from 'playwright-core';
 import { serve } from '../../scripts/serve.mjs';
 
-/** Where .ci/chromium looks as well. */
+/** The path of Chromium, or undefined if it is not installed. .ci/chromium checks the same paths. */
 export const EXECUTABLE = [
   process.env['CHROMIUM'],
   '/usr/bin/chromium-headless-shell',
@@ -28,25 +29,33 @@ export const FLAGS = [
   '--disable-component-update',
   '--disable-sync',
 ];
+
 /**
- * Optimizes only the WebAssembly that runs longest: what Chromium spends on the rest doesn't pay
- * off in short runs. Optimizing none makes the Go compiler too slow.
+ * A flag that makes Chromium optimize only the hottest WebAssembly functions. Optimizing the others doesn't pay off in
+ * short tests, but without any optimization the Go compiler is too slow.
  */
 const LESS_OPTIMIZATION = '--js-flags=--wasm-tiering-budget=1000000000';
-/** ms. Generous: even on a busy machine, only a hang takes this long. HANGS=20000 fails sooner. */
+
+/**
+ * The timeout of each browser operation. It is so long that only a hang reaches it, even on a busy machine. To fail
+ * sooner, set the environment variable HANGS, for example to 20000.
+ */
 const TIMEOUT_MS = Number(process.env['HANGS'] ?? 240_000);
-/** The variable in which tests/setup.ts hands on the addresses of what it started. */
+
+/** The environment variable in which tests/setup.ts passes the addresses of the shared Chromium and web server. */
 export const SHARED_SERVERS_ENV = 'SHARED_SERVERS';
 const dist = fileURLToPath(new URL('../../dist', import.meta.url));
 
+/** A browser profile, and the address of the website under test. */
 export interface Site {
   url: string;
   context: BrowserContext;
-  /** Opens a page that collects what goes wrong on it. */
+  /** Opens a path in a new tab. `errors` collects the tab's console errors and uncaught exceptions. */
   open(path: string): Promise<{ page: Page; errors: string[] }>;
   close(): Promise<void>;
 }
 
+/** Starts headless Chromium. With `quick`, it spends less time on optimizing WebAssembly. */
 export function launchChromium({ quick = false } = {}): Promise<BrowserServer> {
   if (!EXECUTABLE) throw new Error('Chromium is missing: run `sh .ci/chromium`, or set CHROMIUM to its path');
   return chromium.launchServer({
@@ -56,12 +65,16 @@ export function launchChromium({ quick = false } = {}): Promise<BrowserServer> {
   });
 }
 
+/** Serves site/dist on a free port. With `quick`, it uses a lower Brotli level. */
 export function serveSite({ quick = false } = {}): ReturnType<typeof serve> {
   if (!existsSync(`${dist}/index.html`)) throw new Error('site/dist is missing: run `make site`');
   return serve(dist, 0, quick ? 5 : 9);
 }
 
-/** Opens a fresh profile, on the built site or on a server that runs at an address. */
+/**
+ * Opens a fresh browser profile for the built website, or for the server at `serverUrl`. It uses the shared Chromium
+ * and web server if tests/setup.ts started them, and otherwise starts new ones.
+ */
 export async function openSite(options: BrowserContextOptions = {}, serverUrl?: string): Promise<Site> {
   const shared = JSON.parse(process.env[SHARED_SERVERS_ENV] ?? 'null') as {
     browser: string;
@@ -70,9 +83,11 @@ export async function openSite(options: BrowserContextOptions = {}, serverUrl?: 
   const own = shared ? null : await launchChromium();
   const server = serverUrl ? null : shared ? null : await serveSite();
   const url = serverUrl ?? shared?.site ?? server!.url;
+
   const browser = await chromium.connect(shared?.browser ?? own!.wsEndpoint());
   const context = await browser.newContext({ viewport: { width: 1280, height: 900 }, ...options });
   context.setDefaultTimeout(TIMEOUT_MS);
+
   return {
     url,
     context,
@@ -95,7 +110,7 @@ export async function openSite(options: BrowserContextOptions = {}, serverUrl?: 
   };
 }
 
-/** Opens an empty page of the site, on which a test prepares what the browser has kept for it. */
+/** Opens a blank page on the website's origin, so that a test can fill the browser's storage before a visit. */
 export async function openEmpty(site: Site): Promise<{ page: Page; errors: string[] }> {
   await site.context.route('**/empty', (r) =>
     r.fulfill({ contentType: 'text/html', body: '<link rel="icon" href="data:,">' }),
@@ -103,7 +118,7 @@ export async function openEmpty(site: Site): Promise<{ page: Page; errors: strin
   return site.open('empty');
 }
 
-/** What the page saves as a file when something is done. */
+/** Calls `act`, and returns the file that the page downloads as a result. */
 export async function captureDownload(
   page: Page,
   act: () => Promise<unknown>,
@@ -114,14 +129,18 @@ export async function captureDownload(
   return { name: file.suggestedFilename(), bytes: Buffer.concat(pieces) };
 }
 
-/** What a first visit loads, without the wasm: bytes as they came, files, and the page's own text. */
+/**
+ * Measures a first visit to a page. Returns the transferred bytes (excluding .wasm files), the number of responses,
+ * and the page's HTML.
+ */
 export async function pageWeight(path: string): Promise<{ bytes: number; files: number; html: string }> {
-  const site = await openSite({ serviceWorkers: 'block' }); // nothing is cached yet
+  const site = await openSite({ serviceWorkers: 'block' }); // a fresh profile has an empty cache
   try {
     const page = await site.context.newPage();
     const seen: Response[] = [];
     page.on('response', (r) => seen.push(r));
     await page.goto(site.url + path, { waitUntil: 'networkidle' });
+
     let bytes = 0;
     for (const r of seen)
       if (!r.url().endsWith('.wasm')) bytes += (await r.request().sizes()).responseBodySize;

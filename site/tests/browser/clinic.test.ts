@@ -1,5 +1,5 @@
-// A case of the bug clinic up to its repair. coding-grading.test.ts compiles one, and tests/long
-// solves all.
+// Tests the bug clinic, where a learner diagnoses a failing run and then repairs the bug. These tests stop before the
+// repair is compiled. coding-grading.test.ts compiles one repair, and tests/long/clinic.test.ts compiles all.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { openSite, type Site } from './browser.ts';
@@ -22,7 +22,7 @@ test('a learner names the property, finds the moment, and chooses a change', asy
   const first = fix.code.split('\n')[0]!.trim();
   await page.locator('.repair .cm-line', { hasText: first }).waitFor();
 
-  // The page has the styles of the stage that it loads after a repair.
+  // The live cluster loads only after a repair, but the page must already include its styles.
   const css = await page.evaluate(() =>
     [...document.styleSheets].flatMap((s) => [...s.cssRules].map((r) => r.cssText)).join(),
   );

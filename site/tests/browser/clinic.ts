@@ -1,4 +1,4 @@
-// Solves a case of the bug clinic as a learner does.
+// Helpers that solve a case of the bug clinic in the browser. A case is a failing run of a Raft with one bug.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
@@ -11,7 +11,10 @@ export const readCase = (name: string): Case =>
     readFileSync(new URL(`../../../labs/clinic/cases/${name}.json`, import.meta.url), 'utf8'),
   ) as Case;
 
-/** Names the property, finds the moment, and chooses the right change. */
+/**
+ * Opens a case and answers its questions: the violated property, the event that caused it, and the right change to the
+ * code. Returns the page once the editor is open.
+ */
 export async function diagnose(
   site: Site,
   lang: 'en' | 'zh',
@@ -19,11 +22,12 @@ export async function diagnose(
 ): Promise<{ page: Page; errors: string[] }> {
   const opened = await openEmpty(site);
   const { page } = opened;
-  await page.evaluate(() => localStorage.clear()); // another language may have solved it
+  await page.evaluate(() => localStorage.clear()); // the case may be solved in the other language
   await page.goto(`${site.url}${lang === 'zh' ? 'zh/' : ''}clinic/${name}/`);
   await page.waitForSelector('[data-case=on]');
 
   const property = page.locator(`[data-question="${name}-property"]`);
+  // The choices are shuffled, and data-order lists their original indexes. Choice 0 is correct.
   const order = (await property.getAttribute('data-order'))!.split(',');
   const moment = page.locator(`[data-question="${name}-moment"]`);
   await property.locator('input').nth(order.indexOf('1')).check();
@@ -40,7 +44,7 @@ export async function diagnose(
   return opened;
 }
 
-/** Has the change tested, too. */
+/** Diagnoses a case, runs its test on the repaired code, and checks that the page shows the success. */
 export async function solve(site: Site, lang: 'en' | 'zh', name: string): Promise<void> {
   const { page, errors } = await diagnose(site, lang, name);
   await page.getByRole('button', { name: clinicMessages(lang).test, exact: true }).click();

@@ -1,4 +1,5 @@
-// The learner's own code as a live cluster, on a laptop's screen.
+// Tests the live cluster of the lab pages, which runs the code in the editor and lets the learner inject faults.
+// coding-page.ts opens a fresh `page` for each test.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
@@ -21,9 +22,10 @@ import { button, cli, page } from './coding-page.ts';
 
 const leader = () => page.locator('.node.leader');
 const activeLine = () => page.locator('.cm-activeLine').innerText();
+/** The statement of PART_1 that records a vote. Tests plant bugs by replacing it. */
 const VOTE = 'rf.votedFor = args.Candidate';
 
-/** Asserts that something can be seen without scrolling. */
+/** Asserts that an element is visible without scrolling. */
 async function assertInView(what: Locator): Promise<void> {
   const share = await what.evaluate(
     (e) =>
@@ -34,7 +36,7 @@ async function assertInView(what: Locator): Promise<void> {
   assert.ok(share > 0.95, `${share} of ${what} is in view`);
 }
 
-/** Writes a correct part 1, crashes the first leader, and stops when the next one is elected. */
+/** Enters correct election code, crashes the first leader, and pauses when the next leader is elected. */
 async function replaceTheLeader(): Promise<void> {
   await replaceCode(page, PART_1);
   await stepTo(page, /leader/);
@@ -55,14 +57,17 @@ test('a correct part 1 elects a leader, and another one after a crash', async ()
   await replaceCode(page, PART_1);
   await page.locator('.node.candidate', { hasText: 'I stand in term 1' }).waitFor();
   await stepTo(page, /leader/);
+
   const first = await leader().getAttribute('data-node');
   await leader().click();
   await button('Crash').click();
   await page.locator(`[data-node="${first}"].down`).waitFor();
+
   await button(/Undo/).click();
   await page.locator(`[data-node="${first}"].leader`).waitFor();
   await button('Redo').click();
   await page.locator(`[data-node="${first}"].down`).waitFor();
+
   await stepTo(page, /leader/);
   assert.notEqual(await leader().getAttribute('data-node'), first);
 });
@@ -113,7 +118,7 @@ for (const [fault, says] of [
     await replaceCode(page, code);
     await page.locator('.raftlab-player').press('Home');
     await stepTo(page, /^S2 (fails|is stuck)/);
-    // The others go on. A busy loop is noticed only after they have elected a leader.
+    // The other servers keep running. They elect a leader before a busy loop is detected.
     if ((await leader().count()) === 0) await stepTo(page, /leader/);
     assert.equal(await page.locator('.node:has(.fault)').getAttribute('data-node'), '2');
     const trouble = page.locator('.trouble', { hasText: says });
@@ -173,7 +178,8 @@ test('a test that passes opens too, and the learner takes over', async () => {
   await waitForNewRun(page, () => importFiles(page, renamedLog));
   await page.locator('.runbar select.what').selectOption('agreement/basic');
   await waitForNewRun(page, async () => assert.match(await runTests(page), /PASSED/));
-  // A vote that is saved in its own step doesn't count as missing from the disk.
+
+  // The server saves its vote while it handles the request, so the table must not show another value on disk.
   await page.getByRole('button', { name: 'Details' }).click();
   await page.locator('.raftlab-player').press('Home');
   await stepTo(page, /votes for/);
@@ -182,12 +188,13 @@ test('a test that passes opens too, and the learner takes over', async () => {
   await waitForNewRun(page, () => button('Take over from here').click());
   assert.equal(await page.locator('.notes .difference').count(), 0);
 
-  // No field is called log, so the stage asks instead of guessing.
+  // No field is named `log`, so the live cluster asks the learner which field to draw.
   assert.equal(await page.locator('.node .entry').count(), 0);
   await waitForNewRun(page, () => page.getByLabel('Which field is the log?').selectOption('buch'));
   await leader().click();
   await button('Propose a').click();
   await leader().locator('.entry:not(.open)', { hasText: 'a' }).waitFor();
+
   await openFile(page, 'raft/raft.go');
   await replaceCode(page, `${renamedLog['raft/raft.go']}\n`);
   await leader().locator('.entry', { hasText: 'a' }).waitFor();

@@ -1,4 +1,5 @@
-// Code is compiled and graded in Chromium, and the command comes to the same verdicts.
+// Tests editing, compiling and grading on the lab pages, and compares the results with those of the grade command.
+// coding-page.ts opens a fresh `page` for each test.
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { beforeEach, test } from 'node:test';
@@ -29,7 +30,7 @@ const correct = readFolder(`${root}grader/testdata/correct`);
 
 beforeEach(async () => {
   await page.locator('.files > summary').click();
-  await page.getByLabel('Seeds').fill('2'); // for a single run, the command looks deeper
+  await page.getByLabel('Seeds').fill('2'); // to match --seeds 2 below
   await page.locator('.files > summary').click();
 });
 
@@ -37,7 +38,7 @@ async function selectTest(test: string): Promise<void> {
   await page.locator('.runbar select.what').selectOption(test);
 }
 
-/** What the page saves as the submission: the Result and the graded files. */
+/** Downloads the submission file. Returns its Result, the graded files, and the raw JSON as `text`. */
 async function downloadSubmission(): Promise<
   Result & { format: number; files: Record<string, string>; text: string }
 > {
@@ -54,9 +55,11 @@ test('the correct server passes, and the command verifies the submission', async
   assert.match(await runTests(page), /PASSED/);
   await page.locator('.tests summary').click();
   assert.match(await page.locator('li[data-test="election/initial"]').innerText(), /ok/);
+
   const s = await downloadSubmission();
   assert.equal(s.format, 2);
   assert.deepEqual(s.files, correct);
+
   // The command grades the submission's files again, and compares every run.
   const file = `${cli.folder({})}/submission.json`;
   writeFileSync(file, s.text);
@@ -80,6 +83,7 @@ test('data races come after the verdict, and are those that the command finds', 
   await selectTest('agreement/old_leader');
   assert.match(await runTests(page), /PASSED/);
   await page.locator('.races[aria-busy=false]').waitFor();
+
   const shown = await page.locator('.races details').allTextContents();
   const found = cli.json(cli.folder(files), 'agreement/old_leader').parts[0]!.tests[0]!.races!;
   assert.deepEqual(found.map((r) => r.variable).sort(), ['rf.currentTerm', 'rf.log', 'rf.role']);
@@ -89,7 +93,9 @@ test('data races come after the verdict, and are those that the command finds', 
     for (const want of [variable, advice.en, ...places, ...accesses!.map((a) => a.what.en)])
       assert.ok(shown[i]!.includes(want), `${want} in ${shown[i]}`);
   });
-  assert.match(await page.locator('.verdict').innerText(), /3 warnings/); // vet's finding is one of them
+
+  // grade vet also reports one of the three races, which must not count twice.
+  assert.match(await page.locator('.verdict').innerText(), /3 warnings/);
   await page.locator('.races .access button').first().click();
   await page.locator('.cm-activeLine', { hasText: found[0]!.accesses![0].text }).waitFor();
 });
@@ -108,6 +114,7 @@ test('advice leads to its line, and a repair shows which causes are gone and whi
     await change(),
     /from [\d.]+ to 0 points\s+new raft\/replication\.go:\d+ Server \d starts an election/,
   );
+
   await importFiles(page, correct);
   assert.match(await runTests(page), /PASSED 1 more test passes, none broke/);
   const before = (await downloadSubmission()).text;
@@ -131,12 +138,13 @@ test('a failing test shows the run at the failing moment, and a link carries tha
   assert.match(await page.locator('.advice').innerText(), /vote.*did no harm in this run/);
   await selectTest('persistence/two_candidates');
   assert.match(await runTests(page), /FAILED/);
-  // The module, the runs and every word are those of the command.
+
+  // The compiled module, the runs and the messages must equal those of the grade command.
   const websiteResult = await downloadSubmission();
   const cliResult = cli.json(cli.folder(files), '--run', '^persistence/two_candidates$', '--seeds', '2');
   assert.deepEqual(comparableResult(websiteResult), comparableResult(cliResult));
 
-  // The cause follows the verdict, and its lines lead into the editor.
+  // The cause appears after the verdict. A click on one of its source lines opens that line in the editor.
   await assertSameExplanation(page, cliResult);
   const failure = page.locator('.failure');
   await page.locator('.cm-activeLine.cm-wrong', { hasText: 'rf.votedFor = args.CandidateID' }).waitFor();
@@ -145,7 +153,8 @@ test('a failing test shows the run at the failing moment, and a link carries tha
   await failure.locator('.cause .place').first().click();
   await page.locator('.cm-activeLine', { hasText: 'rf.votedFor = args.CandidateID' }).waitFor();
   assert.match(await failure.innerText(), /Election Safety/);
-  // Each step that led there moves the run to its moment.
+
+  // A click on an event in the failure's timeline moves the player to that event.
   const crash = failure.locator('.chain button', { hasText: /S\d crashes/ });
   await crash.click();
   assert.equal(await crash.getAttribute('aria-current'), 'step');
@@ -153,7 +162,8 @@ test('a failing test shows the run at the failing moment, and a link carries tha
   await cluster.locator('.caption', { hasText: 'crashes' }).waitFor();
   await page.getByRole('button', { name: 'Details' }).click();
   assert.match(await cluster.locator('.test').innerText(), /c\.\w+\(/);
-  // What the servers sent and saved is shown field by field.
+
+  // Messages and persisted state are shown field by field.
   await cluster.locator('.servers').getByText('On its disk').first().waitFor();
   await cluster.locator('.servers tr', { hasText: 'votedFor' }).getByText('disk: -1').first().waitFor();
   await cluster.getByRole('tab', { name: 'Events' }).click();
@@ -168,18 +178,21 @@ test('a failing test shows the run at the failing moment, and a link carries tha
   assert.match(link, /\/run\/#t1\.[\w-]+$/);
   assert.ok(link.length < MAX_LINK_LENGTH);
   assert.match(await page.locator('.share [role=status]').innerText(), /^The link .*carries the whole run/);
+
   const other = await openSite({ serviceWorkers: 'block' });
   try {
     const opened = await other.open(link.slice(site.url.length));
     await assertShowsRun(opened.page, failedRunHash(websiteResult), 'Election Safety');
-    // The page itself cannot read what a student's servers sent; the grader can, once it is asked for.
+
+    // Decoding a student's messages needs the grader, which this page downloads only on request.
     assert.equal(await opened.page.getByText(/\{Term: \d+/).count(), 0);
     await opened.page.getByRole('button', { name: /Show what messages carry.*MB/ }).click();
     await opened.page
       .getByText(/RequestVote.*\{Term: \d+/)
       .first()
       .waitFor();
-    // What is no such link, and what a page of tomorrow may write.
+
+    // Try a truncated link, and a link in a future format.
     for (const [fragment, says] of [
       [`${link.slice(link.indexOf('#'), -40)}`, 'damaged'],
       ['#t2.AAAA', 'newer version'],
@@ -195,14 +208,14 @@ test('a failing test shows the run at the failing moment, and a link carries tha
   }
 });
 
-/** The hash of the run in which the first test failed. */
+/** Returns the hash of the first failed run of the first failed test. */
 const failedRunHash = (r: Result): string =>
   r.parts
     .flatMap((p) => p.tests)
     .find((t) => t.failure)!
     .runs.find((x) => x.status === 'failed')!.hash;
 
-/** The page of runs shows the run with this hash. */
+/** Asserts that the page for shared runs (run/) shows the run with this hash and the violated property. */
 async function assertShowsRun(at: Page, hash: string, property: string): Promise<void> {
   await at.waitForSelector('.raftlab-player .node');
   assert.match(await at.locator('.about').innerText(), new RegExp(`hash ${hash.slice(0, 16)}`));
@@ -225,14 +238,14 @@ test('a service runs on the reference Raft, and a run too large for a link is sa
     'put-version-ignored',
     'bugs-kv',
   );
-  // Without a Raft. With this go.mod, the page has what the kit compiles to.
+  // The folder contains no Raft. With this go.mod, the website can use its precompiled copy of the lab's kit.
   await importFiles(page, { ...service.files, 'go.mod': correct['go.mod']! });
   await page.locator('select.lab').selectOption('kv');
   await page.locator('select.raft').selectOption('reference');
   await selectTest('service/concurrent');
   assert.match(await runTests(page), /FAILED[\s\S]*on the grader’s own Raft/);
 
-  // The operations that show the failure are marked among all operations.
+  // The client history marks exactly the operations that violate linearizability.
   const failure = page.locator('.failure').first();
   assert.match(await failure.innerText(), /Linearizability/);
   const operations = (where: string): Promise<(string | undefined)[]> =>
@@ -249,6 +262,7 @@ test('a service runs on the reference Raft, and a run too large for a link is sa
   assert.match(file.name, /^service-concurrent-\d+\.trace$/);
   assert.match(await page.locator('.share [role=status]').innerText(), /does not fit into a link/);
   const { hash } = decodeTrace(file.bytes);
+
   const runs = await site.open('run/');
   await runs.page.setInputFiles('input[type=file]', {
     name: 'x.trace',
@@ -269,6 +283,7 @@ test('a service runs on the reference Raft, and a run too large for a link is sa
   );
   assert.deepEqual(runs.errors, []);
   await runs.page.close();
+
   const trace = `${cli.folder({})}/${file.name}`;
   writeFileSync(trace, file.bytes);
   assert.equal(
@@ -300,6 +315,7 @@ test('compile errors are marked while the learner types, and Run reports them to
   await page.locator('.cm-line:has(.cm-lintRange-error)', { hasText: 'return 3 + "x"' }).waitFor();
   await page.locator('.list', { hasText: 'raft/x.go:4' }).waitFor();
   assert.match(await runTests(page), /Does not compile/);
+
   for (const [src, want] of [
     ['package raft\n\nfunc f( {\n', /x\.go:3[\s\S]*syntax error/],
     ['package raft\n\nimport "net"\n', /import "net" is not allowed/],
@@ -360,6 +376,7 @@ test('the editor’s menu formats, compares, starts over with undo, and saves a 
   await clickMenuItem(page, 'Compare with the skeleton');
   await page.locator('.cm-changedLine, .cm-insertedLine').first().waitFor();
   await clickMenuItem(page, 'Compare with the skeleton');
+
   await clickMenuItem(page, 'Start over');
   await page.locator('select.file', { hasText: 'labrpc/labrpc.go' }).waitFor();
   await waitForSave(page);
@@ -378,7 +395,7 @@ test('Cancel ends a run at once; in the next one an endless loop ends by itself'
   assert.match(await page.locator('.failure').first().innerText(), /No Busy Loop/);
 });
 
-/** The server with a statement at the beginning of Make. */
+/** Returns a copy of the files in which Raft's Make function begins with the statement. */
 function prependToMake(statement: string, files: Record<string, string>): Record<string, string> {
   const begin = /\nfunc Make\([^{]*\{\n/;
   assert.match(files['raft/raft.go']!, begin);

@@ -1,4 +1,6 @@
-// Gives each test of a file a coding page in a fresh profile, so that no test depends on an earlier one.
+// Importing this module registers hooks that open the election lab in a fresh browser profile before each test, so
+// that no test depends on an earlier one. The hooks reassign `site` and `page`, and fail a test whose page logs an
+// error.
 import assert from 'node:assert/strict';
 import { after, afterEach, beforeEach } from 'node:test';
 import type { Locator, Page } from 'playwright-core';

@@ -1,4 +1,4 @@
-// What the tests and the benchmark of the coding pages share.
+// Helpers that read Go fixtures and drive the coding pages (editor, grader and live cluster).
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +11,7 @@ import { openEmpty, type Site } from './browser.ts';
 
 export const root = fileURLToPath(new URL('../../..', import.meta.url));
 
-/** A folder's files. */
+/** Returns the contents of all files under a folder, by relative path. */
 export function readFolder(dir: string): Record<string, string> {
   const files: Record<string, string> = {};
   for (const f of readdirSync(dir, { recursive: true }) as string[]) {
@@ -20,7 +20,7 @@ export function readFolder(dir: string): Record<string, string> {
   return files;
 }
 
-/** Puts a folder in the place of the learner's, as the page itself keeps it; open the page afterwards. */
+/** Writes the files to IndexedDB as the learner's saved folder. Call it before opening a coding page. */
 export async function storeFolder(page: Page, files: Record<string, string>): Promise<void> {
   await page.evaluate(
     (given) =>
@@ -42,7 +42,7 @@ export async function storeFolder(page: Page, files: Record<string, string>): Pr
   );
 }
 
-/** Opens a coding page on which the learner has left a folder. */
+/** Opens a coding page with these files as the learner's saved folder. */
 export async function openCoding(
   site: Site,
   path: string,
@@ -54,31 +54,33 @@ export async function openCoding(
   return opened;
 }
 
-/** The files of the toolchain. For a test that compiles nothing, they need not arrive. */
+/** Matches the downloads of the grader and the compiler. Tests that compile nothing can stall them. */
 export const TOOLCHAIN = /\/toolchain\//;
-/** The compiler's files alone: the grader still comes, and checks what is typed. */
+
+/** Matches only the compiler's downloads. If they stall, the grader still loads and type-checks the code. */
 export const COMPILER = /\/toolchain\/go\/(compile|link|objects|kit)/;
 
-/** Files that are asked for never arrive, as on a slow line. */
+/** Leaves all requests whose URL matches unanswered, as on a very slow connection. */
 export async function stallRequests(site: Site, files: RegExp): Promise<void> {
   await site.context.route(files, () => undefined);
 }
 
-/** Waits until the compiler is here and warm. */
+/** Waits until the compiler is downloaded and warmed up. */
 export async function waitForCompiler(page: Page): Promise<void> {
   await page.locator('.coding[data-tools=yes]').waitFor();
 }
 
-/** Waits until the browser has kept what was typed. */
+/** Waits until all edits are saved in the browser's storage. */
 export async function waitForSave(page: Page): Promise<void> {
   await page.locator('.coding[data-saving=""]').waitFor();
 }
 
+/** Reads a counter of the page: `version` counts changes to the files, and `ended` counts finished gradings. */
 async function readCounter(page: Page, name: 'version' | 'ended'): Promise<number> {
   return Number(await page.locator('.coding').getAttribute(`data-${name}`));
 }
 
-/** Does something and waits until it has changed a counter of the page. */
+/** Calls `act`, and waits until the named counter increases. */
 async function waitForIncrement(
   page: Page,
   name: 'version' | 'ended',
@@ -93,7 +95,7 @@ async function waitForIncrement(
   );
 }
 
-/** Opens a zip of other files, without loading everything anew. */
+/** Replaces the learner's files by uploading a zip, which avoids reloading the page and the compiler. */
 export async function importFiles(page: Page, files: Record<string, string>): Promise<void> {
   const zip = { name: 'raft.zip', mimeType: 'application/zip', buffer: Buffer.from(toZip(files)) };
   await waitForIncrement(page, 'version', () => page.locator('input[type=file]').setInputFiles(zip));
@@ -109,7 +111,7 @@ export async function clickMenuItem(page: Page, name: string): Promise<void> {
   await page.locator('.files').getByRole('button', { name, exact: true }).click();
 }
 
-/** The verdict's text after PASSED or FAILED, or the complaint's. */
+/** Returns the verdict's text with the prefix PASSED or FAILED, or the error if the code could not be graded. */
 const readOutcome = (page: Page): Promise<string> =>
   page
     .locator('.verdict, .told.refused')
@@ -122,21 +124,21 @@ export async function openReport(page: Page): Promise<void> {
   if ((await folded.count()) > 0) await folded.click();
 }
 
-/** Drops a module compiled elsewhere and waits for its verdict. */
+/** Uploads a precompiled WebAssembly module, and returns the text of its verdict. */
 export async function dropModule(page: Page, file: string): Promise<string> {
   await waitForIncrement(page, 'ended', () => page.locator('input[type=file]').setInputFiles(file));
   await openReport(page);
   return readOutcome(page);
 }
 
-/** Presses Run, opens the full report, and returns the verdict's text or the complaint's. */
+/** Presses Run, opens the full report, and returns the text of the verdict or the error. */
 export async function runTests(page: Page): Promise<string> {
   await waitForIncrement(page, 'ended', () => page.getByRole('button', { name: 'Run', exact: true }).click());
   await openReport(page);
   return readOutcome(page);
 }
 
-/** Asserts that the page shows the cause, lines and hints that the command has found for a single test. */
+/** Asserts that the page shows the same cause, lines and hints as the grade command's result for one test. */
 export async function assertSameExplanation(page: Page, command: Result): Promise<void> {
   const {
     cause,
@@ -144,10 +146,12 @@ export async function assertSameExplanation(page: Page, command: Result): Promis
     hints = [],
     steps = [],
   } = command.parts.flatMap((p) => p.tests).find((t) => t.failure)!.failure!;
+
   const shown = page.locator('.failure[aria-busy=false]');
   await shown.waitFor();
   const next = shown.getByRole('button', { name: 'Show a hint' });
   while ((await next.count()) > 0) await next.click();
+
   const text = (await shown.textContent())!;
   for (const want of [cause?.title, conclusion, ...hints])
     if (want) assert.ok(text.includes(shortenServerNames(want.en)), `${want.en} in ${text}`);
@@ -159,7 +163,7 @@ export async function assertSameExplanation(page: Page, command: Result): Promis
   );
 }
 
-/** The files of an archive in txtar's form. */
+/** Returns the files of a txtar archive, by name. */
 export function readTxtar(file: string): Record<string, string> {
   const pieces = readFileSync(file, 'utf8').split(/^-- (.+) --\n/m);
   return Object.fromEntries(
@@ -167,7 +171,10 @@ export function readTxtar(file: string): Record<string, string> {
   );
 }
 
-/** The correct server with a planted bug; see grader/corpus. */
+/**
+ * Applies the edits in grader/testdata/<from>/<bug>.txtar to a copy of the correct files. Returns the copy, and the
+ * first part of the lab that should fail. Package grader/corpus describes the format.
+ */
 export function withPlantedBug(
   correct: Record<string, string>,
   bug: string,
@@ -176,12 +183,14 @@ export function withPlantedBug(
   const text = readFileSync(`${root}grader/testdata/${from}/${bug}.txtar`, 'utf8');
   const pieces = text.split(/^-- (.+) --\n/m);
   const part = /^part: (\w+)$/m.exec(pieces[0]!)?.[1] ?? '';
+
   const files = { ...correct };
   const edits = new Map<string, Record<string, string>>();
   for (let i = 1; i + 1 < pieces.length; i += 2) {
     const [n, what] = pieces[i]!.split('/') as [string, string];
     edits.set(n, { ...edits.get(n), [what]: pieces[i + 1]! });
   }
+
   for (const e of edits.values()) {
     const name = e['file']!.trim();
     if (files[name]!.split(e['old']!).length !== 2)
@@ -191,10 +200,10 @@ export function withPlantedBug(
   return { files, part };
 }
 
-/** A beginner's raft.go with everything that part 1 asks for, and nothing else. */
+/** A beginner's raft.go that implements only part 1 of the lab, leader election. */
 export const PART_1 = readFileSync(`${root}site/tests/fixtures/part-1.go.txt`, 'utf8');
 
-/** Does something and waits until the stage has a new show. */
+/** Calls `act`, and waits until the live cluster shows a new run. */
 export async function waitForNewRun(page: Page, act: () => Promise<unknown>): Promise<void> {
   const before = await page.locator('.live').getAttribute('data-shows');
   await act();
@@ -222,7 +231,7 @@ export function replaceCode(page: Page, text: string): Promise<void> {
   );
 }
 
-/** Steps from event to event until the caption says something. */
+/** Steps through the player's events until the caption matches. Pass 'ArrowLeft' to go backward. */
 export async function stepTo(page: Page, caption: RegExp, key = 'ArrowRight'): Promise<void> {
   const slider = page.locator('.live .dock input');
   for (let n = 0; !caption.test(await page.locator('.live .caption').innerText()); n++) {

@@ -1,5 +1,5 @@
-// What the browser keeps of the learner's folder, and what the coding pages do
-// before the compiler has come.
+// Tests how the lab pages save the learner's files in the browser, and the features that work before the compiler is
+// downloaded.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Page } from 'playwright-core';
@@ -29,7 +29,7 @@ after(async () => {
   await site?.close();
 });
 
-/** Puts the cursor at the beginning, once the page shows what was kept. */
+/** Waits for the saved files to load, and puts the cursor at the start of the editor. */
 async function focusEditor(page: Page): Promise<void> {
   await waitForSave(page);
   await page.locator('.cm-content').click();
@@ -41,6 +41,7 @@ async function openEditor(): Promise<Page> {
   await focusEditor(page);
   return page;
 }
+
 const waitForLine = (page: Page, text: string): Promise<void> =>
   page.locator('.cm-line', { hasText: text }).waitFor();
 const waitForError = (page: Page, text: string): Promise<void> =>
@@ -59,7 +60,7 @@ test('the list of lab parts links to their pages', async () => {
 
 test('a slow save is not mistaken for a conflict with another tab, and loses nothing', async () => {
   const page = await openEditor();
-  // A long transaction, as a disk that does not answer: what the page saves waits behind it.
+  // Simulate a slow disk: a transaction that stays open blocks the page's saves until it is released.
   const release = await page.evaluateHandle(
     () =>
       new Promise<() => void>((ready, fail) => {
@@ -79,13 +80,16 @@ test('a slow save is not mistaken for a conflict with another tab, and loses not
         };
       }),
   );
+
   for (const text of ['// first', '// second']) {
     await page.keyboard.type(text);
-    await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange'))); // the page saves at once
+    // This event makes the page save immediately.
+    await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange')));
   }
   await release.evaluate((done) => done());
   await waitForSave(page);
   assert.equal(await page.locator('.told.bad').count(), 0);
+
   await page.keyboard.type('// third');
   await page.reload();
   await waitForLine(page, '// first// second// third');
@@ -107,20 +111,24 @@ test('a page restored by the Back button keeps its later edits', async () => {
     }, is);
   await page.goto(`${site.url}code/agreement/`);
   await focusEditor(page);
-  // It is closed before it can save: what it has is noted. Then the browser's "back" brings it to life.
+
+  // The learner leaves while saves fail, so the page writes a backup to localStorage.
   await setStorageFull(true);
   await page.keyboard.type('// older');
   await page.evaluate(() => dispatchEvent(new PageTransitionEvent('pagehide', { persisted: true })));
   await waitForError(page, 'did not keep');
   assert.match(await page.locator('.cm-content').innerText(), /\/\/ older/);
   assert.match(await page.evaluate(() => Object.values(localStorage).join()), /\/\/ older/);
+
+  // The Back button restores the page. Later edits must win over the backup.
   await setStorageFull(false);
   await page.keyboard.type('// newer');
   await waitForSave(page);
   await waitForNoError(page);
   await page.reload();
   await waitForLine(page, '// older// newer');
-  // What could not be saved at all is still noted.
+
+  // An edit that never reached IndexedDB is restored from the backup.
   await focusEditor(page);
   await setStorageFull(true);
   await page.keyboard.type('// newest');
@@ -135,10 +143,12 @@ test('two tabs show the same files, and lose nothing when both write', async () 
   const other = await openEditor();
   await other.keyboard.type('// other');
   await waitForLine(mine, '// other');
+
   await Promise.all([mine.keyboard.type('// mine'), other.keyboard.type('// more')]);
   await waitForSave(mine);
   await waitForSave(other);
   await mine.close();
+
   await other.reload();
   await waitForSave(other);
   const { bytes } = await captureDownload(other, () => clickMenuItem(other, 'Save as zip'));
@@ -167,7 +177,8 @@ test('a service begins with its skeleton, next to the other files', async () => 
   assert.equal(await page.locator('.runbar select.what').inputValue(), 'part');
   await openFile(page, 'raft/raft.go');
   await waitForLine(page, '// nothing yet');
-  // Which Raft it stands on is kept, as the folder is.
+
+  // The choice between the learner's Raft and the reference Raft survives a reload.
   await page.locator('select.raft').selectOption('reference');
   await page.reload();
   await page.locator('select.raft').waitFor();
@@ -188,6 +199,7 @@ test('the Chinese page fits a phone, and is accessible', async () => {
     const { page } = await phone.open('zh/code/persistence/');
     await page.getByRole('button', { name: '运行', exact: true }).waitFor();
     assert.ok((await page.locator('.editor').boundingBox())!.y < PHONE.height - 150, 'the editor is in view');
+
     await page.locator('.coding[data-ready=yes]').waitFor();
     await importFiles(page, {
       ...readFolder(`${root}grader/testdata/correct`),

@@ -1,4 +1,4 @@
-// The way through the site: the home page, the header, and the end of the first lesson.
+// Tests the home page, and the navigation from it, from the header, and from the end of the first lesson.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
@@ -17,7 +17,7 @@ after(async () => {
   await site?.close();
 });
 
-/** Opens an empty page in a browser that has stored only this. */
+/** Opens a blank page, and replaces the contents of localStorage with `texts`. */
 async function openWithStorage(texts: Record<string, string>): Promise<Page> {
   const { page } = await openEmpty(site);
   await page.evaluate((all) => {
@@ -31,7 +31,7 @@ const progress = (...ids: string[]) => ({
   'raftlab-progress': encodeProgress({ ...emptyProgress(), done: new Set(ids) }),
 });
 
-/** Opens the home page, and returns where its main button leads. */
+/** Opens the home page, and returns the target of its main button. `lang` is '' or 'zh/'. */
 async function continueHref(page: Page, lang = ''): Promise<string | null> {
   await page.goto(site.url + lang);
   return page.locator('.go[data-ready] a').getAttribute('href');
@@ -119,8 +119,9 @@ test('progress from earlier releases is shown, and Continue follows it', async (
   let page = await openWithStorage(releases.get('b13967f')!.localStorage);
   assert.equal(await continueHref(page), '/lessons/02-split-brain/');
   await page.close();
+
   page = await openWithStorage(releases.get('47a1d1d5')!.localStorage);
-  assert.equal(await continueHref(page), '/steps/#exam-persistence'); // the only code that is left
+  assert.equal(await continueHref(page), '/steps/#exam-persistence'); // the only unfinished exam
   assert.deepEqual(
     (await chapterRows(page)).filter((row) => !row.startsWith('Lesson')),
     [
@@ -136,7 +137,7 @@ test('Continue follows the learner’s work in either language, but not their re
   for (const place of ['steps/#vote', 'code/agreement/']) {
     await page.goto(site.url + place);
     const editor = page.locator('.cm-content');
-    // A key that comes before the editor has put its cursor into the gap types nothing.
+    // Retry, because the editor ignores keys until it has moved the cursor to the editable lines.
     for (let tries = 0; !(await editor.textContent())?.includes('@'); tries++) {
       assert.ok(tries < 100, 'the editor takes no keys');
       await editor.focus();
@@ -144,6 +145,7 @@ test('Continue follows the learner’s work in either language, but not their re
     }
     assert.equal(await continueHref(page, 'zh/'), `/zh/${place}`);
   }
+
   await page.goto(`${site.url}zh/lessons/03-majority/`);
   await page.locator('.scenes[data-ready] .next').click();
   assert.equal(await continueHref(page), '/code/agreement/');
@@ -160,7 +162,7 @@ test('the menu announces exactly the questions that the review asks', async () =
   await page.getByRole('link', { name: 'Review' }).click();
   assert.equal(await page.getAttribute('[data-left]', 'data-left'), '1');
 
-  // Another tab follows.
+  // Finishing the review also removes the link in another tab.
   const { page: other } = await site.open('lessons/');
   await other.getByRole('link', { name: 'Review' }).waitFor();
   await page.locator('[data-question] input').first().check();
@@ -180,6 +182,7 @@ test('lesson 0 ends by offering step 1, and the header leads to the steps and th
   await print.waitFor();
   await page.locator('[data-cluster=on] .clock').waitFor({ state: 'attached' });
   assert.equal(await page.isVisible('.clock'), false);
+
   await page.getByRole('link', { name: 'Start step 1' }).click();
   await page.waitForURL('**/steps/#candidate');
   const header = page.getByRole('navigation', { name: 'Site' });

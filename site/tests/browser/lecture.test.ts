@@ -1,4 +1,4 @@
-// A lesson in a lecture: one key for each step, and a summary on one page.
+// Tests lecture mode, in which an instructor presents a lesson with a single key, and the printed summary.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { openSite, type Site } from './browser.ts';
@@ -17,6 +17,7 @@ test('one key shows the next part, solves a task or answers a question', async (
   await page.waitForSelector('[data-cluster=on]');
   await page.waitForSelector('.scenes[data-ready]');
   assert.equal(await page.getByRole('button', { name: 'Present' }).count(), 0, 'learners see no such button');
+
   await page.goto(site.url);
   await page.getByRole('link', { name: 'Present the lessons in class' }).click();
   await page.getByLabel('Add a “Present” button').check();
@@ -24,6 +25,7 @@ test('one key shows the next part, solves a task or answers a question', async (
   await page.waitForSelector('[data-cluster=on]');
   await page.getByRole('button', { name: 'Present' }).click();
   assert.equal(await page.locator('.lesson-scene.open .words > p:visible').count(), 1);
+
   const pressUntil = async (key: string, selector: string): Promise<number> => {
     let presses = 0;
     for (; !(await page.locator(selector).first().isVisible()); presses++) {

@@ -1,6 +1,5 @@
-// The lesson pages: a lesson solved by playing its solutions, questions, progress
-// as a file, and what is shown where the browser refuses. tests/long solves all
-// lessons in both languages.
+// Tests the lesson pages: tasks, questions, exporting and importing progress, and browsers without storage,
+// WebAssembly or JavaScript. tests/long/lessons.test.ts solves all lessons in both languages.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Locator, Page } from 'playwright-core';
@@ -35,6 +34,7 @@ test('a first-time visitor causes and explains an election within ten clicks, wi
   await page.evaluate(() => localStorage.clear());
   await page.setViewportSize({ width: 1366, height: 768 });
   await page.goto(site.url);
+
   let clicks = 0;
   const click = async (what: Locator): Promise<void> => {
     await what.waitFor();
@@ -43,6 +43,7 @@ test('a first-time visitor causes and explains an election within ten clicks, wi
     await what.click();
     clicks++;
   };
+
   const begin = Date.now();
   await click(page.getByRole('link', { name: 'Crash your first leader' }));
   await page.waitForSelector('.scenes[data-ready]');
@@ -57,7 +58,8 @@ test('a first-time visitor causes and explains an election within ten clicks, wi
   console.log(`${clicks + 1} clicks, ${Math.round((Date.now() - begin) / 1000)} s`);
   assert.ok(clicks < 10);
   assert.equal(await page.evaluate(() => scrollY), 0);
-  // After a reload, the learner goes on with what is next.
+
+  // After a reload, the lesson opens at the next unsolved task.
   await page.reload();
   await page.locator('[data-task=old-leader-returns] .choice').first().waitFor();
   assert.deepEqual(errors, []);
@@ -73,6 +75,7 @@ test('the next page goes on with the learner’s run, and a challenge counts wha
     await page.getByRole('button', { name, exact: true }).click();
     await page.locator('.pop').waitFor({ state: 'detached' });
   };
+
   await act(page.locator('.node.leader'), 'Crash');
   await setPace(page, 'fast');
   await page.waitForSelector('.won');
@@ -102,6 +105,7 @@ test('a near miss is explained, and the learner goes back', async () => {
     await page.getByRole('button', { name: 'Time out', exact: true }).click();
     await page.locator('.pop').waitFor({ state: 'detached' });
   };
+
   await setPace(page, '1');
   await timeOut(0);
   await page.getByText('the cluster is paused for this action').waitFor();
@@ -125,6 +129,7 @@ test('an action on the wrong server ticks nothing, and going back undoes all tha
     await page.getByRole('button', { name, exact: true }).click();
     await page.locator('.pop').waitFor({ state: 'detached' });
   };
+
   // At this pace, one frame is longer than the 50 ms in which S0 has to crash.
   await setPace(page, '10');
   await task.getByText('the cluster is paused for this action').waitFor();
@@ -220,7 +225,7 @@ test('the menu changes the members', async () => {
 });
 
 test('a learner solves a task with the keyboard alone, and the focus leads the way', async (t) => {
-  // Another test solves this task in the shared profile.
+  // Use a fresh profile, because another test solves this task in the shared one.
   const fresh = await openSite({ serviceWorkers: 'block' });
   t.after(() => fresh.close());
   const { page, errors } = await fresh.open('lessons/06-terms-and-elections/');
@@ -324,6 +329,7 @@ test('without storage, the page warns and keeps the progress in memory', async (
   });
   await page.goto(`${site.url}lessons/03-majority/`);
   await page.waitForSelector('text=This browser stores nothing for this page');
+
   await openPageWith(page, '[data-question=why-odd]');
   const right = readLesson('03-majority')
     .questions.find((q) => q.id === 'why-odd')!
@@ -372,12 +378,14 @@ test('Figure 16 starts its trials when it is visible, and accepts custom ranges'
         Number(document.querySelectorAll('.figure16 tbody tr')[n]?.querySelector('td')?.textContent) >= 10,
       row,
     );
+
   await openPageWith(page, '.figure16');
   await trials(5);
   await figure.getByRole('button', { name: 'Stop' }).click();
   await page.waitForSelector('.figure16[data-state=stopped]');
   const median = Number(await figure.locator('tbody tr').nth(5).locator('td').nth(1).textContent());
   assert.ok(median >= 150 && median <= 200, `${median} ms; the paper has 171`);
+
   const add = async (least: string, most: string): Promise<void> => {
     await figure.getByLabel('least (ms)').fill(least);
     await figure.getByLabel('most (ms)').fill(most);

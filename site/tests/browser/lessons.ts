@@ -1,4 +1,5 @@
-// What the tests of the lesson pages share.
+// Helpers that drive the lessons in the browser. A lesson is a sequence of pages. A page can contain a story (a
+// narrated animation), tasks to solve on a simulated cluster, and questions.
 import assert from 'node:assert/strict';
 import type { Locator, Page } from 'playwright-core';
 import { lessonMessages } from '../../src/lesson/messages.ts';
@@ -6,13 +7,13 @@ import { readLesson } from '../unit/course.ts';
 import { openEmpty, type Site } from './browser.ts';
 import { setPace } from './playground.ts';
 
-/** Goes through the open page's story with "Next", if it has one, and makes its predictions. */
+/** Presses "Next" until the open page's story ends, if it has one. Each prediction gets the first choice. */
 export async function playStory(page: Page): Promise<void> {
   const story = page.locator('.lesson-scene.open .narration');
   if ((await story.count()) === 0) return;
   await story.and(page.locator('[data-ready]')).waitFor();
 
-  // It looks and presses in one step: the story may end in between, and "Next" would then turn the page.
+  // Check and click in the same callback. Otherwise the story could end in between, and "Next" would turn the page.
   await page.waitForFunction(() => {
     const untold = document.querySelector('.lesson-scene.open .narration:not([data-told])');
     if (!untold) return true;
@@ -22,7 +23,7 @@ export async function playStory(page: Page): Promise<void> {
   });
 }
 
-/** Opens the scene of a task or question, and waits until it answers. */
+/** Turns to the page that contains the element, skips the tasks that hide it, and waits until it is interactive. */
 export async function openPageWith(page: Page, selector: string): Promise<void> {
   await page.waitForSelector('.scenes[data-ready]');
   const pageIndex = await page.locator(selector).evaluate((e) => {
@@ -31,6 +32,7 @@ export async function openPageWith(page: Page, selector: string): Promise<void> 
   });
   if (pageIndex >= 0) await page.locator('.scenes li a').nth(pageIndex).click();
   await playStory(page);
+
   while (!(await page.locator(selector).isVisible())) {
     const before = page.locator('.lesson-scene.open .task:not([data-over])').first();
     const id = await before.getAttribute('data-task');
@@ -51,6 +53,7 @@ export async function completeLesson(site: Site, lang: 'en' | 'zh', name: string
   const { page, errors } = await openEmpty(site);
   await page.evaluate(() => localStorage.clear());
   await page.goto(`${site.url}${lang === 'zh' ? 'zh/' : ''}lessons/${name}/`);
+
   for (const task of lesson.tasks) {
     await openPageWith(page, `[data-task="${task.id}"]`);
     assert.ok((await page.textContent(`#task-${task.id}`))!.includes(task.title[lang]));
@@ -62,31 +65,35 @@ export async function completeLesson(site: Site, lang: 'en' | 'zh', name: string
     assert.equal(await page.locator(`[data-task="${task.id}"].done`).count(), 0, 'watching is not solving');
     assert.doesNotMatch(await page.innerText(`[data-task="${task.id}"]`), /`/);
   }
+
   for (const q of lesson.questions) {
     const box = `[data-question="${q.id}"]`;
     await openPageWith(page, box);
     const order = (await page.getAttribute(box, 'data-order'))!.split(',').map(Number);
     const input = (choice: number) => page.locator(`${box} input`).nth(order.indexOf(choice));
     const several = q.choices.filter((c) => c.correct).length > 1;
+
     const wrong = q.choices.findIndex((c) => !c.correct);
     await input(wrong).check();
     if (several) await page.locator(box).getByRole('button', { name: m.check }).click();
     await page.waitForSelector(`${box} .choice.wrong .why`);
     assert.equal(await page.locator(`${box}.done`).count(), 0, 'a wrong answer does not count');
+
     if (several) await input(wrong).uncheck();
     for (const [i, c] of q.choices.entries()) if (c.correct) await input(i).check();
     if (several) await page.locator(box).getByRole('button', { name: m.check }).click();
     await page.waitForSelector(`${box}.done`);
   }
+
   const all = lesson.questions.length;
   await page.waitForSelector(`[data-done="${all}"]`);
   await page.reload();
-  await page.waitForSelector(`[data-done="${all}"]`); // it was kept
+  await page.waitForSelector(`[data-done="${all}"]`); // the progress survived the reload
   assert.deepEqual(errors, []);
   await page.close();
 }
 
-/** Opens a task and says what will happen, if it asks. */
+/** Opens and starts a task. If the task asks for a prediction, it picks the first choice. */
 async function startTask(page: Page, id: string): Promise<Locator> {
   const box = `[data-task="${id}"]`;
   const task = page.locator(box);
@@ -96,14 +103,14 @@ async function startTask(page: Page, id: string): Promise<Locator> {
   return task;
 }
 
-/** Opens a challenge, and leaves its cluster waiting. */
+/** Opens a challenge (a task without a checklist), and leaves its cluster paused. */
 async function openChallenge(page: Page, id: string): Promise<Locator> {
   await openPageWith(page, `[data-task="${id}"]`);
   await page.waitForSelector(`[data-of="${id}"][data-cluster=on]`);
   return page.locator(`[data-task="${id}"]`);
 }
 
-/** Returns a function that tells whether the element has shown the text since, however briefly. */
+/** Starts to observe an element. The returned function reports whether the text appeared, however briefly. */
 async function watchFor(element: Locator, text: string): Promise<() => Promise<boolean>> {
   const state = await element.evaluateHandle((e, text) => {
     const state = { seen: false };
@@ -114,7 +121,7 @@ async function watchFor(element: Locator, text: string): Promise<() => Promise<b
   return () => state.evaluate((s) => s.seen);
 }
 
-/** Solves tasks of a lesson by asking for help with each action. The learner takes some ms for each. */
+/** Solves the given tasks by pressing "Show the next action" and following it. Waits `pause` ms before each click. */
 export async function askForHelp(site: Site, name: string, ids: string[], pause = 0): Promise<void> {
   const { page, errors } = await site.open(`lessons/${name}/`);
   for (const id of ids) {
@@ -122,22 +129,25 @@ export async function askForHelp(site: Site, name: string, ids: string[], pause 
     const { challenge } = readLesson(name).tasks.find((t) => t.id === id)!;
     const task = await (challenge ? openChallenge(page, id) : startTask(page, id));
     const gaveUp = await watchFor(task, lessonMessages('en').stuck);
+
     await task.locator('summary').click();
     const help = task.locator('button:enabled', { hasText: 'Show the next action' });
     const next = page.locator('.lesson-stage button.now');
     const won = page.locator('.won');
     await help.click();
-    await setPace(page, '10'); // not before: the cluster must not run away
+    // Speed up only after asking for help, or the cluster would run past the time for the first action.
+    await setPace(page, '10');
     for (let presses = 0; (await won.count()) === 0; presses++) {
       assert.ok(presses < 60, `${name} ${id} is not solved`);
       await won.or(next).or(help).first().waitFor();
-      await page.waitForTimeout(pause); // time stands meanwhile
+      await page.waitForTimeout(pause); // virtual time must not advance during this wait
       await next
         .or(help)
         .first()
         .click({ timeout: 1000 })
         .catch(() => undefined);
     }
+
     assert.match((await task.locator('h3').textContent()) ?? '', /with help/);
     assert.equal(await gaveUp(), false, `${name} ${id} said "Start again" on the way`);
   }
@@ -146,8 +156,8 @@ export async function askForHelp(site: Site, name: string, ids: string[], pause 
 }
 
 /**
- * Presses, for each task of a lesson, all buttons that the cluster shows at once, a few times. It never
- * selects a server or asks for help. Returns the tasks that this has solved.
+ * Presses all visible buttons of the cluster several times in each task of a lesson. It never selects a server or asks
+ * for help. Returns the IDs of the tasks that were solved this way.
  */
 export async function pressQuickActions(site: Site, name: string): Promise<string[]> {
   const { page, errors } = await site.open(`lessons/${name}/`);
@@ -161,6 +171,7 @@ export async function pressQuickActions(site: Site, name: string): Promise<strin
       await page.waitForTimeout(250);
     }
   }
+
   const solved = await page
     .locator('.task.done')
     .evaluateAll((all) => all.map((t) => (t as HTMLElement).dataset['task']!));
@@ -169,7 +180,7 @@ export async function pressQuickActions(site: Site, name: string): Promise<strin
   return solved;
 }
 
-/** How many pages a printer would need. */
+/** Returns the number of A4 sheets that the page takes in print. */
 export async function countPrintedPages(page: Page): Promise<number> {
   return (await page.pdf({ format: 'A4' })).toString('latin1').match(/\/Type\s*\/Page\b/g)!.length;
 }

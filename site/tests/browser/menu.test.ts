@@ -1,4 +1,4 @@
-// The menu of a server, on a phone and with the keyboard.
+// Tests the menu of actions that opens on a selected server, on a phone and with the keyboard.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { openSite, type Site } from './browser.ts';
@@ -27,6 +27,7 @@ for (const [name, path] of [
           menu.left > body.right || menu.right < body.left || menu.top > body.bottom || menu.bottom < body.top
         );
       }, server);
+
     for (let i = 0; i < 5; i++) {
       await page.click(`[data-node="${i}"] .body`);
       await waitForNoOverlap(i);
@@ -42,6 +43,7 @@ for (const [name, path] of [
 
   test(`in ${name}, Tab leads through a server’s menu, and out of the cluster view`, async () => {
     const { page, errors } = await site.open(path);
+    /** Presses a key, and returns the location of the focus: a node's number, 'menu', 'stage' or 'out'. */
     const press = async (key: string): Promise<string> => {
       await page.keyboard.press(key);
       return page.evaluate(() => {
@@ -56,6 +58,7 @@ for (const [name, path] of [
         assert.equal(await press('Tab'), 'menu');
       return press('Tab');
     };
+
     await page.focus('[data-node="1"]:not(.down)');
     await press('Enter');
     await page.waitForSelector('.pop button');
@@ -67,7 +70,7 @@ for (const [name, path] of [
     for (let i = 0; i < 20 && at !== 'out'; i++) at = await press('Tab');
     assert.equal(at, 'out');
 
-    // "Restart" replaces "Crash", and the focus isn't lost with the button.
+    // Pressing "Crash" replaces that button with "Restart". The focus must then move to the server.
     await page.focus('[data-node="1"]');
     await press('Tab');
     await press('Enter');

@@ -1,5 +1,5 @@
-// docs/instructors/deploy/nginx.conf with a real nginx, where there is one: the headers of
-// _headers, the types, the compressed copies, and the page in Chromium.
+// Tests docs/instructors/deploy/nginx.conf with a real nginx: response headers, content types, compression, and the
+// playground in Chromium. The tests are skipped if nginx is not installed.
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -23,12 +23,13 @@ let folder = '';
 let server: ChildProcess | undefined;
 let url = '';
 
-/** The file as it stands in the docs, but for what names a machine: port, certificate, folders. */
+/** Returns the documented configuration, with a local port and local folders, and without TLS. */
 function localConfig(port: number): string {
   const change = (text: string, from: RegExp, to: string): string => {
     assert.match(text, from);
     return text.replace(from, to);
   };
+
   let text = readFileSync(join(root, 'docs/instructors/deploy/nginx.conf'), 'utf8');
   text = change(text, /listen 443 ssl;/, `listen 127.0.0.1:${port};`);
   text = change(text, /^ *ssl_certificate.*\n^ *ssl_certificate_key.*\n/m, '');
@@ -50,11 +51,14 @@ before(async () => {
   });
   assert.equal(headers.status, 0, headers.stderr);
   writeFileSync(`${folder}/raftlab-headers.conf`, headers.stdout);
+
+  // Find a free port.
   const probe = createServer().listen(0, '127.0.0.1');
   await once(probe, 'listening');
   const { port } = probe.address() as AddressInfo;
   probe.close();
   url = `http://127.0.0.1:${port}/`;
+
   writeFileSync(
     `${folder}/main.conf`,
     `${process.getuid?.() === 0 ? 'user root;\n' : ''}daemon off;\nworker_processes 1;\npid ${folder}/pid;\nerror_log stderr;\n` +
@@ -64,6 +68,7 @@ before(async () => {
         .join('') +
       `access_log off;\ninclude /etc/nginx/mime.types;\ndefault_type application/octet-stream;\n${localConfig(port)}}\n`,
   );
+
   server = spawn(nginx!, ['-c', `${folder}/main.conf`, '-p', folder], {
     stdio: ['ignore', 'ignore', 'pipe'],
   });
@@ -71,6 +76,7 @@ before(async () => {
   server.stderr!.on('data', (d: Buffer) => {
     errorLog += d.toString();
   });
+
   for (let i = 0; ; i++) {
     if (
       await fetch(url).then(
@@ -107,16 +113,18 @@ test('nginx sends the headers, the types and the compressed copies', { skip }, a
     const r = await fetch(url + path);
     assert.equal(r.status, status, path);
     assert.equal(r.headers.get('content-type'), type, path);
-    // What is not found is the page that says so, and is kept no longer than that.
+    // A missing file must get the headers of the 404 page, so that it isn't cached as an immutable asset.
     const wanted = headersOf(all, status === 404 ? '/404.html' : `/${path}`);
     for (const [name, value] of Object.entries({ 'cache-control': 'no-cache', ...wanted }))
       assert.equal(r.headers.get(name), value, `${path}: ${name}`);
     if (status === 404) assert.match(await r.text(), /<html/);
     else await r.arrayBuffer();
   }
+
   assert.match((await fetch(url + asset)).headers.get('cache-control')!, /immutable/);
   const moved = await fetch(`${url}playground`, { redirect: 'manual' });
   assert.deepEqual([moved.status, moved.headers.get('location')], [301, '/playground/']);
+
   for (const [path, encoding] of [
     ['wasm/cluster.wasm', 'gzip'],
     ...(hasBrotli

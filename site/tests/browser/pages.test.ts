@@ -1,5 +1,5 @@
-// One page of each kind: accessible, without an error on the console, no wider than
-// a phone, and light. tests/long has all pages, in both themes and widths.
+// Checks one page of each kind for accessibility, console errors and overflow on a phone, and tests page size, links
+// and search. tests/long/pages.test.ts checks more pages, each in both themes and widths.
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
@@ -53,7 +53,7 @@ test('the 404 page links to the rest of the website', async () => {
 test('a page fits its size budget, and its text is in the HTML', async () => {
   const { bytes, html } = await pageWeight('lessons/07-timeouts/');
   assert.ok(bytes < MAX_PAGE_BYTES, `${bytes} bytes`);
-  // The text is in the page itself, whatever is loaded after it.
+  // The text must be in the HTML, so that it is readable before any script loads.
   assert.ok(html.includes('</h1>'));
 });
 

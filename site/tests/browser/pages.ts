@@ -1,7 +1,7 @@
-// What the tests of single pages share.
+// Limits and helpers that apply to every kind of page.
 import type { Page } from 'playwright-core';
 
-/** Bytes that a page may have without the wasm, compressed. */
+/** The budget for a page's compressed downloads, excluding .wasm files. */
 export const MAX_PAGE_BYTES = 230_000;
 export const PHONE = { width: 390, height: 844 };
 

@@ -1,4 +1,5 @@
-// The playground's actions, by mouse and by keyboard, and share links.
+// Tests the playground, a simulated Raft cluster that visitors control freely: its actions by mouse and keyboard, and
+// its share links.
 import assert from 'node:assert/strict';
 import { after, afterEach, before, beforeEach, test } from 'node:test';
 import type { Page } from 'playwright-core';
@@ -29,19 +30,20 @@ after(async () => {
   await site?.close();
 });
 
-// A shared run stands still when it opens: so nothing here depends on how far the
-// cluster has played by itself.
+// Each test starts from a share link, because a shared run opens paused. So no test depends on how long the cluster
+// was playing.
 beforeEach(() => openLink(page, startLink));
 afterEach(() => {
   assert.deepEqual(errors.splice(0), []);
 });
 
-/** Lets the cluster run to its next leader, and pauses there. */
+/** Runs the cluster until the next leader is elected, pauses, and returns the leader's index. */
 async function runToLeader(): Promise<number> {
   await jumpToEvent(page, 'elected');
   return Number(await page.getAttribute('.node.leader', 'data-node'));
 }
 
+/** Waits until the status line contains the text, ignoring case. */
 async function waitForStatus(text: string): Promise<void> {
   await page.waitForFunction(
     (t) => document.querySelector('.said')?.textContent?.toLowerCase().includes(t),
@@ -51,7 +53,7 @@ async function waitForStatus(text: string): Promise<void> {
 
 const select = (node: number): Promise<void> => selectServer(page, node);
 
-/** Opens or closes a part of the menu. */
+/** Opens or closes the cluster's menu. Unless `part` is '', it then toggles the section with that title. */
 async function toggleMenu(part: string): Promise<void> {
   await page.locator('.tools .menu > summary').click();
   if (part) await page.locator('.sheet summary', { hasText: part }).click();
@@ -69,6 +71,7 @@ test('each action in a server’s menu works', async () => {
   await page.waitForSelector(`[data-node="${lead}"].down`);
   await page.getByRole('button', { name: 'Restart', exact: true }).click();
   await waitForStatus('restart');
+
   await select(other);
   for (const [button, says] of [
     ['Time out', 'time out'],
@@ -83,6 +86,7 @@ test('each action in a server’s menu works', async () => {
     await page.getByRole('button', { name: button, exact: true }).click();
     await waitForStatus(says);
   }
+
   assert.equal(await page.locator('.channel').count(), 0);
   await page.getByRole('button', { name: 'Undo' }).click();
   await waitForStatus('Undone: heal all links');
@@ -102,7 +106,9 @@ test('clients work by themselves, and their histories show a stale read', async 
   await page.getByRole('button', { name: 'Stop' }).click();
   await waitForStatus('stops');
   assert.equal(await page.getByRole('button', { name: 'Send requests' }).count(), 1);
-  await page.locator('[role=tabpanel] li').last().filter({ hasText: '→' }).waitFor(); // nothing is under way any more
+
+  // Wait for the last operation to return.
+  await page.locator('[role=tabpanel] li').last().filter({ hasText: '→' }).waitFor();
   const history = await page.locator('[role=tabpanel] ol li').allTextContents();
   assert.ok(
     history.every((line) => /^ *C1 *(put [xy] c1|get [xy])/.test(line)),
@@ -110,16 +116,18 @@ test('clients work by themselves, and their histories show a stale read', async 
   );
   await page.keyboard.press('Escape');
 
-  // A follower that lags answers by itself: the property breaks, and the operation is marked.
+  // A lagging follower answers a read from its own state. This violates a property, and the read is marked.
   await toggleMenu('Settings');
   await page.getByLabel('Reads').selectOption('any');
   await waitForStatus('by any server');
   await toggleMenu('');
+
   const lead = Number(await page.getAttribute('.node.leader', 'data-node'));
   const behind = (lead + 1) % 5;
   await select(behind);
   await page.getByRole('button', { name: 'Cut incoming' }).click();
   await waitForStatus('cut all');
+
   await select(5);
   const operate = async (op: string, server: number, shown: RegExp): Promise<void> => {
     await page
@@ -165,10 +173,12 @@ test('dragging cuts a direction, and a line across the ring divides it', async (
     await page.mouse.move(b.x, b.y);
     await page.mouse.up();
   };
+
   await drag(await centre(0), await centre(1));
   await waitForStatus('cut S1 → S2');
   await drag(await centre(0), await centre(1));
   await waitForStatus('heal S1 → S2');
+
   const top = await centre(0);
   const left = await centre(4);
   await drag(
@@ -194,10 +204,12 @@ test('settings change while it runs, and a property breaks without persistence',
   await page.getByRole('slider', { name: 'Loss of messages' }).fill('0');
   await toggleMenu('');
   assert.equal(await page.getByText('is asked: tune').count(), 0);
+
   await select(lead);
   await page.getByRole('button', { name: 'Propose' }).click();
   await jumpToEvent(page, 'committed');
-  // All of them forget: the next leader lacks what was committed.
+
+  // Without persistence, restarting all servers erases their logs, so the next leader lacks the committed entry.
   for (let n = 0; n < 5; n++) {
     await select(n);
     await page.getByRole('button', { name: 'Crash', exact: true }).click();
@@ -205,6 +217,7 @@ test('settings change while it runs, and a property breaks without persistence',
     await page.getByRole('button', { name: 'Restart', exact: true }).click();
     await waitForStatus(`restart S${n + 1}`);
   }
+
   await runToLeader();
   await page.waitForSelector('p.broken');
   assert.match(
@@ -224,6 +237,7 @@ test('the keyboard alone plays, steps, and changes the view', async () => {
   await page.waitForFunction((s) => Number.parseFloat(document.querySelector(s)!.textContent!) > 2, '.clock');
   await page.keyboard.press('Space');
   await page.waitForSelector('button[aria-label="Play"]');
+
   const caption = (): Promise<string | null> => page.textContent('.caption');
   await jumpToEvent(page, 'elected');
   const [t, said] = [await clock(), await caption()];
@@ -238,6 +252,7 @@ test('the keyboard alone plays, steps, and changes the view', async () => {
   assert.equal(await clock(), 0);
   await page.keyboard.press('End');
   assert.ok((await clock()) >= t);
+
   for (const [key, view] of [
     ['e', 'events'],
     ['s', 'spacetime'],
@@ -256,6 +271,7 @@ test('the keyboard alone selects and drops a message, partitions the network, an
     await page.getByRole('button', { name, exact: true }).focus();
     await page.keyboard.press('Enter');
   };
+
   await page.focus(player);
   await page.keyboard.press('m');
   const first = await page.getAttribute('.message.selected', 'data-message');
@@ -265,6 +281,7 @@ test('the keyboard alone selects and drops a message, partitions the network, an
   assert.match((await page.textContent('.caption'))!, /S\d → S\d \w+\(T\d/, 'the message is spoken');
   await press('Drop');
   await waitForStatus(`drop message ${id}`);
+
   await page.locator('.tools .menu > summary').focus();
   await page.keyboard.press('Enter');
   await page.getByText('Network', { exact: true }).focus();
@@ -276,6 +293,7 @@ test('the keyboard alone selects and drops a message, partitions the network, an
       .then(() => page.keyboard.press('Space'));
   await press('Divide');
   await waitForStatus('divide S1,S2 | S3,S4,S5,C1');
+
   await page.getByRole('combobox', { name: 'from' }).focus();
   await page.keyboard.press('ArrowDown');
   await page.getByRole('combobox', { name: 'to', exact: true }).focus();
@@ -297,6 +315,7 @@ test('a crash falls between the two effects that were chosen', async () => {
     await waitForStatus(point.startsWith('before') ? 'just before' : 'right after');
     await page.getByRole('button', { name: 'Propose' }).click();
     await page.waitForSelector(`[data-node="${lead}"].down`);
+
     await page.focus(player);
     await page.keyboard.press('e');
     await page.selectOption('.filter select', 'all');
@@ -309,6 +328,7 @@ test('a crash falls between the two effects that were chosen', async () => {
       send: /sends/,
     }[last];
     assert.match(before, says, `${point}: ${events.slice(-4).join(' | ')}`);
+
     await page.getByRole('button', { name: 'Undo' }).click();
     await waitForStatus('Undone: propose');
     await page.waitForSelector(`[data-node="${lead}"].leader`);
@@ -331,11 +351,13 @@ test('acting in the past begins another history; undo brings the first one back,
   assert.equal(await page.locator('.fork').count(), 0, 'this is the present now');
   const other = await runToLeader();
   assert.notEqual(other, lead);
+
   await page.getByRole('button', { name: 'Undo' }).click();
   await waitForStatus('Undone: crash');
   await jumpToEvent(page, 'elected');
   await page.waitForSelector(`[data-node="${lead}"].leader`);
   assert.equal(await page.textContent('.clock'), end);
+
   await page.getByRole('button', { name: 'Redo' }).click();
   await waitForStatus('Done again: crash');
   await jumpToEvent(page, 'elected');
@@ -349,7 +371,8 @@ test('an action is shown even if playback advances before the web worker handles
   await page.focus(player);
   await page.keyboard.press('End');
   await select(follower);
-  // The next call reaches the cluster's worker only when the test lets it.
+
+  // Hold back the next message to the cluster's web worker until the test releases it.
   const held = await page.evaluateHandle(() => {
     const post = Worker.prototype.postMessage;
     const call = { release: () => {} };
@@ -359,6 +382,7 @@ test('an action is shown even if playback advances before the web worker handles
     };
     return call;
   });
+
   await page.getByRole('button', { name: 'Crash', exact: true }).press('Enter');
   await page.keyboard.press('Shift+ArrowRight');
   await held.evaluate((call) => call.release());
@@ -389,7 +413,7 @@ test('with reduced motion, messages in flight don’t move', async () => {
   await page.emulateMedia({ reducedMotion: 'reduce' });
   after(() => page.emulateMedia({ reducedMotion: null }));
   await runToLeader();
-  // Each stays where it is, whatever the time.
+  // Each message must keep its position while time advances.
   const places = (): Promise<[string, string][]> =>
     page
       .locator('.message')
@@ -411,6 +435,7 @@ test('a share link replays to the hash of a native run', async () => {
   await page.getByRole('button', { name: 'Crash', exact: true }).click();
   await waitForStatus('crash');
   await runToLeader();
+
   await page.getByRole('button', { name: 'Copy link' }).click();
   await page.waitForFunction(() => location.hash !== '');
   const link = new URL(page.url()).hash;
@@ -476,7 +501,7 @@ test('the first cluster has a leader and entries, and a run survives a reload an
   await tab.waitForFunction(() => document.querySelectorAll('.node .entry:not(.open)').length === 15);
   assert.equal(await tab.getAttribute('.node.leader', 'data-name'), 'S0');
 
-  // The link in the address must not win over what was done after copying it.
+  // "Copy link" also puts the link in the address bar. A reload must still keep the actions that follow.
   await tab.getByRole('button', { name: 'Copy link' }).click();
   await tab.waitForSelector('.notice');
   await selectServer(tab, 3);

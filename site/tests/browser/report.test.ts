@@ -1,4 +1,4 @@
-// The page that `grade view` writes, opened from disk with no network.
+// Tests the HTML replay that `grade view` writes for a failed run. It is opened from disk, without a network.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { ClientOperation } from '../../src/player/decodedRun.ts';
@@ -8,7 +8,7 @@ import { PHONE } from './pages.ts';
 import { Views } from './views.ts';
 
 let views: Views;
-/** The operations that show the failure, as the command tells them. */
+/** The client operations that violate linearizability, as reported by `grade --json`. */
 let history: readonly ClientOperation[];
 before(async () => {
   views = await Views.create();
@@ -28,18 +28,21 @@ test('the run opens at the cause, and ends with decoded messages, the disk, note
     .getByText(/Election Safety is violated\./)
     .first()
     .waitFor();
+
   const text = await page.innerText('.report');
   assert.match(text, /Election Safety · §5\.2/);
   assert.match(text, /Election Safety is violated\. \w+/);
   assert.match(text, /sends Raft\.RequestVote \{Term: \d+, CandidateID: \d/);
   assert.match(text, /The test · election\.star:\d+/);
   assert.match(await page.innerText('.source .now'), /c\.\w+/);
+
   await page.click('[data-view=logs]');
   const servers = await page.innerText('.servers');
   assert.match(servers, /On its disk saved at [\d.]+ ms/);
   assert.match(servers, /raft\.LogEntry/);
   assert.match(servers, /leader elected in term/);
-  // Back to the first election: the disk and the test's line go back too.
+
+  // Rewinding to the start also rewinds the saved state and the current line of the test.
   const line = await page.innerText('.source .now');
   await page.focus('.raftlab-player');
   await page.keyboard.press('Home');
@@ -78,11 +81,13 @@ test('a click on a timeline event moves the player to its time', async () => {
     sentences.join('\n'),
   );
   assert.match(await page.innerText('.cause'), /^First wrong step [\d.]+ s .*vote.*\s+raft\/\w+\.go:\d+/);
+
   const crash = page.locator('.chain li', { hasText: /server \d crashes/ });
   const server = /server (\d)/.exec(await crash.innerText())![1];
   await crash.getByRole('button').click();
   await crash.locator('[aria-current=step]').waitFor();
-  // The ring shows it down there, and up again when it has come back.
+
+  // The cluster view shows the server as down at the crash, and as up at the restart.
   const place = (state: string) =>
     page.locator(`.raftlab-player .node${state}`).filter({ hasText: `S${server}` });
   await place('.down').waitFor();
@@ -118,7 +123,8 @@ const ms = (t: number): string => (t / 1e6).toFixed(t < 1e9 ? 2 : 1);
 test('non-linearizable operations are listed, marked in the history, and can be shown alone', async () => {
   const { page, errors } = await views.open('put-version-ignored');
   assert.ok(history.length >= 2);
-  // Under the failure: who asked what when, and was told what.
+
+  // The failure lists the client, request, result and times of each operation.
   const rows = page.locator('.failure section.witness li');
   assert.equal(await rows.count(), history.length);
   for (const [i, o] of history.entries()) {
@@ -133,7 +139,8 @@ test('non-linearizable operations are listed, marked in the history, and can be 
       .evaluateAll((l) => l.map((e) => Number((e as HTMLElement).dataset['operation']))),
     [last.id],
   );
-  // Among the clients: these are marked, by a sign that has a name, and no other.
+
+  // The client history marks exactly these operations, with an icon that has an accessible name.
   const ids = history.map((o) => o.id).sort((a, b) => a - b);
   const markedIds = (): Promise<number[]> =>
     page
@@ -149,6 +156,7 @@ test('non-linearizable operations are listed, marked in the history, and can be 
       .count(),
     ids.length,
   );
+
   const all = await page.locator('[role=tabpanel] li[data-operation]').count();
   assert.ok(all > ids.length);
   assert.equal(await page.locator('[role=tabpanel] li.quiet').count(), all - ids.length);
@@ -171,16 +179,18 @@ test('the player jumps to each violating operation, and the diagram shows them a
   await waitForClock(o.return);
   await page.getByRole('button', { name: `Go to ${o.client}’s request at ${ms(o.call)} ms` }).click();
   await waitForClock(o.call);
+
   const moments = history.flatMap((h) => [h.call, h.return]).sort((a, b) => a - b);
   for (const t of moments.slice(1)) {
     await page.getByRole('button', { name: 'The one after' }).click();
     await waitForClock(t);
   }
+
   await page.click('[data-view=events]');
   await page.locator('[role=tabpanel] button.witness[aria-current]', { hasText: '◆' }).waitFor();
   await page.getByRole('button', { name: /^✸ .*, at \d+ ms/ }).click();
   await page.click('[data-view=spacetime]');
-  // The diagram is a picture: in the colour of the marks there is something only when they are in view.
+  // The diagram is a canvas, so count the pixels in the color of the marked operations.
   const countMarkerPixels = (): Promise<number> =>
     page.locator('[role=tabpanel] canvas').evaluate((c) => {
       const { width, height } = c as HTMLCanvasElement;
@@ -193,7 +203,8 @@ test('the player jumps to each violating operation, and the diagram shows them a
   assert.equal(await countMarkerPixels(), 0);
   await page.getByRole('button', { name: 'All in view' }).click();
   await waitForClock(moments.at(-1)!);
-  while ((await countMarkerPixels()) <= 200) await page.evaluate(() => new Promise(requestAnimationFrame)); // it is painted in a later frame
+  // The canvas is repainted in a later frame.
+  while ((await countMarkerPixels()) <= 200) await page.evaluate(() => new Promise(requestAnimationFrame));
   assert.deepEqual(errors, []);
   await page.close();
 });
@@ -208,10 +219,12 @@ test('the Chinese report fits a phone, keeps every client in view, and is access
     .getByRole('img', { name: '属于能说明性质如何被破坏的最小一段历史' })
     .first()
     .waitFor();
+
   for (const view of ['clients', 'spacetime', 'events', 'logs']) {
     await page.click(`[data-view=${view}]`);
     assert.equal(await page.evaluate(() => document.documentElement.scrollWidth - innerWidth), 0, view);
   }
+
   const outside = await page.locator('.stage .client').evaluateAll((nodes) => {
     const ring = document.querySelector('.stage')!.getBoundingClientRect();
     return nodes.filter((n) => {

@@ -1,4 +1,4 @@
-// Questions come back in the review, and the quiz before and after the lessons.
+// Tests the review, which repeats solved questions later, and the quiz that is taken before and after the lessons.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
@@ -21,6 +21,7 @@ test('solved questions are due for review, and an answer postpones them', async 
     (p) => localStorage.setItem('raftlab-progress', p),
     encodeProgress({ ...emptyProgress(), done }),
   );
+
   await page.goto(`${site.url}zh/review/`);
   for (const left of [3, 2, 1]) {
     await page.waitForSelector(`[data-left="${left}"]`);
@@ -29,7 +30,7 @@ test('solved questions are due for review, and an answer postpones them', async 
   }
   await page.waitForSelector('[data-left="0"]');
   await page.reload();
-  await page.waitForSelector('[data-left="0"]'); // none is left for today
+  await page.waitForSelector('[data-left="0"]'); // no question is due again today
   assert.deepEqual(errors, []);
   await page.close();
 });
@@ -38,6 +39,7 @@ test('a learner takes the quiz twice, and the file with the progress has both re
   const quiz = JSON.parse(
     readFileSync(new URL('../../../labs/lessons/quiz/questions.json', import.meta.url), 'utf8'),
   ) as Question[];
+
   const { page, errors } = await site.open('quiz/');
   await page.waitForSelector('[data-quiz=before]');
   await page.getByRole('button', { name: 'Finish' }).click();
@@ -46,6 +48,7 @@ test('a learner takes the quiz twice, and the file with the progress has both re
     await page.getByLabel(q.choices.find((c) => c.correct)!.text.en, { exact: true }).check();
   await page.getByRole('button', { name: 'Finish' }).click();
   await page.getByText('Before: 0 of 12. After: 12 of 12.').waitFor();
+
   const kept = decodeProgress((await page.evaluate(() => localStorage.getItem('raftlab-progress')))!);
   assert.equal(kept.quiz.after!.right.length, 12);
   assert.deepEqual(errors, []);

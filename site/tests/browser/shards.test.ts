@@ -1,5 +1,5 @@
-// A run of the sharded key/value service with a planted bug: what the player shows of groups and shards
-// is what the servers themselves say.
+// Tests the HTML replay of a sharded key/value service with a planted bug. The servers print their shards, and the
+// test compares that output with the shards that the player draws in each group.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Page } from 'playwright-core';
@@ -11,7 +11,7 @@ import { Views } from './views.ts';
 const BUG = 'served-before-the-data-came';
 const SERVER = 'src/shardkv/server.go';
 
-/** Each server prints the shards that it has, whenever they change. */
+/** An extra Go file that makes each server print its shards whenever they change. */
 const PRINT_SHARDS = `package shardkv
 
 import (
@@ -47,7 +47,10 @@ after(async () => {
   await views?.close();
 });
 
-/** The shards that the picture shows in a group: served, still to be served, and served for another group. */
+/**
+ * Returns the shards drawn in a group as three lists, such as "0 1 2": served, assigned but not served, and served
+ * although assigned to another group.
+ */
 async function shards(page: Page, group: number): Promise<[string, string, string]> {
   const all = await page
     .locator(`.stage [data-group="${group}"] .shard`)
@@ -61,7 +64,8 @@ test('the picture and the table show where each shard is, also while it moves', 
   await page.focus('.raftlab-player');
   await page.keyboard.press('Home');
   await page.click('details.more summary');
-  /** Goes on to an event of this kind whose caption has the text. */
+
+  /** Jumps to the next event of this kind whose caption matches, and returns the first capture group. */
   const jumpTo = async (kind: string, text: RegExp): Promise<string> => {
     for (let said = (await page.locator('.caption').textContent())!.trim(); ; ) {
       await page.selectOption('select.jump', kind);
@@ -92,7 +96,7 @@ test('the picture and the table show where each shard is, also while it moves', 
   assert.deepEqual(await shards(page, 100), [kept, '', '']);
   assert.deepEqual(await shards(page, 101), ['', moved, '']);
 
-  // The bug: the new group says that it has them, but no data has come.
+  // Because of the bug, the new group claims the shards before their data arrives.
   assert.equal(await jumpTo('note', /^S[678] prints: has \[([\d ]+)\]/), moved);
   assert.deepEqual(await shards(page, 101), ['', moved, '']);
   assert.deepEqual(errors, []);
@@ -109,6 +113,7 @@ test('on a phone and in Chinese, nothing overflows, and the report is accessible
     assert.equal(await page.evaluate(() => document.documentElement.scrollWidth - innerWidth), 0, view);
     assert.equal(await page.locator('.tabs').evaluate((e) => e.scrollWidth - e.clientWidth), 0, view);
   }
+
   const outside = await page.locator('[data-group]').evaluateAll((groups) =>
     groups.flatMap((g) => {
       const area = g.querySelector('.area')!.getBoundingClientRect();

@@ -1,4 +1,5 @@
-// A learner's first steps, and the way to the terminal and back.
+// Tests the exercise page (steps/), including shared links and moving code to and from the grade command. In each
+// exercise, which the page calls a step, the learner fills a gap between a STEP and an END comment.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -79,7 +80,7 @@ test('an exercise plays its problem before the compiler has loaded, and the lear
   assert.equal(await page.locator('.recorded-stage').count(), 0);
   await page.locator('.cm-gap', { hasText: '// early' }).waitFor();
 
-  // Undo and the timeline wait until the learner touches the cluster.
+  // Undo and the timeline are hidden until the learner interacts with the cluster.
   const controls = page.locator('.dock .time:visible, .tools button:has-text("Undo")');
   assert.equal(await controls.count(), 0);
   await page.locator('.node').first().click();
@@ -189,6 +190,7 @@ describe('a learner on a laptop', () => {
     await steps.check();
     assert.equal(await verdict(), 'Step 1 isn’t right yet');
     assert.equal(await page.locator('.races').count(), 0);
+
     await steps.write(ownSolution);
     await steps.check();
     assert.match(await page.locator('.passed').innerText(), /Step 1 works\s+Next: Step 2/);
@@ -198,6 +200,7 @@ describe('a learner on a laptop', () => {
     await page.locator('a:focus', { hasText: 'Next: Step 2' }).waitFor();
     assert.match((await steps.files())['raft/election.go']!, /\n\trf.currentTerm \+= 1\n\trf.role/, 'gofmt');
     assert.deepEqual(await findAxeViolations(page), []);
+
     await page.locator('.passed').getByRole('link', { name: 'Next: Step 2' }).click();
     await page.locator('.prompt.problem', { hasText: 'time out together' }).waitFor();
     await page.locator('.text:focus').waitFor();
@@ -214,6 +217,7 @@ describe('a learner on a laptop', () => {
     await steps.write(all[5]!.solution);
     await steps.open('term');
     await steps.write(all[3]!.solution.replace('term >', 'term >='));
+
     await steps.open('vote');
     await steps.check();
     assert.equal(await verdict(), 'The mistake is in step 4');
@@ -232,7 +236,7 @@ describe('a learner on a laptop', () => {
     await page.locator('.passed a:focus').waitFor();
     assert.equal(await page.locator('.node.leader').count(), 1);
 
-    // A selected message lights its lines.
+    // Selecting a message highlights the lines of code that handled it.
     const player = page.locator('.raftlab-player');
     await player.press('Home');
     await stepTo(page, /leader/);
@@ -250,7 +254,7 @@ describe('a learner on a laptop', () => {
       await page.waitForFunction((text) => {
         const line = [...document.querySelectorAll('.cm-gap')].find((l) => l.textContent.includes(text));
         const box = line?.getBoundingClientRect();
-        // Finds nothing outside the window, and another element outside the editor.
+        // If the line is scrolled out of view, elementFromPoint returns null or another element.
         return (
           box && line!.contains(document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2))
         );

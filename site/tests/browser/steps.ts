@@ -1,4 +1,4 @@
-// What a learner does on the English page of the steps.
+// Helpers that drive the English exercise page (steps/). A draft is one saved copy of the learner's files.
 import type { Page } from 'playwright-core';
 import { fromZip } from '../../src/workbench/folder.ts';
 import { captureDownload } from './browser.ts';
@@ -13,13 +13,13 @@ export function exercisePage(page: Page) {
     draft: (n: number) => menu().then(() => page.getByLabel('Draft', { exact: true }).selectOption(`${n}`)),
     fromWorkingCode: () => fromMenu('Start here from working code'),
     files: async () => fromZip((await captureDownload(page, () => fromMenu('Save as zip'))).bytes),
-    /** What the browser has stored about drafts, by key. */
+    /** Returns the localStorage entries of the drafts, by key. */
     stored: (): Promise<Record<string, string>> =>
       page.evaluate(() =>
         Object.fromEntries(Object.entries(localStorage).filter(([key]) => key.startsWith('raftlab-steps'))),
       ),
 
-    /** Replaces the code in the gap. */
+    /** Replaces the code in the gap, the editable lines of the open exercise. */
     async write(code: string): Promise<void> {
       await page.locator('.cm-content').press('ControlOrMeta+a');
       await (code ? page.keyboard.insertText(code.trimEnd()) : page.keyboard.press('Delete'));
@@ -32,11 +32,14 @@ export function exercisePage(page: Page) {
       await page.locator('.passed, .failed[aria-busy=false]').waitFor();
     },
 
-    /** Waits for the cluster to run the present code, and returns the state of its scene. */
+    /**
+     * Waits until the cluster runs the current code, and returns the state of the exercise's scenario. For example,
+     * 'done' means that it reached its end, and 'missed' that the cluster behaved differently.
+     */
     scene: () =>
       page.locator('.live[data-busy=false][data-current=true] .program-stage').getAttribute('data-scene'),
 
-    /** Answers each question of the cluster, and returns the headline of its banner. */
+    /** Accepts each action that the scenario prompts for, and returns the headline of the success banner. */
     async act(): Promise<string> {
       for (;;) {
         const prompt = await page.locator('.prompt:is(.question, .won)').elementHandle();
@@ -53,7 +56,10 @@ export function exercisePage(page: Page) {
   };
 }
 
-/** Runs in a page. When a server's timer first moves, it sets data-moved on the root to the ms since the visit began. */
+/**
+ * An init script for the browser. When a server's election timer first moves, it sets data-moved on <html> to the ms
+ * since navigation.
+ */
 export function recordFirstMovement(): void {
   let first: string | undefined;
   const look = (): void => {

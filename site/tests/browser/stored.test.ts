@@ -1,4 +1,8 @@
-// The pages open what earlier releases stored, saved and linked, and share a browser with later ones.
+// Tests that the website opens the browser storage, files and links of earlier releases (from tests/released), and
+// preserves the data of later releases.
+//
+// The lab pages save the learner's folder in IndexedDB. A page that closes with unsaved edits writes them to
+// localStorage as an unload backup.
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import type { Page } from 'playwright-core';
@@ -30,7 +34,7 @@ after(async () => {
 
 type Folders = Record<string, unknown>;
 
-/** Opens a page, by default a coding page, in a browser that has stored this. */
+/** Replaces the browser's storage, and then opens `path`. `folders` and `version` describe the IndexedDB database. */
 async function openWithStorage(
   storage: {
     localStorage?: Record<string, string>;
@@ -62,11 +66,12 @@ async function openWithStorage(
     },
     storage,
   );
+
   await page.goto(site.url + path);
   return page;
 }
 
-/** Everything in the database. */
+/** Returns all entries of the IndexedDB store "folders", by key. */
 const readFolders = (page: Page): Promise<Folders> =>
   page.evaluate(
     () =>
@@ -100,13 +105,13 @@ const waitForLine = (page: Page, text: string): Promise<void> =>
 const press = (page: Page, name: string): Promise<void> =>
   page.getByRole('button', { name, exact: true }).click();
 
-/** All files of the folder that the page has open. */
+/** Returns the files in the editor, by saving them as a zip. */
 const downloadFiles = async (page: Page): Promise<Files> =>
   fromZip((await captureDownload(page, () => clickMenuItem(page, 'Save as zip'))).bytes);
 
 const releases = new Map(RELEASED);
 
-/** What a release left in the browser. */
+/** Returns the browser storage that was captured from a release. */
 const storageOf = (r: Released) => ({
   localStorage: r.localStorage,
   sessionStorage: r.sessionStorage ?? {},
@@ -134,7 +139,7 @@ for (const [release, r] of RELEASED) {
   });
 }
 
-/** Asserts that the page of the steps marks these steps and exams as finished, and nothing else. */
+/** Asserts that the exercise page marks exactly these exercises and exams as finished. */
 async function assertFinishedItems(page: Page, names: string[]): Promise<void> {
   await page.locator('.cm-content').waitFor();
   const finished = await page
@@ -144,10 +149,13 @@ async function assertFinishedItems(page: Page, names: string[]): Promise<void> {
   assert.deepEqual(new Set(finished), new Set(names));
 }
 
-/** What the pages show for the progress and the links of a release. */
+/**
+ * The expected display of each release's fixtures: the finished exercises and exams, the crashed server in the
+ * playground link, and the title, violated property and time (ms) of the linked failure.
+ */
 const EXPECTED = {
   '47a1d1d5': {
-    // The last step is done, and its check has covered all others.
+    // The last exercise is done, and its check covers all earlier exercises.
     finished: [...releases.get('47a1d1d5')!.steps!, 'exam-election', 'exam-agreement', 'exam-compaction'],
     crashed: /S1/,
     run: /agreement\/late_requests.*hash 26678dc83b593127/s,
@@ -155,7 +163,7 @@ const EXPECTED = {
     time: /957\.89/,
   },
   '40a43ab2': {
-    // Only the exams have checked the steps after 19.
+    // The exercises after 19 count as finished only because the exams cover them.
     finished: [...releases.get('40a43ab2')!.steps!, 'exam-agreement', 'exam-compaction'],
     crashed: /S2/,
     run: /agreement\/old_leader.*hash 3f479539e2d2fb3c/s,
@@ -178,6 +186,7 @@ for (const [release, shows] of Object.entries(EXPECTED)) {
         buffer: Buffer.from(r.progressFile),
       });
       await page.locator('[data-keep] [role=status]', { hasText: `New here: ${done.size}.` }).waitFor();
+
       const { bytes } = await captureDownload(page, () => press(page, 'Export as a file'));
       const now = JSON.parse(bytes.toString()) as { done: string[]; answered: unknown };
       assert.deepEqual([new Set(now.done), now.answered], [done, answered]);
@@ -206,7 +215,7 @@ for (const [release, shows] of Object.entries(EXPECTED)) {
 
     test('the link to the playground replays its run', async () => {
       const { page, errors } = await site.open(r.links.playground);
-      // Another engine may give another run, and the page says so.
+      // A link from another version of the simulator may replay differently, so it gets a notice.
       assert.match(
         await page.locator('.playground > .notice').first().innerText(),
         r.links.playground.includes(`#r1.${ENGINE_VERSION}.`) ? /replays exactly/ : /made by another version/,
@@ -235,7 +244,7 @@ describe('release 47a1d1d5', () => {
     const page = await openWithStorage(storageOf(r), 'steps/');
     await assertFinishedItems(page, EXPECTED['47a1d1d5'].finished);
     await page.goto(`${site.url}clinic/03-two-of-five/`);
-    // The case itself, and the questions about the property and the moment.
+    // Expect three check marks: one for the case, and one for each of its two questions.
     await page.locator('[data-case=on] .kind', { hasText: '✓' }).nth(2).waitFor();
     await page.close();
   });
@@ -332,6 +341,7 @@ test('saving preserves unknown fields from a later release', async () => {
   await waitForLine(page, '// theirs');
   await write(page, '// mine ');
   await waitForSave(page);
+
   const { raft: now, other } = await readFolders(page);
   const { history, revision, files } = now as typeof raft;
   assert.deepEqual(
@@ -367,6 +377,7 @@ test('a damaged folder is backed up, and an unreadable unload backup is left alo
   await waitForSave(page);
   await write(page, '// mine ');
   await waitForSave(page);
+
   const now = await readFolders(page);
   assert.deepEqual(now['raft-broken'], broken);
   assert.match(JSON.stringify(now['raft']), /\/\/ mine/);

@@ -1,4 +1,5 @@
-// Narrated pages, "Next", and a finished lesson.
+// Tests the lessons' stories (narrated animations that play sentence by sentence), the "Next" button, and the display
+// of a finished lesson.
 import assert from 'node:assert/strict';
 import { after, before, type TestContext, test } from 'node:test';
 import type { Page } from 'playwright-core';
@@ -20,7 +21,10 @@ after(async () => {
 
 const FIGURE_8 = '10-divergence/#scene-5';
 
-/** Opens a lesson for a learner who has done these things. */
+/**
+ * Opens a lesson for the duration of a test. `done` lists the IDs of finished tasks and questions, and `still` turns
+ * on reduced motion.
+ */
 async function open(
   t: TestContext,
   path: string,
@@ -31,6 +35,7 @@ async function open(
     await page.close();
     assert.deepEqual(errors, []);
   });
+
   await page.evaluate(
     (progress) => {
       localStorage.clear();
@@ -138,7 +143,7 @@ test('a learner takes over in the middle of a story, returns, and solves the tas
   await act(page, 'S4', 'Restart');
   await page.waitForSelector('[data-name=S4]:not(.down)');
 
-  // A look back at the story returns to the try as it was.
+  // Replaying a sentence of the story must not discard the learner's actions in the task.
   await page.locator('.open .sentence').nth(5).click();
   await page.waitForSelector('[data-name=S4].down');
   await page.click('.scenes .next');

@@ -1,4 +1,5 @@
-// The visit to the website in make test. A new feature gets one step here, and its cases go into other files.
+// A smoke test of the website, and the only browser test in `make test`. Use a new feature once here, and put its
+// detailed tests into other files.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { openSite, type Site } from './browser.ts';

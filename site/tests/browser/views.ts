@@ -1,4 +1,4 @@
-// Pages that `grade view` writes, opened from disk with no network.
+// Generates HTML replays with `grade view`, and opens them from disk in an offline browser.
 import { copyFileSync, cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import type { Page } from 'playwright-core';
@@ -7,9 +7,10 @@ import { Cli } from '../unit/graders.ts';
 import { openSite, type Site } from './browser.ts';
 import { readFolder, readTxtar, root, withPlantedBug } from './coding.ts';
 
-/** For a single run, the command looks deeper, which takes long. */
+/** The number of seeds with which each test runs. */
 const SEEDS = '2';
 
+/** A temporary folder of named HTML replays, and a browser profile to open them in. */
 export class Views {
   private readonly cli = new Cli();
   private readonly dir = mkdtempSync(`${tmpdir()}/raftlab-view-`);
@@ -25,7 +26,7 @@ export class Views {
     return new Views(site);
   }
 
-  /** Writes the page of the first run that fails. */
+  /** Grades the folder `student`, and writes the replay of the first failing run. */
   write(name: string, student: string, ...args: string[]): void {
     this.cli.run('view', ...args, '--seeds', SEEDS, '--html', `${this.dir}/${name}.html`, student);
   }
@@ -37,7 +38,9 @@ export class Views {
     copyFileSync(`${this.dir}/results/interviews/${name}.html`, `${this.dir}/${name}.html`);
   }
 
-  /** The same for a bug planted into the correct service; returns the failure as `grade --json` tells it. */
+  /**
+   * Plants a bug in the correct service, and writes a replay named after it. Returns the failure from `grade --json`.
+   */
   writeService(bug: string, lab: string, test: string): Failure {
     const service = {
       ...readFolder(`${root}grader/testdata/correct`),
@@ -52,7 +55,10 @@ export class Views {
       .find((t) => t.failure)!.failure!;
   }
 
-  /** The same for a bug in the sharded service, on the grader's own Raft. `change` may add to the files. */
+  /**
+   * Plants a bug in the sharded service, runs it on the reference Raft, and writes a replay named after the bug.
+   * `change` can edit the files first.
+   */
   writeShards(
     bug: string,
     test: string,
@@ -68,6 +74,7 @@ export class Views {
     this.write(bug, student, '--lab', 'shardkv', '--raft', 'reference', '--run', `^${test}$`);
   }
 
+  /** Opens a replay. `errors` collects exceptions, console errors, and any network request. */
   async open(name: string): Promise<{ page: Page; errors: string[] }> {
     const page = await this.site.context.newPage();
     const errors: string[] = [];
@@ -78,6 +85,7 @@ export class Views {
     page.on('request', (r) => {
       if (!/^(file|data|blob):/.test(r.url())) errors.push(`asks for ${r.url()}`);
     });
+
     await page.goto(`file://${this.dir}/${name}.html`);
     await page.waitForSelector('.report');
     return { page, errors };

@@ -1,6 +1,6 @@
-// What a dynamic route costs compared with a hello-world Worker in Go, in the same run:
-// `make bench-edge`. Requests alternate, and each is compared with the hello world
-// of its own round, so that what else the machine does meets both.
+// Compares the latency of the Cloudflare Worker's routes with that of a hello-world Worker in Go. Run it with `make
+// bench-edge`. Each round requests every route once, and times are compared within a round, so that other load on the
+// machine affects both sides equally.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -16,6 +16,7 @@ import { sampleRun, send } from './worker.ts';
 
 const ROUNDS = Number(process.env['ROUNDS'] ?? 200);
 const MAX_SLOWDOWN = 2;
+
 const folder = join(mkdtempSync(`${tmpdir()}/raftlab-hello-`), 'worker');
 buildWorker(folder, './wasm/edge/testdata/hello');
 const { Miniflare } = await import('miniflare');
@@ -28,10 +29,12 @@ const hello = new Miniflare({
   modules: workerModules(folder, 'worker.mjs') as never,
   modulesRoot: folder,
 });
+
 const highLimit = { simple: { limit: 1_000_000, period: 60 as const } };
 const edge = await startEdge({
   limits: { WRITES: { namespace_id: '1', ...highLimit }, READS: { namespace_id: '2', ...highLimit } },
 });
+
 const run = sampleRun().run;
 const { id, link } = (await (await send(edge.url, run)).json()) as { id: string; link: string };
 const routes: Record<string, () => Promise<Response>> = {
@@ -42,7 +45,9 @@ const routes: Record<string, () => Promise<Response>> = {
   'a file': () => fetch(`${edge.url}share.json`),
 };
 const helloURL = (await hello.ready).href;
+
 const times = new Map(Object.keys(routes).map((r) => [r, [] as number[]]));
+// The first 20 rounds are a warm-up.
 for (let i = 0; i < ROUNDS + 20; i++) {
   for (const [name, ask] of Object.entries(routes)) {
     const t = performance.now();
@@ -52,6 +57,7 @@ for (let i = 0; i < ROUNDS + 20; i++) {
     if (i >= 20) times.get(name)!.push(performance.now() - t);
   }
 }
+
 const p50 = (list: number[]): number => list.sort((a, b) => a - b)[list.length >> 1]!;
 const base = times.get('hello world')!;
 let worst = 0;
@@ -64,10 +70,12 @@ for (const [name, list] of times) {
       .padStart(6)} ms, ${ratio.toFixed(2)} times hello world in pairs (p50)`,
   );
 }
+
 const size = workerSize(`${outDir}/worker`);
 console.log(
   `the Worker: ${(size / 1e6).toFixed(2)} MB gzip, at most ${MAX_WORKER_BYTES / 1e6}; hello world ${(workerSize(folder) / 1e6).toFixed(2)}; slowest dynamic route ${worst.toFixed(2)} times hello world, at most ${MAX_SLOWDOWN}`,
 );
+
 await edge.close();
 await hello.dispose();
 rmSync(join(folder, '..'), { recursive: true });

@@ -1,4 +1,5 @@
-// Every route of the Worker, every limit, bad input of each kind, in workerd.
+// Tests the routes, limits and input validation of the Cloudflare Worker (wasm/edge), which stores shared runs behind
+// short links. It runs in workerd, Cloudflare's runtime. A run is uploaded as a text script or a binary trace.
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
@@ -36,7 +37,9 @@ const keys = async (e: Edge = edge): Promise<{ name: string; expiration?: number
 const get = (path: string, init: RequestInit = {}): Promise<Response> =>
   fetch(edge.url + path, { redirect: 'manual', ...init });
 
-/** No browser runs, sniffs, frames or caches what is no kept run. */
+/**
+ * Asserts the headers that keep a browser from executing a response, sniffing its type, or sharing it across origins.
+ */
 function assertSecurityHeaders(r: Response): void {
   assert.match(r.headers.get('content-security-policy')!, /default-src 'none'.*sandbox/);
   assert.equal(r.headers.get('x-content-type-options'), 'nosniff');
@@ -66,6 +69,7 @@ test('a run is stored under its content hash with an expiry date, and returned u
     const created = (await first.json()) as { id: string; link: string; until: string };
     assert.match(created.id, new RegExp(`^${kind}[\\w-]{20}$`));
     assert.equal(created.link, `/s/${created.id}`);
+
     const again = await send(edge.url, body, { type });
     assert.equal(again.status, 201);
     assert.equal(
@@ -73,6 +77,7 @@ test('a run is stored under its content hash with an expiry date, and returned u
       created.link,
       'the same run has the same link',
     );
+
     const key = (await keys()).find((k) => k.name === created.id)!;
     const days = (key.expiration! - Date.now() / 1000) / 86_400;
     assert.ok(Math.abs(days - edge.days) < 0.1, `${days} days`);
@@ -80,6 +85,7 @@ test('a run is stored under its content hash with an expiry date, and returned u
       Math.abs(Date.parse(created.until) / 1000 - key.expiration!) < 60,
       'the page is told the truth',
     );
+
     const r = await get(`api/runs/${created.id}`);
     assert.equal(r.status, 200);
     assertSecurityHeaders(r);
@@ -90,9 +96,11 @@ test('a run is stored under its content hash with an expiry date, and returned u
     );
     assert.match(r.headers.get('cache-control')!, /immutable/);
     assert.deepEqual(Buffer.from(await r.arrayBuffer()), back);
+
     const head = await get(`api/runs/${created.id}`, { method: 'HEAD' });
     assert.equal(head.status, 200);
     assert.equal((await head.arrayBuffer()).byteLength, 0);
+
     const page = kind === 'r' ? 'playground' : 'run';
     for (const [language, folder] of [
       ['en', ''],
@@ -170,6 +178,8 @@ test('unsupported methods get 405', async () => {
 
 const bytes = (...parts: (string | Uint8Array)[]): Uint8Array =>
   Buffer.concat(parts.map((p) => Buffer.from(p as Uint8Array)));
+
+/** Returns a copy with one byte changed. A negative position counts from the end. */
 const withByte = (b: Uint8Array, at: number, to: number): Uint8Array => {
   const c = Uint8Array.from(b);
   c[at < 0 ? c.length + at : at] = to;
@@ -182,6 +192,7 @@ test('each kind of invalid input gets a specific error, and is not stored', asyn
   const text = (script: string, head = `raftlab-run 1\nengine ${ENGINE_VERSION}\nhash ${hash}\n`): string =>
     head + script;
   const T: Sent = { type: TRACE_TYPE };
+  // Each case has a name, a body and request options, and then the expected status, error code and message.
   const cases: [string, string | Uint8Array, Sent, number, string, RegExp][] = [
     ['no type', good.run, { type: null }, 415, 'type', /expected Content-Type/],
     ['text', good.run, { type: 'text/plain' }, 415, 'type', /text\/plain/],
@@ -311,6 +322,7 @@ test('each kind of invalid input gets a specific error, and is not stored', asyn
       /at most 65536/,
     ],
   ];
+
   for (const [name, body, sent, status, code, says] of cases) {
     await assertRefused(await send(edge.url, body, sent), status, code, says).catch((e: unknown) => {
       throw new Error(`${name}: ${String(e)}`);
@@ -319,7 +331,7 @@ test('each kind of invalid input gets a specific error, and is not stored', asyn
   assert.deepEqual(await keys(), before);
 });
 
-/** A trace's header with its length before it. */
+/** Encodes a trace's header: its length as a varint, and then the JSON. */
 function header(json: string): Uint8Array[] {
   const n: number[] = [];
   let left = Buffer.byteLength(json);
@@ -327,7 +339,7 @@ function header(json: string): Uint8Array[] {
   return [Uint8Array.from([...n, left]), Buffer.from(json)];
 }
 
-/** The sample's records and hash. */
+/** Returns the bytes of the sample trace after its header: the records and the hash. */
 function records(): Uint8Array {
   let n = 0,
     at = 8;
@@ -363,6 +375,7 @@ test('size limits apply with and without Content-Length', async () => {
     'size',
     /1048576/,
   );
+
   const stream = new ReadableStream({
     pull(c) {
       c.enqueue(Buffer.alloc(65_536));
@@ -381,7 +394,8 @@ test('size limits apply with and without Content-Length', async () => {
     'size',
     /1048576/,
   );
-  // A small file of tiny records must not ask for much memory.
+
+  // A file with very many tiny records must not exhaust the Worker's memory.
   const tiny = bytes(
     good.trace.subarray(0, 8),
     ...header('{"servers":1}'),
@@ -400,7 +414,7 @@ test('a trace of nearly 1 MB is stored', async () => {
 });
 
 test('a client that sends too many requests in a minute is told to wait', async () => {
-  // Two a minute: however slow the machine is, a third request comes within that time.
+  // The limit is two requests per minute, which even a slow machine exceeds.
   const two = { simple: { limit: 2, period: 60 as const } };
   const strict = await startEdge({
     limits: { WRITES: { namespace_id: '1', ...two }, READS: { namespace_id: '2', ...two } },
@@ -447,6 +461,7 @@ test('static files are served with the headers in _headers', async () => {
       assert.equal(r.headers.get(name), value, `${path}: ${name}`);
     await r.arrayBuffer();
   }
+
   assert.match((await get(asset)).headers.get('cache-control')!, /max-age=31536000, immutable/);
   assert.match((await get('')).headers.get('cache-control')!, /max-age=0/);
   const policy = (await get('')).headers.get('content-security-policy')!;
@@ -455,11 +470,13 @@ test('static files are served with the headers in _headers', async () => {
       policy.includes("'wasm-unsafe-eval'") &&
       policy.includes("'sha256-"),
   );
+
   for (const path of ['_headers', 'nothing', 'wp-login.php', 'api', 's']) {
     const r = await get(path);
     assert.equal(r.status, 404);
     assert.match(await r.text(), /<html/, `${path}: the site’s own page`);
   }
+
   const packed = await get('wasm/cluster.wasm', { headers: { 'accept-encoding': 'br' } });
   assert.equal(packed.headers.get('content-type'), 'application/wasm');
   assert.equal(packed.headers.get('content-encoding'), 'br');
@@ -494,13 +511,14 @@ test('if the Go program cannot start or crashes, routes answer 503 "busy" and st
   const section = (id: number, ...content: number[]): number[] => [id, content.length, ...content];
   const wasm = (...sections: number[][]): Uint8Array =>
     Uint8Array.from([0, 0x61, 0x73, 0x6d, 1, 0, 0, 0, ...sections.flat()]);
+
   for (const [what, module] of [
-    // As where there is no memory for it: no instance can be made.
+    // This module has an unknown import, so instantiating it fails, as it would without enough memory.
     [
       'no instance',
       wasm(section(1, 1, 0x60, 0, 0), section(2, 1, ...string('nobody'), ...string('there'), 0, 0)),
     ],
-    // An instance with the memory and the function that Go's loader asks for, which dies in it.
+    // This module exports the memory and the function `run` that Go's loader needs, but `run` traps.
     [
       'a trap',
       wasm(
@@ -525,6 +543,7 @@ test('if the Go program cannot start or crashes, routes answer 503 "busy" and st
           });
       },
     });
+
     try {
       for (const [path, init] of [
         ['api/runs', { method: 'POST', body: good.run, headers: { 'content-type': SCRIPT_TYPE } }],

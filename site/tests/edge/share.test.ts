@@ -1,4 +1,5 @@
-// A share link made in one browser opens in another, and replays to the same hash.
+// Tests short links end to end, with the Cloudflare Worker that stores the runs. A link made in one browser profile
+// must open the same run in another.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { startEdge } from '../../scripts/edge.mjs';
@@ -27,7 +28,8 @@ async function openProfile(locale = 'en', serviceWorkers: 'allow' | 'block' = 'b
 }
 
 test('a playground link opens the same run in another browser profile', async () => {
-  const maker = await openProfile('en', 'allow'); // the site's service worker leaves the Worker's routes alone
+  // Allow the service worker, to check that it doesn't intercept the Cloudflare Worker's routes.
+  const maker = await openProfile('en', 'allow');
   const { page, errors } = await maker.open('playground/');
   await page.waitForSelector('.raftlab-player');
   await page.waitForSelector('.node.leader');
@@ -35,6 +37,7 @@ test('a playground link opens the same run in another browser profile', async ()
   await page.getByRole('button', { name: 'Propose' }).click();
   await page.getByRole('button', { name: 'Crash', exact: true }).click();
   await page.waitForSelector('.node.down');
+
   await page.getByRole('button', { name: 'Copy link' }).click();
   const link = (await page.getAttribute('a.short', 'href'))!;
   assert.match(link, /\/s\/r[\w-]{20}$/);
@@ -79,12 +82,14 @@ test('a failing test, shared where it was graded, opens elsewhere as the same ru
   const cli = new Cli();
   after(() => cli.close());
   const dir = cli.folder(files);
-  // Compiled by the command, so that the page needs no compiler.
+  // Compile with the grade command, so that the browser needs no compiler.
   cli.build(dir);
+
   const maker = await openProfile();
   await stallRequests(maker, COMPILER);
   const { page, errors } = await maker.open('code/election/');
-  await page.locator('.runbar select').selectOption('persistence/two_candidates'); // the lab is here
+  // Selecting a test also waits for the lab to load.
+  await page.locator('.runbar select').selectOption('persistence/two_candidates');
   assert.match(await dropModule(page, `${dir}/server.wasm`), /FAILED/);
   await page.getByRole('button', { name: 'Share this run' }).click();
   await page.waitForSelector('a.short');
@@ -107,7 +112,7 @@ test('a failing test, shared where it was graded, opens elsewhere as the same ru
     new RegExp(`two_candidates.*哈希 ${hash.slice(0, 16)}`, 's'),
   );
   assert.match(await opened.page.locator('.raftlab-player').innerText(), /选举安全性/);
-  // Servers have the numbers that the report's sentences have.
+  // Servers are numbered from 0, as in the text of the report.
   await opened.page.locator('.node .name').nth(2).waitFor();
   assert.deepEqual((await opened.page.locator('.node .name').allTextContents()).sort(), ['S0', 'S1', 'S2']);
   assert.deepEqual(opened.errors, []);

@@ -1,4 +1,4 @@
-// What to send to the Worker, and what it keeps.
+// Helpers for testing the Cloudflare Worker that stores shared runs: sample uploads, and access to its store.
 import { outDir, startEdge, workerModules } from '../../scripts/edge.mjs';
 import { ENGINE_VERSION } from '../../src/cluster/share.ts';
 import { SCRIPT_TYPE, TRACE_TYPE } from '../../src/cluster/short.ts';
@@ -7,18 +7,20 @@ import { runNative } from '../unit/engine.ts';
 export const SCRIPT =
   'raftlab-cluster 1\nkind raft\nservers 3\nclients 1\nseed 7\nset loss 0.05\nat 900000000 crash S1\nat 900000000 propose S2 2 x y\nuntil 2000000000\n';
 
-/** A run by its script and by its trace, with the hash that a native run has. */
+/** Runs a script natively. Returns the run's hash and its two upload formats: text (`run`) and binary (`trace`). */
 export function sampleRun(script = SCRIPT): { run: string; hash: string; trace: Uint8Array } {
   const { hash, trace } = runNative(script);
   return { run: `raftlab-run 1\nengine ${ENGINE_VERSION}\nhash ${hash}\n${script}`, hash, trace };
 }
 
+/** The options of an upload. */
 export interface Sent {
-  /** null leaves the Content-Type out. */
+  /** The Content-Type, or null to omit that header. */
   type?: string | null;
   headers?: Record<string, string>;
 }
 
+/** Uploads a run to the Worker at `url`. */
 export function send(
   url: string,
   body: string | Uint8Array,
@@ -35,8 +37,8 @@ export function send(
 export type Edge = Awaited<ReturnType<typeof startEdge>>;
 
 /**
- * Starts the Worker's entry as it is, with a module in Go's place that says when it is
- * asked: by status 418. `ask` returns the status of a path.
+ * Starts the Worker's real JavaScript entry point, but replaces the Go program with a stub that always answers 418.
+ * `ask` returns the status for a path, so 418 means that the request would reach Go.
  */
 export async function withoutGo(): Promise<{
   ask: (path: string, init?: RequestInit) => Promise<number>;
@@ -64,7 +66,9 @@ export async function withoutGo(): Promise<{
   };
 }
 
-/** The store itself. Miniflare's type of it needs types of Cloudflare's own. */
+/**
+ * The Worker's key/value store. It is declared here because Miniflare's type depends on Cloudflare's type package.
+ */
 export interface Store {
   list(): Promise<{ keys: { name: string; expiration?: number }[] }>;
   get(key: string): Promise<string | null>;

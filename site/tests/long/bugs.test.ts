@@ -1,6 +1,5 @@
-// The page's verdict against the command's, for the correct server and for
-// planted bugs of all parts and of the services on top: compiled and graded in Chromium, with nothing of
-// Go's but what the page brings.
+// Checks that the website and the grade command reach the same verdicts, for correct programs and for planted bugs in
+// Raft and in the services. The website compiles and grades entirely in Chromium.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
@@ -68,7 +67,7 @@ before(async () => {
   cli = new Cli();
   site = await openSite({ serviceWorkers: 'block', acceptDownloads: true });
   ({ page } = await site.open('code/election/'));
-  page.setDefaultTimeout(300_000); // a whole suite
+  page.setDefaultTimeout(300_000); // long enough for all tests of a lab
   await waitForCompiler(page);
   await clickMenuItem(page, 'Hide the cluster');
 });
@@ -77,7 +76,7 @@ after(async () => {
   cli?.close();
 });
 
-/** Grades in the page; the Result comes out of the submission. */
+/** Grades the files on the lab page, and returns the saved Result. `what` is a test's name, or 'all'. */
 async function gradeInBrowser(
   files: Record<string, string>,
   what: string,
@@ -89,8 +88,10 @@ async function gradeInBrowser(
   await page.locator('.runbar select.what').selectOption(what);
   await page.locator('.files > summary').click();
   await page.getByLabel('First seed').fill(seed);
-  await page.getByLabel('Seeds').fill(what === 'all' ? '0' : '2'); // for a single run, the command looks deeper
+  // Use the same number of seeds as the grade command below. 0 means each test's default.
+  await page.getByLabel('Seeds').fill(what === 'all' ? '0' : '2');
   await page.keyboard.press('Escape');
+
   await runTests(page);
   const file = await captureDownload(page, () =>
     page.getByRole('button', { name: 'Save the submission' }).click(),
@@ -106,7 +107,10 @@ test('the correct server, the whole suite', async () => {
 
 const table = readFileSync(`${root}grader/testdata/verdicts.txt`, 'utf8');
 
-/** Runs the test that finds a bug according to the table of verdicts, from the seed that the table names. */
+/**
+ * Plants a bug, and runs the test and seed that verdicts.txt lists for it. Asserts that the website reports the listed
+ * property, and agrees with the grade command.
+ */
 async function assertFindsBug(
   base: Record<string, string>,
   from: string,
@@ -116,10 +120,12 @@ async function assertFindsBug(
   const [, result, name, seed, property] =
     new RegExp(`^${from}/${bug} +(fails|advice) +(\\S+) (\\d+) (.+?)( +[@#] .*)?$`, 'm').exec(table) ?? [];
   assert.ok(name && seed, `the table has no test for ${bug}`);
+
   const { files } = withPlantedBug(base, bug, from);
   const websiteResult = await gradeInBrowser(files, name, lab, seed);
   const [found] = websiteResult.parts.flatMap((p) => p.tests);
   assert.equal((result === 'fails' ? found?.failure : found?.runs[0]?.harmless?.[0])?.property, property);
+
   const cliResult = cli.json(
     cli.folder(files),
     '--lab',

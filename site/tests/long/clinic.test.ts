@@ -1,5 +1,5 @@
-// Every case of the bug clinic in both languages. Each page would have to start the compiler anew, so one
-// compiler in node tests all repairs.
+// Solves every case of the bug clinic in both languages. The repairs are compiled and graded in Node.js, because each
+// page would have to start the compiler again.
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { after, before, test } from 'node:test';
@@ -30,9 +30,10 @@ for (const name of cases) {
     const c = readCase(name);
     const { server, code } = extractBuggyFunction(c, correct);
     const fixed = code.replace(`${c.broken}\n`, () => `${c.fixes.find((f) => f.correct)!.code}\n`);
+
     for (const lang of ['en', 'zh'] as const) {
       const { page, errors } = await diagnose(site, lang, name);
-      // The editor draws only the lines in view, but it copies all of them.
+      // Read the code through the clipboard, because the editor renders only the visible lines.
       await page.locator('.repair .cm-content').press('Control+a');
       const shown = await page.locator('.repair .cm-content').evaluate((editor) => {
         const clipboardData = new DataTransfer();
@@ -43,6 +44,7 @@ for (const name of cases) {
       assert.deepEqual(errors, []);
       await page.close();
     }
+
     const files = { ...server, [`raft/${name}.go`]: withImports(server, fixed) };
     const options = { go: grader.manifest.go, files, lang: 'en', run: `^${c.test}$` };
     assert.equal(grader.grade(grader.compile(files), options).status, 'passed');

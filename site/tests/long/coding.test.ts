@@ -1,5 +1,5 @@
-// The coding pages where it takes long: memory, a full grading of the skeleton,
-// a reload in the middle of a compilation, and work without a network.
+// The slow tests of the lab pages, such as running out of memory, grading a service's skeleton, reloading during a
+// compilation, and working offline.
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
@@ -67,6 +67,7 @@ test('after a panic, the editor is at its line, and the step before it has the v
   assert.match(await runTests(page), /FAILED/);
   const line = (await page.locator('.failure .place').first().innerText()).split(':')[1];
   await page.locator('.cm-lineNumbers .cm-activeLineGutter', { hasText: line! }).waitFor();
+
   const server = Number(
     await page.locator('[data-test="agreement/backup"] .node:has(.fault)').getAttribute('data-node'),
   );
@@ -97,13 +98,15 @@ test('on the grader’s own Raft the skeleton of a service fails and the correct
       'raft/raft.go': 'package raft\n\n// nothing yet\n',
     });
 
-    // On the learner's Raft it does not compile.
+    // The learner's Raft is empty, so the service compiles only with the reference Raft.
     await p.locator('select.raft').selectOption('reference');
     await p.locator('.problems', { hasText: 'No errors' }).waitFor();
     assert.match(await runTests(p), /FAILED[\s\S]*on the grader’s own Raft/);
+
     await importFiles(p, readFolder(`${root}grader/testdata/correct-kv`));
     await p.locator('.runbar select.what').selectOption('service/basic');
     assert.match(await runTests(p), /PASSED/);
+
     const { bytes } = await captureDownload(p, () =>
       p.getByRole('button', { name: 'Save the submission' }).click(),
     );
@@ -123,7 +126,7 @@ test('after the first visit it works offline', async () => {
     const { page: p } = await openCoding(cachedSite, 'code/election/', correct);
 
     await waitForCompiler(p);
-    // The worker keeps the big files in its own time.
+    // Wait until the service worker has cached the large files, which it does in the background.
     while (
       !(await p.evaluate(async () =>
         (
@@ -132,6 +135,7 @@ test('after the first visit it works offline', async () => {
       ))
     )
       await p.waitForTimeout(200);
+
     server.close();
     await cachedSite.context.setOffline(true);
     await p.reload();

@@ -1,5 +1,5 @@
-// The page's compiler and grader against the command's, in node: the same modules,
-// the same verdicts, the same hashes. `npm run compare` runs this file alone, and prints the hashes.
+// Runs the website's compiler and grader in Node.js, and checks that they produce the same modules, verdicts and
+// hashes as the grade command. `npm run compare` runs only this file, and prints the hashes.
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import type { ErrorResponse, Result } from '../../src/grader/api.ts';
@@ -8,7 +8,8 @@ import { root } from '../unit/engine.ts';
 import { Cli, comparableResult, NodeGrader } from '../unit/graders.ts';
 
 const correct = readFolder(`${root}grader/testdata/correct`);
-/** The correct server in the folder src of a checkout of the course of 2025. */
+
+/** The correct server, with the paths and imports of the src folder in MIT's 2025 course repository. */
 const mit2025 = {
   ...Object.fromEntries(
     Object.entries(correct).map(([name, text]) => [
@@ -21,7 +22,7 @@ const mit2025 = {
   'go.mod': 'module 6.5840\n\ngo 1.22\n',
 };
 
-/** Compares two results, and prints what they agree on. */
+/** Asserts that two results are equal, and prints their status, points and hash. */
 function assertSameResult(what: string, page: Result, command: Result): void {
   assert.deepEqual(comparableResult(page), comparableResult(command));
   console.log(`${what}: both ${page.status}, ${page.points}/${page.max}, hash ${page.hash.slice(0, 16)}`);
@@ -111,7 +112,7 @@ describe('the website agrees with the grade command', () => {
     );
   });
 
-  // A folder that has no Raft: the service stands on the grader's own.
+  // This folder contains no Raft, so the service runs on the grader's reference Raft.
   const withoutRaft = readFolder(`${root}grader/testdata/correct-kv`);
   for (const [lab, name, files, run, status] of [
     [
@@ -165,6 +166,7 @@ describe('the website agrees with the grade command', () => {
     assert.ok(typeof plan !== 'string');
     const problems = (text: string): ErrorResponse['problems'] =>
       (JSON.parse(text) as ErrorResponse).problems;
+
     let output = '';
     try {
       grader.toolchain.build(plan.commands);

@@ -1,4 +1,5 @@
-// Every file of the site as Cloudflare gets it.
+// Checks the static files that are deployed to Cloudflare: their sizes, and that serving them never starts the
+// Cloudflare Worker's Go program. A stub replaces that program, and answers 418.
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { test } from 'node:test';
@@ -9,6 +10,7 @@ test('no static file or unknown path reaches the Go program', async () => {
   const { ask, close } = await withoutGo();
   try {
     for (const path of ['api/runs', 'api/x', 's/x']) assert.equal(await ask(path), 418, path);
+
     const files = readdirSync(`${outDir}/site`, { recursive: true, withFileTypes: true })
       .filter((f) => f.isFile())
       .map((f) => `${f.parentPath}/${f.name}`.slice(`${outDir}/site/`.length));
@@ -17,7 +19,7 @@ test('no static file or unknown path reaches the Go program', async () => {
       const status = await ask(f, {
         method: statSync(`${outDir}/site/${f}`).size > 1 << 20 ? 'HEAD' : 'GET',
       });
-      // The platform keeps _headers to itself and leads a page's file to its folder.
+      // Cloudflare doesn't serve _headers, and redirects a path such as x/index.html to x/.
       assert.ok(
         f === '_headers'
           ? status === 404
@@ -28,6 +30,7 @@ test('no static file or unknown path reaches the Go program', async () => {
       );
       if (f.endsWith('/index.html')) assert.equal(await ask(f.slice(0, -'index.html'.length)), 200, f);
     }
+
     for (const path of [
       '',
       'nothing',
@@ -47,12 +50,14 @@ test('no static file or unknown path reaches the Go program', async () => {
 test('the Worker fits its size budget, and the files fit Cloudflare’s limits', () => {
   const size = workerSize(`${outDir}/worker`);
   assert.ok(size <= MAX_WORKER_BYTES, `${size} bytes`);
+
   const files = readdirSync(`${outDir}/site`, { recursive: true, withFileTypes: true }).filter((f) =>
     f.isFile(),
   );
   assert.ok(files.length <= 20_000, `${files.length} files`);
   for (const f of files) assert.ok(statSync(`${f.parentPath}/${f.name}`).size <= 25 << 20, f.name);
-  // What was cut comes together again.
+
+  // Files above the size limit are split. Their parts must add up to the original.
   interface Pieces {
     files: Record<string, { parts: string[]; bytes: number }>;
   }

@@ -1,5 +1,5 @@
-// One test graded in Firefox, driven by WebDriver BiDi: the same hash as the
-// command's. .ci/firefox installs Firefox.
+// Grades the election part in Firefox, and checks that the hashes equal those of the grade command. .ci/firefox
+// installs Firefox.
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -14,7 +14,7 @@ const firefox = [process.env['FIREFOX'], '/usr/bin/firefox-esr', '/usr/bin/firef
   (p) => p && existsSync(p),
 );
 
-/** A page in Firefox. */
+/** A headless Firefox with one tab, controlled through the WebDriver BiDi protocol. */
 class Firefox {
   private next = 0;
   private readonly waiting = new Map<number, { done(v: unknown): void; fail(e: Error): void }>();
@@ -52,6 +52,7 @@ class Firefox {
         .map(([name, value]) => `user_pref("${name}", ${value});\n`)
         .join(''),
     );
+
     const process = spawn(
       firefox!,
       ['--headless', '--no-remote', '--profile', profile, '--remote-debugging-port', '0'],
@@ -65,11 +66,13 @@ class Firefox {
       });
       process.on('exit', () => fail(new Error(`Firefox ended:\n${output}`)));
     });
+
     const socket = new WebSocket(`${url}/session`);
     await new Promise((done, fail) => {
       socket.onopen = done;
       socket.onerror = fail;
     });
+
     const f = new Firefox(process, socket, profile);
     await f.send('session.new', { capabilities: {} });
     const tree = await f.send<{ contexts: { context: string }[] }>('browsingContext.getTree', {});
@@ -89,7 +92,7 @@ class Firefox {
     await this.send('browsingContext.navigate', { context: this.context, url, wait: 'complete' });
   }
 
-  /** Evaluates a promise of a string in the page. */
+  /** Evaluates JavaScript in the page. The code must produce a promise of a string, whose value is returned. */
   async text(code: string): Promise<string> {
     const r = await this.send<{
       type: string;
@@ -131,11 +134,13 @@ test('Firefox runs the live cluster, and grades as the command does', async () =
         tx.oncomplete = () => { open.result.close(); done('kept'); };
       };
     })`);
+
     await browser.go(`${server.url}code/election/`);
     const until = (condition: string): string =>
       `new Promise((done) => { const look = () => (${condition}) ? done('') : setTimeout(look, 50); look(); })`;
     await browser.text(until(`document.querySelector('.live .node.leader')`));
-    // What would be saved as a file is kept for this test to read.
+
+    // Run the tests and save the submission. Wrapping URL.createObjectURL captures the saved file.
     const text = await browser.text(`(async () => {
       let blob; const make = URL.createObjectURL; URL.createObjectURL = (b) => { blob = b; return make.call(URL, b); };
       const select = document.querySelector('.runbar select.what');
@@ -150,6 +155,7 @@ test('Firefox runs the live cluster, and grades as the command does', async () =
       document.querySelector('.result .actions button').click();
       return JSON.stringify({ seconds, agent: navigator.userAgent, saved: await blob.text() });
     })()`);
+
     const { seconds, agent, saved } = JSON.parse(text) as { seconds: number; agent: string; saved: string };
     const websiteResult = JSON.parse(saved) as { hash: string; module: string; status: string };
     const cliResult = cli.json(cli.folder(correct), 'election');

@@ -1,10 +1,8 @@
-// Hostile requests to the Worker in workerd, of fixed seed: none is answered
-// with 5xx or not at all, and nothing of them is kept.
+// Sends hostile requests, generated from a fixed seed, to the Cloudflare Worker in a local workerd (Cloudflare's
+// runtime). No request may cause a 5xx status or a hang, and none may be stored.
 //
-// What is no HTTP is answered by the engine, before any Worker is asked; its
-// answers may be 5xx. So such requests go to a control as well, a Worker that
-// answers 200 to everything: only a 5xx that the control's engine gives too is
-// the engine's.
+// workerd itself answers malformed HTTP before it calls the Worker, sometimes with 5xx. Such a request is repeated
+// against a control Worker that always answers 200. If the status is the same, it comes from workerd and is ignored.
 import assert from 'node:assert/strict';
 import { Agent, request } from 'node:http';
 import { connect } from 'node:net';
@@ -15,29 +13,30 @@ import { openStore, SCRIPT_TYPE, sampleRun, send, TRACE_TYPE } from '../edge/wor
 
 const COUNT = 1000;
 const CONCURRENCY = 4;
-/** ms. Generous: even on a busy machine, only a hang takes this long. */
+/** So long that only a hang reaches it, even on a busy machine. */
 const TIMEOUT_MS = 600_000;
 const good = sampleRun();
 let edge: Awaited<ReturnType<typeof startEdge>>;
 let control: import('miniflare').Miniflare;
 let controlURL: URL;
-// Connections are used again, as browsers do: a request that is answered too
-// early would otherwise harm only itself. The agent drops an idle connection before the
-// engine does, so that no request meets one that is just closing.
+
+// Reuse connections, as browsers do, to detect a response that comes too early and breaks the next request. The agent
+// drops idle connections before workerd does, so that no request uses a connection that is closing.
 const agent = new Agent({ keepAlive: true, timeout: 1000 });
 
-/** The engine tells of each broken request, at length. */
+/** Discards the output of workerd, which logs each malformed request at length. */
 const discardOutput = (...streams: import('node:stream').Readable[]): void => {
   for (const s of streams) s.resume();
 };
 
 before(async () => {
   const highLimit = { simple: { limit: 1_000_000, period: 60 as const } };
-  // Only so that every request reaches the readers: routes.test.ts tests the limits.
+  // Raise the rate limits, so that every request reaches the parsers. routes.test.ts tests the limits.
   edge = await startEdge({
     stdio: discardOutput,
     limits: { WRITES: { namespace_id: '1', ...highLimit }, READS: { namespace_id: '2', ...highLimit } },
   });
+
   const { Miniflare, Log, LogLevel } = await import('miniflare');
   control = new Miniflare({
     host: '127.0.0.1',
@@ -59,13 +58,14 @@ after(async () => {
 });
 
 let state = 42;
-/** Numbers below n, the same in each run (mulberry32). */
+/** Returns a deterministic pseudorandom integer in [0, n), using the mulberry32 generator. */
 function random(n: number): number {
   state = (state + 0x6d2b79f5) | 0;
   let t = Math.imul(state ^ (state >>> 15), 1 | state);
   t = (t + Math.imul(t ^ (t >>> 7), 61 | t)) ^ t;
   return ((t ^ (t >>> 14)) >>> 0) % n;
 }
+
 const pick = <T>(list: readonly T[]): T => list[random(list.length)]!;
 const noise = (n: number): Buffer => Buffer.from(Array.from({ length: n }, () => random(256)));
 const bad = [
@@ -89,13 +89,14 @@ interface HostileRequest {
   path: string;
   headers?: Record<string, string>;
   body?: Buffer;
-  /** On a separate connection. */
+  /** Whether to use a separate connection. */
   alone?: boolean;
-  /** Sent in many pieces without a length. */
+  /** Whether to send the body in chunks, without Content-Length. */
   chunked?: boolean;
-  /** Sent as it is, instead of everything else. */
+  /** Bytes to write directly to the socket. If set, the other fields are ignored. */
   raw?: string;
 }
+
 const post = (
   body: string | Uint8Array,
   type: string = SCRIPT_TYPE,
@@ -108,7 +109,7 @@ const post = (
   body: Buffer.from(body as Uint8Array),
 });
 
-/** A trace with a byte changed in what its hash covers, or cut short. */
+/** Returns the sample trace, either truncated or with one byte changed after the header. */
 function brokenTrace(): Uint8Array {
   const from = good.trace.length >> 2; // past the header
   if (random(3) === 0) return good.trace.subarray(0, random(good.trace.length));
@@ -118,7 +119,7 @@ function brokenTrace(): Uint8Array {
   return t;
 }
 
-/** A script with a line that cannot be, put in anywhere after its first lines. */
+/** Returns the sample script with an invalid line at a random position after the header. */
 function brokenRun(): string {
   const lines = good.run.split('\n');
   const line = pick([
@@ -152,9 +153,9 @@ function brokenRun(): string {
 
 interface Kind {
   make: () => HostileRequest;
-  /** What it may be answered; 0: the connection is closed. Without: anything below 500. */
+  /** The acceptable statuses, where 0 means a closed connection. By default, any status below 500 is acceptable. */
   answers?: readonly number[];
-  /** No HTTP: the engine may answer it in the Worker's place. */
+  /** Whether the request is malformed HTTP, which workerd may answer without calling the Worker. */
   engine?: boolean;
 }
 
@@ -228,7 +229,7 @@ const kinds: Record<string, Kind> = {
       ),
     answers: [413],
   },
-  // A client that sends much more than the Worker listens to loses the connection, and need not hear the answer.
+  // The Worker stops reading a body this large, so the connection may close before the response arrives.
   'far too large': {
     make: () => post(Buffer.alloc(24 << 20), TRACE_TYPE, { alone: true, chunked: random(2) === 0 }),
     answers: [413, 0],
@@ -241,7 +242,7 @@ const kinds: Record<string, Kind> = {
       }),
     answers: [404, 405],
   },
-  // The files answer at once, without the Worker and without listening: here too the connection is lost.
+  // Requests for static files are answered without reading the body, so the connection may close.
   'large to the files': {
     make: () =>
       post(Buffer.alloc(400_000 + random(400_000)), 'text/html', {
@@ -360,7 +361,7 @@ const kinds: Record<string, Kind> = {
   },
 };
 
-/** The status of the answer, 0 if the connection was closed before one. */
+/** Sends a request, and returns the status, or 0 if the connection closed without a response. */
 function sendHostile(to: URL, h: HostileRequest): Promise<number> {
   return new Promise((done, fail) => {
     const late = setTimeout(() => fail(new Error(`no answer in ${TIMEOUT_MS} ms`)), TIMEOUT_MS);
@@ -368,6 +369,7 @@ function sendHostile(to: URL, h: HostileRequest): Promise<number> {
       clearTimeout(late);
       done(status);
     };
+
     if (h.raw !== undefined) {
       let got = '';
       const c = connect(Number(to.port), to.hostname, () => {
@@ -377,10 +379,11 @@ function sendHostile(to: URL, h: HostileRequest): Promise<number> {
       c.on('data', (d) => {
         got += d.toString('latin1');
       });
-      c.on('error', () => undefined); // close follows
+      c.on('error', () => undefined); // a 'close' event follows
       c.on('close', () => end(Number(/^HTTP\/1\.1 (\d+)/.exec(got)?.[1] ?? 0)));
       return;
     }
+
     const length = h.body && !h.chunked ? { 'content-length': String(h.body.length) } : {};
     const r = request({
       agent: h.alone ? false : agent,
@@ -412,7 +415,8 @@ test(`${COUNT} hostile requests: no 5xx, nothing stored`, async (t) => {
       const i = next++;
       const name = names[i % names.length]!;
       const { make, answers, engine } = kinds[name]!;
-      const h = make(); // at once, so that the order of answers changes no request
+      // Generate the request before any await, so that the order of responses can't affect the random numbers.
+      const h = make();
       const status = await sendHostile(new URL(edge.url), h);
       let outcome = status === 0 ? 'closed' : String(status);
       if (engine && status >= 500 && (await sendHostile(controlURL, h)) === status)
@@ -426,6 +430,7 @@ test(`${COUNT} hostile requests: no 5xx, nothing stored`, async (t) => {
     }
   };
   await Promise.all(Array.from({ length: CONCURRENCY }, sendLoop));
+
   for (const [name, row] of seen)
     t.diagnostic(
       `${name.padEnd(24)} ${[...row]
@@ -435,7 +440,8 @@ test(`${COUNT} hostile requests: no 5xx, nothing stored`, async (t) => {
     );
   assert.deepEqual(wrong, []);
   assert.deepEqual((await (await openStore(edge)).list()).keys, [], 'nothing is kept');
-  // What is good is still taken: the refusals above are of this Worker, alive.
+
+  // A valid upload must still succeed, which shows that the Worker isn't simply refusing everything.
   const alive = await send(edge.url, good.run);
   assert.equal(alive.status, 201);
   const { id } = (await alive.json()) as { id: string };

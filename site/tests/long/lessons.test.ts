@@ -1,4 +1,4 @@
-// Every lesson solved in both languages, and Figure 16 in full.
+// Solves every lesson in both languages, and runs the full election experiment of the Raft paper's Figure 16.
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { lessonNames } from '../../src/lesson/names.mjs';
@@ -23,7 +23,7 @@ after(async () => {
 for (const lang of ['en', 'zh'] as const) {
   for (const name of lessonNames() as string[]) {
     test(`${lang} ${name}: each solution reaches its goal, each question answered`, async (t) => {
-      // A page that a failed test leaves open would write its progress back.
+      // Use a fresh profile, because a page left open by a failed test would write its progress back to storage.
       const fresh = await openSite({ serviceWorkers: 'block' });
       t.after(() => fresh.close());
       await completeLesson(fresh, lang, name);
@@ -64,7 +64,7 @@ test('Figure 16 agrees with the paper', async () => {
   const { page, errors } = await site.open('lessons/07-timeouts/');
   await openPageWith(page, '.figure16');
   await page.waitForSelector('.figure16[data-state=done]');
-  // The paper: 41 s, 1199, 287, 141, 146, 171 ms.
+  // Each row's median election time must be in a range. The paper has 41 s, and 1199, 287, 141, 146 and 171 ms.
   for (const [row, least, most] of [
     [0, 1000, 60_000],
     [1, 500, 2000],

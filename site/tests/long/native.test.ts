@@ -1,5 +1,5 @@
-// Generated programs, compiled and run by the page's toolchain and grader, print what they print in native Go.
-// grader/internal/acceptance/compare runs many more on the page's engine, but compiles them with the go command.
+// Checks that generated Go programs print the same output with the website's toolchain and grader as in native Go.
+// grader/internal/acceptance/compare runs many more on the website's engine, but compiles them with the go command.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';

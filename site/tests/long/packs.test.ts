@@ -1,4 +1,5 @@
-// Cloudflare doesn't compress the toolchain's packs, so the page loads copies that are compressed.
+// The compiler downloads Go packages in archives called packs. Cloudflare doesn't compress them, so this test checks
+// that the website loads their gzipped copies.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { startEdge } from '../../scripts/edge.mjs';
@@ -14,15 +15,19 @@ test('a coding page loads only compressed packs, and works offline with them', a
       const name = new URL(r.url()).pathname.split('/').at(-1)!;
       if (/\.(pack|part)/.test(name)) packs.push(name);
     });
+
     const { page } = await openCoding(site, 'code/election/', readFolder(`${root}grader/testdata/correct`));
     await page.evaluate(() => navigator.serviceWorker.ready);
     await page.reload();
     await waitForCompiler(page);
+
+    // Wait until the service worker has cached the packs, sizes.json, manifest.json and two WebAssembly modules.
     await page.waitForFunction(async (count) => {
       for (const name of await caches.keys())
         if (/big/.test(name) && (await (await caches.open(name)).keys()).length >= count) return true;
       return false;
-    }, new Set(packs).size + 4); // also sizes.json, manifest.json and two modules
+    }, new Set(packs).size + 4);
+
     await site.context.setOffline(true);
     await page.reload();
     await waitForCompiler(page);

@@ -1,4 +1,5 @@
-// Every page in both languages, both themes and two widths.
+// Checks all lessons and the other main pages for accessibility, console errors and overflow, in both languages, both
+// themes and two widths.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { lessonNames } from '../../src/lesson/names.mjs';
@@ -32,10 +33,12 @@ for (const path of paths) {
     const { page, errors } = await site.open(path);
     await waitForHydration(page, path);
     assert.deepEqual(await findAxeViolations(page), [], 'desktop, light');
+
     await page.evaluate(() => {
       document.documentElement.dataset['theme'] = 'dark';
     });
     assert.deepEqual(await findAxeViolations(page, { rules: ['color-contrast'] }), [], 'desktop, dark');
+
     await page.setViewportSize(PHONE);
     assert.deepEqual(
       await findAxeViolations(page, {

@@ -1,4 +1,4 @@
-// The playground where something is missing or damaged.
+// Tests the playground's error messages for bad share links and missing WebAssembly.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { ENGINE_VERSION, encodeLink } from '../../src/cluster/share.ts';

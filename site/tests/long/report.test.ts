@@ -1,4 +1,5 @@
-// More pages of `grade view`: in Chinese from the beginning, and a run of the lock.
+// Tests the HTML replays that browser/report.test.ts leaves out: one written in Chinese, one of the lock service, and
+// the interview page of `grade batch`.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { root } from '../browser/coding.ts';
@@ -39,10 +40,12 @@ test('a run of the lock shows its clients, disks, and messages field by field', 
   const text = await page.innerText('.failure');
   assert.match(text, /Mutual Exclusion[\s\S]*C0\s+Acquire\("l"\) → 1[\s\S]*C1\s+Acquire\("l"\) → 2/);
   assert.match(await page.innerText('[role=tabpanel]'), /C0 ◆\s+Acquire\("l"\) → 1/);
+
   await page.click('[data-view=logs]');
   const servers = await page.innerText('.servers');
   assert.match(servers, /On its disk saved at [\d.]+ ms[\s\S]*raft\.LogEntry[\s\S]*Kind: "testandset"/);
   assert.ok(!servers.includes('applied up to'), 'a service keeps that to itself');
+
   await page.click('[data-view=events]');
   const events = await page.innerText('[role=tabpanel]');
   assert.match(
@@ -62,12 +65,14 @@ test('an interview shows the moment of each question, and the answer when asked'
   assert.equal(await questions.first().locator('details p').first().isVisible(), false);
   await questions.nth(3).locator('summary').click();
   assert.ok(await questions.nth(3).locator('details p').first().isVisible());
+
   const moment = await questions.nth(3).getByRole('button').innerText();
   await questions.nth(3).getByRole('button').click();
   await page.waitForFunction(
     (at) => document.querySelector('.raftlab-player')?.textContent?.includes(at),
     moment.replace(/\.\d+ ms$/, '.'),
   );
+
   await page.setViewportSize({ width: 390, height: 800 });
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth - innerWidth), 0);
   assert.deepEqual(errors, []);

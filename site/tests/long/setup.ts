@@ -1,4 +1,5 @@
-// As tests/setup.ts, with a Chromium that optimizes: whole suites are graded here.
+// The global setup of the long tests. Unlike tests/setup.ts, it lets Chromium optimize WebAssembly as usual, because
+// these tests grade whole labs.
 import { startSharedServers } from '../setup.ts';
 
 export { globalTeardown } from '../setup.ts';

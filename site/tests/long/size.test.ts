@@ -1,4 +1,4 @@
-// The cluster's wasm, as a static host would compress it, stays within its budget.
+// Checks the download size of cluster.wasm, the simulator of the lessons and the playground.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';

@@ -1,4 +1,6 @@
-// The scenes of all steps, the end of a chapter, and the end of the path.
+// Works through all exercises, the exams that end the chapters, and the finale. Each exercise has two scenarios for
+// the live cluster: one shows the problem of the missing code, and the other the success after solving it. A scenario
+// is 'done' if it reached its end, and 'missed' if the cluster behaved differently.
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, test } from 'node:test';
 import type { Page } from 'playwright-core';
@@ -58,7 +60,7 @@ test('a failed exam opens the likeliest exercise, and offers hints', async () =>
   await steps.open('exam-agreement');
   await steps.fromWorkingCode();
   await steps.open('apply');
-  // The step's own check doesn't get as far as this index.
+  // Plant a bug at an index that the exam reaches, but the exercise's own check doesn't.
   await steps.write(`if msg.CommandIndex == 45 { return }\n${exerciseSet.steps[15]!.solution}`);
   await steps.open('exam-agreement');
   await steps.check();
@@ -68,7 +70,10 @@ test('a failed exam opens the likeliest exercise, and offers hints', async () =>
   await page.locator('.failed .hint').waitFor();
 });
 
-/** A step, a part of its solution, what replaces that part, and what the scene may then say. */
+/**
+ * Wrong solutions: the exercise, a piece of its solution, the replacement, and the expected problem text. Without a
+ * text, the problem scenario must not complete.
+ */
 const MISTAKES: [string, string, string, RegExp?][] = [
   ...[0, 1, 2].map((peer): [string, string, string] => ['heartbeat', 'peer != rf.me', `peer == ${peer}`]),
   ['start', 'rf.log = append', '_ = append', /was given the command, but its log stays empty/],
@@ -94,7 +99,8 @@ test('after a chapter’s exam, the home page continues with the next chapter', 
   await page.getByText('There is nothing new to write').waitFor();
   await steps.check();
   assert.match(await page.locator('.passed').innerText(), /You passed the exam.*split votes.*\d+ tests/s);
-  // The gesture can also be made on the server itself.
+
+  // The learner can also do the prompted action through the server's menu.
   await page.locator('.prompt.question', { hasText: 'Crash it' }).waitFor();
   await page.locator('.node.leader').click();
   await steps.press('Crash');
@@ -112,6 +118,7 @@ test('the finished Raft survives everything, and its link runs the same code', a
   await steps.check();
   assert.equal(await page.locator('.stops option', { hasText: '✓' }).count(), 30, 'all steps and exams');
   assert.equal(await page.locator('.passed li').count(), 5, 'the open exams have run too');
+
   const files = await steps.files();
   await page.getByRole('link', { name: 'Next: Finale' }).click();
   await page.getByRole('heading', { name: 'You have built Raft' }).waitFor();

@@ -1,27 +1,32 @@
+// Loads the fixtures in this folder: the browser storage, files and links that earlier releases of the website
+// produced. Tests use them to check that the current release still reads all of them.
 import { readdirSync, readFileSync } from 'node:fs';
 import { strFromU8, unzipSync } from 'fflate';
 import type { SavedFolder } from '../../src/code/store.ts';
 import type { Files } from '../../src/grader/api.ts';
 
+/** The contents of a release's JSON fixture. */
 export interface Released {
-  /** Names of tasks, questions, cases, parts and steps in the learner's progress. */
+  /** The IDs of the tasks, questions, clinic cases, lab parts and exercises that stored progress can refer to. */
   ids: string[];
+  /** The IDs of the quiz questions. */
   quiz: string[];
-  /** The steps' names, in order. Drafts and zips refer to a step by its number. */
+  /** The names of the exercises, in order. Drafts and zips refer to an exercise by its number. */
   steps?: string[];
   localStorage: Record<string, string>;
   sessionStorage?: Record<string, string>;
-  /** The names of the service worker's caches. They hold nothing of the learner's, so no test reads them. */
+  /** The names of the service worker's caches. They contain no learner data, so no test reads them. */
   caches?: string[];
   indexedDB: { name: string; folders: Record<string, SavedFolder> };
-  /** `code` is the link of "Share your Raft". */
+  /** Share links to a playground run, to a failed test's run, and to a learner's code ("Share your Raft"). */
   links: { playground: string; run: string; code?: string };
+  /** The contents of an exported progress file. */
   progressFile: string;
   /** The script of the playground's link. */
   playground: string;
 }
 
-/** By the releases' commits. */
+/** All fixtures, as pairs of the release's commit hash and its data. */
 export const RELEASED = readdirSync(import.meta.dirname)
   .filter((f) => f.endsWith('.json'))
   .map((f): [string, Released] => [
@@ -29,16 +34,16 @@ export const RELEASED = readdirSync(import.meta.dirname)
     JSON.parse(readFileSync(`${import.meta.dirname}/${f}`, 'utf8')) as Released,
   ]);
 
-/** The path of a file that the pages of a release saved, such as 47a1d1d5/lab.zip. */
+/** Returns the path of a file that was downloaded from a release, such as 47a1d1d5/lab.zip. */
 export const savedFile = (name: string): string => `${import.meta.dirname}/${name}`;
 
-/** The drafts of the steps, read without the code under test. */
+/** Returns the drafts (saved copies of the exercise files), without using the code under test. */
 export const draftsOf = (r: Released): Files[] =>
   Object.keys(r.localStorage)
     .filter((key) => key.startsWith('raftlab-steps/'))
     .map((_, i) => JSON.parse(r.localStorage[`raftlab-steps/${i}`]!) as Files);
 
-/** The stored progress, read without the code under test. */
+/** Returns the stored progress, without using the code under test. */
 export function progressOf(r: Released): {
   done: Set<string>;
   answered: Record<string, unknown>;
@@ -52,12 +57,15 @@ export function progressOf(r: Released): {
   return { done: new Set(done), answered, quiz };
 }
 
-/** The text files of a saved zip, read without the code under test. */
+/** Returns the files in a saved zip, without using the code under test. */
 export const readSavedZip = (name: string): Files =>
   Object.fromEntries(
     Object.entries(unzipSync(readFileSync(savedFile(name)))).map(([file, data]) => [file, strFromU8(data)]),
   );
 
-/** The files that a learner writes in the steps. A link takes the others from the skeleton, which may change. */
+/**
+ * Returns only the files that a learner edits in the exercises. Opening a link takes the other files from the current
+ * skeleton, so they may differ between releases.
+ */
 export const learnersCode = (files: Files): Files =>
   Object.fromEntries(Object.entries(files).filter(([name]) => /^raft\/.*(?<!_test)\.go$/.test(name)));

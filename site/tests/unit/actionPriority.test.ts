@@ -1,4 +1,5 @@
-// A gesture is several calls to the worker. Nothing slow may come between them.
+// A learner's action on the live cluster, such as cutting off a server, takes several calls to the web worker. This
+// test checks that no slow work runs between them. In its log, 'follow' is the preparation for the next action.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
@@ -20,6 +21,7 @@ test('neither drawing nor preparing for the next action interrupts an action', a
       return { footage, decoded: '{}', records: new Uint8Array(0), line };
     },
   };
+
   const engine: ProgramEngine = new ProgramEngine(worker as unknown as GraderWorker);
   const session = new LiveSession(engine, 'kind program', await engine.advance(9), engine.model);
   session.subscribe(() => {

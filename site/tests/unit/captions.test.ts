@@ -1,4 +1,4 @@
-// The captions, dots and legend of the stage are true of the run.
+// Tests the cluster view's captions, its legend, and the dots that count a server's votes or acknowledgments.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
@@ -17,7 +17,7 @@ import { Engine, root } from './engine.ts';
 
 const engine = await Engine.load();
 
-/** Runs the playground's opening, then the actions, and then 100 ms more. */
+/** Runs the playground's initial script, then the actions, and then 100 ms more. */
 async function run(...actions: string[]) {
   const model = createModel(parseScript(INITIAL_SCRIPT));
   engine.onrecords = (records, now) => model.append(records, now);

@@ -1,5 +1,6 @@
-// Every checklist is honest: following it solves the task, and no other action ticks an item. Challenges
-// refuse what they forbid.
+// Tests the tasks of all lessons with a simulated learner. Most tasks have a checklist: following it must solve the
+// task, and no other action may complete an item. A challenge has no checklist, and must fail on the actions that its
+// text forbids.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { actionKind, changesLinks } from '../../src/lesson/actionPatterns.ts';
@@ -15,7 +16,7 @@ const engine = await Engine.load();
 const CHECKLISTS = TASKS.filter(({ task }) => !task.challenge);
 const CHALLENGES = TASKS.filter(({ task }) => task.challenge);
 
-/** How an item begins that asks for an action, by the action's kind. */
+/** Maps each kind of action to the words that begin a checklist item for it. */
 const VERBS: Record<string, RegExp> = {
   crash: /^Crash /,
   restart: /^Restart /,
@@ -47,7 +48,9 @@ test('an item names one action, and checks each server, client and value that it
       if (step.do) {
         for (const node of nodeNamesIn(step.do)) assert.ok(say.en.includes(node), item);
       }
-      // A violation has no server or client. "Before C1 asks again" is checked by a miss.
+
+      // The subgoal must check each node that its text names, with exceptions: a violation has no node, and a clause
+      // such as "before C1 asks again" is checked by the subgoal's `miss` condition.
       if (step.event === 'violated') continue;
       const subject = say.en.replace(/ before .*|S0 or S1/, '');
       for (const node of nodeNamesIn(subject)) assert.ok(checked.includes(node), item);
@@ -55,17 +58,17 @@ test('an item names one action, and checks each server, client and value that it
   }
 });
 
-/** A way to follow a list. */
+/** The behavior of a simulated learner who follows a checklist. */
 interface Habit {
-  /** Virtual ms before each action for which the page doesn't pause. */
+  /** The virtual ms that the learner waits before an action, unless the lesson pauses for it. */
   thinksMs: number;
-  /** Which of the servers or values that an item allows is chosen: 0 for the first, -1 for the last. */
+  /** The choice if an item allows several servers or values: 0 for the first, and -1 for the last. */
   picks: 0 | -1;
 }
 const HASTY: Habit = { thinksMs: 0, picks: 0 };
 const SLOW: Habit = { thinksMs: 3210, picks: -1 };
 
-/** Does what the open item says, without a look at the solution, until the task is solved or lost. */
+/** Follows the checklist item by item, without using the task's solution, until the task is solved or lost. */
 async function followList(learner: SimulatedLearner, { thinksMs, picks }: Habit): Promise<void> {
   const { goal } = learner;
   for (let actions = 0; actions < 50; actions++) {
@@ -73,6 +76,7 @@ async function followList(learner: SimulatedLearner, { thinksMs, picks }: Habit)
     if (goal.solved || goal.mistake?.final) return;
     if (!goal.currentSubgoal!.pause) await learner.runTo(learner.now + thinksMs * 1e6);
 
+    // Turn the accepted pattern into a concrete action, by resolving ranges and adding missing arguments.
     const line = goal.acceptedActions
       .at(picks)
       ?.replace(/\d+\.\.\d+/g, (range) => range.split('..').at(picks)!)
@@ -84,13 +88,16 @@ async function followList(learner: SimulatedLearner, { thinksMs, picks }: Habit)
   }
 }
 
-/** Plays the solution up to just before its action number i. */
+/** Plays the task's solution, and stops just before the action with index i. */
 async function playUpTo(learner: SimulatedLearner, task: Task, i: number): Promise<void> {
   const actions = solutionActions(task);
   await learner.play([...actions.slice(0, i).map((a) => `${a.at} ${a.line}`), `${actions[i]!.at} wait`]);
 }
 
-/** Returns each action that differs from a line in one server or client. In a cut, two may trade places. */
+/**
+ * Returns the variants of an action in which one node (`was`) is replaced by another (`is`). If the action names both,
+ * they swap places: "cut S0 S1" becomes "cut S1 S0".
+ */
 function swaps(line: string, { model }: SimulatedLearner): { line: string; was: string; is: string }[] {
   const servers = Array.from({ length: model.servers }, (_, i) => `S${i}`);
   const clients = Array.from({ length: model.clients }, (_, i) => `C${i + 1}`);
@@ -102,7 +109,7 @@ function swaps(line: string, { model }: SimulatedLearner): { line: string; was: 
   );
 }
 
-/** Whether an item's words rule out that another server or client takes the place of the solution's. */
+/** Reports whether an item's text rules out using node `is` instead of the solution's node `was`. */
 function rulesOut(item: string, was: string, is: string, leaders: string[]): boolean {
   if (item.includes(was)) return !(item.includes(is) && / or |between/.test(item));
   if (/^Let C\d/.test(item) || item.startsWith('Restart')) return false;
@@ -134,7 +141,7 @@ for (const { name, lesson, task } of CHECKLISTS) {
       await learner.waitForGoal();
 
       const report = `without ${left.line}: ${learner.report}`;
-      // The same action may come again later, and then ticks this item instead of the later one.
+      // If the solution repeats the omitted action later, the repetition completes this item instead.
       const repeated = actions.slice(i + 1).some((a) => a.line === left.line);
       assert.ok(repeated ? !goal.solved : goal.completedSubgoals === item, report);
       assert.ok(goal.mistake || goal.acceptedActions.length > 0, `a silent dead end ${report}`);
@@ -160,7 +167,8 @@ for (const { name, lesson, task } of CHECKLISTS) {
           assert.ok(goal.mistake.actionsToKeep <= i, `going back keeps the mistake: ${learner.report}`);
           continue;
         }
-        // Without a complaint, the rest of the list has to work.
+
+        // No mistake was reported, so the rest of the checklist must still solve the task.
         await followList(learner, HASTY);
         assert.ok(goal.solved, learner.report);
       }
@@ -177,7 +185,7 @@ for (const { name, lesson, task } of CHECKLISTS) {
   });
 }
 
-/** Whether a straight line on a stage of this size can divide the nodes as a partition does. */
+/** Reports whether a straight line can separate the sides of a partition in a cluster view of this size. */
 function isDrawable(partition: string, { model }: SimulatedLearner, width: number, height: number): boolean {
   const { positions } = computeLayout(
     model.servers,
@@ -193,6 +201,7 @@ function isDrawable(partition: string, { model }: SimulatedLearner, width: numbe
   const other = nodes.filter(
     ({ name }) => !first.includes(name) && (name[0] === 'S' || partition.includes(name)),
   );
+
   return Array.from({ length: 360 }, (_, degrees) => (degrees * Math.PI) / 180).some((angle) => {
     const along = ({ x, y }: { x: number; y: number }): number => x * Math.cos(angle) + y * Math.sin(angle);
     return Math.max(...one.map(along)) + 20 < Math.min(...other.map(along));
@@ -214,7 +223,7 @@ test('a straight line can draw each partition that a checklist asks for', { skip
   assert.deepEqual(impossible, []);
 });
 
-/** Words with which a challenge forbids something, and an action that breaks the ban. */
+/** Pairs of a phrase that forbids something in a challenge's text, and actions that break that ban. */
 const BANS: [RegExp, string][] = [
   [/crash nothing/i, 'crash S1'],
   [/cut nothing/i, 'cut S0 S1'],
@@ -254,7 +263,7 @@ test('a challenge needs each action of its solution', { skip: SHORT }, async () 
   }
 });
 
-/** Plays actions in a task, and lets the learner watch. */
+/** Plays actions in the named task, and then runs the cluster until the task ends or needs another action. */
 async function playTask(name: string, actions: string[]): Promise<SimulatedLearner> {
   const { lesson, task } = TASKS.find((t) => t.name === name)!;
   const learner = await SimulatedLearner.open(engine, lesson, task);

@@ -1,5 +1,5 @@
-// What the stage shows of each server is what the server holds: for every task of every lesson, and
-// so for the playground's scenarios, and for every case of the clinic.
+// Checks that the cluster view draws each server's real state. The tests render the Svelte components to HTML for
+// every task of the lessons, which also covers the playground's scenarios, and for every case of the bug clinic.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -26,7 +26,7 @@ const { default: ServerIcon } = (await import('../../src/player/ServerIcon.svelt
   default: Component;
 };
 
-/** toys.State */
+/** A server's real state, as printed by `replay -states`. It mirrors the Go type toys.State. */
 interface State {
   term: number;
   leads: boolean;
@@ -37,13 +37,14 @@ interface State {
   note: string;
 }
 
+/** A server's state as it appears in the rendered icon. */
 interface Shown {
   up: boolean;
   leads: boolean;
   term: number;
   /** The last entries: their terms, and whether they are committed. */
   log: [term: number, committed: boolean][];
-  /** The line below the server. */
+  /** The text below the server. */
   says: string;
 }
 
@@ -55,7 +56,7 @@ function renderServer(node: NodeState): Shown {
     new RegExp(`<text class="[^"]*\\b${name}\\b[^>]*>([^<]*)<`).exec(html)?.[1]?.trim() ?? '';
   return {
     up: !/class="[^"]*\btoken\b[^"]*\bdown\b/.test(html),
-    leads: html.includes('d="M-36.7'),
+    leads: html.includes('d="M-36.7'), // the start of the crown's SVG path
     term: Number(text('term').replace(/\D/g, '')),
     log: [...html.matchAll(/class="([^"]*\bentry\b[^"]*)" data-term="(\d+)"/g)].map(([, classes, term]) => [
       Number(term),
@@ -65,9 +66,14 @@ function renderServer(node: NodeState): Shown {
   };
 }
 
-/** What the stage may show of a server that is in this state: one of the store's values, if it has any. */
+/**
+ * Returns all correct ways to draw a server, whose state is null if it is down. There can be several, because the text
+ * below the server may show any entry of its key/value store.
+ */
 function acceptableViews(s: State | null, log: Shown['log']): Shown[] {
-  if (!s) return [{ up: false, leads: false, term: 0, log, says: '' }]; // the log is on its disk
+  // A crashed server reports no state, but still has a log on disk, so accept the log that was drawn.
+  if (!s) return [{ up: false, leads: false, term: 0, log, says: '' }];
+
   const [word = '', ...data] = s.note.split(' ');
   const values = Object.entries(s.store ?? {}).map(([key, value]) => `${key} = ${value}`.trim());
   if (values.length === 0) values.push(m.notes[word]?.(data.join(' '), 'S0') ?? '');
@@ -83,7 +89,8 @@ for (const { name, lesson, task } of TASKS) {
     engine.now = 0;
     engine.onrecords = (records, now) => model.append(records, now);
     engine.create(scriptOf(scenario));
-    // The moments before each action, and after the last one.
+
+    // Capture the state before each action, and after the last one.
     const moments: { script: string; nodes: NodeState[] }[] = [];
     const captureState = (): void => {
       moments.push({ script: engine.script(), nodes: model.stateAfter(model.count).nodes });
@@ -103,6 +110,8 @@ for (const { name, lesson, task } of TASKS) {
     );
     await engine.runTo(engine.now + 2e9);
     captureState();
+
+    // Replay each captured script natively to get the real states.
     const states = execFileSync(REPLAY, ['-states'], {
       input: moments.map((k) => k.script).join(''),
       encoding: 'utf8',
@@ -126,6 +135,7 @@ test('a snapshot is drawn before the entries if the row has room for it', () => 
     const cells = render(ServerIcon, { props }).body.matchAll(/translate\((\S+) .*?<text[^>]*>([^<]*)/gs);
     return [...cells].map(([, x, text]) => `${text} ${x}`).join(', ');
   }
+
   assert.equal(row(0, 'a'), 'a 0');
   assert.equal(row(3, ''), 'snapshot 0');
   assert.equal(row(3, 'de'), 'snapshot -19, d 19, e 38');
@@ -165,7 +175,7 @@ test('a message shows the command of its last entry if that is a single letter',
   assert.equal(letter(), undefined);
 });
 
-/** How many moments of a recorded run are compared. */
+/** The number of points in each recorded run at which the states are compared. */
 const MOMENTS = 30;
 
 for (const file of readdirSync(`${root}labs/clinic/runs`)) {
@@ -181,7 +191,8 @@ for (const file of readdirSync(`${root}labs/clinic/runs`)) {
       number,
       number,
     ];
-    // What GetState returned is recorded as an observation.
+
+    // Each Observe record contains a result of the server's GetState.
     const seen = records.flatMap((r, i) => (r.kind === Kind.Observe && r.node < header.servers ? [i] : []));
     for (let k = 1; k <= MOMENTS; k++) {
       const at = seen[Math.ceil((seen.length * k) / MOMENTS) - 1]! + 1;

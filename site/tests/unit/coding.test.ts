@@ -1,5 +1,5 @@
-// What the coding pages do without compiling: check, format, run modules, and keep folders.
-// tests/browser and tests/long also compile, and compare that with the command.
+// Tests the parts of the coding pages that need no compiler: type checks, formatting, running compiled modules, and
+// reading folders and zips. tests/browser and tests/long cover the compiler.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, describe, it } from 'node:test';
@@ -65,7 +65,7 @@ describe('the grader in the page', { skip: SHORT }, () => {
     );
   });
 
-  // The run's hash covers what a server prints, so this one prints all that it can see.
+  // A run's hash includes the servers' output. This server prints its environment, so any difference changes the hash.
   it('a server sees the same environment on the website and in the grade command', () => {
     const files = {
       ...correct,
@@ -159,6 +159,7 @@ describe('folders', () => {
     assert.deepEqual(fromZip(toZip(correct)), correct);
     assert.deepEqual(toZip(correct), toZip({ ...correct }));
   });
+
   it('a zip’s enclosing folder is removed', () => {
     assert.deepEqual(fromZip(toZip({ 'lab/go.mod': 'module x\n', 'lab/raft/raft.go': 'package raft\n' })), {
       'go.mod': 'module x\n',
@@ -168,6 +169,7 @@ describe('folders', () => {
       'raft/raft.go': 'package raft\n',
     });
   });
+
   it('an invalid folder is refused with its reason', () => {
     assert.equal(
       errorCodeOf(() => fromZip(new TextEncoder().encode('no zip'))),
@@ -196,6 +198,7 @@ describe('folders', () => {
       'too-many',
     );
   });
+
   it('paths cannot leave the folder', () => {
     for (const p of ['a/../b.go', '/a.go', 'a//b.go', 'a\\b.go', 'a:b.go', './a.go', ''])
       assert.equal(isValidPath(p), false, p);

@@ -1,4 +1,4 @@
-// The lessons, and their clusters without a page.
+// Helpers that load the lessons from labs/lessons, and start their clusters without a browser.
 import { readFileSync } from 'node:fs';
 import { runActions } from '../../src/cluster/session.ts';
 import { initialTaskScenario } from '../../src/lesson/initialScenario.ts';
@@ -12,16 +12,16 @@ export const readLabFile = (file: string): string => readFileSync(`${root}labs/$
 export const readLesson = (name: string): Lesson =>
   lessonSchema.parse(JSON.parse(readLabFile(`lessons/${name}/lesson.json`)));
 
-/** The servers and clients that a text names. */
+/** Returns the distinct server and client names in a text, sorted, such as ['C1', 'S0']. */
 export const nodeNamesIn = (text: string): string[] => [...new Set(text.match(/\b[SC]\d\b/g))].sort();
 
-/** Every task, and a name for its test. */
+/** All tasks of all lessons. `name`, such as "03-majority: two-sides", serves as a test title. */
 export const TASKS = (lessonNames() as string[]).flatMap((name) => {
   const all = readLesson(name);
   return all.tasks.map((task) => ({ name: `${name}: ${task.id}`, lesson: all, task }));
 });
 
-/** Starts a task's cluster, as learners get it. */
+/** Starts a task's cluster, and runs it to the state in which the learner takes over. */
 export async function startTask(engine: Engine, all: Lesson, task: Task): Promise<void> {
   const scenario = initialTaskScenario(all, task);
   engine.now = 0;

@@ -1,3 +1,4 @@
+// Tests the statistics of the lesson experiment that measures election times, as in the Raft paper's Figure 16.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {

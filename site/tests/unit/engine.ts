@@ -1,4 +1,5 @@
-// The cluster's wasm in node, for tests without a browser.
+// Runs the simulator of the lessons and the playground without a browser: as WebAssembly in Node.js (Engine), or as a
+// native program (runNative).
 
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -15,7 +16,9 @@ export const root = fileURLToPath(new URL('../../..', import.meta.url));
 
 /** A cluster that runs on the calling thread. */
 export class Engine implements ActionTarget {
+  /** The virtual time in ns. */
   now = 0;
+  /** Receives the new records each time the cluster changes. */
   onrecords: (r: TraceRecord[], now: number) => void = () => {};
   private readonly raw: Raw;
 
@@ -53,6 +56,7 @@ export class Engine implements ActionTarget {
     return this.raw.script();
   }
 
+  /** Handles the result of a simulator call: throws its error, or sets the time and passes on the new records. */
   private publishRecords(r: number | { error: string }): void {
     if (typeof r === 'object') throw new ActionError(r.error);
     this.now = r;

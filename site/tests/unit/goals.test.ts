@@ -1,4 +1,5 @@
-// The goal language of labs/lessons/FORMAT.md, section 5, on records by hand.
+// Tests GoalChecker, which decides whether a lesson's task is solved, on handwritten simulator records. Section 5 of
+// labs/lessons/FORMAT.md defines the language of goals.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseScript } from '../../src/cluster/session.ts';
@@ -27,10 +28,12 @@ function rec(ms: number, kind: number, fields: Partial<TraceRecord> = {}): Trace
     ...fields,
   };
 }
+
 const boot = (ms: number, node: number, incarnation = 1): TraceRecord =>
   rec(ms, Kind.Boot, { node, id: incarnation });
 const crash = (ms: number, node: number, midStep = false): TraceRecord =>
   rec(ms, Kind.Crash, { node, flag: midStep });
+
 function observe(
   ms: number,
   node: number,
@@ -53,7 +56,8 @@ function observe(
   };
   return rec(ms, Kind.Observe, { node, status });
 }
-/** Entries as "term:text". */
+
+/** Returns the record of a log write. Each entry has the form "term:command". */
 function write(ms: number, node: number, index: number, ...entries: string[]): TraceRecord {
   return rec(ms, Kind.LogWrite, {
     node,
@@ -64,12 +68,15 @@ function write(ms: number, node: number, index: number, ...entries: string[]): T
     })),
   });
 }
+
 const request = (ms: number, node: number, id: number, text: string): TraceRecord =>
   rec(ms, Kind.Request, { node, id, name: 'start', data: bytes(text) });
 const respond = (ms: number, node: number, id: number, flag: boolean): TraceRecord =>
   rec(ms, Kind.Respond, { node, id, flag });
 const cut = (ms: number, node: number, peer: number): TraceRecord => rec(ms, Kind.Cut, { node, peer });
 const heal = (ms: number, node: number, peer: number): TraceRecord => rec(ms, Kind.Heal, { node, peer });
+
+/** The records of three servers that start as followers. */
 const three = [
   boot(0, 0),
   boot(0, 1),
@@ -79,7 +86,7 @@ const three = [
   observe(0, 2, Role.Follower, 0),
 ];
 
-/** When the goal was reached, ms; null: not. */
+/** Returns the time at which the records reach the goal, or null if they don't by `until` ms. */
 function solvedAtMs(
   steps: Subgoal[],
   records: TraceRecord[],
@@ -89,7 +96,8 @@ function solvedAtMs(
 ): number | null {
   const script = `servers ${servers}\nclients ${clients}\nset electionMs 150 300\nset preVote true`;
   const g = new GoalChecker({ steps }, parseScript(script));
-  // Records come in pieces of any size, and the host pauses where it likes.
+
+  // Add the records in two batches, because the simulator may split them anywhere.
   const half = Math.floor(records.length / 2);
   g.addRecords(records.slice(0, half));
   g.addRecords(records.slice(half));
@@ -97,6 +105,9 @@ function solvedAtMs(
   return g.solvedAt === null ? null : g.solvedAt / 1e6;
 }
 
+/**
+ * Each case has a name, subgoals, records, the end time, and the expected time of success or null. Times are in ms.
+ */
 const cases: [string, Subgoal[], TraceRecord[], number, number | null][] = [
   [
     'events match in order',

@@ -1,4 +1,5 @@
-// The page's grader and Go toolchain in node, on the calling thread.
+// The two graders that tests compare: the website's WebAssembly grader in Node.js (NodeGrader), and the native grade
+// command (Cli).
 
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -21,6 +22,7 @@ import { root } from './engine.ts';
 
 const folder = `${root}site/public/toolchain/`;
 
+/** The functions that wasm/grader exports. Structured arguments and results are mostly JSON strings. */
 interface Api {
   lab(name?: string): string;
   library(manifest: string, exported: Uint8Array): string;
@@ -40,10 +42,12 @@ interface Api {
 export async function loadGraderApi(): Promise<Api> {
   if (!existsSync(`${folder}grader.wasm`))
     throw new Error('site/public/toolchain is missing: run `npm run toolchain`');
+
   runInThisContext(readFileSync(`${root}site/public/wasm/wasm_exec.js`, 'utf8'));
   const { Go } = globalThis as unknown as {
     Go: new () => { importObject: WebAssembly.Imports; run(i: WebAssembly.Instance): Promise<void> };
   };
+
   const go = new Go();
   const eng = engine();
   const { instance } = await WebAssembly.instantiate(readFileSync(`${folder}grader.wasm`), {
@@ -51,12 +55,14 @@ export async function loadGraderApi(): Promise<Api> {
     raftlab_engine: eng.imports,
   });
   eng.bind(instance);
+
   return new Promise<Api>((done) => {
     (globalThis as unknown as { raftlabReady: (a: Api) => void }).raftlabReady = done;
     void go.run(instance);
   });
 }
 
+/** The website's grader and Go toolchain, running on the calling thread instead of in web workers. */
 export class NodeGrader {
   readonly api: Api;
   readonly toolchain: Toolchain;
@@ -65,6 +71,7 @@ export class NodeGrader {
   private constructor(api: Api, manifest: Manifest, exported: Uint8Array) {
     this.api = api;
     this.manifest = manifest;
+
     const modules = new Map<string, WebAssembly.Module>();
     const packs = new Map<string, Uint8Array>([['export', exported]]);
     const file = (name: string): Uint8Array<ArrayBuffer> =>
@@ -102,6 +109,7 @@ export class NodeGrader {
       runs: Run[];
     } & Partial<ErrorResponse>;
     if (opened.error) throw new Error(opened.error);
+
     const outcomes: Outcome[] = opened.runs.map((_, i) => {
       const r = this.api.run(i);
       if (typeof r === 'string') throw new Error((JSON.parse(r) as ErrorResponse).error);
@@ -111,11 +119,11 @@ export class NodeGrader {
   }
 }
 
-/** The command, with a folder for what it is given. */
+/** Runs the grade command, and owns a temporary folder for its inputs. */
 export class Cli {
   private readonly dir = mkdtempSync(join(tmpdir(), 'raftlab-cli-'));
 
-  /** Writes a folder; returns its path. */
+  /** Writes the files to a new temporary folder, and returns its path. */
   folder(files: Record<string, string>): string {
     const dir = mkdtempSync(join(this.dir, 'student-'));
     for (const [name, text] of Object.entries(files)) {
@@ -125,13 +133,14 @@ export class Cli {
     return dir;
   }
 
+  /** Compiles a folder to server.wasm in that folder, and returns the module. */
   build(dir: string): Uint8Array {
     const out = join(dir, 'server.wasm');
     this.run('build', '-o', out, dir);
     return readFileSync(out);
   }
 
-  /** Runs the command; returns what it prints. */
+  /** Runs grade, and returns its standard output. Throws unless the exit code is 0. */
   run(...args: string[]): string {
     refuseIfShort();
     return execFileSync(GRADE, args, {
@@ -141,12 +150,13 @@ export class Cli {
     });
   }
 
+  /** Grades a folder, and returns the result even if tests fail. */
   json(dir: string, ...args: string[]): Result {
     try {
       return JSON.parse(this.run('--json', ...args, dir)) as Result;
     } catch (e) {
       const { status, stdout } = e as { status?: number; stdout?: string };
-      if (status === 1 && stdout) return JSON.parse(stdout) as Result; // tests failed
+      if (status === 1 && stdout) return JSON.parse(stdout) as Result;
       throw e;
     }
   }
@@ -156,7 +166,10 @@ export class Cli {
   }
 }
 
-/** What of a Result must be the same everywhere. The page adds causes after its verdict: see assertSameExplanation. */
+/**
+ * Returns the fields of a Result on which the website and the grade command must agree. It omits the explanation of a
+ * failure, which the website adds after the verdict. assertSameExplanation compares that part.
+ */
 export function comparableResult(r: Result): unknown {
   return {
     status: r.status,

@@ -1,4 +1,4 @@
-// Groups of servers and their shards.
+// Tests how the player describes and lays out the Raft groups of a sharded service.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ShardStep } from '../../src/base/go.d.ts';
@@ -67,6 +67,7 @@ test('each new configuration is an event on the timeline', () => {
     status: null,
     entries: null,
   });
+
   const records = [1, 2, 3, 4, 5].map(record);
   const shards = [
     { ...shardState, at: 0, config: 0 },
@@ -74,6 +75,7 @@ test('each new configuration is an event on the timeline', () => {
     { ...shardState, at: 2, config: 1, serving: [[100], [100], [], []] },
     { ...shardState, at: 4, config: 2 },
   ];
+
   const run = new DecodedRun({ values: [], at: {}, shards }, records);
   const model = Model.fromTrace({ servers: 6, clients: 1, groupSize: 3 }, records, run, true);
   assert.equal(model.groupSize, 3);
@@ -86,14 +88,18 @@ test('each new configuration is an event on the timeline', () => {
       ['configuration', 4],
     ],
   );
-  // After a record happened, its step holds.
+
+  // A shard state takes effect after the record with the index `at`.
   assert.deepEqual(
     [0, 1, 2, 3, 4, 5].map((at) => run.shardsBefore(at)?.at),
     [undefined, 0, 1, 2, 2, 4],
   );
 });
 
-/** Width and height of the stage, and the room at its top: report, coding page, phone, low window, low phone. */
+/**
+ * The width, height and top inset of the cluster view in px: in the report, on a coding page, on a phone, in a short
+ * window, and on a short phone.
+ */
 const VIEW_SIZES = [
   [836, 528, 30],
   [664, 416, 30],

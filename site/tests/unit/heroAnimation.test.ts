@@ -1,4 +1,5 @@
-// The cluster on the home page, with the real engine.
+// Tests the animated cluster on the home page with the real simulator. Its autopilot proposes commands and crashes
+// leaders.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createModel, parseScript } from '../../src/cluster/session.ts';
@@ -17,7 +18,7 @@ function open(): Model {
   return model;
 }
 
-/** Plays ten virtual seconds in frames of so many ns, and returns the captions that appear. */
+/** Plays ten virtual seconds in frames of `frame` ns, and returns the distinct captions that appear. */
 async function play(model: Model, frame: number, onlyProposes: boolean): Promise<string[]> {
   const autopilot = new Autopilot();
   const captions = new Set<string>();

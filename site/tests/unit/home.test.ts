@@ -1,4 +1,4 @@
-// What the home page counts, and where "Continue" leads.
+// Tests which items of the course count as finished, and where the home page's "Continue" button leads.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
@@ -12,7 +12,10 @@ import { emptyProgress, type ProgressData } from '../../src/lesson/progress.ts';
 
 const KINDS = { l: 'lesson', s: 'step', e: 'exam', p: 'part', c: 'case' } as const;
 
-/** A lesson has two tasks, such as l1 and l1+. Exam e1 and part p1 are both stored as p1. */
+/**
+ * Creates course items from names such as "l1 s1", whose first letter is a key of KINDS ('step' is an exercise).
+ * Lesson l1 has two tasks, with the IDs l1 and l1+. Exam e1 and lab part p1 share the ID p1.
+ */
 const makeItems = (names: string): CourseItem[] =>
   names.split(' ').map((name) => ({
     kind: KINDS[name[0] as 'l'],
@@ -25,6 +28,7 @@ const makeItems = (names: string): CourseItem[] =>
 const curriculum = makeItems('l1 l2 s1 l3 s2 s3 e1 s4 l4');
 const extraItems = makeItems('c1 c2 p1 p2');
 
+/** Returns the target of "Continue", given the finished IDs and the item at which the learner last worked. */
 function next(done: string, place: string, answered: ProgressData['answered'] = {}): string {
   const target = findContinueTarget(
     curriculum,

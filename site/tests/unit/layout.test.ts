@@ -1,9 +1,12 @@
-// Where things stand on the stage.
+// Tests the geometry of the cluster view: the positions of nodes, messages, menus and partition borders.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { computeLayout, logCellSize, messagePath, positionPopover } from '../../src/player/layout.ts';
 
-/** Width and height of the stage, and the room at its top: playground, phone, home page, result, lesson on a phone. */
+/**
+ * The width, height and top inset of the cluster view in px: in the playground, on a phone, on the home page, in a
+ * test result, and in a lesson on a phone.
+ */
 const VIEW_SIZES = [
   [870, 690, 56],
   [390, 330, 50],
@@ -73,12 +76,14 @@ test('the button next to a server covers no server and no value', () => {
 test('a partition moves no node, and its border separates exactly the disconnected servers', () => {
   for (const [width, height, inset] of VIEW_SIZES)
     for (let servers = 2; servers <= 5; servers++)
+      // The bits of `left` assign each server to a side of the partition.
       for (let left = 1; left < 1 << (servers - 1); left++) {
-        const nodes = servers + 1; // the client can talk to all
+        const nodes = servers + 1; // one client, which can reach all servers
         const side = (i: number): number => (left >> i) & 1;
         const cuts = new Uint8Array(nodes * nodes);
         for (let i = 0; i < servers; i++)
           for (let j = 0; j < servers; j++) cuts[i * nodes + j] = side(i) === side(j) ? 0 : 1;
+
         const whole = computeLayout(servers, 1, new Uint8Array(nodes * nodes), width, height, inset);
         const l = computeLayout(servers, 1, cuts, width, height, inset);
         const what = `${width}x${height}, ${servers} servers, ${left.toString(2)}`;
@@ -132,7 +137,7 @@ test('on a phone, no log of five servers touches another server or log', () => {
       const l = computeLayout(5, 0, new Uint8Array(25), width, height, 54);
       const { h, step } = logCellSize(l.radius);
       const body = { half: l.radius + 7, top: -l.radius - 7, bottom: l.radius + 7 };
-      // A tally moves the log down by 14 px.
+      // The dots that count votes or acknowledgments move the log down by 14 px.
       const log = { half: (l.logCells * step) / 2, top: l.radius + 10, bottom: l.radius + 24 + h };
 
       for (const a of l.positions)

@@ -1,4 +1,5 @@
-// A learner who tries a task without a page. The goal sees their actions as it does on the page.
+// Simulates a learner who works on a lesson's task, without a browser. The GoalChecker receives the actions and
+// records in the same way as on the website.
 import { ActionError } from '../../src/cluster/api.ts';
 import { type ActionTarget, createModel, parseScript, runActions } from '../../src/cluster/session.ts';
 import { GoalChecker } from '../../src/lesson/goals.ts';
@@ -20,7 +21,7 @@ const MS = 1e6;
 export class SimulatedLearner implements ActionTarget {
   readonly goal: GoalChecker;
   readonly model: Model;
-  /** The actions so far, with names instead of roles, and the step that was open before each. */
+  /** The actions so far, with roles resolved to server names. `step` is the index of the subgoal that was open. */
   readonly done: { line: string; step: number }[] = [];
   private readonly engine: Engine;
 
@@ -36,7 +37,7 @@ export class SimulatedLearner implements ActionTarget {
     this.listen();
   }
 
-  /** Opens a task. The engine serves this learner from now on. */
+  /** Starts a task on the engine. Any earlier learner on the same engine can no longer be used. */
   static async open(engine: Engine, lesson: Lesson, task: Task): Promise<SimulatedLearner> {
     const learner = new SimulatedLearner(engine, lesson, task);
     await startTask(engine, lesson, task);
@@ -47,7 +48,7 @@ export class SimulatedLearner implements ActionTarget {
     return this.engine.now;
   }
 
-  /** What a failed test should tell. */
+  /** A summary of the actions and the goal's state, for assertion messages. */
   get report(): string {
     const { completedSubgoals, currentSubgoal, mistake } = this.goal;
     const where = currentSubgoal
@@ -60,7 +61,7 @@ export class SimulatedLearner implements ActionTarget {
     return this.engine.runTo(t);
   }
 
-  /** Replaces the roles in an action with the names of the servers that have them now. */
+  /** Replaces the roles in an action with server names: "crash leader" may become "crash S2". */
   resolveRoles(line: string): string {
     return resolveRoles(line, this.model.stateAfter(this.model.count), this.model);
   }
@@ -68,7 +69,8 @@ export class SimulatedLearner implements ActionTarget {
   async act(action: string): Promise<void> {
     if (action === 'wait') return;
     const line = this.resolveRoles(action);
-    // The goal must get the action before its records, but only if the cluster accepts it.
+
+    // The GoalChecker must get the action before the records that it causes, but only if the cluster accepts it.
     this.engine.onrecords = (records, now) => {
       this.done.push({ line, step: this.goal.completedSubgoals });
       this.goal.addAction(line, now);
@@ -82,7 +84,7 @@ export class SimulatedLearner implements ActionTarget {
     }
   }
 
-  /** Does actions such as "2000 crash leader", all of them `lateMs` later. */
+  /** Performs timed actions such as "2000 crash leader", each delayed by `lateMs`. */
   play(actions: readonly string[], lateMs = 0): Promise<void> {
     return runActions(
       this,
@@ -101,7 +103,7 @@ export class SimulatedLearner implements ActionTarget {
     }
   }
 
-  /** Lets time pass until the task is solved or lost, or the list asks for an action. */
+  /** Runs the cluster until the task is solved or lost, or its checklist asks for an action. */
   async waitForGoal(limitMs = 40_000): Promise<void> {
     const { goal } = this;
     const end = this.now + limitMs * MS;

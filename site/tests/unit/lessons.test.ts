@@ -1,4 +1,4 @@
-// Every task of every lesson is solved by its own solution, and by nothing.
+// Checks that each task of each lesson is solved by its reference solution, and not by waiting alone.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseScript } from '../../src/cluster/session.ts';
@@ -9,7 +9,7 @@ import { SimulatedLearner } from './learner.ts';
 
 const engine = await Engine.load();
 
-/** Virtual ms. */
+/** One minute of virtual time, in ms. */
 const MINUTE = 60_000;
 
 for (const { name, lesson, task } of TASKS) {
@@ -19,21 +19,26 @@ for (const { name, lesson, task } of TASKS) {
     await learner.waitForGoal(15_000);
     assert.ok(learner.goal.solved, learner.report);
   };
+
   test(name, async () => solve(await SimulatedLearner.open(engine, lesson, task), 0));
+
   test(`${name}, by a reader who first waits a minute`, async () => {
     const learner = await SimulatedLearner.open(engine, lesson, task);
     const { goal, model } = learner;
     const opened = model.count;
     await engine.runTo(engine.now + MINUTE * 1e6);
     assert.equal(goal.solved, false, 'waiting has solved it');
-    // The page pauses for such a first action. A reader who plays on anyway must not end up stuck in silence.
+
+    // This task pauses for its first action, so a minute later may be too late. The learner must then still succeed,
+    // be told of the mistake, or have an action left to do.
     if (task.goal.steps[0]!.pause) {
       await learner.tryAction(solutionActions(task)[0]!.line);
       await learner.waitForGoal();
       assert.ok(goal.solved || goal.mistake || goal.acceptedActions.length > 0, learner.report);
       return;
     }
-    // Only a lesson about lost heartbeats says that leaders change by themselves.
+
+    // No election may start while the learner waits, unless the task's network loses messages.
     if (!Number(script.settings.get('loss')?.[0]))
       assert.deepEqual(
         model.marks.filter((k) => k.at >= opened && k.kind === 'campaign'),

@@ -1,6 +1,6 @@
 import type { KeyValueStorage } from '../../src/lesson/progress.ts';
 
-/** A browser's storage, in memory. */
+/** Returns an in-memory replacement for localStorage. Tests can inspect its entries through `texts`. */
 export function memoryStorage(
   initial: Record<string, string> = {},
 ): KeyValueStorage & { texts: Map<string, string> } {

@@ -1,9 +1,10 @@
+// Tests the position of the menu that opens on a selected node in the cluster view.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { computeLayout, positionPopover } from '../../src/player/layout.ts';
 
 test('on a phone, no menu covers its own server or client', () => {
-  // The stages of a lesson and of the playground.
+  // These are the sizes of the cluster view in a lesson and in the playground, in px.
   for (const [width, height] of [
     [390, 258],
     [390, 312],

@@ -1,4 +1,4 @@
-// What two tabs have made of one folder.
+// Tests the three-way merge that runs when two tabs edit the learner's folder at the same time.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { mergeFolders } from '../../src/code/merge.ts';

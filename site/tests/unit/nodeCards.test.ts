@@ -1,4 +1,4 @@
-// The cards next to the nodes say what the servers really hold.
+// Tests the cards that lessons draw next to the nodes to show state such as a vote, a session or a lease.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { NodeCardKind } from '../../src/lesson/schema.ts';
@@ -20,6 +20,7 @@ const run = (draws: NodeCardKind[], script: string, actions: string): Promise<Re
 
 const RESTART = '500 client C1 add - x 100; 800 crash S1; 900 restart S1';
 
+/** Each case has the kind of card, extra script lines, timed actions, and the expected text by time (ms) and node. */
 const CASES: [NodeCardKind, string, string, Record<number, Record<string, string>>][] = [
   [
     'start',

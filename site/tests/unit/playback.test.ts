@@ -1,3 +1,4 @@
+// Tests the Pacer, which controls how fast the player moves through a run.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Model } from '../../src/player/model.ts';
@@ -10,6 +11,7 @@ test('playback of a heartbeat round ends when no message is in flight', () => {
     const script = `raftlab-cluster 1\nkind raft\nservers 5\nclients 0\nseed 3\nuntil ${until}000000\n`;
     const model = new Model(5, 0);
     model.append(decodeTrace(runNative(script).trace).records);
+
     const pacer = new Pacer();
     let time = 2e9;
     let at = model.countAt(time);

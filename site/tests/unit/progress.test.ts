@@ -1,3 +1,4 @@
+// Tests how a learner's progress is encoded, stored, and merged between tabs, devices and releases.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
@@ -74,14 +75,16 @@ test('two tabs that write at the same time lose nothing, and then stop rewriting
   const b = new ProgressStore(() => storage);
   a.merge({ ...done, answered: { 'x/a': ['2026-12-01', 1] }, quiz: { before: score('2026-12-01') } });
   const first = [...storage.texts];
-  storage.texts.clear(); // b does not see it yet
+  storage.texts.clear(); // the write of tab a is not yet visible to tab b
   b.merge({ ...done, answered: { 'x/b': ['2026-12-01', 1] }, quiz: { before: score('2026-12-01') } });
-  // Each browser process then gets the other's events.
+
+  // The write of tab a now arrives, and both tabs reload, as they would on a storage event.
   for (const [key, text] of first) storage.setItem(key, text);
   b.load();
   a.load();
   const both = [...storage.texts];
   assert.deepEqual(Object.keys(decodeProgress(storage.getItem(KEY)!).answered), ['x/a', 'x/b']);
+
   b.load();
   a.load();
   assert.deepEqual([...storage.texts], both, 'each writes again after the other');

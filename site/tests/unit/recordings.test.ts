@@ -1,5 +1,9 @@
-// The recordings that the steps play while the compiler loads are real runs of today's code.
-// With UPDATE=1, this file records them again.
+// While the compiler loads, each exercise plays a recording of its problem from labs/steps/runs. The recordings are
+// committed, because each takes a compilation. These tests check that they match runs of the current code.
+//
+// To record them again:
+//
+//   make site && cd site && UPDATE=1 npx node --test tests/unit/recordings.test.ts
 import './svelte.ts';
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -19,7 +23,7 @@ import { NodeGrader } from './graders.ts';
 const RUNS = `${root}labs/steps/runs`;
 const UPDATE = process.env['UPDATE'] === '1';
 
-/** Plays a step's problem as the page does, with the grader on this thread. */
+/** Records an exercise's problem scenario with the website's controller, but without a web worker. */
 async function record(grader: NodeGrader, name: string, files: Record<string, string>): Promise<Recording> {
   const { ClusterController } = await import('../../src/livecluster/controller.svelte.ts');
   const { api, manifest } = grader;
@@ -41,10 +45,11 @@ async function record(grader: NodeGrader, name: string, files: Record<string, st
   const { state, serverMapping, firstPromptTime = 0, pauseTime } = runner!;
   assert.equal(state, 'done', 'the cluster shows the problem');
 
-  // The player needs to know when the last messages arrive.
+  // Run 30 ms longer, because the player needs the arrival times of the last messages.
   const arrived = pauseTime + 30e6;
   await session.runTo(arrived);
-  // The steps point at lines of code, which the learner's files have elsewhere.
+
+  // Drop each record's `step`, because its line numbers would not match the learner's files.
   const records = model.records.slice(0, model.countAt(arrived)).map((r) => ({ ...r, step: undefined }));
   return {
     go: /go\d+\.\d+/.exec(manifest.go)![0],

@@ -1,5 +1,5 @@
-// What earlier releases have stored, exported and linked is read. tests/browser/stored.test.ts
-// opens it in the pages.
+// Checks that the current code reads the storage, files and links of earlier releases (from tests/released).
+// tests/browser/stored.test.ts opens the same data in the browser.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -32,7 +32,7 @@ import { memoryStorage } from './memoryStorage.ts';
 const json = (file: string): unknown => JSON.parse(readFileSync(`${root}labs/${file}`, 'utf8'));
 const exerciseSet = await loadExercises('en', true);
 
-/** The names of everything that can be done now, or that a lesson has retired. */
+/** Returns all IDs that progress can refer to today, including the IDs that a lesson lists as retired. */
 function ids(): Set<string> {
   const lessons = lessonNames().flatMap((name) => {
     const { tasks, questions, retired = {} } = json(`lessons/${name}/lesson.json`) as Lesson;
@@ -51,6 +51,7 @@ for (const [release, r] of RELEASED) {
       r.ids.filter((id) => !now.has(id)),
       [],
     );
+
     const quiz = (json('lessons/quiz/questions.json') as Question[]).map((q) => q.id);
     assert.deepEqual(
       r.quiz.filter((id) => !quiz.includes(id)),
@@ -62,6 +63,7 @@ for (const [release, r] of RELEASED) {
     const was = progressOf(r);
     const file = decodeProgress(r.progressFile);
     assert.deepEqual([file.done, file.answered, file.quiz], [was.done, was.answered, was.quiz]);
+
     const storage = memoryStorage(r.localStorage);
     new ProgressStore(() => storage).add(new Set(['03-majority/why-odd']));
     const { all } = new ProgressStore(() => storage);
@@ -81,7 +83,8 @@ for (const [release, r] of RELEASED) {
 const releases = new Map(RELEASED);
 const withSteps = releases.get('47a1d1d5')!;
 
-// The learner of release 47a1d1d5 has removed the marks of step 7 from the first draft.
+// `removed` lists, for each draft, the exercises whose STEP and END comments are missing. In release 47a1d1d5, the
+// learner deleted them for exercise 7 in the first draft.
 for (const [release, removed] of Object.entries({ '47a1d1d5': [[7], []], '40a43ab2': [[]] })) {
   test(`${release}: every exercise keeps its number, and finds its gap in the drafts`, () => {
     const r = releases.get(release)!;

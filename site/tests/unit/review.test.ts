@@ -1,9 +1,13 @@
+// Tests the schedule by which solved questions return for review.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { emptyProgress, type ReviewState } from '../../src/lesson/progress.ts';
 import { dueCards, nextReviewState } from '../../src/review/schedule.ts';
 
-/** The days on which a question is due, if it was first answered on December 1. */
+/**
+ * Returns the days (MM-DD) on which a question is due after a first answer on December 1. `results` lists whether each
+ * review is answered correctly. Any further reviews are correct.
+ */
 function days(results: boolean[]): string[] {
   const id = '03-majority/why-odd';
   let last: ReviewState = ['2026-12-01', 0];

@@ -1,4 +1,4 @@
-// Share links, progress files, and the page's wasm against the native program.
+// Tests the encoding of share links, and that the WebAssembly simulator produces the same run as the native one.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { deflateRawSync } from 'node:zlib';
@@ -16,6 +16,7 @@ import { Engine, runNative } from './engine.ts';
 
 const engine = await Engine.load();
 
+/** Decodes a URL fragment. Returns 'read' on success, 'none' if it is not a share link, or the error code. */
 async function code(fragment: string): Promise<string> {
   try {
     return (await decodeLink(fragment)) === null ? 'none' : 'read';
@@ -46,6 +47,7 @@ test('a link carries a trace only if the trace fits', async () => {
   const link = (await encodeTraceLink(trace))!;
   assert.deepEqual(await decodeTraceLink(link), trace);
   assert.equal(await decodeTraceLink('s1.tAAAA'), null);
+
   const refused = (fragment: string): Promise<string> =>
     decodeTraceLink(fragment).then(
       () => 'read',
@@ -54,6 +56,7 @@ test('a link carries a trace only if the trace fits', async () => {
   assert.equal(await refused(link.slice(0, -8)), 'broken');
   assert.equal(await refused('t1.%'), 'broken');
   assert.equal(await refused('t2.AAAA'), 'newer');
+
   const noise = Uint8Array.from({ length: MAX_LINK_LENGTH }, (_, i) => (i * i * 2654435761) >>> 13);
   assert.equal(await encodeTraceLink(noise), null);
   assert.equal(
@@ -61,6 +64,7 @@ test('a link carries a trace only if the trace fits', async () => {
     null,
     'it would be small, but nobody would read it',
   );
+
   const bomb = Buffer.from(deflateRawSync(new Uint8Array(3 << 20))).toString('base64url');
   assert.equal(await refused(`t1.${bomb}`), 'broken');
 });
@@ -90,8 +94,10 @@ test('a run in the page’s engine, its script replayed natively: the same hash'
     await engine.runTo(engine.now + 4e8);
   }
   await engine.runTo(engine.now + 5e9);
+
   const hash = engine.hash();
   assert.equal(runNative(engine.script()).hash, hash);
+
   const t = engine.now;
   engine.rewind(2e9, 99);
   assert.equal(engine.now, 2e9);

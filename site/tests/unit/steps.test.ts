@@ -1,4 +1,5 @@
-// The gaps of a folder, its link, and the verdict of a step.
+// Tests the logic of the exercise page: finding gaps, sharing code as a link, and blaming a failure on an exercise. A
+// gap is the lines between a STEP and an END comment, which the learner fills in.
 import './svelte.ts';
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -49,7 +50,7 @@ test('a gap lies between the lines of its marks', () => {
     assert.equal(gap(text), undefined, text);
 });
 
-// With quadratic patterns, this test doesn't end.
+// This test hangs if a regular expression takes quadratic time.
 test('a huge file without a gap stays as it is', () => {
   for (const filler of ['\n', ' ', '// STEP 1:', '// STEP 1:\n', 'func (', 'func\n(']) {
     const text = `// STEP 1:\n${filler.repeat(1e6)}`;
@@ -97,6 +98,7 @@ test('a verdict names both exercises that share a function', () => {
     const { body } = render(ExerciseVerdict, { props });
     return [/<h2[^>]*>([^<]*)/, /href="#(\w+)/].map((part) => part.exec(body)?.[1]);
   }
+
   assert.deepEqual(shown('en', 19), ['The mistake is in step 19, or in step 12 below it', 'store']);
   assert.deepEqual(shown('zh', 23), ['错误在第 23 步，或它下面的第 14 步', 'commit']);
   assert.deepEqual(shown('en', 12), ['Step 12 isn’t right yet', undefined]);
@@ -134,6 +136,7 @@ test('a verdict includes the cause that identified the exercise', () => {
   const explained = { ...failure, cause: { lines } } as Failure;
   const cluster = { index: 7, test: 'steps/timer', failure };
   const check = { steps, upTo: 2, failed: [cluster], files };
+
   assert.deepEqual(blame(check), { failure, cluster, kind: 'probable', lines: [] });
   assert.deepEqual(blame({ ...check, explained }), {
     failure: explained,
@@ -166,7 +169,8 @@ test('an error belongs to the exercise whose gap or function contains it', () =>
     assert.equal(findExerciseAt(steps, files, step.file, 1), undefined);
   }
 
-  // "missing return" is at the end of the function. A gap that wasn't edited can't be its cause.
+  // Go reports "missing return" at the end of a function, outside the gap. The error belongs to the exercise only if
+  // the learner edited its gap.
   const late = steps[6]!;
   const atEnd = (folder: typeof files) =>
     findExerciseAt(steps, folder, late.file, findGap(late, folder)!.last + 1);
@@ -190,7 +194,9 @@ test('a brace that is missing from any solution gives one error, in the right ga
 });
 
 test('a folded editor shows the gap of another exercise only if it has code', () => {
-  /** The steps whose marks the editor shows in one step, after some steps are solved. */
+  /**
+   * Returns the numbers of the STEP comments visible in an exercise, after the first `solved` exercises are solved.
+   */
   function marks(exerciseNumber: number, solved: number, folded = true): number[] {
     const doc = padEmptyGaps(steps, solvedFolder(exerciseSet, solved))[steps[exerciseNumber - 1]!.file]!;
     const extensions = gapExtension({ exerciseNumber, folded, hidden: String, unfold() {}, refused() {} });
@@ -206,6 +212,7 @@ test('a folded editor shows the gap of another exercise only if it has code', ()
       return hidden ? [] : Number(number);
     });
   }
+
   for (const { number, sameFunction } of steps)
     assert.deepEqual(marks(number, number - 1), sameFunction ? [number, sameFunction] : [number]);
   assert.deepEqual(marks(12, 19), [19, 12]);

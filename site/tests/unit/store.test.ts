@@ -1,8 +1,10 @@
-// What a page noted when it was closed, against what is saved.
+// A tab that closes with unsaved edits writes a backup to localStorage. These tests check when that backup counts as
+// newer than the folder in IndexedDB.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isBackupNewer, type SavedFolder } from '../../src/code/store.ts';
 
+/** Returns a folder written by tab `by`. `revision` counts all saves, and `change` counts that tab's edits. */
 const folder = (by: string, revision: number, change: number): SavedFolder => ({
   files: {},
   revision,

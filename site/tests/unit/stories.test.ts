@@ -1,4 +1,6 @@
-// The picture shows what the text says, tasks are short, and released links find their pages.
+// Checks the lessons' stories (narrated animations) against the simulator. Each sentence declares claims in `shows`,
+// such as that S0 is the leader, and they must be true when the sentence ends. Other tests check that tasks are short,
+// and that links from earlier releases still find their pages.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { scoreReferenceSolution } from '../../src/lesson/challengeScore.ts';

@@ -1,4 +1,5 @@
-// Describes a moment of a lesson's cluster in the words of `shows`: labs/lessons/FORMAT.md, section 8.2.
+// Describes the state of a lesson's cluster as claims, such as "leader" or "term 2" for S0. Tests compare them with
+// the claims that a lesson declares in `shows`. Section 8.2 of labs/lessons/FORMAT.md defines the wording.
 import { createModel, parseScript, runActions } from '../../src/cluster/session.ts';
 import { NodeCards } from '../../src/lesson/nodeCards.ts';
 import { parseTimedAction, scriptOf } from '../../src/lesson/scenarios.ts';
@@ -14,7 +15,7 @@ const ROLES = ['up', 'follower', 'pre-candidate', 'candidate', 'leader', 'learne
 
 export interface Recording {
   model: Model;
-  /** Returns all facts at a time in ms, by subject: a node's name, or "network". */
+  /** Returns all claims that are true at a time, keyed by a node's name or by "network". */
   claimsAt(ms: number): Record<string, string[]>;
 }
 
@@ -45,7 +46,7 @@ export async function recordScenario(engine: Engine, scenario: Scenario): Promis
   return { model, claimsAt };
 }
 
-/** Returns a line for each declared fact that isn't true. */
+/** Returns an error message for each claim in `shows` that is not among the true `claims`. */
 export function findFalseClaims(shows: Record<string, string>, claims: Record<string, string[]>): string[] {
   return Object.entries(shows).flatMap(([subjects, declared]) =>
     subjects.split(' ').flatMap((subject) => {

@@ -1,5 +1,5 @@
-// A learner who does what the page suggests is led through each solution: after each action, the
-// page suggests the next one.
+// Plays the solution of each task, and checks that each action is recognized as done. A lesson relies on this to
+// suggest the next action to a learner who asks for help.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createModel, parseScript, runActions, type TimedAction } from '../../src/cluster/session.ts';
@@ -15,6 +15,7 @@ for (const { name, lesson, task } of TASKS) {
     const model = createModel(parseScript(scriptOf(scenarioOf(lesson, task))));
     engine.onrecords = (records, now) => model.append(records, now);
     await startTask(engine, lesson, task);
+
     const solution = solutionActions(task);
     const done: TimedAction[] = [];
     await runActions(

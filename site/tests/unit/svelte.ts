@@ -1,4 +1,5 @@
-// Lets tests import Svelte components and modules, and run them on the server's side, without a browser.
+// Importing this module lets a test import .svelte and .svelte.ts files in Node.js, compiled for server-side
+// rendering. Load those files with a dynamic import(), so that this hook is registered first.
 import { readFileSync } from 'node:fs';
 import { registerHooks, stripTypeScriptTypes } from 'node:module';
 import { fileURLToPath } from 'node:url';

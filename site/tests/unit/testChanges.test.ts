@@ -1,3 +1,4 @@
+// Tests the counts of newly passing and newly failing tests that a lab page shows after each grading.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { countTestChanges } from '../../src/code/testChanges.ts';
@@ -5,7 +6,7 @@ import type { Result } from '../../src/grader/api.ts';
 
 test('each test is compared with its last run on the same seeds', () => {
   const earlier = new Map<string, boolean>();
-  // A capital letter is a test that passes.
+  // Each row is a grading, and each letter a test. A capital letter means that the test passes.
   for (const [letters, seed, fixed, broke] of [
     ['Abc', 1, 0, 0],
     ['aBC', 1, 2, 1],

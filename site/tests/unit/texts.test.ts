@@ -1,4 +1,4 @@
-// The texts of the lessons, the quiz and the Raft lab, without a cluster.
+// Checks the structure of the lessons, the quiz, and the Raft lab's hints and handouts, without running a cluster.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
@@ -9,7 +9,7 @@ import { EVENT_KEYS, lessonSchema, questionSchema, STATE_KEYS, textSchema } from
 import { readLabFile, readLesson } from './course.ts';
 
 const names = lessonNames() as string[];
-/** A lesson from before stories. */
+/** A lesson.json in an older format, which has no stories (narrated animations). */
 const FIXTURE = readFileSync(new URL('../fixtures/lesson.json.txt', import.meta.url), 'utf8');
 const HANDOUTS = ['raft/handout/en.md', 'raft/handout/zh.md'];
 
@@ -21,6 +21,7 @@ for (const [i, name] of names.entries()) {
       ...tasks.map((t) => `::task{id=${t.id}}`),
       ...questions.map((q) => `::question{id=${q.id}}`),
     ];
+
     const [en, zh] = ['en', 'zh'].map((lang) => {
       const page = readLabFile(`lessons/${name}/${lang}.md`);
       assert.match(page, /^---\ntitle: .+\ndescription: .+\nminutes: [1-9]\d*\n---\n/);
@@ -28,11 +29,13 @@ for (const [i, name] of names.entries()) {
       const directives = page.split('\n\n').filter((p) => p.startsWith('::'));
       return { page, directives: directives.map((d) => d.trim()) };
     });
+
     assert.deepEqual(en!.directives, zh!.directives);
     assert.deepEqual(
       en!.directives.filter((d) => !/^::(figure16$|story\{|picture\{)/.test(d)).sort(),
       want.sort(),
     );
+
     const words = en!.page.split(/\s+/).length;
     const characters = zh!.page.match(/\p{Script=Han}/gu)!.length;
     assert.ok(words < 1430 && characters < 2600, `${words}, ${characters}`);
@@ -100,6 +103,7 @@ test('a lesson in the first form of lesson.json is read', () => {
       ],
     })),
   };
+
   const { scenario, tasks } = lessonSchema.parse(was);
   const head = ['kind raft', 'servers 3', 'clients 1', 'seed 7', 'exact'];
   const times = ['set electionMs 150 300', 'set heartbeatMs 50', 'set latencyMs 10 20'];
@@ -131,7 +135,8 @@ test('the hints are complete', () => {
   const hints = JSON.parse(readLabFile('raft/hints.json')) as Record<string, Record<string, unknown>>;
   assert.ok(Object.keys(hints).length >= 26);
   for (const [name, h] of Object.entries(hints)) {
-    if (name.includes('/')) continue; // a test has only hints, and Go's tests check them
+    // Entries for a test ("part/test") contain only hints, and the Go tests check them.
+    if (name.includes('/')) continue;
     const texts = [h['title'], h['meaning'], ...(h['hints'] as unknown[])];
     assert.equal(texts.length, 5, name);
     for (const t of texts) textSchema.parse(t);

@@ -1,4 +1,5 @@
-// The decoder and the model, on a trace written by the Go program.
+// Tests the player's trace decoder, and the Model that derives the cluster's state from the records. The native Go
+// simulator writes the trace.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
@@ -40,6 +41,7 @@ test('a whole trace is read, and its hash is the run’s', async () => {
   assert.equal(t.header.servers, 5);
   assert.ok(t.records.length > 500);
   assert.ok(await traceIsIntact(trace));
+
   const spoiled = trace.slice();
   spoiled[spoiled.length - 100]! ^= 1;
   assert.ok(!(await traceIsIntact(spoiled)));
@@ -57,14 +59,16 @@ test('pieces of any size give the same records', () => {
   }
 });
 
+/** Returns the size of a trace's records in bytes. */
 function bodyLength(b: Uint8Array): number {
-  // Magic, one or two bytes of length, and the header up to its last brace.
+  // The records begin after the closing brace of the JSON header. An end marker and a 32-byte hash follow them.
   const text = new TextDecoder('latin1').decode(b);
   return b.length - 33 - (text.indexOf('}') + 1);
 }
 
 test('a negative index and term are decoded', () => {
-  // respond, 0 ns later, flag + node + index + term: S1 answers -1 and the lowest number there is.
+  // The record consists of its kind, a time delta of 0, a mask of the fields that are set (0x63: flag, node, index and
+  // term), and the values. The varints encode -1 and the smallest int64.
   const index = [0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x01];
   const term = [0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x01];
   const [r] = new RecordDecoder().push(Uint8Array.from([Kind.Respond, 0, 0x63, 1, ...index, ...term]));
@@ -91,6 +95,7 @@ test('seeking forward and backward gives the same states', () => {
   const { records, header } = decodeTrace(trace);
   const model = new Model(header.servers, header.clients);
   model.append(records);
+
   const forward: string[] = [];
   for (let i = 0; i <= records.length; i += 37) forward.push(JSON.stringify(model.stateAfter(i).nodes));
   let k = forward.length;
@@ -116,6 +121,7 @@ test('the timeline has a mark for each kind of event in the run', () => {
     assert.ok(kinds.has(kind), kind);
   }
   assert.ok(!kinds.has('broken'));
+
   const end = model.stateAfter(model.count);
   const leaders = end.nodes.filter((n) => n.up && n.role === Role.Leader);
   assert.equal(leaders.length, 1);
@@ -126,11 +132,13 @@ test('a truncated model accepts further records', () => {
   const { records, header } = decodeTrace(trace);
   const model = new Model(header.servers, header.clients);
   model.append(records);
+
   const half = records.length >> 1;
   const before = JSON.stringify(model.stateAfter(half).nodes);
   model.truncate(half, records[half - 1]!.t);
   assert.equal(model.count, half);
   assert.equal(JSON.stringify(model.stateAfter(half).nodes), before);
+
   model.append(records.slice(half));
   const again = new Model(header.servers, header.clients);
   again.append(records);
@@ -152,6 +160,7 @@ test('a graded run numbers servers from 0, and describes links and violations in
     index: 0,
     data: new TextEncoder().encode(data),
   });
+
   const live = new Model(3, 0);
   const graded = new Model(3, 0, undefined, true);
   const link = record(Kind.Link, '', 'delay 80000-250000us loss 0.1 late 0.5 200000-2200000us');
@@ -163,6 +172,7 @@ test('a graded run numbers servers from 0, and describes links and violations in
     sentence(playerMessages('zh'), graded, link, 0),
     '从 S2 到 S0 的链路：延迟 80–250 ms 丢失率 0.1 迟到率 0.5 200–2200 ms',
   );
+
   const broken = record(Kind.Violation, 'Election Safety', '');
   assert.match(sentence(playerMessages('en'), live, broken, 0), /S1 and S3 were both leader in term 0/);
   graded.failureMessage = '任期 2 有两个领导者';
@@ -193,12 +203,14 @@ test('a jump in a long trace reads few records', () => {
   );
   const model = new Model(header.servers, header.clients);
   model.append(records);
+
   let read = 0;
   const record = model.record.bind(model);
   model.record = (at) => {
     read++;
     return record(at);
   };
+
   const jumps = 200;
   for (let i = 0; i < jumps; i++) model.stateAfter((i * 7919 * 13) % records.length);
   assert.ok(
