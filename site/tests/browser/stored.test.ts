@@ -4,7 +4,7 @@
 // The lab pages save the learner's folder in IndexedDB. A page that closes with unsaved edits writes them to
 // localStorage as an unload backup.
 import assert from 'node:assert/strict';
-import { after, before, describe, test } from 'node:test';
+import { after, afterEach, before, describe, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { ENGINE_VERSION } from '../../src/cluster/share.ts';
 import type { Files } from '../../src/grader/api.ts';
@@ -30,6 +30,12 @@ before(async () => {
 });
 after(async () => {
   await site?.close();
+});
+
+// All tests share one browser profile. A page left open by a failed test could write to the storage that
+// the next test prepares.
+afterEach(async () => {
+  for (const page of site.context.pages()) await page.close();
 });
 
 type Folders = Record<string, unknown>;
@@ -121,7 +127,6 @@ const storageOf = (r: Released) => ({
 test('the folder of release b13967f opens, including its unload backup', async () => {
   const page = await openWithStorage(storageOf(releases.get('b13967f')!));
   await waitForLine(page, '// written just before the page was closed');
-  await page.close();
 });
 
 for (const [release, r] of RELEASED) {
@@ -135,7 +140,6 @@ for (const [release, r] of RELEASED) {
       await downloadFiles(page),
       Object.assign({}, r.indexedDB.folders['raft']!.files, ...backups),
     );
-    await page.close();
   });
 }
 
@@ -192,7 +196,6 @@ for (const [release, shows] of Object.entries(EXPECTED)) {
       assert.deepEqual([new Set(now.done), now.answered], [done, answered]);
       await page.goto(`${site.url}steps/`);
       await assertFinishedItems(page, shows.finished);
-      await page.close();
     });
 
     test('the zip of the exercises opens whole, at the saved exercise', async () => {
@@ -201,7 +204,6 @@ for (const [release, shows] of Object.entries(EXPECTED)) {
       await page.locator('input[type=file]').setInputFiles(savedFile(`${release}/step-26.zip`));
       await page.waitForURL(/#install$/);
       assert.deepEqual(await exercisePage(page).files(), readSavedZip(`${release}/step-26.zip`));
-      await page.close();
     });
 
     test('the zip of the labs opens whole', async () => {
@@ -210,7 +212,6 @@ for (const [release, shows] of Object.entries(EXPECTED)) {
       await page.locator('input[type=file]').setInputFiles(savedFile(`${release}/lab.zip`));
       await page.locator('.told', { hasText: 'files of the zip' }).waitFor();
       assert.deepEqual(await downloadFiles(page), readSavedZip(`${release}/lab.zip`));
-      await page.close();
     });
 
     test('the link to the playground replays its run', async () => {
@@ -222,7 +223,6 @@ for (const [release, shows] of Object.entries(EXPECTED)) {
       );
       assert.match((await page.locator('.node.down .name').textContent())!, shows.crashed);
       assert.deepEqual(errors, []);
-      await page.close();
     });
 
     test('the link to a failed test shows the whole run, and its failure', async () => {
@@ -233,7 +233,6 @@ for (const [release, shows] of Object.entries(EXPECTED)) {
       assert.match(shown, shows.property);
       assert.match(shown, shows.time);
       assert.deepEqual(errors, []);
-      await page.close();
     });
   });
 }
@@ -246,7 +245,6 @@ describe('release 47a1d1d5', () => {
     await page.goto(`${site.url}clinic/03-two-of-five/`);
     // Expect three check marks: one for the case, and one for each of its two questions.
     await page.locator('[data-case=on] .kind', { hasText: '✓' }).nth(2).waitFor();
-    await page.close();
   });
 
   test('a passed lab part finishes no unwritten exercise, and the finale needs the code', async () => {
@@ -264,7 +262,6 @@ describe('release 47a1d1d5', () => {
 
     page = await withEarlyDraft(['steps/install', 'code/compaction']);
     await page.getByText('The finale needs the code of all steps').waitFor();
-    await page.close();
   });
 
   test('both drafts of the exercises open whole', async () => {
@@ -280,7 +277,6 @@ describe('release 47a1d1d5', () => {
     const { [STUBS_FILE]: later, ...now } = await exercisePage(page).files();
     assert.deepEqual(now, { ...begun, 'raft-step.txt': '4\n' });
     assert.match(later!, /steps after 4\b/);
-    await page.close();
   });
 });
 
@@ -292,7 +288,6 @@ describe('release 40a43ab2', () => {
     await assertFinishedItems(page, EXPECTED['40a43ab2'].finished);
     await waitForLine(page, '// STEP 26');
     assert.deepEqual(await exercisePage(page).files(), { ...draftsOf(r)[0], 'raft-step.txt': '26\n' });
-    await page.close();
   });
 
   test('the finale lists the open exams, and asks before it replaces the lab’s Raft', async () => {
@@ -320,7 +315,6 @@ describe('release 40a43ab2', () => {
   test('Continue leads to where the learner last worked', async () => {
     const page = await openWithStorage(storageOf(r), '');
     assert.equal(await page.locator('.go[data-ready] a').getAttribute('href'), '/clinic/04-forgotten-vote/');
-    await page.close();
   });
 
   test('the link to a finished Raft opens all of its code', async () => {
@@ -331,7 +325,6 @@ describe('release 40a43ab2', () => {
       learnersCode(await exercisePage(page).files()),
       learnersCode(readSavedZip('40a43ab2/step-26.zip')),
     );
-    await page.close();
   });
 });
 
@@ -353,7 +346,6 @@ test('saving preserves unknown fields from a later release', async () => {
       other: 'x',
     },
   );
-  await page.close();
 });
 
 test('a later format is never overwritten', async () => {
@@ -365,7 +357,6 @@ test('a later format is never overwritten', async () => {
   await page.locator('.told.bad', { hasText: 'newer version of this page' }).waitFor();
   assert.deepEqual(await readFolders(page), later);
   assert.deepEqual(await page.evaluate(() => Object.keys(localStorage)), ['raftlab-last']);
-  await page.close();
 });
 
 test('a damaged folder is backed up, and an unreadable unload backup is left alone', async () => {
@@ -382,7 +373,6 @@ test('a damaged folder is backed up, and an unreadable unload backup is left alo
   assert.deepEqual(now['raft-broken'], broken);
   assert.match(JSON.stringify(now['raft']), /\/\/ mine/);
   assert.equal(await page.evaluate(() => localStorage.getItem('raftlab-code')), '{"mine":');
-  await page.close();
 });
 
 test('two pages that could not save before they were closed lose nothing', async () => {
@@ -394,5 +384,4 @@ test('two pages that could not save before they were closed lose nothing', async
   });
   for (const name of ['a', 'b']) await openFile(page, `raft/${name}.go`);
   assert.equal(await page.evaluate(() => localStorage.length), 0);
-  await page.close();
 });
