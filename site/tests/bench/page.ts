@@ -1,6 +1,5 @@
-// Figures of the coding pages in headless Chromium: `make bench-page` prints them.
-// Wall times: they mean something on a machine with nothing else to do, so the
-// load is printed too.
+// Benchmarks the coding pages in headless Chromium: download sizes, and the time to a verdict or a type error. Run it
+// with `make bench-page`. Wall times are meaningful only on an idle machine, so each row includes the load.
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { cpus, loadavg, tmpdir } from 'node:os';
 import { type BrowserContext, chromium, type Page } from 'playwright-core';
@@ -18,23 +17,25 @@ const sizes = JSON.parse(readFileSync(`${root}site/dist/toolchain/sizes.json`, '
   quality: number;
   files: Record<string, { packed: number }>;
 };
+
 const mb = (n: number): string => `${(n / 1e6).toFixed(2)} MB`;
-const sum = (re: RegExp): number =>
+const compressedSize = (re: RegExp): number =>
   Object.entries(sizes.files).reduce((n, [f, s]) => (re.test(f) ? n + s.packed : n), 0);
 const load = (): string => `load ${loadavg()[0]!.toFixed(1)}`;
-const row = (what: string, value: string, budget = ''): void =>
+const printRow = (what: string, value: string, budget = ''): void =>
   console.log(`${what.padEnd(58)} ${value.padStart(12)}  ${budget.padEnd(22)} ${load()}`);
 
 console.log(`${cpus().length} cores, ${lines} lines of Go, brotli ${sizes.quality}`);
-row('download: grader, checker and types (first)', mb(sum(/^grader\.wasm|go\/export/)));
-row('download: compiler, linker, library, kit', mb(sum(/go\/(compile|link|objects|kit)/)));
-row(
+printRow('download: grader, checker and types (first)', mb(compressedSize(/^grader\.wasm|go\/export/)));
+printRow('download: compiler, linker, library, kit', mb(compressedSize(/go\/(compile|link|objects|kit)/)));
+printRow(
   'download: all of it',
-  mb(sum(/^grader\.wasm|go\/(export|compile|link|objects|kit)/)),
+  mb(compressedSize(/^grader\.wasm|go\/(export|compile|link|objects|kit)/)),
   'at most 16 MB (brotli 11)',
 );
-row('download: rarer packages, on demand', mb(sum(/go\/more/)));
+printRow('download: rarer packages, on demand', mb(compressedSize(/go\/more/)));
 
+/** Starts Chromium with the given profile folder, and calls f. Reusing a folder simulates a returning visitor. */
 async function visit(
   profile: string,
   workers: 'allow' | 'block',
@@ -64,21 +65,21 @@ const time = async (f: () => Promise<unknown>): Promise<number> => {
 };
 const s = (n: number): string => `${n.toFixed(2)} s`;
 
-const newcomer = mkdtempSync(`${tmpdir()}/raftlab-bench-`);
-await visit(newcomer, 'allow', async (page) => {
+const emptyProfile = mkdtempSync(`${tmpdir()}/raftlab-bench-`);
+await visit(emptyProfile, 'allow', async (page) => {
   await page.addInitScript(recordFirstMovement);
   await page.goto(`${server.url}steps/`);
   const moved = await page.locator('html[data-moved]').getAttribute('data-moved');
-  row('step 1, first visit: the recording moves', s(Number(moved) / 1000), 'at most 2 s');
+  printRow('step 1, first visit: the recording moves', s(Number(moved) / 1000), 'at most 2 s');
 
   await page.locator('.program-stage').waitFor();
-  row(
+  printRow(
     'step 1, first visit: the learner’s code runs',
     s((await page.evaluate(() => performance.now())) / 1000),
   );
-}).finally(() => rmSync(newcomer, { recursive: true }));
+}).finally(() => rmSync(emptyProfile, { recursive: true }));
 
-/** Chooses what to run, presses Run, waits for the verdict; the page's own account of it. */
+/** Selects tests and presses Run. Returns the time to the verdict, measured inside the page, and its text. */
 async function grade(page: Page, what: string): Promise<{ seconds: number; text: string }> {
   await page.locator('.runbar select.what').selectOption(what);
   const seconds = await page.evaluate(async () => {
@@ -86,6 +87,7 @@ async function grade(page: Page, what: string): Promise<{ seconds: number; text:
     const button = [...document.querySelectorAll<HTMLButtonElement>('.runbar button')][0]!;
     button.click();
     await new Promise<void>((done) => {
+      // The previous verdict must disappear before a verdict counts as new.
       let gone = !document.querySelector('.verdict');
       const look = (): void => {
         const there = document.querySelector('.verdict, .told.refused');
@@ -115,9 +117,10 @@ for (const workers of ['block', 'allow'] as const) {
   const profile = mkdtempSync(`${tmpdir()}/raftlab-bench-`);
   try {
     await visit(profile, workers, async (page) => {
-      await page.goto(`${server.url}licenses-none`); // an origin to keep files for
+      // IndexedDB belongs to the origin, so any address of the website will do for storing the folder.
+      await page.goto(`${server.url}licenses-none`);
       await storeFolder(page, correct);
-      row(
+      printRow(
         `first visit, ${how}: one can type`,
         s(
           await time(async () => {
@@ -126,36 +129,43 @@ for (const workers of ['block', 'allow'] as const) {
           }),
         ),
       );
-      row('  the checker is here', s(await time(() => page.locator('.coding[data-ready=yes]').waitFor())));
-      row('  the compiler is here and warm', s(await time(() => waitForCompiler(page))));
+      printRow(
+        '  the checker is here',
+        s(await time(() => page.locator('.coding[data-ready=yes]').waitFor())),
+      );
+      printRow('  the compiler is here and warm', s(await time(() => waitForCompiler(page))));
+
       const first = await grade(page, 'election/initial');
-      row('  one test, the first Run ever', s(first.seconds), 'at most 6 s');
+      printRow('  one test, the first Run ever', s(first.seconds), 'at most 6 s');
       for (let i = 0; i < 3; i++) {
         await edit(page);
-        row(
+        printRow(
           '  one test after an edit, warm',
           s((await grade(page, 'election/initial')).seconds),
           'at most 2 s',
         );
       }
+
       if (workers === 'allow') {
-        // The worker is there now, and keeps what the page has fetched.
+        // Reload once the service worker is active, so that it caches the downloads for the second visit.
         await page.evaluate(() => navigator.serviceWorker.ready);
         await page.reload();
         await waitForCompiler(page);
         return;
       }
+
       for (let i = 0; i < 2; i++) {
         await edit(page);
         const part = await grade(page, 'part');
-        row('  the election part after an edit', s(part.seconds), 'at most 5 s');
+        printRow('  the election part after an edit', s(part.seconds), 'at most 5 s');
       }
       for (let i = 0; i < 2; i++) {
         await edit(page);
         const all = await grade(page, 'all');
-        row('  the whole suite after an edit', s(all.seconds), 'at most 15 s');
+        printRow('  the whole suite after an edit', s(all.seconds), 'at most 15 s');
         console.log(`    ${all.text}`);
       }
+
       const waits: number[] = [];
       for (let i = 0; i < 8; i++) {
         await page.locator('.cm-content').click();
@@ -172,12 +182,13 @@ for (const workers of ['block', 'allow'] as const) {
         for (let k = 0; k < 16; k++) await page.keyboard.press('Backspace');
         await page.waitForFunction(() => !document.querySelector('.cm-lintRange-error'));
       }
-      row(
+      printRow(
         '  last key to type error, median of 8',
         `${waits.sort((a, b) => a - b)[4]!.toFixed(0)} ms`,
         'at most 300 ms',
       );
     });
+
     await visit(profile, workers, async (page) => {
       let fetched = 0;
       page.on('response', (r) => {
@@ -190,12 +201,13 @@ for (const workers of ['block', 'allow'] as const) {
             })
             .catch(() => undefined);
       });
+
       const wait = await time(async () => {
         await page.goto(address);
         await waitForCompiler(page);
       });
-      row(`second visit, ${how}: compiler here and warm`, s(wait), `${mb(fetched)} fetched`);
-      row(
+      printRow(`second visit, ${how}: compiler here and warm`, s(wait), `${mb(fetched)} fetched`);
+      printRow(
         '  one test, the first Run of the visit',
         s((await grade(page, 'election/initial')).seconds),
         'at most 3 s',

@@ -1,4 +1,5 @@
-// The learner's own code as a live cluster, on a laptop's screen.
+// Tests the live cluster of the lab pages, which runs the code in the editor and lets the learner inject faults.
+// coding-page.ts opens a fresh `page` for each test.
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
@@ -21,10 +22,11 @@ import { button, cli, page } from './coding-page.ts';
 
 const leader = () => page.locator('.node.leader');
 const activeLine = () => page.locator('.cm-activeLine').innerText();
+/** The statement of PART_1 that records a vote. Tests plant bugs by replacing it. */
 const VOTE = 'rf.votedFor = args.Candidate';
 
-/** Asserts that something can be seen without scrolling. */
-async function inView(what: Locator): Promise<void> {
+/** Asserts that an element is visible without scrolling. */
+async function assertInView(what: Locator): Promise<void> {
   const share = await what.evaluate(
     (e) =>
       new Promise<number>((done) =>
@@ -34,7 +36,7 @@ async function inView(what: Locator): Promise<void> {
   assert.ok(share > 0.95, `${share} of ${what} is in view`);
 }
 
-/** Writes a correct part 1, crashes the first leader, and stops when the next one is elected. */
+/** Enters correct election code, crashes the first leader, and pauses when the next leader is elected. */
 async function replaceTheLeader(): Promise<void> {
   await replaceCode(page, PART_1);
   await stepTo(page, /leader/);
@@ -55,14 +57,17 @@ test('a correct part 1 elects a leader, and another one after a crash', async ()
   await replaceCode(page, PART_1);
   await page.locator('.node.candidate', { hasText: 'I stand in term 1' }).waitFor();
   await stepTo(page, /leader/);
+
   const first = await leader().getAttribute('data-node');
   await leader().click();
   await button('Crash').click();
   await page.locator(`[data-node="${first}"].down`).waitFor();
+
   await button(/Undo/).click();
   await page.locator(`[data-node="${first}"].leader`).waitFor();
   await button('Redo').click();
   await page.locator(`[data-node="${first}"].down`).waitFor();
+
   await stepTo(page, /leader/);
   assert.notEqual(await leader().getAttribute('data-node'), first);
 });
@@ -86,7 +91,7 @@ test('a message leads to its handler, and a variable to its last change', async 
   assert.match(await activeLine(), /rf\.role = "candidate"\s*role: "follower" → "candidate"/);
 });
 
-test('after an edit the story plays again, and one click leads from its difference to the code', async () => {
+test('after an edit the scenario replays, and a click on the difference opens the code', async () => {
   await replaceTheLeader();
   await replaceCode(page, `${PART_1}\n// A harmless edit.\n`);
   await page.locator('.notes .same').waitFor();
@@ -113,7 +118,7 @@ for (const [fault, says] of [
     await replaceCode(page, code);
     await page.locator('.raftlab-player').press('Home');
     await stepTo(page, /^S2 (fails|is stuck)/);
-    // The others go on. A busy loop is noticed only after they have elected a leader.
+    // The other servers keep running. They elect a leader before a busy loop is detected.
     if ((await leader().count()) === 0) await stepTo(page, /leader/);
     assert.equal(await page.locator('.node:has(.fault)').getAttribute('data-node'), '2');
     const trouble = page.locator('.trouble', { hasText: says });
@@ -121,11 +126,11 @@ for (const [fault, says] of [
     assert.ok((await activeLine()).includes(fault));
 
     await page.locator('.tools .menu > summary').click();
-    const story = (await captureDownload(page, () => button('Save as a test').click())).bytes.toString();
+    const scenario = (await captureDownload(page, () => button('Save as a test').click())).bytes.toString();
     const dir = cli.folder({
       ...readTxtar(`${root}labs/raft/skeleton.txtar`),
       'raft/raft.go': code,
-      'story.star': story,
+      'story.star': scenario,
     });
     const { status, stdout } = spawnSync(GRADE, ['replay', '--json', `${dir}/story.star`, dir], {
       encoding: 'utf8',
@@ -141,8 +146,8 @@ test('the simplest failure fits on the screen, at the moment that its text descr
   await waitForNewRun(page, () => runTests(page));
   assert.equal(await page.locator('.program-stage').getAttribute('data-test'), 'election/initial');
   for (const what of ['.failure h2', '.failure .place', '.live .stage'])
-    await inView(page.locator(what).first());
-  await inView(button('Show a hint'));
+    await assertInView(page.locator(what).first());
+  await assertInView(button('Show a hint'));
   const seconds = Number(/([\d.]+) s/.exec(await page.locator('.failure .kind').innerText())![1]);
   assert.ok(Math.abs(Number.parseFloat(await page.locator('.clock').innerText()) - 1000 * seconds) < 1);
 });
@@ -164,16 +169,17 @@ test('a result has the count, the cause and one button, and folds the rest', asy
 });
 
 test('a test that passes opens too, and the learner takes over', async () => {
-  const odd = Object.fromEntries(
+  const renamedLog = Object.fromEntries(
     Object.entries(readFolder(`${root}grader/testdata/correct`)).map(([name, text]) => [
       name,
       text.replace(/(rf\.|\t)log\b(?!\.)/g, '$1buch'),
     ]),
   );
-  await waitForNewRun(page, () => importFiles(page, odd));
+  await waitForNewRun(page, () => importFiles(page, renamedLog));
   await page.locator('.runbar select.what').selectOption('agreement/basic');
   await waitForNewRun(page, async () => assert.match(await runTests(page), /PASSED/));
-  // A vote that is saved in its own step doesn't count as missing from the disk.
+
+  // The server saves its vote while it handles the request, so the table must not show another value on disk.
   await page.getByRole('button', { name: 'Details' }).click();
   await page.locator('.raftlab-player').press('Home');
   await stepTo(page, /votes for/);
@@ -182,19 +188,20 @@ test('a test that passes opens too, and the learner takes over', async () => {
   await waitForNewRun(page, () => button('Take over from here').click());
   assert.equal(await page.locator('.notes .difference').count(), 0);
 
-  // No field is called log, so the stage asks instead of guessing.
+  // No field is named `log`, so the live cluster asks the learner which field to draw.
   assert.equal(await page.locator('.node .entry').count(), 0);
   await waitForNewRun(page, () => page.getByLabel('Which field is the log?').selectOption('buch'));
   await leader().click();
   await button('Propose a').click();
   await leader().locator('.entry:not(.open)', { hasText: 'a' }).waitFor();
+
   await openFile(page, 'raft/raft.go');
-  await replaceCode(page, `${odd['raft/raft.go']}\n`);
+  await replaceCode(page, `${renamedLog['raft/raft.go']}\n`);
   await leader().locator('.entry', { hasText: 'a' }).waitFor();
   assert.equal(await page.locator('.question').count(), 0, 'it asks only once');
 });
 
-test('the clients of a service take operations', async () => {
+test('the learner can send operations from the clients of a service', async () => {
   await importFiles(page, {
     ...readFolder(`${root}grader/testdata/correct`),
     ...readFolder(`${root}grader/testdata/correct-kv`),

@@ -1,4 +1,4 @@
-// The menu of a server, on a phone and with the keyboard.
+// Tests the menu of actions that opens on a selected server, on a phone and with the keyboard.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { openSite, type Site } from './browser.ts';
@@ -18,7 +18,7 @@ for (const [name, path] of [
 ] as const) {
   test(`in ${name}, a menu leaves its server visible`, async () => {
     const { page, errors } = await site.open(path);
-    const apart = (server: number) =>
+    const waitForNoOverlap = (server: number) =>
       page.waitForFunction((node) => {
         const menu = document.querySelector('.pop')?.getBoundingClientRect();
         const body = document.querySelector(`.selected[data-node="${node}"] .body`)?.getBoundingClientRect();
@@ -27,11 +27,12 @@ for (const [name, path] of [
           menu.left > body.right || menu.right < body.left || menu.top > body.bottom || menu.bottom < body.top
         );
       }, server);
+
     for (let i = 0; i < 5; i++) {
       await page.click(`[data-node="${i}"] .body`);
-      await apart(i);
+      await waitForNoOverlap(i);
       await page.click('.pop [aria-expanded=false]');
-      await apart(i);
+      await waitForNoOverlap(i);
       await page.click('.pop [aria-expanded=true]');
       await page.keyboard.press('Escape');
       await page.locator('.pop').waitFor({ state: 'detached' });
@@ -40,8 +41,9 @@ for (const [name, path] of [
     await page.close();
   });
 
-  test(`in ${name}, Tab leads through a server’s menu, and out of the stage`, async () => {
+  test(`in ${name}, Tab leads through a server’s menu, and out of the cluster view`, async () => {
     const { page, errors } = await site.open(path);
+    /** Presses a key, and returns the location of the focus: a node's number, 'menu', 'stage' or 'out'. */
     const press = async (key: string): Promise<string> => {
       await page.keyboard.press(key);
       return page.evaluate(() => {
@@ -56,6 +58,7 @@ for (const [name, path] of [
         assert.equal(await press('Tab'), 'menu');
       return press('Tab');
     };
+
     await page.focus('[data-node="1"]:not(.down)');
     await press('Enter');
     await page.waitForSelector('.pop button');
@@ -67,7 +70,7 @@ for (const [name, path] of [
     for (let i = 0; i < 20 && at !== 'out'; i++) at = await press('Tab');
     assert.equal(at, 'out');
 
-    // "Restart" replaces "Crash", and the focus isn't lost with the button.
+    // Pressing "Crash" replaces that button with "Restart". The focus must then move to the server.
     await page.focus('[data-node="1"]');
     await press('Tab');
     await press('Enter');

@@ -1,5 +1,5 @@
-// docs/instructors/deploy/nginx.conf with a real nginx, where there is one: the headers of
-// _headers, the types, the compressed copies, and the page in Chromium.
+// Tests docs/instructors/deploy/nginx.conf with a real nginx: response headers, content types, compression, and the
+// playground in Chromium. The tests are skipped if nginx is not installed.
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -16,19 +16,20 @@ const root = fileURLToPath(new URL('../../..', import.meta.url));
 const dist = join(root, 'site/dist');
 const nginx = ['/usr/sbin/nginx', '/usr/local/sbin/nginx', '/usr/bin/nginx'].find(existsSync);
 const skip = nginx && existsSync('/etc/nginx/mime.types') ? false : 'there is no nginx here: sh .ci/nginx';
-const packer = '/usr/lib/nginx/modules/ngx_http_brotli_static_module.so';
-const packs = existsSync(packer);
+const brotliModule = '/usr/lib/nginx/modules/ngx_http_brotli_static_module.so';
+const hasBrotli = existsSync(brotliModule);
 
 let folder = '';
 let server: ChildProcess | undefined;
 let url = '';
 
-/** The file as it stands in the docs, but for what names a machine: port, certificate, folders. */
-function here(port: number): string {
+/** Returns the documented configuration, with a local port and local folders, and without TLS. */
+function localConfig(port: number): string {
   const change = (text: string, from: RegExp, to: string): string => {
     assert.match(text, from);
     return text.replace(from, to);
   };
+
   let text = readFileSync(join(root, 'docs/instructors/deploy/nginx.conf'), 'utf8');
   text = change(text, /listen 443 ssl;/, `listen 127.0.0.1:${port};`);
   text = change(text, /^ *ssl_certificate.*\n^ *ssl_certificate_key.*\n/m, '');
@@ -38,7 +39,7 @@ function here(port: number): string {
     /include \/etc\/nginx\/raftlab-headers.conf;/,
     `include ${folder}/raftlab-headers.conf;`,
   );
-  return packs ? text : change(text, /^ *location \/toolchain\/ \{\n *brotli_static on;\n *\}\n/m, '');
+  return hasBrotli ? text : change(text, /^ *location \/toolchain\/ \{\n *brotli_static on;\n *\}\n/m, '');
 }
 
 before(async () => {
@@ -50,27 +51,32 @@ before(async () => {
   });
   assert.equal(headers.status, 0, headers.stderr);
   writeFileSync(`${folder}/raftlab-headers.conf`, headers.stdout);
+
+  // Find a free port.
   const probe = createServer().listen(0, '127.0.0.1');
   await once(probe, 'listening');
   const { port } = probe.address() as AddressInfo;
   probe.close();
   url = `http://127.0.0.1:${port}/`;
+
   writeFileSync(
     `${folder}/main.conf`,
     `${process.getuid?.() === 0 ? 'user root;\n' : ''}daemon off;\nworker_processes 1;\npid ${folder}/pid;\nerror_log stderr;\n` +
-      `${packs ? `load_module ${packer};\n` : ''}events {}\nhttp {\n` +
+      `${hasBrotli ? `load_module ${brotliModule};\n` : ''}events {}\nhttp {\n` +
       ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi']
         .map((t) => `${t}_temp_path ${folder}/${t};\n`)
         .join('') +
-      `access_log off;\ninclude /etc/nginx/mime.types;\ndefault_type application/octet-stream;\n${here(port)}}\n`,
+      `access_log off;\ninclude /etc/nginx/mime.types;\ndefault_type application/octet-stream;\n${localConfig(port)}}\n`,
   );
+
   server = spawn(nginx!, ['-c', `${folder}/main.conf`, '-p', folder], {
     stdio: ['ignore', 'ignore', 'pipe'],
   });
-  let said = '';
+  let errorLog = '';
   server.stderr!.on('data', (d: Buffer) => {
-    said += d.toString();
+    errorLog += d.toString();
   });
+
   for (let i = 0; ; i++) {
     if (
       await fetch(url).then(
@@ -79,7 +85,7 @@ before(async () => {
       )
     )
       break;
-    if (i === 100 || server.exitCode !== null) throw new Error(`nginx does not answer: ${said}`);
+    if (i === 100 || server.exitCode !== null) throw new Error(`nginx does not answer: ${errorLog}`);
     await new Promise((go) => setTimeout(go, 100));
   }
 });
@@ -107,19 +113,21 @@ test('nginx sends the headers, the types and the compressed copies', { skip }, a
     const r = await fetch(url + path);
     assert.equal(r.status, status, path);
     assert.equal(r.headers.get('content-type'), type, path);
-    // What is not found is the page that says so, and is kept no longer than that.
+    // A missing file must get the headers of the 404 page, so that it isn't cached as an immutable asset.
     const wanted = headersOf(all, status === 404 ? '/404.html' : `/${path}`);
     for (const [name, value] of Object.entries({ 'cache-control': 'no-cache', ...wanted }))
       assert.equal(r.headers.get(name), value, `${path}: ${name}`);
     if (status === 404) assert.match(await r.text(), /<html/);
     else await r.arrayBuffer();
   }
+
   assert.match((await fetch(url + asset)).headers.get('cache-control')!, /immutable/);
   const moved = await fetch(`${url}playground`, { redirect: 'manual' });
   assert.deepEqual([moved.status, moved.headers.get('location')], [301, '/playground/']);
+
   for (const [path, encoding] of [
     ['wasm/cluster.wasm', 'gzip'],
-    ...(packs
+    ...(hasBrotli
       ? [
           ['toolchain/go/compile.wasm', 'br'],
           ['toolchain/go/objects.pack', 'br'],
@@ -132,7 +140,7 @@ test('nginx sends the headers, the types and the compressed copies', { skip }, a
   }
 });
 
-test('the page works behind nginx, and nothing breaks its policy', { skip }, async () => {
+test('the website works behind nginx, within its content security policy', { skip }, async () => {
   const site = await openSite({ serviceWorkers: 'block' }, url);
   try {
     const { page, errors } = await site.open('playground/');

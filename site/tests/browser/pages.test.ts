@@ -1,5 +1,5 @@
-// One page of each kind: accessible, without an error on the console, no wider than
-// a phone, and light. tests/long has all pages, in both themes and widths.
+// Checks one page of each kind for accessibility, console errors and overflow on a phone, and tests page size, links
+// and search. tests/long/pages.test.ts checks more pages, each in both themes and widths.
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
@@ -42,7 +42,7 @@ for (const [path, theme, device] of [
   });
 }
 
-test('an address without a page leads on', async () => {
+test('the 404 page links to the rest of the website', async () => {
   const { page } = await site.open('zh/nothing/');
   assert.equal(await page.getByRole('link', { name: '中文' }).getAttribute('href'), '/zh/');
   await page.locator('main').getByRole('link', { name: '课程' }).click();
@@ -50,10 +50,10 @@ test('an address without a page leads on', async () => {
   await page.close();
 });
 
-test('a page without its wasm is light, and its text comes first', async () => {
+test('a page fits its size budget, and its text is in the HTML', async () => {
   const { bytes, html } = await pageWeight('lessons/07-timeouts/');
   assert.ok(bytes < MAX_PAGE_BYTES, `${bytes} bytes`);
-  // The text is in the page itself, whatever is loaded after it.
+  // The text must be in the HTML, so that it is readable before any script loads.
   assert.ok(html.includes('</h1>'));
 });
 

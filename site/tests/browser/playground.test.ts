@@ -1,4 +1,5 @@
-// The playground's actions, by mouse and by keyboard, and share links.
+// Tests the playground, a simulated Raft cluster that visitors control freely: its actions by mouse and keyboard, and
+// its share links.
 import assert from 'node:assert/strict';
 import { after, afterEach, before, beforeEach, test } from 'node:test';
 import type { Page } from 'playwright-core';
@@ -29,20 +30,21 @@ after(async () => {
   await site?.close();
 });
 
-// A shared run stands still when it opens: so nothing here depends on how far the
-// cluster has played by itself.
+// Each test starts from a share link, because a shared run opens paused. So no test depends on how long the cluster
+// was playing.
 beforeEach(() => openLink(page, startLink));
 afterEach(() => {
   assert.deepEqual(errors.splice(0), []);
 });
 
-/** Lets the cluster run to its next leader, and pauses there. */
-async function toLeader(): Promise<number> {
+/** Runs the cluster until the next leader is elected, pauses, and returns the leader's index. */
+async function runToLeader(): Promise<number> {
   await jumpToEvent(page, 'elected');
   return Number(await page.getAttribute('.node.leader', 'data-node'));
 }
 
-async function saysNow(text: string): Promise<void> {
+/** Waits until the status line contains the text, ignoring case. */
+async function waitForStatus(text: string): Promise<void> {
   await page.waitForFunction(
     (t) => document.querySelector('.said')?.textContent?.toLowerCase().includes(t),
     text.toLowerCase(),
@@ -51,24 +53,25 @@ async function saysNow(text: string): Promise<void> {
 
 const select = (node: number): Promise<void> => selectServer(page, node);
 
-/** Opens or closes a part of the menu. */
-async function menu(part: string): Promise<void> {
+/** Opens or closes the cluster's menu. Unless `part` is '', it then toggles the section with that title. */
+async function toggleMenu(part: string): Promise<void> {
   await page.locator('.tools .menu > summary').click();
   if (part) await page.locator('.sheet summary', { hasText: part }).click();
 }
 
-test('everything that can be done to a server', async () => {
-  const lead = await toLeader();
+test('each action in a server’s menu works', async () => {
+  const lead = await runToLeader();
   const other = (lead + 1) % 5;
   await select(lead);
   await page.getByRole('button', { name: 'Propose' }).click();
-  await saysNow('propose');
+  await waitForStatus('propose');
   await page.selectOption('select[aria-label^="Crash between"]', 'save');
-  await saysNow('write to disk');
+  await waitForStatus('write to disk');
   await page.getByRole('button', { name: 'Propose' }).click();
   await page.waitForSelector(`[data-node="${lead}"].down`);
   await page.getByRole('button', { name: 'Restart', exact: true }).click();
-  await saysNow('restart');
+  await waitForStatus('restart');
+
   await select(other);
   for (const [button, says] of [
     ['Time out', 'time out'],
@@ -81,28 +84,31 @@ test('everything that can be done to a server', async () => {
     ['Heal all links', 'heal all links'],
   ] as const) {
     await page.getByRole('button', { name: button, exact: true }).click();
-    await saysNow(says);
+    await waitForStatus(says);
   }
+
   assert.equal(await page.locator('.channel').count(), 0);
   await page.getByRole('button', { name: 'Undo' }).click();
-  await saysNow('Undone: heal all links');
+  await waitForStatus('Undone: heal all links');
   assert.ok((await page.locator('.channel').count()) > 0, 'there is water around the server that is cut off');
 });
 
 test('clients work by themselves, and their histories show a stale read', async () => {
-  await toLeader();
+  await runToLeader();
   await page.getByRole('tab', { name: 'Clients' }).click();
   await page.getByText('No client has asked for anything yet.').waitFor();
   await select(5);
   await page.getByRole('button', { name: 'Send requests' }).click();
-  await saysNow('sends requests');
+  await waitForStatus('sends requests');
   await setPace(page, '1');
   await page.getByRole('button', { name: 'Play' }).click();
   await page.waitForFunction(() => document.querySelectorAll('[role=tabpanel] ol li').length > 3);
   await page.getByRole('button', { name: 'Stop' }).click();
-  await saysNow('stops');
+  await waitForStatus('stops');
   assert.equal(await page.getByRole('button', { name: 'Send requests' }).count(), 1);
-  await page.locator('[role=tabpanel] li').last().filter({ hasText: '→' }).waitFor(); // nothing is under way any more
+
+  // Wait for the last operation to return.
+  await page.locator('[role=tabpanel] li').last().filter({ hasText: '→' }).waitFor();
   const history = await page.locator('[role=tabpanel] ol li').allTextContents();
   assert.ok(
     history.every((line) => /^ *C1 *(put [xy] c1|get [xy])/.test(line)),
@@ -110,16 +116,18 @@ test('clients work by themselves, and their histories show a stale read', async 
   );
   await page.keyboard.press('Escape');
 
-  // A follower that lags answers by itself: the property breaks, and the operation is marked.
-  await menu('Settings');
+  // A lagging follower answers a read from its own state. This violates a property, and the read is marked.
+  await toggleMenu('Settings');
   await page.getByLabel('Reads').selectOption('any');
-  await saysNow('by any server');
-  await menu('');
+  await waitForStatus('by any server');
+  await toggleMenu('');
+
   const lead = Number(await page.getAttribute('.node.leader', 'data-node'));
   const behind = (lead + 1) % 5;
   await select(behind);
   await page.getByRole('button', { name: 'Cut incoming' }).click();
-  await saysNow('cut all');
+  await waitForStatus('cut all');
+
   await select(5);
   const operate = async (op: string, server: number, shown: RegExp): Promise<void> => {
     await page
@@ -137,7 +145,7 @@ test('clients work by themselves, and their histories show a stale read', async 
 });
 
 test('messages in flight are dropped, delayed and doubled', async () => {
-  await toLeader();
+  await runToLeader();
   const ids = await page
     .locator('.message')
     .evaluateAll((all) => all.map((m) => (m as SVGElement).dataset['message']));
@@ -146,14 +154,14 @@ test('messages in flight are dropped, delayed and doubled', async () => {
     await page.keyboard.press('Escape');
     await page.locator(`[data-message="${ids[i]}"]`).dispatchEvent('click');
     await page.getByRole('button', { name: button, exact: true }).click();
-    await saysNow(`${button.toLowerCase()} message ${ids[i]}`);
+    await waitForStatus(`${button.toLowerCase()} message ${ids[i]}`);
   }
   assert.equal(await page.locator(`[data-message="${ids[0]}"]`).count(), 0);
   assert.equal(await page.locator(`[data-message="${ids[2]}"] .copies`).count(), 1);
 });
 
 test('dragging cuts a direction, and a line across the ring divides it', async () => {
-  await toLeader();
+  await runToLeader();
   const centre = async (n: number): Promise<{ x: number; y: number }> => {
     const b = (await page.locator(`[data-node="${n}"] .token .body`).boundingBox())!;
     return { x: b.x + b.width / 2, y: b.y + b.height / 2 };
@@ -165,47 +173,52 @@ test('dragging cuts a direction, and a line across the ring divides it', async (
     await page.mouse.move(b.x, b.y);
     await page.mouse.up();
   };
+
   await drag(await centre(0), await centre(1));
-  await saysNow('cut S1 → S2');
+  await waitForStatus('cut S1 → S2');
   await drag(await centre(0), await centre(1));
-  await saysNow('heal S1 → S2');
+  await waitForStatus('heal S1 → S2');
+
   const top = await centre(0);
   const left = await centre(4);
   await drag(
     { x: left.x - 50, y: (top.y + left.y) / 2 },
     { x: top.x + (top.x - left.x) + 50, y: (top.y + left.y) / 2 },
   );
-  await saysNow('divide S1 | ');
+  await waitForStatus('divide S1 | ');
   assert.ok((await page.locator('.channel').count()) > 0);
 });
 
 test('settings change while it runs, and a property breaks without persistence', async () => {
-  const lead = await toLeader();
-  await menu('Settings');
+  const lead = await runToLeader();
+  await toggleMenu('Settings');
   for (const name of ['PreVote', 'CheckQuorum', 'Rule of section 5.4.2', 'Random timeouts', 'Persistence']) {
     await page.getByRole('checkbox', { name }).setChecked(false);
-    await saysNow(': off');
+    await waitForStatus(': off');
   }
   await page.getByRole('checkbox', { name: 'Random timeouts' }).setChecked(true);
   await page.getByRole('slider', { name: 'Election timeout, least' }).fill('200');
-  await saysNow('Election timeout: 200–300');
+  await waitForStatus('Election timeout: 200–300');
   await page.getByRole('slider', { name: 'Loss of messages' }).fill('0.1');
-  await saysNow('Loss of messages: 0.1');
+  await waitForStatus('Loss of messages: 0.1');
   await page.getByRole('slider', { name: 'Loss of messages' }).fill('0');
-  await menu('');
+  await toggleMenu('');
   assert.equal(await page.getByText('is asked: tune').count(), 0);
+
   await select(lead);
   await page.getByRole('button', { name: 'Propose' }).click();
   await jumpToEvent(page, 'committed');
-  // All of them forget: the next leader lacks what was committed.
+
+  // Without persistence, restarting all servers erases their logs, so the next leader lacks the committed entry.
   for (let n = 0; n < 5; n++) {
     await select(n);
     await page.getByRole('button', { name: 'Crash', exact: true }).click();
     await page.waitForSelector(`[data-node="${n}"].down`);
     await page.getByRole('button', { name: 'Restart', exact: true }).click();
-    await saysNow(`restart S${n + 1}`);
+    await waitForStatus(`restart S${n + 1}`);
   }
-  await toLeader();
+
+  await runToLeader();
   await page.waitForSelector('p.broken');
   assert.match(
     (await page.textContent('p.broken'))!,
@@ -224,6 +237,7 @@ test('the keyboard alone plays, steps, and changes the view', async () => {
   await page.waitForFunction((s) => Number.parseFloat(document.querySelector(s)!.textContent!) > 2, '.clock');
   await page.keyboard.press('Space');
   await page.waitForSelector('button[aria-label="Play"]');
+
   const caption = (): Promise<string | null> => page.textContent('.caption');
   await jumpToEvent(page, 'elected');
   const [t, said] = [await clock(), await caption()];
@@ -238,6 +252,7 @@ test('the keyboard alone plays, steps, and changes the view', async () => {
   assert.equal(await clock(), 0);
   await page.keyboard.press('End');
   assert.ok((await clock()) >= t);
+
   for (const [key, view] of [
     ['e', 'events'],
     ['s', 'spacetime'],
@@ -250,12 +265,13 @@ test('the keyboard alone plays, steps, and changes the view', async () => {
   await page.waitForSelector('[data-node="1"][aria-pressed=true]');
 });
 
-test('without a mouse: a message in flight, a partition, one direction of a link, and the events spoken', async () => {
-  await toLeader();
+test('the keyboard alone selects and drops a message, partitions the network, and cuts a link', async () => {
+  await runToLeader();
   const press = async (name: string): Promise<void> => {
     await page.getByRole('button', { name, exact: true }).focus();
     await page.keyboard.press('Enter');
   };
+
   await page.focus(player);
   await page.keyboard.press('m');
   const first = await page.getAttribute('.message.selected', 'data-message');
@@ -264,7 +280,8 @@ test('without a mouse: a message in flight, a partition, one direction of a link
   assert.notEqual(id, first);
   assert.match((await page.textContent('.caption'))!, /S\d → S\d \w+\(T\d/, 'the message is spoken');
   await press('Drop');
-  await saysNow(`drop message ${id}`);
+  await waitForStatus(`drop message ${id}`);
+
   await page.locator('.tools .menu > summary').focus();
   await page.keyboard.press('Enter');
   await page.getByText('Network', { exact: true }).focus();
@@ -275,17 +292,18 @@ test('without a mouse: a message in flight, a partition, one direction of a link
       .focus()
       .then(() => page.keyboard.press('Space'));
   await press('Divide');
-  await saysNow('divide S1,S2 | S3,S4,S5,C1');
+  await waitForStatus('divide S1,S2 | S3,S4,S5,C1');
+
   await page.getByRole('combobox', { name: 'from' }).focus();
   await page.keyboard.press('ArrowDown');
   await page.getByRole('combobox', { name: 'to', exact: true }).focus();
   await page.keyboard.press('ArrowUp');
   await press('Cut');
-  await saysNow('cut S2 → S1');
+  await waitForStatus('cut S2 → S1');
 });
 
 test('a crash falls between the two effects that were chosen', async () => {
-  const lead = await toLeader();
+  const lead = await runToLeader();
   for (const [point, last] of [
     ['before send', 'answer'],
     ['save', 'save'],
@@ -294,9 +312,10 @@ test('a crash falls between the two effects that were chosen', async () => {
   ] as const) {
     await select(lead);
     await page.selectOption('select[aria-label^="Crash between"]', point);
-    await saysNow(point.startsWith('before') ? 'just before' : 'right after');
+    await waitForStatus(point.startsWith('before') ? 'just before' : 'right after');
     await page.getByRole('button', { name: 'Propose' }).click();
     await page.waitForSelector(`[data-node="${lead}"].down`);
+
     await page.focus(player);
     await page.keyboard.press('e');
     await page.selectOption('.filter select', 'all');
@@ -309,16 +328,17 @@ test('a crash falls between the two effects that were chosen', async () => {
       send: /sends/,
     }[last];
     assert.match(before, says, `${point}: ${events.slice(-4).join(' | ')}`);
+
     await page.getByRole('button', { name: 'Undo' }).click();
-    await saysNow('Undone: propose');
+    await waitForStatus('Undone: propose');
     await page.waitForSelector(`[data-node="${lead}"].leader`);
     await page.getByRole('button', { name: 'Undo' }).click();
-    await saysNow('Undone: crash');
+    await waitForStatus('Undone: crash');
   }
 });
 
 test('acting in the past begins another history; undo brings the first one back, redo the second', async () => {
-  const lead = await toLeader();
+  const lead = await runToLeader();
   const end = await page.textContent('.clock');
   await page.focus(player);
   await page.keyboard.press('Home');
@@ -326,30 +346,33 @@ test('acting in the past begins another history; undo brings the first one back,
   await page.keyboard.press('ArrowRight'); // the servers have started by then
   await select(lead);
   await page.getByRole('button', { name: 'Crash', exact: true }).click();
-  await saysNow('crash');
+  await waitForStatus('crash');
   await page.waitForSelector(`[data-node="${lead}"].down`);
   assert.equal(await page.locator('.fork').count(), 0, 'this is the present now');
-  const other = await toLeader();
+  const other = await runToLeader();
   assert.notEqual(other, lead);
+
   await page.getByRole('button', { name: 'Undo' }).click();
-  await saysNow('Undone: crash');
+  await waitForStatus('Undone: crash');
   await jumpToEvent(page, 'elected');
   await page.waitForSelector(`[data-node="${lead}"].leader`);
   assert.equal(await page.textContent('.clock'), end);
+
   await page.getByRole('button', { name: 'Redo' }).click();
-  await saysNow('Done again: crash');
+  await waitForStatus('Done again: crash');
   await jumpToEvent(page, 'elected');
   await page.waitForSelector(`[data-node="${other}"].leader`);
-  await menu('Your actions (1)');
+  await toggleMenu('Your actions (1)');
   assert.match((await page.textContent('.history'))!, /ms crash S\d/i);
 });
 
-test('an action is shown, although the player has moved on while it was under way', async () => {
-  const follower = ((await toLeader()) + 1) % 5;
+test('an action is shown even if playback advances before the web worker handles it', async () => {
+  const follower = ((await runToLeader()) + 1) % 5;
   await page.focus(player);
   await page.keyboard.press('End');
   await select(follower);
-  // The next call reaches the cluster's worker only when the test lets it.
+
+  // Hold back the next message to the cluster's web worker until the test releases it.
   const held = await page.evaluateHandle(() => {
     const post = Worker.prototype.postMessage;
     const call = { release: () => {} };
@@ -359,15 +382,16 @@ test('an action is shown, although the player has moved on while it was under wa
     };
     return call;
   });
+
   await page.getByRole('button', { name: 'Crash', exact: true }).press('Enter');
   await page.keyboard.press('Shift+ArrowRight');
   await held.evaluate((call) => call.release());
-  await saysNow('crash');
+  await waitForStatus('crash');
   await page.waitForSelector(`.down[data-node="${follower}"]:focus`);
 });
 
 test('following an entry and a term', async () => {
-  const lead = await toLeader();
+  const lead = await runToLeader();
   await select(lead);
   await page.getByRole('button', { name: 'Propose' }).click();
   await jumpToEvent(page, 'committed');
@@ -385,11 +409,11 @@ test('following an entry and a term', async () => {
   await page.waitForSelector('.following:has-text("Following term 1")');
 });
 
-test('reduced motion: messages rest at the middle of their way', async () => {
+test('with reduced motion, messages in flight don’t move', async () => {
   await page.emulateMedia({ reducedMotion: 'reduce' });
   after(() => page.emulateMedia({ reducedMotion: null }));
-  await toLeader();
-  // Each stays where it is, whatever the time.
+  await runToLeader();
+  // Each message must keep its position while time advances.
   const places = (): Promise<[string, string][]> =>
     page
       .locator('.message')
@@ -405,12 +429,13 @@ test('reduced motion: messages rest at the middle of their way', async () => {
 });
 
 test('a share link replays to the hash of a native run', async () => {
-  const lead = await toLeader();
+  const lead = await runToLeader();
   await select(lead);
   await page.getByRole('button', { name: 'Propose' }).click();
   await page.getByRole('button', { name: 'Crash', exact: true }).click();
-  await saysNow('crash');
-  await toLeader();
+  await waitForStatus('crash');
+  await runToLeader();
+
   await page.getByRole('button', { name: 'Copy link' }).click();
   await page.waitForFunction(() => location.hash !== '');
   const link = new URL(page.url()).hash;
@@ -423,11 +448,11 @@ test('a share link replays to the hash of a native run', async () => {
 
 test('one and nine servers', async () => {
   for (const n of [1, 9]) {
-    await menu('');
+    await toggleMenu('');
     await page.getByRole('spinbutton', { name: 'Servers' }).fill(String(n));
     await page.getByRole('button', { name: 'New cluster' }).click();
     await page.waitForFunction((k) => document.querySelectorAll('.node:not(.client)').length === k, n);
-    await toLeader();
+    await runToLeader();
   }
 });
 
@@ -447,17 +472,17 @@ test('a long log scrolls inside its panel', async () => {
 });
 
 test('offline after the first visit', async () => {
-  const kept = await openSite();
+  const cachedSite = await openSite();
   try {
-    const first = await kept.open('playground/');
+    const first = await cachedSite.open('playground/');
     await first.page.waitForFunction(
       async () => (await navigator.serviceWorker.ready).active?.state === 'activated',
     );
-    await kept.context.setOffline(true);
-    await first.page.goto(`${kept.url}zh/playground/`);
+    await cachedSite.context.setOffline(true);
+    await first.page.goto(`${cachedSite.url}zh/playground/`);
     await first.page.waitForSelector('.node:not(.down)');
   } finally {
-    await kept.close();
+    await cachedSite.close();
   }
 });
 
@@ -476,7 +501,7 @@ test('the first cluster has a leader and entries, and a run survives a reload an
   await tab.waitForFunction(() => document.querySelectorAll('.node .entry:not(.open)').length === 15);
   assert.equal(await tab.getAttribute('.node.leader', 'data-name'), 'S0');
 
-  // The link in the address must not win over what was done after copying it.
+  // "Copy link" also puts the link in the address bar. A reload must still keep the actions that follow.
   await tab.getByRole('button', { name: 'Copy link' }).click();
   await tab.waitForSelector('.notice');
   await selectServer(tab, 3);

@@ -1,4 +1,4 @@
-// The page that `grade view` writes, opened from disk with no network.
+// Tests the HTML replay that `grade view` writes for a failed run. It is opened from disk, without a network.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { ClientOperation } from '../../src/player/decodedRun.ts';
@@ -8,7 +8,7 @@ import { PHONE } from './pages.ts';
 import { Views } from './views.ts';
 
 let views: Views;
-/** The operations that show the failure, as the command tells them. */
+/** The client operations that violate linearizability, as reported by `grade --json`. */
 let history: readonly ClientOperation[];
 before(async () => {
   views = await Views.create();
@@ -28,18 +28,21 @@ test('the run opens at the cause, and ends with decoded messages, the disk, note
     .getByText(/Election Safety is violated\./)
     .first()
     .waitFor();
+
   const text = await page.innerText('.report');
   assert.match(text, /Election Safety · §5\.2/);
   assert.match(text, /Election Safety is violated\. \w+/);
   assert.match(text, /sends Raft\.RequestVote \{Term: \d+, CandidateID: \d/);
   assert.match(text, /The test · election\.star:\d+/);
   assert.match(await page.innerText('.source .now'), /c\.\w+/);
+
   await page.click('[data-view=logs]');
   const servers = await page.innerText('.servers');
   assert.match(servers, /On its disk saved at [\d.]+ ms/);
   assert.match(servers, /raft\.LogEntry/);
   assert.match(servers, /leader elected in term/);
-  // Back to the first election: the disk and the test's line go back too.
+
+  // Rewinding to the start also rewinds the saved state and the current line of the test.
   const line = await page.innerText('.source .now');
   await page.focus('.raftlab-player');
   await page.keyboard.press('Home');
@@ -70,7 +73,7 @@ test('the variables show what was not saved, and lead to the events that set the
   await page.close();
 });
 
-test('each sentence of what happened leads to its moment', async () => {
+test('a click on a timeline event moves the player to its time', async () => {
   const { page, errors } = await views.open('election');
   const sentences = await page.locator('.chain li').allInnerTexts();
   assert.ok(
@@ -78,11 +81,13 @@ test('each sentence of what happened leads to its moment', async () => {
     sentences.join('\n'),
   );
   assert.match(await page.innerText('.cause'), /^First wrong step [\d.]+ s .*vote.*\s+raft\/\w+\.go:\d+/);
+
   const crash = page.locator('.chain li', { hasText: /server \d crashes/ });
   const server = /server (\d)/.exec(await crash.innerText())![1];
   await crash.getByRole('button').click();
   await crash.locator('[aria-current=step]').waitFor();
-  // The ring shows it down there, and up again when it has come back.
+
+  // The cluster view shows the server as down at the crash, and as up at the restart.
   const place = (state: string) =>
     page.locator(`.raftlab-player .node${state}`).filter({ hasText: `S${server}` });
   await place('.down').waitFor();
@@ -95,7 +100,7 @@ test('each sentence of what happened leads to its moment', async () => {
   await page.close();
 });
 
-test('a stall has its steps, paths and waits on the first screen', async () => {
+test('the report of a stall shows its timeline and blocked goroutines without scrolling', async () => {
   views.writeService('handler-never-woken', 'kv', 'faults/old_leader');
   const { page, errors } = await views.open('handler-never-woken');
   const [server, client] = await page.locator('.activity').allInnerTexts();
@@ -115,10 +120,11 @@ test('a stall has its steps, paths and waits on the first screen', async () => {
 
 const ms = (t: number): string => (t / 1e6).toFixed(t < 1e9 ? 2 : 1);
 
-test('what no order explains is listed with its times, marked among the clients, and can be shown alone', async () => {
+test('non-linearizable operations are listed, marked in the history, and can be shown alone', async () => {
   const { page, errors } = await views.open('put-version-ignored');
   assert.ok(history.length >= 2);
-  // Under the failure: who asked what when, and was told what.
+
+  // The failure lists the client, request, result and times of each operation.
   const rows = page.locator('.failure section.witness li');
   assert.equal(await rows.count(), history.length);
   for (const [i, o] of history.entries()) {
@@ -133,15 +139,16 @@ test('what no order explains is listed with its times, marked among the clients,
       .evaluateAll((l) => l.map((e) => Number((e as HTMLElement).dataset['operation']))),
     [last.id],
   );
-  // Among the clients: these are marked, by a sign that has a name, and no other.
+
+  // The client history marks exactly these operations, with an icon that has an accessible name.
   const ids = history.map((o) => o.id).sort((a, b) => a - b);
-  const marked = (): Promise<number[]> =>
+  const markedIds = (): Promise<number[]> =>
     page
       .locator('[role=tabpanel] li.witness')
       .evaluateAll((l) =>
         l.map((e) => Number((e as HTMLElement).dataset['operation'])).sort((a, b) => a - b),
       );
-  assert.deepEqual(await marked(), ids);
+  assert.deepEqual(await markedIds(), ids);
   assert.equal(
     await page
       .locator('[role=tabpanel]')
@@ -149,39 +156,42 @@ test('what no order explains is listed with its times, marked among the clients,
       .count(),
     ids.length,
   );
+
   const all = await page.locator('[role=tabpanel] li[data-operation]').count();
   assert.ok(all > ids.length);
   assert.equal(await page.locator('[role=tabpanel] li.quiet').count(), all - ids.length);
   assert.ok(await page.locator('[role=tabpanel] li.witness').first().isVisible(), 'though it is long past');
   await page.getByRole('button', { name: `Only these ${ids.length}` }).click();
   await page.waitForFunction(() => !document.querySelector('[role=tabpanel] li.quiet'));
-  assert.deepEqual(await marked(), ids);
+  assert.deepEqual(await markedIds(), ids);
   assert.match(await page.innerText('.legend'), /◆\s+belongs to the smallest history/);
   assert.deepEqual(errors, []);
   await page.close();
 });
 
-test('its operations can be gone to: from the list, one after the other, all in the diagram', async () => {
+test('the player jumps to each violating operation, and the diagram shows them all', async () => {
   const { page, errors } = await views.open('put-version-ignored');
-  const clock = async (t: number): Promise<void> => {
+  const waitForClock = async (t: number): Promise<void> => {
     await page.locator('.clock', { hasText: `${ms(t)} ms` }).waitFor();
   };
   const o = history[0]!;
   await page.getByRole('button', { name: `Go to ${o.client}’s answer at ${ms(o.return)} ms` }).click();
-  await clock(o.return);
+  await waitForClock(o.return);
   await page.getByRole('button', { name: `Go to ${o.client}’s request at ${ms(o.call)} ms` }).click();
-  await clock(o.call);
+  await waitForClock(o.call);
+
   const moments = history.flatMap((h) => [h.call, h.return]).sort((a, b) => a - b);
   for (const t of moments.slice(1)) {
     await page.getByRole('button', { name: 'The one after' }).click();
-    await clock(t);
+    await waitForClock(t);
   }
+
   await page.click('[data-view=events]');
   await page.locator('[role=tabpanel] button.witness[aria-current]', { hasText: '◆' }).waitFor();
   await page.getByRole('button', { name: /^✸ .*, at \d+ ms/ }).click();
   await page.click('[data-view=spacetime]');
-  // The diagram is a picture: in the colour of the marks there is something only when they are in view.
-  const painted = (): Promise<number> =>
+  // The diagram is a canvas, so count the pixels in the color of the marked operations.
+  const countMarkerPixels = (): Promise<number> =>
     page.locator('[role=tabpanel] canvas').evaluate((c) => {
       const { width, height } = c as HTMLCanvasElement;
       const { data } = (c as HTMLCanvasElement).getContext('2d')!.getImageData(0, 0, width, height);
@@ -190,15 +200,16 @@ test('its operations can be gone to: from the list, one after the other, all in 
         if (data[i] === 0x7a && data[i + 1] === 0x2f && data[i + 2] === 0xd0) n++;
       return n;
     });
-  assert.equal(await painted(), 0);
+  assert.equal(await countMarkerPixels(), 0);
   await page.getByRole('button', { name: 'All in view' }).click();
-  await clock(moments.at(-1)!);
-  while ((await painted()) <= 200) await page.evaluate(() => new Promise(requestAnimationFrame)); // it is painted in a later frame
+  await waitForClock(moments.at(-1)!);
+  // The canvas is repainted in a later frame.
+  while ((await countMarkerPixels()) <= 200) await page.evaluate(() => new Promise(requestAnimationFrame));
   assert.deepEqual(errors, []);
   await page.close();
 });
 
-test('the marks speak Chinese, fit a phone, keep every client in the picture, and are accessible', async () => {
+test('the Chinese report fits a phone, keeps every client in view, and is accessible', async () => {
   const { page, errors } = await views.open('put-version-ignored');
   await page.click('text=中文');
   await page.setViewportSize(PHONE);
@@ -208,10 +219,12 @@ test('the marks speak Chinese, fit a phone, keep every client in the picture, an
     .getByRole('img', { name: '属于能说明性质如何被破坏的最小一段历史' })
     .first()
     .waitFor();
+
   for (const view of ['clients', 'spacetime', 'events', 'logs']) {
     await page.click(`[data-view=${view}]`);
     assert.equal(await page.evaluate(() => document.documentElement.scrollWidth - innerWidth), 0, view);
   }
+
   const outside = await page.locator('.stage .client').evaluateAll((nodes) => {
     const ring = document.querySelector('.stage')!.getBoundingClientRect();
     return nodes.filter((n) => {

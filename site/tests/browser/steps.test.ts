@@ -1,4 +1,5 @@
-// A learner's first steps, and the way to the terminal and back.
+// Tests the exercise page (steps/), including shared links and moving code to and from the grade command. In each
+// exercise, which the page calls a step, the learner fills a gap between a STEP and an END comment.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -24,21 +25,23 @@ test('a build without solutions contains none', async () => {
     assert.ok(!without.includes(JSON.stringify(solution).slice(1, -1)), name);
 });
 
-test('the page and the terminal have the same code at each step', async (t) => {
+test('the website and grade init provide the same code for each exercise', async (t) => {
   const dir = mkdtempSync(join(tmpdir(), 'steps-'));
   t.after(() => rmSync(dir, { recursive: true }));
-  const path = await loadExercises('zh', true);
-  for (const { number, name } of path.steps) {
+  const exerciseSet = await loadExercises('zh', true);
+  for (const { number, name } of exerciseSet.steps) {
     execFileSync(GRADE, ['init', '--lang', 'zh', '--step', `${number}`, join(dir, name)]);
     const terminal = readFolder(join(dir, name));
-    assert.deepEqual({ ...terminal, ...solvedFolder(path, number - 1) }, terminal);
-    assert.deepEqual(addCodeUpTo(path, terminal, 1), terminal);
+    assert.deepEqual({ ...terminal, ...solvedFolder(exerciseSet, number - 1) }, terminal);
+    assert.deepEqual(addCodeUpTo(exerciseSet, terminal, 1), terminal);
   }
 });
 
-test('Continue leads to no step that lacks the code before it', () => {
+test('Continue never skips an unwritten exercise', () => {
   const kinds = { l: 'lesson', s: 'step', e: 'exam' } as const;
-  const route = 'l1 s1 l2 s2 e1 s3 l3'.split(' ').map((id) => ({ kind: kinds[id[0] as 'l'], ids: [id] }));
+  const curriculum = 'l1 s1 l2 s2 e1 s3 l3'
+    .split(' ')
+    .map((id) => ({ kind: kinds[id[0] as 'l'], ids: [id] }));
   for (const [done, next] of [
     ['l1', 's1'],
     ['l1 s1', 'l2'],
@@ -49,10 +52,10 @@ test('Continue leads to no step that lacks the code before it', () => {
     ['s2 e1', 's3'],
     ['l1 s1 l2 s2 e1 s3 l3', undefined],
   ])
-    assert.equal(nextItem(route, new Set(done!.split(' ')))?.ids[0], next, done!);
+    assert.equal(nextItem(curriculum, new Set(done!.split(' ')))?.ids[0], next, done!);
 });
 
-test('a step plays its problem before the compiler has loaded, and the learner can type', async (t) => {
+test('an exercise plays its problem before the compiler has loaded, and the learner can type', async (t) => {
   const site = await openSite({ serviceWorkers: 'block' });
   t.after(() => site.close());
   let deliver = (): void => {};
@@ -77,7 +80,7 @@ test('a step plays its problem before the compiler has loaded, and the learner c
   assert.equal(await page.locator('.recorded-stage').count(), 0);
   await page.locator('.cm-gap', { hasText: '// early' }).waitFor();
 
-  // Undo and the timeline wait until the learner touches the cluster.
+  // Undo and the timeline are hidden until the learner interacts with the cluster.
   const controls = page.locator('.dock .time:visible, .tools button:has-text("Undo")');
   assert.equal(await controls.count(), 0);
   await page.locator('.node').first().click();
@@ -90,7 +93,7 @@ describe('a learner on a laptop', () => {
   let page: Page;
   let errors: string[];
   let steps: ReturnType<typeof exercisePage>;
-  const own = 'rf.currentTerm += 1; rf.role = candidate; rf.votedFor = rf.me; rf.votes = 1';
+  const ownSolution = 'rf.currentTerm += 1; rf.role = candidate; rf.votedFor = rf.me; rf.votes = 1';
   const verdict = () => page.locator('.failed h2').innerText();
 
   beforeEach(async () => {
@@ -104,7 +107,7 @@ describe('a learner on a laptop', () => {
   });
 
   test('code that uses the state without the lock is shown as a race', async () => {
-    await steps.write(`${own}\ngo func() { println(rf.currentTerm) }()`);
+    await steps.write(`${ownSolution}\ngo func() { println(rf.currentTerm) }()`);
     await steps.check();
     await page.locator('.passed').waitFor();
     const races = page.locator('.races[aria-busy=false]');
@@ -120,7 +123,7 @@ describe('a learner on a laptop', () => {
   });
 
   test('Esc and Tab leave the editor, also with a selection', async () => {
-    await steps.write(own);
+    await steps.write(ownSolution);
     for (const key of ['ControlOrMeta+a', 'Escape', 'Tab']) await page.keyboard.press(key);
     assert.equal(await page.locator('.cm-content:focus').count(), 0);
   });
@@ -134,7 +137,7 @@ describe('a learner on a laptop', () => {
     assert.match(page.url(), /#candidate$/);
   });
 
-  test('a missing brace is one error in the gap, and other steps name its step', async () => {
+  test('a missing brace is one error in the gap, and other exercises link to it', async () => {
     await steps.open('ask');
     await steps.write('for peer := range rf.peers {\ngo rf.ask(peer, args)');
     const problems = page.locator('.write .list li');
@@ -148,7 +151,7 @@ describe('a learner on a laptop', () => {
     await page.waitForURL(/#ask$/);
   });
 
-  test('a lesson leads to its step', async () => {
+  test('a lesson links to its exercise', async () => {
     await page.goto(`${site.url}lessons/06-terms-and-elections/`);
     await page.waitForSelector('.scenes[data-ready]');
     await page.locator('.scenes li a').last().click();
@@ -156,7 +159,7 @@ describe('a learner on a laptop', () => {
     await page.waitForURL(/steps\/#candidate$/);
   });
 
-  test('step 1 opens on its problem, and only its gap can be edited', async () => {
+  test('exercise 1 first shows its problem, and only its gap can be edited', async () => {
     await page.locator('.prompt', { hasText: 'nothing happens' }).waitFor();
     const height = async (hasText: string) =>
       (await page.locator('.cm-line', { hasText }).boundingBox())!.height;
@@ -182,12 +185,13 @@ describe('a learner on a laptop', () => {
     assert.equal(await verdict(), 'Step 1 isn’t written yet');
   });
 
-  test('a step fails, passes, and shows its success before the next problem', async () => {
-    await steps.write(own.replace('votes = 1', 'votes = 0'));
+  test('an exercise fails, passes, and shows its success before the next problem', async () => {
+    await steps.write(ownSolution.replace('votes = 1', 'votes = 0'));
     await steps.check();
     assert.equal(await verdict(), 'Step 1 isn’t right yet');
     assert.equal(await page.locator('.races').count(), 0);
-    await steps.write(own);
+
+    await steps.write(ownSolution);
     await steps.check();
     assert.match(await page.locator('.passed').innerText(), /Step 1 works\s+Next: Step 2/);
     assert.equal(await steps.act(), 'Your servers run for election');
@@ -196,6 +200,7 @@ describe('a learner on a laptop', () => {
     await page.locator('a:focus', { hasText: 'Next: Step 2' }).waitFor();
     assert.match((await steps.files())['raft/election.go']!, /\n\trf.currentTerm \+= 1\n\trf.role/, 'gofmt');
     assert.deepEqual(await findAxeViolations(page), []);
+
     await page.locator('.passed').getByRole('link', { name: 'Next: Step 2' }).click();
     await page.locator('.prompt.problem', { hasText: 'time out together' }).waitFor();
     await page.locator('.text:focus').waitFor();
@@ -203,8 +208,8 @@ describe('a learner on a laptop', () => {
     await page.locator('.text pre', { hasText: 'randomMillis(300, 600)' }).waitFor();
   });
 
-  test('a mistake in an earlier step is named and marked there, and then repaired', async () => {
-    await steps.write(own);
+  test('a mistake in an earlier exercise is named and marked there, and then repaired', async () => {
+    await steps.write(ownSolution);
     await steps.open('vote');
     await page.getByText('haven’t written yet: 2. Wait').waitFor();
     await steps.fromWorkingCode();
@@ -212,6 +217,7 @@ describe('a learner on a laptop', () => {
     await steps.write(all[5]!.solution);
     await steps.open('term');
     await steps.write(all[3]!.solution.replace('term >', 'term >='));
+
     await steps.open('vote');
     await steps.check();
     assert.equal(await verdict(), 'The mistake is in step 4');
@@ -230,7 +236,7 @@ describe('a learner on a laptop', () => {
     await page.locator('.passed a:focus').waitFor();
     assert.equal(await page.locator('.node.leader').count(), 1);
 
-    // A selected message lights its lines.
+    // Selecting a message highlights the lines of code that handled it.
     const player = page.locator('.raftlab-player');
     await player.press('Home');
     await stepTo(page, /leader/);
@@ -243,35 +249,35 @@ describe('a learner on a laptop', () => {
       .waitFor();
   });
 
-  async function gapInView(step: number): Promise<void> {
+  async function waitForGapInView(step: number): Promise<void> {
     for (const mark of [`STEP ${step}`, `END ${step}`])
       await page.waitForFunction((text) => {
         const line = [...document.querySelectorAll('.cm-gap')].find((l) => l.textContent.includes(text));
         const box = line?.getBoundingClientRect();
-        // Finds nothing outside the window, and another element outside the editor.
+        // If the line is scrolled out of view, elementFromPoint returns null or another element.
         return (
           box && line!.contains(document.elementFromPoint(box.x + box.width / 2, box.y + box.height / 2))
         );
       }, mark);
   }
 
-  test('a gap far down a file is in view when its step opens', async () => {
+  test('a gap far down a file is in view when its exercise opens', async () => {
     await steps.open('restrict');
-    await gapInView(20);
+    await waitForGapInView(20);
   });
 
   test('a gap at the end of a long function stays in view when the editor loses room', async () => {
     await steps.open('learn');
-    await gapInView(15);
+    await waitForGapInView(15);
     await page.setViewportSize({ width: 1366, height: 568 });
-    await gapInView(15);
+    await waitForGapInView(15);
     await page.setViewportSize({ width: 1366, height: 768 });
   });
 
   test('zips go to the terminal and back, and no draft is lost', async (t) => {
     const dir = mkdtempSync(join(tmpdir(), 'steps-'));
     t.after(() => rmSync(dir, { recursive: true }));
-    await steps.write(own);
+    await steps.write(ownSolution);
     await steps.open('restrict');
     await steps.fromWorkingCode();
     execFileSync(GRADE, ['init', '--lang', 'en', '--step', '20', dir]);
@@ -285,7 +291,7 @@ describe('a learner on a laptop', () => {
     await page.waitForURL(/#follow$/);
     await page.reload();
     await steps.draft(0);
-    assert.ok((await steps.files())['raft/election.go']!.includes(own));
+    assert.ok((await steps.files())['raft/election.go']!.includes(ownSolution));
   });
 
   test('undo brings back nothing from another draft', async () => {
@@ -301,9 +307,9 @@ describe('a learner on a laptop', () => {
 });
 
 describe('a visitor with a link', async () => {
-  const path = await loadExercises('en', true);
-  const theirs = solvedFolder(path, path.steps.length);
-  const link = await encodeFolderLink(path.skeleton, theirs);
+  const exerciseSet = await loadExercises('en', true);
+  const theirs = solvedFolder(exerciseSet, exerciseSet.steps.length);
+  const link = await encodeFolderLink(exerciseSet.skeleton, theirs);
   let site: Site;
   let page: Page;
   let errors: string[];
@@ -336,7 +342,7 @@ describe('a visitor with a link', async () => {
     await page.waitForURL(/#candidate$/);
   });
 
-  test('its code is not stored, and its check finishes no step', async () => {
+  test('the shared code is not stored, and checking it finishes no exercise', async () => {
     await readCode();
     await steps.open('candidate');
     await steps.check();
@@ -369,7 +375,7 @@ describe('a visitor with a link', async () => {
     assert.equal(await notice().count(), 0);
     const drafts = await steps.stored();
     assert.equal(drafts['raftlab-steps'], '1');
-    assert.deepEqual(JSON.parse(drafts['raftlab-steps/0']!), solvedFolder(path, 0));
+    assert.deepEqual(JSON.parse(drafts['raftlab-steps/0']!), solvedFolder(exerciseSet, 0));
     assert.match(drafts['raftlab-steps/1']!, /\/\/ mine/);
 
     await follow(link);

@@ -1,6 +1,10 @@
-// The pages open what earlier releases stored, saved and linked, and share a browser with later ones.
+// Tests that the website opens the browser storage, files and links of earlier releases (from tests/released), and
+// preserves the data of later releases.
+//
+// The lab pages save the learner's folder in IndexedDB. A page that closes with unsaved edits writes them to
+// localStorage as an unload backup.
 import assert from 'node:assert/strict';
-import { after, before, describe, test } from 'node:test';
+import { after, afterEach, before, describe, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { ENGINE_VERSION } from '../../src/cluster/share.ts';
 import type { Files } from '../../src/grader/api.ts';
@@ -28,11 +32,17 @@ after(async () => {
   await site?.close();
 });
 
+// All tests share one browser profile. A page left open by a failed test could write to the storage that
+// the next test prepares.
+afterEach(async () => {
+  for (const page of site.context.pages()) await page.close();
+});
+
 type Folders = Record<string, unknown>;
 
-/** Opens a page, by default a coding page, in a browser that has stored this. */
-async function stored(
-  has: {
+/** Replaces the browser's storage, and then opens `path`. `folders` and `version` describe the IndexedDB database. */
+async function openWithStorage(
+  storage: {
     localStorage?: Record<string, string>;
     sessionStorage?: Record<string, string>;
     folders: Folders;
@@ -60,14 +70,15 @@ async function stored(
         };
       });
     },
-    has,
+    storage,
   );
+
   await page.goto(site.url + path);
   return page;
 }
 
-/** Everything in the database. */
-const folders = (page: Page): Promise<Folders> =>
+/** Returns all entries of the IndexedDB store "folders", by key. */
+const readFolders = (page: Page): Promise<Folders> =>
   page.evaluate(
     () =>
       new Promise<Folders>((done, fail) => {
@@ -94,45 +105,46 @@ async function write(page: Page, text: string): Promise<void> {
   await page.keyboard.type(text);
 }
 
-const line = (page: Page, text: string): Promise<void> =>
+const waitForLine = (page: Page, text: string): Promise<void> =>
   page.locator('.cm-line', { hasText: text }).waitFor();
 
 const press = (page: Page, name: string): Promise<void> =>
   page.getByRole('button', { name, exact: true }).click();
 
-/** All files of the folder that the page has open. */
-const openFiles = async (page: Page): Promise<Files> =>
+/** Returns the files in the editor, by saving them as a zip. */
+const downloadFiles = async (page: Page): Promise<Files> =>
   fromZip((await captureDownload(page, () => clickMenuItem(page, 'Save as zip'))).bytes);
 
 const releases = new Map(RELEASED);
 
-/** What a release left in the browser. */
+/** Returns the browser storage that was captured from a release. */
 const storageOf = (r: Released) => ({
   localStorage: r.localStorage,
   sessionStorage: r.sessionStorage ?? {},
   folders: r.indexedDB.folders,
 });
 
-test('the folder of release b13967f opens, with what a closed page had noted', async () => {
-  const page = await stored(storageOf(releases.get('b13967f')!));
-  await line(page, '// written just before the page was closed');
-  await page.close();
+test('the folder of release b13967f opens, including its unload backup', async () => {
+  const page = await openWithStorage(storageOf(releases.get('b13967f')!));
+  await waitForLine(page, '// written just before the page was closed');
 });
 
 for (const [release, r] of RELEASED) {
   test(`the folder of release ${release} opens whole`, async () => {
-    const notes = Object.entries(r.localStorage)
+    const backups = Object.entries(r.localStorage)
       .filter(([key]) => key.startsWith('raftlab-code'))
       .map(([, text]) => (JSON.parse(text) as { files: Files }).files);
-    const page = await stored(storageOf(r));
+    const page = await openWithStorage(storageOf(r));
     await waitForSave(page);
-    assert.deepEqual(await openFiles(page), Object.assign({}, r.indexedDB.folders['raft']!.files, ...notes));
-    await page.close();
+    assert.deepEqual(
+      await downloadFiles(page),
+      Object.assign({}, r.indexedDB.folders['raft']!.files, ...backups),
+    );
   });
 }
 
-/** Asserts that the page of the steps marks these steps and exams as finished, and nothing else. */
-async function showsFinishedSteps(page: Page, names: string[]): Promise<void> {
+/** Asserts that the exercise page marks exactly these exercises and exams as finished. */
+async function assertFinishedItems(page: Page, names: string[]): Promise<void> {
   await page.locator('.cm-content').waitFor();
   const finished = await page
     .getByLabel('Step', { exact: true })
@@ -141,10 +153,13 @@ async function showsFinishedSteps(page: Page, names: string[]): Promise<void> {
   assert.deepEqual(new Set(finished), new Set(names));
 }
 
-/** What the pages show for the progress and the links of a release. */
-const SHOWS = {
+/**
+ * The expected display of each release's fixtures: the finished exercises and exams, the crashed server in the
+ * playground link, and the title, violated property and time (ms) of the linked failure.
+ */
+const EXPECTED = {
   '47a1d1d5': {
-    // The last step is done, and its check has covered all others.
+    // The last exercise is done, and its check covers all earlier exercises.
     finished: [...releases.get('47a1d1d5')!.steps!, 'exam-election', 'exam-agreement', 'exam-compaction'],
     crashed: /S1/,
     run: /agreement\/late_requests.*hash 26678dc83b593127/s,
@@ -152,7 +167,7 @@ const SHOWS = {
     time: /957\.89/,
   },
   '40a43ab2': {
-    // Only the exams have checked the steps after 19.
+    // The exercises after 19 count as finished only because the exams cover them.
     finished: [...releases.get('40a43ab2')!.steps!, 'exam-agreement', 'exam-compaction'],
     crashed: /S2/,
     run: /agreement\/old_leader.*hash 3f479539e2d2fb3c/s,
@@ -161,13 +176,13 @@ const SHOWS = {
   },
 };
 
-for (const [release, shows] of Object.entries(SHOWS)) {
+for (const [release, shows] of Object.entries(EXPECTED)) {
   describe(`the files and links of release ${release}`, () => {
     const r = releases.get(release)!;
     const { done, answered } = progressOf(r);
 
     test('the progress file is imported whole', async () => {
-      const page = await stored({ folders: {} }, 'lessons/');
+      const page = await openWithStorage({ folders: {} }, 'lessons/');
       await page.locator('[data-keep]').scrollIntoViewIfNeeded();
       await page.locator('[data-keep][data-ready] input').setInputFiles({
         name: 'raftlab-progress.json',
@@ -175,42 +190,39 @@ for (const [release, shows] of Object.entries(SHOWS)) {
         buffer: Buffer.from(r.progressFile),
       });
       await page.locator('[data-keep] [role=status]', { hasText: `New here: ${done.size}.` }).waitFor();
+
       const { bytes } = await captureDownload(page, () => press(page, 'Export as a file'));
       const now = JSON.parse(bytes.toString()) as { done: string[]; answered: unknown };
       assert.deepEqual([new Set(now.done), now.answered], [done, answered]);
       await page.goto(`${site.url}steps/`);
-      await showsFinishedSteps(page, shows.finished);
-      await page.close();
+      await assertFinishedItems(page, shows.finished);
     });
 
-    test('the zip of the steps opens whole, at its step', async () => {
-      const page = await stored({ folders: {} }, 'steps/');
+    test('the zip of the exercises opens whole, at the saved exercise', async () => {
+      const page = await openWithStorage({ folders: {} }, 'steps/');
       await page.locator('.cm-content').waitFor();
       await page.locator('input[type=file]').setInputFiles(savedFile(`${release}/step-26.zip`));
       await page.waitForURL(/#install$/);
       assert.deepEqual(await exercisePage(page).files(), readSavedZip(`${release}/step-26.zip`));
-      await page.close();
     });
 
     test('the zip of the labs opens whole', async () => {
-      const page = await stored({ folders: {} });
+      const page = await openWithStorage({ folders: {} });
       await waitForSave(page);
       await page.locator('input[type=file]').setInputFiles(savedFile(`${release}/lab.zip`));
       await page.locator('.told', { hasText: 'files of the zip' }).waitFor();
-      assert.deepEqual(await openFiles(page), readSavedZip(`${release}/lab.zip`));
-      await page.close();
+      assert.deepEqual(await downloadFiles(page), readSavedZip(`${release}/lab.zip`));
     });
 
     test('the link to the playground replays its run', async () => {
       const { page, errors } = await site.open(r.links.playground);
-      // Another engine may give another run, and the page says so.
+      // A link from another version of the simulator may replay differently, so it gets a notice.
       assert.match(
         await page.locator('.playground > .notice').first().innerText(),
         r.links.playground.includes(`#r1.${ENGINE_VERSION}.`) ? /replays exactly/ : /made by another version/,
       );
       assert.match((await page.locator('.node.down .name').textContent())!, shows.crashed);
       assert.deepEqual(errors, []);
-      await page.close();
     });
 
     test('the link to a failed test shows the whole run, and its failure', async () => {
@@ -221,115 +233,109 @@ for (const [release, shows] of Object.entries(SHOWS)) {
       assert.match(shown, shows.property);
       assert.match(shown, shows.time);
       assert.deepEqual(errors, []);
-      await page.close();
     });
   });
 }
 
 describe('release 47a1d1d5', () => {
   const r = releases.get('47a1d1d5')!;
-  test('finished steps, exams and cases stay finished', async () => {
-    const page = await stored(storageOf(r), 'steps/');
-    await showsFinishedSteps(page, SHOWS['47a1d1d5'].finished);
+  test('finished exercises, exams and cases stay finished', async () => {
+    const page = await openWithStorage(storageOf(r), 'steps/');
+    await assertFinishedItems(page, EXPECTED['47a1d1d5'].finished);
     await page.goto(`${site.url}clinic/03-two-of-five/`);
-    // The case itself, and the questions about the property and the moment.
+    // Expect three check marks: one for the case, and one for each of its two questions.
     await page.locator('[data-case=on] .kind', { hasText: '✓' }).nth(2).waitFor();
-    await page.close();
   });
 
-  test('a part of the lab ticks no unwritten step, and the finale needs the code', async () => {
+  test('a passed lab part finishes no unwritten exercise, and the finale needs the code', async () => {
     const withEarlyDraft = (done: string[]) => {
       const localStorage = {
         'raftlab-progress': JSON.stringify({ raftlab: 'progress', version: 1, done }),
         'raftlab-steps/0': JSON.stringify(draftsOf(r)[1]),
       };
-      return stored({ localStorage, folders: {} }, 'steps/#finale');
+      return openWithStorage({ localStorage, folders: {} }, 'steps/#finale');
     };
     let page = await withEarlyDraft(['steps/term', 'code/compaction']);
-    await line(page, '// STEP 26');
+    await waitForLine(page, '// STEP 26');
     assert.equal(await page.locator('option', { hasText: /✓ \d+\./ }).count(), 4);
     await page.close();
 
     page = await withEarlyDraft(['steps/install', 'code/compaction']);
     await page.getByText('The finale needs the code of all steps').waitFor();
-    await page.close();
   });
 
-  test('both drafts of the steps open whole', async () => {
+  test('both drafts of the exercises open whole', async () => {
     const [complete, { [STUBS_FILE]: _, ...begun } = {}] = draftsOf(r);
-    const page = await stored(storageOf(r), 'steps/#install');
-    await line(page, '// STEP 26');
+    const page = await openWithStorage(storageOf(r), 'steps/#install');
+    await waitForLine(page, '// STEP 26');
     assert.deepEqual(await exercisePage(page).files(), { ...complete, 'raft-step.txt': '26\n' });
 
     await page.getByLabel('Step', { exact: true }).selectOption('term');
     await exercisePage(page).draft(1);
-    await line(page, 'fmt.Println("seeTerm"');
+    await waitForLine(page, 'fmt.Println("seeTerm"');
     // The page generates STUBS_FILE, so a release may change it.
     const { [STUBS_FILE]: later, ...now } = await exercisePage(page).files();
     assert.deepEqual(now, { ...begun, 'raft-step.txt': '4\n' });
     assert.match(later!, /steps after 4\b/);
-    await page.close();
   });
 });
 
 describe('release 40a43ab2', () => {
   const r = releases.get('40a43ab2')!;
 
-  test('finished steps and exams stay finished, and the draft opens whole', async () => {
-    const page = await stored(storageOf(r), 'steps/#install');
-    await showsFinishedSteps(page, SHOWS['40a43ab2'].finished);
-    await line(page, '// STEP 26');
+  test('finished exercises and exams stay finished, and the draft opens whole', async () => {
+    const page = await openWithStorage(storageOf(r), 'steps/#install');
+    await assertFinishedItems(page, EXPECTED['40a43ab2'].finished);
+    await waitForLine(page, '// STEP 26');
     assert.deepEqual(await exercisePage(page).files(), { ...draftsOf(r)[0], 'raft-step.txt': '26\n' });
-    await page.close();
   });
 
-  test('the finale names the open exams, and takes the Raft along without replacing another', async () => {
+  test('the finale lists the open exams, and asks before it replaces the lab’s Raft', async () => {
     const raft = (files: Files) =>
       Object.entries(files)
         .filter(([name]) => name.startsWith('raft/'))
         .sort();
     for (const folders of [{}, r.indexedDB.folders]) {
-      const page = await stored({ ...storageOf(r), folders }, 'steps/#finale');
+      const page = await openWithStorage({ ...storageOf(r), folders }, 'steps/#finale');
       await page.getByRole('link', { name: 'Survive crashes' }).waitFor();
       await page.getByRole('link', { name: 'Open the key/value lab' }).click();
       if (folders === r.indexedDB.folders) {
         await page.getByText('That replaces the files').waitFor();
-        assert.deepEqual(raft(await openFiles(page)), raft(r.indexedDB.folders['raft']!.files));
+        assert.deepEqual(raft(await downloadFiles(page)), raft(r.indexedDB.folders['raft']!.files));
         const [backup] = await Promise.all([page.waitForEvent('download'), press(page, 'Use that Raft')]);
         assert.equal(backup.suggestedFilename(), 'raft-before.zip');
       }
       await page.getByText('now runs on the Raft from your steps').waitFor();
-      assert.deepEqual(raft(await openFiles(page)), raft(draftsOf(r)[0]!));
+      assert.deepEqual(raft(await downloadFiles(page)), raft(draftsOf(r)[0]!));
       await waitForSave(page);
       await page.close();
     }
   });
 
   test('Continue leads to where the learner last worked', async () => {
-    const page = await stored(storageOf(r), '');
+    const page = await openWithStorage(storageOf(r), '');
     assert.equal(await page.locator('.go[data-ready] a').getAttribute('href'), '/clinic/04-forgotten-vote/');
-    await page.close();
   });
 
   test('the link to a finished Raft opens all of its code', async () => {
-    const page = await stored({ folders: {} }, r.links.code);
+    const page = await openWithStorage({ folders: {} }, r.links.code);
     await page.getByRole('link', { name: 'Read the code' }).click();
     await page.getByText('This is someone else’s code').waitFor();
     assert.deepEqual(
       learnersCode(await exercisePage(page).files()),
       learnersCode(readSavedZip('40a43ab2/step-26.zip')),
     );
-    await page.close();
   });
 });
 
-test('fields of a later release stay', async () => {
+test('saving preserves unknown fields from a later release', async () => {
   const raft = { files: { 'raft/raft.go': 'package raft // theirs\n' }, revision: 7, history: [1, 2] };
-  const page = await stored({ folders: { raft, other: 'x' } });
-  await line(page, '// theirs');
+  const page = await openWithStorage({ folders: { raft, other: 'x' } });
+  await waitForLine(page, '// theirs');
   await write(page, '// mine ');
   await waitForSave(page);
-  const { raft: now, other } = await folders(page);
+
+  const { raft: now, other } = await readFolders(page);
   const { history, revision, files } = now as typeof raft;
   assert.deepEqual(
     { history, revision, files, other },
@@ -340,42 +346,42 @@ test('fields of a later release stay', async () => {
       other: 'x',
     },
   );
-  await page.close();
 });
 
 test('a later format is never overwritten', async () => {
   const later = { raft: { tree: 'later' } };
-  const page = await stored({ folders: later, version: 2 });
+  const page = await openWithStorage({ folders: later, version: 2 });
   await page.locator('.told.bad', { hasText: 'newer version of this page' }).waitFor();
   await write(page, '// mine ');
   await page.reload();
   await page.locator('.told.bad', { hasText: 'newer version of this page' }).waitFor();
-  assert.deepEqual(await folders(page), later);
+  assert.deepEqual(await readFolders(page), later);
   assert.deepEqual(await page.evaluate(() => Object.keys(localStorage)), ['raftlab-last']);
-  await page.close();
 });
 
-test('what is broken is set aside, and notes of others stay', async () => {
+test('a damaged folder is backed up, and an unreadable unload backup is left alone', async () => {
   const broken = { files: { 'raft/raft.go': 7 }, revision: 3 };
-  const page = await stored({ folders: { raft: broken }, localStorage: { 'raftlab-code': '{"mine":' } });
+  const page = await openWithStorage({
+    folders: { raft: broken },
+    localStorage: { 'raftlab-code': '{"mine":' },
+  });
   await waitForSave(page);
   await write(page, '// mine ');
   await waitForSave(page);
-  const now = await folders(page);
+
+  const now = await readFolders(page);
   assert.deepEqual(now['raft-broken'], broken);
   assert.match(JSON.stringify(now['raft']), /\/\/ mine/);
   assert.equal(await page.evaluate(() => localStorage.getItem('raftlab-code')), '{"mine":');
-  await page.close();
 });
 
 test('two pages that could not save before they were closed lose nothing', async () => {
-  const note = (name: string): string =>
+  const unloadBackup = (name: string): string =>
     JSON.stringify({ files: { [`raft/${name}.go`]: 'package raft\n' }, revision: 3, by: name, change: 1 });
-  const page = await stored({
+  const page = await openWithStorage({
     folders: { raft: { files: { 'raft/raft.go': 'package raft\n' }, revision: 3, by: 'x', change: 9 } },
-    localStorage: { 'raftlab-code-a': note('a'), 'raftlab-code-b': note('b') },
+    localStorage: { 'raftlab-code-a': unloadBackup('a'), 'raftlab-code-b': unloadBackup('b') },
   });
   for (const name of ['a', 'b']) await openFile(page, `raft/${name}.go`);
   assert.equal(await page.evaluate(() => localStorage.length), 0);
-  await page.close();
 });

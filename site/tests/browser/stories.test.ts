@@ -1,4 +1,5 @@
-// Narrated pages, "Next", and a finished lesson.
+// Tests the lessons' stories (narrated animations that play sentence by sentence), the "Next" button, and the display
+// of a finished lesson.
 import assert from 'node:assert/strict';
 import { after, before, type TestContext, test } from 'node:test';
 import type { Page } from 'playwright-core';
@@ -20,7 +21,10 @@ after(async () => {
 
 const FIGURE_8 = '10-divergence/#scene-5';
 
-/** Opens a lesson for a learner who has done these things. */
+/**
+ * Opens a lesson for the duration of a test. `done` lists the IDs of finished tasks and questions, and `still` turns
+ * on reduced motion.
+ */
 async function open(
   t: TestContext,
   path: string,
@@ -31,6 +35,7 @@ async function open(
     await page.close();
     assert.deepEqual(errors, []);
   });
+
   await page.evaluate(
     (progress) => {
       localStorage.clear();
@@ -44,7 +49,8 @@ async function open(
   return page;
 }
 
-const heard = (page: Page, n: number) => page.waitForSelector(`.open .narration[data-heard="${n}"]`);
+const waitForSentence = (page: Page, n: number) =>
+  page.waitForSelector(`.open .narration[data-heard="${n}"]`);
 const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();
 
 async function act(page: Page, node: string, name: string): Promise<void> {
@@ -55,7 +61,7 @@ async function act(page: Page, node: string, name: string): Promise<void> {
 
 test('the first sentence plays at once, and a story can be paused', async (t) => {
   const page = await open(t, FIGURE_8, { still: false });
-  await heard(page, 1);
+  await waitForSentence(page, 1);
   assert.equal(await page.locator('.sentence:visible').count(), 1);
   await page.evaluate(async () => {
     document.querySelector<HTMLElement>('.scenes .next')!.click();
@@ -63,7 +69,7 @@ test('the first sentence plays at once, and a story can be paused', async (t) =>
     document.querySelector<HTMLElement>('[aria-label="Pause the story"]')!.click();
   });
   await press(page, 'Continue the story');
-  await heard(page, 2);
+  await waitForSentence(page, 2);
 });
 
 test('the arrow keys move through a story, which is announced, and names light up', async (t) => {
@@ -137,7 +143,7 @@ test('a learner takes over in the middle of a story, returns, and solves the tas
   await act(page, 'S4', 'Restart');
   await page.waitForSelector('[data-name=S4]:not(.down)');
 
-  // A look back at the story returns to the try as it was.
+  // Replaying a sentence of the story must not discard the learner's actions in the task.
   await page.locator('.open .sentence').nth(5).click();
   await page.waitForSelector('[data-name=S4].down');
   await page.click('.scenes .next');
@@ -183,7 +189,7 @@ test('a learner who returns to an open checklist has the tools for it', async (t
   await page.getByRole('button', { name: 'Heal all links' }).waitFor();
 });
 
-test('a learner who acts before the opening of a task is told to start again', async (t) => {
+test('a learner who acts before a task’s start time is told to start again', async (t) => {
   const page = await open(t, '10-divergence/#task-challenge');
   await page.press('.raftlab-player', 'Home');
   await act(page, 'S0', 'Crash');

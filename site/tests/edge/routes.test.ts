@@ -1,4 +1,5 @@
-// Every route of the Worker, every limit, bad input of each kind, in workerd.
+// Tests the routes, limits and input validation of the Cloudflare Worker (wasm/edge), which stores shared runs behind
+// short links. It runs in workerd, Cloudflare's runtime. A run is uploaded as a text script or a binary trace.
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
@@ -18,14 +19,14 @@ import {
   withoutGo,
 } from './worker.ts';
 
-const many = {
+const highLimits = {
   WRITES: { namespace_id: '1', simple: { limit: 10_000, period: 60 as const } },
   READS: { namespace_id: '2', simple: { limit: 10_000, period: 60 as const } },
 };
 let edge: Edge;
 const good = sampleRun();
 before(async () => {
-  edge = await startEdge({ limits: many });
+  edge = await startEdge({ limits: highLimits });
 });
 after(async () => {
   await edge?.close();
@@ -36,46 +37,58 @@ const keys = async (e: Edge = edge): Promise<{ name: string; expiration?: number
 const get = (path: string, init: RequestInit = {}): Promise<Response> =>
   fetch(edge.url + path, { redirect: 'manual', ...init });
 
-/** No browser runs, sniffs, frames or caches what is no kept run. */
-function locked(r: Response): void {
+/**
+ * Asserts the headers that keep a browser from executing a response, sniffing its type, or sharing it across origins.
+ */
+function assertSecurityHeaders(r: Response): void {
   assert.match(r.headers.get('content-security-policy')!, /default-src 'none'.*sandbox/);
   assert.equal(r.headers.get('x-content-type-options'), 'nosniff');
   assert.equal(r.headers.get('cross-origin-resource-policy'), 'same-origin');
   assert.equal(r.headers.get('access-control-allow-origin'), null);
 }
 
-async function refused(r: Response, status: number, code: string, says: RegExp): Promise<void> {
+async function assertRefused(r: Response, status: number, code: string, says: RegExp): Promise<void> {
   const text = await r.text();
   assert.equal(r.status, status, text);
   assert.equal(r.headers.get('content-type'), 'application/json');
   assert.equal(r.headers.get('cache-control'), 'no-store');
-  locked(r);
+  assertSecurityHeaders(r);
   const body = JSON.parse(text) as { code: string; error: string };
   assert.equal(body.code, code);
   assert.match(body.error, says);
 }
 
-test('a run is kept under the name of its content, for its time, and given back as it was', async () => {
+test('a run is stored under its content hash with an expiry date, and returned unchanged', async () => {
   for (const [type, body, kind, back] of [
     [SCRIPT_TYPE, good.run, 'r', Buffer.from(good.run)],
     [TRACE_TYPE, good.trace, 't', Buffer.from(good.trace)],
   ] as const) {
     const first = await send(edge.url, body, { type });
     assert.equal(first.status, 201);
-    locked(first);
-    const told = (await first.json()) as { id: string; link: string; until: string };
-    assert.match(told.id, new RegExp(`^${kind}[\\w-]{20}$`));
-    assert.equal(told.link, `/s/${told.id}`);
+    assertSecurityHeaders(first);
+    const created = (await first.json()) as { id: string; link: string; until: string };
+    assert.match(created.id, new RegExp(`^${kind}[\\w-]{20}$`));
+    assert.equal(created.link, `/s/${created.id}`);
+
     const again = await send(edge.url, body, { type });
     assert.equal(again.status, 201);
-    assert.equal(((await again.json()) as typeof told).link, told.link, 'the same run has the same link');
-    const key = (await keys()).find((k) => k.name === told.id)!;
+    assert.equal(
+      ((await again.json()) as typeof created).link,
+      created.link,
+      'the same run has the same link',
+    );
+
+    const key = (await keys()).find((k) => k.name === created.id)!;
     const days = (key.expiration! - Date.now() / 1000) / 86_400;
     assert.ok(Math.abs(days - edge.days) < 0.1, `${days} days`);
-    assert.ok(Math.abs(Date.parse(told.until) / 1000 - key.expiration!) < 60, 'the page is told the truth');
-    const r = await get(`api/runs/${told.id}`);
+    assert.ok(
+      Math.abs(Date.parse(created.until) / 1000 - key.expiration!) < 60,
+      'the page is told the truth',
+    );
+
+    const r = await get(`api/runs/${created.id}`);
     assert.equal(r.status, 200);
-    locked(r);
+    assertSecurityHeaders(r);
     assert.equal(r.headers.get('content-type'), type);
     assert.match(
       r.headers.get('content-disposition')!,
@@ -83,24 +96,26 @@ test('a run is kept under the name of its content, for its time, and given back 
     );
     assert.match(r.headers.get('cache-control')!, /immutable/);
     assert.deepEqual(Buffer.from(await r.arrayBuffer()), back);
-    const head = await get(`api/runs/${told.id}`, { method: 'HEAD' });
+
+    const head = await get(`api/runs/${created.id}`, { method: 'HEAD' });
     assert.equal(head.status, 200);
     assert.equal((await head.arrayBuffer()).byteLength, 0);
+
     const page = kind === 'r' ? 'playground' : 'run';
     for (const [language, folder] of [
       ['en', ''],
       ['zh-CN,zh;q=0.9', 'zh/'],
       ['de,zh', ''],
     ] as const) {
-      const s = await get(`s/${told.id}`, { headers: { 'accept-language': language } });
+      const s = await get(`s/${created.id}`, { headers: { 'accept-language': language } });
       assert.equal(s.status, 302);
-      assert.equal(s.headers.get('location'), `/${folder}${page}/#s1.${told.id}`);
-      locked(s);
+      assert.equal(s.headers.get('location'), `/${folder}${page}/#s1.${created.id}`);
+      assertSecurityHeaders(s);
     }
   }
 });
 
-test('what says the same has the same link', async () => {
+test('equivalent scripts get the same link', async () => {
   const { id } = (await (await send(edge.url, good.run)).json()) as { id: string };
   const script = SCRIPT.replace('kind raft\nservers 3\n', 'servers 3\nkind raft\n') + '\n\n';
   const other = await send(edge.url, good.run.replace(SCRIPT, script), {
@@ -109,7 +124,7 @@ test('what says the same has the same link', async () => {
   assert.equal(((await other.json()) as { id: string }).id, id);
 });
 
-test('a run that is shared again is kept anew', async () => {
+test('sharing a run again renews its expiry date', async () => {
   const run = sampleRun(SCRIPT.replace('seed 7', 'seed 8')).run;
   const { id } = (await (await send(edge.url, run)).json()) as { id: string };
   const kv = await openStore(edge);
@@ -119,10 +134,10 @@ test('a run that is shared again is kept anew', async () => {
   assert.ok(key.expiration! - Date.now() / 1000 > (edge.days - 1) * 86_400);
 });
 
-test('what is not kept, and what is no route', async () => {
+test('unknown runs, malformed IDs and unknown routes get 404', async () => {
   const none = `r${'A'.repeat(20)}`;
   for (const path of [`api/runs/${none}`, `s/${none}`])
-    await refused(await get(path), 404, 'gone', /180 days/);
+    await assertRefused(await get(path), 404, 'gone', /180 days/);
   for (const path of [`api/runs/r${'A'.repeat(19)}%`, 's/%ff', 's/%']) {
     const r = await get(path);
     assert.equal(r.status, 404);
@@ -138,14 +153,14 @@ test('what is not kept, and what is no route', async () => {
     '..%2f..%2fx',
     'r%2e'.padEnd(30, 'A'),
   ]) {
-    await refused(await get(`api/runs/${id}`), 404, 'id', /r or t and 20/);
-    if (id) await refused(await get(`s/${id}`), 404, 'id', /r or t and 20/);
+    await assertRefused(await get(`api/runs/${id}`), 404, 'id', /r or t and 20/);
+    if (id) await assertRefused(await get(`s/${id}`), 404, 'id', /r or t and 20/);
   }
   for (const path of ['api/', 'api/x', 'api/Runs', 'api//runs'])
-    await refused(await get(path), 404, 'no-route', /POST \/api\/runs/);
+    await assertRefused(await get(path), 404, 'no-route', /POST \/api\/runs/);
 });
 
-test('methods that are not a route’s', async () => {
+test('unsupported methods get 405', async () => {
   for (const [path, method, allow] of [
     ['api/runs', 'GET', 'POST'],
     ['api/runs', 'PUT', 'POST'],
@@ -157,24 +172,27 @@ test('methods that are not a route’s', async () => {
   ] as const) {
     const r = await get(path, { method });
     assert.equal(r.headers.get('allow'), allow);
-    await refused(r, 405, 'method', /expected/);
+    await assertRefused(r, 405, 'method', /expected/);
   }
 });
 
 const bytes = (...parts: (string | Uint8Array)[]): Uint8Array =>
   Buffer.concat(parts.map((p) => Buffer.from(p as Uint8Array)));
-const changed = (b: Uint8Array, at: number, to: number): Uint8Array => {
+
+/** Returns a copy with one byte changed. A negative position counts from the end. */
+const withByte = (b: Uint8Array, at: number, to: number): Uint8Array => {
   const c = Uint8Array.from(b);
   c[at < 0 ? c.length + at : at] = to;
   return c;
 };
 
-test('bad input of each kind is told what was expected, and nothing of it is kept', async () => {
+test('each kind of invalid input gets a specific error, and is not stored', async () => {
   const before = await keys();
   const hash = 'a'.repeat(64);
   const text = (script: string, head = `raftlab-run 1\nengine ${ENGINE_VERSION}\nhash ${hash}\n`): string =>
     head + script;
   const T: Sent = { type: TRACE_TYPE };
+  // Each case has a name, a body and request options, and then the expected status, error code and message.
   const cases: [string, string | Uint8Array, Sent, number, string, RegExp][] = [
     ['no type', good.run, { type: null }, 415, 'type', /expected Content-Type/],
     ['text', good.run, { type: 'text/plain' }, 415, 'type', /text\/plain/],
@@ -262,11 +280,11 @@ test('bad input of each kind is told what was expected, and nothing of it is kep
     ['a trace as a run', good.trace, {}, 422, 'content', /line 1/],
     ['a run as a trace', good.run, T, 422, 'content', /does not start with RAFTLAB/],
     ['half a trace', good.trace.subarray(0, good.trace.length >> 1), T, 422, 'content', /record|byte/],
-    ['a changed record', changed(good.trace, good.trace.length >> 1, 0x7f), T, 422, 'content', /trace/],
-    ['a changed hash', changed(good.trace, -1, good.trace.at(-1)! ^ 1), T, 422, 'content', /damaged/],
+    ['a changed record', withByte(good.trace, good.trace.length >> 1, 0x7f), T, 422, 'content', /trace/],
+    ['a changed hash', withByte(good.trace, -1, good.trace.at(-1)! ^ 1), T, 422, 'content', /damaged/],
     ['bytes after the end', bytes(good.trace, 'more'), T, 422, 'content', /32-byte hash/],
-    ['a trace of another version', changed(good.trace, 7, 9), T, 422, 'content', /version 9/],
-    ['a header that is no JSON', changed(good.trace, 10, 0), T, 422, 'content', /header/],
+    ['a trace of another version', withByte(good.trace, 7, 9), T, 422, 'content', /version 9/],
+    ['a header that is no JSON', withByte(good.trace, 10, 0), T, 422, 'content', /header/],
     [
       'a huge number of servers',
       bytes(good.trace.subarray(0, 8), ...header('{"servers":1000000,"seed":1}'), records()),
@@ -304,15 +322,16 @@ test('bad input of each kind is told what was expected, and nothing of it is kep
       /at most 65536/,
     ],
   ];
+
   for (const [name, body, sent, status, code, says] of cases) {
-    await refused(await send(edge.url, body, sent), status, code, says).catch((e: unknown) => {
+    await assertRefused(await send(edge.url, body, sent), status, code, says).catch((e: unknown) => {
       throw new Error(`${name}: ${String(e)}`);
     });
   }
   assert.deepEqual(await keys(), before);
 });
 
-/** A trace's header with its length before it. */
+/** Encodes a trace's header: its length as a varint, and then the JSON. */
 function header(json: string): Uint8Array[] {
   const n: number[] = [];
   let left = Buffer.byteLength(json);
@@ -320,7 +339,7 @@ function header(json: string): Uint8Array[] {
   return [Uint8Array.from([...n, left]), Buffer.from(json)];
 }
 
-/** The sample's records and hash. */
+/** Returns the bytes of the sample trace after its header: the records and the hash. */
 function records(): Uint8Array {
   let n = 0,
     at = 8;
@@ -332,7 +351,7 @@ function records(): Uint8Array {
   return good.trace.subarray(at + n);
 }
 
-test('unknown fields of a trace’s header say nothing, and are not kept', async () => {
+test('unknown fields of a trace’s header are dropped', async () => {
   const own = bytes(
     good.trace.subarray(0, 8),
     ...header('{"servers":3,"clients":1,"seed":7,"payload":"<script>alert(1)</script>"}'),
@@ -346,16 +365,17 @@ test('unknown fields of a trace’s header say nothing, and are not kept', async
   assert.deepEqual(back.subarray(-32), Buffer.from(good.trace.subarray(-32)));
 });
 
-test('size limits, with and without a length before', async () => {
+test('size limits apply with and without Content-Length', async () => {
   const before = await keys();
   const big = `raftlab-run 1\nengine ${ENGINE_VERSION}\nhash ${'a'.repeat(64)}\nraftlab-cluster 1\n${'set loss 0.1\n'.repeat(22_000)}`;
-  await refused(await send(edge.url, big), 413, 'size', /262144/);
-  await refused(
+  await assertRefused(await send(edge.url, big), 413, 'size', /262144/);
+  await assertRefused(
     await send(edge.url, Buffer.alloc((1 << 20) + 1), { type: TRACE_TYPE }),
     413,
     'size',
     /1048576/,
   );
+
   const stream = new ReadableStream({
     pull(c) {
       c.enqueue(Buffer.alloc(65_536));
@@ -363,7 +383,7 @@ test('size limits, with and without a length before', async () => {
     },
   });
   let sent = 0;
-  await refused(
+  await assertRefused(
     await fetch(`${edge.url}api/runs`, {
       method: 'POST',
       headers: { 'content-type': TRACE_TYPE },
@@ -374,17 +394,18 @@ test('size limits, with and without a length before', async () => {
     'size',
     /1048576/,
   );
-  // A small file of tiny records must not ask for much memory.
+
+  // A file with very many tiny records must not exhaust the Worker's memory.
   const tiny = bytes(
     good.trace.subarray(0, 8),
     ...header('{"servers":1}'),
     Buffer.alloc(1_000_000, Buffer.from([48, 0, 0])),
   );
-  await refused(await send(edge.url, tiny, { type: TRACE_TYPE }), 422, 'content', /trace/);
+  await assertRefused(await send(edge.url, tiny, { type: TRACE_TYPE }), 422, 'content', /trace/);
   assert.deepEqual(await keys(), before);
 });
 
-test('a trace of nearly 1 MB is kept', async () => {
+test('a trace of nearly 1 MB is stored', async () => {
   const long = sampleRun(
     SCRIPT.replace('until 2000000000', 'until 60000000000').replace('servers 3', 'servers 5'),
   );
@@ -393,7 +414,7 @@ test('a trace of nearly 1 MB is kept', async () => {
 });
 
 test('a client that sends too many requests in a minute is told to wait', async () => {
-  // Two a minute: however slow the machine is, a third request comes within that time.
+  // The limit is two requests per minute, which even a slow machine exceeds.
   const two = { simple: { limit: 2, period: 60 as const } };
   const strict = await startEdge({
     limits: { WRITES: { namespace_id: '1', ...two }, READS: { namespace_id: '2', ...two } },
@@ -413,7 +434,7 @@ test('a client that sends too many requests in a minute is told to wait', async 
       }
       assert.ok(passed >= 2, `${passed} requests`);
       assert.equal(r.headers.get('retry-after'), '60');
-      await refused(r, 429, 'rate', /a minute/);
+      await assertRefused(r, 429, 'rate', /a minute/);
     }
     assert.deepEqual(await keys(strict), []);
   } finally {
@@ -421,7 +442,7 @@ test('a client that sends too many requests in a minute is told to wait', async 
   }
 });
 
-test('files come from the platform with the headers of _headers', async () => {
+test('static files are served with the headers in _headers', async () => {
   const all = parseHeadersFile(readFileSync(`${outDir}/site/_headers`, 'utf8'));
   const asset = `_astro/${readdirSync(`${outDir}/site/_astro`).find((f) => f.endsWith('.js'))!}`;
   for (const path of [
@@ -440,6 +461,7 @@ test('files come from the platform with the headers of _headers', async () => {
       assert.equal(r.headers.get(name), value, `${path}: ${name}`);
     await r.arrayBuffer();
   }
+
   assert.match((await get(asset)).headers.get('cache-control')!, /max-age=31536000, immutable/);
   assert.match((await get('')).headers.get('cache-control')!, /max-age=0/);
   const policy = (await get('')).headers.get('content-security-policy')!;
@@ -448,17 +470,19 @@ test('files come from the platform with the headers of _headers', async () => {
       policy.includes("'wasm-unsafe-eval'") &&
       policy.includes("'sha256-"),
   );
+
   for (const path of ['_headers', 'nothing', 'wp-login.php', 'api', 's']) {
     const r = await get(path);
     assert.equal(r.status, 404);
     assert.match(await r.text(), /<html/, `${path}: the site’s own page`);
   }
+
   const packed = await get('wasm/cluster.wasm', { headers: { 'accept-encoding': 'br' } });
   assert.equal(packed.headers.get('content-type'), 'application/wasm');
   assert.equal(packed.headers.get('content-encoding'), 'br');
 });
 
-test('only routes pass through Go, no file of the site', async () => {
+test('only dynamic routes reach the Go program', async () => {
   const { ask, close } = await withoutGo();
   try {
     for (const path of ['api/runs', 'api/x', 's/x']) assert.equal(await ask(path), 418, path);
@@ -482,18 +506,19 @@ test('only routes pass through Go, no file of the site', async () => {
   }
 });
 
-test('when Go cannot start, or dies over a request, the answer is 503 "busy", at once, and files are served all the same', async () => {
+test('if the Go program cannot start or crashes, routes answer 503 "busy" and static files still work', async () => {
   const string = (s: string): number[] => [s.length, ...Buffer.from(s)];
   const section = (id: number, ...content: number[]): number[] => [id, content.length, ...content];
   const wasm = (...sections: number[][]): Uint8Array =>
     Uint8Array.from([0, 0x61, 0x73, 0x6d, 1, 0, 0, 0, ...sections.flat()]);
+
   for (const [what, module] of [
-    // As where there is no memory for it: no instance can be made.
+    // This module has an unknown import, so instantiating it fails, as it would without enough memory.
     [
       'no instance',
       wasm(section(1, 1, 0x60, 0, 0), section(2, 1, ...string('nobody'), ...string('there'), 0, 0)),
     ],
-    // An instance with the memory and the function that Go's loader asks for, which dies in it.
+    // This module exports the memory and the function `run` that Go's loader needs, but `run` traps.
     [
       'a trap',
       wasm(
@@ -508,16 +533,17 @@ test('when Go cannot start, or dies over a request, the answer is 503 "busy", at
     const worker = workerModules(`${outDir}/worker`).map((m) =>
       m.type === 'CompiledWasm' ? { ...m, contents: Buffer.from(module) } : m,
     );
-    let said = '';
+    let output = '';
     const broken = await startEdge({
       worker,
       stdio: (stdout, stderr) => {
         for (const s of [stdout, stderr])
           s.on('data', (d: unknown) => {
-            said += String(d);
+            output += String(d);
           });
       },
     });
+
     try {
       for (const [path, init] of [
         ['api/runs', { method: 'POST', body: good.run, headers: { 'content-type': SCRIPT_TYPE } }],
@@ -533,7 +559,7 @@ test('when Go cannot start, or dies over a request, the answer is 503 "busy", at
         assert.match(error, /try again, or use the link that carries the run/);
       }
       assert.equal((await fetch(broken.url)).status, 200, `${what}: the page`);
-      assert.match(said, /edge: Go does not answer/, what);
+      assert.match(output, /edge: Go does not answer/, what);
       assert.deepEqual(await keys(broken), []);
     } finally {
       await broken.close();

@@ -1,4 +1,5 @@
-// A share link made in one browser opens in another, and replays to the same hash.
+// Tests short links end to end, with the Cloudflare Worker that stores the runs. A link made in one browser profile
+// must open the same run in another.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { startEdge } from '../../scripts/edge.mjs';
@@ -11,23 +12,24 @@ import { runNative } from '../unit/engine.ts';
 import { Cli } from '../unit/graders.ts';
 
 let edge: Awaited<ReturnType<typeof startEdge>>;
-const open: Site[] = [];
+const openSites: Site[] = [];
 before(async () => {
   edge = await startEdge();
 });
 after(async () => {
-  for (const s of open) await s.close();
+  for (const s of openSites) await s.close();
   await edge?.close();
 });
 
-async function fresh(locale = 'en', serviceWorkers: 'allow' | 'block' = 'block'): Promise<Site> {
+async function openProfile(locale = 'en', serviceWorkers: 'allow' | 'block' = 'block'): Promise<Site> {
   const s = await openSite({ locale, serviceWorkers }, edge.url);
-  open.push(s);
+  openSites.push(s);
   return s;
 }
 
-test('made here, opened elsewhere', async () => {
-  const maker = await fresh('en', 'allow'); // the site's service worker leaves the Worker's routes alone
+test('a playground link opens the same run in another browser profile', async () => {
+  // Allow the service worker, to check that it doesn't intercept the Cloudflare Worker's routes.
+  const maker = await openProfile('en', 'allow');
   const { page, errors } = await maker.open('playground/');
   await page.waitForSelector('.raftlab-player');
   await page.waitForSelector('.node.leader');
@@ -35,6 +37,7 @@ test('made here, opened elsewhere', async () => {
   await page.getByRole('button', { name: 'Propose' }).click();
   await page.getByRole('button', { name: 'Crash', exact: true }).click();
   await page.waitForSelector('.node.down');
+
   await page.getByRole('button', { name: 'Copy link' }).click();
   const link = (await page.getAttribute('a.short', 'href'))!;
   assert.match(link, /\/s\/r[\w-]{20}$/);
@@ -48,7 +51,7 @@ test('made here, opened elsewhere', async () => {
   const shared = parseRun(kept);
   assert.equal(runNative(shared.script).hash, shared.hash, 'the hash of a native run');
 
-  const other = await fresh('zh-CN');
+  const other = await openProfile('zh-CN');
   for (const [path, lang] of [
     [link, 'zh/'],
     [long, ''],
@@ -79,12 +82,14 @@ test('a failing test, shared where it was graded, opens elsewhere as the same ru
   const cli = new Cli();
   after(() => cli.close());
   const dir = cli.folder(files);
-  // Compiled by the command, so that the page needs no compiler.
+  // Compile with the grade command, so that the browser needs no compiler.
   cli.build(dir);
-  const maker = await fresh();
+
+  const maker = await openProfile();
   await stallRequests(maker, COMPILER);
   const { page, errors } = await maker.open('code/election/');
-  await page.locator('.runbar select').selectOption('persistence/two_candidates'); // the lab is here
+  // Selecting a test also waits for the lab to load.
+  await page.locator('.runbar select').selectOption('persistence/two_candidates');
   assert.match(await dropModule(page, `${dir}/server.wasm`), /FAILED/);
   await page.getByRole('button', { name: 'Share this run' }).click();
   await page.waitForSelector('a.short');
@@ -98,7 +103,7 @@ test('a failing test, shared where it was graded, opens elsewhere as the same ru
   const { hash } = decodeTrace(kept);
   assert.ok(!Buffer.from(kept).includes('func (rf *Raft)'), 'the code is not shared');
 
-  const other = await fresh('zh-CN');
+  const other = await openProfile('zh-CN');
   const opened = await other.open(link.slice(edge.url.length));
   await opened.page.waitForSelector('.raftlab-player .node');
   assert.ok(opened.page.url().includes('/zh/run/#s1.t'), opened.page.url());
@@ -107,14 +112,14 @@ test('a failing test, shared where it was graded, opens elsewhere as the same ru
     new RegExp(`two_candidates.*哈希 ${hash.slice(0, 16)}`, 's'),
   );
   assert.match(await opened.page.locator('.raftlab-player').innerText(), /选举安全性/);
-  // Servers have the numbers that the report's sentences have.
+  // Servers are numbered from 0, as in the text of the report.
   await opened.page.locator('.node .name').nth(2).waitFor();
   assert.deepEqual((await opened.page.locator('.node .name').allTextContents()).sort(), ['S0', 'S1', 'S2']);
   assert.deepEqual(opened.errors, []);
 });
 
-test('a short link that is not kept any more, or is damaged, says so', async () => {
-  const site = await fresh();
+test('an expired or damaged short link shows a notice', async () => {
+  const site = await openProfile();
   const { page } = await site.open(`playground/#s1.r${'A'.repeat(20)}`);
   await page.waitForSelector('.notice:has-text("not kept any more")');
   await page.waitForSelector('.raftlab-player');

@@ -1,5 +1,5 @@
-// Every case of the bug clinic in both languages. Each page would have to start the compiler anew, so one
-// compiler in node tests all repairs.
+// Solves every case of the bug clinic in both languages. The repairs are compiled and graded in Node.js, because each
+// page would have to start the compiler again.
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { after, before, test } from 'node:test';
@@ -10,11 +10,11 @@ import { readTxtar, root, stallRequests, TOOLCHAIN } from '../browser/coding.ts'
 import { NodeGrader } from '../unit/graders.ts';
 
 let site: Site;
-let studio: NodeGrader;
+let grader: NodeGrader;
 before(async () => {
   site = await openSite({ serviceWorkers: 'block' });
   await stallRequests(site, TOOLCHAIN);
-  studio = await NodeGrader.load();
+  grader = await NodeGrader.load();
 });
 after(async () => {
   await site?.close();
@@ -30,9 +30,10 @@ for (const name of cases) {
     const c = readCase(name);
     const { server, code } = extractBuggyFunction(c, correct);
     const fixed = code.replace(`${c.broken}\n`, () => `${c.fixes.find((f) => f.correct)!.code}\n`);
+
     for (const lang of ['en', 'zh'] as const) {
       const { page, errors } = await diagnose(site, lang, name);
-      // The editor draws only the lines in view, but it copies all of them.
+      // Read the code through the clipboard, because the editor renders only the visible lines.
       await page.locator('.repair .cm-content').press('Control+a');
       const shown = await page.locator('.repair .cm-content').evaluate((editor) => {
         const clipboardData = new DataTransfer();
@@ -43,14 +44,15 @@ for (const name of cases) {
       assert.deepEqual(errors, []);
       await page.close();
     }
+
     const files = { ...server, [`raft/${name}.go`]: withImports(server, fixed) };
-    const order = { go: studio.manifest.go, files, lang: 'en', run: `^${c.test}$` };
-    assert.equal(studio.grade(studio.compile(files), order).status, 'passed');
+    const options = { go: grader.manifest.go, files, lang: 'en', run: `^${c.test}$` };
+    assert.equal(grader.grade(grader.compile(files), options).status, 'passed');
   });
 }
 
-test('the page tests a repair, and then tells the rule', async (t) => {
-  const whole = await openSite({ serviceWorkers: 'block' });
-  t.after(() => whole.close());
-  await solve(whole, 'zh', cases[0]!);
+test('the page tests a repair, and then shows the Raft rule', async (t) => {
+  const siteWithCompiler = await openSite({ serviceWorkers: 'block' });
+  t.after(() => siteWithCompiler.close());
+  await solve(siteWithCompiler, 'zh', cases[0]!);
 });

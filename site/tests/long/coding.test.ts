@@ -1,5 +1,5 @@
-// The coding pages where it takes long: memory, a full grading of the skeleton,
-// a reload in the middle of a compilation, and work without a network.
+// The slow tests of the lab pages, such as running out of memory, grading a service's skeleton, reloading during a
+// compilation, and working offline.
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
@@ -33,7 +33,7 @@ after(async () => {
   cli.close();
 });
 
-async function choose(test: string): Promise<void> {
+async function selectTest(test: string): Promise<void> {
   await page.locator('.runbar select.what').selectOption(test);
 }
 
@@ -44,15 +44,15 @@ test('a memory bomb ends, and the page goes on', async () => {
     ...correct,
     'raft/raft.go': `${make.slice(0, start)}\tvar x [][]byte\n\tfor {\n\t\tx = append(x, make([]byte, 1<<20))\n\t}\n${make.slice(start)}`,
   });
-  await choose('election/initial');
+  await selectTest('election/initial');
   assert.match(await runTests(page), /FAILED/);
   assert.match(await page.locator('.failure').first().innerText(), /Memory/i);
 });
 
-test('a run opens in which a message was doubled, and lost twice', async () => {
+test('the player opens a run in which both copies of a duplicated message were lost', async () => {
   const dir = cli.folder(withPlantedBug(correct, 'election-quorum-too-small').files);
   cli.build(dir);
-  await choose('election/bad_network');
+  await selectTest('election/bad_network');
   assert.match(await dropModule(page, `${dir}/server.wasm`), /FAILED/);
   await page.locator('[data-test="election/bad_network"] .node').first().waitFor();
   assert.deepEqual(
@@ -63,10 +63,11 @@ test('a run opens in which a message was doubled, and lost twice', async () => {
 
 test('after a panic, the editor is at its line, and the step before it has the variables', async () => {
   await importFiles(page, withPlantedBug(correct, 'short-log-panics').files);
-  await choose('agreement/backup');
+  await selectTest('agreement/backup');
   assert.match(await runTests(page), /FAILED/);
   const line = (await page.locator('.failure .place').first().innerText()).split(':')[1];
   await page.locator('.cm-lineNumbers .cm-activeLineGutter', { hasText: line! }).waitFor();
+
   const server = Number(
     await page.locator('[data-test="agreement/backup"] .node:has(.fault)').getAttribute('data-node'),
   );
@@ -81,7 +82,7 @@ test('after a panic, the editor is at its line, and the step before it has the v
     .waitFor();
 });
 
-test('closing in the midst of a compilation loses nothing', async () => {
+test('a reload during a compilation loses nothing', async () => {
   await importFiles(page, { ...correct, 'raft/x.go': 'package raft\n\nvar kept = 1\n\nvar _ = kept\n' });
   await page.getByRole('button', { name: 'Run', exact: true }).click();
   await page.reload();
@@ -97,13 +98,15 @@ test('on the grader’s own Raft the skeleton of a service fails and the correct
       'raft/raft.go': 'package raft\n\n// nothing yet\n',
     });
 
-    // On the learner's Raft it does not compile.
+    // The learner's Raft is empty, so the service compiles only with the reference Raft.
     await p.locator('select.raft').selectOption('reference');
     await p.locator('.problems', { hasText: 'No errors' }).waitFor();
     assert.match(await runTests(p), /FAILED[\s\S]*on the grader’s own Raft/);
+
     await importFiles(p, readFolder(`${root}grader/testdata/correct-kv`));
     await p.locator('.runbar select.what').selectOption('service/basic');
     assert.match(await runTests(p), /PASSED/);
+
     const { bytes } = await captureDownload(p, () =>
       p.getByRole('button', { name: 'Save the submission' }).click(),
     );
@@ -118,12 +121,12 @@ test('on the grader’s own Raft the skeleton of a service fails and the correct
 
 test('after the first visit it works offline', async () => {
   const server = await serveSite({ quick: true });
-  const kept = await openSite({}, server.url);
+  const cachedSite = await openSite({}, server.url);
   try {
-    const { page: p } = await openCoding(kept, 'code/election/', correct);
+    const { page: p } = await openCoding(cachedSite, 'code/election/', correct);
 
     await waitForCompiler(p);
-    // The worker keeps the big files in its own time.
+    // Wait until the service worker has cached the large files, which it does in the background.
     while (
       !(await p.evaluate(async () =>
         (
@@ -132,14 +135,15 @@ test('after the first visit it works offline', async () => {
       ))
     )
       await p.waitForTimeout(200);
+
     server.close();
-    await kept.context.setOffline(true);
+    await cachedSite.context.setOffline(true);
     await p.reload();
     await waitForCompiler(p);
     await p.locator('.runbar select.what').selectOption('election/initial');
     assert.match(await runTests(p), /PASSED/);
   } finally {
-    await kept.close();
+    await cachedSite.close();
     server.close();
   }
 });

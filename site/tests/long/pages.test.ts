@@ -1,4 +1,5 @@
-// Every page in both languages, both themes and two widths.
+// Checks all lessons and the other main pages for accessibility, console errors and overflow, in both languages, both
+// themes and two widths.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { lessonNames } from '../../src/lesson/names.mjs';
@@ -32,10 +33,12 @@ for (const path of paths) {
     const { page, errors } = await site.open(path);
     await waitForHydration(page, path);
     assert.deepEqual(await findAxeViolations(page), [], 'desktop, light');
+
     await page.evaluate(() => {
       document.documentElement.dataset['theme'] = 'dark';
     });
     assert.deepEqual(await findAxeViolations(page, { rules: ['color-contrast'] }), [], 'desktop, dark');
+
     await page.setViewportSize(PHONE);
     assert.deepEqual(
       await findAxeViolations(page, {
@@ -50,7 +53,7 @@ for (const path of paths) {
   });
 }
 
-test('pages without their wasm are light', async () => {
+test('pages without their wasm fit the size budget', async () => {
   for (const path of ['playground/', 'zh/lessons/10-divergence/', 'clinic/07-everybody-or-nobody/']) {
     const { bytes, files } = await pageWeight(path);
     console.log(`${path}: ${bytes} bytes without wasm, in ${files} files`);

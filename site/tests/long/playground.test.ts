@@ -1,4 +1,4 @@
-// The playground where something is missing or damaged.
+// Tests the playground's error messages for bad share links and missing WebAssembly.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { ENGINE_VERSION, encodeLink } from '../../src/cluster/share.ts';
@@ -13,7 +13,7 @@ after(async () => {
   await site?.close();
 });
 
-test('a link that cannot be kept says so, and a cluster is there all the same', async () => {
+test('a damaged or incompatible link shows a notice, and a cluster still opens', async () => {
   const links: [string, string][] = [
     ['r1.1.0123456789abcdef.AAAA', 'damaged'],
     ['r9.what', 'newer version'],

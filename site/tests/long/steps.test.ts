@@ -1,4 +1,6 @@
-// The scenes of all steps, the end of a chapter, and the end of the path.
+// Works through all exercises, the exams that end the chapters, and the finale. Each exercise has two scenarios for
+// the live cluster: one shows the problem of the missing code, and the other the success after solving it. A scenario
+// is 'done' if it reached its end, and 'missed' if the cluster behaved differently.
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, test } from 'node:test';
 import type { Page } from 'playwright-core';
@@ -10,7 +12,7 @@ import { fromZip } from '../../src/workbench/folder.ts';
 import { captureDownload, openSite, type Site } from '../browser/browser.ts';
 import { exercisePage } from '../browser/steps.ts';
 
-const path = await loadExercises('en', true);
+const exerciseSet = await loadExercises('en', true);
 let site: Site;
 let page: Page;
 let errors: string[];
@@ -26,40 +28,40 @@ afterEach(async () => {
   assert.deepEqual(errors, []);
 });
 
-async function endsWell(name: string): Promise<void> {
+async function assertScenarioSucceeds(name: string): Promise<void> {
   assert.notEqual(await steps.scene(), 'missed', name);
   assert.equal(await steps.act(), (EXERCISE_SCENARIOS[name]?.repaired ?? EXAM_SCENARIOS[name]!).title!.en);
 }
 
-test('each step’s solution ends its problem, and its check shows the repair', async () => {
-  for (const { number, name, solution } of path.steps) {
+test('each exercise’s solution ends its problem, and its check shows the repair', async () => {
+  for (const { number, name, solution } of exerciseSet.steps) {
     await steps.open(name);
     assert.equal(await steps.scene(), 'done', `the cluster shows the problem of step ${number}`);
     await page.locator('.prompt.problem').waitFor();
     await steps.write(solution);
     assert.equal(await steps.scene(), 'missed', `the problem of step ${number} is gone`);
     await steps.check();
-    await endsWell(name);
+    await assertScenarioSucceeds(name);
   }
 });
 
-test('each scene also ends well when all later steps are written', async () => {
+test('each success scenario also completes when all later exercises are solved', async () => {
   await page.goto(
-    `${site.url}steps/#${await encodeFolderLink(path.skeleton, solvedFolder(path, path.steps.length))}`,
+    `${site.url}steps/#${await encodeFolderLink(exerciseSet.skeleton, solvedFolder(exerciseSet, exerciseSet.steps.length))}`,
   );
   await page.getByRole('link', { name: 'Read the code' }).click();
   for (const name of [...Object.keys(EXERCISE_SCENARIOS), ...Object.keys(EXAM_SCENARIOS)]) {
     await steps.open(name);
-    await endsWell(name);
+    await assertScenarioSucceeds(name);
   }
 });
 
-test('a failed exam opens the likeliest step, and offers hints', async () => {
+test('a failed exam opens the likeliest exercise, and offers hints', async () => {
   await steps.open('exam-agreement');
   await steps.fromWorkingCode();
   await steps.open('apply');
-  // The step's own check doesn't get as far as this index.
-  await steps.write(`if msg.CommandIndex == 45 { return }\n${path.steps[15]!.solution}`);
+  // Plant a bug at an index that the exam reaches, but the exercise's own check doesn't.
+  await steps.write(`if msg.CommandIndex == 45 { return }\n${exerciseSet.steps[15]!.solution}`);
   await steps.open('exam-agreement');
   await steps.check();
   assert.match(await page.locator('.suspects [aria-pressed=true]').innerText(), /^16\. /);
@@ -68,7 +70,10 @@ test('a failed exam opens the likeliest step, and offers hints', async () => {
   await page.locator('.failed .hint').waitFor();
 });
 
-/** A step, a part of its solution, what replaces that part, and what the scene may then say. */
+/**
+ * Wrong solutions: the exercise, a piece of its solution, the replacement, and the expected problem text. Without a
+ * text, the problem scenario must not complete.
+ */
 const MISTAKES: [string, string, string, RegExp?][] = [
   ...[0, 1, 2].map((peer): [string, string, string] => ['heartbeat', 'peer != rf.me', `peer == ${peer}`]),
   ['start', 'rf.log = append', '_ = append', /was given the command, but its log stays empty/],
@@ -76,8 +81,8 @@ const MISTAKES: [string, string, string, RegExp?][] = [
 ];
 
 for (const [name, right, wrong, says] of MISTAKES)
-  test(`the scene of ${name} says only what happened, with “${wrong}” for “${right}”`, async () => {
-    const { solution } = path.steps.find((s) => s.name === name)!;
+  test(`the scenario of ${name} reports only what happened, with “${wrong}” for “${right}”`, async () => {
+    const { solution } = exerciseSet.steps.find((s) => s.name === name)!;
     await steps.open(name);
     await steps.fromWorkingCode();
     await steps.write(solution.replace(right, wrong));
@@ -88,13 +93,14 @@ for (const [name, right, wrong, says] of MISTAKES)
 test('after a chapter’s exam, the home page continues with the next chapter', async () => {
   await steps.open('follow');
   await steps.fromWorkingCode();
-  await steps.write(path.steps[8]!.solution);
+  await steps.write(exerciseSet.steps[8]!.solution);
   await steps.check();
   await page.locator('.passed').getByRole('link', { name: 'Next: Exam' }).click();
   await page.getByText('There is nothing new to write').waitFor();
   await steps.check();
   assert.match(await page.locator('.passed').innerText(), /You passed the exam.*split votes.*\d+ tests/s);
-  // The gesture can also be made on the server itself.
+
+  // The learner can also do the prompted action through the server's menu.
   await page.locator('.prompt.question', { hasText: 'Crash it' }).waitFor();
   await page.locator('.node.leader').click();
   await steps.press('Crash');
@@ -112,6 +118,7 @@ test('the finished Raft survives everything, and its link runs the same code', a
   await steps.check();
   assert.equal(await page.locator('.stops option', { hasText: '✓' }).count(), 30, 'all steps and exams');
   assert.equal(await page.locator('.passed li').count(), 5, 'the open exams have run too');
+
   const files = await steps.files();
   await page.getByRole('link', { name: 'Next: Finale' }).click();
   await page.getByRole('heading', { name: 'You have built Raft' }).waitFor();

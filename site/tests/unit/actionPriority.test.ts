@@ -1,4 +1,5 @@
-// A gesture is several calls to the worker. Nothing slow may come between them.
+// A learner's action on the live cluster, such as cutting off a server, takes several calls to the web worker. This
+// test checks that no slow work runs between them. In its log, 'follow' is the preparation for the next action.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
@@ -6,7 +7,7 @@ import { LiveSession } from '../../src/cluster/session.ts';
 import type { GraderWorker } from '../../src/grader/grader.ts';
 import { ProgramEngine } from '../../src/livecluster/engine.ts';
 
-test('neither drawing nor preparing the next gesture interrupts a gesture', async (t) => {
+test('neither drawing nor preparing for the next action interrupts an action', async (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] });
   const log: string[] = [];
   const worker = {
@@ -20,6 +21,7 @@ test('neither drawing nor preparing the next gesture interrupts a gesture', asyn
       return { footage, decoded: '{}', records: new Uint8Array(0), line };
     },
   };
+
   const engine: ProgramEngine = new ProgramEngine(worker as unknown as GraderWorker);
   const session = new LiveSession(engine, 'kind program', await engine.advance(9), engine.model);
   session.subscribe(() => {

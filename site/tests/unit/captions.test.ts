@@ -1,4 +1,4 @@
-// The captions, dots and legend of the stage are true of the run.
+// Tests the cluster view's captions, its legend, and the dots that count a server's votes or acknowledgments.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
@@ -17,7 +17,7 @@ import { Engine, root } from './engine.ts';
 
 const engine = await Engine.load();
 
-/** Runs the playground's opening, then the actions, and then 100 ms more. */
+/** Runs the playground's initial script, then the actions, and then 100 ms more. */
 async function run(...actions: string[]) {
   const model = createModel(parseScript(INITIAL_SCRIPT));
   engine.onrecords = (records, now) => model.append(records, now);
@@ -48,7 +48,7 @@ test('a violation says what went wrong, with the whole reason', () => {
   }
 });
 
-test('a new setting is told in words', async () => {
+test('a changed setting has a readable caption', async () => {
   const { model } = await run('set electionMs 110 150');
   const mark = model.marks.findLast((k) => k.kind === 'phase')!;
   assert.equal(eventCaption(playerMessages('en'), model, mark).what, 'Election timeout: 110–150 ms');
@@ -71,7 +71,7 @@ test('the dots count only the replies that have arrived', async () => {
   }
 });
 
-test('the legend has only the signs that are on the stage', async () => {
+test('the legend lists only the symbols that are in the cluster view', async () => {
   const calm = await run();
   assert.deepEqual(visibleLegendItems(calm.model, calm.state), [
     'follower',

@@ -1,5 +1,5 @@
-// What the stage shows of each server is what the server holds: for every task of every lesson, and
-// so for the playground's scenarios, and for every case of the clinic.
+// Checks that the cluster view draws each server's real state. The tests render the Svelte components to HTML for
+// every task of the lessons, which also covers the playground's scenarios, and for every case of the bug clinic.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -26,7 +26,7 @@ const { default: ServerIcon } = (await import('../../src/player/ServerIcon.svelt
   default: Component;
 };
 
-/** toys.State */
+/** A server's real state, as printed by `replay -states`. It mirrors the Go type toys.State. */
 interface State {
   term: number;
   leads: boolean;
@@ -37,17 +37,18 @@ interface State {
   note: string;
 }
 
+/** A server's state as it appears in the rendered icon. */
 interface Shown {
   up: boolean;
   leads: boolean;
   term: number;
   /** The last entries: their terms, and whether they are committed. */
   log: [term: number, committed: boolean][];
-  /** The line below the server. */
+  /** The text below the server. */
   says: string;
 }
 
-function shown(node: NodeState): Shown {
+function renderServer(node: NodeState): Shown {
   const note = noteText(m, { graded: false, servers: 1, firstServer: 0 }, node);
   const props = { m, node, name: 'S1', radius: 33, timer: 0, tallies: [], note, follow: null };
   const html = render(ServerIcon, { props }).body.replace(/<!--.*?-->/g, '');
@@ -55,7 +56,7 @@ function shown(node: NodeState): Shown {
     new RegExp(`<text class="[^"]*\\b${name}\\b[^>]*>([^<]*)<`).exec(html)?.[1]?.trim() ?? '';
   return {
     up: !/class="[^"]*\btoken\b[^"]*\bdown\b/.test(html),
-    leads: html.includes('d="M-36.7'),
+    leads: html.includes('d="M-36.7'), // the start of the crown's SVG path
     term: Number(text('term').replace(/\D/g, '')),
     log: [...html.matchAll(/class="([^"]*\bentry\b[^"]*)" data-term="(\d+)"/g)].map(([, classes, term]) => [
       Number(term),
@@ -65,9 +66,14 @@ function shown(node: NodeState): Shown {
   };
 }
 
-/** What the stage may show of a server that is in this state: one of the store's values, if it has any. */
-function right(s: State | null, log: Shown['log']): Shown[] {
-  if (!s) return [{ up: false, leads: false, term: 0, log, says: '' }]; // the log is on its disk
+/**
+ * Returns all correct ways to draw a server, whose state is null if it is down. There can be several, because the text
+ * below the server may show any entry of its key/value store.
+ */
+function acceptableViews(s: State | null, log: Shown['log']): Shown[] {
+  // A crashed server reports no state, but still has a log on disk, so accept the log that was drawn.
+  if (!s) return [{ up: false, leads: false, term: 0, log, says: '' }];
+
   const [word = '', ...data] = s.note.split(' ');
   const values = Object.entries(s.store ?? {}).map(([key, value]) => `${key} = ${value}`.trim());
   if (values.length === 0) values.push(m.notes[word]?.(data.join(' '), 'S0') ?? '');
@@ -83,9 +89,10 @@ for (const { name, lesson, task } of TASKS) {
     engine.now = 0;
     engine.onrecords = (records, now) => model.append(records, now);
     engine.create(scriptOf(scenario));
-    // The moments before each action, and after the last one.
+
+    // Capture the state before each action, and after the last one.
     const moments: { script: string; nodes: NodeState[] }[] = [];
-    const look = (): void => {
+    const captureState = (): void => {
       moments.push({ script: engine.script(), nodes: model.stateAfter(model.count).nodes });
     };
     await runActions(
@@ -95,22 +102,24 @@ for (const { name, lesson, task } of TASKS) {
         },
         runTo: (t) => engine.runTo(t),
         act: async (line) => {
-          look();
+          captureState();
           await engine.act(line);
         },
       },
       [...(scenario.actions ?? []), ...task.solution].map(parseTimedAction),
     );
     await engine.runTo(engine.now + 2e9);
-    look();
+    captureState();
+
+    // Replay each captured script natively to get the real states.
     const states = execFileSync(REPLAY, ['-states'], {
       input: moments.map((k) => k.script).join(''),
       encoding: 'utf8',
     });
     for (const [k, line] of states.trim().split('\n').entries()) {
       for (const [i, s] of (JSON.parse(line) as (State | null)[]).entries()) {
-        const found = shown(moments[k]!.nodes[i]!);
-        const want = right(s, found.log);
+        const found = renderServer(moments[k]!.nodes[i]!);
+        const want = acceptableViews(s, found.log);
         const same = want.find((w) => w.says === found.says) ?? want[0];
         assert.deepEqual(found, same, `S${i + 1} after\n${moments[k]!.script}`);
       }
@@ -118,7 +127,7 @@ for (const { name, lesson, task } of TASKS) {
   });
 }
 
-test('a snapshot stands before the entries, while the row has room for it', () => {
+test('a snapshot is drawn before the entries if the row has room for it', () => {
   function row(base: number, commands: string): string {
     const log = [...commands].map((c) => ({ term: 1, data: new TextEncoder().encode(c) }));
     const node = { ...newNode(), up: true, base, log };
@@ -126,13 +135,14 @@ test('a snapshot stands before the entries, while the row has room for it', () =
     const cells = render(ServerIcon, { props }).body.matchAll(/translate\((\S+) .*?<text[^>]*>([^<]*)/gs);
     return [...cells].map(([, x, text]) => `${text} ${x}`).join(', ');
   }
+
   assert.equal(row(0, 'a'), 'a 0');
   assert.equal(row(3, ''), 'snapshot 0');
   assert.equal(row(3, 'de'), 'snapshot -19, d 19, e 38');
   assert.equal(row(3, 'defg'), row(0, 'defg'));
 });
 
-test('a snapshot on its way is called a snapshot, and its reply is not', async () => {
+test('an InstallSnapshot request is labeled "snapshot", and its reply is not', async () => {
   const { default: MessageIcon } = (await import('../../src/player/MessageIcon.svelte')) as {
     default: Component;
   };
@@ -152,7 +162,7 @@ test('a snapshot on its way is called a snapshot, and its reply is not', async (
   assert.ok(!named('InstallSnapshotReply', MsgKind.OneWay) && !named('Raft.InstallSnapshot', MsgKind.Reply));
 });
 
-test('an entry on its way has the letter of its cell', () => {
+test('a message shows the command of its last entry if that is a single letter', () => {
   function letter(...commands: Plain[]): string | undefined {
     const e = commands.map((c): Plain => ({ f: [['Command', c]] }));
     const values: Plain[] = [{ f: [['Entries', { n: e.length, e }]] }];
@@ -165,7 +175,7 @@ test('an entry on its way has the letter of its cell', () => {
   assert.equal(letter(), undefined);
 });
 
-/** How many moments of a recorded run are compared. */
+/** The number of points in each recorded run at which the states are compared. */
 const MOMENTS = 30;
 
 for (const file of readdirSync(`${root}labs/clinic/runs`)) {
@@ -176,15 +186,23 @@ for (const file of readdirSync(`${root}labs/clinic/runs`)) {
     const { header, records } = decodeTrace(Uint8Array.from(Buffer.from(info.trace, 'base64')));
     const model = new Model(header.servers, header.clients ?? 0, new DecodedRun(info, records));
     model.append(records);
-    const held = new Variables(info.variables!);
-    const [term, role] = ['currentTerm', 'role'].map((name) => held.fields.indexOf(name)) as [number, number];
-    // What GetState returned is recorded as an observation.
+    const variables = new Variables(info.variables!);
+    const [term, role] = ['currentTerm', 'role'].map((name) => variables.fields.indexOf(name)) as [
+      number,
+      number,
+    ];
+
+    // Each Observe record contains a result of the server's GetState.
     const seen = records.flatMap((r, i) => (r.kind === Kind.Observe && r.node < header.servers ? [i] : []));
     for (let k = 1; k <= MOMENTS; k++) {
       const at = seen[Math.ceil((seen.length * k) / MOMENTS) - 1]! + 1;
       const { node } = records[at - 1]!;
-      const { up, leads, term: shownTerm } = shown(model.stateAfter(at).nodes[node]!);
-      const want = [true, Number(held.cell(node, term, at).value), held.cell(node, role, at).value === '2'];
+      const { up, leads, term: shownTerm } = renderServer(model.stateAfter(at).nodes[node]!);
+      const want = [
+        true,
+        Number(variables.cell(node, term, at).value),
+        variables.cell(node, role, at).value === '2',
+      ];
       assert.deepEqual([up, shownTerm, leads], want, `server ${node} after ${at} records`);
     }
   });

@@ -1,4 +1,5 @@
-// The cluster's wasm in node, for tests without a browser.
+// Runs the simulator of the lessons and the playground without a browser: as WebAssembly in Node.js (Engine), or as a
+// native program (runNative).
 
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -15,7 +16,9 @@ export const root = fileURLToPath(new URL('../../..', import.meta.url));
 
 /** A cluster that runs on the calling thread. */
 export class Engine implements ActionTarget {
+  /** The virtual time in ns. */
   now = 0;
+  /** Receives the new records each time the cluster changes. */
   onrecords: (r: TraceRecord[], now: number) => void = () => {};
   private readonly raw: Raw;
 
@@ -28,21 +31,21 @@ export class Engine implements ActionTarget {
   }
 
   create(script: string): void {
-    this.moved(this.raw.create(script));
+    this.publishRecords(this.raw.create(script));
   }
 
   rewind(t: number, actions: number): void {
-    this.moved(this.raw.rewind(t, actions));
+    this.publishRecords(this.raw.rewind(t, actions));
   }
 
   async runTo(t: number): Promise<void> {
-    while (this.now < t) this.moved(this.raw.advance(t, 1e9));
+    while (this.now < t) this.publishRecords(this.raw.advance(t, 1e9));
   }
 
   async act(line: string): Promise<void> {
     const r = this.raw.act(line);
     if ('error' in r) throw new ActionError(r.error);
-    this.moved(this.now);
+    this.publishRecords(this.now);
   }
 
   hash(): string {
@@ -53,7 +56,8 @@ export class Engine implements ActionTarget {
     return this.raw.script();
   }
 
-  private moved(r: number | { error: string }): void {
+  /** Handles the result of a simulator call: throws its error, or sets the time and passes on the new records. */
+  private publishRecords(r: number | { error: string }): void {
     if (typeof r === 'object') throw new ActionError(r.error);
     this.now = r;
     const b = this.raw.take();

@@ -1,4 +1,5 @@
-// The goal language of labs/lessons/FORMAT.md, section 5, on records by hand.
+// Tests GoalChecker, which decides whether a lesson's task is solved, on handwritten simulator records. Section 5 of
+// labs/lessons/FORMAT.md defines the language of goals.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseScript } from '../../src/cluster/session.ts';
@@ -27,10 +28,19 @@ function rec(ms: number, kind: number, fields: Partial<TraceRecord> = {}): Trace
     ...fields,
   };
 }
-const boot = (ms: number, node: number, life = 1): TraceRecord => rec(ms, Kind.Boot, { node, id: life });
+
+const boot = (ms: number, node: number, incarnation = 1): TraceRecord =>
+  rec(ms, Kind.Boot, { node, id: incarnation });
 const crash = (ms: number, node: number, midStep = false): TraceRecord =>
   rec(ms, Kind.Crash, { node, flag: midStep });
-function see(ms: number, node: number, role: number, term: number, more: Partial<Status> = {}): TraceRecord {
+
+function observe(
+  ms: number,
+  node: number,
+  role: number,
+  term: number,
+  more: Partial<Status> = {},
+): TraceRecord {
   const status: Status = {
     term,
     role,
@@ -46,7 +56,8 @@ function see(ms: number, node: number, role: number, term: number, more: Partial
   };
   return rec(ms, Kind.Observe, { node, status });
 }
-/** Entries as "term:text". */
+
+/** Returns the record of a log write. Each entry has the form "term:command". */
 function write(ms: number, node: number, index: number, ...entries: string[]): TraceRecord {
   return rec(ms, Kind.LogWrite, {
     node,
@@ -57,23 +68,26 @@ function write(ms: number, node: number, index: number, ...entries: string[]): T
     })),
   });
 }
+
 const request = (ms: number, node: number, id: number, text: string): TraceRecord =>
   rec(ms, Kind.Request, { node, id, name: 'start', data: bytes(text) });
 const respond = (ms: number, node: number, id: number, flag: boolean): TraceRecord =>
   rec(ms, Kind.Respond, { node, id, flag });
 const cut = (ms: number, node: number, peer: number): TraceRecord => rec(ms, Kind.Cut, { node, peer });
 const heal = (ms: number, node: number, peer: number): TraceRecord => rec(ms, Kind.Heal, { node, peer });
+
+/** The records of three servers that start as followers. */
 const three = [
   boot(0, 0),
   boot(0, 1),
   boot(0, 2),
-  see(0, 0, Role.Follower, 0),
-  see(0, 1, Role.Follower, 0),
-  see(0, 2, Role.Follower, 0),
+  observe(0, 0, Role.Follower, 0),
+  observe(0, 1, Role.Follower, 0),
+  observe(0, 2, Role.Follower, 0),
 ];
 
-/** When the goal was reached, ms; null: not. */
-function solved(
+/** Returns the time at which the records reach the goal, or null if they don't by `until` ms. */
+function solvedAtMs(
   steps: Subgoal[],
   records: TraceRecord[],
   until: number,
@@ -82,7 +96,8 @@ function solved(
 ): number | null {
   const script = `servers ${servers}\nclients ${clients}\nset electionMs 150 300\nset preVote true`;
   const g = new GoalChecker({ steps }, parseScript(script));
-  // Records come in pieces of any size, and the host pauses where it likes.
+
+  // Add the records in two batches, because the simulator may split them anywhere.
   const half = Math.floor(records.length / 2);
   g.addRecords(records.slice(0, half));
   g.addRecords(records.slice(half));
@@ -90,6 +105,9 @@ function solved(
   return g.solvedAt === null ? null : g.solvedAt / 1e6;
 }
 
+/**
+ * Each case has a name, subgoals, records, the end time, and the expected time of success or null. Times are in ms.
+ */
 const cases: [string, Subgoal[], TraceRecord[], number, number | null][] = [
   [
     'events match in order',
@@ -99,24 +117,24 @@ const cases: [string, Subgoal[], TraceRecord[], number, number | null][] = [
     3,
   ],
   [
-    'not in another order',
+    'events in the wrong order don’t match',
     [{ event: 'restart' }, { event: 'crash' }],
     [...three, crash(2, 1), boot(3, 1, 2)],
     9,
     null,
   ],
-  ['one record matches one step', [{ event: 'crash' }, { event: 'crash' }], [...three, crash(2, 1)], 9, null],
+  ['one record, one subgoal', [{ event: 'crash' }, { event: 'crash' }], [...three, crash(2, 1)], 9, null],
   [
-    'crash names the leader as it was before',
+    'a crash matches the role that the server had before it',
     [{ event: 'crash', server: 'leader' }],
-    [...three, see(1, 0, Role.Leader, 1), crash(2, 0)],
+    [...three, observe(1, 0, Role.Leader, 1), crash(2, 0)],
     9,
     2,
   ],
   [
-    'crash of another one',
+    'a follower’s crash is not a leader’s crash',
     [{ event: 'crash', server: 'leader' }],
-    [...three, see(1, 0, Role.Leader, 1), crash(2, 1)],
+    [...three, observe(1, 0, Role.Leader, 1), crash(2, 1)],
     9,
     null,
   ],
@@ -136,7 +154,7 @@ const cases: [string, Subgoal[], TraceRecord[], number, number | null][] = [
     1,
   ],
   [
-    'not between two records of one instant',
+    'a state between two records of one instant doesn’t count',
     [{ state: 'down', servers: 1 }],
     [...three, crash(1, 0), boot(1, 0, 2)],
     9,
@@ -151,7 +169,7 @@ const cases: [string, Subgoal[], TraceRecord[], number, number | null][] = [
   ],
   ['forMs not yet over', [{ state: 'down', servers: 1, forMs: 100 }], [...three, crash(1, 0)], 100, null],
   [
-    'forMs ends by a change',
+    'forMs restarts when the state is interrupted',
     [{ state: 'down', servers: 1, forMs: 100 }],
     [...three, crash(1, 0), boot(60, 0, 2), crash(61, 0)],
     160,
@@ -165,16 +183,16 @@ const cases: [string, Subgoal[], TraceRecord[], number, number | null][] = [
     101,
   ],
   [
-    'a leader for some time is one and the same',
+    'forMs needs the same leader in the same term',
     [{ state: 'leader', forMs: 100 }],
-    [...three, see(1, 0, Role.Leader, 1), see(60, 0, Role.Leader, 2)],
+    [...three, observe(1, 0, Role.Leader, 1), observe(60, 0, Role.Leader, 2)],
     140,
     null,
   ],
   [
-    'nobody may have a greater term',
+    'a leader doesn’t count if another server has a higher term',
     [{ state: 'leader' }],
-    [...three, see(1, 0, Role.Leader, 1), see(1, 1, Role.Candidate, 2)],
+    [...three, observe(1, 0, Role.Leader, 1), observe(1, 1, Role.Candidate, 2)],
     9,
     null,
   ],
@@ -186,14 +204,14 @@ const cases: [string, Subgoal[], TraceRecord[], number, number | null][] = [
     51,
   ],
   [
-    'too late: over again',
+    'missing withinMs restarts the goal',
     [{ event: 'crash' }, { event: 'restart', withinMs: 50 }],
     [...three, crash(1, 0), boot(52, 0, 2), crash(60, 0), boot(70, 0, 3)],
     99,
     70,
   ],
   [
-    'the late record may be the first step',
+    'a record that misses withinMs may match the first subgoal',
     [{ event: 'crash' }, { event: 'crash', withinMs: 50 }],
     [...three, crash(1, 0), crash(90, 1), crash(99, 2)],
     99,
@@ -202,33 +220,33 @@ const cases: [string, Subgoal[], TraceRecord[], number, number | null][] = [
   [
     'without an event',
     [{ event: 'crash' }, { event: 'elected', without: [{ event: 'restart' }] }],
-    [...three, crash(1, 0), boot(2, 0, 2), see(3, 1, Role.Leader, 1)],
+    [...three, crash(1, 0), boot(2, 0, 2), observe(3, 1, Role.Leader, 1)],
     9,
     null,
   ],
   [
     'without a state',
     [{ event: 'crash' }, { event: 'elected', without: [{ state: 'down', servers: 2 }] }],
-    [...three, crash(1, 0), crash(2, 1), see(3, 2, Role.Leader, 1)],
+    [...three, crash(1, 0), crash(2, 1), observe(3, 2, Role.Leader, 1)],
     9,
     null,
   ],
   [
-    'a forbidden event ends the try, also in the first step',
+    'a forbidden event fails the goal, also in the first subgoal',
     [{ event: 'crash', count: 2, without: [{ event: 'restart' }] }],
     [...three, crash(1, 0), boot(2, 0, 2), crash(3, 1), crash(4, 2)],
     9,
     null,
   ],
   [
-    'a forbidden state ends the try, also in the first step',
+    'a forbidden state fails the goal, also in the first subgoal',
     [{ event: 'crash', count: 2, without: [{ state: 'cut', from: 'S1', to: 'S2' }] }],
     [...three, crash(1, 0), cut(2, 0, 1), heal(3, 0, 1), crash(4, 1), crash(5, 2)],
     9,
     null,
   ],
   [
-    'while, for an event, is as of before it',
+    'while checks the state before the event',
     [{ event: 'restart', while: [{ state: 'down', servers: 1 }] }],
     [...three, crash(1, 0), boot(2, 0, 2)],
     9,
@@ -247,7 +265,7 @@ const cases: [string, Subgoal[], TraceRecord[], number, number | null][] = [
       { event: 'elected', server: 'S1' },
       { event: 'stepDown', server: 'leader' },
     ],
-    [...three, see(1, 0, Role.Leader, 1), see(2, 0, Role.Follower, 2)],
+    [...three, observe(1, 0, Role.Leader, 1), observe(2, 0, Role.Follower, 2)],
     9,
     2,
   ],
@@ -256,8 +274,8 @@ const cases: [string, Subgoal[], TraceRecord[], number, number | null][] = [
     [{ event: 'accepted', server: 'staleLeader', value: 'x' }],
     [
       ...three,
-      see(1, 0, Role.Leader, 1),
-      see(2, 1, Role.Leader, 2),
+      observe(1, 0, Role.Leader, 1),
+      observe(2, 1, Role.Leader, 2),
       request(3, 0, 7, 'x'),
       respond(3, 0, 7, true),
     ],
@@ -274,14 +292,19 @@ const cases: [string, Subgoal[], TraceRecord[], number, number | null][] = [
   [
     'busy',
     [{ event: 'busy', server: 'leader' }],
-    [...three, see(1, 0, Role.Leader, 1), request(3, 0, 7, 'x'), respond(3, 0, 7, false)],
+    [...three, observe(1, 0, Role.Leader, 1), request(3, 0, 7, 'x'), respond(3, 0, 7, false)],
     9,
     3,
   ],
   [
     'a split vote',
     [{ event: 'splitVote' }],
-    [...three, see(1, 0, Role.Candidate, 1), see(1, 1, Role.Candidate, 1), see(5, 2, Role.Candidate, 2)],
+    [
+      ...three,
+      observe(1, 0, Role.Candidate, 1),
+      observe(1, 1, Role.Candidate, 1),
+      observe(5, 2, Role.Candidate, 2),
+    ],
     9,
     5,
   ],
@@ -290,16 +313,16 @@ const cases: [string, Subgoal[], TraceRecord[], number, number | null][] = [
     [{ event: 'splitVote' }],
     [
       ...three,
-      see(1, 0, Role.Candidate, 1),
-      see(1, 1, Role.Candidate, 1),
-      see(2, 0, Role.Leader, 1),
-      see(5, 2, Role.Candidate, 2),
+      observe(1, 0, Role.Candidate, 1),
+      observe(1, 1, Role.Candidate, 1),
+      observe(2, 0, Role.Leader, 1),
+      observe(5, 2, Role.Candidate, 2),
     ],
     9,
     null,
   ],
   [
-    'appended, not what the boot step shows',
+    'entries restored at boot don’t count as appended',
     [{ event: 'appended', server: 'S1' }],
     [boot(0, 0), write(0, 0, 1, '1:a'), rec(1, Kind.Tick, { node: 0 }), write(2, 0, 2, '1:b')],
     9,
@@ -330,21 +353,21 @@ const cases: [string, Subgoal[], TraceRecord[], number, number | null][] = [
   [
     'a client’s entry is known by its operation',
     [{ event: 'committed', value: 'put x 1' }],
-    [...three, write(1, 0, 1, '1:put x 1 #C1.1'), see(2, 0, Role.Leader, 1, { commit: 1 })],
+    [...three, write(1, 0, 1, '1:put x 1 #C1.1'), observe(2, 0, Role.Leader, 1, { commit: 1 })],
     9,
     2,
   ],
   [
     'committed of an old term',
     [{ event: 'committed', oldTerm: true }],
-    [...three, write(1, 0, 1, '1:a', '2:b'), see(2, 0, Role.Leader, 2, { commit: 2 })],
+    [...three, write(1, 0, 1, '1:a', '2:b'), observe(2, 0, Role.Leader, 2, { commit: 2 })],
     9,
     2,
   ],
   [
     'one record may commit several',
     [{ event: 'committed', count: 2 }],
-    [...three, write(1, 0, 1, '1:a', '1:b'), see(2, 0, Role.Leader, 1, { commit: 2 })],
+    [...three, write(1, 0, 1, '1:a', '1:b'), observe(2, 0, Role.Leader, 1, { commit: 2 })],
     9,
     2,
   ],
@@ -369,7 +392,7 @@ const cases: [string, Subgoal[], TraceRecord[], number, number | null][] = [
     3,
   ],
   [
-    'exactly so many',
+    'too few requests don’t match',
     [{ event: 'returned', client: 'C1', requests: 2 }],
     [
       ...three,
@@ -399,16 +422,10 @@ const cases: [string, Subgoal[], TraceRecord[], number, number | null][] = [
     9,
     1,
   ],
-  [
-    'one direction parts nobody that others join',
-    [{ state: 'partition' }],
-    [...three, cut(1, 0, 2)],
-    9,
-    null,
-  ],
+  ['a single one-way cut is not a partition', [{ state: 'partition' }], [...three, cut(1, 0, 2)], 9, null],
   ['deaf', [{ state: 'oneWay', deaf: 'S1' }], [...three, cut(1, 1, 0), cut(1, 2, 0)], 9, 1],
   [
-    'mute is another thing',
+    'a deaf server is not mute',
     [{ state: 'oneWay', mute: 'S1' }],
     [...three, cut(1, 1, 0), cut(1, 2, 0)],
     9,
@@ -445,5 +462,5 @@ const cases: [string, Subgoal[], TraceRecord[], number, number | null][] = [
 ];
 
 for (const [name, steps, records, until, want] of cases) {
-  test(name, () => assert.equal(solved(steps, records, until), want));
+  test(name, () => assert.equal(solvedAtMs(steps, records, until), want));
 }

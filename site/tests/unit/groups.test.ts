@@ -1,4 +1,4 @@
-// Groups of servers and their shards.
+// Tests how the player describes and lays out the Raft groups of a sharded service.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ShardStep } from '../../src/base/go.d.ts';
@@ -13,7 +13,7 @@ const en = playerMessages('en');
 const zh = playerMessages('zh');
 
 /** Shard 2 is about to move from group 100 to group 101, which has shard 3; nobody serves shard 1. */
-const step: ShardStep = {
+const shardState: ShardStep = {
   at: 7,
   config: 2,
   groups: [100, 100, 101, 101],
@@ -21,33 +21,36 @@ const step: ShardStep = {
 };
 
 test('a group shows what it serves, what it should serve, and what belongs to another one', () => {
-  assert.deepEqual(shardsOf(step, 100), [
+  assert.deepEqual(shardsOf(shardState, 100), [
     { shard: 0, part: 'serves' },
     { shard: 1, part: 'waits' },
     { shard: 2, part: 'extra' },
   ]);
-  assert.deepEqual(shardsOf(step, 101), [
+  assert.deepEqual(shardsOf(shardState, 101), [
     { shard: 2, part: 'waits' },
     { shard: 3, part: 'serves' },
   ]);
   assert.equal(
-    groupText(en, 100, step),
+    groupText(en, 100, shardState),
     'group 100, serves shard 0, should serve shard 1, serves shard 2 of another group',
   );
-  assert.equal(groupText(zh, 101, step), '组 101, 正在服务分片 3, 应当服务但没有服务分片 2');
-  assert.equal(groupText(en, 0, step), 'controller, configuration 2');
+  assert.equal(groupText(zh, 101, shardState), '组 101, 正在服务分片 3, 应当服务但没有服务分片 2');
+  assert.equal(groupText(en, 0, shardState), 'controller, configuration 2');
   assert.equal(groupText(en, 102, undefined), 'group 102');
 });
 
 test('a configuration says which shards it moves', () => {
-  const before: ShardStep = { ...step, config: 1, groups: [100, 100, 100, 0] };
-  assert.equal(describeShardMoves(en, step, before), 'shards 2 3 → group 101');
-  assert.equal(describeShardMoves(en, step, undefined), 'shards 0 1 → group 100; shards 2 3 → group 101');
-  assert.equal(describeShardMoves(zh, { ...step, groups: [0, 100, 100, 0] }, before), '分片 0 → 无');
-  assert.equal(describeShardMoves(en, step, step), '');
+  const before: ShardStep = { ...shardState, config: 1, groups: [100, 100, 100, 0] };
+  assert.equal(describeShardMoves(en, shardState, before), 'shards 2 3 → group 101');
+  assert.equal(
+    describeShardMoves(en, shardState, undefined),
+    'shards 0 1 → group 100; shards 2 3 → group 101',
+  );
+  assert.equal(describeShardMoves(zh, { ...shardState, groups: [0, 100, 100, 0] }, before), '分片 0 → 无');
+  assert.equal(describeShardMoves(en, shardState, shardState), '');
 });
 
-test('each new configuration is an event that can be gone to', () => {
+test('each new configuration is an event on the timeline', () => {
   const record = (t: number): TraceRecord => ({
     t,
     kind: Kind.Send,
@@ -64,13 +67,15 @@ test('each new configuration is an event that can be gone to', () => {
     status: null,
     entries: null,
   });
+
   const records = [1, 2, 3, 4, 5].map(record);
   const shards = [
-    { ...step, at: 0, config: 0 },
-    { ...step, at: 1, config: 1 },
-    { ...step, at: 2, config: 1, serving: [[100], [100], [], []] },
-    { ...step, at: 4, config: 2 },
+    { ...shardState, at: 0, config: 0 },
+    { ...shardState, at: 1, config: 1 },
+    { ...shardState, at: 2, config: 1, serving: [[100], [100], [], []] },
+    { ...shardState, at: 4, config: 2 },
   ];
+
   const run = new DecodedRun({ values: [], at: {}, shards }, records);
   const model = Model.fromTrace({ servers: 6, clients: 1, groupSize: 3 }, records, run, true);
   assert.equal(model.groupSize, 3);
@@ -83,15 +88,19 @@ test('each new configuration is an event that can be gone to', () => {
       ['configuration', 4],
     ],
   );
-  // After a record happened, its step holds.
+
+  // A shard state takes effect after the record with the index `at`.
   assert.deepEqual(
     [0, 1, 2, 3, 4, 5].map((at) => run.shardsBefore(at)?.at),
     [undefined, 0, 1, 2, 2, 4],
   );
 });
 
-/** Width and height of the stage, and the room at its top: report, coding page, phone, low window, low phone. */
-const STAGES = [
+/**
+ * The width, height and top inset of the cluster view in px: in the report, on a coding page, on a phone, in a short
+ * window, and on a short phone.
+ */
+const VIEW_SIZES = [
   [836, 528, 30],
   [664, 416, 30],
   [358, 523, 54],
@@ -100,7 +109,7 @@ const STAGES = [
 ] as const;
 
 test('servers of groups stand inside their areas, below the shards, and touch nothing', () => {
-  for (const [width, height, inset] of STAGES)
+  for (const [width, height, inset] of VIEW_SIZES)
     for (const groups of [2, 3, 4])
       for (const clients of [1, 4, 6, 10]) {
         const servers = groups * 3;

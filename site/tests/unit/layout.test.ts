@@ -1,10 +1,13 @@
-// Where things stand on the stage.
+// Tests the geometry of the cluster view: the positions of nodes, messages, menus and partition borders.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { computeLayout, logCellSize, messagePath, positionPopover } from '../../src/player/layout.ts';
 
-/** Width and height of the stage, and the room at its top: playground, phone, home page, result, lesson on a phone. */
-const STAGES = [
+/**
+ * The width, height and top inset of the cluster view in px: in the playground, on a phone, on the home page, in a
+ * test result, and in a lesson on a phone.
+ */
+const VIEW_SIZES = [
   [870, 690, 56],
   [390, 330, 50],
   [902, 420, 0],
@@ -13,7 +16,7 @@ const STAGES = [
 ] as const;
 
 test('no message flies through a server that it is not for', () => {
-  for (const [width, height, inset] of STAGES)
+  for (const [width, height, inset] of VIEW_SIZES)
     for (let servers = 1; servers <= 9; servers++)
       for (let clients = 1; clients <= 3; clients++) {
         const nodes = servers + clients;
@@ -38,7 +41,7 @@ test('no message flies through a server that it is not for', () => {
 });
 
 test('up to five servers never touch each other', () => {
-  for (const [width, height, inset] of STAGES)
+  for (const [width, height, inset] of VIEW_SIZES)
     for (let servers = 2; servers <= 5; servers++) {
       const nodes = servers + 1;
       const l = computeLayout(servers, 1, new Uint8Array(nodes * nodes), width, height, inset);
@@ -52,7 +55,7 @@ test('up to five servers never touch each other', () => {
 });
 
 test('the button next to a server covers no server and no value', () => {
-  for (const [width, height, inset] of STAGES) {
+  for (const [width, height, inset] of VIEW_SIZES) {
     const l = computeLayout(5, 1, new Uint8Array(36), width, height, inset);
     for (let selected = 0; selected < 5; selected++) {
       const [w, h] = [104, 52];
@@ -70,15 +73,17 @@ test('the button next to a server covers no server and no value', () => {
   }
 });
 
-test('when links are cut, everything stays in place, and water parts exactly those that cannot talk', () => {
-  for (const [width, height, inset] of STAGES)
+test('a partition moves no node, and its border separates exactly the disconnected servers', () => {
+  for (const [width, height, inset] of VIEW_SIZES)
     for (let servers = 2; servers <= 5; servers++)
+      // The bits of `left` assign each server to a side of the partition.
       for (let left = 1; left < 1 << (servers - 1); left++) {
-        const nodes = servers + 1; // the client can talk to all
+        const nodes = servers + 1; // one client, which can reach all servers
         const side = (i: number): number => (left >> i) & 1;
         const cuts = new Uint8Array(nodes * nodes);
         for (let i = 0; i < servers; i++)
           for (let j = 0; j < servers; j++) cuts[i * nodes + j] = side(i) === side(j) ? 0 : 1;
+
         const whole = computeLayout(servers, 1, new Uint8Array(nodes * nodes), width, height, inset);
         const l = computeLayout(servers, 1, cuts, width, height, inset);
         const what = `${width}x${height}, ${servers} servers, ${left.toString(2)}`;
@@ -99,11 +104,11 @@ test('when links are cut, everything stays in place, and water parts exactly tho
       }
 });
 
-test('a client stands on the land of those it can talk to', () => {
+test('a client is drawn in the partition of the servers that it can reach', () => {
   // C1 and S1 on one side, S2, S3 and C2 on the other.
   const side = [0, 1, 1, 0, 1];
   const cuts = Uint8Array.from({ length: 25 }, (_, k) => Number(side[Math.floor(k / 5)] !== side[k % 5]));
-  for (const [width, height, inset] of STAGES.filter(([, h]) => h > 300)) {
+  for (const [width, height, inset] of VIEW_SIZES.filter(([, h]) => h > 300)) {
     const l = computeLayout(3, 2, cuts, width, height, inset);
     assert.deepEqual([l.crossBorderLinks, l.cutLinks, l.oneWayLinks], [[], [], []], `${width}x${height}`);
     assert.ok(l.partitionBorders.length > 0);
@@ -113,7 +118,7 @@ test('a client stands on the land of those it can talk to', () => {
 test('a cut in one direction shows which one still works', () => {
   const cuts = new Uint8Array(9);
   cuts[2 * 3 + 1] = 1;
-  const l = computeLayout(3, 0, cuts, ...STAGES[0]);
+  const l = computeLayout(3, 0, cuts, ...VIEW_SIZES[0]);
   assert.deepEqual([l.cutLinks, l.oneWayLinks], [[[2, 1]], [[1, 2]]]);
 });
 
@@ -121,7 +126,7 @@ test('a cut between a client and any one server is drawn', () => {
   for (let server = 0; server < 5; server++) {
     const cuts = new Uint8Array(36);
     cuts[5 * 6 + server] = cuts[server * 6 + 5] = 1;
-    const l = computeLayout(5, 1, cuts, ...STAGES[0]);
+    const l = computeLayout(5, 1, cuts, ...VIEW_SIZES[0]);
     assert.ok(l.cutLinks.length + l.partitionBorders.length > 0, `S${server}`);
   }
 });
@@ -132,7 +137,7 @@ test('on a phone, no log of five servers touches another server or log', () => {
       const l = computeLayout(5, 0, new Uint8Array(25), width, height, 54);
       const { h, step } = logCellSize(l.radius);
       const body = { half: l.radius + 7, top: -l.radius - 7, bottom: l.radius + 7 };
-      // A tally moves the log down by 14 px.
+      // The dots that count votes or acknowledgments move the log down by 14 px.
       const log = { half: (l.logCells * step) / 2, top: l.radius + 10, bottom: l.radius + 24 + h };
 
       for (const a of l.positions)
@@ -151,6 +156,6 @@ test('on a phone, no log of five servers touches another server or log', () => {
 test('one client’s cut link doesn’t look as if it cut off the other client', () => {
   const cuts = new Uint8Array(16);
   cuts[2 * 4 + 1] = cuts[1 * 4 + 2] = 1;
-  const l = computeLayout(2, 2, cuts, ...STAGES[0]);
+  const l = computeLayout(2, 2, cuts, ...VIEW_SIZES[0]);
   assert.deepEqual([l.partitionBorders, l.cutLinks], [[], [[2, 1]]]);
 });

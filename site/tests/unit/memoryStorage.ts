@@ -1,10 +1,10 @@
 import type { KeyValueStorage } from '../../src/lesson/progress.ts';
 
-/** A browser's storage, in memory. */
+/** Returns an in-memory replacement for localStorage. Tests can inspect its entries through `texts`. */
 export function memoryStorage(
-  has: Record<string, string> = {},
+  initial: Record<string, string> = {},
 ): KeyValueStorage & { texts: Map<string, string> } {
-  const texts = new Map(Object.entries(has));
+  const texts = new Map(Object.entries(initial));
   return {
     texts,
     getItem: (key) => texts.get(key) ?? null,

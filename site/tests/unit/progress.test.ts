@@ -1,3 +1,4 @@
+// Tests how a learner's progress is encoded, stored, and merged between tabs, devices and releases.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
@@ -13,7 +14,7 @@ import { memoryStorage } from './memoryStorage.ts';
 const ids = ['03-majority/two-of-five', '03-majority/why-odd'];
 const done = { ...emptyProgress(), done: new Set(ids) };
 
-test('a file comes back as it was', () => {
+test('progress survives encoding and decoding', () => {
   const all: ProgressData = {
     ...done,
     answered: { [ids[0]!]: ['2026-12-23', 2] },
@@ -22,7 +23,7 @@ test('a file comes back as it was', () => {
   assert.deepEqual(decodeProgress(encodeProgress(all)), all);
 });
 
-test('a file of before the reviews still counts', () => {
+test('a file without review data is still read', () => {
   assert.deepEqual(decodeProgress(`{"raftlab":"progress","version":1,"done":${JSON.stringify(ids)}}`), done);
 });
 
@@ -59,43 +60,45 @@ const COPY = 'raftlab-progress-copy';
 const BROKEN = 'raftlab-progress-broken';
 const score = (day: string) => ({ day, right: ['terms'], of: 12 });
 
-test('two tabs lose nothing of each other', () => {
-  const keeper = memoryStorage();
-  const a = new ProgressStore(() => keeper);
-  const b = new ProgressStore(() => keeper);
+test('two tabs don’t overwrite each other’s progress', () => {
+  const storage = memoryStorage();
+  const a = new ProgressStore(() => storage);
+  const b = new ProgressStore(() => storage);
   a.add(new Set([ids[0]!]));
   b.add(new Set([ids[1]!]));
-  assert.deepEqual(decodeProgress(keeper.getItem(KEY)!).done, new Set(ids));
+  assert.deepEqual(decodeProgress(storage.getItem(KEY)!).done, new Set(ids));
 });
 
-test('two tabs that write at the same moment lose nothing, and come to rest', () => {
-  const keeper = memoryStorage();
-  const a = new ProgressStore(() => keeper);
-  const b = new ProgressStore(() => keeper);
+test('two tabs that write at the same time lose nothing, and then stop rewriting', () => {
+  const storage = memoryStorage();
+  const a = new ProgressStore(() => storage);
+  const b = new ProgressStore(() => storage);
   a.merge({ ...done, answered: { 'x/a': ['2026-12-01', 1] }, quiz: { before: score('2026-12-01') } });
-  const first = [...keeper.texts];
-  keeper.texts.clear(); // b does not see it yet
+  const first = [...storage.texts];
+  storage.texts.clear(); // the write of tab a is not yet visible to tab b
   b.merge({ ...done, answered: { 'x/b': ['2026-12-01', 1] }, quiz: { before: score('2026-12-01') } });
-  // Each browser process then gets the other's events.
-  for (const [key, text] of first) keeper.setItem(key, text);
+
+  // The write of tab a now arrives, and both tabs reload, as they would on a storage event.
+  for (const [key, text] of first) storage.setItem(key, text);
   b.load();
   a.load();
-  const both = [...keeper.texts];
-  assert.deepEqual(Object.keys(decodeProgress(keeper.getItem(KEY)!).answered), ['x/a', 'x/b']);
+  const both = [...storage.texts];
+  assert.deepEqual(Object.keys(decodeProgress(storage.getItem(KEY)!).answered), ['x/a', 'x/b']);
+
   b.load();
   a.load();
-  assert.deepEqual([...keeper.texts], both, 'each writes again after the other');
+  assert.deepEqual([...storage.texts], both, 'each writes again after the other');
 });
 
-test('a tab of the first release drops the quiz and the reviews, and they come back', () => {
-  const keeper = memoryStorage();
+test('the quiz and the reviews are restored after a tab of the first release drops them', () => {
+  const storage = memoryStorage();
   const all = { ...done, answered: { [ids[0]!]: ['2026-12-01', 2] }, quiz: { before: score('2026-12-01') } };
-  new ProgressStore(() => keeper).merge(all as ProgressData);
-  keeper.setItem(KEY, '{"raftlab":"progress","version":1,"done":["01-one-decider/why-one"]}');
-  const now = new ProgressStore(() => keeper).all;
+  new ProgressStore(() => storage).merge(all as ProgressData);
+  storage.setItem(KEY, '{"raftlab":"progress","version":1,"done":["01-one-decider/why-one"]}');
+  const now = new ProgressStore(() => storage).all;
   assert.deepEqual(now.done, new Set([...ids, '01-one-decider/why-one']));
   assert.deepEqual([now.answered, now.quiz], [all.answered, all.quiz]);
-  assert.deepEqual(decodeProgress(keeper.getItem(KEY)!), now);
+  assert.deepEqual(decodeProgress(storage.getItem(KEY)!), now);
 });
 
 test('fields of a later release stay, also in a file', () => {
@@ -107,10 +110,10 @@ test('fields of a later release stay, also in a file', () => {
     quiz: { before: { ...score('2026-12-01'), seconds: 90 }, midterm: [1, 2] },
     badges: { first: true },
   };
-  const keeper = memoryStorage({ [KEY]: JSON.stringify(later) });
-  const store = new ProgressStore(() => keeper);
+  const storage = memoryStorage({ [KEY]: JSON.stringify(later) });
+  const store = new ProgressStore(() => storage);
   store.add(new Set(['01-one-decider/why-one']));
-  for (const text of [keeper.getItem(KEY)!, encodeProgress(decodeProgress(encodeProgress(store.all)))]) {
+  for (const text of [storage.getItem(KEY)!, encodeProgress(decodeProgress(encodeProgress(store.all)))]) {
     const { done: d, answered, ...rest } = JSON.parse(text) as typeof later;
     assert.deepEqual(d, ['01-one-decider/why-one', ...ids, '15-later/task/step']);
     assert.deepEqual(answered[ids[0]!], later.answered[ids[0]!]);
@@ -121,15 +124,15 @@ test('fields of a later release stay, also in a file', () => {
 for (const key of [KEY, COPY]) {
   test(`a later format in ${key} is never overwritten`, () => {
     const text = '{"raftlab":"progress","version":2,"done":{}}';
-    const keeper = memoryStorage({ [key]: text });
-    const store = new ProgressStore(() => keeper);
+    const storage = memoryStorage({ [key]: text });
+    const store = new ProgressStore(() => storage);
     assert.equal(store.add(new Set(ids)), 2);
     assert.equal(store.storageError, 'newer');
-    assert.deepEqual([...keeper.texts], [[key, text]]);
+    assert.deepEqual([...storage.texts], [[key, text]]);
   });
 }
 
-test('of a broken text the good parts are used, and the rest is set aside', () => {
+test('the valid parts of damaged progress are used, and the original is backed up', () => {
   const broken = `{"raftlab":"progress","version":1,"done":["${ids[0]}",7],"answered":{"a/b":"x"},"quiz":[]}`;
   for (const [text, kept] of [
     [broken, [ids[0]!]],
@@ -137,15 +140,15 @@ test('of a broken text the good parts are used, and the rest is set aside', () =
     [encodeProgress(done).slice(0, -12), []],
     ['null', []],
   ] as const) {
-    const keeper = memoryStorage({ [KEY]: text });
-    const store = new ProgressStore(() => keeper);
+    const storage = memoryStorage({ [KEY]: text });
+    const store = new ProgressStore(() => storage);
     store.add(new Set([ids[1]!]));
-    assert.deepEqual(decodeProgress(keeper.getItem(KEY)!).done, new Set([...kept, ids[1]!]));
-    assert.equal(keeper.getItem(BROKEN), `${text}\n`);
+    assert.deepEqual(decodeProgress(storage.getItem(KEY)!).done, new Set([...kept, ids[1]!]));
+    assert.equal(storage.getItem(BROKEN), `${text}\n`);
   }
 });
 
-test('storage refused: it goes on in memory and says so', () => {
+test('if storage is denied, progress stays in memory and the error is reported', () => {
   const s = new ProgressStore(() => {
     throw new Error('denied');
   });
@@ -154,7 +157,7 @@ test('storage refused: it goes on in memory and says so', () => {
   assert.deepEqual(s.all.done, new Set(ids));
 });
 
-test('storage full: it goes on in memory and says so', () => {
+test('if storage is full, progress stays in memory and the error is reported', () => {
   const s = new ProgressStore(() => ({
     getItem: () => null,
     setItem: () => {
@@ -166,9 +169,9 @@ test('storage full: it goes on in memory and says so', () => {
   assert.equal(s.storageError, 'refused');
 });
 
-test('of two devices, the later answer counts, the first quiz before, and the last one after', () => {
-  const keeper = memoryStorage();
-  const s = new ProgressStore(() => keeper);
+test('merging keeps the later answer, the first "before" quiz, and the last "after" quiz', () => {
+  const storage = memoryStorage();
+  const s = new ProgressStore(() => storage);
   s.merge({
     ...emptyProgress(),
     answered: { 'a/b': ['2026-12-05', 2], 'a/c': ['2026-12-05', 2] },

@@ -1,5 +1,9 @@
-// The recordings that the steps play while the compiler loads are real runs of today's code.
-// With UPDATE=1, this file records them again.
+// While the compiler loads, each exercise plays a recording of its problem from labs/steps/runs. The recordings are
+// committed, because each takes a compilation. These tests check that they match runs of the current code.
+//
+// To record them again:
+//
+//   make site && cd site && UPDATE=1 npx node --test tests/unit/recordings.test.ts
 import './svelte.ts';
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -19,12 +23,12 @@ import { NodeGrader } from './graders.ts';
 const RUNS = `${root}labs/steps/runs`;
 const UPDATE = process.env['UPDATE'] === '1';
 
-/** Plays a step's problem as the page does, with the grader on this thread. */
-async function record(studio: NodeGrader, name: string, files: Record<string, string>): Promise<Recording> {
+/** Records an exercise's problem scenario with the website's controller, but without a web worker. */
+async function record(grader: NodeGrader, name: string, files: Record<string, string>): Promise<Recording> {
   const { ClusterController } = await import('../../src/livecluster/controller.svelte.ts');
-  const { api, manifest } = studio;
+  const { api, manifest } = grader;
   const worker = {
-    open: async (order: GradingOptions, wasm: Uint8Array) => api.open(JSON.stringify(order), wasm),
+    open: async (options: GradingOptions, wasm: Uint8Array) => api.open(JSON.stringify(options), wasm),
     callJson: async (_: 'stage', call: string) => JSON.parse(api.stage(call) as string),
     callObject: async (_: 'stage', call: string) => api.stage(call),
   };
@@ -32,7 +36,7 @@ async function record(studio: NodeGrader, name: string, files: Record<string, st
   const controller = new ClusterController(worker as unknown as GraderWorker, 'en');
   controller.playGuidedScenario({ scenario: EXERCISE_SCENARIOS[name]!.problem, interactive: false }, {});
   await controller.loadProgram({
-    wasm: studio.compile(files, EXERCISE_LAB),
+    wasm: grader.compile(files, EXERCISE_LAB),
     options: { go: manifest.go, files, lab: EXERCISE_LAB, lang: 'en' },
   });
   assert.equal(controller.error, '');
@@ -41,10 +45,11 @@ async function record(studio: NodeGrader, name: string, files: Record<string, st
   const { state, serverMapping, firstPromptTime = 0, pauseTime } = runner!;
   assert.equal(state, 'done', 'the cluster shows the problem');
 
-  // The player needs to know when the last messages arrive.
+  // Run 30 ms longer, because the player needs the arrival times of the last messages.
   const arrived = pauseTime + 30e6;
   await session.runTo(arrived);
-  // The steps point at lines of code, which the learner's files have elsewhere.
+
+  // Drop each record's `step`, because its line numbers would not match the learner's files.
   const records = model.records.slice(0, model.countAt(arrived)).map((r) => ({ ...r, step: undefined }));
   return {
     go: /go\d+\.\d+/.exec(manifest.go)![0],
@@ -55,18 +60,18 @@ async function record(studio: NodeGrader, name: string, files: Record<string, st
   };
 }
 
-test('each recording is the run that its step has today', { skip: SHORT }, async (t) => {
-  const studio = await NodeGrader.load();
-  const path = await loadExercises('en', true);
+test('each recording matches a fresh run of its exercise', { skip: SHORT }, async (t) => {
+  const grader = await NodeGrader.load();
+  const exerciseSet = await loadExercises('en', true);
 
-  for (const { name, number } of path.steps)
-    await t.test(name, async (step) => {
+  for (const { name, number } of exerciseSet.steps)
+    await t.test(name, async (subtest) => {
       const file = `${RUNS}/${name}.run`;
-      const run = await record(studio, name, solvedFolder(path, number - 1));
+      const run = await record(grader, name, solvedFolder(exerciseSet, number - 1));
       if (UPDATE) writeFileSync(file, gzipSync(encodeRecording(run), { level: 9 }));
 
       const stored = decodeRecording(gunzipSync(readFileSync(file)).toString());
-      if (stored.go !== run.go) return step.skip(`the recording is for ${stored.go}`);
+      if (stored.go !== run.go) return subtest.skip(`the recording is for ${stored.go}`);
       assert.ok(
         encodeRecording(stored) === encodeRecording(run),
         'The run has changed. In site, run: UPDATE=1 npx node --test tests/unit/recordings.test.ts',
@@ -74,7 +79,7 @@ test('each recording is the run that its step has today', { skip: SHORT }, async
     });
 });
 
-test('each step has a recording, made with the Go release in go.mod', () => {
+test('each exercise has a recording, made with the Go release in go.mod', () => {
   const files = Object.keys(EXERCISE_SCENARIOS).map((name) => `${name}.run`);
   assert.deepEqual(readdirSync(RUNS).sort(), files.sort());
 

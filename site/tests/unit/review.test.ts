@@ -1,9 +1,13 @@
+// Tests the schedule by which solved questions return for review.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { emptyProgress, type ReviewState } from '../../src/lesson/progress.ts';
 import { dueCards, nextReviewState } from '../../src/review/schedule.ts';
 
-/** The days on which a question is due, if it was first answered on December 1. */
+/**
+ * Returns the days (MM-DD) on which a question is due after a first answer on December 1. `results` lists whether each
+ * review is answered correctly. Any further reviews are correct.
+ */
 function days(results: boolean[]): string[] {
   const id = '03-majority/why-odd';
   let last: ReviewState = ['2026-12-01', 0];
@@ -25,11 +29,11 @@ test('a question comes back after 1, 3, 7 and 21 days', () => {
   assert.deepEqual(days([]), ['12-02', '12-05', '12-12', '01-02']);
 });
 
-test('after a mistake it starts over', () => {
+test('a wrong answer restarts the intervals', () => {
   assert.deepEqual(days([true, false]), ['12-02', '12-05', '12-06', '12-09', '12-16', '01-06']);
 });
 
-test('only what is done and has a card comes back', () => {
+test('only completed items that have a review card become due', () => {
   const done = new Set([
     '03-majority/challenge',
     'code/election',

@@ -1,4 +1,5 @@
-// The gaps of a folder, its link, and the verdict of a step.
+// Tests the logic of the exercise page: finding gaps, sharing code as a link, and blaming a failure on an exercise. A
+// gap is the lines between a STEP and an END comment, which the learner fills in.
 import './svelte.ts';
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -33,8 +34,8 @@ import { root } from './engine.ts';
 import { loadGraderApi } from './graders.ts';
 
 const { default: ExerciseVerdict } = await import('../../src/steps/ExerciseVerdict.svelte');
-const path = await loadExercises('en', true);
-const { skeleton, steps } = path;
+const exerciseSet = await loadExercises('en', true);
+const { skeleton, steps } = exerciseSet;
 const first = steps[0]!;
 
 const api = await loadGraderApi();
@@ -49,18 +50,21 @@ test('a gap lies between the lines of its marks', () => {
     assert.equal(gap(text), undefined, text);
 });
 
-// With quadratic patterns, this test doesn't end.
+// This test hangs if a regular expression takes quadratic time.
 test('a huge file without a gap stays as it is', () => {
   for (const filler of ['\n', ' ', '// STEP 1:', '// STEP 1:\n', 'func (', 'func\n(']) {
     const text = `// STEP 1:\n${filler.repeat(1e6)}`;
-    const files = padEmptyGaps([first], addCodeUpTo(path, { [first.file]: text, [STUBS_FILE]: '' }, 1));
+    const files = padEmptyGaps(
+      [first],
+      addCodeUpTo(exerciseSet, { [first.file]: text, [STUBS_FILE]: '' }, 1),
+    );
     assert.ok(files[first.file]!.startsWith(text));
     assert.equal(findGap(first, { [first.file]: text }), undefined);
   }
 });
 
 test('a link carries a finished Raft, with the line ends of the editor', async () => {
-  const folder = solvedFolder(path, steps.length);
+  const folder = solvedFolder(exerciseSet, steps.length);
   const windows = { ...folder, [first.file]: folder[first.file]!.replaceAll('\n', '\r\n') };
   for (const files of [folder, windows])
     assert.deepEqual(await decodeFolderLink(skeleton, (await encodeFolderLink(skeleton, files))!), folder);
@@ -75,7 +79,7 @@ test('a link with too much code is neither made nor opened', async () => {
   }
 });
 
-test('a verdict names both steps of one function', () => {
+test('a verdict names both exercises that share a function', () => {
   const failure = { message: { en: 'wrong', zh: '不对' } } as Failure;
   function shown(lang: Lang, open: number, kind: Blame['kind'] = 'wrong'): (string | undefined)[] {
     const blamed = { failure, cluster: undefined, exercise: steps[open - 1]!, kind, lines: [] };
@@ -94,17 +98,18 @@ test('a verdict names both steps of one function', () => {
     const { body } = render(ExerciseVerdict, { props });
     return [/<h2[^>]*>([^<]*)/, /href="#(\w+)/].map((part) => part.exec(body)?.[1]);
   }
+
   assert.deepEqual(shown('en', 19), ['The mistake is in step 19, or in step 12 below it', 'store']);
   assert.deepEqual(shown('zh', 23), ['错误在第 23 步，或它下面的第 14 步', 'commit']);
   assert.deepEqual(shown('en', 12), ['Step 12 isn’t right yet', undefined]);
   assert.deepEqual(shown('en', 19, 'unwritten'), ['Step 19 isn’t written yet', undefined]);
 });
 
-test('a verdict says that its case was prepared, also if two steps share the function', () => {
+test('a verdict describes its test case, also if two exercises share the function', () => {
   const failure = { message: { en: 'S0 is a follower', zh: '' } } as Failure;
   for (const open of [12, 19]) {
     const failed = [{ index: 0, test: 'own/store', failure }];
-    const blamed = blame({ steps, upTo: open, failed, files: solvedFolder(path, open) });
+    const blamed = blame({ steps, upTo: open, failed, files: solvedFolder(exerciseSet, open) });
     assert.equal(blamed.exercise?.number, open);
     const rest = {
       suspects: [],
@@ -122,8 +127,8 @@ test('a verdict says that its case was prepared, also if two steps share the fun
   }
 });
 
-test('a verdict shows the cause that has named its step', () => {
-  const files = solvedFolder(path, 2);
+test('a verdict includes the cause that identified the exercise', () => {
+  const files = solvedFolder(exerciseSet, 2);
   const failure = { message: { en: 'no leader', zh: '' } } as Failure;
   const lines = [
     { file: first.file, line: findGap(first, files)!.first + 1, role: { en: 'votes', zh: '投票' } },
@@ -131,6 +136,7 @@ test('a verdict shows the cause that has named its step', () => {
   const explained = { ...failure, cause: { lines } } as Failure;
   const cluster = { index: 7, test: 'steps/timer', failure };
   const check = { steps, upTo: 2, failed: [cluster], files };
+
   assert.deepEqual(blame(check), { failure, cluster, kind: 'probable', lines: [] });
   assert.deepEqual(blame({ ...check, explained }), {
     failure: explained,
@@ -146,7 +152,7 @@ test('the grader contains no solutions', () => {
   for (const { name } of steps) assert.ok(!wasm.includes(`//gap ${name}\n`), name);
 });
 
-test('sentences use the stage’s names', () => {
+test('messages use short server names such as S1', () => {
   assert.equal(
     simplifyMessage('server 1 and servers [0 2] wait for 5s of virtual time'),
     'S1 and S0, S2 wait for 5s.',
@@ -156,23 +162,24 @@ test('sentences use the stage’s names', () => {
   assert.equal(simplifyMessage('服务器 0 和 1 都投票给服务器 2'), 'S0 和 S1 都投票给 S2。');
 });
 
-test('an error belongs to the step whose gap or function has it', () => {
-  const files = solvedFolder(path, steps.length);
+test('an error belongs to the exercise whose gap or function contains it', () => {
+  const files = solvedFolder(exerciseSet, steps.length);
   for (const step of steps) {
     assert.equal(findExerciseAt(steps, files, step.file, findGap(step, files)!.first + 1), step);
     assert.equal(findExerciseAt(steps, files, step.file, 1), undefined);
   }
 
-  // "missing return" is at the end of the function. A gap that wasn't edited can't be its cause.
+  // Go reports "missing return" at the end of a function, outside the gap. The error belongs to the exercise only if
+  // the learner edited its gap.
   const late = steps[6]!;
   const atEnd = (folder: typeof files) =>
     findExerciseAt(steps, folder, late.file, findGap(late, folder)!.last + 1);
   assert.equal(atEnd(files), late);
-  assert.equal(atEnd(solvedFolder(path, 6)), undefined);
+  assert.equal(atEnd(solvedFolder(exerciseSet, 6)), undefined);
 });
 
-test('a brace that is missing from any solution gives one error, in that step’s gap', { skip: SHORT }, () => {
-  const files = solvedFolder(path, steps.length);
+test('a brace that is missing from any solution gives one error, in the right gap', { skip: SHORT }, () => {
+  const files = solvedFolder(exerciseSet, steps.length);
   for (const { name, file, solution, number } of steps)
     for (const { index } of solution.matchAll(/\}/g)) {
       const broken = solution.slice(0, index) + solution.slice(index + 1);
@@ -186,10 +193,12 @@ test('a brace that is missing from any solution gives one error, in that step’
     }
 });
 
-test('a folded editor shows the gap of another step only if it has code', () => {
-  /** The steps whose marks the editor shows in one step, after some steps are solved. */
+test('a folded editor shows the gap of another exercise only if it has code', () => {
+  /**
+   * Returns the numbers of the STEP comments visible in an exercise, after the first `solved` exercises are solved.
+   */
   function marks(exerciseNumber: number, solved: number, folded = true): number[] {
-    const doc = padEmptyGaps(steps, solvedFolder(path, solved))[steps[exerciseNumber - 1]!.file]!;
+    const doc = padEmptyGaps(steps, solvedFolder(exerciseSet, solved))[steps[exerciseNumber - 1]!.file]!;
     const extensions = gapExtension({ exerciseNumber, folded, hidden: String, unfold() {}, refused() {} });
     const state = EditorState.create({
       doc,
@@ -203,18 +212,23 @@ test('a folded editor shows the gap of another step only if it has code', () => 
       return hidden ? [] : Number(number);
     });
   }
+
   for (const { number, sameFunction } of steps)
     assert.deepEqual(marks(number, number - 1), sameFunction ? [number, sameFunction] : [number]);
   assert.deepEqual(marks(12, 19), [19, 12]);
   assert.ok(marks(12, 11, false).includes(19));
 });
 
-test('a failed exam names the steps of its property, after the one that the cause points to', () => {
+test('a failed exam lists the exercise of the cause, and then the suspects for the property', () => {
   const failure = { property: 'Apply Order' } as Failure;
   const named = (upTo: number, more: Partial<Blame> = {}) =>
-    findSuspects(path, upTo, { failure, cluster: undefined, kind: 'probable', lines: [], ...more }).map(
-      (s) => s.number,
-    );
+    findSuspects(exerciseSet, upTo, {
+      failure,
+      cluster: undefined,
+      kind: 'probable',
+      lines: [],
+      ...more,
+    }).map((s) => s.number);
   assert.deepEqual(named(20), [16]);
   assert.deepEqual(named(26), [16, 26, 25, 22]);
   assert.deepEqual(named(26, { exercise: steps[24]! }), [25, 16, 26, 22]);

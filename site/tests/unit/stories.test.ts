@@ -1,4 +1,6 @@
-// The picture shows what the text says, tasks are short, and released links find their pages.
+// Checks the lessons' stories (narrated animations) against the simulator. Each sentence declares claims in `shows`,
+// such as that S0 is the leader, and they must be true when the sentence ends. Other tests check that tasks are short,
+// and that links from earlier releases still find their pages.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { scoreReferenceSolution } from '../../src/lesson/challengeScore.ts';
@@ -47,7 +49,7 @@ for (const [number, name] of names.entries()) {
     });
 
     if (story.length === 0) continue;
-    test(`${name}: each sentence of ${id} has its moment, and facts about each node that it names`, () => {
+    test(`${name}: the sentences of ${id} are in order, with claims about each node that they name`, () => {
       const [english, chinese] = [en, zh].map((text) => {
         const parts = text.flat().filter((p) => p.kind === 'story' && p.id === id);
         assert.deepEqual(
@@ -144,7 +146,7 @@ test('an English page carries no Chinese lesson', () => {
     assert.doesNotMatch(JSON.stringify(stripForBrowser(readLesson(name), 'en')), /\p{Script=Han}/u);
 });
 
-test('a false fact is found, also in a cluster without Raft', async () => {
+test('a false claim is found, also in a cluster without Raft', async () => {
   const script = ['kind lock', 'fromZero', 'servers 2', 'clients 1'];
   const { claimsAt } = await recordScenario(engine, {
     script,
@@ -167,11 +169,11 @@ test('a sentence skips idle time, and gives its messages time at any latency', a
       script,
       actions: ['9000 propose leader 1 a', '9500 wait'],
     });
-    const stretches = planSegments(model, 3e9, 9.5e9);
-    const command = stretches.filter((s) => s.from >= 9e9 && s.to <= 9e9 + latency * 1e6);
+    const segments = planSegments(model, 3e9, 9.5e9);
+    const command = segments.filter((s) => s.from >= 9e9 && s.to <= 9e9 + latency * 1e6);
 
-    assert.ok(totalDuration(stretches.filter((s) => s.to <= 9e9)) <= 2000);
+    assert.ok(totalDuration(segments.filter((s) => s.to <= 9e9)) <= 2000);
     assert.ok(totalDuration(command) >= 700);
-    assert.equal(virtualTimeAfter(stretches, 8001), 9.5e9);
+    assert.equal(virtualTimeAfter(segments, 8001), 9.5e9);
   }
 });
