@@ -13,11 +13,12 @@ var FS embed.FS
 //go:embed coreraft
 var Core embed.FS
 
-// Import is the path of this package. In a student's module, another path replaces it.
+// Import is the import path of this package. The grader replaces this prefix when it copies the kit into a student's
+// Go module.
 const Import = "github.com/raftlab/raftlab/labs/kit"
 
-// Framework lists the packages that replace those of the course. They get the import paths that
-// the student's code uses.
+// Framework lists the packages that the student's code imports, such as the replacement for the course's labrpc. The
+// grader copies each of them to the import path that the student's code uses.
 func Framework() []string { return []string{"kvapi", "labgob", "labrpc", "raftapi", "tester"} }
 
 // Runtime lists the other packages of the kit, which the student's code does not import.

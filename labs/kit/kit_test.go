@@ -26,6 +26,7 @@ func TestKitCompilesWithOldVersionsOfTheLanguage(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
+
 			err := fs.WalkDir(FS, ".", func(p string, e fs.DirEntry, err error) error {
 				if err != nil || e.IsDir() || !strings.HasSuffix(p, ".go") ||
 					strings.HasSuffix(p, "_test.go") || strings.Contains(p, "testdata") {
@@ -38,6 +39,7 @@ func TestKitCompilesWithOldVersionsOfTheLanguage(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			write("go.mod", "module 6.5840\n\ngo "+line+"\n")
 			write("main.go", `package main
 
@@ -57,6 +59,7 @@ func init() {
 
 func main() {}
 `)
+
 			for _, args := range [][]string{
 				{"build", "-buildmode=c-shared", "-ldflags=-checklinkname=0", "-o", os.DevNull, "."},
 				{"build", "./raftlabkit/..."},
@@ -78,10 +81,12 @@ func TestAllPackagesAreListed(t *testing.T) {
 	for _, p := range append(Framework(), Runtime()...) {
 		want[p] = true
 	}
+
 	dirs, err := fs.ReadDir(FS, ".")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, d := range dirs {
 		if !want[d.Name()] {
 			t.Errorf("%s is embedded but not listed", d.Name())

@@ -11,14 +11,15 @@ import (
 	"github.com/raftlab/raftlab/raft"
 )
 
-// switchedOff contains the features that the paper's Figure 2 and the lab do not have. An isolated
-// leader must continue to believe that it is the leader, like those of students: the tests find
-// services that answer reads from it. Since leaders do not step down, servers must also grant votes
-// soon after a heartbeat.
+// switchedOff lists the features of the core (package raft) that go beyond the paper's Figure 2 and the lab.
+//
+// An isolated leader must keep believing that it is the leader, as a student's does, so that the tests can catch
+// services that answer reads from it. Because such leaders do not step down, servers must also grant votes soon after
+// a heartbeat, which Stickiness would prevent.
 var switchedOff = raft.Features{
 	PreVote: true, CheckQuorum: true, Stickiness: true,
-	NoOp:           true, // the first command has index 1, and no index is missing
-	ChunkedInstall: true, // a snapshot is one message
+	NoOp:           true, // a no-op entry would take an index that the service never sees
+	ChunkedInstall: true, // the lab sends a snapshot in one message
 }
 
 func config(me, servers int) raft.Config {
@@ -62,11 +63,12 @@ type Raft struct {
 
 	mu   sync.Mutex // protects the following fields
 	core *raft.Server
-	// commands contains the commands in the log, because the core only stores entries without
-	// data. As in a student's Raft, a command is encoded when it is sent or saved, and the leader
-	// applies the same value that it got in Start.
+
+	// commands holds the commands of the log, and the core stores only entries without data. So, as in a student's
+	// Raft, a command is encoded only when it is sent or saved, and the leader applies the same value that was passed
+	// to Start.
 	commands map[position]interface{}
-	timerAt  time.Duration // when timer fires, in the time of the core
+	timerAt  time.Duration // when timer fires, measured from started
 	killed   bool
 	pending  []raftapi.ApplyMsg // not yet sent to the apply channel
 	changed  *sync.Cond         // signalled when pending grows or killed is set
@@ -80,6 +82,7 @@ func Make(peers []*labrpc.ClientEnd, me int, persister *tester.Persister, applyC
 		commands: map[position]interface{}{},
 	}
 	rf.changed = sync.NewCond(&rf.mu)
+
 	rf.mu.Lock()
 	defer rf.mu.Unlock()
 	core, err := raft.New(config(me, len(peers)), rf.savedState(), 0)
@@ -87,6 +90,7 @@ func Make(peers []*labrpc.ClientEnd, me int, persister *tester.Persister, applyC
 		panic(err)
 	}
 	rf.core = core
+
 	rf.timer = time.AfterFunc(core.Deadline(), rf.tick)
 	rf.timerAt = core.Deadline()
 	go rf.deliver(applyCh)
@@ -102,6 +106,7 @@ func (rf *Raft) Start(command interface{}) (index int, term int, isLeader bool) 
 	if rf.killed {
 		return -1, int(rf.core.Status().Term), false
 	}
+
 	i, t, err := rf.core.Propose(rf.now(), nil)
 	if err != nil {
 		return -1, int(t), false
@@ -119,8 +124,8 @@ func (rf *Raft) GetState() (term int, isLeader bool) {
 	return int(st.Term), st.Role == raft.Leader
 }
 
-// Snapshot implements raftapi.Raft. It ignores snapshots that are older than the last one, and
-// those of entries that are not yet applied.
+// Snapshot implements raftapi.Raft. It ignores a snapshot that is older than the last one, or that includes entries
+// that are not yet applied.
 func (rf *Raft) Snapshot(index int, snapshot []byte) {
 	rf.mu.Lock()
 	defer rf.mu.Unlock()
@@ -154,18 +159,21 @@ func (rf *Raft) tick() {
 	if rf.killed {
 		return
 	}
+
 	rf.timerAt = raft.Never
 	rf.core.Tick(rf.now())
 	rf.execute()
 }
 
-// step handles a message and its entries, and returns the reply, if there is one.
+// step passes a message and its entries to the core. It returns the core's reply, or the zero Message if there is
+// none.
 func (rf *Raft) step(m raft.Message, entries ...Entry) (answer raft.Message) {
 	rf.mu.Lock()
 	defer rf.mu.Unlock()
 	if rf.killed {
 		return
 	}
+
 	m.To, m.Entries = id(rf.me), rf.addCommands(m.Index, entries)
 	if err := rf.core.Step(rf.now(), &m); err != nil {
 		panic(err)
@@ -173,12 +181,14 @@ func (rf *Raft) step(m raft.Message, entries ...Entry) (answer raft.Message) {
 	return rf.execute()
 }
 
-// execute executes the effects of the core, in the required order. It returns the reply among them.
+// execute carries out the core's effects in the required order: save, send, apply. If one of the messages is a reply,
+// execute returns it for the RPC handler instead of sending it. rf.mu must be held.
 func (rf *Raft) execute() (answer raft.Message) {
 	fx := rf.core.Effects()
 	if fx.Durable() {
 		rf.save()
 	}
+
 	for i := range fx.Messages {
 		if m := &fx.Messages[i]; m.Kind.IsReply() {
 			answer = *m
@@ -186,6 +196,7 @@ func (rf *Raft) execute() (answer raft.Message) {
 			rf.send(m)
 		}
 	}
+
 	if fx.Restore {
 		s := fx.Snapshot
 		rf.pending = append(rf.pending, raftapi.ApplyMsg{
@@ -197,6 +208,7 @@ func (rf *Raft) execute() (answer raft.Message) {
 			CommandValid: true, Command: rf.commands[position{e.Index, e.Term}], CommandIndex: int(e.Index),
 		})
 	}
+
 	if fx.Snapshot != nil {
 		for p := range rf.commands {
 			if p.index <= fx.Snapshot.Index {
@@ -207,7 +219,9 @@ func (rf *Raft) execute() (answer raft.Message) {
 	if len(rf.pending) > 0 {
 		rf.changed.Signal()
 	}
-	if d := rf.core.Deadline(); d < rf.timerAt { // later deadlines are set when the timer fires
+
+	// The timer is only moved to an earlier time. If it fires before the deadline, tick gets here and sets it again.
+	if d := rf.core.Deadline(); d < rf.timerAt {
 		rf.timerAt = d
 		rf.timer.Reset(d - rf.now())
 	}
@@ -226,6 +240,7 @@ func (rf *Raft) deliver(applyCh chan raftapi.ApplyMsg) {
 		rf.pending = nil
 		dead := rf.killed
 		rf.mu.Unlock()
+
 		if dead {
 			return
 		}

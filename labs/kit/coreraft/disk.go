@@ -7,13 +7,13 @@ import (
 	"github.com/raftlab/raftlab/raft"
 )
 
-// State is saved in addition to the snapshot.
+// State is the Raft state that a server saves in its Persister, next to the snapshot.
 type State struct {
 	Term          int
-	VotedFor      int // -1: nobody
+	VotedFor      int // -1 if the server did not vote in Term
 	SnapshotIndex int
 	SnapshotTerm  int
-	Log           []Entry // after SnapshotIndex
+	Log           []Entry // the entries after SnapshotIndex
 }
 
 // save saves the whole state, because a tester.Persister cannot save parts.
@@ -27,7 +27,8 @@ func (rf *Raft) save() {
 		s.Log = rf.entries(rf.core.Entries(st.First, st.Last))
 	}
 
-	// Unlike Marshal, an encoder pads the state as it does for a student's Raft.
+	// Use an encoder, as students do. labgob.Marshal would not pad the state to the size of encoding/gob, which
+	// matters for maxraftstate.
 	var b bytes.Buffer
 	err := labgob.NewEncoder(&b).Encode(&s)
 	if err != nil {
@@ -42,10 +43,12 @@ func (rf *Raft) savedState() (d raft.Disk) {
 	if len(b) == 0 {
 		return
 	}
+
 	var s State
 	if err := labgob.Unmarshal(b, &s); err != nil {
 		panic("raft: the saved state cannot be read: " + err.Error())
 	}
+
 	d.State = raft.State{Term: uint64(s.Term), Vote: id(s.VotedFor)}
 	if s.SnapshotIndex > 0 {
 		d.Snapshot = raft.Snapshot{

@@ -1,5 +1,9 @@
-// Package coreraft is the Raft below a service if the instructor allows the grader's Raft instead of
-// the student's. It offers the functions of a student's Raft, on top of the module's package raft.
+// Package coreraft wraps raftlab's own Raft (package raft, called the core) in the API of a student's Raft. With
+// --raft reference, it replaces the student's Raft, so that a service can be graded on a correct one.
 //
-// It must not offer the service more than the lab requires of a student's Raft.
+// The package is compiled into the student's module, and uses labrpc and the Persister like a student's Raft. So
+// crashes and disks need no second implementation.
+//
+// It must not give the service more guarantees than the lab requires of a student's Raft. For example, PreVote and
+// CheckQuorum are off, because they would hide a service's stale reads.
 package coreraft

@@ -1,9 +1,10 @@
 package coreraft
 
-import "github.com/raftlab/raftlab/raft"
+// This file translates between the messages of the core (package raft) and the RPCs in Figures 2 and 13 of the paper.
+// The RPCs have a few more fields. Round carries raft.Message.Round, which a follower echoes in its reply. HintIndex
+// and HintTerm let the leader skip conflicting entries quickly.
 
-// The RPCs are those of Figures 2 and 13 in the paper. They also contain the core's Round, and hints
-// that tell where the logs may match.
+import "github.com/raftlab/raftlab/raft"
 
 // Entry is an entry of the log, as it is sent and saved.
 type Entry struct {
@@ -37,8 +38,8 @@ type AppendEntriesArgs struct {
 	Round        int
 }
 
-// AppendEntriesReply tells up to which Index the logs match. If the follower has refused the
-// entries, Index is PrevLogIndex, and the hints tell where the logs may match.
+// AppendEntriesReply is the reply to AppendEntries. On success, the logs match up to Index. Otherwise Index is the
+// rejected PrevLogIndex, and HintIndex and HintTerm identify an entry at which the logs may match.
 type AppendEntriesReply struct {
 	Term      int
 	Success   bool
@@ -48,8 +49,8 @@ type AppendEntriesReply struct {
 	Round     int
 }
 
-// InstallSnapshotArgs contains a snapshot. Without Done it contains nothing of it, and is a
-// heartbeat for a follower that has not yet answered.
+// InstallSnapshotArgs contains the arguments of InstallSnapshot. If Done is set, Data is the whole snapshot. Otherwise
+// Data is empty, and the message is a heartbeat to a follower that has not acknowledged the snapshot yet.
 type InstallSnapshotArgs struct {
 	Term              int
 	LeaderId          int
@@ -61,7 +62,7 @@ type InstallSnapshotArgs struct {
 	Round             int
 }
 
-// InstallSnapshotReply tells how much of the snapshot the follower has.
+// InstallSnapshotReply reports how much of the snapshot the follower received.
 type InstallSnapshotReply struct {
 	Term              int
 	LastIncludedIndex int
@@ -159,7 +160,7 @@ func (rf *Raft) call(to raft.ID, method string, args, reply interface{}, answer 
 	}
 }
 
-// entries returns entries of the core with their commands.
+// entries converts the core's entries, which have no data, to entries that include their commands.
 func (rf *Raft) entries(list []raft.Entry) []Entry {
 	out := make([]Entry, len(list))
 	for i, e := range list {

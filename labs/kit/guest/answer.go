@@ -3,13 +3,15 @@
 
 package guest
 
+// This file encodes the response that a native server process (for the debugger or Go's race detector) sends to the
+// grader after each event. The response is a list of effects, each preceded by its length, and an end marker.
+
 import "encoding/binary"
 
-// A native process answers each step with its effects, each after its length, and the next deadline.
-// These values instead of a length end a step.
+// The end markers appear where the length of the next effect would be.
 const (
-	stepDone = 1<<32 - 1 // the deadline follows
-	stepStop = 1<<32 - 2 // the reason, the length and the text follow
+	stepDone = 1<<32 - 1 // all goroutines are blocked; the time of the next timer follows
+	stepStop = 1<<32 - 2 // the server stopped; a reason such as wire.StopExit, a length and a text follow
 )
 
 func appendNumbers(b []byte, numbers ...uint32) []byte {

@@ -9,28 +9,33 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// Clerk has the operations of a client. An operation that the lab doesn't have is nil.
+// Clerk connects a student's client to the tests. A lab's adapter sets one function for each operation of the lab, and
+// leaves the others nil.
 type Clerk struct {
 	Get        func(key string) (value string, version uint64, err string)
 	Put        func(key, value string, version uint64) (err string)
 	Append     func(key, value string) (err string)
 	TestAndSet func(key, expect, value string) (err string)
 	Lock       func(name string) kvapi.Lock
-	// Ask does an operation that only this lab has, and returns what its tests look at.
+
+	// Ask performs an operation that is specific to one lab, such as a shard controller's Query. The test receives the
+	// returned strings.
 	Ask func(op string, args []string) []string
 
 	Plain bool // keys have no versions, and no operation returns an error
 	Maybe bool // Put may return ErrMaybe
-	// Year is the first year of the course that the adapter is for. Tests that differ between years read it.
+
+	// Year is the first course year that the adapter supports. Tests that differ between years read it.
 	Year int
 
-	locks map[string]kvapi.Lock
+	locks map[string]kvapi.Lock // the results of Lock so far, by name
 }
 
-// Client does an operation. Its result is a number and some texts.
+// A Client performs the operation op. Both the arguments and the results consist of a number and a list of strings.
+// For example, "get" takes a key in texts, and returns the version and the strings {err, value}.
 type Client func(op string, number uint64, texts []string) (uint64, []string)
 
-// do is the clerk's Client. The operation "api" returns what api returns.
+// do implements Client by calling the clerk's function for op. The special operation "api" lists the clerk's features.
 func (ck *Clerk) do(op string, number uint64, t []string) (uint64, []string) {
 	switch {
 	case op == "api":
@@ -55,7 +60,7 @@ func (ck *Clerk) do(op string, number uint64, t []string) (uint64, []string) {
 	panic("guest: no operation " + strconv.Quote(op))
 }
 
-// lock returns the lock with that name, which is the same each time.
+// lock returns the clerk's handle for the named lock, which it creates on first use.
 func (ck *Clerk) lock(name string) kvapi.Lock {
 	if ck.locks[name] == nil {
 		if ck.locks == nil {
@@ -66,7 +71,7 @@ func (ck *Clerk) lock(name string) kvapi.Lock {
 	return ck.locks[name]
 }
 
-// api lists features that not every clerk has.
+// api lists the optional features that this clerk supports, as in "append plain year=2020".
 func (ck *Clerk) api() string {
 	var words []string
 	for _, w := range []struct {
@@ -83,7 +88,7 @@ func (ck *Clerk) api() string {
 	return strings.Join(words, " ")
 }
 
-// useClerk switches to the clerk with this number, and makes it if necessary.
+// useClerk directs the following operations to the clerk with this number, which it creates on first use.
 func (s *server) useClerk(number uint64) {
 	if s.numbered == nil {
 		s.numbered = map[uint64]*Clerk{}
@@ -94,19 +99,20 @@ func (s *server) useClerk(number uint64) {
 	s.client = s.numbered[number].do
 }
 
-// invoke does an operation of this node's client. A client does one operation at a
-// time. The lock tells the race detector that everything in one operation happens
-// before the next. "api" needs no lock, because it isn't an operation of the student's
-// clerk.
+// invoke performs a client operation, and responds to the test's request with this id.
 func (s *server) invoke(id, number uint64, op string, args []byte) {
 	s.made()
+
+	// A client performs one operation at a time. The lock tells Go's race detector that each operation happens before
+	// the next. "api" needs no lock, because it doesn't call the student's clerk.
 	if !reuse && s.client != nil && op != "api" {
 		s.order.Lock()
 		defer s.order.Unlock()
 	}
 
 	switch op {
-	case "new clerk": // number counts the other clients, which may get new clerks too
+	case "new clerk":
+		// number is the number of other clients, whose clerks may be replaced too.
 		s.makeClient(s.service.env, int(number))
 		s.emit(&wire.Frame{Kind: wire.FxRespond, A: id})
 		return
@@ -127,6 +133,7 @@ func (s *server) invoke(id, number uint64, op string, args []byte) {
 	if err != nil || do == nil {
 		panic("guest: an operation that no client can do")
 	}
+
 	s.polls.progress(false)
 	sched.Point()
 	n, result := do(op, number, texts)

@@ -1,8 +1,10 @@
 package guest
 
-// This file lets nodes share the student's counters, as if they ran in one process. Only one node takes a step at a
-// time. So it is enough that a node reports the values after each step that has changed them, and that the host
-// passes the latest values to each node before its next step.
+// This file lets nodes share the student's counters, as if they ran in one process like the course's tests. A counter
+// is an integer in a package variable that the code only adds to, such as the next clerk ID.
+//
+// Only one node handles an event at a time. So it is enough that a node reports the values after each event that
+// changed them, and that the host passes the latest values to each node before its next event.
 
 import (
 	"bytes"
@@ -11,33 +13,35 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-var serversShareCounters bool // see OneProcess
+var serversShareCounters bool // if false, only clients share them
 
-// OneProcess says that the course runs servers in the same process as clients. Then they too share the counters that
-// sched.AddCounter has registered.
+// OneProcess declares that the course runs servers in the same process as clients, as it does until 2025. The counters
+// registered with sched.AddCounter are then shared by servers too, not only by clients.
 func OneProcess() { serversShareCounters = true }
 
 // counterSize is the number of bytes for each counter in a frame.
 const counterSize = 8
 
-// setCounters takes over the values that another node has reported.
+// setCounters overwrites this node's counters with the latest values from the host.
 func (s *server) setCounters(values []byte) {
 	memory := sched.Counters()
 	if len(values) != counterSize*len(memory) {
 		return
 	}
+
 	for i, counter := range memory {
 		copy(counter, values[counterSize*i:])
 	}
 	s.counters = values
 }
 
-// reportCounters tells the host the values at the end of a step, if they have changed.
+// reportCounters sends the counters' values to the host if they changed. It is called at the end of each step.
 func (s *server) reportCounters() {
 	memory := sched.Counters()
 	if len(memory) == 0 {
 		return
 	}
+
 	values := make([]byte, counterSize*len(memory))
 	for i, counter := range memory {
 		copy(values[counterSize*i:], counter)
@@ -51,5 +55,6 @@ func (s *server) reportCounters() {
 	if serversShareCounters {
 		f.Flag = 1
 	}
-	emit(f.Append(nil)) // not s.emit, because the server has done nothing that would need another call of GetState
+	// s.emit would mark the server as active, and so cause a needless call of GetState.
+	emit(f.Append(nil))
 }

@@ -2,9 +2,9 @@ package guest
 
 import "runtime"
 
-// heapSize returns the bytes of all reachable objects.
+// heapSize returns the total size of all reachable objects, in bytes.
 func heapSize() uint64 {
-	// What a sync.Pool contains survives one collection.
+	// Collect twice, because the objects in a sync.Pool survive one collection.
 	runtime.GC()
 	runtime.GC()
 

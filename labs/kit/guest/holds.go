@@ -1,6 +1,11 @@
 package guest
 
-// This file holds goroutines for longer than an election, as an overloaded computer may.
+// This file pauses random goroutines for up to 4.5 s, as an overloaded computer may. The names in the code call such a
+// pause a hold. It exposes code that acts on outdated state, which the 5 ms sleeps of sched.Point can miss because
+// they never span an election.
+//
+// A pause can begin at any preemption point (a call of sched.Point) outside of critical sections. Inside one, it would
+// stop the whole server.
 
 import (
 	"runtime"
@@ -13,33 +18,39 @@ import (
 )
 
 const (
-	// One in lookOdds points is considered for a hold. Finding its line takes work, so a busy server gets worse odds.
+	// At most one in lookOdds preemption points is considered for a pause. That requires a costly stack trace, so the
+	// odds fall when a server reaches many points within a second.
 	lookOdds = 3
-	// siteInterval is the least average time between two holds at one line. Without it, a loop that polls would
-	// be held all the time, and the rest of the program hardly ever.
+
+	// siteInterval is the minimum average time between two pauses at one call site. Without it, a polling loop would
+	// be paused all the time, and the rest of the program hardly ever.
 	siteInterval = 3 * time.Second
-	// siteDepth is how many lines identify a site. One is not enough, because it may be in a helper that locks.
+
+	// siteDepth is the number of stack frames that identify a call site. One is not enough, because the student may
+	// acquire all locks through one helper function.
 	siteDepth = 3
 )
 
-// holdMillis ranges from a round trip to several elections. A hold takes up to half as much again.
+// holdMillis lists the base lengths of a pause in ms, from one round trip to several elections. Each pause picks one
+// at random and adds up to 50%.
 var holdMillis = [...]int64{10, 120, 120, 700, 1500, 3000}
 
-// holds decides which goroutines of a server are held.
+// holds decides which goroutines of a server are paused, and for how long.
 type holds struct {
-	random  uint64        // xorshift64; not 0
-	release chan struct{} // closed when the holds end
-	sites   []site        // no map: see polls
-	second  int64         // of virtual time
-	looks   int64         // points that were considered in that second
+	random  uint64        // state of the xorshift64 generator, which must not be 0
+	release chan struct{} // closed to resume all paused goroutines
+	sites   []site        // not a map, which would consume the runtime's random numbers and change runs
+	second  int64         // the current second of virtual time
+	looks   int64         // the number of preemption points considered in that second
 }
 
+// A site is a place in the student's code where goroutines can be paused.
 type site struct {
-	lines string
-	seen  int64 // virtual time at which it was last considered
+	lines string // the result of holdableLines
+	seen  int64  // virtual time in ns at which the site was last considered for a pause
 }
 
-// draw returns a number below n.
+// draw returns a random number in [0, n).
 func (h *holds) draw(n int64) int64 {
 	h.random ^= h.random << 13
 	h.random ^= h.random >> 7
@@ -47,11 +58,12 @@ func (h *holds) draw(n int64) int64 {
 	return int64(h.random>>1) % n
 }
 
-// considers reports whether the current point may hold its goroutine.
+// considers randomly decides whether the current preemption point is a candidate for a pause.
 func (h *holds) considers(now int64) bool {
 	if second := now / int64(time.Second); second != h.second {
 		h.second, h.looks = second, 0
 	}
+
 	if h.draw(lookOdds+h.looks/8) != 0 {
 		return false
 	}
@@ -59,25 +71,29 @@ func (h *holds) considers(now int64) bool {
 	return true
 }
 
-// duration returns how long a goroutine is held at these lines, which is usually 0.
+// duration returns how long to pause a goroutine at the site that lines identifies. The result is usually 0.
 func (h *holds) duration(lines string, now int64) time.Duration {
 	i := 0
 	for i < len(h.sites) && h.sites[i].lines != lines {
 		i++
 	}
 	if i == len(h.sites) {
+		// Backdate a new site, so that its first visit has a chance of one in three.
 		h.sites = append(h.sites, site{lines, now - int64(siteInterval)/3})
 	}
+
+	// The chance of a pause is proportional to the time since the site was last considered.
 	rested := now - h.sites[i].seen
 	h.sites[i].seen = now
 	if h.draw(int64(siteInterval)) >= rested {
 		return 0
 	}
+
 	ms := holdMillis[h.draw(int64(len(holdMillis)))]
 	return time.Duration(ms+h.draw(ms/2)) * time.Millisecond
 }
 
-// setHolds releases all goroutines. If on is set, others are held from now on.
+// setHolds resumes all paused goroutines, and turns further pauses on or off.
 func (s *server) setHolds(on bool) {
 	if s.holds.release != nil {
 		close(s.holds.release)
@@ -88,28 +104,34 @@ func (s *server) setHolds(on bool) {
 	}
 }
 
-// asInSandbox returns x. A server that is recorded also reports x, and the debugged server gets that value instead.
+// asInSandbox normally returns x. When a run is recorded for the debugger, it also reports x to the host. In the
+// debugger's replay, it returns the recorded value instead of x.
 var asInSandbox = func(x uint64) uint64 { return x }
 
-// hold may let the calling goroutine wait.
+// hold sometimes pauses the calling goroutine. While pauses are on, sched.Point calls it through sched.Unlocked.
 func (s *server) hold() {
 	if s.unstarted || !s.holds.considers(sched.Now()) {
 		return
 	}
+
 	//lint:ignore SA4006 emit returns in every build but the one that staticcheck sees
 	release := s.holds.release // setHolds may replace it while this goroutine allocates
 	lines := holdableLines()
 	if lines == "" {
 		return
 	}
+
 	hide()
 	d := s.holds.duration(lines, sched.Now())
 	show()
-	// Without optimization, a deferred call can have another line. So a debugged server takes over the decision.
+
+	// The debugger's build is not optimized, so a deferred call can have a different line number there. That could
+	// change the decision, so the replay uses the recorded one.
 	d, s.holds.random = time.Duration(asInSandbox(uint64(d))), asInSandbox(s.holds.random)
 	if d == 0 {
 		return
 	}
+
 	s.emit(&wire.Frame{Kind: wire.FxNote, Name: wire.NoteHold, X: []byte(d.String() + lines)})
 	t := time.NewTimer(d)
 	select {
@@ -119,12 +141,15 @@ func (s *server) hold() {
 	}
 }
 
-// holdableLines returns the innermost lines of the student's code on this goroutine, each after a space. It
-// returns "" for the grader's own calls of GetState and Snapshot. The first would report an old state. The second
-// could be overtaken by the service's next call, although a real service makes one call after the other.
+// holdableLines returns the innermost lines of the student's code on this goroutine's stack, as in " raft/raft.go:42
+// raft/raft.go:17".
+//
+// It returns "" inside the grader's own calls of GetState and Snapshot, which must not be paused. A paused GetState
+// would report an outdated state. A paused Snapshot could be overtaken by the next one, although a real service makes
+// these calls one after the other.
 func holdableLines() (lines string) {
 	var pcs [24]uintptr
-	frames := runtime.CallersFrames(pcs[:runtime.Callers(4, pcs[:])]) // from the caller of sched.Point
+	frames := runtime.CallersFrames(pcs[:runtime.Callers(4, pcs[:])]) // start at the caller of sched.Point
 	for n, more := 0, true; more; {
 		var f runtime.Frame
 		f, more = frames.Next()

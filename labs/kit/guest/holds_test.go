@@ -1,5 +1,7 @@
 package guest
 
+// This file tests how often the kit pauses (holds) goroutines at one line of the student's code.
+
 import (
 	"testing"
 	"time"
@@ -18,6 +20,7 @@ func TestALoopIsHeldNoMoreOftenThanOtherCode(t *testing.T) {
 				longest = d
 			}
 		}
+
 		if count < rounds*3/4 || count > rounds*5/4 || longest < 3*time.Second {
 			t.Errorf("a line that runs every %v: %d holds of up to %v, expected about %d, and some of 3 s", every, count, longest, rounds)
 		}

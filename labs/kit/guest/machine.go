@@ -10,16 +10,16 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// Machine is the state machine for testing package rsm alone. Its state is a text that
-// grows.
+// Machine is a simple state machine for testing the student's package rsm (replicated state machine) without a
+// key/value service. Its state is a string, and each write appends to it.
 type Machine struct {
 	mu   sync.Mutex
-	n    int // writes done
+	n    int // the number of writes so far
 	text string
 }
 
-// Write adds to the text, and its result is a Written. Look changes nothing, and its
-// result is a Seen.
+// These are the requests and results of a Machine. A Write appends to the string, and returns a Written. A Look only
+// reads, and returns a Seen. In both results, N is the number of writes so far.
 type (
 	Write   struct{ Text string }
 	Written struct{ N int }
@@ -44,10 +44,11 @@ func NewMachine() *Machine {
 	return &Machine{}
 }
 
-// DoOp does a request that was passed to Submit.
+// DoOp executes a request that was passed to Submit. The student's rsm calls it when the request is committed.
 func (m *Machine) DoOp(req interface{}) interface{} {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	switch r := req.(type) {
 	case inc:
 		m.n++
@@ -60,6 +61,7 @@ func (m *Machine) DoOp(req interface{}) interface{} {
 	case Look:
 		return Seen{m.n, m.text}
 	}
+
 	stop(wire.StopProtocol, wire.Cause("wrong-request", fmt.Sprintf("%T", req)), false)
 	return nil
 }
@@ -71,10 +73,11 @@ func (m *Machine) Snapshot() []byte {
 	return []byte(strconv.Itoa(m.n) + " " + m.text)
 }
 
-// Restore replaces the state by that in a snapshot.
+// Restore replaces the state with a snapshot. It stops the server if the snapshot is malformed.
 func (m *Machine) Restore(snapshot []byte) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	i := bytes.IndexByte(snapshot, ' ')
 	n, err := strconv.Atoi(string(snapshot[:max0(i)]))
 	if i < 0 || err != nil {
@@ -90,12 +93,13 @@ func max0(i int) int {
 	return i
 }
 
-// Client returns the operations of this server. They call submit, except "value", which
-// reads the machine directly.
+// Client returns the function through which tests use this machine. The operations "append" and "get" go through
+// submit, which wraps the student's Submit. The operation "value" reads the local state directly.
 func (m *Machine) Client(submit func(req interface{}) (string, interface{})) Client {
 	wrong := func(result interface{}) {
 		stop(wire.StopProtocol, wire.Cause("wrong-result", fmt.Sprintf("%T", result)), false)
 	}
+
 	return func(op string, _ uint64, t []string) (uint64, []string) {
 		switch op {
 		case "append":
@@ -103,6 +107,7 @@ func (m *Machine) Client(submit func(req interface{}) (string, interface{})) Cli
 			if t[0] == incText {
 				req = inc{}
 			}
+
 			err, result := submit(req)
 			if err != "OK" {
 				return 0, []string{err}

@@ -1,7 +1,13 @@
 package guest
 
-// This file slows down a loop that repeats a call without a pause. On a real computer, the work that such a loop
-// causes also delays its next round. Here, work takes no time, so the loop would use up the run's fuel.
+// This file slows down a loop that repeats an RPC without sleeping. On a real computer, the work that such a loop
+// causes also delays its next iteration. In the simulation, work takes no time, so the loop would use up the run's
+// fuel (its computation budget).
+//
+// A call counts as back-to-back if it begins at the same virtual time at which another call of its method returned.
+// After too many such calls to one receiver, each further call is delayed, and the student's report shows the loop's
+// stack as advice. The delay depends on calls and not on fuel, because a print statement or a native debugger must not
+// change a run.
 
 import (
 	"time"
@@ -11,34 +17,39 @@ import (
 )
 
 const (
-	// pauseWorth is how many calls without a pause are forgiven for one with a pause. It doesn't forgive all,
-	// because another goroutine may have paused.
+	// pauseWorth is subtracted from the counts of back-to-back calls whenever a call follows a sleep. The counts are
+	// not reset, because the goroutine that slept may not be the one that polls.
 	pauseWorth = 8
-	// freeCalls is how many calls to one receiver need no pause. Raft gets freeRaftCalls, because a leader may
-	// need a round trip for each entry of a log that it repairs.
+
+	// freeCalls is the number of back-to-back calls to one receiver that are not delayed. Raft's own RPCs get
+	// freeRaftCalls, because a leader may need a round trip for each entry of a log that it repairs.
 	freeCalls     = 50
 	freeRaftCalls = 300
-	// Each further call waits slowerBy longer, up to the usual interval of polls and heartbeats.
+
+	// Each further call waits slowerBy longer than the previous one, up to longestDelay, which is the usual interval
+	// of polls and heartbeats.
 	slowerBy     = time.Millisecond
 	longestDelay = 100 * time.Millisecond
 )
 
-// polls has an element for each method that this node calls. It is no map, because a map would take random
-// numbers from the runtime, and so change the runs.
+// polls has one element for each RPC method that this node calls. It is not a map, because a map would consume the
+// runtime's random numbers, and so change runs.
 type polls []*poll
 
+// A poll counts the back-to-back calls of one RPC method.
 type poll struct {
 	method   string
-	raft     bool  // the calls stay within this server's group
-	returned int64 // virtual time at which the last call returned
-	hasty    []int // by receiver: calls without a pause
-	reported bool
+	raft     bool  // the first call went to this server's own group, so the method counts as Raft's
+	returned int64 // virtual time in ns at which the last call returned
+	hasty    []int // the number of back-to-back calls, indexed by receiver
+	reported bool  // the loop was reported to the host
 }
 
-// ended notes that a call has returned.
+// ended records that a call just returned.
 func (p *poll) ended() { p.returned = sched.Now() }
 
-// progress forgives the calls of Raft after a save, or the other calls when a new operation begins.
+// progress resets the counts when the node makes progress. After a save, raft is true, and it resets the counts of
+// Raft's methods. When a client operation begins, raft is false, and it resets all other counts.
 func (all polls) progress(raft bool) {
 	for _, p := range all {
 		for to := 0; p.raft == raft && to < len(p.hasty); to++ {
@@ -47,12 +58,14 @@ func (all polls) progress(raft bool) {
 	}
 }
 
-// delay counts a call, and returns how long it has to wait. resumed says that the simulation may have caused
-// the pause before it. Such a call counts neither way.
+// delay counts a call to the server to, and returns how long the call must wait. A result of 0 or less means no delay.
+//
+// resumed is true if a sleep in sched.Point just ended. Any time since the last call may then be due to the kit and
+// not to the student's code, so it does not lower the counts.
 func (p *poll) delay(to int, now int64, resumed bool) time.Duration {
 	paused := now > p.returned
 	if paused && !resumed {
-		// A clerk may try all servers between two pauses.
+		// Lower the counts of all receivers, because a clerk may try all servers between two sleeps.
 		for i := range p.hasty {
 			if p.hasty[i] -= pauseWorth; p.hasty[i] < 0 {
 				p.hasty[i] = 0
@@ -60,6 +73,7 @@ func (p *poll) delay(to int, now int64, resumed bool) time.Duration {
 		}
 		return 0
 	}
+
 	free := freeCalls
 	if p.raft {
 		free = freeRaftCalls
@@ -70,11 +84,13 @@ func (p *poll) delay(to int, now int64, resumed bool) time.Duration {
 	return time.Duration(p.hasty[to]-free) * slowerBy
 }
 
-// pace delays a call that belongs to a loop without pauses, and reports the first one.
+// pace sleeps before a call if there were too many back-to-back calls, and reports the first such delay for each
+// method. The caller must call ended on the result when the RPC returns.
 func (s *server) pace(to int, method string) *poll {
-	if to < 0 || to >= s.peers { // the host refuses the call
+	if to < 0 || to >= s.peers { // there is no such server, so the host will reject the call
 		return new(poll)
 	}
+
 	p := s.pollOf(to, method)
 	if d := p.delay(to, sched.Now(), sched.Resumed()); d > 0 && s.slowPolls {
 		if !p.reported {
@@ -86,14 +102,17 @@ func (s *server) pace(to int, method string) *poll {
 	return p
 }
 
+// pollOf returns the counts for a method, which it creates on first use.
 func (s *server) pollOf(to int, method string) *poll {
 	hide()
 	defer show()
+
 	for _, p := range s.polls {
 		if p.method == method {
 			return p
 		}
 	}
+
 	env := s.service.env
 	inGroup := env.Me < s.peers && to/len(env.Peers) == env.Group
 	p := &poll{method: method, raft: inGroup, hasty: make([]int, s.peers)}

@@ -1,5 +1,8 @@
 package guest
 
+// This file tests the delays for loops that repeat an RPC. In these tests, a pause is a sleep of the student's code
+// between two calls.
+
 import (
 	"math/rand"
 	"testing"
@@ -10,9 +13,9 @@ func TestOnlyLoopsWithoutPausesAreSlowed(t *testing.T) {
 	for _, c := range []struct {
 		name      string
 		raft      bool
-		pauses    float64 // share of the calls that follow a pause
-		saveEvery int
-		want      time.Duration
+		pauses    float64       // the fraction of calls that follow a sleep
+		saveEvery int           // the number of calls between two saves, or 0 for no saves
+		want      time.Duration // the longest delay
 	}{
 		{"no pauses", false, 0, 0, longestDelay},
 		{"another goroutine pauses", false, 0.05, 0, longestDelay},

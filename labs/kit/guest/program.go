@@ -1,5 +1,8 @@
 package guest
 
+// This file defines the API for adapters. An adapter is a lab's package main, which connects the student's
+// constructors to the simulation.
+
 import (
 	"reflect"
 	"unsafe"
@@ -11,59 +14,69 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// Program says how to make the nodes of a run. A lab's adapter passes it to Main.
+// Program holds the constructors for the servers and clients of a run. A lab's adapter passes it to Main.
 type Program struct {
-	// Server makes a server.
+	// Server creates a server.
 	Server func(*Env) *Node
-	// Components make servers that consist of one package only. A test names the
-	// package.
+
+	// Components holds constructors that test one of the student's packages without the service that builds on it. The
+	// key is the package's name, such as "rsm", by which a test selects the constructor.
 	Components map[string]func(*Env) *Node
-	// Client makes the clerk of a client node; nil if the lab has no clients.
+
+	// Client creates the clerk of a client node. It is nil if the lab has no clients.
 	Client func(*Env) *Clerk
+
 	// GobSizes makes saved state and snapshots almost as large as with encoding/gob, and never larger.
 	// It is for labs with the MIT course's limits in bytes. Larger state takes longer to save, so it
 	// only applies in tests with a maxraftstate.
 	GobSizes bool
 }
 
-// Node is a server.
+// Node holds the parts of a student's server that the kit calls.
 type Node struct {
-	// Raft is the server's Raft; nil if it has none.
+	// Raft is the server's Raft, or nil if the server is not replicated.
 	Raft Raft
-	// Remote are the values whose methods other nodes can call.
+
+	// Remote lists the values whose methods other nodes can call as RPCs.
 	Remote []interface{}
-	// Local does operations that a test sends to the server itself.
+
+	// Local, if not nil, performs the operations that a test sends directly to this server, without a client.
 	Local Client
 }
 
-// Raft has the methods that the kit calls in every year. If there is also a method
-// Snapshot(index int, snapshot []byte), the kit uses it.
+// Raft contains the methods of a student's Raft that the kit calls in every course year. If the value also has a
+// method Snapshot(index int, snapshot []byte), the kit uses it.
 type Raft interface {
 	Start(command interface{}) (index int, term int, isLeader bool)
 	GetState() (term int, isLeader bool)
 }
 
-// Env is what the program makes a node from.
+// Env is the environment of a starting node: its identity, its connections and its disk. An adapter takes the
+// arguments for the student's constructors from it.
 type Env struct {
-	Peers           []*labrpc.ClientEnd // the servers of its group; for a client, those of group 0
-	Me              int                 // its number in the group
-	Group           int                 // the number of its group
-	Groups          [][]*labrpc.ClientEnd
-	State, Snapshot []byte
-	Save            func(state, snapshot []byte)
-	Note            func(text, details string)
-	// MaxRaftState is the size in bytes from which a service takes snapshots; -1:
+	Peers           []*labrpc.ClientEnd          // the servers of this node's group; for a client, group 0
+	Me              int                          // a server's index in Peers; clients are numbered after all servers
+	Group           int                          // the index of this node's group in Groups
+	Groups          [][]*labrpc.ClientEnd        // the servers of each Raft group
+	State, Snapshot []byte                       // the contents of the disk when the node started
+	Save            func(state, snapshot []byte) // replaces the contents of the disk
+	Note            func(text, details string)   // not set by the kit; use tester.Annotate
+
+	// MaxRaftState is the size of the saved Raft state, in bytes, at which a service must take a snapshot. -1 means
 	// never.
 	MaxRaftState int
 
-	// Applied starts the service of a lab that grades only Raft. It receives committed
-	// commands with recv.
+	// Applied starts the kit's own service, for a lab that grades only Raft. The service calls recv repeatedly. recv
+	// must wait until it can receive from the apply channel or from wake. Most adapters call Apply instead.
 	Applied func(recv func(wake <-chan struct{}) (Msg, Received))
-	// That service differs between years. If CondInstall is not nil, the service calls
-	// it before it accepts a snapshot from the channel. If Redelivers is true, commands
-	// can come again, and the service skips them.
+
+	// CondInstall, if not nil, is called before the kit's service accepts a snapshot from the apply channel. If it
+	// returns false, the snapshot is ignored. It is for course years with CondInstallSnapshot.
 	CondInstall func(rf Raft, term, index int, snapshot []byte) bool
-	Redelivers  bool
+
+	// Redelivers allows Raft to deliver commands that the kit's service already applied. The service skips them.
+	Redelivers bool
+
 	// AlwaysReads keeps the service reading when a test pauses it. It is for courses whose
 	// service never waits for Raft, so that a server may hold its lock while it sends.
 	AlwaysReads bool
@@ -88,9 +101,9 @@ type Received int
 
 // Results of receiving.
 const (
-	Got    Received = iota // a Msg
-	Woken                  // wake was ready first
-	Closed                 // the server closed its channel
+	Got    Received = iota // a message was received
+	Woken                  // the wake channel was ready first
+	Closed                 // the server closed the apply channel
 )
 
 // Persister opens the server's disk.
@@ -98,7 +111,7 @@ func (e *Env) Persister() *tester.Persister {
 	return tester.OpenPersister(e.State, e.Snapshot, e.Save)
 }
 
-// Apply starts the service, which receives commands from a Raft's channel.
+// Apply starts the kit's own service, which reads a Raft's apply channel and reports each message to the grader.
 func (e *Env) Apply(applyCh <-chan raftapi.ApplyMsg) {
 	e.Applied(func(wake <-chan struct{}) (Msg, Received) {
 		select {
@@ -116,7 +129,8 @@ func (e *Env) Apply(applyCh <-chan raftapi.ApplyMsg) {
 	})
 }
 
-// divide divides the servers into groups of this size; 0: one group.
+// divide splits the servers in e.Peers into groups of this size, or into one group if size is 0. It then makes Peers
+// and a server's Me relative to this node's group.
 func (e *Env) divide(size int) {
 	if size == 0 {
 		size = len(e.Peers)
@@ -124,16 +138,17 @@ func (e *Env) divide(size int) {
 	for all := e.Peers; len(all) >= size; all = all[size:] {
 		e.Groups = append(e.Groups, all[:size:size])
 	}
+
 	if e.Me < len(e.Peers) {
 		e.Group, e.Me = e.Me/size, e.Me%size
 	}
 	e.Peers = e.Groups[e.Group]
 }
 
-// Names returns the names of the servers of its group in package tester.
+// Names returns the names by which a tester.Clnt addresses the servers of this node's group.
 func (e *Env) Names() []string { return e.NamesOf(e.Group) }
 
-// NamesOf returns the names of a group's servers in package tester.
+// NamesOf returns the names by which a tester.Clnt addresses the servers of a group.
 func (e *Env) NamesOf(group int) []string {
 	var names []string
 	for i := range e.Groups[group] {
@@ -142,7 +157,7 @@ func (e *Env) NamesOf(group int) []string {
 	return names
 }
 
-// End returns the server with this name, or nil.
+// End returns the connection to the named server, or nil if there is no such server.
 func (e *Env) End(name string) *labrpc.ClientEnd {
 	for g, ends := range e.Groups {
 		for i, n := range e.NamesOf(g) {
@@ -154,7 +169,7 @@ func (e *Env) End(name string) *labrpc.ClientEnd {
 	return nil
 }
 
-// Clnt returns the object that clerks use for calls since 2025.
+// Clnt returns a tester.Clnt that can call all servers. Clerks send their RPCs through it since the course year 2025.
 func (e *Env) Clnt() *tester.Clnt {
 	var names []string
 	var ends []*labrpc.ClientEnd
@@ -166,8 +181,8 @@ func (e *Env) Clnt() *tester.Clnt {
 	})
 }
 
-// RaftNode returns a server. Other nodes can call the methods of its services. One of
-// the services must be its Raft.
+// RaftNode returns a Node that serves the methods of all services as RPCs. One of the services must be a non-nil
+// raftapi.Raft. Otherwise RaftNode stops the server.
 func RaftNode(services ...interface{}) *Node {
 	n := &Node{Remote: services}
 	for _, s := range services {
@@ -180,8 +195,9 @@ func RaftNode(services ...interface{}) *Node {
 	return nil
 }
 
-// apiRaft calls a Raft as the lab's tests do, so the methods of a student's
-// raftapi.Raft can have more parameters or results than ours.
+// apiRaft adapts a raftapi.Raft to the interface Raft. Students may change their raftapi as long as the course's tests
+// still compile, for example by adding a variadic parameter. So the kit makes the same calls as those tests, and does
+// not require exact signatures.
 type apiRaft struct{ rf raftapi.Raft }
 
 func (s *apiRaft) Start(command interface{}) (index int, term int, isLeader bool) {
@@ -197,24 +213,28 @@ func (s *apiRaft) GetState() (term int, isLeader bool) {
 func (s *apiRaft) Snapshot(index int, snapshot []byte) { s.rf.Snapshot(index, snapshot) }
 
 func (s *apiRaft) kill() {
-	if rf, ok := s.rf.(interface{ Kill() }); ok { // not every year has it
+	if rf, ok := s.rf.(interface{ Kill() }); ok { // some course years have no Kill
 		rf.Kill()
 	}
 }
 
-// CallKill lets tests call Kill. It is for a year whose own tests rely on it.
+// CallKill allows tests to call the Kill method of the student's Raft. It is for course years whose tests rely on
+// Kill.
 func CallKill() { self.callsKill = true }
 
-// Require stops the server if a result of the student's function is nil.
+// Require stops the server if result is nil. function names the student's function that returned it, for the error
+// message.
 func Require(function string, result interface{}) {
 	if absent(result) {
 		stop(wire.StopProtocol, wire.Cause("nil-result", function), false)
 	}
 }
 
-// Field returns the field that has the same type as like, in the struct that v points
-// to. If there are several, it prefers the one called name. Students keep their Raft in
-// such a field.
+// Field returns a field of the struct that v points to, even an unexported one. It selects the field by its type,
+// which must equal the type of the argument like. Among several such fields, it prefers the one with the given name.
+// If there is none, it stops the server. Adapters use Field to find the Raft inside a student's service:
+//
+//	guest.Field(kv, "rf", (*raft.Raft)(nil))
 func Field(v interface{}, name string, like interface{}) interface{} {
 	s, want := reflect.Indirect(reflect.ValueOf(v)), reflect.TypeOf(like)
 	found := -1
@@ -226,8 +246,9 @@ func Field(v interface{}, name string, like interface{}) interface{} {
 	if found < 0 {
 		stop(wire.StopProtocol, wire.Cause("no-field", s.Type().String(), want.String()), false)
 	}
+
 	f := s.Field(found)
-	return reflect.NewAt(f.Type(), unsafe.Pointer(f.UnsafeAddr())).Elem().Interface() // it may be unexported
+	return reflect.NewAt(f.Type(), unsafe.Pointer(f.UnsafeAddr())).Elem().Interface() // also works for an unexported field
 }
 
 // Register lets labgob encode a type as the value of an interface.
@@ -238,8 +259,9 @@ func absent(v interface{}) bool {
 	return v == nil || (reflect.ValueOf(v).Kind() == reflect.Ptr && reflect.ValueOf(v).IsNil())
 }
 
-// Handlers sets the methods that other servers can call, each with a function that
-// finds it. These functions use the method's name as a constant. Otherwise the linker
-// would have to keep the exported methods of all types, and the module would be a third
-// larger.
+// Handlers registers the methods that may be RPC handlers. The grader generates the call. find maps each method's name
+// to a function that returns this method of a server, or the zero Value if the server has no such method.
+//
+// These functions must use the name as a constant. Otherwise the linker would have to keep the exported methods of all
+// types, and the module would be a third larger.
 func Handlers(find map[string]func(server reflect.Value) reflect.Value) { self.handlers = find }

@@ -1,13 +1,13 @@
 package guest
 
+// This file shuffles the run queue of Go's scheduler. On WebAssembly, goroutines run in the order in which they became
+// runnable. On other systems, any order is possible, so the tests must expose programs that rely on one.
+
 import (
 	"unsafe"
 
 	"github.com/raftlab/raftlab/labs/kit/sched"
 )
-
-// On wasm, Go's scheduler runs goroutines in the order in which they became runnable. On other
-// systems, any order is possible, and programs must not rely on one.
 
 //go:linkname runqget runtime.runqget
 func runqget(p unsafe.Pointer) (g unsafe.Pointer, inheritTime bool)
@@ -16,17 +16,19 @@ func runqget(p unsafe.Pointer) (g unsafe.Pointer, inheritTime bool)
 func runqput(p, g unsafe.Pointer, next bool)
 
 var (
-	turning bool // raftlabTurn itself calls runqget
-	looks   int  // how often the scheduler has looked into the run queue
+	turning bool // raftlabTurn is running; prevents recursion through its own calls of runqget
+	looks   int  // counts the scheduler's checks of the run queue; takeStep resets it
 )
 
-// raftlabTurn moves goroutines to the end of the run queue of p, if the seed decides so.
-// grader/internal/sandbox/host/instrument adds a call of it before each runqget.
+// raftlabTurn moves a random number of goroutines from the front of the run queue to its end. p is the runtime's
+// processor (P) that owns the queue. grader/internal/sandbox/host/instrument inserts a call of raftlabTurn before each
+// runqget.
 func raftlabTurn(p unsafe.Pointer) {
 	if turning {
 		return
 	}
 	looks++
+
 	turning = true
 	for sched.Overtaken() {
 		g, _ := runqget(p)

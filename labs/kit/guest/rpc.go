@@ -1,5 +1,7 @@
 package guest
 
+// This file sends a node's RPCs to the simulated network, and dispatches incoming RPCs to the student's handlers.
+
 import (
 	"reflect"
 	"sort"
@@ -14,14 +16,14 @@ import (
 // method is an RPC handler: an exported method with two parameters and no results. The
 // second parameter is a pointer.
 type method struct {
-	name  string // "Raft.RequestVote"
+	name  string // such as "Raft.RequestVote"
 	fn    reflect.Value
-	args  reflect.Type // without the pointer, if it is one
-	ptr   bool
-	reply reflect.Type
+	args  reflect.Type // the type of the first parameter, without the pointer if it has one
+	ptr   bool         // the first parameter is a pointer
+	reply reflect.Type // the type that the second parameter points to
 }
 
-// remoteMethods finds the RPC handlers of a value.
+// remoteMethods returns the RPC handlers of a value, keyed by names such as "Raft.RequestVote".
 func remoteMethods(rf interface{}) map[string]*method {
 	v := reflect.ValueOf(rf)
 	service := reflect.Indirect(v).Type().Name()
@@ -29,12 +31,13 @@ func remoteMethods(rf interface{}) map[string]*method {
 	for name, find := range self.handlers {
 		fn := find(v)
 		if !fn.IsValid() {
-			continue // a method of another type
+			continue // the method belongs to another type
 		}
 		t := fn.Type()
 		if t.NumIn() != 2 || t.NumOut() != 0 || t.In(1).Kind() != reflect.Ptr {
 			continue
 		}
+
 		m := &method{name: service + "." + name, fn: fn, args: t.In(0), reply: t.In(1).Elem()}
 		if m.ptr = m.args.Kind() == reflect.Ptr; m.ptr {
 			m.args = m.args.Elem()
@@ -44,6 +47,7 @@ func remoteMethods(rf interface{}) map[string]*method {
 	return ms
 }
 
+// names returns the sorted names of this server's RPC handlers.
 func (s *server) names() []string {
 	var names []string
 	for n := range s.methods {
@@ -72,6 +76,7 @@ func (s *server) types() []byte {
 		b = append(b, ']')
 		values = append(values, reflect.Zero(m.args).Interface(), reflect.Zero(m.reply).Interface())
 	}
+
 	b = append(b, `},"types":`...)
 	b = append(b, labgob.Describe(values...)...)
 	return append(b, '}')
@@ -85,19 +90,22 @@ type reply struct {
 
 // Prepare implements labrpc.Transport.
 func (s *server) Prepare(m string) {
-	// Servers of other groups may have other methods.
+	// With one group, all servers have the same methods, so a misspelled name can be reported at the caller. Servers
+	// of other groups may have other methods.
 	if s.methods != nil && s.methods[m] == nil && len(s.service.env.Groups) == 1 {
 		s.unknown(m)
 	}
 	sched.Point()
 }
 
+// unknown stops the server because the RPC method m does not exist.
 func (s *server) unknown(m string) { s.Misuse("no-method", m, strings.Join(s.names(), ", ")) }
 
 // Call implements labrpc.Transport.
 func (s *server) Call(to int, m string, args []byte) ([]byte, bool) {
 	//lint:ignore SA4006 emit returns in every build but the one that staticcheck sees
 	polled := s.pace(to, m)
+
 	hide()
 	var ch chan reply
 	if n := len(s.spare); n > 0 {
@@ -109,9 +117,11 @@ func (s *server) Call(to int, m string, args []byte) ([]byte, bool) {
 	id := s.lastID
 	s.calls[id] = ch
 	show()
+
 	s.emit(&wire.Frame{Kind: wire.FxCall, A: id, B: uint64(to), Name: m, X: args})
 	r := <-ch
 	polled.ended()
+
 	if reuse {
 		hide()
 		s.spare = append(s.spare, ch)
@@ -125,6 +135,7 @@ func (s *server) Misuse(code string, values ...string) {
 	stop(wire.StopProtocol, wire.Cause(code, values...), false)
 }
 
+// reply passes r to the goroutine that waits for the call with this ID. It ignores duplicates.
 func (s *server) reply(call uint64, r reply) {
 	hide()
 	if ch := s.calls[call]; ch != nil {
@@ -134,8 +145,8 @@ func (s *server) reply(call uint64, r reply) {
 	show()
 }
 
-// handle lets a goroutine handle an event. It prefers one that has done so before,
-// because its stack is already large enough.
+// handle runs s.do(f) on another goroutine. It reuses an idle goroutine if possible, because that goroutine's stack is
+// already large enough.
 func (s *server) handle(f *wire.Frame) {
 	if n := len(s.workers); n > 0 {
 		w := s.workers[n-1]
@@ -143,6 +154,7 @@ func (s *server) handle(f *wire.Frame) {
 		w <- f
 		return
 	}
+
 	w := make(chan *wire.Frame, 1)
 	w <- f
 	go func() {
@@ -158,6 +170,7 @@ func (s *server) handle(f *wire.Frame) {
 	}()
 }
 
+// do calls the student's code for an event. It may block.
 func (s *server) do(f *wire.Frame) {
 	switch f.Kind {
 	case wire.EvCall:
@@ -171,12 +184,14 @@ func (s *server) do(f *wire.Frame) {
 	}
 }
 
+// serve runs the handler for an incoming RPC, and sends the reply.
 func (s *server) serve(call, from uint64, name string, args []byte) {
 	s.made()
 	m := s.methods[name]
 	if m == nil {
 		s.unknown(name)
 	}
+
 	sched.Point()
 	a, r := reflect.New(m.args), reflect.New(m.reply)
 	if err := labgob.Unmarshal(args, a.Interface()); err != nil {
@@ -186,6 +201,7 @@ func (s *server) serve(call, from uint64, name string, args []byte) {
 		a = a.Elem()
 	}
 	m.fn.Call([]reflect.Value{a, r})
+
 	b, err := labgob.Marshal(r.Interface())
 	if err != nil {
 		s.Misuse("encode-reply", name, err.Error())

@@ -5,18 +5,20 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// service is what runs on the student's Raft. It applies commands and takes snapshots.
-// Its state is a digest of the commands.
+// service is the state machine that the kit runs on top of the student's Raft, in labs that grade only Raft. It reads
+// the apply channel, reports each message to the grader, and takes snapshots. Its state is a hash of the applied
+// commands.
 type service struct {
 	s      *server
-	every  int // take a snapshot at each index that this number divides; 0: never
+	every  int // take a snapshot at each index that is a multiple of this number; 0 means never
 	digest wire.Digest
 	paused bool
-	wake   chan struct{} // tells run that paused has changed
-	buf    []byte
-	env    *Env // for what differs between years
+	wake   chan struct{} // signals to run that paused changed
+	buf    []byte        // reusable buffer for encoding a command
+	env    *Env          // holds the options that differ between course years
 }
 
+// pause stops the reading of the apply channel if p is true, and resumes it otherwise.
 func (v *service) pause(p bool) {
 	v.paused = p
 	hide()
@@ -27,14 +29,15 @@ func (v *service) pause(p bool) {
 	show()
 }
 
-// run reads the apply channel. Like the lab's service, it calls Snapshot itself, so a
-// server that holds its lock while it sends to the channel gets stuck.
+// run reads the apply channel. Like the course's tester, it calls Snapshot from the same goroutine. So a Raft that
+// holds its lock while it sends to the channel can deadlock.
 func (v *service) run(recv func(wake <-chan struct{}) (Msg, Received)) {
 	v.unwrap()
 	for {
 		for v.paused && !v.env.AlwaysReads {
 			<-v.wake
 		}
+
 		m, got := recv(v.wake)
 		switch got {
 		case Woken:
@@ -42,6 +45,7 @@ func (v *service) run(recv func(wake <-chan struct{}) (Msg, Received)) {
 		case Closed:
 			return
 		}
+
 		sched.Point()
 		switch {
 		case v.isSnapshot(&m):
@@ -52,8 +56,8 @@ func (v *service) run(recv func(wake <-chan struct{}) (Msg, Received)) {
 	}
 }
 
-// isSnapshot reads the flags of a message as the course's tester does, which matters if both are set. In tests with
-// snapshots, that tester looks at SnapshotValid first. In the others, it only looks at CommandValid.
+// isSnapshot reports whether m counts as a snapshot. If both CommandValid and SnapshotValid are set, it decides like
+// the course's tester, which checks SnapshotValid first in tests with snapshots, and only CommandValid in other tests.
 func (v *service) isSnapshot(m *Msg) bool {
 	withSnapshots := v.every != 0 || len(m.Snapshot) > 0
 	return m.SnapshotValid && (withSnapshots || !m.CommandValid)
@@ -67,8 +71,8 @@ func bothFlags(m *Msg) byte {
 	return 0
 }
 
-// unwrap restores a saved snapshot to which Raft has added its own data. Only the year that redelivers commands
-// allows that, because its tests never read the saved snapshot.
+// unwrap restores the service from a saved snapshot that the student's Raft wrapped in its own data. Only the course
+// year 2021, which sets Redelivers, allows such wrapping, because its tests never read the saved snapshot.
 func (v *service) unwrap() {
 	if !v.env.Redelivers || v.digest.Index > 0 {
 		return
@@ -79,24 +83,28 @@ func (v *service) unwrap() {
 	}
 }
 
+// apply applies a command, reports it to the grader, and takes a snapshot if one is due.
 func (v *service) apply(m *Msg) {
 	index := m.CommandIndex
 	if v.env.Redelivers && index >= 0 && uint64(index) <= v.digest.Index {
 		return
 	}
+
 	v.buf = wire.AppendCommand(v.buf[:0], m.Command)
 	v.digest.Apply(v.buf)
 	v.digest.Index = positive(index)
 	v.s.emit(&wire.Frame{Kind: wire.FxApply, Flag: bothFlags(m), A: uint64(index), X: v.buf})
+
 	if v.every == 0 || index%v.every != 0 {
 		return
 	}
-	<-v.s.ready
+	<-v.s.ready // Raft may deliver commands before Make returns
 	if rf, ok := v.s.node.Raft.(snapshotter); ok {
 		rf.Snapshot(index, v.digest.Append(nil))
 	}
 }
 
+// restore installs a snapshot from the apply channel, and reports it to the grader.
 func (v *service) restore(m *Msg) {
 	if ask := v.env.CondInstall; ask != nil {
 		<-v.s.ready
@@ -104,6 +112,7 @@ func (v *service) restore(m *Msg) {
 			return
 		}
 	}
+
 	if d, err := wire.ParseDigest(m.Snapshot); err == nil {
 		v.digest = d
 	}

@@ -13,7 +13,8 @@ func (e *Env) Shuffled(servers []*labrpc.ClientEnd) []*labrpc.ClientEnd {
 	return shuffled
 }
 
-// nextRandom is splitmix64. Package math/rand won't do, because the student's code may seed it.
+// nextRandom returns the next number of a splitmix64 generator. It avoids math/rand, which the student's code may
+// seed.
 func (e *Env) nextRandom() uint64 {
 	e.random += 0x9e3779b97f4a7c15
 	z := e.random

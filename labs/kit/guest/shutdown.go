@@ -1,7 +1,7 @@
 package guest
 
-// shutDown calls Kill as the course's tester does at the end of a test. Only the race detector asks for it, after
-// the run, and it needs no answer.
+// shutDown calls Kill, as the course's tester does at the end of a test. The grader requests this only after a run
+// with race detection, to find races in Kill, and expects no response.
 func (s *server) shutDown() {
 	if s.node != nil && !s.killed {
 		s.killed = true
@@ -9,7 +9,7 @@ func (s *server) shutDown() {
 	}
 }
 
-// killServices calls Kill on the node's services. A service precedes its Raft in the list.
+// killServices calls Kill on the values in Node.Remote, where a service comes before its Raft.
 func (s *server) killServices() {
 	s.made()
 	for _, x := range s.node.Remote {

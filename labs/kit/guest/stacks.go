@@ -3,5 +3,6 @@
 
 package guest
 
-// ownStacks returns the stacks of this server's goroutines.
+// ownStacks filters a dump of all stacks down to this server's goroutines. There is nothing to remove, because only
+// the debugger's build runs several servers in one process.
 func ownStacks(b []byte) []byte { return b }

@@ -1,5 +1,7 @@
 package guest
 
+// This file formats the fields of a student's server as text, so that the grader can show them.
+
 import (
 	"reflect"
 	"runtime"
@@ -14,19 +16,23 @@ import (
 
 // Limits for the description of a server's state.
 const (
-	maxFields = 100  // of all structs together
+	maxFields = 100  // fields of all structs together
 	maxValue  = 400  // bytes of one field's value
-	maxNodes  = 4000 // values visited
-	maxDepth  = 6
+	maxNodes  = 4000 // values visited in total
+	maxDepth  = 6    // levels of nesting within one value
 )
 
-// state returns the fields of the student's server, unexported ones too, as alternating
-// names and values. Fields of a struct that is not the Raft server have its type's name in
-// front. The host undoes everything that this changes, so it may allocate and iterate maps.
+// state returns the fields of the student's server, including unexported ones, as alternating names and values. The
+// fields of all values in Node.Remote but the last, which is usually the Raft, are prefixed with their type, as in
+// "KVServer.data".
+//
+// The host undoes all changes to memory afterwards. So this code can allocate and iterate over maps without changing
+// the run.
 func (s *server) state() []string {
 	if s.node == nil || s.unstarted {
 		return nil
 	}
+
 	d := describer{start: virtualStart()}
 	all := s.node.Remote
 	for i, x := range all {
@@ -34,6 +40,7 @@ func (s *server) state() []string {
 		if v.Kind() != reflect.Struct || uninformative(v.Type()) {
 			continue
 		}
+
 		prefix := ""
 		if i < len(all)-1 {
 			prefix = v.Type().Name() + "."
@@ -46,15 +53,16 @@ func (s *server) state() []string {
 
 // A describer turns values into text.
 type describer struct {
-	root    reflect.Type // of the server: its logger, for example, may point back to it
-	out     []string
-	visited int
-	start   int64 // virtual time at which the process's monotonic clock was 0
-	lists   int   // around the present value: structs in lists have no field names
-	b       []byte
+	root    reflect.Type // the server's type; pointers back to it, as in a logger, are skipped
+	out     []string     // alternating field names and values
+	visited int          // the number of values so far, limited by maxNodes
+	start   int64        // virtual time at which the process's monotonic clock was 0
+	lists   int          // the number of lists around the current value; inside lists, field names are omitted
+	b       []byte       // the text of the current field's value
 }
 
-// fields appends the fields of a struct, and those of structs in it.
+// fields appends the fields of the struct v to d.out. It flattens two levels of nested structs, with names such as
+// "log.entries".
 func (d *describer) fields(v reflect.Value, prefix string, depth int) {
 	for i := 0; i < v.NumField() && len(d.out) < 2*maxFields; i++ {
 		t, f := v.Type().Field(i), v.Field(i)
@@ -67,6 +75,7 @@ func (d *describer) fields(v reflect.Value, prefix string, depth int) {
 				continue
 			}
 		}
+
 		if f.Kind() == reflect.Struct && depth < 2 && !opaque(f.Type()) && f.NumField() > 0 {
 			if t.Anonymous {
 				d.fields(f, prefix, depth+1)
@@ -75,6 +84,7 @@ func (d *describer) fields(v reflect.Value, prefix string, depth int) {
 			}
 			continue
 		}
+
 		d.b = d.b[:0]
 		d.value(f, 0)
 		if len(d.b) > maxValue {
@@ -84,8 +94,8 @@ func (d *describer) fields(v reflect.Value, prefix string, depth int) {
 	}
 }
 
-// uninformative reports whether values of a type say nothing about the server: the lab's own
-// objects, functions, and what only synchronizes.
+// uninformative reports whether values of type t are left out because they reveal nothing about the server's state.
+// These are functions, the framework's objects, and synchronization helpers such as WaitGroup.
 func uninformative(t reflect.Type) bool {
 	for t.Kind() == reflect.Ptr || t.Kind() == reflect.Slice {
 		t = t.Elem()
@@ -103,7 +113,7 @@ func uninformative(t reflect.Type) bool {
 	return false
 }
 
-// opaque reports whether a struct is shown as one value.
+// opaque reports whether t is a library type, such as time.Time or sync.Mutex, whose internal fields are not shown.
 func opaque(t reflect.Type) bool {
 	switch t.PkgPath() {
 	case "time", "sync", "sync/atomic", "math/rand":
@@ -112,11 +122,13 @@ func opaque(t reflect.Type) bool {
 	return strings.HasSuffix(t.PkgPath(), "/sync")
 }
 
+// value appends the text for v to d.b.
 func (d *describer) value(v reflect.Value, depth int) {
 	if d.visited++; d.visited > maxNodes || depth > maxDepth || len(d.b) > maxValue {
 		d.b = append(d.b, "..."...)
 		return
 	}
+
 	switch v.Kind() {
 	case reflect.Bool:
 		d.b = strconv.AppendBool(d.b, v.Bool())
@@ -162,6 +174,7 @@ func (d *describer) value(v reflect.Value, depth int) {
 	}
 }
 
+// cut shortens a long string.
 func cut(s string) string {
 	if len(s) > maxValue/4 {
 		return s[:maxValue/4] + "..."
@@ -169,13 +182,14 @@ func cut(s string) string {
 	return s
 }
 
-// list shows the first and the last elements of a long list.
+// list formats a slice or an array. It omits the middle of a long one.
 func (d *describer) list(v reflect.Value, depth int) {
 	n := v.Len()
 	if v.Type().Elem().Kind() == reflect.Uint8 {
 		d.bytes(v)
 		return
 	}
+
 	const first, last = 2, 6
 	d.b = append(d.b, '[')
 	for i := 0; i < n; i++ {
@@ -195,7 +209,7 @@ func (d *describer) list(v reflect.Value, depth int) {
 	d.b = append(d.b, ']')
 }
 
-// bytes shows text as it is, and the length of anything else.
+// bytes formats a byte slice or array as a quoted string if it is short and printable, and as "N bytes" otherwise.
 func (d *describer) bytes(v reflect.Value) {
 	b := make([]byte, v.Len())
 	printable := len(b) <= maxValue/4
@@ -203,6 +217,7 @@ func (d *describer) bytes(v reflect.Value) {
 		b[i] = byte(v.Index(i).Uint())
 		printable = ' ' <= b[i] && b[i] <= '~'
 	}
+
 	if printable {
 		d.b = strconv.AppendQuote(d.b, string(b))
 		return
@@ -210,6 +225,7 @@ func (d *describer) bytes(v reflect.Value) {
 	d.b = append(strconv.AppendInt(d.b, int64(len(b)), 10), " bytes"...)
 }
 
+// mapping formats the first 16 entries of a map, sorted by their text.
 func (d *describer) mapping(v reflect.Value, depth int) {
 	const most = 16
 	var pairs []string
@@ -221,15 +237,18 @@ func (d *describer) mapping(v reflect.Value, depth int) {
 		d.value(v.MapIndex(k), depth+1)
 		pairs = append(pairs, string(d.b))
 	}
+
 	sort.Strings(pairs)
 	if len(pairs) > most {
 		pairs = append(pairs[:most:most], "...")
 	}
+
 	d.b = append(keep, '{')
 	d.b = append(d.b, strings.Join(pairs, " ")...)
 	d.b = append(d.b, '}')
 }
 
+// structure formats a struct. Times, atomic values and locks have special forms.
 func (d *describer) structure(v reflect.Value, depth int) {
 	t := v.Type()
 	switch {
@@ -252,12 +271,14 @@ func (d *describer) structure(v reflect.Value, depth int) {
 		}
 		return
 	}
+
 	d.b = append(d.b, '{')
 	some := false
 	for i := 0; i < v.NumField(); i++ {
 		if t.Field(i).Name == "_" || uninformative(v.Field(i).Type()) {
 			continue
 		}
+
 		if some {
 			d.b = append(d.b, ' ')
 		}
@@ -270,7 +291,7 @@ func (d *describer) structure(v reflect.Value, depth int) {
 	d.b = append(d.b, '}')
 }
 
-// lock shows where a lock was taken; held is the sched.Held of a kit's lock.
+// lock formats a lock as "free" or as "locked at raft/raft.go:42". held is the lock's field of type sched.Held.
 func (d *describer) lock(held reflect.Value) {
 	if held.FieldByName("position").Int() == 0 {
 		d.b = append(d.b, "free"...)
@@ -281,7 +302,8 @@ func (d *describer) lock(held reflect.Value) {
 	d.b = strconv.AppendInt(append(d.b, ':'), int64(f.Line), 10)
 }
 
-// time shows a time.Time as a time of the simulation. wall and ext are its first fields.
+// time formats a time.Time as virtual seconds since the start of the run. wall and ext are the Time's private fields.
+// If the top bit of wall is set, ext is a reading of the monotonic clock in ns.
 func (d *describer) time(wall uint64, ext int64) {
 	const monotonic = 1 << 63
 	switch {
@@ -300,6 +322,7 @@ func virtualStart() int64 {
 	return sched.Now() - reflect.ValueOf(time.Now()).Field(1).Int()
 }
 
+// indirect follows all pointers and interfaces in v.
 func indirect(v reflect.Value) reflect.Value {
 	for v.Kind() == reflect.Ptr || v.Kind() == reflect.Interface {
 		v = v.Elem()

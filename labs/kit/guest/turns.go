@@ -5,22 +5,24 @@ package guest
 
 import _ "unsafe" // for linkname
 
-// turns lists the goroutines of a server in the order in which they run in a step. They have numbers
-// from 1 in the order of their creation. choices are the random numbers that decide which case of a select
-// runs. The overlay of grader/build has the same type in package runtime, which either writes the lists or
-// follows them.
+// turns holds the scheduling decisions that Go's runtime makes while a server handles one event. A patched runtime
+// records them in the sandbox, and follows them in the native debugger. The patch
+// (grader/internal/sandbox/goruntime/patches/turns.txtar) declares the same struct, so the two layouts must match.
 type turns struct {
-	follow  bool
-	created uint32 // goroutines since the server's start
-	next    int
-	list    []uint16
-	chosen  int
-	choices []uint16
+	follow  bool     // replay the decisions instead of recording them
+	created uint32   // the number of goroutines created since the server started
+	next    int      // the current index in list
+	list    []uint16 // the goroutines in the order in which they run, numbered from 1 by creation
+	chosen  int      // the current index in choices
+	choices []uint16 // the random numbers that choose among the cases of select statements
 }
 
+// running points to the decisions that the runtime currently records or follows. It may be nil.
+//
 //go:linkname running runtime.raftlabTurns
 var running *turns
 
+// replay makes the runtime follow these decisions in the next step.
 func (t *turns) replay(list, choices []uint16) {
 	t.follow, t.next, t.list, t.chosen, t.choices = true, 0, list, 0, choices
 }

@@ -1,3 +1,3 @@
-// Package kvapi defines the types of a key/value service and of a lock that the students'
-// constructors return.
+// Package kvapi defines the interfaces that students implement in the labs kv and lock: a key/value server, its
+// client, and a distributed lock.
 package kvapi

@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-// message is a value for the benchmarks: a heartbeat, some entries, or a whole log.
+// messages lists the inputs of the benchmarks, from a heartbeat to a whole log. v returns the value to encode, and
+// into returns a variable to decode it into.
 var messages = []struct {
 	name string
 	v    func() interface{}
@@ -25,6 +26,7 @@ var messages = []struct {
 		func() interface{} { return new([]entry) }},
 }
 
+// entriesOf returns n log entries. Their commands are structs if ops is true, and ints otherwise.
 func entriesOf(n int, ops bool) (es []entry) {
 	for i := 0; i < n; i++ {
 		var c interface{} = i * 37
@@ -47,6 +49,7 @@ func BenchmarkGob(b *testing.B) {
 				gob.NewEncoder(&w).Encode(v)
 			}
 		})
+
 		var w bytes.Buffer
 		gob.NewEncoder(&w).Encode(v)
 		b.Run(m.name+"/decode", func(b *testing.B) {
@@ -71,6 +74,7 @@ func BenchmarkLabgob(b *testing.B) {
 				NewEncoder(&w).Encode(v)
 			}
 		})
+
 		var w bytes.Buffer
 		NewEncoder(&w).Encode(v)
 		b.Run(m.name+"/decode", func(b *testing.B) {
@@ -85,7 +89,7 @@ func BenchmarkLabgob(b *testing.B) {
 	}
 }
 
-// Package guest uses Marshal.
+// BenchmarkMarshal measures the functions that the kit uses for RPCs.
 func BenchmarkMarshal(b *testing.B) {
 	for _, m := range messages {
 		v := m.v()
@@ -95,6 +99,7 @@ func BenchmarkMarshal(b *testing.B) {
 				Marshal(v)
 			}
 		})
+
 		data, _ := Marshal(v)
 		b.Run(m.name+"/decode", func(b *testing.B) {
 			b.ReportAllocs()

@@ -1,41 +1,44 @@
 package labgob
 
+// This file prepares decoding. It matches a type as the sender defined it (a wireType) with the receiver's Go type,
+// and compiles the pair into a program, which decode.go executes for each value.
+
 import (
 	"errors"
 	"reflect"
 )
 
-// decLink tells how to get from a variable of type typ to the value behind its pointers, like
-// link, and how to decode one type of the sender into it.
+// A decLink describes how to decode into a variable: follow its pointers, and then decode the value with op.
 type decLink struct {
 	op   op
-	ptrs int
-	typ  reflect.Type
-	prog *program
+	ptrs int          // the number of pointers to follow, such as 2 for **int
+	typ  reflect.Type // the variable's type, including the pointers
+	prog *program     // nil for booleans, numbers, strings and []byte
 }
 
-// program tells how a value of one type of the sender is decoded into one Go type. It never
-// changes after it was created.
+// A program holds the details for decoding one of the sender's types into one Go type. It is immutable once compiled.
 type program struct {
-	typ      reflect.Type // without pointers
-	fields   []decField   // opStruct: in the sender's order
-	matched  int          // opStruct: fields that the receiver has
-	key      decLink
-	elem     decLink
-	elemSize uintptr
-	length   int
-	skip     *wireType // opSkip
+	typ      reflect.Type // the receiver's type, without pointers
+	fields   []decField   // for structs: the sender's fields, in order
+	matched  int          // for structs: how many of these fields exist in typ
+	key      decLink      // for maps
+	elem     decLink      // for slices, arrays and maps
+	elemSize uintptr      // for slices and arrays, in bytes
+	length   int          // for arrays
+	skip     *wireType    // for opSkip: the type of the value to discard
 
-	// opExternal: refGob or refBinary, and whether the method wants a pointer.
+	// For a type that decodes itself, ext is refGob or refBinary, and pointer reports whether the method is called on
+	// a pointer.
 	ext     int
 	pointer bool
 }
 
+// A decField describes how to decode one field of the sender's struct.
 type decField struct {
 	decLink
-	off  uintptr
+	off  uintptr // the field's offset in the receiver's struct
 	name string
-	path []int // instead of off, for a promoted field behind an embedded pointer
+	path []int // field indexes that replace off if the field is promoted through an embedded pointer
 }
 
 type programKey struct {
@@ -54,6 +57,7 @@ func compile(t reflect.Type, w *wireType) (decLink, error) {
 	if err != nil {
 		return decLink{}, err
 	}
+
 	c := compiler{make(map[programKey]*program)}
 	ext, _ := external(t, gobDecoderType, unmarshalerType)
 	if ext == 0 && base.Kind() == reflect.Struct {
@@ -64,20 +68,22 @@ func compile(t reflect.Type, w *wireType) (decLink, error) {
 		}
 		return l, err
 	}
+
 	if !compatible(t, w, make(map[reflect.Type]*wireType)) {
 		return decLink{}, errors.New("labgob: decoding into local type " + t.String() + ", received " + w.String())
 	}
 	return c.link(t, w)
 }
 
-// compatible reports whether w can be decoded into t, by the rules of gob. It accepts all
-// structs, because their fields are checked when they are compiled. In one check, each Go type
-// only fits one type of the sender. This ends the recursion for recursive types.
+// compatible reports whether w can be decoded into t, by the rules of gob. It accepts all structs, because their
+// fields are checked when they are compiled. seen maps each visited Go type to the sender's type that it was paired
+// with, which ends the recursion for recursive types.
 func compatible(t reflect.Type, w *wireType, seen map[reflect.Type]*wireType) bool {
 	if s, ok := seen[t]; ok {
 		return s == w
 	}
 	seen[t] = w
+
 	base, _, err := flatten(t)
 	if err != nil {
 		return false
@@ -86,6 +92,7 @@ func compatible(t reflect.Type, w *wireType, seen map[reflect.Type]*wireType) bo
 	if wext := w.ref; ext != 0 || wext == refGob || wext == refBinary {
 		return ext == wext
 	}
+
 	switch k := base.Kind(); {
 	case k >= reflect.Bool && k <= reflect.Complex128:
 		return w.ref == refOf[op(k)]
@@ -106,11 +113,13 @@ func compatible(t reflect.Type, w *wireType, seen map[reflect.Type]*wireType) bo
 	return base.Kind() == reflect.Struct
 }
 
+// link compiles the decoding of w into a variable of type t.
 func (c *compiler) link(t reflect.Type, w *wireType) (decLink, error) {
 	base, ptrs, err := flatten(t)
 	if err != nil {
 		return decLink{}, err
 	}
+
 	l := decLink{ptrs: ptrs, typ: t}
 	if ext, indir := external(t, gobDecoderType, unmarshalerType); ext != 0 || w.ref == refGob || w.ref == refBinary {
 		if ext != w.ref {
@@ -124,6 +133,7 @@ func (c *compiler) link(t reflect.Type, w *wireType) (decLink, error) {
 		l.prog = &program{typ: base, ext: ext, pointer: indir < 0 || rt.Kind() == reflect.Ptr}
 		return l, nil
 	}
+
 	switch k := base.Kind(); {
 	case k >= reflect.Bool && k <= reflect.Complex128 && w.ref == refOf[op(k)]:
 		l.op = op(k)
@@ -142,12 +152,15 @@ func (c *compiler) link(t reflect.Type, w *wireType) (decLink, error) {
 		l.prog = &program{typ: base}
 		return l, nil
 	}
+
+	// Store a new program before compiling its elements, because a type can contain itself.
 	l.prog = c.programs[programKey{base, w}]
 	if l.prog == nil {
 		l.prog = &program{typ: base}
 		c.programs[programKey{base, w}] = l.prog
 		err = c.composite(l.prog, w)
 	}
+
 	switch base.Kind() {
 	case reflect.Slice:
 		l.op = opSlice
@@ -165,6 +178,7 @@ func mismatch(t reflect.Type, w *wireType) error {
 	return errors.New("labgob: type mismatch: cannot decode " + w.String() + " into " + t.String())
 }
 
+// composite fills in the program for a slice, array, map or struct.
 func (c *compiler) composite(p *program, w *wireType) (err error) {
 	t := p.typ
 	switch {
@@ -191,6 +205,8 @@ func (c *compiler) composite(p *program, w *wireType) (err error) {
 	return err
 }
 
+// field fills in f, which decodes the sender's field w into the field of the same name in p.typ. If there is no such
+// field, f discards the value.
 func (c *compiler) field(p *program, f *decField, w *wireField) (err error) {
 	f.name = w.name
 	local, ok := p.typ.FieldByName(w.name)
@@ -198,6 +214,7 @@ func (c *compiler) field(p *program, f *decField, w *wireField) (err error) {
 		f.op, f.prog = opSkip, &program{skip: w.typ}
 		return nil
 	}
+
 	if !compatible(local.Type, w.typ, make(map[reflect.Type]*wireType)) {
 		return errors.New("labgob: wrong type (" + local.Type.String() + ") for received field " +
 			p.typ.String() + "." + w.name + ", which was sent as " + w.typ.String())
@@ -206,6 +223,8 @@ func (c *compiler) field(p *program, f *decField, w *wireField) (err error) {
 		return err
 	}
 	p.matched++
+
+	// Add up the offsets through embedded structs. Behind an embedded pointer, the field has no fixed offset.
 	t := p.typ
 	for _, i := range local.Index {
 		if t.Kind() == reflect.Ptr {
@@ -219,13 +238,14 @@ func (c *compiler) field(p *program, f *decField, w *wireField) (err error) {
 	return nil
 }
 
-// decoding returns the link that decodes a message from a sender with the same type.
+// decoding returns the cached decLink for the common case in which the sender used the same type.
 func (in *info) decoding() (*decLink, error) {
 	in.decOnce.Do(func() {
 		var enc *link
 		if enc, in.decErr = in.encoding(); in.decErr != nil {
 			return
 		}
+
 		w := basicWire[enc.ref()]
 		if w == nil {
 			var types []*wireType

@@ -1,5 +1,8 @@
 package labgob
 
+// This file decodes messages. It executes the programs of compile.go, and writes directly to the receiver's memory. A
+// ref is the number that identifies a type within a stream. The package comment describes the format.
+
 import (
 	"bytes"
 	"encoding"
@@ -10,8 +13,8 @@ import (
 	"unsafe"
 )
 
-// maxDepth limits how deep values nest. A student's server has a stack of 4 MB, and each level
-// takes up to 800 bytes, so damaged messages cannot use up the stack.
+// maxDepth limits how deeply values can nest, so that a damaged message cannot cause endless recursion. Each level
+// takes up to 800 bytes of stack.
 const maxDepth = 4000
 
 // maxStart limits the memory in bytes that is allocated for a slice before its elements are read.
@@ -20,30 +23,31 @@ const maxStart = 64 << 10
 // decoder contains the state of a stream and the rest of the current message.
 type decoder struct {
 	input
-	depth  int
-	blocks []block
-	ntypes int
-	conc   []received
-	links  map[linkKey]decResult // for types that differ from the sender's
+	depth  int                   // the nesting depth of the current value
+	blocks []block               // the stream's definitions of composite types so far
+	ntypes int                   // the number of types in all blocks
+	conc   []received            // the stream's concrete types for interface values
+	links  map[linkKey]decResult // caches the programs for Go types that differ from the sender's
 }
 
-// block is a definition of composite types.
+// A block is one definition in a stream. It defines one or more composite types: structs, slices, arrays or maps.
 type block struct {
-	first, n int // the types' numbers in the stream
-	bytes    []byte
-	same     *info       // the last type found to have these very bytes
-	types    []*wireType // parsed only when no such type is found
-	owned    bool        // bytes do not belong to the message
+	first, n int         // the index of its first type among the stream's types, and the number of its types
+	bytes    []byte      // the encoded definition
+	same     *info       // the last local type found to have an identical definition, or nil
+	types    []*wireType // the parsed definition, or nil until it is needed
+	owned    bool        // bytes no longer points into the message's buffer
 }
 
-// received is a concrete type for interface values that the stream has defined.
+// received is a concrete type that the stream defined for use in interface values.
 type received struct {
 	name string
 	ref  int
-	info *info    // nil if the program has not registered the name
-	link *decLink // once it has been needed
+	info *info    // the local type that is registered under name, or nil
+	link *decLink // nil until the first value of this type is decoded
 }
 
+// A linkKey pairs a local type with one of the sender's types.
 type linkKey struct {
 	info *info
 	ref  int
@@ -56,7 +60,7 @@ type decResult struct {
 
 var decoders = pool{New: func() interface{} { return new(decoder) }}
 
-// reset removes the state of the stream.
+// reset clears the decoder, so that it can be reused for another stream.
 func (d *decoder) reset() {
 	for i := range d.blocks {
 		d.blocks[i] = block{}
@@ -65,7 +69,8 @@ func (d *decoder) reset() {
 	d.input = input{}
 }
 
-// keep copies the parts of the message that the state of the stream needs.
+// keep copies the type definitions out of the current message, because later messages need them and the buffer may be
+// reused.
 func (d *decoder) keep() {
 	for i := range d.blocks {
 		if b := &d.blocks[i]; !b.owned {
@@ -85,6 +90,8 @@ func (d *decoder) keep() {
 func (d *decoder) message(body []byte, v interface{}) error {
 	d.input = input{b: body}
 	d.depth = 0
+
+	// The lowest bit of head is set if type definitions precede the value. The other bits are the value's type.
 	head := d.uint()
 	if head&1 != 0 {
 		n := d.count()
@@ -101,6 +108,7 @@ func (d *decoder) message(body []byte, v interface{}) error {
 	if d.err != nil {
 		return d.err
 	}
+
 	ref, err := d.checkRef(head >> 1)
 	if err != nil {
 		return err
@@ -109,6 +117,7 @@ func (d *decoder) message(body []byte, v interface{}) error {
 		d.skip(d.wire(ref))
 		return d.err
 	}
+
 	in := infoOf(v)
 	in.warnNames()
 	l, err := d.link(ref, in)
@@ -116,6 +125,7 @@ func (d *decoder) message(body []byte, v interface{}) error {
 		return err
 	}
 	in.warnUsed(v)
+
 	q := unpack(&v).data
 	if l.ptrs > 1 {
 		q = reach(q, l.ptrs-1, l.typ.Elem())
@@ -133,6 +143,7 @@ func (d *decoder) checkRef(r uint64) (int, error) {
 		"earlier messages of its stream left out?")
 }
 
+// definition reads one type definition, and adds it to the state of the stream.
 func (d *decoder) definition() {
 	switch what := d.uint(); what {
 	case defTypes:
@@ -164,6 +175,7 @@ func (d *decoder) definition() {
 	}
 }
 
+// blockOf returns the block that defines the composite type ref.
 func (d *decoder) blockOf(ref int) *block {
 	i := len(d.blocks) - 1
 	for d.blocks[i].first > ref-firstComposite {
@@ -177,6 +189,7 @@ func (d *decoder) wire(ref int) *wireType {
 	if ref < firstComposite {
 		return basicWire[ref]
 	}
+
 	b := d.blockOf(ref)
 	if b.types == nil {
 		types, err := parseTypes(b.bytes, func(i int) *wireType {
@@ -197,8 +210,9 @@ func (d *decoder) wire(ref int) *wireType {
 	return b.types[ref-firstComposite-b.first]
 }
 
-// link returns how to decode the sender's type with this number into a type of this program.
+// link returns the decLink that decodes the sender's type ref into the local type in.
 func (d *decoder) link(ref int, in *info) (*decLink, error) {
+	// Usually, both sides have identical definitions. The sender's definition then needs no parsing or compiling.
 	if enc, err := in.encoding(); err == nil {
 		if ref < firstComposite {
 			if enc.ref() == ref {
@@ -214,6 +228,7 @@ func (d *decoder) link(ref int, in *info) (*decLink, error) {
 			}
 		}
 	}
+
 	key := linkKey{in, ref}
 	r, ok := d.links[key]
 	if !ok {
@@ -246,6 +261,7 @@ func reach(q unsafe.Pointer, ptrs int, t reflect.Type) unsafe.Pointer {
 	return q
 }
 
+// variable decodes a value into the variable at q, following and allocating its pointers.
 func (d *decoder) variable(l *decLink, q unsafe.Pointer) {
 	if l.ptrs > 0 {
 		q = reach(q, l.ptrs, l.typ)
@@ -257,6 +273,8 @@ func outOfRange(what string) error {
 	return errors.New("labgob: value out of range: the received number does not fit in " + what)
 }
 
+// bounded reads a signed integer, and fails if it is outside [min, max]. The last argument names the type in the
+// error.
 func (d *decoder) bounded(min, max int64, what string) int64 {
 	v := d.int()
 	if v < min || v > max {
@@ -266,6 +284,7 @@ func (d *decoder) bounded(min, max int64, what string) int64 {
 	return v
 }
 
+// ubounded is like bounded, for an unsigned integer.
 func (d *decoder) ubounded(max uint64, what string) uint64 {
 	v := d.uint()
 	if v > max {
@@ -364,6 +383,7 @@ const (
 	minInt  = -maxInt - 1
 )
 
+// deeper increments d.depth. At maxDepth, it records an error and returns false instead.
 func (d *decoder) deeper() bool {
 	if d.depth >= maxDepth {
 		d.fail(errors.New("labgob: values nest deeper than " + strconv.Itoa(maxDepth) + " levels"))
@@ -373,7 +393,7 @@ func (d *decoder) deeper() bool {
 	return true
 }
 
-// byteSlice reuses the memory of the slice if it is large enough, as gob does.
+// byteSlice decodes a []byte into s. Like gob, it reuses the slice's memory if that is large enough.
 func (d *decoder) byteSlice(s *[]byte) {
 	b := d.bytes()
 	if cap(*s) < len(b) {
@@ -384,6 +404,7 @@ func (d *decoder) byteSlice(s *[]byte) {
 	copy(*s, b)
 }
 
+// structure decodes a struct into the memory at base.
 func (d *decoder) structure(p *program, base unsafe.Pointer) {
 	if len(p.fields) <= maskFields {
 		mask := d.mask(len(p.fields))
@@ -395,6 +416,8 @@ func (d *decoder) structure(p *program, base unsafe.Pointer) {
 		}
 		return
 	}
+
+	// A larger struct has no mask. Each field is preceded by its distance from the previous one, and 0 ends the list.
 	for i := -1; ; {
 		step := d.uint()
 		if step == 0 {
@@ -409,12 +432,13 @@ func (d *decoder) structure(p *program, base unsafe.Pointer) {
 	}
 }
 
-// mask reads the byte that tells which of a struct's n fields follow.
+// mask reads the first byte of a struct with n fields. Bit i is set if field i is present.
 func (d *decoder) mask(n int) byte {
 	if d.left() == 0 {
 		d.fail(errShort)
 		return 0
 	}
+
 	m := d.b[d.pos]
 	d.pos++
 	if int(m)>>uint(n) != 0 {
@@ -431,6 +455,7 @@ func (d *decoder) field(f *decField, p *program, base unsafe.Pointer) {
 		d.skip(f.prog.skip)
 		return
 	}
+
 	q := at(base, f.off)
 	if f.path != nil {
 		if q = promoted(reflect.NewAt(p.typ, base).Elem(), f.path); q == nil {
@@ -459,8 +484,8 @@ func promoted(v reflect.Value, path []int) unsafe.Pointer {
 	return v.Addr().UnsafePointer()
 }
 
-// slice reuses the memory of the slice if it is large enough, as gob does. Then elements keep old
-// values in fields that the message leaves out.
+// slice decodes a slice into s. Like gob, it reuses the slice's memory if that is large enough. The elements then keep
+// their old values in fields that the message omits.
 func (d *decoder) slice(p *program, s *sliceHeader) {
 	n := d.count()
 	if n <= s.cap {
@@ -468,6 +493,9 @@ func (d *decoder) slice(p *program, s *sliceHeader) {
 		d.elements(p, s.data, n)
 		return
 	}
+
+	// A damaged message may announce far too many elements. So allocate about maxStart bytes at most, and double the
+	// slice as the elements arrive.
 	start := n
 	if p.elemSize > 0 && uintptr(n) > maxStart/p.elemSize {
 		start = int(maxStart/p.elemSize) + 1
@@ -482,6 +510,7 @@ func (d *decoder) slice(p *program, s *sliceHeader) {
 		if s.len == n || d.err != nil {
 			return
 		}
+
 		done = s.len
 		more := 2 * done
 		if more > n {
@@ -499,7 +528,7 @@ func (d *decoder) elements(p *program, base unsafe.Pointer, n int) {
 	}
 }
 
-// mapping adds the received entries to an existing map, as gob does.
+// mapping decodes a map into the variable at q. Like gob, it keeps the entries that the map already contains.
 func (d *decoder) mapping(p *program, q unsafe.Pointer) {
 	n := d.count()
 	m := reflect.NewAt(p.typ, q).Elem()
@@ -510,6 +539,7 @@ func (d *decoder) mapping(p *program, q unsafe.Pointer) {
 		}
 		m.Set(reflect.MakeMapWithSize(p.typ, size))
 	}
+
 	key, elem := reflect.New(p.typ.Key()), reflect.New(p.typ.Elem())
 	k, v := key.Elem(), elem.Elem()
 	for i := 0; i < n; i++ {
@@ -540,6 +570,7 @@ func (d *decoder) iface(t reflect.Type) interface{} {
 	case tag == tagString && empty:
 		return string(d.bytes())
 	}
+
 	var in *info
 	var l *decLink
 	var err error
@@ -566,6 +597,7 @@ func (d *decoder) iface(t reflect.Type) interface{} {
 		d.fail(err)
 		return nil
 	}
+
 	if !d.deeper() {
 		return nil
 	}
@@ -575,15 +607,17 @@ func (d *decoder) iface(t reflect.Type) interface{} {
 	if d.err != nil {
 		return nil
 	}
+
 	if !in.boxed {
 		return v.Elem().Interface()
 	}
-	// The new variable is nobody else's: it becomes the interface's own.
+	// Nothing else refers to v, so the interface can point to it directly. That avoids a copy.
 	var x interface{}
 	*unpack(&x) = eface{in.word, v.UnsafePointer()}
 	return x
 }
 
+// received returns the concrete type that the tag of an interface value refers to.
 func (d *decoder) received(tag uint64) (*received, error) {
 	if tag < firstConcrete || tag-firstConcrete >= uint64(len(d.conc)) {
 		return nil, errors.New("labgob: damaged message: concrete type " + strconv.FormatUint(tag, 10) +
@@ -592,11 +626,13 @@ func (d *decoder) received(tag uint64) (*received, error) {
 	return &d.conc[tag-firstConcrete], nil
 }
 
+// external decodes a value by calling its GobDecode or UnmarshalBinary method.
 func (d *decoder) external(p *program, q unsafe.Pointer) {
 	b := d.bytes()
 	if d.err != nil {
 		return
 	}
+
 	v := reflect.NewAt(p.typ, q)
 	if !p.pointer {
 		v = v.Elem()

@@ -42,6 +42,7 @@ func Describe(vs ...interface{}) []byte {
 		}
 		b = strconv.AppendInt(b, int64(d.number(reflect.TypeOf(v))), 10)
 	}
+
 	b = append(b, `],"concrete":[`...)
 	var concretes []*concrete
 	for _, c := range known().byName {
@@ -59,8 +60,9 @@ func Describe(vs ...interface{}) []byte {
 		b = strconv.AppendInt(b, int64(d.number(c.info.typ)), 10)
 		b = append(b, '}')
 	}
+
 	b = append(b, `],"types":[`...)
-	for i := 0; i < len(d.types); i++ { // d.describe adds types
+	for i := 0; i < len(d.types); i++ { // the list grows as d.describe finds nested types
 		if i > 0 {
 			b = append(b, ',')
 		}
@@ -69,6 +71,7 @@ func Describe(vs ...interface{}) []byte {
 	return append(b, "]}"...)
 }
 
+// A describer collects the types for the JSON list "types".
 type describer struct {
 	index map[reflect.Type]int
 	types []reflect.Type
@@ -93,6 +96,7 @@ func (d *describer) number(t reflect.Type) int {
 var kindNames = [...]string{refBool: "bool", refInt: "int", refUint: "uint", refFloat: "float", refComplex: "complex",
 	refString: "string", refBytes: "bytes", refInterface: "interface", refGob: "gob", refBinary: "binary"}
 
+// describe appends the JSON object for t to b.
 func (d *describer) describe(b []byte, t reflect.Type) []byte {
 	name, err := "nil", errNil
 	var l *link
@@ -105,6 +109,7 @@ func (d *describer) describe(b []byte, t reflect.Type) []byte {
 		b = appendJSON(append(b, `,"error":`...), err.Error())
 		return append(b, '}')
 	}
+
 	number := func(label string, n int) {
 		b = append(append(append(b, `,"`...), label...), `":`...)
 		b = strconv.AppendInt(b, int64(n), 10)
@@ -115,6 +120,7 @@ func (d *describer) describe(b []byte, t reflect.Type) []byte {
 	}
 	b = appendJSON(append(b, `{"kind":`...), kind)
 	b = appendJSON(append(b, `,"name":`...), name)
+
 	switch l.op {
 	case opStruct:
 		b = append(b, `,"fields":[`...)

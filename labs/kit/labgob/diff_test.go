@@ -1,5 +1,7 @@
 package labgob
 
+// This file contains the helpers for differential tests, which pass the same values through labgob and encoding/gob.
+
 import (
 	"bytes"
 	"encoding/gob"
@@ -50,7 +52,7 @@ func all(vs []interface{}, f func(interface{}) error) (last error) {
 	return last
 }
 
-// result is the result of one codec for a case.
+// result is the outcome of encoding and decoding a list of values with one codec.
 type result struct {
 	encErr, decErr error
 	size           int
@@ -68,7 +70,8 @@ func (c codec) run(in []interface{}, out []interface{}) (r result) {
 	return r
 }
 
-// compare runs both codecs on the same values. It fails if they differ in more than their bytes.
+// compare encodes the values with both codecs, and decodes them into the variables that receivers returns. The test
+// fails if only one codec reports an error, if the decoded values differ, or if labgob's encoding is longer.
 func compare(t *testing.T, in []interface{}, receivers func() []interface{}) (ours result) {
 	t.Helper()
 	want := codecs[0].run(in, receivers())
@@ -136,8 +139,8 @@ func gobCannotSkip(v reflect.Value, element, inside bool, depth int) bool {
 	return false
 }
 
-// mayFailToSkip reports whether gob fails to skip one of the values because its receiver has another
-// type.
+// mayFailToSkip reports whether an error of gob may be due to the bug that gobCannotSkip detects. Gob only skips a
+// value if the receiver's type differs from the sender's.
 func mayFailToSkip(in, out []interface{}) bool {
 	for i, v := range in {
 		to := reflect.TypeOf(out[i])

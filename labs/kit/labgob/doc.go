@@ -1,9 +1,11 @@
 // Package labgob encodes and decodes the values that a student's server sends and saves: the
 // arguments and replies of RPCs, the saved state, and snapshots.
 //
-// It behaves like encoding/gob, but does not import it, because that would double the size of a
-// student's module. Students use NewEncoder, NewDecoder and Register like those of encoding/gob. The
-// kit uses Marshal and Unmarshal, with one value per call.
+// It behaves like encoding/gob, but has its own codec, because encoding/gob is much slower and would
+// double the size of a student's WebAssembly module. Students use NewEncoder, NewDecoder and Register
+// as in encoding/gob. The kit uses Marshal and Unmarshal for RPCs, with one value per call.
+//
+// A change to the codec changes simulated runs, so stored seeds may no longer reproduce their failures.
 //
 // # Behavior
 //
@@ -24,8 +26,8 @@
 // The tests compare this package with encoding/gob, with examples and by fuzzing. These are the
 // only differences:
 //
-//   - The format is different. Messages are never longer than those of gob. After PadLikeGob, those
-//     of a LabEncoder are almost as long.
+//   - The format is different. Messages are never longer than gob's. After PadLikeGob, a LabEncoder
+//     pads its messages to almost gob's length.
 //   - When decoding, values can only nest 4,000 levels deep.
 //   - Decoding returns an error where gob panics: for map keys that cannot be hashed, and for
 //     promoted fields behind a nil embedded pointer.
@@ -60,8 +62,8 @@
 //
 // In a composite type, types are 1 to 10, or 16+2i for the i-th type of this definition, or 17+2i for
 // the i-th type of the stream. A stream contains each definition once, and needs no other stream to
-// be decoded. If a type of the receiver has exactly the same definition, the decoder ignores the
-// names of fields.
+// be decoded. If the receiver's type has exactly the same definition, the decoder does not need to
+// match fields by name.
 //
 // A value is one of these:
 //
@@ -70,8 +72,8 @@
 //   - for slice and array: the count and the elements
 //   - for map: the count, and each key followed by its element
 //   - for a struct with up to 8 fields: a byte whose bit i is set if field i follows, and these fields
-//   - for a larger struct: for each field that is sent, its distance from the previous one (-1 for the
-//     first) and its value; and 0 at the end
+//   - for a larger struct: for each field that is sent, the difference between its index and that of
+//     the previous field (starting from -1), and its value; then 0
 //   - for interface: 0 for nil; otherwise the type and the value. The type is 1 to 34 for basic types
 //     and their slices, in the order of basicTypes, or 64+i for the i-th concrete type of the stream
 package labgob

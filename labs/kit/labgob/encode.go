@@ -1,5 +1,11 @@
 package labgob
 
+// This file encodes values. It follows the plans of plan.go, and reads directly from the value's memory. The package
+// comment describes the format.
+//
+// Most functions append to b and return the result. They append nothing for a zero value, as in a struct's field,
+// unless their parameter all is true.
+
 import (
 	"encoding"
 	"errors"
@@ -9,16 +15,16 @@ import (
 
 // encoder contains the state of a stream and the current message.
 type encoder struct {
-	val   []byte // the message's value
-	defs  []byte // its definitions
-	types []*plan
-	conc  []definedConcrete // the concrete types defined so far
+	val   []byte            // the encoded value of the current message
+	defs  []byte            // the type definitions that precede that value
+	types []*plan           // the composite types that the stream defined so far
+	conc  []definedConcrete // the concrete types for interface values that the stream defined so far
 
-	// addressable says what gob would think of the current value: only an
-	// addressable one can be asked by a method of its pointer.
+	// addressable reports whether gob would consider the current value addressable. Only then may an encoding method
+	// with a pointer receiver be called.
 	addressable bool
 
-	padded bool  // see PadLikeGob
+	padded bool  // pad each message to almost the length that it has in gob
 	saved  int32 // the message's value is at least this many bytes shorter than with gob
 
 	err error
@@ -38,7 +44,8 @@ func (e *encoder) fail(err error) {
 	}
 }
 
-// message encodes x. If that fails, it restores the state of the stream.
+// message encodes x into e.val and e.defs, and returns the message's head: the number of x's type, and a bit that is
+// set if definitions follow. After an error, the stream forgets the types that this message defined.
 func (e *encoder) message(x interface{}) (head uint64, err error) {
 	in := infoOf(x)
 	in.warnNames()
@@ -46,6 +53,7 @@ func (e *encoder) message(x interface{}) (head uint64, err error) {
 	if err != nil {
 		return 0, err
 	}
+
 	types, conc := len(e.types), len(e.conc)
 	e.val, e.defs, e.err = e.val[:0], e.defs[:0], nil
 	e.saved = 0
@@ -54,6 +62,7 @@ func (e *encoder) message(x interface{}) (head uint64, err error) {
 	if e.padded {
 		e.pad(e.types[types:])
 	}
+
 	if len(e.defs) > 0 {
 		head |= 1
 	}
@@ -63,7 +72,7 @@ func (e *encoder) message(x interface{}) (head uint64, err error) {
 	return head, e.err
 }
 
-// size returns the size of the message without its length.
+// size returns the size of the current message in bytes, excluding its length prefix.
 func (e *encoder) size(head uint64) int {
 	n := uintSize(head) + len(e.val)
 	if len(e.defs) > 0 {
@@ -91,13 +100,15 @@ func (in *info) locate(l *link, x interface{}) (q unsafe.Pointer, ptrs int) {
 	case l.ptrs > 0:
 		return unpack(&x).data, l.ptrs - 1
 	}
+
+	// The interface may hold the value itself, as it does for a map. Copy the value to get an address.
 	v := reflect.New(in.typ)
 	v.Elem().Set(reflect.ValueOf(x))
 	return v.UnsafePointer(), 0
 }
 
-// root encodes the value of a message or of an interface. A pointer to a nil pointer has no
-// value. Like in gob, the message then contains an empty struct or cannot be decoded.
+// root encodes x, which is the value of a whole message or the content of an interface. If x points to a nil pointer,
+// root behaves like gob: it writes an empty struct for a struct type, and otherwise nothing, so that decoding fails.
 func (e *encoder) root(b []byte, in *info, l *link, x interface{}) []byte {
 	q, ptrs := in.locate(l, x)
 	for ; ptrs > 0; ptrs-- {
@@ -113,15 +124,18 @@ func (e *encoder) root(b []byte, in *info, l *link, x interface{}) []byte {
 			return b
 		}
 	}
+
 	e.addressable = in.pointer
 	return e.value(b, l.op, l.plan, q, true)
 }
 
-// ref returns the stream's number of a type, and defines the type if necessary.
+// ref returns the number that identifies l's type in this stream. On the type's first use, it appends a definition to
+// e.defs.
 func (e *encoder) ref(l *link) int {
 	if r := l.ref(); r != 0 {
 		return r
 	}
+
 	known := func(p *plan) int {
 		for i, t := range e.types {
 			if t == p {
@@ -134,6 +148,9 @@ func (e *encoder) ref(l *link) int {
 	if i >= 0 {
 		return firstComposite + i
 	}
+
+	// The precomputed p.block defines p and all types inside it. If the stream already knows some of them, build a
+	// definition of only the new types instead.
 	p := l.plan
 	i = len(e.types)
 	block := p.block
@@ -158,13 +175,14 @@ func (e *encoder) ref(l *link) int {
 			}
 		})
 	}
+
 	e.defs = append(e.defs, defTypes)
 	e.defs = appendUint(e.defs, uint64(len(block)))
 	e.defs = append(e.defs, block...)
 	return firstComposite + i
 }
 
-// value encodes what q points to. It appends nothing for a zero value, unless all is set.
+// value encodes the value at q. It appends nothing for a zero value, unless all is true.
 func (e *encoder) value(b []byte, o op, p *plan, q unsafe.Pointer, all bool) []byte {
 	switch o {
 	case opBool:
@@ -278,6 +296,7 @@ func (e *encoder) field(b []byte, f *field, base unsafe.Pointer) []byte {
 		}
 		return e.value(b, f.op, f.plan, q, false)
 	}
+
 	for i := f.ptrs; i > 0; i-- {
 		if q = *(*unsafe.Pointer)(q); q == nil {
 			return b
@@ -290,6 +309,8 @@ func (e *encoder) field(b []byte, f *field, base unsafe.Pointer) []byte {
 	return b
 }
 
+// structure encodes the struct at base, omitting its zero fields. A small struct begins with a bit mask of the fields
+// that are present.
 func (e *encoder) structure(b []byte, p *plan, base unsafe.Pointer) []byte {
 	if len(p.fields) <= maskFields {
 		start := len(b)
@@ -300,12 +321,14 @@ func (e *encoder) structure(b []byte, p *plan, base unsafe.Pointer) []byte {
 			b = e.field(b, &p.fields[i], base)
 			if len(b) > n {
 				mask |= 1 << uint(i)
-				e.saved++ // gob numbers each field
+				e.saved++ // gob would write a byte for the field's number
 			}
 		}
 		b[start] = mask
 		return b
 	}
+
+	// In a larger struct, each field is preceded by its distance from the previous one, and 0 ends the list.
 	last := -1
 	for i := range p.fields {
 		start := len(b)
@@ -353,11 +376,12 @@ func (e *encoder) elements(b []byte, p *plan, base unsafe.Pointer, n int) []byte
 	return b
 }
 
-// element encodes a value that cannot be left out.
+// element encodes a map key, or an element of a slice, array or map. Unlike a field, it is written even if it is zero.
 func (e *encoder) element(b []byte, l *link, q unsafe.Pointer) []byte {
 	if l.ptrs == 0 {
 		return e.value(b, l.op, l.plan, q, true)
 	}
+
 	for i := l.ptrs; i > 0; i-- {
 		if q = *(*unsafe.Pointer)(q); q == nil {
 			e.fail(errNilElement)
@@ -383,6 +407,7 @@ func (e *encoder) mapping(b []byte, p *plan, q unsafe.Pointer, all bool) []byte 
 	if m.Len() == 0 {
 		return b
 	}
+
 	was := e.addressable
 	e.addressable = false
 	key, elem := reflect.New(p.typ.Key()), reflect.New(p.typ.Elem())
@@ -418,6 +443,7 @@ func (e *encoder) iface(b []byte, x interface{}, all bool) []byte {
 		e.countInterface("int64")
 		return appendInt(append(b, tagInt64), v)
 	}
+
 	word := unpack(&x).word
 	for i, in := range e.conc {
 		if in.word == word {
@@ -437,6 +463,7 @@ func errNilIn(t reflect.Type) error {
 		"the interface itself nil")
 }
 
+// content encodes the value inside the interface x, without the tag for its type.
 func (e *encoder) content(b []byte, in *info, x interface{}) []byte {
 	was := e.addressable
 	b = e.root(b, in, &in.enc, x)
@@ -450,6 +477,7 @@ func (e *encoder) firstContent(b []byte, in *info, x interface{}) []byte {
 		e.fail(errNilIn(in.typ))
 		return b
 	}
+
 	base, _, err := flatten(in.typ)
 	if err != nil {
 		e.fail(err)
@@ -466,10 +494,12 @@ func (e *encoder) firstContent(b []byte, in *info, x interface{}) []byte {
 		e.fail(err)
 		return b
 	}
+
 	e.countInterface(c.name)
 	if c.tag != 0 && l.op != opExternal {
 		return e.content(append(b, c.tag), in, x)
 	}
+
 	ref := e.ref(l)
 	e.defs = append(e.defs, defConcrete)
 	e.defs = appendString(e.defs, c.name)
@@ -478,8 +508,9 @@ func (e *encoder) firstContent(b []byte, in *info, x interface{}) []byte {
 	return e.content(appendUint(b, uint64(firstConcrete+len(e.conc)-1)), in, x)
 }
 
-// receiver returns the value whose method encodes it. ok is false if one of several pointers to
-// it is nil. A single nil pointer is valid, because methods can accept it.
+// receiver follows p.indir pointers from the variable at q, and returns the value whose encoding method must be
+// called. ok is false if it meets a nil pointer on the way. If there are no pointers to follow, the variable itself
+// may be a nil pointer, because methods can accept one.
 func (p *plan) receiver(q unsafe.Pointer) (v reflect.Value, ok bool) {
 	v = reflect.NewAt(p.typ, q).Elem()
 	for i := p.indir; i > 0; i-- {
@@ -490,7 +521,7 @@ func (p *plan) receiver(q unsafe.Pointer) (v reflect.Value, ok bool) {
 	return v, true
 }
 
-// external calls the value's own encoding method.
+// external encodes a value by calling its GobEncode or MarshalBinary method.
 func (e *encoder) external(b []byte, p *plan, q unsafe.Pointer, all bool) []byte {
 	v, ok := p.receiver(q)
 	if !ok {
@@ -499,6 +530,7 @@ func (e *encoder) external(b []byte, p *plan, q unsafe.Pointer, all bool) []byte
 		}
 		return b
 	}
+
 	if p.indir < 0 {
 		if !e.addressable {
 			e.fail(errors.New("labgob: unaddressable value of type *" + p.typ.String() +
@@ -511,11 +543,12 @@ func (e *encoder) external(b []byte, p *plan, q unsafe.Pointer, all bool) []byte
 		e.fail(errNilElement)
 		return b
 	}
-	// A method of the value is also one of its pointer, and making an
-	// interface of a pointer copies nothing.
+
+	// Call the method through a pointer, because converting the value itself to an interface would copy it.
 	if k := v.Kind(); k != reflect.Ptr && k != reflect.Interface {
 		v = v.Addr()
 	}
+
 	var data []byte
 	var err error
 	if p.ext == refGob {

@@ -40,8 +40,7 @@ var ifaceType = reflect.TypeOf((*interface{})(nil)).Elem()
 
 var fieldNames = []string{"A", "B", "C", "D", "E", "F", "G", "H", "I", "J", "K", "L"}
 
-// randomType chooses a type. There are only few genes, so that the caches of both codecs stay small
-// in millions of runs.
+// randomType builds a random type with up to depth levels of nesting.
 func randomType(s *source, depth int) reflect.Type {
 	if depth <= 0 {
 		return reflect.TypeOf(leafTypes[s.upTo(len(leafTypes))])
@@ -70,7 +69,8 @@ func randomType(s *source, depth int) reflect.Type {
 	return reflect.TypeOf(leafTypes[s.upTo(len(leafTypes))])
 }
 
-// gene spreads two bytes into a choice of types.
+// gene expands ten bits of s into the input for randomType. That allows only 1024 different types, so the type caches
+// of both codecs stay small over millions of runs.
 func gene(s *source) *source {
 	x := uint32(s.next()&3)<<8 | uint32(s.next())
 	b := make([]byte, 64)
@@ -85,6 +85,7 @@ var someInts = []int64{0, 1, -1, 127, 128, -128, -129, 247, 248, 255, 256, 32767
 	math.MaxInt64, math.MinInt64}
 var someFloats = []float64{0, 1, -1, 0.5, 1e10, 1e38, 1e39, -1e300, math.Inf(1), math.Pi, math.SmallestNonzeroFloat64}
 
+// fill sets v to a random value with up to depth levels of nesting.
 func fill(s *source, v reflect.Value, depth int) {
 	if depth <= 0 || s.next() == 0 {
 		return
@@ -159,8 +160,8 @@ func fill(s *source, v reflect.Value, depth int) {
 	}
 }
 
-// FuzzSameMeaning sends values of random types in one stream, and receives them in new and used
-// variables of the same or other types.
+// FuzzSameMeaning compares labgob with gob on a stream of values of random types. The receiving variables may have
+// other types, and may already contain data.
 func FuzzSameMeaning(f *testing.F) {
 	for i := 0; i < 200; i++ {
 		x := uint32(i)
@@ -171,6 +172,7 @@ func FuzzSameMeaning(f *testing.F) {
 		}
 		f.Add(b)
 	}
+
 	f.Fuzz(func(t *testing.T, b []byte) {
 		s := &source{b}
 		how := s.next()
@@ -186,6 +188,7 @@ func FuzzSameMeaning(f *testing.F) {
 				in = append(in, p.Elem().Interface())
 			}
 		}
+
 		if how&8 != 0 {
 			types = []reflect.Type{other, first, first}
 		}
@@ -204,7 +207,8 @@ func FuzzSameMeaning(f *testing.F) {
 	})
 }
 
-// FuzzZoo decodes random values of the zoo's types into other types of the zoo.
+// FuzzZoo compares labgob with gob on random values of the types in meaning_test.go. It decodes each value into the
+// same type or into another one.
 func FuzzZoo(f *testing.F) {
 	zooTypes := []interface{}{
 		operation{}, entry{}, appendArgs{}, reply{}, snapshot{}, scalars{}, pointers{}, slices{}, maps{}, arrays{},
@@ -216,6 +220,7 @@ func FuzzZoo(f *testing.F) {
 		f.Add(byte(i), byte(i), bytes.Repeat([]byte{1, 2, 3, byte(i)}, 30))
 		f.Add(byte(i), byte(i+1), bytes.Repeat([]byte{5, 9, 200, 3}, 30))
 	}
+
 	f.Fuzz(func(t *testing.T, from, into byte, b []byte) {
 		s := &source{b}
 		how := s.next()
@@ -267,7 +272,7 @@ func decodeAnything(b []byte) {
 	}
 }
 
-// damaged contains messages that are too short for their content, or never end.
+// damaged returns malformed messages, for example with impossible lengths, undefined types or extremely deep nesting.
 func damaged() (list [][]byte) {
 	message := func(body ...byte) { list = append(list, append(appendUint(nil, uint64(len(body))), body...)) }
 	huge := []byte{255, 255, 255, 255, 255, 255, 255, 255, 127}

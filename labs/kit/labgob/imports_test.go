@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// Every student's module contains what this package imports. encoding/gob would add 2 MB.
+// Every package that labgob imports becomes part of each student's WebAssembly module. encoding/gob would add 2 MB.
 func TestImportsStaySmall(t *testing.T) {
 	pkg, err := build.ImportDir(".", 0)
 	if err != nil {

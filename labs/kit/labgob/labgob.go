@@ -15,9 +15,9 @@ const maxMessage = 1 << 30
 type LabEncoder struct {
 	mu  sync.Mutex
 	w   io.Writer
-	enc encoder // its buffers are borrowed for each message
+	enc encoder // borrows its buffers from buffersPool for each message
 
-	firstTypes [4]*plan // memory for enc.types
+	firstTypes [4]*plan // initial backing array of enc.types, which saves an allocation
 }
 
 // NewEncoder returns an encoder that writes each value to w with one call of Write.
@@ -28,7 +28,7 @@ func NewEncoder(w io.Writer) *LabEncoder {
 	return enc
 }
 
-// Encode writes e, or what it points to. Like gob, it panics if e is a nil pointer.
+// Encode writes the value e to the stream, following pointers. Like gob, it panics if e is a nil pointer.
 func (enc *LabEncoder) Encode(e interface{}) error {
 	if e == nil {
 		return errNil
@@ -36,8 +36,10 @@ func (enc *LabEncoder) Encode(e interface{}) error {
 	if isNilPointer(e) {
 		panic("labgob: cannot encode nil pointer of type " + reflect.TypeOf(e).String())
 	}
+
 	enc.mu.Lock()
 	defer enc.mu.Unlock()
+
 	buf := buffersPool.Get().(*buffers)
 	enc.enc.val, enc.enc.defs = buf.val, buf.defs
 	head, err := enc.enc.message(e)
@@ -49,6 +51,7 @@ func (enc *LabEncoder) Encode(e interface{}) error {
 		buf.out = enc.enc.appendMessage(buf.out[:0], head)
 		_, err = enc.w.Write(buf.out)
 	}
+
 	buf.val, buf.defs = enc.enc.val, enc.enc.defs
 	enc.enc.val, enc.enc.defs = nil, nil
 	buf.release()
@@ -75,7 +78,7 @@ func (enc *LabEncoder) EncodeValue(value reflect.Value) error {
 	case value.Kind() == reflect.Invalid:
 		return errNil
 	case value.Kind() != reflect.Ptr && value.CanAddr():
-		// What the value's own methods may do to it depends on its address.
+		// Pass the address, so that encoding methods with a pointer receiver can be called.
 		value = value.Addr()
 	case value.Kind() == reflect.Interface:
 		p := reflect.New(value.Type())
@@ -100,6 +103,7 @@ func Marshal(v interface{}) ([]byte, error) {
 	if isNilPointer(v) {
 		return nil, errors.New("labgob: cannot encode nil pointer of type " + reflect.TypeOf(v).String())
 	}
+
 	e := encoders.Get().(*encoder)
 	e.types, e.conc = e.types[:0], e.conc[:0]
 	head, err := e.message(v)
@@ -108,24 +112,27 @@ func Marshal(v interface{}) ([]byte, error) {
 		n := e.size(head)
 		b = e.appendMessage(make([]byte, 0, uintSize(uint64(n))+n), head)
 	}
+
 	if cap(e.val) <= maxKept {
 		encoders.Put(e)
 	}
 	return b, err
 }
 
-// Unmarshal decodes a message of Marshal into the variable that v points to. If v is nil, it only
-// checks the message. It does not keep b.
+// Unmarshal decodes a message from Marshal into the variable that v points to. If v is nil, it only checks the
+// message. It does not retain b.
 func Unmarshal(b []byte, v interface{}) error {
 	if err := checkReceiver(v); err != nil {
 		return err
 	}
+
 	in := input{b: b}
 	n := in.uint()
 	if in.err != nil || n != uint64(in.left()) {
 		return errors.New("labgob: damaged message: " + strconv.Itoa(len(b)) + " bytes that announce " +
 			strconv.FormatUint(n, 10) + " after the length")
 	}
+
 	d := decoders.Get().(*decoder)
 	err := d.message(b[in.pos:], v)
 	d.reset()
@@ -153,12 +160,12 @@ type LabDecoder struct {
 	r   io.Reader
 	dec decoder
 	buf []byte
-	len [9]byte // the number before a message
+	len [9]byte // buffer for a message's length prefix
 
-	firstBlocks [2]block // memory for dec.blocks
+	firstBlocks [2]block // initial backing array of dec.blocks, which saves an allocation
 }
 
-// NewDecoder returns a decoder that reads values from r, and nothing after the last one.
+// NewDecoder returns a decoder that reads values from r. It never reads beyond the value that it decodes.
 func NewDecoder(r io.Reader) *LabDecoder {
 	dec := &LabDecoder{r: r}
 	dec.dec.blocks = dec.firstBlocks[:0]
@@ -172,6 +179,7 @@ func (dec *LabDecoder) Decode(e interface{}) error {
 	if err := checkReceiver(e); err != nil {
 		return err
 	}
+
 	dec.mu.Lock()
 	defer dec.mu.Unlock()
 	body, err := dec.next()
@@ -193,7 +201,8 @@ func (dec *LabDecoder) next() ([]byte, error) {
 		return nil, errors.New("labgob: damaged stream: a message of " + strconv.FormatUint(n,
 			10) + " bytes is announced")
 	}
-	// A bytes.Buffer has the message in memory.
+
+	// A bytes.Buffer can return the message without copying it.
 	if r, ok := dec.r.(interface{ Next(n int) []byte }); ok {
 		b := r.Next(int(n))
 		if len(b) < int(n) {
@@ -201,7 +210,8 @@ func (dec *LabDecoder) next() ([]byte, error) {
 		}
 		return b, nil
 	}
-	// Memory grows with what arrives, not with what is announced.
+
+	// Grow the buffer as data arrives, because a damaged stream may announce a huge length.
 	dec.buf = dec.buf[:0]
 	for len(dec.buf) < int(n) {
 		if len(dec.buf) == cap(dec.buf) {
@@ -209,6 +219,7 @@ func (dec *LabDecoder) next() ([]byte, error) {
 			copy(grown, dec.buf)
 			dec.buf = grown
 		}
+
 		end := cap(dec.buf)
 		if end > int(n) {
 			end = int(n)
@@ -225,8 +236,7 @@ func (dec *LabDecoder) next() ([]byte, error) {
 	return dec.buf, nil
 }
 
-// length reads the length of the next message. It reads single bytes, so that it takes nothing
-// after the message from the reader.
+// length reads the length prefix of the next message, without reading ahead.
 func (dec *LabDecoder) length() (uint64, error) {
 	if r, ok := dec.r.(io.ByteReader); ok {
 		c, err := r.ReadByte()
@@ -236,6 +246,7 @@ func (dec *LabDecoder) length() (uint64, error) {
 		dec.len[0] = c
 		return dec.longLength()
 	}
+
 	if _, err := io.ReadFull(dec.r, dec.len[:1]); err != nil || dec.len[0] <= maxByte {
 		return uint64(dec.len[0]), err
 	}

@@ -1,5 +1,8 @@
 package labgob
 
+// This file checks with examples that labgob behaves like encoding/gob. The helper compare runs both on the same
+// values, and fails the test if their results differ.
+
 import (
 	"bytes"
 	"encoding/gob"
@@ -249,7 +252,7 @@ func ptr(v interface{}) interface{} {
 
 func intp(i int) *int { return &i }
 
-// zoo contains values of every kind, including those that cannot be sent.
+// zoo returns sample values of every kind, including some that cannot be encoded.
 func zoo() []interface{} {
 	s, i := "s", interface{}("i")
 	sp, ints, bs, m := &s, []int{1, 0, 3}, []byte("bytes"), map[string]int{"a": 1, "": 0}
@@ -334,7 +337,7 @@ func TestDecodesLikeGob(t *testing.T) {
 		fresh := func() []interface{} { return []interface{}{reflect.New(typ).Interface()} }
 		compare(t, []interface{}{v}, fresh)
 		if ext, _ := external(typ, gobEncoderType, marshalerType); ext == 0 || typ.Kind() != reflect.Ptr {
-			compare(t, []interface{}{ptr(v)}, fresh) // gob dies on a pointer to a pointer with methods
+			compare(t, []interface{}{ptr(v)}, fresh) // gob can't handle a pointer to a pointer with encoding methods
 		}
 		compare(t, []interface{}{v}, func() []interface{} { return []interface{}{nil} })
 		compare(t, []interface{}{v}, func() []interface{} { return []interface{}{new(interface{})} })
@@ -343,8 +346,8 @@ func TestDecodesLikeGob(t *testing.T) {
 	}
 }
 
-// A variable that is used again keeps what is not sent. So this test decodes every value into every
-// other value of its type.
+// A reused variable keeps its old values in fields that the message omits. So this test decodes every value into a
+// variable that holds each other value of its type.
 func TestDecodesLikeGobIntoUsedVariables(t *testing.T) {
 	values := zoo()
 	for _, v := range values {
@@ -365,7 +368,7 @@ func TestDecodesLikeGobIntoOtherTypes(t *testing.T) {
 	for _, v := range zoo() {
 		for typ := range types {
 			if reflect.TypeOf(v).Kind() == reflect.Struct && typ == reflect.TypeOf(behindPtr{}) {
-				continue // gob panics where we return an error; both are errors below
+				continue // gob can panic here; this type is tested after the loop
 			}
 			compare(t, []interface{}{v}, func() []interface{} { return []interface{}{reflect.New(typ).Interface()} })
 		}
@@ -385,6 +388,7 @@ func TestStreamsBehaveLikeGob(t *testing.T) {
 			return out
 		}
 	}
+
 	var good []interface{}
 	for _, v := range values {
 		to := reflect.New(reflect.TypeOf(v)).Interface()
@@ -395,11 +399,12 @@ func TestStreamsBehaveLikeGob(t *testing.T) {
 	if len(good) < len(values)*3/4 {
 		t.Fatalf("only %d of %d values can be sent", len(good), len(values))
 	}
+
 	compare(t, good, fresh(good))
 	for i := range good {
 		two := []interface{}{good[i], good[(i*7+3)%len(good)], good[i]}
 		compare(t, two, fresh(two))
-		// The first does not fit its receiver; the others must still arrive.
+		// The first value does not fit its variable. The following values must still be decoded.
 		compare(t, two, func() []interface{} {
 			out := fresh(two)()
 			out[0] = new(chanElems)
@@ -419,6 +424,7 @@ func TestFailedValueWritesNothing(t *testing.T) {
 	if b.Len() != 0 {
 		t.Fatalf("%d bytes were written", b.Len())
 	}
+
 	want := entry{2, operation{Key: "k"}}
 	if err := enc.Encode(want); err != nil {
 		t.Fatal(err)
@@ -452,6 +458,7 @@ func TestDecoderStopsAtTheEndOfTheStream(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
+
 		data := append([]byte(nil), b.Bytes()...)
 		var a appendArgs
 		var s string
@@ -464,6 +471,7 @@ func TestDecoderStopsAtTheEndOfTheStream(t *testing.T) {
 		if err := dec.Decode(&i); err != io.EOF {
 			t.Errorf("after the last value: %v, want io.EOF", err)
 		}
+
 		for n := 1; n < len(data); n++ {
 			dec := NewDecoder(wrap(bytes.NewBuffer(data[:n])))
 			var err error
@@ -475,7 +483,8 @@ func TestDecoderStopsAtTheEndOfTheStream(t *testing.T) {
 			}
 		}
 	}
-	// Values that follow belong to the next reader.
+
+	// The decoder must not consume the bytes after its value.
 	b := bytes.NewBufferString("\x03\x04\x02tail")
 	b.Reset()
 	NewEncoder(b).Encode(1)
@@ -544,6 +553,7 @@ func TestRegisterHasTheErrorsOfGob(t *testing.T) {
 		func(reg func(interface{}), name func(string, interface{})) { name("int", "string") },
 		func(reg func(interface{}), name func(string, interface{})) { reg(selfPtr(nil)) },
 	}
+
 	for i, step := range steps {
 		step := step
 		want := all([]interface{}{1}, func(interface{}) error { step(gob.Register, gob.RegisterName); return nil })
@@ -554,7 +564,7 @@ func TestRegisterHasTheErrorsOfGob(t *testing.T) {
 	}
 }
 
-// Messages of Marshal can be lost or reordered.
+// RPCs can be lost or reordered, so each message from Marshal must be decodable by itself.
 func TestMessagesAreIndependent(t *testing.T) {
 	want := appendArgs{2, 1, 3, 1, []entry{{1, operation{Key: "a"}}, {2, operation{Key: "b"}}}, 1}
 	for i := 0; i < 3; i++ {

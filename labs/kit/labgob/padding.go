@@ -1,19 +1,21 @@
 package labgob
 
+// This file pads messages to about the length that they have in encoding/gob. The course limits the size of the saved
+// Raft state, and labgob's shorter encoding would otherwise make those limits easier to meet.
+
 // padStreams is set by PadLikeGob.
 var padStreams bool
 
-// PadLikeGob makes the encoders that NewEncoder returns from now on pad their messages, so that a
-// stream is almost as long as with encoding/gob, and never longer. The kit calls it before it starts
-// a server whose saved state has a limit in gob's bytes.
+// PadLikeGob makes all encoders that NewEncoder returns from now on pad their messages. A stream is then almost as
+// long as with encoding/gob, and never longer. The kit calls it before it starts a server whose saved state has a size
+// limit.
 func PadLikeGob() { padStreams = true }
 
-// While it encodes a message, an encoder adds up in its field saved how many more bytes gob would
-// write. It must never count too many, so it leaves out the names in the definitions of types, which
-// gob omits in some places, and the second byte that gob needs for the numbers 128 to 247.
+// These sizes, in bytes, estimate how much more gob would write. The estimate must never be too high. So it ignores
+// type names in definitions, which gob sometimes omits, and the second byte that gob needs for the numbers 128 to 247.
 const (
-	// gobInterface is what an interface value costs in gob besides the name of its type and our tag:
-	// the type's ID, and the lengths of the name and the value.
+	// gobInterface is gob's extra cost for an interface value, apart from the type's name. It covers the type's ID and
+	// the lengths of the name and the value.
 	gobInterface = 3
 
 	gobType    = 10 // the definition of a composite type without its fields or elements
@@ -21,13 +23,14 @@ const (
 	gobElement = 2  // the type of the elements in a definition
 )
 
-// countInterface counts an interface value. Gob repeats the name of the concrete type in each one,
-// which makes up most of a typical log entry.
+// countInterface adds gob's extra cost for one interface value to e.saved. Gob repeats the name of the concrete type
+// in each such value, which makes up most of a typical log entry.
 func (e *encoder) countInterface(typeName string) {
 	e.saved += int32(len(typeName) + gobInterface)
 }
 
-// pad appends zeros to the current message, which defines these types. Decoders ignore them.
+// pad appends zeros to the current message, and decoders ignore them. defined lists the types that this message
+// defines.
 func (e *encoder) pad(defined []*plan) {
 	if len(e.val) == 0 {
 		return // zeros would turn a missing value into a valid one

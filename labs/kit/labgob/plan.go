@@ -1,5 +1,9 @@
 package labgob
 
+// This file prepares encoding. It analyzes each Go type once with reflection, and caches the result as a plan, which
+// encode.go follows for each value. A composite type is a struct, slice, array or map. A stream must define such a
+// type before using it.
+
 import (
 	"encoding"
 	"errors"
@@ -11,8 +15,8 @@ import (
 	"unsafe"
 )
 
-// op is a way to encode and decode a value in memory. The order of the numeric types is that of
-// reflect.Kind, from Bool to Complex128.
+// An op selects the routine that encodes or decodes a value. From opBool to opComplex128, the constants equal the
+// corresponding reflect.Kind.
 type op uint8
 
 const (
@@ -44,7 +48,7 @@ const (
 	opSkip     // decoding only: the receiver has no such field
 )
 
-// refOf contains the wire type of each op that needs no definition. opExternal has two: see
+// refOf maps an op to its type number on the wire. It is 0 for composite types, and for opExternal, whose number is in
 // plan.ext.
 var refOf = [...]int{
 	opBool: refBool,
@@ -55,15 +59,14 @@ var refOf = [...]int{
 	opSkip: 0,
 }
 
-// link tells how to get from a variable to the value behind its pointers, and how to encode that
-// value.
+// A link describes how to encode a variable: follow its pointers, and then encode the value with op.
 type link struct {
 	op   op
-	ptrs int
-	plan *plan
+	ptrs int   // the number of pointers to follow, such as 2 for **int
+	plan *plan // nil for booleans, numbers, strings, []byte and empty interfaces
 }
 
-// ref returns the link's wire type, or 0 if it is composite.
+// ref returns the type number on the wire, such as refInt, or 0 for a composite type.
 func (l *link) ref() int {
 	if l.op == opExternal {
 		return l.plan.ext
@@ -71,24 +74,23 @@ func (l *link) ref() int {
 	return refOf[l.op]
 }
 
-// plan tells how values of a type are encoded. There is one for each type of the program, and it
-// never changes.
+// A plan holds the details for encoding the values of one type. All streams share it.
 type plan struct {
-	typ      reflect.Type // without pointers, except for opExternal
-	fields   []field      // opStruct: those sent, in order
-	key      link         // opMap
-	elem     link         // opSlice, opArray, opMap
-	elemSize uintptr      // opSlice, opArray
-	length   int          // opArray
+	typ      reflect.Type // the type without pointers; opExternal keeps them
+	fields   []field      // for structs: the fields that are sent, in order
+	key      link         // for maps
+	elem     link         // for slices, arrays and maps
+	elemSize uintptr      // for slices and arrays, in bytes
+	length   int          // for arrays
 	op       op
 
-	// opExternal: refGob or refBinary, and the pointers between typ and the
-	// method's receiver; -1 if the receiver is a pointer to typ.
+	// For a type that encodes itself, ext is refGob or refBinary. indir is the number of pointers to follow from typ
+	// to the method's receiver, or -1 if the receiver is a pointer to typ.
 	ext   int
 	indir int
 
-	// closure is every composite type that a value of this type can hold
-	// outside of interfaces, itself first; block is their definition.
+	// closure lists this type, followed by all composite types nested in it, except for the contents of interfaces.
+	// block is the encoded definition of these types.
 	closure []*plan
 	block   []byte
 }
@@ -118,14 +120,14 @@ var (
 	unmarshalerType = reflect.TypeOf((*encoding.BinaryUnmarshaler)(nil)).Elem()
 )
 
-// implements reports whether t, what it points to, or a pointer to t implements iface. indir is
-// the number of pointers, as in plan.indir.
+// implements reports whether iface is implemented by t, by a type behind t's pointers, or by *t. indir is the number
+// of pointers to follow from t, or -1 for *t.
 func implements(t, iface reflect.Type) (ok bool, indir int) {
 	for rt := t; ; rt = rt.Elem() {
 		if rt.Implements(iface) {
 			return true, indir
 		}
-		if rt.Kind() != reflect.Ptr || indir == 100 { // a pointer to itself has no end
+		if rt.Kind() != reflect.Ptr || indir == 100 { // the limit stops at cyclic types such as "type P *P"
 			break
 		}
 		indir++
@@ -136,17 +138,18 @@ func implements(t, iface reflect.Type) (ok bool, indir int) {
 	return false, 0
 }
 
-// external reports whether t encodes or decodes itself, and with which methods.
+// external checks whether t encodes or decodes itself. ext is refGob if t implements the interface gob, refBinary if
+// it implements binary, and 0 otherwise. indir is the result of implements.
 func external(t, gob, binary reflect.Type) (ext, indir int) {
 	switch t.Kind() {
 	case reflect.Ptr, reflect.Struct, reflect.Interface:
 	default:
-		// Asking takes long. Of the other types only those with a name of the
-		// program's own have methods, as has a pointer to one.
+		// Checking for methods is slow. A type of any other kind can only have methods if a package declares it.
 		if t.PkgPath() == "" {
 			return 0, 0
 		}
 	}
+
 	if ok, n := implements(t, gob); ok {
 		return refGob, n
 	}
@@ -158,6 +161,7 @@ func external(t, gob, binary reflect.Type) (ext, indir int) {
 
 // flatten returns the type behind t's pointers, and their number.
 func flatten(t reflect.Type) (base reflect.Type, ptrs int, err error) {
+	// seen follows the pointers at half the speed, to detect cyclic types such as "type P *P".
 	seen := t
 	for base = t; base.Kind() == reflect.Ptr; ptrs++ {
 		base = base.Elem()
@@ -189,13 +193,13 @@ func sent(f *reflect.StructField) bool {
 	return t.Kind() != reflect.Chan && t.Kind() != reflect.Func
 }
 
-// planner creates the plans of a type and of all types that it contains. If one of them fails,
-// all are deleted.
+// A planner creates the plans for a type and for all types nested in it.
 type planner struct {
 	plans map[reflect.Type]*plan
-	made  []reflect.Type
+	made  []reflect.Type // the types that it added to plans, which must be removed again after an error
 }
 
+// link returns the link that encodes a variable of type t.
 func (b *planner) link(t reflect.Type) (link, error) {
 	base, ptrs, err := flatten(t)
 	if err != nil {
@@ -204,6 +208,7 @@ func (b *planner) link(t reflect.Type) (link, error) {
 	if ext, indir := external(t, gobEncoderType, marshalerType); ext != 0 {
 		return link{op: opExternal, plan: &plan{typ: t, op: opExternal, ext: ext, indir: indir}}, nil
 	}
+
 	switch k := base.Kind(); {
 	case k >= reflect.Bool && k <= reflect.Complex128:
 		return link{op: op(k), ptrs: ptrs}, nil
@@ -216,6 +221,7 @@ func (b *planner) link(t reflect.Type) (link, error) {
 	case k == reflect.Slice && base.Elem().Kind() == reflect.Uint8:
 		return link{op: opBytes, ptrs: ptrs}, nil
 	}
+
 	p := b.plans[base]
 	if p == nil {
 		if p, err = b.composite(base); err != nil {
@@ -225,12 +231,13 @@ func (b *planner) link(t reflect.Type) (link, error) {
 	return link{op: p.op, ptrs: ptrs, plan: p}, nil
 }
 
-// composite stores the plan before it creates those of the elements, because a type can contain
-// itself.
+// composite creates the plan for a struct, slice, array or map. It stores the plan before it visits the elements,
+// because a type can contain itself.
 func (b *planner) composite(t reflect.Type) (*plan, error) {
 	p := &plan{typ: t}
 	b.plans[t] = p
 	b.made = append(b.made, t)
+
 	var err error
 	switch t.Kind() {
 	case reflect.Slice:
@@ -264,11 +271,12 @@ func (b *planner) composite(t reflect.Type) (*plan, error) {
 	return p, err
 }
 
-// define sets the plan's closure and block.
+// define computes the definition that streams send for this type, and caches it in p.closure and p.block.
 func (p *plan) define() {
 	if p.block != nil {
 		return
 	}
+
 	index := map[*plan]int{p: 0}
 	p.closure = []*plan{p}
 	for i := 0; i < len(p.closure); i++ {
@@ -297,7 +305,8 @@ func (p *plan) each(f func(l *link)) {
 	}
 }
 
-// describeTypes returns the bytes of a definition. number returns the number of a composite type.
+// describeTypes encodes one definition of all types in plans. The callback returns the number by which the definition
+// refers to a composite type.
 func describeTypes(plans []*plan, number func(*plan) int) []byte {
 	b := appendUint(nil, uint64(len(plans)))
 	ref := func(l *link) {
@@ -307,6 +316,7 @@ func describeTypes(plans []*plan, number func(*plan) int) []byte {
 		}
 		b = appendUint(b, uint64(r))
 	}
+
 	for _, p := range plans {
 		switch p.op {
 		case opStruct:
@@ -332,25 +342,25 @@ func describeTypes(plans []*plan, number func(*plan) int) []byte {
 	return b
 }
 
-// info contains what is known about a type, including its pointers. Its parts are created when
-// they are first needed.
+// An info caches the data for encoding and decoding one Go type. T and *T have separate infos. Each group of fields
+// with a sync.Once is computed on first use.
 type info struct {
 	typ     reflect.Type
-	word    unsafe.Pointer // the type in an interface value
-	boxed   bool           // an interface value holds a pointer to the value, see locate
-	pointer bool
+	word    unsafe.Pointer // identifies the type in an interface value, as eface.word
+	boxed   bool           // eface.data is known to point to the value, instead of being the value
+	pointer bool           // typ is a pointer type
 
 	encOnce sync.Once
 	enc     link
 	encErr  error
 
 	decOnce sync.Once
-	dec     decLink // from a sender with the same definition
+	dec     decLink // decodes from a sender whose type has the same definition
 	decErr  error
 
 	warnOnce  sync.Once
-	mayWarn   bool // a used variable of this type deserves the warning
-	valueSize uintptr
+	mayWarn   bool    // the type points to a value that warnUsed must check
+	valueSize uintptr // the size of that value in bytes
 }
 
 // eface is the memory layout of an interface value without methods.
@@ -361,14 +371,15 @@ type eface struct {
 
 func unpack(x *interface{}) *eface { return (*eface)(unsafe.Pointer(x)) }
 
-// types contains the infos, by type word. That map is replaced instead of changed, so reading
-// needs no lock. plans is protected by the lock.
+// types caches the infos, keyed by eface.word, and the plans. The map of infos is copied on write, so reading it needs
+// no lock. The mutex guards plans and updates of infos.
 var types struct {
 	sync.Mutex
 	infos atomic.Value // map[unsafe.Pointer]*info
 	plans map[reflect.Type]*plan
 }
 
+// infoOf returns the info for the dynamic type of x.
 func infoOf(x interface{}) *info {
 	word := unpack(&x).word
 	m, _ := types.infos.Load().(map[unsafe.Pointer]*info)
@@ -382,11 +393,13 @@ func infoOf(x interface{}) *info {
 func addInfos(values []interface{}) []*info {
 	types.Lock()
 	defer types.Unlock()
+
 	old, _ := types.infos.Load().(map[unsafe.Pointer]*info)
 	m := make(map[unsafe.Pointer]*info, len(old)+len(values))
 	for k, v := range old {
 		m[k] = v
 	}
+
 	all := make([]*info, len(values))
 	for i, x := range values {
 		word := unpack(&x).word
@@ -405,8 +418,8 @@ func newInfo(x interface{}) *info {
 	switch t.Kind() {
 	case reflect.Ptr, reflect.Map, reflect.Chan, reflect.Func, reflect.UnsafePointer:
 	case reflect.Struct, reflect.Array:
-		// One that is just a pointer is stored as that pointer; those of
-		// another size never are.
+		// An interface stores a struct or array directly if it consists of a single pointer. That is impossible if its
+		// size differs from a pointer's.
 		in.boxed = t.Size() != unsafe.Sizeof(word)
 	default:
 		in.boxed = true
@@ -414,6 +427,7 @@ func newInfo(x interface{}) *info {
 	return in
 }
 
+// encoding returns the link that encodes this type, which it creates on first use.
 func (in *info) encoding() (*link, error) {
 	in.encOnce.Do(func() {
 		types.Lock()
@@ -421,6 +435,7 @@ func (in *info) encoding() (*link, error) {
 		if types.plans == nil {
 			types.plans = make(map[reflect.Type]*plan)
 		}
+
 		b := planner{plans: types.plans}
 		in.enc, in.encErr = b.link(in.typ)
 		if in.encErr != nil {

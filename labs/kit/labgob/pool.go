@@ -5,5 +5,5 @@ package labgob
 
 import "sync"
 
-// pool keeps memory for the next message.
+// pool recycles buffers, encoders and decoders between messages. pool_race.go replaces it for Go's race detector.
 type pool = sync.Pool

@@ -3,8 +3,8 @@
 
 package labgob
 
-// pool keeps nothing. For the race detector, reusing memory is synchronization between messages,
-// and would hide races.
+// pool is a substitute for sync.Pool that never reuses anything. Go's race detector would treat reuse as
+// synchronization between messages, and miss races in the student's code.
 type pool struct{ New func() interface{} }
 
 // Get returns new memory.

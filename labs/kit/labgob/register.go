@@ -7,24 +7,24 @@ import (
 	"sync/atomic"
 )
 
-// concrete is a type that interface values may contain, with its name.
+// concrete is a registered type, which may be sent inside an interface value.
 type concrete struct {
 	name string
 	info *info // for the type as it was registered, including pointers
-	tag  byte  // position in basicTypes, or 0
+	tag  byte  // 1 + the index in basicTypes, or 0 for other types
 }
 
-// registry contains the registered types. Like gob's, it belongs to the whole program. Its maps
-// are replaced instead of changed, so reading needs no lock.
+// registry holds the registered types. Like gob's registry, it is global. Its maps are copied on write, so reading
+// needs no lock.
 var registry struct {
 	sync.Mutex
-	basic sync.Once
-	maps  atomic.Value // a value of type registered, after basic is done
+	basic sync.Once    // registers basicTypes on first use
+	maps  atomic.Value // holds a value of type registered
 }
 
 type registered struct {
 	byName map[string]*concrete
-	byBase map[reflect.Type]*concrete // without pointers
+	byBase map[reflect.Type]*concrete // keyed by the type without its pointers
 }
 
 // basicTypes lists the types that interface values may contain without registration. The tag of a
@@ -87,12 +87,14 @@ func register(name string, value interface{}) {
 	if name == "" {
 		panic("labgob: attempt to register empty name")
 	}
+
 	in := infoOf(value)
 	in.warnNames()
 	base, _, err := flatten(in.typ)
 	if err != nil {
 		panic(err)
 	}
+
 	registry.Lock()
 	defer registry.Unlock()
 	old := known()
@@ -107,6 +109,7 @@ func register(name string, value interface{}) {
 		}
 		return
 	}
+
 	r := registered{make(map[string]*concrete, len(old.byName)+1),
 		make(map[reflect.Type]*concrete, len(old.byBase)+1)}
 	for k, v := range old.byName {

@@ -1,5 +1,7 @@
 package labgob
 
+// This file reads past values that the receiver does not want, such as a field that only the sender's struct has.
+
 import (
 	"errors"
 	"reflect"
@@ -11,6 +13,7 @@ func (d *decoder) skip(t *wireType) {
 	if d.err != nil || !d.deeper() {
 		return
 	}
+
 	switch {
 	case t.comp == compStruct:
 		d.skipStruct(t)
@@ -52,6 +55,8 @@ func (d *decoder) skipStruct(t *wireType) {
 		}
 		return
 	}
+
+	// A larger struct has no mask. Each field is preceded by its distance from the previous one, and 0 ends the list.
 	for i := -1; d.err == nil; {
 		step := d.uint()
 		if step == 0 {
@@ -71,8 +76,9 @@ func (d *decoder) skipInterface() {
 	if tag == 0 {
 		return
 	}
+
 	if tag <= uint64(len(basicTypes)) {
-		// The sender's type is one of ours: decode it into the void.
+		// Basic types such as []int have no definition in the stream, so decode the value into a temporary variable.
 		in := infoOf(basicTypes[tag-1])
 		l, err := in.decoding()
 		if err != nil {
@@ -82,6 +88,7 @@ func (d *decoder) skipInterface() {
 		d.variable(l, reflect.New(in.typ).UnsafePointer())
 		return
 	}
+
 	r, err := d.received(tag)
 	if err != nil {
 		d.fail(err)

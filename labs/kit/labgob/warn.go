@@ -1,5 +1,8 @@
 package labgob
 
+// This file warns about two common mistakes, as the course's labgob does: lower-case fields, which are not sent, and
+// decoding into a used variable, which is one that already contains nonzero values.
+
 import (
 	"os"
 	"reflect"
@@ -7,13 +10,12 @@ import (
 	"unsafe"
 )
 
-// warnings contains what was already reported, because each warning is only given once. The
-// course's labgob does the same.
+// warnings remembers the reported mistakes, so that each is reported only once.
 var warnings struct {
 	sync.Mutex
-	tell  func(string)
-	types map[reflect.Type]bool // looked through for lower-case fields
-	used  map[string]bool       // variables and fields that were told to be in use
+	tell  func(string)          // set by SetWarn
+	types map[reflect.Type]bool // the types that were checked for lower-case fields
+	used  map[string]bool       // the names of the variables and fields that warnUsed reported
 }
 
 // SetWarn sets the function that receives warnings, each one line without a line break. By
@@ -24,7 +26,7 @@ func SetWarn(warn func(string)) {
 	warnings.tell = warn
 }
 
-// warn must be called with the lock held.
+// warn prints a warning. The caller must hold the lock of warnings.
 func warn(s string) {
 	if warnings.tell != nil {
 		warnings.tell(s)
@@ -33,7 +35,7 @@ func warn(s string) {
 	os.Stdout.WriteString(s + "\n")
 }
 
-// warnNames warns about fields that are not sent, when the type is used for the first time.
+// warnNames warns about lower-case fields on the first use of a type. It also sets the fields that warnUsed needs.
 func (in *info) warnNames() {
 	in.warnOnce.Do(func() {
 		warnings.Lock()
@@ -41,6 +43,7 @@ func (in *info) warnNames() {
 		if warnings.types == nil {
 			warnings.types = make(map[reflect.Type]bool)
 		}
+
 		warnLower(in.typ)
 		if in.pointer {
 			in.valueSize = in.typ.Elem().Size()
@@ -49,13 +52,15 @@ func (in *info) warnNames() {
 	})
 }
 
+// warnLower warns about each lower-case field in t and in the types nested in t.
 func warnLower(t reflect.Type) {
 	if warnings.types[t] {
 		return
 	}
 	warnings.types[t] = true
+
 	if ext, _ := external(t, gobEncoderType, marshalerType); ext != 0 {
-		return // it knows what it sends
+		return // a type that encodes itself can send its unexported fields
 	}
 	switch t.Kind() {
 	case reflect.Struct:
@@ -75,8 +80,8 @@ func warnLower(t reflect.Type) {
 	}
 }
 
-// usedDepth limits how deep the package looks for old values: the pointer, the struct, and its
-// fields. The course's labgob has the same limit.
+// usedDepth limits the search for nonzero values to three levels: the pointer, the struct, and its fields. The
+// course's labgob has the same limit.
 const usedDepth = 3
 
 // mayBeUsed reports whether warnUsed could find anything in a variable of type t.
@@ -99,8 +104,8 @@ func mayBeUsed(t reflect.Type, depth int) bool {
 	}
 }
 
-// warnUsed warns if the variable that v points to contains old values. It would keep them in
-// fields that the message leaves out.
+// warnUsed warns if the variable that v points to contains nonzero values. Messages omit zero fields, so decoding
+// would leave the old values in those fields.
 func (in *info) warnUsed(v interface{}) {
 	if !in.mayWarn || zeroMemory(unpack(&v).data, in.valueSize) {
 		return
@@ -110,10 +115,12 @@ func (in *info) warnUsed(v interface{}) {
 	warnUsed(reflect.ValueOf(v), 1, "")
 }
 
+// warnUsed warns about each nonzero boolean, integer or string in v. name is the field path that leads to v.
 func warnUsed(v reflect.Value, depth int, name string) {
 	if depth > usedDepth {
 		return
 	}
+
 	t := v.Type()
 	switch k := t.Kind(); {
 	case k == reflect.Struct:
@@ -145,6 +152,7 @@ func warnUsed(v reflect.Value, depth int, name string) {
 	}
 }
 
+// zeroMemory reports whether all size bytes at q are zero.
 func zeroMemory(q unsafe.Pointer, size uintptr) bool {
 	i := uintptr(0)
 	for ; i+8 <= size; i += 8 {

@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// heard returns the warnings during f.
+// heard runs f and returns the warnings that it causes.
 func heard(t *testing.T, f func()) (said []string) {
 	t.Helper()
 	SetWarn(func(s string) { said = append(said, s) })
@@ -29,6 +29,7 @@ func TestWarnsOnceAboutLowerCaseField(t *testing.T) {
 		Deep  []map[string]*deep
 		When  time.Time
 	}
+
 	said := heard(t, func() {
 		Marshal(message{Term: 1, Deep: []map[string]*deep{}})
 		Marshal(&message{})
@@ -54,6 +55,7 @@ func TestWarnsOnceAboutUsedVariable(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	said := heard(t, func() {
 		Unmarshal(b, &usedReply{Log: []int{1}})
 		r := usedReply{}
@@ -69,7 +71,7 @@ func TestWarnsOnceAboutUsedVariable(t *testing.T) {
 	}
 }
 
-// A deep value must not use up the stack of a student's server.
+// The decoder must reject a value that nests deeper than maxDepth, and need at most 4 MiB of stack up to that depth.
 func TestDeepValuesAreErrors(t *testing.T) {
 	head := &list{}
 	for i := 0; i < maxDepth-2; i++ {
@@ -83,6 +85,7 @@ func TestDeepValuesAreErrors(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	defer debug.SetMaxStack(debug.SetMaxStack(4 << 20))
 	var got list
 	if err := Unmarshal(b, &got); err != nil {
@@ -123,10 +126,12 @@ func TestDescribe(t *testing.T) {
 			}
 		}
 	}
+
 	b := Describe(&state{}, 5, make(chan int), nil, []interface{}{})
 	if err := json.Unmarshal(b, &d); err != nil {
 		t.Fatalf("%v in %s", err, b)
 	}
+
 	root := d.Types[d.Roots[0]]
 	var got []string
 	for _, f := range root.Fields {

@@ -1,5 +1,8 @@
 package labgob
 
+// This file reads and writes the building blocks of the format: numbers, strings and type definitions. The package
+// comment describes the whole format.
+
 import (
 	"errors"
 	"math"
@@ -7,7 +10,8 @@ import (
 	"strconv"
 )
 
-// Types on the wire. Those below firstComposite need no definition.
+// These numbers identify the predefined types in a stream. The structs, slices, arrays and maps that the stream
+// defines are numbered from firstComposite.
 const (
 	refBool        = 1
 	refInt         = 2
@@ -22,7 +26,8 @@ const (
 	firstComposite = 16
 )
 
-// Definitions on the wire.
+// A def constant begins a definition, either of composite types or of a concrete type for interface values. A comp
+// constant begins each composite type within a definition.
 const (
 	defTypes    = 0
 	defConcrete = 1
@@ -34,8 +39,8 @@ const (
 )
 
 const (
-	maskFields    = 8  // structs with at most this many fields start with a mask
-	firstConcrete = 64 // tag in an interface value of the stream's first concrete type
+	maskFields    = 8  // structs with at most this many fields start with a bit mask of the present fields
+	firstConcrete = 64 // interface values number the stream's concrete types from here
 )
 
 // maxByte is the largest number that takes one byte on the wire.
@@ -45,6 +50,7 @@ func appendUint(b []byte, v uint64) []byte {
 	if v <= maxByte {
 		return append(b, byte(v))
 	}
+
 	n := (bits.Len64(v) + 7) / 8
 	b = append(b, byte(maxByte+n))
 	for ; n > 0; n-- {
@@ -73,8 +79,10 @@ func appendString(b []byte, s string) []byte {
 	return append(appendUint(b, uint64(len(s))), s...)
 }
 
+// unfold undoes the zigzag encoding of appendInt.
 func unfold(u uint64) int64 { return int64(u>>1) ^ -int64(u&1) }
 
+// unreverse undoes the byte reversal of appendFloat.
 func unreverse(u uint64) float64 { return math.Float64frombits(bits.ReverseBytes64(u)) }
 
 // errShort is returned if a message ends inside a value.
@@ -108,6 +116,7 @@ func (in *input) uint() uint64 {
 	return in.longUint()
 }
 
+// longUint reads a number above maxByte: the byte maxByte+n, and then n bytes in little-endian order.
 func (in *input) longUint() uint64 {
 	if in.pos >= len(in.b) {
 		in.fail(errShort)
@@ -118,6 +127,7 @@ func (in *input) longUint() uint64 {
 		in.fail(errShort)
 		return 0
 	}
+
 	var v uint64
 	for i := n; i > 0; i-- {
 		v = v<<8 | uint64(in.b[in.pos+i])
@@ -150,8 +160,8 @@ func (in *input) bytes() []byte {
 
 // wireType is a type as the sender has defined it.
 type wireType struct {
-	ref       int // the basic types' number; 0 for composites
-	comp      int // compStruct and so on; 0 for basic types
+	ref       int // the number of a predefined type, such as refInt, or 0 for a composite type
+	comp      int // the kind of a composite type, such as compStruct, or 0 for a predefined type
 	fields    []wireField
 	key, elem *wireType
 	length    int
@@ -162,6 +172,7 @@ type wireField struct {
 	typ  *wireType
 }
 
+// basicWire holds the predefined types, indexed by their numbers. Unused numbers are nil.
 var basicWire = func() (t [firstComposite]*wireType) {
 	for r := refBool; r <= refBinary; r++ {
 		t[r] = &wireType{ref: r}
@@ -194,8 +205,8 @@ func (t *wireType) String() string {
 	return basicNames[t.ref]
 }
 
-// parseTypes parses the composite types of a definition. lookup returns types that the stream has
-// defined before.
+// parseTypes parses the composite types of one definition. lookup returns the i-th type of the stream's earlier
+// definitions, or nil.
 func parseTypes(block []byte, lookup func(i int) *wireType) ([]*wireType, error) {
 	in := input{b: block}
 	n := in.count()
@@ -203,6 +214,9 @@ func parseTypes(block []byte, lookup func(i int) *wireType) ([]*wireType, error)
 	for i := range types {
 		types[i] = new(wireType)
 	}
+
+	// ref reads a type number. From firstComposite on, even numbers refer to this definition, and odd numbers to
+	// earlier ones.
 	ref := func() *wireType {
 		r := in.uint()
 		var t *wireType
@@ -220,6 +234,7 @@ func parseTypes(block []byte, lookup func(i int) *wireType) ([]*wireType, error)
 		}
 		return t
 	}
+
 	for _, t := range types {
 		t.comp = int(in.uint())
 		switch t.comp {

@@ -8,8 +8,8 @@ type Transport interface {
 	Prepare(method string)
 	// Call waits for the reply. ok is false if there will be none.
 	Call(to int, method string, args []byte) (reply []byte, ok bool)
-	// Misuse ends the server because it broke a rule. The code and the values are those of
-	// wire.Cause. It does not return.
+	// Misuse stops the server because it misused the RPC API, and does not return. code and values describe the
+	// mistake, and are passed to wire.Cause.
 	Misuse(code string, values ...string)
 }
 
@@ -19,7 +19,7 @@ type ClientEnd struct {
 	t  Transport
 }
 
-// MakeClientEnd returns the ClientEnd for the server with the number to.
+// MakeClientEnd returns a ClientEnd that sends RPCs through t. The argument to is the receiver's number.
 func MakeClientEnd(to int, t Transport) *ClientEnd { return &ClientEnd{to, t} }
 
 // Call executes svcMeth, such as "Raft.RequestVote", on the peer, and waits for the reply. It

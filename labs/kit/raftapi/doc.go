@@ -1,3 +1,3 @@
-// Package raftapi defines what a student's Raft offers to the service above it. It is the interface
-// of the course's lab since 2025, and contains only types.
+// Package raftapi defines the interface between a student's Raft and the service that uses it. It matches the course's
+// package of the same name, which exists since 2025, and contains only types.
 package raftapi

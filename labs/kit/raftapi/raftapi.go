@@ -21,9 +21,8 @@ type Raft interface {
 	Kill()
 }
 
-// ApplyMsg is what a Raft sends on its apply channel. It contains a committed command if
-// CommandValid is set. It contains a snapshot, which replaces the commands up to SnapshotIndex,
-// if SnapshotValid is set.
+// ApplyMsg is a message that Raft sends to the service on the apply channel. If CommandValid is set, it contains a
+// committed command. If SnapshotValid is set, it contains a snapshot, which replaces the commands up to SnapshotIndex.
 type ApplyMsg struct {
 	CommandValid bool
 	Command      interface{}

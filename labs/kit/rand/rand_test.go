@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// The package offers all that math/rand does.
+// This package must export every name that math/rand exports.
 func TestAllNamesOfMathRandExist(t *testing.T) {
 	std, err := importer.ForCompiler(token.NewFileSet(), "source", nil).Import("math/rand")
 	if err != nil {
@@ -18,6 +18,7 @@ func TestAllNamesOfMathRandExist(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	found := 0
 	for _, name := range std.Scope().Names() {
 		if !ast.IsExported(name) {

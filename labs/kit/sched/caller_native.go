@@ -5,8 +5,8 @@ package sched
 
 import "unsafe"
 
-// Tracking tells whether held locks are recorded.
+// Tracking reports whether this build records which locks are held.
 const Tracking = false
 
-// CallerPC returns 0, because held locks are only recorded in modules.
+// CallerPC returns 0. Only the WebAssembly build records where a lock was acquired.
 func CallerPC(arg unsafe.Pointer) uintptr { return 0 }

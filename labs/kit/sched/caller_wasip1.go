@@ -2,8 +2,8 @@ package sched
 
 import "unsafe"
 
-// Tracking tells whether held locks are recorded. The list needs no lock, because a module has
-// one thread.
+// Tracking reports whether this build records which locks are held. The list of held locks needs no synchronization,
+// because a WebAssembly module has one thread.
 const Tracking = true
 
 // CallerPC returns the return address of the function whose first argument or receiver is at arg.

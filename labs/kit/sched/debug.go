@@ -3,25 +3,26 @@
 
 package sched
 
+// This file supports the native debugger, which runs all servers in one process. In the sandbox, each server has its
+// own copy of the student's package variables. To behave the same, the debugged process keeps a deep copy for each
+// server, and swaps it in while that server runs.
+
 import (
 	"reflect"
 	"strings"
 	"unsafe"
 )
 
-// Stops has a bit for each breakpoint that holds in this step. grader/build adds these breakpoints to
-// the student's code.
+// Stops has one bit for each breakpoint that is enabled while the server handles the current event. grader/build
+// inserts these breakpoints into the student's code.
 var Stops uint64
 
-// A debugged process runs all servers. In the sandbox, each has its own copy of the student's package
-// variables, so they are exchanged whenever another server takes a step.
-
 var (
-	variables []reflect.Value // addressable
-	module    string          // start of the import paths whose types are copied
+	variables []reflect.Value // the student's package variables, as addressable values
+	module    string          // the prefix of the import paths of the student's packages
 )
 
-// Variables registers package variables by their addresses.
+// Variables registers package variables by their addresses. path is the import path of the student's Go module.
 func Variables(path string, pointers ...interface{}) {
 	module = path
 	for _, p := range pointers {
@@ -56,14 +57,16 @@ func (v Values) Swap() {
 	}
 }
 
-// copier maps pointers and maps to their copies.
+// A copier makes deep copies. It maps each reference that it visited to the copy, which preserves sharing and cycles.
 type copier map[interface{}]reflect.Value
 
+// A reference identifies a pointer, map or channel by its address and type.
 type reference struct {
 	at unsafe.Pointer
 	of reflect.Type
 }
 
+// copy sets to to a deep copy of from. Both must be addressable. The copy of a channel is empty.
 func (c copier) copy(to, from reflect.Value) {
 	to.Set(from)
 	switch from.Kind() {
@@ -112,7 +115,8 @@ func (c copier) copy(to, from reflect.Value) {
 	}
 }
 
-// once returns the copy of what v refers to. If there is none, it makes and fills one.
+// once returns the copy of the pointer, map or channel v. On the first visit, it creates the copy with make, and then
+// passes it to fill, which may be nil.
 func (c copier) once(v reflect.Value, make func() reflect.Value, fill func(reflect.Value)) reflect.Value {
 	k := reference{unsafe.Pointer(v.Pointer()), v.Type()}
 	if _, ok := c[k]; !ok {
@@ -124,12 +128,14 @@ func (c copier) once(v reflect.Value, make func() reflect.Value, fill func(refle
 	return c[k]
 }
 
-// own reports whether values of this type may be copied. Others, such as files, are shared.
+// own reports whether each server gets its own copy of a value of type t behind a pointer. All servers share the other
+// values, such as files.
 func own(t reflect.Type) bool {
 	p := t.PkgPath()
 	return p == "" || strings.HasPrefix(p, module) || p == "math/rand" || p == "math/rand/v2" || p == "sync"
 }
 
+// plain reports whether k is a boolean or numeric kind, which needs no deep copy.
 func plain(k reflect.Kind) bool { return k >= reflect.Bool && k <= reflect.Complex128 }
 
 // field returns a field that can be set, even if it is unexported.
@@ -138,6 +144,7 @@ func field(v reflect.Value, i int) reflect.Value {
 	return reflect.NewAt(f.Type(), unsafe.Pointer(f.UnsafeAddr())).Elem()
 }
 
+// addressable returns an addressable shallow copy of v.
 func addressable(v reflect.Value) reflect.Value {
 	x := reflect.New(v.Type()).Elem()
 	x.Set(v)

@@ -6,23 +6,25 @@ import (
 	"time"
 )
 
-// Held records where a lock is held. The zero value means that it is not. Package guest reads the
-// fields by their names.
+// Held records where and when a lock was acquired. The zero value means that the lock is free. guest/state.go reads
+// the fields position and pc by name, through reflection.
 type Held struct {
-	position int // its place in the list, from 1; 0: not held. guest/state.go reads it by name.
-	pc       uintptr
-	since    int64
-	what     string
+	position int     // 1 + the index in held, or 0 if the lock is free
+	pc       uintptr // the return address of the call that acquired the lock
+	since    int64   // the virtual time of that call, in ns
+	what     string  // the kind of lock, such as "Mutex"
 }
 
+// held lists the locks that this server's goroutines currently hold, in no particular order.
 var held []*Held
 
-// Take records that the lock is held. what is its kind, and pc is the return address of the call
-// that locked it.
+// Take records that the lock was acquired. The parameter what names the kind of lock, such as "Mutex", and pc is the
+// return address of the call that acquired it.
 func (h *Held) Take(what string, pc uintptr) {
 	if !Tracking {
 		return
 	}
+
 	if len(held) == cap(held) {
 		growHeld()
 	}
@@ -44,7 +46,7 @@ func growHeld() {
 	}
 }
 
-// Move changes the place where a held lock was locked.
+// Move attributes a held lock to another call, whose return address is pc.
 func (h *Held) Move(pc uintptr) {
 	if h.position != 0 {
 		h.pc = pc
@@ -56,6 +58,8 @@ func (h *Held) Drop() {
 	if h.position == 0 {
 		return
 	}
+
+	// Fill the hole in the list with its last element.
 	last := held[len(held)-1]
 	held[h.position-1], last.position = last, h.position
 	held[len(held)-1] = nil
@@ -67,8 +71,9 @@ func (h *Held) Drop() {
 // takes no virtual time, so such a section only lasts as long as the sleeps that Point inserts into it.
 const longestCriticalSection = int64(20 * time.Millisecond)
 
-// inCriticalSection reports whether any goroutine has recently taken a lock that it still holds. It ignores the
-// older locks, such as one that a ticker holds for as long as it runs, because they might never be released.
+// inCriticalSection reports whether any goroutine holds a lock that it acquired within longestCriticalSection. It
+// ignores older locks, because they might never be released. For example, a ticker goroutine may hold a lock for as
+// long as it runs.
 func inCriticalSection() bool {
 	for _, h := range held {
 		if now-h.since < longestCriticalSection {
@@ -78,8 +83,8 @@ func inCriticalSection() bool {
 	return false
 }
 
-// AppendHeld appends a line for each held lock, with its kind, and the time and the place where
-// it was locked.
+// AppendHeld appends one line for each held lock to b. The line gives the kind of lock, how long it has been held, and
+// the function and source line that acquired it.
 func AppendHeld(b []byte) []byte {
 	for _, h := range held {
 		f, _ := runtime.CallersFrames([]uintptr{h.pc}).Next()

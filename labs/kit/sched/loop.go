@@ -2,27 +2,31 @@ package sched
 
 import "time"
 
-// A Loop lets time pass in a loop that never waits. Within a step, time stands still. So without it,
-// a goroutine that checks a variable again and again would wait for ever. On a real machine it only
-// wastes a processor. grader/submission adds a call of Turn to each loop that may be endless.
+// A Loop lets virtual time pass in one busy loop of the student's code.
+//
+// Virtual time advances only between steps, when all goroutines are blocked. So a goroutine that polls a variable
+// without sleeping would spin forever, although on a real machine it only wastes a processor. grader/submission
+// therefore inserts a call of Turn into each loop that may be endless, and Turn sleeps after a few thousand
+// iterations.
 type Loop struct {
-	left int    // rounds before the next look at the clock
-	step uint64 // the last step in which the loop looked
-	busy int    // grows with each pause, and shrinks when the loop waits by itself
-	told bool   // Busy was called
+	left int    // iterations until the next call of look
+	step uint64 // the number of the step in which look last returned
+	busy int    // grows with each forced sleep, and shrinks when the loop blocks by itself
+	told bool   // Busy was called for this loop
 }
 
 const (
-	// freeTurns is how many rounds a loop may take in a step before it has to pause. A loop that
-	// computes something takes fewer.
+	// freeTurns is the number of iterations that a loop may run without blocking before it is forced to sleep. A loop
+	// that only computes something usually needs fewer.
 	freeTurns = 4096
-	// freePauses is how many pauses a loop takes after freeTurns rounds each. Then the rounds between
-	// two pauses halve with each pause, until there are only minTurns.
+
+	// After freePauses forced sleeps, the number of iterations between two sleeps halves each time, down to minTurns.
 	freePauses = 4
 	minTurns   = 16
-	pause      = time.Millisecond
-	// busyPauses is how many pauses make a busy loop: it has looked for 100 ms without waiting. From
-	// then on, its pauses are longer, because each costs the grader time.
+	pause      = time.Millisecond // the length of a forced sleep
+
+	// After busyPauses forced sleeps, which take 100 ms, the loop counts as a busy loop. From then on it sleeps for
+	// longPause, because each wakeup costs the grader real time.
 	busyPauses = 100
 	longPause  = 4 * time.Millisecond
 )
@@ -30,7 +34,8 @@ const (
 // Busy is called once for each busy loop, on its goroutine.
 var Busy = func() {}
 
-// look starts a pause if the loop has used up its rounds without waiting.
+// look is called when the loop runs out of iterations. It sleeps if the server is still in the same step as at the
+// last call, and then grants the loop more iterations.
 func (l *Loop) look() {
 	if l.step != step {
 		l.busy = max(0, l.busy-1)
@@ -43,6 +48,7 @@ func (l *Loop) look() {
 		}
 		time.Sleep(longPause)
 	}
+
 	l.step, l.left = step, max(minTurns, freeTurns>>uint(max(0, l.busy-freePauses)))
 }
 

@@ -3,8 +3,8 @@
 
 package sched
 
-// Turn begins the next round of the loop. It isn't inlined into the student's code, where the race
-// detector would see it.
+// Turn counts one iteration of the loop, and sleeps if the loop ran for too long without blocking. It must not be
+// inlined into the student's code, where Go's race detector would see its accesses to l.
 //
 //go:noinline
 func (l *Loop) Turn() {

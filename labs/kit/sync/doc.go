@@ -1,6 +1,6 @@
-// Package sync replaces the standard package sync in a student's files. It behaves the same, but at
-// lock operations it may let another goroutine run first, and it records where locks are held. See
-// package sched.
+// Package sync replaces the standard package sync in a student's files. Its locks behave like the standard ones, with
+// two additions from package sched. Each lock operation may let another goroutine run first, which exposes concurrency
+// bugs. Each lock also records where it was acquired, so that the grader can explain a deadlock.
 //
-// It must have everything that the standard package has, and nothing else.
+// The package must export exactly the same names as the standard package.
 package sync

@@ -1,5 +1,8 @@
 package sync
 
+// This file wraps the standard locks. Each call of sched.Point may let other goroutines run. The methods that acquire
+// a lock must not be inlined, because sched.CallerPC reads their return address.
+
 import (
 	"sync"
 	"unsafe"
@@ -53,8 +56,8 @@ func (m *Mutex) Unlock() {
 // A RWMutex is a sync.RWMutex.
 type RWMutex struct {
 	mu      sync.RWMutex
-	held    sched.Held // locked for writing
-	reading sched.Held // locked by the latest reader
+	held    sched.Held // where the writer acquired the lock
+	reading sched.Held // where the latest reader acquired the lock
 	readers int
 }
 
@@ -107,6 +110,7 @@ func (m *RWMutex) TryRLock() bool {
 	return true
 }
 
+// read records a new reader. pc is the return address of the reader's call.
 func (m *RWMutex) read(pc uintptr) {
 	if sched.Tracking {
 		m.readers++
@@ -144,14 +148,16 @@ type Cond struct {
 // NewCond is sync.NewCond.
 func NewCond(l Locker) *Cond { return &Cond{L: l} }
 
-// Wait is sync.Cond.Wait. Several readers may set c.c.L at once, which is not the student's race.
+// Wait is sync.Cond.Wait. It is hidden from the race detector, because several holders of a read lock may set c.c.L at
+// once, and that race is not the student's fault.
 //
 //go:noinline
 //go:norace
 func (c *Cond) Wait() {
 	c.c.L = c.L
 	c.c.Wait()
-	// Wait has locked the mutex again for its caller.
+
+	// The standard Wait locked the mutex again. Attribute the lock to the student's call instead.
 	switch m := c.L.(type) {
 	case *Mutex:
 		m.held.Move(sched.CallerPC(unsafe.Pointer(&c)))

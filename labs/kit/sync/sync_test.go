@@ -7,8 +7,7 @@ import (
 	"testing"
 )
 
-// TestAllNamesOfSyncExist compares with the installed Go, so
-// that a new release's additions are noticed.
+// This test compares the package with sync in the installed Go, to detect names that a new Go release adds.
 func TestAllNamesOfSyncExist(t *testing.T) {
 	imp := importer.ForCompiler(token.NewFileSet(), "source", nil)
 	std, err := imp.Import("sync")
@@ -19,6 +18,7 @@ func TestAllNamesOfSyncExist(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, name := range std.Scope().Names() {
 		want := std.Scope().Lookup(name)
 		if !want.Exported() {
@@ -41,6 +41,7 @@ func TestAllNamesOfSyncExist(t *testing.T) {
 	}
 }
 
+// methods returns the signatures of t's exported methods, by name.
 func methods(t types.Type) map[string]string {
 	if !types.IsInterface(t) {
 		t = types.NewPointer(t)
@@ -67,6 +68,7 @@ func TestCondWaitsForBroadcast(t *testing.T) {
 		mu.Unlock()
 		seen <- true
 	}()
+
 	mu.Lock()
 	ready = true
 	mu.Unlock()

@@ -1,5 +1,8 @@
 package tester
 
+// This file implements the course's annotation functions, with which students add notes to the timeline of a run. As
+// in the course, desp is a short description, and tag names its subject, such as "Server 1".
+
 import (
 	"strconv"
 	"time"
@@ -11,6 +14,7 @@ var note func(text, details string)
 // SetNote sets the function that receives annotations. Package guest calls it.
 func SetNote(f func(text, details string)) { note = f }
 
+// mark reports an annotation with the text "tag: desp".
 func mark(tag, desp, details string) {
 	if note == nil {
 		return
@@ -21,10 +25,10 @@ func mark(tag, desp, details string) {
 	note(desp, details)
 }
 
-// Annotate adds an annotation to the timeline at the current time. It shows desp in the row tag.
+// Annotate adds a note with the text "tag: desp" to the timeline, at the current time.
 func Annotate(tag, desp, details string) { mark(tag, desp, details) }
 
-// AnnotatePointColor is Annotate. The player ignores the color.
+// AnnotatePointColor is like Annotate. The color is ignored.
 func AnnotatePointColor(tag, desp, details, bgcolor string) { mark(tag, desp, details) }
 
 // GetAnnotateTimestamp returns the current time in ns, for AnnotateInterval.
@@ -36,7 +40,7 @@ func AnnotateInterval(tag string, start int64, desp, details string) {
 	mark(tag, desp+" (for "+strconv.FormatInt(us, 10)+" us)", details)
 }
 
-// AnnotateIntervalColor is AnnotateInterval.
+// AnnotateIntervalColor is like AnnotateInterval. The color is ignored.
 func AnnotateIntervalColor(tag string, start int64, desp, details, bgcolor string) {
 	AnnotateInterval(tag, start, desp, details)
 }
@@ -45,16 +49,16 @@ func AnnotateIntervalColor(tag string, start int64, desp, details, bgcolor strin
 // tag.
 func AnnotateContinuous(tag, desp, details string) { mark(tag, desp, details) }
 
-// AnnotateContinuousColor is AnnotateContinuous.
+// AnnotateContinuousColor is like AnnotateContinuous. The color is ignored.
 func AnnotateContinuousColor(tag, desp, details, bgcolor string) { mark(tag, desp, details) }
 
 // AnnotateContinuousEnd ends the continuous annotation with this tag.
 func AnnotateContinuousEnd(tag string) { mark(tag, "end", "") }
 
-// AnnotateInfo is Annotate without a row.
+// AnnotateInfo is like Annotate, without a tag.
 func AnnotateInfo(desp, details string) { mark("", desp, details) }
 
-// AnnotateInfoInterval is AnnotateInterval without a row.
+// AnnotateInfoInterval is like AnnotateInterval, without a tag.
 func AnnotateInfoInterval(start int64, desp, details string) {
 	AnnotateInterval("", start, desp, details)
 }

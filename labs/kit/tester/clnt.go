@@ -2,13 +2,13 @@ package tester
 
 import "strconv"
 
-// Tgid is the number of a group of servers. This lab has only one group.
+// Tgid is the ID of a group of servers. Only the sharded lab has more than one group.
 type Tgid int
 
 // GRP0 is the first group.
 const GRP0 = Tgid(0)
 
-// IService is what a server returns. A crash ends the whole program, without a call of Kill.
+// IService is a service that a server's constructor returns. A simulated crash does not call its Kill.
 type IService interface {
 	Kill()
 }
@@ -24,8 +24,8 @@ type Clnt struct {
 	call  func(server int, method string, args interface{}, reply interface{}) bool
 }
 
-// OpenClnt returns a Clnt for the servers with these names. call gets their numbers. Package
-// guest calls OpenClnt.
+// OpenClnt returns a Clnt for the servers with these names. The Clnt sends each RPC through call, where server is an
+// index into names. Package guest calls OpenClnt.
 func OpenClnt(
 	names []string, call func(server int, method string, args interface{}, reply interface{}) bool,
 ) *Clnt {
@@ -42,13 +42,14 @@ func (c *Clnt) Call(server, method string, args interface{}, reply interface{}) 
 	panic("tester: there is no server named " + strconv.Quote(server) + ": call one of those that MakeClerk was given")
 }
 
-// TesterClnt is not used here. Since 2026, the course runs servers as processes, which use it to
-// communicate with the tests.
+// TesterClnt exists only so that students' code compiles. Since 2026, the course runs servers as processes, which use
+// this type to communicate with the tests.
 type TesterClnt struct{}
 
-// MaxRaftState is not used here, because servers get maxraftstate as an argument. The course's
-// servers that are processes use it.
+// MaxRaftState exists only so that students' code compiles. In the course, server processes read it. Here, servers get
+// maxraftstate as an argument.
 var MaxRaftState = -1
 
-// UseRaftStateMachine is not used here. In the course, it replaces the Raft of package rsm.
+// UseRaftStateMachine exists only so that students' code compiles. In the course, it selects another Raft for package
+// rsm.
 var UseRaftStateMachine bool

@@ -2,8 +2,8 @@ package tester
 
 import "sync"
 
-// Persister is a server's disk: the Raft state and the service's snapshot. Both
-// are replaced together, wholly or not at all.
+// Persister is a server's disk. It holds the Raft state and the service's snapshot,
+// and Save replaces both atomically.
 type Persister struct {
 	mu       sync.Mutex
 	state    []byte
@@ -14,13 +14,13 @@ type Persister struct {
 // MakePersister returns an empty Persister.
 func MakePersister() *Persister { return &Persister{} }
 
-// OpenPersister returns a Persister that contains state and snapshot. It keeps these slices. It
-// calls save before each change, which must not keep its arguments.
+// OpenPersister returns a Persister that contains state and snapshot, without copying them. The Persister calls save
+// before each change. save must not retain its arguments.
 func OpenPersister(state, snapshot []byte, save func(state, snapshot []byte)) *Persister {
 	return &Persister{state: state, snapshot: snapshot, save: save}
 }
 
-// Save replaces the Raft state and the snapshot. A nil snapshot deletes it.
+// Save replaces the Raft state and the snapshot. Passing a nil snapshot deletes the saved snapshot.
 func (ps *Persister) Save(raftstate []byte, snapshot []byte) {
 	if ps.save != nil {
 		ps.save(raftstate, snapshot)
@@ -58,14 +58,14 @@ func (ps *Persister) SnapshotSize() int {
 	return len(ps.snapshot)
 }
 
-// Copy returns a Persister with the same content. What is saved in the copy is lost in a crash.
+// Copy returns a Persister with the same content. Data saved to the copy does not survive a crash.
 func (ps *Persister) Copy() *Persister {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
 	return &Persister{state: clone(ps.state), snapshot: clone(ps.snapshot)}
 }
 
-// Checkpoint is the name of Copy since 2026.
+// Checkpoint is the same as Copy, which the course renamed in 2026.
 func (ps *Persister) Checkpoint() *Persister { return ps.Copy() }
 
 func clone(b []byte) []byte {

@@ -2,8 +2,9 @@ package wire
 
 import "strings"
 
-// Cause returns one line that tells why a program was ended, as a code and values. The grader
-// turns it into a message, so that traces do not depend on the wording of messages.
+// Cause encodes the reason why a program was stopped as one line with a code and its values. For example,
+// Cause("nil-result", "Make") is "@nil-result\tMake". The grader turns the line into a message later, so that traces
+// do not depend on the wording of messages.
 func Cause(code string, values ...string) string {
 	s := "@" + code
 	for _, v := range values {
@@ -12,6 +13,7 @@ func Cause(code string, values ...string) string {
 	return s
 }
 
+// plain replaces a control character with a space, so that a value contains no tab or line break.
 func plain(r rune) rune {
 	if r < ' ' {
 		return ' '
@@ -19,7 +21,7 @@ func plain(r rune) rune {
 	return r
 }
 
-// ParseCause splits a line that Cause returned. ok is false if it is another line.
+// ParseCause splits a line that Cause returned. ok is false if the line is not in that format.
 func ParseCause(line string) (code string, values []string, ok bool) {
 	if !strings.HasPrefix(line, "@") {
 		return "", nil, false

@@ -6,12 +6,14 @@ import (
 	"fmt"
 )
 
-// AppendCommand appends the encoding of a command. It has a tag byte and a value, and equal
-// commands have equal bytes:
+// AppendCommand appends the encoding of a Raft command to b. Equal commands have equal encodings, which consist of a
+// tag byte and a value:
 //
 //	'i' and an int as zigzag varint
 //	's' and the bytes of a string
-//	'o' and the text of any other value, which only servers send: the lab proposes none
+//	'o' and any other value, formatted with %v
+//
+// Tests propose only ints and strings, so 'o' occurs only if a server applies a value that no test proposed.
 func AppendCommand(b []byte, v interface{}) []byte {
 	switch v := v.(type) {
 	case int:
@@ -31,11 +33,13 @@ func ParseCommand(b []byte) (interface{}, error) {
 	if len(b) == 0 {
 		return nil, ErrCommand
 	}
+
 	switch b[0] {
 	case 's':
 		return string(b[1:]), nil
 	case 'i':
 		u, n := binary.Uvarint(b[1:])
+		// A varint whose last byte is 0 is longer than necessary, and would be a second encoding of the same int.
 		if n <= 0 || n != len(b)-1 || (n > 1 && b[n] == 0) {
 			return nil, ErrCommand
 		}

@@ -1,23 +1,32 @@
 package wire
 
-// ServerConfig is what a test sets for its servers when they start.
+// ServerConfig holds the settings with which a test starts its servers.
 type ServerConfig struct {
-	// SnapshotEvery asks the service to take a snapshot whenever it has applied an index
-	// that is divisible by this number; 0: never. It is for labs that grade only Raft.
+	// SnapshotEvery makes the kit's service take a snapshot whenever it applies an index that is a multiple of this
+	// number. 0 means never. It is for labs that grade only Raft.
 	SnapshotEvery int
-	// MaxRaftState is the size of the log in bytes from which a student's service takes
-	// snapshots; 0: never.
+
+	// MaxRaftState is the size of the saved Raft state, in bytes, at which a student's service must take a snapshot. 0
+	// means never.
 	MaxRaftState int
-	// Component is the only package of the student's to run, such as "rsm"; "": all.
+
+	// Component names one of the student's packages, such as "rsm", to test without the service that builds on it. If
+	// it is empty, the whole server runs.
 	Component string
-	// GroupSize divides the servers into groups of this size, each with its own Raft; 0: one
-	// group.
+
+	// GroupSize divides the servers into Raft groups of this size. If it is 0, all servers form one group.
 	GroupSize int
-	// Preempt makes goroutines yield at lock operations and calls: 0 never, 1 sometimes,
-	// 2 with additional sleeps of up to 5 ms, 3 with messages that arrive at the same time, and 4 each
-	// time, with such messages.
+
+	// Preempt controls how goroutines are preempted at lock operations, RPCs and saves:
+	//
+	//	0  never
+	//	1  they sometimes yield
+	//	2  they sometimes yield, or sleep for up to 5 ms
+	//	3  as 2, and several messages can arrive at the same time
+	//	4  they always yield, and several messages can arrive at the same time
 	Preempt int
-	// SlowPolls delays the calls of a loop that repeats them without a pause.
+
+	// SlowPolls delays the RPCs of a loop that repeats them without sleeping in between.
 	SlowPolls bool
 }
 

@@ -23,7 +23,7 @@ const (
 // NewDigest returns the digest of a service that has applied no commands.
 func NewDigest() Digest { return Digest{Sum: fnvOffset} }
 
-// Apply adds the next command, in its encoding.
+// Apply adds the next command to the digest. command is in the encoding of AppendCommand.
 func (d *Digest) Apply(command []byte) {
 	d.Index++
 	var n [binary.MaxVarintLen64]byte
@@ -57,6 +57,7 @@ func ParseDigest(b []byte) (Digest, error) {
 	if len(b) < len(digestMagic) || string(b[:len(digestMagic)]) != digestMagic {
 		return Digest{}, ErrDigest
 	}
+
 	b = b[len(digestMagic):]
 	i, n := binary.Uvarint(b)
 	if n <= 0 || len(b) != n+8 || (n > 1 && b[n-1] == 0) {
@@ -71,11 +72,13 @@ func FindDigest(b []byte) (Digest, bool) {
 	if at < 0 {
 		return Digest{}, false
 	}
+
 	_, n := binary.Uvarint(b[at+len(digestMagic):])
 	end := at + len(digestMagic) + n + 8
 	if n <= 0 || end > len(b) {
 		return Digest{}, false
 	}
+
 	d, err := ParseDigest(b[at:end])
 	return d, err == nil
 }

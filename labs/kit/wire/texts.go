@@ -5,8 +5,8 @@ import "errors"
 // ErrTexts is returned for bytes that are not a list of texts.
 var ErrTexts = errors.New("wire: not a list of texts, each after its length")
 
-// AppendTexts appends texts, each after its length. They are the arguments or results of a client
-// operation.
+// AppendTexts appends a list of strings to b, each preceded by its length. Frames use this encoding for the arguments
+// and results of a client operation.
 func AppendTexts(b []byte, texts ...string) []byte {
 	for _, t := range texts {
 		b = append(appendUvarint(b, uint64(len(t))), t...)

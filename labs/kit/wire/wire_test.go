@@ -21,6 +21,7 @@ func TestFrameRoundTrip(t *testing.T) {
 		if !bytes.Equal(g.Append(nil), b) || g.Name != f.Name || g.D != f.D {
 			t.Errorf("want %+v, got %+v", f, g)
 		}
+
 		for i := range b {
 			if err := g.Parse(b[:i], func(n []byte) string { return "" }); err == nil {
 				t.Errorf("%+v: its first %d of %d bytes parse as a frame", f, i, len(b))
@@ -37,6 +38,7 @@ func TestCommandRoundTrip(t *testing.T) {
 			t.Errorf("%#v: got %#v, %v", v, got, err)
 		}
 	}
+
 	if got := CommandText(AppendCommand(nil, struct{ Op string }{"put"})); got != "{put}" {
 		t.Errorf("a command of another type shows as %q, want {put}", got)
 	}
@@ -50,6 +52,7 @@ func TestDifferentCommandsHaveDifferentDigests(t *testing.T) {
 		}
 		return d.Sum
 	}
+
 	seen := map[uint64][]string{}
 	for _, cmds := range [][]string{{}, {""}, {"", ""}, {"ab"}, {"a", "b"}, {"b", "a"}, {"a", "b", "c"}} {
 		s := sum(cmds...)
