@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// samples holds a message of every kind with every field that it can carry.
+// samples returns a message of every kind, with every field that the kind can carry.
 func samples() []Message {
 	members := Membership{Voters: []ID{1, 2, 300}, Outgoing: []ID{1}, Learners: []ID{7}}
 	entries := []Entry{
@@ -94,7 +94,7 @@ func TestDecodeErrorsSayWhatWasExpected(t *testing.T) {
 	}
 }
 
-// Figure 2 (persistent state) and section 7.
+// ReadDisk must restore the persistent state of Figure 2 and the snapshot of section 7.
 func TestReadDiskRestoresWhatWasWritten(t *testing.T) {
 	e := func(index, term uint64, data string) Entry {
 		return Entry{Index: index, Term: term, Data: []byte(data)}
@@ -147,7 +147,7 @@ func FuzzDecode(f *testing.F) {
 			if err := DecodeMessage(AppendMessage(nil, &m), &again); err != nil || !reflect.DeepEqual(m, again) {
 				t.Errorf("%+v became %+v (%v)", m, again, err)
 			}
-			// A server must accept any message that decodes.
+			// No message that decodes may make a server panic.
 			s, err := New(Config{ID: m.To, Members: Membership{Voters: []ID{1, 2, 3}}}, Disk{}, 0)
 			if err == nil && m.Index < 1<<62 {
 				_ = s.Step(0, &m)

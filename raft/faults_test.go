@@ -40,14 +40,15 @@ func TestRandomFaults(t *testing.T) {
 	}
 }
 
-// faultRun is the simulation of one seed, and what is needed to check it.
+// A faultRun is the simulated cluster for one seed, with the state of its checks. Its checking methods return a
+// description of the failure, or "" on success.
 type faultRun struct {
 	*sim.Cluster
 	v       *invariants
 	r       *sim.RNG
-	n       int
-	noop    bool
-	command int
+	n       int    // the number of servers
+	noop    bool   // new leaders append a no-op entry
+	command int    // the number of commands proposed so far
 	wrong   string // the first wrong answer to a request
 	cfg     raft.Config
 	// promised maps the index and term that Start returned to the command.
@@ -64,11 +65,13 @@ func runSeed(seed uint64) (v *invariants, wrong string) {
 			v, wrong = d.v, fmt.Sprint("panic: ", p)
 		}
 	}()
+
 	d.cfg = d.config()
 	d.Cluster = sim.New(sim.Config{Servers: d.n, Seed: seed, New: reference.New(reference.Options{
 		Config: d.cfg, OneWay: !r.Chance(0.2)})}, d.v)
 	defer d.Cluster.Close()
 	d.BootAll()
+
 	for steps := 20 + r.N(30); steps > 0 && d.v.violation == "" && d.wrong == ""; steps-- {
 		d.injectFault()
 		for end := d.Now() + r.Between(0, 800*sim.Millisecond); d.Now() < end; {
@@ -76,12 +79,14 @@ func runSeed(seed uint64) (v *invariants, wrong string) {
 			d.propose(int(r.N(4)))
 		}
 	}
+
 	if d.v.violation == "" && d.wrong == "" {
 		d.wrong = d.recoverAll()
 	}
 	if d.v.violation != "" {
 		return d.v, d.v.violation
 	}
+
 	for i, e := range d.v.committed {
 		command, ok := d.promised[slot{uint64(i + 1), e.Term}]
 		if ok && d.wrong == "" && !bytes.Equal(command, e.Data) {
@@ -116,6 +121,7 @@ func (d *faultRun) config() raft.Config {
 	if cfg.Off.Stickiness {
 		cfg.Off.PreVote = false // otherwise a removed server keeps deposing leaders
 	}
+
 	voters := d.n
 	if d.noop { // membership changes need the leader's empty entry
 		voters = 3 + int(r.N(int64(d.n-2)))
@@ -126,6 +132,7 @@ func (d *faultRun) config() raft.Config {
 	return cfg
 }
 
+// node returns a random server.
 func (d *faultRun) node() int { return int(d.r.N(int64(d.n))) }
 
 // leader returns a server that believes it is the leader, usually the latest one,
@@ -143,6 +150,8 @@ func (d *faultRun) leader() int {
 	return best
 }
 
+// propose sends n commands to a leader. Sometimes it also sends a command to a random server, reads, or takes a
+// snapshot.
 func (d *faultRun) propose(n int) {
 	to := d.leader()
 	if to < 0 {
@@ -184,7 +193,7 @@ func (d *faultRun) injectFault() {
 	a, b := d.node(), d.node()
 	switch r.N(18) {
 	case 0:
-		d.Cut(a, b) // one way
+		d.Cut(a, b) // cut the link in one direction only
 	case 1:
 		d.Cut(a, -1)
 	case 2:
@@ -211,7 +220,7 @@ func (d *faultRun) injectFault() {
 		d.SetCrashPoint(a, &sim.CrashPoint{
 			Effect: effects[r.N(6)], Before: r.Chance(0.5), Skip: int(r.N(4)), InStep: r.Chance(0.3),
 		})
-		if r.Chance(0.3) { // crash after saving a promise and before sending it
+		if r.Chance(0.3) { // crash just after sending a vote or an acknowledgment
 			method := []raft.MessageKind{raft.RequestVoteReply, raft.AppendEntriesReply}[r.N(2)]
 			d.SetCrashPoint(a, &sim.CrashPoint{Effect: sim.Send, Method: method.String()})
 		}
@@ -293,8 +302,8 @@ func (d *faultRun) lateVotes() {
 	}
 }
 
-// delayedLeader delays all messages to the leader and drops all messages from it.
-// The leader continues while another is elected, and gets read requests.
+// delayedLeader tries to provoke stale reads. It delays all messages to the leader, and then drops all messages from
+// it. The old leader keeps getting read requests while a new leader commits commands.
 func (d *faultRun) delayedLeader() {
 	l := d.leader()
 	if l < 0 {
@@ -315,7 +324,7 @@ func (d *faultRun) delayedLeader() {
 	}
 }
 
-// change requests a random membership.
+// change asks the leader to switch to a random membership.
 func (d *faultRun) change(leader int) {
 	var voters, learners []string
 	for n := range d.n {
@@ -345,6 +354,7 @@ func (d *faultRun) recoverAll() string {
 		d.Request(n, "resume", 0, nil, nil)
 	}
 	d.RunUntil(d.Now() + 5*sim.Second)
+
 	checks := []func() string{d.works, d.followerReturns, d.deposedLeader, d.leaderCannotReceive, d.minorityDown}
 	for _, phase := range checks {
 		if wrong := phase(); wrong != "" {
@@ -357,8 +367,8 @@ func (d *faultRun) recoverAll() string {
 	return ""
 }
 
-// works checks that the leader stays, that all members apply its commands, and
-// that an idle cluster sends only heartbeats.
+// works checks that the leader does not change, that all members apply its commands, and that an idle cluster sends
+// only heartbeats.
 func (d *faultRun) works() string {
 	l := d.latestLeader()
 	if l < 0 {
@@ -372,6 +382,7 @@ func (d *faultRun) works() string {
 		}
 		d.RunUntil(d.Now() + sim.Second)
 	}
+
 	sent := uint64(0)
 	for n := range d.n {
 		sent -= d.Cluster.Stats(n).Sent
@@ -383,6 +394,7 @@ func (d *faultRun) works() string {
 	if most := 2 * uint64(d.n-1) * uint64(time.Second/d.cfg.HeartbeatInterval+10); sent > most {
 		return fmt.Sprintf("an idle cluster sent %d messages in a second, want at most %d", sent, most)
 	}
+
 	voters, learners := d.membership()
 	for _, n := range append(voters, learners...) {
 		if d.v.nodes[n].applied < last {
@@ -404,6 +416,7 @@ func (d *faultRun) followerReturns() string {
 	if f == l {
 		f = voters[1]
 	}
+
 	d.Cut(f, -1)
 	d.Cut(-1, f)
 	d.RunUntil(d.Now() + 1500*sim.Millisecond)
@@ -412,6 +425,7 @@ func (d *faultRun) followerReturns() string {
 	if wrong := d.stillLeads(l, term); wrong != "" {
 		return "after a follower returned from a partition: " + wrong
 	}
+
 	d.Cut(l, f)
 	d.RunUntil(d.Now() + 1500*sim.Millisecond)
 	if wrong := d.stillLeads(l, term); wrong != "" {
@@ -422,11 +436,10 @@ func (d *faultRun) followerReturns() string {
 	return d.stillLeads(l, term)
 }
 
-// deposedLeader checks that a leader which has missed its own deposition cannot
-// prevent further elections.
+// deposedLeader checks that an old leader, which does not know that it was replaced, cannot prevent further elections.
 func (d *faultRun) deposedLeader() string {
 	voters, _ := d.membership()
-	if len(voters) < 5 || !d.cfg.Off.CheckQuorum { // with CheckQuorum it steps down on its own
+	if len(voters) < 5 || !d.cfg.Off.CheckQuorum { // with CheckQuorum, the old leader steps down by itself
 		return ""
 	}
 	old := d.latestLeader()
@@ -436,6 +449,7 @@ func (d *faultRun) deposedLeader() string {
 	if wrong != "" {
 		return wrong
 	}
+
 	d.Heal(old, -1)
 	next := d.latestLeader()
 	d.Crash(next)
@@ -458,8 +472,8 @@ func (d *faultRun) leaderCannotReceive() string {
 	return d.elects("while the leader could not receive", func(n int) bool { return n != l })
 }
 
-// minorityDown checks that a majority makes progress without the other servers,
-// even if one of its services has stopped reading.
+// minorityDown checks that a majority makes progress without the other servers, even if one server's service stops
+// reading committed commands.
 func (d *faultRun) minorityDown() string {
 	d.Heal(-1, -1)
 	d.RunUntil(d.Now() + sim.Second)
@@ -481,8 +495,8 @@ func (d *faultRun) minorityDown() string {
 	return d.elects("with a minority down", d.Up)
 }
 
-// elects checks that, within 6 s, a server that may lead is elected and commits
-// commands.
+// elects checks that a server for which may returns true becomes the leader and commits commands within 6 s. when
+// describes the situation for the failure message.
 func (d *faultRun) elects(when string, may func(int) bool) string {
 	committed := len(d.v.committed)
 	for range 60 {
@@ -506,6 +520,7 @@ func (d *faultRun) stillLeads(l int, term uint64) string {
 	return ""
 }
 
+// latestLeader returns the running leader with the highest term, or -1 if there is none.
 func (d *faultRun) latestLeader() int {
 	l := -1
 	for n := range d.n {
@@ -545,7 +560,8 @@ func (d *faultRun) membership() (voters, learners []int) {
 		if len(e.Data) == 0 || e.Data[0] == 'c' {
 			continue
 		}
-		// Three lists of numbers below 128, each starting with its length.
+		// The entry is a membership: the lists of voters, outgoing voters and learners, each preceded by its length.
+		// All numbers are below 128, so each takes one byte.
 		b := e.Data
 		for i := range lists {
 			lists[i] = nil

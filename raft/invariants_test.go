@@ -14,16 +14,16 @@ type invariants struct {
 	nodes       []nodeView
 	leaders     map[uint64]int         // Election Safety: the leader of each term
 	entries     map[slot]entry         // Log Matching: the entry at each (index, term)
-	committed   []sim.LogEntry         // by index-1
-	committedIn []uint64               // the term in which each of committed was first seen committed
+	committed   []sim.LogEntry         // committed[i] is the entry at index i+1
+	committedIn []uint64               // the term in which committed[i] was first seen to be committed
 	applied     map[uint64][]byte      // State Machine Safety: the command at each index
 	votes       map[int]map[uint64]int // node -> term -> vote
 	violation   string
 	elections   int
 	commits     uint64
 	snapshots   int
-	sends       int // messages sent since second
-	second      sim.Time
+	sends       int      // the number of messages in the current one-second window
+	second      sim.Time // the start of that window
 }
 
 // stormLimit is the number of messages per virtual second that counts as a message
@@ -38,13 +38,13 @@ type entry struct {
 	data     []byte
 }
 
-// nodeView is what the trace has shown of one server.
+// nodeView is the state of one server, reconstructed from the simulator's records.
 type nodeView struct {
 	status    sim.Status
-	seen      bool   // status was reported since the last restart
-	term      uint64 // highest term, including before restarts
-	base      slot
-	log       []sim.LogEntry // after base
+	seen      bool           // status was reported since the last restart
+	term      uint64         // highest term, including before restarts
+	base      slot           // the last entry that the snapshot includes
+	log       []sim.LogEntry // the entries after base
 	truncated bool           // the log was truncated since the last status
 	applied   uint64
 }
@@ -134,6 +134,7 @@ func (v *invariants) write(n *nodeView, r *sim.Record) {
 		v.violate(r, "log write at %d leaves a gap after %d+%d", r.Index, n.base.index, len(n.log))
 		return
 	}
+
 	keep := r.Index - n.base.index - 1
 	for i := keep; i < uint64(len(n.log)); i++ {
 		if i-keep >= uint64(len(r.Entries)) || r.Entries[i-keep].Term != n.log[i].Term {
@@ -141,6 +142,7 @@ func (v *invariants) write(n *nodeView, r *sim.Record) {
 		}
 	}
 	n.log = append(n.log[:keep:keep], r.Entries...)
+
 	prev := n.base.term
 	if keep > 0 {
 		prev = n.log[keep-1].Term
@@ -175,6 +177,7 @@ func (v *invariants) vote(n *nodeView, r *sim.Record) {
 	v.votes[r.Node][m.Term] = r.Peer
 }
 
+// observe checks a server's new status against its previous status and against the other servers.
 func (v *invariants) observe(n *nodeView, r *sim.Record) {
 	s := *r.Status
 	if s.Term < n.term {
@@ -187,6 +190,7 @@ func (v *invariants) observe(n *nodeView, r *sim.Record) {
 	if s.Vote >= 0 {
 		v.votes[r.Node][s.Term] = s.Vote
 	}
+
 	was := n.status
 	if n.seen && s.Commit < was.Commit {
 		v.violate(r, "the commit index decreased from %d to %d", was.Commit, s.Commit)
@@ -194,6 +198,7 @@ func (v *invariants) observe(n *nodeView, r *sim.Record) {
 	if s.Applied > s.Commit || s.Commit > s.Last || s.First > s.Commit+1 {
 		v.violate(r, "out of order: first %d, applied %d, commit %d, last %d", s.First, s.Applied, s.Commit, s.Last)
 	}
+
 	led := n.seen && was.Role == sim.Leader && was.Term == s.Term
 	if led && s.Role == sim.Leader && n.truncated {
 		v.violate(r, "Leader Append-Only: the leader of term %d truncated its log", s.Term)
@@ -211,6 +216,7 @@ func (v *invariants) observe(n *nodeView, r *sim.Record) {
 			}
 		}
 	}
+
 	for i := max(n.base.index+1, was.Commit+1); i <= s.Commit; i++ {
 		e, ok := n.at(i)
 		if !ok {

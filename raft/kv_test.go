@@ -1,5 +1,8 @@
 package raft_test
 
+// This file builds a small key/value service on the Raft core, and checks that it stays linearizable under random
+// faults.
+
 import (
 	"encoding/json"
 	"fmt"
@@ -15,7 +18,7 @@ import (
 
 // kvOp is a client's operation: it reads a key or appends to its value.
 type kvOp struct {
-	Client, Number int // Number identifies the operation: a retry has the same
+	Client, Number int // Number counts the client's operations; a retry keeps its number
 	Key            string
 	Append         string // empty for a read
 
@@ -23,7 +26,7 @@ type kvOp struct {
 	done   bool
 }
 
-// started is one attempt at an operation. A retry has its own term.
+// started is one attempt at an operation, with the term in which a leader accepted it.
 type started struct {
 	op   *kvOp
 	term uint64
@@ -33,7 +36,7 @@ type started struct {
 type store struct {
 	Values map[string]string
 	Last   map[int]int // client -> number of its last applied operation
-	at     uint64
+	at     uint64      // the index of the last applied entry
 }
 
 type command struct {
@@ -54,8 +57,8 @@ type kvTest struct {
 	*sim.Cluster
 	r       *sim.RNG
 	stores  []*store
-	waiting []map[uint64]started // by server and index
-	open    map[int]*kvOp        // by client
+	waiting []map[uint64]started // the attempts that wait to be applied, by server and log index
+	open    map[int]*kvOp        // each client's unfinished operation
 	history []porcupine.Operation
 }
 
@@ -90,8 +93,8 @@ func (k *kvTest) Watch(r *sim.Record) {
 	}
 }
 
-// answer completes the operation that waits for index, if the applied entry has its
-// term. Otherwise another leader's command took that index.
+// answer is called when server n applies the entry at index. It completes the operation that waits for this index if
+// the terms match. Otherwise another leader's command took the index.
 func (k *kvTest) answer(n int, index, term uint64) {
 	w, ok := k.waiting[n][index]
 	if !ok {
@@ -135,6 +138,7 @@ func (k *kvTest) try(op *kvOp) {
 		}
 	}
 	k.At(k.Now()+k.r.Between(20*sim.Millisecond, 300*sim.Millisecond), func() { k.try(op) })
+
 	if op.Append == "" && k.r.Chance(0.7) {
 		k.Request(n, "read", 0, nil, func(e *sim.Effect) {
 			if e.Flag {
@@ -143,6 +147,7 @@ func (k *kvTest) try(op *kvOp) {
 		})
 		return
 	}
+
 	data, err := json.Marshal(op)
 	if err != nil {
 		panic(err)
@@ -215,6 +220,7 @@ func TestLinearizable(t *testing.T) {
 			Link: sim.Link{Min: sim.Millisecond, Max: 8 * sim.Millisecond, Loss: 0.05, Dup: 0.1},
 			New:  reference.New(reference.Options{Config: cfg, OneWay: true}),
 		}, v, k)
+
 		k.BootAll()
 		for client := range 5 {
 			k.At(sim.Second, func() { k.begin(client, 1) })
@@ -222,11 +228,12 @@ func TestLinearizable(t *testing.T) {
 		k.At(2*sim.Second, k.injectFault)
 		k.RunUntil(25 * sim.Second)
 		k.Close()
+
 		if len(k.history) < 200 {
 			t.Errorf("seed %d: only %d operations finished", seed, len(k.history))
 		}
 		for client := range 5 {
-			if op := k.open[client]; op != nil && op.Append != "" { // it may still take effect
+			if op := k.open[client]; op != nil && op.Append != "" { // an unfinished append may still take effect
 				k.history = append(k.history, porcupine.Operation{
 					ClientId: client, Input: *op, Call: int64(op.called), Return: math.MaxInt64,
 				})

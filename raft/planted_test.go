@@ -1,5 +1,7 @@
 package raft_test
 
+// This file is a mutation test: it plants known bugs in the Raft core, and checks that the other tests find them.
+
 import (
 	"encoding/json"
 	"flag"
@@ -22,16 +24,16 @@ var (
 // program, using a build overlay. The number in $RAFT_PLANTED selects the bug that is
 // active.
 //
-// TestRandomFaults finds most of the bugs within 800 seeds. The others have a test of
-// their own, named in by:
+// TestRandomFaults finds most of the bugs within 800 seeds. For the others, the field by
+// names another test:
 //   - 53 and 54 are bugs of the service, which TestLinearizable checks.
 //   - 32 costs only messages, because the commit index never decreases.
 //   - 12 and 35 are harmless as long as pre-votes and stickiness work.
 //   - 46 and 59 need a few thousand seeds.
 type bug struct {
 	number   int
-	name     string // empty for a further edit of the same bug
-	file     string // in raft/; "reference" is grader/reference, "kv" is kv_test.go
+	name     string // empty if this is an additional edit for the previous bug
+	file     string // a file in raft/, or "reference" for grader/reference, or "kv" for kv_test.go
 	old, new string
 	by       string // the test that finds it, by default TestRandomFaults
 }
@@ -568,12 +570,13 @@ func TestPlantedBugs(t *testing.T) {
 		lines := strings.Split(string(out), "\n")
 		return err != nil, strings.TrimSpace(strings.Join(lines[min(1, len(lines)):min(2, len(lines))], ""))
 	}
+
 	if caught, how := run(0, "TestRandomFaults|TestLinearizable", 20); caught {
 		t.Fatalf("without a bug: %s", how)
 	}
 	for _, b := range bugs {
 		if b.name == "" {
-			continue // a further edit of the same bug
+			continue // this is an additional edit for the previous bug
 		}
 		if !*allBugs && !*soak && b.number%8 != 1 {
 			continue
@@ -610,6 +613,7 @@ func buildPlanted(t *testing.T) string {
 		}
 		return filepath.Join(here, name)
 	}
+
 	for _, b := range bugs {
 		if b.file == "" {
 			continue
@@ -628,6 +632,7 @@ func buildPlanted(t *testing.T) string {
 		sources[p] = strings.Replace(sources[p], b.old, b.new, 1)
 	}
 	sources[filepath.Join(here, "planted.go")] = plantedSource
+
 	var overlay struct{ Replace map[string]string }
 	overlay.Replace = map[string]string{}
 	for p, text := range sources {
@@ -645,6 +650,7 @@ func buildPlanted(t *testing.T) string {
 	if err := os.WriteFile(file, config, 0o600); err != nil {
 		t.Fatal(err)
 	}
+
 	program := filepath.Join(dir, "planted.test")
 	build := exec.Command("go", "test", "-c", "-vet=off", "-overlay", file, "-o", program, ".")
 	if out, err := build.CombinedOutput(); err != nil {

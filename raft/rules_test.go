@@ -78,6 +78,7 @@ func lead(t *testing.T, s *Server) []Message {
 	return s.Effects().Messages
 }
 
+// ack returns a follower's reply which confirms that its log matches the log of s up to index.
 func ack(from ID, s *Server, index uint64) Message {
 	return Message{Kind: AppendEntriesReply, From: from, Term: s.term, Index: index, Round: s.round}
 }
@@ -272,7 +273,7 @@ func TestNoVoteWhileLeaderIsActive(t *testing.T) {
 	}
 }
 
-// Dissertation, 9.6: a pre-vote is no promise, and does not change the term.
+// Dissertation, 9.6: granting a pre-vote does not bind the server, and does not change its term.
 func TestPreVoteChangesNothing(t *testing.T) {
 	s := boot(t, Config{}, diskOf(3))
 	before := s.Status()
@@ -328,7 +329,7 @@ func TestAppendEntriesReceiverRules(t *testing.T) {
 		index, term uint64
 		entries     []Entry
 		reject      bool
-		match       uint64 // or the hint
+		match       uint64 // the reply's Index, or its HintIndex after a rejection
 		last        uint64
 	}{
 		{"next", 4, 3, []Entry{e(5, 4)}, false, 5, 5},
@@ -447,7 +448,7 @@ func TestEntriesArePipelinedAndCoalesced(t *testing.T) {
 	for range 5 {
 		propose(t, s, "12345")
 	}
-	if got := fmt.Sprint(sent()); got != "[2]" { // 10 bytes; then 2 messages are in flight
+	if got := fmt.Sprint(sent()); got != "[2]" { // two entries fill a message, which then reaches MaxInflight
 		t.Errorf("then: %s", got)
 	}
 	give(t, s, ack(2, s, 2))
@@ -475,9 +476,8 @@ func TestOverloadedLeaderIsBusy(t *testing.T) {
 	}
 }
 
-// Section 7, Figure 13: a server assembles a snapshot from chunks in order. The
-// snapshot replaces a log that conflicts with it, and keeps the entries after it in
-// a log that matches. An outdated snapshot is only acknowledged.
+// Section 7, Figure 13: a server assembles a snapshot from chunks in order. If its log matches the snapshot, it keeps
+// the entries after the snapshot. It acknowledges an outdated snapshot without installing it.
 func TestInstallSnapshotReceiverRules(t *testing.T) {
 	members := Membership{Voters: []ID{1, 2, 3}}
 	chunk := func(offset uint64, data string, done bool) Message {

@@ -18,10 +18,9 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the output in testdata/*.txt")
 
-// TestScripts runs the scripts in testdata. The top of each file says what it shows.
-// In each section, lines starting with > are commands to the cluster, and the
-// other lines are what the servers do in response. See scriptRun.do for the
-// commands.
+// TestScripts runs the scripts in testdata. Each file begins with a description of its scenario. In each section,
+// lines that start with > are commands to the cluster, and the other lines are the expected output. scriptRun.do
+// defines the commands.
 func TestScripts(t *testing.T) {
 	files, err := filepath.Glob("testdata/*.txt")
 	if err != nil || len(files) == 0 {
@@ -73,6 +72,7 @@ type scriptServer struct {
 
 func (s *scriptRun) print(format string, args ...any) { fmt.Fprintf(&s.out, format+"\n", args...) }
 
+// play runs the commands in one section of a script, and returns them together with their output.
 func (s *scriptRun) play(t *testing.T, scene string) string {
 	s.t = t
 	s.out.Reset()
@@ -104,6 +104,7 @@ func ids(word string) (list []ID) {
 	return list
 }
 
+// do executes one command of a script. The comments on the cases show the syntax.
 func (s *scriptRun) do(command string, args []string) {
 	switch command {
 	case "cluster": // cluster 1,2,3 [off=NoOp,PreVote] [unsafe=...]
@@ -121,12 +122,12 @@ func (s *scriptRun) do(command string, args []string) {
 		for _, id := range s.cfg.Members.Voters {
 			s.boot(id)
 		}
-	case "boot": // boot 4: a new server, or one that crashed
+	case "boot": // boot 4: start a new server 4, or restart it after a crash
 		s.boot(id(args[0]))
 	case "crash":
 		s.servers[id(args[0])].up = false
 		s.inFlight = slices.DeleteFunc(s.inFlight, func(m Message) bool { return m.To == id(args[0]) })
-	case "timeout": // timeout 1: its timer fires
+	case "timeout": // timeout 1: fire the timer of server 1
 		a := s.servers[id(args[0])]
 		s.now = max(s.now, a.Deadline())
 		a.Tick(s.now)
@@ -165,7 +166,7 @@ func (s *scriptRun) do(command string, args []string) {
 		}
 		s.refused(a, a.Compact(n, []byte(args[2])))
 		s.effects(a)
-	case "connect": // connect 1,2: only these hear each other; connect all
+	case "connect": // connect 1,2: cut all links except between these servers; connect all: restore all links
 		clear(s.cut)
 		for _, a := range s.ids {
 			for _, b := range s.ids {
@@ -174,7 +175,7 @@ func (s *scriptRun) do(command string, args []string) {
 				}
 			}
 		}
-	case "cut": // cut 1 2: the link from 1 to 2
+	case "cut": // cut 1 2: drop the messages from server 1 to server 2
 		s.cut[[2]ID{id(args[0]), id(args[1])}] = true
 	case "step": // step [n]: the next n messages arrive
 		n := 1
@@ -184,7 +185,7 @@ func (s *scriptRun) do(command string, args []string) {
 		for range n {
 			s.step()
 		}
-	case "settle": // settle [quietly]: all messages arrive; quietly prints only what they cause
+	case "settle": // settle [quietly]: deliver all messages; with quietly, don't print the messages themselves
 		s.quiet = len(args) > 0
 		for len(s.inFlight) > 0 {
 			s.step()
@@ -245,7 +246,7 @@ func (s *scriptRun) step() {
 	s.effects(to)
 }
 
-// effects carries out what a server wants, and tells it.
+// effects carries out a server's pending effects, and prints them.
 func (s *scriptRun) effects(a *scriptServer) {
 	fx := a.Effects()
 	st := a.Status()
@@ -254,6 +255,7 @@ func (s *scriptRun) effects(a *scriptServer) {
 		s.print("  %d is %v in term %d", a.id, st.Role, st.Term)
 	}
 	a.shown = st
+
 	if fx.Snapshot != nil {
 		a.disk = Disk{Snapshot: *fx.Snapshot}
 		s.print("  %d saves the snapshot up to %d: %s", a.id, fx.Snapshot.Index, fx.Snapshot.Data)
@@ -265,12 +267,14 @@ func (s *scriptRun) effects(a *scriptServer) {
 		a.disk.Entries = append(a.disk.Entries[:fx.Append[0].Index-a.disk.Snapshot.Index-1], fx.Append...)
 		s.print("  %d writes %s", a.id, entriesText(fx.Append))
 	}
+
 	for _, m := range fx.Messages {
 		if !s.quiet {
 			s.print("  %s", describe(&m))
 		}
 		s.inFlight = append(s.inFlight, m)
 	}
+
 	if fx.Restore {
 		s.print("  %d restores %s", a.id, fx.Snapshot.Data)
 	}
@@ -294,7 +298,7 @@ func (s *scriptRun) log(a *scriptServer) {
 	s.print("  %d (term %d, commit %d%s): %s%s", a.id, a.term, a.log.commit, state, first, entriesText(a.log.entries))
 }
 
-// entriesText writes entries as index.term and command.
+// entriesText formats each entry as its index, term and command, as in "3.1 x=1".
 func entriesText(entries []Entry) string {
 	if len(entries) == 0 {
 		return "-"

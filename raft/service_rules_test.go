@@ -27,8 +27,8 @@ func TestTruncationRevertsMembership(t *testing.T) {
 	}
 }
 
-// Section 6: C_old,new needs both majorities. The leader appends C_new on its own,
-// and steps down once C_new is committed if it is not part of it.
+// Section 6: C_old,new needs both majorities. The leader then appends C_new automatically. A leader that is not part
+// of C_new steps down once C_new is committed.
 func TestMembershipChangeNeedsBothMajorities(t *testing.T) {
 	s := boot(t, Config{}, Disk{})
 	if err := s.ChangeMembership(0, []ID{2}, nil); !errors.Is(err, ErrNotLeader) {
@@ -72,8 +72,8 @@ func TestMembershipChangeNeedsBothMajorities(t *testing.T) {
 	}
 }
 
-// Dissertation, 4.2.2: a server that an uncommitted C_new removes may be the only
-// one that can lead. Once C_new is committed, it stays quiet.
+// Dissertation, 4.2.2: a server must keep campaigning while its removal is uncommitted, because it may be the only
+// server that can win. It stops once C_new is committed.
 func TestRemovedServerCampaignsUntilRemovalIsCommitted(t *testing.T) {
 	disk := diskOf(1, 1)
 	removal := encodeMembership(nil, Membership{Voters: []ID{2, 3}})

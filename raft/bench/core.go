@@ -11,8 +11,8 @@ type coreCluster struct {
 	row
 	nodes  []*coreNode
 	leader *coreNode
-	buf    []byte
-	sum    byte
+	buf    []byte // the shared buffer of encodeMessage
+	sum    byte   // sums the first byte of each applied command, as a minimal state machine
 }
 
 type coreNode struct {
@@ -21,12 +21,13 @@ type coreNode struct {
 	first   uint64 // index of disk[0]
 	disk    []raft.Entry
 	applied uint64
-	in      raft.Message
+	in      raft.Message // reused for decoding incoming messages
 }
 
 // compactEvery is the number of entries after which every cluster compacts its log.
 const compactEvery = 10000
 
+// newCore starts a cluster and elects its first node.
 func newCore(r row) *coreCluster {
 	c := &coreCluster{row: r}
 	var members raft.Membership
@@ -40,6 +41,7 @@ func newCore(r row) *coreCluster {
 		}
 		c.nodes = append(c.nodes, &coreNode{Server: s, first: 1})
 	}
+
 	c.leader = c.nodes[0]
 	c.leader.Tick(c.leader.Deadline())
 	for c.leader.Status().Role != raft.Leader {
@@ -61,6 +63,7 @@ func (c *coreCluster) round() {
 		if len(fx.Append) > 0 {
 			n.disk = append(n.disk[:fx.Append[0].Index-n.first], fx.Append...)
 		}
+
 		for i := range fx.Messages {
 			m := &fx.Messages[i]
 			to := c.nodes[m.To-1]
@@ -75,6 +78,7 @@ func (c *coreCluster) round() {
 				panic(err)
 			}
 		}
+
 		for i := range fx.Apply {
 			if e := &fx.Apply[i]; len(e.Data) > 0 {
 				c.sum += e.Data[0]
@@ -111,6 +115,7 @@ func (c *coreCluster) commit(count int, command []byte) {
 			panic(err)
 		}
 	}
+
 	for done := false; !done; {
 		c.round()
 		done = true

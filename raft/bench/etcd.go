@@ -14,19 +14,20 @@ type etcdCluster struct {
 	row
 	batch   bool // propose all commands in one MsgProp
 	nodes   []*etcdNode
-	applied int // commands that all nodes must have applied
-	sum     byte
+	applied int  // the number of commands proposed so far, which all nodes must apply
+	sum     byte // sums the first byte of each applied command, as a minimal state machine
 	buf     []byte
 }
 
 type etcdNode struct {
 	*raft.RawNode
 	disk    *raft.MemoryStorage
-	applied int // commands
-	last    uint64
-	first   uint64
+	applied int    // the number of applied commands
+	last    uint64 // the index of the last applied entry
+	first   uint64 // the first index after the last compaction
 }
 
+// newEtcd starts a cluster and elects its first node.
 func newEtcd(r row, batch bool) *etcdCluster {
 	c := &etcdCluster{row: r, batch: batch}
 	quiet := &raft.DefaultLogger{Logger: log.New(io.Discard, "", 0)}
@@ -34,6 +35,7 @@ func newEtcd(r row, batch bool) *etcdCluster {
 	for i := range r.nodes {
 		peers = append(peers, uint64(i+1))
 	}
+
 	for _, id := range peers {
 		disk := raft.NewMemoryStorage()
 		snap := &raftpb.Snapshot{Metadata: &raftpb.SnapshotMetadata{
@@ -49,6 +51,7 @@ func newEtcd(r row, batch bool) *etcdCluster {
 		}
 		c.nodes = append(c.nodes, &etcdNode{RawNode: n, disk: disk, first: 2})
 	}
+
 	if err := c.nodes[0].Campaign(); err != nil {
 		panic(err)
 	}
@@ -57,11 +60,13 @@ func newEtcd(r row, batch bool) *etcdCluster {
 	return c
 }
 
+// round handles one Ready of each node, and reports whether there was any.
 func (c *etcdCluster) round() (busy bool) {
 	for _, n := range c.nodes {
 		if !n.HasReady() {
 			continue
 		}
+
 		busy = true
 		rd := n.Ready()
 		if !raft.IsEmptyHardState(rd.HardState) {
@@ -72,6 +77,7 @@ func (c *etcdCluster) round() (busy bool) {
 		if err := n.disk.Append(rd.Entries); err != nil {
 			panic(err)
 		}
+
 		for _, m := range rd.Messages {
 			to := c.nodes[m.GetTo()-1]
 			if c.encode {
@@ -88,6 +94,7 @@ func (c *etcdCluster) round() (busy bool) {
 				panic(err)
 			}
 		}
+
 		for _, e := range rd.CommittedEntries {
 			if data := e.GetData(); len(data) > 0 {
 				c.sum += data[0]
@@ -126,6 +133,7 @@ func (c *etcdCluster) commit(count int, command []byte) {
 			}
 		}
 	}
+
 	c.applied += count
 	for done := false; !done; {
 		c.round()

@@ -41,12 +41,14 @@ func newHashicorp(r row) *hashicorpCluster {
 		transports = append(transports, t)
 		servers.Servers = append(servers.Servers, raft.Server{ID: raft.ServerID(fmt.Sprint(i)), Address: addr})
 	}
+
 	for i, t := range transports {
 		for j, u := range transports {
 			if i != j {
 				t.Connect(u.LocalAddr(), u)
 			}
 		}
+
 		cfg := raft.DefaultConfig()
 		cfg.LocalID = servers.Servers[i].ID
 		cfg.LogOutput = io.Discard
@@ -54,6 +56,7 @@ func newHashicorp(r row) *hashicorpCluster {
 		cfg.BatchApplyCh = true
 		// The leader must not change, even on a busy machine.
 		cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLeaseTimeout = 2*time.Second, 2*time.Second, 2*time.Second
+
 		store, snaps := raft.NewInmemStore(), raft.NewInmemSnapshotStore()
 		if err := raft.BootstrapCluster(cfg, store, store, snaps, t, servers); err != nil {
 			panic(err)
@@ -64,6 +67,7 @@ func newHashicorp(r row) *hashicorpCluster {
 		}
 		c.rafts = append(c.rafts, n)
 	}
+
 	for c.leader == nil {
 		time.Sleep(10 * time.Millisecond)
 		for _, n := range c.rafts {
@@ -75,8 +79,8 @@ func newHashicorp(r row) *hashicorpCluster {
 	return c
 }
 
-// commit waits only for the leader. Followers learn about a commit from the next
-// message, or after 50 ms.
+// commit returns when the leader has applied the commands. It does not wait for the followers, which learn about a
+// commit only from the next message, or after 50 ms.
 func (c *hashicorpCluster) commit(count int, command []byte) {
 	c.futures = c.futures[:0]
 	for range count {

@@ -23,7 +23,8 @@ type cluster interface {
 	close()
 }
 
-// row is one workload.
+// A row is one workload in the table: the number of nodes, the size of a command in bytes, the number of commands
+// proposed at once, and whether messages are encoded and decoded.
 type row struct {
 	nodes, size, inflight int
 	encode                bool
@@ -43,7 +44,7 @@ func cpuTime() time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// measure runs c for about the given CPU time, after a warm-up of a tenth of it.
+// measure runs the workload on c for about budget of CPU time, after warming up for a tenth of that time.
 func measure(c cluster, r row, budget time.Duration) result {
 	defer c.close()
 	command := make([]byte, r.size)
@@ -58,12 +59,15 @@ func measure(c cluster, r row, budget time.Duration) result {
 		}
 		return entries, used
 	}
+
 	run(budget / 10)
 	runtime.GC()
+
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	entries, used := run(budget)
 	runtime.ReadMemStats(&after)
+
 	n := float64(entries)
 	return result{used / time.Duration(entries), float64(after.Mallocs-before.Mallocs) / n,
 		float64(after.TotalAlloc-before.TotalAlloc) / n}
@@ -76,6 +80,7 @@ func main() {
 	profile := flag.String("profile", "",
 		"write a CPU profile of raftlab's Raft (3 nodes, 16 B, 64 in flight) to this file and exit")
 	flag.Parse()
+
 	if *profile != "" {
 		f, err := os.Create(*profile)
 		if err != nil {
@@ -87,6 +92,7 @@ func main() {
 		pprof.StopCPUProfile()
 		return
 	}
+
 	short := 0
 	if *only != "simulation" {
 		short = entries(*budget, *peers)

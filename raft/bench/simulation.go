@@ -1,5 +1,7 @@
 package main
 
+// This file measures how fast raftlab's Raft and etcd/raft run in a minimal discrete-event simulation.
+
 import (
 	"fmt"
 	"time"
@@ -10,18 +12,18 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// eventQueue is an event queue with messages of type M, which take 1 to 5 ms, and timers.
-// Both implementations use it.
+// An eventQueue orders timers and messages of type M by virtual time. A message takes 1 to 5 ms to arrive.
 type eventQueue[M any] struct {
 	now   time.Duration
-	seq   uint64
+	seq   uint64 // numbers the events, to break ties
 	heap  []event
-	slots []M
-	free  []int32
+	slots []M     // the messages in flight
+	free  []int32 // the unused indexes of slots
 	rng   uint64
 }
 
-// event is the arrival of the message in slot or, if slot < 0, a timer of node.
+// An event is the arrival of a message at a node. slot is the message's index in eventQueue.slots, or -1 if the event
+// is a timer.
 type event struct {
 	at   time.Duration
 	seq  uint64
@@ -81,8 +83,8 @@ func (w *eventQueue[M]) send(node int32, m M) {
 // client is the node number of the timer that proposes commands.
 const client = 5
 
-// simulateCore simulates five servers for a virtual time. It returns the number of
-// commands that all of them have applied.
+// simulateCore simulates five servers of raftlab's Raft for the virtual duration d. every is the interval between
+// proposals, or 0 for none. It returns the number of entries that all servers applied.
 func simulateCore(d time.Duration, every time.Duration, encode bool) (applied int) {
 	c := newCore(row{nodes: 5, size: 16, encode: encode})
 	w := &eventQueue[raft.Message]{rng: 1}
@@ -90,8 +92,9 @@ func simulateCore(d time.Duration, every time.Duration, encode bool) (applied in
 	for i := range 5 {
 		members.Voters = append(members.Voters, raft.ID(i+1))
 	}
+
 	var nodes [5]*raft.Server
-	var wake [5]time.Duration // the earliest wake-up in the queue
+	var wake [5]time.Duration // the time of each node's earliest timer in the queue
 	var counts [5]int
 	var in raft.Message
 	work := func(n int32) {
@@ -110,6 +113,7 @@ func simulateCore(d time.Duration, every time.Duration, encode bool) (applied in
 			w.push(at, n, -1)
 		}
 	}
+
 	for i := range nodes {
 		var err error
 		nodes[i], err = raft.New(raft.Config{
@@ -125,6 +129,7 @@ func simulateCore(d time.Duration, every time.Duration, encode bool) (applied in
 	if every > 0 {
 		w.push(2*every, client, -1)
 	}
+
 	command := make([]byte, 16)
 	for w.now < d {
 		e := w.pop()
@@ -152,7 +157,7 @@ func simulateCore(d time.Duration, every time.Duration, encode bool) (applied in
 			w.slots[e.slot] = raft.Message{}
 			w.free = append(w.free, e.slot)
 		case e.at != wake[e.node]:
-			continue // replaced by an earlier timer
+			continue // an earlier timer replaced this one
 		default:
 			wake[e.node] = raft.Never
 			nodes[e.node].Tick(w.now)
@@ -162,8 +167,8 @@ func simulateCore(d time.Duration, every time.Duration, encode bool) (applied in
 	return min(counts[0], counts[1], counts[2], counts[3], counts[4])
 }
 
-// simulateEtcd does the same with etcd/raft. Its ticks are 100 ms long, the maximum
-// for the same heartbeats.
+// simulateEtcd is like simulateCore, for etcd/raft. It ticks every 100 ms, which is the longest tick that gives the
+// same heartbeat interval.
 func simulateEtcd(d time.Duration, every time.Duration, encode bool) (applied int) {
 	c := newEtcd(row{nodes: 5, size: 16}, false)
 	w := &eventQueue[*raftpb.Message]{rng: 1}
@@ -190,6 +195,7 @@ func simulateEtcd(d time.Duration, every time.Duration, encode bool) (applied in
 			}
 		}
 	}
+
 	const tick = 100 * time.Millisecond
 	for i := range int32(5) {
 		w.push(tick*time.Duration(i)/5, i, -1)
@@ -197,6 +203,7 @@ func simulateEtcd(d time.Duration, every time.Duration, encode bool) (applied in
 	if every > 0 {
 		w.push(2*every, client, -1)
 	}
+
 	command := make([]byte, 16)
 	for w.now < d {
 		e := w.pop()
@@ -229,6 +236,7 @@ func simulateEtcd(d time.Duration, every time.Duration, encode bool) (applied in
 		}
 		work(e.node)
 	}
+
 	applied = c.nodes[0].applied
 	for _, n := range c.nodes {
 		applied = min(applied, n.applied)
@@ -253,6 +261,7 @@ func simulations(budget time.Duration) (short int) {
 			}
 		}
 	}
+
 	for _, r := range []struct {
 		name   string
 		every  time.Duration

@@ -36,8 +36,8 @@ func broadcast(lowest, highest, trials int, paper [8]float64) experiment {
 	}, trials, paper}
 }
 
-// figure is Figure 16. The upper half varies the maximum timeout, the lower half
-// shortens both. The published values were measured in the paper's vector graphics.
+// figure lists the curves of Figure 16. The upper plot varies the maximum timeout, and the lower plot shortens both
+// the minimum and the maximum. The published values were measured in the paper's vector graphics.
 var figure = []experiment{
 	broadcast(150, 150, 100, [8]float64{9865, 19969, 41104, 54780, 84933, 121426, 0, 527964}),
 	broadcast(150, 151, 1000, [8]float64{86, 434, 1199, 1537, 3132, 4007, 6013, 8231}),
@@ -51,8 +51,8 @@ var figure = []experiment{
 	broadcast(12, 24, 1000, [8]float64{15, 20, 30, 35, 53, 67, 87, 152}),
 }
 
-// wide is the dissertation's wide-area network. It gives only the mean and a limit
-// for 99.9 % of the trials.
+// wide lists the experiments on the dissertation's wide-area network. The dissertation gives only the mean and an
+// upper bound for 99.9 % of the trials.
 var wide = []experiment{
 	{trial.Experiment{Min: 300 * ms, Max: 600 * ms, Network: wan, Down: 1}, 10000, [8]float64{3: 475}},
 	{trial.Experiment{Min: 300 * ms, Max: 600 * ms, Network: wan, Down: 2}, 10000, [8]float64{3: 650}},

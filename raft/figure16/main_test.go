@@ -9,9 +9,8 @@ import (
 	"testing"
 )
 
-// TestMediansMatchPaper checks that with at least 12 ms of randomness, the medians
-// differ from the paper's by at most a tenth or 5 ms, and that less randomness takes
-// longer.
+// TestMediansMatchPaper compares the median time without a leader with the paper. If the range of timeouts is at least
+// 12 ms wide, the two may differ by at most 10 % or 5 ms. Very narrow ranges must make elections slower.
 func TestMediansMatchPaper(t *testing.T) {
 	var medians []float64
 	for _, e := range figure {

@@ -12,8 +12,8 @@ type curve struct {
 	times []float64 // sorted, in ms
 }
 
-// The plot has two halves: six curves with a minimum of 150 ms, and the rest. Both
-// have a logarithmic axis from 10 ms to 100 s.
+// The figure consists of two plots. The upper one shows the first six curves, whose minimum timeout is 150 ms, and the
+// lower one shows the rest. Both have a logarithmic time axis from 10 ms to 100 s.
 const (
 	plotWidth, plotHeight = 640, 260
 	plotLeft, plotGap     = 56, 70
@@ -37,11 +37,13 @@ func plot(curves []curve) []byte {
 	return b.Bytes()
 }
 
+// drawHalf draws one of the two plots, with its upper edge at the y coordinate top.
 func drawHalf(b *bytes.Buffer, top int, curves []curve) {
 	x := func(t float64) float64 {
 		return plotLeft + plotWidth*(math.Log10(min(max(t, 10), 1e5))-1)/4
 	}
 	y := func(share float64) float64 { return float64(top) + plotHeight*(1-share) }
+
 	for decade := 1; decade <= 5; decade++ {
 		at := x(math.Pow10(decade))
 		fmt.Fprintf(b, `<path d="M%.1f %d v%d" stroke="#ddd"/><text x="%.1f" y="%d" text-anchor="middle">%.0f ms</text>`+"\n",
@@ -53,6 +55,7 @@ func drawHalf(b *bytes.Buffer, top int, curves []curve) {
 	}
 	fmt.Fprintf(b, `<text x="%d" y="%d" text-anchor="middle">time without a leader</text>`+"\n",
 		plotLeft+plotWidth/2, top+plotHeight+34)
+
 	for i, c := range curves {
 		fmt.Fprintf(b, `<path fill="none" stroke-width="2" stroke="%s" d="M%.1f %.1f`, colours[i], x(c.times[0]), y(0))
 		for k := 0; k <= 200; k++ {

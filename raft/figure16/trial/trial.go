@@ -1,6 +1,5 @@
-// Package trial measures how long a cluster of five servers has no leader after its
-// leader crashed, in virtual time. The command figure16 and the chart in the page use
-// it.
+// Package trial measures how long a cluster of five servers has no leader after its leader crashed, in virtual time.
+// It serves raftlab's command figure16 and the chart on the website, and is not meant for use by other modules.
 package trial
 
 import (
@@ -12,7 +11,7 @@ import (
 
 // Experiment describes one curve of Figure 16.
 type Experiment struct {
-	Min, Max time.Duration // election timeout
+	Min, Max time.Duration // the range of election timeouts
 	Network  Network
 	// Down is the number of crashed servers, including the leader. Behind is the
 	// number of running servers whose log is too short to win an election.
@@ -25,10 +24,8 @@ type Experiment struct {
 // Network gives the range of delays for requests and replies.
 type Network struct{ Request, Answer [2]time.Duration }
 
-// Broadcast is the network of Figure 16. The paper gives only its broadcast time,
-// about 15 ms. Replies take most of it, because voters write to disk first.
-// 15 ms, and most of it is the way of a vote to the voter's disk, so of the
-// answer. How it divides was not published.
+// Broadcast is the network of Figure 16. The paper gives only its broadcast time, about 15 ms, and not the shares of
+// requests and replies. We assume that replies take most of it, because voters write to disk first.
 var Broadcast = Network{
 	Request: [2]time.Duration{1 * time.Millisecond, 3 * time.Millisecond},
 	Answer:  [2]time.Duration{5 * time.Millisecond, 12 * time.Millisecond},
@@ -118,7 +115,7 @@ func (e Experiment) Run(r *rand.Rand) time.Duration {
 			flying = flying[:len(flying)-1]
 			node = int(m.To) - 1
 			if nodes[node] == nil {
-				continue // crashed
+				continue // the receiver is down
 			}
 			if err := nodes[node].Step(now, &m); err != nil {
 				panic(err)
