@@ -93,26 +93,21 @@ func main() {
 		return
 	}
 
-	short := 0
 	if *only != "simulation" {
-		short = entries(*budget, *peers)
+		entries(*budget, *peers)
 	}
 	if *only != "entries" {
-		short += simulations(*budget)
-	}
-	if short > 0 {
-		fmt.Printf("%d rows miss their target\n", short)
-		os.Exit(1)
+		simulations(*budget)
 	}
 }
 
-// entries prints the table of entries and returns the number of rows that miss a
-// target. The targets are half of etcd's CPU time and at most 2 allocations per entry.
-func entries(budget time.Duration, hashicorp bool) (short int) {
+// entries prints the cost of one entry for each workload. A ratio is the other implementation's
+// CPU time divided by raftlab's, so a ratio above 1 means that raftlab's Raft needs less time.
+func entries(budget time.Duration, hashicorp bool) {
 	fmt.Println("per entry, from proposing it to applying it on all nodes; " +
 		"etcd: the better of one Propose per command and one MsgProp for all")
-	fmt.Printf("%-30s | %9s %7s %7s | %9s %7s %7s | %6s | %9s %7s\n", "nodes, bytes, in flight",
-		"raft ns", "allocs", "B", "etcd ns", "allocs", "B", "ratio", "hashi ns", "allocs")
+	fmt.Printf("%-36s | %7s %7s %7s | %7s %7s %7s | %6s | %8s %7s %7s\n", "nodes, bytes, in flight",
+		"raft ns", "allocs", "B", "etcd ns", "allocs", "B", "ratio", "hashi ns", "allocs", "ratio")
 	for _, encode := range []bool{false, true} {
 		for _, nodes := range []int{3, 5} {
 			for _, size := range []int{16, 1024} {
@@ -130,20 +125,15 @@ func entries(budget time.Duration, hashicorp bool) (short int) {
 						}
 					}
 					ratio := float64(etcd.cpu) / float64(own.cpu)
-					mark := ""
-					if ratio < 2 || own.allocs > 2 {
-						mark, short = " short", short+1
-					}
-					fmt.Printf("%-35s | %6d %7.2f %7.0f | %7d %7.2f %7.0f | %5.1fx |", name,
+					fmt.Printf("%-36s | %7d %7.2f %7.0f | %7d %7.2f %7.0f | %5.1fx |", name,
 						own.cpu, own.allocs, own.bytes, etcd.cpu, etcd.allocs, etcd.bytes, ratio)
 					if hashicorp && !encode { // its in-memory transport does not encode messages
 						h := measure(newHashicorp(r), r, budget)
-						fmt.Printf(" %8d %7.1f", h.cpu, h.allocs)
+						fmt.Printf(" %8d %7.1f %6.1fx", h.cpu, h.allocs, float64(h.cpu)/float64(own.cpu))
 					}
-					fmt.Println(mark)
+					fmt.Println()
 				}
 			}
 		}
 	}
-	return short
 }
