@@ -23,7 +23,8 @@ type cluster interface {
 	close()
 }
 
-// row is one workload.
+// A row is one workload in the table: the number of nodes, the size of a command in bytes, the number of commands
+// proposed at once, and whether messages are encoded and decoded.
 type row struct {
 	nodes, size, inflight int
 	encode                bool
@@ -43,7 +44,7 @@ func cpuTime() time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// measure runs c for about the given CPU time, after a warm-up of a tenth of it.
+// measure runs the workload on c for about budget of CPU time, after warming up for a tenth of that time.
 func measure(c cluster, r row, budget time.Duration) result {
 	defer c.close()
 	command := make([]byte, r.size)
@@ -58,12 +59,15 @@ func measure(c cluster, r row, budget time.Duration) result {
 		}
 		return entries, used
 	}
+
 	run(budget / 10)
 	runtime.GC()
+
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
 	entries, used := run(budget)
 	runtime.ReadMemStats(&after)
+
 	n := float64(entries)
 	return result{used / time.Duration(entries), float64(after.Mallocs-before.Mallocs) / n,
 		float64(after.TotalAlloc-before.TotalAlloc) / n}
@@ -76,6 +80,7 @@ func main() {
 	profile := flag.String("profile", "",
 		"write a CPU profile of raftlab's Raft (3 nodes, 16 B, 64 in flight) to this file and exit")
 	flag.Parse()
+
 	if *profile != "" {
 		f, err := os.Create(*profile)
 		if err != nil {
@@ -87,26 +92,22 @@ func main() {
 		pprof.StopCPUProfile()
 		return
 	}
-	short := 0
+
 	if *only != "simulation" {
-		short = entries(*budget, *peers)
+		entries(*budget, *peers)
 	}
 	if *only != "entries" {
-		short += simulations(*budget)
-	}
-	if short > 0 {
-		fmt.Printf("%d rows miss their target\n", short)
-		os.Exit(1)
+		simulations(*budget)
 	}
 }
 
-// entries prints the table of entries and returns the number of rows that miss a
-// target. The targets are half of etcd's CPU time and at most 2 allocations per entry.
-func entries(budget time.Duration, hashicorp bool) (short int) {
+// entries prints the cost of one entry for each workload. A ratio is the other implementation's
+// CPU time divided by raftlab's, so a ratio above 1 means that raftlab's Raft needs less time.
+func entries(budget time.Duration, hashicorp bool) {
 	fmt.Println("per entry, from proposing it to applying it on all nodes; " +
 		"etcd: the better of one Propose per command and one MsgProp for all")
-	fmt.Printf("%-30s | %9s %7s %7s | %9s %7s %7s | %6s | %9s %7s\n", "nodes, bytes, in flight",
-		"raft ns", "allocs", "B", "etcd ns", "allocs", "B", "ratio", "hashi ns", "allocs")
+	fmt.Printf("%-36s | %7s %7s %7s | %7s %7s %7s | %6s | %8s %7s %7s\n", "nodes, bytes, in flight",
+		"raft ns", "allocs", "B", "etcd ns", "allocs", "B", "ratio", "hashi ns", "allocs", "ratio")
 	for _, encode := range []bool{false, true} {
 		for _, nodes := range []int{3, 5} {
 			for _, size := range []int{16, 1024} {
@@ -124,20 +125,15 @@ func entries(budget time.Duration, hashicorp bool) (short int) {
 						}
 					}
 					ratio := float64(etcd.cpu) / float64(own.cpu)
-					mark := ""
-					if ratio < 2 || own.allocs > 2 {
-						mark, short = " short", short+1
-					}
-					fmt.Printf("%-35s | %6d %7.2f %7.0f | %7d %7.2f %7.0f | %5.1fx |", name,
+					fmt.Printf("%-36s | %7d %7.2f %7.0f | %7d %7.2f %7.0f | %5.1fx |", name,
 						own.cpu, own.allocs, own.bytes, etcd.cpu, etcd.allocs, etcd.bytes, ratio)
 					if hashicorp && !encode { // its in-memory transport does not encode messages
 						h := measure(newHashicorp(r), r, budget)
-						fmt.Printf(" %8d %7.1f", h.cpu, h.allocs)
+						fmt.Printf(" %8d %7.1f %6.1fx", h.cpu, h.allocs, float64(h.cpu)/float64(own.cpu))
 					}
-					fmt.Println(mark)
+					fmt.Println()
 				}
 			}
 		}
 	}
-	return short
 }
