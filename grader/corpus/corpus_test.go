@@ -116,7 +116,7 @@ func TestEveryKindIsPlanted(t *testing.T) {
 	for _, b := range bugs {
 		of[b.Source] = append(of[b.Source], b.Name)
 	}
-	page, err := os.ReadFile("../../docs/bugs.md")
+	page, err := os.ReadFile("../testdata/bug-kinds.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -124,7 +124,7 @@ func TestEveryKindIsPlanted(t *testing.T) {
 	for _, row := range regexp.MustCompile(`(?m)^\| (\d+) \|.*\| (.*) \|$`).FindAllStringSubmatch(string(page), -1) {
 		kinds++
 		if row[1] != strconv.Itoa(kinds) {
-			t.Fatalf("row %d of docs/bugs.md is of kind %s", kinds, row[1])
+			t.Fatalf("row %d of bug-kinds.md is of kind %s", kinds, row[1])
 		}
 		var names []string
 		for _, name := range of[row[1]] {
@@ -133,9 +133,9 @@ func TestEveryKindIsPlanted(t *testing.T) {
 		delete(of, row[1])
 		switch want := strings.Join(names, ", "); {
 		case len(names) > 0 && row[2] != want:
-			t.Errorf("kind %d: docs/bugs.md names %s, the corpus has %s", kinds, row[2], want)
+			t.Errorf("kind %d: bug-kinds.md names %s, the corpus has %s", kinds, row[2], want)
 		case len(names) == 0 && !strings.HasPrefix(row[2], "not a bug here") && !strings.HasPrefix(row[2], "not in this lab"):
-			t.Errorf("kind %d is not in the corpus, and docs/bugs.md does not say why: %s", kinds, row[2])
+			t.Errorf("kind %d is not in the corpus, and bug-kinds.md does not say why: %s", kinds, row[2])
 		case len(names) > 0:
 			planted++
 		}
@@ -146,7 +146,7 @@ func TestEveryKindIsPlanted(t *testing.T) {
 	own := len(of["own"])
 	delete(of, "own")
 	for source, names := range of {
-		t.Errorf("%v: source %q is neither own nor a kind of docs/bugs.md", names, source)
+		t.Errorf("%v: source %q is neither own nor a kind of bug-kinds.md", names, source)
 	}
 	t.Logf("%d bugs: %d kinds of %d, and %d own", len(bugs), planted, kinds, own)
 }

@@ -36,7 +36,7 @@ var table = []tableRow{
 	// Documents.
 	{"docs/students/mit-*.md labs/*/handout", "test-docs; test-grader RUN=Differences|Handouts"},
 	{"docs/instructors/*/* .github", "test-cmd"},
-	{"docs *.md site/README.md LICENSE", "test-docs"},
+	{"docs *.md site/README.md grader/testdata/*.md LICENSE", "test-docs"},
 
 	// Tests and fixtures. The correct servers select the fallback target, because all kinds of tests use them.
 	{"grader/testdata/verdicts.txt", "test-verdicts BUGS={rows}; hostile ATTACKS={attacks}"},
@@ -58,7 +58,7 @@ var table = []tableRow{
 
 	// The command and the grader.
 	{"cmd grader/report internal/progress", "test-tour; test-cmd; " + ownTests},
-	{"grader/latent.go grader/batch/latent.go", "test-batch; test-grader RUN=Latent; " + ownTests},
+	{"grader/latent.go grader/batch/grade_latent.go", "test-batch; test-grader RUN=Latent; " + ownTests},
 	{"grader/batch internal/coursefile", "test-batch; hostile; test-packages PACKAGES=./cmd/grade"},
 	{"grader/debug grader/editor grader/live grader/vet", "test-tour; test-cmd RUN=Scripts; " + ownTests},
 	{

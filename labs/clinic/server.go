@@ -11,7 +11,7 @@ import (
 )
 
 // This file assembles the source code of a case. The learner edits a Go file with one function. The rest of the server
-// comes from server/server.txtar, a copy of the correct server in grader/testdata/correct. site/src/clinic/server.ts
+// comes from server/server.txtar, a copy of the correct server in grader/testdata/correct. site/src/clinic/serverSource.ts
 // implements the same logic for the website.
 
 // Code returns the initial text of the learner's file, which contains only the buggy function.

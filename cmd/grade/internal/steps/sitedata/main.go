@@ -1,4 +1,4 @@
-// Sitedata prints the exercises as JSON for the website. site/src/steps/steps.ts declares the matching TypeScript
+// Sitedata prints the exercises as JSON for the website. site/src/steps/exercises.ts declares the matching TypeScript
 // types.
 //
 //	go run ./cmd/grade/internal/steps/sitedata [-lang zh] [-solutions=false]
