@@ -70,7 +70,7 @@ var bugs = []bug{
 	},
 	{
 		number: 5, name: "sends a vote before saving it", file: "reference",
-		old: `		fx = s.durable(fx, out)`,
+		old: `		fx = s.persist(fx, out)`,
 		new: `		if raft.Planted == 5 || raft.Planted == 40 {
 			for i := range out.Messages {
 				if m := &out.Messages[i]; (raft.Planted == 5) == (m.Kind == raft.RequestVoteReply) {
@@ -78,14 +78,14 @@ var bugs = []bug{
 				}
 			}
 		}
-		fx = s.durable(fx, out)`,
+		fx = s.persist(fx, out)`,
 	},
 	{
 		number: 6, name: "saves vote and term in two steps", file: "reference",
 		old: `	if out.Snapshot == nil {
 `,
 		new: `	if o := *out; raft.Planted == 6 && out.Save && out.Snapshot == nil {
-		o.State.Term, o.Append = s.shown.Term, nil
+		o.State.Term, o.Append = s.reportedStatus.Term, nil
 		fx = append(fx, sim.Effect{Kind: sim.WriteAhead, Data: raft.AppendRecord(nil, &o)})
 	}
 	if out.Snapshot == nil {
@@ -361,7 +361,7 @@ var bugs = []bug{
 		new: `	case sim.Tick:
 		s.core.Tick(t)
 	case sim.Receive:
-		if raft.Planted == 43 && len(s.held) > 0 {
+		if raft.Planted == 43 && len(s.pendingApplies) > 0 {
 			return fx, sim.Time(s.core.Deadline())
 		}
 `,
@@ -433,9 +433,9 @@ var bugs = []bug{
 	},
 	{
 		number: 52, name: "a snapshot overtakes commands on the apply channel", file: "reference",
-		old: `	if s.paused {
+		old: `	if s.applyPaused {
 `,
-		new: `	if s.paused && !(raft.Planted == 52 && e.Kind == sim.ApplySnapshot) {
+		new: `	if s.applyPaused && !(raft.Planted == 52 && e.Kind == sim.ApplySnapshot) {
 `,
 	},
 	{
