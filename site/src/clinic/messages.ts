@@ -8,8 +8,7 @@ const en = {
   terminal: 'The same cases work in the terminal:',
   case: (n: number) => `Case ${n} of 20`,
   solved: 'Solved',
-  watch:
-    'Watch the run in the player. It stops at each event. The red button leads to the moment at which something breaks.',
+  watch: 'Watch the run in the player. It stops at each event. The red button jumps to the failure.',
   which: 'Which property breaks?',
   holds: 'This property holds in this run.',
   moment: 'These events led to the failure. Which one shows the mistake? Choose one to see it in the player.',

@@ -25,22 +25,22 @@
   const texts: Record<Lang, Texts> = {
     en: {
       share: 'Share this run',
-      what: 'Messages, prints and the test’s lines are shared, your code is not.',
-      link: (copied, until) => `${copied ? 'In the clipboard, kept' : 'Kept'} until ${until}.`,
+      what: 'This shares the messages, the output and the test’s lines, but not your code.',
+      link: (copied, until) => `${copied ? 'In the clipboard. Valid' : 'Valid'} until ${until}.`,
       whole: (copied) =>
-        `${copied ? 'is in the clipboard, and ' : ''}carries the whole run: no server keeps anything.`,
+        `${copied ? 'is in the clipboard, and ' : ''}contains the whole run. Nothing is stored on a server.`,
       theLink: 'The link',
-      file: 'The run does not fit into a link. The trace file is saved; it opens on',
-      page: 'the page of runs',
+      file: 'The run does not fit into a link, so it was saved as a trace file. Open it on',
+      page: 'the replay page',
     },
     zh: {
       share: '分享这次运行',
       what: '分享的是消息、打印输出和测试的行，不包括你的代码。',
-      link: (copied, until) => `${copied ? '已在剪贴板中，' : ''}保存至 ${until}。`,
-      whole: (copied) => `${copied ? '已在剪贴板中，' : ''}带有整个运行：没有服务器保存任何东西。`,
+      link: (copied, until) => `${copied ? '已在剪贴板中，' : ''}有效期至 ${until}。`,
+      whole: (copied) => `${copied ? '已在剪贴板中，' : ''}包含整次运行，服务器上不保存任何内容。`,
       theLink: '链接',
-      file: '这次运行放不进一个链接。跟踪文件已保存；可在此打开：',
-      page: '运行页面',
+      file: '这次运行放不进一个链接，已存为轨迹文件。可在此打开：',
+      page: '回放页面',
     },
   };
   const m = $derived(texts[lang]);

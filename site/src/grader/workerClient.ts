@@ -11,7 +11,7 @@ export class WorkerError extends Error {}
 export class CompileError extends Error {
   readonly output: string;
   constructor(output: string) {
-    super('a tool refused the code');
+    super('the code does not compile');
     this.output = output;
   }
 }

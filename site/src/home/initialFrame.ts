@@ -9,7 +9,7 @@ import { type Frame, INITIAL_SCRIPT, lastFrame } from './heroAnimation.ts';
 export async function computeInitialFrame(): Promise<Frame> {
   const engine = await loadEngine('public/wasm');
   const now = engine.create(INITIAL_SCRIPT);
-  if (typeof now === 'object') throw new Error(`the home page's opening: ${now.error}`);
+  if (typeof now === 'object') throw new Error(`the home page's initial script: ${now.error}`);
 
   const model = createModel(parseScript(INITIAL_SCRIPT));
   model.append(new RecordDecoder().push(engine.take()), now);

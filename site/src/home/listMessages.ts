@@ -31,7 +31,7 @@ const en = {
   files: 'Your files',
   local:
     'Nothing is installed, and nothing is sent anywhere. After the first download, everything works offline.',
-  keep: 'Only this browser has your files, and browsers may delete what a page has stored: Safari does after seven days without a visit. So save them as a zip from time to time. The command grades the zip, too, with the same verdict.',
+  keep: 'Your files are stored only in this browser, and browsers may delete a website’s data: Safari does after seven days without a visit. So save them as a zip from time to time. The grade command accepts the zip, and gives the same verdict.',
   case: (n: number) => `Case ${n}`,
   levels: { easy: 'Start here', medium: 'Look closer', hard: 'The hardest cases' },
   terminal: 'In the terminal',

@@ -44,7 +44,7 @@ const SOLUTION_TIMEOUT_NS = 15e9;
 const LONG_WAIT_NS = 1e9;
 
 /** Thrown inside playSolution when the learner takes over or the cluster is replaced. */
-const SOLUTION_CANCELED = Symbol('the solution is not played any more');
+const SOLUTION_CANCELED = Symbol('the solution is no longer playing');
 
 class LessonState {
   /** The name of the lesson's folder, such as "03-majority". */

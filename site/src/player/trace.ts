@@ -200,7 +200,7 @@ class Reader {
       if (byte < 0x80) return value;
       scale *= 128;
     }
-    throw new TraceError('damaged', `byte ${this.offset}: a number of more than 10 bytes`);
+    throw new TraceError('damaged', `byte ${this.offset}: a number longer than 10 bytes`);
   }
 
   /**
@@ -367,7 +367,7 @@ export function decodeTrace(b: Uint8Array): Trace {
     throw new TraceError('not-a-trace', 'it does not start with RAFTLAB');
   }
   if (b[7] !== VERSION) {
-    throw new TraceError('version', `format version ${b[7]}, this page reads version ${VERSION}`);
+    throw new TraceError('version', `format version ${b[7]}, this player reads version ${VERSION}`);
   }
 
   const reader = new Reader(b);

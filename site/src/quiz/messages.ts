@@ -21,7 +21,7 @@ const en = {
   wrong: 'wrong',
   question: 'Question',
   lesson: (n: number) => `Lesson ${n}`,
-  share: 'Your result is part of the file with your progress, which you can export and hand in.',
+  share: 'Your result is part of your progress file, which you can export and hand in.',
 };
 
 export type QuizMessages = typeof en;

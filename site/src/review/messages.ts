@@ -10,8 +10,8 @@ const en = {
   begin: 'Solve a lesson’s tasks and questions first. They appear here one day later.',
   source: 'Look it up',
   next: 'Next',
-  finished: (right: number, all: number) => `Done: ${right} of ${all} were right at once.`,
-  more: (n: number) => `Go on: ${n} more`,
+  finished: (right: number, all: number) => `Done: ${right} of ${all} were right on the first try.`,
+  more: (n: number) => `Continue: ${n} more`,
   loading: 'The review needs JavaScript.',
 };
 

@@ -313,7 +313,7 @@ export class WorkerPool {
 
   /** Runs a grading or a hunt. Throws if another one is already in progress. */
   private async runExclusively<T>(work: () => Promise<T>): Promise<T> {
-    if (this.running) throw new Error('a grading is running');
+    if (this.running) throw new Error('grading is already in progress');
 
     this.running = true;
     if (this.findingRaces) this.terminateRaceWorker();

@@ -63,11 +63,11 @@ for (const name of [
   await page.waitForTimeout(2000);
 }
 printRow(
-  'live cluster: gesture to its effect, median of 7',
+  'live cluster: action to its effect, median of 7',
   `${median(actionTimes).toFixed(0)} ms`,
   'at most 100 ms',
 );
-printRow('  the story is this long', await page.locator('.clock').innerText());
+printRow('  length of the scenario', await page.locator('.clock').innerText());
 
 const editTimes: number[] = [];
 const sizes: number[] = [];

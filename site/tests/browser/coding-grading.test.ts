@@ -135,7 +135,7 @@ test('a failing test shows the run at the failing moment, and a link carries tha
   await importFiles(page, files);
   await selectTest('election/initial');
   assert.match(await runTests(page), /PASSED/);
-  assert.match(await page.locator('.advice').innerText(), /vote.*did no harm in this run/);
+  assert.match(await page.locator('.advice').innerText(), /vote.*caused no failure in this run/);
   await selectTest('persistence/two_candidates');
   assert.match(await runTests(page), /FAILED/);
 
@@ -177,7 +177,7 @@ test('a failing test shows the run at the failing moment, and a link carries tha
   const link = (await page.getAttribute('a.short', 'href'))!;
   assert.match(link, /\/run\/#t1\.[\w-]+$/);
   assert.ok(link.length < MAX_LINK_LENGTH);
-  assert.match(await page.locator('.share [role=status]').innerText(), /^The link .*carries the whole run/);
+  assert.match(await page.locator('.share [role=status]').innerText(), /^The link .*contains the whole run/);
 
   const other = await openSite({ serviceWorkers: 'block' });
   try {
@@ -186,7 +186,7 @@ test('a failing test shows the run at the failing moment, and a link carries tha
 
     // Decoding a student's messages needs the grader, which this page downloads only on request.
     assert.equal(await opened.page.getByText(/\{Term: \d+/).count(), 0);
-    await opened.page.getByRole('button', { name: /Show what messages carry.*MB/ }).click();
+    await opened.page.getByRole('button', { name: /Show the contents of messages.*MB/ }).click();
     await opened.page
       .getByText(/RequestVote.*\{Term: \d+/)
       .first()
@@ -269,7 +269,7 @@ test('a service runs on the reference Raft, and a run too large for a link is sa
     mimeType: 'application/octet-stream',
     buffer: Buffer.from('no trace'),
   });
-  await runs.page.waitForSelector('[role=status]:has-text("no trace")');
+  await runs.page.waitForSelector('[role=status]:has-text("not a raftlab trace")');
   await runs.page.setInputFiles('input[type=file]', {
     name: file.name,
     mimeType: 'application/octet-stream',

@@ -116,7 +116,7 @@ test('a page restored by the Back button keeps its later edits', async () => {
   await setStorageFull(true);
   await page.keyboard.type('// older');
   await page.evaluate(() => dispatchEvent(new PageTransitionEvent('pagehide', { persisted: true })));
-  await waitForError(page, 'did not keep');
+  await waitForError(page, 'were not saved');
   assert.match(await page.locator('.cm-content').innerText(), /\/\/ older/);
   assert.match(await page.evaluate(() => Object.values(localStorage).join()), /\/\/ older/);
 
@@ -132,7 +132,7 @@ test('a page restored by the Back button keeps its later edits', async () => {
   await focusEditor(page);
   await setStorageFull(true);
   await page.keyboard.type('// newest');
-  await waitForError(page, 'did not keep');
+  await waitForError(page, 'were not saved');
   await page.reload();
   await waitForLine(page, '// newest// older// newer');
   await page.close();

@@ -293,14 +293,14 @@ test('progress can be exported and imported, and invalid files are refused witho
 
   const files: [string, string, RegExp][] = [
     ['other.json', '{"name":"x"}', /other\.json is not a raftlab progress file/],
-    ['cut.json', mine.slice(0, -8), /cut\.json is a raftlab progress file, but a damaged one/],
+    ['cut.json', mine.slice(0, -8), /cut\.json is damaged/],
     ['new.json', '{"raftlab":"progress","version":9,"done":[]}', /newer version/],
-    ['add.json', '{"raftlab":"progress","version":1,"done":["03-majority/two-of-five"]}', /New here: 1/],
     [
       'add.json',
       '{"raftlab":"progress","version":1,"done":["03-majority/two-of-five"]}',
-      /done here already/,
+      /Newly completed: 1/,
     ],
+    ['add.json', '{"raftlab":"progress","version":1,"done":["03-majority/two-of-five"]}', /no new progress/],
   ];
   for (const [file, text, says] of files) {
     await page.setInputFiles('[data-keep] input', {
@@ -328,7 +328,7 @@ test('without storage, the page warns and keeps the progress in memory', async (
     });
   });
   await page.goto(`${site.url}lessons/03-majority/`);
-  await page.waitForSelector('text=This browser stores nothing for this page');
+  await page.waitForSelector('text=This browser blocks storage for this website');
 
   await openPageWith(page, '[data-question=why-odd]');
   const right = readLesson('03-majority')
@@ -387,12 +387,12 @@ test('Figure 16 starts its trials when it is visible, and accepts custom ranges'
   assert.ok(median >= 150 && median <= 200, `${median} ms; the paper has 171`);
 
   const add = async (least: string, most: string): Promise<void> => {
-    await figure.getByLabel('least (ms)').fill(least);
-    await figure.getByLabel('most (ms)').fill(most);
+    await figure.getByLabel('min (ms)').fill(least);
+    await figure.getByLabel('max (ms)').fill(most);
     await figure.getByRole('button', { name: 'Add' }).click();
   };
   await add('900', '100');
-  await page.waitForSelector('.figure16 >> text=Give two numbers');
+  await page.waitForSelector('.figure16 >> text=Enter a new range');
   await add('4', '8');
   await trials(6);
   await figure.getByRole('button', { name: 'Stop' }).click();

@@ -65,7 +65,7 @@ test('each action in a server’s menu works', async () => {
   await select(lead);
   await page.getByRole('button', { name: 'Propose' }).click();
   await waitForStatus('propose');
-  await page.selectOption('select[aria-label^="Crash between"]', 'save');
+  await page.selectOption('select[aria-label^="Crash at a specific point"]', 'save');
   await waitForStatus('write to disk');
   await page.getByRole('button', { name: 'Propose' }).click();
   await page.waitForSelector(`[data-node="${lead}"].down`);
@@ -90,7 +90,10 @@ test('each action in a server’s menu works', async () => {
   assert.equal(await page.locator('.channel').count(), 0);
   await page.getByRole('button', { name: 'Undo' }).click();
   await waitForStatus('Undone: heal all links');
-  assert.ok((await page.locator('.channel').count()) > 0, 'there is water around the server that is cut off');
+  assert.ok(
+    (await page.locator('.channel').count()) > 0,
+    'a partition border surrounds the server that is cut off',
+  );
 });
 
 test('clients work by themselves, and their histories show a stale read', async () => {
@@ -149,7 +152,7 @@ test('messages in flight are dropped, delayed and doubled', async () => {
   const ids = await page
     .locator('.message')
     .evaluateAll((all) => all.map((m) => (m as SVGElement).dataset['message']));
-  assert.ok(ids.length >= 3, `${ids.length} messages under way`);
+  assert.ok(ids.length >= 3, `${ids.length} messages in flight`);
   for (const [i, button] of ['Drop', 'Delay', 'Duplicate'].entries()) {
     await page.keyboard.press('Escape');
     await page.locator(`[data-message="${ids[i]}"]`).dispatchEvent('click');
@@ -199,9 +202,9 @@ test('settings change while it runs, and a property breaks without persistence',
   await page.getByRole('checkbox', { name: 'Random timeouts' }).setChecked(true);
   await page.getByRole('slider', { name: 'Election timeout, least' }).fill('200');
   await waitForStatus('Election timeout: 200–300');
-  await page.getByRole('slider', { name: 'Loss of messages' }).fill('0.1');
-  await waitForStatus('Loss of messages: 0.1');
-  await page.getByRole('slider', { name: 'Loss of messages' }).fill('0');
+  await page.getByRole('slider', { name: 'Message loss' }).fill('0.1');
+  await waitForStatus('Message loss: 0.1');
+  await page.getByRole('slider', { name: 'Message loss' }).fill('0');
   await toggleMenu('');
   assert.equal(await page.getByText('is asked: tune').count(), 0);
 
@@ -311,7 +314,7 @@ test('a crash falls between the two effects that were chosen', async () => {
     ['send', 'send'],
   ] as const) {
     await select(lead);
-    await page.selectOption('select[aria-label^="Crash between"]', point);
+    await page.selectOption('select[aria-label^="Crash at a specific point"]', point);
     await waitForStatus(point.startsWith('before') ? 'just before' : 'right after');
     await page.getByRole('button', { name: 'Propose' }).click();
     await page.waitForSelector(`[data-node="${lead}"].down`);
@@ -359,7 +362,7 @@ test('acting in the past begins another history; undo brings the first one back,
   assert.equal(await page.textContent('.clock'), end);
 
   await page.getByRole('button', { name: 'Redo' }).click();
-  await waitForStatus('Done again: crash');
+  await waitForStatus('Redone: crash');
   await jumpToEvent(page, 'elected');
   await page.waitForSelector(`[data-node="${other}"].leader`);
   await toggleMenu('Your actions (1)');
@@ -424,7 +427,7 @@ test('with reduced motion, messages in flight don’t move', async () => {
   await page.focus(player);
   await page.keyboard.press('Shift+ArrowRight');
   const same = (await places()).filter(([id]) => before.has(id));
-  assert.ok(same.length >= 3, `${same.length} messages under way before and after`);
+  assert.ok(same.length >= 3, `${same.length} messages in flight before and after`);
   for (const [id, place] of same) assert.equal(place, before.get(id));
 });
 

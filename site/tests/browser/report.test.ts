@@ -150,10 +150,7 @@ test('non-linearizable operations are listed, marked in the history, and can be 
       );
   assert.deepEqual(await markedIds(), ids);
   assert.equal(
-    await page
-      .locator('[role=tabpanel]')
-      .getByRole('img', { name: 'belongs to the smallest history' })
-      .count(),
+    await page.locator('[role=tabpanel]').getByRole('img', { name: 'part of the smallest history' }).count(),
     ids.length,
   );
 
@@ -164,7 +161,7 @@ test('non-linearizable operations are listed, marked in the history, and can be 
   await page.getByRole('button', { name: `Only these ${ids.length}` }).click();
   await page.waitForFunction(() => !document.querySelector('[role=tabpanel] li.quiet'));
   assert.deepEqual(await markedIds(), ids);
-  assert.match(await page.innerText('.legend'), /◆\s+belongs to the smallest history/);
+  assert.match(await page.innerText('.legend'), /◆\s+part of the smallest history/);
   assert.deepEqual(errors, []);
   await page.close();
 });
@@ -182,7 +179,7 @@ test('the player jumps to each violating operation, and the diagram shows them a
 
   const moments = history.flatMap((h) => [h.call, h.return]).sort((a, b) => a - b);
   for (const t of moments.slice(1)) {
-    await page.getByRole('button', { name: 'The one after' }).click();
+    await page.getByRole('button', { name: 'Next operation' }).click();
     await waitForClock(t);
   }
 
@@ -201,7 +198,7 @@ test('the player jumps to each violating operation, and the diagram shows them a
       return n;
     });
   assert.equal(await countMarkerPixels(), 0);
-  await page.getByRole('button', { name: 'All in view' }).click();
+  await page.getByRole('button', { name: 'Zoom to fit' }).click();
   await waitForClock(moments.at(-1)!);
   // The canvas is repainted in a later frame.
   while ((await countMarkerPixels()) <= 200) await page.evaluate(() => new Promise(requestAnimationFrame));
@@ -213,7 +210,7 @@ test('the Chinese report fits a phone, keeps every client in view, and is access
   const { page, errors } = await views.open('put-version-ignored');
   await page.click('text=中文');
   await page.setViewportSize(PHONE);
-  assert.match(await page.innerText('.failure'), /能说明问题的最小一段客户端历史/);
+  assert.match(await page.innerText('.failure'), /足以说明性质被破坏的最小一组操作/);
   await page
     .locator('[role=tabpanel]')
     .getByRole('img', { name: '属于能说明性质如何被破坏的最小一段历史' })

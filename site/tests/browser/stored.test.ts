@@ -189,7 +189,9 @@ for (const [release, shows] of Object.entries(EXPECTED)) {
         mimeType: 'application/json',
         buffer: Buffer.from(r.progressFile),
       });
-      await page.locator('[data-keep] [role=status]', { hasText: `New here: ${done.size}.` }).waitFor();
+      await page
+        .locator('[data-keep] [role=status]', { hasText: `Newly completed: ${done.size}.` })
+        .waitFor();
 
       const { bytes } = await captureDownload(page, () => press(page, 'Export as a file'));
       const now = JSON.parse(bytes.toString()) as { done: string[]; answered: unknown };
@@ -210,7 +212,7 @@ for (const [release, shows] of Object.entries(EXPECTED)) {
       const page = await openWithStorage({ folders: {} });
       await waitForSave(page);
       await page.locator('input[type=file]').setInputFiles(savedFile(`${release}/lab.zip`));
-      await page.locator('.told', { hasText: 'files of the zip' }).waitFor();
+      await page.locator('.told', { hasText: 'files in the zip' }).waitFor();
       assert.deepEqual(await downloadFiles(page), readSavedZip(`${release}/lab.zip`));
     });
 
@@ -351,10 +353,10 @@ test('saving preserves unknown fields from a later release', async () => {
 test('a later format is never overwritten', async () => {
   const later = { raft: { tree: 'later' } };
   const page = await openWithStorage({ folders: later, version: 2 });
-  await page.locator('.told.bad', { hasText: 'newer version of this page' }).waitFor();
+  await page.locator('.told.bad', { hasText: 'newer version of this website' }).waitFor();
   await write(page, '// mine ');
   await page.reload();
-  await page.locator('.told.bad', { hasText: 'newer version of this page' }).waitFor();
+  await page.locator('.told.bad', { hasText: 'newer version of this website' }).waitFor();
   assert.deepEqual(await readFolders(page), later);
   assert.deepEqual(await page.evaluate(() => Object.keys(localStorage)), ['raftlab-last']);
 });

@@ -42,7 +42,7 @@ test('a playground link opens the same run in another browser profile', async ()
   const link = (await page.getAttribute('a.short', 'href'))!;
   assert.match(link, /\/s\/r[\w-]{20}$/);
   const long = page.url();
-  assert.match(long, /#r1\./, 'the address bar keeps the link that has no end');
+  assert.match(long, /#r1\./, 'the address bar keeps the link that never expires');
   await page.getByRole('button', { name: 'Copy link' }).click();
   await page.waitForFunction((l) => document.querySelector<HTMLAnchorElement>('a.short')?.href === l, link);
   assert.deepEqual(errors, [], 'nothing breaks the policy');
@@ -121,7 +121,7 @@ test('a failing test, shared where it was graded, opens elsewhere as the same ru
 test('an expired or damaged short link shows a notice', async () => {
   const site = await openProfile();
   const { page } = await site.open(`playground/#s1.r${'A'.repeat(20)}`);
-  await page.waitForSelector('.notice:has-text("not kept any more")');
+  await page.waitForSelector('.notice:has-text("has expired")');
   await page.waitForSelector('.raftlab-player');
   const damaged = await site.open('playground/#s1.rAAA');
   await damaged.page.waitForSelector('.notice:has-text("damaged")');

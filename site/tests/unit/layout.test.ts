@@ -99,7 +99,10 @@ test('a partition moves no node, and its border separates exactly the disconnect
           for (const p of l.positions.slice(0, servers))
             for (let part = 0; part <= 1; part += 1 / 40) {
               const q = { x: a.x + (b.x - a.x) * part, y: a.y + (b.y - a.y) * part };
-              assert.ok(Math.hypot(p.x - q.x, p.y - q.y) > l.radius, `${what}: water under a server`);
+              assert.ok(
+                Math.hypot(p.x - q.x, p.y - q.y) > l.radius,
+                `${what}: a partition border crosses a server`,
+              );
             }
       }
 });
