@@ -43,14 +43,16 @@
   let submittedNothing = $state(false);
   let lastPicked = -1;
 
+  /** The result of the last check, which is also the key of its message, or null if nothing is submitted. */
   const verdict = $derived.by(() => {
-    if (!submitted) return '';
+    if (!submitted) return null;
     const wrong = question.choices.some((c, i) => submitted![i] && !c.correct);
     const missing = !choicesAreEvents && question.choices.some((c, i) => !submitted![i] && c.correct);
-    if (!wrong && !missing) return m.right;
-    if (!isMultiSelect) return m.wrong;
-    return wrong ? m.mixed : m.partly;
+    if (!wrong && !missing) return 'right';
+    if (!isMultiSelect) return 'wrong';
+    return wrong ? 'mixed' : 'partly';
   });
+  const verdictText = $derived(verdict ? m[verdict] : '');
 
   function pick(i: number, on: boolean): void {
     if (isMultiSelect) picked[i] = on;
@@ -68,7 +70,7 @@
     if (submittedNothing) return;
 
     submitted = question.choices.map((_, i) => picked[i] ?? false);
-    const right = verdict === m.right;
+    const right = verdict === 'right';
     if (right && !isReview) lessonState.markDone(lesson, question.id);
     onanswer?.(right, lastPicked);
   }
@@ -125,7 +127,7 @@
       {#if isMultiSelect}
         <button disabled={!ready}>{m.check}</button>
       {/if}
-      <strong class="verdict" role="status">{submittedNothing ? m.chooseFirst : verdict}</strong>
+      <strong class="verdict" role="status">{submittedNothing ? m.chooseFirst : verdictText}</strong>
     </div>
   </form>
 </section>
