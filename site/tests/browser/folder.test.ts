@@ -1,7 +1,7 @@
 // Tests how the lab pages save the learner's files in the browser, and the features that work before the compiler is
 // downloaded.
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { after, afterEach, before, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { fromZip } from '../../src/workbench/folder.ts';
 import { findAxeViolations, findOverflow } from './accessibility.ts';
@@ -27,6 +27,11 @@ before(async () => {
 });
 after(async () => {
   await site?.close();
+});
+
+// The tests share one browser profile. A page left open by a failed test could change the next test's storage.
+afterEach(async () => {
+  for (const page of site.context.pages()) await page.close();
 });
 
 /** Waits for the saved files to load, and puts the cursor at the start of the editor. */
@@ -55,7 +60,6 @@ test('the list of lab parts links to their pages', async () => {
   await page.locator('main ol a').last().click();
   await page.locator('.cm-content').waitFor();
   assert.match(page.url(), /\/zh\/code\/leases\/$/);
-  await page.close();
 });
 
 test('a slow save is not mistaken for a conflict with another tab, and loses nothing', async () => {
@@ -93,7 +97,6 @@ test('a slow save is not mistaken for a conflict with another tab, and loses not
   await page.keyboard.type('// third');
   await page.reload();
   await waitForLine(page, '// first// second// third');
-  await page.close();
 });
 
 test('a page restored by the Back button keeps its later edits', async () => {
@@ -135,7 +138,6 @@ test('a page restored by the Back button keeps its later edits', async () => {
   await waitForError(page, 'were not saved');
   await page.reload();
   await waitForLine(page, '// newest// older// newer');
-  await page.close();
 });
 
 test('two tabs show the same files, and lose nothing when both write', async () => {
@@ -155,7 +157,6 @@ test('two tabs show the same files, and lose nothing when both write', async () 
   const all = Object.values(fromZip(bytes)).join();
   assert.match(all, /\/\/ mine/);
   assert.match(all, /\/\/ more/);
-  await other.close();
 });
 
 test('files that were chosen are added to the folder', async () => {
@@ -164,7 +165,6 @@ test('files that were chosen are added to the folder', async () => {
   await page.locator('input[type=file]').setInputFiles([file('a.go'), file('b.go')]);
   await page.locator('.told', { hasText: '2 files were opened' }).waitFor();
   await openFile(page, 'raft/raft.go');
-  await page.close();
 });
 
 test('a service begins with its skeleton, next to the other files', async () => {
@@ -183,7 +183,6 @@ test('a service begins with its skeleton, next to the other files', async () => 
   await page.reload();
   await page.locator('select.raft').waitFor();
   assert.equal(await page.locator('select.raft').inputValue(), 'reference');
-  await page.close();
 });
 
 test('the Chinese page fits a phone, and is accessible', async () => {

@@ -1,6 +1,6 @@
 // Tests the home page, and the navigation from it, from the header, and from the end of the first lesson.
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { after, afterEach, before, test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 import type { Page } from 'playwright-core';
 import { emptyProgress, encodeProgress } from '../../src/lesson/progress.ts';
@@ -15,6 +15,11 @@ before(async () => {
 });
 after(async () => {
   await site?.close();
+});
+
+// The tests share one browser profile. A page left open by a failed test could change the next test's storage.
+afterEach(async () => {
+  for (const page of site.context.pages()) await page.close();
 });
 
 /** Opens a blank page, and replaces the contents of localStorage with `texts`. */
@@ -49,7 +54,6 @@ test('a new visitor sees one start link, no progress and no review', async () =>
   assert.doesNotMatch(String(await chapterRows(page)), / of /);
   await page.waitForSelector('[data-due="0"]', { state: 'attached' });
   assert.equal(await page.getByRole('link', { name: 'Review' }).count(), 0);
-  await page.close();
 });
 
 test('the still picture needs no script, and is the first frame of the live cluster', async () => {
@@ -68,7 +72,6 @@ test('the still picture needs no script, and is the first frame of the live clus
   await page.reload();
   await page.waitForSelector('[data-live]');
   assert.ok(isDeepStrictEqual(await look(page), still), 'the picture has changed');
-  await page.close();
 });
 
 test('the visitor crashes the leader, and restarts it with the keyboard', async () => {
@@ -82,7 +85,6 @@ test('the visitor crashes the leader, and restarts it with the keyboard', async 
   await page.getByRole('button', { name: 'Pause' }).click();
   await page.getByRole('button', { name: 'Play' }).waitFor();
   assert.deepEqual(errors, []);
-  await page.close();
 });
 
 test('the cluster plays by itself, and its picture stays without WebAssembly', async () => {
@@ -92,7 +94,6 @@ test('the cluster plays by itself, and its picture stays without WebAssembly', a
   await page.reload();
   await page.waitForSelector('[role=alert]:has-text("WebAssembly")');
   assert.equal(await page.locator('.ring .token').count(), 5);
-  await page.close();
 });
 
 test('the chapters count what is finished, and no lab is called done', async () => {
@@ -111,7 +112,6 @@ test('the chapters count what is finished, and no lab is called done', async () 
   ]);
   assert.equal(await page.innerText('.chapters [aria-current] h3'), 'Replicating the log');
   assert.equal(await page.locator('main a[href*="code/election"]').count(), 0);
-  await page.close();
 });
 
 test('progress from earlier releases is shown, and Continue follows it', async () => {
@@ -129,7 +129,6 @@ test('progress from earlier releases is shown, and Continue follows it', async (
       ...['Steps 21–24 4 of 4', 'Exam', 'Steps 25–26 2 of 2', 'Exam 1 of 1'],
     ],
   );
-  await page.close();
 });
 
 test('Continue follows the learner’s work in either language, but not their reading', async () => {
@@ -152,7 +151,6 @@ test('Continue follows the learner’s work in either language, but not their re
   await page.goto(`${site.url}zh/lessons/03-majority/`);
   await page.locator('[data-cluster=on] [data-node="0"]').click();
   assert.equal(await continueHref(page), '/lessons/03-majority/');
-  await page.close();
 });
 
 test('the menu announces exactly the questions that the review asks', async () => {
@@ -168,8 +166,6 @@ test('the menu announces exactly the questions that the review asks', async () =
   await page.locator('[data-question] input').first().check();
   await page.getByRole('button', { name: 'Next' }).click();
   await other.getByRole('link', { name: 'Review' }).waitFor({ state: 'hidden' });
-  await other.close();
-  await page.close();
 });
 
 test('lesson 0 ends by offering step 1, and the header leads to the steps and the labs', async () => {
@@ -190,5 +186,4 @@ test('lesson 0 ends by offering step 1, and the header leads to the steps and th
   await header.getByRole('link', { name: 'Labs' }).click();
   await page.getByRole('link', { name: 'Elect a leader' }).click();
   await page.waitForURL('**/code/election/');
-  await page.close();
 });

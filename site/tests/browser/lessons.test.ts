@@ -1,7 +1,7 @@
 // Tests the lesson pages: tasks, questions, exporting and importing progress, and browsers without storage,
 // WebAssembly or JavaScript. tests/long/lessons.test.ts solves all lessons in both languages.
 import assert from 'node:assert/strict';
-import { after, before, test } from 'node:test';
+import { after, afterEach, before, test } from 'node:test';
 import type { Locator, Page } from 'playwright-core';
 import { readLesson } from '../unit/course.ts';
 import { captureDownload, openEmpty, openSite, type Site } from './browser.ts';
@@ -14,6 +14,11 @@ before(async () => {
 });
 after(async () => {
   await site?.close();
+});
+
+// The tests share one browser profile. A page left open by a failed test could change the next test's storage.
+afterEach(async () => {
+  for (const page of site.context.pages()) await page.close();
 });
 
 test('each solution reaches its goal, each question is answered', () =>
@@ -63,7 +68,6 @@ test('a first-time visitor causes and explains an election within ten clicks, wi
   await page.reload();
   await page.locator('[data-task=old-leader-returns] .choice').first().waitFor();
   assert.deepEqual(errors, []);
-  await page.close();
 });
 
 test('the next page goes on with the learner’s run, and a challenge counts what it asks for', async () => {
@@ -93,7 +97,6 @@ test('the next page goes on with the learner’s run, and a challenge counts wha
   assert.equal(await page.locator('.solutions ol').first().locator('li').count(), 3);
   assert.doesNotMatch(await page.innerText('#task-challenge'), /help/);
   assert.deepEqual(errors, []);
-  await page.close();
 });
 
 test('a near miss is explained, and the learner goes back', async () => {
@@ -116,7 +119,6 @@ test('a near miss is explained, and the learner goes back', async () => {
   await timeOut(1);
   await waitForTaskEnd(page, 'two-candidates');
   assert.deepEqual(errors, []);
-  await page.close();
 });
 
 test('an action on the wrong server ticks nothing, and going back undoes all that followed', async () => {
@@ -147,7 +149,6 @@ test('an action on the wrong server ticks nothing, and going back undoes all tha
   await act(1, 'Propose c');
   await waitForTaskEnd(page, 'keep-the-unknown');
   assert.deepEqual(errors, []);
-  await page.close();
 });
 
 /** Opens a task at real speed, and makes a prediction. */
@@ -179,14 +180,12 @@ test('a double click on “Go back” undoes only the mistake', async () => {
   await task.locator('.setback').waitFor({ state: 'detached' });
   for (let i = 0; i < 2; i++) await press(page, 4, 'Time out');
   await waitForTaskEnd(page, 'figure-eight');
-  await page.close();
 });
 
 test('“Heal its links” also heals the link from a server to a client', async () => {
   const { page } = await beginTask('13-exactly-once', 'paid-twice');
   for (const server of [1, 2, 0]) await press(page, server, 'Heal its links');
   await waitForTaskEnd(page, 'paid-twice');
-  await page.close();
 });
 
 test('dragging a server onto a client cuts their link', async () => {
@@ -194,7 +193,6 @@ test('dragging a server onto a client cuts their link', async () => {
   await page.waitForSelector('.open .narration[data-heard="1"]');
   await page.locator('[data-name=S0]').dragTo(page.locator('[data-name=C1]'));
   await page.locator('.stage :is(.gap, .arrow)').waitFor({ state: 'attached' });
-  await page.close();
 });
 
 test('the menu alone divides the network', async () => {
@@ -211,7 +209,6 @@ test('the menu alone divides the network', async () => {
     await menu.getByRole('checkbox', { name }).check();
   await menu.getByRole('button', { name: 'Divide' }).click();
   await task.locator('.steps .on', { hasText: 'second leader' }).waitFor();
-  await page.close();
 });
 
 test('the menu changes the members', async () => {
@@ -221,7 +218,6 @@ test('the menu changes the members', async () => {
   await menu.getByText('Settings', { exact: true }).click();
   await menu.getByRole('combobox', { name: 'Members' }).selectOption('3');
   await waitForTaskEnd(page, 'removed-and-angry');
-  await page.close();
 });
 
 test('a learner solves a task with the keyboard alone, and the focus leads the way', async (t) => {
@@ -247,7 +243,6 @@ test('a learner solves a task with the keyboard alone, and the focus leads the w
   }
   await page.waitForSelector('.won button:focus');
   assert.deepEqual(errors, []);
-  await page.close();
 });
 
 test('a server’s long menu closes once its item is ticked', async () => {
@@ -256,7 +251,6 @@ test('a server’s long menu closes once its item is ticked', async () => {
   await page.getByRole('button', { name: 'More actions' }).click();
   await page.getByRole('button', { name: 'Cut incoming' }).click();
   await page.locator('.pop').waitFor({ state: 'detached' });
-  await page.close();
 });
 
 test('the learner’s own action stops the playback of a solution', async () => {
@@ -272,7 +266,6 @@ test('the learner’s own action stops the playback of a solution', async () => 
   await page.getByRole('button', { name: 'Crash', exact: true }).click();
   await page.locator(`${box} .quiet`).waitFor({ state: 'detached' });
   assert.deepEqual(errors, []);
-  await page.close();
 });
 
 test('progress can be exported and imported, and invalid files are refused without loss', async () => {
@@ -315,7 +308,6 @@ test('progress can be exported and imported, and invalid files are refused witho
   }
   assert.equal(await page.locator('[data-done="2"]').count(), 1, 'one lesson has both');
   assert.deepEqual(errors, []);
-  await page.close();
 });
 
 test('without storage, the page warns and keeps the progress in memory', async () => {
@@ -338,7 +330,6 @@ test('without storage, the page warns and keeps the progress in memory', async (
   for (const skip of await page.locator('.lesson-scene.open .skip').all()) await skip.click();
   await page.locator('[data-question=why-odd] input').nth(order.indexOf(right)).check();
   await page.waitForSelector('[data-done="1"]');
-  await page.close();
 });
 
 test('no WebAssembly: a message, and the text stays', async () => {
@@ -353,7 +344,6 @@ test('no WebAssembly: a message, and the text stays', async () => {
   assert.equal(await page.locator('.sentence:visible').count(), 4);
   await openPageWith(page, '.figure16');
   await page.waitForSelector('.figure16 [role=alert]');
-  await page.close();
 });
 
 test('no JavaScript: text, tasks and questions can be read', async () => {
@@ -399,5 +389,4 @@ test('Figure 16 starts its trials when it is visible, and accepts custom ranges'
   await page.getByRole('button', { name: 'Remove 4–8' }).click();
   assert.equal(await figure.locator('tbody tr').count(), 6);
   assert.deepEqual(errors, []);
-  await page.close();
 });
