@@ -2,30 +2,31 @@ module github.com/raftlab/raftlab
 
 go 1.26.0
 
+// The linters and the tests' NATS server are built separately, to keep their dependencies out of this file.
 require (
-	github.com/anishathalye/porcupine v1.3.1
-	github.com/fatih/color v1.19.0
-	github.com/gofrs/flock v0.13.2
-	github.com/google/go-cmp v0.7.0
-	github.com/mattn/go-isatty v0.0.20
-	github.com/nats-io/nats.go v1.55.0
-	github.com/pelletier/go-toml/v2 v2.4.3
-	github.com/rogpeppe/go-internal v1.16.0
-	github.com/spf13/cobra v1.10.2
-	github.com/spf13/pflag v1.0.9
-	github.com/syumai/workers v0.31.0
-	github.com/tailscale/hujson v0.0.0-20260727124030-b80ff77dac4f
-	github.com/tetratelabs/wazero v1.12.0
-	github.com/xuri/excelize/v2 v2.11.1
-	github.com/yuin/goldmark v1.8.7
-	go.starlark.net v0.0.0-20260908191801-89a6a09411d5
-	go.yaml.in/yaml/v3 v3.0.6
-	golang.org/x/mod v0.42.0
-	golang.org/x/sync v0.24.0
-	golang.org/x/sys v0.49.0
-	golang.org/x/term v0.47.0
-	golang.org/x/text v0.43.0
-	golang.org/x/tools v0.52.0
+	github.com/anishathalye/porcupine v1.3.1 // tests only: cross-checks our linearizability checker
+	github.com/fatih/color v1.19.0 // colors, including on old Windows consoles
+	github.com/gofrs/flock v0.13.2 // portable file locks that are released when a process is killed
+	github.com/google/go-cmp v0.7.0 // tests only: diffs
+	github.com/mattn/go-isatty v0.0.20 // detects terminals, including Cygwin's
+	github.com/nats-io/nats.go v1.55.0 // the queue for grading on many machines
+	github.com/pelletier/go-toml/v2 v2.4.3 // reads course files, and reports unknown keys with their line
+	github.com/rogpeppe/go-internal v1.16.0 // tests only: scripts that run the command
+	github.com/spf13/cobra v1.10.2 // commands, help and shell completion
+	github.com/spf13/pflag v1.0.9 // cobra's flags
+	github.com/syumai/workers v0.31.0 // net/http in a Cloudflare Worker
+	github.com/tailscale/hujson v0.0.0-20260727124030-b80ff77dac4f // edits launch.json, which may have comments
+	github.com/tetratelabs/wazero v1.12.0 // compiles WebAssembly without cgo; see docs/maintaining.md to upgrade
+	github.com/xuri/excelize/v2 v2.11.1 // reads .xlsx files, with a limit on the unpacked size
+	github.com/yuin/goldmark v1.8.7 // tests only: parses GitHub's Markdown
+	go.starlark.net v0.0.0-20260908191801-89a6a09411d5 // the language of the labs' tests
+	go.yaml.in/yaml/v3 v3.0.6 // reads Gradescope's exports, and CI files in tests
+	golang.org/x/mod v0.42.0 // module paths and versions
+	golang.org/x/sync v0.24.0 // parallel runs
+	golang.org/x/sys v0.49.0 // process limits and the Windows console
+	golang.org/x/term v0.47.0 // terminal size and raw input
+	golang.org/x/text v0.43.0 // Excel's encodings, Unicode normalization and character widths
+	golang.org/x/tools v0.52.0 // txtar, and go/analysis, so that other tools can run the checks of grade vet
 )
 
 require (
