@@ -26,4 +26,10 @@
 // The kit shares the heap, the scheduler and the runtime's random numbers with the student's code. Any changed
 // statement can therefore change how a run unfolds, so that a stored seed no longer reproduces its failure. The grader
 // also looks up some private functions and fields by name, so search the repository before you rename one.
+//
+// Even moving a line of code changes run hashes, in the kit and in the labs' adapters. Line numbers are compiled into
+// the module's tables, and those affect how much fuel (the measure of computation) a server uses. So when you edit a
+// comment, keep every function and variable on its line, and put longer explanations into the package's doc.go. Tests,
+// and files that are never compiled for wasip1, are exempt. To check an edit, compare the field "module" in the output
+// of grade --json before and after it.
 package kit

@@ -11,11 +11,10 @@ import (
 	"github.com/raftlab/raftlab/raft"
 )
 
-// switchedOff lists the features of the core (package raft) that go beyond the paper's Figure 2 and the lab.
-//
-// An isolated leader must keep believing that it is the leader, as a student's does, so that the tests can catch
-// services that answer reads from it. Because such leaders do not step down, servers must also grant votes soon after
-// a heartbeat, which Stickiness would prevent.
+// switchedOff lists the features of the core (package raft) that go beyond the paper's Figure 2 and the lab. An
+// isolated leader must keep believing that it is the leader, as a student's does, so that the tests can catch services
+// that answer reads from it. Because such leaders do not step down, servers must also grant votes soon after a
+// heartbeat, which Stickiness would prevent.
 var switchedOff = raft.Features{
 	PreVote: true, CheckQuorum: true, Stickiness: true,
 	NoOp:           true, // a no-op entry would take an index that the service never sees
@@ -63,7 +62,6 @@ type Raft struct {
 
 	mu   sync.Mutex // protects the following fields
 	core *raft.Server
-
 	// commands holds the commands of the log, and the core stores only entries without data. So, as in a student's
 	// Raft, a command is encoded only when it is sent or saved, and the leader applies the same value that was passed
 	// to Start.
@@ -82,7 +80,6 @@ func Make(peers []*labrpc.ClientEnd, me int, persister *tester.Persister, applyC
 		commands: map[position]interface{}{},
 	}
 	rf.changed = sync.NewCond(&rf.mu)
-
 	rf.mu.Lock()
 	defer rf.mu.Unlock()
 	core, err := raft.New(config(me, len(peers)), rf.savedState(), 0)
@@ -90,7 +87,6 @@ func Make(peers []*labrpc.ClientEnd, me int, persister *tester.Persister, applyC
 		panic(err)
 	}
 	rf.core = core
-
 	rf.timer = time.AfterFunc(core.Deadline(), rf.tick)
 	rf.timerAt = core.Deadline()
 	go rf.deliver(applyCh)
@@ -106,7 +102,6 @@ func (rf *Raft) Start(command interface{}) (index int, term int, isLeader bool) 
 	if rf.killed {
 		return -1, int(rf.core.Status().Term), false
 	}
-
 	i, t, err := rf.core.Propose(rf.now(), nil)
 	if err != nil {
 		return -1, int(t), false
@@ -159,21 +154,18 @@ func (rf *Raft) tick() {
 	if rf.killed {
 		return
 	}
-
 	rf.timerAt = raft.Never
 	rf.core.Tick(rf.now())
 	rf.execute()
 }
 
-// step passes a message and its entries to the core. It returns the core's reply, or the zero Message if there is
-// none.
+// step passes a message and its entries to the core. It returns the core's reply, or else the zero Message.
 func (rf *Raft) step(m raft.Message, entries ...Entry) (answer raft.Message) {
 	rf.mu.Lock()
 	defer rf.mu.Unlock()
 	if rf.killed {
 		return
 	}
-
 	m.To, m.Entries = id(rf.me), rf.addCommands(m.Index, entries)
 	if err := rf.core.Step(rf.now(), &m); err != nil {
 		panic(err)
@@ -181,14 +173,12 @@ func (rf *Raft) step(m raft.Message, entries ...Entry) (answer raft.Message) {
 	return rf.execute()
 }
 
-// execute carries out the core's effects in the required order: save, send, apply. If one of the messages is a reply,
-// execute returns it for the RPC handler instead of sending it. rf.mu must be held.
+// execute carries out the core's effects in order. It returns an RPC's reply instead of sending it. rf.mu must be held.
 func (rf *Raft) execute() (answer raft.Message) {
 	fx := rf.core.Effects()
 	if fx.Durable() {
 		rf.save()
 	}
-
 	for i := range fx.Messages {
 		if m := &fx.Messages[i]; m.Kind.IsReply() {
 			answer = *m
@@ -196,7 +186,6 @@ func (rf *Raft) execute() (answer raft.Message) {
 			rf.send(m)
 		}
 	}
-
 	if fx.Restore {
 		s := fx.Snapshot
 		rf.pending = append(rf.pending, raftapi.ApplyMsg{
@@ -208,7 +197,6 @@ func (rf *Raft) execute() (answer raft.Message) {
 			CommandValid: true, Command: rf.commands[position{e.Index, e.Term}], CommandIndex: int(e.Index),
 		})
 	}
-
 	if fx.Snapshot != nil {
 		for p := range rf.commands {
 			if p.index <= fx.Snapshot.Index {
@@ -219,9 +207,7 @@ func (rf *Raft) execute() (answer raft.Message) {
 	if len(rf.pending) > 0 {
 		rf.changed.Signal()
 	}
-
-	// The timer is only moved to an earlier time. If it fires before the deadline, tick gets here and sets it again.
-	if d := rf.core.Deadline(); d < rf.timerAt {
+	if d := rf.core.Deadline(); d < rf.timerAt { // a later deadline can wait: tick sets the timer again when it fires
 		rf.timerAt = d
 		rf.timer.Reset(d - rf.now())
 	}
@@ -240,7 +226,6 @@ func (rf *Raft) deliver(applyCh chan raftapi.ApplyMsg) {
 		rf.pending = nil
 		dead := rf.killed
 		rf.mu.Unlock()
-
 		if dead {
 			return
 		}

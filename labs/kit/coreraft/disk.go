@@ -27,8 +27,7 @@ func (rf *Raft) save() {
 		s.Log = rf.entries(rf.core.Entries(st.First, st.Last))
 	}
 
-	// Use an encoder, as students do. labgob.Marshal would not pad the state to the size of encoding/gob, which
-	// matters for maxraftstate.
+	// Use an encoder, as students do. labgob.Marshal would not pad the state to the size of encoding/gob.
 	var b bytes.Buffer
 	err := labgob.NewEncoder(&b).Encode(&s)
 	if err != nil {
@@ -43,12 +42,10 @@ func (rf *Raft) savedState() (d raft.Disk) {
 	if len(b) == 0 {
 		return
 	}
-
 	var s State
 	if err := labgob.Unmarshal(b, &s); err != nil {
 		panic("raft: the saved state cannot be read: " + err.Error())
 	}
-
 	d.State = raft.State{Term: uint64(s.Term), Vote: id(s.VotedFor)}
 	if s.SnapshotIndex > 0 {
 		d.Snapshot = raft.Snapshot{

@@ -1,8 +1,7 @@
 package coreraft
 
-// This file translates between the messages of the core (package raft) and the RPCs in Figures 2 and 13 of the paper.
-// The RPCs have a few more fields. Round carries raft.Message.Round, which a follower echoes in its reply. HintIndex
-// and HintTerm let the leader skip conflicting entries quickly.
+// This file translates between the messages of package raft and the RPCs in Figures 2 and 13 of the paper. The RPCs
+// also carry raft.Message.Round, which a follower echoes, and hints that let the leader skip conflicting entries.
 
 import "github.com/raftlab/raftlab/raft"
 

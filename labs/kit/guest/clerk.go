@@ -9,30 +9,25 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// Clerk connects a student's client to the tests. A lab's adapter sets one function for each operation of the lab, and
-// leaves the others nil.
+// Clerk connects a student's client to the tests. Operations that the lab doesn't have are nil.
 type Clerk struct {
 	Get        func(key string) (value string, version uint64, err string)
 	Put        func(key, value string, version uint64) (err string)
 	Append     func(key, value string) (err string)
 	TestAndSet func(key, expect, value string) (err string)
 	Lock       func(name string) kvapi.Lock
-
-	// Ask performs an operation that is specific to one lab, such as a shard controller's Query. The test receives the
-	// returned strings.
+	// Ask performs a lab-specific operation, such as a shard controller's Query, and returns its result to the test.
 	Ask func(op string, args []string) []string
 
 	Plain bool // keys have no versions, and no operation returns an error
 	Maybe bool // Put may return ErrMaybe
-
 	// Year is the first course year that the adapter supports. Tests that differ between years read it.
 	Year int
 
 	locks map[string]kvapi.Lock // the results of Lock so far, by name
 }
 
-// A Client performs the operation op. Both the arguments and the results consist of a number and a list of strings.
-// For example, "get" takes a key in texts, and returns the version and the strings {err, value}.
+// A Client performs the operation op. For example, "get" takes a key in texts, and returns version, {err, value}.
 type Client func(op string, number uint64, texts []string) (uint64, []string)
 
 // do implements Client by calling the clerk's function for op. The special operation "api" lists the clerk's features.
@@ -100,11 +95,11 @@ func (s *server) useClerk(number uint64) {
 }
 
 // invoke performs a client operation, and responds to the test's request with this id.
+//
+// A client performs one operation at a time. The lock tells Go's race detector that each operation happens before
+// the next. "api" needs no lock, because it doesn't call the student's clerk.
 func (s *server) invoke(id, number uint64, op string, args []byte) {
 	s.made()
-
-	// A client performs one operation at a time. The lock tells Go's race detector that each operation happens before
-	// the next. "api" needs no lock, because it doesn't call the student's clerk.
 	if !reuse && s.client != nil && op != "api" {
 		s.order.Lock()
 		defer s.order.Unlock()
@@ -112,8 +107,7 @@ func (s *server) invoke(id, number uint64, op string, args []byte) {
 
 	switch op {
 	case "new clerk":
-		// number is the number of other clients, whose clerks may be replaced too.
-		s.makeClient(s.service.env, int(number))
+		s.makeClient(s.service.env, int(number)) // number counts the other clients, whose clerks may be replaced too
 		s.emit(&wire.Frame{Kind: wire.FxRespond, A: id})
 		return
 	case "use clerk":
@@ -133,7 +127,6 @@ func (s *server) invoke(id, number uint64, op string, args []byte) {
 	if err != nil || do == nil {
 		panic("guest: an operation that no client can do")
 	}
-
 	s.polls.progress(false)
 	sched.Point()
 	n, result := do(op, number, texts)

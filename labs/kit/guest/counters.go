@@ -1,10 +1,8 @@
 package guest
 
-// This file lets nodes share the student's counters, as if they ran in one process like the course's tests. A counter
-// is an integer in a package variable that the code only adds to, such as the next clerk ID.
-//
-// Only one node handles an event at a time. So it is enough that a node reports the values after each event that
-// changed them, and that the host passes the latest values to each node before its next event.
+// This file lets nodes share the student's counters: integers in package variables that the code only adds to, such as
+// the next clerk ID. Only one node handles an event at a time. So it is enough that a node reports the values after
+// each event that changed them, and that the host passes the latest values to each node before its next event.
 
 import (
 	"bytes"
@@ -28,7 +26,6 @@ func (s *server) setCounters(values []byte) {
 	if len(values) != counterSize*len(memory) {
 		return
 	}
-
 	for i, counter := range memory {
 		copy(counter, values[counterSize*i:])
 	}
@@ -41,7 +38,6 @@ func (s *server) reportCounters() {
 	if len(memory) == 0 {
 		return
 	}
-
 	values := make([]byte, counterSize*len(memory))
 	for i, counter := range memory {
 		copy(values[counterSize*i:], counter)
@@ -55,6 +51,5 @@ func (s *server) reportCounters() {
 	if serversShareCounters {
 		f.Flag = 1
 	}
-	// s.emit would mark the server as active, and so cause a needless call of GetState.
-	emit(f.Append(nil))
+	emit(f.Append(nil)) // s.emit would mark the server as active, and so cause a needless call of GetState
 }

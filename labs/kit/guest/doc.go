@@ -17,6 +17,10 @@
 //		}})
 //	}
 //
+// The grader parses the comment at the top of an adapter, which lists the packages and functions that the student
+// writes. It replaces short imports such as "raft" with the student's packages. A trailing comment such as "if lock has
+// variables" is a condition: the grader drops the line unless the condition holds.
+//
 // The grader generates a call of [Handlers] that lists the RPC handlers. It copies labrpc, labgob, raftapi, kvapi and
 // tester to the paths that the student's code imports, and the kit's other packages to raftlabkit/. The module is
 // built with:
@@ -59,4 +63,40 @@
 //	host_debug.go     a native process that replays that run (raftlabdebug)
 //	host_race.go      a native process with Go's race detector (raftlabrace)
 //	host_native.go    stubs for all other builds
+//
+// # Paused goroutines
+//
+// holds.go pauses random goroutines for up to 4.5 s, as an overloaded computer may. The names in the code call such a
+// pause a hold. It exposes code that acts on outdated state, which the 5 ms sleeps of sched.Point can miss because they
+// never span an election.
+//
+// A pause can begin at any preemption point (a call of sched.Point) outside of critical sections. Inside one, it would
+// stop the whole server. The more points a server reaches within a second, the smaller the share of them that is
+// considered.
+//
+// # Loops that repeat an RPC
+//
+// polls.go slows down a loop that repeats an RPC without sleeping. On a real computer, the work that such a loop causes
+// also delays its next iteration. In the simulation, work takes no time, so the loop would use up the run's fuel (its
+// computation budget).
+//
+// A call counts as back-to-back if it begins at the same virtual time at which another call of its method returned.
+// After too many such calls to one receiver, each further call is delayed, and the student's report shows the loop's
+// stack as advice. The delay depends on calls and not on fuel, because a print statement or a native debugger must not
+// change a run.
+//
+// # Other files
+//
+// host_wasip1.go connects a server in the WebAssembly sandbox to the host, which is the part of the grader that runs
+// the module. The host calls step for each event, and the server reports its effects through imported functions.
+//
+// norecord_wasip1.go contains empty versions of the hooks in record_wasip1.go, for builds that don't record a run for
+// the debugger.
+//
+// rpc.go sends a node's RPCs to the simulated network, and dispatches incoming RPCs to the student's handlers.
+//
+// server.go starts a node, and dispatches the events that it receives from the host (the grader). "Make" stands for any
+// of the student's constructors, such as raft.Make or MakeClerk.
+//
+// state.go formats the fields of a student's server as text, so that the grader can show them.
 package guest

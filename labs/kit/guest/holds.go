@@ -1,11 +1,6 @@
 package guest
 
-// This file pauses random goroutines for up to 4.5 s, as an overloaded computer may. The names in the code call such a
-// pause a hold. It exposes code that acts on outdated state, which the 5 ms sleeps of sched.Point can miss because
-// they never span an election.
-//
-// A pause can begin at any preemption point (a call of sched.Point) outside of critical sections. Inside one, it would
-// stop the whole server.
+// This file pauses random goroutines for up to 4.5 s, as an overloaded computer may. The code calls a pause a hold.
 
 import (
 	"runtime"
@@ -18,21 +13,16 @@ import (
 )
 
 const (
-	// At most one in lookOdds preemption points is considered for a pause. That requires a costly stack trace, so the
-	// odds fall when a server reaches many points within a second.
+	// At most one in lookOdds calls of sched.Point is considered for a pause, because that needs a costly stack trace.
 	lookOdds = 3
-
 	// siteInterval is the minimum average time between two pauses at one call site. Without it, a polling loop would
 	// be paused all the time, and the rest of the program hardly ever.
 	siteInterval = 3 * time.Second
-
-	// siteDepth is the number of stack frames that identify a call site. One is not enough, because the student may
-	// acquire all locks through one helper function.
+	// siteDepth stack frames identify a call site. One is too few, because all locking may go through one helper.
 	siteDepth = 3
 )
 
-// holdMillis lists the base lengths of a pause in ms, from one round trip to several elections. Each pause picks one
-// at random and adds up to 50%.
+// holdMillis lists the base lengths of a pause in ms, from a round trip to several elections. Up to 50% is added.
 var holdMillis = [...]int64{10, 120, 120, 700, 1500, 3000}
 
 // holds decides which goroutines of a server are paused, and for how long.
@@ -44,8 +34,7 @@ type holds struct {
 	looks   int64         // the number of preemption points considered in that second
 }
 
-// A site is a place in the student's code where goroutines can be paused.
-type site struct {
+type site struct { // a place in the student's code where goroutines can be paused
 	lines string // the result of holdableLines
 	seen  int64  // virtual time in ns at which the site was last considered for a pause
 }
@@ -63,7 +52,6 @@ func (h *holds) considers(now int64) bool {
 	if second := now / int64(time.Second); second != h.second {
 		h.second, h.looks = second, 0
 	}
-
 	if h.draw(lookOdds+h.looks/8) != 0 {
 		return false
 	}
@@ -78,17 +66,13 @@ func (h *holds) duration(lines string, now int64) time.Duration {
 		i++
 	}
 	if i == len(h.sites) {
-		// Backdate a new site, so that its first visit has a chance of one in three.
-		h.sites = append(h.sites, site{lines, now - int64(siteInterval)/3})
+		h.sites = append(h.sites, site{lines, now - int64(siteInterval)/3}) // the first visit has a chance of 1 in 3
 	}
-
-	// The chance of a pause is proportional to the time since the site was last considered.
-	rested := now - h.sites[i].seen
+	rested := now - h.sites[i].seen // the chance of a pause is proportional to this time
 	h.sites[i].seen = now
 	if h.draw(int64(siteInterval)) >= rested {
 		return 0
 	}
-
 	ms := holdMillis[h.draw(int64(len(holdMillis)))]
 	return time.Duration(ms+h.draw(ms/2)) * time.Millisecond
 }
@@ -104,8 +88,7 @@ func (s *server) setHolds(on bool) {
 	}
 }
 
-// asInSandbox normally returns x. When a run is recorded for the debugger, it also reports x to the host. In the
-// debugger's replay, it returns the recorded value instead of x.
+// asInSandbox returns x. A run that is recorded for the debugger also stores x, and its replay returns the stored x.
 var asInSandbox = func(x uint64) uint64 { return x }
 
 // hold sometimes pauses the calling goroutine. While pauses are on, sched.Point calls it through sched.Unlocked.
@@ -113,25 +96,20 @@ func (s *server) hold() {
 	if s.unstarted || !s.holds.considers(sched.Now()) {
 		return
 	}
-
 	//lint:ignore SA4006 emit returns in every build but the one that staticcheck sees
 	release := s.holds.release // setHolds may replace it while this goroutine allocates
 	lines := holdableLines()
 	if lines == "" {
 		return
 	}
-
 	hide()
 	d := s.holds.duration(lines, sched.Now())
 	show()
-
-	// The debugger's build is not optimized, so a deferred call can have a different line number there. That could
-	// change the decision, so the replay uses the recorded one.
+	// The debugger replays the recorded decision, because its unoptimized build can put deferred calls on other lines.
 	d, s.holds.random = time.Duration(asInSandbox(uint64(d))), asInSandbox(s.holds.random)
 	if d == 0 {
 		return
 	}
-
 	s.emit(&wire.Frame{Kind: wire.FxNote, Name: wire.NoteHold, X: []byte(d.String() + lines)})
 	t := time.NewTimer(d)
 	select {
@@ -141,12 +119,9 @@ func (s *server) hold() {
 	}
 }
 
-// holdableLines returns the innermost lines of the student's code on this goroutine's stack, as in " raft/raft.go:42
-// raft/raft.go:17".
-//
-// It returns "" inside the grader's own calls of GetState and Snapshot, which must not be paused. A paused GetState
-// would report an outdated state. A paused Snapshot could be overtaken by the next one, although a real service makes
-// these calls one after the other.
+// holdableLines returns the innermost lines of the student's code on this goroutine's stack, each after a space. It
+// returns "" inside the grader's own calls of GetState and Snapshot, which must not be paused. GetState would report an
+// outdated state, and Snapshot could be overtaken by the next Snapshot, which never happens in a real service.
 func holdableLines() (lines string) {
 	var pcs [24]uintptr
 	frames := runtime.CallersFrames(pcs[:runtime.Callers(4, pcs[:])]) // start at the caller of sched.Point

@@ -48,7 +48,6 @@ func NewMachine() *Machine {
 func (m *Machine) DoOp(req interface{}) interface{} {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-
 	switch r := req.(type) {
 	case inc:
 		m.n++
@@ -61,7 +60,6 @@ func (m *Machine) DoOp(req interface{}) interface{} {
 	case Look:
 		return Seen{m.n, m.text}
 	}
-
 	stop(wire.StopProtocol, wire.Cause("wrong-request", fmt.Sprintf("%T", req)), false)
 	return nil
 }
@@ -77,7 +75,6 @@ func (m *Machine) Snapshot() []byte {
 func (m *Machine) Restore(snapshot []byte) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-
 	i := bytes.IndexByte(snapshot, ' ')
 	n, err := strconv.Atoi(string(snapshot[:max0(i)]))
 	if i < 0 || err != nil {
@@ -99,7 +96,6 @@ func (m *Machine) Client(submit func(req interface{}) (string, interface{})) Cli
 	wrong := func(result interface{}) {
 		stop(wire.StopProtocol, wire.Cause("wrong-result", fmt.Sprintf("%T", result)), false)
 	}
-
 	return func(op string, _ uint64, t []string) (uint64, []string) {
 		switch op {
 		case "append":
@@ -107,7 +103,6 @@ func (m *Machine) Client(submit func(req interface{}) (string, interface{})) Cli
 			if t[0] == incText {
 				req = inc{}
 			}
-
 			err, result := submit(req)
 			if err != "OK" {
 				return 0, []string{err}

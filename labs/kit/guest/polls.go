@@ -1,13 +1,7 @@
 package guest
 
-// This file slows down a loop that repeats an RPC without sleeping. On a real computer, the work that such a loop
-// causes also delays its next iteration. In the simulation, work takes no time, so the loop would use up the run's
-// fuel (its computation budget).
-//
-// A call counts as back-to-back if it begins at the same virtual time at which another call of its method returned.
-// After too many such calls to one receiver, each further call is delayed, and the student's report shows the loop's
-// stack as advice. The delay depends on calls and not on fuel, because a print statement or a native debugger must not
-// change a run.
+// This file slows down a loop that repeats an RPC back-to-back, that is, without sleeping. On a real computer, the work
+// that the loop causes also delays it. Here, work takes no time, so the loop would use up the computation budget.
 
 import (
 	"time"
@@ -20,14 +14,11 @@ const (
 	// pauseWorth is subtracted from the counts of back-to-back calls whenever a call follows a sleep. The counts are
 	// not reset, because the goroutine that slept may not be the one that polls.
 	pauseWorth = 8
-
 	// freeCalls is the number of back-to-back calls to one receiver that are not delayed. Raft's own RPCs get
 	// freeRaftCalls, because a leader may need a round trip for each entry of a log that it repairs.
 	freeCalls     = 50
 	freeRaftCalls = 300
-
-	// Each further call waits slowerBy longer than the previous one, up to longestDelay, which is the usual interval
-	// of polls and heartbeats.
+	// Each further call waits slowerBy longer than the last, up to longestDelay, the usual interval of heartbeats.
 	slowerBy     = time.Millisecond
 	longestDelay = 100 * time.Millisecond
 )
@@ -36,8 +27,7 @@ const (
 // runtime's random numbers, and so change runs.
 type polls []*poll
 
-// A poll counts the back-to-back calls of one RPC method.
-type poll struct {
+type poll struct { // counts the back-to-back calls of one RPC method
 	method   string
 	raft     bool  // the first call went to this server's own group, so the method counts as Raft's
 	returned int64 // virtual time in ns at which the last call returned
@@ -48,8 +38,7 @@ type poll struct {
 // ended records that a call just returned.
 func (p *poll) ended() { p.returned = sched.Now() }
 
-// progress resets the counts when the node makes progress. After a save, raft is true, and it resets the counts of
-// Raft's methods. When a client operation begins, raft is false, and it resets all other counts.
+// progress resets the counts of Raft's methods after a save (raft is true), or all others when an operation begins.
 func (all polls) progress(raft bool) {
 	for _, p := range all {
 		for to := 0; p.raft == raft && to < len(p.hasty); to++ {
@@ -58,10 +47,8 @@ func (all polls) progress(raft bool) {
 	}
 }
 
-// delay counts a call to the server to, and returns how long the call must wait. A result of 0 or less means no delay.
-//
-// resumed is true if a sleep in sched.Point just ended. Any time since the last call may then be due to the kit and
-// not to the student's code, so it does not lower the counts.
+// delay counts a call to the server to, and returns how long the call must wait (0 or less for no delay). resumed is
+// true if the kit itself just slept in sched.Point. That sleep is not the student's, so it does not lower the counts.
 func (p *poll) delay(to int, now int64, resumed bool) time.Duration {
 	paused := now > p.returned
 	if paused && !resumed {
@@ -73,7 +60,6 @@ func (p *poll) delay(to int, now int64, resumed bool) time.Duration {
 		}
 		return 0
 	}
-
 	free := freeCalls
 	if p.raft {
 		free = freeRaftCalls
@@ -84,13 +70,11 @@ func (p *poll) delay(to int, now int64, resumed bool) time.Duration {
 	return time.Duration(p.hasty[to]-free) * slowerBy
 }
 
-// pace sleeps before a call if there were too many back-to-back calls, and reports the first such delay for each
-// method. The caller must call ended on the result when the RPC returns.
+// pace sleeps if there were too many back-to-back calls. The caller must call ended on the result after the RPC.
 func (s *server) pace(to int, method string) *poll {
 	if to < 0 || to >= s.peers { // there is no such server, so the host will reject the call
 		return new(poll)
 	}
-
 	p := s.pollOf(to, method)
 	if d := p.delay(to, sched.Now(), sched.Resumed()); d > 0 && s.slowPolls {
 		if !p.reported {
@@ -102,17 +86,14 @@ func (s *server) pace(to int, method string) *poll {
 	return p
 }
 
-// pollOf returns the counts for a method, which it creates on first use.
-func (s *server) pollOf(to int, method string) *poll {
+func (s *server) pollOf(to int, method string) *poll { // finds or creates the counts for a method
 	hide()
 	defer show()
-
 	for _, p := range s.polls {
 		if p.method == method {
 			return p
 		}
 	}
-
 	env := s.service.env
 	inGroup := env.Me < s.peers && to/len(env.Peers) == env.Group
 	p := &poll{method: method, raft: inGroup, hasty: make([]int, s.peers)}

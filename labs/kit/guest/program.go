@@ -1,7 +1,6 @@
 package guest
 
-// This file defines the API for adapters. An adapter is a lab's package main, which connects the student's
-// constructors to the simulation.
+// This file defines the API for adapters. An adapter is a lab's package main, which calls the student's constructors.
 
 import (
 	"reflect"
@@ -16,16 +15,12 @@ import (
 
 // Program holds the constructors for the servers and clients of a run. A lab's adapter passes it to Main.
 type Program struct {
-	// Server creates a server.
-	Server func(*Env) *Node
-
+	Server func(*Env) *Node // creates a server
 	// Components holds constructors that test one of the student's packages without the service that builds on it. The
 	// key is the package's name, such as "rsm", by which a test selects the constructor.
 	Components map[string]func(*Env) *Node
-
 	// Client creates the clerk of a client node. It is nil if the lab has no clients.
 	Client func(*Env) *Clerk
-
 	// GobSizes makes saved state and snapshots almost as large as with encoding/gob, and never larger.
 	// It is for labs with the MIT course's limits in bytes. Larger state takes longer to save, so it
 	// only applies in tests with a maxraftstate.
@@ -34,14 +29,9 @@ type Program struct {
 
 // Node holds the parts of a student's server that the kit calls.
 type Node struct {
-	// Raft is the server's Raft, or nil if the server is not replicated.
-	Raft Raft
-
-	// Remote lists the values whose methods other nodes can call as RPCs.
-	Remote []interface{}
-
-	// Local, if not nil, performs the operations that a test sends directly to this server, without a client.
-	Local Client
+	Raft   Raft          // nil if the server is not replicated
+	Remote []interface{} // the values whose methods other nodes can call as RPCs
+	Local  Client        // if not nil, performs the operations that a test sends directly to this server
 }
 
 // Raft contains the methods of a student's Raft that the kit calls in every course year. If the value also has a
@@ -61,9 +51,7 @@ type Env struct {
 	State, Snapshot []byte                       // the contents of the disk when the node started
 	Save            func(state, snapshot []byte) // replaces the contents of the disk
 	Note            func(text, details string)   // not set by the kit; use tester.Annotate
-
-	// MaxRaftState is the size of the saved Raft state, in bytes, at which a service must take a snapshot. -1 means
-	// never.
+	// MaxRaftState is the size of the saved Raft state, in bytes, at which a service must take a snapshot (-1: never).
 	MaxRaftState int
 
 	// Applied starts the kit's own service, for a lab that grades only Raft. The service calls recv repeatedly. recv
@@ -73,7 +61,6 @@ type Env struct {
 	// CondInstall, if not nil, is called before the kit's service accepts a snapshot from the apply channel. If it
 	// returns false, the snapshot is ignored. It is for course years with CondInstallSnapshot.
 	CondInstall func(rf Raft, term, index int, snapshot []byte) bool
-
 	// Redelivers allows Raft to deliver commands that the kit's service already applied. The service skips them.
 	Redelivers bool
 
@@ -129,8 +116,7 @@ func (e *Env) Apply(applyCh <-chan raftapi.ApplyMsg) {
 	})
 }
 
-// divide splits the servers in e.Peers into groups of this size, or into one group if size is 0. It then makes Peers
-// and a server's Me relative to this node's group.
+// divide splits e.Peers into groups of this size (0: one group), and makes Peers and Me relative to this node's group.
 func (e *Env) divide(size int) {
 	if size == 0 {
 		size = len(e.Peers)
@@ -138,7 +124,6 @@ func (e *Env) divide(size int) {
 	for all := e.Peers; len(all) >= size; all = all[size:] {
 		e.Groups = append(e.Groups, all[:size:size])
 	}
-
 	if e.Me < len(e.Peers) {
 		e.Group, e.Me = e.Me/size, e.Me%size
 	}
@@ -195,9 +180,8 @@ func RaftNode(services ...interface{}) *Node {
 	return nil
 }
 
-// apiRaft adapts a raftapi.Raft to the interface Raft. Students may change their raftapi as long as the course's tests
-// still compile, for example by adding a variadic parameter. So the kit makes the same calls as those tests, and does
-// not require exact signatures.
+// apiRaft adapts a raftapi.Raft to the interface Raft. It makes the same calls as the course's tests and needs no exact
+// signatures, because students may change their raftapi, for example by adding a variadic parameter.
 type apiRaft struct{ rf raftapi.Raft }
 
 func (s *apiRaft) Start(command interface{}) (index int, term int, isLeader bool) {
@@ -218,23 +202,19 @@ func (s *apiRaft) kill() {
 	}
 }
 
-// CallKill allows tests to call the Kill method of the student's Raft. It is for course years whose tests rely on
-// Kill.
+// CallKill allows tests to call Kill on the student's Raft. It is for course years whose tests rely on Kill.
 func CallKill() { self.callsKill = true }
 
-// Require stops the server if result is nil. function names the student's function that returned it, for the error
-// message.
+// Require stops the server if result is nil. function names the student's function that returned the result.
 func Require(function string, result interface{}) {
 	if absent(result) {
 		stop(wire.StopProtocol, wire.Cause("nil-result", function), false)
 	}
 }
 
-// Field returns a field of the struct that v points to, even an unexported one. It selects the field by its type,
-// which must equal the type of the argument like. Among several such fields, it prefers the one with the given name.
-// If there is none, it stops the server. Adapters use Field to find the Raft inside a student's service:
-//
-//	guest.Field(kv, "rf", (*raft.Raft)(nil))
+// Field returns a field of the struct that v points to, even an unexported one. The field must have the same type as
+// the argument like, or the server stops. Among several such fields, Field prefers the one with the given name.
+// Adapters use it to find the Raft inside a student's service: guest.Field(kv, "rf", (*raft.Raft)(nil)).
 func Field(v interface{}, name string, like interface{}) interface{} {
 	s, want := reflect.Indirect(reflect.ValueOf(v)), reflect.TypeOf(like)
 	found := -1
@@ -246,7 +226,6 @@ func Field(v interface{}, name string, like interface{}) interface{} {
 	if found < 0 {
 		stop(wire.StopProtocol, wire.Cause("no-field", s.Type().String(), want.String()), false)
 	}
-
 	f := s.Field(found)
 	return reflect.NewAt(f.Type(), unsafe.Pointer(f.UnsafeAddr())).Elem().Interface() // also works for an unexported field
 }
@@ -260,8 +239,7 @@ func absent(v interface{}) bool {
 }
 
 // Handlers registers the methods that may be RPC handlers. The grader generates the call. find maps each method's name
-// to a function that returns this method of a server, or the zero Value if the server has no such method.
-//
-// These functions must use the name as a constant. Otherwise the linker would have to keep the exported methods of all
-// types, and the module would be a third larger.
+// to a function that returns this method of a server, or the zero Value if the server has no such method. These
+// functions must use the name as a constant. Otherwise the linker would have to keep the exported methods of all types,
+// and the module would be a third larger.
 func Handlers(find map[string]func(server reflect.Value) reflect.Value) { self.handlers = find }

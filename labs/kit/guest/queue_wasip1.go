@@ -21,14 +21,12 @@ var (
 )
 
 // raftlabTurn moves a random number of goroutines from the front of the run queue to its end. p is the runtime's
-// processor (P) that owns the queue. grader/internal/sandbox/host/instrument inserts a call of raftlabTurn before each
-// runqget.
+// processor (P). grader/internal/sandbox/host/instrument inserts a call of raftlabTurn before each runqget.
 func raftlabTurn(p unsafe.Pointer) {
 	if turning {
 		return
 	}
 	looks++
-
 	turning = true
 	for sched.Overtaken() {
 		g, _ := runqget(p)

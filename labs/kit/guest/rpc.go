@@ -1,7 +1,5 @@
 package guest
 
-// This file sends a node's RPCs to the simulated network, and dispatches incoming RPCs to the student's handlers.
-
 import (
 	"reflect"
 	"sort"
@@ -37,7 +35,6 @@ func remoteMethods(rf interface{}) map[string]*method {
 		if t.NumIn() != 2 || t.NumOut() != 0 || t.In(1).Kind() != reflect.Ptr {
 			continue
 		}
-
 		m := &method{name: service + "." + name, fn: fn, args: t.In(0), reply: t.In(1).Elem()}
 		if m.ptr = m.args.Kind() == reflect.Ptr; m.ptr {
 			m.args = m.args.Elem()
@@ -47,8 +44,7 @@ func remoteMethods(rf interface{}) map[string]*method {
 	return ms
 }
 
-// names returns the sorted names of this server's RPC handlers.
-func (s *server) names() []string {
+func (s *server) names() []string { // returns the sorted names of this server's RPC handlers
 	var names []string
 	for n := range s.methods {
 		names = append(names, n)
@@ -76,7 +72,6 @@ func (s *server) types() []byte {
 		b = append(b, ']')
 		values = append(values, reflect.Zero(m.args).Interface(), reflect.Zero(m.reply).Interface())
 	}
-
 	b = append(b, `},"types":`...)
 	b = append(b, labgob.Describe(values...)...)
 	return append(b, '}')
@@ -90,22 +85,19 @@ type reply struct {
 
 // Prepare implements labrpc.Transport.
 func (s *server) Prepare(m string) {
-	// With one group, all servers have the same methods, so a misspelled name can be reported at the caller. Servers
-	// of other groups may have other methods.
+	// Report a misspelled method at the caller. This needs a single group, because groups may have different methods.
 	if s.methods != nil && s.methods[m] == nil && len(s.service.env.Groups) == 1 {
 		s.unknown(m)
 	}
 	sched.Point()
 }
 
-// unknown stops the server because the RPC method m does not exist.
 func (s *server) unknown(m string) { s.Misuse("no-method", m, strings.Join(s.names(), ", ")) }
 
 // Call implements labrpc.Transport.
 func (s *server) Call(to int, m string, args []byte) ([]byte, bool) {
 	//lint:ignore SA4006 emit returns in every build but the one that staticcheck sees
 	polled := s.pace(to, m)
-
 	hide()
 	var ch chan reply
 	if n := len(s.spare); n > 0 {
@@ -117,11 +109,9 @@ func (s *server) Call(to int, m string, args []byte) ([]byte, bool) {
 	id := s.lastID
 	s.calls[id] = ch
 	show()
-
 	s.emit(&wire.Frame{Kind: wire.FxCall, A: id, B: uint64(to), Name: m, X: args})
 	r := <-ch
 	polled.ended()
-
 	if reuse {
 		hide()
 		s.spare = append(s.spare, ch)
@@ -135,8 +125,7 @@ func (s *server) Misuse(code string, values ...string) {
 	stop(wire.StopProtocol, wire.Cause(code, values...), false)
 }
 
-// reply passes r to the goroutine that waits for the call with this ID. It ignores duplicates.
-func (s *server) reply(call uint64, r reply) {
+func (s *server) reply(call uint64, r reply) { // passes r to the waiting caller, and ignores duplicates
 	hide()
 	if ch := s.calls[call]; ch != nil {
 		delete(s.calls, call)
@@ -154,7 +143,6 @@ func (s *server) handle(f *wire.Frame) {
 		w <- f
 		return
 	}
-
 	w := make(chan *wire.Frame, 1)
 	w <- f
 	go func() {
@@ -170,8 +158,7 @@ func (s *server) handle(f *wire.Frame) {
 	}()
 }
 
-// do calls the student's code for an event. It may block.
-func (s *server) do(f *wire.Frame) {
+func (s *server) do(f *wire.Frame) { // calls the student's code for an event, and may block
 	switch f.Kind {
 	case wire.EvCall:
 		s.serve(f.A, f.B, f.Name, f.X)
@@ -184,14 +171,12 @@ func (s *server) do(f *wire.Frame) {
 	}
 }
 
-// serve runs the handler for an incoming RPC, and sends the reply.
-func (s *server) serve(call, from uint64, name string, args []byte) {
+func (s *server) serve(call, from uint64, name string, args []byte) { // runs an RPC's handler, and replies
 	s.made()
 	m := s.methods[name]
 	if m == nil {
 		s.unknown(name)
 	}
-
 	sched.Point()
 	a, r := reflect.New(m.args), reflect.New(m.reply)
 	if err := labgob.Unmarshal(args, a.Interface()); err != nil {
@@ -201,7 +186,6 @@ func (s *server) serve(call, from uint64, name string, args []byte) {
 		a = a.Elem()
 	}
 	m.fn.Call([]reflect.Value{a, r})
-
 	b, err := labgob.Marshal(r.Interface())
 	if err != nil {
 		s.Misuse("encode-reply", name, err.Error())

@@ -5,9 +5,8 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// service is the state machine that the kit runs on top of the student's Raft, in labs that grade only Raft. It reads
-// the apply channel, reports each message to the grader, and takes snapshots. Its state is a hash of the applied
-// commands.
+// service is the state machine that the kit runs on the student's Raft, in labs that grade only Raft. It reads the
+// apply channel, reports each message to the grader, and takes snapshots. Its state is a hash of the applied commands.
 type service struct {
 	s      *server
 	every  int // take a snapshot at each index that is a multiple of this number; 0 means never
@@ -18,8 +17,7 @@ type service struct {
 	env    *Env          // holds the options that differ between course years
 }
 
-// pause stops the reading of the apply channel if p is true, and resumes it otherwise.
-func (v *service) pause(p bool) {
+func (v *service) pause(p bool) { // stops the reading of the apply channel if p is true, and resumes it otherwise
 	v.paused = p
 	hide()
 	select {
@@ -37,7 +35,6 @@ func (v *service) run(recv func(wake <-chan struct{}) (Msg, Received)) {
 		for v.paused && !v.env.AlwaysReads {
 			<-v.wake
 		}
-
 		m, got := recv(v.wake)
 		switch got {
 		case Woken:
@@ -45,7 +42,6 @@ func (v *service) run(recv func(wake <-chan struct{}) (Msg, Received)) {
 		case Closed:
 			return
 		}
-
 		sched.Point()
 		switch {
 		case v.isSnapshot(&m):
@@ -83,18 +79,15 @@ func (v *service) unwrap() {
 	}
 }
 
-// apply applies a command, reports it to the grader, and takes a snapshot if one is due.
-func (v *service) apply(m *Msg) {
+func (v *service) apply(m *Msg) { // applies a command, reports it to the grader, and takes a snapshot if one is due
 	index := m.CommandIndex
 	if v.env.Redelivers && index >= 0 && uint64(index) <= v.digest.Index {
 		return
 	}
-
 	v.buf = wire.AppendCommand(v.buf[:0], m.Command)
 	v.digest.Apply(v.buf)
 	v.digest.Index = positive(index)
 	v.s.emit(&wire.Frame{Kind: wire.FxApply, Flag: bothFlags(m), A: uint64(index), X: v.buf})
-
 	if v.every == 0 || index%v.every != 0 {
 		return
 	}
@@ -104,15 +97,13 @@ func (v *service) apply(m *Msg) {
 	}
 }
 
-// restore installs a snapshot from the apply channel, and reports it to the grader.
-func (v *service) restore(m *Msg) {
+func (v *service) restore(m *Msg) { // installs a snapshot from the apply channel, and reports it to the grader
 	if ask := v.env.CondInstall; ask != nil {
 		<-v.s.ready
 		if !ask(v.s.node.Raft, m.SnapshotTerm, m.SnapshotIndex, m.Snapshot) {
 			return
 		}
 	}
-
 	if d, err := wire.ParseDigest(m.Snapshot); err == nil {
 		v.digest = d
 	}

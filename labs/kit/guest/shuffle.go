@@ -13,8 +13,7 @@ func (e *Env) Shuffled(servers []*labrpc.ClientEnd) []*labrpc.ClientEnd {
 	return shuffled
 }
 
-// nextRandom returns the next number of a splitmix64 generator. It avoids math/rand, which the student's code may
-// seed.
+// nextRandom returns the next number of a splitmix64 generator. It avoids math/rand, which the student's code may seed.
 func (e *Env) nextRandom() uint64 {
 	e.random += 0x9e3779b97f4a7c15
 	z := e.random

@@ -3,6 +3,5 @@
 
 package guest
 
-// ownStacks filters a dump of all stacks down to this server's goroutines. There is nothing to remove, because only
-// the debugger's build runs several servers in one process.
+// ownStacks filters a dump of all stacks down to this server's goroutines. In this build, there are no others.
 func ownStacks(b []byte) []byte { return b }

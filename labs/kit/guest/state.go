@@ -1,7 +1,5 @@
 package guest
 
-// This file formats the fields of a student's server as text, so that the grader can show them.
-
 import (
 	"reflect"
 	"runtime"
@@ -22,17 +20,13 @@ const (
 	maxDepth  = 6    // levels of nesting within one value
 )
 
-// state returns the fields of the student's server, including unexported ones, as alternating names and values. The
-// fields of all values in Node.Remote but the last, which is usually the Raft, are prefixed with their type, as in
-// "KVServer.data".
-//
-// The host undoes all changes to memory afterwards. So this code can allocate and iterate over maps without changing
-// the run.
+// state returns all fields of the student's server as alternating names and values. Except for the last value in
+// Node.Remote, usually the Raft, names are prefixed with the type, as in "KVServer.data". The host undoes all changes
+// to memory afterwards, so this code can allocate and iterate over maps without changing the run.
 func (s *server) state() []string {
 	if s.node == nil || s.unstarted {
 		return nil
 	}
-
 	d := describer{start: virtualStart()}
 	all := s.node.Remote
 	for i, x := range all {
@@ -40,7 +34,6 @@ func (s *server) state() []string {
 		if v.Kind() != reflect.Struct || uninformative(v.Type()) {
 			continue
 		}
-
 		prefix := ""
 		if i < len(all)-1 {
 			prefix = v.Type().Name() + "."
@@ -61,8 +54,7 @@ type describer struct {
 	b       []byte       // the text of the current field's value
 }
 
-// fields appends the fields of the struct v to d.out. It flattens two levels of nested structs, with names such as
-// "log.entries".
+// fields appends the fields of the struct v to d.out. It flattens two levels of nested structs, as in "log.entries".
 func (d *describer) fields(v reflect.Value, prefix string, depth int) {
 	for i := 0; i < v.NumField() && len(d.out) < 2*maxFields; i++ {
 		t, f := v.Type().Field(i), v.Field(i)
@@ -75,7 +67,6 @@ func (d *describer) fields(v reflect.Value, prefix string, depth int) {
 				continue
 			}
 		}
-
 		if f.Kind() == reflect.Struct && depth < 2 && !opaque(f.Type()) && f.NumField() > 0 {
 			if t.Anonymous {
 				d.fields(f, prefix, depth+1)
@@ -84,7 +75,6 @@ func (d *describer) fields(v reflect.Value, prefix string, depth int) {
 			}
 			continue
 		}
-
 		d.b = d.b[:0]
 		d.value(f, 0)
 		if len(d.b) > maxValue {
@@ -122,13 +112,11 @@ func opaque(t reflect.Type) bool {
 	return strings.HasSuffix(t.PkgPath(), "/sync")
 }
 
-// value appends the text for v to d.b.
-func (d *describer) value(v reflect.Value, depth int) {
+func (d *describer) value(v reflect.Value, depth int) { // appends the text for v to d.b
 	if d.visited++; d.visited > maxNodes || depth > maxDepth || len(d.b) > maxValue {
 		d.b = append(d.b, "..."...)
 		return
 	}
-
 	switch v.Kind() {
 	case reflect.Bool:
 		d.b = strconv.AppendBool(d.b, v.Bool())
@@ -174,8 +162,7 @@ func (d *describer) value(v reflect.Value, depth int) {
 	}
 }
 
-// cut shortens a long string.
-func cut(s string) string {
+func cut(s string) string { // shortens a long string
 	if len(s) > maxValue/4 {
 		return s[:maxValue/4] + "..."
 	}
@@ -189,7 +176,6 @@ func (d *describer) list(v reflect.Value, depth int) {
 		d.bytes(v)
 		return
 	}
-
 	const first, last = 2, 6
 	d.b = append(d.b, '[')
 	for i := 0; i < n; i++ {
@@ -217,7 +203,6 @@ func (d *describer) bytes(v reflect.Value) {
 		b[i] = byte(v.Index(i).Uint())
 		printable = ' ' <= b[i] && b[i] <= '~'
 	}
-
 	if printable {
 		d.b = strconv.AppendQuote(d.b, string(b))
 		return
@@ -225,8 +210,7 @@ func (d *describer) bytes(v reflect.Value) {
 	d.b = append(strconv.AppendInt(d.b, int64(len(b)), 10), " bytes"...)
 }
 
-// mapping formats the first 16 entries of a map, sorted by their text.
-func (d *describer) mapping(v reflect.Value, depth int) {
+func (d *describer) mapping(v reflect.Value, depth int) { // formats the first 16 entries, sorted by their text
 	const most = 16
 	var pairs []string
 	keep := d.b
@@ -237,19 +221,16 @@ func (d *describer) mapping(v reflect.Value, depth int) {
 		d.value(v.MapIndex(k), depth+1)
 		pairs = append(pairs, string(d.b))
 	}
-
 	sort.Strings(pairs)
 	if len(pairs) > most {
 		pairs = append(pairs[:most:most], "...")
 	}
-
 	d.b = append(keep, '{')
 	d.b = append(d.b, strings.Join(pairs, " ")...)
 	d.b = append(d.b, '}')
 }
 
-// structure formats a struct. Times, atomic values and locks have special forms.
-func (d *describer) structure(v reflect.Value, depth int) {
+func (d *describer) structure(v reflect.Value, depth int) { // times, atomic values and locks have special forms
 	t := v.Type()
 	switch {
 	case t.PkgPath() == "time" && t.Name() == "Time":
@@ -271,14 +252,12 @@ func (d *describer) structure(v reflect.Value, depth int) {
 		}
 		return
 	}
-
 	d.b = append(d.b, '{')
 	some := false
 	for i := 0; i < v.NumField(); i++ {
 		if t.Field(i).Name == "_" || uninformative(v.Field(i).Type()) {
 			continue
 		}
-
 		if some {
 			d.b = append(d.b, ' ')
 		}
@@ -302,8 +281,7 @@ func (d *describer) lock(held reflect.Value) {
 	d.b = strconv.AppendInt(append(d.b, ':'), int64(f.Line), 10)
 }
 
-// time formats a time.Time as virtual seconds since the start of the run. wall and ext are the Time's private fields.
-// If the top bit of wall is set, ext is a reading of the monotonic clock in ns.
+// time formats a time.Time, given as its private fields wall and ext, as virtual seconds since the start of the run.
 func (d *describer) time(wall uint64, ext int64) {
 	const monotonic = 1 << 63
 	switch {
@@ -322,8 +300,7 @@ func virtualStart() int64 {
 	return sched.Now() - reflect.ValueOf(time.Now()).Field(1).Int()
 }
 
-// indirect follows all pointers and interfaces in v.
-func indirect(v reflect.Value) reflect.Value {
+func indirect(v reflect.Value) reflect.Value { // follows all pointers and interfaces in v
 	for v.Kind() == reflect.Ptr || v.Kind() == reflect.Interface {
 		v = v.Elem()
 	}

@@ -6,8 +6,9 @@ package guest
 import _ "unsafe" // for linkname
 
 // turns holds the scheduling decisions that Go's runtime makes while a server handles one event. A patched runtime
-// records them in the sandbox, and follows them in the native debugger. The patch
-// (grader/internal/sandbox/goruntime/patches/turns.txtar) declares the same struct, so the two layouts must match.
+// records them in the sandbox, and follows them in the native debugger.
+//
+// grader/internal/sandbox/goruntime/patches/turns.txtar declares the same struct, so the two layouts must match.
 type turns struct {
 	follow  bool     // replay the decisions instead of recording them
 	created uint32   // the number of goroutines created since the server started
@@ -17,12 +18,9 @@ type turns struct {
 	choices []uint16 // the random numbers that choose among the cases of select statements
 }
 
-// running points to the decisions that the runtime currently records or follows. It may be nil.
-//
 //go:linkname running runtime.raftlabTurns
-var running *turns
+var running *turns // the decisions that the runtime currently records or follows; may be nil
 
-// replay makes the runtime follow these decisions in the next step.
-func (t *turns) replay(list, choices []uint16) {
+func (t *turns) replay(list, choices []uint16) { // makes the runtime follow these decisions in the next step
 	t.follow, t.next, t.list, t.chosen, t.choices = true, 0, list, 0, choices
 }

@@ -1,7 +1,6 @@
 package labgob
 
-// This file prepares decoding. It matches a type as the sender defined it (a wireType) with the receiver's Go type,
-// and compiles the pair into a program, which decode.go executes for each value.
+// This file compiles a sender's type (a wireType) and the receiver's Go type into a program, which decode.go executes.
 
 import (
 	"errors"
@@ -27,14 +26,12 @@ type program struct {
 	length   int          // for arrays
 	skip     *wireType    // for opSkip: the type of the value to discard
 
-	// For a type that decodes itself, ext is refGob or refBinary, and pointer reports whether the method is called on
-	// a pointer.
+	// For a type that decodes itself, ext is refGob or refBinary, and pointer is set if the method takes a pointer.
 	ext     int
 	pointer bool
 }
 
-// A decField describes how to decode one field of the sender's struct.
-type decField struct {
+type decField struct { // describes how to decode one field of the sender's struct
 	decLink
 	off  uintptr // the field's offset in the receiver's struct
 	name string
@@ -57,7 +54,6 @@ func compile(t reflect.Type, w *wireType) (decLink, error) {
 	if err != nil {
 		return decLink{}, err
 	}
-
 	c := compiler{make(map[programKey]*program)}
 	ext, _ := external(t, gobDecoderType, unmarshalerType)
 	if ext == 0 && base.Kind() == reflect.Struct {
@@ -68,7 +64,6 @@ func compile(t reflect.Type, w *wireType) (decLink, error) {
 		}
 		return l, err
 	}
-
 	if !compatible(t, w, make(map[reflect.Type]*wireType)) {
 		return decLink{}, errors.New("labgob: decoding into local type " + t.String() + ", received " + w.String())
 	}
@@ -83,7 +78,6 @@ func compatible(t reflect.Type, w *wireType, seen map[reflect.Type]*wireType) bo
 		return s == w
 	}
 	seen[t] = w
-
 	base, _, err := flatten(t)
 	if err != nil {
 		return false
@@ -92,7 +86,6 @@ func compatible(t reflect.Type, w *wireType, seen map[reflect.Type]*wireType) bo
 	if wext := w.ref; ext != 0 || wext == refGob || wext == refBinary {
 		return ext == wext
 	}
-
 	switch k := base.Kind(); {
 	case k >= reflect.Bool && k <= reflect.Complex128:
 		return w.ref == refOf[op(k)]
@@ -113,13 +106,11 @@ func compatible(t reflect.Type, w *wireType, seen map[reflect.Type]*wireType) bo
 	return base.Kind() == reflect.Struct
 }
 
-// link compiles the decoding of w into a variable of type t.
-func (c *compiler) link(t reflect.Type, w *wireType) (decLink, error) {
+func (c *compiler) link(t reflect.Type, w *wireType) (decLink, error) { // compiles the decoding of w into t
 	base, ptrs, err := flatten(t)
 	if err != nil {
 		return decLink{}, err
 	}
-
 	l := decLink{ptrs: ptrs, typ: t}
 	if ext, indir := external(t, gobDecoderType, unmarshalerType); ext != 0 || w.ref == refGob || w.ref == refBinary {
 		if ext != w.ref {
@@ -133,7 +124,6 @@ func (c *compiler) link(t reflect.Type, w *wireType) (decLink, error) {
 		l.prog = &program{typ: base, ext: ext, pointer: indir < 0 || rt.Kind() == reflect.Ptr}
 		return l, nil
 	}
-
 	switch k := base.Kind(); {
 	case k >= reflect.Bool && k <= reflect.Complex128 && w.ref == refOf[op(k)]:
 		l.op = op(k)
@@ -152,15 +142,12 @@ func (c *compiler) link(t reflect.Type, w *wireType) (decLink, error) {
 		l.prog = &program{typ: base}
 		return l, nil
 	}
-
-	// Store a new program before compiling its elements, because a type can contain itself.
-	l.prog = c.programs[programKey{base, w}]
+	l.prog = c.programs[programKey{base, w}] // may be unfinished, because a type can contain itself
 	if l.prog == nil {
 		l.prog = &program{typ: base}
 		c.programs[programKey{base, w}] = l.prog
 		err = c.composite(l.prog, w)
 	}
-
 	switch base.Kind() {
 	case reflect.Slice:
 		l.op = opSlice
@@ -178,8 +165,7 @@ func mismatch(t reflect.Type, w *wireType) error {
 	return errors.New("labgob: type mismatch: cannot decode " + w.String() + " into " + t.String())
 }
 
-// composite fills in the program for a slice, array, map or struct.
-func (c *compiler) composite(p *program, w *wireType) (err error) {
+func (c *compiler) composite(p *program, w *wireType) (err error) { // fills in p for a slice, array, map or struct
 	t := p.typ
 	switch {
 	case t.Kind() == reflect.Slice && w.comp == compSlice:
@@ -205,16 +191,13 @@ func (c *compiler) composite(p *program, w *wireType) (err error) {
 	return err
 }
 
-// field fills in f, which decodes the sender's field w into the field of the same name in p.typ. If there is no such
-// field, f discards the value.
-func (c *compiler) field(p *program, f *decField, w *wireField) (err error) {
+func (c *compiler) field(p *program, f *decField, w *wireField) (err error) { // f discards w if p.typ has no such field
 	f.name = w.name
 	local, ok := p.typ.FieldByName(w.name)
 	if !ok || !exported(w.name) {
 		f.op, f.prog = opSkip, &program{skip: w.typ}
 		return nil
 	}
-
 	if !compatible(local.Type, w.typ, make(map[reflect.Type]*wireType)) {
 		return errors.New("labgob: wrong type (" + local.Type.String() + ") for received field " +
 			p.typ.String() + "." + w.name + ", which was sent as " + w.typ.String())
@@ -223,9 +206,7 @@ func (c *compiler) field(p *program, f *decField, w *wireField) (err error) {
 		return err
 	}
 	p.matched++
-
-	// Add up the offsets through embedded structs. Behind an embedded pointer, the field has no fixed offset.
-	t := p.typ
+	t := p.typ // the loop adds up the offsets through embedded structs, unless it meets a pointer
 	for _, i := range local.Index {
 		if t.Kind() == reflect.Ptr {
 			f.path = local.Index
@@ -245,7 +226,6 @@ func (in *info) decoding() (*decLink, error) {
 		if enc, in.decErr = in.encoding(); in.decErr != nil {
 			return
 		}
-
 		w := basicWire[enc.ref()]
 		if w == nil {
 			var types []*wireType

@@ -1,8 +1,5 @@
 package labgob
 
-// This file decodes messages. It executes the programs of compile.go, and writes directly to the receiver's memory. A
-// ref is the number that identifies a type within a stream. The package comment describes the format.
-
 import (
 	"bytes"
 	"encoding"
@@ -47,8 +44,7 @@ type received struct {
 	link *decLink // nil until the first value of this type is decoded
 }
 
-// A linkKey pairs a local type with one of the sender's types.
-type linkKey struct {
+type linkKey struct { // pairs a local type with one of the sender's types
 	info *info
 	ref  int
 }
@@ -69,8 +65,7 @@ func (d *decoder) reset() {
 	d.input = input{}
 }
 
-// keep copies the type definitions out of the current message, because later messages need them and the buffer may be
-// reused.
+// keep copies the type definitions out of the current message, because later messages need them after it is gone.
 func (d *decoder) keep() {
 	for i := range d.blocks {
 		if b := &d.blocks[i]; !b.owned {
@@ -90,9 +85,7 @@ func (d *decoder) keep() {
 func (d *decoder) message(body []byte, v interface{}) error {
 	d.input = input{b: body}
 	d.depth = 0
-
-	// The lowest bit of head is set if type definitions precede the value. The other bits are the value's type.
-	head := d.uint()
+	head := d.uint() // the value's type times 2, plus 1 if type definitions precede the value
 	if head&1 != 0 {
 		n := d.count()
 		rest := d.b
@@ -108,7 +101,6 @@ func (d *decoder) message(body []byte, v interface{}) error {
 	if d.err != nil {
 		return d.err
 	}
-
 	ref, err := d.checkRef(head >> 1)
 	if err != nil {
 		return err
@@ -117,7 +109,6 @@ func (d *decoder) message(body []byte, v interface{}) error {
 		d.skip(d.wire(ref))
 		return d.err
 	}
-
 	in := infoOf(v)
 	in.warnNames()
 	l, err := d.link(ref, in)
@@ -125,7 +116,6 @@ func (d *decoder) message(body []byte, v interface{}) error {
 		return err
 	}
 	in.warnUsed(v)
-
 	q := unpack(&v).data
 	if l.ptrs > 1 {
 		q = reach(q, l.ptrs-1, l.typ.Elem())
@@ -143,8 +133,7 @@ func (d *decoder) checkRef(r uint64) (int, error) {
 		"earlier messages of its stream left out?")
 }
 
-// definition reads one type definition, and adds it to the state of the stream.
-func (d *decoder) definition() {
+func (d *decoder) definition() { // reads one type definition, and adds it to the state of the stream
 	switch what := d.uint(); what {
 	case defTypes:
 		b := d.bytes()
@@ -175,8 +164,7 @@ func (d *decoder) definition() {
 	}
 }
 
-// blockOf returns the block that defines the composite type ref.
-func (d *decoder) blockOf(ref int) *block {
+func (d *decoder) blockOf(ref int) *block { // returns the block that defines the composite type ref
 	i := len(d.blocks) - 1
 	for d.blocks[i].first > ref-firstComposite {
 		i--
@@ -189,7 +177,6 @@ func (d *decoder) wire(ref int) *wireType {
 	if ref < firstComposite {
 		return basicWire[ref]
 	}
-
 	b := d.blockOf(ref)
 	if b.types == nil {
 		types, err := parseTypes(b.bytes, func(i int) *wireType {
@@ -212,8 +199,7 @@ func (d *decoder) wire(ref int) *wireType {
 
 // link returns the decLink that decodes the sender's type ref into the local type in.
 func (d *decoder) link(ref int, in *info) (*decLink, error) {
-	// Usually, both sides have identical definitions. The sender's definition then needs no parsing or compiling.
-	if enc, err := in.encoding(); err == nil {
+	if enc, err := in.encoding(); err == nil { // fast path: identical definitions need no parsing or compiling
 		if ref < firstComposite {
 			if enc.ref() == ref {
 				return in.decoding()
@@ -228,7 +214,6 @@ func (d *decoder) link(ref int, in *info) (*decLink, error) {
 			}
 		}
 	}
-
 	key := linkKey{in, ref}
 	r, ok := d.links[key]
 	if !ok {
@@ -261,8 +246,7 @@ func reach(q unsafe.Pointer, ptrs int, t reflect.Type) unsafe.Pointer {
 	return q
 }
 
-// variable decodes a value into the variable at q, following and allocating its pointers.
-func (d *decoder) variable(l *decLink, q unsafe.Pointer) {
+func (d *decoder) variable(l *decLink, q unsafe.Pointer) { // decodes into the variable at q, allocating its pointers
 	if l.ptrs > 0 {
 		q = reach(q, l.ptrs, l.typ)
 	}
@@ -273,9 +257,7 @@ func outOfRange(what string) error {
 	return errors.New("labgob: value out of range: the received number does not fit in " + what)
 }
 
-// bounded reads a signed integer, and fails if it is outside [min, max]. The last argument names the type in the
-// error.
-func (d *decoder) bounded(min, max int64, what string) int64 {
+func (d *decoder) bounded(min, max int64, what string) int64 { // reads an integer, which must be in [min, max]
 	v := d.int()
 	if v < min || v > max {
 		d.fail(outOfRange(what))
@@ -284,7 +266,6 @@ func (d *decoder) bounded(min, max int64, what string) int64 {
 	return v
 }
 
-// ubounded is like bounded, for an unsigned integer.
 func (d *decoder) ubounded(max uint64, what string) uint64 {
 	v := d.uint()
 	if v > max {
@@ -383,8 +364,7 @@ const (
 	minInt  = -maxInt - 1
 )
 
-// deeper increments d.depth. At maxDepth, it records an error and returns false instead.
-func (d *decoder) deeper() bool {
+func (d *decoder) deeper() bool { // increments d.depth, or fails at maxDepth
 	if d.depth >= maxDepth {
 		d.fail(errors.New("labgob: values nest deeper than " + strconv.Itoa(maxDepth) + " levels"))
 		return false
@@ -404,8 +384,7 @@ func (d *decoder) byteSlice(s *[]byte) {
 	copy(*s, b)
 }
 
-// structure decodes a struct into the memory at base.
-func (d *decoder) structure(p *program, base unsafe.Pointer) {
+func (d *decoder) structure(p *program, base unsafe.Pointer) { // decodes a struct into the memory at base
 	if len(p.fields) <= maskFields {
 		mask := d.mask(len(p.fields))
 		for i := 0; mask != 0; i++ {
@@ -416,9 +395,7 @@ func (d *decoder) structure(p *program, base unsafe.Pointer) {
 		}
 		return
 	}
-
-	// A larger struct has no mask. Each field is preceded by its distance from the previous one, and 0 ends the list.
-	for i := -1; ; {
+	for i := -1; ; { // a larger struct: each field follows its distance from the previous one, and 0 ends the list
 		step := d.uint()
 		if step == 0 {
 			return
@@ -438,7 +415,6 @@ func (d *decoder) mask(n int) byte {
 		d.fail(errShort)
 		return 0
 	}
-
 	m := d.b[d.pos]
 	d.pos++
 	if int(m)>>uint(n) != 0 {
@@ -455,7 +431,6 @@ func (d *decoder) field(f *decField, p *program, base unsafe.Pointer) {
 		d.skip(f.prog.skip)
 		return
 	}
-
 	q := at(base, f.off)
 	if f.path != nil {
 		if q = promoted(reflect.NewAt(p.typ, base).Elem(), f.path); q == nil {
@@ -493,10 +468,7 @@ func (d *decoder) slice(p *program, s *sliceHeader) {
 		d.elements(p, s.data, n)
 		return
 	}
-
-	// A damaged message may announce far too many elements. So allocate about maxStart bytes at most, and double the
-	// slice as the elements arrive.
-	start := n
+	start := n // limited below, because a damaged message may announce far too many elements
 	if p.elemSize > 0 && uintptr(n) > maxStart/p.elemSize {
 		start = int(maxStart/p.elemSize) + 1
 	}
@@ -510,7 +482,6 @@ func (d *decoder) slice(p *program, s *sliceHeader) {
 		if s.len == n || d.err != nil {
 			return
 		}
-
 		done = s.len
 		more := 2 * done
 		if more > n {
@@ -539,7 +510,6 @@ func (d *decoder) mapping(p *program, q unsafe.Pointer) {
 		}
 		m.Set(reflect.MakeMapWithSize(p.typ, size))
 	}
-
 	key, elem := reflect.New(p.typ.Key()), reflect.New(p.typ.Elem())
 	k, v := key.Elem(), elem.Elem()
 	for i := 0; i < n; i++ {
@@ -570,7 +540,6 @@ func (d *decoder) iface(t reflect.Type) interface{} {
 	case tag == tagString && empty:
 		return string(d.bytes())
 	}
-
 	var in *info
 	var l *decLink
 	var err error
@@ -597,7 +566,6 @@ func (d *decoder) iface(t reflect.Type) interface{} {
 		d.fail(err)
 		return nil
 	}
-
 	if !d.deeper() {
 		return nil
 	}
@@ -607,7 +575,6 @@ func (d *decoder) iface(t reflect.Type) interface{} {
 	if d.err != nil {
 		return nil
 	}
-
 	if !in.boxed {
 		return v.Elem().Interface()
 	}
@@ -617,8 +584,7 @@ func (d *decoder) iface(t reflect.Type) interface{} {
 	return x
 }
 
-// received returns the concrete type that the tag of an interface value refers to.
-func (d *decoder) received(tag uint64) (*received, error) {
+func (d *decoder) received(tag uint64) (*received, error) { // looks up the concrete type of an interface value
 	if tag < firstConcrete || tag-firstConcrete >= uint64(len(d.conc)) {
 		return nil, errors.New("labgob: damaged message: concrete type " + strconv.FormatUint(tag, 10) +
 			" is not defined")
@@ -626,13 +592,11 @@ func (d *decoder) received(tag uint64) (*received, error) {
 	return &d.conc[tag-firstConcrete], nil
 }
 
-// external decodes a value by calling its GobDecode or UnmarshalBinary method.
-func (d *decoder) external(p *program, q unsafe.Pointer) {
+func (d *decoder) external(p *program, q unsafe.Pointer) { // calls the value's GobDecode or UnmarshalBinary
 	b := d.bytes()
 	if d.err != nil {
 		return
 	}
-
 	v := reflect.NewAt(p.typ, q)
 	if !p.pointer {
 		v = v.Elem()

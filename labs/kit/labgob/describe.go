@@ -42,7 +42,6 @@ func Describe(vs ...interface{}) []byte {
 		}
 		b = strconv.AppendInt(b, int64(d.number(reflect.TypeOf(v))), 10)
 	}
-
 	b = append(b, `],"concrete":[`...)
 	var concretes []*concrete
 	for _, c := range known().byName {
@@ -60,7 +59,6 @@ func Describe(vs ...interface{}) []byte {
 		b = strconv.AppendInt(b, int64(d.number(c.info.typ)), 10)
 		b = append(b, '}')
 	}
-
 	b = append(b, `],"types":[`...)
 	for i := 0; i < len(d.types); i++ { // the list grows as d.describe finds nested types
 		if i > 0 {
@@ -71,8 +69,7 @@ func Describe(vs ...interface{}) []byte {
 	return append(b, "]}"...)
 }
 
-// A describer collects the types for the JSON list "types".
-type describer struct {
+type describer struct { // collects the types for the JSON list "types"
 	index map[reflect.Type]int
 	types []reflect.Type
 }
@@ -96,8 +93,7 @@ func (d *describer) number(t reflect.Type) int {
 var kindNames = [...]string{refBool: "bool", refInt: "int", refUint: "uint", refFloat: "float", refComplex: "complex",
 	refString: "string", refBytes: "bytes", refInterface: "interface", refGob: "gob", refBinary: "binary"}
 
-// describe appends the JSON object for t to b.
-func (d *describer) describe(b []byte, t reflect.Type) []byte {
+func (d *describer) describe(b []byte, t reflect.Type) []byte { // appends the JSON object for t to b
 	name, err := "nil", errNil
 	var l *link
 	if t != nil {
@@ -109,7 +105,6 @@ func (d *describer) describe(b []byte, t reflect.Type) []byte {
 		b = appendJSON(append(b, `,"error":`...), err.Error())
 		return append(b, '}')
 	}
-
 	number := func(label string, n int) {
 		b = append(append(append(b, `,"`...), label...), `":`...)
 		b = strconv.AppendInt(b, int64(n), 10)
@@ -120,7 +115,6 @@ func (d *describer) describe(b []byte, t reflect.Type) []byte {
 	}
 	b = appendJSON(append(b, `{"kind":`...), kind)
 	b = appendJSON(append(b, `,"name":`...), name)
-
 	switch l.op {
 	case opStruct:
 		b = append(b, `,"fields":[`...)

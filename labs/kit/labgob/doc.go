@@ -76,4 +76,27 @@
 //     the previous field (starting from -1), and its value; then 0
 //   - for interface: 0 for nil; otherwise the type and the value. The type is 1 to 34 for basic types
 //     and their slices, in the order of basicTypes, or 64+i for the i-th concrete type of the stream
+//
+// # Files
+//
+// decode.go decodes messages. It executes the programs of compile.go, and writes directly to the receiver's memory. A
+// ref is the number that identifies a type within a stream.
+//
+// encode.go encodes values. It follows the plans of plan.go, and reads directly from the value's memory. Most of its
+// functions append to b and return the result. They append nothing for a zero value, as in a struct's field, unless
+// their parameter all is true.
+//
+// padding.go pads messages to about the length that they have in encoding/gob. The course limits the size of the saved
+// Raft state, and labgob's shorter encoding would otherwise make those limits easier to meet.
+//
+// plan.go prepares encoding. It analyzes each Go type once with reflection, and caches the result as a plan, which
+// encode.go follows for each value. A composite type is a struct, slice, array or map. A stream must define such a type
+// before using it.
+//
+// skip.go reads past values that the receiver does not want, such as a field that only the sender's struct has.
+//
+// warn.go warns about two common mistakes, as the course's labgob does: lower-case fields, which are not sent, and
+// decoding into a used variable, which is one that already contains nonzero values.
+//
+// wire.go reads and writes the building blocks of the format: numbers, strings and type definitions.
 package labgob

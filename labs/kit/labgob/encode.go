@@ -1,11 +1,5 @@
 package labgob
 
-// This file encodes values. It follows the plans of plan.go, and reads directly from the value's memory. The package
-// comment describes the format.
-//
-// Most functions append to b and return the result. They append nothing for a zero value, as in a struct's field,
-// unless their parameter all is true.
-
 import (
 	"encoding"
 	"errors"
@@ -44,8 +38,7 @@ func (e *encoder) fail(err error) {
 	}
 }
 
-// message encodes x into e.val and e.defs, and returns the message's head: the number of x's type, and a bit that is
-// set if definitions follow. After an error, the stream forgets the types that this message defined.
+// message encodes x into e.val and e.defs. After an error, the stream forgets the types that this message defined.
 func (e *encoder) message(x interface{}) (head uint64, err error) {
 	in := infoOf(x)
 	in.warnNames()
@@ -53,7 +46,6 @@ func (e *encoder) message(x interface{}) (head uint64, err error) {
 	if err != nil {
 		return 0, err
 	}
-
 	types, conc := len(e.types), len(e.conc)
 	e.val, e.defs, e.err = e.val[:0], e.defs[:0], nil
 	e.saved = 0
@@ -62,7 +54,6 @@ func (e *encoder) message(x interface{}) (head uint64, err error) {
 	if e.padded {
 		e.pad(e.types[types:])
 	}
-
 	if len(e.defs) > 0 {
 		head |= 1
 	}
@@ -100,9 +91,7 @@ func (in *info) locate(l *link, x interface{}) (q unsafe.Pointer, ptrs int) {
 	case l.ptrs > 0:
 		return unpack(&x).data, l.ptrs - 1
 	}
-
-	// The interface may hold the value itself, as it does for a map. Copy the value to get an address.
-	v := reflect.New(in.typ)
+	v := reflect.New(in.typ) // copy the value to get an address: the interface may hold it directly, like a map
 	v.Elem().Set(reflect.ValueOf(x))
 	return v.UnsafePointer(), 0
 }
@@ -124,18 +113,15 @@ func (e *encoder) root(b []byte, in *info, l *link, x interface{}) []byte {
 			return b
 		}
 	}
-
 	e.addressable = in.pointer
 	return e.value(b, l.op, l.plan, q, true)
 }
 
-// ref returns the number that identifies l's type in this stream. On the type's first use, it appends a definition to
-// e.defs.
+// ref returns the number that identifies l's type in this stream. On first use, it appends a definition to e.defs.
 func (e *encoder) ref(l *link) int {
 	if r := l.ref(); r != 0 {
 		return r
 	}
-
 	known := func(p *plan) int {
 		for i, t := range e.types {
 			if t == p {
@@ -148,10 +134,7 @@ func (e *encoder) ref(l *link) int {
 	if i >= 0 {
 		return firstComposite + i
 	}
-
-	// The precomputed p.block defines p and all types inside it. If the stream already knows some of them, build a
-	// definition of only the new types instead.
-	p := l.plan
+	p := l.plan // p.block defines p and all types inside it, so it only fits if the stream knows none of them
 	i = len(e.types)
 	block := p.block
 	for _, q := range p.closure[1:] {
@@ -175,7 +158,6 @@ func (e *encoder) ref(l *link) int {
 			}
 		})
 	}
-
 	e.defs = append(e.defs, defTypes)
 	e.defs = appendUint(e.defs, uint64(len(block)))
 	e.defs = append(e.defs, block...)
@@ -296,7 +278,6 @@ func (e *encoder) field(b []byte, f *field, base unsafe.Pointer) []byte {
 		}
 		return e.value(b, f.op, f.plan, q, false)
 	}
-
 	for i := f.ptrs; i > 0; i-- {
 		if q = *(*unsafe.Pointer)(q); q == nil {
 			return b
@@ -309,9 +290,7 @@ func (e *encoder) field(b []byte, f *field, base unsafe.Pointer) []byte {
 	return b
 }
 
-// structure encodes the struct at base, omitting its zero fields. A small struct begins with a bit mask of the fields
-// that are present.
-func (e *encoder) structure(b []byte, p *plan, base unsafe.Pointer) []byte {
+func (e *encoder) structure(b []byte, p *plan, base unsafe.Pointer) []byte { // omits the struct's zero fields
 	if len(p.fields) <= maskFields {
 		start := len(b)
 		b = append(b, 0)
@@ -327,9 +306,7 @@ func (e *encoder) structure(b []byte, p *plan, base unsafe.Pointer) []byte {
 		b[start] = mask
 		return b
 	}
-
-	// In a larger struct, each field is preceded by its distance from the previous one, and 0 ends the list.
-	last := -1
+	last := -1 // a larger struct: each field follows its distance from the previous one, and 0 ends the list
 	for i := range p.fields {
 		start := len(b)
 		b = appendUint(b, uint64(i-last))
@@ -381,7 +358,6 @@ func (e *encoder) element(b []byte, l *link, q unsafe.Pointer) []byte {
 	if l.ptrs == 0 {
 		return e.value(b, l.op, l.plan, q, true)
 	}
-
 	for i := l.ptrs; i > 0; i-- {
 		if q = *(*unsafe.Pointer)(q); q == nil {
 			e.fail(errNilElement)
@@ -407,7 +383,6 @@ func (e *encoder) mapping(b []byte, p *plan, q unsafe.Pointer, all bool) []byte 
 	if m.Len() == 0 {
 		return b
 	}
-
 	was := e.addressable
 	e.addressable = false
 	key, elem := reflect.New(p.typ.Key()), reflect.New(p.typ.Elem())
@@ -443,7 +418,6 @@ func (e *encoder) iface(b []byte, x interface{}, all bool) []byte {
 		e.countInterface("int64")
 		return appendInt(append(b, tagInt64), v)
 	}
-
 	word := unpack(&x).word
 	for i, in := range e.conc {
 		if in.word == word {
@@ -463,8 +437,7 @@ func errNilIn(t reflect.Type) error {
 		"the interface itself nil")
 }
 
-// content encodes the value inside the interface x, without the tag for its type.
-func (e *encoder) content(b []byte, in *info, x interface{}) []byte {
+func (e *encoder) content(b []byte, in *info, x interface{}) []byte { // encodes x's value without its type tag
 	was := e.addressable
 	b = e.root(b, in, &in.enc, x)
 	e.addressable = was
@@ -477,7 +450,6 @@ func (e *encoder) firstContent(b []byte, in *info, x interface{}) []byte {
 		e.fail(errNilIn(in.typ))
 		return b
 	}
-
 	base, _, err := flatten(in.typ)
 	if err != nil {
 		e.fail(err)
@@ -494,12 +466,10 @@ func (e *encoder) firstContent(b []byte, in *info, x interface{}) []byte {
 		e.fail(err)
 		return b
 	}
-
 	e.countInterface(c.name)
 	if c.tag != 0 && l.op != opExternal {
 		return e.content(append(b, c.tag), in, x)
 	}
-
 	ref := e.ref(l)
 	e.defs = append(e.defs, defConcrete)
 	e.defs = appendString(e.defs, c.name)
@@ -508,9 +478,8 @@ func (e *encoder) firstContent(b []byte, in *info, x interface{}) []byte {
 	return e.content(appendUint(b, uint64(firstConcrete+len(e.conc)-1)), in, x)
 }
 
-// receiver follows p.indir pointers from the variable at q, and returns the value whose encoding method must be
-// called. ok is false if it meets a nil pointer on the way. If there are no pointers to follow, the variable itself
-// may be a nil pointer, because methods can accept one.
+// receiver follows p.indir pointers from the variable at q, and returns the value whose encoding method to call. ok is
+// false if it meets a nil pointer. With no pointers to follow, the variable may be nil, because methods accept that.
 func (p *plan) receiver(q unsafe.Pointer) (v reflect.Value, ok bool) {
 	v = reflect.NewAt(p.typ, q).Elem()
 	for i := p.indir; i > 0; i-- {
@@ -530,7 +499,6 @@ func (e *encoder) external(b []byte, p *plan, q unsafe.Pointer, all bool) []byte
 		}
 		return b
 	}
-
 	if p.indir < 0 {
 		if !e.addressable {
 			e.fail(errors.New("labgob: unaddressable value of type *" + p.typ.String() +
@@ -548,7 +516,6 @@ func (e *encoder) external(b []byte, p *plan, q unsafe.Pointer, all bool) []byte
 	if k := v.Kind(); k != reflect.Ptr && k != reflect.Interface {
 		v = v.Addr()
 	}
-
 	var data []byte
 	var err error
 	if p.ext == refGob {

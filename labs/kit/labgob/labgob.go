@@ -36,10 +36,8 @@ func (enc *LabEncoder) Encode(e interface{}) error {
 	if isNilPointer(e) {
 		panic("labgob: cannot encode nil pointer of type " + reflect.TypeOf(e).String())
 	}
-
 	enc.mu.Lock()
 	defer enc.mu.Unlock()
-
 	buf := buffersPool.Get().(*buffers)
 	enc.enc.val, enc.enc.defs = buf.val, buf.defs
 	head, err := enc.enc.message(e)
@@ -51,7 +49,6 @@ func (enc *LabEncoder) Encode(e interface{}) error {
 		buf.out = enc.enc.appendMessage(buf.out[:0], head)
 		_, err = enc.w.Write(buf.out)
 	}
-
 	buf.val, buf.defs = enc.enc.val, enc.enc.defs
 	enc.enc.val, enc.enc.defs = nil, nil
 	buf.release()
@@ -103,7 +100,6 @@ func Marshal(v interface{}) ([]byte, error) {
 	if isNilPointer(v) {
 		return nil, errors.New("labgob: cannot encode nil pointer of type " + reflect.TypeOf(v).String())
 	}
-
 	e := encoders.Get().(*encoder)
 	e.types, e.conc = e.types[:0], e.conc[:0]
 	head, err := e.message(v)
@@ -112,7 +108,6 @@ func Marshal(v interface{}) ([]byte, error) {
 		n := e.size(head)
 		b = e.appendMessage(make([]byte, 0, uintSize(uint64(n))+n), head)
 	}
-
 	if cap(e.val) <= maxKept {
 		encoders.Put(e)
 	}
@@ -125,14 +120,12 @@ func Unmarshal(b []byte, v interface{}) error {
 	if err := checkReceiver(v); err != nil {
 		return err
 	}
-
 	in := input{b: b}
 	n := in.uint()
 	if in.err != nil || n != uint64(in.left()) {
 		return errors.New("labgob: damaged message: " + strconv.Itoa(len(b)) + " bytes that announce " +
 			strconv.FormatUint(n, 10) + " after the length")
 	}
-
 	d := decoders.Get().(*decoder)
 	err := d.message(b[in.pos:], v)
 	d.reset()
@@ -179,7 +172,6 @@ func (dec *LabDecoder) Decode(e interface{}) error {
 	if err := checkReceiver(e); err != nil {
 		return err
 	}
-
 	dec.mu.Lock()
 	defer dec.mu.Unlock()
 	body, err := dec.next()
@@ -201,7 +193,6 @@ func (dec *LabDecoder) next() ([]byte, error) {
 		return nil, errors.New("labgob: damaged stream: a message of " + strconv.FormatUint(n,
 			10) + " bytes is announced")
 	}
-
 	// A bytes.Buffer can return the message without copying it.
 	if r, ok := dec.r.(interface{ Next(n int) []byte }); ok {
 		b := r.Next(int(n))
@@ -210,7 +201,6 @@ func (dec *LabDecoder) next() ([]byte, error) {
 		}
 		return b, nil
 	}
-
 	// Grow the buffer as data arrives, because a damaged stream may announce a huge length.
 	dec.buf = dec.buf[:0]
 	for len(dec.buf) < int(n) {
@@ -219,7 +209,6 @@ func (dec *LabDecoder) next() ([]byte, error) {
 			copy(grown, dec.buf)
 			dec.buf = grown
 		}
-
 		end := cap(dec.buf)
 		if end > int(n) {
 			end = int(n)
@@ -236,7 +225,8 @@ func (dec *LabDecoder) next() ([]byte, error) {
 	return dec.buf, nil
 }
 
-// length reads the length prefix of the next message, without reading ahead.
+// length reads the length prefix of the next message. It does not read ahead, so that any data after the message stays
+// in the reader.
 func (dec *LabDecoder) length() (uint64, error) {
 	if r, ok := dec.r.(io.ByteReader); ok {
 		c, err := r.ReadByte()
@@ -246,7 +236,6 @@ func (dec *LabDecoder) length() (uint64, error) {
 		dec.len[0] = c
 		return dec.longLength()
 	}
-
 	if _, err := io.ReadFull(dec.r, dec.len[:1]); err != nil || dec.len[0] <= maxByte {
 		return uint64(dec.len[0]), err
 	}

@@ -1,8 +1,5 @@
 package labgob
 
-// This file pads messages to about the length that they have in encoding/gob. The course limits the size of the saved
-// Raft state, and labgob's shorter encoding would otherwise make those limits easier to meet.
-
 // padStreams is set by PadLikeGob.
 var padStreams bool
 
@@ -11,8 +8,9 @@ var padStreams bool
 // limit.
 func PadLikeGob() { padStreams = true }
 
-// These sizes, in bytes, estimate how much more gob would write. The estimate must never be too high. So it ignores
-// type names in definitions, which gob sometimes omits, and the second byte that gob needs for the numbers 128 to 247.
+// These sizes, in bytes, estimate how much more gob would write. An encoder adds them up in its field saved. The
+// estimate must never be too high. So it ignores type names in definitions, which gob sometimes omits, and the second
+// byte that gob needs for the numbers 128 to 247.
 const (
 	// gobInterface is gob's extra cost for an interface value, apart from the type's name. It covers the type's ID and
 	// the lengths of the name and the value.
@@ -29,8 +27,7 @@ func (e *encoder) countInterface(typeName string) {
 	e.saved += int32(len(typeName) + gobInterface)
 }
 
-// pad appends zeros to the current message, and decoders ignore them. defined lists the types that this message
-// defines.
+// pad appends zeros, which decoders ignore, to the current message. defined lists the types that the message defines.
 func (e *encoder) pad(defined []*plan) {
 	if len(e.val) == 0 {
 		return // zeros would turn a missing value into a valid one

@@ -1,9 +1,5 @@
 package labgob
 
-// This file prepares encoding. It analyzes each Go type once with reflection, and caches the result as a plan, which
-// encode.go follows for each value. A composite type is a struct, slice, array or map. A stream must define such a
-// type before using it.
-
 import (
 	"encoding"
 	"errors"
@@ -60,6 +56,7 @@ var refOf = [...]int{
 }
 
 // A link describes how to encode a variable: follow its pointers, and then encode the value with op.
+// For example, the link for **int follows two pointers, and then encodes an int.
 type link struct {
 	op   op
 	ptrs int   // the number of pointers to follow, such as 2 for **int
@@ -74,7 +71,8 @@ func (l *link) ref() int {
 	return refOf[l.op]
 }
 
-// A plan holds the details for encoding the values of one type. All streams share it.
+// A plan holds the details for encoding the values of one type. Each type is analyzed once with reflection, and all
+// streams share the resulting plan.
 type plan struct {
 	typ      reflect.Type // the type without pointers; opExternal keeps them
 	fields   []field      // for structs: the fields that are sent, in order
@@ -138,18 +136,17 @@ func implements(t, iface reflect.Type) (ok bool, indir int) {
 	return false, 0
 }
 
-// external checks whether t encodes or decodes itself. ext is refGob if t implements the interface gob, refBinary if
-// it implements binary, and 0 otherwise. indir is the result of implements.
+// external returns refGob or refBinary if t implements the interface gob or binary, or else 0. indir is as in plan.
 func external(t, gob, binary reflect.Type) (ext, indir int) {
 	switch t.Kind() {
 	case reflect.Ptr, reflect.Struct, reflect.Interface:
 	default:
-		// Checking for methods is slow. A type of any other kind can only have methods if a package declares it.
+		// Checking for methods is slow, so skip it where possible. A type of any other kind can only have methods if a
+		// package declares it.
 		if t.PkgPath() == "" {
 			return 0, 0
 		}
 	}
-
 	if ok, n := implements(t, gob); ok {
 		return refGob, n
 	}
@@ -161,8 +158,7 @@ func external(t, gob, binary reflect.Type) (ext, indir int) {
 
 // flatten returns the type behind t's pointers, and their number.
 func flatten(t reflect.Type) (base reflect.Type, ptrs int, err error) {
-	// seen follows the pointers at half the speed, to detect cyclic types such as "type P *P".
-	seen := t
+	seen := t // follows the pointers at half the speed, to detect cyclic types such as "type P *P"
 	for base = t; base.Kind() == reflect.Ptr; ptrs++ {
 		base = base.Elem()
 		if base == seen {
@@ -194,13 +190,13 @@ func sent(f *reflect.StructField) bool {
 }
 
 // A planner creates the plans for a type and for all types nested in it.
+// If one of these types cannot be encoded, all of the new plans are discarded.
 type planner struct {
 	plans map[reflect.Type]*plan
 	made  []reflect.Type // the types that it added to plans, which must be removed again after an error
 }
 
-// link returns the link that encodes a variable of type t.
-func (b *planner) link(t reflect.Type) (link, error) {
+func (b *planner) link(t reflect.Type) (link, error) { // returns the link that encodes a variable of type t
 	base, ptrs, err := flatten(t)
 	if err != nil {
 		return link{}, err
@@ -208,7 +204,6 @@ func (b *planner) link(t reflect.Type) (link, error) {
 	if ext, indir := external(t, gobEncoderType, marshalerType); ext != 0 {
 		return link{op: opExternal, plan: &plan{typ: t, op: opExternal, ext: ext, indir: indir}}, nil
 	}
-
 	switch k := base.Kind(); {
 	case k >= reflect.Bool && k <= reflect.Complex128:
 		return link{op: op(k), ptrs: ptrs}, nil
@@ -221,7 +216,6 @@ func (b *planner) link(t reflect.Type) (link, error) {
 	case k == reflect.Slice && base.Elem().Kind() == reflect.Uint8:
 		return link{op: opBytes, ptrs: ptrs}, nil
 	}
-
 	p := b.plans[base]
 	if p == nil {
 		if p, err = b.composite(base); err != nil {
@@ -237,7 +231,6 @@ func (b *planner) composite(t reflect.Type) (*plan, error) {
 	p := &plan{typ: t}
 	b.plans[t] = p
 	b.made = append(b.made, t)
-
 	var err error
 	switch t.Kind() {
 	case reflect.Slice:
@@ -276,7 +269,6 @@ func (p *plan) define() {
 	if p.block != nil {
 		return
 	}
-
 	index := map[*plan]int{p: 0}
 	p.closure = []*plan{p}
 	for i := 0; i < len(p.closure); i++ {
@@ -305,8 +297,7 @@ func (p *plan) each(f func(l *link)) {
 	}
 }
 
-// describeTypes encodes one definition of all types in plans. The callback returns the number by which the definition
-// refers to a composite type.
+// describeTypes encodes one definition of all types in plans. The callback returns the number of a composite type.
 func describeTypes(plans []*plan, number func(*plan) int) []byte {
 	b := appendUint(nil, uint64(len(plans)))
 	ref := func(l *link) {
@@ -316,7 +307,6 @@ func describeTypes(plans []*plan, number func(*plan) int) []byte {
 		}
 		b = appendUint(b, uint64(r))
 	}
-
 	for _, p := range plans {
 		switch p.op {
 		case opStruct:
@@ -379,8 +369,7 @@ var types struct {
 	plans map[reflect.Type]*plan
 }
 
-// infoOf returns the info for the dynamic type of x.
-func infoOf(x interface{}) *info {
+func infoOf(x interface{}) *info { // returns the info for the dynamic type of x
 	word := unpack(&x).word
 	m, _ := types.infos.Load().(map[unsafe.Pointer]*info)
 	if in := m[word]; in != nil {
@@ -393,13 +382,11 @@ func infoOf(x interface{}) *info {
 func addInfos(values []interface{}) []*info {
 	types.Lock()
 	defer types.Unlock()
-
 	old, _ := types.infos.Load().(map[unsafe.Pointer]*info)
 	m := make(map[unsafe.Pointer]*info, len(old)+len(values))
 	for k, v := range old {
 		m[k] = v
 	}
-
 	all := make([]*info, len(values))
 	for i, x := range values {
 		word := unpack(&x).word
@@ -427,15 +414,13 @@ func newInfo(x interface{}) *info {
 	return in
 }
 
-// encoding returns the link that encodes this type, which it creates on first use.
-func (in *info) encoding() (*link, error) {
+func (in *info) encoding() (*link, error) { // returns the link that encodes this type, which it creates on first use
 	in.encOnce.Do(func() {
 		types.Lock()
 		defer types.Unlock()
 		if types.plans == nil {
 			types.plans = make(map[reflect.Type]*plan)
 		}
-
 		b := planner{plans: types.plans}
 		in.enc, in.encErr = b.link(in.typ)
 		if in.encErr != nil {

@@ -87,14 +87,12 @@ func register(name string, value interface{}) {
 	if name == "" {
 		panic("labgob: attempt to register empty name")
 	}
-
 	in := infoOf(value)
 	in.warnNames()
 	base, _, err := flatten(in.typ)
 	if err != nil {
 		panic(err)
 	}
-
 	registry.Lock()
 	defer registry.Unlock()
 	old := known()
@@ -109,7 +107,6 @@ func register(name string, value interface{}) {
 		}
 		return
 	}
-
 	r := registered{make(map[string]*concrete, len(old.byName)+1),
 		make(map[reflect.Type]*concrete, len(old.byBase)+1)}
 	for k, v := range old.byName {

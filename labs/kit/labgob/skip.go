@@ -1,7 +1,5 @@
 package labgob
 
-// This file reads past values that the receiver does not want, such as a field that only the sender's struct has.
-
 import (
 	"errors"
 	"reflect"
@@ -13,7 +11,6 @@ func (d *decoder) skip(t *wireType) {
 	if d.err != nil || !d.deeper() {
 		return
 	}
-
 	switch {
 	case t.comp == compStruct:
 		d.skipStruct(t)
@@ -55,9 +52,7 @@ func (d *decoder) skipStruct(t *wireType) {
 		}
 		return
 	}
-
-	// A larger struct has no mask. Each field is preceded by its distance from the previous one, and 0 ends the list.
-	for i := -1; d.err == nil; {
+	for i := -1; d.err == nil; { // a larger struct: each field follows its distance from the previous one
 		step := d.uint()
 		if step == 0 {
 			return
@@ -76,7 +71,6 @@ func (d *decoder) skipInterface() {
 	if tag == 0 {
 		return
 	}
-
 	if tag <= uint64(len(basicTypes)) {
 		// Basic types such as []int have no definition in the stream, so decode the value into a temporary variable.
 		in := infoOf(basicTypes[tag-1])
@@ -88,7 +82,6 @@ func (d *decoder) skipInterface() {
 		d.variable(l, reflect.New(in.typ).UnsafePointer())
 		return
 	}
-
 	r, err := d.received(tag)
 	if err != nil {
 		d.fail(err)

@@ -1,8 +1,5 @@
 package labgob
 
-// This file warns about two common mistakes, as the course's labgob does: lower-case fields, which are not sent, and
-// decoding into a used variable, which is one that already contains nonzero values.
-
 import (
 	"os"
 	"reflect"
@@ -10,7 +7,8 @@ import (
 	"unsafe"
 )
 
-// warnings remembers the reported mistakes, so that each is reported only once.
+// warnings remembers the reported mistakes, so that each is reported only once. Like the course's labgob, this file
+// warns about lower-case fields, and about decoding into a used variable (one that contains nonzero values).
 var warnings struct {
 	sync.Mutex
 	tell  func(string)          // set by SetWarn
@@ -43,7 +41,6 @@ func (in *info) warnNames() {
 		if warnings.types == nil {
 			warnings.types = make(map[reflect.Type]bool)
 		}
-
 		warnLower(in.typ)
 		if in.pointer {
 			in.valueSize = in.typ.Elem().Size()
@@ -52,13 +49,11 @@ func (in *info) warnNames() {
 	})
 }
 
-// warnLower warns about each lower-case field in t and in the types nested in t.
-func warnLower(t reflect.Type) {
+func warnLower(t reflect.Type) { // warns about each lower-case field in t and in the types nested in t
 	if warnings.types[t] {
 		return
 	}
 	warnings.types[t] = true
-
 	if ext, _ := external(t, gobEncoderType, marshalerType); ext != 0 {
 		return // a type that encodes itself can send its unexported fields
 	}
@@ -115,12 +110,10 @@ func (in *info) warnUsed(v interface{}) {
 	warnUsed(reflect.ValueOf(v), 1, "")
 }
 
-// warnUsed warns about each nonzero boolean, integer or string in v. name is the field path that leads to v.
-func warnUsed(v reflect.Value, depth int, name string) {
+func warnUsed(v reflect.Value, depth int, name string) { // warns about nonzero values in v, whose field path is name
 	if depth > usedDepth {
 		return
 	}
-
 	t := v.Type()
 	switch k := t.Kind(); {
 	case k == reflect.Struct:
@@ -152,8 +145,7 @@ func warnUsed(v reflect.Value, depth int, name string) {
 	}
 }
 
-// zeroMemory reports whether all size bytes at q are zero.
-func zeroMemory(q unsafe.Pointer, size uintptr) bool {
+func zeroMemory(q unsafe.Pointer, size uintptr) bool { // reports whether all size bytes at q are zero
 	i := uintptr(0)
 	for ; i+8 <= size; i += 8 {
 		if *(*uint64)(at(q, i)) != 0 {

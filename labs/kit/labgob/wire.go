@@ -1,8 +1,5 @@
 package labgob
 
-// This file reads and writes the building blocks of the format: numbers, strings and type definitions. The package
-// comment describes the whole format.
-
 import (
 	"errors"
 	"math"
@@ -10,8 +7,7 @@ import (
 	"strconv"
 )
 
-// These numbers identify the predefined types in a stream. The structs, slices, arrays and maps that the stream
-// defines are numbered from firstComposite.
+// These numbers identify the predefined types. The types that a stream defines are numbered from firstComposite.
 const (
 	refBool        = 1
 	refInt         = 2
@@ -26,8 +22,7 @@ const (
 	firstComposite = 16
 )
 
-// A def constant begins a definition, either of composite types or of a concrete type for interface values. A comp
-// constant begins each composite type within a definition.
+// A def constant begins a definition. A comp constant begins each struct, slice, array or map within a definition.
 const (
 	defTypes    = 0
 	defConcrete = 1
@@ -50,7 +45,6 @@ func appendUint(b []byte, v uint64) []byte {
 	if v <= maxByte {
 		return append(b, byte(v))
 	}
-
 	n := (bits.Len64(v) + 7) / 8
 	b = append(b, byte(maxByte+n))
 	for ; n > 0; n-- {
@@ -79,11 +73,9 @@ func appendString(b []byte, s string) []byte {
 	return append(appendUint(b, uint64(len(s))), s...)
 }
 
-// unfold undoes the zigzag encoding of appendInt.
-func unfold(u uint64) int64 { return int64(u>>1) ^ -int64(u&1) }
+func unfold(u uint64) int64 { return int64(u>>1) ^ -int64(u&1) } // undoes the zigzag encoding of appendInt
 
-// unreverse undoes the byte reversal of appendFloat.
-func unreverse(u uint64) float64 { return math.Float64frombits(bits.ReverseBytes64(u)) }
+func unreverse(u uint64) float64 { return math.Float64frombits(bits.ReverseBytes64(u)) } // undoes appendFloat
 
 // errShort is returned if a message ends inside a value.
 var errShort = errors.New("labgob: damaged message: it ends inside a value; expected bytes made by this package's " +
@@ -116,8 +108,7 @@ func (in *input) uint() uint64 {
 	return in.longUint()
 }
 
-// longUint reads a number above maxByte: the byte maxByte+n, and then n bytes in little-endian order.
-func (in *input) longUint() uint64 {
+func (in *input) longUint() uint64 { // reads the byte maxByte+n, and then a little-endian number of n bytes
 	if in.pos >= len(in.b) {
 		in.fail(errShort)
 		return 0
@@ -127,7 +118,6 @@ func (in *input) longUint() uint64 {
 		in.fail(errShort)
 		return 0
 	}
-
 	var v uint64
 	for i := n; i > 0; i-- {
 		v = v<<8 | uint64(in.b[in.pos+i])
@@ -172,8 +162,7 @@ type wireField struct {
 	typ  *wireType
 }
 
-// basicWire holds the predefined types, indexed by their numbers. Unused numbers are nil.
-var basicWire = func() (t [firstComposite]*wireType) {
+var basicWire = func() (t [firstComposite]*wireType) { // the predefined types by number; nil if unused
 	for r := refBool; r <= refBinary; r++ {
 		t[r] = &wireType{ref: r}
 	}
@@ -214,10 +203,7 @@ func parseTypes(block []byte, lookup func(i int) *wireType) ([]*wireType, error)
 	for i := range types {
 		types[i] = new(wireType)
 	}
-
-	// ref reads a type number. From firstComposite on, even numbers refer to this definition, and odd numbers to
-	// earlier ones.
-	ref := func() *wireType {
+	ref := func() *wireType { // reads a type number; composite types are even in this definition, odd in earlier ones
 		r := in.uint()
 		var t *wireType
 		switch {
@@ -234,7 +220,6 @@ func parseTypes(block []byte, lookup func(i int) *wireType) ([]*wireType, error)
 		}
 		return t
 	}
-
 	for _, t := range types {
 		t.comp = int(in.uint())
 		switch t.comp {

@@ -13,16 +13,13 @@ type counter struct {
 
 var counters []counter
 
-// AddCounter registers a counter that the nodes of a run share, although each node has its own memory. pointer is the
-// address of a package variable. If the counter is inside a struct, fields is the path to it.
-//
-// grader/submission inserts the calls into the student's packages, and package guest exchanges the values.
+// AddCounter registers a counter that all nodes share. pointer is the address of a package variable, and fields is the
+// path to the counter if that is a struct. grader/submission inserts the calls, and package guest shares the values.
 func AddCounter(pointer interface{}, fields ...string) {
 	counters = append(counters, counter{reflect.ValueOf(pointer).Elem(), fields})
 }
 
-// Counters returns one slice for each registered counter, which aliases the counter's memory. The slice is nil if the
-// variable turns out not to hold an integer.
+// Counters returns slices that alias the memory of the counters. A slice is nil if its counter is not an integer.
 func Counters() (memory [][]byte) {
 	for _, c := range counters {
 		memory = append(memory, c.memory())
@@ -30,29 +27,24 @@ func Counters() (memory [][]byte) {
 	return memory
 }
 
-// memory returns the bytes that store the counter, or nil if it is not an addressable integer.
-func (c counter) memory() []byte {
+func (c counter) memory() []byte { // returns nil if the counter is not an addressable integer
 	v := c.variable
 	if v.Kind() == reflect.Interface {
 		v = v.Elem()
 	}
 	v = reflect.Indirect(v)
-
 	for _, name := range c.fields {
 		if v.Kind() != reflect.Struct { // the path leads through a nil pointer
 			return nil
 		}
 		v = reflect.Indirect(v.FieldByName(name))
 	}
-
-	// Types such as atomic.Int64 keep their value in the field v.
-	if v.Kind() == reflect.Struct && v.Type().PkgPath() == "sync/atomic" {
+	if v.Kind() == reflect.Struct && v.Type().PkgPath() == "sync/atomic" { // such as atomic.Int64
 		v = v.FieldByName("v")
 	}
 	if v.Kind() < reflect.Int || v.Kind() > reflect.Uintptr || !v.CanAddr() {
 		return nil
 	}
-
 	size := v.Type().Size()
 	return (*[8]byte)(unsafe.Pointer(v.UnsafeAddr()))[:size:size]
 }

@@ -15,8 +15,7 @@ type Held struct {
 	what     string  // the kind of lock, such as "Mutex"
 }
 
-// held lists the locks that this server's goroutines currently hold, in no particular order.
-var held []*Held
+var held []*Held // the locks that this server's goroutines currently hold, in no particular order
 
 // Take records that the lock was acquired. The parameter what names the kind of lock, such as "Mutex", and pc is the
 // return address of the call that acquired it.
@@ -24,7 +23,6 @@ func (h *Held) Take(what string, pc uintptr) {
 	if !Tracking {
 		return
 	}
-
 	if len(held) == cap(held) {
 		growHeld()
 	}
@@ -58,9 +56,7 @@ func (h *Held) Drop() {
 	if h.position == 0 {
 		return
 	}
-
-	// Fill the hole in the list with its last element.
-	last := held[len(held)-1]
+	last := held[len(held)-1] // the last element fills the hole in the list
 	held[h.position-1], last.position = last, h.position
 	held[len(held)-1] = nil
 	held = held[:len(held)-1]
@@ -72,8 +68,7 @@ func (h *Held) Drop() {
 const longestCriticalSection = int64(20 * time.Millisecond)
 
 // inCriticalSection reports whether any goroutine holds a lock that it acquired within longestCriticalSection. It
-// ignores older locks, because they might never be released. For example, a ticker goroutine may hold a lock for as
-// long as it runs.
+// ignores older locks, which might never be released. For example, a ticker may hold a lock for as long as it runs.
 func inCriticalSection() bool {
 	for _, h := range held {
 		if now-h.since < longestCriticalSection {

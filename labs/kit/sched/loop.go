@@ -2,12 +2,9 @@ package sched
 
 import "time"
 
-// A Loop lets virtual time pass in one busy loop of the student's code.
-//
-// Virtual time advances only between steps, when all goroutines are blocked. So a goroutine that polls a variable
-// without sleeping would spin forever, although on a real machine it only wastes a processor. grader/submission
-// therefore inserts a call of Turn into each loop that may be endless, and Turn sleeps after a few thousand
-// iterations.
+// A Loop lets virtual time pass in a busy loop of the student's code. Time advances only when all goroutines are
+// blocked, so a loop that polls a variable would spin forever, although it works on a real machine. grader/submission
+// inserts a call of Turn into each loop that may be endless, and Turn sleeps after a few thousand iterations.
 type Loop struct {
 	left int    // iterations until the next call of look
 	step uint64 // the number of the step in which look last returned
@@ -24,7 +21,6 @@ const (
 	freePauses = 4
 	minTurns   = 16
 	pause      = time.Millisecond // the length of a forced sleep
-
 	// After busyPauses forced sleeps, which take 100 ms, the loop counts as a busy loop. From then on it sleeps for
 	// longPause, because each wakeup costs the grader real time.
 	busyPauses = 100
@@ -34,8 +30,7 @@ const (
 // Busy is called once for each busy loop, on its goroutine.
 var Busy = func() {}
 
-// look is called when the loop runs out of iterations. It sleeps if the server is still in the same step as at the
-// last call, and then grants the loop more iterations.
+// look grants the loop more iterations. It first sleeps if the server is still in the same step as at the last call.
 func (l *Loop) look() {
 	if l.step != step {
 		l.busy = max(0, l.busy-1)
@@ -48,7 +43,6 @@ func (l *Loop) look() {
 		}
 		time.Sleep(longPause)
 	}
-
 	l.step, l.left = step, max(minTurns, freeTurns>>uint(max(0, l.busy-freePauses)))
 }
 

@@ -3,8 +3,7 @@
 
 package sched
 
-// Place is the first line of the student's code that ran for the current event, such as raft/raft.go:42. It exists
-// only in builds that record a run for the debugger.
+// Place is the first line of the student's code that ran for the current event, such as raft/raft.go:42.
 var Place string
 
 // At is called before each statement of the student's code.

@@ -1,8 +1,6 @@
 package sched
 
-// This file keeps names that earlier releases exported.
-
-// LockPoint is an old name of Point.
+// LockPoint is an old name of Point, which earlier releases exported.
 func LockPoint() { Point() }
 
 // Spins is never called. Busy replaces it.

@@ -1,8 +1,5 @@
 package sync
 
-// This file wraps the standard locks. Each call of sched.Point may let other goroutines run. The methods that acquire
-// a lock must not be inlined, because sched.CallerPC reads their return address.
-
 import (
 	"sync"
 	"unsafe"
@@ -110,8 +107,7 @@ func (m *RWMutex) TryRLock() bool {
 	return true
 }
 
-// read records a new reader. pc is the return address of the reader's call.
-func (m *RWMutex) read(pc uintptr) {
+func (m *RWMutex) read(pc uintptr) { // records a new reader; pc is the return address of the reader's call
 	if sched.Tracking {
 		m.readers++
 		m.reading.Take("RWMutex (reading)", pc)
@@ -148,15 +144,13 @@ type Cond struct {
 // NewCond is sync.NewCond.
 func NewCond(l Locker) *Cond { return &Cond{L: l} }
 
-// Wait is sync.Cond.Wait. It is hidden from the race detector, because several holders of a read lock may set c.c.L at
-// once, and that race is not the student's fault.
+// Wait is sync.Cond.Wait. The race detector skips it: readers may set c.c.L at once, which is not the student's fault.
 //
 //go:noinline
 //go:norace
 func (c *Cond) Wait() {
 	c.c.L = c.L
 	c.c.Wait()
-
 	// The standard Wait locked the mutex again. Attribute the lock to the student's call instead.
 	switch m := c.L.(type) {
 	case *Mutex:

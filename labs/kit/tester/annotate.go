@@ -1,8 +1,5 @@
 package tester
 
-// This file implements the course's annotation functions, with which students add notes to the timeline of a run. As
-// in the course, desp is a short description, and tag names its subject, such as "Server 1".
-
 import (
 	"strconv"
 	"time"
@@ -14,8 +11,7 @@ var note func(text, details string)
 // SetNote sets the function that receives annotations. Package guest calls it.
 func SetNote(f func(text, details string)) { note = f }
 
-// mark reports an annotation with the text "tag: desp".
-func mark(tag, desp, details string) {
+func mark(tag, desp, details string) { // reports an annotation with the text "tag: desp"
 	if note == nil {
 		return
 	}

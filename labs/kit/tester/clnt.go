@@ -50,6 +50,5 @@ type TesterClnt struct{}
 // maxraftstate as an argument.
 var MaxRaftState = -1
 
-// UseRaftStateMachine exists only so that students' code compiles. In the course, it selects another Raft for package
-// rsm.
+// UseRaftStateMachine exists only so that students' code compiles. In the course, it selects another Raft for rsm.
 var UseRaftStateMachine bool

@@ -2,9 +2,8 @@ package wire
 
 import "strings"
 
-// Cause encodes the reason why a program was stopped as one line with a code and its values. For example,
-// Cause("nil-result", "Make") is "@nil-result\tMake". The grader turns the line into a message later, so that traces
-// do not depend on the wording of messages.
+// Cause encodes why a program was stopped as one line: Cause("nil-result", "Make") is "@nil-result\tMake". The grader
+// turns the line into a message later, so that traces do not depend on the wording of messages.
 func Cause(code string, values ...string) string {
 	s := "@" + code
 	for _, v := range values {
@@ -13,8 +12,7 @@ func Cause(code string, values ...string) string {
 	return s
 }
 
-// plain replaces a control character with a space, so that a value contains no tab or line break.
-func plain(r rune) rune {
+func plain(r rune) rune { // replaces a control character with a space, so that a value contains no tab or line break
 	if r < ' ' {
 		return ' '
 	}

@@ -11,9 +11,7 @@ import (
 //
 //	'i' and an int as zigzag varint
 //	's' and the bytes of a string
-//	'o' and any other value, formatted with %v
-//
-// Tests propose only ints and strings, so 'o' occurs only if a server applies a value that no test proposed.
+//	'o' and any other value, formatted with %v; only if a server applies a value that no test proposed
 func AppendCommand(b []byte, v interface{}) []byte {
 	switch v := v.(type) {
 	case int:
@@ -33,14 +31,12 @@ func ParseCommand(b []byte) (interface{}, error) {
 	if len(b) == 0 {
 		return nil, ErrCommand
 	}
-
 	switch b[0] {
 	case 's':
 		return string(b[1:]), nil
 	case 'i':
 		u, n := binary.Uvarint(b[1:])
-		// A varint whose last byte is 0 is longer than necessary, and would be a second encoding of the same int.
-		if n <= 0 || n != len(b)-1 || (n > 1 && b[n] == 0) {
+		if n <= 0 || n != len(b)-1 || (n > 1 && b[n] == 0) { // a final 0 would be a second encoding of the int
 			return nil, ErrCommand
 		}
 		i := int64(u>>1) ^ -int64(u&1)

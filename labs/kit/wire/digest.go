@@ -57,7 +57,6 @@ func ParseDigest(b []byte) (Digest, error) {
 	if len(b) < len(digestMagic) || string(b[:len(digestMagic)]) != digestMagic {
 		return Digest{}, ErrDigest
 	}
-
 	b = b[len(digestMagic):]
 	i, n := binary.Uvarint(b)
 	if n <= 0 || len(b) != n+8 || (n > 1 && b[n-1] == 0) {
@@ -72,13 +71,11 @@ func FindDigest(b []byte) (Digest, bool) {
 	if at < 0 {
 		return Digest{}, false
 	}
-
 	_, n := binary.Uvarint(b[at+len(digestMagic):])
 	end := at + len(digestMagic) + n + 8
 	if n <= 0 || end > len(b) {
 		return Digest{}, false
 	}
-
 	d, err := ParseDigest(b[at:end])
 	return d, err == nil
 }

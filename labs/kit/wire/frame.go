@@ -5,70 +5,27 @@ import (
 	"errors"
 )
 
-// Events are the kinds of frames that the host sends to a server. If only time passes (a tick), there is no frame.
+// Events are the kinds of frames that the host sends to a server. The package comment has more on their fields.
 //
-// A call is an RPC between nodes, and a request comes from the test. The server answers a request with an FxRespond
-// that repeats its ID. In every event but EvBoot and EvCounters, a nonzero Flag means that another event follows
-// before the server's goroutines may run.
+// A call is an RPC between nodes. A request comes from the test, and the server answers it with an FxRespond.
+// In both cases, the field A holds the ID. If only time passes (a tick), there is no frame.
 const (
-	// EvBoot starts a server or client, with the settings of ServerConfig:
-	//
-	//	A     the node's number
-	//	B     the number of servers in the lower 32 bits, and GroupSize in the upper 32 bits
-	//	C     SnapshotEvery or, for a student's service, MaxRaftState
-	//	D     the seed for preemption
-	//	Flag  Preempt, and the bit BootSlowPolls
-	//	Name  Component
-	//	X, Y  the saved Raft state and snapshot
-	EvBoot byte = iota + 1
-
-	// EvCall delivers an RPC. A is the call's ID, B the sender, Name the method, and X the arguments.
-	EvCall
-
-	// EvReply delivers the reply X to the call with the ID A.
-	EvReply
-
-	// EvFailed reports that the call with the ID A will get no reply.
-	EvFailed
-
-	// EvStart calls Raft's Start with the command X. A is the request's ID.
-	EvStart
-
-	// EvSnapshot calls Raft's Snapshot with the index B and the data X. A is the request's ID.
-	EvSnapshot
-
-	// EvPause makes the service stop reading the apply channel. A is the request's ID.
-	EvPause
-
-	// EvResume makes the service read the apply channel again. A is the request's ID.
-	EvResume
-
-	// EvDump asks for the held locks and the stacks of all goroutines. A is the request's ID.
-	EvDump
-
-	// EvTypes asks for an FxTypes, which the server sends as soon as Make returns.
-	EvTypes
-
-	// EvInvoke performs the client operation Name, such as "put". A is the request's ID, B a numeric argument
-	// such as a version, and X the other arguments, encoded by AppendTexts.
-	EvInvoke
-
-	// EvState asks for an FxState.
-	EvState
-
-	// EvKill asks the kit to call the server's Kill. A is the request's ID. The Flag of the response is set if
-	// Kill is called, which depends on the course year. If B is 1, the test is over, and there is no response.
-	EvKill
-
-	// EvBeginHolds allows the kit to pause random goroutines for up to several seconds.
-	EvBeginHolds
-
-	// EvEndHolds resumes all paused goroutines, and prevents further pauses.
-	EvEndHolds
-
-	// EvCounters updates the counters that nodes share, and then delivers another event. X holds the counters'
-	// values. Y is the encoded frame of the other event, or empty for a tick.
-	EvCounters
+	EvBoot       byte = iota + 1 // starts a server or client with the saved Raft state X and the snapshot Y
+	EvCall                       // delivers a call of the method Name from node B, with the arguments X
+	EvReply                      // delivers the reply X to a call
+	EvFailed                     // reports that a call will get no reply
+	EvStart                      // requests Raft's Start with the command X
+	EvSnapshot                   // requests Raft's Snapshot with the index B and the data X
+	EvPause                      // requests that the service stop reading the apply channel
+	EvResume                     // requests that the service read the apply channel again
+	EvDump                       // requests the held locks and the stacks of all goroutines
+	EvTypes                      // asks for an FxTypes, which the server sends as soon as Make returns
+	EvInvoke                     // requests the client operation Name, such as "put", with the arguments B and X
+	EvState                      // asks for an FxState
+	EvKill                       // requests the server's Kill, if the course year's tests call it
+	EvBeginHolds                 // allows the kit to pause random goroutines for up to several seconds
+	EvEndHolds                   // resumes all paused goroutines, and prevents further pauses
+	EvCounters                   // sets the shared counters to X, and then delivers the event encoded in Y
 )
 
 // NoteCounters is the Name of the FxNote that reports the values of the shared counters: integers in the student's
@@ -79,43 +36,19 @@ const NoteCounters = "grade shares counters"
 // the innermost lines of the goroutine's stack, as in "1.5s raft/raft.go:42 raft/raft.go:17".
 const NoteHold = "grade holds a goroutine"
 
-// Effects are the kinds of frames that a server sends to the host.
+// Effects are the kinds of frames that a server sends to the host. The package comment has more on their fields.
 const (
-	// FxCall sends an RPC. A is the call's ID, B the receiver, Name the method, and X the arguments.
-	FxCall byte = iota + 1
-
-	// FxReply answers an RPC. A is the call's ID, B the caller, Name the method, and X the reply.
-	FxReply
-
-	// FxSave writes the Raft state X and the snapshot Y to disk.
-	FxSave
-
-	// FxApply reports that the service received the command X for index A. Flag is set if the message had both
-	// CommandValid and SnapshotValid set.
-	FxApply
-
-	// FxApplySnapshot reports that the service received the snapshot X, which ends at index A and term B.
-	// Flag has the same meaning as in FxApply.
-	FxApplySnapshot
-
-	// FxRespond answers the request with the ID A. For EvStart, B is the index, C is the term, and Flag is set on
-	// a leader. Other requests return a number in B or data in X.
-	FxRespond
-
-	// FxObserve reports a new result of GetState. A is the term, and Flag is set on a leader.
-	FxObserve
-
-	// FxNote is an annotation with the text Name and the details X.
-	FxNote
-
-	// FxTypes describes the server's RPC methods and their types, as JSON in X.
-	FxTypes
-
-	// FxState reports the server's fields. X holds alternating names and values, encoded by AppendTexts.
-	FxState
-
-	// FxBusy reports a busy loop, whose stack is X. If the loop repeats an RPC without sleeping, Name is the method.
-	FxBusy
+	FxCall          byte = iota + 1 // sends the call A of the method Name to node B, with the arguments X
+	FxReply                         // answers node B's call A of the method Name with the reply X
+	FxSave                          // writes the Raft state X and the snapshot Y to disk
+	FxApply                         // reports that the service received the command X for index A
+	FxApplySnapshot                 // reports that the service received the snapshot X, up to index A and term B
+	FxRespond                       // answers the request with the ID A
+	FxObserve                       // reports a new result of GetState: A is the term, and Flag is set on a leader
+	FxNote                          // adds an annotation with the text Name and the details X
+	FxTypes                         // describes the server's RPC methods and their types, as JSON in X
+	FxState                         // reports the names and values of the server's fields in X
+	FxBusy                          // reports a busy loop, whose stack is X
 )
 
 // These are the reasons for which the kit stops a server. The kit reports a stack trace with each of them.
@@ -159,7 +92,6 @@ func (f *Frame) Parse(b []byte, intern func([]byte) string) error {
 	if len(b) < 2 {
 		return ErrFrame
 	}
-
 	f.Kind, f.Flag = b[0], b[1]
 	r := reader{b: b[2:]}
 	f.A, f.B, f.C, f.D = r.uvarint(), r.uvarint(), r.uvarint(), r.uvarint()
@@ -168,7 +100,6 @@ func (f *Frame) Parse(b []byte, intern func([]byte) string) error {
 	if r.bad || len(r.b) > 0 {
 		return ErrFrame
 	}
-
 	f.Name = intern(name)
 	return nil
 }
@@ -180,13 +111,11 @@ type reader struct {
 }
 
 func (r *reader) uvarint() uint64 {
-	// Nearly all numbers fit into one byte.
-	if len(r.b) > 0 && r.b[0] < 0x80 {
+	if len(r.b) > 0 && r.b[0] < 0x80 { // nearly all numbers fit into one byte
 		v := uint64(r.b[0])
 		r.b = r.b[1:]
 		return v
 	}
-
 	v, n := binary.Uvarint(r.b)
 	if n <= 0 {
 		r.bad, r.b = true, nil
