@@ -1,4 +1,5 @@
-// Links to the project's repository. The manual is not part of the website, so pages link to its files there.
+// Links to the project's repository. The manual is not part of the website, so pages link to the manual's files in the
+// repository.
 
 /** The module path in go.mod. */
 const MODULE = 'github.com/raftlab/raftlab';

@@ -7,15 +7,15 @@
 // - nodeLoader.ts runs the same module in Node.js.
 //
 // An action is a fault or request written as a line of text, such as "crash S1" (package internal/action). A script is
-// a cluster's configuration followed by timed actions (wasm/cluster/session/script.go). The simulation is
-// deterministic, so a script always produces the same records, which are the simulator's events. It follows one
-// execution, unlike a model checker, and its disks never corrupt data.
+// a cluster's configuration followed by timed actions (wasm/cluster/session/script.go). A record is one event of the
+// simulator. The simulation is deterministic, so a script always produces the same records. Unlike a model checker,
+// the simulator follows a single execution. The simulated disks never corrupt data.
 //
 // Times are nanoseconds of virtual time unless a comment gives another unit.
 
 import { RecordDecoder, type TraceRecord } from '../player/trace.ts';
 
-/** A request to the web worker. The ClusterWorker method of the same name documents each operation. */
+/** A request to the web worker. Each `op` is documented at the method of ClusterWorker that has the same name. */
 export type WorkerRequest =
   | { op: 'create'; script: string }
   | { op: 'rewind'; t: number; actions: number }
@@ -30,11 +30,17 @@ export interface WorkerResponse {
   error?: string;
   /** The cluster's current virtual time. */
   now: number;
-  /** The records since the last response, in the binary trace format. The first record's time is absolute. */
+  /**
+   * The records since the last response, in the binary trace format. The first record stores an absolute time rather
+   * than a difference, so each response can be decoded by itself.
+   */
   records?: Uint8Array;
   /** The messages in flight, as a flat list of pairs: message ID, arrival time. */
   flights?: Float64Array;
-  /** For `act`, the action with roles such as "leader" replaced by server names. For `hash`, the run's hash. */
+  /**
+   * The response to `act` contains the action, with roles such as "leader" replaced by server names. The response to
+   * `hash` contains the run's hash.
+   */
   text?: string;
   /** For `hash`, the script that reproduces the run. */
   script?: string;
@@ -78,7 +84,10 @@ export interface Engine {
   readonly ended?: boolean;
   /** Replaces the cluster with a new one and runs `script`. The update may omit records before time `from`. */
   create(script: string, from: number): Promise<ClusterUpdate>;
-  /** Goes back to time t, keeping at most the first `actions` actions. Callers ignore the returned records. */
+  /**
+   * Goes back to time t. The parameter `actions` is the maximum number of actions to keep, counted from the start of
+   * the run. Callers ignore the returned records.
+   */
   rewind(t: number, actions: number): Promise<ClusterUpdate>;
   /** Performs an action at the current time. `line` is the action with roles replaced by server names. */
   act(action: string): Promise<{ line: string; update: ClusterUpdate }>;
@@ -139,8 +148,8 @@ export class ClusterWorker implements Engine {
   }
 
   /**
-   * Goes back to time t by replaying the run from the start. The replay includes the first `actions` actions, except
-   * for any that are later than t. The update contains all records of the replay.
+   * Goes back to time t by replaying the run from the start. The parameter `actions` is the maximum number of actions
+   * to replay. Actions later than t are dropped in any case. The update contains all records of the replay.
    */
   async rewind(t: number, actions: number): Promise<ClusterUpdate> {
     return toUpdate(await this.call({ op: 'rewind', t, actions }));

@@ -12,21 +12,24 @@ import { ActionError, type ClusterUpdate, ClusterWorker, type Engine } from './a
 export interface TimedAction {
   at: number;
   line: string;
-  /** The number of records before the action. It is undefined for the actions of the session's initial script. */
+  /** The number of records before the action, or undefined if the action comes from the initial script. */
   record?: number;
 }
 
 /** The parts of a script that the website needs. wasm/cluster/session/script.go defines the format. */
 export interface ParsedScript {
-  /** "raft", a lesson's simpler system ("lock" or "decider"), or "program" for the learner's code. */
+  /**
+   * The system that the servers run: "raft", one of the lessons' simpler examples ("lock" or "decider"), or "program"
+   * for the learner's code.
+   */
   kind: string;
   servers: number;
   clients: number;
   seed: string;
   /**
-   * The number in the first server's name. New scripts contain `fromZero` and count from S0, like rf.me. Scripts
-   * without that line count from S1, because links from earlier releases use those names in their actions and in the
-   * messages that their hash covers.
+   * 0 if the first server is named S0, and 1 if it is named S1. New scripts contain the line `fromZero`, and count
+   * from S0 like rf.me. The scripts in links from earlier releases lack that line. They must still count from S1,
+   * because their actions contain server names, and the run's hash depends on the names too.
    */
   firstServer: number;
   /** The initial settings by name. For example, "set electionMs 150 300" maps "electionMs" to ["150", "300"]. */
@@ -90,8 +93,8 @@ export function createModel(parsed: ParsedScript): Model {
 }
 
 /**
- * The actions and the end time of a run, which are enough to replay it. Undo restores a whole History instead of
- * removing one action, because an action in the past discards all later actions.
+ * The actions and the end time of a run, which are enough to replay the run. If the user rewinds and then acts, all
+ * later actions are discarded. To bring them back, undo restores a whole History instead of removing one action.
  */
 interface History {
   actions: readonly TimedAction[];
@@ -99,8 +102,8 @@ interface History {
 }
 
 /**
- * For each kind of event, the settings that the player's explanation assumes to be on. For example, the usual
- * explanation of a crash is wrong if persistence is off.
+ * The player's captions explain events, but some explanations are true only while certain settings are on. This table
+ * lists those settings by kind of event. For example, "What it had on disk remains" requires persistence.
  */
 const REQUIRED_SETTINGS: Partial<Record<MarkKind, readonly string[]>> = {
   committed: ['commitRule', 'persistence', 'jointConsensus'],
@@ -130,8 +133,8 @@ export class LiveSession {
   private frozenActions: ReadonlySet<TimedAction> = new Set();
 
   /**
-   * Wraps an engine that has already run `script` and returned `update`. The learner's program brings its own `model`.
-   * For raftlab's own servers, omit the argument, and the session creates a model.
+   * Wraps an engine that has already run `script` and returned `update`. Pass `model` if the engine runs the learner's
+   * program. For raftlab's own servers, omit `model`, and the session creates one.
    */
   constructor(engine: Engine, script: string, update: ClusterUpdate, model?: Model) {
     const parsed = parseScript(script);
@@ -160,7 +163,7 @@ export class LiveSession {
 
   /**
    * Calls `listener` after every change, and returns a function that unsubscribes it. `forked` is true if the change
-   * discarded records, as an undo or an action in the past does.
+   * discarded records. That happens after an undo, and when the user rewinds and then acts.
    */
   subscribe(listener: (forked: boolean) => void): () => void {
     this.subscribers.add(listener);
@@ -177,7 +180,7 @@ export class LiveSession {
     return this.engine.ended === true;
   }
 
-  /** Runs toward time t for less than one animation frame, so the cluster may stop before t. */
+  /** Simulates toward time t. The call is limited to less than one animation frame, so it may stop before t. */
   advance(t: number): Promise<void> {
     return this.enqueue(async () => this.applyUpdate(await this.engine.advance(Math.min(t, this.timeLimit))));
   }
@@ -190,9 +193,11 @@ export class LiveSession {
   }
 
   /**
-   * Performs an action at time t, or at the current time by default. If t is in the past, everything after t is
-   * discarded, and `undo` restores it. `line` may contain several actions, one per line, which are undone together. If
-   * the engine rejects any of them, `act` throws an ActionError and leaves the session unchanged.
+   * Performs an action at time t, or at the current time by default. If t is in the past, the part of the run after t
+   * is discarded. The method `undo` can restore that part.
+   *
+   * `line` may contain several actions, one per line, which are undone together. If the engine rejects any of the
+   * actions, this method throws an ActionError and leaves the session unchanged.
    */
   act(line: string, t = Infinity): Promise<void> {
     return this.enqueue(async () => {
@@ -207,7 +212,7 @@ export class LiveSession {
         throw e;
       }
 
-      // Update the model only after all lines succeeded. Otherwise the player would draw the states between them.
+      // Update the model only after all actions succeeded, so that the player never draws an intermediate state.
       if (fork) this.truncateTo(t, fork);
       for (const { line: resolvedLine, update } of results) {
         this.actions = [...this.actions, { at: update.now, line: resolvedLine, record: this.model.count }];
@@ -228,7 +233,7 @@ export class LiveSession {
     this.notify(false);
   }
 
-  /** The actions that the user added, that is, all actions that are not frozen. */
+  /** The actions that the user added. This excludes the setup actions that freezeActions marked. */
   get userActions(): readonly TimedAction[] {
     return this.actions.filter((a) => !this.frozenActions.has(a));
   }
@@ -291,7 +296,10 @@ export class LiveSession {
     return { actions: this.actions, end: this.model.end };
   }
 
-  /** Switches to another history by replaying it from the start. The model keeps the records that both share. */
+  /**
+   * Switches to the history `to` by replaying it from the start. The model keeps the records that the old and the new
+   * history have in common.
+   */
   private async restore(to: History): Promise<void> {
     let commonActions = 0;
     while (
@@ -309,7 +317,8 @@ export class LiveSession {
       to.end,
     );
 
-    // The model drops the oldest records of a long run. If no shared record is left, reload all records.
+    // The model drops the oldest records of a long run. If it already dropped all records before divergenceTime, it
+    // must be refilled from time 0.
     const from = divergenceTime <= this.model.start ? 0 : divergenceTime;
     const update = await this.engine.create(this.formatScript(to), from);
 
@@ -381,9 +390,10 @@ const MAX_WAIT_NS = 10_000 * MS;
 const RETRY_INTERVAL_NS = 5 * MS;
 
 /**
- * Performs each action at its time `at`, which is in milliseconds here. If an action names a role that no server has
- * yet, such as "leader", it is retried for up to MAX_WAIT_NS of virtual time. All later actions are delayed by the
- * time spent waiting.
+ * Performs each action at its scheduled time. Unlike elsewhere in this file, the field `at` is in milliseconds.
+ *
+ * An action may name a role that no server has yet, such as "leader". The action is then retried for up to MAX_WAIT_NS
+ * of virtual time, and all later actions are delayed by the time spent waiting.
  */
 export async function runActions(
   target: ActionTarget,

@@ -5,9 +5,9 @@
 //   #t1.<trace file, deflated, base64url>
 //   #c1.<files by name, as JSON, deflated, base64url>
 //
-// A script lists only the cluster's configuration and the user's actions, so the recipient's browser replays it. The
-// engine version and the hash reveal whether the replay matches the original run. A trace contains all events of a run
-// and its hash, and needs no replay.
+// A script lists only the cluster's configuration and the user's actions, so the recipient's browser has to replay the
+// run. The simulator's version (<engine>) and the run's hash reveal whether the replay matches the original run. A
+// trace already contains all events of the run, and needs no replay.
 //
 // All functions take and return fragments without the leading "#".
 
@@ -96,7 +96,10 @@ export async function decodeCodeLink(fragment: string): Promise<Record<string, s
   throw new LinkError('broken');
 }
 
-/** Compresses `bytes` into a fragment that starts with the letter `kind`. Returns null if they don't fit. */
+/**
+ * Compresses `bytes` into a fragment that starts with the letter `kind`. Returns null if the data is too large for a
+ * link.
+ */
 async function pack(kind: string, bytes: Uint8Array): Promise<string | null> {
   if (bytes.length > MAX_PAYLOAD_BYTES) return null;
   const link = `${kind}1.${toBase64(await transformBytes(bytes, new CompressionStream('deflate-raw')))}`;

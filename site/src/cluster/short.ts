@@ -1,5 +1,5 @@
-// Short links refer to runs that a Cloudflare Worker (wasm/edge) stores. The Worker is optional. The file share.json
-// contains the URL of its API if it exists, so the website never sends API requests to a static host.
+// Short links refer to runs that a Cloudflare Worker (wasm/edge) stores. The Worker is optional. If a host has the
+// Worker, the file share.json contains the URL of the Worker's API. Otherwise, the website sends no API requests.
 //
 // A short link redirects to a page with the fragment "#s1.<id>", and that page downloads the run. A run is stored as a
 // trace file or as text. The text consists of the lines "raftlab-run 1", "engine VERSION" and "hash HASH", followed by

@@ -23,7 +23,10 @@ export interface Manifest {
   go: string;
   /** Identifies this build of the toolchain. */
   key: string;
-  /** The tools and packs by name, such as "compile". A file has several parts if the host limits file sizes. */
+  /**
+   * The tools and packs by name, such as "compile". A large file may be split into several parts, because some web
+   * hosts limit the size of files.
+   */
   files: Record<string, { parts: string[]; bytes: number }>;
   /** The export data that the compiler reads, by import path. */
   export: Record<string, PackLocation>;
@@ -52,7 +55,10 @@ export interface EditorResponses {
   rename: { edits: Edit[] | null; problem: Text };
 }
 
-/** The causes of failures that appeared or disappeared between gradings. It mirrors Summary in internal/progress. */
+/**
+ * Lists the causes of failures that are new or fixed since an earlier grading. This type mirrors Summary in the Go
+ * package internal/progress.
+ */
 export interface ChangeSummary {
   head: string;
   rows: { gone: boolean; label: string; place?: string; text: string }[];
@@ -63,11 +69,11 @@ export interface ChangeSummary {
 export interface Review {
   /** A copy of the grading's result, with the causes filled in. */
   result: Result;
-  /** The difference from the gradings of earlier code, or null if nothing changed. */
+  /** The changes since the gradings of earlier versions of the learner's code, or null if nothing changed. */
   change: ChangeSummary | null;
 }
 
-/** The data races of a grading, one for each variable. */
+/** The data races found during a grading. At most one race is listed per variable. */
 export interface RaceCheck {
   races: Race[];
   /** The reason why the race check was skipped, entirely or in part. */
@@ -88,7 +94,7 @@ export interface BlameQuestion {
   upTo: number;
   /** One entry per failed run. */
   failed: { part: string; name: string; failure: FailureSummary }[];
-  /** The failure whose cause was searched for. It is undefined until the search ends. */
+  /** The failure that the grader diagnosed, including its cause. Undefined until the diagnosis has finished. */
   explained?: FailureSummary;
 }
 
@@ -97,15 +103,18 @@ export interface BlameAnswer {
   /** The number of the exercise with the mistake, or 0 if the grader is not sure. */
   step: number;
   kind: 'unwritten' | 'wrong' | 'probable';
-  /** The lines of that exercise that the editor marks. */
+  /** The lines that the editor marks in the exercise with the mistake. */
   lines: { line: number; role?: Text }[];
   /** The index in BlameQuestion.failed of the failure to display. */
   shown: number;
   /** The index in BlameQuestion.failed of the run to play in the live cluster, or -1. */
   cluster: number;
-  /** Whether BlameQuestion.explained identified the exercise. If so, that failure is displayed instead. */
+  /**
+   * Whether the exercise was identified from the cause in BlameQuestion.explained. If so, BlameQuestion.explained is
+   * displayed instead of the failure at index `shown`.
+   */
   byCause: boolean;
-  /** The numbers of two exercises that both have code in the failing function. */
+  /** If the failing function contains code from two exercises, the numbers of both exercises. */
   shared?: [number, number];
 }
 
@@ -123,7 +132,10 @@ export interface GradingOptions {
   go: string;
   /** The lab's name. The default is the Raft lab. */
   lab?: string;
-  /** The Raft that a service runs on: "reference" for raftlab's implementation, or the learner's by default. */
+  /**
+   * The Raft implementation below a service such as the key/value store. "reference" selects raftlab's own Raft. The
+   * default is the learner's Raft.
+   */
   raft?: string;
   files?: Files;
   parts?: string[];
@@ -131,7 +143,10 @@ export interface GradingOptions {
   run?: string;
   seed?: number;
   seeds?: number;
-  /** The source of a failing scenario that a hunt (a random search) found. It runs instead of the lab's tests. */
+  /**
+   * The source code of a scenario to run instead of the lab's tests. The scenario comes from a hunt, which is a random
+   * search for failures.
+   */
   scenario?: string;
   /** Whether the program will run as an interactive live cluster. */
   stage?: boolean;

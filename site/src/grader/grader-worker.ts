@@ -69,8 +69,8 @@ self.onmessage = async (e: MessageEvent<WorkerRequest>) => {
         const opened = api['open']!(request.order, request.wasm) as string;
         const { module: hash } = JSON.parse(opened) as { module?: string };
 
-        // Evict all compiled modules except the current program and the newest module. The newest may be an
-        // instrumented copy of the current program.
+        // Evict the compiled modules of earlier programs. Keep the current program's module. Also keep the most
+        // recently added module, because it may be an instrumented copy of the current program.
         for (const key of [...hostEngine.modules.keys()].slice(0, -1))
           if (key !== hash) hostEngine.modules.delete(key);
         answer = { opened, compiled: hash ? hostEngine.modules.get(hash) : undefined };

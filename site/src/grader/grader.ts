@@ -24,7 +24,7 @@ interface OpenedProgram {
   /** The hash of the program's WebAssembly module. */
   module: string;
   runs: Run[];
-  /** The indexes of `runs` in the order in which to start them. Runs that fail most often come first. */
+  /** The order in which to start the runs, as indexes into `runs`. Runs that fail most often come first. */
   order: number[];
 }
 
@@ -90,8 +90,8 @@ export class GraderWorker {
   }
 
   /**
-   * Runs the random scenario with the given number. If it fails, the grader shrinks it to a smaller failing scenario.
-   * That takes many runs, and `onShrinkProgress` receives their count so far.
+   * Runs the random scenario with the given number. If the scenario fails, the grader shrinks it to a smaller failing
+   * scenario. Shrinking takes many runs, and `onShrinkProgress` receives the number of runs so far.
    */
   async hunt(
     scenario: number,
@@ -111,8 +111,8 @@ function parseResponse<T>(text: unknown): T {
 let decoderWorker: Promise<GraderWorker> | undefined;
 
 /**
- * Decodes the messages, persisted state and commands in a trace. It serves the page for shared runs, which has no
- * WorkerPool. The first call downloads the grader and starts a web worker.
+ * Decodes the messages, persisted state and commands in a trace. The page that shows shared runs uses this function,
+ * because no grader is running on that page. The first call downloads the grader and starts a web worker.
  */
 export async function decodePayloads(trace: Uint8Array, progress: ProgressCallback): Promise<Decoded> {
   decoderWorker ??= loadGrader(progress)

@@ -8,7 +8,10 @@ import type { Manifest } from './api.ts';
 
 /** The contents of sizes.json, which lists the toolchain's files so that downloads can show their progress. */
 export interface DownloadSizes {
-  /** A hash of all files. It names their offline cache, so the cache survives a new build of the website. */
+  /**
+   * A hash of all toolchain files. The offline cache is named after this hash, so the cache stays valid across builds
+   * of the website as long as the toolchain is unchanged.
+   */
   key: string;
   /**
    * The files by path. `bytes` is the uncompressed size, and `packed` the size of the download. If `zipped` is set,
@@ -144,7 +147,10 @@ class ProgressMeter {
     progress(0, this.total);
   }
 
-  /** Returns a callback that counts `n` uncompressed bytes of the named file, scaled by its compression ratio. */
+  /**
+   * Returns a callback that records the arrival of `n` uncompressed bytes of the named file. The callback converts `n`
+   * to compressed bytes, using the file's compression ratio.
+   */
   track(name: string): (n: number) => void {
     const f = this.sizes.files[name];
     const ratio = f ? f.packed / f.bytes : 1;
@@ -230,7 +236,8 @@ export async function loadCompilerAssets(
 /** Copies the named files into the service worker's cache (scripts/sw.js), so that they are available offline. */
 async function cacheForOffline(sizes: DownloadSizes, names: string[]): Promise<void> {
   try {
-    // On a first visit, the files may be downloaded before the service worker starts, so it cannot cache them.
+    // On a first visit, the downloads may finish before the service worker starts. The service worker then never sees
+    // the files, so this function fills the cache itself.
     await navigator.serviceWorker.ready;
     const cache = await caches.open(`raftlab-big-${sizes.key}`);
     for (const url of names.map((name) => fileUrl(sizes, name))) {

@@ -52,7 +52,10 @@
   let player: InteractivePlayer;
   // svelte-ignore state_referenced_locally
   let playing = $state(activeRun.autoplay);
-  /** The first event that the last edit changed, or null if it changed none. The next action clears this note. */
+  /**
+   * The first event of the run that changed because of the learner's last code edit, or null if no event changed. It
+   * appears as a note above the cluster until the next action.
+   */
   // svelte-ignore state_referenced_locally
   let difference = $state.raw(controller.scenarioRequest ? undefined : activeRun.difference);
   let detailsOpen = $state(false);
@@ -77,7 +80,10 @@
     if (playing) untrack(() => onhighlight?.(undefined, false));
   });
 
-  /** Whether there is a guided scenario, and neither the learner nor the cluster has deviated from it. */
+  /**
+   * Whether a guided scenario is on track. It is off track if the learner performed an unexpected action ('left'), or
+   * if the cluster did not reach an expected state ('missed').
+   */
   const followsScenario = $derived(
     runner !== undefined && runner.state !== 'left' && runner.state !== 'missed',
   );
@@ -89,7 +95,10 @@
     if (!(e.target as Element).closest('.prompt')) controller.userInteracted = true;
   }
 
-  /** The time at which the guided scenario shows its next prompt or its result, or Infinity if it shows neither. */
+  /**
+   * The time at which the guided scenario shows its next prompt or its result, or Infinity if there is nothing to
+   * show.
+   */
   const promptTime = $derived(
     followsScenario &&
       runner!.scenario.resultText &&
@@ -104,7 +113,7 @@
   );
   /**
    * The number of the server that the visible prompt asks the learner to act on. The styles below highlight that
-   * server. It is undefined if a later line of the prompt's actions is a crash or a restart.
+   * server. If the prompt has a second action that is a crash or a restart, no server is highlighted.
    */
   const promptTarget = $derived(
     showsPrompt
@@ -115,8 +124,8 @@
   );
 
   /**
-   * Whether the playhead was before promptTime when the effect below last ran. Playback pauses only when it crosses
-   * promptTime, so the learner can press play there to continue.
+   * Whether the playhead was before promptTime when the effect below last ran. The effect pauses only at the moment
+   * when the playhead reaches promptTime. Otherwise, it would pause again as soon as the learner pressed play.
    */
   let wasBeforePrompt = false;
   $effect(() => {
@@ -130,11 +139,12 @@
     player.goToRecord(Math.max(0, model.countAt(t) - 1));
     seeking = false;
   }
-  /** True during `seek`, so that highlightPicked ignores the player's onpick callback. */
+  /** True while the function `seek` moves the player. highlightPicked then ignores the player's onpick callback. */
   let seeking = false;
 
   /**
-   * Calls `run` to simulate the scenario up to its next prompt or result, and then plays that part from time `from`.
+   * Continues the guided scenario. The callback `run` simulates up to the next prompt or the result. Playback then
+   * starts at the time `from`.
    */
   async function continueScenario(from: number, run: () => Promise<void>): Promise<void> {
     playing = false;
@@ -158,10 +168,10 @@
     playing = true;
   }
 
-  /** The violations ('broken') and program failures such as panics ('fault') that the notes can report. */
+  /** The problems to report above the cluster: violations ('broken') and program failures like panics ('fault'). */
   const problemMarks = $derived.by(() => {
     void version;
-    // A guided scenario describes its violations in its own text, so they need no note.
+    // Omit the violations during a guided scenario, because the scenario's own text describes them.
     return test
       ? []
       : model.marks.filter((k) => (k.kind === 'broken' && !followsScenario) || k.kind === 'fault');
@@ -188,13 +198,17 @@
     );
   });
 
-  /** Reports whether the run has a record of the given kind. Reading `version` makes callers reactive. */
+  /**
+   * Reports whether the run has a record of the given kind. The check of `version` is always true. It only makes
+   * Svelte call the function again when the records change.
+   */
   const hasRecord = (kind: number): boolean => version >= 0 && model.records.some((r) => r.kind === kind);
 
   /**
-   * The first piece of Raft state, such as the log, whose variable the learner has to identify. The learner is asked
-   * only once the cluster view needs the answer: after the first message, and for the snapshot index after the first
-   * snapshot. The election timer is only a decoration, so it never causes a question.
+   * The next piece of Raft state to ask the learner about, as in "Which field is the log?". Questions wait until the
+   * cluster view needs the answer, which is after the first message is sent. The question about the snapshot index
+   * also waits until a snapshot is saved (`r.more`). The election timer is only a decoration, so it is never asked
+   * about.
    */
   const unassignedMeaning = $derived(
     controller.meanings.find(({ open, name }) => {
@@ -210,8 +224,8 @@
   });
 
   /**
-   * Moves the playhead to just after a record, and highlights the code that ran there. If `field` names a variable,
-   * the highlight centers on the line that changed it.
+   * Moves the playhead to just after a record, and highlights the code that ran there. If the parameter `field` names
+   * a variable, the highlight centers on the line that changed the variable.
    */
   export function goToRecord(record: number, field = '', codeRequested = false): void {
     player.goToRecord(record);

@@ -23,8 +23,8 @@
   let { lang, scenario, recording, tools }: Props = $props();
 
   /**
-   * The wall-clock duration of playing a run without messages. The player normally paces playback by events, and would
-   * skip over the running timers of such a run.
+   * The real time that the playback takes if the recording contains no messages. Only the servers' timers move in that
+   * case. The player would skip over them as idle time, so this component plays at a constant speed instead.
    */
   const SILENT_RUN_MS = 5000;
 
@@ -35,7 +35,7 @@
   model.append(records, end);
   const hasMessages = records.some((r) => r.kind === Kind.Send);
 
-  /** The playhead, in virtual nanoseconds. */
+  /** The playhead, which is the virtual time on display, in nanoseconds. */
   let time = $state(end);
   /** The number of records up to the playhead. */
   let at = $state(model.countAt(end));
@@ -43,7 +43,10 @@
   let width = $state(0);
   /** On a small screen, the cluster is in a tab that may be hidden. Playback starts when it becomes visible. */
   const visible = $derived(width > 0);
-  /** The result text appears at the end, or at once if the run has no events and therefore no other captions. */
+  /**
+   * Whether to show the result text. It normally appears at the end. If the run has no notable events, there are no
+   * other captions, so the result text is visible from the start.
+   */
   const showsResult = $derived(time >= end || model.marks.length === 0);
   let frame = 0;
 
@@ -73,7 +76,8 @@
     return () => cancelAnimationFrame(frame);
   });
 
-  // Stop at the scenario's end. The recording continues past it, because drawing a message needs its arrival time.
+  // Stop at the scenario's end. The recording is longer than the scenario, because the player needs the arrival times
+  // of the messages that are still in flight at the end.
   $effect(() => {
     if (!playing || time < end) return;
     playing = false;

@@ -1,5 +1,6 @@
 <script lang="ts">
-  // The text and buttons that a guided scenario shows below the cluster, in ProgramPlayer and RecordingPlayer.
+  // The text and buttons that a guided scenario shows below the cluster, in ProgramPlayer and RecordingPlayer. A
+  // guided scenario is an exercise's scripted sequence of faults and requests.
   import type { Snippet } from 'svelte';
 
   interface Props {

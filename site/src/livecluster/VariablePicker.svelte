@@ -6,7 +6,7 @@
 
   interface Props {
     m: LiveClusterMessages;
-    /** The piece of state and its candidate variables. `meaning.open` is true until a variable is chosen. */
+    /** The piece of Raft state, and the variables that might hold it. `meaning.open` is true until one is chosen. */
     meaning: Meaning;
     /** Called with the chosen option, or with '' for "None of these". */
     onanswer: (option: string) => void;

@@ -4,8 +4,8 @@
 //
 // ClusterController (this file) decides which run is shown, and depends on no page or editor. There are three kinds of
 // runs:
-// - The user's scenario is a cluster with the actions, such as crashes, that the learner performed on it. The Go API
-//   calls a scenario a Story, and its actions `gestures`. It is replayed after every edit.
+// - The user's scenario is a cluster with the actions, such as crashes, that the learner performed on it. The scenario
+//   is replayed after every code edit. In the Go API, a scenario is a Story, and its actions are `gestures`.
 // - A guided scenario is an exercise's scripted sequence of actions (guidedScenario.svelte.ts).
 // - A test run comes from a grading, and can only be watched.
 //
@@ -29,9 +29,12 @@ import { firstDifference, type ProgramModel, TIME_TOLERANCE_NS } from './model.t
 
 /** The localStorage key for the learner's answers to questions such as "Which field is the log?". */
 const VARIABLES_STORAGE_KEY = 'raftlab-variables';
-/** When a scenario is replayed after an edit, it runs at most this long past its last action. */
+/** When a scenario is replayed after a code edit, the replay ends at most this long after the last action. */
 const REPLAY_TAIL_NS = 6e9;
-/** Reading variables is slow, so a failed test has them only for about this many server steps before the failure. */
+/**
+ * Reading the servers' variables is slow. The replay of a failed test therefore reads them only for about this many
+ * server steps before the failure.
+ */
 const STEPS_WITH_VARIABLES = 4000;
 
 /** One run of a test. `index` is its position among all runs of the grading. */
@@ -71,15 +74,15 @@ export interface ClusterRun {
   test?: TestRun;
   /** Set if this is the run of a guided scenario. */
   runner?: ScenarioRunner;
-  /** The first difference from the previous run. It is null if an edit changed no event. */
+  /** The first event that differs from the run before the last code edit, or null if the two runs agree. */
   difference?: Difference | null;
 }
 
 export class ClusterController {
   activeRun = $state.raw<ClusterRun>();
-  /** The pieces of Raft state that are drawn, such as the log, each with the learner's variable that holds it. */
+  /** For each piece of Raft state that the player draws, such as the log, the learner's variable that holds it. */
   meanings = $state.raw<Meaning[]>([]);
-  /** The number of queued or running changes of `activeRun`. The player ignores input while it is above 0. */
+  /** The number of queued or running changes of `activeRun`. The player ignores input until all have finished. */
   pendingChanges = $state(0);
   /** The number of runs shown so far. */
   runCount = $state(0);
@@ -98,7 +101,7 @@ export class ClusterController {
   private openedProgram: CompiledProgram | undefined;
   /** The user's scenario and its most recent run. Both are kept while a test is shown. */
   private userScenario: { story: Story; clusterRun?: ClusterRun } | undefined;
-  /** The variables that the learner identified, by the name of the piece of Raft state, such as "log". */
+  /** The learner's answers. Maps a piece of Raft state, such as "log", to the variable that holds it. */
   private variableAssignments = loadVariableAssignments();
   /** Resolves when the last queued change has finished. */
   private queueTail: Promise<void> = Promise.resolve();
@@ -110,8 +113,8 @@ export class ClusterController {
   }
 
   /**
-   * Replays the current scenario with a new version of the program. If a test run of that same version is being shown,
-   * the test stays on the screen.
+   * Replays the current scenario with a new version of the program. If the player is already showing a test run of the
+   * new version, the test stays on the screen instead.
    */
   loadProgram(program: CompiledProgram): Promise<void> {
     this.latestProgram = program;
@@ -130,8 +133,8 @@ export class ClusterController {
   }
 
   /**
-   * Plays a guided scenario from its start. If the latest program was not compiled from `files`, the scenario starts
-   * with the next call of loadProgram.
+   * Plays a guided scenario from its start. The parameter `files` is the source code that the scenario should run on.
+   * If the latest program was compiled from other files, the scenario waits for the next call of loadProgram.
    */
   playGuidedScenario(request: ScenarioRequest, files = this.latestProgram?.options.files): void {
     if (request !== this.scenarioRequest) this.userInteracted = false;
@@ -179,6 +182,8 @@ export class ClusterController {
       const story = await callLiveCluster<Story>(this.worker, { op: 'story', until });
 
       const clusterRun = await this.runStory(oldRun.program, story, until);
+      // If readFrom is positive, the servers' variables were not read at the start of the run. Events that are
+      // inferred from the variables are then missing, so the two runs are not compared.
       const difference =
         (story.readFrom ?? 0) > 0
           ? null
@@ -188,8 +193,9 @@ export class ClusterController {
   }
 
   /**
-   * Records that the variable `option` holds the piece of Raft state named `meaning`, such as "log", and replays the
-   * run to redraw it. An empty `option` means that no variable holds that state.
+   * Stores the learner's answer to a question such as "Which field is the log?", and replays the run with that answer.
+   * The parameter `meaning` names the piece of Raft state, such as "log". The parameter `option` is the chosen
+   * variable, or '' if no variable holds that state.
    */
   assignVariable(meaning: string, option: string): Promise<void> {
     this.variableAssignments = {
@@ -270,8 +276,11 @@ export class ClusterController {
   }
 
   /**
-   * Runs a guided scenario, and shows it at its first prompt (if interactive) or at its result. If the cluster never
-   * reaches the expected state, playback starts at the first prompted action instead, or at time 0 without one.
+   * Runs a guided scenario and shows it. An interactive scenario opens at its first prompt, and any other scenario
+   * opens at its result.
+   *
+   * If the cluster never reaches an expected state, playback starts at the first action that has a prompt. If the
+   * scenario did not get that far, playback starts at time 0.
    */
   private async runGuidedScenario(
     program: CompiledProgram,
@@ -313,7 +322,10 @@ export class ClusterController {
     return { t, old: describe(oldModel, found.old), now: describe(newModel, found.now), step };
   }
 
-  /** Simulates `story` up to time `until` and makes it the user's scenario. The caller activates the returned run. */
+  /**
+   * Simulates the scenario `story` up to the time `until`, and stores it as the user's scenario. To show the returned
+   * run, pass it to the method `activate`.
+   */
   private async runStory(program: CompiledProgram, story: Story, until: number): Promise<ClusterRun> {
     await this.openProgram(program);
     const engine = new ProgramEngine(this.worker);
@@ -360,8 +372,8 @@ export class ClusterController {
   }
 
   /**
-   * Loads `program` into the web worker. The active run's session is closed first, because it uses the same web
-   * worker. That run stays on the screen until another one is activated.
+   * Loads `program` into the web worker. The active run's session uses the same web worker, so the session is closed
+   * first. The old run stays on the screen until a new run is activated.
    */
   private async openProgram(program: CompiledProgram): Promise<void> {
     await this.activeRun?.session.close();

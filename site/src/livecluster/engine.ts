@@ -1,8 +1,9 @@
 // ProgramEngine runs the learner's program in a grader's web worker, as the Engine of a LiveSession. The Go side is
-// grader/internal/explore/livecluster. It calls a scenario a Story, and the scenario's actions `gestures`.
+// grader/internal/explore/livecluster. In its API, a scenario is a Story, and the scenario's actions are `gestures`.
 //
-// The simulation runs ahead of the playhead and cannot run backward, so an action at the playhead would have to replay
-// the whole scenario. To respond at once, the web worker keeps a second, standby run at the playhead.
+// The simulation runs ahead of the playhead (the virtual time on display), and cannot run backward. An action at the
+// playhead would therefore require a replay of the whole scenario. To avoid that delay, the web worker keeps a second
+// copy of the simulation, the standby run, which stays at the playhead.
 //
 // Times are virtual nanoseconds, and budgets are wall-clock milliseconds. A budget of 0 means no limit.
 
@@ -13,12 +14,21 @@ import type { GraderWorker } from '../grader/grader.ts';
 import { Kind, newRecord, RecordDecoder } from '../player/trace.ts';
 import { ProgramModel, type ProgramRecord } from './model.ts';
 
-/** The wall-clock limit for one call that advances a run. It is short, because a user's action waits for the call. */
+/**
+ * The wall-clock limit for one call that advances a run. The limit is short, because the web worker cannot handle a
+ * user's action until the call returns.
+ */
 const CALL_BUDGET_MS = 12;
-/** The wall-clock time for which the standby run pauses after it reaches the playhead, and after an action. */
+/**
+ * The standby run is a second simulation that follows the playhead. It rests for this much wall-clock time after it
+ * catches up, and after each action.
+ */
 const STANDBY_PAUSE_MS = 100;
 
-/** Calls an operation of the live cluster that returns JSON instead of records, such as 'new' or 'follow'. */
+/**
+ * Calls an operation of the Go package livecluster, such as 'new' or 'follow', and parses the JSON result. For
+ * operations that return records, use ProgramEngine.
+ */
 export const callLiveCluster = <T>(worker: GraderWorker, call: object): Promise<T> =>
   worker.callJson<T>('stage', JSON.stringify(call));
 
@@ -35,7 +45,10 @@ export class ProgramEngine implements Engine {
   private playheadTime = 0;
   /** Whether the loop in prepareForActionAt is running. */
   private preparing = false;
-  /** The number of `act` and `rewind` calls that are pending, or that ended less than STANDBY_PAUSE_MS ago. */
+  /**
+   * The number of `act` and `rewind` calls that are pending, or that ended less than STANDBY_PAUSE_MS ago. The standby
+   * run advances only while this number is 0.
+   */
   private priorityCalls = 0;
 
   constructor(worker: GraderWorker, failure?: Failure) {
@@ -49,7 +62,10 @@ export class ProgramEngine implements Engine {
     return this.call({ op: 'play', story, from });
   }
 
-  /** Starts the loaded program's test run with index `run`. Variables are read starting at time `from`. */
+  /**
+   * Starts a test run of the loaded program. The parameter `run` is the index of the test run. The servers' variables
+   * are not read before the time `from`.
+   */
   startTest(run: number, from: number, until: number): Promise<ClusterUpdate> {
     return this.call({ op: 'watch', run, from, until });
   }
@@ -109,8 +125,9 @@ export class ProgramEngine implements Engine {
   }
 
   /**
-   * Pauses the standby run until the effect of `call` is drawn. An action consumes the standby run, and booting the
-   * servers of the next standby run takes several frames, regardless of the budget.
+   * Suspends work on the standby run until the player has had time to draw the result of `call`. An action uses up the
+   * standby run, so a new standby run has to boot its servers. Booting blocks the web worker for several frames,
+   * regardless of the time budget.
    */
   private prioritize<T>(call: Promise<T>): Promise<T> {
     this.priorityCalls++;

@@ -1,5 +1,5 @@
 // A guided scenario is a list of instructions for a cluster that runs the learner's program, for example: wait for a
-// leader, ask the learner to crash it, wait for a new leader. The exercises define theirs in steps/scenarios.ts.
+// leader, ask the learner to crash it, wait for a new leader. The exercises' scenarios are in steps/scenarios.ts.
 //
 // The instructions wait for states instead of fixed times, so a scenario works with any program. The scenario's result
 // text is shown only if the cluster really reaches the final state.
@@ -37,10 +37,14 @@ export type Instruction =
   /** Waits until the condition holds. */
   | { until(v: ScenarioState): boolean }
   /**
-   * Waits for a server that satisfies `who`, and gives it the alias `find`. Servers with earlier aliases are skipped.
+   * Waits until the predicate `who` is true for some server, and gives that server the alias in the field `find`.
+   * Earlier aliases are never reassigned. For example, the search for C skips the servers A and B.
    */
   | { find: ServerAlias; who(n: NodeState, v: ScenarioState): boolean }
-  /** Performs actions, one per line. With `ask`, an interactive run prompts the learner to perform them instead. */
+  /**
+   * Performs actions, one per line. If the field `ask` is set and the run is interactive, the learner is prompted to
+   * perform the actions instead.
+   */
   | { do: string; ask?: ActionPrompt };
 
 /** The text that asks the learner for an action, and the label of the button that performs it. */
@@ -185,7 +189,8 @@ export class ScenarioRunner {
   }
 
   /**
-   * Advances `now` from record to record until the instruction's condition holds. Returns false after MAX_WAIT_NS.
+   * Advances this.now from record to record until the instruction's condition holds. Returns false if the condition
+   * still doesn't hold after MAX_WAIT_NS.
    */
   private async waitFor(instruction: Exclude<Instruction, { do: string }>): Promise<boolean> {
     const { model, session } = this;
@@ -203,7 +208,10 @@ export class ScenarioRunner {
     }
   }
 
-  /** Reports whether the instruction's condition holds. A successful `find` also assigns its alias, by a swap. */
+  /**
+   * Reports whether the instruction's condition holds. If a `find` instruction finds a server, that server swaps
+   * aliases with the server that had the wanted alias.
+   */
   private evaluate(instruction: Exclude<Instruction, { do: string }>, v: ScenarioState): boolean {
     if ('until' in instruction) return instruction.until(v);
 

@@ -52,7 +52,10 @@ export class ProgramModel extends Model {
     this.run.truncate(keep);
   }
 
-  /** Adds the records' payloads to `run`, and their changes to `variables`. `first` is the index of records[0]. */
+  /**
+   * Adds the records' payloads to this.run, and their changes of variables to this.variables. The parameter `first` is
+   * the index of records[0] within the whole run.
+   */
   private indexRecords(records: readonly ProgramRecord[], first: number): void {
     for (const [i, r] of records.entries()) {
       const at = first + i;
@@ -64,15 +67,18 @@ export class ProgramModel extends Model {
     }
   }
 
-  /** Returns the record index of the step that handles the message with the given ID, searching from `at`, or -1. */
+  /**
+   * Returns the record index of the step that handles the message with the given ID, or -1 if there is none. The
+   * search goes forward from record `at`.
+   */
   findHandlerStep(message: number, at: number): number {
     for (let i = at; i < this.count; i++) if (this.record(i)?.step?.message === message) return i;
     return -1;
   }
 
   /**
-   * Returns the record index of the server's last step that has code to highlight, or -1. The search goes backward
-   * from record `at` to time `since`. If `server` is -1, any server matches.
+   * Searches backward for a step of `server` that has code to highlight. The search starts at record `at`, and stops
+   * at the time `since`. Returns the step's record index, or -1. If `server` is -1, any server matches.
    */
   findLastStep(at: number, server: number, since: number): number {
     for (let i = at; (this.record(i)?.t ?? -1) >= since; i--)
@@ -81,8 +87,8 @@ export class ProgramModel extends Model {
   }
 
   /**
-   * Returns the record index of the server's last step that changed a variable at a known line, or -1. If `server` is
-   * -1, any server matches.
+   * Returns the record index of the server's last step that changed a variable, or -1. A change counts only if its
+   * source line is known. If `server` is -1, any server matches.
    */
   findLastChange(server: number): number {
     const found = this.records.findLastIndex(
@@ -101,8 +107,8 @@ export class ProgramModel extends Model {
   }
 
   /**
-   * Returns the highlight for the step at record `at`, or undefined if there is no code to show. If the step changed
-   * the variable `field`, the line of that change becomes the main line.
+   * Returns the lines to highlight for the step at record `at`, or undefined if there is no code to show. If the step
+   * changed the variable named by `field`, the line of that change becomes CodeHighlight.main.
    */
   highlightAt(at: number, field = ''): CodeHighlight | undefined {
     const { handler, ran = {}, changes = [] } = this.record(at)?.step ?? {};
@@ -129,7 +135,10 @@ export class ProgramModel extends Model {
 /** Shortens a long value to its last characters, because a log changes at its end. */
 const abbreviate = (value: string): string => (value.length > 24 ? `…${value.slice(-22)}` : value);
 
-/** The kinds of events that firstDifference compares. They depend on the program, unlike injected faults. */
+/**
+ * The kinds of events that firstDifference compares. Injected faults are omitted, because a code edit cannot change
+ * them.
+ */
 const COMPARED_KINDS: readonly MarkKind[] = [
   'campaign',
   'vote',
@@ -140,14 +149,15 @@ const COMPARED_KINDS: readonly MarkKind[] = [
   'broken',
 ];
 /**
- * Events at most this far apart count as simultaneous. Each reading of the clock takes virtual time, so even a
- * harmless edit shifts events slightly.
+ * Events at most this far apart count as simultaneous. Virtual time advances a little whenever the program reads the
+ * clock, so even a harmless code edit can shift events slightly.
  */
 export const TIME_TOLERANCE_NS = 1e5;
 
 /**
- * Returns the first event up to time `until` that only one of the runs has, as `old` or as `now`. Both are set if the
- * runs have different events at the same time. Returns undefined if the runs agree.
+ * Compares two runs up to the time `until`, and returns the first event that differs, or undefined if the runs agree.
+ * In the result, the field `old` is an event that only oldModel has, and the field `now` is an event that only
+ * newModel has. Both fields are set if the runs have different events at the same time.
  */
 export function firstDifference(
   oldModel: Model,

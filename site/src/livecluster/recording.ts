@@ -1,8 +1,9 @@
-// A Recording is a stored run of an exercise's guided scenario. It plays without the compiler and the grader, so an
-// exercise can show its problem before the learner's code runs.
+// A Recording is a stored run of an exercise's guided scenario, which is a scripted sequence of faults and requests. A
+// recording plays without the compiler and the grader, so the page can demonstrate the problem that the exercise
+// solves before the learner's code runs.
 //
-// Each recording takes a compilation, so the recordings are committed in labs/steps/runs. `make test-site` repeats
-// each run and fails if it differs. To record them again:
+// Making a recording requires compiling a program, so the recordings are committed in labs/steps/runs. `make test-site`
+// repeats each run, and fails if the run differs from its recording. To update the recordings:
 //
 //   make site && cd site && UPDATE=1 npx node --test tests/unit/recordings.test.ts
 
@@ -11,7 +12,7 @@ import type { ProgramRecord } from './model.ts';
 export interface Recording {
   /** The Go release that compiled the program, such as "go1.26". A different release produces a different run. */
   go: string;
-  /** The server ID for each of the scenario's aliases: index 0 is $A, index 1 is $B, and so on. */
+  /** The scenario's texts refer to servers as $A, $B, and so on. cast[0] is the server ID of $A, cast[1] of $B. */
   cast: number[];
   /** The time at which playback starts, in virtual nanoseconds. */
   begin: number;

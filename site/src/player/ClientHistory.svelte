@@ -20,9 +20,9 @@
     model: Model;
     /** The playback position in virtual ns. */
     t: number;
-    /** The number of records played so far. */
+    /** The number of trace records (simulator events) played so far. */
     at: number;
-    /** Changes whenever the model's records change. The model itself is not reactive. */
+    /** Counts the model's changes. The model is not reactive, so reading this prop is what triggers updates. */
     version: number;
     /** The ID of the selected node, or -1 if none is selected. */
     selected: number;
@@ -35,8 +35,8 @@
 
   const MAX_RECENT_OPERATIONS = 40;
   /**
-   * The operations to list: the most recent ones, and all older ones that demonstrate the violation. `hidden` is the
-   * number of operations omitted just before a row.
+   * The operations to list: the most recent operations, plus any older operations that demonstrate the violation.
+   * `hidden` is the number of operations omitted just before a row.
    */
   const rows = $derived.by(() => {
     void version;

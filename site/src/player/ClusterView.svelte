@@ -85,8 +85,8 @@
   const servers = $derived(model.servers);
   const cards = $derived(cluster.nodes.map((_, i) => model.card(i, cluster, t)));
 
-  // Every state contains a new `cut` array. Depending on this string instead avoids recomputing the layout while the
-  // links stay the same.
+  // Each ClusterState has a new `cut` array, even if no link changed. The layout depends on this string instead of the
+  // array, so that it is not recomputed after every record.
   const cutsKey = $derived(cluster.cut.join(''));
   const layout = $derived.by(() => {
     void cutsKey;
@@ -103,14 +103,22 @@
     );
   });
 
-  /** The only message that the Tab key reaches while none is selected. The M key cycles through the others. */
+  /**
+   * Only one message at a time can be reached with the Tab key. If no message is selected, that is the first message
+   * in flight. The M key cycles through all messages.
+   */
   const tabbableMessage = $derived(selectedMessage > 0 ? undefined : cluster.flights.values().next().value);
 
-  /** Returns a message's position (`at`), and the end of the line that trails it, relative to that position. */
+  /**
+   * Returns the coordinates at which to draw a message (`at`). A short line is drawn behind the message, and `trail`
+   * is the far end of that line, relative to the message.
+   */
   function locateMessage(f: InFlightMessage): { at: Point; trail: Point } {
     // Depend on the cluster's state, because a user's action can change the message's arrival time.
     void cluster;
     const delivery = model.nextDelivery(f.id, t);
+    // The message moves from the sender (0) to the receiver (1). If its arrival time is not known yet, assume a delay
+    // of 20 ms, and stop short of the receiver.
     let fraction = 0.5;
     if (!reducedMotion)
       fraction = delivery
@@ -138,7 +146,10 @@
     return list;
   });
 
-  /** Returns the points of a link's polyline. It curves around other servers, so that they don't look connected. */
+  /**
+   * Returns the points of the polyline that shows a link. The line curves around the servers in between, which would
+   * otherwise seem to be part of the link.
+   */
   function linkPoints(from: number, to: number): string {
     const path = messagePath(layout, from, to, servers);
     const between = Array.from({ length: 17 }, (_, i) => path(i / 16));
@@ -190,7 +201,10 @@
   const nodeAt = (p: Point): number =>
     layout.positions.findIndex((s) => Math.hypot(s.x - p.x, s.y - p.y) < layout.radius + 8);
 
-  /** Returns the ID of the message nearest to p. Messages can overlap, so the topmost may not be the intended one. */
+  /**
+   * Returns the ID of the message nearest to p. Messages can overlap, so the element that receives a click is not
+   * always the message that the user meant.
+   */
   function messageAt(p: Point): number {
     const distance = ({ at }: { at: Point }): number => Math.hypot(at.x - p.x, at.y - p.y);
     return (
@@ -240,6 +254,7 @@
     const d = drag;
     drag = null;
     const p = pointerPosition(e);
+    // A movement of less than 25 px counts as a click.
     if (Math.hypot(p.x - d.start.x, p.y - d.start.y) < 25) {
       click?.();
       return;
@@ -251,7 +266,8 @@
       return;
     }
 
-    // The user drew a line across the background. The sign of the cross product gives each node's side of it.
+    // The user drew a line across the background. The sign of the cross product tells on which side of the line a node
+    // lies.
     const side = (q: Point) => (p.x - d.start.x) * (q.y - d.start.y) - (p.y - d.start.y) * (q.x - d.start.x);
     const groups: [number[], number[]] = [[], []];
     for (const [i, q] of layout.positions.entries()) groups[side(q) < 0 ? 0 : 1].push(i);
@@ -273,8 +289,8 @@
   }
 
   /**
-   * The position of the selected message or node. A node's position remains the same object from record to record, so
-   * the slow search in positionPopover isn't repeated during playback.
+   * The coordinates of the selected message or node. For a node, this value stays the same object during playback.
+   * Svelte therefore doesn't repeat the slow call of positionPopover below.
    */
   const anchor = $derived.by(() => {
     const f = cluster.flights.get(selectedMessage);
@@ -417,7 +433,7 @@
           {/if}
         {/each}
 
-        <!-- Messages have a separate group, so that adding or removing one restyles only this group. -->
+        <!-- The messages have their own SVG group, so that adding or removing a message restyles only this group. -->
         <g>
           {#each lostMessages as g (g.at)}
             <g class="lost" aria-hidden="true">
@@ -514,7 +530,10 @@
     stroke-width: var(--wide);
     stroke-linecap: round;
   }
-  /* Shifting the water down reveals a strip of .shore, which matches the plate's lower edge. */
+  /*
+   * A partition border consists of two lines, with .channel on top of .shore. Shifting .channel down reveals a strip
+   * of .shore, which looks like the lower edge of the plate.
+   */
   .channel {
     stroke: var(--water);
     transform: translateY(6px);

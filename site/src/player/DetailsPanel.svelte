@@ -20,9 +20,9 @@
     state: ClusterState;
     /** The playback position in virtual ns. */
     time: number;
-    /** The number of records played so far. */
+    /** The number of trace records (simulator events) played so far. */
     at: number;
-    /** Changes whenever the model's records change. The model itself is not reactive. */
+    /** Counts the model's changes. The model is not reactive, so reading this prop is what triggers updates. */
     version: number;
     /** The ID of the selected node, or -1 if none is selected. */
     selected: number;
@@ -32,7 +32,10 @@
     follow: { index: number; term: number } | null;
     /** The term that the user chose to highlight, or 0. */
     followTerm: number;
-    /** Replaces the log table in the first tab, because a student's servers don't report their logs. */
+    /**
+     * Content to show in the first tab instead of the log table. It is used for a student's servers, which don't
+     * report their logs.
+     */
     panel?: { label: string; body: Snippet<[ClusterState, number]> } | undefined;
     /** Moves the player to just after the record with the given number. */
     ongo: (record: number) => void;
@@ -78,7 +81,10 @@
     ...(hasShards ? [['shards', m.shards] as const] : []),
   ] as const);
 
-  /** Goes to the last operation of the violation, and zooms the space-time diagram so that all of them fit. */
+  /**
+   * Moves the player to the last client operation involved in the violation, and zooms the space-time diagram so that
+   * all operations involved are visible.
+   */
   function zoomToViolatingOperations(): void {
     const all = [...model.violatingOperations.values()];
     const last = model.marks.findLast((k) => k.kind === 'witness');

@@ -11,9 +11,9 @@
     /** The player's texts in the user's language. */
     m: PlayerMessages;
     model: Model;
-    /** The number of records played so far. */
+    /** The number of trace records (simulator events) played so far. */
     at: number;
-    /** Changes whenever the model's records change. The model itself is not reactive. */
+    /** Counts the model's changes. The model is not reactive, so reading this prop is what triggers updates. */
     version: number;
     /** The ID of the selected node, or -1 if none is selected. */
     selected: number;
@@ -32,8 +32,11 @@
   const MAX_SCANNED_RECORDS = 5000;
 
   /**
-   * Selects the records to list. 'named' lists notable events, such as elections. 'told' adds the records in IO_KINDS.
-   * 'node' lists the records of the selected node.
+   * Selects the records to list:
+   * - 'all': every record.
+   * - 'named': notable events, such as elections.
+   * - 'told': notable events, plus the kinds of records in IO_KINDS.
+   * - 'node': the records of the selected node.
    */
   // svelte-ignore state_referenced_locally
   let filter = $state<'all' | 'named' | 'node' | 'told'>(model.run ? 'told' : 'named');

@@ -13,9 +13,9 @@
   interface Props {
     lang: Lang;
     failure: Failure;
-    /** Renders the run in a player. Without it, the events that led to the failure appear as a plain list. */
+    /** Renders the run in a player. If this prop is absent, the events that led to the failure appear as a list. */
     run?: Snippet | undefined;
-    /** Renders the events that led to the failure, if `run` doesn't include them. */
+    /** Renders the events that led to the failure. Omit this prop if the snippet `run` already shows the events. */
     timeline?: Snippet | undefined;
     /** Shown after the run and the hints. */
     footer?: Snippet | undefined;
@@ -25,7 +25,7 @@
     onmoment?: ((time: number, server: number) => void) | undefined;
     /** Whether the search for the cause is still running. */
     searching?: boolean;
-    /** The source position to show if the failure names none, such as "raft/raft.go:12". */
+    /** A source position such as "raft/raft.go:12". It is shown if the failure itself contains no position. */
     line?: string | undefined;
     /** The source position of the last change to a variable. It is shown only if no other position is known. */
     lastChangeLine?: string | undefined;
@@ -47,8 +47,8 @@
   const m = $derived(playerMessages(lang));
   const hints = $derived(f.hints ?? []);
   /**
-   * The number of visible hints. If the run failed because code is still missing, the first hint is shown at once. It
-   * only names the code to write next, so it gives nothing away.
+   * The number of visible hints. If the run failed because code is still missing, the first hint is visible from the
+   * start. That hint only names the code to write next, so it gives nothing away.
    */
   // svelte-ignore state_referenced_locally
   let revealedHints = $state(f.unfinished ? 1 : 0);
@@ -56,10 +56,11 @@
   const formatSeconds = (ns: number): string => (ns / 1e9).toFixed(3);
   /** Returns the short name of a server or a client, such as S1 or C0. */
   const nodeName = (n: number): string => (f.servers && n >= f.servers ? `C${n - f.servers}` : `S${n}`);
-  /** The position to link to, such as "raft/raft.go:12". Undefined if the cause already lists source lines. */
+  /** The source position to link to, such as "raft/raft.go:12". Undefined if the cause lists source lines itself. */
   const sourcePosition = $derived(f.cause?.lines ? undefined : f.code || line || lastChangeLine);
   /**
-   * The goroutine activity of the stuck nodes. It is hidden during the search, which may settle on another server.
+   * The goroutine activity of the stuck nodes. It is hidden while the grader searches for the cause, because the
+   * search may end up pointing to a different server.
    */
   const activity = $derived(searching ? [] : (f.activity ?? []).filter((a) => a.paths || a.waits));
   const fileAndLine = $derived(/^(.+):(\d+)$/.exec(sourcePosition ?? ''));
@@ -67,7 +68,7 @@
 
 <div class="failure" aria-busy={searching}>
   <h2>{f.message[lang]}</h2>
-  <!-- A cause without source lines stays hidden during the search, which may still replace it. -->
+  <!-- While the grader is searching, hide a cause without source lines. The search may find a better cause. -->
   {#if f.cause && (f.cause.lines || !searching)}
     {@const { title, time, server, what, lines = [] } = f.cause}
     <div class="cause">
@@ -243,7 +244,7 @@
   .line {
     font-size: var(--s1);
   }
-  /* Next to the editor, source lines are truncated to leave room for the hint. */
+  /* When this component appears next to the editor, source lines are truncated to leave room for the hint. */
   .short {
     overflow: hidden;
     text-overflow: ellipsis;

@@ -21,14 +21,17 @@
   let { m, model, state: cluster, follow, onfollow }: Props = $props();
 
   let width = $state(420);
-  /** The number of entries that fit into a row. */
+  /** The number of entries that fit into a row. An entry takes 54 px, and the other columns take 95 px. */
   const columnCount = $derived(Math.min(7, Math.max(3, Math.floor((width - 95) / 54))));
   const servers = $derived(cluster.nodes.slice(0, model.servers));
   const lastIndexes = $derived(servers.map((n) => n.base + n.log.length));
   const highestIndex = $derived(Math.max(0, ...lastIndexes));
   /** The last log index on the current page of the table, or null to keep showing the newest entries. */
   let pageEnd = $state<number | null>(null);
-  /** The log indexes to show as columns. The newest page also includes the last indexes of logs that lag behind. */
+  /**
+   * The log indexes to show as columns. While the table shows the newest entries, it also has columns for the last
+   * entries of shorter logs, so that the rows of lagging servers aren't empty.
+   */
   const indexes = $derived.by(() => {
     const end = Math.min(pageEnd ?? highestIndex, highestIndex);
     const shown = new Set<number>();

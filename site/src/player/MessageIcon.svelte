@@ -1,7 +1,7 @@
 <script lang="ts">
-  // Draws a message in flight, in the cluster view and on the home page. The icon resembles the message's effect:
-  // entries look like a log cell, a vote like a dot of the vote count, and a heartbeat like the timer's ring. Messages
-  // from or to a client are drawn as text labels.
+  // Draws a message in flight, in the cluster view and on the home page. Each icon resembles the part of a server's
+  // icon that the message affects. Entries look like a log cell, a vote looks like a dot of the vote count, and a
+  // heartbeat looks like the timer's ring. Messages from or to a client are drawn as text labels.
   import type { MessageSummary } from './decodedRun.ts';
   import { formatBytes } from './describe.ts';
   import { messageLetter, termColourIndex } from './format.ts';
@@ -38,8 +38,8 @@
     const isShortText = f.body.length > 0 && f.body.length <= 24 && f.body.every((byte) => byte >= 32);
     const text = isShortText ? formatBytes(f.body) : f.method;
 
-    // The lessons' messages start with a serial number, which is removed from replies. A request that contains only
-    // numbers and node names would be meaningless, so its method is shown instead.
+    // In the lessons, a message's body starts with a serial number. Remove that number from a reply. If a request
+    // contains only numbers and node names, the body means nothing to the reader, so show the method instead.
     if (f.method === 'Reply') return text.replace(/^\d+ /, '').slice(0, 14);
     if (!reply && /^\d+( [SC]?\d*)*$/.test(text)) return f.method.slice(0, 14);
     return (text.replace(/( #|^0 )C\d+\.\d+$/, '') || f.method).slice(0, 14);

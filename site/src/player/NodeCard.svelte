@@ -37,11 +37,11 @@
     const [left, right] = edgeDistances;
     const onLeft = left < right - 1;
 
-    // Messages cross the middle of the view, so the card goes on the node's outer side. If it doesn't fit there, it
-    // goes above the node.
+    // Messages cross the middle of the view, so the card goes between the node and the nearer edge. If the card
+    // doesn't fit there, it goes above the node.
     if (Math.min(left, right) < gap + w + MARGIN)
       return { x: onLeft ? MARGIN - left : right - MARGIN - w, y: -gap - h };
-    // A tall card grows upwards, because a log or an operation is written below the node.
+    // A tall card extends upwards, so that it doesn't cover the log or the operation shown below the node.
     return { x: onLeft ? -gap - w : gap, y: Math.min(-h / 2, radius - 3 - h) };
   });
 </script>

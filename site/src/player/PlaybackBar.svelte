@@ -1,7 +1,7 @@
 <script lang="ts">
   // The player's bar below the cluster view: a caption, the playback buttons, a timeline and the speed menu. The
-  // timeline shows the run's key events, such as elections and crashes. They are evenly spaced, regardless of the time
-  // between them.
+  // timeline shows the run's key events, such as elections and crashes. The events are evenly spaced, regardless of
+  // the time between them.
   import type { Snippet } from 'svelte';
   import DeferredRender from './DeferredRender.svelte';
   import { formatMilliseconds, nodeName } from './describe.ts';
@@ -65,7 +65,10 @@
 
   const fullStop = $derived(/[\p{L}\p{N}”)]$/u.test(caption.what) ? m.stop : '');
 
-  /** The named speeds play from one key event to the next. The numbers are virtual seconds per real second. */
+  /**
+   * The playback speeds. 'slow', 'normal' and 'fast' pause at each key event. A number selects a constant speed, in
+   * virtual seconds per real second.
+   */
   const PACES = ['slow', 'normal', 'fast', '0.1', '1', '10'];
   const MARGIN = 10;
   const eventSpacing = $derived(
@@ -73,11 +76,12 @@
   );
   const eventX = (i: number): number => MARGIN + eventSpacing * (i + 0.5);
 
-  /** A label near either end moves inwards, so that it isn't cut off. */
+  /** Returns the x coordinate of event i's label. Near an end of the timeline, the label moves inwards to fit. */
   const labelX = (i: number): number => Math.max(40, Math.min(width - 40, eventX(i)));
 
   /**
-   * The kinds of events that get a label whenever there is room. Other events get one only while they are current.
+   * The kinds of events that get a label on the timeline whenever there is room. An event of another kind gets a label
+   * only while it is the current event.
    */
   const LABELLED_KINDS: MarkKind[] = [
     'elected',
@@ -116,9 +120,11 @@
   }
 
   /**
-   * The coloured bands above the timeline. Each spans a leadership, from the election until the leader stops leading
-   * or another one is elected. A run with several Raft groups has several leaders, so its bands show the shard
-   * configurations instead. `from` and `to` are indexes of key events, and `to` is -1 for an ongoing band.
+   * The coloured bands above the timeline. A band starts when a leader is elected. It ends when that server stops
+   * leading or the next leader is elected.
+   *
+   * A run with several Raft groups has several leaders at the same time, so the bands show the shard configurations
+   * instead. The fields `from` and `to` are indexes of key events. `to` is -1 if the band has not ended.
    */
   const bands = $derived.by(() => {
     const list: { from: number; to: number; term: number; name: string }[] = [];

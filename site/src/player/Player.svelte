@@ -13,8 +13,8 @@
   // Only this component advances the playback. Its children just draw the current position, which consists of a
   // virtual time (`time`) and a number of records (`at`). Both are needed, because many records share one time.
   //
-  // The folder may import only from ../base. Both folders are also bundled into the HTML replay, which is committed,
-  // so run `make player` after changing them.
+  // This folder may import only from ../base. Both folders are also bundled into grader/report/player/player.html.
+  // That file is committed, so run `make player` after changing either folder.
   import { onMount, type Snippet, untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import ClusterView from './ClusterView.svelte';
@@ -32,7 +32,7 @@
 
   /** A running cluster, which appends records to the model on demand. */
   export interface LiveSource {
-    /** Simulates up to virtual time t, in ns. It may stop earlier to fit into one animation frame. */
+    /** Simulates up to virtual time t, in ns. The call may stop earlier, so that it fits into an animation frame. */
     advance(t: number): Promise<void>;
     /** Whether the run is over, so that no more records will come. */
     readonly ended: boolean;
@@ -47,14 +47,15 @@
     /** Whether to pause automatically when the cluster becomes idle. */
     pauseWhenIdle?: boolean;
     /**
-     * A time, in ns, that the playback hits exactly instead of skipping over it, so that the page can pause there.
+     * A virtual time, in ns, at which the embedding page wants to pause. Playback advances in jumps, and the player
+     * shortens one jump to land exactly on this time.
      */
     until?: number;
-    /** Whether to play up to `until` at real-time speed or faster, without pausing at key events. */
+    /** Whether to play at real-time speed or faster, without pausing at key events, up to the time `until`. */
     fastForward?: boolean;
     /** The playback position in virtual ns. */
     time?: number;
-    /** The number of records played so far. */
+    /** The number of trace records (simulator events) played so far. */
     at?: number;
     /** Set by the player: true at the furthest position played so far, and false after the user rewinds. */
     atLatest?: boolean;
@@ -75,8 +76,8 @@
     /** Replaces the caption below the cluster view. */
     customCaption?: Snippet | undefined;
     /**
-     * Replaces the log table in the first tab, because a student's servers don't report their logs. `body` receives
-     * the cluster's state and the number of records played.
+     * Content to show in the first tab instead of the log table. It is used for a student's servers, which don't
+     * report their logs. The snippet `body` receives the cluster's state and the number of records played.
      */
     panel?: { label: string; body: Snippet<[ClusterState, number]> } | undefined;
     /** The open tab of the details panel. */
@@ -111,7 +112,8 @@
     details = true,
   }: Props = $props();
 
-  // The custom first tab shows the contents of the selected message, so selecting a message opens that tab.
+  // If the prop `panel` fills the first tab ('logs'), that tab shows the selected message's contents. Open the tab
+  // when the user selects a message.
   $effect(() => {
     if (panel && selectedMessage > 0) view = 'logs';
   });
@@ -125,8 +127,8 @@
   let followTerm = $state(0);
   let reducedMotion = $state(false);
   /**
-   * The playback speed. 'slow', 'normal' and 'fast' play from one key event to the next. A number, such as '0.1',
-   * plays at that many virtual seconds per real second.
+   * The playback speed. 'slow', 'normal' and 'fast' pause at each key event. A number, such as '0.1', selects a
+   * constant speed in virtual seconds per real second.
    */
   let pace = $state('normal');
   /** If not empty, this text replaces the caption of the latest key event. */
@@ -137,7 +139,10 @@
   const pacer = new Pacer();
   /** Whether the player paused itself because the cluster was idle. */
   let pausedForIdle = false;
-  /** The number of consecutive idle rounds (playback without a key event) in which there was no leader. */
+  /**
+   * The number of consecutive idle rounds in which the cluster had no leader. An idle round is a stretch of playback
+   * without a key event.
+   */
   let idleRounds = 0;
   /** Reports whether the cluster can still produce records. */
   const canGrow = (): boolean => live !== undefined && !live.ended;
@@ -146,13 +151,16 @@
     void version;
     return model.rewriteCount;
   });
-  /** An action in the past removes the later records, so `at` can briefly exceed the number of records. */
+  /**
+   * The prop `at`, limited to the number of records. If the user rewinds and then acts, the later records are removed,
+   * so the prop can briefly be too large.
+   */
   const clampedAt = $derived.by(() => {
     void version;
     return Math.min(at, model.count);
   });
-  // This depends on rewriteCount rather than version. A running cluster constantly appends records, but those don't
-  // affect the state at the playback position.
+  // The cluster's state at the playback position. Appending records doesn't affect this state, but removing records
+  // can. The value therefore depends on rewriteCount, which counts only the removals, rather than on `version`.
   const cluster = $derived.by(() => {
     void rewriteCount;
     return model.stateAfter(clampedAt);
@@ -162,7 +170,10 @@
     return keyEventsOf(model);
   });
   const pastEventCount = $derived(nextEventIndex(keyEvents, at));
-  /** The number of key events on the timeline. A running cluster hides events that were not played yet. */
+  /**
+   * The number of key events on the timeline. For a running cluster, the simulation is ahead of the playback, and the
+   * timeline omits the events that were not played yet.
+   */
   const revealedEventCount = $derived(
     live
       ? Math.max(pastEventCount, nextEventIndex(keyEvents, model.countAt(furthestTime)))
@@ -170,10 +181,13 @@
   );
   const revealedEvents = $derived.by(() => {
     void rewriteCount;
-    // keyEvents is not tracked, because it also changes when hidden events are appended.
+    // Don't track keyEvents, because it also changes when the simulation appends events that aren't shown yet.
     return untrack(() => keyEvents).slice(0, revealedEventCount);
   });
-  /** The violation for the failure banner. The live cluster has no banner, because its page reports failures. */
+  /**
+   * The violation to show in the failure banner. The live cluster of the coding pages (hasInferredState) gets no
+   * banner, because those pages report failures themselves.
+   */
   const violation = $derived(
     model.hasInferredState ? undefined : revealedEvents.find((k) => k.kind === 'broken'),
   );
@@ -220,12 +234,15 @@
     onpick?.({ record: i });
   }
 
-  /** The value of `at` at which the user opened the failure's explanation, or -1 if it is closed. */
+  /**
+   * The playback position, in records, at which the user opened the failure's explanation, or -1. The explanation is
+   * visible only at that position.
+   */
   let reasonOpenAt = $state(-1);
 
   /**
-   * Goes to a failure. If a custom caption hides the failure's explanation, this also toggles a box with the
-   * explanation below the banner.
+   * Moves the player to a failure. Normally the caption then explains the failure. If the page replaced the caption
+   * with customCaption, this function toggles a box with the explanation below the banner instead.
    */
   function showFailure(failure: Mark): void {
     const wasOpen = reasonOpenAt === at;
@@ -233,7 +250,7 @@
     reasonOpenAt = wasOpen ? -1 : at;
   }
 
-  /** Updates the player after the page changed the model. The current position becomes the furthest one. */
+  /** Updates the player after the page changed the model, and resets furthestTime to the playback position. */
   export function refresh(): void {
     version = model.version;
     at = Math.min(at, model.count);
@@ -250,8 +267,8 @@
   }
 
   /**
-   * Goes to the next (`step` 1) or previous (`step` -1) key event that matches. If necessary, a running cluster is
-   * simulated further to find one.
+   * Goes to the next (`step` 1) or previous (`step` -1) key event for which `matches` returns true. If necessary, a
+   * running cluster is simulated further to find the event.
    */
   async function jumpToEvent(step: 1 | -1, matches: (k: Mark) => boolean = () => true): Promise<void> {
     playing = false;
@@ -277,6 +294,7 @@
 
   /** Moves forward (`step` 1) or back (`step` -1) by a single record. */
   async function stepRecord(step: 1 | -1): Promise<void> {
+    // After the last record, simulate 10 ms at a time until another record appears, for at most 10 virtual seconds.
     while (step > 0 && at >= model.count && live && canGrow() && model.end < time + 10e9)
       await live.advance(model.end + 1e7);
     version = model.version;
@@ -394,7 +412,8 @@
       pacer.waitForCaption(what.length + (keyEvent.kind === 'broken' ? why.length : 0));
     }
 
-    // Without a leader, wait for a second idle round, because a long election timeout may still expire.
+    // Pause after one stretch of playback without a key event (an idle round). If the cluster has no leader, play a
+    // second round first, because a long election timeout may still expire.
     const idleRoundEnded = idle && !pacer.idle;
     if (pauseWhenIdle && idleRoundEnded) {
       const hasLeader = statusText !== '';

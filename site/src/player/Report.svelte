@@ -37,7 +37,8 @@
   // svelte-ignore state_referenced_locally
   const cause = failure && locateCause(model, failure);
 
-  // The player opens at the first interview question if there is one, else at the cause, else at the violation.
+  // Choose the initial playback position. In order of preference, it is the event that the first interview question
+  // asks about, the cause of the failure, or the violation.
   let time = $state(firstQuestion?.time ?? cause?.time ?? violation?.t ?? 0);
   let at = $state((firstQuestion?.record ?? cause?.record ?? violation?.at ?? -1) + 1);
   // svelte-ignore state_referenced_locally

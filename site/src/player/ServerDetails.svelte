@@ -16,7 +16,7 @@
     run: DecodedRun;
     lang: Lang;
     state: ClusterState;
-    /** The number of records played so far. */
+    /** The number of trace records (simulator events) played so far. */
     at: number;
     /** The ID of the selected node, or -1 if none is selected. */
     selected: number;
@@ -29,7 +29,7 @@
   let { model, run, lang, state, at, selected, selectedMessage, variables, ongo }: Props = $props();
   const texts = $derived(reportMessages(lang));
 
-  /** Returns the number of the record that sent message `id`, or -1 if it is not among the records played. */
+  /** Returns the number of the Send record of message `id`, or -1 if the playback has not reached that record. */
   function findSendRecord(id: number): number {
     for (let i = at - 1; i >= model.first; i--) {
       const r = model.record(i)!;

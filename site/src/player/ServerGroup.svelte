@@ -9,7 +9,7 @@
     /** The player's texts in the user's language. */
     m: PlayerMessages;
     area: Box;
-    /** The group's position among all groups. The shard controller is at 0. */
+    /** The group's index among all groups. The shard controller has index 0. */
     index: number;
     /** The current placement of the shards, if known. */
     shardState: ShardStep | undefined;

@@ -17,7 +17,10 @@
     radius: number;
     /** The remaining fraction of the election timeout, from 0 to 1. */
     timer: number;
-    /** The progress towards each majority that the server is waiting for: `yes` out of `of` servers agreed. */
+    /**
+     * One tally for each majority that the server is waiting for. The field `yes` counts the servers that agreed, and
+     * the field `of` is the total number of servers.
+     */
     tallies: { yes: number; of: number }[];
     /** The number of log entries that fit below the server. */
     capacity?: number;
@@ -45,7 +48,7 @@
   const SNAPSHOT_CELLS = 3;
   /** A timeout of an hour or more counts as disabled, and is not drawn. */
   const HOUR_NS = 3.6e12;
-  /** A command of a single letter fits into its log cell. Other cells show the entry's term. */
+  /** Matches a command of a single letter. A log cell shows the command if it matches, and the term otherwise. */
   const SINGLE_LETTER = /^\p{L}$/u;
   const CROWN =
     'M-36.7 -30.6L-18.3 -13.4L0 -39.1L18.3 -13.4L36.7 -30.6L33 26.9Q31.8 34.2 24.4 34.2L-24.4 34.2Q-31.8 34.2 -33 26.9Z';
@@ -57,7 +60,7 @@
   const showsTimer = $derived(
     n.up && !isLeader && !(isCandidate && simple) && n.deadline - n.armedAt < HOUR_NS,
   );
-  /** The commit index is not on the disk, so a crash loses it. */
+  /** The commit index to draw. It is 0 for a crashed server, because Raft doesn't persist the commit index. */
   const commit = $derived(n.up || simple ? n.commit : 0);
   const cell = $derived(logCellSize(r));
 
@@ -84,7 +87,10 @@
   const value = $derived(n.up && n.note === 'value' ? formatBytes(n.noteData) : '');
   const logY = $derived(r + 10 + (tallies.length > 0 ? 14 : 0));
 
-  /** Returns the width of the first `count` tallies, measured in dots. Each is followed by a space of one dot. */
+  /**
+   * Returns the width of the first `count` tallies, measured in dots. A tally has one dot per server, followed by a
+   * space as wide as a dot.
+   */
   const widthInDots = (count: number): number =>
     tallies.slice(0, count).reduce((sum, { of }) => sum + of + 1, 0);
 

@@ -1,6 +1,6 @@
 <script lang="ts">
-  // The "Shards" tab of the details panel. It lists the group that owns each shard, and the groups that actually serve
-  // it at the playback position. A row is highlighted if the two differ.
+  // The "Shards" tab of the details panel. For each shard, it lists the owning group, and the groups that actually
+  // serve the shard at the playback position. A row is highlighted if the serving groups differ from the owner.
   import type { ShardStep } from '../base/go.d.ts';
   import type { PlayerMessages } from './messages.ts';
 

@@ -15,7 +15,7 @@
     model: Model;
     /** The playback position in virtual ns. */
     t: number;
-    /** Changes whenever the model's records change. The model itself is not reactive. */
+    /** Counts the model's changes. The model is not reactive, so reading this prop is what triggers updates. */
     version: number;
     /** The ID of the selected node, or -1 if none is selected. */
     selected: number;
@@ -53,6 +53,7 @@
   const TOP = 22;
   const height = $derived(TOP + model.nodes * ROW_HEIGHT);
 
+  /** The time at the diagram's left edge. The playback position is drawn at 80% of the width. */
   const windowStart = $derived(Math.max(0, t - windowNs * 0.8));
   const x = (time: number) => LEFT + ((time - windowStart) / windowNs) * (canvasWidth - LEFT);
   const y = (node: number) => TOP + ROW_HEIGHT * (node + 0.5);
@@ -127,7 +128,7 @@
       r.since = end;
     };
 
-    /** Draws message `id`, which arrives at node `to` or is lost at time `at`. */
+    /** Draws the line of message `id`, addressed to node `to`. The parameter `at` is the time of arrival or loss. */
     const drawMessage = (id: number, to: number, at: number, lost: boolean) => {
       const f = sentMessages.get(id);
       if (!f) return;
@@ -280,7 +281,7 @@
       }
     }
 
-    // Finish the nodes' lines. Messages that are still in flight at that time are not drawn.
+    // Extend each node's line to the end of the diagram. Messages that are still in flight there are not drawn.
     const lineEnd = Math.min(windowEnd, model.end);
     for (const node of rows.keys()) extendNodeLine(node, lineEnd);
     for (const [t2, node, symbol] of symbols) {

@@ -18,7 +18,7 @@
     lang: Lang;
     /** The playback position in virtual ns. */
     time: number;
-    /** The number of records played so far. */
+    /** The number of trace records (simulator events) played so far. */
     at: number;
     /** The open tab of the details panel. */
     view: PanelTab;
@@ -48,7 +48,7 @@
   let player: Player | undefined = $state();
   let selectedMessage = $state(0);
 
-  // Selecting a server or a message opens the details panel, because the information about it appears only there.
+  // Open the details panel when the user selects a server or a message, because only that panel describes them.
   $effect(() => {
     if (selected >= 0 || selectedMessage > 0) details = true;
   });

@@ -5,8 +5,11 @@
 
   interface Props {
     /**
-     * A scalar's text, a struct (`f` lists the fields), a map (`m` lists the pairs), or a list (`n` is its length, and
-     * `e` its last elements). `t` is the name of the Go type.
+     * The value has one of four forms. In the last three, `t` is the name of the Go type.
+     * - A scalar is a string.
+     * - A struct lists its fields in `f`.
+     * - A map lists its key/value pairs in `m`.
+     * - A list has its length in `n`, and its last elements in `e`.
      */
     value: Plain;
     /** The label before the value, such as a field name or a map key. */

@@ -12,7 +12,7 @@
     model: Model;
     variables: Variables;
     lang: Lang;
-    /** The number of records played so far. */
+    /** The number of trace records (simulator events) played so far. */
     at: number;
     /** Moves the player to just after the record that set the variable `field`. */
     ongo: (record: number, field?: string) => void;
@@ -23,9 +23,11 @@
   const now = $derived(model.record(at - 1)?.t);
 
   /**
-   * The number of records after which memory and disk are compared to find unsaved values. A server's step changes all
-   * its variables at once, but its Save record comes later. Saving is early enough if no message is sent first, so
-   * this skips ahead over the step's remaining records, up to the first Send.
+   * The point of the run, as a number of records, at which memory and disk are compared to find unsaved values.
+   *
+   * In the trace, a server's step changes the variables first, and the Save record follows later. Comparing in between
+   * would wrongly flag the new values, because a server only has to save before it sends a message. The comparison
+   * therefore happens at the end of the current step, or just before the step's next Send record.
    */
   const diskCheckAt = $derived.by(() => {
     const isLocalEffect = (r: TraceRecord | undefined): boolean =>
@@ -41,8 +43,8 @@
     return { orderedFields: variables.orderedFields, raftFields: variables.raftFields };
   });
   /**
-   * Whether the table starts with only Raft's variables. A run with clients tests a service, whose variables matter as
-   * much as Raft's, so it shows all of them.
+   * Whether the table initially hides the variables that are not Raft's state. If the run has clients, it tests a
+   * service on top of Raft. The service's variables matter too, so nothing is hidden.
    */
   const collapsible = $derived(
     model.clients === 0 && raftFields.length > 0 && raftFields.length < orderedFields.length,
@@ -122,7 +124,7 @@
     font-family: var(--mono);
     font-weight: 400;
   }
-  /* Five servers fit next to each other, because a column may be as narrow as its longest word. */
+  /* Wrap the values, so that the columns of five servers fit next to each other. */
   td > * {
     display: block;
     max-inline-size: 14rem;

@@ -13,7 +13,7 @@
     m: PlayerMessages;
     /** The operations to list. `call` and `return` are times in ns. `return` is negative if there was no answer. */
     history: readonly ClientOperation[];
-    /** The run. If it and `ongo` are given, the times become buttons that move the player. */
+    /** The run's model. If both `model` and `ongo` are given, the times become buttons that move the player. */
     model?: Model | undefined;
     /** Moves the player to just after the record with the given number. */
     ongo?: ((record: number) => void) | undefined;

@@ -1,7 +1,9 @@
 // This file gives access to the decoded payloads of a student's run. The trace stores messages, saved states and
-// commands as raw bytes. The grader decodes them in Go, and sends them as values of type Plain: a scalar's text, a
-// struct (`f` lists the fields), a map (`m` lists the pairs), or a list (`n` is its length, and `e` its last
-// elements).
+// commands as raw bytes. The grader decodes them in Go into values of type Plain, which has four forms:
+// - A scalar is a string.
+// - A struct lists its fields in `f`.
+// - A map lists its key/value pairs in `m`.
+// - A list has its length in `n`, and its last elements in `e`.
 import type { ClientOperation, Decoded, Plain, ShardStep } from '../base/go.d.ts';
 import { Kind, type TraceHeader, type TraceRecord } from './trace.ts';
 
@@ -61,7 +63,7 @@ function formatUntruncated(v: Plain, maxLength: number): string {
   return s && s.length <= maxLength ? s : `[${v.n}×]`;
 }
 
-/** Returns the index of the last element of a sorted list that is less than `at`, or -1 if there is none. */
+/** Searches a sorted list for the last element below the value `at`. Returns that element's index, or -1. */
 export function lastIndexBefore(list: readonly number[], at: number): number {
   let lo = 0;
   let hi = list.length;
@@ -88,7 +90,10 @@ export interface MessageSummary {
 const findField = (v: Plain | undefined, name: RegExp): Plain | undefined =>
   typeof v === 'object' && 'f' in v ? v.f.find(([field]) => name.test(field))?.[1] : undefined;
 
-/** The decoded payloads of a run's records, with indexes for finding saves, output and test lines. */
+/**
+ * The decoded payloads of a run's records. The class also indexes the records, to look up a server's saved state, its
+ * output, and the test's current line at any point of the run.
+ */
 export class DecodedRun {
   readonly proposals: Proposal[] = [];
   private records: TraceRecord[] = [];

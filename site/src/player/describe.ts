@@ -41,8 +41,8 @@ export function nodeName(model: Naming, node: number): string {
 }
 
 /**
- * Returns the text below a server's icon: its last line of output, if any. Otherwise, a server without a Raft role
- * shows its latest note, such as "primary".
+ * Returns the text below a server's icon. This is the server's last line of output, if there is one. Otherwise, for a
+ * server without a Raft role, it is the status from the latest Note record, such as "primary".
  */
 export function noteText(m: PlayerMessages, model: Naming, n: NodeState): string {
   if (n.up && n.printed.length > 0) {
@@ -83,8 +83,8 @@ export function formatMilliseconds(t: number): string {
 }
 
 /**
- * Formats a message's method and fields. For a student's message, the caller passes the formatted `fields`. Without
- * them, the body is decoded as a message of the built-in Raft.
+ * Formats a message's method and fields. For a student's message, the caller passes the formatted fields in the
+ * parameter `fields`. If that parameter is empty, the body is decoded as a message of the built-in Raft.
  */
 export function messageText(method: string, body: Uint8Array, fields = ''): string {
   if (fields) return `${method} ${fields}`;
@@ -151,10 +151,11 @@ export function violationText(
   r: TraceRecord,
 ): { what: string; why: string } {
   const what = m.violated(r.name);
-  // The bug clinic removes the property's name, because the learner has to find it.
+  // In the bug clinic, the record has no property name, because the learner's task is to identify the property.
   if (!r.name) return { what, why: m.whichProperty };
 
-  // In a run of a student's code, the record contains no term or index, so the grader's message is used instead.
+  // The explanations in m.broken need a term and an index. In a run of a student's code, the Violation record has
+  // neither, so use the grader's failure message instead.
   const name = (node: number): string => (node >= 0 ? nodeName(model, node) : '');
   const reason = model.graded
     ? model.failureMessage

@@ -18,7 +18,7 @@ export function termTextColour(term: number): string {
   return DARK_COLOURS.has(termColourIndex(term)) ? 'var(--on-dark)' : 'var(--on-light)';
 }
 
-/** The symbol for a client operation in the smallest history that demonstrates a violation. */
+/** The symbol that marks the client operations that demonstrate a violation. */
 export const VIOLATION_MARKER = '◆';
 
 /** Returns the letter that labels a message in diagrams, such as H for a heartbeat. */

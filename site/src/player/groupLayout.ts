@@ -7,7 +7,7 @@ const GAP = 8;
 const HEADER_HEIGHT = 46;
 /** The maximum horizontal distance between neighbouring servers of a group. */
 const MAX_SERVER_SPACING = 110;
-/** The maximum distance by which every second server is moved down. */
+/** The servers of a group form a zigzag. This is the maximum vertical distance between neighbours. */
 const MAX_STAGGER = 56;
 
 /**

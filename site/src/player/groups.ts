@@ -1,13 +1,15 @@
 // This file names and describes the Raft groups of a sharded run: one shard controller, and several groups that store
-// shards. A ShardStep lists, at one point of the run, each shard's owner according to the configuration (`groups`),
-// and the groups that actually serve it (`serving`).
+// shards.
+//
+// A ShardStep is the placement of the shards at one point of the run. groups[shard] is the group that owns the shard
+// according to the configuration, and serving[shard] lists the groups that actually serve the shard.
 import type { ShardStep } from '../base/go.d.ts';
 import type { PlayerMessages } from './messages.ts';
 
 /** The number of the first group that stores shards, as in the tests' messages. The controller is group 0. */
 const FIRST_SHARD_GROUP = 100;
 
-/** Converts a group's position (0, 1, 2, ...) to its number (0, 100, 101, ...). */
+/** Converts a group's index (0, 1, 2, ...) to its number (0, 100, 101, ...). */
 export function groupNumber(index: number): number {
   return index === 0 ? 0 : FIRST_SHARD_GROUP - 1 + index;
 }

@@ -39,7 +39,10 @@ export interface Layout {
   partitionBorders: [Point, Point][];
   /** Pairs of nodes that can communicate although borders lie between them. They are drawn as bridges. */
   crossBorderLinks: [number, number][];
-  /** Cut links, as [from, to], that no border shows because the nodes are still connected through other servers. */
+  /**
+   * The cut links to cross out, as [from, to]. No partition border shows these cuts, because the two nodes are still
+   * connected through other servers.
+   */
   cutLinks: [number, number][];
   /** Links, as [from, to], that work only in this direction. */
   oneWayLinks: [number, number][];
@@ -77,9 +80,7 @@ const TIMER_OFFSET = 7;
 export const logCellSize = (radius: number): { w: number; h: number; step: number } =>
   radius < 25 ? { w: 12, h: 14, step: 14 } : { w: 17, h: 20, step: 19 };
 
-/**
- * Returns the vertical distance that two servers need so that the lower one doesn't cover the other's log or text.
- */
+/** Returns the vertical distance that keeps a server clear of the log and the text of the server above it. */
 const rowHeight = (radius: number): number =>
   2 * radius + TIMER_OFFSET + SPACE_BELOW[radius < 25 ? 'small' : 'large'];
 
@@ -176,9 +177,11 @@ export function computeLayout(
 }
 
 /**
- * Reports whether all servers and at least one client can still reach every server. In that case, a border around a
- * partly disconnected client would seem to cut off the connected client too. The cut links are crossed out
- * individually instead.
+ * Reports whether the cuts affect only some of the clients: all links between servers work, and at least one client
+ * reaches every server.
+ *
+ * In that case, the layout crosses out the individual links of a partly disconnected client. A border between that
+ * client and the servers would seem to cut off the fully connected client too.
  */
 function onlyClientsCut(servers: number, nodes: number, cuts: Uint8Array): boolean {
   const connected = Array.from({ length: nodes }, (_, i) =>
@@ -187,7 +190,10 @@ function onlyClientsCut(servers: number, nodes: number, cuts: Uint8Array): boole
   return !connected.slice(0, servers).includes(false) && connected.slice(servers).includes(true);
 }
 
-/** Moves each client that can't reach its nearest server next to a reachable server, if a spot is free there. */
+/**
+ * If a client is cut off from the server nearest to it, moves the client next to a server that it can reach. The
+ * client stays in place if there is no free spot.
+ */
 function moveClientsToReachableServers(
   bounds: Box,
   radius: number,
@@ -249,21 +255,23 @@ function layOutPartitions(
       : String(reachableServers(i)) === String(reachableServers(j));
   };
 
-  // A client that reaches all servers gets no region, so it may appear on either side of a border. In a run with
-  // several groups, the clients are so close together that each one needs a region.
+  // Choose the nodes that get a region (a Voronoi cell). Borders are drawn only between regions. A client that reaches
+  // all servers gets no region, so it may appear on either side of a border. In a run with several groups, the clients
+  // are so close together that every client needs a region.
   const crossedOut = onlyClientsCut(servers, n, cuts);
   const needsRegion = (c: number): boolean =>
     crossedOut ? reachableServers(c).length === 0 : reachableServers(c).length < servers;
   const regionOwners = positions.flatMap((_, i) => (grouped || i < servers || needsRegion(i) ? [i] : []));
 
-  // Shift each server's region down to include its log. In a short view, keep the region centred on the icon.
+  // Compute the centre (site) of each region. A server's site is shifted down, so that the region includes the log
+  // below the icon. A view of low height omits the shift.
   const serverOffsetY = bounds.height > 450 ? 18 : 0;
   const sites = regionOwners.map((i) => ({
     x: positions[i]!.x,
     y: positions[i]!.y + (i < servers ? serverOffsetY : 0),
   }));
 
-  // Adjacent regions are either joined or separated by a border.
+  // Join two adjacent regions if their nodes are on the same side of the partition. Otherwise, add a border.
   const joined = new Set<string>();
   for (const [a, i] of regionOwners.entries())
     for (const [b, j] of regionOwners.entries()) {
@@ -273,8 +281,9 @@ function layOutPartitions(
       else found.partitionBorders.push(line);
     }
 
-  // Joined regions form an area. A partition may consist of several areas, so each area after the first gets a bridge
-  // to the nearest reachable server outside it.
+  // Joined regions form an area. The nodes of one network partition may lie in several separate areas. To show that
+  // they can communicate, add a bridge from each area except the first to the nearest reachable server in another
+  // area.
   const linkLength = ([i, j]: [number, number]): number =>
     Math.hypot(positions[i]!.x - positions[j]!.x, positions[i]!.y - positions[j]!.y);
   const areas = findConnectedComponents(regionOwners.length, (a, b) => joined.has(`${a} ${b}`)).map((g) =>
@@ -396,12 +405,12 @@ function placeNodes(
     return { x: cx + rx * Math.cos(angle), y: cy + ry * Math.sin(angle) };
   });
 
-  // In a short view, the ring is so flat that servers or their logs overlap. The servers are then spread evenly from
-  // left to right, in two rows.
+  // In a view of low height, the ring can be so flat that servers or their logs overlap. The servers are then spread
+  // evenly from left to right, in two rows.
   const touch = (a: Point, b: Point): boolean =>
     Math.hypot(a.x - b.x, a.y - b.y) < 2 * (radius + TIMER_OFFSET);
   const serversTouch = n > 1 && positions.some((p, i) => touch(p, positions[(i + 1) % n]!));
-  // With more than five servers, two rows have no more room for the logs than a ring.
+  // Ignore overlapping logs if there are more than five servers, because two rows would be just as crowded.
   const logsTouch = n <= 5 && cellsThatFit(positions, radius) < MAX_LOG_CELLS;
   // In a flat triangle, the link between the two lower servers would cross the text below the upper one.
   const flat = n === 3 && positions[1]!.y - positions[0]!.y < rowHeight(radius);
@@ -461,8 +470,8 @@ export function positionPopover(l: Layout, anchor: Point, size: Point, servers: 
 }
 
 /**
- * The sideways offsets to try for the middle of a message's path, in order of preference. None is 0, so that the two
- * directions of a link don't overlap.
+ * The sideways offsets to try for the middle of a message's path, in order of preference. The list omits 0, because
+ * straight paths would overlap for the two directions of a link.
  */
 const BENDS = [8, 40, -40, 72, -72, 104, -104, 136, -136, 168, -168];
 

@@ -18,8 +18,10 @@ export type LegendItem =
   | 'refusal';
 
 /**
- * Returns the symbols that currently appear in the cluster view, long-lived ones first. Heartbeats are listed as long
- * as there is a leader, and votes during the whole election, so that the legend doesn't flicker with each message.
+ * Returns the symbols that currently appear in the cluster view. Symbols that tend to stay visible come first.
+ *
+ * The legend must not flicker with each message. It therefore lists the heartbeat as long as there is a leader, and
+ * the vote symbols during the whole election.
  */
 export function visibleLegendItems(model: Model, state: ClusterState): LegendItem[] {
   const servers = state.nodes.slice(0, model.servers);

@@ -36,7 +36,7 @@ const en = {
   idle: (leader: string) => `${leader} leads. Its heartbeats tell the others that it is alive.`,
   /** The punctuation mark that ends a sentence. */
   stop: '.',
-  /** The second sentence of an event's caption, which gives its reason or consequence. Keyed by MarkKind. */
+  /** The second sentence of an event's caption, which gives the event's reason or consequence. Keyed by MarkKind. */
   why: {
     campaign: 'Its election timer ran out, so it asks for votes.',
     elected: 'A majority voted for it.',
@@ -101,7 +101,7 @@ const en = {
   noOperations: 'No client has asked for anything yet.',
   operationOpen: 'no answer yet',
   emptyValue: '(empty)',
-  // The "witness" texts refer to the smallest set of client operations that demonstrates a violation.
+  // The keys that start with "witness" are about the smallest set of client operations that demonstrates a violation.
   witness: 'Smallest failing history',
   witnessTitle: 'The smallest set of operations that shows the violation',
   fromZeroInGroup: 'In your code, the servers of each group are numbered from 0',
@@ -235,7 +235,7 @@ const en = {
         : `${n} read a value that nobody wrote`,
     'Vote Once': (n, peer, _, term) => `${n} voted twice in term ${term}, the second time for ${peer}`,
   } as Record<string, (n: string, peer: string, index: number, term: number) => string>,
-  /** Translations of the words in a link's settings, such as "delay". The trace uses the English words. */
+  /** Translations of the words in a link's settings, such as "delay". Empty here, because the trace is in English. */
   link: {} as Record<string, string>,
   /** The reasons for the loss of a message, keyed by the name of the Drop record. */
   lost: {

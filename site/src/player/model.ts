@@ -19,15 +19,15 @@ export type NodeState = Readonly<{
   incarnation: number;
   /** The kind of fault that stopped the node, such as 'memory', or 'loop' for a busy loop. Empty if none. */
   fault: string;
-  /** Whether an Observe record reported the node's term and role since its last boot. */
+  /** Whether the node's term and role are known. An Observe record sets this flag, and a boot clears it. */
   observed: boolean;
   term: number;
   role: number;
   /** Whether the last Observe record also reported the vote, the leader, the commit index and the timer. */
   full: boolean;
-  /** The server that this one voted for in the current term, or -1. */
+  /** The ID of the candidate that the server voted for in the current term, or -1. */
   vote: number;
-  /** The server that this one believes to be the leader, or -1. */
+  /** The ID of the leader as far as the server knows, or -1. */
   lead: number;
   commit: number;
   applied: number;
@@ -77,7 +77,7 @@ export interface Operation {
   returned: number;
 }
 
-/** An operation in the clients' history, with the numbers of its records. */
+/** A client operation, together with the numbers of the records at which it starts and returns. */
 export interface PastOperation extends Operation {
   /** The number of the operation's Invoke record. */
   from: number;
@@ -107,7 +107,10 @@ export interface ClusterState {
   line: string;
 }
 
-/** A line of the card next to a node. `bar` is the length of a bar below the value, from 0 to 1. */
+/**
+ * A line of the info card that a lesson shows next to a node. If `bar` is set, a progress bar appears below the value,
+ * filled to that fraction (0 to 1).
+ */
 export interface CardLine {
   label: string;
   value: string;
@@ -232,7 +235,10 @@ function updateNode(s: ClusterState, node: number, to: Partial<NodeState>): void
     s.nodes[node] = { ...n, ...to };
 }
 
-/** Updates `granted` or `match` when a successful reply arrives. Only replies of the built-in Raft are decoded. */
+/**
+ * Updates the matrix s.granted or s.match when a successful reply arrives. This works only for the built-in Raft,
+ * whose message format is known.
+ */
 function applyReply(s: ClusterState, f: InFlightMessage): void {
   if (f.method !== 'AppendEntriesReply' && f.method !== 'RequestVoteReply') return;
   const body = decodeRaftMessage(f.method, f.body);
@@ -268,7 +274,8 @@ export function applyRecord(s: ClusterState, r: TraceRecord): void {
       updateNode(s, r.node, { fault: 'loop' });
       break;
     case Kind.Tick:
-      // A student's server has many timers. Their ticks have the flag set, and don't affect the displayed timer.
+      // Normally a tick means that the displayed timer expired. A student's server has many other timers, so its ticks
+      // have r.flag set and are ignored here.
       if (!r.flag) updateNode(s, r.node, { deadline: Infinity });
       break;
     case Kind.Observe:
@@ -306,7 +313,7 @@ export function applyRecord(s: ClusterState, r: TraceRecord): void {
       updateNode(s, r.node, { printed: r.data });
       break;
     case Kind.Arm:
-      // An Arm record with a peer sets a delay rule for a link. Without a peer, it schedules a crash.
+      // An Arm record without a peer schedules a crash. With a peer, it only delays a link, so it is ignored here.
       if (r.peer < 0) updateNode(s, r.node, { crashPoint: r.name });
       break;
     case Kind.Cut:
@@ -407,8 +414,8 @@ export class Model {
   /** Whether the servers run a student's code rather than one of raftlab's built-in implementations. */
   readonly graded: boolean;
   /**
-   * The number in the first server's name. Servers normally count from S0, like `rf.me`. A playground script without
-   * `fromZero` counts from S1, because links shared from earlier releases depend on those names.
+   * 0 if the first server is named S0, and 1 if it is named S1. Servers normally count from S0, like `rf.me`.
+   * Playground links from earlier releases count from S1, because their scripts contain those names.
    */
   firstServer: number;
   /**
@@ -424,9 +431,9 @@ export class Model {
    */
   failedAt: number | undefined;
   /**
-   * Reports whether the standard explanation of an event (PlayerMessages.why), such as "A majority voted for it", is
-   * true at time t. It may be false because a student's server can do anything, and because the playground can switch
-   * rules of Raft off.
+   * Reports whether the caption of an event at time t may include the standard explanation, such as "A majority voted
+   * for it" (PlayerMessages.why). The explanation can be wrong if the servers run a student's code, or if the
+   * playground has switched off a rule of Raft.
    */
   explanationApplies: (kind: MarkKind, t: number) => boolean = (kind) => !this.graded || kind === 'crash';
   /** Returns the lines of the info card next to a node at time t. Only lessons show cards. */
@@ -435,25 +442,31 @@ export class Model {
   lines: Readonly<Record<string, string>> = {};
   /** The number of servers in each Raft group, or 0 if all servers form one group. */
   groupSize = 0;
-  /** The size of the initial membership. Its members are the servers with the lowest IDs. */
+  /** The number of servers that are members of the cluster at the start. They are the servers with the lowest IDs. */
   initialMembers: number;
   /**
-   * The smallest set of client operations that demonstrates the violation, keyed by ID. It must be known before
-   * records are appended, because it determines their marks.
+   * The smallest set of client operations that demonstrates the violation, keyed by ID. The set must be known before
+   * any records are appended, because the records of these operations get a special kind of mark ('witness').
    */
   readonly violatingOperations: ReadonlyMap<number, ClientOperation>;
 
   private keyframes: ClusterState[] = [];
   /** The state after the last record. */
   private head: ClusterState;
-  /** The state that stateAfter computed last. Playback continues from it instead of from a keyframe. */
+  /**
+   * The most recent result of stateAfter. During playback, the next call continues from this state, which is faster
+   * than starting at a keyframe.
+   */
   private cursor: ClusterState;
   /** The recorded arrivals and losses, keyed by message ID. */
   private deliveries = new Map<number, Delivery[]>();
   /** The scheduled arrival times of the messages that are in flight after the last record, keyed by ID. */
   private expectedArrivals = new Map<number, number>();
   private highestCommit = 0;
-  /** The applied membership changes. They are needed once a snapshot replaces their log entries. */
+  /**
+   * The membership changes applied so far. The method `members` looks here for a change whose log entry was replaced
+   * by a snapshot.
+   */
   private memberChanges: { at: number; index: number; sizes: number[] }[] = [];
 
   constructor(
@@ -665,9 +678,9 @@ export class Model {
   }
 
   /**
-   * Returns the sizes of the member lists that a server uses. There is normally one list, two during joint consensus,
-   * and none before the server joins. The last membership change in the server's log applies, whether or not it is
-   * committed.
+   * Returns the cluster's size according to one server. The result normally has one element. It has two during joint
+   * consensus (the old and the new size), and is empty before the server joins. As in Raft, the last membership change
+   * in the server's log counts, whether or not it is committed.
    */
   members(node: number, { log, base }: NodeState): number[] {
     if (this.graded) return [this.servers];
@@ -729,8 +742,9 @@ export class Model {
         this.addMark('network', r);
         break;
       case Kind.Request:
-        // A request to a client gets no mark, because its Invoke record gets one. A change of settings ('tune') goes
-        // to every server, and is marked only once, by its Phase record.
+        // Skip two kinds of requests that other records already mark. A request to a client is marked at its Invoke
+        // record. A change of settings sends a 'tune' request to every server, and is marked once, at its Phase
+        // record.
         if (r.node < this.servers && r.name !== 'tune') this.addMark('request', r);
         break;
       case Kind.Invoke:
@@ -746,7 +760,8 @@ export class Model {
       case Kind.Phase:
         this.addMark('phase', r);
         break;
-      // Only the output in a student's test run is marked. The servers of the lessons write a note at every step.
+      // Mark output only in a test run of a student's code. The lessons' servers write a Note record at every step,
+      // which would flood the timeline.
       case Kind.Print:
       case Kind.Note:
         if (this.run && !this.hasInferredState) this.addMark('note', r);
@@ -783,7 +798,10 @@ export class Model {
     else this.deliveries.set(r.id, [delivery]);
   }
 
-  /** Discards the older half of the records. The cut is at a keyframe, so all later states stay correct. */
+  /**
+   * Discards the older half of the records. The remaining records start at a keyframe, so all later states can still
+   * be reconstructed.
+   */
   private discardOldRecords(): void {
     const frame = this.keyframes[this.keyframes.length >> 1]!;
     this.records = this.records.slice(frame.at - this.first);

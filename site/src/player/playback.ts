@@ -39,7 +39,10 @@ export function keyEventsOf(model: Model): Mark[] {
   return keyEvents;
 }
 
-/** Returns the index of the first key event after the first `at` records, or keyEvents.length if there is none. */
+/**
+ * Returns the index of the first key event that was not played yet, or keyEvents.length if there is none. The
+ * parameter `at` is the number of records played.
+ */
 export function nextEventIndex(keyEvents: readonly Mark[], at: number): number {
   let lo = 0;
   let hi = keyEvents.length;
@@ -76,7 +79,10 @@ export function eventCaption(m: PlayerMessages, model: Model, keyEvent: Mark): {
   return { what: describeRecord(m, model, r, keyEvent.at), why };
 }
 
-/** The schedule for playing up to the next key event, or through one idle round. */
+/**
+ * The schedule for playing up to the next key event. If no key event lies ahead, the plan covers an idle round
+ * instead, which shows one round of messages, usually heartbeats.
+ */
 interface Plan {
   /** The remaining segments, in order. Each advances to the virtual time `to` within `ms` of real time. */
   segments: { to: number; ms: number }[];
@@ -86,7 +92,7 @@ interface Plan {
   pauseMs: number;
 }
 
-/** Advances the playback from one key event to the next. In each frame, call planNext and then advance. */
+/** Advances the playback from one key event to the next. In each frame, call planNext() and then advance(). */
 export class Pacer {
   /** The speed factor. 1 is normal speed, and 2 is twice as fast. */
   pace = 1;
@@ -99,15 +105,16 @@ export class Pacer {
     this.plan = null;
   }
 
-  /** Whether the pacer is playing an idle round, because no key event lies ahead. */
+  /** Whether no key event lies ahead, so that the pacer is only showing routine messages such as heartbeats. */
   get idle(): boolean {
     return this.plan !== null && this.plan.keyEvent === null;
   }
 
   /**
-   * Makes a plan if there is none, and reports whether there is now something to play. `canGrow` means that the
-   * cluster is still running. In that case, false asks the caller to simulate further. Otherwise, it means that the
-   * run is over.
+   * Makes a plan if there is none, and reports whether there is something to play.
+   *
+   * The parameter `canGrow` is true if the cluster is still running. For a running cluster, a result of false means
+   * that the caller must simulate further. For a finished run, it means that the playback has reached the end.
    */
   planNext(model: Model, keyEvents: readonly Mark[], at: number, time: number, canGrow: boolean): boolean {
     this.plan ??= this.makePlan(model, keyEvents, at, time, canGrow);
@@ -148,7 +155,7 @@ export class Pacer {
     const keyEvent = keyEvents[nextEventIndex(keyEvents, at)] ?? null;
     if (!keyEvent) return canGrow && model.end < time + LOOKAHEAD_NS ? null : planIdleRound(model, at, time);
 
-    // An event plays faster the more often its kind occurred recently.
+    // Repeated events play faster. Each recent event of the same kind adds 60% to the speed.
     const speedup = 1 + 0.6 * this.recentKinds.filter((k) => k === keyEvent.kind).length;
     this.recentKinds = [...this.recentKinds.slice(-7), keyEvent.kind];
 
@@ -169,6 +176,7 @@ export class Pacer {
   }
 }
 
+/** Returns the real time for skipping an idle period: 20 ms per virtual ms, but at most MAX_SKIP_MS. */
 function skipDurationMs(virtualNs: number): number {
   return Math.min(MAX_SKIP_MS, virtualNs / 5e4);
 }

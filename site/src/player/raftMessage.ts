@@ -5,7 +5,8 @@ export interface RaftMessage {
   term: number;
   reject: boolean;
   /**
-   * lastLogIndex in a vote request, prevLogIndex in AppendEntries, and the matched or rejected index in its reply.
+   * The meaning depends on the message. It is lastLogIndex in a vote request, prevLogIndex in an AppendEntries
+   * request, and the matched or rejected index in an AppendEntries reply.
    */
   index: number;
   logTerm: number;
@@ -50,7 +51,8 @@ export function decodeRaftMessage(method: string, b: Uint8Array): RaftMessage | 
     readUvarint(); // skip the round number
     const count = readUvarint();
     let term = m.logTerm;
-    // An entry consists of the difference from the previous term, the number length << 2 | kind, and the data.
+    // An entry has three parts: its term minus the previous entry's term, the varint (length << 2 | kind), and
+    // `length` bytes of data. Only the term is needed.
     for (let i = 0; i < count && offset < b.length; i++) {
       term += readUvarint();
       m.entryTerms.push(term);

@@ -1,5 +1,5 @@
-// The grader's messages say "server 1", but the cluster view labels that server "S1". This file converts messages that
-// appear next to a cluster view, so that both use the same names.
+// The grader's messages say "server 1", but the cluster view labels that server "S1". This file rewrites the messages
+// that appear next to a cluster view, so that the text and the picture use the same names.
 
 import type { Lang } from '../base/lang.ts';
 

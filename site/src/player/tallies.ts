@@ -16,8 +16,8 @@ export function talliesOf(model: Model, state: ClusterState, server: number): { 
     model.members(server, me).map((of) => ({ yes: [...Array(of).keys()].filter(agrees).length, of }));
   const row = server * model.nodes;
 
-  // ClusterState tracks the delivered replies only for the built-in Raft. For a student's server, we look at the
-  // peer's own state, and assume that its reply arrived once none is in flight.
+  // ClusterState tracks the delivered replies only for the built-in Raft. For a student's code, look at the peer's own
+  // vote or log instead. Count the peer only if no reply from it is still in flight.
   const peersWithReplyInFlight = [...state.flights.values()]
     .filter((f) => f.to === server && f.kind === MsgKind.Reply)
     .map((f) => f.from);

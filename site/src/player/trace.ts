@@ -5,7 +5,17 @@
 // the records. RecordDecoder accepts the records in chunks of any size, because a running cluster keeps appending to
 // its trace.
 
-/** The kinds of records. The numbers match grader/sim/record.go, which lists the fields that each kind uses. */
+/**
+ * The kinds of records. The numbers match grader/sim/record.go, which lists the fields that each kind uses. The less
+ * obvious kinds are:
+ * - Request, Respond: a server receives a request such as Start, and answers it.
+ * - Observe: reports a server's Raft state, such as its term and role.
+ * - Fault, Busy: a server's program fails, or is stuck in a busy loop.
+ * - Link, Dup: a link's settings change, or the network duplicates a message.
+ * - Arm: a fault, such as a crash, is scheduled for later.
+ * - Line, Phase: the test reaches a source line, or a named milestone.
+ * - Invoke, Return: a client's operation starts, or returns.
+ */
 export const Kind = {
   Boot: 1,
   Tick: 2,
@@ -58,9 +68,9 @@ export interface Status {
   role: number;
   /** Whether the fields below are valid. If false, only the term and the role are known. */
   full: boolean;
-  /** The server that this one voted for in the current term, or -1. */
+  /** The ID of the candidate that the server voted for in the current term, or -1. */
   vote: number;
-  /** The server that this one believes to be the leader, or -1. */
+  /** The ID of the leader as far as the server knows, or -1. */
   lead: number;
   commit: number;
   applied: number;
@@ -90,7 +100,7 @@ export interface TraceRecord {
   node: number;
   /** The other node involved, such as the receiver of a Send or the client of an Invoke. */
   peer: number;
-  /** The ID of the message, request or operation. In a Boot record, the number of the server's incarnation. */
+  /** The ID of the message, request or operation. In a Boot record, the number of the server's boots so far. */
   id: number;
   call: number;
   index: number;
@@ -103,7 +113,7 @@ export interface TraceRecord {
   entries: LogEntry[] | null;
 }
 
-/** Returns the MsgKind of a Send record. A Send needs no term, so the trace stores the kind in that field. */
+/** Returns the MsgKind of a Send record. The trace stores it in the field `term`, which is otherwise unused. */
 export const msgKind = (send: TraceRecord): number => send.term || MsgKind.OneWay;
 
 export const isReply = (send: TraceRecord): boolean => msgKind(send) === MsgKind.Reply;
@@ -141,7 +151,7 @@ const HASH_BYTES = 32;
 const NO_BYTES = new Uint8Array(0);
 const utf8 = new TextDecoder();
 
-/** The bits of the mask that lists the fields present in an encoded record. `end` is the first unused bit. */
+/** Each encoded record has a bit mask that tells which fields are present. `end` is the first unused bit. */
 const FieldBit = {
   flag: 1,
   node: 2,
@@ -236,7 +246,7 @@ class Reader {
 /** Decodes records from bytes that arrive in chunks. */
 export class RecordDecoder {
   private pending: Uint8Array = NO_BYTES;
-  /** The time of the previous record. Each record stores its time as a difference from this one. */
+  /** The time of the previous record. Each record stores only the time elapsed since the previous record. */
   private lastTime = 0;
   private names = new Map<string, string>();
   /** The number of bytes decoded so far, for the positions in error messages. */
@@ -307,7 +317,8 @@ export class RecordDecoder {
       entries: mask & FieldBit.entries ? readEntries(r) : null,
     };
 
-    // Update the time last, because an incomplete record throws above and is read again with the next chunk.
+    // Update lastTime only now. If the record is incomplete, the code above throws, and the record is read again with
+    // the next chunk. That second attempt needs the old lastTime.
     this.lastTime = t;
     return rec;
   }

@@ -51,7 +51,10 @@ const RAFT_FIELD_PATTERNS = [
   /^match/i,
   /^(snap|base|lastIncluded)/i,
 ];
-/** The number of patterns, from the role to the commit index, whose fields are shown even if they never change. */
+/**
+ * The first five patterns, from the role to the commit index, are essential. A field that matches one of them is shown
+ * even if its value never changes.
+ */
 const ESSENTIAL_PATTERN_COUNT = 5;
 
 export class Variables {
@@ -62,7 +65,10 @@ export class Variables {
   /** The fields that had at least two different values on some server. */
   private readonly changedFields = new Set<number>();
 
-  /** `constants` maps a field's name to the names of its values 0, 1, 2, ..., such as Follower and Candidate. */
+  /**
+   * The parameter `constants` gives names to the values of enum-like fields. For example, if it maps "role" to
+   * ["Follower", "Candidate", "Leader"], a role of 0 is shown as "Follower".
+   */
   constructor({ fields, values, memory, disk }: VariablesInfo, constants = new Map<string, string[]>()) {
     const text = (field: number, value: number): string => {
       const raw = values[value] ?? '';
@@ -77,7 +83,7 @@ export class Variables {
 
   /**
    * The indexes of the fields whose names look like Raft's state. An essential field, such as the term, is included
-   * even if it never changes, because that may be the bug.
+   * even if its value never changes, because the missing change may be the student's bug.
    */
   get raftFields(): number[] {
     const changedFields = [...this.changedFields].sort((a, b) => a - b);

@@ -1,8 +1,8 @@
 // This file defines the types that Player.svelte shares with the pages that embed it.
 
 /**
- * A tab of the details panel. 'logs' is the first tab, which a page can fill with other content. In that case,
- * 'entries' can show the log table.
+ * A tab of the details panel. The first tab, 'logs', normally shows the log table. If a page fills the first tab with
+ * other content, the log table can appear in the tab 'entries' instead.
  */
 export type PanelTab = 'logs' | 'entries' | 'spacetime' | 'events' | 'clients' | 'shards';
 

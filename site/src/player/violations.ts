@@ -1,9 +1,11 @@
 // This file contains the headline that the player shows when a property is violated. Every property in
-// grader/check/property.go needs one, and so does the playground's Fresh Reads.
+// grader/check/property.go needs a headline, and so does the playground's property "Fresh Reads".
 //
-// A property's name often states what should hold, so "Leader Elected" alone reads like good news. A headline must be
-// true for every way in which its property can be violated. That includes the labs' tests and the exercises' checks,
-// which report related mistakes under the same name. The failure's message gives the details.
+// A property's name is a poor headline, because it often states what should hold. For example, "Leader Elected" reads
+// like good news.
+//
+// The labs' tests and the exercises' checks report several related mistakes under one property. A headline must be
+// true for all of these mistakes, so it is general. The failure's message gives the details.
 import type { Lang } from '../base/lang.ts';
 
 export const VIOLATION_HEADLINES: Record<string, Record<Lang, string>> = {

@@ -1,7 +1,9 @@
 <script lang="ts">
   // The menu that InteractivePlayer shows next to the selected server, client or message. Common actions are always
-  // visible, and the "⋯" button reveals the others. Each button passes a line such as "crash S1" to `act`. The Go
-  // package internal/action defines the syntax of these lines.
+  // visible, and the "⋯" button reveals the others.
+  //
+  // Each button passes a line such as "crash S1" to the callback `act`. The Go package internal/action defines the
+  // syntax of these lines. An action takes effect at the playhead, which is the virtual time on display.
   import type { LiveSession } from '../cluster/session.ts';
   import { formatBytes, messageText, nodeName } from '../player/describe.ts';
   import type { ClusterState } from '../player/model.ts';
@@ -14,13 +16,16 @@
     state: ClusterState;
     /** The cluster's settings at the playhead, by name. */
     settings: ReadonlyMap<string, string[]>;
-    /** The playhead, in virtual nanoseconds. */
+    /** The playhead, which is the virtual time on display, in nanoseconds. */
     time: number;
     /** The ID of the selected node, or -1. IDs from model.servers up are clients. */
     selected: number;
     /** The ID of the selected message, or 0. */
     selectedMessage: number;
-    /** The suggested next action for the selected node, or ''. If it is set, all other actions move behind "⋯". */
+    /**
+     * The suggested next action for the selected node, or ''. While there is a suggestion, the other actions are
+     * hidden until the user clicks the "⋯" button.
+     */
     suggestedAction: string;
     /** Actions that get their own button, such as "propose * 1 a". A * stands for the selected server. */
     quickActions: readonly string[];
@@ -65,7 +70,7 @@
     suggestedAction === `crash ${selectedName}` || suggestedAction === `restart ${selectedName}`,
   );
 
-  /** The quick actions that apply to the selected node, with * replaced by its name. */
+  /** The quickActions that apply to the selected node, with * replaced by the node's name. */
   const availableActions = $derived.by(() => {
     const lines = quickActions.flatMap((line) => {
       const [verb, target, ...rest] = line.split(' ');
@@ -73,7 +78,8 @@
       return node?.up || selected >= model.servers ? [[verb, selectedName, ...rest].join(' ')] : [];
     });
 
-    // Offer only one "propose" action: the first whose command was not proposed yet, or else the last.
+    // Offer only one "propose" action at a time. Choose the first command that the user has not proposed yet. If all
+    // commands were proposed, choose the last command.
     const proposals = lines.filter((line) => line.startsWith('propose '));
     const commandOf = (line: string): string => line.split(' ').slice(3).join(' ');
     const proposedCommands = new Set(
@@ -94,7 +100,9 @@
   /** The selected message, if it is in flight at the playhead. */
   const flight = $derived(selectedMessage > 0 ? cluster.flights.get(selectedMessage) : undefined);
 
-  /** The operations that a client can send to this kind of cluster. The first two are the most prominent. */
+  /**
+   * The operations that a client can send to this kind of cluster. The collapsed menu shows at most the first two.
+   */
   const operations = $derived.by(() => {
     if (kind === 'program')
       return /lock/.test(settings.get('lab')![0]!) ? ['acquire', 'release'] : ['append', 'get', 'put'];
@@ -118,7 +126,10 @@
   const pendingOperation = $derived(
     [...cluster.operations.values()].find((o) => o.client === selected && !o.result),
   );
-  /** Whether the selected client is sending requests automatically at the playhead. "work C1 0" stops client C1. */
+  /**
+   * Whether the selected client is sending requests automatically at the playhead. The action "work C1 100" starts
+   * such requests, with pauses of 100 ms, and "work C1 0" stops them.
+   */
   const hasWorkload = $derived.by(() => {
     // session.actions is not reactive, so depend on the cluster's state, which changes with every action.
     void cluster;
@@ -138,7 +149,7 @@
   /** Cuts or heals the selected server's links in both directions. */
   async function changeLinks(verb: 'cut' | 'heal'): Promise<void> {
     const lines = [`${verb} ${selectedName} all`, `${verb} all ${selectedName}`];
-    // "all" covers only the servers, so links to clients have to be healed by name.
+    // In an action, the word "all" stands only for the servers, so links to clients have to be healed by name.
     const clients = unreachableNodes.filter((i) => i >= model.servers).map(name);
     if (verb === 'heal' && clients.length > 0)
       lines.push(`heal ${selectedName} ${clients}`, `heal ${clients} ${selectedName}`);

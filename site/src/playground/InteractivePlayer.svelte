@@ -48,7 +48,7 @@
     onact?: (() => void) | undefined;
     /** The time at which playback stops, in virtual nanoseconds. */
     until?: number;
-    /** Whether playback runs to `until` without pausing at each event. */
+    /** Whether to play without pausing at each event, up to the time in the prop `until`. */
     fastForward?: boolean;
     /** The action that the learner should perform next, such as "crash leader". It gets a highlighted button. */
     suggestedAction?: string;
@@ -96,13 +96,13 @@
   let player: Player | undefined = $state();
   let root: HTMLElement | null = null;
   const focus = new MenuFocus();
-  /** The playhead, in virtual nanoseconds. */
+  /** The playhead, which is the virtual time on display, in nanoseconds. */
   // svelte-ignore state_referenced_locally
   let time = $state(startTime ?? session.model.end);
   /** The number of records up to the playhead. */
   // svelte-ignore state_referenced_locally
   let at = $state(startTime === undefined ? session.model.count : session.model.countAt(startTime));
-  /** False while the playhead is behind the furthest point that the user has watched. */
+  /** Whether the playhead is at the furthest point played so far. It is false after the user rewinds. */
   let atLatest = $state(true);
 
   /** The toolbar's message about the last action, undo or redo. */
@@ -119,12 +119,18 @@
   onMount(() => session.subscribe(() => version++));
 
   const name = (i: number): string => nodeName(model, i);
-  /** Changes whenever the model discards records, which can change the state at an unchanged record index. */
+  /**
+   * Increases whenever the model discards records. clusterState must then be recomputed even if the playhead stays in
+   * place, because new records may have replaced the old records.
+   */
   const rewriteCount = $derived.by(() => {
     void version;
     return model.rewriteCount;
   });
-  /** `at`, limited to the number of records. An action in the past discards records before `at` is updated. */
+  /**
+   * The variable `at`, limited to the number of records. If the user rewinds and then acts, the later records are
+   * removed, so the variable can briefly be too large.
+   */
   const clampedAt = $derived.by(() => {
     void version;
     return Math.min(at, model.count);
@@ -148,8 +154,8 @@
 
   $effect(() => onplayhead?.(at, time));
 
-  // Select the node that the suggested action applies to, which opens its menu. When the suggestion goes away,
-  // deselect that node, unless the user has selected another one.
+  // Select the node that the suggested action applies to, so that the node's menu opens. When the suggestion goes
+  // away, clear the selection, unless the user has selected a different node in the meantime.
   const target = $derived(targetNodeOf(suggestedAction, clusterState, model));
   const resolvedSuggestion = $derived(resolveRoles(suggestedAction, clusterState, model));
   let previousTarget = -1;
@@ -193,15 +199,16 @@
       refused = false;
       player?.resumeIfIdle();
 
-      // Close the action menu, because it would cover the action's effects. Keep it open for keyboard users, and while
-      // it is expanded to show its input fields.
+      // Close the action menu, because it would cover the action's effects. The menu stays open if the user is on the
+      // keyboard, or has expanded the menu to use its input fields.
       if (usedPointer && !menuExpanded) {
         selected = -1;
         selectedMessage = 0;
       }
 
       onact?.();
-      // An action may leave the playhead unchanged, and then the effect that calls onplayhead does not run.
+      // Call onplayhead explicitly. The $effect above calls it only if the playhead moves, and an action may leave the
+      // playhead in place.
       onplayhead?.(at, time);
     } catch (e) {
       if (!(e instanceof ActionError)) throw e;
@@ -239,7 +246,7 @@
     if (text.length === 2) void act(`partition ${text.join('/')}`);
   }
 
-  /** Handles the action menu's focus keys, and the shortcuts for undo (Ctrl+Z) and redo (Ctrl+Y or Ctrl+Shift+Z). */
+  /** Handles Tab and Escape for the action menu, Ctrl+Z for undo, and Ctrl+Y or Ctrl+Shift+Z for redo. */
   function onKeyDown(e: KeyboardEvent): void {
     usedPointer = false;
     focus.onKey(e, root!);

@@ -29,7 +29,7 @@
   }
   let { lang, scenarios }: Props = $props();
   const m = $derived(playgroundMessages(lang));
-  /** Playback of a preset starts this long before its first action. */
+  /** Playback of a preset scenario starts this long before the scenario's first action. */
   const LEAD_IN_NS = 3e8;
   /** A saved run ends at most this long after its last action, because replaying hours of heartbeats is slow. */
   const MAX_IDLE_NS = 60e9;
@@ -48,14 +48,14 @@
   let startTime = $state<number | undefined>(undefined);
   /** The index of the chosen preset in `scenarios`, or -1 for free play. */
   let scenario = $state(-1);
-  /** The playhead, in virtual nanoseconds. */
+  /** The playhead, which is the virtual time on display, in nanoseconds. */
   let time = $state(0);
   /** Whether the default cluster is open and the visitor has not acted on it yet. The caption then shows a hint. */
   let untouched = $state(false);
 
   /**
-   * Replaces the cluster with a new one that runs `script`, and reports whether that succeeded. `prepare` runs before
-   * the cluster is shown, and returns the value for `startTime`.
+   * Replaces the cluster with a new one that runs `script`, and reports whether that succeeded. The callback `prepare`
+   * runs before the cluster is shown, and returns the time at which playback starts.
    */
   async function open(
     script: string,
@@ -86,8 +86,8 @@
   }
 
   /**
-   * Removes the share link from the URL. Call it when the run no longer matches the link, because a reload would
-   * open the link instead of the saved run.
+   * Removes the share link from the URL. Call this function when the run no longer matches the link. Otherwise, a
+   * reload would open the link instead of the saved run.
    */
   function dropLink(): void {
     clearNotice();
@@ -164,7 +164,10 @@
     });
   }
 
-  /** Copies a link to the run to the clipboard: a short link if the host can store runs, or else the long link. */
+  /**
+   * Copies a share link to the clipboard. If the web host can store runs, this is a short link. Otherwise, it is the
+   * long link, which contains the whole script.
+   */
   async function share(): Promise<void> {
     if (!session) return;
     const shared = { engine: ENGINE_VERSION, ...(await session.hashAndScript()) };

@@ -15,7 +15,10 @@
   }
   let { m, kind, servers, clients, settings, onset }: Props = $props();
 
-  /** The values of settings that the cluster's script omits. They must match Default in labs/lessons/toys. */
+  /**
+   * The default values, for settings that the cluster's script omits. They must match the Go function Default in
+   * labs/lessons/toys/settings.go.
+   */
   const DEFAULTS: Record<string, string[]> = {
     electionMs: ['150', '300'],
     heartbeatMs: ['50'],
@@ -120,7 +123,10 @@
     {#if settings.has('members')}
       <label class="setting">
         <span>{m.set['members']}</span>
-        <!-- This is a list, because stepping a number input from 3 to 5 would start a change to 4 members. -->
+        <!--
+          Use a drop-down list. A number input would pass 4 on its way from 3 to 5, and so start an unwanted
+          membership change.
+        -->
         <select value={numberOf('members')} onchange={(e) => onset(`set members ${e.currentTarget.value}`)}>
           {#each { length: servers } as _, i (i)}
             <option value={i + 1}>{i + 1}</option>

@@ -23,14 +23,18 @@ export class MenuFocus {
       e.preventDefault();
       controls[0].focus();
     } else if (e.key === 'Escape' || tabsOut) {
-      // Shift+Tab stops at the owner. A plain Tab keeps its default action, which moves on to the next server.
+      // Return the focus to the selected element. Shift+Tab must stop there. For a plain Tab, the browser's default
+      // action then moves the focus on to the next server.
       if (tab && e.shiftKey) e.preventDefault();
       this.enteredFromOwner = false;
       owner.focus();
     }
   }
 
-  /** Focuses the selected node or message if an action removed the focused button, as "Crash" does. */
+  /**
+   * Focuses the selected node or message if the focus was lost. An action can remove its own button: for example,
+   * "Crash" is replaced by "Restart".
+   */
   recover(root: Element): void {
     if (document.activeElement === document.body) root.querySelector<SVGElement>(SELECTED)?.focus();
   }

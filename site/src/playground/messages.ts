@@ -320,7 +320,7 @@ function describeAction(m: PlaygroundMessages, line: string): string {
     case 'heal':
       return `${m.verbs[verb]} ${translate(rest[0] ?? '')} → ${translate(rest[1] ?? '')}`;
     case 'partition':
-      // Groups given by role, such as "leader/rest", have no server names to list, so use a general text.
+      // A partition may be given by roles, as in "leader/rest". There are then no server names to list.
       if (/leader|rest/.test(line)) return m.divideNetwork;
       return `${m.verbs[verb]} ${(rest[0] ?? '').split('/').join(' | ')}`;
     case 'crash': {

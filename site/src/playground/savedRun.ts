@@ -8,7 +8,7 @@ export interface SavedRun {
   script: string;
   /** The number of actions at the start of the script that set up the scenario and cannot be undone. */
   given: number;
-  /** The playhead, in virtual nanoseconds. */
+  /** The playhead, which is the virtual time on display, in nanoseconds. */
   time: number;
   playing: boolean;
   /** The index of the chosen preset scenario, or -1 for free play. */

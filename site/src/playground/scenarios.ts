@@ -29,7 +29,10 @@ export const SCENARIOS: { lesson: string; task: string; title: Record<Lang, stri
   },
 ];
 
-/** An entry of SCENARIOS with its lesson's data, which playground.astro looks up at build time. */
+/**
+ * An entry of SCENARIOS, completed with the script and the actions of the lesson's task. The page playground.astro
+ * looks them up at build time.
+ */
 export interface PresetScenario {
   title: string;
   /** A script that contains the cluster's configuration, but no actions. */
@@ -38,7 +41,7 @@ export interface PresetScenario {
   actions: { at: number; line: string }[];
 }
 
-/** Returns the script of an empty cluster. PreVote is off, because the Raft paper doesn't have it. */
+/** Returns the script of a cluster without any actions. PreVote is off, because it is not in the Raft paper. */
 export const emptyClusterScript = (servers: number, clients: number, seed: number): string =>
   `raftlab-cluster 1\nkind raft\nfromZero\nservers ${servers}\nclients ${clients}\nseed ${seed}\nset preVote false\n`;
 

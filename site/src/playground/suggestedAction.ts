@@ -70,8 +70,9 @@ export function countCompletedActions(
 }
 
 /**
- * Reports whether the learner's action `done` counts as the solution's action `wanted`. Both are split into words. The
- * verbs and the nodes must match, but proposed or written values may differ. Any partition matches any other.
+ * Reports whether an action of the learner (`done`) counts as an action of the solution (`wanted`). Both parameters
+ * are lists of words. The verbs and the nodes must match, but proposed or written values may differ. Two "partition"
+ * actions always match, regardless of their groups.
  */
 function isEquivalentAction(wanted: string[], done: string[], state: ClusterState, model: Model): boolean {
   const sameWord = (i: number): boolean => wanted[i] === done[i];
