@@ -1,6 +1,6 @@
 <script lang="ts">
-  // The section of a lab's full report that compares this grading with earlier ones. It lists the causes of failures
-  // that disappeared or appeared after the learner's edits. The text comes from the grader.
+  // The section of a lab's full report that compares the latest test results with earlier results. It lists the causes
+  // of failures that the learner's edits removed or introduced. The text comes from the grader.
   import type { ChangeSummary } from '../grader/api.ts';
   import SourceLink from '../workbench/SourceLink.svelte';
 

@@ -55,10 +55,11 @@
     part: string;
     /** The part's title. */
     title: string;
-    /** The skeleton files of the Raft lab. */
+    /** The skeleton (starter code) of the Raft lab. */
     skeleton: Files;
-    /** The additional skeleton files of a lab that builds on Raft. */
+    /** If this page's lab builds on Raft, the skeleton files that the lab adds to `skeleton`. */
     labSkeleton: Files;
+    /** The Go packages that students write, by lab name. */
     packages: Packages;
     /** The URL of the Go toolchain's licences. */
     licences: string;
@@ -116,7 +117,7 @@
    */
   let notice = $state.raw<{ text: string; action?: [label: string, act: () => void]; bad?: boolean }>();
 
-  /** The parts and tests of the lab `labName`, once the grader is loaded. */
+  /** The parts and tests of the lab that is being graded. Undefined until the grader is loaded. */
   let lab = $state.raw<Lab>();
   /** The lab that the learner selected for grading. One folder can contain the code of several labs. */
   // svelte-ignore state_referenced_locally
@@ -126,13 +127,16 @@
   const labName = $derived(labs.includes(chosenLab) ? chosenLab : 'raft');
   /** The Raft that services run on: "submitted" for the learner's own, or "reference" for the grader's. */
   let raft = $state(savedRaft());
-  /** The value of `raft` if the graded lab is a service on top of Raft, and '' otherwise. */
+  /** The learner's choice of Raft if the graded lab is a service on top of Raft. For other labs, it is ''. */
   const underlyingRaft = $derived(labName !== 'raft' && packages[labName]!.includes('raft') ? raft : '');
 
-  /** The tests to run: 'part' for this page's part, 'all', 'found' for `huntScenario`, or one test's full name. */
+  /**
+   * The tests to run: 'part' (the tests of this page's part), 'all', 'found' (the failing scenario from "Find more
+   * bugs"), or the full name of a single test.
+   */
   // svelte-ignore state_referenced_locally
   let testScope = $state(labName === pageLab ? 'part' : 'all');
-  /** The first seed. */
+  /** The random seed of each test's first run. */
   let seed = $state(1);
   /** The number of seeds per test, or 0 for the lab's default. */
   let seeds = $state(0);
@@ -144,7 +148,8 @@
     progress.add(idsForPassedPart(`code/${part}`, progress.all.done));
   });
 
-  // Reload the lab's description when `labName` changes. For example, removing a service's files switches to Raft.
+  // Reload the list of parts and tests when the graded lab changes. For example, if the learner removes a service's
+  // files, the page falls back to the Raft lab.
   $effect(() => {
     if (workerPool && lab && lab.lab !== labName) void setLab(labName);
   });
@@ -191,8 +196,8 @@
   }
 
   /**
-   * Applies the edits of a quick fix or a rename. If they change any file other than the open one, a notice offers to
-   * undo all of them together.
+   * Applies the edits of a quick fix or a rename. The editor's undo covers only the open file, so if the edits change
+   * another file, a notice offers to undo all edits together.
    */
   function editFiles(edits: readonly Edit[]): void {
     const files = { ...project.files };
@@ -224,6 +229,7 @@
       toUtf8Offset(files[activeFile]!, at),
       name,
     );
+    // If the files changed during the query, the offsets in the edits are no longer valid.
     if (version !== project.version) return;
 
     if (edits) editFiles(edits);
@@ -265,7 +271,7 @@
 
   // Running tests
 
-  /** The script of the failing scenario that "Find more bugs" found most recently, or ''. */
+  /** The script of the most recent failing scenario from the button "Find more bugs", or '' if there is none. */
   let huntScenario = $state('');
 
   function testSelection(): TestSelection {
@@ -303,8 +309,8 @@
   }
 
   /**
-   * Handles "Find more bugs": searches random scenarios for a failure. The failing scenario then runs instead of the
-   * lab's tests, so it is shown and repeated like any other test.
+   * Handles the button "Find more bugs", which runs random scenarios until one fails. The page then runs the failing
+   * scenario as if it were a test, so that the learner can inspect and repeat it like any other test.
    */
   async function hunt(): Promise<void> {
     if (!prepareRun()) return;
@@ -321,7 +327,7 @@
     await run(input);
   }
 
-  /** Reruns one test with one seed. If the last grading used an imported .wasm module, the rerun uses it too. */
+  /** Reruns one test with one seed. If an imported .wasm module was graded last, the test runs on that module. */
   function runTest(test: string, testSeed: number): void {
     if (testScope !== 'found') {
       testScope = test;
@@ -343,7 +349,8 @@
       undo();
       refreshEditor();
       notice = undefined;
-      // The undo also discarded the edits made after the replacement, so offer to bring them back.
+      // If the learner edited the files after they were replaced, the undo discarded those edits too. Offer to restore
+      // them.
       if (editedFiles) showReplacedFolder(m.editsUndone, () => project.replace(editedFiles));
     };
     notice = { text, action: [m.undo, onUndo] };
@@ -366,8 +373,9 @@
   }
 
   /**
-   * Replaces the files in raft/ with the Raft that the learner wrote on the exercise page, in the draft with the given
-   * index. If the learner already changed raft/ here, the page asks first and downloads a backup.
+   * Replaces the files in raft/ with the Raft that the learner wrote on the exercise page. That page can store several
+   * copies of the code, called drafts, and `draft` is the index of the copy to import. If the learner already edited
+   * raft/ in the labs, this function asks for confirmation and downloads a backup first.
    */
   function importExerciseRaft(draft: number): void {
     history.replaceState(null, '', location.pathname);
@@ -468,13 +476,13 @@
     void project.open().then(() => {
       if (project.version === 0) showTodo();
 
-      // Select this page's lab now that the stored files are loaded. If its files are missing, add them, but only to
-      // a folder with the standard layout. The skeleton may not fit another layout.
+      // Select this page's lab now that the stored files are loaded. If the lab's files are missing, add its skeleton.
+      // Do that only if raft/raft.go exists, because the skeleton may not fit a folder with a different layout.
       if (labs.includes(pageLab)) void setLab(pageLab);
       else if (MAIN_FILES['raft']! in project.files) beginLab();
       else checker.schedule(0);
 
-      // The exercise page links here with "#steps-N" to bring along the Raft of draft N.
+      // A link from the exercise page ends in "#steps-N". It asks this page to import the learner's Raft from draft N.
       const draft = /^#steps-(\d+)$/.exec(location.hash)?.[1];
       if (draft) importExerciseRaft(Number(draft));
     });

@@ -57,13 +57,14 @@
 
   const { runs, verdict, graded, huntResult, races } = $derived(grading);
 
-  /** Whether the full report is open. It stays open for later gradings. */
+  /** Whether the full report is open. It stays open when the tests run again. */
   let expanded = $state(false);
-  /** Whether each test passed when it last ran. countTestChanges maintains this map. */
+  /** Whether each test passed when it last ran. The function countTestChanges updates this map. */
   const earlierResults = new Map<string, boolean>();
   let testChanges = $state.raw({ fixed: 0, broke: 0 });
   /**
-   * The result of the search for all failures' causes. Undefined while the search runs, and null if it has no result.
+   * The causes of all failures, which the grader searches for after the tests. The value is undefined during the
+   * search, and null if the search gave no result.
    */
   let review = $state.raw<Review | null>();
   $effect.pre(() => {
@@ -82,7 +83,8 @@
   const isShownInRace = (f: Finding): boolean =>
     races?.races.some((r) => r.shared?.some((p) => p.file === f.file && p.line === f.line)) ?? false;
   /**
-   * The number of vet warnings and data races in the graded code. A warning about a reported race isn't counted twice.
+   * The number of `grade vet` warnings plus the number of data races. A warning is left out if a race report already
+   * points to the same line.
    */
   const warningCount = $derived(
     (graded?.version === version ? findings.filter((f) => !isShownInRace(f)).length : 0) +
@@ -165,7 +167,7 @@
 {#if verdict && expanded}
   <CauseChanges change={review?.change} busy={review === undefined} {ongo} />
 {/if}
-<!-- If all tests pass, races and advice are all that is left to fix, so the short report shows them too. -->
+<!-- If all tests pass, only races and advice are left to fix, so show them even while the full report is closed. -->
 {#if verdict && (expanded || verdict.result.status === 'passed')}
   <Races {lang} check={races} verbose={expanded} {ongo} {onrun} />
   <Advice {lang} result={review?.result ?? verdict.result} {ongo} />

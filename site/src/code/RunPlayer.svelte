@@ -1,6 +1,7 @@
 <script lang="ts">
-  // Replays the trace of a failed run on SharedRunPage. The player opens at the first violation of a property. The
-  // line of the test script that was running at the playback position is shown below the player.
+  // Replays the trace of a failed run on SharedRunPage. Playback opens where the run first violates a property that
+  // the test checks. Below the player, this component shows the line of the test script that was running at the
+  // displayed time.
   import type { Lang } from '../base/lang.ts';
   import { CancelledError } from '../grader/workerClient.ts';
   import { type Decoded, DecodedRun, parseViolatingOperations } from '../player/decodedRun.ts';
@@ -19,7 +20,8 @@
     label: string;
 
     /**
-     * Decodes the messages and the persisted state of a student's servers. If omitted, their contents aren't shown.
+     * Decodes the messages and the persisted state of a student's servers. Without this function, the player can't
+     * show the contents of messages and disks.
      */
     decode?: ((trace: Uint8Array) => Promise<Decoded>) | undefined;
   }
@@ -49,7 +51,10 @@
     );
   });
 
-  /** The player's model, the executed lines of the test with their record indexes, and the first violation. */
+  /**
+   * The data that is derived from the trace. `lines` lists the executed lines of the test script, each with the index
+   * of its trace record. `broken` is the first violation, if any.
+   */
   const playback = $derived.by(() => {
     const { header, records } = parsed;
     const run = decoded && new DecodedRun(decoded, records);

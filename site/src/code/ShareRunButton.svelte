@@ -1,7 +1,7 @@
 <script lang="ts">
   // The "Share this run" button below a failed test. It uses the first of these methods that works:
   //
-  // 1. Upload the trace for a short link, if the site has a Cloudflare Worker that accepts it.
+  // 1. Upload the trace to get a short link. This needs the site's Cloudflare Worker, which is optional.
   // 2. Encode the whole trace in a link, if it fits.
   // 3. Download the trace as a file.
   //

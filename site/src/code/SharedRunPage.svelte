@@ -53,8 +53,8 @@
   let hash = $state('');
   let notice = $state('');
   /**
-   * Whether the trace comes from a student's program. Decoding its messages requires the grader, which is downloaded
-   * only if the visitor asks for it.
+   * Whether the trace comes from a student's program. Only the grader can decode the messages in these traces, and the
+   * page downloads the grader only at the visitor's request.
    */
   let isStudentRun = $state(false);
   /** The size of the grader's download, formatted like "4.2 MB", or '' if it is unknown. */
@@ -187,7 +187,7 @@
     border-radius: 0.25rem;
     cursor: pointer;
   }
-  /* The native file input is hidden, because its text is in the browser's language instead of the page's. */
+  /* The native file input is hidden, because its label uses the browser's language, not the page's language. */
   .open input {
     position: absolute;
     opacity: 0;

@@ -18,10 +18,10 @@
     lang: Lang;
     /** The test's name. */
     name: string;
-    /** Whether this is one of the lab's tests, which have seeds. It is false for a scenario from "Find more bugs". */
+    /** True for a test of the lab, whose seed is displayed. False for a scenario from "Find more bugs". */
     seeded: boolean;
     failure: Failure;
-    /** Resolves to the same failure with its cause. Undefined if the search for the cause has not started. */
+    /** Resolves to `failure` with its cause filled in. Undefined if the search for the cause has not started. */
     withCause: Promise<Failure | undefined> | undefined;
     /** Whether to show the timeline and all evidence, in addition to the cause and the hints. */
     expanded: boolean;
@@ -82,7 +82,7 @@
     if (file) untrack(() => oncause(file, Number(lineNumber)));
   });
 
-  /** The failure as it is displayed: without the test's source line, and without the simulator's jargon. */
+  /** The failure as it is displayed. It omits the line of the test script, and its message uses simpler words. */
   const simplified = $derived.by(() => {
     const { test: _, message, ...rest } = shortenServerNamesDeep(explained ?? failure, lang);
     return { ...rest, message: { ...message, [lang]: simplifyMessage(message[lang]).replace(/[.。]$/, '') } };
@@ -136,11 +136,11 @@
 {/snippet}
 
 <style>
-  /* The short report hides the details, which start at the line that names the violated property (.kind). */
+  /* While the full report is closed, hide the details. They start at the name of the violated property (.kind). */
   .brief :global(.failure > :is(.kind, .kind ~ *, details)) {
     display: none;
   }
-  /* The short report hides the time after the cause's title, so the title needs a separate line. */
+  /* While the full report is closed, the cause's title takes a whole line, and the timestamp after it is hidden. */
   .brief :global(.cause strong) {
     display: block;
   }

@@ -1,5 +1,5 @@
 <script lang="ts">
-  // Lists the tests of a grading in a lab's verdict, and shows the failure of the selected test. Selecting a test also
+  // Lists the tests in the results on a lab page, and shows the failure of the selected test. Selecting a test also
   // loads its run into the cluster pane.
   import { untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
@@ -88,8 +88,8 @@
     r.failedRun >= 0 ? 'failed' : r.done === r.total ? 'passed' : 'running';
 
   /**
-   * The index of the failed run to explain while the other tests are still running, or -1. This is the first run that
-   * failed for a reason other than unwritten code.
+   * The index of the failed run to explain while the other tests are still running, or -1. It is the first failed run,
+   * not counting runs that failed only because some code isn't written yet.
    */
   let earlyRun = $state(-1);
   $effect(() => {
@@ -100,7 +100,7 @@
 
   /** The name of the test that the learner clicked, or ''. */
   let chosenName = $state('');
-  /** The selected test. It defaults to the first failed test, because labs start with their simplest tests. */
+  /** The selected test. The default is the first failed test, because each lab lists its simplest tests first. */
   const shownRow = $derived(
     rows.find((r) => r.name === chosenName) ??
       rows.find((r) => !verdict && r.firstRun <= earlyRun && earlyRun < r.firstRun + r.total) ??

@@ -1,6 +1,9 @@
-// Collects the advice in a grading's result, for Advice.svelte. Advice is a remark from a passed test, and costs no
-// points. It reports a wrong step (a server did something that Raft forbids), a violation without consequences, or
-// wasted resources.
+// Collects the advice in the test results, for Advice.svelte. Advice is a remark from a passed test, and costs no
+// points. There are three kinds:
+//
+// - a wrong step, in which a server did something that Raft forbids
+// - a violated property that had no consequences in the run
+// - wasted resources, such as too many RPCs
 
 import type { Lang } from '../base/lang.ts';
 import type { CauseLine, Result, TestResult } from '../grader/api.ts';
@@ -25,8 +28,8 @@ export function collectAdvice(result: Result, lang: Lang): Advice[] {
 }
 
 /**
- * Returns one piece of advice for each rule or property that the tests saw broken. It prefers an occurrence with a
- * known source line, and otherwise uses the first occurrence.
+ * Returns one piece of advice for each Raft rule or property that the learner's code violated. If there are several
+ * violations of the same rule, a violation with a known source line is preferred. Otherwise the first is used.
  */
 function ruleAdvice(tests: TestResult[], lang: Lang): Advice[] {
   const m = codeMessages(lang);
@@ -53,7 +56,7 @@ function ruleAdvice(tests: TestResult[], lang: Lang): Advice[] {
           });
       }
 
-      // The causes that belong to no wrong step explain wasted resources.
+      // The causes of wrong steps were handled above. The remaining causes explain wasted resources.
       for (const { rule, what, lines } of causes) {
         if (what && !byRule.has(rule))
           byRule.set(rule, { test: nameOf(t), text: what[lang], line: lines?.[0] });
@@ -71,7 +74,8 @@ function budgetAdvice(tests: TestResult[], lang: Lang): Advice[] {
       .flatMap((run) => run.budgets ?? [])
       .filter((b) => b.advice && b.used > b.limit)
       .sort((a, b) => a.used - b.used);
-    // The Map keeps the last entry for each name, which is the highest one after sorting.
+    // A Map keeps only the last entry for each name. The list is in ascending order, so that entry has the highest
+    // value.
     return [...new Map(exceeded.map((b) => [b.name.en, b])).values()].map((b) => ({
       test: nameOf(t),
       text: m.adviceLine(b.name[lang], formatNumber(b.used), b.unit[lang], formatNumber(b.limit)),

@@ -1,4 +1,4 @@
-// An Astro content loader that reads the labs' handouts and skeletons from labs/ when the site is built.
+// An Astro content loader that reads each lab's handout and skeleton (starter code) from labs/ when the site is built.
 import { readFile } from 'node:fs/promises';
 import type { Loader } from 'astro/loaders';
 import type { Files } from '../grader/api.ts';

@@ -6,7 +6,8 @@ import type { Files } from '../grader/api.ts';
  * Performs a three-way merge of whole files, where `before` is the common ancestor of `mine` and `theirs`.
  *
  * If both sides changed a file, both versions are kept, because choosing one would lose work. The version in `mine`
- * keeps the name, and the other gets a name such as "raft.go.other.txt". `copies` lists these new names.
+ * keeps the file's name, and the version in `theirs` gets a name such as "raft.go.other.txt". The result `copies`
+ * lists these new names.
  */
 export function mergeFolders(before: Files, mine: Files, theirs: Files): { files: Files; copies: string[] } {
   const files: Files = {};

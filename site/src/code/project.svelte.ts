@@ -11,6 +11,7 @@ import { ConflictError, isVersionError, load, save, writeUnloadBackup } from './
 const SAVE_DELAY_MS = 400;
 
 export class Project {
+  /** The starter code, which is used if no files are stored. */
   readonly skeleton: Files;
   /** The path of the file to open first. */
   private readonly mainFile: string;
@@ -28,16 +29,16 @@ export class Project {
    * - 'newer': a newer release of the website upgraded the database, so this page must not write to it.
    */
   saveStatus = $state<'' | 'opening' | 'busy' | 'failed' | 'newer'>('opening');
-  /** The stored revision that this tab last read or wrote, or 0 if there is none. */
+  /** The revision number of the stored files when this tab last read or wrote them, or 0 if none are stored. */
   private revision = 0;
-  /** The files as of `revision`. They are the common ancestor when merging another tab's changes. */
+  /** The files that this tab last read or wrote. They are the common ancestor for merging another tab's changes. */
   private savedFiles: Files = {};
   /** The channel on which tabs notify each other of a new revision. */
   private channel: BroadcastChannel | undefined;
   /** Called after another tab's changes are merged. `copies` names the files created for conflicting versions. */
   private readonly onMerge: (copies: string[]) => void;
   private timer: ReturnType<typeof setTimeout> | undefined;
-  /** Resolves when all loads and saves requested so far are finished. New ones are chained onto it. */
+  /** Resolves when all loads and saves requested so far are finished. Each new load or save waits for it. */
   private queue: Promise<void> = Promise.resolve();
 
   constructor(skeleton: Files, mainFile: string, onMerge: (copies: string[]) => void) {
@@ -86,7 +87,8 @@ export class Project {
   }
 
   /**
-   * Returns the paths in display order: the main file, raft.go, the learner's other files, then the provided files.
+   * Returns the paths in display order: the main file, raft.go, the learner's other files, and finally the lab's
+   * support files, such as labrpc.
    */
   fileNames(): string[] {
     const priority = (n: string): number => (n.endsWith(this.mainFile) ? 2 : n.endsWith('raft.go') ? 1 : 0);
@@ -125,8 +127,8 @@ export class Project {
   }
 
   /**
-   * Saves without the usual delay. Saves run one at a time: if two started from the same revision, the second would
-   * mistake the first for another tab's save.
+   * Saves without the usual delay. Saves run one at a time. If two saves started from the same revision, the second
+   * save would find a newer revision in the database, and wrongly assume that another tab wrote it.
    */
   flush(): Promise<void> {
     clearTimeout(this.timer);

@@ -11,11 +11,14 @@ import { mergeFolders } from './merge.ts';
 
 export interface SavedFolder {
   files: Files;
-  /** A counter that increases with each save. In a backup, it is the revision that the files are based on. */
+  /**
+   * A counter that increases with each save. In the backup that a closing tab writes, it is the last revision that the
+   * tab read or wrote.
+   */
   revision: number;
   /** The ID of the tab that wrote the files. */
   by?: string;
-  /** The value of the writing tab's edit counter (Project.version) for these files. */
+  /** The edit counter (Project.version) of the tab that wrote the files, at the time of writing. */
   change?: number;
 }
 
@@ -28,7 +31,7 @@ export const isVersionError = (e: unknown): boolean => e instanceof DOMException
 const NAME = 'raftlab-code';
 const STORE = 'folders';
 const KEY = 'raft';
-/** If the value under KEY is not a valid folder, `save` copies it to this key before overwriting it. */
+/** The key for damaged data. The function `save` copies an invalid value from KEY to here before overwriting it. */
 const BROKEN_KEY = 'raft-broken';
 /** A unique ID for this tab. crypto.randomUUID is not used, because it requires HTTPS. */
 const TAB_ID = `${Date.now()}-${Math.random()}`;
@@ -44,8 +47,9 @@ function openDatabase(): Promise<IDBDatabase> {
 }
 
 /**
- * Runs `work` in a transaction. After the commit, resolves to the value that `work` passed to `done`. If `work` aborts
- * the transaction, rejects with a ConflictError.
+ * Runs the callback `work` in a transaction. The callback reports its result by calling `done`, and the promise
+ * resolves to that result after the commit. If the callback aborts the transaction, the promise rejects with a
+ * ConflictError.
  */
 async function transact<T>(
   mode: IDBTransactionMode,
@@ -82,7 +86,7 @@ const isSavedFolder = (o: unknown): o is SavedFolder =>
 
 /**
  * Writes the unsaved files of a closing tab to localStorage. IndexedDB may not finish a write in time, but
- * localStorage is synchronous. Each tab uses a separate key, and the next `load` recovers the backup.
+ * localStorage is synchronous. Each tab uses a separate key. The next call to `load` recovers the backup.
  */
 export function writeUnloadBackup(files: Files, revision: number, change: number): void {
   try {
@@ -94,11 +98,11 @@ export function writeUnloadBackup(files: Files, revision: number, change: number
 }
 
 /**
- * Reports whether a closed tab's backup supersedes the saved folder.
+ * Reports whether a closed tab's backup supersedes the folder in IndexedDB.
  *
- * If the same tab wrote both, its edit counter decides. The saved folder can be the newer one, because the browser's
- * Back button can revive a page after it wrote its backup. If different tabs wrote them, the backup is newer only if
- * it is based on the saved revision.
+ * If the same tab wrote both, the higher edit counter wins. That is not always the backup: the browser's Back button
+ * can revive a closed page, which then saves more edits. If different tabs wrote them, the backup wins only if it is
+ * based on the revision that is now stored.
  */
 export function isBackupNewer(backup: SavedFolder, saved: SavedFolder | undefined): boolean {
   if (saved?.by !== undefined && saved.by === backup.by) return (backup.change ?? 0) > (saved.change ?? 0);
@@ -106,7 +110,8 @@ export function isBackupNewer(backup: SavedFolder, saved: SavedFolder | undefine
 }
 
 /**
- * Returns the backups of closed tabs, with their localStorage keys. Early releases used the key NAME for all tabs.
+ * Returns the backups of closed tabs, with their localStorage keys. A key without a tab ID is accepted too, because
+ * early releases used one key for all tabs.
  */
 function readBackups(): [key: string, backup: SavedFolder][] {
   const found: [string, SavedFolder][] = [];
@@ -127,8 +132,8 @@ function readBackups(): [key: string, backup: SavedFolder][] {
 }
 
 /**
- * Returns the files to save in order to recover a backup, or undefined if its changes are already saved. If another
- * tab saved in the meantime, the two folders are merged.
+ * Returns the files to save in order to recover a backup, or undefined if the backup's changes are already saved. If
+ * another tab saved in the meantime, the backup is merged with that tab's files.
  */
 function recoverFiles(backup: SavedFolder, saved: SavedFolder | undefined): Files | undefined {
   if (!saved || isBackupNewer(backup, saved)) return backup.files;
@@ -136,7 +141,8 @@ function recoverFiles(backup: SavedFolder, saved: SavedFolder | undefined): File
 }
 
 /**
- * Returns the stored folder, or undefined if there is none. Backups of closed tabs are first saved into the folder.
+ * Returns the stored folder, or undefined if there is none. If closed tabs left backups of unsaved edits, this
+ * function first saves those edits.
  */
 export async function load(): Promise<SavedFolder | undefined> {
   let saved = await transact<SavedFolder | undefined>('readonly', (store, done) => {

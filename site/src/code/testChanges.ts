@@ -1,4 +1,4 @@
-// Compares a grading with earlier ones, for a lab verdict's headline such as "2 more tests pass, none broke".
+// Compares the latest test results with earlier results, for a headline such as "2 more tests pass, none broke".
 import type { GradingOptions, Result } from '../grader/api.ts';
 
 /**

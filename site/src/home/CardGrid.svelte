@@ -1,5 +1,5 @@
 <script module lang="ts">
-  /** A lesson, a part of a lab, or a case of the clinic. */
+  /** The content of one card: a lesson, a part of a lab, or a case (a debugging puzzle) of the bug clinic. */
   export interface Card {
     href: string;
     /** A short name for display, such as "Lesson 3". */
@@ -8,7 +8,7 @@
     about: string;
     /** The estimated duration, such as "about 20 minutes". */
     time?: string;
-    /** The progress IDs that must all be completed to finish the item. */
+    /** The item is finished when the learner's stored progress contains all of these IDs. */
     ids: string[];
   }
 </script>

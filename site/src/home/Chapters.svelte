@@ -12,7 +12,9 @@
     lang: Lang;
     /** The lessons, exercises and exams, in their recommended order. */
     curriculum: CourseItem[];
-    /** The labs' parts and the clinic's cases. They aren't shown, but are needed to find the learner's next item. */
+    /**
+     * The labs' parts and the bug clinic's cases. They aren't shown, but the learner's next item may be among them.
+     */
     extraItems: CourseItem[];
     /** Descriptions by lesson name. If set, each lesson gets a card. Otherwise a chapter's lessons share one link. */
     lessons?: Record<string, Pick<Card, 'about' | 'time'>>;

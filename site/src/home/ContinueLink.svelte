@@ -10,7 +10,7 @@
     lang: Lang;
     /** The lessons, exercises and exams, in their recommended order. */
     curriculum: CourseItem[];
-    /** The items outside the curriculum: the labs' parts and the clinic's cases. */
+    /** The items outside the curriculum: the parts of the labs, and the cases of the bug clinic. */
     extraItems: CourseItem[];
     /** The duration of the first lesson, as text for display. */
     time: string;

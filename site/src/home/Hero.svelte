@@ -1,6 +1,6 @@
 <script lang="ts">
-  // Runs the slow-motion Raft cluster at the top of the home page. It shows `initialFrame`, which the build computed,
-  // until the simulator has loaded. The visitor can then press a server to crash or restart it.
+  // Runs the slow-motion Raft cluster at the top of the home page. While the simulator loads, it shows a still frame
+  // that was computed when the site was built. After that, the visitor can press a server to crash or restart it.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { NoWasmError } from '../cluster/api.ts';
@@ -13,9 +13,9 @@
 
   let { lang, initialFrame }: { lang: Lang; initialFrame: Frame } = $props();
 
-  /** Virtual ns per real ms. */
+  /** The playback speed in virtual ns per real ms. The cluster runs 28 times slower than real time. */
   const SPEED = 1e6 / 28;
-  /** The maximum real time that one frame accounts for, so that the cluster doesn't jump after a stall. */
+  /** The limit on the real time that counts between two frames. It keeps the cluster from jumping after a stall. */
   const MAX_FRAME_MS = 100;
 
   const m = $derived(heroMessages(lang));
@@ -30,7 +30,7 @@
   /** Whether the visitor ever pressed a server. The autopilot then stops crashing and restarting servers. */
   let hasInteracted = $state(false);
   let failure = $state('');
-  /** The indexes of the pressed servers that are still to be crashed or restarted, one per frame. */
+  /** The indexes of the servers that the visitor pressed. Each frame takes one server, and crashes or restarts it. */
   const pendingPresses: number[] = [];
 
   function fail(e: unknown): void {
@@ -57,7 +57,10 @@
     };
   });
 
-  /** Does at most one action, and advances the cluster by the equivalent of `ms` of real time. */
+  /**
+   * Performs the next action of the visitor or the autopilot, if there is one. Then advances the simulation by `ms`
+   * milliseconds of playback.
+   */
   async function advance(cluster: LiveSession, ms: number): Promise<void> {
     const server = pendingPresses.shift();
     const action =
@@ -70,7 +73,7 @@
     frame = lastFrame(cluster.model);
   }
 
-  /** Whether a call to advance is waiting for the simulator. Animation frames are skipped until it returns. */
+  /** Whether the function `advance` is waiting for the simulator. Animation frames are skipped until it returns. */
   let advancing = false;
   $effect(() => {
     const cluster = session;

@@ -52,7 +52,10 @@
     return { x: a.x + (b.x - a.x) * share, y: a.y + (b.y - a.y) * share };
   }
 
-  /** Returns a summary that labels a message with its last entry's command, or undefined if it has no entries. */
+  /**
+   * Returns the data for a message's icon, which shows the command of the last log entry in the message. Returns
+   * undefined if the message carries no entries.
+   */
   function summarizeEntries({ from, method, body }: InFlightMessage): MessageSummary | undefined {
     const sent = decodeRaftMessage(method, body);
     if (!sent?.entryTerms.length) return undefined;

@@ -5,7 +5,7 @@ import { type CourseItem, finishedItems } from '../lesson/curriculum.ts';
 import type { CompletedIds } from '../lesson/progress.ts';
 import { curriculumMessages } from './messages.ts';
 
-/** `from` is the name of a chapter's first lesson or exercise. A chapter ends where the next one begins. */
+/** The chapters, in order. Each starts at the lesson or exercise named in its field `from`. */
 const CHAPTERS: { from: string; title: Record<Lang, string>; about: Record<Lang, string> }[] = [
   {
     from: '00-crash-the-leader',
@@ -83,6 +83,7 @@ interface Chapter {
 export function groupIntoChapters(curriculum: CourseItem[], done: CompletedIds, lang: Lang): Chapter[] {
   const m = curriculumMessages(lang);
   const finished = finishedItems(curriculum, done);
+  // A lesson's number is the prefix of its name, as in "04-replicated-log".
   const number = (s: CourseItem): number => s.exerciseNumber ?? Number.parseInt(s.name, 10);
 
   const buildRow = (items: CourseItem[]): Row[] => {

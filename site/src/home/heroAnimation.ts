@@ -3,7 +3,10 @@ import { type InFlightMessage, leadersOf, type Model, type NodeState } from '../
 import { Role } from '../player/trace.ts';
 import type { HeroMessages } from './messages.ts';
 
-/** Sets up the first frame: logs with entries from several terms, and a command in flight. Times are in ns. */
+/**
+ * The simulator script that sets up the first frame: logs with entries from several terms, and a command in flight.
+ * Times are in ns. "fromZero" numbers the servers from S0, and "propose S2 1 a" submits one command, "a", to S2.
+ */
 export const INITIAL_SCRIPT = `raftlab-cluster 1
 kind raft
 fromZero
@@ -34,7 +37,7 @@ export interface Frame {
   flights: { flight: InFlightMessage; part: number }[];
 }
 
-/** Returns the frame at the current end of a run. */
+/** Returns the frame for the latest time that the simulation has reached. */
 export function lastFrame(model: Model): Frame {
   const t = model.end;
   const state = model.stateAfter(model.count);
@@ -73,10 +76,11 @@ export class Autopilot {
   private nextActionTime: number | undefined;
 
   /**
-   * Returns the action that is due in this frame, if any. With `onlyProposes`, it never crashes or restarts a server.
+   * Returns the action that is due in this frame, if any. If `onlyProposes` is true, the action is never a crash or a
+   * restart.
    */
   nextAction(frame: Frame, onlyProposes: boolean): string | undefined {
-    // The interval starts only once the cluster has a leader and a majority.
+    // Keep postponing the next action until the cluster has a leader and a majority of its servers is up.
     if (this.nextActionTime === undefined || frame.leader < 0 || !hasMajority(frame))
       this.nextActionTime = frame.t + ACTION_INTERVAL_NS;
     if (frame.t < this.nextActionTime) return undefined;

@@ -2,12 +2,12 @@
 // to this browser, so it is not part of the exported progress.
 
 const KEY = 'raftlab-last';
-/** Selects the controls whose use counts as work. Reading, scrolling and following links don't count. */
+/** Using one of these controls counts as working on a page. Reading, scrolling and following links don't count. */
 const CONTROLS = 'main :is(button, input, [role=button], [contenteditable])';
 
 /**
- * Returns the location to store for a URL, such as "lessons/03-majority/" or "steps/#start". It is a suffix of
- * CourseItem.href. Returns '' if the URL is not an item of the course.
+ * Returns the location to store for a URL, such as "lessons/03-majority/" or "steps/#start". The location is a suffix
+ * of CourseItem.href. Returns '' unless the URL leads to a lesson, an exercise, an exam, a lab or a clinic case.
  */
 function resumableLocation(path: string, hash: string): string {
   // All exercises share one page, and the fragment names the exercise. The closing screen (#finale) and links to

@@ -6,8 +6,9 @@ import { lessonState } from '../lesson/state.svelte.ts';
 import { loadLastLocation } from './lastLocation.ts';
 
 /**
- * Returns the completed IDs (`done`) and the item to continue with (`next`), and keeps them up to date. Call it while
- * a component initializes. Until the component is mounted, `ready` is false and the progress is empty.
+ * Returns a reactive object with the IDs of the learner's completed work (`done`) and the item to continue with
+ * (`next`). Call this function while a component initializes. Until the component is mounted, the field `ready` is
+ * false and the progress is empty.
  */
 export function useLearnerProgress(curriculum: () => CourseItem[], extraItems: () => CourseItem[]) {
   let lastLocation = $state<string>();

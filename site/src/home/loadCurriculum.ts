@@ -12,8 +12,9 @@ import { LAB_PARTS, PART_TITLES } from '../workbench/labs.ts';
 import { curriculumMessages } from './messages.ts';
 
 /**
- * Returns the curriculum. Lessons and exercises each keep their own order, and an exercise comes as early as possible
- * after the lesson that it needs. An exam directly follows the exercise that declares it.
+ * Returns the curriculum, which interleaves the lessons and the exercises without reordering either list. Each
+ * exercise comes as early as possible after the lesson that explains its topic. If an exercise lists lab parts in its
+ * field `exam`, an exam on those parts directly follows the exercise.
  */
 export async function loadCurriculum(lang: Lang): Promise<CourseItem[]> {
   const t = curriculumMessages(lang);
@@ -31,6 +32,7 @@ export async function loadCurriculum(lang: Lang): Promise<CourseItem[]> {
       ids: requiredIds(l.lesson).map((id) => `${l.name}/${id}`),
     });
 
+    // Lesson names start with a two-digit number, so comparing the names compares the order of the lessons.
     while (exercises[0] && exercises[0].lesson <= l.name) {
       const { name, number, title, exam } = exercises.shift()!;
       const commonFields = (hash: string) => ({

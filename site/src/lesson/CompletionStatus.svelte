@@ -10,7 +10,7 @@
   let { lesson, pages, lang }: { lesson: string; pages: Page[]; lang: Lang } = $props();
 
   const m = $derived(lessonMessages(lang));
-  /** Whether the component is mounted. The prerendered HTML can't know the learner's progress. */
+  /** Whether the component is mounted. Nothing is shown earlier, because only the browser has the progress. */
   let ready = $state(false);
   onMount(() => {
     ready = true;

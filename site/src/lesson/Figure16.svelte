@@ -62,7 +62,9 @@
       Math.log(X_RANGE_MS[1] / X_RANGE_MS[0]);
   const y = (share: number): number => BOX.bottom - (BOX.bottom - BOX.top) * share;
   const nameOf = (s: { min: number; max: number }): string => `${s.min}–${s.max}`;
-  /** Formats a table cell. A time at or above `limit` belongs to an abandoned trial. */
+  /**
+   * Formats a time for the table. Trials are abandoned at `limit`, so a time that reaches it appears as "> limit".
+   */
   const formatMs = (ms: number | null | undefined, limit = Infinity): string =>
     ms === null || ms === undefined ? '–' : ms >= limit ? `> ${limit}` : String(Math.round(ms));
 
@@ -86,12 +88,12 @@
     };
   });
 
-  /** Redraws the results. Svelte doesn't see the in-place changes to `times`, so this replaces the objects. */
+  /** Redraws the results. Svelte doesn't notice in-place changes to Series.times, so this copies each series. */
   function refresh(): void {
     series = series.map((s) => ({ ...s }));
   }
 
-  /** Runs trials, some of each range in turn, so that all curves grow together. */
+  /** Runs the remaining trials. It alternates between the timeout ranges, so that all curves grow together. */
   async function runTrials(): Promise<void> {
     if (running || complete || failure) return;
 
@@ -103,7 +105,7 @@
         const unfinished = series.filter((s) => s.times.length < s.targetTrials);
         if (unfinished.length === 0) break;
         for (const s of unfinished) {
-          // Each round runs 1 % of a range's trials.
+          // Each round runs 1% of the trials for a timeout range. A trial's number serves as its random seed.
           const until = Math.min(s.targetTrials, s.times.length + s.targetTrials / 100);
           while (running && s.times.length < until)
             insertSorted(

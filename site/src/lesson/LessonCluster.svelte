@@ -1,7 +1,12 @@
 <script lang="ts">
-  // The cluster view next to a lesson's text. It shows the session of `lessonState` in the playground's
-  // InteractivePlayer. It adds a story's subtitles, the nodes' cards and the message for a solved task, and it moves
-  // the keyboard focus along a task's checklist.
+  // The cluster view next to a lesson's text. It shows the simulated cluster of `lessonState` in the playground's
+  // InteractivePlayer, and adds:
+  //
+  // - subtitles for stories, which are narrated animations
+  // - cards next to the nodes, with details such as "voted for: S0"
+  // - the success message of a solved task
+  //
+  // During a task, it also moves the keyboard focus to the control that the learner needs next.
   import { onMount, untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import type InteractivePlayer from '../playground/InteractivePlayer.svelte';
@@ -21,7 +26,7 @@
     /** The name of the lesson's folder. */
     name: string;
     lesson: Lesson;
-    /** The sentences of each story, by the name of its script. */
+    /** The narration of each story as a list of sentences. The keys are the same as in Lesson.scripts. */
     stories: Record<string, string[]>;
     lang: Lang;
   }
@@ -38,7 +43,7 @@
   /** The index of the node whose menu is open, or -1. */
   let selected = $state(-1);
 
-  /** The view that the scenario requests for the details panel, if any. */
+  /** The tab of the details panel that the lesson asks to open, such as 'logs', or undefined. */
   const view = $derived(
     ready ? (lessonState.scenario?.view ?? (lessonState.scenario?.logs ? 'logs' : undefined)) : undefined,
   );
@@ -46,7 +51,8 @@
   let details = $derived(view !== undefined && innerWidth >= 1200);
   const narrating = $derived(ready && lessonState.narrating);
 
-  // Install the nodes' cards before the player draws a new session.
+  // Tell a new session's model how to compute the card next to each node. This must happen before the player draws the
+  // session.
   $effect.pre(() => {
     const { session, scenario } = lessonState;
     if (!session) {
@@ -79,7 +85,7 @@
     });
   });
 
-  /** Closes the success message, and scrolls to the block after the task. If there is none, it presses "Next". */
+  /** Closes the success message, and scrolls to the text after the task. If no text follows, presses "Next". */
   function readOn(task: string): void {
     dismissedTaskId = task;
     const blocks = [...document.querySelectorAll<HTMLElement>(BLOCK_SELECTOR)];
@@ -94,7 +100,10 @@
     nextBlock.scrollIntoView({ behavior: prefersReducedMotion() ? 'auto' : 'smooth', block: 'start' });
   }
 
-  /** The menu shortcuts while no task is active: only the election timeout, if any task of the lesson uses it. */
+  /**
+   * The shortcuts in a node's menu while no task is active. The only one is forcing an election timeout, and it is
+   * offered only if a task of this lesson uses it.
+   */
   const defaultQuickActions = $derived(
     lesson.tasks
       .flatMap(quickActionsFor)
@@ -129,11 +138,11 @@
     return lessonState.acceptedAction && selectorForAction(lessonState.acceptedAction);
   });
 
-  /** The number of completed subgoals that asked for an action. */
+  /** The number of actions on the task's checklist that the learner has completed. */
   const completedActions = $derived(
     lessonState.task?.goal.steps.slice(0, lessonState.completedSubgoals).filter((s) => s.do).length ?? 0,
   );
-  // Close the node's menu after each action of the checklist, because it would hide the action's effect.
+  // Close the node's menu after each action of the checklist, because the menu would hide the action's effect.
   $effect(() => {
     if (completedActions === 0) return;
     untrack(() => {
@@ -144,7 +153,8 @@
   });
 
   $effect(() => {
-    // This read reruns the effect after "Show the next action", which returns the focus to the control.
+    // Reading suggestedAction makes this effect rerun when the learner presses "Show the next action". The focus then
+    // moves from that button back to the control that the task needs.
     void lessonState.suggestedAction;
     if (focusTarget) focus.moveTo(focusTarget);
     return () => focus.cancel();

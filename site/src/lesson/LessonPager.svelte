@@ -2,6 +2,9 @@
   // The navigation bar below a lesson's text: "Back", "Next", and a marker for each page. All pages are already in the
   // HTML, and this component chooses the visible one. Without JavaScript, they appear one below the other. CSS classes
   // and URL fragments call a page a "scene".
+  //
+  // A page consists of blocks: paragraphs, questions, tasks and stories. A story is a narrated animation, and "Next"
+  // steps through its sentences before turning the page.
   import { onMount, tick } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { isLectureModeEnabled } from './lectureMode.ts';
@@ -27,7 +30,7 @@
   const m = $derived(lessonMessages(lang));
   let ready = $state(false);
   let pageIndex = $state(0);
-  /** By page index: whether the learner left the page with "Next" since the lesson was loaded. */
+  /** Element i is true if the learner left page i with "Next". This is not stored across reloads. */
   let pagesRead = $state<boolean[]>([]);
   const requiredIds = $derived(pages.flatMap((s) => s.required));
   const doneCount = $derived(ready ? requiredIds.filter((id) => lessonState.isDone(lesson, id)).length : 0);
@@ -51,7 +54,7 @@
     );
   }
 
-  /** Shows page i without changing the URL. `atTask` skips the page's story. */
+  /** Shows page i without changing the URL. If `atTask` is true, the page's story is skipped. */
   function showPage(i: number, atTask = false): void {
     remindedBlocks.clear();
     reminder = null;
@@ -65,9 +68,15 @@
 
   /** Selects the unanswered predictions, tasks and questions. Challenges are optional, so they are left out. */
   const UNANSWERED = '.narration fieldset, .task:not([data-over], .challenge), .question:not(.done)';
-  /** The unanswered blocks at which "Next" already stopped. It stops only once at each question or prediction. */
+  /**
+   * The unanswered blocks that the "Next" button already pointed out. The learner gets only one reminder for each
+   * question or prediction.
+   */
   const remindedBlocks = new Set<Element>();
-  /** The unanswered block at which "Next" just stopped, or null. While it is set, the button reads "Skip". */
+  /**
+   * The unanswered block that the "Next" button is pointing out, or null. During a reminder, the button's label is
+   * "Skip".
+   */
   let reminder = $state.raw<HTMLElement | null>(null);
   const sentence = $derived(lessonState.story?.current);
   $effect(() => {
@@ -100,7 +109,8 @@
     const skipped = reminder;
     reminder = null;
 
-    // The text after a task explains its result, so skipping the task leads to that text.
+    // The learner pressed "Skip" at a task. Stay on this page if text follows the task, because that text explains the
+    // task's result.
     if (skipped?.matches('.task:not([data-over])')) {
       const blocks = [...document.querySelectorAll<HTMLElement>(BLOCK_SELECTOR)];
       const following = blocks[blocks.indexOf(skipped) + 1];
@@ -133,7 +143,7 @@
     return turnPage(1);
   }
 
-  /** Goes back by a sentence or a page. Returns false at the beginning of the lesson. */
+  /** Goes to the story's previous sentence, or else to the previous page. Returns false at the lesson's start. */
   const back = (): boolean => lessonState.story?.back() || turnPage(-1);
 
   function turnPage(by: 1 | -1, atTask = false): boolean {
@@ -142,7 +152,10 @@
     return true;
   }
 
-  /** The active task's element if it extends below the visible text. The "To the task" button scrolls to it. */
+  /**
+   * The element of the active task, while the learner has to scroll down to see the task. Otherwise undefined. The
+   * button "To the task" scrolls to this element.
+   */
   let taskBelowView = $state<Element>();
   $effect(() => {
     taskBelowView = undefined;
@@ -174,8 +187,8 @@
   }
 
   /**
-   * Moves the focus to the start of the page's text. The text precedes this bar in the DOM, so Tab would reach it only
-   * after all controls of the cluster view.
+   * Moves the focus to the start of the page's text. The text precedes the navigation bar in the DOM, so a keyboard
+   * user would otherwise have to tab through the whole cluster view to reach the text.
    */
   function focusText(): void {
     if (presenter) presenter.show(0);
@@ -196,7 +209,7 @@
     (document.activeElement as HTMLElement | null)?.blur();
   }
 
-  /** The arrow keys act like "Next" and "Back", except where they already have a meaning. */
+  /** Makes the arrow keys act like "Next" and "Back", except in elements that use these keys, such as inputs. */
   function onArrowKey(e: KeyboardEvent): void {
     const modified = e.altKey || e.ctrlKey || e.metaKey || e.shiftKey || e.repeat;
     if (modified || (e.target as Element).closest('input, select, textarea, pre, dialog, .figure16')) return;
@@ -231,7 +244,7 @@
     return sections.findIndex((s) => [...s.querySelectorAll('h2, h3')].some(isLinked));
   }
 
-  /** Opens the page that the URL names. If it names none, a returning learner gets their first unfinished page. */
+  /** Opens the page that the URL's fragment names. By default, a returning learner gets the first unfinished page. */
   function openFromUrl(): void {
     const linked = linkedPage();
     const firstUnfinished = pages.findIndex((s) => s.required.some((id) => !lessonState.isDone(lesson, id)));

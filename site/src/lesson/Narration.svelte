@@ -9,7 +9,7 @@
   import { lessonState } from './state.svelte.ts';
 
   interface Props {
-    /** The name of the story's script. */
+    /** The story's key in Lesson.scripts. */
     name: string;
     sentences: string[];
     lang: Lang;
@@ -24,15 +24,16 @@
 
   /** The player of this story, or null if the cluster view shows something else. */
   const story = $derived(ready && lessonState.story?.name === name ? lessonState.story : null);
-  // The story has no player if the cluster failed to start or is set up for a later task. It then counts as finished,
-  // and all sentences appear as plain text.
+  // This story has no player if the cluster failed to start or is set up for a later task. In that case, the story
+  // counts as finished, and all sentences appear as plain text.
   const finished = $derived(story ? story.finished : ready && lessonState.opened);
   const revealedCount = $derived(story?.revealedCount ?? (finished ? sentences.length : 1));
   const current = $derived(story?.current ?? -1);
   const playedCount = $derived(story?.playedCount ?? 0);
 
   let box: HTMLElement;
-  // Scroll to the open prediction or the current sentence. When the story ends, scroll to the block after it.
+  // Scroll to the question that awaits the learner's prediction, or else to the current sentence. When the story ends,
+  // scroll to the content that follows the story.
   $effect(() => {
     if (current < 0 || !story?.hasNavigated) return;
     const ended = playedCount === sentences.length && current === playedCount - 1;
@@ -48,7 +49,8 @@
     story!.playSentence(sentence);
   }
 
-  // The buttons that call resume and skip disappear when pressed, so both first move the focus to the container.
+  // The buttons for the next two functions disappear when pressed. So that the keyboard focus isn't lost, both
+  // functions first move it to the container.
   function resume(): void {
     box.focus({ preventScroll: true });
     void lessonState.resumeStory();

@@ -1,6 +1,6 @@
 <script lang="ts">
-  // The buttons on the list of lessons that export the learner's progress as a file, and import such a file. An import
-  // adds to the existing progress.
+  // The buttons on the list of lessons that export and import the learner's progress as a file. An import adds to the
+  // existing progress.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { lessonMessages } from './messages.ts';
@@ -37,7 +37,8 @@
 
     importFailed = true;
     try {
-      // Don't load a huge file into memory. One byte more than the limit of decodeProgress is enough to reject it.
+      // Don't load a huge file into memory. decodeProgress accepts at most 400,000 characters, so read only slightly
+      // more than that.
       const n = lessonState.mergeProgress(decodeProgress(await file.slice(0, 400_001).text()));
       importMessage = m.imported(n);
       importFailed = false;

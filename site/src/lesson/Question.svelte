@@ -10,15 +10,20 @@
   import { lessonState } from './state.svelte.ts';
 
   interface Props {
-    /** The prefix of the question's progress ID, usually the lesson's name. */
+    /** The prefix of the ID under which a solved question is stored, "PREFIX/QUESTION". Usually the lesson's name. */
     lesson: string;
     question: Question;
     lang: Lang;
-    /** Whether the choices are events of a run. They are then not shuffled, and any one correct choice is enough. */
+    /**
+     * Whether the choices are events of a simulated run. If so, they keep their order, and picking any one of the
+     * correct choices is enough.
+     */
     choicesAreEvents?: boolean;
-    /** Whether the question is asked again for review. It then neither shows nor stores that it is solved. */
+    /**
+     * Whether the review page is asking the question again. If so, its "solved" state is neither shown nor stored.
+     */
     isReview?: boolean;
-    /** Called for each answer, with the choice that was picked last. */
+    /** Called for each submitted answer. `choice` is the index of the choice that the learner picked last. */
     onanswer?: (right: boolean, choice: number) => void;
   }
   let { lesson, question, lang, choicesAreEvents = false, isReview = false, onanswer }: Props = $props();
@@ -38,12 +43,12 @@
 
   /** Whether each choice is selected, by its index in question.choices. */
   let picked = $state<boolean[]>([]);
-  /** A copy of `picked` from the last check. It is null before the first check and after the selection changes. */
+  /** The selection that was last submitted. It is null at first, and again as soon as the selection changes. */
   let submitted = $state<boolean[] | null>(null);
   let submittedNothing = $state(false);
   let lastPicked = -1;
 
-  /** The result of the last check, which is also the key of its message, or null if nothing is submitted. */
+  /** The rating of the submitted answer, or null if there is none. The value is also a key in lessonMessages. */
   const verdict = $derived.by(() => {
     if (!submitted) return null;
     const wrong = question.choices.some((c, i) => submitted![i] && !c.correct);

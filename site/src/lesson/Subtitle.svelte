@@ -23,7 +23,10 @@
     return { label: m.replay, icon: REPLAY_ICON, press: () => story.playSentence(story.current) };
   });
 
-  /** Lets the cluster run on after the story. That removes the subtitle, so the focus moves to the player. */
+  /**
+   * Lets the cluster keep running after the story. The subtitle and its button then disappear, so this function moves
+   * the keyboard focus to the player's play button.
+   */
   async function runCluster(): Promise<void> {
     lessonState.start();
     await tick();

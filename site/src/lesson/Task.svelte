@@ -38,9 +38,12 @@
   const revealed = $derived(done || (ready && lessonState.watchedTasks.has(task.id)));
   const skipped = $derived(ready && lessonState.skippedTasks.has(task.id));
   const predictedChoice = $derived(ready ? lessonState.predictions.get(task.id) : undefined);
-  /** Whether the instructions are visible. They follow the prediction, but the prerendered HTML includes them. */
+  /**
+   * Whether the instructions are visible. They stay hidden until the learner makes a prediction. The prerendered HTML
+   * always includes them.
+   */
   const unlocked = $derived(predictedChoice !== undefined || revealed || !task.expect || !ready);
-  /** The number of completed subgoals, which is also the index of the current one. */
+  /** The number of completed checklist items, which is also the index of the current item. */
   const completed = $derived(active ? lessonState.completedSubgoals : done ? task.goal.steps.length : 0);
   const helped = $derived(ready && lessonState.helpedTasks.has(task.id));
 
@@ -53,7 +56,8 @@
 
   /**
    * Whether the learner has solved anything after lesson 0, and so needs no introduction to the controls. Lesson 0
-   * doesn't count, because it hides most of them.
+   * doesn't count, because it hides most controls. The ID of a solved task or question starts with its lesson's
+   * number.
    */
   const knowsControls = $derived([...lessonState.done].some((id) => Number.parseInt(id, 10) > 0));
 
@@ -63,7 +67,8 @@
   const explanation = $derived(mistake ? explainMistake(mistake, task.goal.steps[completed]!, lang) : '');
 
   let box: HTMLElement;
-  // Scroll to the mistake or the current subgoal, because a phone shows only a few lines of the text.
+  // Scroll to the message about a mistake, or else to the current checklist item. A phone shows only a few lines of
+  // the text, so either could be out of view.
   $effect(() => {
     if (explanation || (active && completed > 0 && !lessonState.showingSolution))
       (box.querySelector('.setback') ?? box.querySelector('.next'))?.scrollIntoView({ block: 'nearest' });
@@ -73,7 +78,7 @@
     lessonState.skippedTasks = new Set(lessonState.skippedTasks).add(task.id);
   }
 
-  /** Records the prediction. The checklist that appears is taller than the choices, so it is scrolled into view. */
+  /** Records the learner's prediction, which reveals the checklist. The task gets taller, so scroll it into view. */
   async function choose(choice: number): Promise<void> {
     lessonState.recordPrediction(task, choice);
     await tick();

@@ -1,8 +1,11 @@
 // Matches the learner's actions against the patterns in a task's checklist. GoalChecker in goals.ts uses it.
 //
-// An action is a line of text, such as "crash S2". A pattern is the `do` field of a subgoal. It looks like an action,
-// but a placeholder may replace a server's name: "crash follower", "restart any" or "timeOut S1|S2". Section 5.4 of
-// labs/lessons/FORMAT.md has the full syntax.
+// An action is a line of text, such as "crash S2". A checklist item (a subgoal) that asks for an action has a pattern
+// in its field `do`. A pattern looks like an action, but a placeholder may replace a server's name: "crash follower",
+// "restart any" or "timeOut S1|S2". Section 5.4 of labs/lessons/FORMAT.md has the full syntax.
+//
+// The state of the network is the array ClusterState.cut. Its element from * nodes + to is 1 if the link is cut in
+// that direction.
 
 import { Role } from '../player/trace.ts';
 import type { ClusterTracker } from './clusterTracker.ts';
@@ -94,8 +97,9 @@ export class LinkChangeMatcher {
   /** A copy of ClusterState.cut from before the learner's first change. */
   private readonly initialLinks: Uint8Array;
   /**
-   * The expansions of the pattern before the learner's first change. They remain valid, because the leader may change
-   * while the learner is still cutting its links one by one.
+   * The actions that fit the pattern before the learner changed the first link. They stay acceptable even if the
+   * servers' roles change. For example, a new leader may be elected while the learner is still cutting the old
+   * leader's links one by one.
    */
   private readonly initialActions: string[];
 
@@ -129,9 +133,9 @@ export class LinkChangeMatcher {
 /**
  * Returns the links to compare for a pattern, as indexes into ClusterState.cut.
  *
- * Links between two clients are left out, because clients never talk to each other. Except in "healAll", so are the
- * links of clients that the pattern doesn't name: a learner who draws a partition has to put those clients on one side
- * or the other.
+ * Links between two clients are ignored, because clients never talk to each other. A client's links to the servers
+ * count only if the pattern names that client or is "healAll". A learner who draws a partition has to put every client
+ * on some side, and that choice must not count as a mistake.
  */
 function relevantLinks(pattern: string, tracker: ClusterTracker): number[] {
   const nodes = tracker.state.nodes.length;
@@ -168,7 +172,7 @@ function linksAfter(line: string, before: Uint8Array, tracker: ClusterTracker): 
     return cut;
   }
 
-  // A partition looks like "S0,S1/S2,S3". Each server that it doesn't list forms a side by itself.
+  // A partition looks like "S0,S1/S2,S3". Each unlisted server is isolated from all other servers.
   const sides = first.split('/').map(parseGroup);
   const unlistedServers = servers.filter((i) => !sides.flat().includes(i));
   sides.push(...unlistedServers.map((i) => [i]));

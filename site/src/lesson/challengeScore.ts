@@ -1,11 +1,11 @@
-// Scores the solutions of a challenge, which is an optional task that accepts any way to its goal. Task.svelte shows
-// the learner's score next to the score of the lesson's own solution.
+// Scores the solutions of a challenge. A challenge is an optional task in a lesson, and the learner chooses how to
+// reach its goal. Task.svelte shows the learner's score next to the score of the reference solution.
 import type { Model } from '../player/model.ts';
 import { Kind } from '../player/trace.ts';
 import { solutionActions, type Task } from './scenarios.ts';
 
 export interface Solution {
-  /** The actions. Each element is one input of the learner, and can consist of two lines. */
+  /** The actions, such as "crash S1". If one button press produced two actions, they share an element. */
   lines: string[];
   /** The number of actions, crashed servers or cut links, depending on Task.counts. Lower is better. */
   score: number;
@@ -13,12 +13,12 @@ export interface Solution {
 
 /**
  * Joins pairs such as "cut S1 all" and "cut all S1" into one element. A single press of "Cut off" or "Heal its links"
- * produces such a pair, so it counts as one action.
+ * produces both lines, so the pair counts as one action.
  */
 const joinLinkPairs = (lines: string[]): string[] =>
   lines.join('\n').match(/^(cut|heal) (\S+) all\n\1 all \2$|^.+$/gm) ?? [];
 
-/** Scores the learner's actions, which solved the task within the first `recordCount` records of the run. */
+/** Scores the learner's actions. `recordCount` is the number of trace records at the time the task was solved. */
 export function scoreLearnerSolution(
   task: Task,
   actions: string[],

@@ -14,7 +14,7 @@ export interface ClusterEvent {
   event: string;
   /** The node at which the event happens, or -1 for a client's operation. */
   server: number;
-  /** The server's name and classes at the time of the event, such as S1, follower and majority. */
+  /** The words that describe the server at the time of the event, such as "S1", "follower" and "majority". */
   classes?: ReadonlySet<string> | undefined;
   /** The index of the client: 0 for C1. */
   client?: number;
@@ -23,7 +23,7 @@ export interface ClusterEvent {
   term?: number;
   /**
    * The meaning depends on the event:
-   * - crash: the server crashed in the middle of a step.
+   * - crash: the server crashed in the middle of handling an event.
    * - overwritten: the entry was once stored on a majority.
    * - committed: the entry is from an earlier term.
    */
@@ -56,11 +56,14 @@ export class ClusterTracker {
   /** The highest commit index that any server reported. */
   committed = 0;
 
-  /** The servers that handled no event since they started. Their log records only restore the saved log. */
+  /**
+   * The servers that have not handled an event since they started. When one of them writes to its log, it is only
+   * restoring the log from disk, so the entries don't count as newly appended.
+   */
   private readonly bootingServers = new Set<number>();
   /** The committed entries, including the ones that snapshots replaced. */
   private readonly committedLog: LogEntry[] = [];
-  /** The entryKey of each entry that was ever stored on a majority of the servers. */
+  /** The entries that were ever stored on a majority of the servers, as strings from the function entryKey. */
   private readonly majorityEntries = new Set<string>();
   private readonly serversByAppliedIndex = new Map<number, Set<number>>();
   /** The number of messages that each client sent for its current operation, by node index. */
@@ -91,7 +94,7 @@ export class ClusterTracker {
       events.push({ event, server: r.node, ...details });
     };
 
-    // These three are undefined if the record belongs to a client.
+    // Remember the server's state from before the record. These three variables are undefined for a client's record.
     const oldState = r.node < this.serverCount ? this.state.nodes[r.node] : undefined;
     const oldClasses = oldState && USES_EARLIER_CLASSES.has(r.kind) ? this.classesOf(r.node) : undefined;
     const oldLog = oldState && this.fullLog(oldState);
@@ -100,7 +103,7 @@ export class ClusterTracker {
     switch (r.kind) {
       case Kind.Boot:
         this.bootingServers.add(r.node);
-        // The ID of a boot record is the server's incarnation, which starts at 1.
+        // The ID of a boot record counts the server's starts, so an ID above 1 means a restart.
         if (oldState && r.id > 1) emit('restart');
         break;
       case Kind.Tick:
@@ -214,7 +217,7 @@ export class ClusterTracker {
       if (isNewRoleOrTerm) emit('elected');
     }
 
-    // Only a full status includes the commit index.
+    // A status includes the commit index only if its flag `full` is set.
     if (!full || commit <= this.committed) return;
     const log = this.fullLog(this.state.nodes[r.node]!);
     for (const e of log.slice(this.committed, commit)) {
@@ -270,8 +273,8 @@ export class ClusterTracker {
   }
 
   /**
-   * Returns every word by which a goal can refer to server i now: its name, its role, and the size of its side of the
-   * network. An example is S1, follower, majority. The last two are called classes.
+   * Returns the words by which a goal can refer to server i now: its name ("S1"), its role ("follower"), and its side
+   * of a network partition ("majority" or "minority"). The words other than the name are called classes.
    */
   classesOf(i: number): Set<string> {
     const s = this.state.nodes[i]!;
@@ -292,7 +295,7 @@ export class ClusterTracker {
 type EmitEvent = (event: string, details?: Partial<ClusterEvent>) => void;
 
 /**
- * The kinds of records that need the server's classes from before the record. For example, a goal that waits for the
- * leader's crash means a server that was the leader until it crashed.
+ * The kinds of records whose events describe a server by the role that it had before the record. For example, "the
+ * leader crashes" refers to a server that was the leader until the crash.
  */
 const USES_EARLIER_CLASSES: ReadonlySet<number> = new Set([Kind.Crash, Kind.Observe, Kind.LogWrite]);

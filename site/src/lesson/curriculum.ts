@@ -1,11 +1,15 @@
-// Decides which items of the course the learner has finished, and which item comes next. The curriculum is the
-// recommended order of lessons, coding exercises and exams; home/loadCurriculum.ts builds it.
+// Decides which items of the website's course the learner has finished, and which item comes next. The curriculum is
+// the recommended order of lessons, coding exercises and exams; home/loadCurriculum.ts builds it.
 //
-// The stored progress is only a set of IDs, such as "steps/start". The finished items are derived from it on every
+// The stored progress is a set of IDs, such as "steps/start". The finished items are derived from these IDs on every
 // read, so all pages agree that a passed exercise or exam also finishes the exercises before it.
+//
+// An exam runs the tests of a part of the Raft lab on the code from the exercises. The learner can also pass the same
+// tests on the lab's page, with separate code. Both ways store the same ID, such as "code/election", so several
+// functions below have to tell the two apart.
 import type { CompletedIds, ProgressData } from './progress.ts';
 
-/** A unit of work in the course. */
+/** A unit of work for the learner, such as a lesson or a coding exercise. */
 export interface CourseItem {
   /**
    * Lessons, exercises ('step') and exams form the curriculum. The parts of the labs and the cases of the bug clinic
@@ -17,7 +21,7 @@ export interface CourseItem {
   label: string;
   title: string;
   href: string;
-  /** The progress IDs that must all be completed to finish the item. */
+  /** The item is finished when the learner's stored progress contains all of these IDs. */
   ids: string[];
   /** The number of an exercise. For an exam, it is the number of the exercise before it. */
   exerciseNumber?: number;
@@ -26,15 +30,17 @@ export interface CourseItem {
 type TrackedItem = Pick<CourseItem, 'kind' | 'ids'>;
 
 /**
- * Returns the marker ID which records that a part was passed in the lab rather than in an exam. Both store the same
- * ID, such as "code/election", but only the exam finishes the exercises before it.
+ * Returns the extra ID that marks a lab part as passed on the lab's page rather than in an exam. Both ways store the
+ * same main ID, such as "code/election", but only the exam finishes the exercises before it.
  */
 export const passedInLabId = (id: string): string => `lab/${id}`;
 
 /**
- * Returns the finished items. The check of an exercise or exam runs the code of all earlier exercises, so passing it
- * finishes them too. Exams count only if at least one exercise is done, because otherwise their IDs probably come from
- * a lab.
+ * Returns the finished items. Passing an exercise or exam also finishes all earlier exercises, because its tests run
+ * their code too.
+ *
+ * An exam shares its IDs with parts of the Raft lab. If no exercise is done, those IDs probably come from the lab, so
+ * the exam doesn't count as finished.
  */
 export function finishedItems<T extends TrackedItem>(items: readonly T[], done: CompletedIds): Set<T> {
   const hasAllIds = (item: T): boolean => item.ids.every((id) => done.has(id));
@@ -60,15 +66,16 @@ export function idsForPassedItems(
   const storedIds = (kind: CourseItem['kind']): string[] =>
     items.flatMap((item) => (item.kind === kind ? item.ids.filter((id) => done.has(id)) : []));
 
-  // Progress from earlier releases has no passedInLabId markers. If no exercise is stored yet, the stored exam IDs
-  // must come from the lab, so mark them now, before they start to count as exams.
+  // Earlier releases didn't mark whether an exam's ID was earned in the lab. If no exercise is stored yet, the stored
+  // exam IDs must come from the lab. Mark them now: once an exercise is stored, they would look like passed exams.
   const labPartIds = storedIds('step').length === 0 ? storedIds('exam') : [];
   return new Set([...passed.flatMap((item) => item.ids), ...labPartIds.map(passedInLabId)]);
 }
 
 /**
- * Returns the item to work on next, or undefined if all are finished. That is `last` if it is unfinished, and
- * otherwise the next unfinished item. By default, `last` is the furthest item with any progress.
+ * Returns the item to work on next, or undefined if all are finished. The parameter `last` is the item that the
+ * learner last worked on, and defaults to the furthest item with any progress. If that item is unfinished, it is
+ * returned. Otherwise the result is the next unfinished item.
  */
 export function nextItem<T extends TrackedItem>(
   items: readonly T[],
@@ -88,8 +95,8 @@ export function nextItem<T extends TrackedItem>(
     items.slice(nextIndex).find(isCandidate) ?? items.find(isCandidate) ?? items.find(isUnfinished);
   if (last?.kind !== 'lesson' || next?.kind === 'lesson') return next;
 
-  // The learner moves from a lesson to the code. Each exercise builds on the earlier ones, so continue after the last
-  // finished exercise, however many lessons the learner has read.
+  // The learner just finished a lesson, and an exercise or exam comes next. Each exercise builds on the earlier
+  // exercises, so continue after the last finished exercise, even if the learner has read far ahead in the lessons.
   const lastExerciseIndex = items.findLastIndex((item) => item.kind === 'step' && !isUnfinished(item));
   return (
     items.slice(lastExerciseIndex + 1).find((item) => item.kind !== 'lesson' && isUnfinished(item)) ?? next
@@ -98,7 +105,8 @@ export function nextItem<T extends TrackedItem>(
 
 /** Returns the item with the most recent progress. If several have the same date, the last in `items` wins. */
 function findLatestItem(items: CourseItem[], { done, answered }: ProgressData): CourseItem | undefined {
-  // A successful review overwrites the date, which then no longer shows when the learner worked on the item.
+  // answered[id] holds a date and a count of correct reviews. A review overwrites the date of the original work, so
+  // use the date only if the count is 0.
   const day = (id: string): string => (answered[id]?.[1] === 0 ? answered[id][0] : '');
   const dated = items.flatMap((item) =>
     item.ids.filter((id) => done.has(id)).map((id) => ({ item, day: day(id) })),
@@ -110,8 +118,8 @@ function findLatestItem(items: CourseItem[], { done, answered }: ProgressData): 
  * Returns the target of the home page's "Continue" link: an item, 'start' if the learner has done nothing yet, or
  * 'end' if the curriculum is finished.
  *
- * `lastLocation` is the path at which the learner last worked, from home/lastLocation.ts. It is '' for imported or
- * older progress, and then the dates in the progress decide.
+ * `lastLocation` is the path of the page on which the learner last worked (home/lastLocation.ts). It is '' if the
+ * progress was imported or stored by an older release. The dates in the progress then identify the latest work.
  */
 export function findContinueTarget(
   curriculum: CourseItem[],
@@ -119,8 +127,8 @@ export function findContinueTarget(
   progress: ProgressData,
   lastLocation: string,
 ): CourseItem | 'start' | 'end' {
-  // Find the item that the learner last worked on. An ID that could come from either an exam or a lab is no evidence
-  // for that.
+  // Find the item that the learner last worked on. When going by dates, ignore each ID that could come from either an
+  // exam or a lab.
   const finished = finishedItems(curriculum, progress.done);
   const anyExerciseDone = [...finished].some((item) => item.kind === 'step');
   const examIds = curriculum.flatMap((item) => (anyExerciseDone && item.kind === 'exam' ? item.ids : []));
@@ -132,7 +140,8 @@ export function findContinueTarget(
     findLatestItem(unambiguous, progress);
   if (!last) return 'start';
 
-  // A lab's part may look finished only because the exam with the same ID was passed, so stay on the part.
+  // If the learner last worked on a lab part, return to that part even if it looks finished. Its ID may have been
+  // stored by an exam rather than by the lab.
   if (last.kind === 'part') return last;
 
   if (last.kind !== 'case') {

@@ -34,8 +34,8 @@ export const PAPER_RESULTS: readonly { min: number; max: number; figures: Statis
 export const CHART_MAX_MS = 100_000;
 
 /**
- * Returns the time after which a trial is abandoned. A limit is needed because timeouts that are shorter than a
- * broadcast never elect a leader.
+ * Returns the time after which a trial is abandoned. A limit is needed because a cluster never elects a leader if its
+ * election timeout is shorter than a round of messages.
  */
 export function trialTimeoutMs(s: { max: number }): number {
   return Math.min(CHART_MAX_MS, 500 * s.max);
@@ -43,7 +43,7 @@ export function trialTimeoutMs(s: { max: number }): number {
 
 export const MAX_SERIES = 10;
 
-/** Returns an empty series. As in the paper, a range without randomness gets only 100 trials. */
+/** Returns an empty series that aims for 1000 trials. As in the paper, a fixed timeout (min = max) gets only 100. */
 export function createSeries(min: number, max: number, isCustom: boolean): Series {
   return { min, max, times: [], targetTrials: min === max ? 100 : 1000, isCustom };
 }

@@ -1,4 +1,5 @@
-// Builds the message that Task.svelte shows when the learner's try at a task goes wrong.
+// Builds the message that Task.svelte shows when the learner makes a mistake in a task. goals.ts describes the kinds
+// of mistakes.
 import type { Lang } from '../base/lang.ts';
 import { actionText, playgroundMessages } from '../playground/messages.ts';
 import type { Mistake } from './goals.ts';

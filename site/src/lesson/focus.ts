@@ -1,5 +1,5 @@
-// Moves the keyboard focus to the control that a task needs next, which could otherwise be a dozen presses of Tab
-// away. LessonCluster.svelte chooses the control.
+// Moves the keyboard focus to the control that the learner needs next in a lesson's task. Reaching that control could
+// otherwise take a dozen presses of Tab. LessonCluster.svelte chooses the control.
 
 /** The "Read on" button, which appears when a task is solved. */
 export const READ_ON_SELECTOR = '.lesson-stage .won .main';
@@ -11,7 +11,8 @@ const MENU = '.lesson-stage .tools .menu';
 export function selectorForAction(action: string): string {
   if (action === 'healAll') return '.lesson-stage .tools > button:has(+ .menu)';
 
-  // An action on a single node starts at that node. Actions on settings or on several nodes are in the cluster's menu.
+  // To act on a single node, the learner presses that node. Actions on settings or on several nodes are in the
+  // cluster's menu.
   const [verb, ...words] = action.split(/[ ,/]/);
   const nodes = words.filter((word) => /^[SC]\d$/.test(word));
   const atNode = verb === 'client' || nodes.length === 1;
@@ -45,7 +46,7 @@ export class TaskFocus {
       return;
     }
 
-    // The open menu would hide the cluster.
+    // Close the cluster's menu unless it contains the control, because the open menu covers the cluster.
     const menu = document.querySelector<HTMLDetailsElement>(MENU);
     if (menu && !menu.contains(control)) menu.open = false;
     control.focus();
@@ -61,7 +62,7 @@ export class TaskFocus {
     // the focus.
     if (!this.usesKeyboard || document.querySelector('.presenting')) return false;
 
-    // A subgoal can also complete while the learner uses the timeline or the details panel. Don't interrupt that.
+    // The task can advance while the learner is using the timeline or the details panel. Leave the focus there.
     const active = document.activeElement ?? document.body;
     if (active.closest('.raftlab-player :is(.dock, .side)')) return false;
 

@@ -23,29 +23,37 @@ import type { ActionKind, Predicate, Subgoal } from './schema.ts';
 
 const MS = 1e6;
 
-/** How long a subgoal of a checklist may take in addition to its `forMs`, unless it sets `withinMs`. */
+/**
+ * The default time limit for a subgoal of a checklist. If the subgoal's state must last for some time (`forMs`), that
+ * time is added. A subgoal can set a different limit with `withinMs`.
+ */
 const DEFAULT_TIMEOUT_MS = 10_000;
 
 type Reason =
-  /** The action `line` is not the one that the checklist asks for ('stray'), or the goal forbids it. */
+  /** The checklist didn't ask for the action ('stray'), or the goal forbids it. `line` is the action's text. */
   | { kind: 'stray' | 'forbidden'; line: string }
   /** The learner changed only some of the requested links ('partialCut'), or wrong links ('otherCut'). */
   | { kind: 'partialCut' | 'otherCut' }
-  /** The subgoal timed out ('late'), or a condition in its `without` ('spoiled') or `miss` field occurred. */
+  /**
+   * The subgoal can no longer complete:
+   * - 'late': its time limit passed.
+   * - 'spoiled': an event or state listed in Subgoal.without occurred.
+   * - 'miss': the event in Subgoal.miss occurred.
+   */
   | { kind: 'late' | 'spoiled' | 'miss' }
   /** A client's operation returned `got`, but the subgoal expects a different result. */
   | { kind: 'result'; got: string };
 
-/** A problem with the learner's try at the current subgoal. */
+/** Describes what went wrong at the current subgoal. */
 export type Mistake = Reason & {
   /** The virtual time of the mistake, in ns. */
   at: number;
   /**
-   * If true, the try has failed, and no further subgoal can complete. If false, the learner can carry on, and the
-   * right action clears the mistake.
+   * If true, the task has failed in this run, and no further subgoal can complete. If false, the learner can carry on,
+   * and the right action clears the mistake.
    */
   final: boolean;
-  /** The number of the learner's actions that "Go back" keeps. It undoes the later ones. */
+  /** The number of the learner's actions that remain after the button "Go back" undoes the mistake. */
   actionsToKeep: number;
   /** An earlier action that the checklist didn't ask for, and that may have caused this mistake. */
   earlierUnlistedAction?: string | undefined;
@@ -80,8 +88,9 @@ export class GoalChecker {
   /** The number of events or commands that matched the current subgoal so far. It must reach Subgoal.count. */
   private matchCount = 0;
   /**
-   * Since when the state that the current subgoal waits for has been true, or null if it is false. `id` is the result
-   * of evaluateState. If it changes, for example with a new leader, the wait starts again.
+   * Set while the state that the current subgoal waits for is true. `t` is the time at which the state became true.
+   * `id` is the result of evaluateState, which identifies the leader, for example. If `id` changes, the wait starts
+   * again.
    */
   private stateSince: { t: number; id: string } | null = null;
   /** The time of the last record or action, or -1 before the first one. */
@@ -91,9 +100,9 @@ export class GoalChecker {
    * `actionsBefore` is the number of actions before the first change.
    */
   private linkChanges: { links: LinkChangeMatcher; actionsBefore: number } | null = null;
-  /** For the last action that matched the checklist: its subgoal's index, and the number of actions before it. */
+  /** The last action that matched the checklist: the index of its subgoal, and the number of earlier actions. */
   private lastListedAction = { subgoal: -1, actionsBefore: 0 };
-  /** The first action that the checklist didn't ask for, but tolerated. */
+  /** The first action that was tolerated although the checklist didn't ask for it. */
   private firstUnlistedAction: { line: string; actionsBefore: number } | null = null;
   /** The restarts that the learner requested, as "server/incarnation". */
   private readonly requestedRestarts = new Set<string>();
@@ -154,7 +163,8 @@ export class GoalChecker {
   /** Processes the next records of the run. */
   addRecords(records: readonly TraceRecord[]): void {
     for (const r of records) {
-      // States are checked only after the last of the records that have the same time.
+      // Several records can have the same time. Check states only when time advances, so that a state between two
+      // simultaneous records doesn't count.
       if (r.t > this.lastInputTime && this.lastInputTime >= 0)
         this.checkStates(this.lastInputTime, r.t, false);
       if (this.solved) return;
@@ -168,7 +178,7 @@ export class GoalChecker {
     if (this.lastInputTime >= 0) this.checkStates(this.lastInputTime, now, true);
   }
 
-  /** Processes an action that the learner does at time t. Call it before adding the records that it causes. */
+  /** Processes an action that the learner performs at time t. Call this before adding the action's records. */
   addAction(line: string, t: number): void {
     this.advanceTo(t);
     if (this.solved) return;
@@ -182,7 +192,8 @@ export class GoalChecker {
     const isRepeatedRestart = this.noteRestart(line);
     if (isRepeatedRestart) return;
 
-    // The new value of the slider may be out of range, so its subgoal has to be checked again.
+    // The learner may move a slider again after its subgoal completed. The new value may be outside the requested
+    // range, so go back to that subgoal.
     if (this.readjustsSlider(line)) this.startSubgoal(this.lastListedAction.subgoal, t);
     if (!this.isActive) {
       this.joinLinkPair(line, t);
@@ -195,8 +206,9 @@ export class GoalChecker {
   }
 
   /**
-   * One press of "Cut off" produces two actions, such as "cut S1 all" and "cut all S1". If the first was a mistake,
-   * this adds the second to it, so that the message can name the button that the learner pressed.
+   * One press of "Cut off" produces two actions, such as "cut S1 all" and "cut all S1". If the first action was a
+   * mistake, this method adds the second action to that mistake. The message can then name the button that the learner
+   * pressed.
    */
   private joinLinkPair(line: string, t: number): void {
     const { mistake } = this;
@@ -206,8 +218,8 @@ export class GoalChecker {
   }
 
   /**
-   * Remembers a restart action, and reports whether the same restart was already requested. A server needs a moment to
-   * start, so isNoOp doesn't catch a second press.
+   * Remembers a restart action, and reports whether the same restart was already requested. The function isNoOp can't
+   * detect a quick second press of "Restart", because the server stays down for a moment after the first press.
    */
   private noteRestart(line: string): boolean {
     const [verb, name = ''] = line.split(' ');
@@ -219,7 +231,10 @@ export class GoalChecker {
     return isRepeat;
   }
 
-  /** Reports whether the last matched action chose a setting from a range, and `line` changes it again. */
+  /**
+   * Reports whether an action changes the setting that the learner just adjusted for the checklist. It applies only if
+   * the checklist asked for a range of values, such as "101..200".
+   */
   private readjustsSlider(line: string): boolean {
     const pattern = this.subgoals[this.lastListedAction.subgoal]?.do;
     if (!pattern?.includes('..') || (this.mistake?.final && this.mistake.kind === 'stray')) return false;
@@ -244,14 +259,16 @@ export class GoalChecker {
     if (this.acceptedActions.some((wanted) => matchesAction(line, wanted))) {
       this.lastListedAction = { subgoal: this.subgoalIndex, actionsBefore };
       this.mistake = null;
+      // The action "propose SERVER TIMES VALUE" submits TIMES commands, and each command counts.
       this.matchCount += actionKind(line) === 'propose' ? Number(line.split(' ')[2]) : 1;
       if (this.matchCount >= count) this.completeSubgoal(t);
       return;
     }
 
-    // The checklist didn't ask for this action. An extra fault fails the try, because the text after the task
-    // describes the effects of the listed actions. An extra command rarely changes those effects, so it is tolerated.
-    // So is a wrong value for the requested setting, because a slider passes other values on its way.
+    // The checklist didn't ask for this action. An extra fault fails the task, because the text after the task
+    // describes only the effects of the listed actions. Two kinds of actions are tolerated:
+    // - an extra command, because it rarely changes those effects
+    // - a wrong value for the requested setting, because a slider passes through other values while it is dragged
     const final = !['propose', 'client'].includes(actionKind(line)) && !isSameSetting(line, pattern);
     this.mistake = {
       kind: 'stray',
@@ -267,13 +284,14 @@ export class GoalChecker {
   private checkRecord(r: TraceRecord): void {
     if (this.isActive) this.expireIfLate(r.t);
 
-    // The states in `while` must be true just before the event, so evaluate them before applying the record.
+    // The states in Subgoal.while must be true just before the event, so evaluate them before applying the record.
     const subgoal = this.currentSubgoal!;
     const conditionsHeld = subgoal.event !== undefined && this.allHold(subgoal.while);
     const events = this.tracker.applyRecord(r);
 
-    // A subgoal with `pause` needs its action at one particular moment. If it is the first subgoal, the learner can
-    // miss that moment without doing any action, so check it although the checklist is not active yet.
+    // A checklist normally ignores events before the learner's first action. But a subgoal with the flag `pause` needs
+    // its action at one particular moment, which the learner can miss by doing nothing. So check events for that
+    // subgoal from the time the learner gets control.
     const isTimeCritical = subgoal.pause && !this.mistake && r.t > this.handoverTime;
     if (events.length === 0 || !(this.isActive || isTimeCritical)) return;
 
@@ -298,8 +316,9 @@ export class GoalChecker {
   }
 
   /**
-   * Checks states and timeouts for the period from t to `until`, in which the cluster doesn't change. Several subgoals
-   * may complete in it. `inclusive` is false if records at the time `until` are still to come.
+   * Checks states and timeouts for the period between the times `t` and `until`, during which the cluster doesn't
+   * change. Several subgoals may complete in this period. `inclusive` is false if records at the period's end time are
+   * still to come.
    */
   private checkStates(t: number, until: number, inclusive: boolean): void {
     let now = t;
@@ -310,7 +329,8 @@ export class GoalChecker {
         return;
       }
 
-      // An action has no time limit while it is possible. "crash leader" can time out only without a leader.
+      // The learner may take any amount of time for an action, as long as the action is possible. For example, the
+      // time limit for "crash leader" runs only while there is no leader.
       if (subgoal.do !== undefined && this.acceptedActions.length > 0) this.timerStart = until;
 
       const matchTime = this.updateMatchTime(subgoal, now);
@@ -361,8 +381,8 @@ export class GoalChecker {
   }
 
   /**
-   * Fails the try. "Go back" will undo the last action that counted, or everything from the first unlisted action on
-   * if that came earlier.
+   * Records a mistake that fails the task. The button "Go back" will return to just before the last accepted action.
+   * If the learner did an action that the checklist didn't ask for even earlier, the button undoes that action too.
    */
   private fail(reason: Reason, at: number): void {
     const beforeLastAction = this.isChecklist

@@ -1,5 +1,6 @@
-// Chooses the scenario that runs before the learner gets control of a lesson's cluster. The end of that scenario is
-// the state in which a page or a task opens.
+// Chooses the setup of a lesson's cluster. The setup is a scenario (a configuration plus timed actions) that runs
+// before the learner gets control. A page or a task opens in the state in which its setup ends. An action such as
+// "2000 wait" only lets the cluster run until that time, in ms.
 
 import type { Page } from './pages.ts';
 import { type Lesson, scenarioOf, scenarioToScriptEnd, solutionActions, type Task } from './scenarios.ts';
@@ -16,8 +17,9 @@ const appendActions = (s: Scenario, ...actions: string[]): Scenario => ({
 });
 
 /**
- * Returns the setup of a task. If the task continues a named script (`from`), it opens at the end of that script.
- * Otherwise it opens just before the time of its solution's first action.
+ * Returns the setup of a task. If the field `from` of the task's scenario names one of the lesson's scripts, the task
+ * opens at the end of that script. Otherwise the cluster runs until just before the first action of the task's
+ * solution.
  */
 export function initialTaskScenario(lesson: Lesson, task: Task): Scenario {
   const scenario = scenarioOf(lesson, task);

@@ -21,7 +21,7 @@ interface Lesson {
   tasks?: { scenario?: Scenario; solution?: unknown[] }[];
 }
 
-/** For each verb, the keys of an action object, in the order in which their values appear in an action line. */
+/** Maps each verb to the keys of its action object, in the order in which an action line lists their values. */
 const ACTION_KEYS: Record<string, string> = {
   crash: 'server between',
   restart: 'server',
@@ -59,12 +59,12 @@ function formatScript({ kind, servers, clients, seed, exact, config = {}, load =
   ].map((words) => words.join(' ').trimEnd());
 }
 
-/** Converts a lesson to the current format. A lesson that already has it is returned unchanged. */
+/** Converts a lesson to the current format. A lesson that is already in that format is returned unchanged. */
 export const migrateLesson = (lesson: unknown): unknown => migratePages(migrateObjects(lesson));
 
 /**
- * Converts the old field `pages` to scripts named page-N. That field maps the number of a page without a task to the
- * actions that set up its cluster.
+ * Converts the old field `pages` to scripts named page-N. The old field was for pages without a task. It maps a page
+ * number to the actions that set up the page's cluster.
  */
 function migratePages(lesson: unknown): unknown {
   const { pages, scripts, ...rest } = lesson as { pages?: object; scripts?: object };
@@ -89,8 +89,10 @@ function migrateObjects(lesson: unknown): unknown {
     scenario: migrateScenario(base),
     tasks: tasks.map((t) => {
       let override = t.scenario;
-      // In two cases, a task needs a complete script instead of additions to the lesson's script. A different kind of
-      // cluster must not inherit the lesson's settings, and a task's client load must replace the lesson's.
+      // A task's script normally only adds lines to the lesson's script. The task needs a complete script in two
+      // cases:
+      // - It uses a different kind of cluster, which must not inherit the lesson's settings.
+      // - It defines a client load, which must replace the lesson's client load.
       if (override?.kind && override.kind !== base.kind) override = { ...base, ...override };
       else if (override?.load)
         override = { ...base, ...override, config: { ...base.config, ...override.config } };

@@ -1,6 +1,6 @@
 // Computes the cards that a lesson can show next to the nodes in the cluster view, such as "voted for: S0". Section
-// 3.4 of labs/lessons/FORMAT.md lists the kinds of cards. They are derived from the existing records of the trace, so
-// they don't change the hash of a run.
+// 3.4 of labs/lessons/FORMAT.md lists the kinds of cards. The cards are derived from records that the trace already
+// contains, because adding records would change the hash that identifies a run.
 import type { Lang } from '../base/lang.ts';
 import { formatBytes, formatEntry, nodeName } from '../player/describe.ts';
 import type { CardLine, ClusterState, Model, NodeState } from '../player/model.ts';
@@ -40,7 +40,7 @@ export class NodeCards {
   private readonly settings: Settings;
   private readonly m: ReturnType<typeof lessonMessages>['cards'];
   private servers: ServerDetails[] = [];
-  /** The number of the model's records that `servers` reflects. */
+  /** The number of trace records that were applied to the field `servers`. */
   private recordsRead = 0;
   /** The last seen value of Model.rewriteCount, which changes when records are replaced or discarded. */
   private rewriteCount = -1;
@@ -102,8 +102,8 @@ export class NodeCards {
   }
 
   /**
-   * Returns the card of a client that believes it holds the lock. Nobody tells a client that its lease has expired, so
-   * only the result of its last lock or unlock operation counts.
+   * Returns the card that shows that a client believes it holds the lock, or no lines if it doesn't. A client isn't
+   * told when its lease expires, so its belief depends only on the result of its last lock or unlock operation.
    */
   private clientLockCard(client: number, { at, t }: ClusterState): CardLine[] {
     const last = this.model.history.findLast(
@@ -119,7 +119,7 @@ export class NodeCards {
     return value && this.setting('fencing', t) === 'true' ? [{ label: this.m.token, value }] : [];
   }
 
-  /** Returns the server's member list, such as "S0–S2", or both lists during joint consensus. */
+  /** Returns the server's member list, such as "S0–S2". During joint consensus, returns the old and the new list. */
   private membersCard(node: number, server: NodeState): CardLine[] {
     const { m, model } = this;
     const range = (size: number): string =>
@@ -140,7 +140,7 @@ export class NodeCards {
     return this.setting('sessions', t) !== 'none';
   }
 
-  /** Brings `servers` to the state after the first `count` records. */
+  /** Updates the details of all servers to their state after the first `count` trace records. */
   private readTo(count: number): void {
     const { model } = this;
     // Records can't be undone, so start over if the learner went back in time or the history changed.
@@ -166,7 +166,8 @@ export class NodeCards {
         details.snapshot = decode(r.more);
         break;
       case Kind.LogCompact:
-        // A server that has applied nothing since it started can't be taking a snapshot. It is loading its saved one.
+        // A server compacts its log when it takes a snapshot, and also when it loads its saved snapshot after a
+        // restart. If it has applied nothing since it started, it must be loading.
         if (details.applied.length === 0) details.service = new ServiceState(details.snapshot);
         break;
       case Kind.ApplySnapshot:
@@ -184,8 +185,9 @@ export class NodeCards {
   }
 
   /**
-   * Returns the log index that a call to Start returned, or 0 if the command was refused. It looks ahead in the trace,
-   * because Start returns at once, and the card should show the call together with its result.
+   * Returns the log index that a call to Start returned, or 0 if the command was refused. The result is in a later
+   * record with the same time. This method looks ahead to that record, so that the card shows the call together with
+   * its result.
    */
   private findStartIndex(request: TraceRecord): number {
     const answer = this.model.records.find(

@@ -22,11 +22,11 @@ export interface Page {
   questions: string[];
   /** The IDs of the tasks and questions that count toward the learner's progress: all except challenges. */
   required: string[];
-  /** The IDs of removed tasks whose old links open this page. */
+  /** The IDs of tasks that were removed from the lesson. Old links to these tasks open this page. */
   retired: string[];
   /** The illustration next to the text. 'chart' is Figure 16 of the Raft paper. */
   picture: 'cluster' | 'chart' | 'none';
-  /** The key in Lesson.scripts of the script that the cluster view shows, or ''. */
+  /** The name of the scripted run that the cluster view shows, or ''. It is a key in Lesson.scripts. */
   script: string;
   /** Whether the page plays the script as a story. Otherwise it shows only the script's final state. */
   narrated: boolean;
@@ -60,7 +60,7 @@ function parseBlocks(section: string): Block[] {
   return blocks;
 }
 
-/** Describes the pages of a lesson. The first one has no heading, so it gets the lesson's title. */
+/** Describes the pages of a lesson. The first page has no heading, so it gets the lesson's title. */
 export function buildPages(lesson: Lesson, sections: Block[][], title: string): Page[] {
   const isRequired = (id: string): boolean => !lesson.tasks.some((t) => t.id === id && t.challenge);
   const pages: Page[] = [];
@@ -94,7 +94,7 @@ export function buildPages(lesson: Lesson, sections: Block[][], title: string): 
       picture,
       script: ownScript ?? inheritedScript,
       narrated: ids('story').length > 0,
-      // Challenges are skipped, so that the next page doesn't give away their solution.
+      // A page may show the solution of the previous task. Skip challenges, so that their solutions stay hidden.
       previousTask: earlierPages.flatMap((p) => p.tasks).findLast(isRequired) ?? '',
     });
   }

@@ -1,6 +1,10 @@
-// Evaluates the predicates in a task's goal. A predicate describes either an event, such as {event: 'crash', server:
-// 'leader'}, or a state, such as {state: 'noLeader'}. Sections 5.2 and 5.3 of labs/lessons/FORMAT.md define each of
-// them.
+// Evaluates the predicates in the goal of a lesson's task. A predicate describes either an event or a state:
+//
+//   {event: 'crash', server: 'leader'}
+//   {state: 'noLeader'}
+//
+// A predicate refers to a server by its name, or by a class such as 'leader' or 'minority'. Sections 5.2 and 5.3 of
+// labs/lessons/FORMAT.md define all events and states.
 
 import { leadersOf } from '../player/model.ts';
 import { type LogEntry, Role } from '../player/trace.ts';
@@ -20,12 +24,15 @@ export function matchesEvent(p: Predicate, event: ClusterEvent, servers: number)
 
   switch (p.event) {
     case 'crash':
+      // With the key `between`, the server must have crashed in the middle of handling an event.
       return !p.between || event.flag === true;
     case 'termAbove':
       return event.term! > p.term!;
     case 'overwritten':
+      // With the key `wasOn`, the entry must once have been stored on a majority.
       return p.wasOn === undefined || event.flag === true;
     case 'committed':
+      // The key `oldTerm` requires an entry from an earlier term. The key `command` excludes membership changes.
       return (!p.oldTerm || event.flag === true) && !(p.command && event.value!.startsWith('members '));
     case 'applied':
       return event.servers === (p.servers === 'all' ? servers : (p.servers ?? 1));
@@ -39,9 +46,11 @@ export function matchesEvent(p: Predicate, event: ClusterEvent, servers: number)
 }
 
 /**
- * Evaluates a state predicate, and returns null if it is false. If it is true, the result identifies the way in which
- * it is true, such as "2/5" for leader 2 in term 5. This lets a goal require the same leader for some time. Most
- * states need no such ID and return '', so compare the result with null.
+ * Evaluates a state predicate. Returns null if the state is false, and a string if it is true.
+ *
+ * The string identifies the instance of the state, such as "2/5" for leader 2 in term 5. This lets a goal require that
+ * the same leader stays in office for some time. For most states the string is '', which is falsy, so callers must
+ * compare the result with null.
  */
 export function evaluateState(tracker: ClusterTracker, p: Predicate): string | null {
   const toResult = (b: boolean): string | null => (b ? '' : null);
@@ -155,7 +164,8 @@ export function evaluateState(tracker: ClusterTracker, p: Predicate): string | n
       );
     }
     case 'waiting': {
-      // The named client waits for an answer. Without a name, every client that ever sent a request does.
+      // The given client is waiting for an answer. If the predicate names no client, every client that ever sent a
+      // request must be waiting.
       const operations = [...tracker.state.operations.values()];
       const wanted =
         p.client === undefined

@@ -39,7 +39,10 @@ export class Presenter {
     this.blocks()[blockIndex]?.scrollIntoView({ block: 'center' });
   }
 
-  /** Plays the current block's next sentence or shows its answer. If neither is left, reveals the next block. */
+  /**
+   * Advances the presentation. If the current block is a story, this plays its next sentence. If the block is a task
+   * or question, this shows its answer. Once the block has nothing more to show, the next block or page appears.
+   */
   next(): void {
     const block = this.blocks()[this.blockIndex];
     if (block?.matches('.narration') && this.host.moveStory(1)) return;

@@ -5,7 +5,10 @@
 // higher VERSION, which makes older releases stop writing.
 
 const KEY = 'raftlab-progress';
-/** The key of a second copy. The earliest releases drop unknown fields, but they overwrite only KEY. */
+/**
+ * The key of a second copy of the progress. The earliest releases drop unknown fields when they write to KEY. They
+ * never touch this copy, so the fields can be restored from it.
+ */
 const BACKUP_KEY = 'raftlab-progress-copy';
 /** The key under which unreadable progress is saved before it is overwritten. */
 const DAMAGED_KEY = 'raftlab-progress-broken';
@@ -34,7 +37,7 @@ export interface QuizScore {
 /** The learner's complete progress. */
 export interface ProgressData {
   done: CompletedIds;
-  /** The review states, by the same IDs as in `done`. */
+  /** The spaced-repetition state of each question. The keys are the same IDs as in the field `done`. */
   answered: Record<string, ReviewState>;
   /** The results of the quiz, which the learner takes before and after the lessons. */
   quiz: { before?: QuizScore; after?: QuizScore };
@@ -43,8 +46,8 @@ export interface ProgressData {
 }
 
 /**
- * Thrown for a text that can't be read as progress. It is not a progress file at all ('foreign'), has a higher format
- * version ('newer'), or has invalid contents ('damaged').
+ * Thrown for a text that can't be read as progress. The text is not a progress file at all ('foreign'), has a higher
+ * format version ('newer'), or has invalid contents ('damaged').
  */
 export class ProgressError extends Error {
   readonly code: 'foreign' | 'newer' | 'damaged';
@@ -138,8 +141,10 @@ export function decodeProgress(text: string): ProgressData {
 }
 
 /**
- * Returns the union of two sets of progress. For a question in both, the later answer wins, and on the same day the
- * lower review count. The earliest "before" quiz and the latest "after" quiz win. Ties go to b.
+ * Returns the union of two sets of progress. Conflicts are resolved as follows, and `b` wins any tie:
+ *
+ * - For a question, the later answer wins. If both are from the same day, the lower count of correct reviews wins.
+ * - For the quiz before the lessons, the earlier result wins. For the quiz after them, the later result wins.
  */
 function mergeData(a: ProgressData, b: ProgressData): ProgressData {
   const answered = { ...a.answered, ...b.answered };
@@ -177,7 +182,7 @@ export class ProgressStore {
     this.load();
   }
 
-  /** Reads the stored progress, and restores any fields that a tab with an older release dropped. */
+  /** Reads the stored progress. If an older release dropped some fields, they are restored from BACKUP_KEY. */
   load(): void {
     this.merge(emptyProgress());
   }
@@ -223,8 +228,8 @@ export class ProgressStore {
 }
 
 /**
- * Returns the valid parts of a stored text. A damaged text is also appended to DAMAGED_KEY, because the caller is
- * about to overwrite it. Throws a ProgressError if the text has a higher format version.
+ * Returns the valid parts of a stored text. The caller is about to overwrite the text, so a damaged text is preserved
+ * under DAMAGED_KEY. Throws a ProgressError if the text has a higher format version.
  */
 function recover(text: string, storage: KeyValueStorage): ProgressData {
   let progress = emptyProgress();

@@ -1,6 +1,9 @@
 // Helpers for reading a Lesson, mainly for building its scenarios. A scenario consists of a cluster's configuration
-// (`script`) and of timed actions, such as "2000 crash leader". Each lesson has a default scenario, which its tasks
-// and its named scripts (Lesson.scripts) can override.
+// (the field `script`) and of timed actions, such as "2000 crash leader".
+//
+// Each lesson has a default scenario, which a task can override. A lesson can also define more scenarios in
+// Lesson.scripts, which are called named scripts. A named script may have a story: a narration in which each sentence
+// adds some actions.
 import type { Lang } from '../base/lang.ts';
 import type { Lesson, Scenario, ScenarioOverride, Task } from './schema.ts';
 
@@ -10,7 +13,7 @@ export type { Lesson, Question, Subgoal, Task, Text } from './schema.ts';
 export const requiredIds = ({ tasks, questions }: Lesson): string[] =>
   [...tasks.filter((t) => !t.challenge), ...questions].map((x) => x.id);
 
-/** Returns a lesson without the other language, and without the parts that only tests read. */
+/** Returns a copy of a lesson that has only the texts in `lang`, and lacks the fields that only tests read. */
 export function stripForBrowser(lesson: Lesson, lang: Lang): Lesson {
   const droppedKeys = [lang === 'en' ? 'zh' : 'en', 'shows', 'mistakes'];
   return JSON.parse(JSON.stringify(lesson, (key, value) => (droppedKeys.includes(key) ? undefined : value)));
@@ -21,8 +24,9 @@ export const scenarioOf = (lesson: Lesson, task: Task): Scenario =>
   applyOverride(lesson, task.scenario ?? {});
 
 /**
- * Applies an override to the lesson's scenario, or to the named script `from`. The override's configuration lines are
- * appended, unless they start with a "kind" line and so describe a whole new cluster.
+ * Applies an override to a base scenario. The base is the script named in the field `from`, or by default the lesson's
+ * scenario. The override's configuration lines are appended to the base's lines. But if the first line starts with
+ * "kind", the lines describe a whole new cluster, and replace the base's lines.
  */
 function applyOverride(
   lesson: Lesson,
@@ -72,9 +76,11 @@ export const solutionActions = (task: Task): { at: number; line: string }[] =>
   task.solution.map(parseTimedAction).filter((a) => a.line !== 'wait');
 
 /**
- * Returns the shortcuts that the nodes' menus offer during a task. They are the solution's timeouts, proposals, client
- * operations and mid-step crashes. Except in client operations, "*" replaces the server's name. So the learner gets
- * the right values, but still has to choose the server and the moment.
+ * Returns the shortcuts that the nodes' menus offer during a task. They are taken from the task's solution: election
+ * timeouts, proposals, client operations, and crashes in the middle of handling an event.
+ *
+ * Except in client operations, "*" replaces the server's name, as in "timeOut *". So the learner gets the right
+ * values, but still has to choose the server and the time.
  */
 export function quickActionsFor(task: Task | null): string[] {
   const lines = task ? solutionActions(task).map((a) => a.line) : [];

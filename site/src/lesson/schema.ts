@@ -1,6 +1,6 @@
 // The schema of labs/lessons/*/lesson.json, which labs/lessons/FORMAT.md explains. The site's build and the unit tests
-// validate lessons with it. It doesn't check that actions can be executed. The tests do that by playing each task's
-// solution.
+// validate the lessons against this schema. The schema doesn't check that actions can be executed. The tests check
+// that by playing each task's solution.
 import { z } from 'astro/zod';
 import { migrateLesson } from './legacyFormat.ts';
 
@@ -100,7 +100,7 @@ export const STATE_KEYS: Record<string, string> = {
   config: 'name! atLeast atMost is',
 };
 
-/** Reports an unknown event or state, keys that it doesn't allow, and required keys that are missing. */
+/** Adds a validation issue for an unknown event or state, for each unexpected key, and for each missing key. */
 function checkPredicateKeys(p: Predicate, context: z.RefinementCtx): void {
   const report = (message: string): void => context.addIssue({ code: 'custom', message });
   const row =
@@ -117,7 +117,7 @@ function checkPredicateKeys(p: Predicate, context: z.RefinementCtx): void {
     if (key.endsWith('!') && !given.includes(key.slice(0, -1))) report(`expected ${key}`);
 }
 
-/** Reports invalid keys in a subgoal, which must be either an action (`do`) or a predicate. */
+/** Validates the keys of a subgoal. A subgoal is either an action (with the key `do`) or a predicate, never both. */
 function checkSubgoalKeys(s: Predicate & { do?: string | undefined }, context: z.RefinementCtx): void {
   if (s.do === undefined) {
     checkPredicateKeys(s, context);
@@ -140,7 +140,7 @@ const subgoal = predicate
     do: z.string().regex(ACTION, 'expected an action').optional(),
     /** Pauses the cluster until the learner does the action. */
     pause: flag.optional(),
-    /** Extra help that is shown if the learner's try goes wrong at this subgoal. */
+    /** Extra help that is shown if the learner makes a mistake at this subgoal. */
     advice: textSchema.optional(),
     /** How many times the event or action must happen. The default is 1. */
     count: z.int().min(1).optional(),
@@ -152,7 +152,7 @@ const subgoal = predicate
     miss: z
       .strictObject({ when: condition.refine((p) => p.event, 'expected an event'), say: textSchema })
       .optional(),
-    /** Events and states that fail the try if they occur before the subgoal completes. */
+    /** Events and states that fail the task if they occur before the subgoal completes. */
     without: z.array(condition).optional(),
     /** States that must also be true for the subgoal to complete. */
     while: z.array(condition.refine((p) => p.state, 'expected a state')).optional(),
@@ -208,16 +208,16 @@ const prediction = z.strictObject({ prompt: textSchema, choices: choices(choice)
 export type Prediction = z.infer<typeof prediction>;
 
 /**
- * Changes to the lesson's scenario. With `from`, they continue the script of that name instead. "name:3" continues
- * after the third sentence of that script's story.
+ * Changes to the lesson's default scenario. If the field `from` names an entry of Lesson.scripts, the changes apply to
+ * the end of that script instead. The form "name:3" continues after the third sentence of the script's story.
  */
 const scenarioOverride = scenario.extend({ from: z.string().regex(/^[a-z0-9-]+(:[1-9]\d*)?$/) }).partial();
 export type ScenarioOverride = z.infer<typeof scenarioOverride>;
 
-/** The expected state by subject, such as {"S1 S2": "follower, term 1"}. Only tests read it. */
+/** Maps parts of the cluster to their expected state, such as {"S1 S2": "follower, term 1"}. Only tests read it. */
 const assertions = z.record(nonEmpty, nonEmpty);
 
-/** The animation for one sentence of a story. The sentence's text is in the lesson's Markdown. */
+/** One sentence of a story, which is a narrated animation. The sentence's text is in the lesson's Markdown. */
 const sentence = z.strictObject({
   /** A prediction that the learner makes before the sentence plays. */
   expect: prediction.optional(),
@@ -256,7 +256,7 @@ const task = z
     challenge: flag.optional(),
     /** Scores a challenge by crashed servers or cut links. By default, every action counts. */
     counts: z.enum(['crash', 'cut']).optional(),
-    /** The task continues the run in which the learner solved the previous task. */
+    /** If set, the task doesn't start a new cluster, but keeps the run in which the previous task was solved. */
     continues: flag.optional(),
     expect: prediction.optional(),
     /** The message that appears when the task is solved. */
@@ -282,15 +282,18 @@ export const lessonSchema = z.preprocess(
     .strictObject({
       scenario,
       /**
-       * Styles the cluster view like the home page. Outside the challenge, the cluster also starts by itself and
-       * offers only "Crash" and "Restart".
+       * Styles the cluster view like the home page. Except during the lesson's challenge task, the cluster also starts
+       * automatically and offers only the actions "Crash" and "Restart".
        */
       calm: flag.optional(),
-      /** Named scenarios, which pages show as stories or pictures, and which tasks can continue. */
+      /** Named scenarios. A page can narrate one as a story or show its final state, and a task can start from it. */
       scripts: z.record(id, script).optional(),
-      /** For each page, the numbers N for which #scene-N opens it. The default is the page's position, from 1. */
+      /**
+       * For each page, the numbers N for which the URL fragment #scene-N opens that page. The default is the page's
+       * number, starting at 1.
+       */
       anchors: z.array(z.array(z.int().min(1)).min(1)).optional(),
-      /** Maps the ID of each removed task or question to the anchor of the page that its old links open. */
+      /** Keeps links to removed tasks and questions working. It maps each removed ID to a number in `anchors`. */
       retired: z.record(id, z.int().min(1)).optional(),
       tasks: z.array(task),
       questions: z.array(questionSchema).min(2).max(4),

@@ -1,7 +1,8 @@
-// A port of the key/value and lock state machine in labs/lessons/toys/service.go. nodeCards.ts replays the applied
-// entries through it to show each server's sessions and lock. The trace doesn't record that state, and a new kind of
-// record would change the hash of every shared run. tests/unit/nodeCards.test.ts compares this class with the
-// snapshots that the Go servers write.
+// A TypeScript port of the key/value and lock state machine in labs/lessons/toys/service.go.
+//
+// The lessons show each server's client sessions and lock, but the trace doesn't record that state. Adding it to the
+// trace would change the hash of every shared run. So nodeCards.ts recomputes the state by replaying the applied log
+// entries through this class. tests/unit/nodeCards.test.ts compares the result with the Go servers' snapshots.
 
 export class ServiceState {
   /** The last request of each client, by the client's name. */
@@ -21,7 +22,10 @@ export class ServiceState {
     }
   }
 
-  /** Applies an entry such as "add x 100 #C1.2", which is C1's second request. */
+  /**
+   * Applies a log entry such as "add x 100 #C1.2", where the suffix means request 2 of client C1. If `deduplicates` is
+   * true, a repeat of the client's last request is ignored.
+   */
   apply(entry: string, deduplicates: boolean): void {
     const [, operation, client = '', serial = ''] = /^(.*) #(C\d+)\.(\d+)$/.exec(entry) ?? [];
     if (!operation || (deduplicates && this.sessions.get(client)?.serial === serial)) return;
@@ -43,6 +47,7 @@ export class ServiceState {
         if (this.lock.holder === client) this.lock.holder = '';
         return 'released';
       case 'write':
+        // The operation is "write TEXT [TOKEN]". A write with an outdated fencing token is refused.
         if (value !== '' && parseInteger(value) < this.lock.token) return 'refused';
         this.values.set('file', key);
         return 'ok';

@@ -10,9 +10,12 @@
 // the pages, and LessonCluster.svelte shows the cluster. progress.ts stores the completed work, and curriculum.ts
 // derives the learner's place in the course from it.
 //
+// Each cluster first runs a scripted setup, and the learner then gets control. The player is the component that
+// displays the run, and its playhead can be at any time that was already simulated.
+//
 // The components are separate Astro islands without a common parent, so they share the singleton `lessonState`. The
-// quiz, the review, the clinic and the home page use only its progress. Change it only in the browser, because during
-// the build all pages share one instance.
+// quiz, the review, the clinic and the home page use the singleton only for the learner's progress. Modify the
+// singleton only in the browser, because all pages share one instance while the site is built.
 //
 // Times are virtual and in ns, except that the actions in lesson.json use ms.
 
@@ -40,7 +43,10 @@ import { prefersReducedMotion, StoryPlayer } from './storyPlayer.svelte.ts';
 /** A solution must reach its goal within this time after its last action. */
 const SOLUTION_TIMEOUT_NS = 15e9;
 
-/** A wait of at least this length shows a progress bar, and the player fast-forwards through it. */
+/**
+ * If a subgoal requires a state to last at least this long, the task shows a progress bar, and the player
+ * fast-forwards.
+ */
 const LONG_WAIT_NS = 1e9;
 
 /** Thrown inside playSolution when the learner takes over or the cluster is replaced. */
@@ -56,7 +62,7 @@ class LessonState {
   showingSolution = $state(false);
   /** The number of the active task's subgoals that are complete in the current run. */
   completedSubgoals = $state(0);
-  /** One of the actions that the current subgoal accepts, or ''. The keyboard focus moves to its control. */
+  /** One of the actions that the current subgoal accepts, or ''. The control for this action gets the focus. */
   acceptedAction = $state('');
   /** The running cluster, or null while it is loading or if it failed to start. */
   session = $state.raw<LiveSession | null>(null);
@@ -66,18 +72,21 @@ class LessonState {
   scenario = $state.raw<Scenario | null>(null);
   /** The story that narrates the setup of the current cluster, or null if there is none. */
   story = $state.raw<StoryPlayer | null>(null);
-  /** The player's position, as a number of records and as a time. */
+  /** The playback position, as the number of trace records played and as a virtual time. */
   private shownRecords = 0;
   private shownTime = 0;
   /** Whether the current cluster was started after its setup. It stays true during pauses. */
   started = $state(false);
-  /** The progress of a long wait, such as "no leader for 2 s": the elapsed time, the total, and the end time. */
+  /**
+   * The progress of a long wait, such as "no leader for 2 s". `done` is the elapsed time, `all` is the total duration,
+   * and `end` is the time at which the wait is over.
+   */
   waitProgress = $state.raw<{ done: number; all: number; end: number } | null>(null);
   /** The learner's current mistake in the active task, or null. */
   mistake = $state.raw<Mistake | null>(null);
   /** Callbacks that control the player. LessonCluster.svelte sets them when it mounts. */
   playerControls: { undo(): Promise<void>; pauseAt(t: number): void } | null = null;
-  /** Whether the learner went back in time and changed the cluster's setup. Such a run is not checked. */
+  /** Whether the learner went back in time and changed the cluster's setup. If so, the goal is no longer checked. */
   rewound = $state(false);
   /** Whether a goal without a checklist timed out and returned to its first subgoal. */
   goalRestarted = $state(false);
@@ -87,17 +96,20 @@ class LessonState {
   predictions = $state.raw<ReadonlyMap<string, number>>(new Map());
   /** The IDs of the tasks whose solution the learner watched to the end. Watching doesn't count as solving. */
   watchedTasks = $state.raw<ReadonlySet<string>>(new Set());
-  /** The solution's next action, which is highlighted after "Show the next action", or ''. */
+  /** The action to highlight because the learner pressed "Show the next action", or ''. */
   suggestedAction = $state('');
   /**
-   * For a learner who gets help: the time of the solution's next action, at which the player stops. Else Infinity.
+   * The time at which the player stops because the solution's next action is due. It is Infinity unless the learner
+   * asked for help in this task.
    */
   pauseTime = $state(Infinity);
-  /** Whether a learner who gets help did all of the solution's actions, but didn't reach the goal in time. */
+  /**
+   * Whether the learner asked for help and did all of the solution's actions, but the goal wasn't reached in time.
+   */
   stuck = $state(false);
   /** Whether the learner pressed "Show the next action" and has not acted since. */
   helpRequested = $state(false);
-  /** The IDs of the tasks in which the learner was shown a next action. */
+  /** The IDs of the tasks in which "Show the next action" suggested an action to the learner. */
   helpedTasks = $state.raw<ReadonlySet<string>>(new Set());
   /** The learner's solutions, by task ID. */
   solutions = $state.raw<ReadonlyMap<string, Solution>>(new Map());
@@ -122,9 +134,9 @@ class LessonState {
   private pausedForAction = false;
   /** Whether undoMistake is running. It keeps a second click from undoing more actions. */
   private undoing = false;
-  /** Counts the calls to loadCluster, so that a slow call can notice that a newer one has replaced it. */
+  /** Counts the calls to loadCluster, so that a slow call can notice that a newer call has started. */
   private loadCount = 0;
-  /** The open page. `atTask` means that its story is skipped, for example after a link to its task. */
+  /** The open page. If `atTask` is true, the page's story is skipped, for example because a link led to a task. */
   private currentPage: { page: Page; atTask: boolean } | undefined;
   /** The number of leading elements of session.actions that belong to the setup. The rest are the learner's. */
   private setupActionCount = 0;
@@ -139,7 +151,10 @@ class LessonState {
   /** The number of actions, including the setup, when the goal was reached. */
   private actionsAtGoal = 0;
 
-  /** Sets the lesson. The islands mount in any order, so the pager may already have asked for a page. */
+  /**
+   * Sets the lesson. The components mount in any order, so LessonPager may already have requested a page. In that
+   * case, the page opens now.
+   */
   open(name: string, lesson: Lesson): void {
     this.name = name;
     this.lesson = lesson;
@@ -168,7 +183,7 @@ class LessonState {
     return !this.started && !listIsOpen;
   }
 
-  /** Sets up the cluster for a page and its first unsolved task. `atTask` skips the page's story. */
+  /** Sets up the cluster for a page and its first unsolved task. If `atTask` is true, the story is skipped. */
   async openPage(page: Page, atTask: boolean): Promise<void> {
     this.currentPage = { page, atTask };
     if (!this.lesson) return;
@@ -177,14 +192,14 @@ class LessonState {
     const task = this.lesson.tasks.find((t) => t.id === unsolved) ?? null;
     const story = this.createStory(task);
 
-    // If the task is already active, keep the learner's try.
+    // If the task is already active, keep its cluster, so that the learner's work isn't lost.
     if (task && this.task?.id === task.id && this.story?.name === story?.name) {
       if (atTask && !this.story?.finished) this.story?.skip();
       return;
     }
 
-    // If the learner just solved the previous task, this page can keep that run. A page with a script never does,
-    // because its text describes the scripted run.
+    // If the learner just solved the previous task, this page can keep showing that run. A page with a script always
+    // gets a new cluster, because the page's text describes the scripted run.
     const followsSolvedTask =
       this.goalReached && !this.viewingBeforeGoal && this.task?.id === page.previousTask && !page.script;
     if (followsSolvedTask) {
@@ -201,8 +216,8 @@ class LessonState {
   }
 
   /**
-   * Returns a player for the open page's story, or null. A story leads up to the page's first task, so the later tasks
-   * have none.
+   * Returns a player for the open page's story, or null if there is no story. A story leads up to the page's first
+   * task, so the result is also null for the page's later tasks.
    */
   private createStory(task: Task | null): StoryPlayer | null {
     const lesson = this.lesson!;
@@ -225,7 +240,7 @@ class LessonState {
     return true;
   }
 
-  /** Discards the learner's actions, and returns to the sentence in which they took over. */
+  /** Discards the learner's actions, and returns to the sentence at which the learner interrupted the story. */
   resumeStory(): Promise<void> {
     this.story?.detach();
     return this.loadCluster(this.task, false, false);
@@ -249,7 +264,7 @@ class LessonState {
     return true;
   }
 
-  /** Makes `task` the active task, and clears the state of the previous try. */
+  /** Makes `task` the active task, and clears all state that belongs to the previous run. */
   private reset(task: Task | null, showSolution: boolean): void {
     this.task = task;
     this.showingSolution = showSolution;
@@ -292,8 +307,8 @@ class LessonState {
   }
 
   /**
-   * Called after each action of the learner. The first action starts the cluster. Later ones resume it only with
-   * minimal controls, or if it is paused because the learner replayed the story.
+   * Called after each action of the learner. The first action starts the cluster. A later action resumes a paused
+   * cluster only in two cases: the view has minimal controls, or the pause came from replaying the story.
    */
   onAction(): void {
     if ((this.minimalControls || this.story?.atBookmark) && !this.pausedForAction) this.playing = true;
@@ -322,8 +337,8 @@ class LessonState {
   }
 
   /**
-   * Replaces the cluster with a new one, set up for `task`, or for the open page if `task` is null. With `autoplay`,
-   * the cluster starts at once unless the task still needs a prediction.
+   * Replaces the cluster with a new cluster that is set up for `task`, or for the open page if `task` is null. If
+   * `autoplay` is true, the cluster starts immediately, unless the task still needs the learner's prediction.
    */
   private async loadCluster(task: Task | null, showSolution: boolean, autoplay: boolean): Promise<void> {
     const lesson = this.lesson!;
@@ -371,7 +386,7 @@ class LessonState {
     if (showSolution && task) await this.playSolution(session, task, sessionModule.runActions);
   }
 
-  /** Called when an undo or an action in the past discards the end of the run. */
+  /** Called when the end of the run is discarded, because the learner undid an action, or rewound and then acted. */
   private onFork(session: LiveSession): void {
     const { story, task } = this;
     // Part of the setup was discarded, so the run no longer fits the story or the task.
@@ -386,8 +401,8 @@ class LessonState {
   }
 
   /**
-   * Called whenever the player's position changes. The simulation can be ahead of the player, but the goal is checked
-   * only up to the position that the learner sees.
+   * Called whenever the playback position changes. The simulation can be ahead of the playback, but the goal is
+   * checked only against the part of the run that the learner has seen.
    */
   setPlayhead(recordCount: number, time: number): void {
     const { session, task } = this;
@@ -405,8 +420,8 @@ class LessonState {
   }
 
   /**
-   * Reports whether the learner may start a task. A task with a prediction is locked until the learner makes it,
-   * unless they already watched or solved the task.
+   * Reports whether the learner may start a task. A task that asks for a prediction stays locked until the learner
+   * predicts, watches the solution, or solves the task.
    */
   isUnlocked(task: Task | null): boolean {
     if (!task?.expect) return true;
@@ -453,7 +468,8 @@ class LessonState {
       return '';
     }
 
-    // The action is due after 90 % of the delay that it has in the solution. The factor also converts ms to ns.
+    // Take the solution's delay between the previous action and this one, and wait for 90% of it. The factor 0.9e6
+    // also converts ms to ns.
     const due = previous && last ? last.at + (next.at - previous.at) * 0.9e6 : next.at * 0.9e6;
     if (this.shownTime < due && !this.goal?.currentSubgoal?.pause) {
       this.pauseTime = due;
@@ -473,7 +489,8 @@ class LessonState {
   async undoMistake(): Promise<void> {
     const { session, task, mistake, playerControls } = this;
     if (!session || !task || !mistake || !playerControls || this.undoing) return;
-    // The first action has to happen right when the task opens. Undo can't return to that time, so start over.
+    // If the first subgoal has the flag `pause`, its action must happen right when the task opens. Undo can't return
+    // to that time, so restart the task instead.
     if (mistake.actionsToKeep === 0 && task.goal.steps[0]!.pause) return this.restartTask(task, false);
 
     this.pausedForHelp = false;
@@ -494,11 +511,15 @@ class LessonState {
 
     this.checkGoal(session, task, true);
     this.playing = this.goal!.isWaiting;
-    // A checklist resumes after the right action. A challenge lists no actions, so the learner resumes it.
+    // In a task with a checklist, the right action resumes the cluster. A challenge has no checklist, so the learner
+    // has to resume the cluster manually.
     this.pausedForAction = !this.playing && !task.challenge;
   }
 
-  /** Passes the unchecked records before index `to` to the checker, interleaved with the learner's actions. */
+  /**
+   * Passes the new trace records and the learner's new actions to the goal checker, in the order in which they
+   * happened. The parameter `to` is the index of the first record to leave out.
+   */
   private feedChecker(goal: GoalChecker, { model, actions }: LiveSession, to: number): void {
     const feedRecords = (end: number): void => {
       goal.addRecords(
@@ -508,8 +529,8 @@ class LessonState {
     };
 
     for (const { at, line, record = 0 } of actions.slice(this.setupActionCount + goal.actionCount)) {
-      // Stop at the first action that the player has not reached. The time is compared as well, because some actions,
-      // such as a restart, produce no record immediately.
+      // Stop at the first action that playback has not reached. Comparing record indexes isn't enough, because some
+      // actions, such as a restart, produce no record immediately. So compare the action's time as well.
       const shown = record < to || (at <= this.shownTime && model.countAt(at) <= to);
       if (!shown) break;
       feedRecords(record);
@@ -519,8 +540,8 @@ class LessonState {
   }
 
   /**
-   * Called when a subgoal completes. Pauses the cluster if the next subgoal needs an immediate action. Otherwise it
-   * ends any pause for the completed subgoal.
+   * Called when a subgoal completes. Pauses the cluster if the next subgoal needs an immediate action. Otherwise, if
+   * the cluster was paused to wait for the learner's action, resumes it.
    */
   private pauseOrResume(goal: GoalChecker): void {
     if (goal.currentSubgoal?.pause) {
@@ -534,12 +555,13 @@ class LessonState {
   }
 
   /**
-   * Checks the run up to the player's position, updates the state that the task displays, and saves the progress if
-   * the task is solved. `forked` means that the run's history changed.
+   * Checks the run up to the playback position, updates the state that the task displays, and saves the progress if
+   * the task is solved. Pass `forked` as true if the run's history changed, so that the check starts from the
+   * beginning.
    */
   private checkGoal(session: LiveSession, task: Task, forked: boolean): void {
     const { model } = session;
-    // A checker can't go backward. Replace it if the history changed, or if the player is now before the mistake.
+    // A checker can't go backward. Replace it if the history changed, or if the learner rewound to before a mistake.
     const startOver = forked || this.shownTime < (this.goal?.mistake?.at ?? 0);
     if (startOver || !this.goal) {
       this.goal = new GoalChecker(task.goal, session.initialScript, this.handoverTime);
@@ -579,15 +601,16 @@ class LessonState {
 
     const lines = session.actions.slice(this.setupActionCount).map((d) => d.line);
     this.solutions = new Map([...this.solutions, [task.id, scoreLearnerSolution(task, lines, model, to)]]);
-    // markDone also stores a date for the spaced review. A challenge has no prediction to review, so it needs none.
+    // markDone also stores today's date, so that the review page can ask for the task's prediction again later. A
+    // challenge has no prediction, so it is saved without a date.
     if (task.challenge) this.mergeProgress({ done: new Set([`${this.name}/${task.id}`]) });
     else this.markDone(this.name, task.id);
   }
 
   /**
-   * Handles "Show me": does each action of the solution when the player reaches its time. The learner can pause, or
-   * take over by acting. This method must set session.timeLimit before it yields to the event loop, or else the player
-   * runs past the first actions.
+   * Handles "Show me": performs each action of the solution when playback reaches the action's time. The learner can
+   * pause, or take over by acting. This method must set session.timeLimit before it yields to the event loop, or else
+   * playback runs past the first actions.
    */
   private async playSolution(session: LiveSession, task: Task, run: typeof runActions): Promise<void> {
     const initialCount = session.actions.length;

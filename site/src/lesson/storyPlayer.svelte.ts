@@ -12,17 +12,17 @@ export class StoryPlayer {
   /** The key of the story's script in Lesson.scripts. */
   readonly name: string;
   readonly sentences: readonly Sentence[];
-  /** The position of the playhead. */
+  /** The virtual time at the playhead. */
   time = $state(0);
   playing = $state(false);
   /** Whether the learner acted in the middle of the story, so that the run no longer matches the sentences. */
   interrupted = $state(false);
-  /** Whether the learner moved to a sentence or skipped the story. Until then, the text must not scroll by itself. */
+  /** Whether the learner moved to a sentence or skipped the story. The text scrolls automatically only after that. */
   hasNavigated = $state(false);
   /** The index of the choice that the learner predicted, by sentence index. */
   predictions = $state<Record<number, number>>({});
 
-  /** The furthest position that the playhead ever reached. */
+  /** The latest virtual time that the playhead ever reached. */
   private furthestTime = $state(0);
   /** The time at which the first sentence begins. */
   private readonly startTime: number;
@@ -81,7 +81,7 @@ export class StoryPlayer {
     return this.sentenceEnds.includes(this.time);
   }
 
-  /** Whether the playhead is back at the time at which the learner left their own run to replay the story. */
+  /** Whether the learner just finished replaying the story, so that the playhead is back where it was before. */
   get atBookmark(): boolean {
     return this.time === this.bookmark;
   }
@@ -111,7 +111,7 @@ export class StoryPlayer {
     this.furthestTime = Math.max(this.furthestTime, time);
   }
 
-  /** Plays a sentence from its beginning. */
+  /** Plays a sentence from its beginning, which is 1 ns after the end of the previous sentence. */
   playSentence(index: number): void {
     if (this.interrupted) return;
     this.jump(index === 0 ? this.startTime : this.sentenceEnds[index - 1]! + 1);
@@ -124,8 +124,9 @@ export class StoryPlayer {
 
     const { current } = this;
     const following = this.sentences[current + 1];
-    // The next sentence's prediction appears only when this sentence ends. If the learner presses "Next" before that,
-    // jump to the end of this sentence, so that the prediction isn't skipped.
+    // A sentence may first ask the learner for a prediction. That question appears only when the previous sentence
+    // ends. If the learner presses "Next" earlier, only jump to the end of the current sentence, so that the question
+    // isn't skipped.
     const hasNewPrediction = following?.expect !== undefined && this.revealedCount <= current + 1;
     if (!following || (hasNewPrediction && !this.atSentenceEnd)) this.jump(this.sentenceEnds[current]!);
     else this.playSentence(current + 1);
@@ -163,7 +164,8 @@ export class StoryPlayer {
     let elapsed = 0;
     let last = Infinity;
     const onFrame = (now: number): void => {
-      // `elapsed` is in real ms. A hidden tab gets no frames, so cap the increment to avoid a jump when it returns.
+      // `elapsed` is in real ms. A hidden tab gets no frames, so count at most 100 ms per frame. Otherwise the story
+      // would jump ahead when the tab becomes visible again.
       elapsed += Math.max(0, Math.min(now - last, 100));
       last = now;
 
@@ -183,8 +185,8 @@ export class StoryPlayer {
   }
 
   private show(t: number): void {
-    // A replay ends at the bookmark rather than at the story's end. Otherwise the learner's next action would be in
-    // the past, and would discard their run since the story.
+    // When a replay reaches the story's end, return to where the learner was before the replay (the bookmark).
+    // Otherwise the learner's next action would happen in the past, and would discard everything after the story.
     const time = t === this.end ? Math.max(t, this.bookmark) : t;
     this.setPlayhead(time);
     this.view?.show(time);

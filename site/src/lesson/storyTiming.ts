@@ -16,7 +16,7 @@ const BUDGET_MS = { event: 6000, routine: 2000 };
 
 const FAULT_MARKS: readonly MarkKind[] = ['crash', 'restart', 'network'];
 
-/** An interval that plays at constant speed. `from` and `to` are virtual ns, and `ms` is the real duration. */
+/** An interval that plays at constant speed. Its bounds are in virtual ns, and `ms` is its real duration. */
 export interface PlaybackSegment {
   from: number;
   to: number;
@@ -40,7 +40,8 @@ export function planSegments(model: Model, from: number, to: number): PlaybackSe
   for (const next of new Set([...records.map((r) => r.t), to])) {
     if (faultTimes.has(t)) segments.push({ from: t, to: t, ms: FAULT_PAUSE_MS, kind: 'event' });
 
-    // The fastest message in flight sets the speed. Without messages, playback runs at 0.3 times real speed or more.
+    // Choose the speed so that the fastest message in flight takes MESSAGE_MS. If no message is in flight, play at 0.3
+    // times real speed (3e5 virtual ns per real ms), but for at most MAX_IDLE_MS.
     const flights = [...model.stateAfter(model.countAt(t)).flights.values()];
     const arrival = (f: InFlightMessage): number => model.nextDelivery(f.id, t)?.t ?? to;
     const latency = Math.max(1, Math.min(...flights.map((f) => arrival(f) - f.sent)));
@@ -51,7 +52,7 @@ export function planSegments(model: Model, from: number, to: number): PlaybackSe
     t = next;
   }
 
-  // Speed up all segments of a kind evenly if together they exceed their budget.
+  // If the segments of one kind exceed their total time in BUDGET_MS, speed them all up by the same factor.
   for (const [kind, budget] of Object.entries(BUDGET_MS)) {
     const ofKind = segments.filter((s) => s.kind === kind);
     const scale = Math.min(1, budget / totalDuration(ofKind));

@@ -32,7 +32,7 @@
   /** The index of the selected choice by question ID. -1 means "I don't know". */
   let picked = $state<Record<string, number>>({});
   const quiz = $derived(lessonState.progressData.quiz);
-  /** The key under which the next score is saved. */
+  /** Whether the next score counts as the quiz before the lessons or as the quiz after them. */
   const phase = $derived(quiz.before ? 'after' : 'before');
 
   onMount(() => {

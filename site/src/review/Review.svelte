@@ -1,9 +1,10 @@
 <script lang="ts">
-  // The review page, which uses spaced repetition: it asks solved questions again, one at a time, when they are due.
-  // Only solved questions return, so the learner has no deck to choose.
+  // The review page, which uses spaced repetition: it asks solved questions again, one at a time, when they are due. A
+  // question joins the review automatically once the learner solves it.
   //
-  // deck.ts collects all possible questions (`cards`, by progress ID) when the site is built. schedule.ts decides
-  // which are due, and dueCount.ts counts them for the site's header.
+  // deck.ts turns every question into a flash card when the site is built. The prop `cards` holds these cards, keyed
+  // by the IDs in the learner's progress. schedule.ts decides which cards are due, and dueCount.ts counts the due
+  // cards for the site's header.
   import { onMount } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import { today } from '../lesson/progress.ts';

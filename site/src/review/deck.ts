@@ -19,7 +19,7 @@ export interface Card {
 export async function buildDeck(lang: Lang): Promise<Record<string, Card>> {
   const cards: Record<string, Card> = {};
 
-  // The cards are sent to the browser, so leave the other language empty.
+  // The cards are sent to the browser, so keep them small by including only the page's language.
   const localize = (t: Text | string): Text => {
     const s = typeof t === 'string' ? t : t[lang];
     return { en: '', zh: '', [lang]: s };
@@ -40,7 +40,8 @@ export async function buildDeck(lang: Lang): Promise<Record<string, Card>> {
         question: buildQuestion(q.id, q.prompt, q.choices),
       };
 
-    // A task's card repeats its prediction, and uses its success message as the explanation.
+    // A task starts by asking the learner to predict an outcome. The card asks that question again, and uses the
+    // task's success message as the explanation.
     for (const t of lesson.tasks)
       if (t.expect)
         cards[`${name}/${t.id}`] = {

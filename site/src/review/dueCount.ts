@@ -3,7 +3,7 @@ import { href } from '../base/i18n.ts';
 import { ProgressStore, today } from '../lesson/progress.ts';
 import { dueCards } from './schedule.ts';
 
-/** Fetches the progress IDs that have a review question. Returns an empty list if the request fails. */
+/** Fetches the IDs of all questions that can be reviewed. Returns an empty list if the request fails. */
 async function loadCardIds(): Promise<string[]> {
   try {
     return (await (await fetch(href('en', 'cards.json'))).json()) as string[];
@@ -12,13 +12,13 @@ async function loadCardIds(): Promise<string[]> {
   }
 }
 
-/** Calls `report` with the number of due questions, and again whenever another page may have changed it. */
+/** Passes the number of due questions to `report`, now and whenever another page may have changed the progress. */
 export function watchDueCount(report: (count: number) => void): void {
   const store = new ProgressStore(() => localStorage);
   let cardIds: string[] = [];
   const update = async (): Promise<void> => {
     store.load();
-    // Skip the download unless some completed work is old enough to be due.
+    // Download the list of questions only if some completed work is old enough to be due.
     const mayBeDue = dueCards(store.all, [...store.all.done], today()).length > 0;
     if (mayBeDue && cardIds.length === 0) cardIds = await loadCardIds();
     report(dueCards(store.all, cardIds, today()).length);

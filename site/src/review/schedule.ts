@@ -9,8 +9,8 @@ import type { ProgressData, ReviewState } from '../lesson/progress.ts';
 const INTERVAL_DAYS = [1, 3, 7, 21];
 
 /**
- * Returns the IDs of the cards that are due on `today` (YYYY-MM-DD), the most overdue first. `cardIds` lists the IDs
- * that have a question. The progress also contains other IDs, such as challenges and coding exercises.
+ * Returns the IDs of the questions that are due on the date `today` (YYYY-MM-DD), the most overdue first. Only the IDs
+ * in `cardIds` are considered, because the progress also lists work that can't be reviewed, such as coding exercises.
  */
 export function dueCards(
   { done, answered }: ProgressData,
@@ -18,9 +18,10 @@ export function dueCards(
   today: string,
 ): string[] {
   const dueDate = (id: string): string => {
-    // A completed question without a date is due at once.
+    // If a completed question has no stored date, use a date long ago, so that the question is due immediately.
     const [last, reviews] = answered[id] ?? ['2000-01-01', 0];
     const days = INTERVAL_DAYS[reviews];
+    // A day has 864e5 ms. A question that has passed all reviews gets the year 9999, so it is never due.
     return days ? new Date(Date.parse(last) + days * 864e5).toISOString().slice(0, 10) : '9999';
   };
 

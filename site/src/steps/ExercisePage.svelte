@@ -3,8 +3,8 @@
   // exercise's task, the editor with the result of the last check, and a live cluster that runs the learner's code.
   //
   // An exam, which runs the Raft lab's tests, follows each chapter of exercises. The finale is the closing view, in
-  // which the learner tries to break the finished cluster. This component renders them and manages the keyboard focus.
-  // The state and the logic are in pageState.svelte.ts.
+  // which the learner tries to break the finished cluster. This component renders the exercises, the exams and the
+  // finale, and manages the keyboard focus. The state and the logic are in pageState.svelte.ts.
   import { onMount, tick, untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import type { CourseItem } from '../lesson/curriculum.ts';
@@ -59,7 +59,8 @@
   const { number } = $derived(exercise);
 
   /**
-   * Starts a draft with the earlier exercises solved. Undefined if there are none, or if the site lacks solutions.
+   * Starts a new copy of the code in which the earlier exercises are solved. Undefined in the first exercise, and if
+   * the site was built without solutions.
    */
   const startFresh = $derived(
     exercise.solution && earlierExercises.length > 0 ? () => pageState.startFresh() : undefined,
@@ -98,7 +99,7 @@
   });
 
   // After a passed check, the cluster plays a scenario that shows the fix. The race detector would delay that
-  // scenario, so it starts only once the scenario is loaded.
+  // scenario, so start the detector only once the scenario is loaded.
   $effect(() => {
     if (passed && (pageState.interactiveRunner || noSuccessScenario))
       untrack(() => grading.findRaces(grading.verdict!));
@@ -118,7 +119,7 @@
       void moveFocus('body, .finale > .text', ':is(a, button).now');
   });
 
-  // Make the editor highlight the focused exercise's gap, which is the range of lines that the learner fills in.
+  // Make the editor highlight the lines that the learner fills in (the gap) for the exercise that it shows.
   $effect(() => {
     if (!focusedExercise) return;
 
@@ -208,7 +209,10 @@
   {/key}
 {/snippet}
 
-<!-- Shows the problem that an exercise fixed. It stays on the page because the task's text refers to it. -->
+<!--
+  Shows how the cluster misbehaved before an exercise was solved. The description stays visible afterward, because the
+  task's text refers to it.
+-->
 {#snippet formerProblem(target: Exercise)}
   <p class="former">{t.before}{@html renderInlineMarkdown(target.problem)}</p>
 {/snippet}

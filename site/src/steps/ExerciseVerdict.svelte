@@ -34,7 +34,10 @@
   const t = $derived(exerciseMessages(lang));
   const { exercise, kind, failure, lines } = $derived(blamed);
   const unwritten = $derived(kind === 'unwritten');
-  /** Another exercise in the same function as the blamed one. The tests can't tell which of the two is wrong. */
+  /**
+   * A second exercise whose code is in the same function as the blamed exercise's code, if any. The tests can't tell
+   * which of the two exercises is wrong.
+   */
   const alternative = $derived(
     kind === 'wrong' ? exercises.find((s) => s.number === exercise?.sameFunction) : undefined,
   );
@@ -47,10 +50,11 @@
     if (alternative) return t.mistakeInEither(exercise.number, alternative.number);
     return exercise.number === currentNumber ? t.notYet(exercise.number) : t.mistakeIn(exercise.number);
   });
-  /** Whether the failure comes from a unit test on a prepared state, and not from a running cluster. */
+  /** Whether the failure comes from a unit test of a single function, rather than from a running cluster. */
   const fromUnitTest = $derived(kind === 'wrong' || blamed.shared);
   /**
-   * The description of the cause. It is omitted if no line was identified, because it may then describe correct code.
+   * The description of the failure's cause. It is shown only if the grader identified a faulty line. Without a line,
+   * the description may be about code that is correct.
    */
   const cause = $derived(lines.length > 0 ? failure.cause?.what : undefined);
   /** The failure's hints. They assume a complete Raft, so they are offered only in exams. */

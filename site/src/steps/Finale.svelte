@@ -16,7 +16,7 @@
     lang: Lang;
     exerciseSet: ExerciseSet;
     files: Files;
-    /** The index of the draft that contains `files`. The key/value lab imports its Raft from this draft. */
+    /** The index of the draft (a stored copy of the learner's code) that the key/value lab should import. */
     draft: number;
     /** Whether the code came from someone else's share link. */
     isShared: boolean;
@@ -44,8 +44,9 @@
   );
 
   /**
-   * The number of trials that the cluster survived. A trial counts when the next prompt appears. The last trial has
-   * two prompts (power off and power on), so it counts only when the scenario ends.
+   * The number of faults that the cluster survived. The scenario prompts the user to inject each fault, and a fault
+   * counts as survived when the next prompt appears. The power cut comes last and has two prompts (off and on), so it
+   * counts only when the scenario ends.
    */
   let survivedCount = $state(0);
   $effect(() => {

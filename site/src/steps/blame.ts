@@ -1,9 +1,10 @@
-// When a check fails, the mistake may be in the open exercise or in an earlier one. The Go package internal/blame
-// decides which exercise to blame, for both the website and the `grade` command. This file builds the request to that
-// package and converts its response.
+// When the learner presses "Check" and a test fails, the mistake may be in the open exercise or in an earlier
+// exercise. The Go package internal/blame decides which exercise to blame, for both the website and the `grade`
+// command. This file builds the request to that package and converts the response.
 //
-// The page asks twice: right after the failed check, and again when the failure's cause is known. Each request
-// includes the exercises, so that the grader's module doesn't have to contain them and their solutions.
+// The exercise page sends two requests: one right after the failed check, and one when the failure's cause is known.
+// Each request includes the exercises, so that the grader's WebAssembly module doesn't have to contain the exercises
+// and their solutions.
 import type { BlameAnswer, BlameQuestion, Failure, Files } from '../grader/api.ts';
 import { simplifyMessage } from '../player/simplifyMessage.ts';
 import type { Exercise, ExerciseSet } from './exercises.ts';
@@ -22,7 +23,10 @@ export interface FailedRun {
 export interface Blame {
   /** The failure whose message is shown to the learner. */
   failure: Failure;
-  /** The first failed run of a whole cluster. Unlike a unit test, it can be replayed and searched for a cause. */
+  /**
+   * The first failed run of a test that uses a whole cluster. Unlike a unit test, this run can be replayed, and the
+   * grader can search it for the failure's cause.
+   */
   cluster: FailedRun | undefined;
   /** The exercise that contains the mistake. It is absent if no exercise could be identified. */
   exercise?: Exercise;
@@ -41,7 +45,9 @@ export interface FailedCheck {
   steps: Exercise[];
   upTo: number;
   failed: FailedRun[];
-  /** The failure of `Blame.cluster` with its cause. It is set once the search for the cause ends. */
+  /**
+   * The failure of the run in Blame.cluster, with its cause filled in. Absent until the search for the cause ends.
+   */
   explained?: Failure;
 }
 
@@ -81,8 +87,8 @@ export function fromBlameAnswer({ steps, failed, explained }: FailedCheck, answe
 }
 
 /**
- * Returns the exercises up to number `upTo` that may have caused a failed exam, most likely first. The list is empty
- * if a unit test failed, because that already identifies the faulty function.
+ * Returns the exercises that may have caused a failed exam, most likely first. The exam covers the first `upTo`
+ * exercises. The list is empty if a unit test failed, because a unit test already identifies the faulty function.
  */
 export function findSuspects(
   { steps, suspects }: ExerciseSet,

@@ -3,14 +3,14 @@
 import type { Files } from '../grader/api.ts';
 
 export interface Exercise {
-  /** The exercise's position, starting at 1. Learners see it as "Step 7". */
+  /** The exercise's number, starting at 1. Learners see it as "Step 7". */
   number: number;
   name: string;
   /** The name of the lesson that explains the topic. */
   lesson: string;
   /** The full names of the tests that check this exercise. */
   tests: string[];
-  /** The parts of the Raft lab that pass once this exercise is solved. The exam after the exercise runs them. */
+  /** If an exam follows this exercise, the parts of the Raft lab whose tests the exam runs. Otherwise empty. */
   exam: string[];
   title: string;
   /** A description of how the cluster misbehaves before the exercise is solved. */
@@ -40,14 +40,17 @@ interface Piece {
   code: string;
   /** The number of the exercise that adds the piece to `file`. */
   from: number;
-  /** The number of the first exercise in which other code refers to the piece. It may be less than `from`. */
+  /**
+   * The number of the first exercise in which other code refers to the piece. If the piece isn't added to its file by
+   * then, it is kept in the generated file raft/later.go in the meantime.
+   */
   needed: number;
 }
 
 export interface ExerciseSet {
   steps: Exercise[];
   pieces: Piece[];
-  /** The files that every draft starts with. The Raft program itself is assembled from `pieces`. */
+  /** The files that the learner starts with. They don't include the Raft program, which is built from `pieces`. */
   skeleton: Files;
   /**
    * Maps the name of a property to the numbers of the exercises whose code can violate it, most likely first. The
@@ -57,8 +60,8 @@ export interface ExerciseSet {
 }
 
 /**
- * Reports whether a test is an exercise's unit test. A unit test calls the exercise's function on prepared states, so
- * a mistake in another function can't make it fail.
+ * Reports whether a test is an exercise's unit test. A unit test calls only the exercise's function, on prepared
+ * server states, so a mistake in another function can't make the test fail.
  */
 export const isUnitTest = (test: string): boolean => test.startsWith('own/');
 

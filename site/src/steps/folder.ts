@@ -8,8 +8,9 @@ import type { Files } from '../grader/api.ts';
 import type { Exercise, ExerciseSet } from './exercises.ts';
 
 /**
- * A generated file with the declarations of later exercises that the program already needs in order to compile. It is
- * removed when the learner reaches the last exercise.
+ * The path of a generated file. The program sometimes refers to declarations that only a later exercise introduces,
+ * and this file holds them so that the program compiles. The file is removed when the learner reaches the last
+ * exercise.
  */
 export const STUBS_FILE = 'raft/later.go';
 
@@ -18,8 +19,8 @@ const declaredNames = (code: string): string[] =>
   [...code.matchAll(/^[ \t]*(?:func|type)\s+(?:\(.*?\)\s*)?(\w+)/gm)].map((m) => m[1]!);
 
 /**
- * Returns the files with the provided code of all exercises up to `number`. STUBS_FILE is regenerated, and other files
- * are only appended to. A folder without STUBS_FILE is already complete, and is returned unchanged.
+ * Returns a copy of the files, extended with the provided code of exercises 1 to `number`. STUBS_FILE is regenerated,
+ * and other files are only appended to. A folder without STUBS_FILE is already complete, and is returned unchanged.
  */
 export function addCodeUpTo(exerciseSet: ExerciseSet, old: Files, number: number): Files {
   const { [STUBS_FILE]: oldStubs, ...files } = old;
@@ -33,6 +34,7 @@ export function addCodeUpTo(exerciseSet: ExerciseSet, old: Files, number: number
 
   let stubs = '';
   for (const piece of exerciseSet.pieces) {
+    // Skip provided code that the learner's files already contain.
     if (declaredNames(piece.code).some((name) => names.includes(name))) continue;
     if (piece.from <= upTo) files[piece.file] = (files[piece.file] || piece.head) + piece.code;
     else if (piece.needed <= upTo) stubs += piece.code;
@@ -114,8 +116,9 @@ export function padEmptyGaps(steps: Exercise[], old: Files): Files {
 }
 
 /**
- * Returns the exercise whose code probably caused a compile error at a line. This is the exercise with the nearest
- * edited gap in the same function, because an error such as "missing return" is reported outside the gap.
+ * Returns the exercise whose code probably caused a compile error at a line. An error such as "missing return" is
+ * reported outside the lines that the learner wrote. So this function considers all edited gaps in the Go function
+ * with the error, and picks the nearest gap.
  */
 export function findExerciseAt(
   steps: Exercise[],

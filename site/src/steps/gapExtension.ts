@@ -67,7 +67,7 @@ class FoldWidget extends WidgetType {
   }
 }
 
-/** Computes the styles of the markers and the gap, and the folds. */
+/** Returns the decorations that style the marker lines, tint the exercise's gap, and fold the other code. */
 function decorate({ doc, selection }: EditorState, options: GapOptions): DecorationSet {
   const decorations: Range<Decoration>[] = [];
   const gaps = findGaps(doc);
@@ -87,8 +87,8 @@ function decorate({ doc, selection }: EditorState, options: GapOptions): Decorat
     enclosingDeclaration(doc, gapAtCursor ?? { first: cursor, last: cursor }),
   ];
 
-  // Fold each stretch of more than two lines before a visible declaration. A sentinel range past the last line makes
-  // the loop fold the end of the file too.
+  // Fold the lines before each visible declaration, if there are more than two. A sentinel range past the last line
+  // makes the loop fold the end of the file too.
   let foldStart = 1;
   for (const { first, last } of [
     ...visible.sort((a, b) => a.first - b.first),

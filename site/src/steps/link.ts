@@ -1,5 +1,5 @@
 // Encodes the learner's code as a URL fragment, for the "Share your Raft" link after the last exercise. The link
-// contains only the files that differ from the skeleton.
+// contains only the files that differ from the skeleton (the starter files).
 import { decodeCodeLink, encodeCodeLink } from '../cluster/share.ts';
 import type { Files } from '../grader/api.ts';
 import { FolderError, validateFolder } from '../workbench/folder.ts';
@@ -18,7 +18,10 @@ export async function encodeFolderLink(skeleton: Files, folder: Files): Promise<
   return fitsInLink(files) ? encodeCodeLink(files) : null;
 }
 
-/** Returns the folder in a fragment, or null if it carries no code. Throws if it is damaged or too large. */
+/**
+ * Returns the folder that a URL fragment encodes, or null if the fragment contains no code. Throws if the code is
+ * damaged or too large.
+ */
 export async function decodeFolderLink(skeleton: Files, fragment: string): Promise<Files | null> {
   const files = await decodeCodeLink(fragment);
   if (!files) return null;

@@ -45,7 +45,7 @@ const en = {
   examPassed: 'You passed the exam',
   tryIt: 'Let’s replay it with your fix.',
   survived: 'Your Raft has survived:',
-  /** The faults that an exam's tests inject, by the name of the lab part. They complete the sentence `survived`. */
+  /** The faults that an exam's tests inject, by the name of the lab part. They follow "Your Raft has survived:". */
   ordeals: {
     election: 'lost leaders, split votes and one-way links',
     agreement: 'failing followers, conflicting logs and late requests',

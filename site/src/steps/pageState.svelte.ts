@@ -133,7 +133,7 @@ export class ExercisePageState {
   readonly earlierExercises = $derived.by(() =>
     this.isExam ? this.exercisesSoFar : this.exercisesSoFar.slice(0, -1),
   );
-  /** The first earlier exercise that is neither written in this draft nor recorded as passed. */
+  /** The first earlier exercise that the learner skipped: it has no code in this draft, and was never passed. */
   readonly firstSkipped = $derived.by(() =>
     this.earlierExercises.find(
       (s) => isUntouched(s, this.drafts.files) && !this.doneIds.has(`steps/${s.name}`),
@@ -142,7 +142,10 @@ export class ExercisePageState {
   /** All exercises up to and including `exercise`. */
   private readonly exercisesSoFar = $derived.by(() => this.exerciseSet.steps.slice(0, this.exercise.number));
 
-  /** The label and the target of the "Next" button. It skips lessons unless the learner is following them. */
+  /**
+   * The label and the target of the "Next" button. The button leads to a lesson only if the learner finished the
+   * previous lesson. Otherwise it leads to the next exercise or exam.
+   */
   readonly nextLink = $derived.by(() => {
     const { curriculum, items, item } = this;
     if (item === this.lastItem) return { label: this.t.finale, href: '#finale' };
@@ -170,7 +173,7 @@ export class ExercisePageState {
   private readonly doneItems = $derived.by(() => finishedItems(this.curriculum, this.doneIds));
   /** The exams that are not passed yet. */
   readonly openExams = $derived.by(() => this.items.filter((s) => s.kind === 'exam' && !this.isDone(s)));
-  /** Whether the finale is available: for shared code, or once the last exercise and the last exam are passed. */
+  /** Whether the finale is available. That requires code from a share link, or passing the last exercise and exam. */
   readonly hasFinale = $derived.by(
     () => this.drafts.sharedFiles !== undefined || this.items.slice(-2).every((s) => this.isDone(s)),
   );
@@ -180,8 +183,8 @@ export class ExercisePageState {
   }
 
   /**
-   * Records an item as passed, along with the earlier exercises, which its check also tested. The last exam also
-   * counts for the earlier exams.
+   * Records an exercise or exam as passed. The earlier exercises are recorded too, because the check also ran their
+   * tests. Passing the last exam also passes the earlier exams.
    */
   private savePass(item: CourseItem): void {
     const { items, progress } = this;
@@ -196,8 +199,8 @@ export class ExercisePageState {
 
   /**
    * Updates progress that an earlier release stored. An exam and a lab part share an ID, such as "code/election", and
-   * earlier releases didn't record which of the two was passed. If no draft contains the code that the exam needs,
-   * this method records the ID as passed in the lab.
+   * earlier releases didn't record which of the two was passed. If no draft contains the code that an exam needs, the
+   * learner must have passed the lab part instead, so this method marks the ID as passed in the lab.
    */
   migrateLabProgress(): void {
     const isWritten = (s: Exercise): boolean =>
@@ -217,7 +220,7 @@ export class ExercisePageState {
 
   // The cluster
 
-  /** The scenario that plays until the open item's check passes. */
+  /** The scenario that the cluster plays until the learner passes the open exercise or exam. */
   private readonly problemScenario = $derived.by(() =>
     this.isExam ? IDLE_SCENARIO : EXERCISE_SCENARIOS[this.item.name]!.problem,
   );
@@ -230,7 +233,10 @@ export class ExercisePageState {
     this.isExam ? EXAM_SCENARIOS[this.item.name] : EXERCISE_SCENARIOS[this.item.name]!.repaired,
   );
 
-  /** The runner of the requested scenario, if that scenario is interactive and the cluster has loaded it. */
+  /**
+   * The object that executes the requested scenario. It is defined only if the scenario is interactive (the learner
+   * performs its actions) and the cluster has loaded it.
+   */
   readonly interactiveRunner = $derived.by(() => {
     const runner = this.workbench.controller?.activeRun?.runner;
     return runner?.interactive && runner.scenario === this.scenarioRequest?.scenario ? runner : undefined;
@@ -246,8 +252,8 @@ export class ExercisePageState {
   });
 
   /**
-   * Whether the success scenario is missing or can't finish. It can't finish after an error, or if the cluster or the
-   * learner departed from the script.
+   * Whether the scenario for a passed check is missing or can't finish. The scenario can't finish after an error, if
+   * the cluster didn't reach an expected state ('missed'), or if the learner did an unexpected action ('left').
    */
   readonly noSuccessScenario = $derived.by(() => {
     const state = this.interactiveRunner?.state;
@@ -288,7 +294,8 @@ export class ExercisePageState {
     if (text === this.drafts.files[file]) return;
 
     if (file === STUBS_FILE) {
-      // The stubs file is generated. Restore its text once the editor's current update is over.
+      // This file is generated, so the learner must not edit it. Restore its text once the editor's current update is
+      // over.
       this.notice = this.t.later;
       queueMicrotask(() => this.workbench.showFile(file));
       return;
@@ -298,7 +305,7 @@ export class ExercisePageState {
     this.drafts.write(file, text);
   }
 
-  /** Applies a quick fix. Only the edits in the first edit's file are applied. */
+  /** Applies a quick fix. If the fix edits several files, only the first file is changed. */
   private applyEdits(edits: readonly Edit[]): void {
     const file = edits[0]?.file;
     if (!file) return;
@@ -380,8 +387,9 @@ export class ExercisePageState {
   }
 
   /**
-   * Opens the finale, or the last exam if the finale is not available. `fragment` becomes the URL's fragment. A share
-   * link keeps its fragment in this way, so that the visitor can reload the page or pass the link on.
+   * Opens the finale, or the last exam if the finale is not available. The parameter `fragment` becomes the URL's
+   * fragment. For a share link, the caller passes the fragment that contains the code, so that the visitor can reload
+   * the page or pass the link on.
    */
   private openFinale(fragment = 'finale'): void {
     this.openDraft(this.lastItem);
@@ -414,7 +422,7 @@ export class ExercisePageState {
     this.workbench.checker.schedule();
   }
 
-  /** Opens an item after a switch of drafts. It clears the undo history, which belongs to the previous draft. */
+  /** Opens an exercise or exam after the active draft changed, and clears the previous draft's undo history. */
   private openDraft(item: CourseItem): void {
     this.workbench.editor.retainFiles({});
     this.open(item);
@@ -477,7 +485,7 @@ export class ExercisePageState {
     const { grading } = workbench;
     if (!workbench.downloads.workerPool || grading.phase) return;
 
-    // Shared code is not formatted, because any edit would save it as a new draft.
+    // Don't format code from a share link, because any edit would save that code as a new draft.
     const written = drafts.sharedFiles
       ? []
       : this.exercisesSoFar.filter((s) => !isUntouched(s, drafts.files));
@@ -549,7 +557,7 @@ export class ExercisePageState {
     const run = blamed.cluster;
     const preliminary = { files, blamed, searching: run !== undefined };
     this.lastCheck = preliminary;
-    // The verdict makes the editor shorter, so let it render before scrolling to the mistake.
+    // The result card takes space from the editor, so wait for the new layout before scrolling to the mistake.
     await tick();
     if (this.lastCheck !== preliminary) return;
 

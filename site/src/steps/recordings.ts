@@ -1,8 +1,9 @@
-// Locates the recordings that the exercise page plays until the learner's own code is compiled. Each recording shows
-// an exercise's problem, using the reference solutions of the earlier exercises.
+// Locates the recorded runs that the exercise page plays until the learner's own code is compiled. Each recording
+// shows how the cluster misbehaves before an exercise is solved. It was made with the reference solutions of the
+// earlier exercises.
 //
-// The recordings are committed, because making each one takes a compilation. tests/unit/recordings.test.ts checks that
-// they are up to date. To record them again:
+// The recordings are checked into the repository, because each one requires compiling a program.
+// tests/unit/recordings.test.ts checks that they are up to date. To record them again:
 //
 //   make site && cd site && UPDATE=1 npx node --test tests/unit/recordings.test.ts
 

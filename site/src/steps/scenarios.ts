@@ -8,10 +8,15 @@
 // the good ending plays after its check passes. The good ending must also be reached when later exercises are already
 // solved. tests/long/steps.test.ts plays all scenarios.
 //
-// Servers have the aliases A to E. An instruction `{ find: 'A', who }` waits for a server that satisfies `who`, and
-// gives it the alias A. In actions and texts, $A stands for that server's name and #A for its index. In conditions,
-// `v` is the cluster's state and `n` is one server's state. `v.elapsedMs` and `v.received` cover the time since the
-// previous instruction. `v.now` and `n.deadline`, when the server's timer fires, are in virtual nanoseconds.
+// Servers have the aliases A to E. An instruction `{ find: 'A', who }` waits for a server that satisfies the predicate
+// `who`, and gives it the alias A. In actions and texts, $A stands for that server's name and #A for its index.
+//
+// In conditions, `v` is the cluster's state and `n` is one server's state:
+//
+// - `v.elapsedMs` and `v.received` cover the time since the previous instruction.
+// - `v.now` is the current time, and `n.deadline` is the time at which the server's timer fires. Both are in virtual
+//   nanoseconds, so 15e6 is 15 ms.
+// - `n.base` is the last log index that the server's snapshot covers.
 
 import type { Text } from '../grader/api.ts';
 import type {
@@ -94,13 +99,13 @@ interface ScenarioPair {
   setup: Instruction[];
   /** The ending before the exercise is solved. */
   fails: Instruction[];
-  /** The sentence shown after the `fails` ending. */
+  /** The sentence that describes the bad ending. */
   problem: Text;
   /** The ending once the exercise is solved. */
   works: Instruction[];
-  /** The heading shown after the `works` ending. */
+  /** The heading shown after the good ending. */
   title: Text;
-  /** The sentence shown after the `works` ending. */
+  /** The sentence that describes the good ending. */
   success: Text;
 }
 
@@ -139,7 +144,7 @@ const handOver: Instruction[] = [
   until((v) => isLeader(v.B)),
 ];
 
-/** Restarts $C after it missed both the entry "a" from leader $A and the entry "b" from the next leader, $B. */
+/** Keeps $C down while leader $A adds the entry "a" and the next leader, $B, adds "b". Then restarts $C. */
 const missedEntry: Instruction[] = [
   ...withoutC,
   ...electLeader,
@@ -178,7 +183,7 @@ const restartWithoutState: Instruction[] = [
   until((v) => v.elapsedMs > 50 && v.all.every((n) => n.up && n.term === 0 && log(n) === '')),
 ];
 
-/** Restarts $C after the leader replaced the entries that $C missed with a snapshot. */
+/** Keeps $C down while the leader commits three entries and replaces them with a snapshot. Then restarts $C. */
 const missedSnapshot: Instruction[] = [
   ...withoutC,
   ...electLeader,
@@ -276,6 +281,7 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
   vote: exercise({
     setup: [
       untilStarted,
+      // Name the servers A, B and C in the order in which their election timers will fire.
       { find: 'A', who: (n, v) => v.all.every((o) => n.deadline <= o.deadline) },
       { find: 'B', who: (n, v) => n.deadline <= Math.min(v.B.deadline, v.C.deadline) },
       ask(
@@ -306,6 +312,7 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
       { find: 'A', who: isCandidate },
       until((v) => v.hasMessageInFlight('B', 'A')),
       ask(
+        // Delay the message that is in flight from $B to $A by 650 ms.
         action('delay $B $A #1 650\ncrash $B', 'Delay the vote', '延迟这张选票'),
         '$B has voted for $A. Delay that vote, while $B goes down.',
         '$B 投票给了 $A。延迟这张选票，同时让 $B 宕机。',
@@ -524,6 +531,7 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
       isolate('C'),
       propose('A', 'a'),
       untilCommitted('B', 1),
+      // Wait until $C is about to start another election, so that it asks for votes right after the network heals.
       until((v) => v.C.term > v.A.term && v.C.deadline - v.now < 15e6),
       ask(
         heal,

@@ -9,7 +9,7 @@
   interface Props {
     class: ClassValue;
     /**
-     * The page's state, which is set as data-* attributes on the root element. This is a prop because spreading
+     * Values to set as data-* attributes on the root element. They are passed as one prop, because spreading
      * attributes would add 2 kB of Svelte's runtime to every page.
      */
     data: Record<string, string | number>;
@@ -45,7 +45,8 @@
     data,
   }: Props = $props();
 
-  // These texts aren't in messages.ts, because the bug clinic loads that file only together with its editor.
+  // These texts aren't in messages.ts, because the bug clinic shows this layout before it loads messages.ts and the
+  // editor.
   const TEXTS = {
     en: {
       panes: 'Task and cluster',

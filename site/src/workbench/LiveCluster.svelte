@@ -23,11 +23,14 @@
     files: Files;
     /** Pauses playback and postpones compilation, for example while tests are running. */
     suspended: boolean;
-    /** Whether to show a retry button after a failed download. Set it if the editor pane's own button is hidden. */
+    /**
+     * Whether to show a retry button after a failed download. It is needed only while the editor pane is hidden,
+     * because that pane has the same button.
+     */
     showRetry?: boolean;
     /** The buttons to show when the learner finishes a guided scenario. */
     nextButtons?: Snippet | undefined;
-    /** A scenario and the URL of its recording, which plays until the learner's own code is ready to run. */
+    /** A scenario, and the URL of a recorded run of it. The recording plays until the learner's code is ready. */
     preview?: { scenario: GuidedScenario; url: string } | undefined;
     /** Whether the learner already fixed the problem that the preview shows. This changes the preview's label. */
     fixed?: boolean | undefined;
@@ -92,8 +95,8 @@
   });
 
   /**
-   * Highlights the code that belongs to the selected event. Files that were edited after the program was compiled are
-   * skipped, because their line numbers may have changed.
+   * Highlights the code for the event that is selected in the player. A file is skipped if the learner edited it after
+   * the program was compiled, because its line numbers may have changed.
    */
   function highlightCode(highlight: CodeHighlight | undefined, focus: boolean): void {
     const isUnchanged = ({ file }: { file: string }): boolean =>

@@ -11,7 +11,7 @@
     problems: readonly Problem[];
     /** The warnings of `grade vet`. */
     findings: readonly Finding[];
-    /** The quick fixes. Each is shown next to the error at its position. */
+    /** The quick fixes. Each fix is shown next to the error that has the same file, line and column. */
     fixes: readonly Fix[];
     /** Rendered before each error, for example to name the exercise that contains the error. */
     origin?: Snippet<[Problem]> | undefined;

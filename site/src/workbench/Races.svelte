@@ -10,7 +10,7 @@
     lang: Lang;
     /** The race detector's result, or undefined until the detector finishes. */
     check: RaceCheck | undefined;
-    /** Whether to also show the reason if race detection was skipped. By default, only races are shown. */
+    /** Whether to explain why race detection was skipped, if it was. By default, only races are shown. */
     verbose?: boolean;
     /** Opens a line in the editor. */
     ongo: (file: string, line: number) => void;

@@ -1,5 +1,6 @@
 // Checks the code in the background while the learner types. After a short pause in typing, the Checker runs the type
-// checker. If there are no errors and the pause continues, it runs `grade vet` and precompiles the code.
+// checker. If there are no errors and the pause continues, the Checker runs the grader's static analysis (`grade vet`)
+// and precompiles the code.
 
 import type { Files, Finding, Fix, Problem } from '../grader/api.ts';
 import { CancelledError } from '../grader/workerClient.ts';
@@ -7,7 +8,7 @@ import type { WorkerPool } from './workerPool.ts';
 
 /** The delay between the last keystroke and the type check. */
 const CHECK_DELAY_MS = 80;
-/** The delay between a successful type check and `grade vet`. It is longer because `grade vet` is slower. */
+/** The delay between a successful type check and `grade vet`. The delay is long because `grade vet` is slow. */
 const VET_DELAY_MS = 700;
 
 /** One version of the learner's files, with the settings that are needed to check and compile them. */
@@ -17,7 +18,7 @@ export interface SourceSnapshot {
   version: number;
   /** The name of the lab that the files implement, such as "kv". */
   lab: string;
-  /** The Raft that a service runs on: "reference" for the grader's, and "submitted" or '' for the learner's. */
+  /** The Raft that a service runs on: the grader's Raft ("reference") or the learner's Raft ("submitted" or ''). */
   raft: string;
 }
 
@@ -43,7 +44,7 @@ export class Checker {
   private timer: ReturnType<typeof setTimeout> | undefined;
   private vetTimer: ReturnType<typeof setTimeout> | undefined;
   private checking = false;
-  /** Whether another check was requested during the running one, whose result is then out of date. */
+  /** Whether another check was requested while a check is running. The running check's result is then out of date. */
   private stale = false;
 
   constructor(

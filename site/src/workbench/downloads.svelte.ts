@@ -22,7 +22,7 @@ export class Downloads {
   compilerDeferred = $state(false);
   /** Whether the compiler is downloaded. */
   compilerReady = $state(false);
-  /** Whether the warm-up build is running, which lets the browser optimize the compiler's WebAssembly. */
+  /** Whether the warm-up build is running. That build lets the browser optimize the compiler's WebAssembly early. */
   warming = $state(false);
   private readonly m: () => CodeMessages;
 
@@ -57,7 +57,7 @@ export class Downloads {
     }
   }
 
-  /** Downloads the compiler after `load` postponed it. */
+  /** Downloads the compiler on a phone, where the method `load` skips that download. */
   fetchCompiler(source: () => SourceSnapshot, lang: string): Promise<void> {
     this.compilerDeferred = false;
     return this.loadCompiler(this.workerPool!, source, lang).catch((e: unknown) => this.fail(e));

@@ -10,8 +10,8 @@ export class Drafts {
   all = $state.raw<Files[]>([]);
   activeIndex = $state(0);
   /**
-   * The files in the editor. Opening an exercise adds its skeleton code here, but that code is stored only with the
-   * next edit. So a learner can look at a later exercise without changing the draft.
+   * The files in the editor. Opening an exercise adds the exercise's provided code to these files, but they are stored
+   * only at the next edit. So a learner can look at a later exercise without changing the stored draft.
    */
   files = $state.raw<Files>({});
   /** Code from a share link, which is shown instead of the active draft. The first edit saves it as a new draft. */
@@ -32,7 +32,10 @@ export class Drafts {
     });
   }
 
-  /** Loads the shared code or else the active draft into `files`, transformed by `prepare`. Nothing is stored. */
+  /**
+   * Sets the editor's files to the code from a share link, or else to the active draft. The callback `prepare`
+   * transforms the files first. Nothing is written to localStorage.
+   */
   open(prepare: (files: Files) => Files): void {
     this.files = prepare(this.sharedFiles ?? this.all[this.activeIndex] ?? this.initialFiles);
     this.version++;
@@ -43,7 +46,7 @@ export class Drafts {
     return key?.startsWith(`${KEY}/`) ?? false;
   }
 
-  /** Reloads `all` from localStorage, which includes the changes of other tabs. */
+  /** Reloads the list of drafts from localStorage, to pick up changes from other tabs. */
   read(): void {
     if (this.storageFailed) return;
 
@@ -72,7 +75,7 @@ export class Drafts {
     return { ...this.initialFiles, 'damaged.txt': text };
   }
 
-  /** Stores the new text of a file. If shared code is open, this creates a new draft. */
+  /** Stores the new text of a file. If code from a share link is open, this creates a new draft. */
   write(file: string, text: string): void {
     if (this.files[file] === text) return;
     const files = { ...this.files, [file]: text };
@@ -82,7 +85,7 @@ export class Drafts {
 
   /** Stores the files as a new draft, and makes that draft active. */
   add(files: Files): void {
-    // A first-time visitor who edits shared code also gets a blank draft, in which to start their own solution.
+    // A first-time visitor who edits code from a share link also gets a blank draft, for writing their own solution.
     if (this.sharedFiles && this.all.length === 0) this.saveActive(this.initialFiles);
 
     this.choose(this.all.length);

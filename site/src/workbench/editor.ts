@@ -116,8 +116,8 @@ const keepCursorVisible = ViewPlugin.define((view) => {
 });
 
 /**
- * Scrolls only the editor, and not the whole page, when a line is revealed while the editor lacks the focus. Otherwise
- * a phone would scroll away from the task or the cluster that the learner is looking at.
+ * When the page jumps to a line while the editor isn't focused, this handler scrolls only the editor. By default, the
+ * whole page would scroll too, and on a phone it would move away from the task or the cluster.
  */
 const scrollEditorOnly = EditorView.scrollHandler.of((view, { head }) => {
   if (view.hasFocus) return false;
@@ -226,8 +226,9 @@ export class Editor {
         ...lintKeymap,
         indentWithTab,
       ]),
-      // After Escape, Tab moves the focus out of the editor instead of indenting, until the learner types again. This
-      // must also work if the same key press closed the completion list or cleared a selection.
+      // After Escape, Tab moves the focus out of the editor instead of indenting. That lasts for a minute, or until
+      // the learner types again. The key is observed rather than bound, so this also works if the same press of Escape
+      // closed the completion list or cleared a selection.
       EditorView.domEventObservers({
         keyup(e, view) {
           if (e.key === 'Escape') view.setTabFocusMode(60_000);
@@ -318,7 +319,7 @@ export class Editor {
   showDiagnostics(problems: Problem[], findings: Finding[], fixes: Fix[], lang: Lang): void {
     const { doc } = this.view.state;
 
-    // Go reports only a position, with a 1-based column in bytes. Underline the word that starts there.
+    // Go reports only where an error starts, as a line and a 1-based column in bytes. Underline the word there.
     const wordRange = (lineNumber: number, col: number): { from: number; to: number } => {
       const line = doc.line(lineNumber);
       const from = line.from + Math.min(toUtf16Offset(line.text, col - 1), line.length);

@@ -1,5 +1,6 @@
-// The reactive state of the current or most recent grading, which components read to show its progress and results. A
-// grading compiles the learner's code and runs a selection of tests. WorkerPool does the actual work.
+// A grading compiles the learner's code and runs a selection of tests. This file holds the reactive state of the
+// current or most recent grading, from which components show the progress and the results. WorkerPool does the actual
+// work.
 
 import {
   GraderError,
@@ -51,9 +52,9 @@ export class Grading {
   /** Finds the cause of a failed run before the verdict is ready. It is set only while the tests are running. */
   earlyCause = $state.raw<EarlyCauseFinder>();
   error = $state.raw<GradingError>();
-  /** The result of the last hunt. It is cleared when the lab's regular tests run. */
+  /** The result of the last search for failures in random scenarios. Running the lab's regular tests clears it. */
   huntResult = $state.raw<HuntResult>();
-  /** The files or the module that was graded, and the version of the learner's files at that time. */
+  /** The graded code (source files or a compiled module), and the version of the learner's files at that time. */
   graded = $state.raw<{ subject: GradingInput; version: number }>();
   private readonly m: () => CodeMessages;
 
@@ -78,7 +79,8 @@ export class Grading {
   }
 
   /**
-   * Clears the previous results, runs `work` and stores any failure in `error`. Returns false if it was cancelled.
+   * Clears the previous results, and runs the callback `work`. If the callback throws, the field `error` describes the
+   * exception. Returns false if the learner cancels.
    */
   private async track(input: GradingInput, version: number, work: () => Promise<void>): Promise<boolean> {
     this.races = undefined;
@@ -182,8 +184,9 @@ export class Grading {
   }
 
   /**
-   * Runs the race detector for a verdict and sets `races`, unless a newer grading replaced the verdict. Call it only
-   * after the causes of the verdict's failures are shown.
+   * Runs the race detector on a verdict's program, and stores the result in the field `races`. The result is dropped
+   * if a newer grading has replaced the verdict. Call this method only after the causes of the verdict's failures are
+   * shown.
    */
   async findRaces(verdict: Verdict): Promise<void> {
     if (verdict !== this.verdict) return;

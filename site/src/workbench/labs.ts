@@ -1,4 +1,4 @@
-// The titles, parts and Go packages of the labs, and the detection of the labs that a learner's folder implements.
+// Lists the titles, parts and Go packages of the labs, and detects which labs a learner's folder implements.
 
 import type { Files, Text } from '../grader/api.ts';
 
@@ -12,7 +12,10 @@ export const LAB_TITLES: Record<string, Text> = {
   kvlock: { en: 'Lock on a key/value server', zh: '键值服务器上的锁' },
 };
 
-/** The parts of each lab that has pages on the website, in the handout's order. Part names are unique across labs. */
+/**
+ * The parts of each lab, in the order of its handout. Only labs with pages on the website are listed. Part names are
+ * unique across labs.
+ */
 export const LAB_PARTS: Record<string, readonly string[]> = {
   raft: ['election', 'agreement', 'persistence', 'partition', 'compaction'],
   kv: ['service', 'faults', 'snapshots'],
@@ -54,8 +57,9 @@ export function readPackages(readLabFile: (lab: string) => string): Packages {
 }
 
 /**
- * Returns the labs that a folder can be graded as. A lab qualifies if the folder contains its main package and the
- * main packages of the labs that it builds on. The Raft lab always qualifies. The grader checks the details later.
+ * Returns the labs that a folder can be graded as. A lab qualifies if the folder contains the lab's main package, and
+ * also the main package of each lab that it builds on. The Raft lab always qualifies. The grader checks the packages'
+ * contents later.
  */
 export function availableLabs(files: Files, packages: Packages): string[] {
   // Find the folder name of each Go file other than a test. A trailing "1", as in MIT's kvraft1, is ignored.

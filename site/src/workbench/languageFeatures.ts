@@ -17,8 +17,8 @@ import type { EditorResponses } from '../grader/api.ts';
 import { toEditorChanges, toUtf8Offset, toUtf16Offset } from './offsets.ts';
 
 /**
- * Sends a query, such as 'hover', about the UTF-8 byte offset `at` in `text`, which is the open file's content.
- * Resolves to undefined if the type checker is not loaded yet.
+ * Sends a query, such as 'hover', about a place in the open file. `text` is the file's content, and `at` is a UTF-8
+ * byte offset into it. Resolves to undefined if the type checker is not loaded yet.
  */
 export type LanguageQuery = <Q extends keyof EditorResponses>(
   question: Q,
@@ -63,8 +63,8 @@ export function languageFeatures({ query, goToDefinition, rename }: LanguageHook
               view.dispatch(
                 insertCompletionText(view.state, item.name, from, to),
                 { annotations: pickedCompletion.of(picked) },
-                // The learner may have typed more since the query. The import is above that text, so its offsets are
-                // still valid.
+                // The offsets of the import edit refer to the text at the time of the query. They are still valid,
+                // because anything that the learner typed since then is below the imports.
                 { changes: toEditorChanges(text, [importEdit]) },
               );
             },

@@ -48,7 +48,7 @@ export interface WorkbenchHost {
   onReady?(workerPool: WorkerPool): Promise<void>;
   /** Whether the page shows a live cluster. */
   hasLiveCluster?: boolean;
-  /** Whether to show the warnings of `grade vet`, which are meant for complete programs. */
+  /** Whether to show the warnings of the static analysis `grade vet`. The warnings assume a complete program. */
   showsWarnings?: boolean;
 }
 
@@ -57,7 +57,8 @@ export class Workbench {
   readonly grading = new Grading(() => this.m);
   readonly checker: Checker;
   /**
-   * The required features that this browser lacks, such as "WebAssembly". If there are any, nothing is downloaded.
+   * The required features that this browser lacks, such as "WebAssembly". The grader and the compiler are downloaded
+   * only if this list is empty.
    */
   readonly missingFeatures = missingBrowserFeatures();
   /** The editor. It exists only after `mount` is called. */
@@ -133,7 +134,7 @@ export class Workbench {
     void this.downloads.load(onReady, host.source, host.lang);
   }
 
-  /** Downloads the compiler on a phone, where `load` postpones that download. */
+  /** Downloads the compiler on a phone, where the method `load` skips that download. */
   fetchCompiler(): void {
     void this.downloads.fetchCompiler(this.host.source, this.host.lang);
   }
@@ -186,7 +187,8 @@ export class Workbench {
       const syntaxError = e instanceof GraderError ? e.response.problems?.[0] : undefined;
       if (!syntaxError) return host.showError(String(e));
 
-      // Prefer the type checker's error. It locates a missing brace, which gofmt notices only in a later function.
+      // Prefer the type checker's error. If a brace is missing, the type checker points to the right place, whereas
+      // gofmt reports an error in a later function.
       const { files, lab, raft } = host.source();
       const problems = await workerPool.check(files, lab, raft).catch(() => []);
       const problem = problems.find((p) => p.file === activeFile && p.line) ?? syntaxError;

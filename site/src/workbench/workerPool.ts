@@ -6,9 +6,10 @@
 // 2. Compile. The compiler's worker runs cmd/compile and cmd/link, and caches unchanged packages. Both tools are
 //    unmodified, because trimming them would save little and would break with each Go release.
 // 3. Run. Up to six grader workers share the compiled module and divide the runs among themselves. A run is one test
-//    with one seed. Between its runs, the first worker searches for the cause of the failure on the screen.
-// 4. Review. On a lab page, one more worker then searches for the causes of all failures, and compares them with
-//    earlier gradings. It works on a copy of the verdict, so it changes no result and delays no grading.
+//    with one seed. Between its runs, the first worker searches for the cause of the failure that the page displays.
+// 4. Review. On a lab page, one more worker then searches for the causes of all failures, and compares them with the
+//    causes in earlier gradings. This worker has a copy of the results, so it can't change them, and the next grading
+//    doesn't wait for it.
 
 import {
   type BlameAnswer,
@@ -62,7 +63,7 @@ export interface GradingListener {
  */
 export type EarlyCauseFinder = (run: number) => Promise<Failure | undefined> | undefined;
 
-/** The maximum number of cause searches while tests are still running. Each search slows the tests down. */
+/** How many failures may be searched for a cause while tests are still running. Each search slows the tests down. */
 const MAX_EARLY_SEARCHES = 2;
 
 const silentListener = { onPhase: () => undefined, onProgress: () => undefined };
@@ -73,7 +74,7 @@ export interface Verdict extends CompiledProgram {
   outcomes: Outcome[];
   /** Returns a run's failure with its cause, which is found by repeating the run. Never rejects. */
   withCause(run: number): Promise<Failure | undefined>;
-  /** Finds the causes of all failures, and compares them with previously reviewed gradings. Never rejects. */
+  /** Finds the causes of all failures, and compares them with the causes in earlier gradings. Never rejects. */
   review(): Promise<Review | undefined>;
   /** Repeats a few tests to find data races. The search is abandoned when the next grading starts. Never rejects. */
   races(): Promise<RaceCheck>;
@@ -89,9 +90,9 @@ export type TestSelection = Pick<
 
 /** The result of a hunt, which is a search for a failure in random scenarios. */
 export interface HuntResult {
-  /** The number of scenarios that ran, including the scenarios of earlier hunts that this hunt continued. */
+  /** The number of scenarios that ran. If this hunt continued earlier hunts, their scenarios count too. */
   scenarios: number;
-  /** The failing scenario after shrinking, if one was found. */
+  /** The failing scenario, if one was found. It is shrunk by removing actions that the failure doesn't need. */
   found?: Counterexample;
 }
 
@@ -115,7 +116,9 @@ export class WorkerPool {
   private readonly editorWorker: GraderWorker;
   /** The workers that run tests. They are created on demand. */
   private readonly graders: GraderWorker[] = [];
-  /** The worker that reviews verdicts. It remembers the causes that it found in earlier gradings. */
+  /**
+   * The worker that finds the causes of all failures after a grading. It remembers the causes of earlier gradings.
+   */
   private reviewWorker: GraderWorker | undefined;
   /** Resolves when all reviews requested so far are finished. */
   private reviewQueue: Promise<unknown> = Promise.resolve();
@@ -129,7 +132,7 @@ export class WorkerPool {
   private compilerReady: Promise<unknown> = Promise.resolve();
   /** Whether a grading or a hunt is in progress. */
   private running = false;
-  /** The number of calls to `cancel`. A compilation compares it to notice that it was cancelled while waiting. */
+  /** The number of calls to `cancel`. If it changes while a compilation is waiting, that compilation stops. */
   private cancelCount = 0;
   /** The maximum number of workers that run tests in parallel. */
   private readonly maxGraders: number;
@@ -175,7 +178,10 @@ export class WorkerPool {
     return this.editorWorker.callJson<Fix[]>('ask', JSON.stringify({ op: 'fix', files }));
   }
 
-  /** Answers an editor query about the byte offset `at` in a file. `name` is the new name for a 'rename' query. */
+  /**
+   * Answers an editor query, such as 'hover', about a place in a file. The parameter `at` is a byte offset, and `name`
+   * is the new name for a 'rename' query.
+   */
   query<Q extends keyof EditorResponses>(
     op: Q,
     files: Files,
@@ -197,8 +203,8 @@ export class WorkerPool {
   }
 
   /**
-   * Determines which exercise contains the mistake behind a failed check. This uses the editor's worker, because the
-   * grader workers may be busy searching for a cause.
+   * Determines which exercise contains the mistake that made the tests fail. This uses the editor's worker, because
+   * the grader workers may be busy searching for the failure's cause.
    */
   blame(question: BlameQuestion): Promise<BlameAnswer> {
     return this.editorWorker.callJson<BlameAnswer>('blame', JSON.stringify(question));
@@ -273,7 +279,8 @@ export class WorkerPool {
     if (cancelCount !== this.cancelCount) throw new CancelledError('ended');
 
     const compiler = await this.startCompiler(tools);
-    // Rarely used packages are in separate packs. Download the missing packs that the final link command needs.
+    // Rarely used Go packages are in separate archives, called packs. Download the missing packs that the last
+    // command, the linker, needs.
     for (const importPath of commands.at(-1)!.imports) {
       const pack = this.assets.manifest.objects[importPath]?.file;
       if (pack && !(pack in tools.packs) && !this.extraPacks.has(pack)) {
@@ -301,7 +308,7 @@ export class WorkerPool {
     return this.runExclusively(() => this.doGrade(input, selection, listener));
   }
 
-  /** Runs random scenarios, starting with scenario number `from`, until one fails or a minute passes. */
+  /** Runs random scenarios until one fails or a minute passes. `from` is the number of the first scenario. */
   hunt(
     input: GradingInput,
     selection: TestSelection,
@@ -347,7 +354,7 @@ export class WorkerPool {
     return { wasm, options, hash, module, runs, queue };
   }
 
-  /** Returns grader worker `n` with the program loaded. Worker 0 already loaded it in `loadProgram`. */
+  /** Loads the program in grader worker n, and returns the worker. Worker 0 already has it from `loadProgram`. */
   private async prepareGrader(
     n: number,
     { options, wasm, hash, module }: LoadedProgram,
@@ -401,12 +408,14 @@ export class WorkerPool {
     listener.onRuns(program.runs);
     listener.onPhase('run');
 
-    // Outcomes go back to the grader as their original JSON, because seeds can exceed JavaScript's safe integers.
+    // Keep each outcome's original JSON for passing back to the grader. Parsing and encoding it again could change a
+    // seed, because seeds can exceed JavaScript's safe integers.
     const rawOutcomes: string[] = [];
     const outcomes: Outcome[] = new Array<Outcome>(program.runs.length);
     const first = this.grader(0);
 
-    // The first worker searches for causes, as long as it still has this program loaded. Results are cached by run.
+    // Worker 0 searches for the cause of a failed run, unless it has loaded another program since. The results are
+    // cached by run index.
     const causes = new Map<number, Promise<Failure | undefined>>();
     const findCause = async (i: number): Promise<Failure | undefined> =>
       first.options === program.options ? first.callJson<Failure>('cause', i, rawOutcomes[i]) : undefined;
@@ -416,8 +425,8 @@ export class WorkerPool {
       return cause;
     };
     listener.onCauseFinder?.((i) => {
-      // If the run failed because code is not written yet, wait for the verdict. Another run may reveal missing code
-      // that the learner has to write first.
+      // If the run failed because some code is not written yet, postpone the search until all tests finish. Another
+      // run may reveal other missing code that the learner has to write first.
       const certain = !outcomes[i]?.failure?.unfinished;
       return certain && (causes.has(i) || causes.size < MAX_EARLY_SEARCHES) ? withCause(i) : undefined;
     });
@@ -453,7 +462,10 @@ export class WorkerPool {
     };
   }
 
-  /** Queues the review of a grading. Reviews run in order, because each is compared with the earlier ones. */
+  /**
+   * Queues the search for the causes of all failures in a grading. The searches run in order, because each result is
+   * compared with the earlier results. `outcomes` is the JSON array of the runs' outcomes.
+   */
   private review(
     { options, wasm, hash, module }: LoadedProgram,
     outcomes: string,
