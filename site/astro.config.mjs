@@ -9,8 +9,9 @@ import offline from './scripts/offline.mjs';
 //   SITE_BASE=/raftlab/ npm run build
 const base = (process.env.SITE_BASE ?? '/').replace(/\/?$/, '/');
 
-// Many apps show a link's preview image only if its address is absolute, and only the publisher knows
-// the host: SITE_ORIGIN=https://example.edu npm run build
+// Many apps show a link's preview image only if the image's URL is absolute. The build cannot know the host, so set
+// SITE_ORIGIN when publishing:
+//   SITE_ORIGIN=https://example.edu npm run build
 const origin = process.env.SITE_ORIGIN ? new URL(process.env.SITE_ORIGIN).origin : '';
 const preview = {
   'og:image': `${origin}${base}preview.jpg`,
@@ -43,8 +44,8 @@ export default defineConfig({
           attrs: { property, content },
         })),
         {
-          // Register the service worker 10 seconds after the page loads, because it downloads the whole website and
-          // would compete with the page's own downloads.
+          // The service worker downloads the whole website for offline use. Register it 10 seconds after the page
+          // loads, so that it doesn't slow down the page's own downloads.
           tag: 'script',
           content: `if ('serviceWorker' in navigator && isSecureContext) addEventListener('load', () => setTimeout(() => navigator.serviceWorker.register('${base}sw.js').catch(() => {}), 10000));`,
         },

@@ -1,7 +1,8 @@
-// Builds grader/report/player/player.html, the template of the HTML replay. It is a single self-contained page, into
-// which `grade` writes a trace. The file is committed, so that building `grade` needs only Go.
+// Builds grader/report/player/player.html, a self-contained page that plays a run. The grade command creates an HTML
+// replay by inserting a run's trace into this template. player.html is committed, so that building the command needs
+// only Go.
 //
-// The file starts with a hash of its sources. With `--check`, this script only verifies that the hash is current.
+// player.html starts with a hash of its sources. With `--check`, this script only verifies that the hash is current.
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
@@ -14,7 +15,7 @@ export function sourceHash() {
   const sum = createHash('sha256');
   const folder = `${site}src/`;
   const names = ['base', 'player'].flatMap((dir) => readdirSync(folder + dir).map((f) => `${dir}/${f}`));
-  // Skip type declarations. They produce no code, so regenerating go.d.ts does not require a new player.
+  // Skip type declarations such as go.d.ts. They produce no code, so changing them must not require a rebuild.
   for (const name of names.filter((f) => !f.endsWith('.d.ts')).sort())
     sum
       .update(`${name}\0`)

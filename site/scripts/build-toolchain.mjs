@@ -81,7 +81,8 @@ writeFileSync(
 
 let total = 0;
 for (const f of files) {
-  // The pack "more" contains rarely imported packages. It is downloaded only on demand, so it does not count.
+  // The archive named "more" contains rarely imported Go packages. Browsers download it only on demand, so leave it
+  // out of the total.
   total += f.includes('more') ? 0 : sizes[f].packed;
   if (process.argv.includes('--size'))
     console.log(`${f}: ${sizes[f].bytes} bytes, brotli ${sizes[f].packed}`);

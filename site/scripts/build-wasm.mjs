@@ -1,7 +1,8 @@
-// Builds the cluster simulator of the lessons and the playground (wasm/cluster) into public/wasm/, and copies Go's
-// loader, wasm_exec.js, next to it. Go must be installed.
+// Compiles wasm/cluster, the simulator of the lessons and the playground, to public/wasm/cluster.wasm. It also copies
+// Go's loader, wasm_exec.js, into that folder. Go must be installed.
 //
-// With `--size`, the script also prints the module's size and writes a Brotli copy, for hosts that serve such copies.
+// With `--size`, the script also prints the module's size, and writes a Brotli copy for hosts that can serve
+// precompressed files.
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

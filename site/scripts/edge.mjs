@@ -25,7 +25,7 @@ export const dist = join(root, 'site/dist');
 export const outDir = join(root, 'bin/edge');
 /** Larger files are split into parts, because Cloudflare limits a static file to 25 MiB. */
 const MAX_FILE_BYTES = 24 << 20;
-/** The project's own limit for the gzipped size of the Worker's code. The build fails above it. */
+/** The maximum gzipped size of the Worker's code. This is raftlab's own budget, and exceeding it fails the build. */
 export const MAX_WORKER_BYTES = 2e6;
 
 const go = (args, env = {}) =>
@@ -55,10 +55,10 @@ export function workerSize(folder) {
 
 /**
  * Hard-links the built website into the folder `to`, with these changes for Cloudflare:
- * - The .br copies are left out, because Cloudflare compresses responses itself. It does not compress the toolchain's
- *   .pack files, so they get .gz copies.
- * - Toolchain files above MAX_FILE_BYTES are split into parts, which the manifest lists. Browsers cannot cache the
- *   machine code of a module that is split.
+ * - The .br copies are left out, because Cloudflare compresses responses itself.
+ * - The toolchain's .pack files get .gz copies, because Cloudflare does not compress that file type.
+ * - Toolchain files above MAX_FILE_BYTES are split into parts, which are listed in manifest.json. The drawback is that
+ *   browsers cannot cache the machine code of a split WebAssembly module.
  * - share.json gets the URL of the Worker's API, which enables short links.
  */
 function assembleSite(to) {
@@ -123,7 +123,7 @@ export function workerModules(folder, entry = 'entry.mjs') {
   }));
 }
 
-/** Reads the settings from wasm/edge/wrangler.toml that a local run shares with the deployed Worker. */
+/** Reads the deployed Worker's settings from wasm/edge/wrangler.toml, so that the local Worker can use them too. */
 function readWranglerSettings() {
   const text = readFileSync(join(root, 'wasm/edge/wrangler.toml'), 'utf8');
   const limits = [

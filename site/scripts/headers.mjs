@@ -112,8 +112,10 @@ export function headersOf(rules, path) {
 }
 
 /**
- * Formats header rules for inclusion in an nginx `server` block, or in the `location` block of a subfolder. Each
- * generated location repeats the common headers, because a block with any add_header directive inherits none.
+ * Formats header rules for inclusion in an nginx `server` block, or in the `location` block of a subfolder.
+ *
+ * In nginx, a block that contains an add_header directive inherits no headers from the enclosing block. Each generated
+ * `location` block therefore repeats the website's common headers.
  */
 function formatNginxConfig(rules) {
   const [[, commonHeaders], ...folderRules] = rules;

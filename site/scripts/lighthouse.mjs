@@ -1,9 +1,10 @@
-// Prints the Lighthouse scores of a few pages, for a desktop and for a phone. Run it with `make lighthouse`. npx
-// downloads Lighthouse on demand, because nothing else needs it. The browser is $CHROMIUM, or else the Chromium that
+// Prints the Lighthouse scores of a few pages, for a desktop and for a phone. Run it with `make lighthouse`. Only this
+// script needs Lighthouse, so npx downloads it on demand. The browser is $CHROMIUM, or else the Chromium that
 // .ci/chromium installs.
 //
-// Lighthouse emulates a phone by slowing the CPU down by a factor of 4, which assumes a desktop with a benchmark index
-// of at least 1500. On a slower machine, this script reduces the factor. The last column shows the index.
+// Lighthouse rates the machine's CPU with a "benchmark index", which is printed in the column "speed". To emulate a
+// phone, Lighthouse slows the CPU down by a factor of 4. That factor assumes an index of at least 1500, so this script
+// reduces the factor on a slower machine.
 import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -82,7 +83,7 @@ try {
         String(Math.round(speed)).padStart(5),
       );
 
-      // List the failed audits that lower a score other than performance.
+      // List the failed audits that lower the score for accessibility, best practices or SEO.
       for (const a of Object.values(report.audits)) {
         const auditRefs = report.categories.accessibility.auditRefs.concat(
           report.categories['best-practices'].auditRefs,

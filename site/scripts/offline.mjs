@@ -25,7 +25,8 @@ export default function offline(base) {
         const sum = createHash('sha256');
         for (const f of files) sum.update(f).update(readFileSync(`${root}/${f}`));
 
-        // The toolchain has a separate cache, named after its hash, so it survives a new build of the website.
+        // The service worker keeps the Go toolchain in a separate cache, named after the toolchain's hash. Visitors
+        // then don't have to download an unchanged toolchain again after each new build of the website.
         const sizes = `${root}/toolchain/sizes.json`;
         const toolchainKey = existsSync(sizes) ? JSON.parse(readFileSync(sizes, 'utf8')).key : 'none';
 

@@ -5,7 +5,8 @@ const TOOLCHAIN_KEY = 'BIG';
 const PRECACHE_URLS = ['FIRST'];
 
 const siteCacheName = `raftlab-${BUILD_HASH}`;
-// The large Go toolchain has a separate cache, which survives new builds. src/grader/load.ts also writes to it.
+// The large Go toolchain has a separate cache, which survives new builds of the website. src/grader/load.ts also
+// writes to this cache.
 const toolchainCacheName = `raftlab-big-${TOOLCHAIN_KEY}`;
 
 // addAll is atomic: if any download fails, nothing is cached and the installation fails.
@@ -39,8 +40,8 @@ self.addEventListener('activate', (e) => {
 self.addEventListener('fetch', (e) => {
   const url = new URL(e.request.url);
   if (e.request.method !== 'GET' || url.origin !== self.location.origin) return;
-  // WebAssembly modules are requested with "?net" to bypass the service worker, because Chromium caches machine code
-  // only for responses that it fetched itself.
+  // The website adds "?net" to the URL of a WebAssembly module to bypass this service worker. Chromium does not cache
+  // a module's compiled machine code if the response comes from a service worker.
   if (url.search === '?net') return;
   // These routes belong to the Cloudflare Worker that stores shared runs. They are not static files.
   if (/^\/(api|s)\//.test(url.pathname)) return;

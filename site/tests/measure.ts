@@ -29,7 +29,7 @@ printRow('cluster.wasm, brotli', `${(packed.length / 1000).toFixed(0)} kB`, 'bud
 
 const site = await openSite({ serviceWorkers: 'block' });
 try {
-  // Measure the ms until a lesson shows its text, and until its cluster runs.
+  // Measures the milliseconds until a lesson shows its text (`text`), and until its cluster runs (`alive`).
   const timeLessonLoad = async (): Promise<{ text: number; alive: number }> => {
     const page = await site.context.newPage();
     // Take the time inside the page, because polling from Playwright would add latency.
@@ -79,7 +79,8 @@ try {
 
   const clock = async (): Promise<number> => Number.parseFloat((await page.textContent('.clock'))!);
   const t0 = await clock();
-  // Also measure the CPU time of the page's thread, because a busy machine delays even cheap frames.
+  // Also measure the CPU time of the page's thread, because the frame rate drops on a busy machine even if each frame
+  // needs little work.
   const cdp = await site.context.newCDPSession(page);
   await cdp.send('Performance.enable', { timeDomain: 'threadTicks' });
   const cpuTimeMs = async (): Promise<number> =>
@@ -110,7 +111,7 @@ try {
   printRow('    virtual time meanwhile', `${(((await clock()) - t0) / 1000).toFixed(1)} s`, 'in about 5 s');
   await page.close();
 
-  // Measure the simulator's top speed. Opening a share link simulates the whole run, including its records.
+  // Measure the simulator's top speed by opening a share link, which simulates and records the whole run in one go.
   const timeOpeningLink = async (seconds: number): Promise<number> => {
     const script = `raftlab-cluster 1\nkind raft\nservers 5\nclients 1\nseed 1\nuntil ${seconds * 1e9}\n`;
     const { page: p } = await site.open('404.html');
@@ -135,6 +136,7 @@ try {
     return took / 1000;
   };
 
+  // Subtract the time for an empty run, which is the fixed cost of opening a link.
   const least = await timeOpeningLink(0);
   const most = await timeOpeningLink(300);
   printRow(

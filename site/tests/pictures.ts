@@ -48,7 +48,8 @@ const pictures: Picture[] = [
 ];
 
 /**
- * Copies the correct server to a folder, and plants a bug in it. Package grader/corpus describes the bug's format.
+ * Copies the correct server to a folder, and applies the edits in grader/testdata/bugs/<bug>.txtar to the copy.
+ * Package grader/corpus describes the format of the edits.
  */
 function plant(bug: string, folder: string): void {
   cpSync(`${root}grader/testdata/correct`, folder, { recursive: true });

@@ -1,4 +1,5 @@
-// Draws public/preview.jpg, the image for shared links, from the top of the home page. `make pictures` runs this.
+// Creates public/preview.jpg, the preview image that apps show for links to the website. The image is a screenshot of
+// the top of the home page. Run this script with `make pictures`.
 import { fileURLToPath } from 'node:url';
 import { openSite } from './browser/browser.ts';
 

@@ -11,7 +11,7 @@ export const REPLAY = `${root}bin/replay`;
 /** Whether only the quick tests run, as in `make test`. Only tour.test.ts may then compile a Raft server. */
 export const SHORT = process.env['SHORT'] === '1';
 
-/** Fails a test that is too slow for make test. Functions that compile a server call it. */
+/** Throws if only the quick tests should run. Slow helpers call this function to keep `make test` fast. */
 export function refuseIfShort(): void {
   if (SHORT) throw new Error('This is too slow for make test. Give the test the option { skip: SHORT }.');
 }

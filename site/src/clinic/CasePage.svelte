@@ -33,7 +33,7 @@
     clinicCase: Case;
     /** The URL of the recorded failing run, which is gzipped JSON. */
     runUrl: string;
-    /** The description of each property that the first question offers, by name. */
+    /** The descriptions of the properties that the learner can choose as the violated one, by property name. */
     properties: Record<string, Text>;
     /** All cases, for the navigation. */
     cases: { name: string; href: string; title: string }[];
@@ -45,6 +45,7 @@
   const m = $derived(clinicMessages(lang));
   /** Progress is stored in the browser, so it is read only after the component has mounted. */
   let mounted = $state(false);
+  /** Reports whether one of the case's tasks is solved. The suffix selects a question, or is '' for the repair. */
   const isDone = (suffix: string): boolean => mounted && lessonState.isDone('clinic', name + suffix);
   const propertyAnswered = $derived(isDone('-property'));
   const causeAnswered = $derived(isDone('-moment'));
@@ -56,24 +57,28 @@
   let view = $state<PanelTab>('logs');
   /** The playhead, in virtual nanoseconds. */
   let time = $state(0);
-  /** The number of records up to the playhead. */
+  /** The number of trace records (simulator events) up to the playhead. */
   let at = $state(0);
   let player: StudentPlayer | undefined = $state();
   let sections: HTMLElement;
   let ruleSection: HTMLElement | undefined = $state();
   /** Whether the learner opened the editor without choosing one of the proposed fixes. */
   let codeRequested = $state(false);
-  /** The fix that was chosen last. Each click creates a new wrapper, so choosing a fix again resets the editor. */
+  /**
+   * The proposed fix that the learner chose last. Each click wraps the fix in a new object, so that choosing the same
+   * fix again also counts as a change and resets the editor.
+   */
   let chosen = $state.raw<{ fix: Fix } | null>(null);
-  /** The result of testing the learner's code, or undefined unless the last test passed. */
+  /** The result of the last test of the learner's code, if that test passed. */
   let repair = $state.raw<PassedRepair>();
   /** Whether to show the failing run even if the case is solved. */
   let revisitingBug = $state(false);
   const showsBug = $derived(!repaired || revisitingBug);
   let details = $state(false);
 
-  // `editing` and `replayedRepair` guard the components that load on demand, and must use $derived. Plain $state is a
-  // constant when Astro prerenders the page, so the build would drop the imports and their styles as dead code.
+  // `editing` and `replayedRepair` are the conditions under which the markup imports RepairEditor and RepairedRun.
+  // Both must be $derived. When Astro prerenders the page, plain $state is a constant, so the build would remove the
+  // imports as dead code, together with the components' styles.
   const editing = $derived(codeRequested || chosen !== null);
   const replayedRepair = $derived(showsBug ? undefined : repair);
 
@@ -104,7 +109,7 @@
     })),
   });
 
-  /** The timeline events that led to the failure. They are the choices of the second question. */
+  /** The timeline events that led to the failure. The learner must pick the event that reveals the bug. */
   const events = $derived(info?.failure?.steps ?? []);
   const causeQuestion = $derived.by<QuestionData>(() => {
     const correctIndexes = findCauseSteps(
@@ -134,7 +139,7 @@
     time = model.record(at - 1)?.t ?? 0;
   }
 
-  /** Scrolls to the section that a correct answer added, and moves the focus there for keyboard users. */
+  /** A correct answer adds the next task to the page. Scrolls to that task, and focuses it for keyboard users. */
   async function revealNextSection(correct: boolean): Promise<void> {
     if (!correct || repaired) return;
     await tick();
@@ -145,7 +150,7 @@
       section.querySelector<HTMLElement>('input, button')?.focus();
   }
 
-  /** Handles an answer to the second question: moves the playhead to the chosen event, which has index i. */
+  /** Handles an answer to the question about the bug's cause: moves the playhead to the chosen event, events[i]. */
   async function showEvent(correct: boolean, i: number): Promise<void> {
     void revealNextSection(correct);
     revisitingBug = true;

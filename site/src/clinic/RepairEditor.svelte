@@ -78,11 +78,12 @@
 
   onMount(() => {
     workbench.showFile(file, code);
-    // Without a chosen fix, the learner pressed "Show the code". That button is now gone, so focus the editor.
+    // If no fix is chosen, the learner opened the editor with the button "Show the code". That button has now
+    // disappeared, so move the focus to the editor.
     if (!chosen) workbench.editor.goToLine(1);
   });
 
-  // Apply the chosen fix, and go to its first line.
+  // Whenever the learner chooses a fix, apply it to the code and move the cursor to the first replaced line.
   $effect(() => {
     if (!chosen) return;
     untrack(() => {
@@ -91,8 +92,8 @@
     });
   });
 
-  // After a keyboard user chooses a fix, move the focus to the test button. The button is disabled until the worker
-  // pool is ready, and cannot take the focus before then.
+  // After a keyboard user chooses a fix, move the focus to the test button. A disabled button cannot take the focus,
+  // so wait until the grader's web workers are ready, which enables the button.
   $effect(() => {
     if (chosen && downloads.workerPool && document.activeElement?.matches('button.choice:focus-visible'))
       void tick().then(() => editorPane.focusButton());

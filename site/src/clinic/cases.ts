@@ -3,7 +3,7 @@
 import type { Text } from '../lesson/scenarios.ts';
 import type { Verdict, WorkerPool } from '../workbench/workerPool.ts';
 
-/** One of the replacements for the buggy lines that the learner can choose from. */
+/** A proposed replacement for the buggy lines. The learner chooses among several. */
 export interface Fix {
   code: string;
   correct?: boolean;
@@ -15,7 +15,7 @@ export interface Case {
   title: Text;
   /** The introduction that the learner reads first. */
   story: Text;
-  /** The test of the Raft lab that fails, in the form PART/TEST. */
+  /** The name of the Raft lab's test that the buggy server fails, in the form PART/TEST. */
   test: string;
   seed: number;
   /** The name of the property that the failing run violates. */
@@ -23,18 +23,18 @@ export interface Case {
   /** The names of other properties, which serve as wrong answers. */
   others: string[];
   /**
-   * Selects the timeline event that reveals the bug: the nth event, counting from 1, whose English text matches the
-   * regular expression `match`. Without `nth`, every matching event is a correct answer.
+   * Identifies the timeline event that reveals the bug. `match` is a regular expression for the event's English text.
+   * `nth` selects one of the matching events, counting from 1. Without `nth`, every match is a correct answer.
    */
   clue: { match: string; nth?: number };
-  /** Explains why the event that `clue` selects reveals the bug. */
+  /** The explanation that is shown when the learner picks the event that reveals the bug. */
   moment: Text;
   file: string;
   /** The buggy lines of `file`. */
   broken: string;
   /** The proposed replacements for `broken`. Exactly one is correct. */
   fixes: Fix[];
-  /** The section of the Raft paper that states `rule`. */
+  /** The section of the Raft paper that states the broken rule. */
   section: string;
   /** The rule of Raft that the bug breaks. It is shown once the case is solved. */
   rule: Text;
@@ -46,7 +46,10 @@ export interface PassedRepair {
   workerPool: WorkerPool;
 }
 
-/** The names of the enum constants in labs/clinic/server, by variable. A recorded run contains only their numbers. */
+/**
+ * Maps each enum variable of the server in labs/clinic/server to the names of its values. The player needs these
+ * names, because a recorded run contains only numbers.
+ */
 export const ENUM_NAMES = new Map([['role', ['follower', 'candidate', 'leader']]]);
 
 /** Returns the indexes of the timeline events that reveal the case's bug. `eventTexts` must be in English. */

@@ -1,13 +1,17 @@
-// Builds the Go source for a case of the bug clinic. The learner sees only the buggy function, so that nobody sees a
-// finished lab by accident. The rest of the server is hidden, but is compiled together with that function, because
-// precompiling it would need a custom linker. labs/clinic/server.go does the same for `grade clinic`.
+// Builds the Go source for a case of the bug clinic. The editor shows only the buggy function, so that learners don't
+// see a solution of the lab by accident. The rest of the server is hidden. It is still compiled from source together
+// with the function, because using a precompiled server would need a custom linker.
+//
+// labs/clinic/server.go builds the source in the same way for `grade clinic`.
 import type { Files } from '../grader/api.ts';
 import type { Case } from './cases.ts';
 
 /**
- * Splits the correct server in two. `code` is a Go file with only the case's function, in which the bug is planted.
- * `server` contains all other code. There, the original function is renamed to `_` instead of being deleted, so that
- * the imports of its file remain used.
+ * Plants the case's bug in the correct server, and splits the result in two. `code` is a Go file that contains only
+ * the buggy function, and `server` contains all other code.
+ *
+ * The correct version of the function stays in `server`, renamed to `_`. Deleting it could leave unused imports, which
+ * Go rejects.
  */
 export function extractBuggyFunction(c: Case, correct: Files): { server: Files; code: string } {
   const text = correct[c.file]!;
@@ -28,8 +32,8 @@ export function extractBuggyFunction(c: Case, correct: Files): { server: Files; 
 }
 
 /**
- * Returns `code` with imports for the packages that it uses, chosen from the packages that `server` imports. The
- * imports go on the first line, so that the compiler's line numbers match the editor's.
+ * Adds the missing imports to `code`. Only packages that the files in `server` already import are considered. The
+ * imports are appended to the first line, so that the compiler's line numbers match the editor's.
  */
 export function withImports(server: Files, code: string): string {
   let imports = '';

@@ -1,5 +1,6 @@
-// Benchmarks the live cluster, which runs the learner's code next to the editor, in headless Chromium. It measures the
-// response to actions and edits, the memory use and the frame rate. Run it with `make bench-page`.
+// Benchmarks the live cluster in headless Chromium. The live cluster runs the learner's code next to the editor. This
+// script measures how fast it responds to actions and edits, its memory use and its frame rate. Run the script with
+// `make bench-page`.
 import { readFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { openSite } from '../browser/browser.ts';
@@ -24,7 +25,7 @@ async function memory(): Promise<number> {
   return Math.max(...processInfo.filter((p) => p.type === 'renderer').map((p) => kB(p.id))) / 1000;
 }
 
-/** Clicks an action in the menu of server S0, and returns the ms until a frame shows its effect. */
+/** Clicks the named action in the menu of server S0. Returns the milliseconds until the effect is drawn. */
 async function timeAction(name: string): Promise<number> {
   await page.locator('[data-node="0"]').click();
   return page.getByRole('button', { name, exact: true }).evaluate(async (button: HTMLElement) => {
@@ -37,7 +38,7 @@ async function timeAction(name: string): Promise<number> {
   });
 }
 
-/** Changes the compiled code, and returns the seconds until the new cluster's clock moves. */
+/** Makes an edit that requires recompiling. Returns the seconds until the cluster runs the new code. */
 async function timeEdit(n: number): Promise<number> {
   await page.locator('.cm-content').press('Control+End');
   const begin = performance.now();

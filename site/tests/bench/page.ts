@@ -1,5 +1,6 @@
 // Benchmarks the coding pages in headless Chromium: download sizes, and the time to a verdict or a type error. Run it
-// with `make bench-page`. Wall times are meaningful only on an idle machine, so each row includes the load.
+// with `make bench-page`. Wall times are meaningful only on an idle machine, so each printed row includes the
+// machine's load average.
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { cpus, loadavg, tmpdir } from 'node:os';
 import { type BrowserContext, chromium, type Page } from 'playwright-core';
@@ -79,7 +80,10 @@ await visit(emptyProfile, 'allow', async (page) => {
   );
 }).finally(() => rmSync(emptyProfile, { recursive: true }));
 
-/** Selects tests and presses Run. Returns the time to the verdict, measured inside the page, and its text. */
+/**
+ * Runs the tests that `what` selects: a test's name, 'part' or 'all'. Returns the verdict's text, and the time until
+ * the verdict appeared, measured inside the page.
+ */
 async function grade(page: Page, what: string): Promise<{ seconds: number; text: string }> {
   await page.locator('.runbar select.what').selectOption(what);
   const seconds = await page.evaluate(async () => {
@@ -87,7 +91,7 @@ async function grade(page: Page, what: string): Promise<{ seconds: number; text:
     const button = [...document.querySelectorAll<HTMLButtonElement>('.runbar button')][0]!;
     button.click();
     await new Promise<void>((done) => {
-      // The previous verdict must disappear before a verdict counts as new.
+      // The previous verdict may still be on the page. Wait until it disappears, and then for the new verdict.
       let gone = !document.querySelector('.verdict');
       const look = (): void => {
         const there = document.querySelector('.verdict, .told.refused');
@@ -105,7 +109,7 @@ async function grade(page: Page, what: string): Promise<{ seconds: number; text:
   };
 }
 
-/** Changes a line of the server, so that it has to be compiled again. */
+/** Appends a line to the code in the editor, so that the next test run has to compile again. */
 async function edit(page: Page): Promise<void> {
   await page.locator('.cm-content').click();
   await page.keyboard.press('Control+End');
@@ -117,7 +121,7 @@ for (const workers of ['block', 'allow'] as const) {
   const profile = mkdtempSync(`${tmpdir()}/raftlab-bench-`);
   try {
     await visit(profile, workers, async (page) => {
-      // IndexedDB belongs to the origin, so any address of the website will do for storing the folder.
+      // Store the learner's files in IndexedDB. Any URL of the website's origin works for that, even a missing page.
       await page.goto(`${server.url}licenses-none`);
       await storeFolder(page, correct);
       printRow(
@@ -166,6 +170,7 @@ for (const workers of ['block', 'allow'] as const) {
         console.log(`    ${all.text}`);
       }
 
+      // Measure the time from a keystroke until the editor marks a type error.
       const waits: number[] = [];
       for (let i = 0; i < 8; i++) {
         await page.locator('.cm-content').click();

@@ -15,8 +15,8 @@ interface Axe {
 }
 
 /**
- * Returns a description of each serious or critical accessibility violation. `rules` limits the check to these axe
- * rules, and `where` to the elements under a CSS selector.
+ * Returns a description of each serious or critical accessibility violation. The option `rules` lists the axe rules to
+ * check. The option `where` is a CSS selector for the part of the page to check.
  */
 export async function findAxeViolations(
   page: Page,
@@ -24,7 +24,8 @@ export async function findAxeViolations(
 ): Promise<string[]> {
   if (!(await page.evaluate(() => 'axe' in globalThis))) await page.evaluate(axe);
 
-  // Skip the search button of our theme, Starlight, whose accessible name differs from its visible text.
+  // Skip the search button, which comes from the Starlight theme. The button's accessible name differs from its
+  // visible text.
   const part = where ? { include: [where] } : { exclude: ['[data-open-modal]'] };
   const found = await page.evaluate(
     async ([inside, only]) =>

@@ -31,8 +31,8 @@ export const FLAGS = [
 ];
 
 /**
- * A flag that makes Chromium optimize only the hottest WebAssembly functions. Optimizing the others doesn't pay off in
- * short tests, but without any optimization the Go compiler is too slow.
+ * A flag that makes Chromium optimize only the most heavily used WebAssembly functions. In short tests, optimizing
+ * more functions takes longer than it saves. Turning optimization off entirely would make the Go compiler too slow.
  */
 const LESS_OPTIMIZATION = '--js-flags=--wasm-tiering-budget=1000000000';
 
@@ -55,7 +55,7 @@ export interface Site {
   close(): Promise<void>;
 }
 
-/** Starts headless Chromium. With `quick`, it spends less time on optimizing WebAssembly. */
+/** Starts headless Chromium. With the option `quick`, Chromium spends less time on optimizing WebAssembly. */
 export function launchChromium({ quick = false } = {}): Promise<BrowserServer> {
   if (!EXECUTABLE) throw new Error('Chromium is missing: run `sh .ci/chromium`, or set CHROMIUM to its path');
   return chromium.launchServer({

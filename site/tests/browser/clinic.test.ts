@@ -1,5 +1,6 @@
 // Tests the bug clinic, where a learner diagnoses a failing run and then repairs the bug. These tests stop before the
-// repair is compiled. coding-grading.test.ts compiles one repair, and tests/long/clinic.test.ts compiles all.
+// repair is compiled. coding-grading.test.ts compiles the repair of one case, and tests/long/clinic.test.ts covers all
+// cases.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { openSite, type Site } from './browser.ts';
@@ -22,13 +23,14 @@ test('a learner names the property, finds the moment, and chooses a change', asy
   const first = fix.code.split('\n')[0]!.trim();
   await page.locator('.repair .cm-line', { hasText: first }).waitFor();
 
-  // The live cluster loads only after a repair, but the page must already include its styles.
+  // The player for the repaired server (.program-stage) is imported on demand. Check that the build did not drop the
+  // player's CSS as dead code.
   const css = await page.evaluate(() =>
     [...document.styleSheets].flatMap((s) => [...s.cssRules].map((r) => r.cssText)).join(),
   );
   assert.ok(css.includes('.program-stage.svelte-'));
 
-  // The editor follows the theme.
+  // The editor's colors change with the website's light or dark theme.
   const colour = (theme: string) =>
     page.evaluate(async (name) => {
       document.documentElement.dataset['theme'] = name;
@@ -45,6 +47,7 @@ test('the details have the variables that matter, with the roles by name', async
   const names = page.locator('.servers tbody th');
   await page.locator('.node').first().waitFor();
   assert.equal(await page.locator('.raftlab-player.details').count(), 0);
+
   await page.getByRole('button', { name: 'Details' }).click();
   await page.locator('.raftlab-player').press('End');
   await page.locator('.servers td button', { hasText: 'leader' }).first().waitFor();
@@ -60,6 +63,7 @@ test('the details have the variables that matter, with the roles by name', async
     'commitIndex',
     'nextIndex',
   ]);
+
   await page.getByLabel('Show all 16 variables').check();
   assert.equal(await names.count(), 16);
   await page.close();

@@ -12,8 +12,8 @@ export const readCase = (name: string): Case =>
   ) as Case;
 
 /**
- * Opens a case and answers its questions: the violated property, the event that caused it, and the right change to the
- * code. Returns the page once the editor is open.
+ * Opens a case and answers its questions: which property is violated, which event reveals the bug, and which change
+ * repairs the code. Returns the page once the editor is open.
  */
 export async function diagnose(
   site: Site,
@@ -22,7 +22,8 @@ export async function diagnose(
 ): Promise<{ page: Page; errors: string[] }> {
   const opened = await openEmpty(site);
   const { page } = opened;
-  await page.evaluate(() => localStorage.clear()); // the case may be solved in the other language
+  // Clear the progress, because an earlier call may have solved this case in the other language.
+  await page.evaluate(() => localStorage.clear());
   await page.goto(`${site.url}${lang === 'zh' ? 'zh/' : ''}clinic/${name}/`);
   await page.waitForSelector('[data-case=on]');
 
@@ -51,7 +52,8 @@ export async function solve(site: Site, lang: 'en' | 'zh', name: string): Promis
   await page.waitForSelector('[data-verdict=passed]');
   await page.waitForSelector('[data-rule]');
 
-  // The repaired run replaces the failure, which a later visit shows only on request.
+  // The player now shows the repaired run. Even after a reload, the failing run stays hidden until the learner presses
+  // "Watch the bug".
   const failure = page.locator('.over .broken');
   await page.locator('.program-stage .node.leader').first().waitFor();
   assert.equal(await failure.count(), 0);

@@ -22,7 +22,7 @@ import { button, cli, page } from './coding-page.ts';
 
 const leader = () => page.locator('.node.leader');
 const activeLine = () => page.locator('.cm-activeLine').innerText();
-/** The statement of PART_1 that records a vote. Tests plant bugs by replacing it. */
+/** The statement that records a vote in PART_1, a correct leader election. Tests plant bugs by replacing it. */
 const VOTE = 'rf.votedFor = args.Candidate';
 
 /** Asserts that an element is visible without scrolling. */
@@ -118,13 +118,15 @@ for (const [fault, says] of [
     await replaceCode(page, code);
     await page.locator('.raftlab-player').press('Home');
     await stepTo(page, /^S2 (fails|is stuck)/);
-    // The other servers keep running. They elect a leader before a busy loop is detected.
+    // The other servers keep running and must elect a leader. With the busy loop, they already did so before the loop
+    // was detected.
     if ((await leader().count()) === 0) await stepTo(page, /leader/);
     assert.equal(await page.locator('.node:has(.fault)').getAttribute('data-node'), '2');
     const trouble = page.locator('.trouble', { hasText: says });
     await trouble.getByRole('button').click();
     assert.ok((await activeLine()).includes(fault));
 
+    // Save the scenario, and check that `grade replay` reports the same failure at the same line.
     await page.locator('.tools .menu > summary').click();
     const scenario = (await captureDownload(page, () => button('Save as a test').click())).bytes.toString();
     const dir = cli.folder({
@@ -148,6 +150,7 @@ test('the simplest failure fits on the screen, at the moment that its text descr
   for (const what of ['.failure h2', '.failure .place', '.live .stage'])
     await assertInView(page.locator(what).first());
   await assertInView(button('Show a hint'));
+
   const seconds = Number(/([\d.]+) s/.exec(await page.locator('.failure .kind').innerText())![1]);
   assert.ok(Math.abs(Number.parseFloat(await page.locator('.clock').innerText()) - 1000 * seconds) < 1);
 });
@@ -179,16 +182,18 @@ test('a test that passes opens too, and the learner takes over', async () => {
   await page.locator('.runbar select.what').selectOption('agreement/basic');
   await waitForNewRun(page, async () => assert.match(await runTests(page), /PASSED/));
 
-  // The server saves its vote while it handles the request, so the table must not show another value on disk.
+  // The table of variables shows "disk: ..." if a saved value differs from the value in memory. This server saves its
+  // vote while it handles the request, so there must be no difference.
   await page.getByRole('button', { name: 'Details' }).click();
   await page.locator('.raftlab-player').press('Home');
   await stepTo(page, /votes for/);
   assert.doesNotMatch(await page.locator('.servers table').first().innerText(), /disk:/);
+
   await stepTo(page, /commit/);
   await waitForNewRun(page, () => button('Take over from here').click());
   assert.equal(await page.locator('.notes .difference').count(), 0);
 
-  // No field is named `log`, so the live cluster asks the learner which field to draw.
+  // This test renamed the field `log` to `buch`, so the live cluster has to ask which field contains the log.
   assert.equal(await page.locator('.node .entry').count(), 0);
   await waitForNewRun(page, () => page.getByLabel('Which field is the log?').selectOption('buch'));
   await leader().click();

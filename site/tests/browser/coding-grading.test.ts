@@ -30,7 +30,8 @@ const correct = readFolder(`${root}grader/testdata/correct`);
 
 beforeEach(async () => {
   await page.locator('.files > summary').click();
-  await page.getByLabel('Seeds').fill('2'); // to match --seeds 2 below
+  // Use as many seeds as the calls of the grade command with `--seeds 2`.
+  await page.getByLabel('Seeds').fill('2');
   await page.locator('.files > summary').click();
 });
 
@@ -60,7 +61,7 @@ test('the correct server passes, and the command verifies the submission', async
   assert.equal(s.format, 2);
   assert.deepEqual(s.files, correct);
 
-  // The command grades the submission's files again, and compares every run.
+  // `grade batch verify` grades the submitted files again, and compares every run with the submitted result.
   const file = `${cli.folder({})}/submission.json`;
   writeFileSync(file, s.text);
   assert.match(cli.run('batch', 'verify', file), /every trace hash agrees/);
@@ -94,7 +95,7 @@ test('data races come after the verdict, and are those that the command finds', 
       assert.ok(shown[i]!.includes(want), `${want} in ${shown[i]}`);
   });
 
-  // grade vet also reports one of the three races, which must not count twice.
+  // The static checks of `grade vet` also find one of the three races. The verdict must count that race only once.
   assert.match(await page.locator('.verdict').innerText(), /3 warnings/);
   await page.locator('.races .access button').first().click();
   await page.locator('.cm-activeLine', { hasText: found[0]!.accesses![0].text }).waitFor();
@@ -135,16 +136,18 @@ test('a failing test shows the run at the failing moment, and a link carries tha
   await importFiles(page, files);
   await selectTest('election/initial');
   assert.match(await runTests(page), /PASSED/);
+
   assert.match(await page.locator('.advice').innerText(), /vote.*caused no failure in this run/);
   await selectTest('persistence/two_candidates');
   assert.match(await runTests(page), /FAILED/);
 
-  // The compiled module, the runs and the messages must equal those of the grade command.
+  // The website must produce the same compiled module, runs and failure messages as the grade command.
   const websiteResult = await downloadSubmission();
   const cliResult = cli.json(cli.folder(files), '--run', '^persistence/two_candidates$', '--seeds', '2');
   assert.deepEqual(comparableResult(websiteResult), comparableResult(cliResult));
 
-  // The cause appears after the verdict. A click on one of its source lines opens that line in the editor.
+  // The page explains the failure's cause after it shows the verdict. A click on a source location in the explanation
+  // opens that line in the editor.
   await assertSameExplanation(page, cliResult);
   const failure = page.locator('.failure');
   await page.locator('.cm-activeLine.cm-wrong', { hasText: 'rf.votedFor = args.CandidateID' }).waitFor();
@@ -184,7 +187,8 @@ test('a failing test shows the run at the failing moment, and a link carries tha
     const opened = await other.open(link.slice(site.url.length));
     await assertShowsRun(opened.page, failedRunHash(websiteResult), 'Election Safety');
 
-    // Decoding a student's messages needs the grader, which this page downloads only on request.
+    // Only the grader can decode the RPC messages of a student's server. The page for shared runs downloads the grader
+    // only when the visitor asks to see the messages' contents.
     assert.equal(await opened.page.getByText(/\{Term: \d+/).count(), 0);
     await opened.page.getByRole('button', { name: /Show the contents of messages.*MB/ }).click();
     await opened.page
@@ -215,7 +219,7 @@ const failedRunHash = (r: Result): string =>
     .find((t) => t.failure)!
     .runs.find((x) => x.status === 'failed')!.hash;
 
-/** Asserts that the page for shared runs (run/) shows the run with this hash and the violated property. */
+/** Asserts that the page for shared runs (/run/) displays the run's hash and the name of the violated property. */
 async function assertShowsRun(at: Page, hash: string, property: string): Promise<void> {
   await at.waitForSelector('.raftlab-player .node');
   assert.match(await at.locator('.about').innerText(), new RegExp(`hash ${hash.slice(0, 16)}`));
@@ -238,7 +242,8 @@ test('a service runs on the reference Raft, and a run too large for a link is sa
     'put-version-ignored',
     'bugs-kv',
   );
-  // The folder contains no Raft. With this go.mod, the website can use its precompiled copy of the lab's kit.
+  // Import only the service, without a Raft. The correct server's go.mod lets the website use its precompiled copy of
+  // the kit (the Go packages that the lab provides).
   await importFiles(page, { ...service.files, 'go.mod': correct['go.mod']! });
   await page.locator('select.lab').selectOption('kv');
   await page.locator('select.raft').selectOption('reference');
@@ -270,6 +275,7 @@ test('a service runs on the reference Raft, and a run too large for a link is sa
     buffer: Buffer.from('no trace'),
   });
   await runs.page.waitForSelector('[role=status]:has-text("not a raftlab trace")');
+
   await runs.page.setInputFiles('input[type=file]', {
     name: file.name,
     mimeType: 'application/octet-stream',
@@ -284,6 +290,7 @@ test('a service runs on the reference Raft, and a run too large for a link is sa
   assert.deepEqual(runs.errors, []);
   await runs.page.close();
 
+  // The grade command reads the same trace file.
   const trace = `${cli.folder({})}/${file.name}`;
   writeFileSync(trace, file.bytes);
   assert.equal(
@@ -344,6 +351,7 @@ test('the editor completes, explains, finds, fixes and renames', async () => {
   });
   await line.hover({ position: { x: end - 20, y: 8 } });
   await page.locator('.cm-meaning', { hasText: 'field persister *tester.Persister' }).waitFor();
+
   await button('Remove the import').click();
   await page.locator('.cm-line', { hasText: 'import' }).waitFor({ state: 'detached' });
 
@@ -353,6 +361,7 @@ test('the editor completes, explains, finds, fixes and renames', async () => {
   await page.keyboard.press('F2');
   await page.locator('.told', { hasText: 'files were changed' }).waitFor();
   await page.locator('.cm-line', { hasText: 'rf.disk' }).waitFor();
+
   await page.keyboard.press('F12');
   await page.locator('.cm-activeLine', { hasText: /^\s*disk .*\*tester.Persister/ }).waitFor();
 });
@@ -364,6 +373,7 @@ test('a hunt finds a scenario in which the server fails; after the fix, the scen
   await openReport(page);
   assert.match(await page.locator('.result').innerText(), /failure in scenario 0[\s\S]*No Panic/);
   assert.equal(await page.locator('.runbar select.what').inputValue(), 'found');
+
   await importFiles(page, correct);
   assert.match(await runTests(page), /PASSED/);
 });

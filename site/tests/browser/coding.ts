@@ -57,7 +57,7 @@ export async function openCoding(
 /** Matches the downloads of the grader and the compiler. Tests that compile nothing can stall them. */
 export const TOOLCHAIN = /\/toolchain\//;
 
-/** Matches only the compiler's downloads. If they stall, the grader still loads and type-checks the code. */
+/** Matches only the compiler's downloads. If a test stalls them, the grader still loads and type-checks code. */
 export const COMPILER = /\/toolchain\/go\/(compile|link|objects|kit)/;
 
 /** Leaves all requests whose URL matches unanswered, as on a very slow connection. */
@@ -138,7 +138,10 @@ export async function runTests(page: Page): Promise<string> {
   return readOutcome(page);
 }
 
-/** Asserts that the page shows the same cause, lines and hints as the grade command's result for one test. */
+/**
+ * Asserts that the page explains a failure with the same cause, source lines and hints as the grade command. `command`
+ * is the command's result for the same test.
+ */
 export async function assertSameExplanation(page: Page, command: Result): Promise<void> {
   const {
     cause,
@@ -172,8 +175,10 @@ export function readTxtar(file: string): Record<string, string> {
 }
 
 /**
- * Applies the edits in grader/testdata/<from>/<bug>.txtar to a copy of the correct files. Returns the copy, and the
- * first part of the lab that should fail. Package grader/corpus describes the format.
+ * Plants a bug by applying the edits in grader/testdata/<from>/<bug>.txtar to a copy of the correct files. Returns the
+ * copy, and the name of the first lab part that the bug should fail.
+ *
+ * Edit number N consists of the txtar sections N/file, N/old and N/new. Package grader/corpus describes the format.
  */
 export function withPlantedBug(
   correct: Record<string, string>,

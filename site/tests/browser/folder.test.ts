@@ -123,7 +123,7 @@ test('a page restored by the Back button keeps its later edits', async () => {
   assert.match(await page.locator('.cm-content').innerText(), /\/\/ older/);
   assert.match(await page.evaluate(() => Object.values(localStorage).join()), /\/\/ older/);
 
-  // The Back button restores the page. Later edits must win over the backup.
+  // Continue as if the Back button had restored the page. The older backup must not overwrite later edits.
   await setStorageFull(false);
   await page.keyboard.type('// newer');
   await waitForSave(page);

@@ -36,7 +36,10 @@ const progress = (...ids: string[]) => ({
   'raftlab-progress': encodeProgress({ ...emptyProgress(), done: new Set(ids) }),
 });
 
-/** Opens the home page, and returns the target of its main button. `lang` is '' or 'zh/'. */
+/**
+ * Opens the home page, and returns the URL of its main button, which starts or continues the course. `lang` is the
+ * language's path prefix: '' or 'zh/'.
+ */
 async function continueHref(page: Page, lang = ''): Promise<string | null> {
   await page.goto(site.url + lang);
   return page.locator('.go[data-ready] a').getAttribute('href');
@@ -61,8 +64,10 @@ test('the still picture needs no script, and is the first frame of the live clus
     await page.evaluate(() => document.fonts.ready);
     return [await page.locator('.hero').boundingBox(), await page.locator('.ring').screenshot()];
   };
+
   const page = await openWithStorage({});
-  await page.emulateMedia({ reducedMotion: 'reduce' }); // the cluster waits for Play
+  // With reduced motion, the cluster stays on its first frame until the visitor presses Play.
+  await page.emulateMedia({ reducedMotion: 'reduce' });
   await page.route('**/*.js', (r) => r.abort());
   await page.goto(site.url);
   assert.equal(await page.locator('.ring .token').count(), 5);
@@ -148,6 +153,7 @@ test('Continue follows the learner’s work in either language, but not their re
   await page.goto(`${site.url}zh/lessons/03-majority/`);
   await page.locator('.scenes[data-ready] .next').click();
   assert.equal(await continueHref(page), '/code/agreement/');
+
   await page.goto(`${site.url}zh/lessons/03-majority/`);
   await page.locator('[data-cluster=on] [data-node="0"]').click();
   assert.equal(await continueHref(page), '/lessons/03-majority/');

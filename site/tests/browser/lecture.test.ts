@@ -35,7 +35,8 @@ test('one key shows the next part, solves a task or answers a question', async (
     return presses;
   };
 
-  // The story is told sentence by sentence, and the class votes before the run.
+  // Each key press plays one sentence of the narrated animation. The task then asks the class to predict the outcome,
+  // and one more press starts the task's solution.
   assert.ok((await pressUntil('PageDown', '[data-task=three-histories] .choice')) > 6);
   await page.keyboard.press('PageDown');
   await page.waitForSelector('[data-node="1"]:not(.down)');

@@ -57,6 +57,7 @@ test('a first-time visitor causes and explains an election within ten clicks, wi
   await click(page.getByRole('button', { name: 'Crash', exact: true }));
   await page.waitForSelector('.won');
   await click(page.getByRole('button', { name: 'Read on' }));
+
   await page.locator('.words > :focus', { hasText: 'heartbeat' }).waitFor();
   await page.locator('[data-question=why-votes] label', { hasText: 'no heartbeat' }).click();
   await page.waitForSelector('[data-question=why-votes].done');
@@ -83,6 +84,7 @@ test('the next page goes on with the learner’s run, and a challenge counts wha
   await act(page.locator('.node.leader'), 'Crash');
   await setPace(page, 'fast');
   await page.waitForSelector('.won');
+
   const moment = await page.innerText('.clock');
   await page.locator('.scenes li a').nth(1).click();
   await page.waitForSelector('[data-of=old-leader-returns][data-cluster=on]');
@@ -112,6 +114,7 @@ test('a near miss is explained, and the learner goes back', async () => {
   await setPace(page, '1');
   await timeOut(0);
   await page.getByText('the cluster is paused for this action').waitFor();
+
   await page.getByRole('button', { name: 'Play', exact: true }).click();
   await page.locator('.setback', { hasText: 'before the other one timed out' }).getByRole('button').click();
   await page.locator('.node.leader').waitFor({ state: 'detached' });
@@ -132,7 +135,8 @@ test('an action on the wrong server ticks nothing, and going back undoes all tha
     await page.locator('.pop').waitFor({ state: 'detached' });
   };
 
-  // At this pace, one frame is longer than the 50 ms in which S0 has to crash.
+  // S0 has to crash within 50 ms of virtual time. At 10x speed, a single frame covers more than that, so this checks
+  // that the cluster still pauses in time.
   await setPace(page, '10');
   await task.getByText('the cluster is paused for this action').waitFor();
   await act(2, 'Crash');
@@ -151,7 +155,7 @@ test('an action on the wrong server ticks nothing, and going back undoes all tha
   assert.deepEqual(errors, []);
 });
 
-/** Opens a task at real speed, and makes a prediction. */
+/** Opens a task, picks the first answer to its prediction question, and sets the playback to real time. */
 async function beginTask(lesson: string, id: string): Promise<{ page: Page; task: Locator }> {
   const { page } = await site.open(`lessons/${lesson}/#task-${id}`);
   const task = page.locator(`[data-task=${id}]`);
@@ -221,7 +225,7 @@ test('the menu changes the members', async () => {
 });
 
 test('a learner solves a task with the keyboard alone, and the focus leads the way', async (t) => {
-  // Use a fresh profile, because another test solves this task in the shared one.
+  // Use a fresh browser profile, because another test already solves this task in the shared profile.
   const fresh = await openSite({ serviceWorkers: 'block' });
   t.after(() => fresh.close());
   const { page, errors } = await fresh.open('lessons/06-terms-and-elections/');
@@ -262,6 +266,7 @@ test('the learner’s own action stops the playback of a solution', async () => 
   await page.waitForSelector('[data-of="two-sides"][data-cluster=on] .node');
   await page.locator(`${box} .quiet`).waitFor();
   await page.getByText('The network is divided').waitFor();
+
   await page.locator('[data-node="2"]').click();
   await page.getByRole('button', { name: 'Crash', exact: true }).click();
   await page.locator(`${box} .quiet`).waitFor({ state: 'detached' });

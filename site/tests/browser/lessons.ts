@@ -7,7 +7,10 @@ import { readLesson } from '../unit/course.ts';
 import { openEmpty, type Site } from './browser.ts';
 import { setPace } from './playground.ts';
 
-/** Presses "Next" until the open page's story ends, if it has one. Each prediction gets the first choice. */
+/**
+ * If the open lesson page has a story (a narrated animation), presses "Next" until the story ends. Whenever the story
+ * asks for a prediction, this picks the first choice.
+ */
 export async function playStory(page: Page): Promise<void> {
   const story = page.locator('.lesson-scene.open .narration');
   if ((await story.count()) === 0) return;
@@ -23,7 +26,10 @@ export async function playStory(page: Page): Promise<void> {
   });
 }
 
-/** Turns to the page that contains the element, skips the tasks that hide it, and waits until it is interactive. */
+/**
+ * Turns to the lesson page that contains the selected element, and waits until the element is interactive. An
+ * unfinished task hides the content below it, so this skips any tasks above the element.
+ */
 export async function openPageWith(page: Page, selector: string): Promise<void> {
   await page.waitForSelector('.scenes[data-ready]');
   const pageIndex = await page.locator(selector).evaluate((e) => {
@@ -46,7 +52,7 @@ export async function openPageWith(page: Page, selector: string): Promise<void> 
 export const waitForTaskEnd = (page: Page, id: string): Promise<unknown> =>
   page.waitForSelector(`[data-task="${id}"][data-over]`);
 
-/** Watches the solution of each task of a lesson, and answers each question, wrongly first. */
+/** Watches the solution of each task of a lesson. Then answers each question twice: wrongly, and then correctly. */
 export async function completeLesson(site: Site, lang: 'en' | 'zh', name: string): Promise<void> {
   const m = lessonMessages(lang);
   const lesson = readLesson(name);
@@ -121,11 +127,15 @@ async function watchFor(element: Locator, text: string): Promise<() => Promise<b
   return () => state.evaluate((s) => s.seen);
 }
 
-/** Solves the given tasks by pressing "Show the next action" and following it. Waits `pause` ms before each click. */
+/**
+ * Solves the tasks `ids` of a lesson by repeatedly pressing "Show the next action" and doing the suggested action.
+ * Waits `pause` ms before each click.
+ */
 export async function askForHelp(site: Site, name: string, ids: string[], pause = 0): Promise<void> {
   const { page, errors } = await site.open(`lessons/${name}/`);
   for (const id of ids) {
-    // A challenge's solution can fail if it starts at another moment, such as just before a heartbeat.
+    // Keep the cluster of a challenge (a task without a checklist) paused. The challenge's solution depends on timing,
+    // and can fail if it starts later, for example just before a heartbeat.
     const { challenge } = readLesson(name).tasks.find((t) => t.id === id)!;
     const task = await (challenge ? openChallenge(page, id) : startTask(page, id));
     const gaveUp = await watchFor(task, lessonMessages('en').stuck);
@@ -140,7 +150,8 @@ export async function askForHelp(site: Site, name: string, ids: string[], pause 
     for (let presses = 0; (await won.count()) === 0; presses++) {
       assert.ok(presses < 60, `${name} ${id} is not solved`);
       await won.or(next).or(help).first().waitFor();
-      await page.waitForTimeout(pause); // virtual time must not advance during this wait
+      // Imitate a slow learner. The lesson must keep the cluster paused while it waits for the action.
+      await page.waitForTimeout(pause);
       await next
         .or(help)
         .first()

@@ -43,7 +43,10 @@ for (const [name, path] of [
 
   test(`in ${name}, Tab leads through a server’s menu, and out of the cluster view`, async () => {
     const { page, errors } = await site.open(path);
-    /** Presses a key, and returns the location of the focus: a node's number, 'menu', 'stage' or 'out'. */
+    /**
+     * Presses a key, and returns where the focus is: a node's number, 'menu', 'stage' (elsewhere in the cluster view),
+     * or 'out' (outside the cluster view).
+     */
     const press = async (key: string): Promise<string> => {
       await page.keyboard.press(key);
       return page.evaluate(() => {
@@ -66,6 +69,7 @@ for (const [name, path] of [
     assert.equal(await press('Shift+Tab'), '1');
     assert.equal(await press('Tab'), 'menu');
     assert.equal(await leaveMenu(), '2');
+
     let at = '2';
     for (let i = 0; i < 20 && at !== 'out'; i++) at = await press('Tab');
     assert.equal(at, 'out');

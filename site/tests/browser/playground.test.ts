@@ -1,5 +1,7 @@
-// Tests the playground, a simulated Raft cluster that visitors control freely: its actions by mouse and keyboard, and
-// its share links.
+// Tests the playground, a simulated Raft cluster that visitors control freely. The tests cover actions by mouse and
+// keyboard, and share links.
+//
+// Most tests start with five servers and one client. Nodes 0 to 4 are displayed as S1 to S5, and node 5 is client C1.
 import assert from 'node:assert/strict';
 import { after, afterEach, before, beforeEach, test } from 'node:test';
 import type { Page } from 'playwright-core';
@@ -53,7 +55,7 @@ async function waitForStatus(text: string): Promise<void> {
 
 const select = (node: number): Promise<void> => selectServer(page, node);
 
-/** Opens or closes the cluster's menu. Unless `part` is '', it then toggles the section with that title. */
+/** Opens or closes the cluster's menu. If `part` is not empty, also toggles the menu section with that title. */
 async function toggleMenu(part: string): Promise<void> {
   await page.locator('.tools .menu > summary').click();
   if (part) await page.locator('.sheet summary', { hasText: part }).click();
@@ -100,12 +102,14 @@ test('clients work by themselves, and their histories show a stale read', async 
   await runToLeader();
   await page.getByRole('tab', { name: 'Clients' }).click();
   await page.getByText('No client has asked for anything yet.').waitFor();
+
   await select(5);
   await page.getByRole('button', { name: 'Send requests' }).click();
   await waitForStatus('sends requests');
   await setPace(page, '1');
   await page.getByRole('button', { name: 'Play' }).click();
   await page.waitForFunction(() => document.querySelectorAll('[role=tabpanel] ol li').length > 3);
+
   await page.getByRole('button', { name: 'Stop' }).click();
   await waitForStatus('stops');
   assert.equal(await page.getByRole('button', { name: 'Send requests' }).count(), 1);
@@ -119,7 +123,8 @@ test('clients work by themselves, and their histories show a stale read', async 
   );
   await page.keyboard.press('Escape');
 
-  // A lagging follower answers a read from its own state. This violates a property, and the read is marked.
+  // Cause a stale read: let any server answer reads, and then read from a follower that missed a write. The client
+  // history must mark that read as a violation.
   await toggleMenu('Settings');
   await page.getByLabel('Reads').selectOption('any');
   await waitForStatus('by any server');
@@ -251,6 +256,7 @@ test('the keyboard alone plays, steps, and changes the view', async () => {
   assert.notEqual(await caption(), said);
   await page.keyboard.press('ArrowRight');
   await page.waitForFunction((old) => document.querySelector('.caption')!.textContent === old, said);
+
   await page.keyboard.press('Home');
   assert.equal(await clock(), 0);
   await page.keyboard.press('End');
@@ -307,6 +313,7 @@ test('the keyboard alone selects and drops a message, partitions the network, an
 
 test('a crash falls between the two effects that were chosen', async () => {
   const lead = await runToLeader();
+  // Each pair is a crash point, and the kind of event that must come directly before the crash.
   for (const [point, last] of [
     ['before send', 'answer'],
     ['save', 'save'],
@@ -346,7 +353,7 @@ test('acting in the past begins another history; undo brings the first one back,
   await page.focus(player);
   await page.keyboard.press('Home');
   await page.waitForSelector('.fork');
-  await page.keyboard.press('ArrowRight'); // the servers have started by then
+  await page.keyboard.press('ArrowRight'); // move past the start of the servers
   await select(lead);
   await page.getByRole('button', { name: 'Crash', exact: true }).click();
   await waitForStatus('crash');
@@ -400,6 +407,7 @@ test('following an entry and a term', async () => {
   await jumpToEvent(page, 'committed');
   await page.locator('td button[aria-label*="entry 1"]').first().click();
   await page.waitForSelector('.following:has-text("Following entry 1")');
+
   await page.focus(player);
   await page.keyboard.press('e');
   const lines = await page.locator('[role=tabpanel] li').allTextContents();
@@ -407,6 +415,7 @@ test('following an entry and a term', async () => {
     lines.length > 5 && lines.every((l) => /entr(y|ies)|index|AppendEntries|committed|applies/i.test(l)),
     lines.join('\n'),
   );
+
   await page.getByRole('button', { name: 'Stop following' }).click();
   await page.getByRole('button', { name: 'Follow term 1' }).click();
   await page.waitForSelector('.following:has-text("Following term 1")');
@@ -416,6 +425,7 @@ test('with reduced motion, messages in flight don’t move', async () => {
   await page.emulateMedia({ reducedMotion: 'reduce' });
   after(() => page.emulateMedia({ reducedMotion: null }));
   await runToLeader();
+
   // Each message must keep its position while time advances.
   const places = (): Promise<[string, string][]> =>
     page
@@ -444,6 +454,7 @@ test('a share link replays to the hash of a native run', async () => {
   const link = new URL(page.url()).hash;
   const shared = (await decodeLink(link.slice(1)))!;
   assert.equal(runNative(shared.script).hash.slice(0, 16), shared.hash);
+
   await openLink(page, link);
   await page.waitForSelector('.notice:has-text("replays exactly")');
   assert.equal(await page.locator('.node.down').count(), 1);
@@ -504,7 +515,8 @@ test('the first cluster has a leader and entries, and a run survives a reload an
   await tab.waitForFunction(() => document.querySelectorAll('.node .entry:not(.open)').length === 15);
   assert.equal(await tab.getAttribute('.node.leader', 'data-name'), 'S0');
 
-  // "Copy link" also puts the link in the address bar. A reload must still keep the actions that follow.
+  // "Copy link" also puts the link in the address bar. A reload must not return to the linked run, which would lose
+  // the actions that the visitor did after copying.
   await tab.getByRole('button', { name: 'Copy link' }).click();
   await tab.waitForSelector('.notice');
   await selectServer(tab, 3);

@@ -29,7 +29,7 @@ const showMenu = (page: Page, open: boolean): Promise<void> =>
     (menu as HTMLDetailsElement).open = open;
   }, open);
 
-/** Jumps to the next event of a kind, such as 'elected'. The simulation runs on if necessary. */
+/** Jumps to the next event of a kind, such as 'elected'. If necessary, the player simulates until it occurs. */
 export async function jumpToEvent(page: Page, kind: string): Promise<void> {
   const before = await page.textContent('.clock');
   await showMenu(page, true);

@@ -111,6 +111,7 @@ test('the report of a stall shows its timeline and blocked goroutines without sc
     assert.ok(box!.y < page.viewportSize()!.height, part);
   }
   assert.doesNotMatch(await page.innerText('[role=tabpanel]'), /dump/);
+
   await page.setViewportSize(PHONE);
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth - innerWidth), 0);
   assert.deepEqual(await findAxeViolations(page, { where: '.columns' }), []);
@@ -140,7 +141,7 @@ test('non-linearizable operations are listed, marked in the history, and can be 
     [last.id],
   );
 
-  // The client history marks exactly these operations, with an icon that has an accessible name.
+  // The client history marks exactly the violating operations, with an icon that has an accessible name.
   const ids = history.map((o) => o.id).sort((a, b) => a - b);
   const markedIds = (): Promise<number[]> =>
     page
@@ -187,7 +188,9 @@ test('the player jumps to each violating operation, and the diagram shows them a
   await page.locator('[role=tabpanel] button.witness[aria-current]', { hasText: '◆' }).waitFor();
   await page.getByRole('button', { name: /^✸ .*, at \d+ ms/ }).click();
   await page.click('[data-view=spacetime]');
-  // The diagram is a canvas, so count the pixels in the color of the marked operations.
+
+  // The diagram is a canvas, so it has no elements to query. Count the pixels in #7a2fd0 instead, which is the color
+  // of the violating operations.
   const countMarkerPixels = (): Promise<number> =>
     page.locator('[role=tabpanel] canvas').evaluate((c) => {
       const { width, height } = c as HTMLCanvasElement;

@@ -7,7 +7,7 @@ import { findAxeViolations } from './accessibility.ts';
 import { PHONE } from './pages.ts';
 import { Views } from './views.ts';
 
-/** The new group serves a shard before its data has arrived. */
+/** The planted bug: a group starts to serve a newly assigned shard before the shard's data arrives. */
 const BUG = 'served-before-the-data-came';
 const SERVER = 'src/shardkv/server.go';
 
@@ -48,8 +48,10 @@ after(async () => {
 });
 
 /**
- * Returns the shards drawn in a group as three lists, such as "0 1 2": served, assigned but not served, and served
- * although assigned to another group.
+ * Returns the shards that the player draws in a group, as three strings such as "0 1 2":
+ * 1. all shards that the group serves
+ * 2. the shards that are assigned to the group, but that it doesn't serve yet
+ * 3. the shards that the group serves although they are assigned to another group
  */
 async function shards(page: Page, group: number): Promise<[string, string, string]> {
   const all = await page
@@ -65,7 +67,7 @@ test('the picture and the table show where each shard is, also while it moves', 
   await page.keyboard.press('Home');
   await page.click('details.more summary');
 
-  /** Jumps to the next event of this kind whose caption matches, and returns the first capture group. */
+  /** Jumps through the events of this kind until a caption matches `text`. Returns the first captured substring. */
   const jumpTo = async (kind: string, text: RegExp): Promise<string> => {
     for (let said = (await page.locator('.caption').textContent())!.trim(); ; ) {
       await page.selectOption('select.jump', kind);
@@ -96,7 +98,8 @@ test('the picture and the table show where each shard is, also while it moves', 
   assert.deepEqual(await shards(page, 100), [kept, '', '']);
   assert.deepEqual(await shards(page, 101), ['', moved, '']);
 
-  // Because of the bug, the new group claims the shards before their data arrives.
+  // Because of the bug, group 101 prints that it has the shards before their data arrives. The player must still draw
+  // them as not yet served.
   assert.equal(await jumpTo('note', /^S[678] prints: has \[([\d ]+)\]/), moved);
   assert.deepEqual(await shards(page, 101), ['', moved, '']);
   assert.deepEqual(errors, []);

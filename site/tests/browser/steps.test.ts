@@ -38,6 +38,7 @@ test('the website and grade init provide the same code for each exercise', async
 });
 
 test('Continue never skips an unwritten exercise', () => {
+  // The first letter of an ID is the item's kind. Each case lists the finished items, and the expected next item.
   const kinds = { l: 'lesson', s: 'step', e: 'exam' } as const;
   const curriculum = 'l1 s1 l2 s2 e1 s3 l3'
     .split(' ')
@@ -58,6 +59,7 @@ test('Continue never skips an unwritten exercise', () => {
 test('an exercise plays its problem before the compiler has loaded, and the learner can type', async (t) => {
   const site = await openSite({ serviceWorkers: 'block' });
   t.after(() => site.close());
+
   let deliver = (): void => {};
   const delivery = new Promise<void>((resolve) => (deliver = resolve));
   await site.context.route(TOOLCHAIN, (route) => delivery.then(() => route.continue()));
@@ -74,6 +76,7 @@ test('an exercise plays its problem before the compiler has loaded, and the lear
   await page.locator('.recorded-stage .prompt', { hasText: /S\d and S\d now lead/ }).waitFor();
   assert.equal(await page.locator('.node.leader').count(), 2);
 
+  // Let the stalled downloads finish. The live cluster must replace the recording, and the edit must survive.
   await steps.open('candidate');
   deliver();
   assert.equal(await steps.scene(), 'done');
@@ -176,11 +179,13 @@ describe('a learner on a laptop', () => {
     for (const key of ['Backspace', 'Backspace', 'Backspace', 'Delete', 'Delete'])
       await page.keyboard.press(key);
     await page.getByText('Write between the STEP and END lines').waitFor();
+
     await page.getByLabel('Whole file').check();
     await steps.write('');
     await page.getByText('The STEP and END lines have to stay').waitFor();
     assert.match(await code(), /timedOut.*STEP 1: Become a candidate\s+\/\/ END 1/s);
     await page.getByLabel('Whole file').uncheck();
+
     await steps.check();
     assert.equal(await verdict(), 'Step 1 isn’t written yet');
   });

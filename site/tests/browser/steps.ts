@@ -33,8 +33,9 @@ export function exercisePage(page: Page) {
     },
 
     /**
-     * Waits until the cluster runs the current code, and returns the state of the exercise's scenario. For example,
-     * 'done' means that it reached its end, and 'missed' that the cluster behaved differently.
+     * Waits until the live cluster runs the current code, and returns the state of the exercise's scenario (its
+     * scripted faults and requests). For example, 'done' means that the scenario reached its end, and 'missed' means
+     * that the cluster did not behave as the scenario expects.
      */
     scene: () =>
       page.locator('.live[data-busy=false][data-current=true] .program-stage').getAttribute('data-scene'),
@@ -57,8 +58,8 @@ export function exercisePage(page: Page) {
 }
 
 /**
- * An init script for the browser. When a server's election timer first moves, it sets data-moved on <html> to the ms
- * since navigation.
+ * Records when the cluster's animation starts. Pass this function to addInitScript. When a server's election timer
+ * first moves, the attribute data-moved of <html> is set to the milliseconds since navigation.
  */
 export function recordFirstMovement(): void {
   let first: string | undefined;

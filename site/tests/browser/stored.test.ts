@@ -40,7 +40,10 @@ afterEach(async () => {
 
 type Folders = Record<string, unknown>;
 
-/** Replaces the browser's storage, and then opens `path`. `folders` and `version` describe the IndexedDB database. */
+/**
+ * Replaces the browser's storage, and then opens `path`. `storage.folders` contains the entries of the IndexedDB
+ * database, and `storage.version` is the database's version.
+ */
 async function openWithStorage(
   storage: {
     localStorage?: Record<string, string>;
@@ -154,12 +157,14 @@ async function assertFinishedItems(page: Page, names: string[]): Promise<void> {
 }
 
 /**
- * The expected display of each release's fixtures: the finished exercises and exams, the crashed server in the
- * playground link, and the title, violated property and time (ms) of the linked failure.
+ * What the website must display for the data of each release:
+ * - `finished`: the finished exercises and exams
+ * - `crashed`: the server that is down in the shared playground run
+ * - `run`, `property` and `time`: the title, violated property and time (ms) of the shared test failure
  */
 const EXPECTED = {
   '47a1d1d5': {
-    // The last exercise is done, and its check covers all earlier exercises.
+    // The learner passed the last exercise, which also marks all earlier exercises as finished.
     finished: [...releases.get('47a1d1d5')!.steps!, 'exam-election', 'exam-agreement', 'exam-compaction'],
     crashed: /S1/,
     run: /agreement\/late_requests.*hash 26678dc83b593127/s,
@@ -167,7 +172,7 @@ const EXPECTED = {
     time: /957\.89/,
   },
   '40a43ab2': {
-    // The exercises after 19 count as finished only because the exams cover them.
+    // The exercises after number 19 count as finished only because the learner passed the exams that follow them.
     finished: [...releases.get('40a43ab2')!.steps!, 'exam-agreement', 'exam-compaction'],
     crashed: /S2/,
     run: /agreement\/old_leader.*hash 3f479539e2d2fb3c/s,
@@ -218,7 +223,7 @@ for (const [release, shows] of Object.entries(EXPECTED)) {
 
     test('the link to the playground replays its run', async () => {
       const { page, errors } = await site.open(r.links.playground);
-      // A link from another version of the simulator may replay differently, so it gets a notice.
+      // A link from another version of the simulator may replay differently, so the page must warn about that.
       assert.match(
         await page.locator('.playground > .notice').first().innerText(),
         r.links.playground.includes(`#r1.${ENGINE_VERSION}.`) ? /replays exactly/ : /made by another version/,
@@ -275,7 +280,8 @@ describe('release 47a1d1d5', () => {
     await page.getByLabel('Step', { exact: true }).selectOption('term');
     await exercisePage(page).draft(1);
     await waitForLine(page, 'fmt.Println("seeTerm"');
-    // The page generates STUBS_FILE, so a release may change it.
+    // STUBS_FILE contains generated declarations for the later exercises. It may differ between releases, so leave it
+    // out of the comparison.
     const { [STUBS_FILE]: later, ...now } = await exercisePage(page).files();
     assert.deepEqual(now, { ...begun, 'raft-step.txt': '4\n' });
     assert.match(later!, /steps after 4\b/);

@@ -19,11 +19,12 @@ after(async () => {
   await site?.close();
 });
 
+/** The lesson page whose story plays Figure 8 of the Raft paper. */
 const FIGURE_8 = '10-divergence/#scene-5';
 
 /**
- * Opens a lesson for the duration of a test. `done` lists the IDs of finished tasks and questions, and `still` turns
- * on reduced motion.
+ * Opens a lesson, and closes it when the test ends. The option `done` lists the IDs of finished tasks and questions.
+ * The option `still` turns on the browser's preference for reduced motion.
  */
 async function open(
   t: TestContext,

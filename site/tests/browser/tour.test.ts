@@ -1,5 +1,5 @@
-// A smoke test of the website, and the only browser test in `make test`. Use a new feature once here, and put its
-// detailed tests into other files.
+// A smoke test of the website, and the only browser test in `make test`. When you add a feature, exercise it briefly
+// here, and put its detailed tests into other files.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { openSite, type Site } from './browser.ts';

@@ -31,7 +31,9 @@ export class Views {
     this.cli.run('view', ...args, '--seeds', SEEDS, '--html', `${this.dir}/${name}.html`, student);
   }
 
-  /** Grades a student in a batch, and writes the page with questions for the examiner. */
+  /**
+   * Runs `grade batch` on one student's folder, and keeps the interview page, which has questions for an oral exam.
+   */
   writeInterview(name: string, student: string): void {
     cpSync(student, `${this.dir}/students/${name}`, { recursive: true });
     this.cli.run('batch', `${this.dir}/students`, '--out', `${this.dir}/results`);
@@ -39,7 +41,8 @@ export class Views {
   }
 
   /**
-   * Plants a bug in the correct service, and writes a replay named after it. Returns the failure from `grade --json`.
+   * Plants a bug in the correct key/value or lock service, and writes a replay named after the bug. Returns the
+   * failure that `grade --json` reports.
    */
   writeService(bug: string, lab: string, test: string): Failure {
     const service = {
@@ -56,8 +59,8 @@ export class Views {
   }
 
   /**
-   * Plants a bug in the sharded service, runs it on the reference Raft, and writes a replay named after the bug.
-   * `change` can edit the files first.
+   * Plants a bug in the sharded service, runs the service on the reference Raft, and writes a replay named after the
+   * bug. The callback `change` can edit the files before they are graded.
    */
   writeShards(
     bug: string,

@@ -1,6 +1,8 @@
-// Compares the latency of the Cloudflare Worker's routes with that of a hello-world Worker in Go. Run it with `make
-// bench-edge`. Each round requests every route once, and times are compared within a round, so that other load on the
-// machine affects both sides equally.
+// Compares the latency of the Cloudflare Worker's routes with the latency of a hello-world Worker in Go. Run it with
+// `make bench-edge`.
+//
+// Each round requests every route once. Times are compared only within a round, so that other load on the machine
+// affects both Workers equally.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

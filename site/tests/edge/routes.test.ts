@@ -1,5 +1,9 @@
 // Tests the routes, limits and input validation of the Cloudflare Worker (wasm/edge), which stores shared runs behind
-// short links. It runs in workerd, Cloudflare's runtime. A run is uploaded as a text script or a binary trace.
+// short links. The tests start the Worker locally in workerd, Cloudflare's runtime.
+//
+// A run is uploaded as a text script or as a binary trace. The ID of a stored script starts with "r", and the ID of a
+// trace with "t". A trace consists of the 7 bytes "RAFTLAB", a version byte, a JSON header, the records (simulator
+// events), and a 32-byte hash.
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
@@ -138,11 +142,13 @@ test('unknown runs, malformed IDs and unknown routes get 404', async () => {
   const none = `r${'A'.repeat(20)}`;
   for (const path of [`api/runs/${none}`, `s/${none}`])
     await assertRefused(await get(path), 404, 'gone', /180 days/);
+
   for (const path of [`api/runs/r${'A'.repeat(19)}%`, 's/%ff', 's/%']) {
     const r = await get(path);
     assert.equal(r.status, 404);
     assert.equal(((await r.json()) as { code: string }).code, 'id');
   }
+
   for (const id of [
     '',
     'x',
@@ -156,6 +162,7 @@ test('unknown runs, malformed IDs and unknown routes get 404', async () => {
     await assertRefused(await get(`api/runs/${id}`), 404, 'id', /r or t and 20/);
     if (id) await assertRefused(await get(`s/${id}`), 404, 'id', /r or t and 20/);
   }
+
   for (const path of ['api/', 'api/x', 'api/Runs', 'api//runs'])
     await assertRefused(await get(path), 404, 'no-route', /POST \/api\/runs/);
 });
@@ -192,6 +199,7 @@ test('each kind of invalid input gets a specific error, and is not stored', asyn
   const text = (script: string, head = `raftlab-run 1\nengine ${ENGINE_VERSION}\nhash ${hash}\n`): string =>
     head + script;
   const T: Sent = { type: TRACE_TYPE };
+
   // Each case has a name, a body and request options, and then the expected status, error code and message.
   const cases: [string, string | Uint8Array, Sent, number, string, RegExp][] = [
     ['no type', good.run, { type: null }, 415, 'type', /expected Content-Type/],
@@ -331,7 +339,7 @@ test('each kind of invalid input gets a specific error, and is not stored', asyn
   assert.deepEqual(await keys(), before);
 });
 
-/** Encodes a trace's header: its length as a varint, and then the JSON. */
+/** Encodes a trace's header: the length of the JSON as a varint, followed by the JSON itself. */
 function header(json: string): Uint8Array[] {
   const n: number[] = [];
   let left = Buffer.byteLength(json);
@@ -376,6 +384,7 @@ test('size limits apply with and without Content-Length', async () => {
     /1048576/,
   );
 
+  // A streamed body has no Content-Length.
   const stream = new ReadableStream({
     pull(c) {
       c.enqueue(Buffer.alloc(65_536));
@@ -395,7 +404,7 @@ test('size limits apply with and without Content-Length', async () => {
     /1048576/,
   );
 
-  // A file with very many tiny records must not exhaust the Worker's memory.
+  // A trace with very many tiny records (3 bytes each) must not exhaust the Worker's memory.
   const tiny = bytes(
     good.trace.subarray(0, 8),
     ...header('{"servers":1}'),
@@ -414,7 +423,7 @@ test('a trace of nearly 1 MB is stored', async () => {
 });
 
 test('a client that sends too many requests in a minute is told to wait', async () => {
-  // The limit is two requests per minute, which even a slow machine exceeds.
+  // Lower the limit to two requests per minute, so that the test exceeds it even on a slow machine.
   const two = { simple: { limit: 2, period: 60 as const } };
   const strict = await startEdge({
     limits: { WRITES: { namespace_id: '1', ...two }, READS: { namespace_id: '2', ...two } },
@@ -483,6 +492,7 @@ test('static files are served with the headers in _headers', async () => {
 });
 
 test('only dynamic routes reach the Go program', async () => {
+  // A stub replaces the Go program, and answers 418 to every request that reaches it.
   const { ask, close } = await withoutGo();
   try {
     for (const path of ['api/runs', 'api/x', 's/x']) assert.equal(await ask(path), 418, path);
@@ -507,13 +517,14 @@ test('only dynamic routes reach the Go program', async () => {
 });
 
 test('if the Go program cannot start or crashes, routes answer 503 "busy" and static files still work', async () => {
+  // These helpers assemble tiny WebAssembly modules, which replace the Go program.
   const string = (s: string): number[] => [s.length, ...Buffer.from(s)];
   const section = (id: number, ...content: number[]): number[] => [id, content.length, ...content];
   const wasm = (...sections: number[][]): Uint8Array =>
     Uint8Array.from([0, 0x61, 0x73, 0x6d, 1, 0, 0, 0, ...sections.flat()]);
 
   for (const [what, module] of [
-    // This module has an unknown import, so instantiating it fails, as it would without enough memory.
+    // This module has an unknown import, so instantiating it fails. That imitates running out of memory at startup.
     [
       'no instance',
       wasm(section(1, 1, 0x60, 0, 0), section(2, 1, ...string('nobody'), ...string('there'), 0, 0)),

@@ -38,7 +38,8 @@ export type Edge = Awaited<ReturnType<typeof startEdge>>;
 
 /**
  * Starts the Worker's real JavaScript entry point, but replaces the Go program with a stub that always answers 418.
- * `ask` returns the status for a path, so 418 means that the request would reach Go.
+ * The returned function `ask` requests a path and returns the HTTP status. A 418 shows that the request would reach
+ * the Go program.
  */
 export async function withoutGo(): Promise<{
   ask: (path: string, init?: RequestInit) => Promise<number>;
@@ -67,7 +68,8 @@ export async function withoutGo(): Promise<{
 }
 
 /**
- * The Worker's key/value store. It is declared here because Miniflare's type depends on Cloudflare's type package.
+ * The methods of the Worker's key/value store that tests use. They are declared here because Miniflare's declaration
+ * needs Cloudflare's package of type definitions.
  */
 export interface Store {
   list(): Promise<{ keys: { name: string; expiration?: number }[] }>;

@@ -88,7 +88,8 @@ async function gradeInBrowser(
   await page.locator('.runbar select.what').selectOption(what);
   await page.locator('.files > summary').click();
   await page.getByLabel('First seed').fill(seed);
-  // Use the same number of seeds as the grade command below. 0 means each test's default.
+  // Use as many seeds as these tests pass to the grade command: 2 for a single test, and each test's default (0) for a
+  // whole lab.
   await page.getByLabel('Seeds').fill(what === 'all' ? '0' : '2');
   await page.keyboard.press('Escape');
 
@@ -108,8 +109,9 @@ test('the correct server, the whole suite', async () => {
 const table = readFileSync(`${root}grader/testdata/verdicts.txt`, 'utf8');
 
 /**
- * Plants a bug, and runs the test and seed that verdicts.txt lists for it. Asserts that the website reports the listed
- * property, and agrees with the grade command.
+ * Plants a bug from grader/testdata/<from> in the files `base`. The table verdicts.txt lists a test and a seed that
+ * expose the bug, and the violated property. Runs that test on the website, and asserts that the result agrees with
+ * both the table and the grade command.
  */
 async function assertFindsBug(
   base: Record<string, string>,

@@ -1,5 +1,5 @@
-// Solves every case of the bug clinic in both languages. The repairs are compiled and graded in Node.js, because each
-// page would have to start the compiler again.
+// Solves every case of the bug clinic in both languages. To save time, the repairs are compiled and graded in Node.js.
+// In the browser, each case's page would have to start the compiler again.
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { after, before, test } from 'node:test';

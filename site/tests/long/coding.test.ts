@@ -55,6 +55,7 @@ test('the player opens a run in which both copies of a duplicated message were l
   await selectTest('election/bad_network');
   assert.match(await dropModule(page, `${dir}/server.wasm`), /FAILED/);
   await page.locator('[data-test="election/bad_network"] .node').first().waitFor();
+  // Svelte logs an "each_key" error if two items of a list, such as the copies of a message, have the same key.
   assert.deepEqual(
     errors.filter((e) => /each_key/.test(e)),
     [],

@@ -9,7 +9,7 @@ import { Cli, comparableResult, NodeGrader } from '../unit/graders.ts';
 
 const correct = readFolder(`${root}grader/testdata/correct`);
 
-/** The correct server, with the paths and imports of the src folder in MIT's 2025 course repository. */
+/** The correct server, with its paths and imports changed to fit the src folder of MIT's 2025 lab repository. */
 const mit2025 = {
   ...Object.fromEntries(
     Object.entries(correct).map(([name, text]) => [
@@ -70,7 +70,7 @@ describe('the website agrees with the grade command', () => {
     assertSameResult('correct', grader.grade(wasm, options), cli.json(cli.folder(correct), 'election'));
   });
 
-  // bugs.test.ts compares the other ways to fail, and the services on the learner's Raft.
+  // bugs.test.ts compares the verdicts for failures other than panics, and for services on the learner's own Raft.
   it('a panic: the same verdict and messages', () => {
     const { files, part } = withPlantedBug(correct, 'short-log-panics');
     const fromWebsite = grader.grade(grader.compile(files), {
@@ -84,6 +84,7 @@ describe('the website agrees with the grade command', () => {
     assertSameResult('a panic', fromWebsite, cli.json(cli.folder(files), '--seeds', '2', part));
   });
 
+  // MIT's 2025 lab repository, with a correct Raft and a correct key/value service.
   const course = {
     ...mit2025,
     ...Object.fromEntries(

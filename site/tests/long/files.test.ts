@@ -1,5 +1,6 @@
-// Checks the static files that are deployed to Cloudflare: their sizes, and that serving them never starts the
-// Cloudflare Worker's Go program. A stub replaces that program, and answers 418.
+// Checks the static files that are deployed to Cloudflare. They must fit the size limits, and serving them must never
+// start the Cloudflare Worker's Go program. To detect a start, a stub that answers with status 418 replaces the
+// program.
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { test } from 'node:test';
@@ -57,7 +58,7 @@ test('the Worker fits its size budget, and the files fit Cloudflare’s limits',
   assert.ok(files.length <= 20_000, `${files.length} files`);
   for (const f of files) assert.ok(statSync(`${f.parentPath}/${f.name}`).size <= 25 << 20, f.name);
 
-  // Files above the size limit are split. Their parts must add up to the original.
+  // The build splits files that exceed Cloudflare's size limit. Joining the parts must give the original file.
   interface Pieces {
     files: Record<string, { parts: string[]; bytes: number }>;
   }

@@ -1,5 +1,5 @@
-// Grades the election part in Firefox, and checks that the hashes equal those of the grade command. .ci/firefox
-// installs Firefox.
+// Grades the lab's election part in Firefox, and checks that the result has the same hashes as the grade command's
+// result. To install Firefox, run `sh .ci/firefox`.
 import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -92,7 +92,7 @@ class Firefox {
     await this.send('browsingContext.navigate', { context: this.context, url, wait: 'complete' });
   }
 
-  /** Evaluates JavaScript in the page. The code must produce a promise of a string, whose value is returned. */
+  /** Evaluates a JavaScript expression in the page, awaits it, and returns the result, which must be a string. */
   async text(code: string): Promise<string> {
     const r = await this.send<{
       type: string;

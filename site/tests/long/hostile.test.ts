@@ -1,8 +1,9 @@
-// Sends hostile requests, generated from a fixed seed, to the Cloudflare Worker in a local workerd (Cloudflare's
-// runtime). No request may cause a 5xx status or a hang, and none may be stored.
+// Sends hostile requests to the Cloudflare Worker in a local workerd (Cloudflare's runtime). The requests are
+// generated from a fixed seed. No request may cause a 5xx status or a hang, and no upload may be stored.
 //
-// workerd itself answers malformed HTTP before it calls the Worker, sometimes with 5xx. Such a request is repeated
-// against a control Worker that always answers 200. If the status is the same, it comes from workerd and is ignored.
+// workerd rejects malformed HTTP without calling the Worker, sometimes with a 5xx status. To recognize that case, the
+// test repeats the malformed request against a control Worker that always answers 200. If the same 5xx status comes
+// back, workerd produced it, and the test ignores it.
 import assert from 'node:assert/strict';
 import { Agent, request } from 'node:http';
 import { connect } from 'node:net';
@@ -13,15 +14,17 @@ import { openStore, SCRIPT_TYPE, sampleRun, send, TRACE_TYPE } from '../edge/wor
 
 const COUNT = 1000;
 const CONCURRENCY = 4;
-/** So long that only a hang reaches it, even on a busy machine. */
+/** The timeout of a request. It is so long that only a hang reaches it, even on a busy machine. */
 const TIMEOUT_MS = 600_000;
 const good = sampleRun();
 let edge: Awaited<ReturnType<typeof startEdge>>;
 let control: import('miniflare').Miniflare;
 let controlURL: URL;
 
-// Reuse connections, as browsers do, to detect a response that comes too early and breaks the next request. The agent
-// drops idle connections before workerd does, so that no request uses a connection that is closing.
+// Reuse connections, as browsers do. If the Worker responds before it has read a request's body, the next request on
+// that connection can break, and the test must notice that.
+//
+// The short timeout drops idle connections before workerd does, so that no request uses a connection that is closing.
 const agent = new Agent({ keepAlive: true, timeout: 1000 });
 
 /** Discards the output of workerd, which logs each malformed request at length. */

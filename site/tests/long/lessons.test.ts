@@ -64,7 +64,8 @@ test('Figure 16 agrees with the paper', async () => {
   const { page, errors } = await site.open('lessons/07-timeouts/');
   await openPageWith(page, '.figure16');
   await page.waitForSelector('.figure16[data-state=done]');
-  // Each row's median election time must be in a range. The paper has 41 s, and 1199, 287, 141, 146 and 171 ms.
+  // Each case is a row of the results table, and the allowed range of the row's median election time in ms. For
+  // comparison, the Raft paper's medians are 41,000, 1199, 287, 141, 146 and 171 ms.
   for (const [row, least, most] of [
     [0, 1000, 60_000],
     [1, 500, 2000],

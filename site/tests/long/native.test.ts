@@ -1,5 +1,6 @@
-// Checks that generated Go programs print the same output with the website's toolchain and grader as in native Go.
-// grader/internal/acceptance/compare runs many more on the website's engine, but compiles them with the go command.
+// Checks that generated Go programs print the same output on the website (with its compiler and grader) as in native
+// Go. Package grader/internal/acceptance/compare checks many more programs on the website's WebAssembly engine, but it
+// doesn't use the website's compiler.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
@@ -21,7 +22,8 @@ test('the page computes what native Go computes', async (t) => {
   const grader = await NodeGrader.load();
   const options = { go: grader.manifest.go, files, run: '^election/initial$', seeds: 1 };
   const opened = grader.api.open(JSON.stringify(options), grader.compile(files));
-  // Each server runs one program. None of them becomes leader, so the run fails and has a trace.
+  // Each server runs one generated program instead of Raft, so the election test fails. That is intended: a failed run
+  // returns its trace, which contains the programs' output.
   const run = grader.api.run(0);
   assert.ok(typeof run !== 'string' && run.trace, opened);
   const prints = decodeTrace(run.trace).records.filter((r) => r.kind === Kind.Print);

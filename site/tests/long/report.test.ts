@@ -1,5 +1,5 @@
-// Tests the HTML replays that browser/report.test.ts leaves out: one written in Chinese, one of the lock service, and
-// the interview page of `grade batch`.
+// Tests the HTML replays that browser/report.test.ts leaves out: a replay in Chinese, a replay of the lock service,
+// and the interview page (questions for an oral exam) that `grade batch` writes.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { root } from '../browser/coding.ts';

@@ -1,6 +1,8 @@
-// Works through all exercises, the exams that end the chapters, and the finale. Each exercise has two scenarios for
-// the live cluster: one shows the problem of the missing code, and the other the success after solving it. A scenario
-// is 'done' if it reached its end, and 'missed' if the cluster behaved differently.
+// Works through all exercises, the exams that end the chapters, and the finale.
+//
+// Each exercise has two scenarios (scripted faults and requests) for the live cluster. The problem scenario shows what
+// goes wrong without the exercise's code, and the success scenario shows the solution at work. A scenario's state is
+// 'done' if it reached its end, and 'missed' if the cluster did not behave as the scenario expects.
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, test } from 'node:test';
 import type { Page } from 'playwright-core';
@@ -60,7 +62,7 @@ test('a failed exam opens the likeliest exercise, and offers hints', async () =>
   await steps.open('exam-agreement');
   await steps.fromWorkingCode();
   await steps.open('apply');
-  // Plant a bug at an index that the exam reaches, but the exercise's own check doesn't.
+  // Plant a bug at log index 45. Only the exam's logs grow that long, so the exercise's own check still passes.
   await steps.write(`if msg.CommandIndex == 45 { return }\n${exerciseSet.steps[15]!.solution}`);
   await steps.open('exam-agreement');
   await steps.check();
@@ -71,8 +73,9 @@ test('a failed exam opens the likeliest exercise, and offers hints', async () =>
 });
 
 /**
- * Wrong solutions: the exercise, a piece of its solution, the replacement, and the expected problem text. Without a
- * text, the problem scenario must not complete.
+ * Wrong solutions of exercises. Each entry contains the exercise's name, a piece of the correct solution, the wrong
+ * code that replaces the piece, and the problem that the page must report. If an entry lists no problem, the scenario
+ * that demonstrates the exercise's problem must not complete.
  */
 const MISTAKES: [string, string, string, RegExp?][] = [
   ...[0, 1, 2].map((peer): [string, string, string] => ['heartbeat', 'peer != rf.me', `peer == ${peer}`]),
@@ -100,7 +103,7 @@ test('after a chapter’s exam, the home page continues with the next chapter', 
   await steps.check();
   assert.match(await page.locator('.passed').innerText(), /You passed the exam.*split votes.*\d+ tests/s);
 
-  // The learner can also do the prompted action through the server's menu.
+  // The scenario asks the learner to crash the leader. Do that in the server's menu, not with the prompt's button.
   await page.locator('.prompt.question', { hasText: 'Crash it' }).waitFor();
   await page.locator('.node.leader').click();
   await steps.press('Crash');

@@ -22,7 +22,7 @@ export interface Released {
   links: { playground: string; run: string; code?: string };
   /** The contents of an exported progress file. */
   progressFile: string;
-  /** The script of the playground's link. */
+  /** The simulator script that is encoded in `links.playground`. */
   playground: string;
 }
 
@@ -64,8 +64,8 @@ export const readSavedZip = (name: string): Files =>
   );
 
 /**
- * Returns only the files that a learner edits in the exercises. Opening a link takes the other files from the current
- * skeleton, so they may differ between releases.
+ * Returns only the files that a learner edits in the exercises. When a share link is opened, all other files come from
+ * the current skeleton code, so tests cannot expect them to match an earlier release.
  */
 export const learnersCode = (files: Files): Files =>
   Object.fromEntries(Object.entries(files).filter(([name]) => /^raft\/.*(?<!_test)\.go$/.test(name)));

@@ -1,5 +1,6 @@
 // A learner's action on the live cluster, such as cutting off a server, takes several calls to the web worker. This
-// test checks that no slow work runs between them. In its log, 'follow' is the preparation for the next action.
+// test checks that no slow work runs between those calls. The slow work is logged as 'draw' (redrawing the cluster)
+// and 'follow' (advancing a standby copy of the run, in preparation for the next action).
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
@@ -16,7 +17,8 @@ test('neither drawing nor preparing for the next action interrupts an action', a
       const { op, line, until = 5 } = JSON.parse(call) as { op: string; line?: string; until?: number };
       log.push(op);
       await setImmediate();
-      if (op === 'play') void engine.prepareForActionAt(6); // the player draws a frame meanwhile
+      // Imitate the player, which requests a 'follow' while the action is still in progress.
+      if (op === 'play') void engine.prepareForActionAt(6);
       const footage = JSON.stringify({ now: until, servers: 3, clients: 0 });
       return { footage, decoded: '{}', records: new Uint8Array(0), line };
     },

@@ -30,10 +30,12 @@ async function run(...actions: string[]) {
 test('each property of the grader has a headline', () => {
   const source = readFileSync(`${root}grader/check/property.go`, 'utf8');
   const names = [...source.matchAll(/ Property = "(.+?)"/g)].map((match) => match[1]);
+  // "Fresh Reads" is a property of the playground, so the grader's list doesn't include it.
   assert.deepEqual(Object.keys(VIOLATION_HEADLINES).sort(), [...names, 'Fresh Reads'].sort());
 });
 
 test('a violation says what went wrong, with the whole reason', () => {
+  // Each case has a language, the violated property, the failure's message, and the expected caption.
   for (const [lang, name, message, wanted] of [
     ['en', 'Leader Elected', 'no server sent an RPC', 'Leader election went wrong. No server sent an RPC.'],
     ['en', 'No Deadlock', 'server 0 waits for a lock', 'Deadlock. S0 waits for a lock.'],

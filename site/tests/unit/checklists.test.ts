@@ -1,6 +1,11 @@
-// Tests the tasks of all lessons with a simulated learner. Most tasks have a checklist: following it must solve the
-// task, and no other action may complete an item. A challenge has no checklist, and must fail on the actions that its
-// text forbids.
+// Tests the tasks of all lessons with a simulated learner.
+//
+// Most tasks have a checklist, whose items are called subgoals (`task.goal.steps`). In a subgoal, `say` is the
+// displayed text, and `do` is the action that the learner must take, if any. Following the checklist must solve the
+// task, and no other action may complete an item.
+//
+// The remaining tasks are challenges, which have no checklist. A challenge must fail if the learner takes an action
+// that the challenge's text forbids.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { actionKind, changesLinks } from '../../src/lesson/actionPatterns.ts';
@@ -16,7 +21,7 @@ const engine = await Engine.load();
 const CHECKLISTS = TASKS.filter(({ task }) => !task.challenge);
 const CHALLENGES = TASKS.filter(({ task }) => task.challenge);
 
-/** Maps each kind of action to the words that begin a checklist item for it. */
+/** For each kind of action, a pattern for the first words of a checklist item that asks for the action. */
 const VERBS: Record<string, RegExp> = {
   crash: /^Crash /,
   restart: /^Restart /,
@@ -49,8 +54,10 @@ test('an item names one action, and checks each server, client and value that it
         for (const node of nodeNamesIn(step.do)) assert.ok(say.en.includes(node), item);
       }
 
-      // The subgoal must check each node that its text names, with exceptions: a violation has no node, and a clause
-      // such as "before C1 asks again" is checked by the subgoal's `miss` condition.
+      // Each node in the item's text must also appear in the item's conditions. There are three exceptions:
+      // - An item that waits for a property violation has no condition about a node.
+      // - A clause such as "before C1 asks again" is checked by the separate field `miss`.
+      // - The phrase "S0 or S1" requires neither server in particular.
       if (step.event === 'violated') continue;
       const subject = say.en.replace(/ before .*|S0 or S1/, '');
       for (const node of nodeNamesIn(subject)) assert.ok(checked.includes(node), item);
@@ -60,9 +67,11 @@ test('an item names one action, and checks each server, client and value that it
 
 /** The behavior of a simulated learner who follows a checklist. */
 interface Habit {
-  /** The virtual ms that the learner waits before an action, unless the lesson pauses for it. */
+  /**
+   * How long the learner waits before an action, in virtual ms. It is ignored while the lesson pauses the cluster.
+   */
   thinksMs: number;
-  /** The choice if an item allows several servers or values: 0 for the first, and -1 for the last. */
+  /** Which option the learner picks if an item allows several servers or values: the first (0) or the last (-1). */
   picks: 0 | -1;
 }
 const HASTY: Habit = { thinksMs: 0, picks: 0 };
@@ -76,13 +85,16 @@ async function followList(learner: SimulatedLearner, { thinksMs, picks }: Habit)
     if (goal.solved || goal.mistake?.final) return;
     if (!goal.currentSubgoal!.pause) await learner.runTo(learner.now + thinksMs * 1e6);
 
-    // Turn the accepted pattern into a concrete action, by resolving ranges and adding missing arguments.
+    // The goal describes the actions that it accepts as patterns. Turn one pattern into a concrete action: pick a
+    // number from each range such as 100..200, and add missing arguments.
     const line = goal.acceptedActions
       .at(picks)
       ?.replace(/\d+\.\.\d+/g, (range) => range.split('..').at(picks)!)
       .replace(/^(propose \S+)(.*)/, (_, head: string, value: string) => `${head} 1${value || ' v'}`)
       .replace(/^client \S+ put \S+$/, '$& x 1');
-    // A client may still be busy, or a server may still be starting.
+
+    // The cluster can refuse the action, for example if the client is still busy. Run for 100 ms before retrying. Do
+    // the same after a restart, to give the server time to start.
     const done = line !== undefined && (await learner.tryAction(line));
     if (!done || line.startsWith('restart')) await learner.runTo(learner.now + 100e6);
   }
@@ -95,8 +107,8 @@ async function playUpTo(learner: SimulatedLearner, task: Task, i: number): Promi
 }
 
 /**
- * Returns the variants of an action in which one node (`was`) is replaced by another (`is`). If the action names both,
- * they swap places: "cut S0 S1" becomes "cut S1 S0".
+ * Returns all variants of an action in which one node is replaced by another. In each variant, `was` is the original
+ * node and `is` the replacement. If the action names both nodes, they swap places: "cut S0 S1" becomes "cut S1 S0".
  */
 function swaps(line: string, { model }: SimulatedLearner): { line: string; was: string; is: string }[] {
   const servers = Array.from({ length: model.servers }, (_, i) => `S${i}`);
@@ -109,7 +121,10 @@ function swaps(line: string, { model }: SimulatedLearner): { line: string; was: 
   );
 }
 
-/** Reports whether an item's text rules out using node `is` instead of the solution's node `was`. */
+/**
+ * Reports whether the text of a checklist item forbids acting on a different node than the solution does. The
+ * parameter `was` is the solution's node, and the parameter `is` is the replacement.
+ */
 function rulesOut(item: string, was: string, is: string, leaders: string[]): boolean {
   if (item.includes(was)) return !(item.includes(is) && / or |between/.test(item));
   if (/^Let C\d/.test(item) || item.startsWith('Restart')) return false;
@@ -141,7 +156,8 @@ for (const { name, lesson, task } of CHECKLISTS) {
       await learner.waitForGoal();
 
       const report = `without ${left.line}: ${learner.report}`;
-      // If the solution repeats the omitted action later, the repetition completes this item instead.
+      // The solution may contain the omitted action a second time, which then completes the open item. In that case,
+      // require only that the task as a whole stays unsolved.
       const repeated = actions.slice(i + 1).some((a) => a.line === left.line);
       assert.ok(repeated ? !goal.solved : goal.completedSubgoals === item, report);
       assert.ok(goal.mistake || goal.acceptedActions.length > 0, `a silent dead end ${report}`);
@@ -163,6 +179,7 @@ for (const { name, lesson, task } of CHECKLISTS) {
         if (!(await learner.tryAction(line))) continue;
 
         if (rulesOut(words, was, is, leaders)) assert.equal(goal.completedSubgoals, item, learner.report);
+        // A 'partialCut' means that only some of the requested links were changed so far, so the learner can go on.
         if (goal.mistake && goal.mistake.kind !== 'partialCut') {
           assert.ok(goal.mistake.actionsToKeep <= i, `going back keeps the mistake: ${learner.report}`);
           continue;
@@ -202,6 +219,7 @@ function isDrawable(partition: string, { model }: SimulatedLearner, width: numbe
     ({ name }) => !first.includes(name) && (name[0] === 'S' || partition.includes(name)),
   );
 
+  // Project the nodes onto an axis at each angle. A line fits if the two sides are more than 20 px apart on some axis.
   return Array.from({ length: 360 }, (_, degrees) => (degrees * Math.PI) / 180).some((angle) => {
     const along = ({ x, y }: { x: number; y: number }): number => x * Math.cos(angle) + y * Math.sin(angle);
     return Math.max(...one.map(along)) + 20 < Math.min(...other.map(along));
@@ -223,7 +241,7 @@ test('a straight line can draw each partition that a checklist asks for', { skip
   assert.deepEqual(impossible, []);
 });
 
-/** Pairs of a phrase that forbids something in a challenge's text, and actions that break that ban. */
+/** Each pair is a phrase with which a challenge's text forbids something, and actions that do the forbidden thing. */
 const BANS: [RegExp, string][] = [
   [/crash nothing/i, 'crash S1'],
   [/cut nothing/i, 'cut S0 S1'],
@@ -272,6 +290,8 @@ async function playTask(name: string, actions: string[]): Promise<SimulatedLearn
   return learner;
 }
 
+// A task can list typical mistakes, each with the expected result: the number of completed items (`ticks`), the kind
+// of mistake (`setback`), whether the try has failed (`lost`), and how many actions "Go back" keeps (`keeps`).
 for (const { name, task } of TASKS) {
   for (const { actions, ...want } of task.mistakes ?? []) {
     test(`${name}: the page explains ${actions.join('; ')}`, { skip: SHORT }, async () => {

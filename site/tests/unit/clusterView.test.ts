@@ -1,5 +1,6 @@
 // Checks that the cluster view draws each server's real state. The tests render the Svelte components to HTML for
-// every task of the lessons, which also covers the playground's scenarios, and for every case of the bug clinic.
+// every task of the lessons and every case of the bug clinic. The playground's scenarios are built from the lessons'
+// tasks, so they are covered too.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -42,7 +43,7 @@ interface Shown {
   up: boolean;
   leads: boolean;
   term: number;
-  /** The last entries: their terms, and whether they are committed. */
+  /** The last log entries, each with its term and whether it is committed. */
   log: [term: number, committed: boolean][];
   /** The text below the server. */
   says: string;
@@ -56,7 +57,7 @@ function renderServer(node: NodeState): Shown {
     new RegExp(`<text class="[^"]*\\b${name}\\b[^>]*>([^<]*)<`).exec(html)?.[1]?.trim() ?? '';
   return {
     up: !/class="[^"]*\btoken\b[^"]*\bdown\b/.test(html),
-    leads: html.includes('d="M-36.7'), // the start of the crown's SVG path
+    leads: html.includes('d="M-36.7'), // the start of the SVG path of the leader's crown
     term: Number(text('term').replace(/\D/g, '')),
     log: [...html.matchAll(/class="([^"]*\bentry\b[^"]*)" data-term="(\d+)"/g)].map(([, classes, term]) => [
       Number(term),
@@ -67,8 +68,8 @@ function renderServer(node: NodeState): Shown {
 }
 
 /**
- * Returns all correct ways to draw a server, whose state is null if it is down. There can be several, because the text
- * below the server may show any entry of its key/value store.
+ * Returns all correct ways to draw a server with the real state `s`, which is null if the server is down. Several
+ * drawings can be correct, because the text below the server may show any entry of the server's key/value store.
  */
 function acceptableViews(s: State | null, log: Shown['log']): Shown[] {
   // A crashed server reports no state, but still has a log on disk, so accept the log that was drawn.
@@ -128,6 +129,9 @@ for (const { name, lesson, task } of TASKS) {
 }
 
 test('a snapshot is drawn before the entries if the row has room for it', () => {
+  /**
+   * Draws a log with a snapshot up to index `base` and one entry per letter. Returns each cell's text and x offset.
+   */
   function row(base: number, commands: string): string {
     const log = [...commands].map((c) => ({ term: 1, data: new TextEncoder().encode(c) }));
     const node = { ...newNode(), up: true, base, log };
@@ -163,6 +167,8 @@ test('an InstallSnapshot request is labeled "snapshot", and its reply is not', a
 });
 
 test('a message shows the command of its last entry if that is a single letter', () => {
+  // Plain is the form of a decoded Go value: `f` lists a struct's fields, and `n` and `e` are a slice's length and
+  // elements.
   function letter(...commands: Plain[]): string | undefined {
     const e = commands.map((c): Plain => ({ f: [['Command', c]] }));
     const values: Plain[] = [{ f: [['Entries', { n: e.length, e }]] }];
@@ -175,7 +181,7 @@ test('a message shows the command of its last entry if that is a single letter',
   assert.equal(letter(), undefined);
 });
 
-/** The number of points in each recorded run at which the states are compared. */
+/** The number of points in each recorded clinic run at which a drawn server is compared with its variables. */
 const MOMENTS = 30;
 
 for (const file of readdirSync(`${root}labs/clinic/runs`)) {
@@ -192,7 +198,7 @@ for (const file of readdirSync(`${root}labs/clinic/runs`)) {
       number,
     ];
 
-    // Each Observe record contains a result of the server's GetState.
+    // Compare directly after Observe records, which contain the results of a server's GetState.
     const seen = records.flatMap((r, i) => (r.kind === Kind.Observe && r.node < header.servers ? [i] : []));
     for (let k = 1; k <= MOMENTS; k++) {
       const at = seen[Math.ceil((seen.length * k) / MOMENTS) - 1]! + 1;
@@ -201,7 +207,7 @@ for (const file of readdirSync(`${root}labs/clinic/runs`)) {
       const want = [
         true,
         Number(variables.cell(node, term, at).value),
-        variables.cell(node, role, at).value === '2',
+        variables.cell(node, role, at).value === '2', // role 2 is the leader
       ];
       assert.deepEqual([up, shownTerm, leads], want, `server ${node} after ${at} records`);
     }

@@ -46,8 +46,10 @@ describe('the grader in the page', { skip: SHORT }, () => {
       [type.kind, type.problems![0]!.file, type.problems![0]!.line, type.problems![0]!.col],
       ['compile', 'raft/x.go', 4, 9],
     );
+
     const syntax = check({ 'raft/x.go': 'package raft\n\nfunc f( {\n' });
     assert.deepEqual([syntax.problems![0]!.file, syntax.problems![0]!.line], ['raft/x.go', 3]);
+
     const net = check({ 'raft/x.go': 'package raft\n\nimport "net"\n' });
     assert.equal(net.kind, 'refused');
     assert.match(net.problems![0]!.reason.en, /import "net" is not allowed/);
@@ -89,6 +91,7 @@ func init() {
 }
 `,
     };
+
     const dir = cli.folder(files);
     const options = {
       go: grader.manifest.go,
@@ -97,6 +100,7 @@ func init() {
       run: '^election/initial$',
       seeds: 1,
     } as const;
+
     const mine = grader.grade(cli.build(dir), options);
     assert.deepEqual(
       comparableResult(mine),

@@ -18,7 +18,7 @@ export const root = fileURLToPath(new URL('../../..', import.meta.url));
 export class Engine implements ActionTarget {
   /** The virtual time in ns. */
   now = 0;
-  /** Receives the new records each time the cluster changes. */
+  /** Called with the new trace records (simulator events) each time the cluster changes. */
   onrecords: (r: TraceRecord[], now: number) => void = () => {};
   private readonly raw: Raw;
 
@@ -56,7 +56,10 @@ export class Engine implements ActionTarget {
     return this.raw.script();
   }
 
-  /** Handles the result of a simulator call: throws its error, or sets the time and passes on the new records. */
+  /**
+   * Handles the result of a simulator call, which is an error or the new virtual time. An error is thrown. Otherwise,
+   * this method updates `now`, and passes the new records to `onrecords`.
+   */
   private publishRecords(r: number | { error: string }): void {
     if (typeof r === 'object') throw new ActionError(r.error);
     this.now = r;
@@ -65,7 +68,7 @@ export class Engine implements ActionTarget {
   }
 }
 
-/** Runs a script with the native program; returns the hash and the trace file. */
+/** Runs a simulator script with the native program bin/replay. Returns the run's hash and its trace file. */
 export function runNative(script: string): { hash: string; trace: Uint8Array } {
   const dir = mkdtempSync(`${tmpdir()}/raftlab-`);
   try {

@@ -1,5 +1,8 @@
-// Tests GoalChecker, which decides whether a lesson's task is solved, on handwritten simulator records. Section 5 of
-// labs/lessons/FORMAT.md defines the language of goals.
+// Tests GoalChecker, which decides whether a lesson's task is solved, on handwritten simulator records. A goal is a
+// list of subgoals that must be reached in order. Section 5 of labs/lessons/FORMAT.md defines the language of goals.
+//
+// The helpers that create records take the time in ms first, and then the node: crash(2, 0) crashes node 0 at 2 ms. In
+// goals, nodes 0 to 2 are named S1 to S3, and node 3 is client C1.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseScript } from '../../src/cluster/session.ts';
@@ -34,6 +37,7 @@ const boot = (ms: number, node: number, incarnation = 1): TraceRecord =>
 const crash = (ms: number, node: number, midStep = false): TraceRecord =>
   rec(ms, Kind.Crash, { node, flag: midStep });
 
+/** Returns a record in which a server reports its role and term. */
 function observe(
   ms: number,
   node: number,
@@ -86,7 +90,10 @@ const three = [
   observe(0, 2, Role.Follower, 0),
 ];
 
-/** Returns the time at which the records reach the goal, or null if they don't by `until` ms. */
+/**
+ * Feeds the records to a GoalChecker, and advances the time to `until` (in ms). Returns the time in ms at which the
+ * goal was reached, or null if it was not reached.
+ */
 function solvedAtMs(
   steps: Subgoal[],
   records: TraceRecord[],
@@ -106,7 +113,8 @@ function solvedAtMs(
 }
 
 /**
- * Each case has a name, subgoals, records, the end time, and the expected time of success or null. Times are in ms.
+ * Each case has a name, the subgoals, the records, the time at which the run ends, and the time at which the goal must
+ * be reached (null if never). Times are in ms.
  */
 const cases: [string, Subgoal[], TraceRecord[], number, number | null][] = [
   [

@@ -38,7 +38,7 @@ interface Api {
   stage(call: string): object | string;
 }
 
-/** Starts the grader without the toolchain. */
+/** Starts the WebAssembly grader without loading the Go compiler, and returns the grader's functions. */
 export async function loadGraderApi(): Promise<Api> {
   if (!existsSync(`${folder}grader.wasm`))
     throw new Error('site/public/toolchain is missing: run `npm run toolchain`');
@@ -119,7 +119,7 @@ export class NodeGrader {
   }
 }
 
-/** Runs the grade command, and owns a temporary folder for its inputs. */
+/** Runs the grade command, and manages temporary folders for the files to grade. */
 export class Cli {
   private readonly dir = mkdtempSync(join(tmpdir(), 'raftlab-cli-'));
 
@@ -167,8 +167,9 @@ export class Cli {
 }
 
 /**
- * Returns the fields of a Result on which the website and the grade command must agree. It omits the explanation of a
- * failure, which the website adds after the verdict. assertSameExplanation compares that part.
+ * Returns the fields of a Result on which the website and the grade command must agree. The explanation of a failure
+ * is left out, because the website computes it only after the verdict. To compare explanations, use
+ * assertSameExplanation in browser/coding.ts.
  */
 export function comparableResult(r: Result): unknown {
   return {

@@ -12,7 +12,10 @@ import { Kind, type TraceRecord } from '../../src/player/trace.ts';
 const en = playerMessages('en');
 const zh = playerMessages('zh');
 
-/** Shard 2 is about to move from group 100 to group 101, which has shard 3; nobody serves shard 1. */
+/**
+ * The state of four shards. For each shard, `groups` lists the assigned group, and `serving` the groups that serve it.
+ * Shard 1 is not served at all, and shard 2 is about to move from group 100 to group 101.
+ */
 const shardState: ShardStep = {
   at: 7,
   config: 2,
@@ -89,7 +92,8 @@ test('each new configuration is an event on the timeline', () => {
     ],
   );
 
-  // A shard state takes effect after the record with the index `at`.
+  // Each entry of `shards` takes effect only after its record, so the entry with `at: 0` is first seen before record
+  // 1.
   assert.deepEqual(
     [0, 1, 2, 3, 4, 5].map((at) => run.shardsBefore(at)?.at),
     [undefined, 0, 1, 2, 2, 4],
@@ -97,8 +101,8 @@ test('each new configuration is an event on the timeline', () => {
 });
 
 /**
- * The width, height and top inset of the cluster view in px: in the report, on a coding page, on a phone, in a short
- * window, and on a short phone.
+ * Sizes of the cluster view in px: the width, the height, and the space reserved for the toolbar. The rows are for the
+ * HTML replay, a coding page, a phone, a short window, and a short phone.
  */
 const VIEW_SIZES = [
   [836, 528, 30],

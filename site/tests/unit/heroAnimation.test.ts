@@ -1,5 +1,5 @@
-// Tests the animated cluster on the home page with the real simulator. Its autopilot proposes commands and crashes
-// leaders.
+// Tests the animated cluster on the home page with the real simulator. The class Autopilot drives the animation by
+// proposing commands and crashing leaders.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { createModel, parseScript } from '../../src/cluster/session.ts';
@@ -18,7 +18,10 @@ function open(): Model {
   return model;
 }
 
-/** Plays ten virtual seconds in frames of `frame` ns, and returns the distinct captions that appear. */
+/**
+ * Plays ten virtual seconds, advancing by `frame` ns at a time, and returns the distinct captions that appear. With
+ * `onlyProposes`, the autopilot crashes and restarts no servers.
+ */
 async function play(model: Model, frame: number, onlyProposes: boolean): Promise<string[]> {
   const autopilot = new Autopilot();
   const captions = new Set<string>();

@@ -1,4 +1,5 @@
-// Tests which items of the course count as finished, and where the home page's "Continue" button leads.
+// Tests which items of the website's course (such as lessons, exercises and exams) count as finished, and where the
+// home page's "Continue" button leads.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
@@ -13,8 +14,11 @@ import { emptyProgress, type ProgressData } from '../../src/lesson/progress.ts';
 const KINDS = { l: 'lesson', s: 'step', e: 'exam', p: 'part', c: 'case' } as const;
 
 /**
- * Creates course items from names such as "l1 s1", whose first letter is a key of KINDS ('step' is an exercise).
- * Lesson l1 has two tasks, with the IDs l1 and l1+. Exam e1 and lab part p1 share the ID p1.
+ * Creates course items from names such as "l1 s1". The first letter gives the kind: lesson (l), exercise (s), exam
+ * (e), lab part (p) or bug clinic case (c).
+ *
+ * Progress is stored as a set of IDs, and an item's ID is normally its name. A lesson has two tasks, so l1 has the IDs
+ * "l1" and "l1+". An exam shares its ID with a lab part, so e1 has the ID "p1".
  */
 const makeItems = (names: string): CourseItem[] =>
   names.split(' ').map((name) => ({
@@ -39,6 +43,7 @@ function next(done: string, place: string, answered: ProgressData['answered'] = 
   return typeof target === 'string' ? target : target.name;
 }
 
+// Each case has a description, the finished IDs, the item at which the learner last worked, and the expected target.
 for (const [what, done, place, want] of [
   ['nothing is done', '', '', 'start'],
   ['a step is edited, but not passed', '', 's1', 's1'],
@@ -63,6 +68,7 @@ for (const [what, done, place, want] of [
   test(`Continue: ${what}`, () => assert.equal(next(done, place), want));
 
 test('without a last location, the latest work counts, and reviews don’t', () => {
+  // The last argument maps an ID to the date of its last answer and its number of correct reviews.
   assert.equal(next('l1 s2', '', { l1: ['2026-12-02', 0], s2: ['2026-12-01', 0] }), 'l1');
   assert.equal(next('l1 s2', '', { l1: ['2026-12-02', 1], s2: ['2026-12-01', 0] }), 's3');
   assert.equal(next('s3 p1', '', { p1: ['2026-12-02', 0], s3: ['2026-12-01', 0] }), 's4');

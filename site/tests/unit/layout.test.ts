@@ -1,11 +1,14 @@
 // Tests the geometry of the cluster view: the positions of nodes, messages, menus and partition borders.
+//
+// computeLayout takes the numbers of servers and clients, a matrix of cut links, and the view's size. Servers are
+// numbered before clients. In the matrix, cuts[from * nodes + to] is 1 if that link is cut.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { computeLayout, logCellSize, messagePath, positionPopover } from '../../src/player/layout.ts';
 
 /**
- * The width, height and top inset of the cluster view in px: in the playground, on a phone, on the home page, in a
- * test result, and in a lesson on a phone.
+ * Sizes of the cluster view in px: the width, the height, and the space reserved for the toolbar. The rows are for the
+ * playground, a phone, the home page, a test result, and a lesson on a phone.
  */
 const VIEW_SIZES = [
   [870, 690, 56],
@@ -76,7 +79,7 @@ test('the button next to a server covers no server and no value', () => {
 test('a partition moves no node, and its border separates exactly the disconnected servers', () => {
   for (const [width, height, inset] of VIEW_SIZES)
     for (let servers = 2; servers <= 5; servers++)
-      // The bits of `left` assign each server to a side of the partition.
+      // Try every partition. Bit i of the variable `left` is the side of server i.
       for (let left = 1; left < 1 << (servers - 1); left++) {
         const nodes = servers + 1; // one client, which can reach all servers
         const side = (i: number): number => (left >> i) & 1;
@@ -108,7 +111,7 @@ test('a partition moves no node, and its border separates exactly the disconnect
 });
 
 test('a client is drawn in the partition of the servers that it can reach', () => {
-  // C1 and S1 on one side, S2, S3 and C2 on the other.
+  // The sides of S1, S2, S3, C1 and C2. The partition separates S1 and C1 from the other nodes.
   const side = [0, 1, 1, 0, 1];
   const cuts = Uint8Array.from({ length: 25 }, (_, k) => Number(side[Math.floor(k / 5)] !== side[k % 5]));
   for (const [width, height, inset] of VIEW_SIZES.filter(([, h]) => h > 300)) {
@@ -140,7 +143,7 @@ test('on a phone, no log of five servers touches another server or log', () => {
       const l = computeLayout(5, 0, new Uint8Array(25), width, height, 54);
       const { h, step } = logCellSize(l.radius);
       const body = { half: l.radius + 7, top: -l.radius - 7, bottom: l.radius + 7 };
-      // The dots that count votes or acknowledgments move the log down by 14 px.
+      // Allow 14 px more at the bottom, because the log moves down when a row of dots shows votes or acknowledgments.
       const log = { half: (l.logCells * step) / 2, top: l.radius + 10, bottom: l.radius + 24 + h };
 
       for (const a of l.positions)

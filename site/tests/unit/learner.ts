@@ -1,5 +1,5 @@
-// Simulates a learner who works on a lesson's task, without a browser. The GoalChecker receives the actions and
-// records in the same way as on the website.
+// Simulates a learner who works on a lesson's task, without a browser. As on the website, a GoalChecker receives the
+// learner's actions and the simulator's records, and decides whether the task is solved.
 import { ActionError } from '../../src/cluster/api.ts';
 import { type ActionTarget, createModel, parseScript, runActions } from '../../src/cluster/session.ts';
 import { GoalChecker } from '../../src/lesson/goals.ts';
@@ -21,7 +21,10 @@ const MS = 1e6;
 export class SimulatedLearner implements ActionTarget {
   readonly goal: GoalChecker;
   readonly model: Model;
-  /** The actions so far, with roles resolved to server names. `step` is the index of the subgoal that was open. */
+  /**
+   * The learner's actions so far. In `line`, roles such as "leader" are replaced with server names. `step` is the
+   * index of the checklist item that the learner was working on.
+   */
   readonly done: { line: string; step: number }[] = [];
   private readonly engine: Engine;
 
@@ -70,7 +73,8 @@ export class SimulatedLearner implements ActionTarget {
     if (action === 'wait') return;
     const line = this.resolveRoles(action);
 
-    // The GoalChecker must get the action before the records that it causes, but only if the cluster accepts it.
+    // The GoalChecker must not see an action that the cluster refuses. But it must see an accepted action before the
+    // resulting records. So report the action from a temporary callback, which runs only if the cluster accepts it.
     this.engine.onrecords = (records, now) => {
       this.done.push({ line, step: this.goal.completedSubgoals });
       this.goal.addAction(line, now);
@@ -84,7 +88,9 @@ export class SimulatedLearner implements ActionTarget {
     }
   }
 
-  /** Performs timed actions such as "2000 crash leader", each delayed by `lateMs`. */
+  /**
+   * Performs actions that start with their time in ms, such as "2000 crash leader". `lateMs` is added to each time.
+   */
   play(actions: readonly string[], lateMs = 0): Promise<void> {
     return runActions(
       this,
@@ -92,7 +98,7 @@ export class SimulatedLearner implements ActionTarget {
     );
   }
 
-  /** Does an action unless the cluster refuses it, and reports whether it was done. */
+  /** Tries an action. Returns false instead of throwing if the cluster refuses it. */
   async tryAction(line: string): Promise<boolean> {
     try {
       await this.act(line);
@@ -103,7 +109,7 @@ export class SimulatedLearner implements ActionTarget {
     }
   }
 
-  /** Runs the cluster until the task is solved or lost, or its checklist asks for an action. */
+  /** Runs the cluster until the task is solved, has failed, or needs an action, but for at most `limitMs`. */
   async waitForGoal(limitMs = 40_000): Promise<void> {
     const { goal } = this;
     const end = this.now + limitMs * MS;

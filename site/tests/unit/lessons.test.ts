@@ -29,8 +29,8 @@ for (const { name, lesson, task } of TASKS) {
     await engine.runTo(engine.now + MINUTE * 1e6);
     assert.equal(goal.solved, false, 'waiting has solved it');
 
-    // This task pauses for its first action, so a minute later may be too late. The learner must then still succeed,
-    // be told of the mistake, or have an action left to do.
+    // Some tasks pause the cluster because their first action is urgent. After a minute, the solution may no longer
+    // work, but the learner must not be stuck: the task is solved, reports a mistake, or accepts another action.
     if (task.goal.steps[0]!.pause) {
       await learner.tryAction(solutionActions(task)[0]!.line);
       await learner.waitForGoal();

@@ -18,8 +18,9 @@ test('on a phone, no menu covers its own server or client', () => {
           new Uint8Array((servers + clients) ** 2),
           width,
           height,
-          54,
+          54, // the space reserved for the toolbar
         );
+        // Try menus of three widths, each 56 px high.
         for (const w of [104, 224, 340])
           for (const [i, p] of l.positions.entries()) {
             const at = positionPopover(l, p, { x: w, y: 56 }, servers);

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { mergeFolders } from '../../src/code/merge.ts';
 
+// The files before either tab's edits. mergeFolders takes these files, then this tab's, and then the other tab's.
 const before = { a: '1', b: '1', c: '1' };
 
 test('changes to different files are combined', () => {

@@ -8,6 +8,7 @@ import { Engine } from './engine.ts';
 import { findFalseClaims, type Recording, recordScenario } from './storyClaims.ts';
 
 const engine = await Engine.load();
+// The election timeout is a whole day, so that only a `timeOut` action starts an election.
 const CLUSTER =
   'kind raft; fromZero; servers 3; clients 2; exact; set electionMs 86400000 86400000; set latencyMs 10 10';
 
@@ -20,7 +21,10 @@ const run = (draws: NodeCardKind[], script: string, actions: string): Promise<Re
 
 const RESTART = '500 client C1 add - x 100; 800 crash S1; 900 restart S1';
 
-/** Each case has the kind of card, extra script lines, timed actions, and the expected text by time (ms) and node. */
+/**
+ * Each case has the kind of card, extra lines for the simulator's script, actions that start with their time in ms,
+ * and the expected texts of the cards. The texts are keyed by the time in ms, and then by the nodes' names.
+ */
 const CASES: [NodeCardKind, string, string, Record<number, Record<string, string>>][] = [
   [
     'start',

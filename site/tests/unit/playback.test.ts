@@ -7,6 +7,7 @@ import { decodeTrace } from '../../src/player/trace.ts';
 import { runNative } from './engine.ts';
 
 test('playback of a heartbeat round ends when no message is in flight', () => {
+  // Vary the run's length (in ms), so that the run ends at different points between two heartbeats.
   for (let until = 3_000; until < 3_100; until += 7) {
     const script = `raftlab-cluster 1\nkind raft\nservers 5\nclients 0\nseed 3\nuntil ${until}000000\n`;
     const model = new Model(5, 0);
@@ -16,6 +17,7 @@ test('playback of a heartbeat round ends when no message is in flight', () => {
     let time = 2e9;
     let at = model.countAt(time);
     assert.ok(pacer.planNext(model, keyEventsOf(model), at, time, false) && pacer.idle);
+    // Play frames of 16 ms.
     while (pacer.idle) ({ at, time } = pacer.advance(model, at, time, 16));
     assert.ok(time > 2.05e9, `${until}: ${time}`);
     assert.equal(model.stateAfter(at).flights.size, 0, `${until}: ${time}`);

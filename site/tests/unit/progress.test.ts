@@ -27,6 +27,7 @@ test('a file without review data is still read', () => {
   assert.deepEqual(decodeProgress(`{"raftlab":"progress","version":1,"done":${JSON.stringify(ids)}}`), done);
 });
 
+/** Invalid progress files: a description, the file's text, and the expected error code. */
 const bad: [string, string, ProgressError['code']][] = [
   ['nothing', '', 'foreign'],
   ['an image', '\u0089PNG\r\n', 'foreign'],
@@ -55,6 +56,8 @@ for (const [name, text, code] of bad) {
   });
 }
 
+// The localStorage keys of the progress, of a second copy, and of the backup of damaged progress. The copy exists
+// because the earliest releases drop unknown fields when they write to KEY.
 const KEY = 'raftlab-progress';
 const COPY = 'raftlab-progress-copy';
 const BROKEN = 'raftlab-progress-broken';
@@ -75,10 +78,10 @@ test('two tabs that write at the same time lose nothing, and then stop rewriting
   const b = new ProgressStore(() => storage);
   a.merge({ ...done, answered: { 'x/a': ['2026-12-01', 1] }, quiz: { before: score('2026-12-01') } });
   const first = [...storage.texts];
-  storage.texts.clear(); // the write of tab a is not yet visible to tab b
+  storage.texts.clear(); // tab `b` cannot yet see what tab `a` wrote
   b.merge({ ...done, answered: { 'x/b': ['2026-12-01', 1] }, quiz: { before: score('2026-12-01') } });
 
-  // The write of tab a now arrives, and both tabs reload, as they would on a storage event.
+  // The delayed write of tab `a` now arrives. Both tabs read the storage again, as they would on a storage event.
   for (const [key, text] of first) storage.setItem(key, text);
   b.load();
   a.load();

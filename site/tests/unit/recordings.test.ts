@@ -1,5 +1,6 @@
-// While the compiler loads, each exercise plays a recording of its problem from labs/steps/runs. The recordings are
-// committed, because each takes a compilation. These tests check that they match runs of the current code.
+// While the compiler loads, each exercise plays a recording that shows what goes wrong without the exercise's code.
+// The recordings are committed in labs/steps/runs, because making each one requires compiling a server. These tests
+// check that the recordings still match runs of the current code.
 //
 // To record them again:
 //
@@ -23,7 +24,10 @@ import { NodeGrader } from './graders.ts';
 const RUNS = `${root}labs/steps/runs`;
 const UPDATE = process.env['UPDATE'] === '1';
 
-/** Records an exercise's problem scenario with the website's controller, but without a web worker. */
+/**
+ * Records the scenario that shows what goes wrong without an exercise's code. It uses the website's ClusterController,
+ * but calls the grader directly instead of through a web worker.
+ */
 async function record(grader: NodeGrader, name: string, files: Record<string, string>): Promise<Recording> {
   const { ClusterController } = await import('../../src/livecluster/controller.svelte.ts');
   const { api, manifest } = grader;
@@ -49,7 +53,8 @@ async function record(grader: NodeGrader, name: string, files: Record<string, st
   const arrived = pauseTime + 30e6;
   await session.runTo(arrived);
 
-  // Drop each record's `step`, because its line numbers would not match the learner's files.
+  // Drop the field `step` from each record. That field contains source line numbers, which would not match the
+  // learner's files.
   const records = model.records.slice(0, model.countAt(arrived)).map((r) => ({ ...r, step: undefined }));
   return {
     go: /go\d+\.\d+/.exec(manifest.go)![0],

@@ -32,7 +32,7 @@ import { memoryStorage } from './memoryStorage.ts';
 const json = (file: string): unknown => JSON.parse(readFileSync(`${root}labs/${file}`, 'utf8'));
 const exerciseSet = await loadExercises('en', true);
 
-/** Returns all IDs that progress can refer to today, including the IDs that a lesson lists as retired. */
+/** Returns all IDs that stored progress can refer to, including the "retired" IDs of removed tasks and questions. */
 function ids(): Set<string> {
   const lessons = lessonNames().flatMap((name) => {
     const { tasks, questions, retired = {} } = json(`lessons/${name}/lesson.json`) as Lesson;
@@ -83,8 +83,9 @@ for (const [release, r] of RELEASED) {
 const releases = new Map(RELEASED);
 const withSteps = releases.get('47a1d1d5')!;
 
-// `removed` lists, for each draft, the exercises whose STEP and END comments are missing. In release 47a1d1d5, the
-// learner deleted them for exercise 7 in the first draft.
+// A draft is a saved copy of the learner's files, in which STEP and END comments mark the gap of each exercise. For
+// each draft, `removed` lists the exercises that lack these comments. The only one is exercise 7 in the first draft of
+// release 47a1d1d5, where the learner deleted the comments.
 for (const [release, removed] of Object.entries({ '47a1d1d5': [[7], []], '40a43ab2': [[]] })) {
   test(`${release}: every exercise keeps its number, and finds its gap in the drafts`, () => {
     const r = releases.get(release)!;
@@ -108,7 +109,7 @@ test('40a43ab2: the link to a finished Raft has all of its code', async () => {
   assert.deepEqual(learnersCode(files!), learnersCode(readSavedZip('40a43ab2/step-26.zip')));
 });
 
-/** Writes files into a folder that lasts as long as the test. */
+/** Writes the files to a temporary folder, and returns its path. The folder is deleted when the test ends. */
 function writeTempFolder(t: TestContext, files: Files): string {
   const dir = mkdtempSync(join(tmpdir(), 'released-'));
   t.after(() => rmSync(dir, { recursive: true }));

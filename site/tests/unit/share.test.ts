@@ -1,4 +1,7 @@
 // Tests the encoding of share links, and that the WebAssembly simulator produces the same run as the native one.
+//
+// A link's URL fragment starts with its kind and format version: "r1" for a playground script, "t1" for a trace, "c1"
+// for a learner's code, and "s1" for a short link.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { deflateRawSync } from 'node:zlib';
@@ -38,6 +41,8 @@ test('bad and newer links are told apart', async () => {
   assert.equal(await code('r1.1.0123456789abcdef.%%%'), 'broken');
   assert.equal(await code('r1.1.xyz.AAAA'), 'broken');
   assert.equal(await code('r2.whatever'), 'newer');
+
+  // This link is short, but decompresses to 3 MB.
   const bomb = await encodeLink({ engine: '1', hash: '0123456789abcdef', script: 'x'.repeat(3 << 20) });
   assert.equal(await code(bomb), 'broken');
 });

@@ -1,5 +1,6 @@
-// Tests the logic of the exercise page: finding gaps, sharing code as a link, and blaming a failure on an exercise. A
-// gap is the lines between a STEP and an END comment, which the learner fills in.
+// Tests the logic of the exercise page: finding gaps, sharing code as a link, and finding the exercise that caused a
+// failure. A gap is the lines between a STEP and an END comment, which the learner fills in. The page calls an
+// exercise a step. solvedFolder(exerciseSet, n) returns the learner's files with the first n exercises solved.
 import './svelte.ts';
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -50,7 +51,7 @@ test('a gap lies between the lines of its marks', () => {
     assert.equal(gap(text), undefined, text);
 });
 
-// This test hangs if a regular expression takes quadratic time.
+// This test guards against regular expressions that take quadratic time, which would hang on these huge files.
 test('a huge file without a gap stays as it is', () => {
   for (const filler of ['\n', ' ', '// STEP 1:', '// STEP 1:\n', 'func (', 'func\n(']) {
     const text = `// STEP 1:\n${filler.repeat(1e6)}`;
@@ -81,6 +82,7 @@ test('a link with too much code is neither made nor opened', async () => {
 
 test('a verdict names both exercises that share a function', () => {
   const failure = { message: { en: 'wrong', zh: '不对' } } as Failure;
+  /** Renders a verdict that blames exercise number `open`. Returns the heading, and the linked exercise, if any. */
   function shown(lang: Lang, open: number, kind: Blame['kind'] = 'wrong'): (string | undefined)[] {
     const blamed = { failure, cluster: undefined, exercise: steps[open - 1]!, kind, lines: [] };
     const props = {
@@ -169,8 +171,8 @@ test('an error belongs to the exercise whose gap or function contains it', () =>
     assert.equal(findExerciseAt(steps, files, step.file, 1), undefined);
   }
 
-  // Go reports "missing return" at the end of a function, outside the gap. The error belongs to the exercise only if
-  // the learner edited its gap.
+  // Go reports "missing return" at the end of a function, outside the gap. That error is attributed to the function's
+  // exercise only if the learner has written code in the gap.
   const late = steps[6]!;
   const atEnd = (folder: typeof files) =>
     findExerciseAt(steps, folder, late.file, findGap(late, folder)!.last + 1);
@@ -195,7 +197,8 @@ test('a brace that is missing from any solution gives one error, in the right ga
 
 test('a folded editor shows the gap of another exercise only if it has code', () => {
   /**
-   * Returns the numbers of the STEP comments visible in an exercise, after the first `solved` exercises are solved.
+   * Sets up the editor for an exercise, and returns the numbers in the STEP comments that are not folded away. The
+   * parameter `solved` is the number of exercises that are already solved.
    */
   function marks(exerciseNumber: number, solved: number, folded = true): number[] {
     const doc = padEmptyGaps(steps, solvedFolder(exerciseSet, solved))[steps[exerciseNumber - 1]!.file]!;
@@ -213,6 +216,7 @@ test('a folded editor shows the gap of another exercise only if it has code', ()
     });
   }
 
+  // `sameFunction` is the number of an earlier exercise that has a gap in the same function, or 0.
   for (const { number, sameFunction } of steps)
     assert.deepEqual(marks(number, number - 1), sameFunction ? [number, sameFunction] : [number]);
   assert.deepEqual(marks(12, 19), [19, 12]);

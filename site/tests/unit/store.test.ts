@@ -4,7 +4,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isBackupNewer, type SavedFolder } from '../../src/code/store.ts';
 
-/** Returns a folder written by tab `by`. `revision` counts all saves, and `change` counts that tab's edits. */
+/**
+ * Returns a saved folder. The parameter `by` is the ID of the tab that wrote it. `revision` counts the saves of all
+ * tabs, and `change` counts the edits in the writing tab. isBackupNewer takes the backup first, and then the folder
+ * from IndexedDB.
+ */
 const folder = (by: string, revision: number, change: number): SavedFolder => ({
   files: {},
   revision,

@@ -1,6 +1,8 @@
-// Checks the lessons' stories (narrated animations) against the simulator. Each sentence declares claims in `shows`,
-// such as that S0 is the leader, and they must be true when the sentence ends. Other tests check that tasks are short,
-// and that links from earlier releases still find their pages.
+// Checks the lessons' stories (narrated animations) against the simulator. In lesson.json, each sentence of a story
+// has a field `shows` with claims about the cluster, such as "S0 is the leader". The claims must be true when the
+// sentence ends, at the time in its field `until` (virtual ms).
+//
+// Other tests check that tasks are short, and that links from earlier releases still find their pages.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { scoreReferenceSolution } from '../../src/lesson/challengeScore.ts';
@@ -169,6 +171,7 @@ test('a sentence skips idle time, and gives its messages time at any latency', a
       script,
       actions: ['9000 propose leader 1 a', '9500 wait'],
     });
+    // Plan the animation from second 3 to second 9.5. Virtual times are in ns, and playback durations are in real ms.
     const segments = planSegments(model, 3e9, 9.5e9);
     const command = segments.filter((s) => s.from >= 9e9 && s.to <= 9e9 + latency * 1e6);
 

@@ -1,5 +1,6 @@
-// Describes the state of a lesson's cluster as claims, such as "leader" or "term 2" for S0. Tests compare them with
-// the claims that a lesson declares in `shows`. Section 8.2 of labs/lessons/FORMAT.md defines the wording.
+// Describes the state of a lesson's cluster as short claims about each node, such as "leader" or "term 2". Tests
+// compare these true claims with the claims in the `shows` fields of lesson.json. Section 8.2 of
+// labs/lessons/FORMAT.md defines the wording.
 import { createModel, parseScript, runActions } from '../../src/cluster/session.ts';
 import { NodeCards } from '../../src/lesson/nodeCards.ts';
 import { parseTimedAction, scriptOf } from '../../src/lesson/scenarios.ts';
@@ -46,7 +47,10 @@ export async function recordScenario(engine: Engine, scenario: Scenario): Promis
   return { model, claimsAt };
 }
 
-/** Returns an error message for each claim in `shows` that is not among the true `claims`. */
+/**
+ * Returns an error message for each declared claim that is false. The parameter `shows` contains the declared claims,
+ * such as { 'S0 S1': 'follower, term 2' }. The parameter `claims` contains the true claims about each node.
+ */
 export function findFalseClaims(shows: Record<string, string>, claims: Record<string, string[]>): string[] {
   return Object.entries(shows).flatMap(([subjects, declared]) =>
     subjects.split(' ').flatMap((subject) => {
@@ -59,6 +63,7 @@ export function findFalseClaims(shows: Record<string, string>, claims: Record<st
 function serverClaims(model: Model, n: NodeState): string[] {
   const claims = [n.up ? ROLES[n.role]! : 'down'];
   if (n.up && n.note) claims.push(`${n.note} ${formatBytes(n.noteData)}`.trim());
+  // The remaining claims apply only to a server that reports its full Raft state.
   if (!n.full) return claims;
 
   claims.push(`term ${n.term}`, `vote ${n.vote < 0 ? 'none' : nodeName(model, n.vote)}`);

@@ -6,7 +6,8 @@ import type { Result } from '../../src/grader/api.ts';
 
 test('each test is compared with its last run on the same seeds', () => {
   const earlier = new Map<string, boolean>();
-  // Each row is a grading, and each letter a test. A capital letter means that the test passes.
+  // Each row is one grading: the tests, the seed, and the expected numbers of newly passing and newly failing tests.
+  // Each letter is a test, which passes if the letter is a capital.
   for (const [letters, seed, fixed, broke] of [
     ['Abc', 1, 0, 0],
     ['aBC', 1, 2, 1],

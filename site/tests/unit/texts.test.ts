@@ -135,7 +135,8 @@ test('the hints are complete', () => {
   const hints = JSON.parse(readLabFile('raft/hints.json')) as Record<string, Record<string, unknown>>;
   assert.ok(Object.keys(hints).length >= 26);
   for (const [name, h] of Object.entries(hints)) {
-    // Entries for a test ("part/test") contain only hints, and the Go tests check them.
+    // Skip the entries that are keyed by a test's name ("part/test") instead of a property. They contain only hints,
+    // and the Go tests check them.
     if (name.includes('/')) continue;
     const texts = [h['title'], h['meaning'], ...(h['hints'] as unknown[])];
     assert.equal(texts.length, 5, name);
@@ -158,8 +159,9 @@ test('FORMAT.md has a row for each predicate', () => {
     assert.ok(rows.includes(`\`${name}\``), name);
 });
 
-// Markdown does not close an emphasis between a full stop and a Chinese character, nor open one
-// between a character and a quotation mark (CommonMark, 6.2).
+// Markdown prints asterisks literally in some places that are common in Chinese text (CommonMark, section 6.2).
+// Asterisks between a full stop and a Chinese character cannot close an emphasis. Asterisks between a Chinese
+// character and a quotation mark cannot open one.
 test('each run of asterisks opens or closes an emphasis', () => {
   for (const file of [...names.flatMap((n) => [`lessons/${n}/en.md`, `lessons/${n}/zh.md`]), ...HANDOUTS]) {
     for (const line of readLabFile(file).split('\n')) {
@@ -169,7 +171,8 @@ test('each run of asterisks opens or closes an emphasis', () => {
       for (const { 0: run, index } of s.matchAll(/\*+/g)) {
         let before = [...s.slice(0, index)].at(-1) ?? ' ';
         let after = [...s.slice(index + run.length)][0] ?? ' ';
-        if (run === open) [before, after] = [after, before]; // closing mirrors opening
+        // The rule for closing an emphasis is the mirror image of the rule for opening one.
+        if (run === open) [before, after] = [after, before];
         const mark = /[\p{P}\p{S}]/u;
         const works = !/\s/.test(after) && !(mark.test(after) && !/\s/.test(before) && !mark.test(before));
         assert.ok(works, `${file}: ${line}`);

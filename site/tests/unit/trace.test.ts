@@ -49,6 +49,7 @@ test('a whole trace is read, and its hash is the run’s', async () => {
 
 test('pieces of any size give the same records', () => {
   const whole = decodeTrace(trace).records;
+  // The last 33 bytes are an end marker and the hash.
   const start = trace.length - 33 - bodyLength(trace);
   for (const size of [1, 7, 1000]) {
     const d = new RecordDecoder();
@@ -67,8 +68,8 @@ function bodyLength(b: Uint8Array): number {
 }
 
 test('a negative index and term are decoded', () => {
-  // The record consists of its kind, a time delta of 0, a mask of the fields that are set (0x63: flag, node, index and
-  // term), and the values. The varints encode -1 and the smallest int64.
+  // Encode a record by hand: its kind, a time delta of 0, a bit mask of the fields that are set (0x63: flag, node,
+  // index and term), and the fields' values. The varint `index` is -1, and the varint `term` is the smallest int64.
   const index = [0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0x01];
   const term = [0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x01];
   const [r] = new RecordDecoder().push(Uint8Array.from([Kind.Respond, 0, 0x63, 1, ...index, ...term]));
@@ -84,10 +85,11 @@ test('each kind of damage has a distinct error code', () => {
       return e instanceof TraceError ? e.code : String(e);
     }
   };
+
   assert.equal(code(new TextEncoder().encode('hello world')), 'not-a-trace');
   assert.equal(code(trace.subarray(0, trace.length - 50)), 'cut-short');
   const newer = trace.slice();
-  newer[7] = 2;
+  newer[7] = 2; // byte 7 is the format's version
   assert.equal(code(newer), 'version');
 });
 
@@ -211,6 +213,7 @@ test('a jump in a long trace reads few records', () => {
     return record(at);
   };
 
+  // Jump to scattered records. The model saves its state every 512 records, so a jump replays at most that many.
   const jumps = 200;
   for (let i = 0; i < jumps; i++) model.stateAfter((i * 7919 * 13) % records.length);
   assert.ok(
