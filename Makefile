@@ -102,7 +102,7 @@ test-go: ## run only the quick Go tests, including the smoke test of grade
 		-count=1 -vet=off -timeout 30m -short ./...
 	@servers=$$(ls '$(TALLY)' | wc -l); echo "The tests compiled $$servers servers. The budget is $(MAX_SERVERS)."; \
 		[ $$servers -gt 0 ] && [ $$servers -le $(MAX_SERVERS) ] || \
-		{ echo 'Call tier.Long in the new test, or use a server that the tour has already.'; exit 1; }
+		{ echo 'Call tier.Long in the new test, or reuse a server that cmd/grade/testdata/tour compiles.'; exit 1; }
 
 # Speed up the website's build for tests: compress the toolchain at a low Brotli level, and don't stamp the commit
 # into the programs, which would rebuild them after each commit.

@@ -190,6 +190,6 @@ func (f *Failure) noteWrongStep(runs []RunResult) {
 }
 
 func tracingFailedNote(err error) []i18n.Text {
-	return []i18n.Text{i18n.Sprintf("The run could not be followed line by line (%v), so no line is named.",
+	return []i18n.Text{i18n.Sprintf("The run could not be traced line by line (%v), so no source line is shown.",
 		"无法逐行跟踪这次运行（%v），因此没有指出代码行。", err)}
 }

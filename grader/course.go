@@ -61,13 +61,13 @@ func (c courseTable) add(files fs.FS) error {
 	d := json.NewDecoder(bytes.NewReader(b))
 	d.DisallowUnknownFields()
 	if err := d.Decode(&own); err != nil {
-		return fmt.Errorf(`expected an object with {"except": [editions]} for parts and tests: %v`, err)
+		return fmt.Errorf(`expected an object with {"except": [course years]} for parts and tests: %v`, err)
 	}
 
 	for _, name := range slices.Sorted(maps.Keys(own)) {
 		for _, edition := range own[name].Except {
 			if !slices.Contains(submission.Editions(), edition) {
-				return fmt.Errorf("%s: expected editions such as %s, found %q", name, newyear.Newest, edition)
+				return fmt.Errorf("%s: expected course years such as %s, found %q", name, newyear.Newest, edition)
 			}
 		}
 	}

@@ -169,7 +169,7 @@ func TestKeptLabsKnowTheCoursesTests(t *testing.T) {
 
 func TestMistakesInACourseTable(t *testing.T) {
 	for table, want := range map[string]string{
-		`{"election": {"except": ["2020"]}}`: `election: expected editions such as 6.5840-2026, found "2020"`,
+		`{"election": {"except": ["2020"]}}`: `election: expected course years such as 6.5840-2026, found "2020"`,
 		`{"election": {"since": 2020}}`:      `unknown field "since"`,
 	} {
 		var files fs.FS = overlayFS{fstest.MapFS{courseFile: {Data: []byte(table)}}, labs.Raft()}

@@ -68,7 +68,7 @@ type Counterexample struct {
 // of errors as [Grade].
 func Hunt(ctx context.Context, p *Program, h HuntSpec, o Options) (*HuntResult, error) {
 	if !p.lab.Submission().HasRaft() {
-		return nil, fmt.Errorf("%w: a hunt restarts servers, and those of the lab %s keep nothing on their disks", ErrNoTests, p.lab.Name)
+		return nil, fmt.Errorf("%w: a hunt restarts servers, but the servers of the lab %s have no persistent state", ErrNoTests, p.lab.Name)
 	}
 	for _, part := range p.lab.Parts {
 		if slices.ContainsFunc(part.Tests, func(t *script.Test) bool { return t.Groups() > 1 }) {
@@ -76,7 +76,7 @@ func Hunt(ctx context.Context, p *Program, h HuntSpec, o Options) (*HuntResult, 
 		}
 	}
 	if p.hasNoDisk() {
-		return nil, fmt.Errorf("%w: a hunt crashes servers, but those of this lab have no disk. Use grade soak", ErrNoTests)
+		return nil, fmt.Errorf("%w: a hunt crashes servers, but this lab's servers have no disk. Use grade soak", ErrNoTests)
 	}
 
 	begin := time.Now()

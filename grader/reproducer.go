@@ -339,7 +339,7 @@ func ReadReproducer(b []byte) (*Reproducer, error) {
 		case strings.HasPrefix(f.Name, "src/") && fs.ValidPath(f.Name):
 			r.code = append(r.code, submission.SourceFile{Path: strings.TrimPrefix(f.Name, "src/"), Data: data})
 		default:
-			return nil, fmt.Errorf("%s does not belong into a saved failure", f.Name)
+			return nil, fmt.Errorf("%s does not belong in a saved failure", f.Name)
 		}
 	}
 
@@ -359,7 +359,7 @@ func ReadReproducer(b []byte) (*Reproducer, error) {
 	sum := sha256.Sum256(wasm)
 	switch {
 	case r.Format != ReproducerFormat:
-		return nil, fmt.Errorf("failure.json: expected format %d, found %d: it is of another version of grade (%s)", ReproducerFormat, r.Format, r.Grader)
+		return nil, fmt.Errorf("failure.json: expected format %d, found %d: it was saved by another version of grade (%s)", ReproducerFormat, r.Format, r.Grader)
 	case r.Kind != "module" && r.Kind != "core":
 		return nil, fmt.Errorf(`failure.json: expected program "module" or "core", found %q`, r.Kind)
 	case r.Kind == "module" && wasm == nil:

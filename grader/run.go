@@ -338,8 +338,8 @@ func (p *Program) decisiveVariant(ctx context.Context, t *script.Test, seed uint
 // targetedFaultNote explains to the student why the run contains faults that are not in the test.
 func targetedFaultNote(step *WrongStep) i18n.Text {
 	return i18n.Sprintf(
-		"The test's own faults did no harm. But server %d took a wrong step at %.3f s, so grade repeated the run and "+
-			"caused other faults from there.",
-		"测试本身的故障没有造成损害。但服务器 %d 在 %.3f 秒走错了一步，因此 grade 重复了这次运行，并从那里开始制造其他故障。",
+		"The run passed with the test's own faults. But server %d took a wrong step at %.3f s, so grade repeated the run and "+
+			"injected targeted faults at that point.",
+		"在测试本身的故障下，这次运行通过了。但服务器 %d 在 %.3f 秒走错了一步，因此 grade 重复了这次运行，并在那一刻注入了定向故障。",
 		step.Server, float64(step.Time)/float64(sim.Second))
 }

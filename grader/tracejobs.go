@@ -94,7 +94,7 @@ func (t *tracer) runJobs(ctx context.Context, jobs ...traceJob) {
 				traces = append(traces, recorded)
 				return
 			}
-			job.failure.Unread = []i18n.Text{i18n.New("The run takes another course when it is followed line by line, so no line is named.",
+			job.failure.Unread = []i18n.Text{i18n.New("The run behaves differently when it is traced line by line, so no source line is shown.",
 				"逐行跟踪时这次运行的过程会改变，因此没有指出代码行。")}
 		})
 	}

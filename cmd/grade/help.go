@@ -110,7 +110,7 @@ func (c *commands) exitCodesTopic() *cobra.Command {
 
     0   all tests passed
     1   at least one test failed
-    2   wrong usage, such as an unknown flag, part, folder or lab
+    2   usage error, such as an unknown flag, part, folder or lab
     3   the code was refused or does not compile
     4   the grader or the machine failed; no points are lost
   130   interrupted`,
@@ -147,5 +147,5 @@ grade init 生成的文件夹，或 2016 年以来 MIT 6.824 / 6.5840 的代码�
 }
 
 func (c *commands) commonFlagsTitle() string {
-	return c.Tr("Flags of all commands:", "所有命令通用的选项：")
+	return c.Tr("Global flags:", "所有命令通用的选项：")
 }

@@ -61,11 +61,11 @@ func (c *commands) root() *cobra.Command {
 	root.PersistentFlags().SortFlags = false
 	root.SetFlagErrorFunc(c.FlagError)
 
-	addGroup(root, c.Tr("Every day:", "日常使用："),
+	addGroup(root, c.Tr("Everyday commands:", "日常使用："),
 		c.student.InitCommand(), c.student.ListCommand(), c.student.WatchCommand(), c.student.ClinicCommand())
 	addGroup(root, c.Tr("When a test fails:", "测试失败时："),
 		c.student.ViewCommand(), c.student.DebugCommand(), c.student.ReplayCommand())
-	addGroup(root, c.Tr("Before you hand in:", "提交之前："),
+	addGroup(root, c.Tr("Before you submit:", "提交之前："),
 		c.student.RaceCommand(), c.student.VetCommand(), c.student.HuntCommand(), c.student.SoakCommand(),
 		c.student.BuildCommand())
 	batch := c.instructor.BatchCommand()

@@ -430,8 +430,8 @@ func (c *Course) check() error {
 	case c.Tests.Further != "" && c.Tests.Further != extraCount && c.Tests.Further != extraAdvice:
 		return choice("tests.further", []string{extraCount, extraAdvice}, c.Tests.Further)
 	case c.Tests.Further == extraAdvice && c.Profile == "":
-		return bad("tests.further", "the course's tests differ from year to year. Set edition, such as edition = %q",
-			"课程的测试每年不同。请设置 edition，例如 edition = %q", newyear.Newest)
+		return bad("tests.further", "the course's tests differ from year to year. Set the course year, such as edition = %q",
+			"课程的测试每年不同。请设置课程年份，例如 edition = %q", newyear.Newest)
 	case isOutOfRange(c.Safety.PartCap, 0, 100):
 		return between("safety.part_cap", 0, 100, *c.Safety.PartCap)
 	case isOutOfRange(c.Safety.TotalCap, 0, 100):

@@ -55,8 +55,8 @@ func (c *Course) validateExtraTests(file string, lab *grader.Lab) error {
 	}
 	if len(counted) == 0 {
 		return &CourseError{File: file, Key: "tests.further", Msg: i18n.Sprintf(
-			"%s has none of the tests of the lab %s, so nothing would count. Choose another lab or edition, or remove the setting",
-			"%s 没有实验 %s 的任何一项测试，所以没有测试可以计分。请换一个实验或 edition，或删除这项设置", c.Profile, lab.Name)}
+			"%s has none of the tests of the lab %s, so nothing would count. Choose another lab or course year (edition), or remove this setting",
+			"%s 没有实验 %s 的任何一项测试，所以没有测试可以计分。请换一个实验或课程年份（edition），或删除这项设置", c.Profile, lab.Name)}
 	}
 
 	for _, list := range []struct {
@@ -83,8 +83,8 @@ func (c *Course) validateExtraTests(file string, lab *grader.Lab) error {
 				zh = "%s 没有与 %s 对应的测试"
 			}
 			return &CourseError{File: file, Key: list.key, Msg: i18n.Sprintf(en, zh, c.Profile, name).Add(i18n.New(
-				", and further tests cost no points. Remove it here, or remove tests.further",
-				"，而额外的测试不计分。请在这里删除它，或删除 tests.further"))}
+				", and extra tests cost no points. Remove it here, or remove tests.further",
+				"，而额外测试不计分。请在这里删除它，或删除 tests.further"))}
 		}
 	}
 	return nil

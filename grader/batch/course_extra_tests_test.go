@@ -116,7 +116,7 @@ func TestAdviceKeepsSecrets(t *testing.T) {
 		t.Fatal(err)
 	}
 	g := course.score(lab, Entry{}, &Record{Verdict: Graded, Result: resultFailing(lab, "agreement/half", "election/duels")})
-	tally := regexp.MustCompile(`has too: 28 of 28\. Further tests: \d+ of \d+\.`)
+	tally := regexp.MustCompile(`Your course's tests: 28 of 28\. Extra tests: \d+ of \d+\.`)
 	for _, secret := range []bool{true, false} {
 		now := course.Due.Add(time.Hour)
 		if secret {
@@ -141,7 +141,7 @@ func TestAdviceKeepsSecrets(t *testing.T) {
 
 func TestMistakesWithFurtherTests(t *testing.T) {
 	for _, c := range []struct{ top, rest, want string }{
-		{"", "", "grade.toml:3: tests.further: the course's tests differ from year to year. Set edition"},
+		{"", "", "grade.toml:3: tests.further: the course's tests differ from year to year. Set the course year"},
 		{`edition = "raftlab"`, "", "tests.further: raftlab has none of the tests of the lab raft"},
 		{of2024 + "\nlab = \"kv\"", "", "tests.further: 6.5840-2024 has none of the tests of the lab kv"},
 		{of2020 + "\nparts = [\"2A\", \"2D\"]", "", "parts: 6.824-2020 has none of the tests of the part 2D"},

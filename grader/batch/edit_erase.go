@@ -329,7 +329,7 @@ func (e *eraser) checkOtherGrades(now *folder, lab *grader.Lab) error {
 	for _, s := range enrolledStudents(now.Roster) {
 		if before := e.StudentOf(&s.Ref); before == nil || before.Removed {
 			return &InputError{i18n.Sprintf(
-				"erasing %s would add %s to the grades. First withdraw the files with that name, or pass a class list that has its members",
+				"erasing %s would add %s to the grades. First withdraw the files with that name, or pass a roster that lists its members",
 				"抹除 %s 会让 %s 出现在成绩里。请先撤回含有这个名称的文件，或给出列有其成员的学生名单", e.student.ID, s.ID)}
 		}
 	}

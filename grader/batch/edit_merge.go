@@ -66,7 +66,7 @@ func Merge(s *Store, dirs []string) (int, error) {
 		}
 		if a, b := spec.settings(), other.spec.settings(); a.Key("") != b.Key("") {
 			return 0, i18n.Errorf(
-				"%s was graded in another way than the other folders. Different: %s. Grade it again with the tests of the others: grade batch SUBMISSIONS --out %s --lab %s --regrade=accept",
+				"%s was graded differently from the other folders. Differences: %s. Grade it again with the tests of the others: grade batch SUBMISSIONS --out %s --lab %s --regrade=accept",
 				"%s 的评分方式与其他文件夹不同。不同之处：%s。请使用其他文件夹的测试重新评分：grade batch SUBMISSIONS --out %s --lab %s --regrade=accept",
 				dir, i18n.Join(a.changes(&b), comma), dir, first)
 		}

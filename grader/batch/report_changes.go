@@ -286,7 +286,7 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 			lines = append(lines, i18n.Verbatim("  ").Add(tally))
 		}
 		if g.extraTests != nil {
-			lines = append(lines, i18n.New("  Further tests cost no points.", "  额外的测试不计分。"))
+			lines = append(lines, i18n.New("  Extra tests cost no points.", "  额外测试不计分。"))
 		}
 	}
 	for _, step := range g.Steps {

@@ -74,9 +74,9 @@ var (
 // checkPeople lists the assumptions about the students' identities and teams.
 func (r *review) checkPeople() {
 	r.noteAssumption("stranger",
-		i18n.New("A row fits nobody in the grade book or the downloads, so it counts as another student",
+		i18n.New("A row matches nobody in the grade book or the downloads, so it counts as another student",
 			"有一行与成绩册和下载文件里的学生都对不上，所以算作另一名学生"),
-		i18n.New("Write the name as in grades.csv, and pass the list again",
+		i18n.New("Write the name as in grades.csv, and pass the roster again",
 			"请使用 grades.csv 里的名称，再给出一次名单"),
 		rosterAssumption(roster.UnmatchedRow))
 
@@ -96,14 +96,14 @@ func (r *review) checkPeople() {
 		func(g *Grade) string { return string(gone[g.student]) })
 
 	r.noteAssumption("other-assignment",
-		i18n.New("A worksheet may belong to another assignment, because it has other numbers", "评分表里的编号变了，可能属于另一项作业"),
+		i18n.New("A worksheet may belong to another assignment, because its participant numbers differ", "评分表里的编号变了，可能属于另一项作业"),
 		i18n.New("Take the wrong one and its download back with --withdraw",
 			"请用 --withdraw 撤回给错的评分表和对应的下载文件"),
 		rosterAssumption(roster.OtherAssignment))
 
 	r.noteAssumption("twin-list",
-		i18n.New("An extension still counts, although a later list with the same name lacks it", "之后的同名名单里没有这次延期，但它仍然有效"),
-		i18n.New("To replace the earlier list, --withdraw it",
+		i18n.New("An extension still counts, although a later roster with the same name lacks it", "之后的同名名单里没有这次延期，但它仍然有效"),
+		i18n.New("To replace the earlier roster, --withdraw it",
 			"要取代较早的名单，请用 --withdraw 撤回它"),
 		rosterAssumption(roster.SameNameRoster))
 
@@ -115,25 +115,25 @@ func (r *review) checkPeople() {
 		rosterAssumption(roster.GroupKind))
 
 	r.noteAssumption("two-teams",
-		i18n.New("A list puts a student into two teams, and the first one counts", "名单把一名学生分到了两个小组，以第一个为准"),
-		i18n.New("Delete the wrong row, and pass the list again", "请删除错误的那一行，再给出一次名单"), rosterAssumption(roster.TwoTeams))
+		i18n.New("A roster puts a student into two teams, and the first one counts", "名单把一名学生分到了两个小组，以第一个为准"),
+		i18n.New("Delete the wrong row, and pass the roster again", "请删除错误的那一行，再给出一次名单"), rosterAssumption(roster.TwoTeams))
 
 	r.noteAssumption("unlisted-member",
-		i18n.New("A list names only a part of a team, so nobody else joins or leaves it", "名单只列出了小组的部分成员，所以没有别人加入或离开"),
-		i18n.New("Add all members to the list, former ones with another team or none, and pass it again",
+		i18n.New("A roster names only a part of a team, so nobody else joins or leaves it", "名单只列出了小组的部分成员，所以没有别人加入或离开"),
+		i18n.New("Add all members to the roster, former ones with another team or none, and pass it again",
 			"请把全部成员加进名单，已离开的写上别的小组或留空，再给出一次"),
 		rosterAssumption(roster.Unlisted))
 
 	r.noteAssumption("other-group",
-		i18n.New("Canvas names a file after another group than the team that it counts for", "Canvas 文件名里的小组与这份提交计入的小组不符"),
-		i18n.New("Pass that download together with a list of its teams, named as in Canvas",
+		i18n.New("The group in a Canvas file name differs from the team that gets the points", "Canvas 文件名里的小组与这份提交计入的小组不符"),
+		i18n.New("Pass that download together with a roster of its teams, named as in Canvas",
 			"请把该下载文件和它的分组名单一起给出，组名要与 Canvas 一致"),
 		r.filesOfOtherGroup())
 
 	c := r.folder.course
 	r.noteAssumption("former-team",
 		i18n.New("The last attempt counts for a former team", "最后一次提交计入的是以前的小组"),
-		i18n.New("If the new team made it, pass the new list together with the first download that has it",
+		i18n.New("If the new team made it, pass the new roster together with the first download that has it",
 			"如果它是新小组完成的，请把新名单和最早包含它的下载文件一起给出"),
 		lastAttemptWhere(func(g *Grade, a *roster.Attempt) bool {
 			since, alone := g.student.TeamSince()
@@ -262,14 +262,14 @@ func (r *review) checkTimes() {
 		}))
 
 	r.noteAssumption("stray-time",
-		i18n.New("A table has a time that fits no attempt, so it is not used", "表格里的时间与任何一次提交都对不上，所以没有使用"),
+		i18n.New("A table has a time that matches no attempt, so it is not used", "表格里的时间与任何一次提交都对不上，所以没有使用"),
 		pairFilesRemedy.Add(i18n.New(
-			". If a team is named, it has no code: correct its list, and pass that again",
+			". If a team is named, it has no code: correct its roster, and pass that again",
 			"。如果列出了小组，说明它没有代码：请改正它的名单，再给出一次")), rosterAssumption(roster.UnmatchedTime))
 	r.checkSeparateTimes()
 
 	r.noteAssumption("late-before-deadline",
-		i18n.New("Marked as late, but the time in the class list is before the deadline", "标记为迟交，但学生名单里的时间早于截止时间"),
+		i18n.New("Marked as late, but the time in the roster is before the deadline", "标记为迟交，但学生名单里的时间早于截止时间"),
 		i18n.New("Correct the time or the deadline, and pass that file again", "请改正提交时间或截止时间，再给出一次该文件"),
 		countedAttemptsWhere(func(_ *Grade, a *roster.Attempt) bool {
 			at, _ := c.resolveTime(a.When())
@@ -282,7 +282,7 @@ func (r *review) checkTimes() {
 			"请改正截止时间、延期或提交时间（UTC 时间要带 Z），再给出一次该文件。如果漏了较早的下载文件，请补上"), r.lateWithoutMark())
 
 	r.noteAssumption("clock-change",
-		i18n.New("A change of the clocks may decide about a late day", "夏令时的切换可能影响迟交天数"), i18n.New(
+		i18n.New("Daylight saving time may affect the number of late days", "夏令时的切换可能影响迟交天数"), i18n.New(
 			"Set time_zone",
 			"请设置 time_zone"),
 		countedAttemptsWhere(func(g *Grade, _ *roster.Attempt) bool {
@@ -323,7 +323,7 @@ func (r *review) checkParts() {
 
 	r.noteAssumption("backdated-teams",
 		i18n.New("Teams that came without a download count for all earlier attempts", "分组名单没有和下载文件一起给出，所以适用于之前的所有提交"),
-		i18n.New("If they began later, --withdraw the list, and pass it together with their first download",
+		i18n.New("If they began later, --withdraw the roster, and pass it together with their first download",
 			"如果分组开始得更晚，请用 --withdraw 撤回名单，再和这些小组的第一份下载文件一起给出"),
 		rosterAssumption(roster.Backdated))
 

@@ -43,8 +43,8 @@ func (s *Store) readReviewStates() (all map[string]reviewState, err error) {
 		return nil, nil
 	}
 	if err == nil && json.Unmarshal(data, &all) != nil {
-		err = i18n.Errorf("%s is damaged. Restore it from a backup, or delete it to forget which grades have fallen",
-			"%s 已损坏。请从备份中恢复；删除它也可以，但会丢失哪些成绩下降过的记录", s.reviewStatesFile())
+		err = i18n.Errorf("%s is damaged. Restore it from a backup, or delete it to forget which grades were lowered",
+			"%s 已损坏。请从备份中恢复；删除它也可以，但会丢失哪些成绩下调过的记录", s.reviewStatesFile())
 	}
 	return all, err
 }
@@ -90,8 +90,8 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 
 	if lowered != nil {
 		r.addUnresolved(i18n.Sprintf(
-			"Grades that have fallen: %s. To see why: --explain STUDENT. If they are right: --confirm STUDENTS, or --confirm all",
-			"下降的成绩：%s。查看原因：--explain STUDENT。确认无误：--confirm STUDENTS 或 --confirm all", i18n.Join(lowered, comma)))
+			"Lowered grades: %s. To see why: --explain STUDENT. If they are right: --confirm STUDENTS, or --confirm all",
+			"下调的成绩：%s。查看原因：--explain STUDENT。确认无误：--confirm STUDENTS 或 --confirm all", i18n.Join(lowered, comma)))
 	}
 }
 

@@ -223,6 +223,6 @@ func announceNewTeams(old, now *folder, notify func(i18n.Text)) {
 	}
 
 	notify(i18n.Sprintf(
-		"Earlier attempts now have other teams: %s. If these teams began later, take the list back with --withdraw, and pass it together with their first download",
+		"Earlier attempts now have other teams: %s. If these teams began later, --withdraw the roster, and pass it together with their first download",
 		"之前的提交换了小组：%s。如果新的分组开始得更晚，请用 --withdraw 撤回名单，再和这些小组的第一份下载文件一起给出", joinFirstTen(names)))
 }

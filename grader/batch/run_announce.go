@@ -150,7 +150,7 @@ func (b *batchRun) describeEarlierVersions(f *ledger.File) (what []i18n.Text, re
 	replaces = what != nil
 	if others != nil {
 		what = append(what, i18n.Sprintf(
-			"earlier lists still count, unless you --withdraw them: %s",
+			"earlier rosters still count, unless you --withdraw them: %s",
 			"之前的名单仍然有效，除非用 --withdraw 撤回：%s", joinFirstTen(others)))
 	}
 	return what, replaces

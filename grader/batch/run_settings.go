@@ -109,7 +109,7 @@ func (b *batchRun) chooseSettings(goRelease string) (err error) {
 	b.spec.Hash = b.lab.Hash
 	if old.Go != goRelease {
 		b.notify(i18n.Sprintf(
-			"Warning: %s was graded with %s, and this machine has %s. The same seed gives other runs with another Go release.",
+			"Warning: %s was graded with %s, and this machine has %s. The same seed produces different runs with a different Go release.",
 			"警告：%s 是用 %s 评分的，而这台机器上是 %s。Go 版本不同时，同一个种子会产生不同的运行。", b.o.Store.dir, old.Go, goRelease))
 	}
 
@@ -169,7 +169,7 @@ func (b *batchRun) announceKeptResults() {
 		"保留原有结果的学生：%d 名。此后有变化的是：%s。想知道重新评分会改变哪些成绩，请加上 --regrade。", kept, i18n.Join(why, comma)))
 	if testsMissing {
 		b.o.Tell(i18n.New(
-			"Their tests are not in the results folder, so new submissions are graded with others.",
+			"Their tests are not in the results folder, so new submissions are graded with different tests.",
 			"结果文件夹里没有他们的测试，所以新的提交使用别的测试评分。"))
 	}
 	if moved := b.movedTests(); len(moved) > 0 {
@@ -218,7 +218,7 @@ func (s *Spec) changes(now *Spec) []i18n.Text {
 	}{
 		{"the tests of the lab", "实验的测试", a.Hash, b.Hash},
 		{"the parts", "评分的部分", fmt.Sprint(a.Parts), fmt.Sprint(b.Parts)},
-		{"the edition", "课程年份", a.Profile, b.Profile},
+		{"the course year", "课程年份", a.Profile, b.Profile},
 		{"the Raft below the service", "服务所用的 Raft", a.Raft, b.Raft},
 		{"the modules", "允许的模块", fmt.Sprint(a.Modules), fmt.Sprint(b.Modules)},
 		{"the folder in the submissions", "提交里的文件夹", a.Folder, b.Folder},

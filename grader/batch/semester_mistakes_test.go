@@ -101,7 +101,7 @@ func gradeFiles(t *testing.T, out string) map[string]string {
 // grades.
 func TestFilesApart(t *testing.T) { eachSeed(t, playApart) }
 
-var aboutTimes = regexp.MustCompile(`Without a submission time|separate commands|fits no attempt|shows a newer attempt`)
+var aboutTimes = regexp.MustCompile(`Without a submission time|separate commands|matches no attempt|shows a newer attempt`)
 
 func playApart(t *testing.T, r *rand.Rand) {
 	s := newSemester(t, r, false)

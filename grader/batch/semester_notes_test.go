@@ -64,7 +64,7 @@ func (a workspace) checkIneffectiveInputs(r *rand.Rand) {
 	before := a.run("c.toml", "all.csv").finalPoints()
 
 	check := func(input, name string, b *GradeBook) {
-		named := regexp.MustCompile(`(No effect|no limit|fits nobody)[^:]*: ` + name).MatchString(fmt.Sprint(b.Unresolved))
+		named := regexp.MustCompile(`(No effect|no limit|matches nobody)[^:]*: ` + name).MatchString(fmt.Sprint(b.Unresolved))
 		if changes := b.finalPoints()["ana"] != before["ana"] || b.finalPoints()["ben"] != before["ben"]; changes == named {
 			a.Errorf("%s%s: grades %v, before %v, notes %v", base, input, b.finalPoints(), before, b.Unresolved)
 		}
@@ -95,8 +95,8 @@ func (a workspace) checkRemedy(r *rand.Rand) {
 		args, remedy       string
 		note               string
 	}{
-		{"x.csv", "email,extended until\n9@example.org,2026-12-01 10:00", "email,extended until\n1@example.org,", "1 1.csv x.csv", "x.csv", "fits nobody.*9@example.org.*pass the list again"},
-		{"x.csv", "email,submitted\n9@example.org,2026-12-01 10:00", "", "1 1.csv x.csv", "--withdraw=x.csv", "fits no attempt.*--withdraw"},
+		{"x.csv", "email,extended until\n9@example.org,2026-12-01 10:00", "email,extended until\n1@example.org,", "1 1.csv x.csv", "x.csv", "matches nobody.*9@example.org.*pass the roster again"},
+		{"x.csv", "email,submitted\n9@example.org,2026-12-01 10:00", "", "1 1.csv x.csv", "--withdraw=x.csv", "matches no attempt.*--withdraw"},
 		{"x.csv", "", "", "1.csv", "1 1.csv", "together with its own table"},
 		{"x.toml", "seeds.count = 2\n" + course, "seeds.count = 2\n" + course, "1 1.csv x.toml", "--regrade=accept", "the seeds.*--regrade=accept"},
 		{"x.toml", "late.max_days = 0\n" + course, course, "1 1.csv x.toml", "x.toml", "max_days. Delete it"},

@@ -170,7 +170,7 @@ func (s *Store) Record(key string) *Record {
 // resource usage do too.
 func (s *Store) Put(key string, r *Reply) error {
 	if !isKey(key) {
-		return fmt.Errorf("%q is no key", key)
+		return fmt.Errorf("%q is not a record key", key)
 	}
 
 	if r.Trace != nil || r.Interview != nil {
@@ -235,7 +235,7 @@ func (s *Store) hasSubmission(hash string) bool {
 // Submission returns a stored submission.
 func (s *Store) Submission(hash string) (*Files, error) {
 	if !isKey(hash) {
-		return nil, fmt.Errorf("%q is no hash of a submission", hash)
+		return nil, fmt.Errorf("%q is not a submission hash", hash)
 	}
 	b, err := os.ReadFile(s.path("submissions", hash, ".zip"))
 	if err != nil {
@@ -261,7 +261,7 @@ func (s *Store) putLab(hash string, packed []byte) error {
 // store labs. For their folders, Lab finds only built-in labs, and returns fs.ErrNotExist for a custom lab.
 func (s *Store) Lab(hash string) (*grader.Lab, error) {
 	if !isKey(hash) {
-		return nil, fmt.Errorf("%q is no hash of a lab", hash)
+		return nil, fmt.Errorf("%q is not a lab hash", hash)
 	}
 
 	name := s.path("labs", hash, ".zip")

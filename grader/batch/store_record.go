@@ -185,9 +185,9 @@ func ParseRecord(b []byte) (*Record, error) {
 	case r.Format != RecordFormat:
 		return nil, fmt.Errorf("expected a record of format %d, found %d", RecordFormat, r.Format)
 	case r.Key != r.Spec.Key(r.Submission):
-		return nil, errors.New("the record's key is not that of its submission and spec: it was altered, or is another grader's")
+		return nil, errors.New("the record's key does not match its submission and spec: it was altered, or another grader wrote it")
 	case r.Verdict == "" || (r.Verdict == Graded) != (r.Result != nil):
-		return nil, fmt.Errorf("a record with the verdict %q must have a result just if it is graded", r.Verdict)
+		return nil, fmt.Errorf("a record with the verdict %q must have a result if and only if it is graded", r.Verdict)
 	}
 	return &r, nil
 }

@@ -104,7 +104,7 @@ func (s *Store) writeFeedbackArchive(b *GradeBook, v view, system lms.System) er
 
 	if used && unreached != nil {
 		b.Notes = append(b.Notes, i18n.Sprintf(
-			"%s takes no feedback file for these students, so send them their folders in students/: %s",
+			"%s can't deliver a feedback file to these students, so send them their folders in students/: %s",
 			"%s 无法接收这些学生的反馈文件，请把 students/ 里各自的文件夹发给他们：%s", system, strings.Join(unreached, ", ")))
 	}
 

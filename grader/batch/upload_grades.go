@@ -244,7 +244,7 @@ func findUnmatched(r *roster.Roster) (names []string, err error) {
 		if i >= 0 && err == nil {
 			err = i18n.Errorf(
 				"%s submitted, but is not in the grade book of %s. It could be %s, who would get 0. Export the grade book again, "+
-					"or pass a class list with both names, too. If the student has left the course: --remove %q",
+					"or also pass a roster with both names. If the student has left the course: --remove %q",
 				"%s 提交了作业，但不在 %s 的成绩册里。可能就是 %s，而后者会得到 0 分。请重新导出成绩册，或同时给出含有两个名称的学生名单。如果该学生已退课：--remove %q",
 				s.ID, withoutSubmission[i].system, cmp.Or(withoutSubmission[i].Name, withoutSubmission[i].ID), s.ID)
 		}
@@ -516,7 +516,7 @@ func (u *uploader) noteGroups(books []lmsBook) bool {
 
 	slices.Sort(without)
 	u.Notes = append(u.Notes, i18n.Sprintf(
-		"Some files have other names than the students in the grade book, such as %s. If they are from groups, pass a class list with the "+
+		"Some file names don't match the students in the grade book, such as %s. If they are from groups, pass a roster with the "+
 			"columns name and group, too. Students without a file get no grade until then: %s",
 		"有些文件的名称与成绩册里的学生不同，例如 %s。如果它们来自小组，请同时给出带有 name 和 group 两列的学生名单。在此之前，没有文件的学生不会得到成绩：%s",
 		example, joinFirstTen(without)))

@@ -150,8 +150,8 @@ func (r *review) checkUploads(u *uploader) {
 	for _, column := range u.assumedColumns {
 		if !r.updateConfirmation(wholeClass, "guessed-column", column) {
 			r.addUnresolved(i18n.Sprintf(
-				"The grades go to the assignment %q, which is a guess. To choose one, set assignment to its full name in the course file",
-				"成绩会写入作业 %q，但这只是推测。要自己指定，请在课程文件里把 assignment 设为作业的全名", column).Add(confirmHint))
+				"The grades go to the assignment %q, which is an assumption. To choose one, set assignment to its full name in the course file",
+				"成绩会写入作业 %q，但这只是假设。要自己指定，请在课程文件里把 assignment 设为作业的全名", column).Add(confirmHint))
 		}
 	}
 }

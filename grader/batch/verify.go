@@ -60,7 +60,7 @@ func Verify(ctx context.Context, command []string, r *Record, files *Files, lab 
 	spec.Lab = lab.Name
 	if files.Hash() != r.Submission {
 		v.Differences = append(v.Differences,
-			fmt.Sprintf("the submission is another: the record says %s, this is %s", r.Submission, files.Hash()))
+			fmt.Sprintf("the submission differs: the record says %s, this is %s", r.Submission, files.Hash()))
 	}
 
 	packed, err := packLab(lab)
@@ -252,7 +252,7 @@ func (v *Verification) compareResult(was, all *grader.Result) {
 			t := &was.Parts[i].Tests[k]
 			if t.Part != was.Parts[i].Name {
 				v.Differences = append(v.Differences,
-					fmt.Sprintf("%s/%s: it stands in the part %s", t.Part, t.Name, was.Parts[i].Name))
+					fmt.Sprintf("%s/%s: it is listed under the part %s", t.Part, t.Name, was.Parts[i].Name))
 			}
 			had[t.Part+"/"+t.Name] = true
 		}
@@ -291,7 +291,7 @@ func (v *Verification) compareResult(was, all *grader.Result) {
 		if again := parts[p.Name]; again != nil {
 			v.compareValue(p.Name+": status", p.Status, again.Status)
 			v.comparePoints(p.Name+": points", p.Points, again.Points)
-			v.comparePoints(p.Name+": most points", p.Max, again.Max)
+			v.comparePoints(p.Name+": maximum points", p.Max, again.Max)
 		}
 	}
 	v.compareValue("hash of all traces", was.Hash, is.Hash)
@@ -306,7 +306,7 @@ func (v *Verification) compareResult(was, all *grader.Result) {
 		v.comparePoints("points", was.Points, is.Points)
 	}
 	if v.lab == nil || was.Max != most {
-		v.comparePoints("most points", was.Max, is.Max)
+		v.comparePoints("maximum points", was.Max, is.Max)
 	}
 	v.compareValue("status", was.Status, is.Status)
 }
@@ -331,13 +331,13 @@ func (v *Verification) compareExtraTests(was, is *grader.Result) *grader.Result 
 func (v *Verification) compareTest(was, is *grader.TestResult) {
 	name := was.Part + "/" + was.Name
 	if is == nil {
-		v.Differences = append(v.Differences, name+": the record has it, graded again it is not there")
+		v.Differences = append(v.Differences, name+": it is in the record, but not in the new grading")
 		return
 	}
 
 	v.compareValue(name+": status", was.Status, is.Status)
 	v.comparePoints(name+": points", was.Points, is.Points)
-	v.comparePoints(name+": most points", was.Max, is.Max)
+	v.comparePoints(name+": maximum points", was.Max, is.Max)
 	v.compareValue(name+": runs", len(was.Runs), len(is.Runs))
 	for r := range min(len(was.Runs), len(is.Runs)) {
 		a := &was.Runs[r]
@@ -353,5 +353,5 @@ func (v *Verification) compareTest(was, is *grader.TestResult) {
 		}
 		return fmt.Sprint(t.Failure.Property)
 	}
-	v.compareValue(name+": property that broke", property(was), property(is))
+	v.compareValue(name+": violated property", property(was), property(is))
 }

@@ -99,11 +99,11 @@ func TestTamperedResultsAreFound(t *testing.T) {
 		{"the lab's hash", func(r *Record) { r.Result.LabHash = "0" }, "result.labHash: the record says 0"},
 		{"all points", func(r *Record) { r.Result.Points += 5 }, "points: the record says "},
 		{"a test's points", func(r *Record) { bad(r).Points = 3 }, "points: the record says 3, graded again it is 0"},
-		{"a test's most points", func(r *Record) { bad(r).Max = 0.5 }, "most points: the record says 0.5"},
+		{"a test's maximum points", func(r *Record) { bad(r).Max = 0.5 }, "maximum points: the record says 0.5"},
 		{"a part's points", func(r *Record) { r.Result.Parts[0].Points = 99 }, "persistence: points: the record says 99"},
 		{"a test that passed after all", func(r *Record) { bad(r).Status, bad(r).Failure = grader.Passed, nil }, "status: the record says passed, graded again it is failed"},
 		{"a run that passed after all", func(r *Record) { bad(r).Runs[0].Status = grader.Passed }, "status: the record says passed"},
-		{"another property", func(r *Record) { bad(r).Failure.Property = "No Panic" }, "property that broke: the record says No Panic"},
+		{"another property", func(r *Record) { bad(r).Failure.Property = "No Panic" }, "violated property: the record says No Panic"},
 		{"another explanation", func(r *Record) { bad(r).Failure.Message.En += "!" }, "failure.message.en: the record says"},
 		{"a measured number", func(r *Record) { r.Result.Parts[0].Tests[0].Runs[0].RPCs++ }, "rpcs: the record says"},
 		{"a test that is left out", func(r *Record) {
@@ -116,7 +116,7 @@ func TestTamperedResultsAreFound(t *testing.T) {
 			p.Tests = append(p.Tests, p.Tests[0])
 			p.Points += p.Tests[0].Points
 		}, "persistence: points: the record says"},
-		{"a test that there is not", func(r *Record) { bad(r).Name = "easy" }, "persistence/easy: the record has it, graded again it is not there"},
+		{"a test that there is not", func(r *Record) { bad(r).Name = "easy" }, "persistence/easy: it is in the record, but not in the new grading"},
 		{"a verdict", func(r *Record) { r.Verdict, r.Result, r.Reason = NoBuild, nil, i18n.Verbatim("x") }, "verdict: the record says does not build, graded again it is graded"},
 	} {
 		altered := cloneRecord(t, r)

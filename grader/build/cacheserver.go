@@ -186,7 +186,7 @@ func ServeCache(r io.Reader, w io.Writer) error {
 		if err := in.Decode(&request); err == io.EOF {
 			return nil
 		} else if err != nil {
-			return fmt.Errorf("the go command's request for its cache: %w", err)
+			return fmt.Errorf("reading the go command's cache request: %w", err)
 		}
 
 		answer := response{ID: request.ID}

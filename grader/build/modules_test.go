@@ -90,7 +90,7 @@ func TestModuleCache(t *testing.T) {
 		{name: "the highest version that is asked for", goMod: "module example.com/lab\n\ngo 1.16\n" + requireLog + "require example.org/text v1.0.0\n", code: usesLog},
 		{name: "a new go.mod names all", goMod: "module example.com/lab\n\ngo 1.22\n" + requireLog + "require example.org/text v1.1.0 // indirect\n", code: usesLog},
 		{"go.mod lacks the module", "module example.com/lab\n\ngo 1.22\n", usesLog, nil, submission.Compile,
-			"raft/log.go:3:8: can't import \"example.org/log\": no module in go.mod has this package\n    Run: go get example.org/log"},
+			"raft/log.go:3:8: can't import \"example.org/log\": no module in go.mod provides this package\n    Run: go get example.org/log"},
 		{"the machine lacks the module", "module example.com/lab\n\ngo 1.22\n\nrequire example.org/log v1.3.0\n", usesLog, nil, submission.Compile,
 			"module example.org/log@v1.3.0 is not on this machine\n    Run in the folder of go.mod: go mod download"},
 		{"a folder that isn't there", "module example.com/lab\n\ngo 1.22\n" + requireLog + "replace example.org/log => ../log\n", usesLog, nil, submission.Compile,

@@ -100,7 +100,7 @@ func (p *planner) visit(importPath string) error {
 	case p.keys[importPath] != "":
 		return nil
 	case p.visited[importPath]:
-		return fmt.Errorf("package %s imports itself by way of others", importPath)
+		return fmt.Errorf("package %s is part of an import cycle", importPath)
 	}
 
 	p.visited[importPath] = true

@@ -527,7 +527,7 @@ func (c *Checker) checkVoteMajority(r *sim.Record, s *server) {
 	c.breakRule(&Violation{
 		Property: ElectionSafety, Time: r.T, Server: r.Node, Peer: -1,
 		Message: i18n.Sprintf(
-			"server %d became leader of term %d, but it can have received votes from at most %d of %d servers in that term%v",
+			"server %d became leader of term %d, but at most %d of %d servers could have sent it a vote in that term%v",
 			"服务器 %d 成为任期 %d 的领导者，但在该任期内，它最多只可能收到 %[4]d 台服务器中 %[3]d 台的选票%[5]v",
 			r.Node, s.term, votes, c.groupSize, since),
 		Expected: i18n.Sprintf("votes from at least %d servers", "至少 %d 台服务器的选票", majority),
@@ -760,7 +760,7 @@ func (c *Checker) checkCommit(r *sim.Record, cmdText string) {
 	report(&Violation{
 		Property: CommitWithoutMajority, Time: r.T, Server: r.Node, Peer: -1,
 		Message: i18n.Sprintf(
-			"server %d applied %s at index %d, but no leader can have committed it yet: no majority had confirmed "+
+			"server %d applied %s at index %d, but no leader could have committed it yet: no majority had confirmed "+
 				"this entry, or a later one, to the leader in whose term it was started",
 			"服务器 %d 在索引 %[3]d 处应用了 %[2]s，但还没有领导者能够提交它："+
 				"该条目或更后的条目，还没有在其任期内由多数派向该任期的领导者确认",

@@ -46,10 +46,10 @@ func (c *Checker) checkFlags(r *sim.Record) {
 	v := c.reportHarmless(r, ApplyIntegrity, i18n.Sprintf(
 		"server %d sent an ApplyMsg for index %d in which both CommandValid and SnapshotValid are true",
 		"服务器 %d 为索引 %d 发送的 ApplyMsg 中，CommandValid 和 SnapshotValid 同时为 true", r.Node, int64(r.Index)))
-	v.Expected = i18n.New("CommandValid = false in a snapshot, or a service may take it for a command",
+	v.Expected = i18n.New("CommandValid = false in a snapshot, or a service may mistake it for a command",
 		"快照消息中 CommandValid = false，否则服务可能把它当成命令")
 	if r.Kind == sim.RecApply {
-		v.Expected = i18n.New("SnapshotValid = false in a command, or a service may take it for a snapshot",
+		v.Expected = i18n.New("SnapshotValid = false in a command, or a service may mistake it for a snapshot",
 			"命令消息中 SnapshotValid = false，否则服务可能把它当成快照")
 	}
 }

@@ -38,7 +38,7 @@ var causes = map[string]i18n.Text{
 	"wrong-snapshot": i18n.New(
 		"Restore got %s bytes that Snapshot never returned: pass the Snapshot of the ApplyMsg",
 		"Restore 收到的 %s 字节不是 Snapshot 返回的：请传入 ApplyMsg 的 Snapshot"),
-	"wrong-peer":  i18n.New("a message was sent to server %s of %s", "消息发给了服务器 %s，而服务器共 %s 台"),
+	"wrong-peer":  i18n.New("a message was sent to server %s, but there are only %s servers", "消息发给了服务器 %s，而服务器共 %s 台"),
 	"kit-changed": i18n.New("the program changed the lab's framework: %s", "程序改动了实验框架：%s"),
 	"memory-changed": i18n.New(
 		"the program's memory was corrupted outside of the Go language",

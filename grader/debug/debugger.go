@@ -80,7 +80,7 @@ func init() {
 		},
 		{
 			name: "when", short: "w", args: "VAR",
-			help: i18n.New("go back to the step that set a variable; again: to the one before",
+			help: i18n.New("go back to the step that set a variable; repeat to go further back",
 				"回到给变量赋值的那一步；重复则继续往前"),
 			run: (*Debugger).when,
 		},
@@ -96,7 +96,7 @@ func init() {
 		},
 		{
 			name: "messages", short: "m", args: "",
-			help: i18n.New("list the messages that are on their way", "列出在途消息"),
+			help: i18n.New("list the messages in flight", "列出在途消息"),
 			run:  func(d *Debugger, _ string) string { return d.messages() },
 		},
 		{
@@ -326,7 +326,7 @@ func (d *Debugger) state(arg string) string {
 func (d *Debugger) messages() string {
 	all := d.rec.InFlight(d.current)
 	if len(all) == 0 {
-		return d.formatLine("no message is on its way", "没有在途消息")
+		return d.formatLine("no messages are in flight", "没有在途消息")
 	}
 	var b strings.Builder
 	for _, m := range all {
@@ -387,7 +387,7 @@ func (d *Debugger) help() string {
 	for _, c := range commands {
 		fmt.Fprintf(&b, "  %-32s %s\n", c.name+", "+c.short+" "+c.args, c.help.In(d.lang))
 	}
-	b.WriteString("\n" + d.formatLine("An empty line is next. A semicolon separates commands. The Tab key completes commands and variables.", "空行等于 next。多条命令用分号分隔。Tab 键补全命令和变量。"))
+	b.WriteString("\n" + d.formatLine("An empty line runs the command next. A semicolon separates commands. The Tab key completes commands and variables.", "空行等于 next。多条命令用分号分隔。Tab 键补全命令和变量。"))
 	return b.String()
 }
 

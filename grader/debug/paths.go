@@ -78,10 +78,10 @@ func (d *Debugger) pathsOfStep() string {
 // execution trace reached its size limit, or 0 if there is no trace.
 func (d *Debugger) notTracedMessage(end sim.Time) string {
 	if end > 0 {
-		return d.formatLine("the recording of these statements is full at %s; jump to an earlier step, and type paths",
-			"这些语句的记录在 %s 已满；请用 jump 跳到更早的步骤，再输入 paths", formatTime(end))
+		return d.formatLine("the execution trace reached its size limit at %s; jump to an earlier step, and type paths",
+			"执行轨迹在 %s 达到了大小上限；请用 jump 跳到更早的步骤，再输入 paths", formatTime(end))
 	}
-	return d.formatLine("this run can't be followed line by line that far", "无法逐行跟踪这次运行到那么远")
+	return d.formatLine("this run can't be traced line by line that far", "无法逐行跟踪这次运行到那么远")
 }
 
 // defaultPeriod returns the interval that the paths command covers if the user gives no time. For a liveness failure,

@@ -82,6 +82,6 @@ func (d *Debugger) formatEarlierAssignments(v variable) string {
 	if places == nil {
 		return ""
 	}
-	return d.formatLine("Earlier assignments to %s, the last one of each line:",
+	return d.formatLine("Earlier assignments to %s (the latest for each source line):",
 		"此前对 %s 的赋值（每行只列最后一次）：", v.field) + b.String()
 }

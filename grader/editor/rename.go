@@ -54,7 +54,7 @@ func (w *Workspace) Rename(texts Files, name string, at int, to string) (edits [
 	after := changed.errors()
 	if len(after) > len(before) {
 		isNew := func(msg string) bool { return !slices.Contains(before, msg) }
-		return nil, i18n.Sprintf("%s can't be called %s: %s", "%s 不能改名为 %s：%s",
+		return nil, i18n.Sprintf("Can't rename %s to %s: %s", "%s 不能改名为 %s：%s",
 			old, to, after[max(0, slices.IndexFunc(after, isNew))])
 	}
 
@@ -67,7 +67,7 @@ func (w *Workspace) Rename(texts Files, name string, at int, to string) (edits [
 	}
 	if _, _, _, decl := changed.resolveAt(name, start); len(changed.findUses(decl)) != len(uses) {
 		return nil, i18n.Sprintf(
-			"%s can't be called %s: some of its uses would mean another %[2]s.",
+			"Can't rename %s to %s: some of its uses would refer to another %[2]s.",
 			"%s 不能改名为 %s：有些地方会指向另一个 %[2]s。", old, to)
 	}
 	return edits, i18n.Text{}

@@ -85,7 +85,7 @@ func (p *process) waitForDelve(ctx context.Context) error {
 	case <-p.output.listening:
 		return nil
 	case <-p.ended:
-		return fmt.Errorf("dlv has ended: %s", strings.TrimSpace(p.output.String()))
+		return fmt.Errorf("dlv exited: %s", strings.TrimSpace(p.output.String()))
 	case <-ctx.Done():
 		return ctx.Err()
 	}

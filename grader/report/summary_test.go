@@ -133,7 +133,7 @@ func TestPanicWithTheSameCauseKeepsItsPlace(t *testing.T) {
 	f.Kind = check.Fault
 	f.Property = string(check.NoPanic)
 	out := renderUnwrapped(report.Options{}, res)
-	if report.FixFirst(res).Failure == f || !strings.Contains(out, "a panic at raft/apply.go:3 follows") {
+	if report.FixFirst(res).Failure == f || !strings.Contains(out, "followed by a panic at raft/apply.go:3") {
 		t.Errorf("want the safety failure, and then the place of the panic:\n%s", out)
 	}
 }
@@ -143,7 +143,7 @@ func TestStoppedGradingShowsNoTotals(t *testing.T) {
 	res.Parts[0].Tests[0].InCourse = new(true)
 	res.Parts[1].Status, res.Parts[1].Tests = grader.Skipped, []grader.TestResult{{Status: grader.Skipped, InCourse: new(true)}}
 	out := string(render(report.Options{}, res))
-	if !strings.Contains(out, "FAILED  stopped after 1 of 2 tests") || strings.Contains(out, "your course") {
+	if !strings.Contains(out, "FAILED  stopped after 1 of 2 tests") || strings.Contains(out, "Your course's tests") {
 		t.Errorf("want the number of tests that ran, and no count of the course's tests:\n%s", out)
 	}
 }

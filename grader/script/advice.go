@@ -26,7 +26,7 @@ var assertions = []string{
 }
 
 // errAdviceOnly aborts a failed assertion without ending the test.
-var errAdviceOnly = errors.New("the claim has failed without harm")
+var errAdviceOnly = errors.New("the assertion failed, but is only advice")
 
 // callAssertion calls the assertion m and handles its keyword argument "harm". If the assertion fails but is only
 // advice, the result is None and the test continues.
@@ -38,7 +38,7 @@ func (r *runner) callAssertion(m method, a call) (starlark.Value, error) {
 
 	harm, ok := a.kw[i][1].(starlark.Bool)
 	if !ok {
-		return nil, fmt.Errorf("%s: harm is True or False, found %s", a.name, a.kw[i][1])
+		return nil, fmt.Errorf("%s: harm must be True or False, found %s", a.name, a.kw[i][1])
 	}
 	a.kw = slices.Concat(a.kw[:i], a.kw[i+1:])
 

@@ -171,7 +171,7 @@ func (r *runner) catchUpViolation(leader int, within sim.Time, target targetInde
 			"服务器 %d 在 %d 毫秒内没有追上进度，尽管它能联系到领导者服务器 %d，后者已应用到索引 %d",
 			late[0], within/sim.Millisecond, leader, index),
 		Expected: i18n.Sprintf(
-			"all servers apply index %d, also without a new command",
+			"all servers apply index %d, even without a new command",
 			"即使没有新命令，所有服务器也会应用到索引 %d", index),
 		Found: i18n.Sprintf("%v; %v", "%v；%v", r.describeApplied(), r.describeServers(r.reachable())),
 	}

@@ -237,7 +237,7 @@ func (r *runner) clientNode(i int) (node int, err error) {
 func readAnswer(o *history.Operation, e *sim.Effect) error {
 	results, err := wire.ParseTexts(e.Data)
 	if err != nil || len(results) == 0 {
-		return fmt.Errorf("answered what is no answer: %v", err)
+		return fmt.Errorf("malformed answer: %v", err)
 	}
 
 	o.Err = results[0]

@@ -138,7 +138,7 @@ func (ld *loader) declareLab(
 	}
 
 	if ld.lab.Hints < -1 {
-		return nil, fmt.Errorf("hints is how many steps of hints a failure gives away, or -1 for all, found %d",
+		return nil, fmt.Errorf("hints is the number of hints that a failure reveals, or -1 for all, found %d",
 			ld.lab.Hints)
 	}
 	if ld.lab.MaxLog < 0 {
@@ -172,7 +172,7 @@ func (ld *loader) declarePart(
 		return nil, err
 	}
 	if p.Name == "" || strings.ContainsAny(p.Name, "/ \t\n") {
-		return nil, fmt.Errorf("a part's name has no space and no slash, found %q", p.Name)
+		return nil, fmt.Errorf("a part's name must not contain spaces or slashes, found %q", p.Name)
 	}
 
 	names, err := stringList("also", also)
@@ -254,7 +254,7 @@ func (ld *loader) declareTest(
 	}
 
 	if ld.part == nil || len(ld.lab.Parts) == 0 {
-		return nil, errors.New("test(...) stands before part(...)")
+		return nil, errors.New("test(...) is called before part(...)")
 	}
 	if t.Name == "" {
 		t.Name = t.fn.Name()
@@ -265,20 +265,20 @@ func (ld *loader) declareTest(
 
 	switch {
 	case strings.ContainsAny(t.Name, "/ \t\n") || t.Name == "lambda":
-		return nil, fmt.Errorf("a test's name has no space and no slash, found %q", t.Name)
+		return nil, fmt.Errorf("a test needs a name without spaces or slashes, found %q", t.Name)
 	case t.Seeds < 1 || t.Seeds > maxSeeds:
 		return nil, fmt.Errorf("test %s: expected 1 to %d seeds, found %d", t.Name, maxSeeds, t.Seeds)
 	case t.Config.Preempt < -1 || t.Config.Preempt > 4:
-		return nil, fmt.Errorf("test %s: preempt is 0 to 4, or -1 for 'as the seed says', found %d",
+		return nil, fmt.Errorf("test %s: preempt is 0 to 4, or -1 to derive it from the seed, found %d",
 			t.Name, t.Config.Preempt)
 	case t.Config.Component != "" && (!slices.Contains(ld.lab.Packages, t.Config.Component) || t.Clients > 0):
 		return nil, fmt.Errorf("test %s: component is one of the lab's packages, for a test without clients, "+
 			"found %q", t.Name, t.Config.Component)
 	case t.CourseTest != "" && ld.part.Editions != nil && !strings.HasPrefix(t.CourseTest, "Test"):
-		return nil, fmt.Errorf("test %s: like is a test of the course without its part, such as TestBasic, found %q",
+		return nil, fmt.Errorf("test %s: like must name an MIT test without its part, such as TestBasic, found %q",
 			t.Name, t.CourseTest)
 	case t.CourseTest != "" && ld.part.Editions == nil && !courseTestPattern.MatchString(t.CourseTest):
-		return nil, fmt.Errorf("test %s: like is a test of the course without the lab's number, such as "+
+		return nil, fmt.Errorf("test %s: like must name an MIT test without the lab's number, such as "+
 			"TestBackupB, found %q", t.Name, t.CourseTest)
 	case t.pauseEvery < 0:
 		return nil, fmt.Errorf("test %s: hold_every is a number of seeds, found %d", t.Name, t.pauseEvery)
@@ -320,7 +320,7 @@ func (t *Test) validate(model string) error {
 		return fmt.Errorf("group_size divides the servers into groups, found %d for %d servers",
 			t.Config.GroupSize, t.Servers)
 	case t.Clients < 0 || t.Clients > maxClients || (t.Clients > 0 && model == ""):
-		return fmt.Errorf("expected 0 to %d clients, and those only in a lab with a model, found %d",
+		return fmt.Errorf("expected 0 to %d clients (0 if the lab has no model), found %d",
 			maxClients, t.Clients)
 	case maxState < 0 || (maxState > 0 && (every > 0 || model == "")):
 		return fmt.Errorf("max_state is a number of bytes for a service (it replaces snapshot_every), found %d",

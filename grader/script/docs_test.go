@@ -20,7 +20,7 @@ func TestReferenceDescribesEveryMethod(t *testing.T) {
 
 	for _, name := range (*clusterValue)(nil).AttrNames() {
 		if !there[name] {
-			t.Errorf("c.%s does not stand in docs/lab-authors/reference.md", name)
+			t.Errorf("c.%s is missing from docs/lab-authors/reference.md", name)
 		}
 		delete(there, name)
 	}

@@ -52,7 +52,7 @@ func (r *runner) askClerkFeatures() (map[string]bool, error) {
 	case err != nil:
 		return nil, err
 	case answerErr != nil || !ok:
-		return nil, fmt.Errorf("client 0 does not say what its clerk is: %v", answerErr)
+		return nil, fmt.Errorf("client 0 did not report the features of its clerk: %v", answerErr)
 	}
 
 	// The features are the first text of the answer, which readAnswer stores in o.Err.
@@ -243,7 +243,7 @@ func (r *runner) mMachine(a call) (starlark.Value, error) {
 // checkRSMServer returns an error unless the test runs package rsm alone and n is a valid server ID.
 func (r *runner) checkRSMServer(n int) error {
 	if r.test.Config.Component == "" {
-		return errors.New("the servers of this test have no rsm to ask: it needs component = \"rsm\"")
+		return errors.New("this method calls a server's rsm, so the test needs component = \"rsm\"")
 	}
 	return r.checkServer(n)
 }

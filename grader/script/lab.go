@@ -71,7 +71,7 @@ type Service struct {
 
 func (s Service) validate() error {
 	if s.Model != "" && !slices.Contains(history.Models, s.Model) {
-		return fmt.Errorf("model says how clients' answers are judged: expected %s, found %q",
+		return fmt.Errorf("model selects how the clients' results are checked: expected %s, found %q",
 			strings.Join(history.Models, " or "), s.Model)
 	}
 	return nil

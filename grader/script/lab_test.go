@@ -82,7 +82,7 @@ func TestLabErrors(t *testing.T) {
 		{"negative points", `lab(name="x", parts=["p.star"])`, head + "test(t, points = -1)", "p.star:4:5", "points"},
 		{"endless", `lab(name="x", parts=["p.star"])`, "l = []\nwhile True:\n    l.clear()\n", "p.star",
 			"too many steps"},
-		{"circle", `lab(name="x", parts=["p.star"])`, "load(\"p.star\", \"x\")", "p.star", "circle"},
+		{"circle", `lab(name="x", parts=["p.star"])`, "load(\"p.star\", \"x\")", "p.star", "cycle"},
 		{"no strike", `lab(name="x", parts=["p.star"], strikes="p.star")`, head + "test(t)", "p.star", "call of on_wrong_step"},
 		{"strike not named", `lab(name="x", parts=["p.star"])`, strike + `on_wrong_step(hit, ["log-gap"])`, "lab.star",
 			"lab(strikes ="},

@@ -264,7 +264,7 @@ func (p *Part) distributePoints() error {
 		p.Points = sum
 	case testsWithoutPoints > 0:
 		if sum >= p.Points {
-			return fmt.Errorf("part %s has %g points, its tests name %g, and %d tests are left without",
+			return fmt.Errorf("part %s has %g points, but its tests already declare %g, which leaves no points for %d of them",
 				p.Name, p.Points, sum, testsWithoutPoints)
 		}
 		for _, t := range p.Tests {
@@ -306,7 +306,7 @@ func (ld *loader) load(file string) (starlark.StringDict, error) {
 	}
 	if m, ok := ld.loaded[file]; ok {
 		if m == nil {
-			return nil, &Error{file, "loads itself in a circle"}
+			return nil, &Error{file, "the file is part of a cycle of load statements"}
 		}
 		return m.globals, m.err
 	}

@@ -200,7 +200,7 @@ func (r *runner) mCommit(a call) (starlark.Value, error) {
 	if servers != nil && servers != starlark.None {
 		want, err = starlark.AsInt32(servers)
 		if err != nil {
-			return nil, fmt.Errorf("commit: servers is how many must apply it, found %s", servers)
+			return nil, fmt.Errorf("commit: servers is the number of servers that must apply the command, found %s", servers)
 		}
 	}
 

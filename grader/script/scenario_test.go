@@ -26,7 +26,7 @@ func TestScenarioFileHasSettings(t *testing.T) {
 		test.Config.SnapshotEvery != 3 || test.Config.Preempt != 1 || test.Link.Loss != 0.1 ||
 		test.Doc != "What it does." || test.Part.Name+"/"+test.Name != "scenario/run" || len(lab.Parts) != 1 ||
 		lab.Parts[0].Tests[0] != test {
-		t.Errorf("got %+v of world %+v", test, test.Scenario)
+		t.Errorf("got %+v with scenario %+v", test, test.Scenario)
 	}
 }
 
@@ -106,7 +106,7 @@ func FuzzLoadScenario(f *testing.F) {
 		}
 		if test.Servers < 1 || test.Seeds != 1 || test.Scenario == nil || test.TimeLimit <= 0 ||
 			test.TimeLimit > 3600*sim.Second {
-			t.Fatalf("a world cannot be %+v", test)
+			t.Fatalf("invalid scenario: %+v", test)
 		}
 
 		// Loading the same text again must give the same scenario.

@@ -86,7 +86,7 @@ func (ld *loader) declareTargetedFault(
 		return nil, fmt.Errorf("expected a function of two arguments, the cluster and the step; %s takes %d",
 			name, s.fn.NumParams())
 	case name == "lambda" || ld.lab.findTargetedFault(name) != nil:
-		return nil, fmt.Errorf("each strike needs a function with its own name, found %s", name)
+		return nil, fmt.Errorf("each targeted fault needs a function with its own name, found %s", name)
 	}
 
 	s.restart = s.restart || s.crash
@@ -139,7 +139,7 @@ func (r *runner) watchWrongSteps(plan *Strike) error {
 	if plan != nil {
 		s.fault = r.lab.findTargetedFault(plan.Name)
 		if s.fault == nil {
-			return &Error{"lab.star", fmt.Sprintf("the lab has no strike named %q", plan.Name)}
+			return &Error{"lab.star", fmt.Sprintf("the lab has no targeted fault named %q", plan.Name)}
 		}
 	}
 

@@ -63,8 +63,8 @@ func (c *checker) skipRaft() {
 	if d := c.folder.list(c.layout.main.dir); d != nil {
 		for _, s := range d.sources {
 			c.skipped = append(c.skipped, Skipped{c.folder.displayPath(path.Join(c.layout.main.dir, s.name)), i18n.New(
-				"replaced by the grader's own Raft",
-				"由评分器自己的 Raft 代替")})
+				"replaced by the reference Raft",
+				"由参考 Raft 代替")})
 		}
 	}
 }
@@ -143,9 +143,9 @@ func (t *Tree) referenceAdvice(reason string) i18n.Text {
 		return i18n.Text{}
 	}
 	return i18n.New(
-		"The service runs on the grader's own Raft, which has only what the lab asks for. Move everything else "+
+		"The service runs on the reference Raft, which has only what the lab asks for. Move everything else "+
 			"into the service's package.",
-		"服务运行在评分器自己的 Raft 上，它只有实验要求的部分。请把其他内容移到服务的包里。")
+		"服务运行在参考 Raft 上，它只有实验要求的部分。请把其他内容移到服务的包里。")
 }
 
 // restoreRaftNames replaces the reference Raft's internal names in a compiler message with the names that the student

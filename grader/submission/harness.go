@@ -123,7 +123,7 @@ func (c *checker) harnessReason(f *file) i18n.Text {
 	}
 	for _, id := range f.ast.Unresolved {
 		if from := c.harnessNames[id.Name]; from != "" && from != f.displayPath {
-			return i18n.Sprintf("it uses %s of %s", "它用了 %[2]s 的 %[1]s", id.Name, from)
+			return i18n.Sprintf("it uses %s from %s", "它用了 %[2]s 的 %[1]s", id.Name, from)
 		}
 	}
 	return i18n.Text{}

@@ -65,7 +65,7 @@ func (t *Tree) addKit() error {
 			return nil
 		}
 		if t.parsedFiles[to] != nil {
-			return fmt.Errorf("%s is in the way of the kit", to)
+			return fmt.Errorf("%s conflicts with a file of the kit", to)
 		}
 		t.Files[to] = src
 		return nil

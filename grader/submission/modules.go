@@ -229,7 +229,7 @@ func (m *moduleResolver) find(importPath string, direct bool) (location, *Error)
 		dir := path.Join(m.vendor, importPath)
 		if ok, _ := m.student.isDir(dir); mod == nil || !ok {
 			return notFound(Compile, i18n.New(
-				"it is not in the folder vendor",
+				"it is not in the vendor folder",
 				"vendor 文件夹里没有它"), i18n.New(
 				"Run: go mod vendor",
 				"请运行：go mod vendor"))
@@ -284,8 +284,8 @@ func (m *moduleResolver) find(importPath string, direct bool) (location, *Error)
 		switch {
 		case runtime.GOOS == "js":
 			return notFound(Compile, i18n.New(
-				"on this page, other modules must be in the folder vendor",
-				"在网页中，其他模块必须放在 vendor 文件夹里"), i18n.New(
+				"on the website, other modules must be in the vendor folder",
+				"在网站上，其他模块必须放在 vendor 文件夹里"), i18n.New(
 				"Run go mod vendor and add that folder, or grade on your own machine.",
 				"请运行 go mod vendor 并加入该文件夹，或在自己的机器上评分。"))
 		case m.allowList != nil:
@@ -299,13 +299,13 @@ func (m *moduleResolver) find(importPath string, direct bool) (location, *Error)
 
 	if direct {
 		return notFound(Compile, i18n.New(
-			"no module in go.mod has this package",
+			"no module in go.mod provides this package",
 			"go.mod 中没有包含这个包的模块"), i18n.Sprintf(
 			"Run: go get %s",
 			"请运行：go get %s", importPath))
 	}
 	return notFound(Compile, i18n.New(
-		"no module in go.mod has this package",
+		"no module in go.mod provides this package",
 		"go.mod 中没有包含这个包的模块"), i18n.New(
 		"Run: go mod tidy",
 		"请运行：go mod tidy"))
@@ -354,8 +354,8 @@ func (c *checker) loadDependency(p *pkg, at location) bool {
 				c.checkDependencyImport(p, f, spec, imp)
 			case runtime.GOOS == "js" && dependencyPackages[imp]:
 				c.refusals.add(f.problem(spec.Path.Pos(), i18n.Sprintf(
-					"import %q is not available in the page",
-					"网页中不能导入 %q", imp), i18n.New(
+					"import %q is not available on the website",
+					"网站上不能导入 %q", imp), i18n.New(
 					"Grade it on your own machine.",
 					"请在自己的机器上评分。")))
 			}

@@ -218,8 +218,8 @@ func noPackageError(f *folder, name string, lab Lab) error {
 	if name == raftPackage && len(lab.servicePackages()) > 0 {
 		advice = i18n.New(
 			"Copy your Raft into the folder raft next to the service. If your instructor allows it, use the "+
-				"grader's own Raft instead: grade --raft reference",
-			"请把你的 Raft 复制到服务旁边的文件夹 raft。如果教师允许，也可以使用评分器自己的 Raft：grade --raft reference")
+				"reference Raft instead: grade --raft reference",
+			"请把你的 Raft 复制到服务旁边的文件夹 raft。如果教师允许，也可以使用参考 Raft：grade --raft reference")
 	}
 
 	files, tests := 0, 0

@@ -224,14 +224,14 @@ func (l *layout) chooseYear(f *folder, src *Source, imports []string) error {
 		name, why = l.recognizeYear(f, e)
 	}
 	if l.onReference {
-		where = i18n.New("the grader's own Raft", "评分器自己的 Raft")
+		where = i18n.New("the reference Raft", "参考 Raft")
 	}
 
 	if src.Edition != "" {
 		if _, ok := findCourseYear(src.Edition); !ok {
 			return fail(Usage, nil, i18n.Sprintf(
-				"unknown edition %q",
-				"未知的 edition %q", src.Edition), i18n.Sprintf(
+				"unknown course year %q",
+				"未知的课程年份 %q", src.Edition), i18n.Sprintf(
 				"Use one of %s.",
 				"请使用其中之一：%s。", strings.Join(Editions(), ", ")))
 		}
@@ -321,7 +321,7 @@ func (l *layout) recognizeYear(f *folder, e *evidence) (name string, why i18n.Te
 				return y.name, testReason(t)
 			}
 		}
-		return "6.824-2020", i18n.Sprintf("; %s has no tests of snapshots", "；%s 里没有快照的测试", e.fileOf(e.findTest("Test", "2")))
+		return "6.824-2020", i18n.Sprintf("; %s has no snapshot tests", "；%s 里没有快照的测试", e.fileOf(e.findTest("Test", "2")))
 	}
 
 	// The tests are missing or inconclusive, so infer the year from the declared methods.

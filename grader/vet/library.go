@@ -55,7 +55,7 @@ func (l *Library) load(importPath string) (*types.Package, error) {
 	}
 	if p, ok := l.pkgs[importPath]; ok {
 		if p == nil {
-			return nil, fmt.Errorf("the standard library imports %s in a circle", importPath)
+			return nil, fmt.Errorf("import cycle in the standard library at package %s", importPath)
 		}
 		return p, nil
 	}

@@ -69,7 +69,7 @@ export default {
     try {
       buffered = await bufferRequest(request);
     } catch {
-      return errorResponse(400, 'body', 'the body broke off');
+      return errorResponse(400, 'body', 'the request body is incomplete');
     }
 
     const { pathname } = new URL(request.url);
@@ -78,14 +78,14 @@ export default {
       // Reject invalid percent-encoding here, because github.com/syumai/workers fails on a URL that Go can't parse.
       decodeURI(pathname);
     } catch {
-      return errorResponse(404, 'id', 'no ID of a run: the address has a % that begins no character');
+      return errorResponse(404, 'id', 'invalid run ID: the URL contains an invalid % escape');
     }
 
     try {
       return await callGo(buffered, env, ctx);
     } catch (e) {
       console.error(`edge: Go does not answer: ${e}`);
-      return errorResponse(503, 'busy', 'the service has no room for this request now: try again, or use the link that carries the run in its fragment');
+      return errorResponse(503, 'busy', 'the service is busy: try again, or use the long link, which contains the run');
     }
   },
 };

@@ -83,5 +83,5 @@ func (a *app) queryEditor(args []js.Value) (any, error) {
 	case "fix":
 		return toJSON(a.editor.Fixes(q.Files)), nil
 	}
-	return nil, fmt.Errorf("no question is called %q", q.Op)
+	return nil, fmt.Errorf("unknown editor operation %q", q.Op)
 }

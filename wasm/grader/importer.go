@@ -40,7 +40,7 @@ func (imp *importer) Import(path string) (*types.Package, error) {
 
 	at, ok := imp.m.Export[path]
 	if !ok || at.At < 0 || at.Size < 0 || at.At+at.Size > len(imp.data) {
-		return nil, fmt.Errorf("package %s is not among those that a server may import", path)
+		return nil, fmt.Errorf("a server may not import package %s", path)
 	}
 	r, err := gcexportdata.NewReader(bytes.NewReader(imp.data[at.At : at.At+at.Size]))
 	if err != nil {

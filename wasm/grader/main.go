@@ -193,7 +193,7 @@ func (a *app) loadLibrary(args []js.Value) (any, error) {
 func (a *app) prepare(files, lab, raft string) error {
 	a.tree, a.files = nil, nil
 	if !grader.Raft(raft).Known() {
-		return fmt.Errorf("raft is one of %q, found %q", grader.Rafts(), raft)
+		return fmt.Errorf("raft must be one of %q, found %q", grader.Rafts(), raft)
 	}
 	l, err := a.openLab(lab)
 	if err != nil {
@@ -314,7 +314,7 @@ func stringsToJS(list []string) []any {
 // command into an error that lists the problems in the most recently prepared folder.
 func (a *app) explain(args []js.Value) (any, error) {
 	if a.tree == nil {
-		return nil, errors.New("there is no plan to explain the output of")
+		return nil, errors.New("cannot explain the compiler's output: no build was planned")
 	}
 	return nil, build.Explain(a.tree, &a.lib, args[0].String())
 }
@@ -340,7 +340,7 @@ type openRequest struct {
 func (a *app) open(args []js.Value) (any, error) {
 	var o openRequest
 	if err := json.Unmarshal([]byte(args[0].String()), &o); err != nil {
-		return nil, fmt.Errorf("the order: %w", err)
+		return nil, fmt.Errorf("the request to open a module: %w", err)
 	}
 
 	if a.liveHandler != nil {

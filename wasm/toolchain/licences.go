@@ -15,7 +15,7 @@ import (
 // the source of the compiler, the linker and commonPackages. Each notice appears once, with the files that carry it.
 func (c *collector) writeLicences() error {
 	var out bytes.Buffer
-	fmt.Fprintf(&out, "The Go compiler, the Go linker and the Go standard library of %s, unmodified,\nas compiled to WebAssembly for this page. Their licences and notices follow.\n", c.manifest.Go)
+	fmt.Fprintf(&out, "The Go compiler, the Go linker and the Go standard library of %s, unmodified,\nas compiled to WebAssembly for this website. Their licences and notices follow.\n", c.manifest.Go)
 	for _, name := range []string{"LICENSE", "PATENTS"} {
 		b, err := os.ReadFile(filepath.Join(c.goroot, name))
 		if err != nil {

@@ -82,7 +82,7 @@ export class Toolchain {
     const link = command.tool === 'link';
     const add = (imp, place) => {
       const pack = this.pack(place.file);
-      if (!pack) throw new Error(`the pack ${place.file} is not here, and ${imp} lies in it`);
+      if (!pack) throw new Error(`package ${imp} needs the pack ${place.file}, which is not loaded`);
       files.set(`/pkg/${imp}.a`, pack.subarray(place.at, place.at + place.size));
     };
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Gradescope runs this once, when it builds the image: Go, of the release that the
-# grader was packed with, and the compiled standard library.
+# Gradescope runs this once, when it builds the image. It installs the Go release that the
+# grader was packed with, and compiles the standard library.
 set -eu
 cd "$(dirname "$0")"
 if [ ! -f grade ]; then # Gradescope may have copied this script out of source/
@@ -26,5 +26,5 @@ if [ -f secret.env ]; then # the course's secret seed
 	set +a
 fi
 chmod +x grade run_autograder
-# It compiles the standard library, and shows that the image can grade.
+# Grade a skeleton. This compiles the standard library, and checks that the image works.
 ./grade gradescope-run --check ..

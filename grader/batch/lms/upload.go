@@ -290,7 +290,7 @@ func (g *GradeBook) readMaxPoints(t *table.Table, col int) (float64, error) {
 		disagrees := i > 0 && f != found
 		if !ok || disagrees {
 			return 0, i18n.Errorf(
-				"the points of the assignment can't be read: the column %q has %s",
+				"the assignment's maximum points can't be read: the column %q contains %s",
 				"无法读取作业的满分：列 %q 里有 %s", name, strings.Join(slices.Compact(cells), ", "))
 		}
 		found = f

@@ -92,14 +92,14 @@ func (e *Error) Unwrap() error { return e.Err }
 
 func (e *Error) Error() string {
 	s := map[Kind]string{
-		BadAddress:    "expected the queue's address as nats://HOST:PORT or tls://HOST:PORT, with user:password@ or token@ before the host if need be",
+		BadAddress:    "expected the queue's address as nats://HOST:PORT or tls://HOST:PORT, with user:password@ or token@ before the host if needed",
 		Unreachable:   fmt.Sprintf("the queue at %s did not answer for %v", e.Server, e.Waited),
 		Denied:        fmt.Sprintf("the queue at %s refuses the connection", e.Server),
 		NoJetStream:   fmt.Sprintf("the server at %s runs without JetStream: start it with nats-server -js", e.Server),
-		WrongSettings: fmt.Sprintf("the queue at %s is set up in another way than expected", e.Server),
+		WrongSettings: fmt.Sprintf("the queue at %s has unexpected settings", e.Server),
 		OtherGrader:   fmt.Sprintf("all work in the queue at %s is for %s; this worker is %s: install the same grader and Go on both", e.Server, e.Theirs, e.Ours),
 		NoWorkers:     fmt.Sprintf("no worker answered at %s for %v: start some with grade batch worker", e.Server, e.Waited),
-		OnlyOthers:    fmt.Sprintf("only workers of another grader answered at %s for %v: they are %s, this batch needs %s", e.Server, e.Waited, e.Theirs, e.Ours),
+		OnlyOthers:    fmt.Sprintf("only workers of a different version answered at %s for %v: they are %s, this batch needs %s", e.Server, e.Waited, e.Theirs, e.Ours),
 	}[e.Kind]
 	if e.Err != nil {
 		s += ": " + e.Err.Error()

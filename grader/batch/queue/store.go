@@ -61,7 +61,7 @@ func (q *client) setUp(ctx context.Context) (work jetstream.Stream, inputs, resu
 	c := work.CachedInfo().Config
 	if c.Retention != jetstream.WorkQueuePolicy || c.MaxMsgsPerSubject != 1 || !c.DiscardNewPerSubject {
 		return fail(&Error{Kind: WrongSettings, Server: q.server, Err: fmt.Errorf(
-			"expected the stream %s with work queue retention and at most one message for each subject, of which the older stays",
+			"expected the stream %s with work queue retention and at most one message per subject, discarding new ones",
 			workStream)})
 	}
 
@@ -188,13 +188,13 @@ func orderFor(j *batch.Job) (o *workOrder, inputs map[string][]byte) {
 func readOrder(b []byte) (*workOrder, error) {
 	var o workOrder
 	if err := json.Unmarshal(b, &o); err != nil {
-		return nil, fmt.Errorf("expected the JSON of an order: %w", err)
+		return nil, fmt.Errorf("expected a job in JSON: %w", err)
 	}
 	switch {
 	case o.Format != orderFormat:
-		return nil, fmt.Errorf("expected an order of format %d, found %d", orderFormat, o.Format)
+		return nil, fmt.Errorf("expected a job in format %d, found %d", orderFormat, o.Format)
 	case o.Key != o.Spec.Key(o.Submission):
-		return nil, errors.New("the order's key is not that of its submission and spec")
+		return nil, errors.New("the job's key doesn't match its submission and settings")
 	}
 	return &o, nil
 }

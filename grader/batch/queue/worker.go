@@ -262,7 +262,7 @@ func (k *workerState) handle(ctx context.Context, m jetstream.Msg) (ok bool, err
 	j := &batch.Job{Key: o.Key, Submission: o.Submission, Spec: o.Spec}
 	if tries > MaxTries {
 		r := j.Abandon(
-			i18n.Sprintf("%d workers were lost while they graded it", "有 %d 个工作进程在评分时丢失", tries-1),
+			i18n.Sprintf("%d workers were lost while grading it", "有 %d 个工作进程在评分时丢失", tries-1),
 			i18n.New("This submission may crash machines: grade it alone, on a machine that you can afford to lose.",
 				"这份提交可能会使机器崩溃：请在一台可以损失的机器上单独评分。"))
 		return true, k.finish(ctx, m, o, r)

@@ -150,7 +150,7 @@ func errNoHeader(rows []Row, kind *Kind) error {
 		found = append(found[:10], "…")
 	}
 	return i18n.Errorf(
-		"no row names the columns of a class list or grade book: the column %q is missing, and the first columns are %s",
+		"found no header row of a roster or grade book: the column %q is missing, and the first columns are %s",
 		"没有一行是学生名单或成绩册的列名：缺少列 %q，前几列是 %s", kind.Columns[0].Names[0], strings.Join(found, ", "))
 }
 
@@ -233,7 +233,7 @@ func (t *Table) readRows(rows []Row) error {
 		if n := len(t.Header); len(r.Cells) > n {
 			if !(Row{Cells: r.Cells[n:]}).isBlank() {
 				return i18n.Errorf(
-					"line %d has %d cells, but there are %d columns. Put a text that contains the separator in quotation marks",
+					"line %d has %d cells, but there are %d columns. Put quotation marks around cells that contain the separator",
 					"第 %d 行有 %d 个单元格，而列只有 %d 个。请给含有分隔符的文本加上引号", r.Line, len(r.Cells), n)
 			}
 			r.Cells = r.Cells[:n]

@@ -93,7 +93,7 @@ func TestCauseNamesOtherPlaces(t *testing.T) {
 
 	var shown strings.Builder
 	report.New(&shown, report.Options{}).Brief(failed)
-	if want := "also has such a step at " + cause.Others[0].Lines[0].Place(); !strings.Contains(shown.String(), want) {
+	if want := "same mistake also occurs at " + cause.Others[0].Lines[0].Place(); !strings.Contains(shown.String(), want) {
 		t.Errorf("want %q:\n%s", want, &shown)
 	}
 	if c := failed.WithoutLines().Failure.Cause; c.Others != nil {

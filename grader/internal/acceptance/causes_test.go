@@ -54,7 +54,7 @@ func TestReportsNameTheWrongStep(t *testing.T) {
 		{"shorter-log-refused",
 			"agreement/old_leader", `refuses server \d its vote .* log ends with entry`, "if !rf.upToDate("},
 		{"snapshot-not-read", "compaction/(own_snapshots|crash_points)",
-			`sends empty data as the snapshot .* has restarted`, "rf.lastApplied = base"},
+			`sends empty data as the snapshot .* It restarted`, "rf.lastApplied = base"},
 		{"returns-with-lock", "compaction/(unread|outdated)", `Snapshot returns without releasing its lock`, "return"},
 		{"leader-id-zero", "election/reelection", `calls itself leader`, ""},
 		{"resend-after-defeat",

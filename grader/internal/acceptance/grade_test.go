@@ -167,7 +167,7 @@ func TestIndexBelowZeroIsTold(t *testing.T) {
 					return
 				}
 			}
-			t.Fatalf("the story does not have the index: %+v", f.Events)
+			t.Fatalf("the event log does not contain the index: %+v", f.Events)
 		}
 	}
 	t.Fatal("agreement/basic did not run")

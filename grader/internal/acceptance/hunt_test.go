@@ -86,11 +86,11 @@ func huntBugs(t *testing.T, bugs []corpus.Bug, correct fs.FS, minFound int) {
 		case err != nil:
 			t.Errorf("%s: %v", b.Name, err)
 		case r.Found == nil:
-			t.Logf("MISSED   %-32s %d worlds, %.0f s virtual, %.1f CPU s",
+			t.Logf("MISSED   %-32s %d scenarios, %.0f s virtual, %.1f CPU s",
 				b.Name, r.Scenarios, float64(r.Virtual)/1e9, cpu.Seconds())
 		default:
 			f := r.Found.Test.Failure
-			line := fmt.Sprintf("%-32s world %4d, %5.1f CPU s; %2d actions of %3d, %3d runs, %5.1f CPU s; %s: %s",
+			line := fmt.Sprintf("%-32s scenario %4d, %5.1f CPU s; %2d actions of %3d, %3d runs, %5.1f CPU s; %s: %s",
 				b.Name, r.Found.Scenario, cpuToFind.Seconds(),
 				r.Found.Actions, r.Found.ActionsBefore, r.Found.ScenariosTried,
 				(cpu - cpuToFind).Seconds(), f.Property, f.Message)
@@ -176,10 +176,10 @@ func TestHuntIsSilent(t *testing.T) {
 		case err != nil:
 			t.Fatal(err)
 		case r.Found != nil:
-			t.Errorf("%s: world %d: %s: %s\n%s",
+			t.Errorf("%s: scenario %d: %s: %s\n%s",
 				x.what, r.Found.Scenario, r.Found.Test.Failure.Property, r.Found.Test.Failure.Message, r.Found.Script)
 		default:
-			t.Logf("%-26s %d worlds, %.0f s virtual in %.1f s: nothing broke",
+			t.Logf("%-26s %d scenarios, %.0f s virtual in %.1f s: nothing broke",
 				x.what, r.Scenarios, float64(r.Virtual)/1e9, r.Timing.Run.Seconds())
 		}
 	}

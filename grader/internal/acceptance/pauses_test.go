@@ -22,7 +22,7 @@ func TestReportNamesTheHeldLine(t *testing.T) {
 	}
 
 	// The applier misses its signal between the Unlock in line 13 and the Lock in line 10.
-	want := regexp.MustCompile(fmt.Sprintf(`held a goroutine of server %d at raft/apply.go:1[03],`, failed.Failure.Server))
+	want := regexp.MustCompile(fmt.Sprintf(`paused a goroutine of server %d at raft/apply.go:1[03],`, failed.Failure.Server))
 	if got := fmt.Sprint(failed.Failure.Evidence); !want.MatchString(got) {
 		t.Errorf("expected %s, found %s", want, got)
 	}

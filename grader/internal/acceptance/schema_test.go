@@ -154,7 +154,7 @@ func TestFailureOfAnEarlierReleaseReplaysByNames(t *testing.T) {
 	withoutSchema := grader.NewProgram(p.Lab(), submission.Edition{}, func(grader.Run) sim.Factory { return servers })
 	byNames, err := withoutSchema.Run(t.Context(), run)
 	if err != nil || byNames.Run.Hash == r.Hash {
-		t.Fatalf("the vocabulary doesn't change the run (%v)", err)
+		t.Fatalf("the schema doesn't change the run (%v)", err)
 	}
 
 	for _, hash := range []string{r.Hash, byNames.Run.Hash} {

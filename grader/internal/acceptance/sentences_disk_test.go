@@ -120,7 +120,7 @@ var diskSentences = []causeSentence{
 	{"wrong-snapshot", "Server # sends DATA as the snapshot up to index #.", func(c *claim, _ int, data string, index int) {
 		c.requireWrongSnapshotSent(data, index)
 	}},
-	{"wrong-snapshot", "Server # sends DATA as the snapshot up to index #. It has restarted at SECONDS s.",
+	{"wrong-snapshot", "Server # sends DATA as the snapshot up to index #. It restarted at SECONDS s.",
 		func(c *claim, server int, data string, index int, restart string) {
 			c.requireWrongSnapshotSent(data, index)
 			c.require(slices.ContainsFunc(c.eventsOf(server, sim.RecBoot), func(e *runEvent) bool {

@@ -140,7 +140,7 @@ var electionSentences = []causeSentence{
 	{"second-vote", "Server # votes twice in term #: for server # and for server #.", func(c *claim, _, term, a, b int) {
 		c.requireTwoVotes(term, a, b)
 	}},
-	{"second-vote", "Server # votes twice in term #: for server # and for server #. It has restarted in between.",
+	{"second-vote", "Server # votes twice in term #: for server # and for server #. It restarted in between.",
 		func(c *claim, server, term, a, b int) {
 			first, second := c.requireTwoVotes(term, a, b)
 			c.require(slices.ContainsFunc(c.eventsOf(server, sim.RecBoot), func(e *runEvent) bool {

@@ -195,7 +195,7 @@ func describesSnapshot(words string, data []byte) bool {
 	case len(data) == 0:
 		return words == "empty data"
 	case err != nil:
-		return words == "data that no service has made"
+		return words == "data that no service produced"
 	}
 	return words == fmt.Sprint("the data for index ", digest.Index)
 }

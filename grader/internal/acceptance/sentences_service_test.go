@@ -59,7 +59,7 @@ var serviceSentences = []causeSentence{
 	{"wrong-snapshot", "Server # hands its service DATA as the snapshot up to index #.", func(c *claim, _ int, data string, index int) {
 		c.require(isWrongSnapshot(data, c.requireSnapshotApply(index).Data, index), "the snapshot has that data")
 	}},
-	{"wrong-command", "Server # hands its service another command for index # than its log has there.", func(c *claim, server, index int) {
+	{"wrong-command", "Server # hands its service a command for index # that differs from the one in its log.", func(c *claim, server, index int) {
 		command := commandIn(c.requireApply(index))
 		// A snapshot may remove the entry from the log in the same step, so also look at the state before the step.
 		s := findLast(c.states(server, c.time-1, c.time), func(s *serverState) bool { return s.at(index).term != 0 })

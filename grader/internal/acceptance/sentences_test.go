@@ -47,7 +47,7 @@ var rulesWithoutSentence = []string{"stopped", "deadlock", "lock-taken", "answer
 // sentencePatterns returns a regular expression for each element of causeSentences, with one group per placeholder.
 var sentencePatterns = sync.OnceValue(func() (patterns []*regexp.Regexp) {
 	placeholders := strings.NewReplacer("#", `(-?\d+)`, "NAME", `(\w+)`, "SECONDS", `(\d+\.\d{3})`,
-		"DATA", `(empty data|data that no service has made|the data for index \d+)`)
+		"DATA", `(empty data|data that no service produced|the data for index \d+)`)
 	for _, s := range causeSentences {
 		patterns = append(patterns, regexp.MustCompile("^"+placeholders.Replace(regexp.QuoteMeta(s.text))+"$"))
 	}
@@ -371,7 +371,7 @@ func TestSentencesOfCases(t *testing.T) {
 		{"only-start-sends-entries", "agreement/rejoin", "not-sent", "without entries"},
 		{"restarts-as-leader", "persistence/all_restart", "not-elected", "at once"},
 		{"sends-current-term", "agreement/rejoin", "wrong-request", "In its log as the leader"},
-		{"snapshot-not-read", "compaction/own_snapshots", "wrong-snapshot", "It has restarted"},
+		{"snapshot-not-read", "compaction/own_snapshots", "wrong-snapshot", "It restarted"},
 		{"snapshot-without-data", "compaction/install", "wrong-snapshot", "sends empty data"},
 		{"voter-commits-log", "agreement/old_leader", "follower-commit", "no leader has committed"},
 	} {

@@ -144,7 +144,7 @@ func TestWhenFindsAnEqualAssignment(t *testing.T) {
 func TestPathsOfALongRun(t *testing.T) {
 	t.Parallel()
 	_, do := openDebugger(t, "heartbeats-fill-the-tape", "raft", "election", "initial")
-	checkText(t, do("paths S2"), `is full at \d+\.\d+ s`, `!waits at the end`)
+	checkText(t, do("paths S2"), `reached its size limit at \d+\.\d+ s`, `!waits at the end`)
 }
 
 func TestPathsOfHeartbeats(t *testing.T) {
@@ -155,7 +155,7 @@ func TestPathsOfHeartbeats(t *testing.T) {
 	checkText(t, paths, `prev :=`, `!prev :=[^×]* sends AppendEntries`)
 	checkText(t, paths, `answered := [^×]* sends AppendEntries`, `!(if|return) answered[^×]* sends AppendEntries`)
 	checkText(t, paths, `go func\(to int\)`, `!reply to AppendEntries[^×]* go func`)
-	checkText(t, paths, `counts S\d, S\d together[^×]* sends AppendEntries`, `!× AppendEntries from[^×]* together`)
+	checkText(t, paths, `total for S\d, S\d[^×]* sends AppendEntries`, `!× AppendEntries from[^×]* total for`)
 }
 
 func TestDebuggerExaminesAService(t *testing.T) {

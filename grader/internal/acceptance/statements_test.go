@@ -414,14 +414,14 @@ var statements = []statement{
 			return strings.Contains(string(r.Data), c.words[1])
 		})
 	}),
-	newStatement("The test's own faults did no harm. But N took a wrong step at ANY s, so grade repeated the run and caused other faults from there.",
+	newStatement("The run passed with the test's own faults. But N took a wrong step at ANY s, so grade repeated the run and injected targeted faults at that point.",
 		func(c *traceChecker) bool {
 			i := slices.IndexFunc(c.records, func(r sim.Record) bool {
 				return r.Kind == sim.RecLine && strings.Contains(r.Name, "strike.star:")
 			})
 			return i >= 0 && secondsText(c.records[i].T) == c.words[1]
 		}),
-	newStatement("grade held a goroutine of N at ANY, from ANY s to ANY s.", func(c *traceChecker) bool {
+	newStatement("grade paused a goroutine of N at ANY, from ANY s to ANY s.", func(c *traceChecker) bool {
 		return c.hasRecord(sim.RecNote, c.number(0), func(r *sim.Record) bool {
 			return secondsText(r.T) == c.words[2] && strings.Contains(string(r.Data)+" ", "/"+path.Base(c.words[1])+" ")
 		})

@@ -72,7 +72,7 @@ func TestAPanicThatNeedsNoHoldFails(t *testing.T) {
 	p, res := gradeTest(t, fromCase("snapshot-panics"), "", "compaction/held")
 	i := slices.IndexFunc(res.Runs, func(run grader.RunResult) bool { return run.NoHolds })
 	if res.Status != grader.Failed || i < 0 {
-		t.Fatalf("want a run that fails without holds, got %+v", res.Runs)
+		t.Fatalf("want a run that fails without pauses, got %+v", res.Runs)
 	}
 
 	// Record and Repeat must reproduce the failing run, so they must leave out the pauses too.

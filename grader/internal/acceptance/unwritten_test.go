@@ -233,7 +233,7 @@ func TestNextStepInServices(t *testing.T) {
 	checkNextSteps(t, []diagnosisCase{
 		{"handlers", "kvsrv basic/answers", "", "handler is not written.*reply.Err",
 			kvsrv.withBody("kvsrv1", "KVServer.Get", "").withBody("kvsrv1", "KVServer.Put", "")},
-		{"retries", "kvsrv faults/retries", "Put", "doesn't keep trying yet in Put",
+		{"retries", "kvsrv faults/retries", "Put", "doesn't retry yet in Put",
 			kvsrv.withBody("kvsrv1", "Clerk.Put", `var reply rpc.PutReply
 			ck.clnt.Call(ck.server, "KVServer.Put", &rpc.PutArgs{Key: key, Value: value, Version: version}, &reply)
 			return reply.Err`)},

@@ -31,7 +31,7 @@ var english = messages{
 	feedback: "Feedback", feedbackFor: "Feedback for %s", points: "%s / %s points",
 	part: "Part", tests: "Tests", pointsHead: "Points", ok: "ok",
 	others: "Other failures", failure: "Failure",
-	extraHead:  "Advice from further tests (costs no points)",
+	extraHead:  "Advice from extra tests (costs no points)",
 	hidden:     "%d tests are hidden until the deadline. Their points are already included.",
 	hiddenTest: "hidden test %d",
 	someHidden: "%d of %d visible tests passed. %d more tests are hidden until the deadline.",

@@ -14,7 +14,7 @@
 //		time.Sleep(heartbeat)
 //	}
 //
-// Wait in every round: sleep, receive from a channel, or Wait for a condition.
+// Wait in every iteration: sleep, receive from a channel, or Wait for a condition.
 //
 // A loop that works towards its own end is not reported, such as one that changes a
 // variable in its condition.

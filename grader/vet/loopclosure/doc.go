@@ -1,7 +1,7 @@
 // Package loopclosure finds a goroutine that uses a loop variable, in a module whose
 // go.mod asks for a Go version before 1.22.
 //
-// In these versions, all rounds of a loop share one variable. When the goroutines
+// In these versions, all iterations of a loop share one variable. When the goroutines
 // run, the loop has often ended, so all of them see the last value. Then all your
 // vote requests go to the same server.
 //

@@ -14,7 +14,7 @@ import (
 var Analyzer = &analysis.Analyzer{
 	Name: "loopclosure",
 	Doc: "goroutine that uses a loop variable\n\n" +
-		"Before Go 1.22, all rounds of a loop share the variable.",
+		"Before Go 1.22, all iterations of a loop share the variable.",
 	Requires: loopclosure.Analyzer.Requires,
 	Run:      run,
 }

@@ -1,4 +1,4 @@
-// Package replyreuse finds a reply, or arguments, that several calls share.
+// Package replyreuse finds a reply variable that several calls share.
 //
 // A used reply still contains the old answer. Fields that are zero are not sent, so
 // decoding leaves them as they were, and a refused vote looks granted. If calls run

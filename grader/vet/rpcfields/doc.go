@@ -1,5 +1,5 @@
 // Package rpcfields finds fields that are not sent or saved, because their names
-// start with a small letter.
+// start with a lower-case letter.
 //
 // Like encoding/gob, labgob only encodes exported fields. All others arrive as zero,
 // without an error. The same happens to state that you save and read after a crash.

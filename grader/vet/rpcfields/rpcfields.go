@@ -17,7 +17,7 @@ import (
 var Analyzer = &analysis.Analyzer{
 	Name: "rpcfields",
 	Doc: "field that isn't sent or saved\n\n" +
-		"Its name starts with a small letter, so it arrives as zero, without an error.",
+		"Its name starts with a lower-case letter, so it arrives as zero, without an error.",
 	Requires: []*analysis.Analyzer{rpc.Analyzer},
 	Run:      run,
 }

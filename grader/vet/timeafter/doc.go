@@ -2,9 +2,9 @@
 // times per second.
 //
 // Each call of time.After creates a new timer. If the select has a default case, or
-// another timer that fires sooner, each round of the loop creates a new timer, and none
-// of them ever fires. And a loop that waits for less than a millisecond mostly creates
-// timers.
+// another timer that fires sooner, each iteration of the loop creates a new timer, and
+// none of them ever fires. And a loop that waits for less than a millisecond mostly
+// creates timers.
 //
 //	for {
 //		select {

@@ -18,7 +18,7 @@ import (
 var Analyzer = &analysis.Analyzer{
 	Name: "timeafter",
 	Doc: "time.After that never fires, or is created too often\n\n" +
-		"Each round of the loop creates a new timer.",
+		"Each iteration of the loop creates a new timer.",
 	Run: run,
 }
 

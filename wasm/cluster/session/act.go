@@ -21,7 +21,7 @@ import (
 // In partition, "rest" means all servers that aren't named.
 func (s *Session) Act(line string) (string, error) {
 	if strings.ContainsAny(line, "\n\r") || len(s.script.Actions) >= maxActions {
-		return "", fmt.Errorf("action: a single line, %d actions at most", maxActions)
+		return "", fmt.Errorf("action: expected a single line, and at most %d actions in a run", maxActions)
 	}
 
 	a, err := s.script.parseAction(line)
@@ -76,7 +76,7 @@ func (s *Session) execute(a *action.Action) error {
 		}
 	case "dropMessage", "delayMessage", "duplicateMessage":
 		if !s.intercept(a.Message, *a) {
-			return errors.New("this message is not under way any more")
+			return errors.New("this message is no longer in flight")
 		}
 	case "client":
 		return s.startOperation(nodes, *a)

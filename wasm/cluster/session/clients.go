@@ -173,7 +173,7 @@ func (s *Session) startOperation(nodes []int, a action.Action) error {
 		firstServer = nodes[1]
 	}
 	if !s.invoke(nodes[0], a.Name, strings.Join(a.Args, " "), firstServer, nil) {
-		return errors.New("this client's operation is still under way")
+		return errors.New("this client's operation is still in progress")
 	}
 	return nil
 }

@@ -151,7 +151,7 @@ func (s *Script) parseLine(line string) error {
 			return err
 		}
 		if n := len(s.Actions); n >= maxActions || (n > 0 && s.Actions[n-1].At > t) {
-			return fmt.Errorf("actions must be in the order of time, %d at most", maxActions)
+			return fmt.Errorf("expected at most %d actions, in chronological order", maxActions)
 		}
 		s.Actions = append(s.Actions, Action{t, action})
 	case "until":

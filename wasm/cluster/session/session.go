@@ -114,7 +114,7 @@ func (s *Session) replay(t sim.Time, stepsLeft *int, script *Script) error {
 	}
 	at := s.Now()
 	s.Close()
-	return fmt.Errorf("script: it goes on to %v of the cluster's time, and %d steps, the limit, lead only to %v: share a shorter run",
+	return fmt.Errorf("script: the run lasts %v of virtual time, but reaches the limit of %d steps at %v: share a shorter run",
 		time.Duration(end).Round(time.Second), maxReplaySteps, time.Duration(at).Round(time.Second))
 }
 

@@ -510,8 +510,8 @@ func TestLongScriptIsRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err = session.New(script)
-	if err == nil || !strings.Contains(err.Error(), "goes on to 24h0m0s") ||
-		!strings.Contains(err.Error(), "the limit, lead only to ") {
+	if err == nil || !strings.Contains(err.Error(), "lasts 24h0m0s") ||
+		!strings.Contains(err.Error(), "reaches the limit of ") {
 		t.Errorf("%v", err)
 	}
 	t.Log(err)

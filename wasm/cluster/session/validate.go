@@ -98,7 +98,7 @@ func (s *Script) checkAction(a action.Action) error {
 	case a.Verb == "propose" && strings.TrimSpace(a.Value) == "":
 		return action.ErrTooFewWords
 	case a.Verb == "work" && s.Kind != toys.KindRaft:
-		return errors.New("work: expected a Raft cluster, clients of others do nothing by themselves")
+		return errors.New("work: only the clients of a Raft cluster can run random operations")
 	case a.Verb == "client":
 		return s.checkOperation(a.Name)
 	case a.Verb == "set":

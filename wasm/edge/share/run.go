@@ -109,7 +109,7 @@ func ParseScript(b []byte) (*Shared, error) {
 
 	engine, rest, _ := strings.Cut(rest, "\n")
 	if engine != "engine "+session.Engine {
-		return nil, fmt.Errorf("run: line 2: expected %q, found %.40q: page and Worker must be of one release",
+		return nil, fmt.Errorf("run: line 2: expected %q, found %.40q: the website and the Cloudflare Worker must be from the same release",
 			"engine "+session.Engine, engine)
 	}
 
@@ -154,7 +154,7 @@ func normalizeTrace(b []byte) ([]byte, error) {
 		return nil, fmt.Errorf("trace: header: %d servers and %d clients, expected 1 to %d nodes",
 			h.Servers, h.Clients, maxNodes)
 	case highestNode >= all:
-		return nil, fmt.Errorf("trace: a record is of node %d, the header tells of %d nodes", highestNode, all)
+		return nil, fmt.Errorf("trace: a record refers to node %d, but the header declares %d nodes", highestNode, all)
 	}
 
 	head, err := json.Marshal(h)

@@ -52,7 +52,7 @@ func (s *Service) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		if p := recover(); p != nil {
 			s.Log("panic: %v", p)
 			writeError(w, http.StatusInternalServerError, "broken",
-				"the service failed; use the link that carries the run in its fragment")
+				"the service failed: use the long link, which contains the run")
 		}
 	}()
 
@@ -116,7 +116,7 @@ func (s *Service) readRun(w http.ResponseWriter, r *http.Request) (run Run, ok b
 	if o := r.Header.Get("Origin"); o != "" {
 		if u, err := url.Parse(o); err != nil || u.Host != r.URL.Host {
 			writeError(w, http.StatusForbidden, "origin",
-				fmt.Sprintf("expected a page of this site, found one of %.100q", o))
+				fmt.Sprintf("expected a request from this site, found the origin %.100q", o))
 			return Run{}, false
 		}
 	}
@@ -141,7 +141,7 @@ func (s *Service) readRun(w http.ResponseWriter, r *http.Request) (run Run, ok b
 
 	tooBig := func() {
 		writeError(w, http.StatusRequestEntityTooLarge, "size",
-			fmt.Sprintf("expected at most %d bytes: share a file, or the link that carries the run in its fragment",
+			fmt.Sprintf("expected at most %d bytes: share a file, or the long link, which contains the run",
 				maxBytes))
 	}
 	if r.ContentLength > maxBytes {
@@ -154,7 +154,7 @@ func (s *Service) readRun(w http.ResponseWriter, r *http.Request) (run Run, ok b
 
 	body, err := io.ReadAll(io.LimitReader(r.Body, maxBytes+1))
 	if err != nil {
-		writeError(w, http.StatusBadRequest, "body", "the body broke off")
+		writeError(w, http.StatusBadRequest, "body", "the request body is incomplete")
 		return Run{}, false
 	}
 	if int64(len(body)) > maxBytes {
@@ -202,7 +202,7 @@ func (s *Service) writeStoreError(w http.ResponseWriter, err error) {
 	s.Log("store: %v", err)
 	w.Header().Set("Retry-After", "3600")
 	writeError(w, http.StatusServiceUnavailable, "store",
-		"the store takes nothing now, its daily limit may be reached: use the link that carries the run in its fragment")
+		"the store is unavailable, perhaps because of its daily limit: use the long link, which contains the run")
 }
 
 // timestampLine returns the line that precedes a run in the store, and records when the run was stored. The time is
@@ -229,7 +229,7 @@ func (s *Service) load(ctx context.Context, id string) ([]byte, time.Time, error
 // returns nil.
 func (s *Service) findRun(w http.ResponseWriter, r *http.Request, id string) []byte {
 	if !idPattern.MatchString(id) {
-		writeError(w, http.StatusNotFound, "id", "no ID of a run: expected r or t and 20 letters, digits, - or _")
+		writeError(w, http.StatusNotFound, "id", "invalid run ID: expected r or t, followed by 20 letters, digits, - or _")
 		return nil
 	}
 	if !s.checkRateLimit(w, r, s.Reads) {
@@ -243,7 +243,7 @@ func (s *Service) findRun(w http.ResponseWriter, r *http.Request, id string) []b
 	}
 	if body == nil {
 		writeError(w, http.StatusNotFound, "gone",
-			fmt.Sprintf("no run is kept here: runs are kept for %d days after they were shared",
+			fmt.Sprintf("run not found: runs are kept for %d days after they were shared",
 				int(s.Lifetime.Hours()/24)))
 	}
 	return body

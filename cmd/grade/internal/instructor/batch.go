@@ -47,8 +47,8 @@ func (c *Commands) BatchCommand() *cobra.Command {
 		Long: c.Tr(`Grade the submissions of a class. Pass the download from Canvas, Moodle, Gradescope,
 Blackboard or Classroom 50 as it is, or a folder with one folder or archive per student.
 
-Add the exported grade book, and grade fills it in for upload. Grades that are already
-there stay, unless you add --replace-grades. Add a class list to include names, groups
+Also pass the exported grade book to get it filled in for upload. Existing grades
+are kept, unless you add --replace-grades. Add a roster to include names, groups
 and students who submitted nothing. It can come from one of these systems, or be a CSV
 or .xlsx file with some of the columns student, name, email, team, path, commit, folder
 and submitted.
@@ -57,13 +57,13 @@ Each submission runs in its own process with limits on time and memory. Every st
 gets points, or the reason why there are none.
 
 The results folder keeps every attempt, table and course file, so later commands need
-only what is new. If a batch is interrupted, run the same command again to continue.
+only the new files. If a batch is interrupted, run the same command again to continue.
 
-attempts.csv in that folder lists every attempt, and inputs.csv every file. To take a
-file back, name it with --withdraw. To correct a class list, edit it and pass it again.
+attempts.csv in that folder lists every attempt, and inputs.csv every file. To withdraw
+a file, name it with --withdraw. To correct a roster, edit it and pass it again.
 The course file can correct the time, the team or the part of a single attempt.
 
-A result stays, even if the lab, the course file or grade has changed since then. New
+Results are kept even if the lab, the course file or the version of grade changes. New
 submissions are graded with the same tests. To grade everyone again, add --regrade. It
 shows which grades would change. To use the new grades, run it with --regrade=accept.`,
 			`为全班的提交评分。从 Canvas、Moodle、Gradescope、Blackboard 或 Classroom 50 下载的文件
@@ -86,12 +86,12 @@ shows which grades would change. To use the new grades, run it with --regrade=ac
 		Example: c.Tr(`  grade batch submissions.zip gradebook.csv --out results/
   grade batch roster.csv --course grade.toml --out results/
   grade batch submissions/ --shard 2/8 --out shard2/   grade one eighth
-  grade batch merge --out results/ shard1/ shard2/ ... combine all shares
+  grade batch merge --out results/ shard1/ shard2/ ... combine all shards
   grade batch submissions/ --out results/ --queue nats://10.0.0.5:4222`,
 			`  grade batch submissions.zip gradebook.csv --out results/
   grade batch roster.csv --course grade.toml --out results/
   grade batch submissions/ --shard 2/8 --out shard2/   只评八分之一
-  grade batch merge --out results/ shard1/ shard2/ ... 合并所有份额
+  grade batch merge --out results/ shard1/ shard2/ ... 合并所有分片
   grade batch submissions/ --out results/ --queue nats://10.0.0.5:4222`),
 		Args: func(cmd *cobra.Command, args []string) error {
 			// "--regrade accept" is parsed as --regrade followed by a file named accept.
@@ -123,11 +123,11 @@ shows which grades would change. To use the new grades, run it with --regrade=ac
 
 	fl := cmd.Flags()
 	c.addBookFlags(cmd, &f.bookFlags)
-	fl.StringVar(&f.explain, "explain", "", c.Tr("show the attempts of `STUDENT`, and each step to the final grade",
-		"显示学生 `STUDENT` 的所有提交，以及得出最终成绩的每一步"))
+	fl.StringVar(&f.explain, "explain", "", c.Tr("show the attempts of `STUDENT`, and how the final grade is calculated",
+		"显示学生 `STUDENT` 的所有提交，以及最终成绩的计算过程"))
 	c.addWorkersFlag(cmd, &f.workers)
-	fl.StringVar(&f.shard, "shard", "", c.Tr("grade only share `I/N` of the submissions, such as 2/8",
-		"只评第 `I/N` 份额的提交，例如 2/8"))
+	fl.StringVar(&f.shard, "shard", "", c.Tr("grade only shard `I/N` of the submissions, such as 2/8",
+		"只评分片 `I/N` 的提交，例如 2/8"))
 	fl.BoolVar(&f.player, "player", true, c.Tr("write each student's first failing run to feedback.html",
 		"把每个学生第一次失败的运行写成网页 feedback.html"))
 	fl.StringVar(&f.regrade, "regrade", "", c.Tr("grade everyone again and show which grades would change\ngrade everyone again and `accept` the new grades",
@@ -136,12 +136,12 @@ shows which grades would change. To use the new grades, run it with --regrade=ac
 	c.RestrictFlag(cmd, "regrade", string(batch.PreviewRegrade), string(batch.AcceptRegrade))
 	c.addCacheFlag(cmd, &f.cache)
 	fl.StringSliceVar(&f.remove, "remove", nil,
-		c.Tr("leave out these `STUDENTS`, also from earlier results (names as in grades.csv, separated by commas)",
+		c.Tr("remove these `STUDENTS`, including their earlier results (names as in grades.csv, separated by commas)",
 			"排除这些学生 `STUDENTS`，也从之前的结果里删除（使用 grades.csv 里的名称，用逗号分隔）"))
 	fl.BoolVar(&f.onlyThese, "only-these", false, c.Tr("remove students of earlier batches who aren't in these files",
 		"删除之前批次中不在这些文件里的学生"))
 	fl.StringArrayVar(&f.withdraw, "withdraw", nil,
-		c.Tr("take back a `FILE` or a merged folder of an earlier command (its path, or its ID in inputs.csv); can be repeated",
+		c.Tr("withdraw a `FILE` or merged folder that an earlier command added (its path, or its ID in inputs.csv); can be repeated",
 			"撤回之前的命令给出的文件 `FILE` 或合并的文件夹（路径，或 inputs.csv 里的 ID）；可以重复使用"))
 	fl.StringVar(&f.erase, "erase", "", c.Tr("erase `STUDENT` from every file of the results folder, after asking",
 		"确认后，从结果文件夹的所有文件里抹除学生 `STUDENT`"))
@@ -249,7 +249,7 @@ func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) erro
 
 	if f.queue.url != "" {
 		if f.workers != 0 {
-			return i18n.Errorf("%s can't be combined with --queue, because the workers grade",
+			return i18n.Errorf("%s can't be combined with --queue, because the queue workers do the grading",
 				"%s 不能与 --queue 一起使用，因为由 worker 评分", "--workers")
 		}
 		onEvent := func(e queue.Event) { progress.printLine(c.formatQueueEvent(e, f.queue.patience)) }
@@ -496,7 +496,7 @@ func (c *Commands) finishBatch(r *resultsFolder, s *batch.Summary) error {
 	c.printUnresolved(book)
 
 	if s.OtherShards > 0 {
-		c.Print("%d students belong to other shards\n", "%d 名学生属于别的份额\n", s.OtherShards)
+		c.Print("%d students belong to other shards\n", "%d 名学生属于别的分片\n", s.OtherShards)
 	} else if n := len(book.Missing); n > 0 {
 		c.Print("Not graded yet: %s\n", "尚未评分：%s\n", strings.Join(book.Missing[:min(n, 10)], ", "))
 	}

@@ -31,8 +31,8 @@ func (c *Commands) addBookFlags(cmd *cobra.Command, f *bookFlags) {
 	fl := cmd.Flags()
 	fl.StringVarP(&f.out, "out", "o", "", c.Tr("write results to folder `DIR` (required)",
 		"把结果写入文件夹 `DIR`（必填）"))
-	fl.StringVar(&f.course, "course", "", c.Tr("read points, seeds, deadline and feedback rules from `FILE` (default: the one used last)",
-		"从 `FILE` 读取分值、种子、截止时间和反馈规则（默认沿用上一次的）"))
+	fl.StringVar(&f.course, "course", "", c.Tr("read points, seeds, deadline and feedback settings from `FILE` (default: the one used last)",
+		"从 `FILE` 读取分值、种子、截止时间和反馈设置（默认沿用上一次的）"))
 	fl.StringVar(&f.formats, "format", "", c.Tr("write only these `FORMATS`, separated by commas (default: all)",
 		"只写这些格式 `FORMATS`，用逗号分隔（默认全部）"))
 	fl.StringSliceVar(&f.replace, "replace-grades", nil,
@@ -41,8 +41,8 @@ func (c *Commands) addBookFlags(cmd *cobra.Command, f *bookFlags) {
 			"上传时替换成绩册里已有的成绩，但保留上传后在那里改过的成绩\n替换这些学生 `STUDENTS` 的成绩，包括改过的（用逗号分隔，或写 all）"))
 	fl.Lookup("replace-grades").NoOptDefVal = "true"
 	fl.StringSliceVar(&f.confirm, "confirm", nil,
-		c.Tr("accept the falls and guesses that unresolved.txt lists for these `STUDENTS` (separated by commas, or all)",
-			"确认 unresolved.txt 里这些学生 `STUDENTS` 的成绩下降和推测无误（用逗号分隔，或写 all）"))
+		c.Tr("confirm the lowered grades and assumptions that unresolved.txt lists for these `STUDENTS` (separated by commas, or all)",
+			"确认 unresolved.txt 里这些学生 `STUDENTS` 的成绩下调和假设无误（用逗号分隔，或写 all）"))
 }
 
 // A resultsFolder is the folder that --out names, with the course settings and the lab that apply to it.

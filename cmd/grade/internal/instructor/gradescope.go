@@ -52,7 +52,7 @@ extensions apply. If the assignment has no deadline, the course file's applies.`
 	f.StringVar(&content.Course, "course", "", c.Tr("use the course file `FILE`", "使用课程文件 `FILE`"))
 	f.StringVar(&content.Command, "command", "", c.Tr("pack the linux/amd64 grade command `FILE` (default: this command)",
 		"打包 linux/amd64 的 grade 命令 `FILE`（默认为当前命令）"))
-	f.StringVar(&content.Go, "go", "", c.Tr("install Go `RELEASE` in the image (default: this command's)",
+	f.StringVar(&content.Go, "go", "", c.Tr("install Go `RELEASE` in the image (default: the one that built grade)",
 		"在镜像中安装 Go `RELEASE`（默认与当前命令相同）"))
 	f.StringVar(&content.GoSum, "go-sum", "", c.Tr("check that Go's archive has this `SHA256` (default: not checked)",
 		"检查 Go 压缩包的 `SHA256`（默认不检查）"))
@@ -171,7 +171,7 @@ func (c *Commands) gradescopeRun(ctx context.Context, root string, check bool) e
 	case check:
 		c.Print("this machine can grade\n", "这台机器可以评分\n")
 	default:
-		c.Print("results/results.json is written\n", "已写好 results/results.json\n")
+		c.Print("wrote results/results.json\n", "已写好 results/results.json\n")
 	}
 	return nil
 }

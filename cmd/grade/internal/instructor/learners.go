@@ -40,11 +40,11 @@ func (s *score) String() string {
 func (c *Commands) ProgressCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "progress FILE...",
-		Short: c.Tr("Show what learners did on the page", "显示学习者在网页上完成了什么"),
-		Long: c.Tr(`Read the files that learners export on the page under Lessons. For each file, show how many
-tasks and questions of the lessons, cases of the bug clinic and parts of the labs are solved,
-and how many answers of the quiz were right before and after the lessons.`,
-			`读取学习者在网页的“课程”页面导出的文件。对每个文件，显示完成了多少个课程任务和问题、
+		Short: c.Tr("Show learners' progress on the website", "显示学习者在网站上的进度"),
+		Long: c.Tr(`Read the files that learners export from the website's Lessons page. For each file, show
+how many lesson tasks and questions, bug clinic cases and lab parts are solved, and how
+many quiz answers were correct before and after the lessons.`,
+			`读取学习者在网站的“课程”页面导出的文件。对每个文件，显示完成了多少个课程任务和问题、
 故障诊所的病例和实验的部分，以及学习前后的测验各答对几题。`),
 		Args: c.Args(1, -1),
 		RunE: func(_ *cobra.Command, args []string) error { return c.progress(args) },
@@ -64,8 +64,8 @@ func (c *Commands) progress(files []string) error {
 		}
 		l, ok := readLearner(data)
 		if !ok {
-			c.Note("grade: %s is not a progress file: learners export it on the page, under Lessons\n",
-				"grade：%s 不是进度文件。学习者可以在网页的“课程”页面导出\n", file)
+			c.Note("grade: %s is not a progress file: learners export it from the website's Lessons page\n",
+				"grade：%s 不是进度文件。学习者可以在网站的“课程”页面导出\n", file)
 			result = cli.ExitWith(cli.ExitUsage)
 			continue
 		}

@@ -39,12 +39,12 @@ func (c *Commands) addQueueFlags(cmd *cobra.Command, f *queueFlags) {
 		"从 `FILE` 读取队列的凭据（.creds）"))
 	fl.StringVar(&f.ca, "queue-ca", "", c.Tr("trust the certificate authorities in `FILE`",
 		"信任 `FILE` 中的证书颁发机构"))
-	fl.StringVar(&f.cert, "queue-cert", "", c.Tr("identify with the client certificate in `FILE`",
+	fl.StringVar(&f.cert, "queue-cert", "", c.Tr("authenticate with the client certificate in `FILE`",
 		"用 `FILE` 中的客户端证书表明身份"))
 	fl.StringVar(&f.key, "queue-key", "", c.Tr("read the certificate's private key from `FILE`",
 		"从 `FILE` 读取证书的私钥"))
 	fl.DurationVar(&f.patience, "patience", queue.DefaultPatience,
-		c.Tr("give up after `TIME` without the queue or, in a batch, without a worker (default 10m)",
+		c.Tr("give up if the queue is unreachable, or a batch has no workers, for `TIME` (default 10m)",
 			"队列（对批次来说还有 worker）`TIME` 没有应答就放弃（默认 10m）"))
 	cli.HideDefaults(cmd, "patience")
 }
@@ -64,8 +64,8 @@ func (c *Commands) queueOptions(f *queueFlags, onEvent func(queue.Event)) (queue
 	case err != nil:
 		return queue.Options{}, errBadAddress()
 	case (f.cert == "") != (f.key == ""):
-		return queue.Options{}, i18n.Errorf("--queue-cert and --queue-key need each other, found one of them",
-			"--queue-cert 和 --queue-key 必须同时给出，只找到其中一个")
+		return queue.Options{}, i18n.Errorf("--queue-cert and --queue-key must be used together",
+			"--queue-cert 和 --queue-key 必须同时给出")
 	case f.patience < time.Second:
 		return queue.Options{}, errBadDuration("--patience", time.Second, f.patience)
 	}
@@ -173,7 +173,7 @@ If a worker dies, another one takes over its submission. No result is lost or
 counted twice.
 
 The batch and its workers need the same version of grade and of Go. A worker that
-finds only work for another version says so and stops. Anyone who can write to the
+finds only work for another version exits with an error. Anyone who can write to the
 queue can write grades, so protect it with users and TLS.`,
 			`为 grade batch --queue 送到 NATS 服务器的提交评分。服务器需要启用 JetStream
 （nats-server -js）。可以在任意多台机器上运行任意多个 worker。某个 worker 停止工作时，

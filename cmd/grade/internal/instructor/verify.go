@@ -33,8 +33,8 @@ func (c *Commands) MergeCommand() *cobra.Command {
 book. The other folders come from grade batch --shard or from assistants. merge rejects
 results that were graded with other settings, and results that contradict each other.
 
-The folder --out keeps its own course file and removals, and merge names what differs. A
-new folder takes those that the others agree on.`,
+The --out folder keeps its own course file and list of removed students, and merge reports
+any differences. A new folder adopts the settings on which the other folders agree.`,
 			`把别的结果文件夹里的结果复制到 --out 文件夹，并写出成绩册。那些文件夹来自助教或
 grade batch --shard。如果测试或评分设置不同，或结果互相矛盾，merge 会拒绝；grade 的
 版本可以不同。
@@ -66,7 +66,7 @@ func (c *Commands) merge(ctx context.Context, f *bookFlags, shards []string) err
 	}
 
 	if !c.JSON {
-		c.Print("Merged %d records.\n\n", "合并了 %d 条记录。\n\n", n)
+		c.Print("Merged %d results.\n\n", "合并了 %d 个结果。\n\n", n)
 	}
 	m, err := r.store.Manifest()
 	if err != nil {
@@ -79,12 +79,12 @@ func (c *Commands) VerifyCommand() *cobra.Command {
 	var interpreter bool
 	cmd := &cobra.Command{
 		Use:   "verify RESULT.json [DIR]",
-		Short: c.Tr("Grade a result again and compare", "重新评分并比较结果"),
+		Short: c.Tr("Check a result by grading the code again", "重新评分并比较结果"),
 		Long: c.Tr(`Grade the submission behind a result again, with the same seeds and limits, and
 compare every trace hash, status and point.
 
-RESULT.json is a record of a batch (results/records/KEY.json), a file saved by the web
-page, or the output of grade --json. For the last one, also name the submission's
+RESULT.json is a stored batch result (results/records/KEY.json), a file saved by the
+website, or the output of grade --json. For the last one, also name the submission's
 folder. The exit code is 0 if everything is the same, and 1 if not.
 
 For an appeal, --interpreter also repeats each failing run without compiling it to
@@ -92,7 +92,7 @@ machine code. This shows whether a bug in that compiler caused the failure, and 
 minutes. The exit code is 4 if nothing differs but some runs could not be repeated.`,
 			`用相同的种子和限制，为某个结果背后的提交重新评分，并比较每个轨迹哈希、状态和分数。
 
-RESULT.json 可以是批次的记录（results/records/KEY.json）、网页保存的文件，或 grade --json
+RESULT.json 可以是批次保存的结果（results/records/KEY.json）、网站保存的文件，或 grade --json
 的输出。最后一种还需要给出提交所在的文件夹。全部相同时退出码为 0，否则为 1。
 
 处理申诉时，--interpreter 还会把每次失败的运行解释执行一遍，不编译成机器码，以判断失败
@@ -190,8 +190,8 @@ func (c *Commands) verifyRecord(
 	// The grade book finds stored results by file name, so even a valid result is wrong under another name.
 	stem := strings.TrimSuffix(filepath.Base(file), ".json")
 	if stem != r.Key && filepath.Base(filepath.Dir(file)) == "records" {
-		return nil, i18n.Errorf("%s contains the record of %s. Someone has renamed or changed it.",
-			"%s 里是 %s 的记录。有人改过文件名或内容。", file, r.Key)
+		return nil, i18n.Errorf("%s contains the result with key %s. Someone has renamed or changed it.",
+			"%s 里是键为 %s 的结果。有人改过文件名或内容。", file, r.Key)
 	}
 
 	var files *batch.Files
@@ -262,8 +262,8 @@ func (c *Commands) verifyResult(
 	}
 	switch {
 	case reference && interpreter:
-		return nil, i18n.Errorf("%s is a result of the grader's own Raft, which runs natively. Leave out --interpreter",
-			"%s 是评分器自带的 Raft 的结果，它以本机代码运行。请去掉 --interpreter", file)
+		return nil, i18n.Errorf("%s is a result of the reference Raft, which runs natively. Leave out --interpreter",
+			"%s 是参考 Raft 的结果，它以本机代码运行。请去掉 --interpreter", file)
 	case dir != "" || reference:
 	case code != nil:
 		src.Dir = "."
@@ -293,8 +293,8 @@ func (c *Commands) verifyResult(
 }
 
 func errNoResult(file string, err error) error {
-	return i18n.Errorf("%s: expected a record of a batch, or the output of grade --json: %v",
-		"%s：应为批次的记录，或 grade --json 的输出：%v", file, err)
+	return i18n.Errorf("%s: expected a stored batch result, or the output of grade --json: %v",
+		"%s：应为批次保存的结果，或 grade --json 的输出：%v", file, err)
 }
 
 func errNeedFolder(file string) error {

@@ -18,9 +18,9 @@ func (c *Commands) BuildCommand() *cobra.Command {
 		Use:   "build [DIR] [-o FILE]",
 		Short: c.Tr("Compile without grading", "只编译，不评分"),
 		Long: c.Tr(`Check and compile the code in a folder, and write the WebAssembly module that grade
-would run. The web page can grade this module. The same code and Go release always give
+would run. The website can grade this module. The same code and Go release always give
 the same bytes.`,
-			`检查并编译文件夹中的代码，写出评分时运行的 WebAssembly 模块。网页可以为这个模块
+			`检查并编译文件夹中的代码，写出评分时运行的 WebAssembly 模块。网站可以为这个模块
 评分。代码和 Go 版本相同，模块就逐字节相同。`),
 		Args: c.Args(0, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -89,8 +89,8 @@ func (c *Commands) initCI(dir, service string) error {
 
 	c.Print("Commit %s to grade every push.\n", "提交 %s，之后每次推送都会评分。\n", name)
 	if settings.Version == "main" {
-		c.Print(`This follows raftlab's main branch, because this grade isn't a release. So grades can
-change in mid-term. The repository github.com/raftlab/raftlab must be public. Until then,
+		c.Print(`This follows raftlab's main branch, because this build isn't a release. So grades can
+change mid-semester. The repository github.com/raftlab/raftlab must be public. Until then,
 use your own copy, as docs/instructors/ci.md explains.
 `,
 			`它使用 raftlab 的 main 分支，因为当前的 grade 不是正式版本，所以学期中成绩可能会变。

@@ -50,7 +50,7 @@ func (c *Commands) ClinicCommand() *cobra.Command {
 The first call shows how the server fails. You name the property that breaks and the event
 that shows the mistake. Then you get the function with the bug as a Go file in the current
 folder. Repair it, and call the same command again to test it. The rest of the server is
-correct and comes with grade, so your editor may not know all names.`,
+correct and comes with grade, so your editor may report undefined names.`,
 			`列出 20 台有错误的服务器（从易到难），或者开始其中一个病例。
 
 第一次运行会显示服务器怎样出错。你先说出哪条性质被破坏、哪个事件暴露了错误，然后会在
@@ -58,10 +58,10 @@ correct and comes with grade, so your editor may not know all names.`,
 服务器的其余部分是正确的，包含在 grade 里，所以编辑器可能不认识某些名字。`),
 		Example: c.Tr(`  grade clinic                    list the cases
   grade clinic 4                  start case 4, or test your repair
-  grade clinic 4 --html run.html  also write the failing run as a web page`,
+  grade clinic 4 --html run.html  also write the failing run as an HTML replay`,
 			`  grade clinic                    列出病例
   grade clinic 4                  开始病例 4，或测试你的修改
-  grade clinic 4 --html run.html  同时把失败的运行写成网页`),
+  grade clinic 4 --html run.html  同时把失败的运行写成 HTML 回放`),
 		Args: c.Args(0, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			cases, err := clinic.Load()

@@ -32,13 +32,13 @@ func (c *Commands) DebugCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "debug [PART...|FILE] [DIR] [flags]",
 		Short: c.Tr("Step through a failing run", "逐步查看失败的运行"),
-		Long: c.Tr(`Repeat a failing run and walk through it, forward and backward. At every step you see
+		Long: c.Tr(`Repeat a failing run and step through it, forward and backward. At every step you see
 what the server handled, which of your variables changed, and what it sent. It opens at
-the cause. For a stall, paths S1 shows what server 1 keeps doing, and where it waits.
-Commands from a pipe begin at the end of the run, and jump cause goes to the cause.
+the cause. If the run is stuck, "paths S1" shows what server 1 keeps doing, and where it
+waits. Commands from a pipe begin at the end of the run; "jump cause" goes to the cause.
 
 Select tests and seeds as you do for grade, or name a file from grade --save, grade hunt
-or --shrink. If several tests fail, debug takes the failure to fix first. The run is
+or --shrink. If several tests fail, debug opens the failure to fix first. The run is
 exactly the one that failed: looking at it changes nothing.
 
 With --editor, your servers run in your editor's debugger: VS Code, GoLand, Neovim or
@@ -55,11 +55,11 @@ Delve and Go 1.26 or newer.`,
 加上 --editor，你的服务器就在编辑器的调试器中运行：VS Code、GoLand、Neovim，或终端里的 dlv。
 遇到断点时整个集群都会等待，不会有任何超时。这时代码以你的全部权限运行，所以只应该用于你信任的
 代码。它需要 Delve 和 Go 1.26 或更新版本。`),
-		Example: c.Tr(`  grade debug                                 take the first failure of the current folder
-  grade debug persistence/two_candidates mylab   take one test
-  grade debug --run agreement/rejoin --seed 7 --seeds 1   take one run
+		Example: c.Tr(`  grade debug                                 debug the current folder's first failure
+  grade debug persistence/two_candidates mylab   debug one test
+  grade debug --run agreement/rejoin --seed 7 --seeds 1   debug one run
   grade debug --editor election/initial       set breakpoints in your editor
-  grade debug hunt-1-42.star                  take what a hunt found
+  grade debug hunt-1-42.star                  debug a failure from grade hunt
   grade debug election/initial --print 'S1.currentTerm, S1.votedFor'
   echo 'when S2.votedFor' | grade debug persistence/two_candidates`,
 			`  grade debug                                 当前文件夹的第一个失败

@@ -161,12 +161,12 @@ func (c *Commands) printEditorInstructions(s *live.Session, r grader.Run, dir st
 			"\n请先设置断点，否则服务器会一直运行到结束。\n")
 		return
 	}
-	c.Print("\nThey stop by themselves:\n", "\n它们会自动停下：\n")
+	c.Print("\nThey stop automatically at these events:\n", "\n它们会自动停下：\n")
 	for _, stop := range s.Stops {
 		line := fmt.Sprintf("  %.6f s  %s", float64(stop.Event.Time)/1e9, stop.Event.What.In(c.Lang))
 		fmt.Fprintf(c.Stdout, "%-60s %s\n", line, filepath.Join(dir, filepath.FromSlash(stop.Place)))
 	}
-	c.Print("\nSet your own breakpoints, too. While a server stands, the others and the clock wait.\n",
+	c.Print("\nSet your own breakpoints, too. While a server is stopped, the others and the clock wait.\n",
 		"\n你也可以自己设置断点。一台服务器停下时，其他服务器和时钟都会等待。\n")
 }
 
@@ -192,7 +192,7 @@ func (c *Commands) printDifferences(s *live.Session, sandboxCommand string) {
 
 func (c *Commands) printEndOfRun(out *grader.Outcome) {
 	if f := out.Failure; f != nil {
-		c.Print("\nThe run has failed at %.6f s: %v\nThe servers stop once more, so that you can see where each of them is.\n",
+		c.Print("\nThe run failed at %.6f s: %v\nThe servers stop once more, so that you can see where each of them is.\n",
 			"\n运行在 %.6f s 失败：%v\n服务器会再停一次，让你查看每台服务器停在哪里。\n", float64(f.Time)/1e9, f.Message)
 		return
 	}

@@ -13,7 +13,7 @@ func errCannotWrite(file string, err error) error {
 }
 
 func errNoPage(err error) error {
-	return i18n.Errorf("cannot write the page: %v", "无法写入网页：%v", err)
+	return i18n.Errorf("cannot write the HTML replay: %v", "无法写入 HTML 回放：%v", err)
 }
 
 func errNoSkeleton(err error) error {

@@ -90,7 +90,7 @@ func (c *Commands) gradeExerciseFolder(ctx context.Context, g *grading, f *grade
 
 	ahead := steps.ExamsUpTo(len(steps.All()))[len(steps.ExamsUpTo(solved)):]
 	c.Print("Exams still ahead: %s\n", "还没到的测验：%s\n", strings.Join(ahead, ", "))
-	c.Print("Go on with %s. To see all of the lab's tests, add --verbose to this command.\n",
+	c.Print("Continue with %s. To see all of the lab's tests, add --verbose to this command.\n",
 		"用 %s 继续。要查看实验的全部测试，请给本命令加上 --verbose。\n", g.withFolder("grade watch"))
 	return true, exitStatus(failed)
 }

@@ -133,7 +133,7 @@ func (r *exerciseReport) writeUnsolved(w io.Writer) {
 
 	r.writeText(w, text.Task)
 	if unwritten {
-		r.writeText(w, c.Tr("Write your code at %s, between STEP %d and END %[2]d, instead of what is there. "+
+		r.writeText(w, c.Tr("Write your code at %s, between STEP %d and END %[2]d, replacing any code there. "+
 			"Each step adds code, so reload the file if it is open.",
 			"请把代码写在 %s 处的 STEP %d 和 END %[2]d 之间，替换原有内容。每一步都会添加代码，文件已打开的话请重新加载。",
 			r.files.Place(ex), ex.Number))

@@ -44,8 +44,8 @@ func (c *Commands) addReportFlags(cmd *cobra.Command, f *gradeFlags) {
 	c.addVerboseFlag(cmd, &f.show)
 	c.addHintsFlag(cmd, &f.show)
 	fl.BoolVar(&f.show.Budgets, "budgets", false, c.Tr("show how much of each limit was used", "显示每项限额用了多少"))
-	fl.BoolVar(&f.show.State, "state", false, c.Tr("show all variables of the servers when a property broke",
-		"显示性质被破坏时服务器的所有变量"))
+	fl.BoolVar(&f.show.State, "state", false, c.Tr("show all of the servers' variables at the time of the failure",
+		"显示失败时服务器的所有变量"))
 	c.addHTMLFlag(cmd, &f.html)
 	fl.StringVar(&f.save, "save", "", c.Tr("save each failing test's first failure to folder `DIR` for grade replay",
 		"把每项测试的第一次失败存入文件夹 `DIR`，供 grade replay 使用"))
@@ -58,8 +58,8 @@ func (c *Commands) addAllFlag(cmd *cobra.Command, f *gradeFlags) {
 
 // addEditionFlag adds --edition, which overrides the detected year of the MIT course.
 func (c *Commands) addEditionFlag(cmd *cobra.Command, p *string) {
-	cmd.Flags().StringVar(p, "edition", "", c.Tr("treat DIR as a checkout of `YEAR`, such as 6.5840-2024 (default: detected)",
-		"把 DIR 当作 `YEAR` 的代码，例如 6.5840-2024（默认自动识别）"))
+	cmd.Flags().StringVar(p, "edition", "", c.Tr("treat DIR as the MIT labs of course `YEAR`, such as 6.5840-2024 (default: detected)",
+		"把 DIR 当作课程年份 `YEAR` 的 MIT 实验，例如 6.5840-2024（默认自动识别）"))
 	cli.CompleteFlag(cmd, "edition", cli.FixedWords(submission.Editions()...))
 }
 
@@ -117,8 +117,8 @@ func (c *Commands) addHintsFlag(cmd *cobra.Command, show *report.Options) {
 }
 
 func (c *Commands) addHTMLFlag(cmd *cobra.Command, p *string) {
-	cmd.Flags().StringVar(p, "html", "", c.Tr("write the first failing run to `FILE` as a web page",
-		"把第一次失败的运行写成网页 `FILE`"))
+	cmd.Flags().StringVar(p, "html", "", c.Tr("write the first failing run to `FILE` as an HTML replay",
+		"把第一次失败的运行写成 HTML 回放 `FILE`"))
 }
 
 // These are the upper limits for --seeds and --hints. Larger values are probably typos.

@@ -109,7 +109,7 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 	}
 
 	if g.reference && len(res.Undeclared()) > 0 && res.Status == grader.Passed {
-		fmt.Fprint(c.HumanOutput(), c.Tr("\nThe reference passes, but the lab has a mistake: a test needs a feature that is missing from its part's uses.\n",
+		fmt.Fprint(c.HumanOutput(), c.Tr("\nThe reference passes, but the lab has a mistake: a test needs a feature that its part doesn't list in the setting uses.\n",
 			"\n参考实现通过了测试，但实验本身有错：有测试依赖了它所属的部分没有在 uses 里列出的功能。\n"))
 		return cli.ExitWith(cli.ExitFailed)
 	}

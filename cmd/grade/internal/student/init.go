@@ -44,7 +44,7 @@ go vet 不联网也不会报错。
 		},
 	}
 
-	cmd.Flags().StringVar(&service, "ci", "", c.Tr("only write the file that grades every push on `SERVICE`: github or gitlab",
+	cmd.Flags().StringVar(&service, "ci", "", c.Tr("write only a CI configuration that grades every push on `SERVICE`: github or gitlab",
 		"只写入让 `SERVICE`（github 或 gitlab）在每次推送时评分的文件"))
 	cmd.Flags().IntVar(&step, "step", 0, c.Tr("build Raft in small steps, starting at step `N`",
 		"从第 `N` 步开始，分步实现 Raft"))

@@ -60,8 +60,8 @@ func (c *Commands) labCheckCommand(use string, run func(context.Context, *labChe
 		Use:   use,
 		Short: c.Tr("Run a lab's tests on the reference Raft", "用参考 Raft 运行实验的测试"),
 		Long: c.Tr(`Run a lab's tests on the reference Raft. It passes every correct test, so a
-failure means that the test is wrong. So is a test that relies on a log, a disk or
-snapshots, although its part doesn't list them in uses.
+failure means that the test is wrong. A test is also wrong if it relies on a log, a
+disk or snapshots, and its part doesn't list them in the setting "uses".
 
 DIR is the lab's folder. Without DIR, lab check runs the lab in the current folder
 or, if there is none, the built-in Raft lab.`,

@@ -44,7 +44,7 @@ Name DIR to run the code there instead and see whether the bug is fixed. Without
 exit code is 1 if the run fails, and 0 if it passes.
 
 Instead of a file, you can select one test and its seeds as you do for grade. Then replay
-takes the test's first failing run.`,
+repeats the test's first failing run.`,
 			`原样重现一次运行：grade hunt 写出的 .star 文件，或 grade --save 写出的 .zip 文件。.zip 文件
 里有编译好的服务器。
 

@@ -73,7 +73,7 @@ func takeSavedRun(cmd *cobra.Command, args []string) (file string, rest []string
 }
 
 func errSelectsSaved(selection, file string) error {
-	return i18n.Errorf("%s can't be combined with %s, which already says which run to show. Leave out one of them",
+	return i18n.Errorf("%s can't be combined with %s, which already selects a run. Leave out one of them",
 		"%s 不能与 %s 一起使用，因为文件已经指定了要显示的运行。请去掉其中一个", selection, file)
 }
 

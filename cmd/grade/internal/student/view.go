@@ -41,10 +41,10 @@ the property broke. If nothing fails, you see the first run of the first test.
 Select tests and seeds as you do for grade.
 
 FILE is a saved run: a .zip file from grade --save, a .star file from grade hunt or
---shrink, or a .trace file from the web page. A .zip or .star file runs again, on the code
+--shrink, or a .trace file from the website. A .zip or .star file runs again, on the code
 in DIR if you name one.
 
-The page is a single file that works offline, so you can keep it or send it to someone.`,
+The HTML replay is a single file that works offline, so you can keep it or share it.`,
 			`评分，然后在浏览器中打开第一次失败的运行。你会看到各个服务器、每条消息的所有字段、每个服务器
 保存和输出的内容、测试的命令，以及性质被破坏的时刻。如果全部通过，就显示第一项测试的第一次
 运行。
@@ -52,21 +52,21 @@ The page is a single file that works offline, so you can keep it or send it to s
 选择测试和种子的方式与 grade 相同。
 
 FILE 是保存的运行：grade --save 写出的 .zip 文件，grade hunt 或 --shrink 写出的 .star 文件，
-或网页写出的 .trace 文件。.zip 和 .star 文件会再运行一次；给出 DIR 时，运行那里的代码。
+或网站写出的 .trace 文件。.zip 和 .star 文件会再运行一次；给出 DIR 时，运行那里的代码。
 
-页面是一个文件，不联网也能打开，可以保存，也可以发给别人。`),
+HTML 回放是一个文件，不联网也能打开，可以保存，也可以发给别人。`),
 		Example: c.Tr(`  grade view                                  show the first failure of the current folder
   grade view election                         show the first failure of one part
   grade view --run agreement/rejoin --seed 7  show one run
   grade view hunt-1-42.star                   show what grade hunt found
   grade view agreement-rejoin-1.zip           show a saved failure
-  grade view --html run.html                  write the page without opening it`,
+  grade view --html run.html                  write the HTML replay without opening it`,
 			`  grade view                                  当前文件夹的第一次失败
   grade view election                         某个部分的第一次失败
   grade view --run agreement/rejoin --seed 7  某一次运行
   grade view hunt-1-42.star                   grade hunt 找到的失败
   grade view agreement-rejoin-1.zip           保存的失败
-  grade view --html run.html                  只写出网页，不打开`),
+  grade view --html run.html                  只写出 HTML 回放，不打开`),
 		ValidArgsFunction: c.completeParts,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			file, args, err := takeSavedRun(cmd, args)
@@ -83,7 +83,7 @@ FILE 是保存的运行：grade --save 写出的 .zip 文件，grade hunt 或 --
 	fl := cmd.Flags()
 	c.addSelectFlags(cmd, &f.selectFlags)
 	c.addHintsFlag(cmd, &f.show)
-	fl.StringVar(&f.html, "html", "", c.Tr("write the page to `FILE` and do not open it", "把网页写入 `FILE`，不打开"))
+	fl.StringVar(&f.html, "html", "", c.Tr("write the HTML replay to `FILE` and do not open it", "把 HTML 回放写入 `FILE`，不打开"))
 	fl.SortFlags = false
 	return cmd
 }

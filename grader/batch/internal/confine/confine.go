@@ -44,14 +44,14 @@ func Self(lim Limits) error {
 func Died(err error, timeout bool, state *os.ProcessState, stderr string, lim Limits) (verdict.Verdict, i18n.Text) {
 	switch {
 	case timeout:
-		return verdict.TooSlow, i18n.Sprintf("grading took more than %d s, the limit", "评分超过 %d 秒的上限", lim.Time)
+		return verdict.TooSlow, i18n.Sprintf("grading took more than %d s, which is the limit", "评分超过 %d 秒的上限", lim.Time)
 	case overCPU(state, lim) || strings.HasPrefix(stderr, outOfCPUMessage):
 		return verdict.TooSlow, i18n.Sprintf(
-			"grading used more than %d s of CPU time, the limit",
+			"grading used more than %d s of CPU time, which is the limit",
 			"评分占用的 CPU 时间超过 %d 秒的上限", lim.CPU)
 	case strings.Contains(stderr, "out of memory") || strings.Contains(stderr, "cannot allocate memory"):
 		return verdict.OutOfSpace, i18n.Sprintf(
-			"grading used more than %d MiB of memory, the limit",
+			"grading used more than %d MiB of memory, which is the limit",
 			"评分占用的内存超过 %d MiB 的上限", lim.Memory>>20)
 	case strings.HasPrefix(stderr, "panic: ") || strings.HasPrefix(stderr, "fatal error: ") ||
 		strings.Contains(stderr, "\ngoroutine "):

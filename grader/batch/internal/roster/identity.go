@@ -304,7 +304,7 @@ func (r *registry) questions() (list []i18n.Text) {
 				if two, clear := l.findCandidates(m, all); !clear && !asked[m] {
 					asked[m] = true
 					list = append(list, i18n.Sprintf(
-						"%s could be %s or %s. In a class list, add the column student with each one's number or login",
+						"%s could be %s or %s. Add a column named student to the roster, with each student's number or login",
 						"%s 可能是 %s，也可能是 %s。请在学生名单里加上 student 一列，写上各自的编号或用户名",
 						m.label(), two[0].label(), two[1].label()))
 				}

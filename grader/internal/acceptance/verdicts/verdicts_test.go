@@ -22,8 +22,8 @@ func TestUpdateRefusesRegressions(t *testing.T) {
 		{"an edit with a reason", "p missed # a race", "p missed", Fails, "p missed # a race"},
 		{"lost advice", "p advice a/b 1 Memory # waste", "p missed", Fails, ""},
 		{"a bug that is found again", "p missed # a race", "p fails a/b 1 Memory", Fails, "p fails a/b 1 Memory"},
-		{"a false alarm", "p passes 100", "p fails a/b 1 Memory", Passes, ""},
-		{"another false alarm", "p fails a/b 1 Memory # a rule", "p fails a/c 1 Memory", Passes, ""},
+		{"a false positive", "p passes 100", "p fails a/b 1 Memory", Passes, ""},
+		{"another false positive", "p fails a/b 1 Memory # a rule", "p fails a/c 1 Memory", Passes, ""},
 	} {
 		parse := func(text string) *Table {
 			table, err := Parse(text)

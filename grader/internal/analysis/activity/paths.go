@@ -212,7 +212,7 @@ func (r *reader) buildPath(g *group) Path {
 		names = append(names, check.ShortName(peer, r.Query.Servers))
 	}
 	if names != nil {
-		p.Title = i18n.Sprintf("%v; counts %s together", "%v；次数为 %s 的合计", p.Title, strings.Join(names, ", "))
+		p.Title = i18n.Sprintf("%v; total for %s", "%v；次数为 %s 的合计", p.Title, strings.Join(names, ", "))
 	}
 
 	switch m := seg.sentMessage; {

@@ -135,7 +135,7 @@ var (
 			"(§5.3).",
 		"拒绝时可以附上冲突的任期及其第一个索引，领导者就能一次跳过整个任期（§5.3）。")
 	hintDeferInLoop = i18n.New(
-		"In a loop, call Unlock at the end of each round, or move the loop's body into a separate function.",
+		"In a loop, call Unlock at the end of each iteration, or move the loop's body into a separate function.",
 		"在循环里，要在每一轮结束时调用 Unlock，或者把循环体移到单独的函数里。")
 	hintUnlock = i18n.New(
 		"Every path out of a function must release its lock. A defer right after Lock covers them all.",

@@ -68,5 +68,5 @@ func (r *replay) showLastJump(stop *Cause) []Line {
 	if s := r.Statement(w); s == nil || !r.setting(v)(s) {
 		return nil
 	}
-	return r.show(i18n.Sprintf("has set %s to %d", "把 %s 设为了 %d", nameOf(v), latest.Element(0)), w)
+	return r.show(i18n.Sprintf("previously set %s to %d", "把 %s 设为了 %d", nameOf(v), latest.Element(0)), w)
 }

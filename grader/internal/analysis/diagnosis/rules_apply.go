@@ -105,7 +105,7 @@ var wrongCommand = &rule{
 			r.report(s, at, func() []Line {
 				return slices.Concat(r.showField(at, "Command"), r.showField(at, "CommandIndex"),
 					r.showApply(r.findOnServer(at, r.isApply)))
-			}, "Server %d hands its service another command for index %d than its log has there.",
+			}, "Server %d hands its service a command for index %d that differs from the one in its log.",
 				"服务器 %d 为索引 %d 交给服务的命令，与它日志中该处的命令不同。", m.index)
 		case m.command != 0 && m.command == s.command:
 			r.report(s, at, func() []Line {

@@ -218,7 +218,7 @@ var wrongSnapshot = &rule{
 
 		var restarted i18n.Text
 		if len(s.crashes) > 0 {
-			restarted = i18n.Sprintf(" It has restarted at %.3f s.", "它在 %.3f s 重启过。", r.seconds(s.boot))
+			restarted = i18n.Sprintf(" It restarted at %.3f s.", "它在 %.3f s 重启过。", r.seconds(s.boot))
 		}
 		r.report(s, r.now,
 			func() []Line { return append(r.showSnapshotUpdate(s, c.Sent), r.showFieldAndSend(c, "Data")...) },
@@ -251,5 +251,5 @@ func snapshotText(data []byte) i18n.Text {
 	if d, err := wire.ParseDigest(data); err == nil {
 		return i18n.Sprintf("the data for index %d", "索引 %d 的数据", d.Index)
 	}
-	return i18n.New("data that no service has made", "并非由服务生成的数据")
+	return i18n.New("data that no service produced", "并非由服务生成的数据")
 }

@@ -349,7 +349,7 @@ var ruleCases = []struct {
 		s.apply(0, either[int64](wrong, 3, 2), 7)
 		s.violate()
 	}},
-	{wrongCommand, "Server 0 hands its service another command for index 1 than its log has there.", func(s *script, wrong bool) {
+	{wrongCommand, "Server 0 hands its service a command for index 1 that differs from the one in its log.", func(s *script, wrong bool) {
 		s.start(0, 0)
 		s.apply(0, 1, either(wrong, 7, commandAt(1, 1)))
 		s.violate()

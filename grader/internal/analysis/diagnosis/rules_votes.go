@@ -183,7 +183,7 @@ var secondVote = &rule{
 			f.message = i18n.Sprintf("Server %d forgets its vote for server %d in term %d. It then votes for server %d in the same term.",
 				"服务器 %d 忘记了自己在任期 %[3]d 投给服务器 %[2]d 的一票，随后在同一任期又投给了服务器 %[4]d。", s.id, first.From, term, second.From)
 		case r.bootOf(to) > from:
-			f.message = f.message.Add(i18n.New(" It has restarted in between.", "两次投票之间它重启过。"))
+			f.message = f.message.Add(i18n.New(" It restarted in between.", "两次投票之间它重启过。"))
 			f.lines = func() []Line { return r.showUnsaved(s, v, from) }
 		case !recorded && first.From == s.id:
 			f.lines = func() []Line { return r.showChange(s.id, r.Named.Term, from) }

@@ -216,7 +216,7 @@ var faultHints = map[check.Property][]i18n.Text{
 			"or sends on a channel that nobody may be reading.",
 		"找到持有锁的 goroutine。它在每条路径上都必须释放锁；等待结果之前，或者向可能无人读取的 channel 发送之前，也要先释放。")},
 	check.Memory: {i18n.New(
-		"Something keeps growing: a map, a queue or the number of goroutines. Remove what an operation has needed when it ends.",
+		"Something keeps growing: a map, a queue or the number of goroutines. When an operation ends, remove its temporary state.",
 		"有东西在不断增长：某个 map、队列或 goroutine 的数量。操作结束时，要清理它用过的东西。")},
 	check.NoExit: {i18n.New(
 		"log.Fatal and os.Exit end the program. The last lines of its output usually show the reason.",
@@ -303,7 +303,7 @@ var (
 			"and the clerk of package shardkv reads the configuration again.",
 		"组的 clerk 要尝试组里的每台服务器。但已经离开的组可能永远不再回答，所以过一会儿它要放弃，由 shardkv 包的 clerk 重新读取配置。")
 	hintStoreConfiguration = i18n.New(
-		"Query must return the configuration that InitConfig or ChangeConfigTo has got last. Store it under the key that "+
+		"Query must return the configuration that was last passed to InitConfig or ChangeConfigTo. Store it under the key that "+
 			"Query reads. That Put needs the key's current version, so check its error.",
 		"Query 必须返回 InitConfig 或 ChangeConfigTo 最近收到的配置。要把它保存在 Query 读取的键下。这次 Put 需要该键的当前版本，所以请检查它返回的错误。")
 	hintWaitForGroup = i18n.New(

@@ -165,7 +165,7 @@ var appliedTwice = &rule{
 	name: "applied-twice",
 	hint: i18n.New(
 		"A retry can put an operation into the log twice. All tries carry the same client ID and number. Check them "+
-			"when you apply the entry. That table goes wherever the data goes.",
+			"when you apply the entry. Save and move the table of duplicates together with the data.",
 		"重试可能让同一个操作两次进入日志。每次重试都要带相同的客户端 ID 和序号。应用条目时检查它们，数据去哪里，去重表就要跟到哪里。"),
 	checkService: func(r serviceContext) *finding {
 		appends := map[string][]*clientOp{}
@@ -256,7 +256,7 @@ func (c *try) numbers() (list []payload.Number) {
 var sameNumbers = &rule{
 	name: "same-numbers",
 	hint: i18n.New(
-		"A server takes two requests with the same client ID and number for the same operation. Each clerk needs its own "+
+		"A server treats two requests with the same client ID and number as the same operation. Each clerk needs its own "+
 			"ID, and each operation a new number.",
 		"客户端 ID 和序号都相同的两个请求，会被服务器当作同一个操作。每个客户端要有自己的 ID，每个操作要有新的序号。"),
 	checkService: func(r serviceContext) *finding {

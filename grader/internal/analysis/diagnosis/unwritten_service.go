@@ -56,7 +56,7 @@ func lacksLock(r *FailedRun) *missingFeature {
 	return &missingFeature{
 		functions: neverWrites("Release"),
 		message:   i18n.New("Release doesn't write to the key/value service yet.", "Release 还不会向键值服务写入。"),
-		advice: i18n.Sprintf("if this client holds the lock, Release uses %s to write the value that Acquire takes for a free lock.",
+		advice: i18n.Sprintf("if this client holds the lock, Release uses %s to write the value that tells Acquire that the lock is free.",
 			"如果本客户端持有锁，Release 就用 %s 写入 Acquire 认作空闲的那个值。", write),
 	}
 }
@@ -204,7 +204,7 @@ func lacksRetries(r *FailedRun) *missingFeature {
 
 	return &missingFeature{
 		functions: withoutRetry,
-		message: i18n.Sprintf("A request gets no reply, but the clerk doesn't keep trying yet in %v.",
+		message: i18n.Sprintf("A request gets no reply, but the clerk doesn't retry yet in %v.",
 			"有请求没有得到回复，但 clerk 在 %v 中还不会持续重试。", namesOf(withoutRetry)),
 		advice: i18n.New("while Call returns false, the clerk sleeps for a moment and sends the request again. If a repeated Put "+
 			"gets ErrVersion, the first one may have worked, so the clerk returns ErrMaybe.",

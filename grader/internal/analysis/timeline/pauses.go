@@ -71,8 +71,8 @@ func (tl *Timeline) DescribePauses(v *check.Violation, place func(stack string) 
 		for _, p := range pauses {
 			if onViolatingServer == (p.server == v.Server) && len(list) < shownPauses {
 				list = append(list, i18n.Sprintf(
-					"grade held a goroutine of server %d at %s, from %.3f s to %.3f s.",
-					"grade 让服务器 %d 的一个 goroutine 停在 %s，从 %.3f 秒到 %.3f 秒。",
+					"grade paused a goroutine of server %d at %s, from %.3f s to %.3f s.",
+					"grade 让服务器 %d 的一个 goroutine 暂停在 %s，从 %.3f 秒到 %.3f 秒。",
 					p.server, place(p.stack), float64(p.from)/float64(sim.Second), float64(min(p.to, v.Time))/float64(sim.Second)))
 			}
 		}

@@ -159,7 +159,7 @@ func (s *Stage) Story(until sim.Time) Story {
 	}
 }
 
-var errNoScenario = errors.New("no story is on the stage")
+var errNoScenario = errors.New("the live cluster is not running a scenario")
 
 // Advance continues the current run up to time t, or until more returns false.
 func (s *Stage) Advance(t sim.Time, more func() bool) error {

@@ -62,7 +62,7 @@ func (s Story) Scenario(until sim.Time) (string, error) {
 	}
 
 	var b strings.Builder
-	b.WriteString("# A story from the page. Run it with: grade replay story.star FOLDER\n\ndef run(c):\n")
+	b.WriteString("# A scenario from the website. Run it with: grade replay story.star FOLDER\n\ndef run(c):\n")
 	for i, g := range s.Gestures {
 		if g.At > until {
 			break
@@ -167,7 +167,7 @@ func (tr *translation) action(a action.Action) {
 	case "client":
 		tr.clientOperation(a)
 	default:
-		tr.fail("a story can't have this action")
+		tr.fail("the live cluster doesn't support this action")
 	}
 }
 

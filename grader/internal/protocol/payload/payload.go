@@ -294,7 +294,7 @@ func (t *Types) Values(data []byte) (values []Value, err error) {
 
 func (r *reader) take(n uint64) []byte {
 	if n > uint64(len(r.b)) {
-		fail("%d bytes are announced, %d are there", n, len(r.b))
+		fail("expected %d bytes, but only %d remain", n, len(r.b))
 	}
 	b := r.b[:n]
 	r.b = r.b[n:]
@@ -327,7 +327,7 @@ func (r *reader) bytes() []byte { return r.take(r.uint()) }
 func (r *reader) count() int {
 	n := r.uint()
 	if n > uint64(len(r.b)) {
-		fail("%d elements are announced, %d bytes are there", n, len(r.b))
+		fail("expected %d elements, but only %d bytes remain", n, len(r.b))
 	}
 	return int(n)
 }
@@ -424,7 +424,7 @@ func (r *reader) readDefinition() {
 	}
 }
 
-var errTooMuch = errors.New("more than can be shown")
+var errTooMuch = errors.New("too large to show")
 
 // countValue counts one more value, and panics if that exceeds maxValues or maxDepth.
 func (r *reader) countValue(depth int) {
@@ -476,7 +476,7 @@ func (r *reader) readValue(w *wireType, i, depth int) Value {
 	case "struct":
 		r.readFields(&v, w, d, depth)
 	default:
-		fail("a type is used that is not yet defined")
+		fail("a type is used before its definition")
 	}
 	return v
 }
@@ -513,7 +513,7 @@ func (r *reader) readFields(v *Value, w *wireType, d *goType, depth int) {
 				break
 			}
 			if step > uint64(len(w.fields)-1-k) {
-				fail("a field is sent that is not defined")
+				fail("the message contains an undefined field")
 			}
 			k += int(step)
 			read(k)

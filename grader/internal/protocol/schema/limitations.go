@@ -66,8 +66,8 @@ func (l *learner) findLimitation(method string) i18n.Text {
 			"我们无法确定 %s 的回复是同意还是拒绝，所以不检查这些回答。", name)
 	case replied && !unqualified:
 		return i18n.Sprintf(
-			"We can't explain all fields in the replies to %s, so we don't check whether a server keeps what it promises there.",
-			"我们无法解释 %s 的回复中的所有字段，所以不检查服务器是否遵守了其中的承诺。", name)
+			"We can't explain all fields in the replies to %s, so we don't check whether a server keeps the votes and entries that it acknowledges.",
+			"我们无法解释 %s 的回复中的所有字段，所以不检查服务器是否保留了它确认过的投票和条目。", name)
 	case !namesEntry:
 		return i18n.Sprintf(
 			"We can't find the index and the term of a log entry in %s, so we don't compare its requests with the logs.",

@@ -135,7 +135,7 @@ func checkIdle(s *testServer) error {
 
 	e := findEffect(s.start("ticks"), sim.Respond)
 	if e == nil || e.Index != ticks {
-		return fmt.Errorf("expected the answer that a timer fired %d times, found %s", ticks, describeResponse(e))
+		return fmt.Errorf("expected the server to report that its timer fired %d times, found %s", ticks, describeResponse(e))
 	}
 	return nil
 }
@@ -189,7 +189,7 @@ func (s *testServer) expectFault(command, fault, function string) error {
 	fx := s.start(command)
 	e := findEffect(fx, sim.Fault)
 	if e == nil {
-		return fmt.Errorf("expected the command %q to end the server, found that it goes on", command)
+		return fmt.Errorf("expected the command %q to stop the server, but it is still running", command)
 	}
 	if e.Text != fault || !strings.Contains(string(e.Data), function) {
 		return fmt.Errorf("expected the command %q to end the server with the fault %q in %s, found %q:\n%s",
