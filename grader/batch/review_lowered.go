@@ -90,7 +90,7 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 
 	if lowered != nil {
 		r.addUnresolved(i18n.Sprintf(
-			"Lowered grades: %s. To see why: --explain STUDENT. If they are right: --confirm STUDENTS, or --confirm all",
+			"Grades that have fallen: %s. To see why: --explain STUDENT. If they are right: --confirm STUDENTS, or --confirm all",
 			"下调的成绩：%s。查看原因：--explain STUDENT。确认无误：--confirm STUDENTS 或 --confirm all", i18n.Join(lowered, comma)))
 	}
 }

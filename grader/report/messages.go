@@ -200,7 +200,7 @@ var english = messages{
 	nextSentence:     " %s",
 	alsoSee:          " Also see %s, in %s (%s).",
 	courseTests:      "Your course's tests: %d of %d. ",
-	extraTests:       "Extra tests: %d of %d.",
+	extraTests:       "Further tests: %d of %d.",
 	extraHead:        "Advice from extra tests (costs no points)",
 	extraLine:        "%s: %s: %s.",
 	partsDone:        "Done: %s. Next: %s.",
