@@ -34,7 +34,7 @@ const en = {
   showMoment: 'Show this moment',
   printedBy: (server: string) => `What ${server} had printed at that step`,
   lastRan: 'Last change',
-  sameStep: 'The run also has such a step at',
+  sameStep: 'The same mistake also occurs at',
   code: 'Your code',
   again: 'Reproduce',
   copy: 'Copy',

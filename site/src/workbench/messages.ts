@@ -96,7 +96,7 @@ const en = {
     `${what} (at ${s} s).${expected ? ` Expected: ${expected}.` : ''}`,
   harmlessStep: (what: string, s: string) =>
     `${what} That happened at ${s} s. It breaks a rule of Raft, although it caused no failure in this run.`,
-  onCore: 'on the grader’s own Raft',
+  onCore: 'on the reference Raft',
   what: 'What to run',
   thisPart: (title: string) => `This part: ${title}`,
   allParts: 'All parts',
@@ -257,7 +257,7 @@ const zh: CodeMessages = {
   adviceLine: (name, used, unit, limit) => `${name}：${used} ${unit}。建议不超过 ${limit}。`,
   harmless: (what, s, expected) => `${what}（${s} 秒）。${expected ? `期望：${expected}。` : ''}`,
   harmlessStep: (what, s) => `${what}这发生在 ${s} 秒。这违反了 Raft 的规则，只是在这次运行中没有导致失败。`,
-  onCore: '基于评分器自己的 Raft',
+  onCore: '基于参考 Raft',
   what: '运行什么',
   thisPart: (title) => `这一部分：${title}`,
   allParts: '全部',

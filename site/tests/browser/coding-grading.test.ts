@@ -248,7 +248,7 @@ test('a service runs on the reference Raft, and a run too large for a link is sa
   await page.locator('select.lab').selectOption('kv');
   await page.locator('select.raft').selectOption('reference');
   await selectTest('service/concurrent');
-  assert.match(await runTests(page), /FAILED[\s\S]*on the grader’s own Raft/);
+  assert.match(await runTests(page), /FAILED[\s\S]*on the reference Raft/);
 
   // The client history marks exactly the operations that violate linearizability.
   const failure = page.locator('.failure').first();

@@ -159,8 +159,8 @@ test('unknown runs, malformed IDs and unknown routes get 404', async () => {
     '..%2f..%2fx',
     'r%2e'.padEnd(30, 'A'),
   ]) {
-    await assertRefused(await get(`api/runs/${id}`), 404, 'id', /r or t and 20/);
-    if (id) await assertRefused(await get(`s/${id}`), 404, 'id', /r or t and 20/);
+    await assertRefused(await get(`api/runs/${id}`), 404, 'id', /r or t, followed by 20/);
+    if (id) await assertRefused(await get(`s/${id}`), 404, 'id', /r or t, followed by 20/);
   }
 
   for (const path of ['api/', 'api/x', 'api/Runs', 'api//runs'])
@@ -260,7 +260,7 @@ test('each kind of invalid input gets a specific error, and is not stored', asyn
     ['a setting out of range', text('raftlab-cluster 1\nset loss NaN\n'), {}, 422, 'content', /loss/],
     ['ten servers', text('raftlab-cluster 1\nservers 10\n'), {}, 422, 'content', /1 to 9/],
     ['a year', text('raftlab-cluster 1\nuntil 31536000000000000\n'), {}, 422, 'content', /a day at most/],
-    ['going back', text('raftlab-cluster 1\nat 5 wait\nat 4 wait\n'), {}, 422, 'content', /order of time/],
+    ['going back', text('raftlab-cluster 1\nat 5 wait\nat 4 wait\n'), {}, 422, 'content', /chronological order/],
     [
       'no UTF-8',
       bytes(text('raftlab-cluster 1\nat 1 propose S1 1 '), [0xff, 0xfe] as unknown as Uint8Array, '\n'),
@@ -315,7 +315,7 @@ test('each kind of invalid input gets a specific error, and is not stored', asyn
       T,
       422,
       'content',
-      /header tells of 1 nodes/,
+      /header declares 1 nodes/,
     ],
     [
       'a fat header',
@@ -567,7 +567,7 @@ test('if the Go program cannot start or crashes, routes answer 503 "busy" and st
         assert.equal(r.headers.get('x-content-type-options'), 'nosniff');
         const { code, error } = (await r.json()) as { code: string; error: string };
         assert.equal(code, 'busy', what);
-        assert.match(error, /try again, or use the link that carries the run/);
+        assert.match(error, /try again, or use the long link/);
       }
       assert.equal((await fetch(broken.url)).status, 200, `${what}: the page`);
       assert.match(output, /edge: Go does not answer/, what);

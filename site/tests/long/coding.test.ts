@@ -92,7 +92,7 @@ test('a reload during a compilation loses nothing', async () => {
   await waitForCompiler(page);
 });
 
-test('on the grader’s own Raft the skeleton of a service fails and the correct one passes', async () => {
+test('on the reference Raft the skeleton of a service fails and the correct one passes', async () => {
   const own = await openSite({ serviceWorkers: 'block' });
   try {
     const { page: p, errors: wrong } = await openCoding(own, 'code/service/', {
@@ -102,7 +102,7 @@ test('on the grader’s own Raft the skeleton of a service fails and the correct
     // The learner's Raft is empty, so the service compiles only with the reference Raft.
     await p.locator('select.raft').selectOption('reference');
     await p.locator('.problems', { hasText: 'No errors' }).waitFor();
-    assert.match(await runTests(p), /FAILED[\s\S]*on the grader’s own Raft/);
+    assert.match(await runTests(p), /FAILED[\s\S]*on the reference Raft/);
 
     await importFiles(p, readFolder(`${root}grader/testdata/correct-kv`));
     await p.locator('.runbar select.what').selectOption('service/basic');

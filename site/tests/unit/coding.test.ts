@@ -28,10 +28,10 @@ describe('the grader in the page', { skip: SHORT }, () => {
       'kv/more.go': 'package kv\n\nimport "raftlab.example/lab/raft"\n\nvar _ = raft.Extra\n',
     };
     const f = parseError(grader.api.check(JSON.stringify(files), 'kv', 'reference'));
-    assert.match(f.problems![0]!.advice!.en, /grader's own Raft/);
+    assert.match(f.problems![0]!.advice!.en, /reference Raft/);
     assert.match(
       parseError(grader.api.check(JSON.stringify(files), 'kv', 'nonsense')).error,
-      /raft is one of/,
+      /raft must be one of/,
     );
   });
 
