@@ -56,7 +56,10 @@ export function decodeRaftMessage(method: string, b: Uint8Array): RaftMessage | 
     for (let i = 0; i < count && offset < b.length; i++) {
       term += readUvarint();
       m.entryTerms.push(term);
-      offset += Math.floor(readUvarint() / 4);
+
+      // readUvarint advances offset, so it must run before `+=` reads offset.
+      const length = Math.floor(readUvarint() / 4);
+      offset += length;
     }
   }
   return m;
