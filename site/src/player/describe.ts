@@ -258,6 +258,9 @@ export function describeRecord(m: PlayerMessages, model: Model, r: TraceRecord, 
     case Kind.Dup:
       return say.dup(n, peer);
     case Kind.Arm: {
+      // With a peer, the record sets a rule that delays or blocks messages. Without one, it schedules a crash.
+      if (r.peer >= 0) return say.holdBack(n, peer);
+
       const [, when, effect] = /^(before|after) effect (\d+)/.exec(r.name) ?? [];
       return say.arm(n, when === 'before', m.effects[Number(effect)] ?? r.name);
     }

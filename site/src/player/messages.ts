@@ -288,6 +288,7 @@ const en = {
     anyNode: 'every node',
     drop: (from: string, to: string, why: string) => `A message from ${from} to ${to} is lost: ${why}`,
     dup: (from: string, to: string) => `A message from ${from} to ${to} will arrive twice`,
+    holdBack: (n: string, peer: string) => `Messages from ${n} to ${peer} may be held back`,
     arm: (n: string, before: boolean, effect: string) =>
       `${n} will crash ${before ? 'just before' : 'right after'} its next ${effect}`,
     line: (where: string, data: string) => `${where} ${data}`,
@@ -563,6 +564,7 @@ const zh: PlayerMessages = {
     anyNode: '所有节点',
     drop: (from, to, why) => `从 ${from} 到 ${to} 的一条消息没有到达：${why}`,
     dup: (from, to) => `从 ${from} 到 ${to} 的一条消息会到达两次`,
+    holdBack: (n, peer) => `${n} 发往 ${peer} 的消息可能被延迟`,
     arm: (n, before, effect) => `${n} 将在下一次${effect}${before ? '之前' : '之后'}崩溃`,
     line: (where, data) => `${where} ${data}`,
     invoke: (c, what) => `${c} 请求：${what}`,

@@ -86,3 +86,14 @@ test('the legend lists only the symbols that are in the cluster view', async () 
   const signs = visibleLegendItems(election.model, election.state);
   assert.deepEqual(signs, ['follower', 'committed', 'down', 'uncommitted', 'candidate', 'ballot', 'vote']);
 });
+
+test('a rule that holds back messages is not described as a crash', () => {
+  const model = new Model(3, 0, undefined, true);
+  for (const name of ['hold 1 reply by 5000us skip 0', 'block each message']) {
+    const record = { kind: Kind.Arm, name, node: 1, peer: 0 } as TraceRecord;
+    assert.equal(
+      describeRecord(playerMessages('en'), model, record, 0),
+      'Messages from S1 to S0 may be held back',
+    );
+  }
+});
