@@ -5,7 +5,7 @@ import { requestPersistentStorage } from '../base/persist.ts';
 import type { Files } from '../grader/api.ts';
 import { isProvidedFile } from '../workbench/folder.ts';
 import { mergeFolders } from './merge.ts';
-import { ConflictError, isVersionError, load, save, writeUnloadBackup } from './store.ts';
+import { ConflictError, isVersionError, load, type SavedFolder, save, writeUnloadBackup } from './store.ts';
 
 /** The delay between the last change and the automatic save. */
 const SAVE_DELAY_MS = 400;
@@ -67,11 +67,13 @@ export class Project {
   private async read(): Promise<void> {
     try {
       const saved = await load();
-      if (saved) {
+      if (saved && this.version > 0) {
+        // The learner edited the skeleton while the files were loading. Keep both the edits and the stored work.
+        this.merge(this.skeleton, saved);
+      } else if (saved) {
         this.revision = saved.revision;
         this.savedFiles = saved.files;
-        // Don't overwrite edits that the learner made while the files were loading.
-        if (this.version === 0) this.files = saved.files;
+        this.files = saved.files;
       }
       if (this.saveStatus === 'opening') this.saveStatus = '';
     } catch (e) {
@@ -164,7 +166,12 @@ export class Project {
     const theirs = await load();
     if (!theirs || theirs.revision === this.revision) return;
 
-    const { files, copies } = mergeFolders(this.savedFiles, this.files, theirs.files);
+    this.merge(this.savedFiles, theirs);
+  }
+
+  /** Merges a stored folder into this tab's files, given the common ancestor of both. */
+  private merge(ancestor: Files, theirs: SavedFolder): void {
+    const { files, copies } = mergeFolders(ancestor, this.files, theirs.files);
     this.files = files;
     this.savedFiles = theirs.files;
     this.revision = theirs.revision;
