@@ -60,8 +60,9 @@
     isShortLink = uploaded !== null;
     if (uploaded || fragment) {
       link = uploaded?.link ?? new URL(`${href(lang, 'run/')}#${fragment}`, location.href).href;
-      // A failure to copy is harmless, because the link is also shown on the page.
-      const copied = await navigator.clipboard.writeText(link).then(
+      // A failure to copy is harmless, because the link is also shown on the page. Over plain HTTP, the browser
+      // provides no clipboard.
+      const copied = await navigator.clipboard?.writeText(link).then(
         () => true,
         () => false,
       );
