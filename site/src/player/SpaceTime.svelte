@@ -64,7 +64,6 @@
   function draw(c: CanvasRenderingContext2D, css: CSSStyleDeclaration): void {
     const colour = (name: string) => css.getPropertyValue(name).trim();
     const ink = colour('--rl-ink');
-    const quiet = colour('--rl-quiet');
     const bad = colour('--rl-bad');
     const accent = colour('--rl-accent');
     const ground = colour('--rl-ground');
@@ -305,7 +304,6 @@
       c.fillStyle = i === selected ? accent : ink;
       c.fillText(nodeName(model, i), 4, y(i));
     }
-    c.fillStyle = quiet;
   }
 
   $effect(() => {

@@ -14,9 +14,8 @@
     value: Plain;
     /** The label before the value, such as a field name or a map key. */
     name?: string;
-    depth?: number;
   }
-  let { value, name = '', depth = 0 }: Props = $props();
+  let { value, name = '' }: Props = $props();
   const type = $derived(typeof value === 'string' ? '' : (value.t ?? ''));
 </script>
 
@@ -34,7 +33,7 @@
   </div>
   <div class="in">
     {#each value.f as [field, v] (field)}
-      <ValueTree name={field} value={v} depth={depth + 1} />
+      <ValueTree name={field} value={v} />
     {/each}
   </div>
 {:else if 'm' in value}
@@ -45,7 +44,7 @@
   </div>
   <div class="in">
     {#each value.m as [k, v], i (i)}
-      <ValueTree name={formatValue(k, 40)} value={v} depth={depth + 1} />
+      <ValueTree name={formatValue(k, 40)} value={v} />
     {/each}
   </div>
 {:else}

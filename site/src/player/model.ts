@@ -104,7 +104,6 @@ export interface ClusterState {
   operations: Map<number, Operation>;
   /** The number of Violation records so far. */
   violations: number;
-  line: string;
 }
 
 /**
@@ -198,7 +197,6 @@ export function newState(nodes: number): ClusterState {
     flights: new Map(),
     operations: new Map(),
     violations: 0,
-    line: '',
   };
 }
 
