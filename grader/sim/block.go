@@ -2,8 +2,8 @@ package sim
 
 import "slices"
 
-// This file lets a test control the order in which messages arrive. The test blocks a link, so that its messages are
-// held back, and then delivers them one by one or all at once.
+// This file lets a test control the order in which messages arrive. The test blocks a link, so that the link's
+// messages are held back. It then delivers them one by one, or releases them all.
 
 // A block holds back the messages of one kind on one link.
 type block struct {
@@ -27,7 +27,8 @@ func (c *Cluster) Block(from, to int, kind MsgKind) {
 // Blocked reports whether the link from one node to another is blocked for all kinds of messages.
 func (c *Cluster) Blocked(from, to int) bool { return slices.Contains(c.blocks, block{from, to, 0}) }
 
-// Unblock undoes Block. The messages that were held back arrive after MinDelay, in order. -1 stands for every node.
+// Unblock undoes Block. The messages that were held back arrive after MinDelay, in order. An argument of -1 stands for
+// every node.
 func (c *Cluster) Unblock(from, to int) {
 	isSelected := func(a, b int) bool { return (from < 0 || from == a) && (to < 0 || to == b) }
 	c.blocks = slices.DeleteFunc(c.blocks, func(b block) bool { return isSelected(b.from, b.to) })
@@ -76,8 +77,9 @@ func (c *Cluster) DeliverCopy(from, to int, m Message) {
 	c.arrive(&queueItem{kind: qMessage, node: to, from: from, incarnation: -1, msg: m})
 }
 
-// Gather makes node n collect the messages and the start and snapshot requests that it gets from now on. When the
-// simulation continues, n handles all of them in one step, so their goroutines run concurrently.
+// Gather makes node n handle several events concurrently. The node collects the messages, and the "start" and
+// "snapshot" requests, that it gets from now on. When the simulation continues, the node handles all of them in one
+// step.
 func (c *Cluster) Gather(n int) {
 	nd := &c.nodes[n]
 	nd.gathering = true

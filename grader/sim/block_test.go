@@ -22,12 +22,15 @@ func TestBlockedMessagesWait(t *testing.T) {
 
 	c.BootAll()
 	c.RunUntil(10 * sim.Millisecond) // the first call is in flight
+
+	// Server 0 calls server 1 every 10 ms, so calls 1 to 4 are held back. Deliver the newest, and then the oldest.
 	c.Block(0, 1, sim.MsgCall)
 	c.RunUntil(45 * sim.Millisecond)
 	if c.Deliver(0, 1, sim.MsgReply, false) || !c.Deliver(0, 1, 0, true) || !c.Deliver(0, 1, 0, false) {
 		t.Error("expected only calls to wait")
 	}
 
+	// Duplicate call 1, and release calls 2 and 3. Call 5 is sent after the link is unblocked.
 	c.DeliverCopy(0, 1, first)
 	c.Unblock(-1, 1)
 	c.RunUntil(55 * sim.Millisecond)
@@ -54,11 +57,14 @@ func TestGatherEndsWithATick(t *testing.T) {
 	c := sim.New(sim.Config{Servers: 2, New: func(int, int, uint64) sim.Server { return &got }})
 	c.Boot(0)
 	c.RunUntil(sim.Second)
+
 	c.Gather(0)
 	c.Request(0, "start", 0, nil, nil)
 	c.DeliverCopy(1, 0, sim.Message{Kind: sim.MsgOneWay})
 	c.RunUntil(sim.Second)
 	c.Request(0, "start", 0, nil, nil)
+
+	// The events are the boot, the two gathered events, the tick that ends the gathering, and the last request.
 	if want := (moreFlags{false, true, true, false, false}); !slices.Equal(got, want) {
 		t.Errorf("More was %v, expected %v", got, want)
 	}

@@ -27,17 +27,17 @@ type Config struct {
 	// CutNotice replaces LossNotice if the link is cut or the receiver is down. The default is 0-7 s.
 	CutNotice [2]Time
 
-	// TimerRaces sometimes delivers a message early, at the moment when its receiver's timer fires, so that the
-	// handler races with the goroutine that wakes up.
+	// If TimerRaces is set, a message sometimes arrives early, just when the receiver's timer fires. The message's
+	// handler then races with the goroutine that the timer wakes up.
 	TimerRaces bool
-	// Together sometimes delivers a message early, together with another message or request to the same node, so that
-	// their handlers run concurrently.
+	// If Together is set, a message sometimes arrives early, at the same time as another message or request to the
+	// same node. Their handlers then run concurrently.
 	Together bool
 	// ServerConfig is passed to servers in BootInfo. The simulation doesn't look at it.
 	ServerConfig any
 }
 
-// Stats counts the activity of a node over all its incarnations.
+// Stats counts the activity of a node. A restart doesn't reset the counters.
 type Stats struct {
 	Steps    uint64
 	Sent     uint64 // messages of any kind
@@ -73,7 +73,7 @@ type Cluster struct {
 	fx           []Effect               // buffer for the effects of a step
 	stepping     bool                   // a step is in progress
 	interrupted  bool                   // Interrupt was called during the current step
-	joining      bool                   // maybeJoinMessage is delivering a message
+	joining      bool                   // maybeJoinMessage is delivering a message early
 }
 
 // An openRequest is a Request whose callback is waiting for the server's response.
@@ -153,8 +153,8 @@ func New(cfg Config, watchers ...Watcher) *Cluster {
 	return c
 }
 
-// Reseed gives all later decisions of the network and the timers a new seed. The cluster
-// then takes a different course from the same state.
+// Reseed sets a new seed for all later random decisions of the network and the timers. This lets a caller explore
+// different continuations of the same state.
 func (c *Cluster) Reseed(seed uint64) {
 	c.networkRNG = NewRNG(seed, 1)
 	c.timingRNG = NewRNG(seed, 2)
@@ -195,8 +195,8 @@ func (d Disk) clip() Disk {
 	return d
 }
 
-// Emit passes a record to the watchers, after setting T. Tests, clients and checks use it
-// to add their own records to the trace.
+// Emit passes a record to the watchers, after setting its time. Tests, clients and checks use Emit to add their own
+// records to the trace.
 func (c *Cluster) Emit(r Record) { c.emit(r) }
 
 func (c *Cluster) emit(r Record) {
@@ -318,7 +318,7 @@ func (c *Cluster) stopWithFault(n int, fault, msg string) {
 type CrashPoint struct {
 	Effect EffectKind // crash at this effect
 	Before bool       // crash before the effect happens, not after
-	Skip   int        // ignore this many such effects first
+	Skip   int        // ignore this many matching effects first
 	Method string     // for Send: only messages with this Method; empty for any
 	Reply  bool       // for Send: only replies
 	// InStep requires that another effect follows in the same step, so that the crash
@@ -334,7 +334,7 @@ type CrashPoint struct {
 func (c *Cluster) SetCrashPoint(n int, p *CrashPoint) {
 	c.nodes[n].crashPoint = nil
 	if p != nil {
-		point := *p // copied because match decrements Skip
+		point := *p // copied because CrashPoint.match decrements Skip
 		c.nodes[n].crashPoint = &point
 		c.emit(Record{Kind: RecArm, Node: n, Peer: -1, Name: p.String()})
 	}
@@ -379,9 +379,8 @@ func (p *CrashPoint) match(fx []Effect) (int, bool) {
 // run during steps. Between steps, Interrupt does nothing.
 func (c *Cluster) Interrupt() { c.interrupted = c.stepping }
 
-// Request asks node n for an operation and returns the request's number, or 0 if n is down.
-// done, which may be nil, is called with the Respond effect. It is never called if the
-// server crashes first or does not answer.
+// Request asks node n for an operation, and returns the request's ID, or 0 if n is down. The callback, which may be
+// nil, receives the server's Respond effect. The callback never runs if the server crashes first or does not answer.
 func (c *Cluster) Request(n int, op string, index uint64, data []byte, done func(*Effect)) uint64 {
 	nd := &c.nodes[n]
 	if !nd.up {
@@ -406,7 +405,7 @@ func (c *Cluster) Request(n int, op string, index uint64, data []byte, done func
 	return id
 }
 
-// step delivers an event to node n and carries out its effects.
+// step delivers an event to node n, and carries out the effects that the server returns.
 func (c *Cluster) step(n int, ev *Event) {
 	if c.stepping {
 		panic("sim: watchers and callbacks of Request must not call Step: use At")
@@ -430,7 +429,7 @@ func (c *Cluster) step(n int, ev *Event) {
 	for i := 0; i < effectCount; i++ {
 		c.applyEffect(n, &fx[i])
 		if !nd.up || nd.incarnation != incarnation {
-			break // one of its effects stopped the server
+			break // the effect stopped the server
 		}
 		if c.interrupted {
 			effectCount, crashes = i+1, true
@@ -457,7 +456,7 @@ func (c *Cluster) step(n int, ev *Event) {
 }
 
 // setTimer schedules the node's next Tick. Each node has one valid timer in the queue. If the deadline moves to a
-// later time, that timer stays in the queue, and handleTimer reschedules it when it fires too early.
+// later time, the old timer is left in the queue. It then fires too early, and handleTimer reschedules it.
 func (c *Cluster) setTimer(n int, deadline Time) {
 	nd := &c.nodes[n]
 	if deadline == nd.deadline {

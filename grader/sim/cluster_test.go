@@ -135,8 +135,8 @@ func TestSameSeedGivesSameHash(t *testing.T) {
 	}
 }
 
-// Newer releases replay traces and links that were made by older ones. The hash must
-// therefore never change by accident.
+// Newer releases must reproduce the runs in traces and shared URLs from older releases. So the hash of a run must
+// never change by accident.
 func TestHashStaysTheSameAcrossReleases(t *testing.T) {
 	r := sim.NewRecorder(false)
 	runWithFaults(7, r)
@@ -151,6 +151,7 @@ func TestHashStaysTheSameAcrossReleases(t *testing.T) {
 func TestEveryCallHasOneOutcome(t *testing.T) {
 	for seed := uint64(1); seed <= 100; seed++ {
 		w, all := runWithFaults(seed)
+
 		// Stop new calls, then let all outcomes arrive.
 		for _, e := range all {
 			e.stop = true
@@ -256,6 +257,8 @@ func (i *interrupter) Watch(r *sim.Record) {
 	}
 }
 
+// Interrupt crashes a server only during a step. A save is recorded during a step, so server 0 must crash. The arrival
+// of a message is recorded before the step begins, so server 0 must stay up.
 func TestInterruptEndsOnlyAStep(t *testing.T) {
 	for _, at := range []sim.RecordKind{sim.RecSave, sim.RecReceive} {
 		var all []*echo
@@ -264,6 +267,7 @@ func TestInterruptEndsOnlyAStep(t *testing.T) {
 		w.AddWatcher(&interrupter{w, at})
 		w.BootAll()
 		w.RunUntil(sim.Second)
+
 		if isEffect := at == sim.RecSave; w.Up(0) == isEffect || !w.Up(1) {
 			t.Fatalf("at records of kind %d: servers 0 and 1 are up: %v and %v", at, w.Up(0), w.Up(1))
 		}
@@ -280,6 +284,7 @@ func TestCrashPointSeparatesTwoEffects(t *testing.T) {
 		w := sim.New(sim.Config{Servers: 2, Seed: 3, New: newEcho(&all)}, c)
 		w.BootAll()
 		w.RunUntil(20 * sim.Millisecond)
+
 		had := len(w.Disk(0).State)
 		w.SetCrashPoint(0, &sim.CrashPoint{Effect: sim.Save, Before: before})
 		for w.Up(0) && w.Step() {
@@ -306,6 +311,7 @@ func TestClocksDiffer(t *testing.T) {
 		w := sim.New(sim.Config{Servers: 9, Seed: seed, New: newEcho(&all)})
 		w.BootAll()
 		w.RunUntil(20 * sim.Millisecond)
+
 		seen := map[sim.Time]bool{}
 		for _, e := range all {
 			if seen[e.clock] {
@@ -320,11 +326,13 @@ func TestTraceSurvivesEncoding(t *testing.T) {
 	rec := sim.NewRecorder(true)
 	var seen recordList
 	runWithFaults(11, rec, &seen)
+
 	var b bytes.Buffer
 	h := sim.Header{Engine: "test", Seed: 11, Servers: 4}
 	if err := rec.WriteTrace(&b, h); err != nil {
 		t.Fatal(err)
 	}
+
 	tr, err := sim.DecodeTrace(b.Bytes())
 	if err != nil {
 		t.Fatal(err)
@@ -338,7 +346,7 @@ func TestTraceSurvivesEncoding(t *testing.T) {
 		}
 	}
 
-	// Flipped bits are detected.
+	// Flipped bits must be detected. The first 80 bytes are exempt, because the hash doesn't cover the header.
 	every := 1
 	if testing.Short() {
 		every = 50
@@ -353,6 +361,7 @@ func TestTraceSurvivesEncoding(t *testing.T) {
 			break
 		}
 	}
+
 	for _, n := range []int{0, 5, 8, 30, b.Len() / 2, b.Len() - 1} {
 		if _, err := sim.DecodeTrace(b.Bytes()[:n]); err == nil {
 			t.Fatalf("a trace truncated to %d bytes was accepted", n)
@@ -382,6 +391,7 @@ func FuzzDecodeTrace(f *testing.F) {
 	f.Add(b.Bytes()[:b.Len()/8])
 	f.Add(b.Bytes())
 	f.Add([]byte("RAFTLAB\x01\x02{}\x00"))
+
 	f.Fuzz(func(t *testing.T, b []byte) {
 		tr, err := sim.DecodeTrace(b)
 		if (tr == nil) == (err == nil) {
@@ -405,7 +415,8 @@ type watchFunc func(r *sim.Record)
 
 func (f watchFunc) Watch(r *sim.Record) { f(r) }
 
-// The MIT course's unreliable network delays all requests, but delays a reply only if Link.Late selects it.
+// The model of MIT's unreliable network delays every request by up to 26 ms. A reply either takes the minimum time, or
+// is very late (Link.Late).
 func TestCourseDelaysRequests(t *testing.T) {
 	var all []*echo
 	sent := map[uint64]sim.Time{}

@@ -2,9 +2,9 @@ package sim
 
 import "fmt"
 
-// DelayRule delays future messages on a link in one direction. It skips the first Skip
-// messages of its Kind and delays the next Count by an additional By. Scenarios use it to
-// delay exactly the message that matters, such as the deciding vote.
+// A DelayRule delays future messages in one direction of a link. Among the messages that match Kind, it lets the first
+// Skip messages pass, and adds the duration By to the delay of the next Count messages. Scenarios use it to delay
+// exactly the message that matters, such as the deciding vote.
 type DelayRule struct {
 	Kind  MsgKind // 0 for any
 	By    Time
@@ -48,7 +48,8 @@ func (c *Cluster) DelayNext(from, to int, h DelayRule) {
 // ClearDelays removes all rules. Messages that are already delayed stay delayed.
 func (c *Cluster) ClearDelays() { c.delays = nil }
 
-// deliverDelayed ends the delay of the messages to node n whose DelayRule.Until equals change.
+// deliverDelayed is called when node n enters a new term or is elected. It releases the delayed messages to n that
+// were waiting for this change (DelayRule.Until).
 func (c *Cluster) deliverDelayed(n int, change Change) {
 	for _, it := range c.q.remove(func(it *queueItem) bool { return it.until == change && it.node == n }) {
 		it.until = 0
@@ -57,8 +58,8 @@ func (c *Cluster) deliverDelayed(n int, change Change) {
 	}
 }
 
-// applyDelayRules counts a new message against the matching rules, and removes the rules that are used up. It returns
-// the message's extra delay, and the change that ends this delay early, or 0.
+// applyDelayRules applies the matching delay rules to a new message, and removes the rules that are used up. It
+// returns the message's extra delay, and the DelayRule.Until that can end the delay early, or 0.
 func (c *Cluster) applyDelayRules(from, to int, kind MsgKind) (d Time, until Change) {
 	for i := 0; i < len(c.delays); i++ {
 		h := &c.delays[i]

@@ -21,8 +21,8 @@ type Link struct {
 	LateMin, LateMax Time
 	// LateReplies applies Late only to replies.
 	LateReplies bool
-	// Course delays replies as the MIT course's network does. A normal reply takes exactly Min. The delay of a late
-	// reply is skewed toward LateMin.
+	// If Course is set, replies are delayed as in the network of MIT's labs. A normal reply takes exactly Min. The
+	// delay of a late reply is skewed toward LateMin.
 	Course bool
 	// Cut drops every message, including those in flight.
 	Cut bool
@@ -73,13 +73,13 @@ const (
 	DropLoss  = "lost"
 	DropCut   = "cut"
 	DropDown  = "receiver down"
-	DropStale = "nobody waits for it" // a duplicate reply, or one for a previous incarnation
+	DropStale = "nobody waits for it" // a duplicate reply, or the caller restarted since the call
 	DropAsked = "dropped by hand"
 )
 
-// pendingCall is a MsgCall whose sender waits for the reply. copies counts the requests
-// and replies that are in flight or being handled. When it reaches 0, no reply can
-// arrive any more, and the sender gets CallFailed.
+// A pendingCall is a call whose sender is waiting for the reply. The field `copies` counts the call's requests and
+// replies that are in flight or being handled, including duplicates. When the count reaches 0, no reply can arrive any
+// more, and the sender gets a CallFailed event.
 type pendingCall struct {
 	to     int
 	method string
@@ -118,8 +118,8 @@ func (c *Cluster) send(n int, e *Effect) {
 		nd.stats.Calls++
 		nd.calls[m.Call] = &pendingCall{to: to, method: m.Method}
 	case MsgReply:
-		// Translate the receiver's number for the call back to the caller's. If the call is unknown, the incarnation
-		// stays -1, and the reply is dropped.
+		// The callee identifies a call by the request's message ID, but the caller expects its own call number in the
+		// reply, so translate the number. If the call is unknown, the incarnation stays -1, and the reply is dropped.
 		incarnation = -1
 		for i, s := range nd.incomingCalls {
 			if s.from == to && s.id == m.Call {
@@ -156,8 +156,8 @@ func (c *Cluster) findPendingCall(n, incarnation int, call uint64) *pendingCall 
 	return nd.calls[call]
 }
 
-// sendCopy puts one copy of m on the network, or drops it. incarnation is the caller's incarnation, even if m is a
-// reply.
+// sendCopy puts one copy of m on the network, or drops it. The parameter `incarnation` is the boot count of the node
+// that made the call, even if m is the reply.
 func (c *Cluster) sendCopy(from, to, incarnation int, m Message, l *Link) {
 	caller := from
 	if m.Kind == MsgReply {
@@ -269,7 +269,7 @@ func (c *Cluster) drop(it *queueItem, why string) {
 }
 
 // noteLostCopy counts one copy of a call's request or reply as lost. If no copy is left, it schedules a CallFailed
-// event. why is one of the Drop constants.
+// event. The last argument is one of the Drop constants.
 func (c *Cluster) noteLostCopy(caller, incarnation int, call uint64, why string) {
 	pc := c.findPendingCall(caller, incarnation, call)
 	if pc == nil {
@@ -289,15 +289,15 @@ func (c *Cluster) noteLostCopy(caller, incarnation int, call uint64, why string)
 		msg: Message{Kind: MsgCall, Call: call, Method: pc.method}})
 }
 
-// deliver delivers a message to its receiver, unless a block holds the message back.
+// deliver delivers a message to its receiver, unless Cluster.Block holds the message back.
 func (c *Cluster) deliver(it *queueItem) {
 	if !c.holdIfBlocked(it) {
 		c.arrive(it)
 	}
 }
 
-// arrive delivers a message regardless of blocks. It drops the message if the link is cut, the receiver is down, or
-// the message is a reply that nobody is waiting for.
+// arrive delivers a message, even on a link that Cluster.Block blocked. It drops the message if the link is cut, the
+// receiver is down, or the message is a reply that nobody is waiting for.
 func (c *Cluster) arrive(it *queueItem) {
 	nd := &c.nodes[it.node]
 	switch {
@@ -356,8 +356,8 @@ func (c *Cluster) deliverCallFailure(it *queueItem) {
 	c.step(it.node, &c.ev)
 }
 
-// SetLink changes the link from one node to another. -1 stands for every node. It does
-// not repair a link that was cut.
+// SetLink changes the link from one node to another. An argument of -1 stands for every node. A link that was cut
+// stays cut.
 func (c *Cluster) SetLink(from, to int, l Link) {
 	c.emit(Record{Kind: RecLink, Node: from, Peer: to, Data: []byte(l.String())})
 	c.eachLink(from, to, func(a, b int) {
@@ -370,8 +370,7 @@ func (c *Cluster) SetLink(from, to int, l Link) {
 // LinkOf returns the link from one node to another.
 func (c *Cluster) LinkOf(from, to int) Link { return c.links[from][to] }
 
-// Cut drops all messages from one node to another, including those in flight. -1 stands
-// for every node.
+// Cut drops all messages from one node to another, including those in flight. An argument of -1 stands for every node.
 func (c *Cluster) Cut(from, to int) { c.setCut(from, to, true, RecCut) }
 
 // Heal undoes Cut.
@@ -386,7 +385,8 @@ func (c *Cluster) setCut(from, to int, cut bool, kind RecordKind) {
 	})
 }
 
-// eachLink calls f for each link between two different nodes that matches from and to. -1 matches every node.
+// eachLink calls f for each link from the given sender to the given receiver. An argument of -1 stands for every node.
+// A node's link to itself is skipped.
 func (c *Cluster) eachLink(from, to int, f func(a, b int)) {
 	for a := range c.nodes {
 		for b := range c.nodes {

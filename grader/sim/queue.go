@@ -17,12 +17,12 @@ const (
 // A queueItem is a scheduled event.
 type queueItem struct {
 	at          Time   // when the event happens
-	earliest    Time   // qMessage: the lower bound for an early delivery
+	earliest    Time   // qMessage: the message may be delivered early, but not before this time
 	seq         uint64 // orders events that have the same time
 	kind        itemKind
 	node        int // the node that receives the event
 	from        int // qMessage: the sender; qCallFailed: the callee
-	incarnation int // the caller's incarnation for a request or reply; the node's for other events
+	incarnation int // the boot count of the caller (for a request or reply), or else of the node
 	msg         Message
 	fn          func()
 	until       Change // qMessage: the DelayRule.Until that ends the delay early, or 0
@@ -100,7 +100,7 @@ func (q *queue) sorted() []queueItem {
 	return all
 }
 
-// remove removes the items for which match returns true and returns them, earliest first.
+// remove removes the items that satisfy the predicate, and returns them, earliest first.
 func (q *queue) remove(match func(*queueItem) bool) []queueItem {
 	var out []queueItem
 	keep := q.heap[:0]

@@ -7,10 +7,9 @@ import (
 	"math/rand/v2"
 )
 
-// RNG generates the simulation's random numbers with ChaCha8. Its output is specified
-// (c2sp.org/chacha8rand), so new Go releases do not change trace hashes. Servers can
-// observe many of the numbers as delays and losses. A cryptographic generator prevents
-// them from predicting the next ones.
+// RNG generates the simulation's random numbers with ChaCha8, for two reasons. The output of ChaCha8 is specified
+// (c2sp.org/chacha8rand), so new Go releases do not change trace hashes. And ChaCha8 is cryptographic, so a server
+// cannot predict future delays and losses from the ones that it observed.
 type RNG struct{ r *rand.ChaCha8 }
 
 // NewRNG returns the generator for one numbered stream of a seed. Streams are independent: drawing from one does not

@@ -9,7 +9,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// The streams match their documentation, with every Go release and on every machine.
+// NewRNG must produce the ChaCha8 stream that its comment describes. The first number of each stream is hard-coded, to
+// detect differences between Go releases or machines.
 func TestStreamsFollowSpecification(t *testing.T) {
 	for _, c := range []struct{ seed, stream, first uint64 }{
 		{1, 1, 0x9a6dc244db9af11b}, {1, 2, 0x1c4335f2d863e315}, {1 << 63, 1001, 0xf8cc7bf1f33f6158},
@@ -18,6 +19,7 @@ func TestStreamsFollowSpecification(t *testing.T) {
 		b = binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(b, c.seed), c.stream)
 		r := sim.NewRNG(c.seed, c.stream)
 		want := rand.NewChaCha8(sha256.Sum256(b))
+
 		for i := range 1000 {
 			got := r.Uint64()
 			w := want.Uint64()

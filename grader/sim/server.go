@@ -23,9 +23,8 @@ const (
 // A Server runs from its Boot event until it crashes, faults or the simulation ends. Its
 // memory is then lost. After a restart, a new Server boots from the same disk.
 type Server interface {
-	// Step handles event ev at virtual time now and runs the server until it is idle.
-	// It appends the server's effects to fx in order. It returns fx and the absolute
-	// time at which the server needs a Tick, or Never.
+	// Step handles the event ev at the given virtual time, and runs the server until it is idle. It appends the
+	// server's effects to fx in order. It returns fx, and the absolute time at which the server needs a Tick, or Never.
 	//
 	// The simulation keeps the byte slices in the effects, so the server must not
 	// modify them afterwards. It must never modify the byte slices in ev.
@@ -43,17 +42,16 @@ type Factory func(node, incarnation int, seed uint64) Server
 type EventKind uint8
 
 const (
-	// Boot is the first event of every incarnation. Boot.Disk holds the saved state.
+	// Boot is the first event after each start or restart. Event.Boot.Disk holds the saved state.
 	Boot EventKind = iota + 1
-	// Tick tells the server that its deadline has passed. It comes up to
-	// Config.TimerLate late.
+	// Tick tells the server that its deadline has passed. A Tick is delayed by at most Config.TimerLate.
 	Tick
-	// Receive delivers Msg from From.
+	// Receive delivers Event.Msg, which the node Event.From sent.
 	Receive
-	// CallFailed tells the server that no reply to its call Msg.Call to From will
-	// come. Only messages of kind MsgCall cause it.
+	// CallFailed tells the server that one of its calls will get no reply. Event.Msg.Call identifies the call, and
+	// Event.From is the callee. Only messages of the kind MsgCall can fail in this way.
 	CallFailed
-	// RequestOp delivers Req, which asks the server for an operation without using the network.
+	// RequestOp delivers Event.Req, which asks the server for an operation without using the network.
 	RequestOp
 )
 
@@ -86,19 +84,19 @@ type MsgKind uint8
 const (
 	// MsgOneWay expects no reply. The sender does not learn about its loss.
 	MsgOneWay MsgKind = iota + 1
-	// MsgCall expects a MsgReply with the same Call. If none can arrive any more, the
-	// sender gets CallFailed.
+	// A MsgCall expects a MsgReply with the same Message.Call. Once no reply can arrive any more, the sender gets a
+	// CallFailed event.
 	MsgCall
-	// MsgReply answers the MsgCall with the same Call.
+	// A MsgReply answers the MsgCall with the same Message.Call.
 	MsgReply
 )
 
 // Message is a message between two nodes.
 type Message struct {
 	Kind MsgKind
-	// Call identifies a call. The sender chooses a number that is unique within its
-	// incarnation, and gets it back with the reply. The receiver sees a different
-	// number, which the simulation assigns, and uses it in the reply.
+	// Call matches a reply to its request. The caller chooses a number that is unique since its last boot, and gets
+	// that number back with the reply. The callee sees a different number, which the simulation assigns, and must use
+	// that number in its reply.
 	Call uint64
 	// Method names the call or message. It is only displayed and counted.
 	Method string
@@ -145,8 +143,9 @@ const (
 // EffectKind is the type of an Effect.
 type EffectKind uint8
 
+// Kinds of Effect. Names such as Data and Index in the comments are fields of Effect.
 const (
-	// Send sends Msg to node To.
+	// Send sends Effect.Msg to the node Effect.To.
 	Send EffectKind = iota + 1
 	// Save atomically replaces everything on disk by Data (the state) and More (the snapshot), and clears the
 	// write-ahead log.
@@ -155,8 +154,8 @@ const (
 	WriteAhead
 	// Apply passes the committed command Data at Index to the service.
 	Apply
-	// ApplySnapshot passes the snapshot Data to the service. It replaces the commands up
-	// to and including Index, which has term Term.
+	// ApplySnapshot passes the snapshot in Data to the service. Index and Term identify the last entry that the
+	// snapshot covers.
 	ApplySnapshot
 	// Respond answers the Request with the same ID, using Index, Term, Flag and Data.
 	Respond
@@ -165,7 +164,7 @@ const (
 	// LogWrite reports that the log now ends with Entries, starting at Index. They replace any entries at Index and
 	// above. This effect is only used for display and checks: it takes a Save or WriteAhead to make entries durable.
 	LogWrite
-	// LogCompact reports that the log now starts after Index, which has term Term.
+	// LogCompact reports that the start of the log was discarded. Index and Term identify the last discarded entry.
 	LogCompact
 	// Print is output of the server's program. Flag marks standard error.
 	Print
@@ -188,7 +187,7 @@ const (
 	FaultMemory   = "memory"   // out of memory
 	FaultStack    = "stack"    // recursion too deep
 	FaultDeadlock = "deadlock" // every goroutine waits for another
-	FaultProtocol = "protocol" // misuse of the kit, such as an unknown RPC method
+	FaultProtocol = "protocol" // misuse of the lab's libraries, such as an unknown RPC method
 	FaultOutput   = "output"   // too much output
 	FaultEngine   = "engine"   // an error in raftlab, not in the student's code
 )

@@ -69,7 +69,8 @@ type Recorder struct {
 	keep     bool
 }
 
-// NewRecorder returns a Recorder. WriteTrace and Kept need keep to be true.
+// NewRecorder returns a Recorder. If the argument is true, the Recorder also keeps the records in memory, which the
+// methods WriteTrace and Kept require.
 func NewRecorder(keep bool) *Recorder {
 	return &Recorder{sum: sha256.New(), keep: keep}
 }
@@ -152,7 +153,7 @@ const (
 func zigzag(v int64) uint64   { return uint64(v)<<1 ^ uint64(v>>63) }
 func unzigzag(u uint64) int64 { return int64(u>>1) ^ -int64(u&1) }
 
-// appendRecord appends the encoding of r to b. last is the time of the previous record.
+// appendRecord appends the encoding of r to b. The parameter `last` is the time of the previous record.
 func appendRecord(b []byte, r *Record, last Time) []byte {
 	mask := uint64(0)
 	set := func(bit uint64, on bool) {
@@ -255,9 +256,11 @@ func DecodeTrace(b []byte) (*Trace, error) {
 	return t, nil
 }
 
-// WalkTrace decodes a trace file and passes each record to visit, without keeping them all
-// in memory. It stops at visit's first error and returns it with the record's number. The
-// hash at the end is checked last, so only a nil error means that the file is intact.
+// WalkTrace decodes a trace file and passes each record to a callback, without keeping all records in memory. If the
+// callback fails, WalkTrace stops, and returns that error together with the record's number.
+//
+// The file's hash is checked only after the last record. So the callback may see damaged records, and the caller must
+// check the returned error.
 func WalkTrace(b []byte, visit func(*Record) error) (Header, Hash, error) {
 	var h Header
 	var sum Hash
@@ -374,7 +377,7 @@ func (d *decoder) bytes() []byte {
 	return s
 }
 
-// record decodes the rest of a record after its kind. last is the time of the previous record.
+// record decodes a record whose kind was already read. The parameter `last` is the time of the previous record.
 func (d *decoder) record(kind RecordKind, last Time) Record {
 	r := Record{Kind: kind, Node: -1, Peer: -1}
 	dt := d.uvarint()

@@ -15,13 +15,20 @@
 //	delay N N #K MS; duplicate N N #K MS
 //	dropMessage ID; delayMessage ID MS; duplicateMessage ID MS
 //	propose S TIMES [VALUE]                submit TIMES commands to S
-//	client C OPERATION S|- [ARGUMENTS]     start an operation, and ask S first unless it is "-"
+//	client C OPERATION S|- [ARGUMENTS]     start an operation; C tries S first, and "-" means no preference
 //	work C MS                              repeat random puts and gets with pauses of MS; 0 stops them
 //	set NAME VALUE...                      change a setting
 //	wait
 //
 // This package checks only the syntax. Each kind of cluster has its own names for nodes, and rejects the actions that
 // it doesn't support.
+//
+// # Adding an action
+//
+// Parse the action here, and execute it in wasm/cluster/session/act.go. If the simulator can't inject the fault yet,
+// extend grader/sim first. Then add a button to site/src/playground/ActionMenu.svelte, the button's texts to
+// messages.ts in the same folder, and a row to the table of actions in labs/lessons/FORMAT.md. Lessons can use the
+// action without further changes.
 package action
 
 import (

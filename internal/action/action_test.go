@@ -57,7 +57,7 @@ func TestBadLinesAreRejected(t *testing.T) {
 	}
 }
 
-// A script stores the printed line, which must mean the same when the script is opened.
+// Saved scripts contain the output of Action.String, so parsing that output must give the same action again.
 func FuzzPrintedLineParses(f *testing.F) {
 	for line := range lines {
 		f.Add(line)

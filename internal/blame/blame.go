@@ -1,8 +1,8 @@
 // Package blame decides which exercise contains the mistake when a learner's Raft fails a test.
 //
 // A learner builds Raft in numbered exercises, which are shown as "Step 1", "Step 2" and so on. Each exercise ([Step])
-// fills in one gap in the source code. It has its own check, which tests only that function. Other tests run a whole
-// cluster, and depend on all exercises so far.
+// fills in one gap in the source code. Each exercise also has its "own check", a unit test of the function with that
+// gap. All other tests run a whole cluster, and depend on all exercises so far.
 //
 // The grade command calls [Folder.Blame]. The website calls [Question.Answer] through wasm/grader, so both follow the
 // same logic.
@@ -18,18 +18,20 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// OwnPart is the name of the lab part that contains each exercise's own check, which calls the exercise's function on
-// prepared states. All other tests run a whole cluster, so a mistake in any exercise can break them.
+// OwnPart is the name of the lab part that contains the exercises' own checks. An own check is a unit test that calls
+// one exercise's function on prepared states. All other tests run a whole cluster, so a mistake in any exercise can
+// break them.
 const OwnPart = "own"
 
 // A Verdict identifies the exercise that the learner should fix.
 type Verdict struct {
 	Test *grader.TestResult // the failure to show
 	Step int                // the number of the exercise, or 0 if it is unknown
-	// Sure means that the mistake is certainly in this exercise, or in the earlier exercise in the same function.
+	// Sure means that the mistake is certainly in this exercise's function. If an earlier exercise has code in the
+	// same function, the mistake may be in either of the two.
 	Sure bool
-	// Cause is set if the exercise was identified from the failure's cause. It contains only the source lines in the
-	// exercise's gap.
+	// Cause is set if the exercise was identified from the diagnosed cause of the failure. Cause.Lines is reduced to
+	// the lines in the exercise's code.
 	Cause *grader.Cause
 
 	// shared is set if two exercises have code in the function that failed. It lists the exercise whose own check
@@ -40,8 +42,9 @@ type Verdict struct {
 // Blame returns the verdict for the failed tests of the first n exercises. The verdict's Test is nil if no test
 // failed.
 //
-// Blame prefers the earliest exercise whose own check failed. If all these checks passed, it uses the cause of the
-// first failure, provided that the cause's source lines touch the gap of exactly one exercise.
+// Blame prefers the earliest exercise whose own check (its unit test) failed. If all these checks passed, Blame looks
+// at the source lines that caused the first failure. It names an exercise only if exactly one exercise contains any of
+// those lines.
 func (f Folder) Blame(n int, failed []*grader.TestResult) Verdict {
 	if v := f.blameByOwnChecks(n, failed); v.Test != nil {
 		return v
@@ -78,8 +81,8 @@ func (f Folder) blameByOwnChecks(n int, failed []*grader.TestResult) Verdict {
 	return Verdict{}
 }
 
-// blameWithinFunction returns the verdict for an exercise whose own check t failed. The check calls a whole function,
-// so the mistake may also be in a later exercise that added code to that function.
+// blameWithinFunction returns the verdict for an exercise whose unit test failed with the result t. The test calls a
+// whole function, so the mistake may also be in a later exercise that added code to that function.
 func (f Folder) blameWithinFunction(n, step int, t *grader.TestResult) Verdict {
 	later := f.findExerciseAbove(step)
 	if later == 0 || f.Untouched(step) {
@@ -118,7 +121,8 @@ func (f Folder) soleExerciseAt(n int, lines []Line) (suspect int) {
 	for _, l := range lines {
 		switch step := f.exerciseAt(l.File, l.Line); {
 		case step == 0 || step > n:
-			// Ignore given code and later exercises. A cause may point to a later gap just because it is still empty.
+			// Ignore lines in the provided code and in later exercises. A cause may point to a later exercise just
+			// because the learner hasn't written it yet.
 		case suspect != 0 && suspect != step:
 			return 0
 		default:
@@ -128,8 +132,8 @@ func (f Folder) soleExerciseAt(n int, lines []Line) (suspect int) {
 	return suspect
 }
 
-// ClusterFailure returns the first failed test that runs a whole cluster, or nil. Unlike an exercise's own check, such
-// a test can have a cause, and its run is worth replaying.
+// ClusterFailure returns the first failed test that runs a whole cluster, or nil. Unlike the unit test of an exercise,
+// a cluster test can have a diagnosed cause, and its run is worth replaying.
 func ClusterFailure(failed []*grader.TestResult) *grader.TestResult {
 	if i := slices.IndexFunc(failed, func(t *grader.TestResult) bool { return t.Part != OwnPart }); i >= 0 {
 		return failed[i]

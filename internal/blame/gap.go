@@ -71,8 +71,8 @@ func (f Folder) exerciseAt(file string, line int) int {
 	})
 }
 
-// findExerciseAbove returns the number of a later exercise for which the learner wrote code in the same function,
-// above the given exercise's gap. It returns 0 if there is none.
+// findExerciseAbove looks for a later exercise whose gap is in the same function as the given exercise's, further up.
+// It returns that exercise's number if the learner already wrote code there, and otherwise 0.
 func (f Folder) findExerciseAbove(step int) int {
 	return 1 + slices.IndexFunc(f.Steps, func(later Step) bool {
 		if later.SameFunction != step {

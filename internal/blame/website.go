@@ -12,8 +12,9 @@ import (
 	"github.com/raftlab/raftlab/internal/linerole"
 )
 
-// This file is the website's interface to the package. site/src/grader/api.ts declares Question and Answer in
-// TypeScript.
+// This file tells the website which exercise a learner should fix. An exercise is a gap in the source code that the
+// learner fills in. It has a unit test, called its "own check", and is also covered by tests that run a whole cluster.
+// site/src/grader/api.ts declares Question and Answer in TypeScript.
 
 // A Question asks which exercise caused some tests to fail. The website asks twice: right after the tests fail, and
 // again when the cause of the failure is known.
@@ -21,7 +22,7 @@ type Question struct {
 	Folder
 	UpTo      int                  // the number of exercises that were checked
 	Failed    []*grader.TestResult // one result for each failed run
-	Explained *grader.Failure      // the failure of ClusterFailure(Failed) after the search for its cause, or nil
+	Explained *grader.Failure      // the first cluster test's failure with its cause; nil in the first question
 }
 
 // An Answer identifies the exercise to fix, and the source lines that the editor should highlight.
@@ -91,7 +92,8 @@ func (f Folder) linesIn(step int, failure *grader.Failure) []Line {
 		seen := slices.ContainsFunc(lines, func(other Line) bool { return other.Line == l.Line })
 		if !seen && f.exerciseAt(l.File, l.Line) == step {
 			if len(lines) == 0 && l.Role == linerole.Caller {
-				// Drop the label "called from here", because the line that it refers to is not shown.
+				// The label "called from here" refers to the previous line in the list. No previous line is
+				// highlighted here, so drop the label.
 				l = Line{File: l.File, Line: l.Line}
 			}
 			lines = append(lines, l)

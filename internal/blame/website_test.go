@@ -13,8 +13,9 @@ import (
 
 const file = "raft/election.go"
 
-// folder returns a Folder with the exercises a, b and c. gaps is their code, separated by commas. Exercise n has its
-// code in line 3n-1, and c is in the same function as a.
+// folder returns a Folder with three exercises, named "a", "b" and "c". The argument is the learner's code for each of
+// them, separated by commas. If each has one line of code, these are the lines 2, 5 and 8. The exercises "a" and "c"
+// are in the same function.
 func folder(gaps string) Folder {
 	f := Folder{Files: map[string]string{}}
 	for i, code := range strings.Split(gaps, ",") {
@@ -48,6 +49,7 @@ func TestCallerHasARoleOnlyAfterAnotherLine(t *testing.T) {
 	}
 }
 
+// In these cases, "own/b" is the unit test of the exercise "b", and "steps/b" is a test that runs a whole cluster.
 func TestAnswer(t *testing.T) {
 	for _, c := range []struct {
 		name, gaps      string

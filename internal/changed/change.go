@@ -22,7 +22,8 @@ type change struct {
 	packages []string
 }
 
-// readChange compares the working tree in root with the last commit that HEAD and base have in common.
+// readChange compares the working tree in the folder `root` with the last commit that HEAD and the base revision have
+// in common.
 func readChange(root, base string) (*change, error) {
 	fork, err := commandOutput(root, "git", "merge-base", "--end-of-options", base, "HEAD")
 	if err != nil {
@@ -61,8 +62,8 @@ func testedPackages() ([]string, error) {
 }
 
 // expand turns the value of a make variable in table.go into a list, for one changed file. It resolves a placeholder
-// such as {package}, and splits any other value at separator. An empty list means that the make target has nothing to
-// test.
+// such as {package}, and splits any other value at the separator. An empty list means that the make target has nothing
+// to test.
 func (c *change) expand(value, separator, file string) ([]string, error) {
 	switch value {
 	case "{package}":
@@ -95,8 +96,8 @@ func (c *change) packageOf(file string) []string {
 }
 
 // changedRows returns the names of the new and edited rows in verdicts.txt, which lists the expected verdict of each
-// test program. Hostile submissions are returned separately, as attacks. Deleted rows are ignored, because make test
-// already checks that each program has a row.
+// test program. The second result contains the rows for hostile submissions, which attack the grader. Deleted rows are
+// ignored, because "make test" already checks that each program has a row.
 func (c *change) changedRows(file string) (programs, attacks []string) {
 	old := strings.Split(c.baseContent(file), "\n")
 	text, _ := fs.ReadFile(c.tree, file)

@@ -32,6 +32,7 @@ func TestEachKindOfChangeCounts(t *testing.T) {
 		}
 	}
 	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
+
 	mustRun(t, dir, "sh", "-ec", `
 		git init -qb main; git config user.name Ada; git config user.email ada@example.org
 		for f in same committed edited deleted old-name; do echo $f >$f; done; echo ignored >.gitignore
@@ -58,12 +59,13 @@ func TestEachKindOfChangeCounts(t *testing.T) {
 			t.Errorf("%s has the files %q and %q", base, c.baseContent("edited"), c.baseContent("staged"))
 		}
 	}
+
 	if _, err := readChange(dir, "missing"); err == nil || !strings.Contains(err.Error(), "BASE=") {
 		t.Errorf("a missing revision gives the error %v", err)
 	}
 }
 
-// smallTree returns a repository with the labs raft and kv. kv loads one of raft's files.
+// smallTree returns a repository with two labs, "raft" and "kv". The lab "kv" loads one file of the lab "raft".
 func smallTree() fstest.MapFS {
 	const body = "def x(c):\n    pass\n"
 	tree := make(fstest.MapFS)
@@ -150,6 +152,7 @@ func TestCommandsForAChange(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		want := strings.Split(strings.ReplaceAll(strings.TrimSpace(c.want), "\t", ""), "\n")
 		if d := cmp.Diff(want, p.commands()); d != "" {
 			t.Errorf("%s (- want, + got):\n%s", c.files, d)
@@ -166,7 +169,8 @@ func TestAFailureStopsNoCommand(t *testing.T) {
 	}
 }
 
-// A misspelled or outdated name in the table would silently select too little.
+// Every path, make target and test name in table.go must exist. A misspelled or outdated name would silently cause
+// tests to be skipped.
 func TestTableNamesWhatExists(t *testing.T) {
 	t.Chdir("../..")
 	var files []string
@@ -180,6 +184,7 @@ func TestTableNamesWhatExists(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	text := func(pattern string) (all string) {
 		for _, file := range files {
 			if matches(pattern, file) && (file == pattern || strings.HasSuffix(file, "_test.go")) {
@@ -203,14 +208,16 @@ func TestTableNamesWhatExists(t *testing.T) {
 		case setting == "PACKAGES":
 			return slices.Contains(files, filepath.ToSlash(filepath.Clean(strings.TrimSuffix(value, "..."))))
 		}
-		return true // make test-verdicts itself rejects values that select nothing
+		return true // "make test-verdicts" itself rejects values that select nothing
 	}
+
 	for _, r := range append(table, tableRow{"", "lint-go; " + commonTargets}) {
 		for pattern := range strings.FieldsSeq(r.paths) {
 			if !slices.ContainsFunc(files, func(f string) bool { return matches(pattern, f) && targetsFor(f) == r.targets }) {
 				t.Errorf("no file gets its targets from the pattern %s", pattern)
 			}
 		}
+
 		for command := range strings.SplitSeq(r.targets, ";") {
 			words := strings.Fields(command)
 			if !strings.Contains(makefile, "\n"+words[0]+": ") {

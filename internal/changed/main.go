@@ -1,4 +1,4 @@
-// Changed runs the tests that a change can affect. It is the program behind make test-changed.
+// The command changed runs the tests that a change can affect. It is the program behind "make test-changed".
 //
 // It asks git which files differ from a base revision, looks each of them up in the table in table.go, prints the
 // commands, and runs them. It keeps no state, so it chooses the same commands on every machine.

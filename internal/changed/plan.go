@@ -66,7 +66,7 @@ func targetsFor(file string) string {
 	return fallbackTarget
 }
 
-// matches reports whether file matches one of the patterns that tableRow.paths describes.
+// matches reports whether a file matches a pattern. The comment on tableRow.paths describes the syntax.
 func matches(pattern, file string) bool {
 	if name, anywhere := strings.CutPrefix(pattern, "**/"); anywhere {
 		pattern = name
@@ -80,7 +80,8 @@ func matches(pattern, file string) bool {
 	return false
 }
 
-// add adds one make target for a changed file. words are the target and its settings, as written in the table.
+// add adds one make target for a changed file. The first word is the target, and the other words are its variables, as
+// written in table.go.
 func (p *plan) add(words []string, c *change, file string) error {
 	target := words[0]
 	settings := words[1:]

@@ -16,8 +16,8 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// testsOf returns regular expressions for the tests that a file such as labs/kv/walk.star can affect, in its own
-// lab and in others. They match "lab/part/test".
+// testsOf returns regular expressions for the tests that a file such as labs/kv/walk.star can affect, in any lab. The
+// expressions match names of the form "lab/part/test".
 func testsOf(tree fs.FS, file string) (patterns []string, err error) {
 	labs, err := fs.Sub(tree, "labs")
 	if err != nil {
@@ -46,14 +46,15 @@ func testsOf(tree fs.FS, file string) (patterns []string, err error) {
 		patterns = append(patterns, affectedTests(name, lab, affected)...)
 	}
 
-	// No test loads the file, so it has probably been deleted or renamed. Any test of its lab may have been in it.
+	// No test loads the file, so it was probably deleted or renamed. It may have contained any test of its lab, so
+	// select the whole lab.
 	if _, exists := named(path.Dir(file)); exists && len(patterns) == 0 {
 		patterns = []string{"^" + path.Dir(file) + "/"}
 	}
 	return patterns, nil
 }
 
-// findDependents returns file and all files that load it, directly or indirectly. All names have the form
+// findDependents returns the given file and all files that load it, directly or indirectly. All names have the form
 // "lab/file.star".
 func findDependents(labs fs.FS, file string) ([]string, error) {
 	loaders := make(map[string][]string)
@@ -82,8 +83,8 @@ func findDependents(labs fs.FS, file string) ([]string, error) {
 	return found, nil
 }
 
-// qualifyFile turns a file name that is used in lab into the form "lab/file.star". A name with a slash already has
-// that form.
+// qualifyFile converts a file name, as written in the given lab's code, to the form "lab/file.star". A name with a
+// slash already has that form.
 func qualifyFile(lab, file string) string {
 	if strings.Contains(file, "/") {
 		return file
@@ -105,7 +106,7 @@ func affectedTests(name string, lab *script.Lab, affected []string) (patterns []
 			patterns = append(patterns, prefix)
 			continue
 		}
-		// With counts_in, a test is declared in the file of one part, and belongs to another part.
+		// A test with the option counts_in belongs to this part, but is declared in another part's file.
 		for _, test := range part.Tests {
 			if test.MovedFrom != nil && isAffected(test.MovedFrom.File) {
 				patterns = append(patterns, prefix+test.Name+`\b`)

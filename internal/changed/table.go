@@ -24,10 +24,10 @@ const fallbackTarget = "test-all"
 
 const (
 	ownTests = "test-packages PACKAGES={package}"
-	// engineTests is for code that takes part in every run. Checking all of verdicts.txt would take too long, so
-	// QUICK=1 checks a sample.
+	// engineTests are the targets for code that takes part in every simulated run. Grading all test programs in
+	// verdicts.txt would take too long, so QUICK=1 grades a sample.
 	engineTests = "test-tour; test-verdicts QUICK=1; test-grader RUN=ClinicRuns|SameHash; " + ownTests
-	// labTests includes the handouts, because they list the limits of each test.
+	// labTests are the targets for a changed lab test. They also check the handouts, which list each test's limits.
 	labTests = "test-verdicts TESTS={tests}; test-grader RUN=Handouts"
 )
 
@@ -38,7 +38,8 @@ var table = []tableRow{
 	{"docs/instructors/*/* .github", "test-cmd"},
 	{"docs *.md site/README.md grader/testdata/*.md LICENSE", "test-docs"},
 
-	// Tests and fixtures. The correct servers select the fallback target, because all kinds of tests use them.
+	// Tests and fixtures. The rest of grader/testdata, such as the correct solutions, is used by all kinds of tests,
+	// so a change there runs everything.
 	{"grader/testdata/verdicts.txt", "test-verdicts BUGS={rows}; hostile ATTACKS={attacks}"},
 	{"grader/testdata/bugs* grader/testdata/designs", "test-verdicts BUGS={name}"},
 	{"grader/testdata/cases grader/testdata/races* grader/testdata/situations.txt", "test-grader"},

@@ -59,8 +59,8 @@ func (s Settings) Text(key string) string {
 
 // A Finding is a warning about settings that are ineffective or misleading for the same reason.
 type Finding struct {
-	// ID identifies the reason. When an instructor confirms a warning, the results folder stores that under the ID, so
-	// an ID must never change.
+	// ID identifies the reason. An ID must never change, because results folders store the IDs of the warnings that
+	// the instructor confirmed.
 	ID           string
 	Keys         []string // the affected settings; empty if the warning doesn't apply
 	What, Remedy i18n.Text
@@ -75,7 +75,8 @@ func NoEffect(id string, keys []string, because i18n.Text) Finding {
 	}
 }
 
-// FreeLateness returns the finding for settings about late work in a course without a late penalty.
+// FreeLateness returns the finding for settings such as late.grace, which have no effect in a course without a late
+// penalty.
 func FreeLateness(keys []string) Finding {
 	return NoEffect("free-lateness", keys, i18n.New("lateness costs nothing without late.per_day", "没有 late.per_day，迟交不扣分"))
 }

@@ -13,23 +13,23 @@ import (
 // A Batch adds the servers' variables to a failure when a whole class is graded. Each submission then runs in a
 // process with resource limits, so a Batch does not repeat runs that are too expensive.
 type Batch struct {
-	// Keep, if not nil, is called with the recording of each repeated run, so that the caller can store it. Once Keep
-	// returns true, it is not called again.
+	// Keep is an optional callback that receives the recording of each repeated run, and reports whether it stored the
+	// recording. Once it returns true, it is not called again.
 	Keep func(*grader.TestResult, *grader.Recording) (kept bool, err error)
 }
 
 // Limits for repeating a run. A larger run could make the process exceed its resource limits, and the submission would
 // then get no verdict.
 const (
-	MaxRepeated       = 200_000_000 // a run that used more fuel is not repeated
+	MaxRepeated       = 200_000_000 // a run that used more fuel (units of computation) is not repeated
 	maxInspectedSteps = 20_000      // the variables are not read in a run with more steps
 )
 
 // addVariables adds the servers' variables to the failure that the student should fix first.
 //
-// That failure depends on whether the instructor counts the extra tests, which the MIT course does not have. A grading
-// job does not know this setting, so addVariables covers both cases, and may repeat two runs. The course's test comes
-// first so that Keep stores its recording, because that test costs points either way.
+// Which failure that is depends on whether the instructor counts the extra tests, which have no counterpart at MIT. A
+// grading job does not know this setting. So addVariables handles both the top failure among MIT's tests and the top
+// failure among all tests. MIT's test costs points either way, so it goes first, and b.Keep gets its recording.
 func (b *Batch) addVariables(ctx context.Context, program *grader.Program, res *grader.Result) error {
 	inCourse := report.FixFirst(res.Only(func(t *grader.TestResult) bool { return t.InCourse != nil && *t.InCourse }))
 	if inCourse != nil {
@@ -57,7 +57,7 @@ func (b *Batch) record(ctx context.Context, program *grader.Program, t *grader.T
 		if b.Keep == nil {
 			return nil
 		}
-		from = math.MaxInt64 // record the run for Keep, but never read the variables
+		from = math.MaxInt64 // b.Keep still needs a recording, so record the run without variables
 	}
 
 	rec, err := program.Record(ctx, grader.Run{Part: t.Part, Test: t.Name, Seed: t.Failure.Seed}, from)

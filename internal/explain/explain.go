@@ -1,11 +1,11 @@
 // Package explain adds explanations to the failures in a grading result. It gets them by repeating runs, and from the
 // static checks of package vet. Explanations never change a verdict or the points.
 //
-// The grade command, batch grading and the website all call [Failures], and differ only in their [Options]. Failures
-// first searches for the cause of each failure: the first wrong step and its source lines. It then picks the failure
-// that the student should fix first, and adds more evidence to that failure only.
+// The grade command, batch grading and the website all call the function [Failures], with different [Options]. The
+// function first searches for the cause of each failure: the first step that Raft forbids (a "wrong step"), and its
+// source lines. It then picks the failure that the student should fix first, and adds more evidence to that one only.
 //
-// [AddFindings] adds vet's warnings for the report of a program that passes.
+// [AddFindings] adds vet's warnings, which a report shows if all tests pass.
 package explain
 
 import (
@@ -17,11 +17,11 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// Options select the explanations that Failures adds. Except for Causes, they apply only to the failure that the
-// student should fix first.
+// Options selects the explanations that the function Failures adds. All options except Causes apply only to the
+// failure that the student should fix first.
 type Options struct {
-	// Causes adds the first wrong step and its source lines to each failure and piece of advice. A result of
-	// grader.Replay already contains them.
+	// Causes adds a cause to each failure and to each remark that costs no points (advice). The cause is the first
+	// incorrect step of a server, with its source lines. A result of grader.Replay already contains causes.
 	Causes bool
 	// Vet, if not nil, supplies the findings of the static checks. A finding that matches the failure is added as
 	// evidence.
@@ -34,15 +34,16 @@ type Options struct {
 	// PointOfNoReturn adds the virtual time after which the failure was unavoidable.
 	PointOfNoReturn bool
 
-	// Saved is the reproducer of the failure, if the result comes from a saved file or a hunt. Otherwise it is nil.
+	// Saved reproduces the failure if the result comes from a saved file or from "grade hunt". Otherwise it is nil.
 	Saved *grader.Reproducer
-	// Batch, if not nil, makes Variables respect the resource limits of batch grading.
+	// Batch is set when a whole class is graded. The option Variables then respects the resource limits of batch
+	// grading.
 	Batch *Batch
 	// Work configures the runs that search for the point of no return.
 	Work grader.Options
 }
 
-// Failures adds the explanations that o selects to the failures in res, which is a result of grading p.
+// Failures adds explanations to the failures in res, which is the result of grading the program p.
 func Failures(ctx context.Context, p *grader.Program, res *grader.Result, o Options) (err error) {
 	if o.Causes {
 		if err := grader.FindCauses(ctx, p, moveShownFailureFirst(res)); err != nil {
@@ -83,8 +84,10 @@ func Failures(ctx context.Context, p *grader.Program, res *grader.Result, o Opti
 }
 
 // moveShownFailureFirst returns the tests of res, reordered to begin with the failure that a report would currently
-// show. FindCauses has a limited budget, but spends as much on the first failure as if it were the only one. The
-// report switches to another failure only if the search finds a source line for that failure.
+// show.
+//
+// The order matters because FindCauses has a limited budget, and guarantees a full search only for the first failure.
+// The report switches to another failure only if FindCauses finds a source line for it.
 func moveShownFailureFirst(res *grader.Result) *grader.Result {
 	first := report.FixFirst(res)
 	if first == nil {
@@ -94,7 +97,8 @@ func moveShownFailureFirst(res *grader.Result) *grader.Result {
 	return &grader.Result{Parts: append(Alone(first).Parts, rest.Parts...)}
 }
 
-// withSavedLab returns p combined with the lab of o.Saved, or p itself if o.Saved is nil.
+// withSavedLab returns the program p, set up to run the lab of the saved failure o.Saved. If o.Saved is nil, it
+// returns p unchanged.
 func (o Options) withSavedLab(p *grader.Program) (*grader.Program, error) {
 	if o.Saved == nil {
 		return p, nil

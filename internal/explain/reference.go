@@ -52,8 +52,8 @@ func compareRafts(ctx context.Context, t *grader.TestResult, o Options) []i18n.T
 		fuel += out.Run.Fuel
 	}
 
-	// All runs passed. But the reference Raft has different timing, so a service with a rare bug may pass by luck.
-	// Point to the student's Raft only if it was stuck in the failing run.
+	// All runs passed, but that doesn't prove the service correct: the reference Raft has different timing, so a rare
+	// bug may not show. Blame the student's Raft only if it was also stuck in the original failing run.
 	if f.Cause == nil || f.Cause.Rule != "raft-silent" {
 		return nil
 	}
@@ -62,14 +62,14 @@ func compareRafts(ctx context.Context, t *grader.TestResult, o Options) []i18n.T
 		"在参考 Raft 上，你的服务运行这个测试 %d 次，通过了 %[1]d 次，所以请先检查你的 Raft。", passed)}
 }
 
-// serviceRules lists the diagnosis rules that prove a bug in the service. A faulty Raft cannot trigger them in a
-// correct service.
+// serviceRules lists the diagnosis rules that prove a bug in the service. A bug in Raft alone cannot trigger these
+// rules.
 var serviceRules = []string{
 	"no-reply", "not-restored", "wrong-restore", "applied-twice", "missing-maybe", "refusal-returned",
 }
 
-// showsWrongStep reports whether the failing run already contains a wrong step of Raft or of the service. That is
-// better evidence than runs on the reference Raft, which have different timing.
+// showsWrongStep reports whether the grader already saw Raft or the service take a forbidden step in the failing run.
+// That is better evidence than runs on the reference Raft, which have different timing.
 func showsWrongStep(t *grader.TestResult) bool {
 	f := t.Failure
 	inService := f.Cause != nil && slices.Contains(serviceRules, f.Cause.Rule)

@@ -37,8 +37,8 @@ func FindingsIn(ctx context.Context, lab *grader.Lab, src submission.Source) Fin
 	})
 }
 
-// addMatchingFinding inserts the first vet finding that matches a failure at the front of its evidence. If the failure
-// has a cause, the finding must be near one of the cause's source lines.
+// addMatchingFinding looks for a vet finding that may explain the failure f, and puts the first match at the front of
+// f.Evidence. If the failure has a known cause, the finding must be near one of the cause's source lines.
 func addMatchingFinding(f *grader.Failure, findings Findings) {
 	checks := checksByProperty[f.Property]
 	if f.Cause != nil {
@@ -48,8 +48,8 @@ func addMatchingFinding(f *grader.Failure, findings Findings) {
 		return
 	}
 
-	// A panic in vet, which analyzes untrusted code, must not cost the student the verdict. In our own tests, the
-	// panic is not recovered, so that the bug gets noticed.
+	// Vet analyzes untrusted code, and may panic on it. Recover, so that the student still gets a verdict. In our own
+	// tests, let the panic through, so that the bug gets noticed.
 	defer func() {
 		if testing.Testing() {
 			return

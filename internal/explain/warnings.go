@@ -11,8 +11,8 @@ import (
 
 // This file selects the findings of vet that a report shows as warnings when all tests pass.
 
-// unreliableChecks lists the vet checks with known false positives on finished solutions. Only the command "grade vet"
-// lists all their findings.
+// unreliableChecks lists the vet checks with known false positives on finished solutions. Their findings are not shown
+// as warnings in a report, but the command "grade vet" still lists them.
 var unreliableChecks = []string{"lockacross", "missingunlock", "staleterm"}
 
 // maxFindings limits the length of Result.Vet.
@@ -27,7 +27,7 @@ func AddFindings(lab *grader.Lab, res *grader.Result, findings Findings) {
 
 	defer func() {
 		if !testing.Testing() {
-			recover() // a panic in vet, which analyzes untrusted code, must not cost the student the verdict
+			recover() // the student must get a verdict even if vet panics on their code
 		}
 	}()
 	mergeFindings(res, findings())
@@ -55,7 +55,8 @@ func hasBusyLoop(t grader.TestResult) bool {
 	return slices.ContainsFunc(t.Runs, func(r grader.RunResult) bool { return len(r.BusyLoops) > 0 })
 }
 
-// addToRaces adds a finding's line to the races that it explains, and reports whether there are any.
+// addToRaces attaches the source line of a vet finding to each data race that the finding explains. It reports whether
+// there was such a race.
 func addToRaces(races []grader.Race, f vet.Finding) (added bool) {
 	for i := range races {
 		if explainsRace(f, races[i]) {

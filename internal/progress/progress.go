@@ -1,9 +1,9 @@
 // Package progress compares successive gradings of a program that a student is fixing, for "grade watch" and the
 // website's lab pages.
 //
-// Points alone are misleading, because a correct fix can uncover another bug and lower them. So a [Tracker] groups the
-// failures by cause, and returns a [Change] that lists the causes that disappeared and the causes that are new. It
-// never modifies a result.
+// Points alone are misleading, because a correct fix can uncover another bug and lower the score. So a [Tracker]
+// groups the failures by cause, and returns a [Change] that lists the causes that disappeared and the causes that are
+// new. The package never modifies a result.
 package progress
 
 import (
@@ -19,14 +19,15 @@ import (
 type Tracker struct {
 	// module is the hash of the compiled program in the last grading.
 	module string
-	// before covers the gradings up to the last change of the program. latest also covers the gradings since then.
+	// The field `before` holds the results of earlier versions of the program. The field `latest` holds the same
+	// results, updated with those of the current version.
 	before, latest knownResults
 }
 
 // knownResults accumulates several gradings, each of which may have run only some of the tests.
 type knownResults struct {
 	tests  map[string]grader.TestResult // the latest result of each test, by fullName
-	points map[string]float64           // the latest points for each set of tests, by their sorted and joined names
+	points map[string]float64           // the latest points for each set of tests, keyed by the joined test names
 }
 
 // A Change is the difference between a grading and the gradings of earlier versions of the program.
@@ -34,8 +35,8 @@ type Change struct {
 	// Gone lists the causes that no longer appear, and New the causes that appear for the first time. Each cause is
 	// represented by one test that failed because of it.
 	Gone, New []grader.TestResult
-	// From and To are the old and the new points. From equals To if the points are not comparable, because no earlier
-	// grading ran the same tests or because the new grading stopped early.
+	// From is the old score, and To is the new score. If the scores are not comparable, both fields hold the new
+	// score. That happens if no earlier grading ran the same tests, or if the new grading stopped early.
 	From, To float64
 }
 
@@ -101,12 +102,13 @@ func compare(before, now map[string]grader.TestResult) (c Change) {
 // wasRechecked reports whether a test's new result would show the cause of its old failure, if the bug still existed.
 func wasRechecked(old, now grader.TestResult) bool {
 	if now.Failure == nil {
-		// The test passed or did not run. It must have repeated the seed that failed.
+		// The test passed or did not run. That only shows that the bug is gone if the test ran with the seed that
+		// failed before.
 		return slices.ContainsFunc(now.Runs, func(r grader.RunResult) bool { return r.Seed == old.Failure.Seed })
 	}
 
-	// The test still fails. A failure with an unknown cause may hide the old cause, unless the old failure was a
-	// fault, such as a panic, which is visible without a search.
+	// The test still fails. If the old cause is known but the new one isn't, the old bug may still be responsible. The
+	// exception is an old fault such as a panic, which would be recognized even without a known cause.
 	return now.Failure.Cause != nil || old.Failure.Cause == nil || old.Failure.Kind == check.Fault
 }
 

@@ -12,8 +12,10 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// grading builds a result from a text of the form "MODULE TEST...". A passing test is written as NAME, and earns one
-// point. A failing test is NAME=SYMPTOM, or NAME=SYMPTOM,RULE,FUNCTION,LINE,CODE if its cause is known.
+// grading builds a result from a text of the form "VERSION TEST...", where VERSION identifies the program. A passing
+// test is written as NAME, and earns one point. A failing test is NAME=SYMPTOM, or
+// NAME=SYMPTOM,RULE,FUNCTION,LINE,CODE if its cause is known. For example, "2 a b=slow" means that version 2 passes
+// the test "a" and fails the test "b".
 func grading(t *testing.T, text string) *grader.Result {
 	words := strings.Fields(text)
 	res := &grader.Result{Module: words[0], Parts: make([]grader.PartResult, 1)}

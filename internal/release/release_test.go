@@ -28,16 +28,17 @@ func (f file) Path() string                 { return string(f) }
 func (f file) Lstat() (fs.FileInfo, error)  { return os.Lstat(filepath.Join(root, string(f))) }
 func (f file) Open() (io.ReadCloser, error) { return os.Open(filepath.Join(root, string(f))) }
 
-// files returns the files that git add --all would commit.
+// files returns the repository's tracked files, and the untracked files that Git doesn't ignore.
 func files(t *testing.T) (list []zip.File) {
 	t.Helper()
 	if _, err := os.Stat(filepath.Join(root, ".git")); err != nil {
 		t.Skip("needs a Git repository")
 	}
+
 	names := run(t, root, nil, "git", "ls-files", "-z", "--cached", "--others", "--exclude-standard")
 	for name := range strings.SplitSeq(strings.TrimSuffix(names, "\x00"), "\x00") {
-		// Go's test cache doesn't see the files that git reads. Calling Stat on each folder makes a new file
-		// invalidate the cached result.
+		// Go's test cache only tracks the files that the test process itself accesses, and not those that git reads.
+		// Call Stat on each folder, so that adding a file invalidates the cached result.
 		for dir := name; dir != "."; {
 			dir = filepath.Dir(dir)
 			os.Stat(filepath.Join(root, dir))
@@ -49,7 +50,7 @@ func files(t *testing.T) (list []zip.File) {
 	return list
 }
 
-// run runs a command in dir with more variables in its environment, and returns its standard output.
+// run runs a command in dir with additional environment variables, and returns its standard output.
 func run(t *testing.T, dir string, env []string, name string, args ...string) string {
 	t.Helper()
 	var stderr strings.Builder
@@ -62,7 +63,8 @@ func run(t *testing.T, dir string, env []string, name string, args ...string) st
 	return strings.TrimSpace(string(out))
 }
 
-// Go refuses a whole module for one bad file, such as nul.txt, whose name Windows reserves.
+// "go install" rejects the whole module if a single file is unacceptable. An example is nul.txt, whose name Windows
+// reserves.
 func TestGoAcceptsEveryFile(t *testing.T) {
 	checked, err := zip.CheckFiles(files(t))
 	if err != nil {
@@ -73,10 +75,12 @@ func TestGoAcceptsEveryFile(t *testing.T) {
 	}
 }
 
-// commit copies the files into a new repository, and returns its folder and its only revision.
+// commit copies raftlab's files into a new Git repository. It returns the repository's folder and the hash of its only
+// commit.
 func commit(t *testing.T) (dir, revision string) {
 	t.Helper()
 	tier.Long(t)
+
 	dir = t.TempDir()
 	for _, f := range files(t) {
 		to := filepath.Join(dir, f.Path())
@@ -85,6 +89,7 @@ func commit(t *testing.T) (dir, revision string) {
 			t.Fatal(err)
 		}
 	}
+
 	env := []string{"GIT_CONFIG_GLOBAL=" + os.DevNull}
 	run(t, dir, env, "git", "init", "--quiet")
 	run(t, dir, env, "git", "add", "--all", "--force")

@@ -1,4 +1,4 @@
-// Package tier keeps slow tests out of make test, which runs go test -short. They run in make test-all instead.
+// Package tier keeps slow tests out of "make test", which runs "go test -short". They run in "make test-all" instead.
 package tier
 
 import "testing"

@@ -32,8 +32,9 @@ type previousSubmission struct {
 // extraData contains the fields of extra_data that a result passes on to the next submission.
 type extraData struct {
 	Attempt *outcome `json:"attempt"`
-	// Earlier is the history as gzipped JSON. It contains every attempt, because a later extension or a change of the
-	// points can make any of them count. Release 47a1d1d5 didn't write this field.
+	// Earlier is the history of earlier attempts, as gzipped JSON. No attempt is left out, because any attempt can
+	// become the one that counts if the instructor extends a deadline or changes the points. Release 47a1d1d5 didn't
+	// write this field.
 	Earlier []byte `json:"earlier"`
 }
 
@@ -56,13 +57,13 @@ type outcome struct {
 	Unrecognized bool `json:"unrecognized,omitempty"`
 	// Tests is the testSetID of the tests with which the attempt was graded. Release 47a1d1d5 didn't write this field.
 	Tests string `json:"tests,omitempty"`
-	// Edition is the submission's course year. It decides which tests count in a lab whose tests differ by year.
-	// Releases up to d35a2f3d didn't write this field.
+	// Edition is the year of MIT's course that the submitted code was written for. If a lab's tests differ by year,
+	// Edition decides which tests count. Releases up to d35a2f3d didn't write this field.
 	Edition string `json:"edition,omitempty"`
 }
 
-// outcomeOf reduces a stored result to an outcome, and modifies r.Result in doing so. It subtracts the course's first
-// seed from all seeds, because that seed may be secret.
+// outcomeOf reduces a stored result to an outcome, and modifies r.Result in doing so. The course's first seed may be
+// secret, so the outcome stores each seed as an offset from the first seed.
 func outcomeOf(r *batch.Record) *outcome {
 	o := &outcome{Verdict: r.Verdict, Unrecognized: r.Unrecognized, Tests: testSetID(r.Spec)}
 	if r.Verdict != batch.Ungraded { // the text of a grader error might reveal a seed
@@ -79,8 +80,10 @@ func outcomeOf(r *batch.Record) *outcome {
 // testSetID identifies a set of tests by the lab's hash and the selected parts.
 func testSetID(s batch.Spec) string { return strings.Join(append([]string{s.Hash}, s.Parts...), " ") }
 
-// shorten drops the details of runs and failures, and adds shift to each seed. It keeps each test's first data race
-// and each run's first harmless violation, because a course can choose to deduct points for them.
+// shorten drops the details of runs and failures, and adds shift to each seed.
+//
+// An instructor can choose to deduct points for data races, and for violations that didn't make a test fail
+// (RunResult.Harmless). So shorten keeps the first race of each test, and the first such violation of each run.
 func (o *outcome) shorten(shift uint64) {
 	for _, p := range o.Parts {
 		for k, t := range p.Tests {
@@ -116,9 +119,11 @@ func (o *outcome) lacksTest(t batch.TestGrade) bool {
 	})
 }
 
-// history returns the earlier submissions that Gradescope lists, each with its outcome if some result carries it. It
-// sorts the list, and drops the current and later submissions. Gradescope documents neither the order of the list, nor
-// whether it contains those submissions during a rerun.
+// history returns the earlier submissions that Gradescope lists. Their outcomes come from the extra_data of earlier
+// results, and may be missing.
+//
+// Gradescope doesn't document the order of its list, or whether the list of a rerun includes the current submission
+// and later ones. So this method sorts the list, and keeps only the submissions before the current one.
 func (m *metadata) history() history {
 	var known history
 	for _, p := range m.Previous {
@@ -128,7 +133,8 @@ func (m *metadata) history() history {
 		if json.Unmarshal(p.Results, &results) != nil {
 			continue
 		}
-		// A submission's own outcome takes precedence, because a copy in another result may predate a rerun.
+		// Put the submission's own outcome first, so that it takes precedence. Other results contain copies of the
+		// outcome, but those are outdated if the submission was graded again.
 		if o := results.Extra.Attempt; o != nil {
 			known = slices.Insert(known, 0, attempt{p.Time.Time, o})
 		}
@@ -174,8 +180,9 @@ func (h history) anyGraded() bool {
 }
 
 // addTo adds the attempts with known outcomes to store, a results folder that contains only the current submission. If
-// the current submission was not graded, addTo removes it. addTo modifies h, by turning the relative seeds of the
-// outcomes back into absolute ones.
+// the current submission was not graded, addTo removes that submission from the folder.
+//
+// addTo modifies h: it converts the seeds in the outcomes from offsets back to absolute values.
 func (h history) addTo(store *batch.Store, currentRecord *batch.Record) error {
 	dir := filepath.Join(store.Dir(), "facts")
 	spec := currentRecord.Spec
@@ -224,9 +231,11 @@ func (h history) addTo(store *batch.Store, currentRecord *batch.Record) error {
 	return log.Save(dir)
 }
 
-// warning returns lines that tell the student which submissions the score doesn't fully count. tests are the tests
-// that count toward the grade. The text doesn't depend on whether an attempt would have changed the score, because
-// that would reveal the results of hidden tests.
+// warning returns the lines of a warning about the submissions that are missing from the score, in whole or in part.
+// The parameter tests lists the tests that count toward the grade.
+//
+// The warning appears even if the missing submission wouldn't change the score. Otherwise its presence would reveal
+// the results of hidden tests.
 func (h history) warning(currentRecord *batch.Record, tests []batch.TestGrade) (all []i18n.Text) {
 	switch {
 	case currentRecord.Unrecognized:

@@ -15,6 +15,10 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
+// These tests send a series of submissions to a mock of Gradescope, and check how earlier ones affect the score. The
+// "code" of a submission is just the names of the parts that it passes, such as "one two", or a constant such as
+// noBuild. For example, g.expect(25, 0, 1) expects 25 points, and a warning about submissions 0 and 1.
+
 var partNames = []string{"one", "two", "three", "four"}
 
 // fourParts returns a lab with four parts, each of which has one test worth 25 points.
@@ -29,11 +33,13 @@ def leader(c):
 test(leader, title = "a leader", servers = 3, seeds = 1)
 `, name)}
 	}
+
 	lab, err := grader.ReadLab(files)
 	must(t, err)
 	return lab
 }
 
+// fourDeadlines is a course file in which a part is due every two weeks, and each late day costs 20%.
 const fourDeadlines = `late.per_day = 20
 deadlines = {one = 2026-10-01T12:00:00Z, two = 2026-10-15T12:00:00Z, three = 2026-10-29T12:00:00Z, four = 2026-11-12T12:00:00Z}
 `
@@ -88,6 +94,7 @@ func TestSubmissionThatIsNotTestedPassesEarlierOnesOn(t *testing.T) {
 				t.Errorf("the output doesn't say %q:\n%s", says, s.output)
 			}
 			g.expect(25)
+
 			g.submit(october(15), "one two")
 			if code == graderError {
 				g.expect(50, 1)
@@ -145,10 +152,12 @@ func TestLostAttemptsAreNamedUntilARerun(t *testing.T) {
 }
 
 func TestResultsOfOtherAutograders(t *testing.T) {
-	// Release 47a1d1d5 wrote this for a second submission that passes two parts.
+	// The fixture is the results.json that release 47a1d1d5 wrote for a student's second submission, which passes two
+	// parts. It contains no outcome for the first submission.
 	released, err := os.ReadFile("testdata/results-47a1d1d5.json")
 	must(t, err)
 	corrupted := strings.Replace(string(released), `"attempt":`, `"earlier": "AAAA", "attempt":`, 1)
+
 	for _, c := range []struct {
 		name, results string
 		score         float64
@@ -167,6 +176,7 @@ func TestResultsOfOtherAutograders(t *testing.T) {
 			}
 			g.submit(october(29), "one two three")
 			g.expect(c.score, c.warned...)
+
 			g.rerunAll()
 			g.expect(75)
 		})
@@ -176,12 +186,15 @@ func TestResultsOfOtherAutograders(t *testing.T) {
 func TestAttemptWithoutNewTestsIsNamed(t *testing.T) {
 	g := newMock(t, fourParts(t), "attempts = 'best'\nparts = ['one', 'two']")
 	g.submit(october(1), "one two three")
+
 	g.course = "attempts = 'best'\nparts = ['one']"
 	g.submit(october(2), noBuild)
 	g.expect(25)
+
 	g.course = "attempts = 'best'"
 	g.submit(october(3), "one")
 	g.expect(50, 0)
+
 	g.rerunAll()
 	g.expect(75)
 }
@@ -192,6 +205,7 @@ func TestLaterExtensionAppliesToEarlierAttempt(t *testing.T) {
 	g.submit(october(15), "two")
 	last := g.submit(october(29), "three")
 	g.expect(50)
+
 	g.course += "students.'Ana Arden' = {deadlines.one = 2026-10-09T12:00:00Z, reason = 'ill'}"
 	g.run(last)
 	g.expect(75)
@@ -201,6 +215,7 @@ func TestOnlyListedSubmissionsCount(t *testing.T) {
 	g := newMock(t, fourParts(t), "attempts = 'best'")
 	g.submit(october(1), "one two three")
 	g.submit(october(2), "one")
+
 	g.submissions = g.submissions[1:]
 	g.submit(october(3), "one two")
 	g.expect(50)
@@ -223,20 +238,22 @@ func TestSubmissionWithoutTimeIsUnknown(t *testing.T) {
 	}
 }
 
-// A policy is a course's late policy for the lab fourParts. It computes the expected grades independently of package
-// batch.
+// A policy is a late policy for the lab that fourParts returns. It computes the expected grades independently of
+// package batch.
 type policy struct {
 	best                  bool
 	due                   []time.Time // the deadline of each part
 	perDay, maxDays, free int
 }
 
+// randomPolicy returns a random policy, and the text of a course file with the same settings.
 func randomPolicy(r *rand.Rand) (c policy, file string) {
 	c = policy{best: r.IntN(2) == 0, perDay: 10 * r.IntN(4), maxDays: 2 * r.IntN(3), free: r.IntN(3)}
 	file = fmt.Sprintf("late = {per_day = %d, max_days = %d, free_days = %d}\n", c.perDay, c.maxDays, c.free)
 	if c.best {
 		file += "attempts = 'best'\n"
 	}
+
 	gap := 3 * r.IntN(2) // days between deadlines
 	for i, name := range partNames {
 		c.due = append(c.due, time.Date(2026, 10, 3+gap*i, 12, 0, 0, 0, time.UTC))
@@ -253,14 +270,17 @@ func (c policy) grade(attempts []*submission, first, free int) (most float64) {
 	if first == len(partNames) {
 		return 0
 	}
+
 	due, next := c.due[first], first
 	for next < len(partNames) && c.due[next].Equal(due) {
 		next++
 	}
+
 	for i, a := range attempts {
 		if !c.best && i+1 < len(attempts) && !attempts[i+1].at.After(due) {
 			continue // a later attempt that is still on time replaces this one
 		}
+
 		points := 0.0
 		for _, name := range partNames[first:next] {
 			if slices.Contains(strings.Fields(a.code), name) {
@@ -286,9 +306,9 @@ func randomCode(r *rand.Rand) string {
 	return strings.Join(slices.DeleteFunc(slices.Clone(partNames), func(string) bool { return r.IntN(2) == 0 }), " ")
 }
 
-// A submission without results loses the history up to that point. So each score must count exactly the submissions
-// after the last such loss, and warn about the others. After a rerun of all submissions from the oldest to the latest,
-// the score must count all of them.
+// If a submission produces no results.json, the outcomes of all submissions up to that one are lost. So each score
+// must count exactly the submissions after the last loss, and must warn about the lost ones. After the instructor
+// reruns all submissions, oldest first, the score must count all of them.
 func TestRandomSubmissionsGetTheirGrade(t *testing.T) {
 	lab := fourParts(t)
 	seeds := uint64(20)
@@ -310,12 +330,15 @@ func TestRandomSubmissionsGetTheirGrade(t *testing.T) {
 				t.Logf("%d: %s %q", i, at.Format(time.DateTime), s.code)
 				checkGrade(g, c, i)
 			}
-			// A rerun must give the same grade, unless Gradescope passes it a later result that lost the history.
+
+			// Rerunning a random submission must give the same grade. Skip this check if the rerun could receive the
+			// results of a later submission, in which the earlier outcomes are lost.
 			if i := r.IntN(len(g.submissions)); !g.listsAll || !slices.ContainsFunc(g.submissions[i:], noResults) {
 				g.run(g.submissions[i])
 				checkGrade(g, c, i)
 			}
 
+			// Replace the code on which the autograder didn't finish, and rerun all submissions.
 			for _, s := range g.submissions {
 				if noResults(s) || s.code == graderError {
 					s.code = "one three"
@@ -345,6 +368,7 @@ func checkGrade(g *mock, c policy, n int) {
 			known = append(known, p)
 		}
 	}
+
 	scored := slices.Contains(known, s)
 	if s.code == unknownLayout || s.code == graderError {
 		scored = slices.ContainsFunc(known, func(p *submission) bool { return p.code != noBuild && p.code != refused })
@@ -357,15 +381,16 @@ func checkGrade(g *mock, c policy, n int) {
 	}
 }
 
-// A course can deduct points for advice, such as a data race. A shortened outcome must keep the advice, or a student
-// would get these points back by submitting again.
+// An instructor can choose to deduct points for advice, a finding such as a data race that normally costs nothing. A
+// shortened outcome must keep the advice, or a student would get these points back by submitting again.
 func TestEarlierAttemptsKeepTheirAdvice(t *testing.T) {
 	const secret = 4711
 	o := outcome{Parts: []grader.PartResult{{Tests: []grader.TestResult{
 		{Status: grader.Passed, Runs: []grader.RunResult{{Seed: secret, Harmless: []grader.HarmlessViolation{{Property: "Recovery"}}}}},
 		{Status: grader.Passed, Races: []grader.Race{{Variable: "rf.log", Seed: secret}}},
 	}}}}
-	o.shorten(math.MaxUint64 - secret + 1)
+	o.shorten(math.MaxUint64 - secret + 1) // subtracts secret, because the addition wraps around
+
 	lab, err := grader.OpenLab("raft")
 	if err != nil {
 		t.Fatal(err)

@@ -25,7 +25,8 @@ import (
 //   - troubleshooting.md: a run that times out scores 0. A run without valid results.json has failed.
 //   - getting_started.md: an instructor can rerun the autograder on a submission.
 //
-// The files don't say how the list is ordered, or what it contains in a rerun. Tests choose that.
+// Those files don't specify the order of previous_submissions, or its contents during a rerun. A test chooses both
+// with the fields shuffle and listsAll.
 type mock struct {
 	t          *testing.T
 	lab        *grader.Lab
@@ -47,6 +48,7 @@ type submission struct {
 	output  string
 }
 
+// These values of submission.code stand for submissions whose tests don't run to completion.
 const (
 	noBuild       = "doesn't build"
 	refused       = "is refused"
@@ -85,10 +87,12 @@ func (g *mock) metadata(s *submission) []byte {
 	stamp := func(t time.Time) string {
 		return t.In(time.FixedZone("", -7*3600)).Format("2006-01-02T15:04:05.000000-07:00")
 	}
+
 	listed := g.submissions[:slices.Index(g.submissions, s)]
 	if g.listsAll && len(listed) < len(g.submissions)-1 {
 		listed = g.submissions
 	}
+
 	previous := []map[string]any{}
 	for i, p := range listed {
 		entry := map[string]any{"submission_time": stamp(p.at), "score": p.score, "autograder_error": p.failed}
@@ -103,6 +107,7 @@ func (g *mock) metadata(s *submission) []byte {
 	if g.shuffle != nil {
 		g.shuffle(len(previous), func(i, j int) { previous[i], previous[j] = previous[j], previous[i] })
 	}
+
 	b, err := json.Marshal(map[string]any{
 		"id": 100 + slices.Index(g.submissions, s), "created_at": stamp(s.at), "submission_method": "upload",
 		"assignment":           map[string]any{"due_date": g.due, "late_due_date": nil, "total_points": "100.0"},
@@ -133,6 +138,7 @@ func (g *mock) run(s *submission) {
 	_, err = batch.Run(t.Context(), batch.Options{Class: &batch.Class{Students: meta.students(t.TempDir())},
 		Course: course, Lab: g.lab, Store: store, Executor: executor{g.lab, s.code}})
 	must(t, err)
+
 	b, err := buildResults(store, course, g.lab, &meta, &Options{})
 	_, s.failed = errors.AsType[*ErrNotGraded](err)
 	if s.failed {
@@ -163,6 +169,7 @@ func (e executor) Grade(_ context.Context, keys []string, job func(string) (*bat
 	if err != nil {
 		return err
 	}
+
 	r := batch.Record{Format: batch.RecordFormat, Key: j.Key, Submission: j.Submission, Spec: j.Spec, Reason: i18n.Verbatim(e.code)}
 	switch e.code {
 	case noBuild:
@@ -184,6 +191,7 @@ func (e executor) result(spec batch.Spec) *grader.Result {
 		if len(spec.Parts) > 0 && !slices.Contains(spec.Parts, part.Name) {
 			continue
 		}
+
 		r := grader.PartResult{Name: part.Name}
 		for _, t := range part.Tests {
 			x := grader.TestResult{Part: part.Name, Name: t.Name, Status: grader.Passed, Points: 1, Max: 1}

@@ -153,8 +153,9 @@ var isVariable = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`).MatchString
 var ErrNotLinux = i18n.Errorf("expected a program for linux/amd64, because Gradescope runs that",
 	"应为 linux/amd64 的程序，因为 Gradescope 使用这种系统")
 
-// checkLinuxBinary returns an error unless the file is an executable for linux/amd64. It doesn't check for shared
-// libraries, because setup.sh runs the executable when Gradescope builds the image.
+// checkLinuxBinary returns an error unless the file is an executable for linux/amd64. It doesn't check for missing
+// shared libraries. Those are noticed early anyway, because setup.sh runs the executable when Gradescope builds the
+// image.
 func checkLinuxBinary(name string) error {
 	f, err := elf.Open(name)
 	if err != nil {

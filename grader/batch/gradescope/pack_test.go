@@ -14,11 +14,13 @@ func TestZipHasBuiltInLab(t *testing.T) {
 	if checkLinuxBinary("/bin/sh") != nil {
 		t.Skip("needs a small program for linux/amd64")
 	}
+
 	for _, name := range labs.Names {
 		var b bytes.Buffer
 		if err := Pack(&b, &Contents{Command: "/bin/sh", Lab: name, Go: "go1.26.0"}); err != nil {
 			t.Fatal(err)
 		}
+
 		z, err := zip.NewReader(bytes.NewReader(b.Bytes()), int64(b.Len()))
 		if err != nil {
 			t.Fatal(err)

@@ -22,8 +22,8 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// defaultTime is the time limit if the course sets none. By default, Gradescope ends a grading
-// after ten minutes, and then there is no result.
+// defaultTime is the time limit for grading if the course file sets none. It is just below Gradescope's default
+// timeout of ten minutes, after which the student would get no result at all.
 const defaultTime = 9 * time.Minute
 
 // Options configures Run.
@@ -31,8 +31,8 @@ type Options struct {
 	Root    string   // the autograder's folder, which is /autograder on Gradescope
 	Command []string // the command line of the grading process, as in batch.Options.Command
 	Now     time.Time
-	// Check selects a self-test: Run validates the course file and grades the Raft lab's skeleton, but writes no
-	// result. It returns an error if this machine can't grade.
+	// Check selects a self-test. Run then validates the course file and grades the Raft lab's starter code, but writes
+	// no result. Run returns an error if grading doesn't work on this machine.
 	Check bool
 }
 
@@ -161,8 +161,8 @@ func Run(ctx context.Context, o Options) error {
 		if err := course.Validate(file, lab); err != nil {
 			return err
 		}
-		// Always use the built-in Raft lab. Other labs and course years have no skeleton, or one that doesn't build by
-		// itself.
+		// The self-test always grades the skeleton (starter code) of the built-in Raft lab. For other labs and for
+		// MIT's course years, a skeleton is either missing or doesn't build by itself.
 		course = &batch.Course{Seeds: course.Seeds, Limits: course.Limits}
 		lab, err = batch.OpenLab("")
 		if err != nil {
@@ -212,8 +212,9 @@ func loadCourse(file string, meta *metadata) (*batch.Course, error) {
 	course.Given = ""
 	course.Groups = "teams"
 	for _, s := range course.Students {
-		// These settings refer to attempts in a results folder of grade batch. On Gradescope, the instructor activates
-		// a submission instead. coursefile.Settings.Gradescope warns that they are ignored.
+		// Ignore the settings that name a particular attempt, because they only apply to the results folder of "grade
+		// batch". On Gradescope, the instructor selects an attempt by activating the submission. Package coursefile
+		// warns about the ignored settings.
 		s.Attempt = ""
 		s.Attempts = nil
 		s.Submitted = nil
@@ -233,7 +234,7 @@ func buildResults(store *batch.Store, course *batch.Course, lab *grader.Lab, met
 	r := store.Record(m.Entries[0].Key)
 	comparesAttempts := course.Attempts == "best" || len(course.Deadlines) > 0
 	earlier := meta.history()
-	failsCheck := o.Check && r.Verdict != batch.Graded // the skeleton builds on any machine that works
+	failsCheck := o.Check && r.Verdict != batch.Graded // the self-test's code builds on any working machine
 	if r.Verdict == batch.Ungraded || failsCheck {
 		err := &ErrNotGraded{string(r.Verdict) + ": " + r.Reason.En}
 		if !comparesAttempts || !earlier.anyGraded() {
@@ -301,8 +302,8 @@ func exportGrade(store *batch.Store, course *batch.Course, lab *grader.Lab, now 
 		return nil, nil, err
 	}
 	b, err := os.ReadFile(filepath.Join(store.Dir(), "gradescope", grade.ID+".json"))
-	// Gradescope doesn't know the later deadlines and extensions in the course file. Keep hidden tests hidden until
-	// the instructor publishes the grades.
+	// Gradescope reveals hidden tests after its own due date, but the course file may give students more time. In that
+	// case, keep the tests hidden until the instructor publishes the grades.
 	if extended {
 		b = bytes.ReplaceAll(b, []byte(`"visibility": "after_due_date"`), []byte(`"visibility": "after_published"`))
 	}

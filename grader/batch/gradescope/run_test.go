@@ -8,8 +8,8 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 )
 
-// Each case grades the same two submissions with different course settings. The first is on time and passes only the
-// part election. The second is two days late and passes only agreement.
+// Each case grades the same two submissions with different course settings. The first submission is on time, and
+// passes only the part "election". The second is two days late, and passes only the part "agreement".
 func TestAutograderFollowsTheCourseFile(t *testing.T) {
 	const common = `parts = ["election", "agreement"]
 points = {election = 50, agreement = 50}
@@ -24,6 +24,7 @@ feedback = {hide_seeds = true, hidden = ["agreement"]}
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, c := range []struct {
 		rule, users string
 		score       float64
@@ -44,10 +45,13 @@ feedback = {hide_seeds = true, hidden = ["agreement"]}
 		g.users = c.users
 		g.submit(october(1), "election")
 		s := g.submit(october(12), "agreement")
+
 		got := string(s.results)
 		if s.score != c.score || !strings.Contains(got, c.visibility) {
 			t.Errorf("%s: score %g, expected %g and %s", c.rule, s.score, c.score, c.visibility)
 		}
+
+		// The results must not reveal the seed or the instructor's reasons, not even in the compressed history.
 		var results struct {
 			Extra extraData `json:"extra_data"`
 		}

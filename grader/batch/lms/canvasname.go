@@ -13,7 +13,8 @@ var (
 	// canvasFile matches a name such as lovelaceada_LATE_812_9034_lab.zip, where 812 is the user ID and 9034 the file
 	// ID. The student's name is lowercase, and may contain underscores.
 	canvasFile = regexp.MustCompile(`^([^A-Z ]+?)(_LATE)?_(\d+)_(\d+)_(.+)$`)
-	// canvasText matches a submitted text or link. Its group for the file ID is always empty.
+	// canvasText matches the file for a submitted text or link. That name has no file ID, so an empty capture group
+	// keeps the group numbers the same as in canvasFile.
 	canvasText = regexp.MustCompile(`^(.+?)(_LATE)?_(\d+)()_((?:text|link)\.html)$`)
 	// canvasAnon matches a file of an anonymously graded assignment.
 	canvasAnon = regexp.MustCompile(`^(?:(LATE)_)?anon_([^_]+)_(\d+)_(.+)$`)

@@ -9,4 +9,10 @@
 // The LMS is recognized from the names of files and columns. For example, a file is from Canvas if its name has the
 // form lovelaceada_812_9034_lab.zip, the two numbers don't look like a date, and no other archive in the folder has
 // the same two numbers.
+//
+// # Adding an LMS
+//
+// Add the system's name and the pattern of its file names to download.go, and its columns to tables.go. Read its grade
+// book in gradebook.go, and fill in the grades in upload.go. If the system imports grades from a file, also add it to
+// uploadSystems in grader/batch/upload_grades.go.
 package lms

@@ -63,7 +63,8 @@ type Unused struct {
 // A Download holds the submissions of a class.
 type Download struct {
 	Submissions []*Submission
-	// Earlier are attempts that a later one in Submissions replaces. Their files are also in Unused.
+	// Earlier lists the attempts that were superseded by a later attempt in Submissions. Their files are also listed
+	// in Unused.
 	Earlier []*Submission
 	Unused  []Unused
 	Notes   []i18n.Text // warnings for the instructor
@@ -81,9 +82,10 @@ var (
 	// blackboardFile matches "Raft lab_ada_attempt_2026-10-01-21-40-00_lab.zip". It also matches the attempt's
 	// receipt, whose name ends with ".txt" right after the time.
 	blackboardFile = regexp.MustCompile(`^(.+?)_attempt_(\d{4}(?:-\d\d){5})(?:_(.+)|\.txt)$`)
-	// clonesFolder matches the folder in which GitHub Classroom and Classroom 50 put the students' repositories:
-	// ASSIGNMENT-submissions and CLASSROOM-ASSIGNMENT_submissions_2026_10_01_T_21_40_00. Each repository is named
-	// after the captured prefix and the user, such as ASSIGNMENT-ada.
+	// clonesFolder matches the folder that contains the students' repositories. GitHub Classroom calls it
+	// ASSIGNMENT-submissions, and the tool Classroom 50 calls it
+	// CLASSROOM-ASSIGNMENT_submissions_2026_10_01_T_21_40_00. A repository's name consists of the captured prefix and
+	// the user name, as in ASSIGNMENT-ada.
 	clonesFolder = regexp.MustCompile(`^(.+?)(?:-submissions|_submissions_[\d_T]+)$`)
 	// numberedName splits a name such as lab-1.zip into stem, optional number and extension. Canvas adds the number
 	// when a file is submitted again.
@@ -98,7 +100,7 @@ var (
 	reasonResubmitted = i18n.New("the student submitted again later", "学生之后重新提交过")
 )
 
-// Read lists the submissions in a download. name is the folder's name.
+// Read lists the submissions in a download. The second argument is the name of the download's folder.
 func Read(fsys fs.FS, name string) (*Download, error) {
 	d, err := readFolder(fsys, ".", name)
 	if err != nil || d.Recognised() {
@@ -115,8 +117,9 @@ func Read(fsys fs.FS, name string) (*Download, error) {
 	return d, nil
 }
 
-// IsClass reports whether an archive contains the submissions of a whole class, and returns their folder. That is the
-// case if it follows a system's naming convention, or contains several archives or folders with a raft.go.
+// IsClass reports whether an archive contains the submissions of a whole class, and returns their folder. It
+// recognizes a class by a known system's file names, or by finding several submissions. Each inner archive, and each
+// folder with a raft.go, counts as a submission.
 func IsClass(fsys fs.FS) (root string, ok bool) {
 	if d, err := Read(fsys, ""); err == nil && d.Recognised() {
 		return ".", true
@@ -162,7 +165,8 @@ func hasRaft(fsys fs.FS, dir string) (found bool) {
 	return found
 }
 
-// readFolder lists the submissions directly inside dir. name is the folder's own name, since dir may be ".".
+// readFolder lists the submissions directly inside dir. The folder's name is passed separately, because dir may be
+// ".".
 func readFolder(fsys fs.FS, dir, name string) (*Download, error) {
 	entries, err := fs.ReadDir(fsys, dir)
 	if err != nil {
@@ -219,8 +223,8 @@ func Single(name string) *Submission {
 	return d.Submissions[0]
 }
 
-// add adds the file or folder at path p to its student's submission, or to d.Unused. folder is the name of the
-// enclosing folder, and notCanvas is the result of sharedNumbers for that folder.
+// add adds the file or folder at path p to its student's submission, or to d.Unused. dir is true if p is a folder. The
+// parameter `folder` is the name of p's parent, and notCanvas is the result of sharedNumbers for that parent.
 func (d *Download) add(fsys fs.FS, p string, dir bool, folder string, notCanvas map[string]bool) {
 	name := path.Base(p)
 	if m := moodleEntry.FindStringSubmatch(name); m != nil {
@@ -238,8 +242,9 @@ func (d *Download) add(fsys fs.FS, p string, dir bool, folder string, notCanvas 
 	if m := blackboardFile.FindStringSubmatch(name); m != nil && !dir {
 		fullName, user := readReceipt(fsys, path.Join(path.Dir(p), m[1]+"_attempt_"+m[2]+".txt"))
 		if user == "" || !strings.HasSuffix(m[1], "_"+user) {
-			// Without a matching receipt, take the user name from after the last underscore. This truncates a user
-			// name that contains underscores, but the assignment's name may contain them too.
+			// Without a matching receipt, split ASSIGNMENT_USER at the last underscore. That is wrong if the user name
+			// contains an underscore. But the assignment's name may contain underscores too, so no split is always
+			// right.
 			fullName = ""
 			user = m[1][strings.LastIndex(m[1], "_")+1:]
 		}
@@ -360,8 +365,9 @@ func (d *Download) markResubmitted(files []File) {
 	}
 }
 
-// replaces reports whether name is Canvas's name for a resubmission of the file old. For example, lab-1.zip replaces
-// lab.zip. But node-2.go doesn't replace node-1.go, because students may number their source files themselves.
+// replaces reports whether a file name is Canvas's name for a resubmission of an older file. For example, lab-1.zip
+// replaces lab.zip. But node-2.go doesn't replace node-1.go, because students may number their source files
+// themselves.
 func replaces(name, old string) bool {
 	a := numberedName.FindStringSubmatch(name)
 	b := numberedName.FindStringSubmatch(old)

@@ -8,7 +8,8 @@ import (
 	"testing/fstest"
 )
 
-// formatDownload lists the submissions and unused files of a download, one per line.
+// formatDownload lists the submissions and unused files of a download, one per line. A submission has the form
+// "SYSTEM|ID|NAME|NUMBER|late|FILE|FILE...", in which fields can be empty.
 func formatDownload(d *Download) string {
 	var lines []string
 	for _, s := range d.Submissions {
@@ -21,9 +22,11 @@ func formatDownload(d *Download) string {
 		}
 		lines = append(lines, line)
 	}
+
 	for _, u := range d.Unused {
 		lines = append(lines, "unused "+u.Path+": "+u.Reason.En)
 	}
+
 	slices.Sort(lines)
 	return strings.Join(lines, "\n")
 }
@@ -57,6 +60,7 @@ submission_72:
     :email: cy@x.edu
   :created_at: 2026-10-01 12:40:00.123456000 -07:00
 `
+
 	for _, c := range []struct {
 		name  string
 		files []string
@@ -115,6 +119,7 @@ Moodle|Dora|Dora|3||lab.zip
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if got := formatDownload(d); got != c.want {
 			t.Errorf("%s:\n%s\nexpected\n%s", c.name, got, c.want)
 		}
@@ -124,7 +129,8 @@ Moodle|Dora|Dora|3||lab.zip
 	}
 }
 
-// An archive can hold a class or one student's project.
+// IsClass must distinguish the archive of a whole class from one student's project. The expected value is the folder
+// with the class's submissions, or "" for a single project.
 func TestIsClass(t *testing.T) {
 	for _, c := range []struct {
 		files []string

@@ -34,8 +34,8 @@ func NewFeedbackWriter(w io.Writer, system System) *FeedbackWriter {
 // Close writes the end of the archive.
 func (f *FeedbackWriter) Close() error { return f.zip.Close() }
 
-// Add adds a student's feedback as plain text and, if page isn't nil, as HTML. Moodle identifies the student by name
-// and number. Canvas uses submitted, the student's files in the download.
+// Add adds a student's feedback as plain text and, unless `page` is nil, as an HTML page. Moodle identifies the
+// student by name and number. Canvas identifies the student by the names of the submitted files.
 func (f *FeedbackWriter) Add(name, number string, submitted []File, text, page []byte) error {
 	files := fstest.MapFS{"feedback.txt": {Data: text, ModTime: zipEpoch}}
 	if page != nil {
@@ -102,7 +102,8 @@ var (
 	tarName = regexp.MustCompile(`(?i)\.(tar|tar\.gz|tgz)$`)
 )
 
-// pack returns files as a zip, tar or tar.gz, depending on the extension of name. For other extensions it returns nil.
+// pack returns the files as a zip, tar or tar.gz, depending on the extension of the given name. For other extensions
+// it returns nil.
 func pack(name string, files fstest.MapFS) ([]byte, error) {
 	var b bytes.Buffer
 	var err error

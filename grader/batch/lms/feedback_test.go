@@ -17,6 +17,7 @@ func unzip(t *testing.T, b []byte) map[string]string {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	all := make(map[string]string)
 	for _, f := range z.File {
 		if f.FileInfo().IsDir() {
@@ -49,6 +50,7 @@ func TestFeedbackForMoodle(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	got := unzip(t, b.Bytes())
 	for name, want := range map[string]string{
 		"Ada Lovelace_9812_assignfeedback_file_/feedback.txt":    "well done",
@@ -79,6 +81,7 @@ func TestFeedbackForCanvas(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	add("lovelaceada_812_9033_report.pdf", "lovelaceada_812_9034_lab.zip")
 	add("smithbob_LATE_813_9035_raft.go")
 	add("lichen_814_9036_lab.tar.gz")
@@ -87,6 +90,7 @@ func TestFeedbackForCanvas(t *testing.T) {
 	if err := w.Close(); err != nil {
 		t.Fatal(err)
 	}
+
 	got := unzip(t, b.Bytes())
 	if len(got) != 4 || got["smithbob_LATE_813_9035_raft.go"] != "text" {
 		t.Errorf("%q", got)
@@ -94,6 +98,7 @@ func TestFeedbackForCanvas(t *testing.T) {
 	if in := unzip(t, []byte(got["lovelaceada_812_9034_lab.zip"])); in["feedback.txt"] != "text" || in["feedback.html"] != "page" {
 		t.Error(in)
 	}
+
 	z, err := gzip.NewReader(bytes.NewReader([]byte(got["lichen_814_9036_lab.tar.gz"])))
 	if err != nil {
 		t.Fatal(err)

@@ -28,10 +28,10 @@ type Person struct {
 	Group  string
 	// Submitted is the time of the submission as the system shows it; "" if it is unknown.
 	Submitted string
-	// Extension is the end of an extension or a later due date as the system shows it, or "".
+	// Extension is the student's extended deadline, in the system's format, or "".
 	Extension string
-	// EarlierDue is the student's due date if it is before the assignment's, or "". It may be an extension
-	// from the time when the assignment was due earlier.
+	// EarlierDue is the student's individual due date if that is before the assignment's due date, or "". It may be an
+	// old extension, granted before the whole assignment was postponed.
 	EarlierDue string
 	Draft      bool // the student has uploaded files, but not submitted them
 
@@ -97,8 +97,8 @@ func readPeople(system System, t *table.Table) []Person {
 	return all
 }
 
-// Only returns a copy of the grade book with only the students for whom keep returns true. keep receives an index into
-// People.
+// Only returns a copy of the grade book with only the students for whom the callback returns true. The callback
+// receives an index into the result of People.
 func (g *GradeBook) Only(keep func(person int) bool) *GradeBook {
 	out := *g
 	out.Rows = slices.Clone(g.Rows)
@@ -111,18 +111,18 @@ func (g *GradeBook) Only(keep func(person int) bool) *GradeBook {
 	return &out
 }
 
-// columnIndex returns the index of the column with the given header, or -1. It finds the columns that the table's Kind
-// omits because they are not uploaded again.
+// columnIndex returns the index of the column with the given header, or -1. Unlike Table.Column, it also finds columns
+// that the table's Kind doesn't list. A Kind lists only the columns that are included in the upload of grades.
 func columnIndex(t *table.Table, name string) int {
 	return slices.IndexFunc(t.Header, func(h string) bool { return strings.EqualFold(h, name) })
 }
 
 // readPerson returns the student in a row, or nil if the row is not a student's.
 //
-// Results folders refer to the students of a stored grade book by position, so every release must accept exactly the
-// same rows. For that decision, a placeholder such as "-" therefore counts as ordinary text.
+// Results folders refer to the students of a stored grade book by index, so every release must accept exactly the same
+// rows. That is why a placeholder such as "-" counts as ordinary text when deciding whether a row is a student's.
 func readPerson(system System, t *table.Table, r table.Row) *Person {
-	// get keeps placeholders, whereas value returns "" for them.
+	// Both helpers return a cell of the row. Only the second one turns a placeholder such as "-" into "".
 	get := func(key string) string {
 		if i := t.Column(key); i >= 0 {
 			return table.Clean(r.Cells[i])

@@ -12,6 +12,7 @@ func TestGradeBooks(t *testing.T) {
 	const moodle = "Identifier,\"Full name\",\"Email address\",Status,Grade,\"Maximum Grade\",\"Grade can be changed\",\"Last modified (grade)\"\n" +
 		"\"Participant 9812\",\"Ada Lovelace\",ada@x.edu,\"Submitted for grading - \",,100.00,Yes,-\n" +
 		"\"Participant 9813\",\"Bob Smith\",bob@x.edu,\"No submission - \",,100.00,Yes,-\n"
+
 	for _, c := range []struct {
 		name, book string
 		titles     []string
@@ -35,22 +36,26 @@ Participant 9813,Bob Smith,bob@x.edu,,100,Yes,-
 		if len(people) != 2 || people[0].Number[len(people[0].Number)-3:] != "812" {
 			t.Fatalf("%s: %+v", c.name, people)
 		}
+
 		got, _, err := g.Fill(c.titles, []*Points{{96.82, 100}, nil})
 		if err != nil || string(got) != c.want {
 			t.Errorf("%s: %v\n%s\nexpected\n%s", c.name, err, got, c.want)
 		}
 	}
+
 	_, _, err := ParseGradeBook([]byte(canvas)).Fill([]string{"kv"}, make([]*Points, 2))
 	if err == nil || !strings.Contains(err.Error(), "The grade book has: Homework 1 (70), Raft lab (77). Choose one") {
 		t.Error(err)
 	}
+
 	if ParseGradeBook([]byte("student,path\nada,x\n")) != nil {
 		t.Error("a class list was taken for a grade book")
 	}
 }
 
-// Canvas exports N/A for a student who doesn't have the assignment (lib/gradebook_exporter.rb in
-// https://github.com/instructure/canvas-lms, at commit 0140a2ef). #N/A comes from a spreadsheet.
+// An upload must keep "N/A", but overwrite "#N/A". Canvas exports "N/A" for a student to whom the assignment doesn't
+// apply (lib/gradebook_exporter.rb in https://github.com/instructure/canvas-lms, at commit 0140a2ef). "#N/A" is just a
+// failed lookup in a spreadsheet.
 func TestOnlyAFailedLookupIsNoGrade(t *testing.T) {
 	g := ParseGradeBook([]byte("Student,ID,Section,Raft (77)\nPoints Possible,,,100\nAda,812,A,N/A\nBob,813,A,#N/A\n"))
 	out, _, err := g.Fill([]string{"raft"}, []*Points{{90, 100}, {80, 100}})

@@ -13,8 +13,8 @@ import (
 // gradescopeFile is the file in a Gradescope export that lists the students of each submission folder.
 const gradescopeFile = "submission_metadata.yml"
 
-// gradescopeMetadata parses the named gradescopeFile, which may consist of several YAML documents. It maps each folder
-// name to one Submission per submitter. The map is nil if the file can't be read.
+// gradescopeMetadata parses the submission_metadata.yml at the given path. The file may consist of several YAML
+// documents. The result maps each folder name to one Submission per submitter, and is nil if the file can't be read.
 func gradescopeMetadata(fsys fs.FS, name string) (map[string][]*Submission, error) {
 	b, err := fs.ReadFile(fsys, name)
 	if err != nil {

@@ -21,8 +21,8 @@ const (
 // defaultGroup is Moodle's group for the students who are in no group or in several. They all share one submission.
 const defaultGroup = "Default group"
 
-// cannotSubmit lists the messages that Moodle puts into the column "Group" instead of defaultGroup if the assignment
-// requires a group.
+// cannotSubmit lists the messages that Moodle writes into the column "Group" if the assignment requires a group, but
+// the student is not in exactly one.
 var cannotSubmit = []string{"Not a member of any group", "Member of more than one group"}
 
 // moodleGroup returns the group with which a student submits, or "".
@@ -35,14 +35,15 @@ func moodleGroup(cell string) string {
 
 // dueDates classifies the students of a worksheet by how their due date compares with the assignment's.
 //
-// The worksheet doesn't mark overrides, so the most common date counts as the assignment's. That date must never
-// become an extension. If each part of the lab has a deadline, it would extend the previous part's deadline for the
-// whole class.
+// The worksheet doesn't mark which dates are individual, so the most common date counts as the assignment's. That date
+// must never be treated as an extension. In a lab with a deadline for each part, the whole class would otherwise get
+// an extension for the previous part.
 type dueDates struct {
 	regular string // the assignment's due date as written in the worksheet; "" if no row has a date
 
 	later, earlier, unreadable []*Person
-	// undated lists the students with an empty cell. Their override either keeps the assignment's date or disables it.
+	// undated lists the students whose due date is empty. Their individual settings in Moodle either keep the
+	// assignment's due date or disable it.
 	undated []*Person
 }
 
@@ -92,7 +93,8 @@ func readDueDates(t *table.Table, people []Person) (d dueDates) {
 	return d
 }
 
-// applyOverrides turns later due dates into extensions. As in Moodle, a granted extension takes precedence.
+// applyOverrides treats an individual due date after the assignment's as an extension. As in Moodle, an explicitly
+// granted extension takes precedence.
 func applyOverrides(t *table.Table, people []Person) {
 	col := columnIndex(t, dueColumn)
 	d := readDueDates(t, people)

@@ -43,8 +43,8 @@ func noteColumns(t *table.Table) {
 	t.Notes = append(t.Notes, note)
 }
 
-// standardColumns lists, for each known export format, the columns that need no note. The first column of each list
-// identifies the format.
+// standardColumns lists, for each known export format, the columns that the grader ignores without telling the
+// instructor. The first column of each list identifies the format.
 var standardColumns = [][]string{
 	{"submission_tag", "section", "score", "max_score", "submitted_by", "review_url", "late", "override"}, // Classroom 50
 	{"github_id", "section"}, // the rosters of Classroom 50 and GitHub Classroom
@@ -60,7 +60,7 @@ func isStandard(t *table.Table, column string) bool {
 }
 
 // isKnownColumn reports whether the grader reads a column. All of Canvas's assignments and totals count as known,
-// because the upload already reports which assignment it fills.
+// because the instructor is told separately which assignment receives the grades.
 func isKnownColumn(t *table.Table, col int) bool {
 	switch {
 	case slices.ContainsFunc(t.Kind.Columns, func(c table.Column) bool { return t.Column(c.Key) == col }):
@@ -73,8 +73,8 @@ func isKnownColumn(t *table.Table, col int) bool {
 	return false
 }
 
-// noteRows adds a note that lists the rows of a grade book that belong to no student, except for Canvas's own extra
-// rows. people must be in row order.
+// noteRows adds a note that lists the rows of a grade book that belong to no student. Rows that Canvas itself adds,
+// such as "Points Possible", are not listed. The people must be in the order of their rows.
 func noteRows(t *table.Table, people []Person) {
 	var unused []int
 	for _, r := range t.Rows {

@@ -27,7 +27,7 @@ type Grade struct {
 	Submitted bool   // false if the student gets zero points for submitting nothing
 	Number    string // the student's user ID, used if the ID in the grade book is damaged
 	Comment   string // plain text for the student, if the grade book has a column for it
-	Replace   bool   // overwrite this student's old grade, even if Upload's replace is false
+	Replace   bool   // overwrite this student's old grade, even if the upload keeps other old grades
 }
 
 // An Outcome classifies the effect of an upload on a student's grade.
@@ -45,8 +45,8 @@ type Change struct {
 	Outcome Outcome `json:"outcome"` // "" if the student has no new grade
 	Old     string  `json:"old,omitempty"`
 	New     string  `json:"new"`
-	// Final means that Old can't be replaced: the student is excused, was graded without a
-	// submission, or the system has locked the grade.
+	// Final means that the old grade can't be replaced. That is the case if the student is excused, if the student was
+	// graded by hand without a submission, or if the system locked the grade.
 	Final bool `json:"final,omitempty"`
 }
 
@@ -58,8 +58,8 @@ type Upload struct {
 	Changes    []Change `json:"-"`          // in the order of GradeBook.People
 }
 
-// NewGradeBook creates a minimal grade book for people, without grades. title names the assignment in Canvas. It
-// returns nil for systems other than Canvas and Moodle.
+// NewGradeBook creates a minimal grade book for the given people, without grades. The title is the assignment's name
+// in Canvas. The result is nil for systems other than Canvas and Moodle.
 func NewGradeBook(system System, title string, people []Person) *GradeBook {
 	g := &GradeBook{System: system, Comma: ",", generated: true}
 	switch system {
@@ -80,7 +80,7 @@ func NewGradeBook(system System, title string, people []Person) *GradeBook {
 }
 
 // Fill is a simpler form of Upload that replaces old grades. It returns the CSV file and the assignment's maximum
-// points. grades is in the order of People, and a nil element leaves the cell unchanged.
+// points. The grades must be in the order of g.People(), and a nil grade leaves the cell unchanged.
 func (g *GradeBook) Fill(titles []string, grades []*Points) (out []byte, most float64, err error) {
 	all := make([]*Grade, len(grades))
 	for i, p := range grades {
@@ -96,13 +96,13 @@ func (g *GradeBook) Fill(titles []string, grades []*Points) (out []byte, most fl
 	return u.CSV, u.Max, nil
 }
 
-// Upload returns the grade book with the grades filled in, and the change for each student. grades is in the order of
-// People, and a nil element leaves the cell unchanged. Grades are scaled to the assignment's maximum points in the
-// system. Old grades stay unless replace is set.
+// Upload returns the grade book with the grades filled in, and the change for each student. The grades must be in the
+// order of g.People(), and a nil grade leaves the cell unchanged. Grades are scaled to the assignment's maximum points
+// in the system. Old grades stay unless `replace` is true.
 //
-// For Canvas, assignment is the name or number of the assignment. If it is "", Upload looks for one of the titles in
-// the headers. If no single column fits, the error is a *ColumnError. The columns of other assignments are left out,
-// so that the upload can't reset them.
+// For Canvas, the first argument is the name or number of the assignment. If it is "", Upload looks for one of the
+// titles in the headers. If no single column fits, the error is a *ColumnError. The columns of other assignments are
+// left out, so that the upload can't reset them.
 func (g *GradeBook) Upload(assignment string, titles []string, grades []*Grade, replace bool) (*Upload, error) {
 	t := g.table()
 	col, err := g.findGradeColumn(t, assignment, titles)
@@ -174,7 +174,7 @@ func isTeacherComment(cell string) bool {
 	return !isOurComment(cell) && strings.TrimSpace(cell) != ""
 }
 
-// decideChange scales grade to maxPoints, and decides whether it replaces the old grade in column col of row.
+// decideChange scales a grade to maxPoints, and decides whether it replaces the old grade in row.Cells[col].
 func decideChange(t *table.Table, row table.Row, col int, grade *Grade, maxPoints float64, replace bool) Change {
 	x := grade.Points.Points
 	if maxPoints > 0 && grade.Max > 0 {

@@ -44,7 +44,8 @@ type Event struct {
 	Kind   EventKind
 	Server string // the server's URL, without credentials
 	Err    error  // the cause, for Lost, Damaged, and a Finished job that will be retried
-	// For Crew, Workers is the number of live workers, and Others is the number of them that run a different version.
+	// In an event of the kind Crew, Workers is the number of live workers. Others counts the live workers that run a
+	// different version of the grader.
 	Workers, Others int
 	Other           string // for Crew: one of those different versions
 	Key             string // for Took, Finished and Damaged: the job's key

@@ -27,7 +27,7 @@
 // the job to another worker. Grading is deterministic, so both workers store the same result if the first one was only
 // slow.
 //
-// The workers count the deliveries of a job themselves, because JetStream's own limit is silent and would leave the
-// sender waiting forever. After [MaxTries] deliveries, the result is "not graded". It is not zero points, because a
+// The workers limit the deliveries of a job themselves. JetStream has such a limit too, but notifies nobody, so the
+// sender would wait forever. After [MaxTries] deliveries, the result is "not graded" instead of zero points, because a
 // power cut looks the same as a crash that the submission caused.
 package queue

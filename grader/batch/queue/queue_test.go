@@ -53,12 +53,14 @@ func emptyJob(t *testing.T, grader string) *batch.Job {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	dir := t.TempDir()
 	os.WriteFile(filepath.Join(dir, "note.txt"), nil, 0o666)
 	files, err := batch.ReadSubmission(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	spec := batch.Spec{Grader: grader, Go: release, Lab: "raft", Seed: 1, Limits: batch.DefaultLimits()}
 	return &batch.Job{Key: spec.Key(files.Hash()), Submission: files.Hash(), Spec: spec, Zip: files.Zip()}
 }
@@ -122,16 +124,20 @@ func TestServerComesLateAndForgets(t *testing.T) {
 			lost <- e
 		}
 	}}
+
 	startWorker(t, newWorker(t, o))
 	<-lost // wait until the worker reports that the server is unreachable
 	if err := s.Start(); err != nil {
 		t.Fatal(err)
 	}
+
 	j := emptyJob(t, batch.Version())
 	rec, err := send(t.Context(), o, j)
 	if err != nil || rec.Verdict != batch.Nothing {
 		t.Fatalf("%v %v", rec, err)
 	}
+
+	// Restart the server with an empty storage directory.
 	s.Kill()
 	s.Dir = t.TempDir()
 	if err := s.Start(); err != nil {
@@ -150,6 +156,7 @@ func TestIdempotentByKey(t *testing.T) {
 	q := open(t, o)
 	j := emptyJob(t, batch.Version())
 	order, _ := orderFor(j)
+
 	for range 3 {
 		if err := q.send(t.Context(), order); err != nil {
 			t.Fatal(err)
@@ -158,6 +165,7 @@ func TestIdempotentByKey(t *testing.T) {
 	if all, err := q.queuedSubjects(t.Context(), workSubjects+".*.*"); err != nil || len(all) != 1 {
 		t.Fatalf("%v %v", all, err)
 	}
+
 	rec := []byte(nil)
 	for range 2 {
 		// No worker is running, so the sender can only return the result that is stored here.
@@ -172,6 +180,7 @@ func TestIdempotentByKey(t *testing.T) {
 		if err := q.put(t.Context(), q.results, j.Key, b, true); err != nil {
 			t.Fatal(err)
 		}
+
 		got, err := send(t.Context(), o, j)
 		if err != nil || got.Reason.En != "a reason" || (rec != nil && !bytes.Equal(rec, got.JSON())) {
 			t.Fatalf("%v %v", got, err)
@@ -180,7 +189,7 @@ func TestIdempotentByKey(t *testing.T) {
 	}
 }
 
-// If the server can't store an order, the batch must not wait for its result.
+// If the server has no room for a job, sending must fail. Otherwise the batch would wait forever for the job's result.
 func TestFullStream(t *testing.T) {
 	t.Parallel()
 	q := open(t, Options{URL: natstest.Start(t).URL(), Patience: time.Second})
@@ -189,6 +198,7 @@ func TestFullStream(t *testing.T) {
 	if _, err := q.js.UpdateStream(t.Context(), c); err != nil {
 		t.Fatal(err)
 	}
+
 	order, _ := orderFor(emptyJob(t, batch.Version()))
 	if err := q.send(t.Context(), order); err == nil || !strings.Contains(err.Error(), "maximum bytes exceeded") {
 		t.Errorf("%v", err)
@@ -204,6 +214,7 @@ func TestOtherGraderIsRefused(t *testing.T) {
 	if err := q.send(t.Context(), order); err != nil {
 		t.Fatal(err)
 	}
+
 	err := <-startWorker(t, newWorker(t, o))
 	var e *Error
 	if !errors.As(err, &e) || e.Kind != OtherGrader || !strings.Contains(err.Error(), "is for grader v0.0.0-other, go1.") || !strings.Contains(err.Error(), "this worker is grader "+batch.Version()) {
@@ -216,10 +227,13 @@ func TestOnlyOthersWork(t *testing.T) {
 	t.Parallel()
 	o := Options{URL: natstest.Start(t).URL(), Patience: time.Minute}
 	startWorker(t, newWorker(t, o))
-	// Give the worker a job first. Otherwise it would exit when it sees the job for the other version.
+
+	// Let the worker grade a job first. A worker that never graded anything would exit when it sees a job for another
+	// version.
 	if rec, err := send(t.Context(), o, emptyJob(t, batch.Version())); err != nil || rec.Verdict != batch.Nothing {
 		t.Fatalf("%v %v", rec, err)
 	}
+
 	var seen Event
 	o.Patience, o.Tell = 6*time.Second, func(e Event) {
 		if e.Kind == Crew && e.Others > 0 {
@@ -230,6 +244,7 @@ func TestOnlyOthersWork(t *testing.T) {
 	if seen.Others != 1 || seen.Workers != 1 || !strings.Contains(seen.Other, batch.Version()) {
 		t.Errorf("%+v", seen)
 	}
+
 	var e *Error
 	if !errors.As(err, &e) || e.Kind != OnlyOthers || !strings.Contains(err.Error(), batch.Version()) {
 		t.Errorf("batch: %v", err)
@@ -252,6 +267,7 @@ func TestPoisonIsNamed(t *testing.T) {
 	if err := q.send(t.Context(), order); err != nil {
 		t.Fatal(err)
 	}
+
 	w := newWorker(t, o)
 	w.AckWait = time.Second
 	k := &workerState{client: q, w: w, grader: graderID(batch.Version(), w.GoRelease)}
@@ -259,6 +275,7 @@ func TestPoisonIsNamed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	// Imitate workers that take the job and then die.
 	for try := 1; try <= MaxTries; try++ {
 		m, err := cons.Next(jetstream.FetchMaxWait(20 * time.Second))
@@ -269,6 +286,7 @@ func TestPoisonIsNamed(t *testing.T) {
 			t.Fatalf("%+v %v", meta, err)
 		}
 	}
+
 	startWorker(t, w)
 	rec, err := send(t.Context(), o, j)
 	if err != nil {
@@ -277,6 +295,7 @@ func TestPoisonIsNamed(t *testing.T) {
 	if rec.Verdict != batch.Ungraded || !strings.Contains(rec.Reason.En, "5 workers were lost") {
 		t.Errorf("%s: %s", rec.Verdict, rec.Reason)
 	}
+
 	rec, err = send(t.Context(), o, j)
 	if err != nil || rec.Verdict != batch.Nothing {
 		t.Errorf("again: %v %v", rec, err)
@@ -294,6 +313,7 @@ func TestDamageIsMended(t *testing.T) {
 	}}
 	q := open(t, o)
 	j := emptyJob(t, batch.Version())
+
 	if err := q.put(t.Context(), q.results, j.Key, []byte(`{"record":"bm8="}`), true); err != nil {
 		t.Fatal(err)
 	}
@@ -305,6 +325,7 @@ func TestDamageIsMended(t *testing.T) {
 	if err := q.send(t.Context(), order); err != nil { // without its submission
 		t.Fatal(err)
 	}
+
 	startWorker(t, newWorker(t, o))
 	if rec, err := send(t.Context(), o, j); err != nil || rec.Verdict != batch.Nothing {
 		t.Errorf("%v %v", rec, err)
@@ -313,13 +334,16 @@ func TestDamageIsMended(t *testing.T) {
 	<-damaged
 }
 
-// If another client deletes an object while get downloads it, get reports it as missing instead of hanging.
+// If another client deletes an object during its download, client.get must report the object as missing instead of
+// hanging.
 func TestRemovedWhileRead(t *testing.T) {
 	t.Parallel()
 	q := open(t, Options{URL: natstest.Start(t).URL(), Patience: objectTimeout})
 	if err := q.put(t.Context(), q.results, "gone", []byte("whole"), true); err != nil {
 		t.Fatal(err)
 	}
+
+	// Delete the object's data but not its metadata, so that the download blocks. Finish the deletion a second later.
 	parts, err := q.js.Stream(t.Context(), "OBJ_"+resultBucket)
 	if err != nil {
 		t.Fatal(err)
@@ -329,6 +353,7 @@ func TestRemovedWhileRead(t *testing.T) {
 	}
 	removed := make(chan error, 1)
 	time.AfterFunc(time.Second, func() { removed <- q.remove(t.Context(), q.results, "gone") })
+
 	if data, err := q.get(t.Context(), q.results, "gone"); data != nil || err != nil {
 		t.Errorf("%q %v", data, err)
 	}
@@ -348,6 +373,7 @@ func TestUnusableServers(t *testing.T) {
 		t.Fatal(err)
 	}
 	nobody := natstest.New(t)
+
 	other := natstest.Start(t)
 	q := open(t, Options{URL: other.URL(), Patience: time.Minute})
 	if err := q.js.DeleteStream(t.Context(), workStream); err != nil {
@@ -356,6 +382,7 @@ func TestUnusableServers(t *testing.T) {
 	if _, err := q.js.CreateStream(t.Context(), jetstream.StreamConfig{Name: workStream, Subjects: []string{workSubjects + ".>"}}); err != nil {
 		t.Fatal(err)
 	}
+
 	at := func(user string, s *natstest.Server) string { return strings.Replace(s.URL(), "//", "//"+user, 1) }
 	for _, c := range []struct {
 		name     string
@@ -389,6 +416,7 @@ func TestUnusableServers(t *testing.T) {
 			t.Errorf("%s: tells the password: %s", c.name, all)
 		}
 	}
+
 	open(t, Options{URL: at("ann:"+secret+"@", protected)})
 	if shown, err := Address("nats://ann:s3cret@a:1, tls://t0ken@b:2"); err != nil || shown != "nats://a:1,tls://b:2" {
 		t.Errorf("%q %v", shown, err)
@@ -406,6 +434,7 @@ func TestServerIsNotLinked(t *testing.T) {
 	if !bytes.Contains(out, []byte("github.com/nats-io/nats.go/jetstream\n")) {
 		t.Error("the list lacks the client")
 	}
+
 	mod, err := os.ReadFile("../../../go.mod")
 	if err != nil {
 		t.Fatal(err)
@@ -423,6 +452,7 @@ func FuzzReadOrder(f *testing.F) {
 		f.Fatal(err)
 	}
 	f.Add(b)
+
 	f.Fuzz(func(t *testing.T, b []byte) {
 		if o, err := readOrder(b); err == nil && o.Key != o.Spec.Key(o.Submission) {
 			t.Fatal("an order with another key was taken")

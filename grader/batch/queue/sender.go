@@ -35,12 +35,13 @@ type senderState struct {
 	workers       map[string]workerInfo // the workers that recently answered a ping, by ID
 	lastSeen      map[string]time.Time  // the time of each worker's last answer, by ID
 	lastActivity  time.Time             // the last time that a result arrived or a worker of our version was alive
-	lastCrewEvent Event                 // kept so that only changes are reported
+	lastCrewEvent Event                 // the last reported number of workers, to report only changes
 	unreadable    map[string]int        // the number of unreadable results, by job key
 }
 
-// Grade queues a job for each key, and passes each result to done. It returns an error if the server, or all workers
-// of this version, are unreachable for longer than Options.Patience. Jobs that it already sent then stay in the queue.
+// Grade queues a job for each key, and passes each result to the callback `done`. It returns an error if the server,
+// or all workers of this version, are unreachable for longer than Options.Patience. After an error, the jobs that were
+// already sent stay in the queue.
 func (s *Sender) Grade(
 	ctx context.Context, keys []string, job func(string) (*batch.Job, error), done func(string, *batch.Reply) error,
 ) error {
@@ -77,7 +78,8 @@ func (g *senderState) run(ctx context.Context, keys []string) error {
 	finished := make(chan *nats.Msg, 1024)
 	answers := make(chan *nats.Msg, 1024)
 	inbox := nats.NewInbox()
-	// Both subscriptions survive a reconnection. reconcile finds any results that were announced in the meantime.
+	// Both subscriptions survive a reconnection. Announcements are lost while the connection is down, but g.reconcile
+	// finds those results later.
 	for subject, to := range map[string]chan *nats.Msg{doneSubjects + "." + g.grader: finished, inbox: answers} {
 		if _, err := g.nc.ChanSubscribe(subject, to); err != nil {
 			return err
@@ -169,7 +171,7 @@ func (g *senderState) fetchResult(ctx context.Context, key string) error {
 	g.notify(Event{Kind: Damaged, Key: key, Err: err})
 	g.unreadable[key]++
 	if g.unreadable[key] < maxUnreadable {
-		return g.remove(ctx, g.results, key) // reconcile resends the job
+		return g.remove(ctx, g.results, key) // g.reconcile will resend the job
 	}
 
 	j, jobErr := g.job(key)
@@ -221,7 +223,7 @@ func (g *senderState) reconcile(ctx context.Context, fetchResults bool) error {
 	return nil
 }
 
-// pingWorkers asks all workers to send their workerInfo to the subject inbox.
+// pingWorkers asks all workers to send their workerInfo to the given NATS subject.
 func (g *senderState) pingWorkers(inbox string) {
 	g.nc.PublishRequest(pingSubject, inbox, nil) // errors are ignored, because the ping repeats
 }

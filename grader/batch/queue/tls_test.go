@@ -28,13 +28,15 @@ type authority struct {
 	key  *ecdsa.PrivateKey
 }
 
-// certificate writes NAME.pem and NAME.key into dir. If by is nil, the certificate is self-signed.
+// certificate writes NAME.pem and NAME.key into dir. The given authority signs the certificate. If the authority is
+// nil, the certificate is self-signed.
 func certificate(t *testing.T, dir, name string, by *authority) *authority {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	c := &x509.Certificate{
 		SerialNumber: big.NewInt(time.Now().UnixNano()), Subject: pkix.Name{CommonName: name},
 		NotBefore: time.Now().Add(-time.Hour), NotAfter: time.Now().Add(time.Hour),
@@ -49,6 +51,7 @@ func certificate(t *testing.T, dir, name string, by *authority) *authority {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	keyDER, err := x509.MarshalECPrivateKey(key)
 	if err != nil {
 		t.Fatal(err)
@@ -61,8 +64,8 @@ func certificate(t *testing.T, dir, name string, by *authority) *authority {
 	return &authority{c, key}
 }
 
-// A server that requires client certificates accepts the ones that its authority signed. Every wrong TLS setup fails
-// with Denied instead of being retried.
+// A server that requires client certificates accepts a certificate from its trusted authority. Every wrong TLS setup
+// must fail with an error of the kind Denied, instead of being retried.
 func TestTLS(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
@@ -71,10 +74,12 @@ func TestTLS(t *testing.T) {
 	certificate(t, dir, "stranger", nil)
 	certificate(t, dir, "server", ca)
 	certificate(t, dir, "client", ca)
+
 	s := natstest.Start(t, "--tls", "--tlscert", at("server.pem"), "--tlskey", at("server.key"), "--tlsverify", "--tlscacert", at("authority.pem"))
 	url := strings.Replace(s.URL(), "nats:", "tls:", 1)
 	fits := Options{URL: url, CA: at("authority.pem"), Cert: at("client.pem"), Key: at("client.key"), Patience: time.Minute}
 	open(t, fits)
+
 	for name, o := range map[string]Options{
 		"an authority that is not known":      {URL: url, Cert: at("client.pem"), Key: at("client.key")},
 		"another authority":                   {URL: url, CA: at("stranger.pem"), Cert: at("client.pem"), Key: at("client.key")},
@@ -111,10 +116,12 @@ func TestPermissions(t *testing.T) {
 	as := func(user string) Options {
 		return Options{URL: strings.Replace(s.URL(), "//", fmt.Sprintf("//%s:p@", user), 1), Patience: time.Minute}
 	}
+
 	startWorker(t, newWorker(t, as("fits")))
 	if rec, err := send(t.Context(), as("fits"), emptyJob(t, batch.Version())); err != nil || rec.Verdict != batch.Nothing {
 		t.Errorf("%v %v", rec, err)
 	}
+
 	q := open(t, as("fits"))
 	large := make([]byte, 8<<20) // large objects need the permission for flow control
 	if err := q.put(t.Context(), q.inputs, "large", large, false); err != nil {
@@ -125,6 +132,7 @@ func TestPermissions(t *testing.T) {
 	if b, err := q.get(ctx, q.inputs, "large"); err != nil || len(b) != len(large) {
 		t.Errorf("%d bytes, %v", len(b), err)
 	}
+
 	_, err := connect(t.Context(), as("lacks"))
 	var e *Error
 	if !errors.As(err, &e) || e.Kind != Denied || !strings.Contains(strings.ToLower(err.Error()), "permissions violation") {

@@ -49,8 +49,8 @@ type workerState struct {
 	lastWork atomic.Int64 // when the worker started or last finished a job, in Unix nanoseconds
 }
 
-// Work grades until ctx ends, or until there has been no work for Idle. When ctx ends,
-// unfinished work goes to another worker immediately.
+// Work grades jobs until ctx ends, or until the worker has had no job for the duration w.Idle. When ctx ends,
+// unfinished jobs go to another worker immediately.
 func (w *Worker) Work(ctx context.Context) error {
 	q, err := connect(ctx, w.Options)
 	if err != nil {
@@ -110,10 +110,10 @@ func (k *workerState) subscribe(ctx context.Context) (jetstream.Consumer, error)
 
 var errIdle = errors.New("no work for as long as was asked for")
 
-// fetchTimeout is how long a slot waits for a job before it checks whether the worker should exit.
+// fetchTimeout is how long a worker's goroutine waits for a job before checking whether the worker should exit.
 const fetchTimeout = 2 * time.Second
 
-// runSlot grades one job after another. Each of the Worker.Slots goroutines runs it.
+// runSlot grades one job after another. A worker runs this loop in as many goroutines as it has slots (Worker.Slots).
 func (k *workerState) runSlot(ctx context.Context) error {
 	failures := 0
 	for ctx.Err() == nil {
@@ -165,7 +165,7 @@ func (k *workerState) nextMessage(ctx context.Context) (jetstream.Msg, error) {
 			err = fetched.Error()
 		}
 
-		// An empty fetch means that there is no job only if the connection is up.
+		// A fetch also comes back empty while the connection is down. That must not be mistaken for an empty queue.
 		noWork := err == nil && k.nc.IsConnected()
 		if m != nil || noWork {
 			return nil
@@ -174,7 +174,8 @@ func (k *workerState) nextMessage(ctx context.Context) (jetstream.Msg, error) {
 			return nats.ErrDisconnected
 		}
 		if _, subscribeErr := k.subscribe(ctx); subscribeErr == nil && !errors.Is(err, nats.ErrTimeout) {
-			// The server may have lost the consumer, which now exists again. Return a temporary error to get a retry.
+			// The server may have lost the consumer, which k.subscribe just recreated. Return a temporary error, so
+			// that the fetch is retried.
 			return nats.ErrTimeout
 		}
 		return err
@@ -182,8 +183,8 @@ func (k *workerState) nextMessage(ctx context.Context) (jetstream.Msg, error) {
 	return m, err
 }
 
-// checkIdle is called when a slot finds no job. It returns an error that ends the worker if Worker.Idle has passed, or
-// if the worker never graded anything and all queued jobs need a different version.
+// checkIdle is called when a fetch finds no job. It ends the worker, by returning an error, in two cases: the worker
+// was idle for longer than Worker.Idle, or it never graded anything and all queued jobs need a different version.
 func (k *workerState) checkIdle(ctx context.Context) error {
 	if k.busy.Load() > 0 {
 		return nil

@@ -98,8 +98,9 @@ var weekday = regexp.MustCompile(`(?i)\b(?:mon|tues?|wed(?:nes)?|thu(?:rs)?|fri|
 
 var dateT = regexp.MustCompile(`(\d)T(\d)`)
 
-// Time parses a date with a time of day. If s includes a time zone, the result is t. Otherwise the result is local, a
-// string in the layout Local, because only the caller knows the zone. An ambiguous date such as 1/2/2026 is an error.
+// Time parses a date with a time of day. If s includes a time zone, the first result is set. Otherwise only the caller
+// knows the zone, so the second result is set instead, to a string in the layout Local. An ambiguous date such as
+// 1/2/2026 is an error.
 func Time(s string) (t time.Time, local string, err error) {
 	text := Clean(norm.NFKC.String(s))
 	for _, layout := range []string{

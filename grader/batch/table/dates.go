@@ -9,7 +9,7 @@ var slashDate = regexp.MustCompile(`^(\d\d?)/(\d\d?)/(?:20)?(\d\d)(,? .*)$`)
 
 // orderDates rewrites a column's dates, such as "10/1/2026 21:40", as year-month-day. It infers the order of day and
 // month from unambiguous dates in the column, such as 10/25/2026. If there are none, or if they disagree, the column
-// stays unchanged, and Time later rejects its ambiguous dates.
+// stays unchanged. The function Time then rejects the ambiguous dates.
 func (t *Table) orderDates(col int) {
 	dayFirst := false
 	monthFirst := false

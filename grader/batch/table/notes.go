@@ -54,9 +54,10 @@ func isPlaceholder(cell string) bool {
 // narrow column shows.
 var formulaError = regexp.MustCompile(`^(?:#[\p{Lu}¡¿][\p{Lu}/0]+[!?]|#{3,}|Err:5\d\d)$`)
 
-// load fills t from the rows of a file whose header is on the given line, and adds a note about skipped rows. It
-// rejects spreadsheet errors such as #REF!. From doesn't check for them, because it must also open tables that are
-// already stored.
+// load fills t from the rows of a file whose header is on the given line, and adds a note about skipped rows.
+//
+// It also rejects spreadsheet errors such as #REF!. The function From omits this check, so that tables that were
+// already stored with such errors can still be opened.
 func (t *Table) load(rows []Row, line int) error {
 	if err := t.readRows(rows[slices.IndexFunc(rows, func(r Row) bool { return r.Line == line }):]); err != nil {
 		return err

@@ -43,8 +43,8 @@ func (s *sheet) findTable(kinds []*Kind) (*Table, error) {
 	return nil, errNoHeader(top, kinds[len(kinds)-1])
 }
 
-// fillMerged copies the value of each merged cell into all rows that the cell spans, because the file stores it only
-// in the first. header is the line number of the header, and only cells below it are filled.
+// fillMerged copies the value of each merged cell into all rows that the cell spans, because the file stores the value
+// only in the first row. It fills only the rows below the header, whose line number is the last argument.
 func (s *sheet) fillMerged(t *Table, header int) error {
 	if !s.xmlContains("mergeCell") {
 		return nil
@@ -96,8 +96,8 @@ func (s *sheet) fillMerged(t *Table, header int) error {
 	return nil
 }
 
-// checkFormulas looks for formulas without a stored result, which occur in files written by scripts and would be read
-// as empty cells. Such a formula is an error in a column that t uses, and causes a note elsewhere.
+// checkFormulas looks for formulas without a stored result. They occur in files written by scripts, and would be read
+// as empty cells. If t uses the formula's column, that is an error. Otherwise it only causes a note.
 func (s *sheet) checkFormulas(t *Table, header int) error {
 	if !s.xmlContains("</f>") && !s.xmlContains(":f>") {
 		return nil

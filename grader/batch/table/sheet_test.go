@@ -13,7 +13,8 @@ import (
 	"github.com/xuri/excelize/v2"
 )
 
-// workbook returns an .xlsx file whose only sheet has the given XML.
+// workbook returns an .xlsx file with one sheet. The arguments are the XML of the rows, and the XML that follows the
+// rows, such as a list of merged cells.
 func workbook(t *testing.T, rows, after string) []byte {
 	var plain, out bytes.Buffer
 	if err := excelize.NewFile().Write(&plain); err != nil {
@@ -23,6 +24,7 @@ func workbook(t *testing.T, rows, after string) []byte {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	const name = "xl/worksheets/sheet1.xml"
 	z := zip.NewWriter(&out)
 	for _, f := range r.File {
@@ -30,6 +32,7 @@ func workbook(t *testing.T, rows, after string) []byte {
 			err = cmp.Or(err, z.Copy(f))
 		}
 	}
+
 	w, wrong := z.Create(name)
 	if err = cmp.Or(err, wrong); err == nil {
 		_, err = io.WriteString(w, `<worksheet xmlns="http://schemas.openxmlformats.org/spreadsheetml/2006/main"><sheetData>`+
@@ -58,12 +61,14 @@ func mergeXML(ranges ...string) string {
 	return `<mergeCells><mergeCell ref="` + strings.Join(ranges, `"/><mergeCell ref="`) + `"/></mergeCells>`
 }
 
-// describe returns the rows and notes of a table, or the error.
+// describe reads a table with the columns "id" and "at". It returns each row as "ID=AT", followed by the table's
+// notes. If reading fails, it returns the error message.
 func describe(b []byte) string {
 	t, err := Read(b, times)
 	if err != nil {
 		return err.Error()
 	}
+
 	var all []string
 	for _, r := range t.Rows {
 		all = append(all, t.Get(r, "id")+"="+t.Get(r, "at"))
@@ -123,6 +128,7 @@ func TestMergingKeepsTheRows(t *testing.T) {
 				want = append(want, id+"="+value)
 			}
 		}
+
 		if got := describe(workbook(t, rows, mergeXML(ranges...))); got != strings.Join(want, " ") {
 			t.Errorf("seed %d: %s, expected %s", seed, got, want)
 		}
@@ -141,6 +147,7 @@ func TestOtherSheetsAreNamed(t *testing.T) {
 	if err := cmp.Or(f.SetSheetCol("Sheet1", "A1", &[]string{"id", "a"}), f.Write(&b)); err != nil {
 		t.Fatal(err)
 	}
+
 	if got, want := describe(b.Bytes()), `a= sheets not used: "Extensions"`; got != want {
 		t.Errorf("%s, expected %s", got, want)
 	}

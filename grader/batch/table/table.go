@@ -165,12 +165,12 @@ func (k *Kind) bestHeader(rows []Row) (best *Table, line int) {
 	return best, line
 }
 
-// hasMoreColumns reports whether t has more known columns than other. Either may be nil.
+// hasMoreColumns reports whether t has more known columns than the other table. Either table may be nil.
 func (t *Table) hasMoreColumns(other *Table) bool {
 	return t != nil && (other == nil || len(t.columns) > len(other.columns))
 }
 
-// parseHeader returns an empty table with row as its header, or nil if the row lacks a required column.
+// parseHeader returns an empty table whose header is the given row, or nil if the row lacks a required column.
 func (k *Kind) parseHeader(row Row) *Table {
 	t := &Table{Kind: k, columns: make(map[string]int)}
 	folded := make([]string, len(row.Cells))

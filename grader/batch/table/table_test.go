@@ -15,12 +15,14 @@ var times = &Kind{Needs: [][]string{{"id"}}, Columns: []Column{
 	{Key: "id", Names: []string{"id"}}, {Key: "at", Names: []string{"at"}, Times: true},
 }}
 
-// readTimes returns the rows of a table, or the first error.
+// readTimes reads a table, and returns the ID and the parsed time of each row, separated by spaces. If anything fails,
+// it returns the error message.
 func readTimes(b []byte) string {
 	t, err := Read(b, times)
 	if err != nil {
 		return err.Error()
 	}
+
 	var all []string
 	for _, r := range t.Rows {
 		_, local, err := Time(t.Get(r, "at"))
@@ -32,6 +34,7 @@ func readTimes(b []byte) string {
 	return strings.Join(all, " ")
 }
 
+// One unambiguous date, such as 10/13/2026, decides the order of day and month for its whole column.
 func TestOneDateOrdersItsColumn(t *testing.T) {
 	for rows, want := range map[string]string{
 		"a,10/1/2026 21:40\nb,10/13/2026 9:05":                    "a 2026-10-01T21:40:00 b 2026-10-13T09:05:00",
@@ -56,6 +59,7 @@ func TestWorkbooks(t *testing.T) {
 		_, err := f.NewSheet("More")
 		return cmp.Or(err, f.SetCellValue("More", "A1", text), f.SetSheetVisible("More", visible))
 	}
+
 	for name, c := range map[string]struct {
 		edit func(*excelize.File) error
 		want string
@@ -77,6 +81,7 @@ func TestWorkbooks(t *testing.T) {
 		); err != nil {
 			t.Fatal(err)
 		}
+
 		if got := readTimes(b.Bytes()); !strings.Contains(got, c.want) {
 			t.Errorf("%s: %s, expected %s", name, got, c.want)
 		}
@@ -94,6 +99,7 @@ func TestUnreadableWorkbooks(t *testing.T) {
 		if err := cmp.Or(err, z.Close()); err != nil {
 			t.Fatal(err)
 		}
+
 		if got := readTimes(b.Bytes()); !strings.Contains(got, want) {
 			t.Errorf("%d bytes: %s, expected %s", size, got, want)
 		}

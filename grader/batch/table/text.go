@@ -95,7 +95,7 @@ func isChinese(b []byte) bool {
 	return frequent > others
 }
 
-// startsGB18030 reports whether a byte outside ASCII and the next one may begin a character.
+// startsGB18030 reports whether two bytes can begin a character in GB18030. The lead byte must not be ASCII.
 func startsGB18030(lead, trail byte) bool {
 	validLead := lead != 0x80 && lead != 0xff
 	validTrail := trail >= 0x30 && trail != 0x7f && trail != 0xff

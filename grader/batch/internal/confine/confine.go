@@ -1,8 +1,9 @@
 // Package confine limits the CPU time and memory of the child process that grades one submission, and determines why
 // such a process died. It hides the differences between operating systems, and knows nothing about the grading itself.
 //
-// The parent prepares the process with [Environment] and [KillTree], and calls [Died] if it fails. The child calls
-// [Self]. The kernel enforces the limits where it can. Elsewhere, a watchdog goroutine in the child polls its usage.
+// The parent prepares the child process with [Environment] and [KillTree], and calls [Died] if the child fails. The
+// child calls [Self]. The kernel enforces the limits where it can. Elsewhere, the child monitors itself with a
+// watchdog goroutine.
 package confine
 
 import (
@@ -16,8 +17,9 @@ import (
 
 // Limits are the limits for one submission.
 type Limits struct {
-	// Work limits the loop iterations of the student's code, as grader.Spec.Fuel does: a run with three servers may
-	// use a tenth of it. This limit is deterministic, so it should be reached before the others.
+	// Work limits the loop iterations of the student's code, in the same unit as grader.Spec.Fuel. One run with three
+	// servers may use a tenth of Work. Only this limit is deterministic, so the other limits should be high enough
+	// that slow code reaches this one first.
 	Work   int64 `json:"work"`
 	CPU    int   `json:"cpu"`    // seconds of CPU time, as a safety net
 	Time   int   `json:"time"`   // seconds of wall time, as a safety net
@@ -32,8 +34,8 @@ type ResourceUsage struct {
 	Memory int64   `json:"memory"` // the peak memory of the largest process, in bytes
 }
 
-// Self applies the limits to this process and, where the kernel enforces them, to its children. The limits can't be
-// removed.
+// Self applies the limits to the current process, permanently. Child processes inherit the limits that the kernel
+// enforces.
 func Self(lim Limits) error {
 	startWatchdog(lim)
 	return confine(lim)

@@ -50,8 +50,9 @@ func KillTree(c *exec.Cmd) {
 	c.Cancel = func() error { return syscall.Kill(-c.Process.Pid, syscall.SIGKILL) }
 }
 
-// overCPU reports whether a process was killed for exceeding its CPU time. The kernel counts clock ticks for that
-// limit, and may overcount on a busy machine. So a SIGKILL after three quarters of the limit also counts.
+// overCPU reports whether a process was killed for exceeding its CPU time. The kernel measures that time in clock
+// ticks, and on a busy machine it may kill a process too early. So overCPU also returns true for a SIGKILL after three
+// quarters of the limit.
 func overCPU(state *os.ProcessState, lim Limits) bool {
 	if state == nil {
 		return false

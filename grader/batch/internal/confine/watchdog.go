@@ -19,8 +19,8 @@ const (
 	outOfCPUMessage    = "fatal error: out of processor time"
 )
 
-// startWatchdog starts a goroutine that exits this process when it exceeds a limit that the kernel doesn't enforce.
-// The goroutine only polls, and doesn't see child processes, so it suits limits far above normal usage.
+// startWatchdog enforces the limits that the kernel can't. It starts a goroutine that exits the process if a limit is
+// exceeded. The goroutine polls, and doesn't measure child processes, so it is only precise enough as a safety net.
 func startWatchdog(lim Limits) {
 	var memory, cpu func() int64
 	if lacksMemory {
@@ -39,8 +39,8 @@ func startWatchdog(lim Limits) {
 	})
 }
 
-// watch polls memory (in bytes) and cpu (in nanoseconds) until one of them exceeds its limit, and then calls end. A
-// nil function is not polled.
+// watch polls the functions memory (in bytes) and cpu (in nanoseconds), either of which may be nil. When a value
+// exceeds its limit, watch calls the function end and returns.
 func watch(lim Limits, every time.Duration, memory, cpu func() int64, end func(message string)) {
 	for ; ; time.Sleep(every) {
 		if memory != nil {

@@ -23,8 +23,8 @@ func Write(name string, b []byte) error {
 	})
 }
 
-// Create atomically replaces the named file with the output of write, and creates missing folders. Unlike with Write,
-// the contents needn't fit into memory.
+// Create atomically replaces the named file with the data that the callback writes, and creates missing folders. Use
+// it instead of Write if the contents may not fit into memory.
 func Create(name string, write func(io.Writer) error) error {
 	if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {
 		return err

@@ -15,10 +15,12 @@ import (
 	"time"
 )
 
-// This file handles students' Git clones inside the download of a class, as GitHub Classroom creates it.
+// This file reads students' Git clones inside a download, which is a folder or a zip with the submissions of a whole
+// class. GitHub Classroom creates downloads of this kind.
 
-// OpenClone returns a path at which git can read the clone in the folder dir of a download. If the download is a zip,
-// the path is a temporary copy. Unless there is an error, the caller must call release.
+// OpenClone makes a student's clone available to the git command, and returns its path. dir is the clone's folder
+// inside the download. If the download is a zip, the clone is copied to a temporary folder. After a successful call,
+// the caller must call the function release.
 func OpenClone(download, dir string) (repo string, release func(), err error) {
 	fsys, closer, err := openDownload(download)
 	if err != nil {
@@ -45,8 +47,8 @@ func OpenClone(download, dir string) (repo string, release func(), err error) {
 	return temp, func() { os.RemoveAll(temp) }, nil
 }
 
-// copyHistory copies the objects and references of an untrusted .git folder, within the limits of a submission.
-// It leaves out settings, hooks and links.
+// copyHistory copies the objects and references of an untrusted .git folder, and leaves out settings, hooks and links.
+// It applies the same size limits as for a submission.
 func copyHistory(to string, fsys fs.FS, git string) error {
 	root, err := os.OpenRoot(to)
 	if err != nil {
@@ -89,8 +91,8 @@ func copyHistory(to string, fsys fs.FS, git string) error {
 	})
 }
 
-// LastChange returns the date of the last commit, up to the given one, that changed Go code in the folder sub. It
-// returns zero if git fails. It uses git rev-list, because git log can run programs named in the repository's
+// LastChange returns the date on which the Go code in the folder sub last changed, as of the given commit. It returns
+// zero if git fails. It uses "git rev-list", because "git log" can run programs that are named in the repository's
 // untrusted configuration.
 func LastChange(ctx context.Context, repo, commit, sub string) time.Time {
 	dir, err := gitDir(repo)
@@ -113,13 +115,13 @@ func LastChange(ctx context.Context, repo, commit, sub string) time.Time {
 	return time.Unix(int64(seconds), 0).UTC()
 }
 
-// SameCode reports whether the later submission b differs from a only in files that can't affect the build, such as a
-// README.
+// SameCode reports whether two submissions differ only in files that can't affect the build, such as a README. The
+// second argument is the later submission.
 func SameCode(a, b *Files) bool {
 	for _, name := range slices.Concat(a.names(), b.names()) {
 		_, inA := a.entries[name]
 		_, inB := b.entries[name]
-		// Deleting a link or a C file can make a refused submission acceptable.
+		// A link or a C file can cause the grader to refuse a submission, so deleting one counts as a change.
 		mayRepair := inA && !inB && !slices.Contains(documentExtensions, strings.ToLower(path.Ext(name)))
 		if mayRepair || !bytes.Equal(Contents(a, name), Contents(b, name)) {
 			return false

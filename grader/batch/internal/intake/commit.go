@@ -18,10 +18,11 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// ReadCommit reads a commit of a git repository, or the folder sub in it. It ignores the
-// working tree. The repository and its settings are untrusted, so git only lists a tree and
-// prints objects. This runs no hook, filter or helper, and fetches nothing. (git archive would
-// run filters.)
+// ReadCommit reads the files of a Git commit, and ignores the working tree. If sub is not empty, it reads only that
+// folder.
+//
+// The repository and its settings are untrusted, so ReadCommit only asks git to list a tree and to print objects.
+// Unlike "git archive", these commands run no filters. They also run no hooks or helpers, and fetch nothing.
 func ReadCommit(ctx context.Context, repo, commit, sub string) (*Files, error) {
 	if strings.HasPrefix(commit, "-") {
 		return nil, fmt.Errorf("%q is not the name of a commit", commit)

@@ -20,8 +20,8 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Files is a submission in memory: the names of all files, and the contents of those that a
-// build may read. It never changes.
+// Files is an immutable submission in memory. It contains the names of all files, but only the contents that a build
+// may read.
 type Files struct {
 	entries map[string]entry // by slash-separated path; folders have no entry
 	size    int64            // the total bytes of data in entries
@@ -199,7 +199,8 @@ func (t *importer) addRegular(name string, r io.Reader) error {
 			}
 			t.oversizeBytes = max(t.oversizeBytes, t.innerBytes+size)
 		} else if len(b) > 0 {
-			// Empty archives are skipped, because Files.Zip stores an unopened archive as an empty file.
+			// Don't try to unpack an empty archive. Empty archives occur in stored submissions, because Files.Zip
+			// writes only the name of an archive that wasn't opened.
 			t.innerArchives[name] = b
 			t.innerBytes += int64(len(b))
 		}
@@ -301,7 +302,7 @@ func (f *Files) FS() fs.FS {
 	return fsys
 }
 
-// Zip packs the submission. Equal submissions give equal bytes.
+// Zip returns the submission as a zip archive. The output is deterministic.
 func (f *Files) Zip() []byte {
 	var buf bytes.Buffer
 	z := zip.NewWriter(&buf)

@@ -162,7 +162,8 @@ func cannotRead(name string, err error) error {
 	return errUnreadable(adviceResubmit, i18n.Sprintf("%s can't be read: %v", "%s 无法读取：%v", quoteName(name), Cause(err)))
 }
 
-// ReadFiles reads a student's files in a download of the class, which is a folder or a zip.
+// ReadFiles reads one student's files from a download, which is a folder or a zip with the submissions of a whole
+// class. name is the path of the download.
 func ReadFiles(name string, files []lms.File) (*Files, error) {
 	fsys, closer, err := openDownload(name)
 	if err != nil {

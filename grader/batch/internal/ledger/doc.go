@@ -2,7 +2,7 @@
 // submissions and grades for a semester.
 //
 // The history is a [Log]. Each command adds at most one [Entry], which records the command's [Input], the course file,
-// and any removals and withdrawals. An input consists of one [File] for each argument of the command:
+// and any removed students and withdrawn files. An input consists of one [File] for each argument of the command:
 //
 //   - A download contains students' code. It is usually the archive of a whole class from a learning management system
 //     (LMS) such as Canvas, but it can also be one student's archive.
@@ -33,9 +33,9 @@
 // replaces the earlier version retroactively:
 //
 //   - A table with unchanged contents corrects nothing.
-//   - An edited roster file is a correction, unless it describes new submissions. A file with code, times or teams
-//     describes new submissions if it comes with new code or with another download than before. It also does so if it
-//     adds or postpones a time while the newest code still has no times.
+//   - An edited roster file is a correction, unless it describes new submissions. Only a file with code, times or
+//     teams can describe them. It does so if the same command passes new code, or a different download than last
+//     time. It also does so if the newest code has no submission times yet, and the edit adds or postpones a time.
 //   - A plain list of names that comes with new code, and shares no student with its earlier version, is the roster of
 //     another section and corrects nothing.
 //   - A changed grade book is a new export and corrects nothing, unless a submission time became earlier. That shows

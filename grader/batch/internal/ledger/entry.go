@@ -26,13 +26,13 @@ type Entry struct {
 	// Home is the absolute path of the results folder when the command ran. It lets Log.Paths recognize files after
 	// the folder is moved. It is "" in older entries.
 	Home string `json:"home,omitempty"`
-	// From is nil unless the entry was merged in from another results folder. It then lists the folders that the entry
-	// passed through, the most recent first.
+	// From is nil unless the entry was merged in from another results folder. In that case, From lists the folders
+	// that the entry passed through, the most recent first.
 	From []string `json:"from,omitempty"`
-	// Imported is set if the entry was converted from batch.json, which early releases wrote instead of a ledger. It
-	// is the hash of that file.
+	// Early releases wrote a file batch.json instead of a ledger. If the entry was converted from that file, Imported
+	// is the file's hash.
 	Imported string `json:"imported,omitempty"`
-	// LostCourse means that the imported grades depended on a course file that the early release didn't store.
+	// LostCourse means that the grades in the imported batch.json depended on a course file that was not stored.
 	LostCourse bool `json:"lostCourse,omitempty"`
 
 	Input   *Input   `json:"input,omitempty"`
@@ -42,18 +42,19 @@ type Entry struct {
 	// Restored lists the removed students who returned because the command named them again. Only format 1 stores this
 	// list. For later formats it is derived from Input.
 	Restored []Person `json:"restored,omitempty"`
-	// OnlyThese removes the students whom Input doesn't name.
+	// OnlyThese means that all students who don't appear in Input are removed from the class.
 	OnlyThese bool         `json:"onlyThese,omitempty"`
 	Withdrawn []Withdrawal `json:"withdrawn,omitempty"`
-	// Namesakes is set when a student is erased. It maps student IDs to the remaining students of the same name. They
-	// keep an ID such as "Wei Li 812", although the name alone would now be unique.
+	// Namesakes is set when a student's data is erased, and lists the remaining students with the same name, by ID.
+	// These students keep an ID such as "Wei Li 812", even if "Wei Li" alone is now unique.
 	Namesakes map[string]Person `json:"namesakes,omitempty"`
 	// Embedded contains other entries by ID. They replace the stored files with those IDs, so a merge or an erasure
 	// can change many entries atomically, by writing one file.
 	Embedded map[string]*Entry `json:"holds,omitempty"`
 
-	// DownloadWithdrawn means that a download of this command was withdrawn later. The command's tables still describe
-	// that download, and not earlier ones. Log.Effective sets the field.
+	// DownloadWithdrawn means that this command passed a download of students' code, which the instructor later
+	// withdrew. The command's tables still describe the withdrawn code, and must not be applied to earlier code.
+	// Log.Effective sets the field.
 	DownloadWithdrawn bool `json:"-"`
 
 	id   string // the hash of the file in which the entry was first stored
@@ -69,8 +70,8 @@ type Ref struct {
 // A Withdrawal cancels a file of an earlier command, as if the file had never been passed.
 type Withdrawal struct {
 	Ref
-	// Folder means that the instructor withdrew the whole merged results folder that the file came from. Merging that
-	// folder again cancels the withdrawal.
+	// Folder means that the file was merged in from another results folder, and that the instructor withdrew that
+	// whole folder. Merging the folder again cancels the withdrawal.
 	Folder bool `json:"folder,omitempty"`
 }
 
@@ -128,15 +129,15 @@ type Attempt struct {
 	Commit string     `json:"commit,omitempty"`
 	Folder string     `json:"folder,omitempty"`
 
-	// Commits is set if the download contains a Git clone, and a table named Commit as submitted. It lists Commit,
-	// followed by the next submitted commits that didn't change the Go code.
+	// Commits is set if the code is from a Git clone in a download, and a table lists the submitted commits. The first
+	// element equals Commit. The others are the following submitted commits that left the Go code unchanged.
 	Commits []string `json:"commits,omitempty"`
 	// WorkTree is the hash of the clone's checked-out files. It is set together with Commits.
 	WorkTree string `json:"workTree,omitempty"`
 	// Committed is when the Go code last changed according to Git, or zero. Students can forge it.
 	Committed time.Time `json:"committed,omitzero"`
-	// Unreadable is "" unless an earlier upload of the student couldn't be opened. It is then the placeholder hash
-	// that such uploads have as their Submission.
+	// An upload that can't be opened gets a placeholder hash as its Submission. If the student has an earlier upload
+	// of that kind, Unreadable is the placeholder hash. Otherwise it is "".
 	Unreadable string `json:"unreadable,omitempty"`
 
 	// MemberCopy means that the source contains a separate copy of the attempt for each member of the team, as
@@ -174,8 +175,8 @@ type Table struct {
 	Rows     []Row          `json:"rows"`
 	Book     *lms.GradeBook `json:"book,omitempty"`     // nil unless the table is a grade book
 	Grouping Grouping       `json:"grouping,omitempty"` // "" without a column of groups
-	// KeyColumn is the column of a roster file that provides each row's first identifier: "student", "login", "number"
-	// or "email". It is "" if there is no such column.
+	// KeyColumn names the column that identifies the students in a roster file: "student", "login", "number" or
+	// "email". It is "" if there is no such column.
 	KeyColumn string `json:"keyColumn,omitempty"`
 	// UploadOnly means that the grade book only serves as a template for uploading grades, and enrolls no students.
 	UploadOnly bool `json:"uploadOnly,omitempty"`
@@ -207,7 +208,7 @@ func (t *Table) HasExtensions() bool {
 	return slices.ContainsFunc(t.Rows, func(r Row) bool { return !r.Extension.IsZero() })
 }
 
-// without returns a copy of the table without the rows for which gone returns true.
+// without returns a copy of the table that omits the people for whom the callback returns true.
 func (t Table) without(gone func(*Person) bool) Table {
 	rows := t.Rows
 	if t.Book != nil {
@@ -229,7 +230,8 @@ type Row struct {
 	// extensions after the first. OtherTeam is a second, conflicting team, which only causes a warning.
 	MoreExtensions []Stamp `json:"moreExtensions,omitempty"`
 	OtherTeam      string  `json:"otherTeam,omitempty"`
-	// Commits lists the submitted commits from rows without a path. Their repository is in a separate download.
+	// Commits lists the student's submitted Git commits if the table gives no path to the repository. The repository
+	// is then part of a separate download.
 	Commits []Commit `json:"commits,omitempty"`
 	// EarlierDue is the student's individual due date in Moodle, if it is before the assignment's due date.
 	EarlierDue Stamp `json:"earlierDue,omitzero"`

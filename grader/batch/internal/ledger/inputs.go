@@ -122,7 +122,8 @@ func (in *Input) replaceFile(f *File) *Input {
 	return &out
 }
 
-// Without returns a copy of the input without the attempts and rows for which gone returns true.
+// Without returns a copy of the input that omits the attempts and rows of each person for whom the callback returns
+// true.
 func (in *Input) Without(gone func(*Person) bool) *Input {
 	out := *in
 	out.Attempts = slices.DeleteFunc(slices.Clone(in.Attempts), func(a Attempt) bool { return gone(&a.Person) })
@@ -136,8 +137,8 @@ func (in *Input) Without(gone func(*Person) bool) *Input {
 	return &out
 }
 
-// replace returns a copy of all without the elements for which old returns true. It inserts others at the position of
-// the first removed element, or at the end if none is removed.
+// replace returns a copy of the slice `all`, without the elements that satisfy the predicate `old`. The elements of
+// `others` are inserted where the first element was removed, or at the end if none was removed.
 func replace[T any](all []T, old func(T) bool, others []*T) []T {
 	i := slices.IndexFunc(all, old)
 	if i < 0 {
@@ -163,8 +164,8 @@ const (
 // right from the start. The entries are shallow copies at their original indexes, and must not be saved.
 func (l Log) Effective() Log { return l.resolve().log }
 
-// Everything returns a log of all inputs that were ever passed, ignoring withdrawals and corrections of roster files.
-// Erasing a student uses it to find all of the student's data. The result must not be saved.
+// Everything returns a log of all inputs that were ever passed, including withdrawn files and old versions of roster
+// files. It is used to find all data about a student who is being erased. The result must not be saved.
 func (l Log) Everything() (all Log) {
 	for _, e := range l {
 		if e.Input == nil {
@@ -238,22 +239,22 @@ func (l Log) resolve() *resolution {
 	return r
 }
 
-// applyCorrection checks whether list, a table of the entry next, corrects an earlier table with the same path. If so,
-// it replaces the earlier version in r.log and returns true. A changed table is not always a correction, because
-// instructors overwrite the same file with each week's data.
+// applyCorrection checks whether a table (`list`) of a new entry (`next`) corrects an earlier table with the same
+// path. If so, it replaces the earlier version in r.log and returns true. A changed table is not always a correction,
+// because instructors overwrite the same file with each week's data.
 //
-// newCode means that next came with new code. undated means that the newest code before next has no submission times
-// yet.
+// newCode means that the new entry contains new code. `undated` means that the latest code in earlier entries has no
+// submission times yet.
 func (r *resolution) applyCorrection(next *Entry, list *File, newCode, undated bool) bool {
 	var old *File        // the latest version that the table can replace
-	var entries []*Entry // the entries that contain old
+	var entries []*Entry // the entries that contain that version
 
 	downloads := next.Input.downloadHashes()
-	sameDownload := false // old was passed with one of next's downloads
+	sameDownload := false // both versions were passed with the same download
 	for _, e := range slices.Backward(r.log) {
 		file := e.Input.findFile(list.Source)
-		// Another results folder may have used the same path for an unrelated table, so entries that were merged in
-		// from it can only correct each other.
+		// Another results folder may have used the same path for an unrelated table. So a table that was merged in can
+		// only correct tables from its own results folder.
 		sameFolder := len(e.From) >= len(next.From) && slices.Equal(e.From[:len(next.From)], next.From)
 		if file == nil || !sameFolder {
 			continue
@@ -284,7 +285,8 @@ func (r *resolution) applyCorrection(next *Entry, list *File, newCode, undated b
 		if newCode || withOtherDownload {
 			return false
 		}
-		// The new times may belong to the code that has no times yet.
+		// If the latest code has no times yet, an added or later time may describe that code instead of correcting an
+		// earlier submission.
 		if undated && hasLaterTime(old, list) {
 			return false
 		}
@@ -300,7 +302,7 @@ func (r *resolution) applyCorrection(next *Entry, list *File, newCode, undated b
 	return true
 }
 
-// hasLaterTime reports whether table adds a submission time to its old version, or makes a time later.
+// hasLaterTime reports whether a table contains a submission time that is missing or earlier in its old version.
 func hasLaterTime(old, table *File) bool {
 	before := old.rowsByPerson()
 	return slices.ContainsFunc(table.Tables[0].Rows, func(r Row) bool {
@@ -310,8 +312,8 @@ func hasLaterTime(old, table *File) bool {
 	})
 }
 
-// hasEarlierTime reports whether table gives any student an earlier submission time than its old version. In a newer
-// export, times never become earlier, so this reveals an edit by hand.
+// hasEarlierTime reports whether any student's submission time is earlier in a table than in the table's old version.
+// In a newer export, times never become earlier, so this reveals an edit by hand.
 func hasEarlierTime(old, table *File) bool {
 	before := old.rowsByPerson()
 	return slices.ContainsFunc(table.Tables[0].Rows, func(r Row) bool {
@@ -334,8 +336,8 @@ func (f *File) rowsByPerson() map[string]Row {
 	return all
 }
 
-// isOtherSection reports whether old and list look like the rosters of two course sections: they share no student, and
-// old grants no extensions.
+// isOtherSection reports whether two versions of a file look like the rosters of different course sections: they share
+// no student, and the old version grants no extensions.
 func isOtherSection(old, list *File) bool {
 	ids := make(map[string]bool)
 	for _, row := range list.Tables[0].Rows {
@@ -347,8 +349,8 @@ func isOtherSection(old, list *File) bool {
 	})
 }
 
-// markCorrectedRows returns a copy of list in which Row.CorrectedBy is set to entry for each row whose submission time
-// differs from that in old.
+// markCorrectedRows returns a copy of `list`, the corrected version of a table. In each row whose submission time
+// changed, it sets Row.CorrectedBy to the given entry index.
 func markCorrectedRows(old, list *File, entry int) *File {
 	before := old.rowsByPerson()
 	t := *list.Tables[0]

@@ -39,8 +39,8 @@ func encode(v any) []byte {
 	return b
 }
 
-// latestFile lists the IDs of the newest entries. No other entry refers to them, so their loss would otherwise go
-// unnoticed.
+// latestFile is the file that lists the IDs of the newest entries. No other entry refers to these entries, so without
+// the list, Read couldn't notice that one is missing.
 const latestFile = "latest.txt"
 
 // Read reads the entries in dir, which needn't exist. A damaged or missing entry is an error, because skipping it
@@ -134,8 +134,9 @@ func compareEntries(a, b *Entry) int {
 	return cmp.Or(a.Received.Compare(b.Received), cmp.Compare(a.id, b.id))
 }
 
-// Add returns the log with a new entry at the end, or the unchanged log if the entry is empty. If now is not after the
-// previous entry because a clock was wrong, Add adjusts the time so that the new entry still sorts last.
+// Add returns the log with a new entry at the end, or the unchanged log if the entry is empty. If a clock was wrong,
+// the given time may not be later than the previous entry's. Add then adjusts the time, so that the new entry still
+// sorts last.
 func (l Log) Add(e Entry, now time.Time) Log {
 	if e.isEmpty() {
 		return l
@@ -173,8 +174,8 @@ func (l Log) headIDs() (ids []string) {
 	return ids
 }
 
-// Embed is like Add, but also embeds entries in the new entry, so that all of them are saved in one file. They replace
-// the entries of l with the same IDs.
+// Embed is like Add, but also stores the given entries inside the new entry e, so that all of them are saved in one
+// file. The embedded entries replace the log's entries with the same IDs.
 func (l Log) Embed(e Entry, entries Log, now time.Time) Log {
 	e.Embedded = make(map[string]*Entry)
 	for _, embedded := range entries {
@@ -188,10 +189,11 @@ func (l Log) Embed(e Entry, entries Log, now time.Time) Log {
 	return all.Add(e, now)
 }
 
-// Rewrite calls edit on a copy of each entry, and returns a log in which the new entry next embeds the edited copies.
-// Save then deletes all earlier files, which is how a student's data is erased.
+// Rewrite edits all entries of the log, in order to erase a student's data. It passes a copy of each entry to the
+// callback, and embeds the edited copies in a new last entry, `next`. Saving the returned log deletes the files of the
+// original entries.
 //
-// The copies are shallow, so edit must assign new values to their fields instead of changing shared data.
+// The copies are shallow, so the callback must assign new values to their fields instead of changing shared data.
 func (l Log) Rewrite(next Entry, edit func(*Entry), now time.Time) Log {
 	var all Log
 	for _, e := range l {
@@ -200,7 +202,8 @@ func (l Log) Rewrite(next Entry, edit func(*Entry), now time.Time) Log {
 		all = append(all, &g)
 	}
 
-	// Drop the withdrawals of files that edit deleted, because their paths may contain an erased student's name.
+	// If the callback deleted a file, also drop the withdrawals of that file. They contain its path, which may include
+	// the erased student's name.
 	stored := make(map[Ref]bool)
 	for _, e := range all {
 		for _, file := range e.Input.Files() {
@@ -214,10 +217,10 @@ func (l Log) Rewrite(next Entry, edit func(*Entry), now time.Time) Log {
 	return l.Embed(next, all, now)
 }
 
-// EntriesToMerge returns copies of the entries of other that l lacks, to be passed to Embed. from is the path of the
-// other results folder.
+// EntriesToMerge returns copies of the other log's entries that are missing from l, to be passed to Embed. The
+// parameter `from` is the path of the other log's results folder.
 //
-// The copies keep their inputs and results, and also their course files if courses is true. They don't remove
+// The copies keep their inputs and results, and also their course files if `courses` is true. They don't remove
 // students, and don't withdraw files that were passed directly to l.
 func (l Log) EntriesToMerge(other Log, from string, courses bool) (taken Log) {
 	known := make(map[string]bool)
@@ -256,9 +259,9 @@ func (l Log) EntriesToMerge(other Log, from string, courses bool) (taken Log) {
 	return taken
 }
 
-// UndoMergeWithdrawals handles a results folder that was merged, withdrawn as a whole, and is now merged again. It
-// returns copies of the withdrawing entries, to be passed to Embed. The copies no longer withdraw the files that one
-// of the logs in others uses.
+// UndoMergeWithdrawals handles results folders that were merged, withdrawn as a whole, and are now merged again. The
+// argument lists the logs of these folders. The result, to be passed to Embed, contains a copy of each entry that
+// withdrew them. The copies no longer withdraw the files that the folders still use.
 func (l Log) UndoMergeWithdrawals(others []Log) (changed Log) {
 	used := make(map[Ref]bool)
 	for _, other := range others {
@@ -329,14 +332,14 @@ func (l Log) Courses() (current []*Course, ids []string) {
 		}
 	}
 
-	// A merged folder may have only ever used a version that another folder later replaced. That is no conflict, so
-	// drop the outdated version.
+	// Two merged folders may have started with the same course file, which only one of them updated. That is not a
+	// conflict, so keep only the updated version.
 	current = slices.DeleteFunc(current, func(c *Course) bool { return c.Replaces == nil && outdated[c.Text] })
 	return slices.CompactFunc(current, func(a, b *Course) bool { return a.Text == b.Text }), ids
 }
 
-// Results returns the current test settings, or nil if there are none yet. keys maps each submission hash to the keys
-// of its stored results, the highest precedence first.
+// Results returns the current test settings, or nil if there are none yet. It also returns a map from each
+// submission's hash to the keys of its stored results, the highest precedence first.
 func (l Log) Results() (spec json.RawMessage, keys map[string][]string) {
 	keys = make(map[string][]string)
 	for _, e := range l {

@@ -10,6 +10,6 @@ func (e *Entry) Legacy() bool { return e.Format == 1 }
 // correctsBooks reports whether an edited grade book in the entry can replace its earlier version.
 func (e *Entry) correctsBooks() bool { return !e.Legacy() }
 
-// dropRestored is called when the entry's whole input is withdrawn. Format 1 stored a list of the removed students
-// whom the input enrolled again, and the withdrawal must cancel that list too.
+// dropRestored is called when the entry's whole input is withdrawn. If that input brought removed students back into
+// the class, format 1 listed them in Restored. Clearing the list makes them count as removed again.
 func (e *Entry) dropRestored() { e.Restored = nil }

@@ -19,8 +19,10 @@ func MovePath(path, oldHome, home string) string {
 }
 
 // Paths returns a function that maps the current path of an input file or a merged folder to the path recorded in the
-// log. The function tries the path itself, and then the same position relative to each earlier home. It returns an
-// unknown path unchanged. home is the current path of the results folder.
+// log. The parameter `home` is the current path of the results folder.
+//
+// The function first tries the path itself. Then it assumes that the file moved along with the results folder, and
+// tries each earlier location of that folder. It returns an unknown path unchanged.
 func (l Log) Paths(home string) func(path string) string {
 	known := make(map[string]bool)
 	homes := []string{home}

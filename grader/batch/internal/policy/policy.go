@@ -11,14 +11,14 @@ import (
 type Late struct {
 	Grace    time.Duration // subtracted from each submission time
 	PerDay   float64       // the penalty for each late day, in percent of the points
-	MaxDays  int           // work that is more days late earns nothing; 0 means no limit
+	MaxDays  int           // work with more late days than this earns nothing; 0 means no limit
 	FreeDays int           // late days without a penalty, shared by all deadlines
 	// If Zone is not nil, each late day ends at the deadline's local time of day, even across a change of daylight
 	// saving time. Otherwise each day lasts 24 hours.
 	Zone *time.Location
 }
 
-// End returns the time that is the given number of days after due.
+// End returns the time that is the given number of days after a deadline.
 func (l Late) End(due time.Time, days int) time.Time {
 	if l.Zone == nil || days == 0 {
 		return due.UTC().AddDate(0, 0, days)

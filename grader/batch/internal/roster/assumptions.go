@@ -15,10 +15,11 @@ import (
 type Assumption int
 
 const (
-	// UnmatchedRow assumes that a row that matches no known student is an additional student, and not a typo.
+	// UnmatchedRow applies to a table row that matches no known student. It assumes that the row is an additional
+	// student, and not a typo.
 	UnmatchedRow Assumption = iota
-	// UnmatchedTime assumes that a submission time that fits no attempt can be ignored. In particular, a team without
-	// code submitted nothing, even if a member has a time.
+	// UnmatchedTime applies to a submission time that fits no attempt, and assumes that the time can be ignored. In
+	// particular, a team without code submitted nothing, even if a table gives a member a submission time.
 	UnmatchedTime
 	// Outdated assumes that the last downloaded attempt counts, although a grade book shows a later submission.
 	Outdated
@@ -32,20 +33,23 @@ const (
 	SameNameRoster
 	// GroupKind assumes that a group is a team if one member submitted, and a course section if several did.
 	GroupKind
-	// Backdated assumes that the first table of teams applies to all earlier attempts if it came without a download.
+	// Backdated applies if the first table of teams was passed without a download of code. It assumes that these teams
+	// also made all earlier attempts.
 	Backdated
-	// Unlisted assumes that a roster file that lists only part of a team doesn't affect the other members.
+	// Unlisted applies if a roster file lists only part of a team. It assumes that nothing changes for the other
+	// members.
 	Unlisted
-	// SharedNumber assumes that files with the same Canvas user ID in their names belong to one student, although the
-	// names differ and no table contains that ID.
+	// SharedNumber applies if different file names contain the same number, which looks like a Canvas user ID but is
+	// in no table. It assumes that the files belong to one student.
 	SharedNumber
 	// TwoTeams assumes that the first team counts if a roster file puts a student into two teams.
 	TwoTeams
-	// UnreadCommit assumes that the student's other code counts if a commit named in a table wasn't found.
+	// UnreadCommit applies if a table names a Git commit that wasn't found. It assumes that the student's other
+	// attempts count instead.
 	UnreadCommit
 )
 
-// assume records an assumption about the student. about names the file, group or attempt concerned.
+// assume records an assumption about the student. The second argument names the file, group or attempt concerned.
 func (s *Student) assume(g Assumption, about string) {
 	if s.Assumptions == nil {
 		s.Assumptions = make(map[Assumption]string)
@@ -53,8 +57,8 @@ func (s *Student) assume(g Assumption, about string) {
 	s.Assumptions[g] = about
 }
 
-// markUnmatchedRows records UnmatchedRow for the students without code whose row in a roster file may be a misspelling
-// of another student.
+// markUnmatchedRows looks for rows of roster files that may misspell a student's name. A misspelled row creates an
+// additional student without code, who gets the assumption UnmatchedRow.
 func (b *builder) markUnmatchedRows() {
 	if !slices.ContainsFunc(b.inputTables, func(t *inputTable) bool { return t.List }) {
 		return
@@ -63,7 +67,7 @@ func (b *builder) markUnmatchedRows() {
 	// Only a grade book or a plain list of names is expected to contain the whole class.
 	isNameList := func(t *inputTable) bool { return t.List && t.Grouping == "" && !t.HasTimes() && !t.HasExtensions() }
 	lists := make(map[*Student][]string) // the paths of the tables that name each student
-	enrolled := make(map[*Student]bool)  // named by more than roster files with teams, times or extensions
+	enrolled := make(map[*Student]bool)  // named by a grade book, a download or a plain list of names
 	grouped := make(map[*Student]bool)   // named by a table with a group column
 	knowsClass := len(b.Books) > 0
 	for _, t := range b.inputTables {
@@ -83,15 +87,15 @@ func (b *builder) markUnmatchedRows() {
 			continue
 		}
 
-		// A misspelled row in a table of teams leaves the real student without a group and without new attempts.
+		// If a table of teams misspells a name, the intended student ends up without a group and without new attempts.
 		mayBeMeant := func(s *Student) bool {
 			return !grouped[s] && !s.Removed &&
 				!slices.ContainsFunc(s.Attempts, func(a *Attempt) bool { return a.entry >= t.entry })
 		}
 		lacksSomeone := t.Grouping == ledger.Teams && slices.ContainsFunc(b.Students, mayBeMeant)
 
-		// If a student is in no table and nobody in this table has an attempt, the table may name students differently
-		// than the downloads do.
+		// The table may identify students differently than the downloads do. The signs are that some student appears
+		// in no table, and that nobody in this table has an attempt.
 		otherNames := slices.ContainsFunc(b.Students, func(s *Student) bool { return lists[s] == nil && !s.Removed }) &&
 			!slices.ContainsFunc(t.rows, func(m *mention) bool { return m.root().student.Attempts != nil })
 
@@ -127,8 +131,9 @@ func (b *builder) markOtherAssignments() {
 	}
 }
 
-// markSameNameRosters records SameNameRoster for each student whose extension is missing from a later file with the
-// same name in another folder. For example, week2/extensions.csv doesn't replace week1/extensions.csv.
+// markSameNameRosters looks for roster files with the same name in different folders. For example,
+// week2/extensions.csv doesn't replace week1/extensions.csv. Each student whose extension is only in the earlier file
+// gets the assumption SameNameRoster.
 func (b *builder) markSameNameRosters() {
 	for i, old := range b.inputTables {
 		for _, t := range b.inputTables[i+1:] {
@@ -172,8 +177,8 @@ func (b *builder) markTeam(s *Student, groups map[string][]*group) {
 
 	if g.isTeam && g.rosterFile != nil {
 		leftOut := last.entry < g.rosterFile.entry
-		// A roster file that lists only a new member of an existing team creates a second team of that name, because
-		// the two have no member in common.
+		// Groups of two tables are only the same if they share a member. So a roster file that lists only the new
+		// member of an existing team accidentally creates a second team of that name.
 		addedAlone := len(g.members) == 1 && len(groupsInUse(groups[groupKey(g.name)], len(b.log))) > 1
 		if leftOut || addedAlone {
 			s.assume(Unlisted, filepath.Base(g.rosterFile.Source))

@@ -15,8 +15,9 @@ import (
 )
 
 // This file turns the code in all downloads into each student's list of attempts. Instructors download the whole class
-// repeatedly, so one submission can occur in many ledger entries. The occurrences are first grouped by author and
-// code. Each group is then split by submission time, and each resulting attempt is given to all members of its team.
+// repeatedly, so one submission can occur in many ledger entries. (The ledger has one entry for each "grade batch"
+// command.) The occurrences are first grouped by author and code. Each group is then split by submission time, and
+// each resulting attempt is given to all members of its team.
 
 // An occurrence is one appearance of submitted code in a ledger entry. Later downloads repeat earlier submissions, so
 // one attempt can have several occurrences.
@@ -28,7 +29,7 @@ type occurrence struct {
 	reverted      bool       // the file changed back to code that was seen before
 	authorMention *mention   // nil if the submission is named after a team
 	author        *Student   // nil if the submission is named after a team
-	group         *group     // the submitter's group as of entry; nil if there is none or its name is ambiguous
+	group         *group     // the submitter's group at that time; nil if there is none or it is ambiguous
 	reported      timeReport // the submission time according to the files of the same entry
 	misreadHashes []string   // the code hashes of the occurrences that dropMisread replaced with this one
 }
@@ -46,8 +47,8 @@ func findCanvasFileID(a *ledger.Attempt) (n uint64) {
 	}
 
 	for _, name := range names {
-		// Earlier releases accepted more file names as Canvas's than lms.Single does. Fall back on the stored user ID,
-		// so that such attempts keep their order.
+		// An earlier release may have accepted a Canvas file name that lms.Single no longer parses. In that case use
+		// the stored user ID to find the file ID, so that the order of the attempts doesn't change.
 		user := cmp.Or(lms.Single(name).Number, a.Number)
 		_, rest, _ := strings.Cut(name, "_"+user+"_")
 		digits, _, _ := strings.Cut(rest, "_")
@@ -70,10 +71,11 @@ type Attempt struct {
 	Team     []*Student // the members of the submitting team, or only the author
 	TeamName string     // "" if there is no team, or if SetTeam was called
 	TeamSet  bool       // SetTeam was called
-	// TimeApart means that the submission time and the code came from different commands.
+	// TimeApart means that the instructor passed the code and its submission time in separate commands.
 	TimeApart bool
-	// FollowedUp marks the expected case of TimeApart. The code came from a source without times (Canvas, or a single
-	// student's file), and a roster file in the very next input supplied the time.
+	// FollowedUp means that there is an ordinary reason for TimeApart. The code came from a source without times
+	// (Canvas, or a single student's file), and the instructor supplied the time in a roster file in the very next
+	// input.
 	FollowedUp bool
 
 	occurrences []*occurrence // in log order
@@ -93,11 +95,11 @@ func (a *Attempt) EntryIndex() int { return a.entry }
 // Author returns the student who submitted the attempt, or nil if the submission is named after a team.
 func (a *Attempt) Author() *Student { return a.author }
 
-// compareAttempts returns -1 if a was submitted before b, +1 if it was submitted after b, and 0 for a tie or an
-// unknown order.
+// compareAttempts returns -1 if the first attempt was submitted before the second, +1 if it was submitted later, and 0
+// for a tie or an unknown order.
 func compareAttempts(a, b *Attempt) int {
-	// Canvas's file IDs come with the code, so they take precedence over the times in tables. Only a time from the
-	// course file overrides them.
+	// Canvas's file IDs increase with each upload, and are part of the code's file names. So they are more reliable
+	// than the times in separate tables. Only a time from the course file overrides them.
 	numbered := a.canvasFileID != 0 && b.canvasFileID != 0
 	corrected := a.submitTime.fromCourse || b.submitTime.fromCourse
 	switch {
@@ -109,8 +111,9 @@ func compareAttempts(a, b *Attempt) int {
 	return 0
 }
 
-// sortBySubmission returns the attempts in the order of submission. Where that is unknown, it keeps the given order.
-// It can't use a library sort, because compareAttempts is not transitive for unknown orders.
+// sortBySubmission returns the attempts in the order of submission. Attempts whose order is unknown keep the given
+// order. A library sort wouldn't work, because compareAttempts treats an unknown order as a tie, and such ties are not
+// transitive.
 func sortBySubmission(arrived []*Attempt) (all []*Attempt) {
 	for _, a := range arrived {
 		i := slices.IndexFunc(all, func(x *Attempt) bool { return compareAttempts(a, x) < 0 })
@@ -152,9 +155,9 @@ func (b *builder) buildAttempts() {
 		b.assignToTeam(a)
 	}
 
-	// Code may be unreadable through no fault of the student, for example because a path is wrong. It must not replace
-	// a real attempt. But if the team has no other attempt, add it, so that the team shows as not graded instead of
-	// getting zero points.
+	// Code may be unreadable through no fault of the student, for example because a path is wrong. Unreadable code
+	// must not replace a real attempt, so it only becomes an attempt if the team has no other. The team then shows as
+	// not graded, instead of getting zero points.
 	for _, o := range slices.Backward(b.occurrences) {
 		if o.Failed && !slices.ContainsFunc(o.team(), func(s *Student) bool { return s.Attempts != nil }) {
 			b.assignToTeam(&Attempt{
@@ -224,7 +227,7 @@ func (b *builder) groupByCode() (all []*codeVersion) {
 	return all
 }
 
-// mayRepeat reports whether o and old, which have the same submitter name and code, can be the same submission.
+// mayRepeat reports whether o can be the same submission as an older occurrence with the same submitter name and code.
 func (o *occurrence) mayRepeat(old *occurrence) bool {
 	if o.canvasFileID != 0 && old.canvasFileID != 0 {
 		return o.canvasFileID == old.canvasFileID
@@ -266,7 +269,7 @@ func (v *codeVersion) splitIntoAttempts() (all []*Attempt) {
 	return all
 }
 
-// isResubmission reports whether o is a new attempt, although it has the same code as a.
+// isResubmission reports whether o is a new attempt, although it has the same code as the given earlier attempt.
 func (o *occurrence) isResubmission(a *Attempt) bool {
 	switch first := a.occurrences[0]; {
 	case o.canvasFileID != 0:
@@ -278,8 +281,9 @@ func (o *occurrence) isResubmission(a *Attempt) bool {
 		// Without times, a resubmission is only visible if the file contained other code in between.
 		return o.reverted
 	case !o.reported.fromRoster:
-		// A different time from a grade book or download means a resubmission, unless a roster file set a's time. In
-		// that case the export merely still shows the uncorrected time.
+		// A different time from a grade book or a download normally means a resubmission. But if a roster file
+		// corrected the earlier attempt's time, the difference only means that the export still shows the uncorrected
+		// time.
 		return !a.submitTime.fromRoster
 	case o.reported.source == a.submitTime.source && o.Source == first.Source && o.entry != first.entry:
 		// The same roster file and download were passed again with another time, so the instructor edited the time.
@@ -301,7 +305,7 @@ func (b *builder) assignToTeam(a *Attempt) {
 		owners = []*Student{a.author}
 	}
 
-	n := 0 // the most attempts with this code that any owner has
+	n := 0 // the highest number of attempts with this code, over all owners
 	for _, s := range owners {
 		if i := slices.IndexFunc(s.Attempts, a.isTeammateCopy); i < 0 {
 			s.Attempts = append(s.Attempts, a)
@@ -330,15 +334,16 @@ func (b *builder) assignToTeam(a *Attempt) {
 	}
 }
 
-// isTeammateCopy reports whether x is the same submission as a, under the name of a teammate.
+// isTeammateCopy reports whether the two attempts are the same submission, filed under the names of different
+// teammates.
 func (a *Attempt) isTeammateCopy(x *Attempt) bool {
 	otherTime := a.submitTime.isKnown() && x.submitTime.isKnown() && !a.submitTime.at.Equal(x.submitTime.at)
 	copied := a.Submission == x.Submission && a.author != x.author
 	return copied && (!otherTime || a.coversWholeTeam(x.occurrence))
 }
 
-// supersedes reports whether a should replace a duplicate of the same submission, because only a covers the whole team
-// or only a has a time.
+// supersedes reports whether this attempt should replace a duplicate of the same submission. It should if it adds
+// information: it counts for the whole team instead of one member, or it provides the missing submission time.
 func (a *Attempt) supersedes(duplicate *Attempt) bool {
 	addsTime := !duplicate.submitTime.isKnown() && a.submitTime.isKnown()
 	return a.coversWholeTeam(duplicate.occurrence) || addsTime
@@ -363,8 +368,9 @@ func (s *Student) Attempt(label string) *Attempt {
 	return nil
 }
 
-// forEachCopy calls visit for each team member s who has the attempt, with its index in s.Attempts. It also matches by
-// label, because some downloads contain a separate copy for each member.
+// forEachCopy runs the callback for each team member who has the attempt, and passes the attempt's index in
+// Student.Attempts. An attempt with the same label also matches, because some downloads contain a separate copy for
+// each member.
 func (a *Attempt) forEachCopy(visit func(s *Student, i int)) {
 	for _, s := range a.Team {
 		if i := slices.IndexFunc(s.Attempts, func(x *Attempt) bool { return x == a || x.Label == a.Label }); i >= 0 {
@@ -407,8 +413,9 @@ func UnknownOrder(x, y *Attempt) bool {
 	return compareAttempts(x, y) == 0 && x.firstEntry == y.firstEntry && x.Submission != y.Submission
 }
 
-// LastInCanvas returns the upload that Canvas shows as the student's submission, or nil. Canvas shows a teammate's
-// upload only in a group assignment. Such an upload is recognized by a file name that is not its author's name.
+// LastInCanvas returns the upload that Canvas shows as the student's submission, or nil. In a group assignment, this
+// can be a teammate's upload. An upload is taken to belong to a group assignment if the file is not named after its
+// author.
 func (s *Student) LastInCanvas() *ledger.Attempt {
 	all := slices.Clone(s.occurrences)
 	for _, a := range s.Attempts {

@@ -7,9 +7,10 @@ import (
 	"time"
 )
 
-// This file handles submissions that are Git commits. Some tables, such as the scores.csv of Classroom 50, list
-// each submitted commit with its time. Code that was read from such a commit is called pinned. Its time comes
-// straight from the table, so the matching in times.go doesn't have to find it.
+// This file handles submissions that are Git commits. Some tables, such as the file scores.csv of the tool Classroom
+// 50, list each submitted commit with its time. An occurrence (one appearance of submitted code in a command) is
+// "pinned" if its code was read from a listed commit. The table then gives the submission time directly, so the
+// matching in times.go isn't needed.
 
 func (o *occurrence) isPinned() bool { return o.Commits != nil }
 
@@ -21,7 +22,8 @@ func (o *occurrence) submitters() []*Student {
 	return o.team()
 }
 
-// namedCommits returns the commits that the tables of o's command list for o's submitters, the oldest first.
+// namedCommits returns the commits of o's submitters, the oldest first. It uses only the tables that were passed in
+// the same command as o.
 func (o *occurrence) namedCommits() (all []timeReport) {
 	for _, s := range o.submitters() {
 		for _, st := range s.commits {
@@ -54,8 +56,9 @@ func (b *builder) listCommits() {
 	}
 }
 
-// assignCommitTime gives a pinned occurrence the time at which its code was first submitted. It marks the times of all
-// commits with this code as used.
+// assignCommitTime applies to code that was read from a commit listed in a table. It sets o.reported to the time of
+// the first submitted commit with this code. The times of all commits with this code are marked as used, so that no
+// other attempt gets them.
 func (o *occurrence) assignCommitTime() {
 	for _, st := range o.ownCommits() {
 		if !o.reported.isKnown() && st.isKnown() {

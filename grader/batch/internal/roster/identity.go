@@ -29,9 +29,9 @@ type mention struct {
 	// The remaining fields are valid only in a root.
 	files     []int             // the numbers of the files that mention the student
 	uniqueIDs map[string]string // identifiers of which a student has only one, by kind, such as "Moodle" or "login"
-	account   string            // the SIS ID and login in Canvas, which survive when Canvas merges two accounts
+	account   string            // Canvas's student (SIS) ID and login, which survive a merge of two accounts
 	removed   bool              // the student is removed, according to the entries read so far
-	student   *Student          // nil before enroll, and if no mention in the tree enrolls
+	student   *Student          // set by builder.enroll; nil if the person is not in the class
 }
 
 func (m *mention) root() *mention {
@@ -55,12 +55,13 @@ const (
 
 // keys returns the strings that identify p at this level. Two persons match if they share a key.
 func (l matchLevel) keys(p *ledger.Person) []string {
-	opaque := p.System == lms.Canvas || p.System == lms.Moodle // their user numbers mean nothing in other files
+	// The user numbers of Canvas and Moodle are internal IDs, which are unrelated to the numbers in other files.
+	opaque := p.System == lms.Canvas || p.System == lms.Moodle
 
 	var keys []string
 	switch l {
 	case byNumber:
-		if p.Number != "" && p.System != lms.Gradescope { // in Gradescope, students type the number themselves
+		if p.Number != "" && p.System != lms.Gradescope { // Gradescope's are unreliable: students type them in
 			keys = []string{string(p.System) + p.Number}
 		}
 	case byIdentifier:
@@ -111,8 +112,8 @@ func (l matchLevel) areDistinct(a, b *mention) bool {
 	return slices.ContainsFunc(a.files, func(f int) bool { return slices.Contains(b.files, f) })
 }
 
-// findCandidates returns the roots in all that could be the same student as m. If two candidates are known to be
-// different people, the match is ambiguous, and it returns only those two and false.
+// findCandidates returns those of the given root mentions that could be the same student as m. If two candidates are
+// known to be different people, the match is ambiguous. The result is then only those two, and false.
 func (l matchLevel) findCandidates(m *mention, all []*mention) (found []*mention, clear bool) {
 	for _, x := range all {
 		if x == m || l.areDistinct(m, x) {
@@ -130,7 +131,7 @@ func (l matchLevel) findCandidates(m *mention, all []*mention) (found []*mention
 // with the same name appears later.
 type registry struct {
 	all           []*mention                            // the oldest first
-	linkedCount   int                                   // the number of mentions that link has processed
+	linkedCount   int                                   // the number of mentions that registry.link has processed
 	index         [numMatchLevels]map[string][]*mention // the mentions in all[:linkedCount], by level and key
 	ambiguousKeys [numMatchLevels][]string              // the keys that matched several students, by level
 }
@@ -144,8 +145,8 @@ func (r *registry) add(p ledger.Person, entry int) *mention {
 	return m
 }
 
-// link merges the newly added mentions with each other and with earlier ones. mentions lists all mentions of the
-// current command. Names are matched within the command first, and then in the whole class.
+// link merges the newly added mentions with each other and with earlier ones. The argument lists all mentions in the
+// current command's files. Names are first matched within those files, and then in the whole class.
 func (r *registry) link(mentions []*mention) {
 	for l := range numMatchLevels {
 		if r.index[l] == nil {
@@ -195,8 +196,8 @@ func dropRemoved(all []*mention) []*mention {
 	return slices.DeleteFunc(all, func(m *mention) bool { return m.removed })
 }
 
-// mergeMatches takes roots that share a key, and merges the ones that match unambiguously. It returns false if any
-// match is ambiguous.
+// mergeMatches takes root mentions that share a key, such as an email address, and merges those that clearly refer to
+// one student. It returns false if any match is ambiguous.
 func (l matchLevel) mergeMatches(all []*mention) (settled bool) {
 	if len(all) < 2 {
 		return true
@@ -231,8 +232,8 @@ func (m *mention) merge(x *mention) {
 	x.files, x.uniqueIDs = nil, nil
 }
 
-// lookUp returns the roots that match p and satisfy among. It starts at level from, and tries weaker levels until it
-// finds a match.
+// lookUp returns the root mentions that match p and satisfy the predicate. It starts at the given level of evidence,
+// and tries weaker levels until it finds a match.
 func (r *registry) lookUp(p *ledger.Person, from matchLevel, among func(*mention) bool) (found []*mention) {
 	for l := from; l < numMatchLevels && found == nil; l++ {
 		for _, key := range l.keys(p) {
@@ -246,8 +247,9 @@ func (r *registry) lookUp(p *ledger.Person, from matchLevel, among func(*mention
 	return found
 }
 
-// joinAccounts merges each pair of students in Options.Same, and then creates the students again. The names are looked
-// up before any pair is merged, and the former IDs remain valid as aliases.
+// joinAccounts merges each pair of accounts that the instructor declared to be one student (Options.Same), and then
+// rebuilds the list of students. All names are looked up before the first merge. The IDs of the separate accounts
+// remain valid as aliases.
 func (b *builder) joinAccounts() {
 	roots := make(map[*Student]*mention)
 	for _, m := range b.people.all {
@@ -272,7 +274,8 @@ func (b *builder) joinAccounts() {
 		if x.index > y.index {
 			x, y = y, x
 		}
-		// merge marks the student as removed if either account is removed. Here, the student stays unless both are.
+		// The student stays in the class unless both accounts are removed. This overrides mention.merge, for which one
+		// removed account is enough.
 		if x != y {
 			removed := x.removed && y.removed
 			x.merge(y)

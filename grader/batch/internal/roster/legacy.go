@@ -15,22 +15,25 @@ import (
 // are not the instructor's files.
 func isImported(e *ledger.Entry) bool { return e.Imported != "" }
 
-// storesRestored reports whether an entry explicitly lists the removed students whom it enrolls again. For other
-// entries, they are derived from the input.
+// storesRestored reports whether the entry's field Restored lists the removed students who return to the class.
+// Otherwise these students must be derived from the entry's input.
 func storesRestored(e *ledger.Entry) bool { return e.Legacy() }
 
-// keepsUnlisted reports whether students who were deleted from the entry's roster file keep their group, and their
-// extension for an earlier part of the lab.
+// keepsUnlisted reports whether the old rule for deleted rows applies to the entry. Under that rule, a student who is
+// deleted from a roster file stays in their group, and keeps their extension for an earlier part of the lab.
 func keepsUnlisted(e *ledger.Entry) bool { return e.Legacy() }
 
-// backdatesTeams reports whether a student's first group applies to earlier attempts, even if it came with new code.
+// backdatesTeams reports whether a student's first team also applies to earlier attempts, even if the table of teams
+// was passed together with new code.
 func backdatesTeams(e *ledger.Entry) bool { return e.Legacy() }
 
-// repeatCorrectsTeams reports whether a repeated download gets the current teams, even without a table of teams.
+// repeatCorrectsTeams reports whether passing a download again assigns its attempts to the current teams, even if the
+// command includes no table of teams.
 func repeatCorrectsTeams(e *ledger.Entry) bool { return e.Legacy() }
 
 // correctsLastAttempt reports whether st, a time from the entry's roster file, corrects the last of several attempts.
-// all is sorted, the oldest first. Only format 1 allows this, and only if the attempt remains the last one.
+// The attempts must be sorted, the oldest first. Only format 1 allows this correction, and only if the attempt remains
+// the last one.
 func correctsLastAttempt(e *ledger.Entry, st timeReport, all []*Attempt) bool {
 	n := len(all)
 	return n > 1 && e.Legacy() && st.at.After(all[n-2].submitTime.at)

@@ -7,12 +7,12 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 )
 
-// This file decides which students are removed from the class. A ledger entry stores only the instructor's
-// explicit requests. The students whom an input restores or leaves out are derived here, so that withdrawing
-// the input also undoes those effects.
+// This file decides which students are removed from the class. A ledger entry stores only the instructor's explicit
+// requests. But a command's input files can also bring a removed student back, or remove the students whom they don't
+// list. These effects are computed here instead of being stored, so that withdrawing the files undoes them.
 
-// Refs returns the values for ledger.Entry.Removed that remove the student. There is one for each of the student's
-// accounts.
+// Refs returns an identifier for each of the student's accounts. To remove the student, store them in
+// ledger.Entry.Removed.
 func (s *Student) Refs() []ledger.Person {
 	if s.Joined != nil {
 		return s.Joined
@@ -20,7 +20,7 @@ func (s *Student) Refs() []ledger.Person {
 	return []ledger.Person{s.Ref}
 }
 
-// findRoot returns the root mention of the student whom p, a stored Student.Ref, identifies, or nil.
+// findRoot looks up a Student.Ref that was stored in the ledger. It returns the student's root mention, or nil.
 func (b *builder) findRoot(p *ledger.Person) *mention {
 	if m := b.firstMentions[p.Key()]; m != nil {
 		return m.root()
@@ -43,8 +43,8 @@ func (b *builder) setRemoved(all []ledger.Person, removed bool) {
 	}
 }
 
-// restore enrolls the removed students in named again, because the entry's files mention them. An entry that was
-// merged in from another results folder restores nobody.
+// restore brings removed students back into the class if the entry's files mention them. `named` lists the mentions in
+// those files. An entry that was merged in from another results folder restores nobody.
 func (b *builder) restore(e *ledger.Entry, named []*mention) {
 	b.restored = nil
 	if storesRestored(e) || e.From != nil || isImported(e) {
@@ -65,7 +65,7 @@ func (b *builder) removeUnnamed(e *ledger.Entry, named []*mention) {
 	if !e.OnlyThese {
 		return
 	}
-	e.OnlyThese = false // keeps the call of build below from recursing forever
+	e.OnlyThese = false // build, which is called below, would otherwise recurse forever
 
 	stays := make(map[*mention]bool)
 	for _, m := range named {

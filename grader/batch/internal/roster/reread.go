@@ -10,8 +10,8 @@ import (
 // archive couldn't be opened at first, or a Git clone was read at another commit than the submitted one. Each reading
 // of a submission is an occurrence.
 
-// dropMisread removes each occurrence whose submission another command read correctly. Otherwise both readings would
-// become attempts, and the wrong one would keep the submission time.
+// dropMisread removes the incorrect reading of a submission if another command read the same submission correctly.
+// Otherwise both readings would become attempts, and the incorrect one would keep the submission time.
 func (b *builder) dropMisread() {
 	byID := make(map[string][]*occurrence) // the occurrences that may replace others, by submitter ID
 	for _, o := range b.occurrences {
@@ -36,8 +36,8 @@ func (b *builder) dropMisread() {
 				misread[o] = true
 				x.misreadHashes = append(x.misreadHashes, o.Submission)
 			case x.replacesCheckout(o, at):
-				// Without a time, the checked-out files correspond to no particular commit, so x doesn't inherit their
-				// label.
+				// o is a clone's checked-out files, and has no submission time. So it can't be tied to a particular
+				// commit, and the commit x doesn't inherit o's label.
 				misread[o] = true
 			}
 		}
@@ -50,8 +50,8 @@ func (b *builder) dropMisread() {
 	}
 }
 
-// hadLabel reports whether label identifies a misread version of the attempt. The course file may still use that
-// label.
+// hadLabel reports whether the label (a prefix of the code's hash) belonged to an incorrect reading of this attempt,
+// which dropMisread removed. The course file may still use that label.
 func (a *Attempt) hadLabel(label string) bool {
 	return slices.ContainsFunc(a.occurrences, func(o *occurrence) bool {
 		return slices.ContainsFunc(o.misreadHashes, func(hash string) bool { return strings.HasPrefix(hash, label) })
@@ -74,8 +74,9 @@ func (b *builder) statedTime(o *occurrence) time.Time {
 	return time.Time{}
 }
 
-// replacesUnreadable reports whether o contains the code of old, an upload that couldn't be opened. The instructor may
-// have repacked the archive, or upgraded the grader. at is the statedTime of old.
+// replacesUnreadable reports whether o is a readable version of an old upload that couldn't be opened. The instructor
+// may have repacked the archive, or upgraded the grader. The parameter `at` is the old upload's submission time, or
+// zero.
 func (b *builder) replacesUnreadable(o, old *occurrence, at time.Time) bool {
 	if o.Unreadable != old.Submission || o.canvasFileID != old.canvasFileID {
 		return false
@@ -83,8 +84,9 @@ func (b *builder) replacesUnreadable(o, old *occurrence, at time.Time) bool {
 	return o.canvasFileID != 0 || (o.entry > old.entry && o.FileName() == old.FileName() && b.statedTime(o).Equal(at))
 }
 
-// replacesCheckout reports whether o is the submitted commit, and other is a wrong reading of the same clone: either
-// its checked-out files, or a commit that a table named by mistake. at is the statedTime of other.
+// replacesCheckout reports whether o is the submitted commit, and the other occurrence is a wrong reading of the same
+// clone. A wrong reading is either the clone's checked-out files, or a commit that a table named by mistake. The
+// parameter `at` is the other occurrence's submission time, or zero.
 func (o *occurrence) replacesCheckout(other *occurrence, at time.Time) bool {
 	switch {
 	case len(o.ownCommits()) == 0: // no table named o's commit, or that table is withdrawn

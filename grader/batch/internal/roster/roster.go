@@ -31,19 +31,19 @@ type Roster struct {
 	Students []*Student    // sorted by ID, including removed students
 	Books    []*Book       // the grade books, the newest first
 	Last     *ledger.Input // the last input that is not withdrawn, or nil
-	// Questions describes the ambiguous names and groups that the instructor must resolve. Until then, such a name is
-	// not matched to anyone, and such a group shares no submissions.
+	// Questions describes the ambiguous names and groups that the instructor must resolve. Until then, an ambiguous
+	// name matches nobody, and the members of an ambiguous group don't share submissions.
 	Questions []i18n.Text
 	// DuplicateErr is not nil if the last input contains two submissions of one student whose order is unknown.
 	DuplicateErr error
-	// RevertsFile means that the last input goes back to an earlier version of a file. The input then has an effect
-	// even if it repeats an earlier command.
+	// RevertsFile means that the newest command changed a file back to an earlier version. That command then has an
+	// effect, even if its input is identical to an earlier command's.
 	RevertsFile bool
-	// Overruled lists the paths of the tables in the last input that were passed before, and that a newer table has
-	// overridden since.
+	// Overruled lists the paths of outdated tables in the newest command. Each of them was passed before, and was then
+	// overridden by a newer table.
 	Overruled []string
-	// Commits lists the submitted Git commits that the tables of the last input name for each of its attempts, the
-	// oldest first. The key is ledger.Attempt.CodeKey.
+	// Commits lists the submitted Git commits of each attempt in Last, the oldest first. They come from the tables in
+	// Last. The key is ledger.Attempt.CodeKey.
 	Commits map[string][]string
 
 	people        registry
@@ -86,26 +86,26 @@ type builder struct {
 	*Roster
 	Options
 	log         ledger.Log    // the result of Log.Effective
-	lastInput   int           // the index of the latest entry read so far that has an input
+	lastInput   int           // the index of the latest entry with input files, among those read so far
 	commands    []command     // parallel to log
 	inputTables []*inputTable // in log order
 	occurrences []*occurrence // in log order
 	restored    []*mention    // the removed students whom the last input enrolled again
 
 	fileCount      int                    // the number of tables and downloads so far, used to number them
-	freshTables    map[string]*inputTable // the latest fresh table with each Table.Hash
+	freshTables    map[string]*inputTable // by Table.Hash, the latest table that counted as new
 	authors        map[string]*mention    // the submitters of code, by Person.Key
 	knownCode      map[string]bool        // the readable code seen so far, by Attempt.CodeKey
-	contentsByPath map[string][]string    // the hashes last seen at each pathKey; for code, per submitter
+	contentsByPath map[string][]string    // the latest content hashes, by pathKey (for code, also by submitter)
 	origins        map[string]int         // the first entry that contains each download, by File.Contents
 	teamNames      map[string]bool        // the result of findTeamNames
 }
 
 // A command summarizes the input of one ledger entry.
 type command struct {
-	newCode    bool      // the input contains readable code that no earlier entry has from that submitter
+	newCode    bool      // the input contains readable code that is new for its submitter
 	hasTeams   bool      // the input contains a table of groups that no newer table overrides
-	origin     int       // the first entry that contained one of the same downloads, or this entry
+	origin     int       // the first entry with one of this input's downloads; at most this entry
 	latestTime time.Time // the latest submission time in the input's tables, or zero
 }
 
@@ -166,8 +166,8 @@ func (b *builder) addMention(p ledger.Person) *mention {
 	return m
 }
 
-// readInput registers the people, code and tables in an entry's input, and returns the mentions that enroll a student.
-// It reads attempts before tables, because a student's first mention provides their ID.
+// readInput registers the people, code and tables in an entry's input. It returns the mentions that make someone a
+// member of the class. It reads attempts before tables, because a student's first mention provides their ID.
 func (b *builder) readInput(e *ledger.Entry) (named []*mention) {
 	var mentions []*mention
 	in := e.Input
@@ -262,8 +262,8 @@ func (b *builder) readInput(e *ledger.Entry) (named []*mention) {
 	return named
 }
 
-// pathKey returns a map key for the path source. The key includes the results folders that the entry was merged from,
-// because they may have used the same path for other files.
+// pathKey returns a map key for the path of one of the entry's files. If the entry was merged in from other results
+// folders, the key includes those folders, because each of them may have used the same path for a different file.
 func pathKey(e *ledger.Entry, source string) string {
 	return strings.Join(append([]string{source}, e.From...), "\x00")
 }
@@ -273,8 +273,8 @@ func (b *builder) hasChanged(pathID, contents string) bool {
 	return b.contentsByPath[pathID] != nil && !slices.Contains(b.contentsByPath[pathID], contents)
 }
 
-// readTable returns a mention for each row of t. authors holds the current input's mentions by source and Person.Key,
-// and readTable adds the new ones to it.
+// readTable returns a mention for each row of t. The map contains the current input's mentions, by path and
+// Person.Key. readTable adds the new mentions to this map.
 func (b *builder) readTable(t *ledger.Table, authors map[string]*mention) (rows []*mention) {
 	b.fileCount++
 	for _, row := range t.Rows {
@@ -329,7 +329,8 @@ func (b *builder) enroll() {
 		}
 	}
 
-	// Copy names and numbers from the mentions. Higher ranks come last, so their values win.
+	// Copy names and numbers from the mentions. Later values overwrite earlier ones, so the order is downloads, then
+	// roster files, then grade books.
 	byRank := func(x, y *mention) int { return x.rank - y.rank }
 	for _, m := range slices.SortedStableFunc(slices.Values(b.people.all), byRank) {
 		if s := m.root().student; s != nil {
@@ -363,8 +364,8 @@ func (b *builder) enroll() {
 	slices.SortFunc(b.Students, func(x, y *Student) int { return strings.Compare(x.ID, y.ID) })
 }
 
-// keptIDs returns the IDs that students must keep after another student of the same name was erased. The key is the
-// student's root mention.
+// keptIDs returns the IDs with a suffix, such as "Wei Li 812", that must not change although the other student of that
+// name was erased. The key is the student's root mention.
 func (b *builder) keptIDs() map[*mention]string {
 	kept := make(map[*mention]string)
 	for _, e := range b.log {

@@ -16,7 +16,7 @@ import (
 type Book struct {
 	*ledger.Table
 	Students []*Student // parallel to Rows; nil for a person who is not enrolled
-	InLast   bool       // the grade book is part of the last input
+	InLast   bool       // the newest command with input files passed this grade book
 	Merged   bool       // the grade book comes from another results folder
 }
 
@@ -38,13 +38,13 @@ type inputTable struct {
 	entry           int        // the index in builder.log
 	rows            []*mention // parallel to Rows
 	fresh           bool       // the table counts as new, and doesn't merely repeat an earlier table
-	freshEntry      int        // the latest entry in which these contents were fresh
-	droppedStudents []*Student // the students whom only the previous version of this roster file listed
+	freshEntry      int        // the latest entry in which a table with these contents counted as new
+	droppedStudents []*Student // the students deleted since the previous version of this roster file
 }
 
-// isDisplaced reports whether t is a grade book, and the newest grade book of the same system belongs to another
-// assignment. Passing t again then makes it current again. Normally an old export must not become current, because it
-// lacks the grades that were entered since.
+// isDisplaced reports whether t is a grade book that was superseded by the grade book of a different assignment. In
+// that case, the instructor can make t current again by passing it once more. Normally an old export must not become
+// current, because it lacks the grades that were entered since.
 func (b *builder) isDisplaced(t *inputTable) bool {
 	if t.Book == nil {
 		return false
@@ -58,9 +58,9 @@ func (b *builder) isDisplaced(t *inputTable) bool {
 	return false
 }
 
-// isOtherAssignment reports whether two grade books belong to different assignments. In Canvas, the sign is that later
-// lacks a column of old, as the export of another course does. In Moodle, the same students have new numbers in each
-// assignment.
+// isOtherAssignment reports whether two grade books belong to different assignments. In Canvas, the sign is that the
+// later grade book lacks a column of the old one, which happens with the export of another course. In Moodle, the sign
+// is that the same students have different numbers.
 func isOtherAssignment(old, later *inputTable) bool {
 	if old.Book.System == lms.Canvas {
 		isMissing := func(header string) bool { return !slices.Contains(later.Book.Rows[0], header) }
@@ -110,7 +110,7 @@ func (t *inputTable) students() map[*Student]bool {
 	return all
 }
 
-// findDropped returns the students who are in old, the previous version of t, but not in t. old may be nil. If the
+// findDropped returns the students who were deleted from t since its previous version, which may be nil. If the two
 // versions share no student, they are the rosters of different course sections, and the result is nil.
 func (t *inputTable) findDropped(old *inputTable) (gone []*Student) {
 	if old == nil {
@@ -129,8 +129,8 @@ func (t *inputTable) findDropped(old *inputTable) (gone []*Student) {
 	return gone
 }
 
-// overrules reports whether t takes precedence over the older table old. They must share a student, and must either
-// both contain groups or be grade books of the same system.
+// overrules reports whether t takes precedence over an older table. For that, the two tables must share a student.
+// They must also both contain groups, or be grade books of the same system.
 func (t *inputTable) overrules(old *inputTable) bool {
 	sameSystem := t.Book != nil && old.Book != nil && t.Book.System == old.Book.System
 	bothHaveGroups := t.Grouping != "" && old.Grouping != ""
@@ -148,7 +148,8 @@ func (t *inputTable) findCommonStudent(other *inputTable) *Student {
 	return nil
 }
 
-// applyTable adds the times, commits and extensions in t to its students. It adds a new grade book to b.Books.
+// applyTable adds the times, commits and extensions in t to the students. If t is a new grade book, it is also added
+// to b.Books.
 func (b *builder) applyTable(t *inputTable) {
 	book := &Book{Table: t.Table, Students: make([]*Student, len(t.Rows)), Merged: b.log[t.entry].From != nil}
 	from := t.Source
@@ -219,7 +220,7 @@ func (b *builder) applyTable(t *inputTable) {
 		b.Books = slices.Insert(b.Books, 0, book)
 	}
 	for _, x := range b.Books {
-		// Compare hashes, because a repeated export adds no Book but still counts as part of the last input.
+		// A repeated export is not added to b.Books again, so find its earlier copy by the hash, and set InLast there.
 		if !x.InLast && t.entry == b.lastInput {
 			x.InLast = x.Hash() == t.Hash()
 		}
@@ -244,7 +245,8 @@ func (t *inputTable) listedExtensions() map[*Student][]ledger.Stamp {
 	return all
 }
 
-// lastExtension returns the student's latest Extension with the given From, or the zero value.
+// lastExtension returns the student's latest extension from one table, which is identified as in Extension.From. It
+// returns the zero value if there is none.
 func (s *Student) lastExtension(from string) (last Extension) {
 	for _, x := range s.Extensions {
 		if x.From == from {
@@ -257,8 +259,8 @@ func (s *Student) lastExtension(from string) (last Extension) {
 // extensionIn returns the extension in a student's row, or zero.
 //
 // In Moodle, an individual due date counts as an extension if it is after the assignment's due date. The instructor
-// may later move the assignment's date past it, for the next part of the lab. The individual date then appears as
-// EarlierDue, but remains an extension.
+// may later postpone the assignment's due date, for the next part of the lab. The individual date is then the earlier
+// of the two and appears as Row.EarlierDue, but it remains an extension.
 func (s *Student) extensionIn(row *ledger.Row, from string) ledger.Stamp {
 	if row.Extension.IsZero() && row.EarlierDue.Equal(s.lastExtension(from).Until) {
 		return row.EarlierDue

@@ -22,7 +22,7 @@ type group struct {
 	grouping    ledger.Grouping  // the strongest evidence in any table that the group is a team
 	entries     []int            // the entries whose tables name the group, the oldest first; never empty
 	members     []*Student       // everyone who was ever a member
-	authors     map[*Student]int // maps each member who submitted to the entry of their first submission
+	authors     map[*Student]int // by member, the entry that contains their first submission
 	isTeam      bool             // the members share their attempts; set by findTeams
 	kindAssumed bool             // isTeam was inferred from the number of authors alone
 	rosterFile  *inputTable      // the latest roster file that names the group, or nil
@@ -35,8 +35,8 @@ type membership struct {
 	likelySection   bool      // the table's groups are probably course sections
 	startEntry      int       // the first entry that the membership applies to
 	source          string    // the table's path
-	withoutDownload bool      // the table came without a download that would mark the start
-	latestTime      time.Time // the latest submission time in the tables of entry, or zero
+	withoutDownload bool      // the table was passed without a download of code
+	latestTime      time.Time // the latest submission time in the same command's tables, or zero
 }
 
 // groupAt returns the student's group as of an entry, or nil.
@@ -53,8 +53,8 @@ func (g *group) membersAt(entry int) []*Student {
 	return slices.DeleteFunc(slices.Clone(g.members), func(s *Student) bool { return s.groupAt(entry) != g })
 }
 
-// findTeamNames returns the set of group names in all tables, normalized by table.Fold. A submission with such a name
-// belongs to the group, and its number identifies the group instead of a user.
+// findTeamNames returns the set of group names in all tables, normalized by table.Fold. A submission that is named
+// after a group belongs to that group. The number in its file name is then a group ID, and not a user ID.
 func findTeamNames(log ledger.Log) map[string]bool {
 	names := make(map[string]bool)
 	people := make(map[string]bool)
@@ -163,9 +163,11 @@ func (b *builder) addMembership(s *Student, g *group, t *inputTable) {
 	}
 }
 
-// findStartEntry returns the first entry that m applies to, given the student's earlier memberships. A table applies
-// from the download in the same command on. If that download is repeated, the table applies from its first appearance.
-// A student's first group applies from the very beginning if it came without a download.
+// findStartEntry returns the index of the first ledger entry that the membership m applies to.
+//
+// A table of groups normally takes effect with the download that was passed in the same command. If an earlier command
+// already passed that download, the table takes effect with the earlier command. A student's first group applies from
+// the very beginning if the table was passed without a download.
 func (b *builder) findStartEntry(m membership, earlier []membership) int {
 	c := b.commands[m.entry]
 	legacy := backdatesTeams(b.log[m.entry])
@@ -180,9 +182,9 @@ func (b *builder) findStartEntry(m membership, earlier []membership) int {
 	return c.origin
 }
 
-// primaryOccurrence returns the occurrence that determines an attempt's team. This is normally the first one, because
-// later downloads only repeat the attempt. A later command wins if it passes a table of teams together with the same
-// download or with an older download.
+// primaryOccurrence chooses the occurrence that determines an attempt's team. This is normally the first one, because
+// later downloads only repeat the attempt. But the instructor can correct the team in a later command, by passing a
+// table of teams together with the same download or an older one.
 func (b *builder) primaryOccurrence(occurrences []*occurrence) *occurrence {
 	primary := occurrences[0]
 	for _, o := range occurrences[1:] {
@@ -243,8 +245,8 @@ func (b *builder) findTeams(groups map[string][]*group, versions []*codeVersion)
 	return all
 }
 
-// setMates sets Team and Mates of the students in teams. If the course file doesn't decide, a group also counts as a
-// team when all members submitted the same code.
+// setMates sets Student.Team and Student.Mates for the members of teams. If the course file lacks the setting
+// `groups`, a group also counts as a team when all members submitted the same code.
 func (b *builder) setMates(all []*group) {
 	for _, g := range all {
 		members := g.membersAt(len(b.log))
@@ -278,16 +280,17 @@ func haveSameCode(all []*Student) bool {
 	return len(code) == 1
 }
 
-// groupsInUse returns the groups that have members as of entry. A group that first appears after entry is checked as
-// of its first appearance.
+// groupsInUse returns the groups that have members at the time of the given ledger entry. For a group that only
+// appears later, it checks the group's first entry instead.
 func groupsInUse(all []*group, entry int) []*group {
 	return slices.DeleteFunc(slices.Clone(all), func(g *group) bool {
 		return len(g.membersAt(max(entry, g.entries[0]))) == 0
 	})
 }
 
-// findNamedGroup returns the group that submitted o, or nil if that is ambiguous. all lists the groups with o's name.
-// It prefers a group from the same command, and then a group from an earlier command.
+// findNamedGroup chooses the group that submitted o, among the given groups with o's name. It prefers a group that is
+// listed in the same command as o, and then a group from an earlier command. It returns nil if the choice is
+// ambiguous.
 func findNamedGroup(o *occurrence, all []*group) *group {
 	for _, fits := range []func(*group) bool{
 		func(g *group) bool { return slices.Contains(g.entries, o.entry) },
@@ -302,8 +305,9 @@ func findNamedGroup(o *occurrence, all []*group) *group {
 	return nil
 }
 
-// classify sets group.isTeam. If neither the course file nor a table decides, a group is a section if several members
-// submitted at once, and a team if only one did. Unclear cases are added to b.Questions.
+// classify sets group.isTeam. If neither the course file nor a table states the kind of a group, the number of
+// submitters decides: one submitter suggests a team, and several suggest a course section. Unclear cases are added to
+// b.Questions.
 func (b *builder) classify(all []*group) {
 	var single, unclear []*group
 	sections := 0
@@ -328,8 +332,8 @@ func (b *builder) classify(all []*group) {
 		}
 	}
 
-	// A group with one author may also be a section in which only one student has submitted so far. Treat such groups
-	// as teams only if the sections don't outnumber them.
+	// A group with a single submitter may also be a section in which only one student has submitted so far. So treat
+	// these groups as teams only if there are at least as many of them as there are recognized sections.
 	for _, g := range single {
 		g.isTeam = g.grouping == ledger.LikelyTeams && sections <= len(single)
 		if !g.isTeam && (g.grouping == ledger.LikelyTeams || sections == 0) {
@@ -344,14 +348,15 @@ func (b *builder) classify(all []*group) {
 	}
 }
 
-// OfFormerTeam reports whether a's team differs from the student's current team. It is false after SetTeam.
+// OfFormerTeam reports whether the attempt's team differs from the student's current team. It returns false if the
+// attempt's team was set explicitly, with SetTeam.
 func (s *Student) OfFormerTeam(a *Attempt) bool {
 	isFormerMate := func(m *Student) bool { return !slices.Contains(s.Mates, m) }
 	return !a.TeamSet && (len(a.Team) != len(s.Mates) || slices.ContainsFunc(a.Team, isFormerMate))
 }
 
 // TeamSince describes the command that last set the student's team. t is the latest submission time in that command's
-// tables, or zero. alone reports whether the command passed no download.
+// tables, or zero. The boolean is true if the command passed no download of code.
 func (s *Student) TeamSince() (t time.Time, alone bool) {
 	if n := len(s.memberships); n > 0 {
 		return s.memberships[n-1].latestTime, s.memberships[n-1].withoutDownload

@@ -12,7 +12,7 @@ import (
 )
 
 // This file matches submission times to code. Most tables record when a student submitted, but not which code.
-// The code in one command is called an occurrence, and the matching has three phases:
+// One appearance of submitted code in a "grade batch" command is called an occurrence. The matching has three phases:
 //
 //  1. assignTimes gives each occurrence the time from its download, or from a table of the same command.
 //  2. resolveTimeConflicts picks one version of the code if several versions received the same time.
@@ -24,17 +24,17 @@ import (
 // A timeReport is a submission time together with its origin. The zero value means that the time is unknown.
 type timeReport struct {
 	stamp         ledger.Stamp // the time as written in the file
-	at            time.Time    // stamp as an absolute time; zero if unknown
+	at            time.Time    // the same time with its zone resolved; zero if unknown
 	source        string       // the file that contains the time
 	earlierSource string       // a file that gave the same Canvas upload an earlier time, or ""
 	number        string       // the LMS user number in the same row, or ""
 	commit        string       // the Git commit that was submitted at this time, or ""
-	entry         int          // the index of the ledger entry that contains source
+	entry         int          // the index of the ledger entry that contains the source file
 	originEntry   int          // the index of the entry that introduced or corrected this time
-	fromRoster    bool         // source is a roster file
-	stale         bool         // source repeats a table that was passed before
-	fromDownload  bool         // source is the download that contains the code
-	fromCourse    bool         // source is the course file
+	fromRoster    bool         // the source is a roster file
+	stale         bool         // the source repeats a table that was passed before
+	fromDownload  bool         // the source is the download that contains the code
+	fromCourse    bool         // the source is the course file
 }
 
 func (b *builder) newTimeReport(stamp ledger.Stamp, source string, entry int) timeReport {
@@ -67,7 +67,7 @@ func (s timeReport) mayApplyTo(o *occurrence) bool {
 	return s.commit == "" || !o.isPinned() || s.commit == o.Commit
 }
 
-// corrects reports whether s should replace old, the current time of an attempt.
+// corrects reports whether s should replace an attempt's old submission time.
 func (s timeReport) corrects(old timeReport) bool {
 	if !s.isKnown() || !old.isKnown() {
 		return s.isKnown()
@@ -100,8 +100,8 @@ func (s *Student) reportedTime(entry int, number string) (best timeReport) {
 
 	anyFresh := slices.ContainsFunc(all, func(st timeReport) bool { return !st.stale })
 	for _, st := range all {
-		// Last week's table may be passed again together with this week's. Its time must not be applied to the new
-		// code.
+		// The instructor may pass last week's table again, together with this week's. The time in last week's table
+		// must not be applied to the new code.
 		aboutEarlierCode := st.stale && s.occurrences != nil && s.occurrences[0].entry <= st.originEntry
 		if !(anyFresh && aboutEarlierCode) && st.takesPrecedence(best) {
 			best = st
@@ -110,8 +110,9 @@ func (s *Student) reportedTime(entry int, number string) (best timeReport) {
 	return best
 }
 
-// assignTimes sets occurrence.reported from the files of each occurrence's own command. A table shows only the time of
-// an author's last submission, so only the author's last occurrence in a command gets that time.
+// assignTimes sets the field `reported` of each occurrence, using only the files that were passed in the same command.
+// A table shows only the time of an author's last submission. So if a command contains several submissions of one
+// author, only the last one gets the table's time.
 func (b *builder) assignTimes() {
 	type key struct {
 		entry  int
@@ -174,9 +175,9 @@ func (b *builder) timeInSource(o *occurrence) timeReport {
 	}
 
 	for _, t := range b.inputTables {
-		// A file that provides both code and a table is normally a roster file with a path column. Downloads from
-		// Gradescope and Blackboard, and an imported batch.json, can also provide both, but their times are not
-		// corrections.
+		// A file that provides both code and a table is normally a roster file with a column of paths, whose times can
+		// correct other times. The exceptions are downloads from Gradescope and Blackboard, and an imported
+		// batch.json. Those only report times.
 		sameFile := t.entry == o.entry && t.Source == o.Source
 		reports := o.System == lms.Gradescope || o.System == lms.Blackboard || isImported(b.log[o.entry])
 		if sameFile && !reports {
@@ -229,8 +230,8 @@ func (o *occurrence) assignTableTime() {
 }
 
 // resolveTimeConflicts handles different versions of a team's code that received the same submission time. That
-// happens if a download is passed with the table of another week. It clears the time of the versions that are less
-// likely to own it, but never a time from the download itself.
+// happens if a download is passed with the table of another week. The most likely version keeps the time, and the
+// others get an unknown time. A time that the download itself recorded is always kept.
 func resolveTimeConflicts(versions []*codeVersion) {
 	type studentTime struct {
 		student *Student
@@ -242,7 +243,7 @@ func resolveTimeConflicts(versions []*codeVersion) {
 		*occurrence
 	}
 
-	var contested [][]claim // each element lists the claims on one time by different code
+	var contested [][]claim // one list for each time that different versions of code claim
 	claims := make(map[studentTime][]claim)
 	var keys []studentTime
 	for _, v := range versions {
@@ -287,8 +288,8 @@ func resolveTimeConflicts(versions []*codeVersion) {
 			return o.reported.isKnown() && !o.reported.at.Equal(c.reported.at)
 		})
 	}
-	// Code that also has another time loses to code that has only the contested time. Repeat until nothing changes,
-	// because clearing one time can decide another conflict.
+	// If another command gave one of the versions a different time, the contested time goes to the version that has no
+	// alternative. Repeat until nothing changes, because clearing one time can decide another conflict.
 	for drop(func(c, rival claim) bool { return hasOtherTime(c) && !hasOtherTime(rival) }) {
 	}
 
@@ -311,15 +312,16 @@ func (s *Student) unmatchedTimes() (all []timeReport) {
 	return all
 }
 
-// matchRemainingTimes applies the student's unmatched times to attempts whose code came in other commands.
+// matchRemainingTimes handles submission times that were passed in a different command than their code. It tries to
+// find an attempt for each of the student's unmatched times.
 func (b *builder) matchRemainingTimes(s *Student) {
 	unmatched := s.unmatchedTimes()
 	if unmatched == nil {
 		return
 	}
 
-	// candidates returns the attempts up to an entry that the student's times can refer to. It excludes the attempts
-	// of teammates who have their own times.
+	// candidates returns the attempts that the student's times can refer to, as of the given ledger entry. A
+	// teammate's attempt is excluded if the tables list separate times for that teammate.
 	candidates := func(entry int) []*Attempt {
 		return slices.DeleteFunc(slices.Clone(s.Attempts), func(a *Attempt) bool {
 			datedByMate := a.author != nil && a.author != s && a.author.times != nil
@@ -365,8 +367,8 @@ func (b *builder) matchRemainingTimes(s *Student) {
 	}
 }
 
-// isFollowUp reports whether a's code came from a source without times, and st comes from a roster file in the very
-// next input.
+// isFollowUp reports whether the attempt's code came from a source without times, and the instructor supplied the time
+// st in a roster file in the very next input.
 func (b *builder) isFollowUp(st timeReport, a *Attempt) bool {
 	fromLaterRoster := st.fromRoster && !st.stale && st.entry > a.firstEntry
 	if !fromLaterRoster || b.commands[st.entry].newCode || b.log[st.entry].DownloadWithdrawn {
@@ -379,14 +381,16 @@ func (b *builder) isFollowUp(st timeReport, a *Attempt) bool {
 	return hasNoTable && !inputBetween
 }
 
-// isAboutMissingCode reports whether the unmatched time st is later than a's time, and came with a new or withdrawn
-// download. It then describes a newer submission whose code is missing, and must not correct a.
+// isAboutMissingCode reports whether the unmatched time st describes a newer submission whose code is missing. If so,
+// st must not be taken as a correction of the given attempt. The signs are that st is later than the attempt's time,
+// and was passed together with a new or withdrawn download.
 func (b *builder) isAboutMissingCode(st timeReport, a *Attempt) bool {
 	withDownload := b.commands[st.entry].newCode || b.log[st.entry].DownloadWithdrawn
 	return withDownload && a.submitTime.isKnown() && st.at.After(a.submitTime.at)
 }
 
-// timeFits reports whether st can be the time of a. The time must agree with the known order of the author's attempts.
+// timeFits reports whether st can be the submission time of the given attempt. The time must agree with the known
+// order of the author's attempts.
 func (s *Student) timeFits(a *Attempt, st timeReport) bool {
 	if !st.mayApplyTo(a.occurrence) || (a.author == s && st.isForOtherAssignment(a.occurrence)) {
 		return false
@@ -403,8 +407,8 @@ func (s *Student) timeFits(a *Attempt, st timeReport) bool {
 func (b *builder) markUnmatchedTimes(s *Student) {
 	for _, st := range s.unmatchedTimes() {
 		n := len(s.Attempts)
-		// Include the time in the subject. The next export may have the same file name, and confirming this
-		// assumption must not also confirm that export's time.
+		// The instructor confirms an assumption together with this description, so include the time. Otherwise the
+		// confirmation would also cover a different time in a later export with the same file name.
 		about := filepath.Base(st.source) + ", " + st.at.Format("2006-01-02 15:04")
 		switch {
 		case n > 0 && s.Attempts[n-1].Failed: // the unreadable file is reported instead
@@ -417,8 +421,8 @@ func (b *builder) markUnmatchedTimes(s *Student) {
 	}
 }
 
-// formatTeamWithoutCode returns a suffix such as "; teams.csv: Team 3" if the student's team as of entry comes from a
-// roster file and has no attempt. Otherwise it returns "".
+// formatTeamWithoutCode returns a suffix such as "; teams.csv: Team 3" if a roster file put the student into a team
+// that has no attempt. Otherwise it returns "". It checks the student's team as of the given ledger entry.
 func (s *Student) formatTeamWithoutCode(entry int) string {
 	g := s.groupAt(entry)
 	ofGroup := func(a *Attempt) bool { return a.group == g }

@@ -19,8 +19,8 @@ type Function struct {
 	Line int    `json:"line"`
 	// Size is the number of syntax nodes in the body.
 	Size int `json:"size"`
-	// Shape is a hash of the body's syntax without names, values, comments and log messages. A
-	// copied function keeps it when someone renames the variables.
+	// Shape is a hash of the body's syntax without names, values, comments and log messages. Renaming the variables of
+	// a copied function doesn't change its shape.
 	Shape string `json:"shape"`
 }
 

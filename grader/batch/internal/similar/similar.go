@@ -7,8 +7,8 @@
 //     functions are ignored, because people who copy change these first. Functions below 40 syntax nodes are skipped,
 //     because everyone writes them alike.
 //   - By behavior. The simulation is deterministic, so copies send their messages at the same times when given the
-//     same test and seed. Each run has a hash of this behavior. Its times are rounded to milliseconds, because an
-//     added print statement takes some virtual nanoseconds.
+//     same test and seed. Each run has a hash of this behavior. The times are rounded to milliseconds before hashing,
+//     because an added print statement would shift them by some virtual nanoseconds.
 package similar
 
 import (
@@ -69,8 +69,8 @@ type Work struct {
 	Result    *grader.Result // nil if the code didn't run
 }
 
-// Find returns the groups of students with similar programs. It ignores the functions in given, which all students
-// received with the assignment.
+// Find returns the groups of students with similar programs. The second argument lists the functions of the
+// assignment's starter code, which are ignored.
 func Find(all []Work, given []Function) []Similar {
 	programs := make([]*program, len(all))
 	for i, w := range all {
@@ -149,9 +149,11 @@ func newProgram(w Work, given []Function) *program {
 	return p
 }
 
-// findCandidates returns the index pairs of the programs that share a function shape or the behavior of a run.
-// Programs with identical functions are represented by the first of them, so that many copies don't produce a
-// quadratic number of pairs.
+// findCandidates returns the pairs of programs that are worth comparing, as indexes. Two programs qualify if they
+// contain a function of the same shape, or behave identically in some run.
+//
+// If several programs have identical functions, the first one represents the rest. Otherwise many copies would produce
+// a quadratic number of pairs.
 func findCandidates(programs []*program) [][2]int {
 	// A feature is the shape of a whole program, the shape of a function, or the behavior of a run.
 	byFeature := make(map[string][]int)

@@ -13,7 +13,7 @@ const (
 	Unreadable Verdict = "unreadable"       // a damaged archive, or one with forbidden names
 	TooBig     Verdict = "too big"          // more files or bytes than a submission may have
 	Refused    Verdict = "refused"          // the code breaks a rule for submitted code
-	NoBuild    Verdict = "does not build"   // it does not compile, or is not the lab's server
+	NoBuild    Verdict = "does not build"   // the code doesn't compile, or isn't a server for this lab
 	SlowBuild  Verdict = "slow build"       // the compiler ran out of time
 	TooSlow    Verdict = "too slow"         // the grading took too long
 	OutOfSpace Verdict = "out of memory"    // the grading needed too much memory

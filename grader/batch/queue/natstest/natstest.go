@@ -1,8 +1,8 @@
 // Package natstest starts real NATS servers for tests. It serves raftlab itself, and is not meant for use by other
 // modules.
 //
-// Each server is a separate process, so a test can kill it. The server is built from the module in ../natsserver,
-// which keeps it out of raftlab's go.mod.
+// Each server is a separate process, so a test can kill it. The server is built from a separate module, ../natsserver,
+// so that raftlab's go.mod doesn't depend on it.
 package natstest
 
 import (
@@ -15,8 +15,8 @@ import (
 	"testing"
 )
 
-// program returns the path of the nats-server executable. The go command caches it, so only the first test on a
-// machine builds it.
+// program returns the path of the nats-server executable. The go command builds the executable on first use, and then
+// caches it.
 func program(t testing.TB) string {
 	t.Helper()
 	root, err := exec.Command("go", "list", "-m", "-f", "{{.Dir}}").Output()
