@@ -23,10 +23,12 @@ func writeCorrectServices(t *testing.T) string {
 	return dir
 }
 
-// For each lab, grade build must write the same WebAssembly module that grade runs.
+// For each lab, "grade build" must write the same WebAssembly module that is run during grading.
 func TestBuildWritesTheModuleThatIsGraded(t *testing.T) {
 	tier.Long(t)
 	dir := writeCorrectServices(t)
+
+	// module runs the command, and returns the hash of the module that it compiled.
 	module := func(args ...string) string {
 		t.Helper()
 		var out, errs bytes.Buffer

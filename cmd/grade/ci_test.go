@@ -22,6 +22,7 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
+// repository is the path from this package to the root of raftlab's repository.
 const repository = "../.."
 
 // ciPaths maps each CI service to the path of its configuration file.
@@ -34,6 +35,7 @@ func readYAML(t *testing.T, name string) []map[string]any {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var docs []map[string]any
 	d := yaml.NewDecoder(bytes.NewReader(b))
 	for {
@@ -75,8 +77,8 @@ func walkStrings(v any, path string, f func(path, text string)) {
 
 var expression = regexp.MustCompile(`\$\{\{\s*([^}]*?)\s*\}\}`)
 
-// checkExpressions checks that each ${{ ... }} expression in a workflow or action refers to an existing input, step or
-// job. It also rejects expressions inside scripts, where the shell would execute their values.
+// checkExpressions checks that each ${{ ... }} expression in a GitHub workflow or action refers to an existing input,
+// step or job. It also rejects expressions inside scripts, because the shell would execute their values as code.
 func checkExpressions(t *testing.T, name string, doc map[string]any, inputs any, steps []any) {
 	t.Helper()
 	ids := make(map[string]bool)
@@ -145,8 +147,8 @@ func goRelease(t *testing.T) string {
 	return m[1]
 }
 
-// Workflows install the newest patch release of go.mod's Go. The version in go.mod is a
-// minimum, so programs built with exactly that one would lack later security fixes.
+// Workflows must install the newest patch release of the Go version in go.mod. That version is only a minimum, and
+// programs built with it would lack later security fixes.
 func TestWorkflowsInstallTheNewestPatchRelease(t *testing.T) {
 	files, err := filepath.Glob(filepath.Join(repository, ".github/workflows/*.yml"))
 	if err != nil {
@@ -173,6 +175,7 @@ func TestWorkflowsInstallTheNewestPatchRelease(t *testing.T) {
 	}
 }
 
+// The GitHub action must declare all required keys, and must not refer to any missing input, variable or file.
 func TestActionIsWhole(t *testing.T) {
 	const name = ".github/actions/grade/action.yml"
 	doc := readYAML(t, name)[0]
@@ -253,8 +256,8 @@ func TestWrittenWorkflowsFit(t *testing.T) {
 	}
 }
 
-// GitHub and GitLab read their configuration only from the repository's root, so it must go there even if the lab is
-// in a subfolder.
+// GitHub and GitLab read their configuration only from the repository's root. So "grade init --ci" must write the
+// configuration there, even if the lab is in a subfolder.
 func TestWorkflowOfASubfolder(t *testing.T) {
 	for service, path := range ciPaths {
 		root := t.TempDir()
@@ -291,8 +294,8 @@ func TestWorkflowOfASubfolder(t *testing.T) {
 	}
 }
 
-// This test runs the GitHub action's script and checks its exit code and outputs. The runner must not interpret
-// anything that the submission prints as a workflow command.
+// This test runs the GitHub action's script and checks its exit code and outputs. GitHub's runner executes output
+// lines such as "::error::text" as workflow commands. A submission must not be able to forge these commands.
 func TestActionGrades(t *testing.T) {
 	tier.Long(t)
 	sh, err := exec.LookPath("bash")
@@ -303,11 +306,13 @@ func TestActionGrades(t *testing.T) {
 	tmp := t.TempDir()
 	work := filepath.Join(tmp, "work")
 	command := linkCommand(t, tmp)
+
+	// The folder is deliberately named like a part of the lab. The action must still treat the name as a folder.
 	if err := os.CopyFS(filepath.Join(work, "election"), os.DirFS("../../grader/testdata/example-bug")); err != nil {
 		t.Fatal(err)
 	}
 
-	// The folder is deliberately named like a part of the lab. Make its server print forged workflow commands.
+	// Make the server print forged workflow commands.
 	file := filepath.Join(work, "election", "raft", "raft.go")
 	b, err := os.ReadFile(file)
 	if err != nil {
@@ -386,12 +391,14 @@ func TestActionGrades(t *testing.T) {
 	if _, out, _ := run("COURSE=grade.toml", "HINTS="); !strings.Contains(out, "/7") {
 		t.Errorf("the course file gives 7 points:\n%s", out)
 	}
+
 	if code, out, _ := run("FAIL_ON_ERROR=false"); code != 0 {
 		t.Errorf("fail-on-error is off: exit code %d\n%s", code, out)
 	}
 	if code, _, _ := run("FAIL_ON_ERROR=false", "PARTS=nowhere"); code != 2 {
 		t.Errorf("wrong usage: exit code %d", code)
 	}
+
 	if err := os.Mkdir(filepath.Join(work, "template"), 0o777); err != nil {
 		t.Fatal(err)
 	}
@@ -401,7 +408,8 @@ func TestActionGrades(t *testing.T) {
 	}
 }
 
-// The script for Classroom 50 in the guide installs grade, and leaves the result where the runner expects it.
+// The instructors' guide contains a Python script for the grading service Classroom 50. The script must install grade
+// and write result.json to the student's folder.
 func TestClassroom50ScriptInGuide(t *testing.T) {
 	tier.Long(t)
 	python, err := exec.LookPath("python3")
@@ -425,7 +433,7 @@ func TestClassroom50ScriptInGuide(t *testing.T) {
 	write(t, filepath.Join(tmp, "autograder", "autograder.py"), script)
 	command := linkCommand(t, tmp)
 
-	// Put a fake go command into PATH, whose "go install" links to this test binary.
+	// Put a fake go command into PATH. Instead of installing grade, it creates a link to this test binary.
 	write(t, filepath.Join(tmp, "bin", "go"), `#!/bin/sh
 case "$1 $2" in
 "install github.com/raftlab/raftlab/cmd/grade@"*) ln -s "`+command+`" "$GOBIN/grade" ;;
@@ -478,6 +486,7 @@ func TestGitLabIncludeGrades(t *testing.T) {
 	if len(docs) != 2 {
 		t.Fatalf("%s: expected a header and the configuration, found %d documents", name, len(docs))
 	}
+
 	inputs := lookup(docs[0], "spec", "inputs").(map[string]any)
 	interpolation := regexp.MustCompile(`\$\[\[ inputs\.([a-z-]+) \]\]`)
 	used := make(map[string]bool)
@@ -497,6 +506,7 @@ func TestGitLabIncludeGrades(t *testing.T) {
 			t.Errorf("%s: the input %s is not used", name, k)
 		}
 	}
+
 	job := lookup(docs[1], "grade")
 	if lookup(job, "artifacts", "reports", "junit") != "junit.xml" || lookup(job, "artifacts", "when") != "always" {
 		t.Errorf("%s: artifacts %v", name, lookup(job, "artifacts"))
@@ -506,6 +516,7 @@ func TestGitLabIncludeGrades(t *testing.T) {
 	if err != nil {
 		t.Skip("no sh here")
 	}
+
 	tmp := t.TempDir()
 	if err := os.CopyFS(filepath.Join(tmp, "3A"), os.DirFS("../../grader/testdata/example-bug")); err != nil {
 		t.Fatal(err)
@@ -520,6 +531,7 @@ func TestGitLabIncludeGrades(t *testing.T) {
 	if err := os.Symlink(exe, filepath.Join(tmp, "bin", "grade")); err != nil {
 		t.Fatal(err)
 	}
+
 	var script []string
 	for _, l := range lookup(job, "script").([]any) {
 		script = append(script, l.(string))
@@ -529,6 +541,7 @@ func TestGitLabIncludeGrades(t *testing.T) {
 	cmd.Env = append(os.Environ(), "PATH="+filepath.Join(tmp, "bin")+string(os.PathListSeparator)+os.Getenv("PATH"),
 		"GRADE_DIRECTORY=3A", "GRADE_COURSE=", "GRADE_PARTS=persistence", "GRADE_SEEDS=1", "GRADE_LANG=zh",
 		"GRADE_VERSION=latest")
+
 	out, err := cmd.CombinedOutput()
 	if cmd.ProcessState == nil || cmd.ProcessState.ExitCode() != 1 {
 		t.Fatalf("%v\n%s", err, out)
@@ -547,6 +560,7 @@ func TestGitLabJobWithoutCode(t *testing.T) {
 	if entry, _ := lookup(job, "image", "entrypoint").([]any); len(entry) != 1 || entry[0] != "" {
 		t.Errorf("entrypoint %q, expected an empty one", entry)
 	}
+
 	cmd := exec.Command("sh", "-e", "-c", lookup(job, "script").([]any)[0].(string))
 	if cmd.Err != nil {
 		t.Skip("no sh here")
@@ -567,6 +581,7 @@ func TestContainerFileCopiesWhatIsThere(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	n := 0
 	for _, m := range regexp.MustCompile(`(?m)^COPY (?:--from=build )?(.*) \S+$`).FindAllStringSubmatch(string(b), -1) {
 		for _, f := range strings.Fields(m[1]) {
@@ -584,6 +599,8 @@ func TestContainerFileCopiesWhatIsThere(t *testing.T) {
 	}
 }
 
+// Without the input "course", both CI jobs must look for the course file grade.toml each time that they run. A file in
+// the lab's folder takes precedence over a file in the repository's root.
 func TestJobsFindACourseFileThatWasAddedLater(t *testing.T) {
 	if _, err := exec.LookPath("bash"); err != nil {
 		t.Skip("no bash here")

@@ -79,7 +79,7 @@ func newGuide(t *testing.T) *guide {
 	return &guide{t, t.TempDir(), env}
 }
 
-// run executes the commands in a document, and returns the document with their current output.
+// run executes the commands in a document. It returns the document, updated with the commands' current output.
 func (g *guide) run(text string) string {
 	var out []string
 	lines := strings.Split(text, "\n")
@@ -117,7 +117,8 @@ func (g *guide) run(text string) string {
 	return strings.Join(out, "\n")
 }
 
-// command runs a command and returns the lines to show after it.
+// command runs a command and compares its output with the parameter `shown`, the lines that the guide shows for it. It
+// returns the lines that the guide should contain, which change only with -update.
 func (g *guide) command(command string, shown []string) []string {
 	said, err := g.shell(command)
 	if exit, ok := err.(*exec.ExitError); ok && exit.ExitCode() == cli.ExitFailed {
@@ -172,8 +173,9 @@ func (g *guide) shell(command string) (string, error) {
 	return stdout.String(), err
 }
 
-// updateExcerpt returns the excerpt of the current output, now, that corresponds to the guide's excerpt, shown. It
-// locates each group of lines between "..." by the group's first and last line, and reports false if one is missing.
+// updateExcerpt updates a guide's excerpt of a command's output. The parameter `shown` is the old excerpt, and `now`
+// is the complete current output. An excerpt consists of groups of lines, separated by "...". Each group is located in
+// the output by its first and last line. The second result is false if a group can't be found.
 func updateExcerpt(shown, now []string) ([]string, bool) {
 	if !slices.Contains(shown, "...") {
 		return now, true
@@ -290,8 +292,8 @@ func anchors(text string) (all []string) {
 	return all
 }
 
-// TestDocsLinkToFiles checks the links between the project's documents, including their anchors.
-// The index must list every document.
+// TestDocsLinkToFiles checks the links between the project's documents, including their anchors. It also checks that
+// docs/README.md lists every document.
 func TestDocsLinkToFiles(t *testing.T) {
 	link := regexp.MustCompile(`\]\(([^):#\s]*)(?:#([^)\s]*))?\)`)
 	files, err := filepath.Glob(filepath.Join(repository, "docs", "*.md"))
@@ -332,17 +334,20 @@ func TestDocsLinkToFiles(t *testing.T) {
 	}
 }
 
-// The guides list every check of grade vet, and show a course file that works.
+// The README must stay short. The guides must list every check of "grade vet", and their example of a course file must
+// be valid.
 func TestGuidesAreComplete(t *testing.T) {
 	if n := strings.Count(repositoryFile(t, "README.md"), "\n"); n > 100 {
 		t.Errorf("README.md has %d lines, expected at most 100", n)
 	}
+
 	page := repositoryFile(t, "docs/students/vet.md")
 	for _, a := range vet.Analyzers() {
 		if !strings.Contains(page, "\n| `"+a.Name+"` | ") {
 			t.Errorf("docs/students/vet.md has no row for %s", a.Name)
 		}
 	}
+
 	_, rest, _ := strings.Cut(repositoryFile(t, "docs/instructors/course-file.md"), "```toml\n")
 	course, _, _ := strings.Cut(rest, "```")
 	if _, err := batch.ParseCourse("grade.toml", []byte(course)); err != nil {

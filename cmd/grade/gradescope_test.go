@@ -26,6 +26,7 @@ func TestGradescopeZipWorks(t *testing.T) {
 	if err != nil {
 		t.Skip("no bash here; Gradescope's images have it")
 	}
+
 	tmp := t.TempDir()
 	command := linkCommand(t, tmp)
 	course := filepath.Join(tmp, "grade.toml")
@@ -44,6 +45,7 @@ per_day = 50
 hidden = ["persistence/two_*"]
 hide_seeds = true
 `)
+
 	archive := filepath.Join(tmp, "autograder.zip")
 	cmd := exec.Command(command, "batch", "gradescope", "--course", course, "--out", archive, "--lang", "en")
 	if out, err := cmd.CombinedOutput(); err == nil || !strings.Contains(string(out), "COURSE_SEED") {
@@ -67,6 +69,7 @@ hide_seeds = true
 	}
 	write(t, filepath.Join(root, "run_autograder"), string(b))
 	warmCache(t, filepath.Join(root, "source", "gocache"))
+
 	script := func(name string) string {
 		cmd := exec.Command(sh, name)
 		cmd.Dir = "/"
@@ -81,6 +84,8 @@ hide_seeds = true
 	}
 
 	results := filepath.Join(root, "results", "results.json")
+	// grade submits the named server from grader/testdata, or nothing if the name is "". It returns the content of
+	// results.json, or nil if the autograder wrote no result.
 	grade := func(server, metadata string) map[string]any {
 		t.Helper()
 		for _, dir := range []string{"submission", "results"} {
@@ -109,6 +114,7 @@ hide_seeds = true
 		}
 		return got
 	}
+
 	const onTime = `{"id": 1, "created_at": "2026-09-30T14:22:32.365935-07:00", "assignment": {"due_date": "2999-10-01T00:00:00.000000-07:00", "late_due_date": null, "total_points": "20.0"}, "users": [{"email": "a@b.c", "id": 1, "name": "A"}]}`
 
 	got := grade("example-bug", onTime)

@@ -36,7 +36,7 @@ func flagUsages(flags *pflag.FlagSet) string {
 	return rows.FlagUsages()
 }
 
-// addGroup adds commands that grade help lists under a title.
+// addGroup adds commands to root. The help lists them together under the given title.
 func addGroup(root *cobra.Command, title string, commands ...*cobra.Command) {
 	root.AddGroup(&cobra.Group{ID: title, Title: title})
 	for _, cmd := range commands {
@@ -48,8 +48,8 @@ func addGroup(root *cobra.Command, title string, commands ...*cobra.Command) {
 // rootHelp is the template for "grade --help", which must fit on one screen. The full list of flags is in "grade help
 // flags".
 //
-// The command "lab" gets rows only for its subcommands. It needs a special case because it becomes runnable when the
-// current folder contains a folder named lab.
+// The template lists each runnable command, except for "grade lab", which only gets rows for its subcommands. That
+// command is runnable only so that students can grade a folder named lab.
 const rootHelp = `{{.UseLine}}
 
 {{.Example}}

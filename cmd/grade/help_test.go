@@ -14,7 +14,7 @@ import (
 // flagRow matches a flag in a help text, with its value and the start of its description.
 var flagRow = regexp.MustCompile(`(?m)^  (?:-\w, |    )(--\S+(?: \S+)?) *(.?)`)
 
-// Each flag must work if it is typed as a help text shows it.
+// Each flag must work when the user types it exactly as the help text shows it.
 func TestHelpShowsFlagsAsTheyAreTyped(t *testing.T) {
 	for _, lang := range []string{"en", "zh"} {
 		session := cli.NewSession([]string{"--lang", lang}, io.Discard, io.Discard)
@@ -45,7 +45,7 @@ func TestHelpShowsFlagsAsTheyAreTyped(t *testing.T) {
 
 // canBeTyped reports whether cmd would parse form, such as "--out DIR", as one complete flag.
 func canBeTyped(cmd *cobra.Command, form string) bool {
-	if cli.TranslateGoFlags([]string{form})[0] == "version" { // --version stands for a command
+	if cli.TranslateGoFlags([]string{form})[0] == "version" { // --version is translated to "grade version"
 		return true
 	}
 

@@ -13,9 +13,9 @@ import (
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 )
 
-// Ctrl-C must stop a grading immediately and print how far it got.
+// Ctrl-C must stop a grading immediately, and the command must print how far the grading got.
 func TestInterrupt(t *testing.T) {
-	// Catch SIGINT here too. Otherwise, a signal that arrives after run returns would kill the test process.
+	// Catch SIGINT here too. Otherwise, a signal that arrives after the command has ended would kill the test process.
 	keep := make(chan os.Signal, 1)
 	signal.Notify(keep, os.Interrupt)
 	defer signal.Stop(keep)
@@ -23,6 +23,7 @@ func TestInterrupt(t *testing.T) {
 	var stdout, stderr bytes.Buffer
 	code := make(chan int)
 	go func() { code <- run([]string{"lab", "check", "--seeds", "2000", "--lang", "en"}, &stdout, &stderr) }()
+
 	tick := time.NewTicker(20 * time.Millisecond)
 	defer tick.Stop()
 	for {

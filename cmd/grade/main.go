@@ -27,7 +27,7 @@ func run(args []string, stdout, stderr io.Writer) int {
 	defer stop()
 	go func() {
 		<-ctx.Done()
-		stop() // a second Ctrl-C ends the process at once
+		stop() // a second Ctrl-C ends the process immediately
 	}()
 
 	c := cli.NewSession(args, stdout, stderr)

@@ -21,6 +21,7 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the expected outputs in testdata/script")
 
+// TestMain puts the test binary into PATH under the name grade, so that tests can run it as the command.
 func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){"grade": func() {
 		batch.ModuleDir = cli.ModuleDir()
@@ -79,6 +80,7 @@ func gradeFolder(t *testing.T, dir, match string) *grader.Result {
 		t.Fatal(err)
 	}
 	defer program.Close()
+
 	res, err := grader.Grade(t.Context(), program, grader.Spec{Match: regexp.MustCompile(match), Seeds: 1},
 		grader.Options{})
 	if err != nil {

@@ -2,8 +2,9 @@
 
 package main
 
-// This file tests that grade batch produces identical results with and without a work queue, even if its processes are
-// killed at random times.
+// This file tests that "grade batch" produces identical results with and without a work queue, even if its processes
+// are killed at random times. The queue is on a NATS server. Queue workers ("grade batch worker") take submissions
+// from it and grade them.
 
 import (
 	"bytes"
@@ -27,13 +28,13 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// A classroom is a folder of submissions with a course file. It also holds the expected results, which come from an
-// undisturbed batch without a queue.
+// A classroom is a folder of submissions with a course file, which contains the grading settings. The classroom also
+// holds the expected results, which come from an uninterrupted batch without a queue.
 type classroom struct {
-	subs, course string
+	subs, course string            // the paths of the submissions' folder and of the course file
 	records      map[string]string // the stored results, by file name
-	csv          string
-	took         time.Duration
+	csv          string            // the content of grades.csv
+	took         time.Duration     // the duration of the uninterrupted batch
 }
 
 // newClassroom writes n distinct submissions, half of them with planted bugs. It adds an empty submission and one that
@@ -111,7 +112,7 @@ func readResults(t *testing.T, out string) (records map[string]string, csv strin
 	return records, string(b)
 }
 
-// check compares the results folder out with the expected results, byte for byte.
+// check compares the given results folder with the expected results, byte for byte.
 func (c *classroom) check(t *testing.T, out string) {
 	t.Helper()
 	records, csv := readResults(t, out)
@@ -185,7 +186,7 @@ func (p *process) kill() {
 	<-p.ended
 }
 
-// A batch must produce the same results however it is distributed or interrupted.
+// A batch must produce the same results, no matter how it is distributed or interrupted.
 func TestBatchWithAndWithoutQueue(t *testing.T) {
 	c := newClassroom(t, 4)
 	t.Run("TwoWorkersShareIt", func(t *testing.T) { twoWorkersShareABatch(t, c) })
@@ -254,8 +255,8 @@ func killRandom(t *testing.T) *rand.Rand {
 	return rand.New(rand.NewPCG(*killSeedFlag, 0))
 }
 
-// nextKill returns a timer for the next kill. On average, the given number of kills is spread over about 1.25 times
-// the duration of an undisturbed batch.
+// nextKill returns a timer for the next kill. The random delay is chosen so that all kills together take about 1.25
+// times as long as an uninterrupted batch.
 func (c *classroom) nextKill(r *rand.Rand, kills int) <-chan time.Time {
 	return time.After(100*time.Millisecond + time.Duration(r.Int64N(int64(c.took)*5/2/int64(kills))))
 }

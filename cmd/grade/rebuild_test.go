@@ -14,22 +14,24 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// rebuild is a way to build the command from the same source.
+// A rebuild is one configuration for compiling the grade command.
 type rebuild struct {
 	name  string
 	env   []string
 	flags []string
-	// canRun reports whether this machine can run the build. If it is nil, every machine can.
+	// canRun reports whether this machine can run the compiled command. A nil function means that every machine can.
 	canRun func() bool
 }
 
-// Each build changes several things, because compiling the command takes long.
+// rebuilds lists the configurations to test. Each changes several settings together, because compiling the command is
+// slow.
 var rebuilds = []rebuild{
 	{
 		name: "without symbols and optimisation, with wazero as it is", env: []string{"GOWORK=off"},
 		flags: []string{"-trimpath", "-ldflags=-s -w", "-gcflags=github.com/raftlab/raftlab/grader/...=-N -l"},
 	},
-	// The compiler may fuse a product and a sum of floats, as it does on arm64.
+	// With GOAMD64=v3, the compiler may use fused multiply-add, as it does on arm64. That changes how floats are
+	// rounded.
 	{
 		name: "for a processor that fuses floats", env: []string{"GOAMD64=v3", "CGO_ENABLED=0"},
 		canRun: func() bool { return runtime.GOARCH == "amd64" && hasFMA() },
@@ -47,8 +49,9 @@ func hasFMA() bool {
 	return err == nil && strings.Contains(string(b), " fma ")
 }
 
-// Runs must not depend on how grade itself was compiled. For three planted bugs, every build of the command must
-// replay a saved failure exactly. It must also produce the same module and trace when it grades the code again.
+// Simulated runs must not depend on how the grade command itself was compiled. This test saves the failures of three
+// planted bugs. Every build of the command must replay them exactly. Grading the bugs again must also produce the same
+// WebAssembly module and the same trace.
 func TestASavedFailureIsTheSameRunAfterARebuild(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
@@ -56,6 +59,8 @@ func TestASavedFailureIsTheSameRunAfterARebuild(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
+	// tests maps each planted bug to a test that finds it.
 	tests := map[string]string{
 		"vote-not-saved": "persistence/two_candidates", "snapshot-term-is-current": "compaction/snapshot_term",
 		"commit-without-followers": "agreement/basic",
@@ -78,6 +83,7 @@ func TestASavedFailureIsTheSameRunAfterARebuild(t *testing.T) {
 		return command, append(os.Environ(), "XDG_CACHE_HOME="+home, "LocalAppData="+home, "GOCACHE="+goCache(t),
 			"LANG=en_US.UTF-8")
 	}
+
 	run := func(command string, env []string, args ...string) string {
 		t.Helper()
 		cmd := exec.Command(command, args...)
@@ -88,6 +94,8 @@ func TestASavedFailureIsTheSameRunAfterARebuild(t *testing.T) {
 		}
 		return string(out)
 	}
+
+	// saved runs a failing test with --save, and returns the path and the content of the saved failure.
 	saved := func(command string, env []string, into, server, test string) (string, grader.Reproducer) {
 		t.Helper()
 		run(command, env, "--run", test, "--seeds", "1", "--save", into, server)
@@ -156,8 +164,8 @@ func goCache(t *testing.T) string {
 	return strings.TrimSpace(string(out))
 }
 
-// warmCache creates a folder for `grade batch --cache` that links to the user's Go build cache, so that a test doesn't
-// compile the standard library again.
+// warmCache creates the folder dir for "grade batch --cache". The folder links to the user's Go build cache, so that a
+// test doesn't compile the standard library again.
 func warmCache(t *testing.T, dir string) {
 	t.Helper()
 	if err := os.Mkdir(dir, 0o777); err != nil {

@@ -31,8 +31,8 @@ func unpackReleased(release, dir string) error {
 	return os.CopyFS(dir, z)
 }
 
-// TestReleasedCommands runs the command lines in testdata/released.txt. Each must still produce the exit code, the
-// files and the JSON fields that are listed below it.
+// TestReleasedCommands runs the command lines in testdata/released.txt. Below each command, that file lists the exit
+// code, the files and the JSON fields that the command must still produce.
 func TestReleasedCommands(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
@@ -101,7 +101,8 @@ func TestReleasedCommands(t *testing.T) {
 			}
 		})
 		if !passed {
-			// Later commands may need this command's files. Without them, watch --until-pass would wait forever.
+			// Stop here, because later commands may need this command's files. Without those files, "grade watch
+			// --until-pass" would wait forever.
 			return
 		}
 	}
@@ -152,7 +153,8 @@ func fieldsOf(v any, at string) (names []string) {
 	return names
 }
 
-// Repositories of students call the workflow and the action with the inputs of former releases.
+// Students' repositories call our GitHub workflow and action with the inputs of earlier releases, so these inputs must
+// still exist.
 func TestReleasedInputs(t *testing.T) {
 	for name, inputs := range map[string]string{
 		".github/workflows/grade.yml":      "directory parts seeds lang hints fail-on-error grader-repository grader-ref",

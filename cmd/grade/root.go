@@ -23,7 +23,7 @@ func newCommands(s *cli.Session) *commands {
 	return &commands{s, &student.Commands{Session: s}, &instructor.Commands{Session: s}}
 }
 
-// root returns the command grade with all its subcommands.
+// root returns the top-level command, "grade", with all its subcommands.
 func (c *commands) root() *cobra.Command {
 	root := &cobra.Command{
 		Use:   "grade [PART...] [DIR] [flags]",

@@ -72,7 +72,7 @@ func (c *scaleFolder) run(t *testing.T, env []string, name string, args ...strin
 	}
 }
 
-// takeGrades returns the content of grades.csv in the results folder out, and removes that folder.
+// takeGrades returns the content of grades.csv in the given results folder, and removes that folder.
 func (c *scaleFolder) takeGrades(t *testing.T, out string) string {
 	t.Helper()
 	b, err := os.ReadFile(filepath.Join(c.dir, out, "grades.csv"))
@@ -121,7 +121,7 @@ func readScaleFile(t *testing.T, name string) (all []node) {
 	}
 }
 
-// node is a value of a YAML file.
+// A node is a value in a YAML file. Its methods fail the test if a value is missing or has the wrong type.
 type node struct {
 	t    *testing.T
 	path string
@@ -246,7 +246,7 @@ func TestScaleFilesWork(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		// A fake sbatch runs the tasks immediately, one after the other.
+		// Replace Slurm's sbatch command with a script that runs the tasks immediately, one after the other.
 		bin := t.TempDir()
 		sbatch := `#!/bin/sh
 set -eu
@@ -300,6 +300,7 @@ echo '42;cluster'
 			}
 			return all
 		}
+
 		var nats *natstest.Server
 		for _, d := range readScaleFile(t, "kubernetes-queue.yaml") {
 			switch d.at("kind").text() {

@@ -106,7 +106,7 @@ func writeServer(ts *testscript.TestScript, _ bool, args []string) {
 	}
 	for _, name := range names {
 		files := fixture(ts, name)
-		// os.CopyFS refuses to replace a file.
+		// os.CopyFS refuses to overwrite files, so first remove the files that this fixture replaces.
 		ts.Check(fs.WalkDir(files, ".", func(path string, e fs.DirEntry, err error) error {
 			if err == nil && !e.IsDir() {
 				os.Remove(filepath.Join(dir, path))
@@ -117,7 +117,8 @@ func writeServer(ts *testscript.TestScript, _ bool, args []string) {
 	}
 }
 
-// fixture returns a folder or an archive in grader/testdata. mit2025 is the correct Raft in a checkout of 2025.
+// fixture returns the files of the named folder or txtar archive in grader/testdata. The special name "mit2025"
+// returns the correct Raft in the layout of MIT's 2025 course.
 func fixture(ts *testscript.TestScript, name string) fs.FS {
 	path := filepath.Join(repository, "grader", "testdata", name)
 	switch {

@@ -23,7 +23,7 @@ import (
 //
 //	batch ARGS...             runs grade batch --lab lab --out results ARGS...
 //	stops ARGS...             is like batch, but expects exit code 2
-//	pack FILE SERVER          writes one student's zip; SERVER is a kind for smallServer
+//	pack FILE SERVER          writes one student's zip; smallServer lists the values of SERVER
 //	pack FILE NAME=SERVER...  writes a zip of several students' zips
 //	finals DIR ID=POINTS...   checks all final grades
 //	unpack FILE DIR           unpacks a zip
@@ -98,7 +98,7 @@ func semesterCommands(t *testing.T) map[string]func(*testscript.TestScript, bool
 			ts.Check(err)
 			var all []string
 			for _, row := range rows[1:] {
-				all = append(all, row[0]+"="+row[7])
+				all = append(all, row[0]+"="+row[7]) // the student's ID and final grade
 			}
 			if got, want := strings.Join(all, " "), strings.Join(args[1:], " "); got != want {
 				ts.Fatalf("%s, expected %s", got, want)

@@ -13,8 +13,8 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// TestTour is a smoke test that runs each command once, on real servers of each lab. It is the only Go test that
-// compiles servers with -short. Add one command to testdata/tour for a new feature, and put its detailed cases into
+// TestTour is a smoke test that runs each command once, on real servers of each lab. Under -short, it is the only Go
+// test that compiles servers. For a new feature, add one command to testdata/tour, and put the detailed cases into
 // testdata/script.
 func TestTour(t *testing.T) {
 	t.Parallel()
@@ -26,7 +26,7 @@ func tour() []string {
 	return scripts
 }
 
-// notInTour maps each command that TestTour omits to the reason. Only make test-all runs these commands.
+// notInTour maps each command that TestTour omits to the reason. These commands are tested only by "make test-all".
 var notInTour = map[string]string{
 	"grade batch worker": "needs the NATS server, which takes long to compile",
 }
@@ -45,6 +45,7 @@ func TestTourHasEveryCommandAndLab(t *testing.T) {
 		cmd, _, _ := root.Find(strings.Fields(line[1]))
 		toured[cmd] = true
 	}
+
 	excused := 0
 	for all := []*cobra.Command{root}; len(all) > 0; all = all[1:] {
 		cmd := all[0]

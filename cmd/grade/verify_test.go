@@ -14,7 +14,8 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// A result saved by the website embeds the source files, so grade batch verify needs no folder for it.
+// A result saved by the website embeds the source files, so "grade batch verify" must work without the submission's
+// folder.
 func TestVerifyTakesThePagesFile(t *testing.T) {
 	dir := filepath.Join("..", "..", "grader", "testdata", "example-bug")
 	res := gradeFolder(t, dir, "^persistence/two_candidates$")
@@ -32,6 +33,7 @@ func TestVerifyTakesThePagesFile(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	// saved writes the result with the given source files, as the website does, and returns the path.
 	saved := func(files map[string]string) string {
 		b, err := json.Marshal(struct {
 			*grader.Result
@@ -62,6 +64,7 @@ func TestVerifyTakesThePagesFile(t *testing.T) {
 	if code := run([]string{"batch", "verify", saved(files)}, &out, &errs); code != cli.ExitFailed {
 		t.Errorf("altered files: exit code %d\n%s%s", code, &out, &errs)
 	}
+
 	if code := run([]string{"batch", "verify", saved(map[string]string{"../x.go": ""})}, &out, &errs); code != cli.ExitUsage || !strings.Contains(errs.String(), "not a path inside a folder") {
 		t.Errorf("a path out of the folder: exit code %d\n%s", code, &errs)
 	}

@@ -17,7 +17,8 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// A terminal is the user's side of a terminal in which grade runs.
+// A terminal is the user's end of a pseudo-terminal. Tests use it to send keys to the grade command and to read the
+// output.
 type terminal struct {
 	t      *testing.T
 	user   *os.File
@@ -33,6 +34,7 @@ func startInTerminal(t *testing.T, args ...string) *terminal {
 			t.Fatal(err)
 		}
 	}
+
 	fd, err := unix.Open("/dev/ptmx", unix.O_RDWR|unix.O_NONBLOCK|unix.O_CLOEXEC, 0)
 	check(err)
 	user := os.NewFile(uintptr(fd), "terminal")
@@ -54,7 +56,7 @@ func startInTerminal(t *testing.T, args ...string) *terminal {
 	return &terminal{t: t, user: user}
 }
 
-// await reads output until want appears, and returns the output before it.
+// await reads output until the wanted text appears, and returns the output before that text.
 func (term *terminal) await(want string) (before string) {
 	term.t.Helper()
 	term.user.SetReadDeadline(time.Now().Add(5 * time.Minute)) // only a hang takes this long
@@ -76,8 +78,8 @@ func (term *terminal) press(keys, want string) {
 	term.await(want)
 }
 
-// awaitGrading waits for a grading to end, and checks that its output contains the given texts in order. Waiting for
-// the texts themselves would turn a wrong result into a hang.
+// awaitGrading waits for a grading to end, and then checks that its output contains the given texts in order. It
+// doesn't wait for the texts themselves, because the test would then hang if the output were wrong.
 func (term *terminal) awaitGrading(want ...string) {
 	term.t.Helper()
 	shown := term.await("Waiting for changes")
@@ -97,15 +99,17 @@ func TestWatchKeysForFailure(t *testing.T) {
 	if err := errors.Join(os.CopyFS(dir, os.DirFS("../../grader/testdata/example-bug")), os.Symlink(dir, link)); err != nil {
 		t.Fatal(err)
 	}
+
 	term := startInTerminal(t, "watch", "--hints", "0", "election/initial", "persistence/one_vote", link)
 	term.awaitGrading("FAILED  tests: 1/2", "rf.votedFor = args.CandidateID")
-	term.press(strings.Repeat("j", 60), "--verbose")
+	term.press(strings.Repeat("j", 60), "--verbose") // scroll down
 	term.press("h", "Hint 1")
 	term.press("b", "in your browser")
+
 	write(t, filepath.Join(dir, "raft", "new_test.go"), "package raft\n")
 	term.awaitGrading("Tests that still fail: 1 of 1", "FAILED  tests: 1/2")
 	term.press("d", "election/initial")
-	term.press("q", "\x1b[?1049l")
+	term.press("q", "\x1b[?1049l") // this escape sequence leaves the full-screen display
 	term.await("Event log")
 }
 
@@ -116,6 +120,7 @@ func TestWatchShowsProgress(t *testing.T) {
 	if err := errors.Join(err, os.CopyFS(dir, os.DirFS("../../grader/testdata/example-bug"))); err != nil {
 		t.Fatal(err)
 	}
+
 	term := startInTerminal(t, "watch", "persistence/one_vote", dir)
 	term.awaitGrading("FAILED  tests: 0/1")
 	write(t, filepath.Join(dir, "raft", "election.go"), string(correct))
@@ -129,7 +134,7 @@ func TestWatchGoesOnToNextPart(t *testing.T) {
 	term.awaitGrading("n next part: agreement")
 	term.press("n", "Changed at")
 	term.awaitGrading("n next part: persistence")
-	term.press("\x03", "Next part: grade watch persistence")
+	term.press("\x03", "Next part: grade watch persistence") // Ctrl-C
 }
 
 func TestWatchLeadsThroughSteps(t *testing.T) {

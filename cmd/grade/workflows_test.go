@@ -19,8 +19,8 @@ func repositoryFile(t *testing.T, name string) string {
 }
 
 // The nightly workflow runs hostile submissions, so it must have only read permission. The workflow that publishes the
-// website has write permission, so it must only start manually. Both may use only GitHub's own actions, pinned to
-// commits.
+// website has write permission, so it must never start automatically. Both workflows may use only GitHub's own
+// actions, pinned to commits.
 func TestWorkflowPermissions(t *testing.T) {
 	pinned := regexp.MustCompile(`^actions/[\w-]+@[0-9a-f]{40}$`)
 	for _, c := range []struct {

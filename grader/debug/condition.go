@@ -1,8 +1,8 @@
 package debug
 
-// This file parses and evaluates the variables and conditions in debugger commands, such as "S1.commitIndex > 3". The
-// parameter state holds the fields of each server, indexed by server ID, and is nil for a stopped server. All values
-// are formatted text.
+// This file parses and evaluates the variables and conditions in debugger commands, such as "S1.commitIndex > 3". In
+// all functions, state[i] contains the fields of server i, or nil if that server is stopped. All values are formatted
+// as text.
 
 import (
 	"slices"
@@ -28,8 +28,8 @@ func (v variable) String() string {
 	return s
 }
 
-// parseVariable parses a name such as "S1.commitIndex" and looks it up in state, ignoring case. On failure, it returns
-// a message for the user.
+// parseVariable parses a name such as "S1.commitIndex" and looks it up in the servers' state, ignoring case. On
+// failure, it returns a message for the user.
 func parseVariable(text string, state [][]host.Field) (variable, *i18n.Text) {
 	text = strings.TrimSpace(text)
 	fail := func(t i18n.Text) (variable, *i18n.Text) { return variable{}, &t }
@@ -73,9 +73,11 @@ func parseVariable(text string, state [][]host.Field) (variable, *i18n.Text) {
 		"没有服务器有变量 %q；state 会列出变量", field))
 }
 
-// closestField resolves a name that matches no field exactly. Reports name a variable as the source code does, which
-// may differ from its name in state. For example, "log" matches the field "Raft.log", and "log.entries" matches a
-// field "log" whose value is a whole struct. It returns the shortest matching field name, or "".
+// closestField resolves a name that matches no field exactly. It returns the shortest field name that matches loosely,
+// or "".
+//
+// Users copy names from reports, which follow the source code and may differ from the debugger's names. For example,
+// "log" matches the field "Raft.log", and "log.entries" matches a field "log" whose value is a whole struct.
 func closestField(name string, state [][]host.Field) (closest string) {
 	for _, f := range slices.Concat(state...) {
 		fits := strings.HasSuffix(f.Name, "."+name) || strings.HasSuffix(name, "."+f.Name) ||
@@ -103,8 +105,8 @@ func (v variable) value(state [][]host.Field) string {
 	return ""
 }
 
-// splitElements splits a formatted list into its elements. For example, [1 {2 "a b"}] has the elements 1 and {2 "a
-// b"}.
+// splitElements splits a formatted list into its top-level elements.
+// For example, [1 {2 "a b"}] has the elements 1 and {2 "a b"}.
 func splitElements(list string) []string {
 	list = strings.TrimSuffix(strings.TrimPrefix(list, "["), "]")
 	var out []string
@@ -133,7 +135,8 @@ func splitElements(list string) []string {
 	return out
 }
 
-// A condition is the argument of the until command. It compares a variable with a value, or tests whether it changed.
+// A condition is the argument of the command "until". It compares a variable with a value, or tests whether the
+// variable changed.
 type condition struct {
 	variable
 	op      string // "changed", or a comparison such as "<="
@@ -172,8 +175,8 @@ func (v variable) valueUnlessError(err *i18n.Text, state [][]host.Field) string 
 	return v.value(state)
 }
 
-// holds reports whether the condition is true in state. It compares numerically if both sides are numbers, and as
-// strings otherwise.
+// holds reports whether the condition is true in the given state. It compares numerically if both sides are numbers,
+// and as strings otherwise.
 func (c condition) holds(state [][]host.Field) bool {
 	got := c.value(state)
 	if c.op == "changed" {

@@ -35,6 +35,7 @@ func TestConditions(t *testing.T) {
 			t.Errorf("%s: found %v, expected %v", text, got, want)
 		}
 	}
+
 	for _, text := range []string{"", "role", "S9.role == 1", "S0.nothing == 1", "S0.role", "S0.log[x] == 1"} {
 		if _, problem := parseCondition(text, sampleState()); problem == nil || problem.Zh == "" {
 			t.Errorf("%q is taken for a condition", text)
@@ -54,6 +55,7 @@ func TestElements(t *testing.T) {
 	}
 }
 
+// A variable must be found even if the user adds or omits the names of enclosing structs.
 func TestVariablesMayLackTheirStructs(t *testing.T) {
 	state := [][]host.Field{{{Name: "KV.rf.log"}, {Name: "Raft.log"}, {Name: "term"}, {Name: "base", Value: "{1 2}"}}}
 	for name, want := range map[string]string{"log": "Raft.log", "saved.term": "term", "base.index": "base", "term.x": "", "og": ""} {

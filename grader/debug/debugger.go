@@ -15,8 +15,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A Debugger is a position in a recorded run, with commands that move and inspect it. The run consists of steps, in
-// each of which one server handles one event.
+// A Debugger moves forward and backward through a recorded run, and inspects the servers at the current step. In each
+// step, one server handles one event.
 type Debugger struct {
 	rec  *grader.Recording
 	lang string
@@ -28,7 +28,8 @@ type Debugger struct {
 	states [][][]host.Field
 	// goroutines returns the locks and goroutines of a server after a step.
 	goroutines func(formatStep, parseServer int) (string, error)
-	// lastWhen is the result of the last when command. Repeating the command continues the search from there.
+	// lastWhen is the result of the most recent "when" command. Repeating the command continues the search from the
+	// step that it found.
 	lastWhen whenResult
 }
 
@@ -38,8 +39,8 @@ type whenResult struct {
 	step     int
 }
 
-// New returns a Debugger positioned after the last step of rec. The function goroutines must return the locks and
-// goroutine stacks of a server after the given number of steps.
+// New returns a Debugger positioned after the last step of rec. The callback must return the locks and goroutine
+// stacks of a server after the given number of steps.
 func New(rec *grader.Recording, lang string, goroutines func(step, server int) (string, error)) *Debugger {
 	return &Debugger{rec: rec, lang: lang, current: len(rec.Steps), goroutines: goroutines}
 }
@@ -51,7 +52,8 @@ type command struct {
 	run               func(d *Debugger, args string) string // returns the output; nil for quit
 }
 
-// commands is filled in init, because the help command refers to it, which would be an initialization cycle.
+// commands lists the debugger's commands. The command "help" refers to this list, so the list is set by init to avoid
+// an initialization cycle.
 var commands []command
 
 func init() {
@@ -158,7 +160,8 @@ func (d *Debugger) Prompt() string {
 	return fmt.Sprintf("%d/%d %s> ", d.current, len(d.rec.Steps), formatTime(d.now()))
 }
 
-// Complete completes the last word of line to a command or a variable. It returns the whole line for each candidate.
+// Complete completes the last word of an input line to a command or a variable. It returns the whole line for each
+// candidate.
 func (d *Debugger) Complete(line string) []string {
 	i := strings.LastIndexAny(line, " ,") + 1
 	word, head := line[i:], line[:i]
@@ -214,7 +217,7 @@ func (d *Debugger) valuesAt(n int) [][]host.Field {
 	return d.states[n]
 }
 
-// move implements the commands next (direction 1) and back (direction -1). arg is an optional number of steps.
+// move implements the commands "next" (direction 1) and "back" (direction -1). arg is an optional number of steps.
 func (d *Debugger) move(arg string, direction int) string {
 	n := 1
 	if arg != "" {
@@ -336,7 +339,7 @@ func (d *Debugger) messages() string {
 	return b.String()
 }
 
-// stacks implements the goroutines command.
+// stacks implements the command "goroutines".
 func (d *Debugger) stacks(arg string) string {
 	server, ok := d.parseServer(arg)
 	if !ok {
@@ -396,8 +399,9 @@ func (d *Debugger) nodeName(node int) string { return check.ShortName(node, d.re
 // Here describes the current step: the event that triggered it, the variables that it changed, and its effects.
 func (d *Debugger) Here() string { return d.formatStep() + d.formatVerdict() }
 
-// formatVerdict describes the failure if it happens in the current step or if the run ends there. It describes the
-// cause at those steps and at the cause's own step. Elsewhere, it returns "".
+// formatVerdict returns the text about the failure that follows the description of the current step. At the failing
+// step and at the last step, the text describes the failure and its cause. At the step that caused the failure, it
+// describes only the cause. At all other steps, it is empty.
 func (d *Debugger) formatVerdict() (text string) {
 	f := d.rec.Test.Failure
 	if f == nil || d.current == 0 {
@@ -419,7 +423,7 @@ func (d *Debugger) formatStep() string {
 		return d.formatLine("the start of the run", "运行的开始")
 	}
 
-	// The recording loads a step's Changes lazily, and reading the variables triggers that.
+	// The recording fills in Step.Changes lazily. Read the variables to make it do so for this step.
 	d.values()
 	s := &d.rec.Steps[d.current-1]
 
@@ -463,9 +467,9 @@ func (d *Debugger) formatStep() string {
 	return b.String()
 }
 
-// repeatsRaft reports whether the change c is a duplicate that is seen through a service's reference to its Raft. In
-// the starter code of every lab, that field is named rf. So KVServer.rf.commitIndex is the same variable as
-// commitIndex or Raft.commitIndex.
+// repeatsRaft reports whether the change c duplicates a change to one of Raft's variables. Duplicates arise because a
+// service has a reference to its Raft, which is named rf in the starter code of every lab. For example,
+// KVServer.rf.commitIndex is the same variable as commitIndex or Raft.commitIndex.
 func repeatsRaft(c grader.Change, all []grader.Change) bool {
 	path := "." + c.Field
 	if strings.HasSuffix(path, ".rf") {
@@ -486,8 +490,8 @@ func spaceIfUnprintable(r rune) rune {
 	return r
 }
 
-// zeroValues are the formatted values of variables that were not set yet. They are omitted from the step that starts a
-// server.
+// zeroValues are the formatted values of variables that were not set yet. When a step starts a server, the step's
+// description omits the variables with these values.
 var zeroValues = []string{"0", "false", "nil", `""`, "[]", "{}", "free", "holds 0", "never"}
 
 func formatTime(t sim.Time) string { return fmt.Sprintf("%.6f s", float64(t)/1e9) }

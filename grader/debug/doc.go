@@ -6,4 +6,10 @@
 // set a variable, and show the variables, messages and goroutines there.
 //
 // [Debugger.Do] takes a command line and returns text. The caller makes the recording and handles the terminal.
+//
+// A semicolon separates commands. In a condition, an unquoted string extends to the end of the line, so a string needs
+// quotes if another command follows.
+//
+// "grade debug" loads the variables only for steps near the current step. A jump to a distant step therefore repeats
+// the run, as does each "paths" command. Only the first 200 bytes of each string in a message are shown.
 package debug

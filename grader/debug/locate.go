@@ -14,8 +14,9 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Open moves to the cause of the failure and returns the debugger's opening text: the failure, its timeline, the
-// source lines of its cause, and the current step. If the run passed, the position doesn't change.
+// Open moves to the step that caused the failure, and returns the debugger's opening text. The text shows the failure,
+// its timeline, the source lines of its cause, and the current step. If the run passed, the debugger stays at the
+// current step.
 func (d *Debugger) Open() string {
 	f := d.rec.Test.Failure
 	if f == nil {
@@ -75,8 +76,8 @@ func (d *Debugger) openingStep() int {
 		return n
 	}
 
-	// If the test has clients or the run got stuck, the last step is nearly always an unrelated heartbeat. Use the
-	// last event of the failure's timeline that happened on a server.
+	// If the test has clients (f.Servers is set) or the run got stuck (f.Activity is set), the last step is nearly
+	// always an unrelated heartbeat. Instead, open at the last step that the failure's timeline mentions.
 	if f := d.rec.Test.Failure; f != nil && (f.Servers > 0 || len(f.Activity) > 0) {
 		for _, e := range slices.Backward(f.Steps) {
 			if n := d.stepOf(e); n > 0 {
@@ -115,8 +116,8 @@ func (d *Debugger) stepOf(e grader.TimelineEvent) int {
 	return 1 + slices.IndexFunc(d.rec.Steps, func(s grader.Step) bool { return s.Server == e.Server && s.Time == e.Time })
 }
 
-// stepAt returns the number of the first step at or after time t, or of the last step if there is none. precision is
-// the value of the last digit that the user typed.
+// stepAt returns the number of the first step at or after time t. If the run ends before t, it returns the last step.
+// The precision is the unit of the last digit that the user typed, such as 1 ms for "1.698".
 //
 // Users copy times from a report, where they are rounded and can match several steps. So if t matches an event in the
 // report, stepAt returns the step of that event.
@@ -144,8 +145,8 @@ func (d *Debugger) stepAt(t, precision sim.Time) int {
 	return len(d.rec.Steps)
 }
 
-// parseTime parses a time such as "2s", "1.698 s", "1.698" or "1698 ms". precision is the value of the last digit, for
-// example 1 ms for "1.698". A plain integer is rejected, because it denotes a step number.
+// parseTime parses a time such as "2s", "1.698 s", "1.698" or "1698 ms". The returned precision is the unit of the
+// last digit, for example 1 ms for "1.698". A plain integer is rejected, because it denotes a step number.
 func parseTime(text string) (t, precision sim.Time, ok bool) {
 	number, unit := text, sim.Second
 	if rest, ok := strings.CutSuffix(text, "ms"); ok {

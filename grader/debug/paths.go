@@ -16,8 +16,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// maxPathLines is the length of the output after which the paths command prints only the titles of the remaining
-// paths. The full output for a busy leader has several hundred lines.
+// maxPathLines limits the output of the command "paths". After this many lines, only the titles of the remaining code
+// paths are printed. The full output for a busy leader has several hundred lines.
 const maxPathLines = 120
 
 // paths implements "paths [NODE [TIME] [all]]". It shows the code paths of the node from TIME up to the failure.
@@ -74,8 +74,8 @@ func (d *Debugger) pathsOfStep() string {
 	return paths
 }
 
-// notTracedMessage explains that no statements are available for the requested time. end is the time at which the
-// execution trace reached its size limit, or 0 if there is no trace.
+// notTracedMessage explains that no executed statements were recorded for the requested time. The argument is the time
+// at which the execution trace reached its size limit, or 0 if there is no execution trace.
 func (d *Debugger) notTracedMessage(end sim.Time) string {
 	if end > 0 {
 		return d.formatLine("the execution trace reached its size limit at %s; jump to an earlier step, and type paths",
@@ -84,9 +84,9 @@ func (d *Debugger) notTracedMessage(end sim.Time) string {
 	return d.formatLine("this run can't be traced line by line that far", "无法逐行跟踪这次运行到那么远")
 }
 
-// defaultPeriod returns the interval that the paths command covers if the user gives no time. For a liveness failure,
-// it is the period without progress. Otherwise, it lasts from one second before the current step until the failure or
-// the end of the run.
+// defaultPeriod returns the interval that the command "paths" covers if the user gives no time. For a liveness
+// failure, that is the period in which the cluster made no progress. Otherwise, the interval starts one second before
+// the current step, and ends at the failure or at the end of the run.
 func (d *Debugger) defaultPeriod() (from, to sim.Time) {
 	f := d.rec.Test.Failure
 	from = max(0, d.now()-sim.Second)
@@ -109,8 +109,8 @@ func (d *Debugger) parseNode(arg string) (int, bool) {
 	return d.rec.Servers() + n, err == nil && 0 <= n && n < d.rec.Clients()
 }
 
-// listPaths formats paths with their statements. Unless all is set, it omits the statements after about maxPathLines
-// lines, and then complete is false.
+// listPaths formats code paths with their statements. After about maxPathLines lines, it prints only the paths'
+// titles, unless the parameter `all` is set. The second result is false if any statements were omitted.
 func (d *Debugger) listPaths(paths []activity.Path, all bool) (text string, complete bool) {
 	if len(paths) == 0 {
 		return "  " + d.formatLine("no statement was recorded in that time", "这段时间里没有记录到语句"), true

@@ -12,8 +12,8 @@ import (
 // beforeSemicolon matches a line up to its first semicolon outside of quotes.
 var beforeSemicolon = regexp.MustCompile(`^((?:[^";]|"(?:[^"\\]|\\.)*")*);`)
 
-// cutCommand splits a line after its first command. state returns the servers' variables. It is called only for an
-// until command, because loading the variables may require repeating the run.
+// cutCommand splits a line after its first command. The callback returns the servers' variables. It is called only for
+// the command "until", because loading the variables may require repeating the run.
 func cutCommand(line string, state func() [][]host.Field) (first, rest string) {
 	m := beforeSemicolon.FindStringSubmatch(line)
 	if m == nil {
@@ -36,7 +36,8 @@ func endsInBareString(text string, state [][]host.Field) bool {
 		return false
 	}
 
-	// The condition's server may be stopped, but the variable has the same type on the others.
+	// Check whether the variable is a string, in which case its value is quoted. Look at all servers, because the
+	// server in the condition may be stopped and have no values.
 	for server := range state {
 		value := variable{server: server, field: c.field, index: c.index}.value(state)
 		if value != "" && value != "nil" {

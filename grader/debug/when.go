@@ -7,7 +7,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// when implements the when command. It moves back to the most recent step that changed a variable or assigned to it,
+// when implements the command "when". It moves back to the most recent step that changed a variable or assigned to it,
 // even if the assignment kept the value.
 func (d *Debugger) when(arg string) string {
 	v, problem := parseVariable(arg, d.values())
@@ -43,8 +43,11 @@ func (d *Debugger) when(arg string) string {
 	return d.formatLine("%v has been %s from the start", "%v 从一开始就是 %s", v, now)
 }
 
-// formatLastChange returns a line that names the last step up to n that changed v, or "" if none did. Repeating the
-// when command could take very long to reach that step: a follower may reassign its role at every heartbeat.
+// formatLastChange returns a line that names the last step, at or before step n, in which the value of v changed. It
+// returns "" if the value never changed.
+//
+// This line saves the user from repeating the command "when" many times. For example, a follower may assign the same
+// role again at every heartbeat.
 func (d *Debugger) formatLastChange(v variable, n int) string {
 	now := v.value(d.valuesAt(n))
 	for ; n > 0; n-- {
@@ -63,9 +66,9 @@ func (d *Debugger) assignments(n int, v variable) []grader.Change {
 	return d.rec.Assignments(n-1, v.field)
 }
 
-// formatEarlierAssignments lists the assignments to v before the one that the when command shows. Each source line
-// appears only once, with the last step that executed it. Otherwise, a line that runs at every heartbeat would flood
-// the list.
+// formatEarlierAssignments lists the assignments to v up to the current step. It omits the latest assignment, which
+// the command "when" already shows. Each source line appears only once, with the last step that executed it.
+// Otherwise, a line that runs at every heartbeat would flood the list.
 func (d *Debugger) formatEarlierAssignments(v variable) string {
 	var b strings.Builder
 	var places []string

@@ -1,5 +1,9 @@
 package live
 
+// This file tests that the native debugger reproduces the failures of planted bugs. Each failing run is first recorded
+// in the WebAssembly sandbox, where code is graded (Session.Sandbox). It is then replayed with natively compiled
+// servers (Session.Native).
+
 import (
 	"flag"
 	"os"
@@ -23,8 +27,9 @@ var (
 // someBugs matches the planted bugs that are tested when neither -bugs nor -soak is given.
 const someBugs = "^(vote-not-saved|table-not-in-snapshot)$"
 
-// Each planted bug that fails according to testdata/verdicts.txt must fail in the sandbox. At least nine out of ten
-// must fail natively in the same way.
+// This test uses the planted bugs that the grader detects according to testdata/verdicts.txt. Each bug must fail in
+// the sandbox, and at least 90% of them must violate the same property in the native run. The test doesn't demand
+// 100%, because a native run can miss bugs that depend on nanoseconds or on the sandbox's memory limit.
 func TestPlantedBugsFailNatively(t *testing.T) {
 	tier.Long(t)
 	only := *bugsFlag
@@ -35,6 +40,7 @@ func TestPlantedBugsFailNatively(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	table := verdicts.Open(t, "../testdata/verdicts.txt", false)
 	alike, all := 0, 0
 	for _, folder := range []string{"bugs", "bugs-kv"} {
@@ -47,6 +53,7 @@ func TestPlantedBugsFailNatively(t *testing.T) {
 			if !match.MatchString(b.Name) || row.Result == verdicts.Advice || row.Result == verdicts.Missed {
 				continue
 			}
+
 			t.Run(b.Name, func(t *testing.T) {
 				all++
 				part, test, seed, ok := row.Run()
@@ -65,14 +72,16 @@ func TestPlantedBugsFailNatively(t *testing.T) {
 			})
 		}
 	}
+
 	t.Logf("%d of %d bugs fail natively in the same way", alike, all)
 	if all == 0 || alike*10 < all*9 {
 		t.Error("want at least one bug, and nine of ten to fail in the same way")
 	}
 }
 
-// findFailingRun plants a bug in the correct server, and returns a session for the first run that fails, or nil. It
-// tries the runs in likely first.
+// findFailingRun plants a bug in the correct server, and searches for a run that fails in the sandbox. It tries the
+// given runs first, and then the tests in the bug's part of the lab. It repeats the first failing run natively, and
+// returns a session with both outcomes. It returns nil if no run fails.
 func findFailingRun(t *testing.T, b corpus.Bug, likely ...grader.Run) *Session {
 	t.Helper()
 	tier.Long(t)
@@ -84,21 +93,27 @@ func findFailingRun(t *testing.T, b corpus.Bug, likely ...grader.Run) *Session {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	lab, err := grader.OpenLab(b.Lab)
 	if err != nil {
 		t.Fatal(err)
 	}
+
+	// With OnlyHarm, mistakes that violate neither safety nor liveness, such as a busy loop, are normally just advice.
+	// Turn it off, so that these bugs fail too.
 	for _, part := range lab.Parts {
 		for _, test := range part.Tests {
-			test.OnlyHarm = false // so that a busy loop, which normally costs no points, fails too
+			test.OnlyHarm = false
 		}
 	}
+
 	src := submission.Source{Dir: ".", Files: files}
 	program, err := grader.Build(t.Context(), lab, src, build.Options{Record: true})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer program.Close()
+
 	runs, err := program.Runs(grader.Spec{Parts: []string{b.Part}, Seeds: 2})
 	if err != nil {
 		t.Fatal(err)
@@ -112,10 +127,13 @@ func findFailingRun(t *testing.T, b corpus.Bug, likely ...grader.Run) *Session {
 		if s.Sandbox.Failure == nil {
 			continue
 		}
+
 		s.Sandbox.Failure.Cause, err = findCause(t.Context(), lab, src, r, build.Options{})
 		if err != nil {
 			t.Fatal(err)
 		}
+
+		// Build the native program and run it, which sets s.Native.
 		if err := s.compile(t.Context(), src, build.Options{}); err != nil {
 			t.Fatal(err)
 		}

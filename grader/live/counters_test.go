@@ -9,8 +9,9 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// The clerks in this test take their IDs from a package-level counter, so they must share that variable. With equal
-// IDs, the service would drop one client's operations as duplicates of another's.
+// The clerks in this test take their IDs from a package-level counter, so the native run must let them share that
+// variable. Otherwise, they would get equal IDs, and the service would drop one client's operations as duplicates of
+// another's.
 func TestNativeClientsShareTheirCounters(t *testing.T) {
 	dir := t.TempDir()
 	for _, layer := range []string{"../testdata/correct", "../testdata/correct-kv"} {
@@ -18,6 +19,7 @@ func TestNativeClientsShareTheirCounters(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	file := filepath.Join(dir, "kv", "client.go")
 	src, err := os.ReadFile(file)
 	if err != nil {

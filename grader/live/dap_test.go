@@ -17,7 +17,7 @@ type editor struct {
 	conn net.Conn
 	in   *bufio.Reader
 	seq  int
-	// events queues the messages that arrived while request waited for a response.
+	// events queues the messages that arrived while editor.request was waiting for a response.
 	events []message
 }
 
@@ -36,6 +36,7 @@ func attach(t *testing.T, port int) *editor {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { conn.Close() })
+
 	e := &editor{t: t, conn: conn, in: bufio.NewReader(conn)}
 	e.request("initialize", map[string]any{"adapterID": "go", "pathFormat": "path"}, nil)
 	e.send("attach", map[string]any{"mode": "remote", "hideSystemGoroutines": true, "showPprofLabels": []string{"server"}})
@@ -50,6 +51,7 @@ func (e *editor) read() message {
 	if err != nil {
 		e.t.Fatalf("the debugger closed the connection: %v", err)
 	}
+
 	n, _ := strconv.Atoi(head.Get("Content-Length"))
 	b := make([]byte, n)
 	var m message
@@ -72,7 +74,8 @@ func (e *editor) send(command string, args any) int {
 	return e.seq
 }
 
-// request sends a request and waits for the response. If out is not nil, it decodes the response's body into out.
+// request sends a request and waits for the response. It decodes the response's body into the last argument, unless
+// that is nil.
 func (e *editor) request(command string, args, out any) {
 	e.t.Helper()
 	seq := e.send(command, args)
@@ -94,7 +97,8 @@ func (e *editor) request(command string, args, out any) {
 	}
 }
 
-// wait waits for one of the events, and decodes its body into out.
+// wait waits for one of the named events, and returns the event's name. It decodes the event's body into the first
+// argument, unless that is nil.
 func (e *editor) wait(out any, events ...string) string {
 	e.t.Helper()
 	for {
@@ -105,6 +109,7 @@ func (e *editor) wait(out any, events ...string) string {
 		} else {
 			m = e.read()
 		}
+
 		for _, name := range events {
 			if m.Event != name {
 				continue

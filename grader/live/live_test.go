@@ -1,5 +1,8 @@
 package live
 
+// This file tests debugging sessions. A session records a run in the WebAssembly sandbox, and repeats it with natively
+// compiled servers. Several tests attach to Delve as an editor would, with the client in dap_test.go.
+
 import (
 	"errors"
 	"flag"
@@ -49,13 +52,14 @@ func plant(t *testing.T, name string) string {
 	return dir
 }
 
-// prepare makes a session for a run of the Raft lab. goCmd is the go command; "" is the installed one.
+// prepare returns a session for a run of the Raft lab. goCmd is the go command to build with, or "" for the installed
+// Go.
 func prepare(t *testing.T, dir string, r grader.Run, goCmd string) *Session {
 	t.Helper()
 	return prepareIn(t, "raft", dir, r, goCmd)
 }
 
-// prepareIn is prepare for any built-in lab.
+// prepareIn returns a session for a run of the named built-in lab.
 func prepareIn(t *testing.T, labName, dir string, r grader.Run, goCmd string) *Session {
 	t.Helper()
 	tier.Long(t)
@@ -67,6 +71,7 @@ func prepareIn(t *testing.T, labName, dir string, r grader.Run, goCmd string) *S
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	s, err := Prepare(t.Context(), lab, submission.Source{Dir: dir}, r,
 		build.Options{GoCmd: goCmd, ModuleDir: filepath.Join(cache, "raftlab", "modules")})
 	if err != nil {
@@ -76,8 +81,8 @@ func prepareIn(t *testing.T, labName, dir string, r grader.Run, goCmd string) *S
 	return s
 }
 
-// delve returns the path of the dlv command whose version is pinned in delve/go.mod. The go command builds it once and
-// caches it.
+// delve returns the path of the dlv command, in the version that delve/go.mod pins. "go tool" builds the command on
+// first use and caches it.
 func delve(t *testing.T) string {
 	t.Helper()
 	cmd := exec.Command("go", "tool", "-n", "dlv")
@@ -115,13 +120,15 @@ func debug(t *testing.T, s *Session) (port int, result func() (*grader.Outcome, 
 	return port, func() (*grader.Outcome, error) { err := <-ended; return out, err }
 }
 
+// twoCandidates is a run that fails with the planted bug vote-not-saved.
 var twoCandidates = grader.Run{Part: "persistence", Test: "two_candidates", Seed: 1}
 
-// The debugger stops without manual breakpoints at a panic, in an endless loop, and in a service on top of Raft.
+// The debugger must stop at a useful place even if the user sets no breakpoints. Each case names a planted bug, the
+// reason that Delve gives for the stop, and part of a function name that must be on the stack.
 func TestServersStopWhereTheyFail(t *testing.T) {
 	for _, c := range []struct{ folder, bug, reason, in string }{
 		{"bugs", "short-log-panics", "exception", "AppendEntries"},
-		{"bugs", "make-never-returns", "breakpoint", "runHasFailed"},          // blocked servers stop at the end
+		{"bugs", "make-never-returns", "breakpoint", "runHasFailed"},          // blocked, so it stops after the run
 		{"bugs", "length-hint-too-high", "breakpoint", "backUp"},              // the diagnosed cause
 		{"bugs-kv", "put-makes-key-of-any-version", "breakpoint", "KVServer"}, // the last request
 		{"bugs", "ticker-spins", "breakpoint", "ticker"},
@@ -132,8 +139,10 @@ func TestServersStopWhereTheyFail(t *testing.T) {
 			if s == nil {
 				t.Fatal("no test fails")
 			}
+
 			port, result := debug(t, s)
 			e := attach(t, port)
+
 			var seen []string
 			for {
 				var stopped struct {
@@ -144,6 +153,7 @@ func TestServersStopWhereTheyFail(t *testing.T) {
 					t.Errorf("want a stop with the reason %s in %s, got %q", c.reason, c.in, seen)
 					break
 				}
+
 				found := false
 				for _, f := range e.stack(stopped.ThreadID) {
 					seen = append(seen, stopped.Reason+" in "+f.Name)
@@ -154,6 +164,7 @@ func TestServersStopWhereTheyFail(t *testing.T) {
 				}
 				e.request("continue", map[string]any{"threadId": stopped.ThreadID}, nil)
 			}
+
 			e.conn.Close()
 			result()
 		})
@@ -166,8 +177,10 @@ func TestClusterWaitsForTheEditor(t *testing.T) {
 	if same, exactly := s.Same(); !same || !exactly {
 		t.Errorf("without a debugger, the run is different: %+v", s.Native)
 	}
+
 	port, result := debug(t, s)
 	e := attach(t, port)
+
 	var handlers []string
 	last := ""
 	for {
@@ -178,6 +191,7 @@ func TestClusterWaitsForTheEditor(t *testing.T) {
 		if e.wait(&stopped, "stopped", "terminated") == "terminated" {
 			break
 		}
+
 		top := e.stack(stopped.ThreadID)[0]
 		last = top.Name
 		if strings.HasSuffix(top.Name, "RequestVote") {
@@ -200,11 +214,13 @@ func TestClusterWaitsForTheEditor(t *testing.T) {
 		}
 		e.request("continue", map[string]any{"threadId": stopped.ThreadID}, nil)
 	}
+
 	e.request("disconnect", nil, nil)
 	out, err := result()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if !strings.HasSuffix(last, "runHasFailed") {
 		t.Errorf("the last stop was in %s, want one at the end of the run", last)
 	}
@@ -225,7 +241,8 @@ func formatOutcome(o *grader.Outcome) string {
 	return fmt.Sprintf("%s at %d µs: %v", o.Failure.Property, o.Failure.Time/sim.Microsecond, o.Failure.Message)
 }
 
-// All servers are in one process, but each has its own package variables, also after a restart.
+// All native servers run in one process. Even so, each server must have its own package-level variables, and get fresh
+// ones after a restart.
 func TestServersHaveTheirOwnVariables(t *testing.T) {
 	dir := plant(t, "vote-not-saved")
 	file := filepath.Join(dir, "raft", "raft.go")
@@ -233,6 +250,7 @@ func TestServersHaveTheirOwnVariables(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	head, body, ok := strings.Cut(string(src), "\trf := &Raft{\n")
 	if !ok {
 		t.Fatal("Make has another form")
@@ -253,6 +271,7 @@ var (
 	if err := os.WriteFile(file, []byte(text), 0o666); err != nil {
 		t.Fatal(err)
 	}
+
 	s := prepare(t, dir, twoCandidates, "")
 	if _, exactly := s.Same(); !exactly {
 		t.Errorf("natively %s, want %s", formatOutcome(s.Native), formatOutcome(s.Sandbox))
@@ -277,9 +296,11 @@ func TestOtherReleasesDoTheSame(t *testing.T) {
 	}
 }
 
+// Delve's terminal client, "dlv connect", must work as well as an editor.
 func TestTerminalConnects(t *testing.T) {
 	s := prepare(t, plant(t, "vote-not-saved"), twoCandidates, "")
 	port, result := debug(t, s)
+
 	cmd := exec.Command(delve(t), "connect", fmt.Sprintf("127.0.0.1:%d", port), "--allow-non-terminal-interactive=true")
 	cmd.Stdin = strings.NewReader("break (*Raft).becomeFollower\ncontinue\ncontinue\nprint rf.votedFor\nexit\n")
 	out, err := cmd.CombinedOutput()
@@ -287,11 +308,14 @@ func TestTerminalConnects(t *testing.T) {
 		t.Errorf("dlv connect: %v\n%s", err, out)
 	}
 	t.Log(string(out))
+
 	if _, err := result(); !errors.Is(err, ErrDisconnected) {
 		t.Errorf("want ErrDisconnected after the debugger has left, got %v", err)
 	}
 }
 
+// The test compaction/held pauses goroutines on purpose. The native run must pause the same goroutines as the run in
+// the sandbox.
 func TestNativeRunsHoldTheSameGoroutines(t *testing.T) {
 	s := prepare(t, "../testdata/correct", grader.Run{Part: "compaction", Test: "held", Seed: 1}, "")
 	if same, exactly := s.Same(); !same || !exactly {

@@ -11,11 +11,12 @@ import (
 )
 
 // A native run matches the run in the sandbox only if it replays both the recorded goroutine order and the recorded
-// random numbers. The test leaves out each in turn, and counts the runs that still match.
+// random numbers. This test removes one of the two from the recording at a time, and counts the runs that still match.
 func TestNativeRunsNeedTheRecording(t *testing.T) {
 	if !*soakFlag {
 		t.Skip("needs -soak: it repeats every test of the Raft lab three times")
 	}
+
 	lab, err := grader.OpenLab("raft")
 	if err != nil {
 		t.Fatal(err)
@@ -26,6 +27,7 @@ func TestNativeRunsNeedTheRecording(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer program.Close()
+
 	native, err := build.Debug(t.Context(), src, build.Options{}, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -35,11 +37,13 @@ func TestNativeRunsNeedTheRecording(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	without := map[string]func(*wire.Replay){
 		"nothing":            func(*wire.Replay) {},
 		"the goroutines":     func(r *wire.Replay) { r.Turns = make([][]uint16, len(r.Turns)) },
 		"the random numbers": func(r *wire.Replay) { r.Random = nil },
 	}
+
 	exact := map[string]int{}
 	for _, r := range runs {
 		s := &Session{run: r, lab: lab, program: native, recording: recording{}}
@@ -47,6 +51,7 @@ func TestNativeRunsNeedTheRecording(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		recorded := s.recording
 		for name, drop := range without {
 			s.recording = recording{}
@@ -55,6 +60,7 @@ func TestNativeRunsNeedTheRecording(t *testing.T) {
 				drop(&cut.replay)
 				s.recording[start] = &cut
 			}
+
 			p, err := startProcess(io.Discard, native.Path)
 			if err != nil {
 				t.Fatal(err)
@@ -65,11 +71,13 @@ func TestNativeRunsNeedTheRecording(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			if _, same := s.Same(); same {
 				exact[name]++
 			}
 		}
 	}
+
 	for name := range without {
 		t.Logf("without %s: %d of %d runs are the same", name, exact[name], len(runs))
 	}

@@ -41,7 +41,8 @@ type process struct {
 	onDebuggerExit func()        // called if the debugger ends the process; nil without a debugger
 }
 
-// startProcess starts command, which is a program built by build.Debug, or Delve with such a program.
+// startProcess starts the given command line. The command is either a program from build.Debug, or Delve with that
+// program as an argument.
 func startProcess(out io.Writer, command ...string) (*process, error) {
 	dir, err := os.MkdirTemp("", "raftlab-live-")
 	if err != nil {
@@ -91,8 +92,8 @@ func (p *process) waitForDelve(ctx context.Context) error {
 	}
 }
 
-// close ends the process and deletes its directory. It waits 2 s before it sends a signal, so that a debugger can see
-// the program exit normally.
+// close ends the process and deletes its directory. It gives the process 2 s to exit before sending a signal, so that
+// a debugger can see the program exit normally.
 func (p *process) close() {
 	if p.conn != nil {
 		p.conn.Close()
@@ -107,8 +108,8 @@ func (p *process) close() {
 	os.RemoveAll(p.dir)
 }
 
-// interrupt ends the process, even if it is stopped at a breakpoint. If the process is Delve, it ends the debugged
-// program too.
+// interrupt ends the process, even if it is stopped at a breakpoint. If the process is Delve, the debugged program
+// ends too.
 func (p *process) interrupt() {
 	if p.cmd.Process.Signal(os.Interrupt) != nil { // Windows has no such signal
 		p.cmd.Process.Kill()
@@ -122,7 +123,7 @@ type output struct {
 	to          io.Writer
 	tail        bytes.Buffer
 	listening   chan struct{} // closed when Delve accepts connections
-	isListening bool          // the channel listening is closed
+	isListening bool          // true once the channel above is closed
 }
 
 func (o *output) Write(b []byte) (int, error) {
@@ -150,7 +151,8 @@ func (o *output) String() string {
 	return o.tail.String()
 }
 
-// A server is the simulator's proxy for one incarnation of a server in the process. It implements sim.Server.
+// A server is the simulator's proxy for a server that runs in the native process. It implements sim.Server, and
+// represents one incarnation, so a restarted server gets a new proxy.
 type server struct {
 	p          *process
 	id         int
@@ -202,7 +204,8 @@ func (s *server) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 	fx, next, err := s.p.step(&m, s.servers, fx)
 	if err != nil {
 		s.dead = true
-		// With ErrEnded, the server ended itself, and fx already contains the reason.
+		// ErrEnded means that the server ended itself, and its effects (fx) already contain the reason. For any other
+		// error, add an effect that explains it.
 		if !errors.Is(err, native.ErrEnded) {
 			fx = append(fx, s.p.fault(err))
 		}
@@ -211,8 +214,8 @@ func (s *server) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 	return s.counters.After(fx), next
 }
 
-// step sends one event to the process. It appends the server's effects to fx, and returns them with the server's next
-// deadline.
+// step sends one event to the process. It appends the server's effects, such as sent messages, to fx. It also returns
+// the virtual time at which the server next needs to run.
 func (p *process) step(m *wire.DebugStep, servers int, fx []sim.Effect) ([]sim.Effect, sim.Time, error) {
 	p.connect.Do(func() {
 		p.conn, p.err = p.socket.Accept()
@@ -239,7 +242,8 @@ func (p *process) step(m *wire.DebugStep, servers int, fx []sim.Effect) ([]sim.E
 	return fx, next, err
 }
 
-// stopAtEnd stops the program once more after the run, and waits until the debugger lets it end.
+// stopAtEnd makes the program stop at a final breakpoint after a failed run. It waits until the user resumes the
+// program and it exits.
 func (p *process) stopAtEnd(ctx context.Context, why string) {
 	defer context.AfterFunc(ctx, p.interrupt)()
 	if p.err == nil && json.NewEncoder(p.conn).Encode(wire.DebugStep{Failed: why}) == nil {

@@ -22,21 +22,23 @@ type recording map[incarnationID]*history
 // An incarnationID identifies a node between one start and the next crash.
 type incarnationID struct{ node, incarnation int }
 
-// A history is the recording of one incarnation.
+// A history is the recording of one server incarnation, from its start until it crashes or the run ends.
 type history struct {
 	replay wire.Replay // its random numbers, goroutine order and select choices
 	steps  []step
 }
 
+// A step is a server's handling of one event.
 type step struct {
 	begin  sim.Time
 	place  string // the first line of the student's code that ran, such as raft/raft.go:42
 	caller int    // the node whose RPC request the step handles, or -1
 	busy   bool   // the step ran a busy loop
-	stops  uint64 // bit k enables the breakpoint at the k-th place that setBreakpoints returns
+	stops  uint64 // bit k enables a breakpoint at places[k], where places is the result of setBreakpoints
 }
 
-// factory wraps newServer so that its servers are recorded in r. The program must be built with build.Options.Record.
+// factory returns a factory that creates servers with newServer and records their steps in r. The program must be
+// built with build.Options.Record.
 func (r recording) factory(newServer sim.Factory) sim.Factory {
 	return func(node, incarnation int, seed uint64) sim.Server {
 		h := new(history)
@@ -67,7 +69,8 @@ func (r *recordedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]s
 		s.caller = ev.From
 	}
 
-	// The server reports the runtime's choices as Note effects. Store these notes, and hide them from the simulator.
+	// The server reports the Go runtime's random numbers and scheduling decisions as effects of the kind Note. Store
+	// these notes, and hide them from the simulator.
 	fx = slices.DeleteFunc(fx, func(e sim.Effect) bool {
 		s.busy = s.busy || e.Kind == sim.Busy
 		if e.Kind != sim.Note {
@@ -97,7 +100,8 @@ func decodeUint16s(b []byte) (list []uint16) {
 	return list
 }
 
-// maxStops is the number of bits in wire.DebugStep.Stops.
+// maxStops is the maximum number of source lines with automatic breakpoints. Each line takes one bit in
+// wire.DebugStep.Stops.
 const maxStops = 64
 
 // setBreakpoints enables breakpoints in the recorded steps that led to the failure f. It returns the breakpoints in
@@ -135,8 +139,8 @@ func (r recording) setBreakpoints(f *grader.Failure) (stops []Stop, places []str
 		}
 	}
 
-	// Stop at the events of the report's timeline. For other kinds of failure, the timeline contains summaries instead
-	// of single events.
+	// For a safety violation or a fault such as a panic, stop at each event in the report's timeline. The timelines of
+	// other failures contain summaries instead of single events.
 	if f.Kind == check.Safety || f.Kind == check.Fault {
 		for _, e := range f.Steps {
 			add(r.stepAt(e.Server, e.Time), "", e)
@@ -164,7 +168,8 @@ func (r recording) setBreakpoints(f *grader.Failure) (stops []Stop, places []str
 		}
 	}
 
-	// Stop at the failure itself. If there is still no breakpoint, fall back to the last request.
+	// Stop at the failure itself. If there is still no breakpoint after that, stop where a server handles the last RPC
+	// request before the failure.
 	failure := grader.TimelineEvent{Time: f.Time, Server: f.Server, Peer: -1, What: f.Message}
 	add(r.stepAt(f.Server, f.Time), f.Code, failure)
 	if s, node := r.lastRequest(f); len(stops) == 0 && s != nil {
@@ -176,8 +181,8 @@ func (r recording) setBreakpoints(f *grader.Failure) (stops []Stop, places []str
 	return stops, places[:min(len(places), maxStops)]
 }
 
-// lastRequest returns the last step before a failure that handles a request, and its node. If the test has
-// clients, only their requests count.
+// lastRequest finds the last RPC request that was handled before the failure f. It returns the step and the node that
+// handled the request. If the test has clients, only requests from clients count.
 func (r recording) lastRequest(f *grader.Failure) (found *step, node int) {
 	for at, h := range r {
 		for i := range h.steps {

@@ -18,12 +18,12 @@ type Result struct {
 	Runs   int    `json:"runs"`
 	Tests  int    `json:"tests"`
 	Races  []Race `json:"races"` // one for each pair of accesses, sorted by file and line
-	// Variables contains one race for each variable, with the held locks and advice on the fix. It is the race that is
-	// easiest to understand.
+	// Variables contains one race for each variable, with the held locks and advice on the fix. If a variable has
+	// several races, the race that is easiest to understand is chosen.
 	Variables []grader.Race `json:"variables"`
 	// Failed lists the runs in which the test failed, perhaps because of a race.
 	Failed []grader.Run `json:"failed"`
-	// Cut lists the runs that reached the detector's work limit, so that only their beginning was checked.
+	// Cut lists the runs that were checked only partly, because they reached the race detector's limit on computation.
 	Cut []grader.Run `json:"cut,omitempty"`
 }
 
@@ -31,8 +31,8 @@ type Result struct {
 // writes.
 type Race struct {
 	Accesses [2]Access `json:"accesses"`
-	// Run is the first run with this race, in the lab's order. Server, Client and Time tell where
-	// and when the race happened in that run.
+	// Run is the first run with this race, in the order of the lab's tests. The next three fields tell where and when
+	// the race happened in that run.
 	Run    grader.Run `json:"run"`
 	Server int        `json:"server"` // -1 if the race is in a client
 	Client int        `json:"client"` // -1 if the race is in a server
@@ -92,7 +92,7 @@ func (res *Result) add(run grader.RaceRun) {
 		res.Cut = append(res.Cut, run.Run)
 	}
 
-	var counted []Race // the races whose Runs already includes this run
+	var counted []Race // the races that were already counted for this run
 	for _, found := range run.Races {
 		r := Race{Accesses: accessesOf(found), Run: run.Run, Server: found.Server, Client: found.Client, Time: found.Time}
 		if slices.ContainsFunc(counted, func(other Race) bool { return compareRaces(r, other) == 0 }) {

@@ -20,12 +20,14 @@ func TestEachPairOfLinesCountsOncePerRun(t *testing.T) {
 	var res Result
 	res.add(grader.RaceRun{Run: grader.Run{Seed: 1}, Races: []grader.Race{raceBetween("x", 30, 20), raceBetween("y", 30, 20)}})
 	res.add(grader.RaceRun{Run: grader.Run{Seed: 2}, Races: []grader.Race{raceBetween("x", 30, 20), raceBetween("x", 9, 100)}, Failed: true})
+
 	if len(res.Races) != 2 || len(res.Failed) != 1 {
 		t.Fatalf("got %+v", res)
 	}
 	if r := res.Races[0]; r.Accesses[0].At.Line != 9 || r.Runs != 1 || r.Run.Seed != 2 {
 		t.Errorf("the first race is %+v", r)
 	}
+
 	const report = "WARNING: DATA RACE\nRead at:\n  f()\n      a.go:20\nWrite at:\n  f()\n      a.go:30"
 	if r := res.Races[1]; r.Report != report || r.Runs != 2 || r.Run.Seed != 1 {
 		t.Errorf("the second race is %+v", r)

@@ -18,8 +18,8 @@ type Place struct {
 type Access struct {
 	Write bool  `json:"write"`
 	At    Place `json:"at"`
-	// In is the function or package that accesses the memory on behalf of the line At, such as labrpc.Call or labgob.
-	// It is empty if the line accesses the memory directly.
+	// In names the library function or package that accesses the memory on behalf of the student's code, such as
+	// labrpc.Call or labgob. It is empty if the student's code accesses the memory directly.
 	In string `json:"in,omitempty"`
 	// Stack contains the frames in the student's code, starting with the innermost one.
 	Stack []Place `json:"stack"`

@@ -2,8 +2,8 @@
 // Without this check, the command would crash, or a correct submission would run out of memory. The package serves
 // raftlab itself and is not meant for use by other modules.
 //
-// The check must run before the Starlark interpreter initializes, because Starlark reserves 4 GiB of address space. To
-// get that order, this package imports only packages that Starlark also imports.
+// The check must run before the Starlark interpreter initializes, because Starlark reserves 4 GiB of address space. Go
+// initializes a package only after its imports, so this package imports only packages that Starlark also imports.
 package addrspace
 
 // requiredBytes is the address space that the process needs: 4 GiB for Starlark, 2 GiB for a submission, and 1 GiB for

@@ -10,8 +10,8 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Args returns a validator that accepts from least to most positional arguments. If most is negative, there is no
-// upper limit.
+// Args returns a validator that checks that the number of positional arguments is in the range [least, most]. A
+// negative upper limit means that there is no limit.
 func (c *Session) Args(least, most int) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		if len(args) >= least && (most < 0 || len(args) <= most) {
@@ -49,8 +49,8 @@ func (c *Session) Args(least, most int) cobra.PositionalArgs {
 	}
 }
 
-// TranslateGoFlags returns a copy of args in which the flags of go test are replaced by grade's equivalents. For
-// example, -count=5 becomes --seeds=5. A leading --version becomes the subcommand version.
+// TranslateGoFlags returns a copy of args in which the flags of "go test" are replaced by this command's equivalents.
+// For example, -count=5 becomes --seeds=5. A leading --version becomes the subcommand "version".
 func TranslateGoFlags(args []string) []string {
 	args = slices.Clone(args)
 	for i, arg := range args {
@@ -67,7 +67,8 @@ func TranslateGoFlags(args []string) []string {
 	return args
 }
 
-// FlagError is cobra's hook for flag errors. If the user typed -race, as for go test, it suggests "grade race".
+// FlagError is cobra's hook for flag errors. If the user typed -race, a flag of "go test", the returned error suggests
+// "grade race".
 func (c *Session) FlagError(_ *cobra.Command, err error) error {
 	if strings.HasSuffix(err.Error(), "-race") {
 		return fmt.Errorf("%w%s", err, c.DidYouMean("race"))

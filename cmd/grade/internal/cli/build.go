@@ -14,13 +14,15 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// memoryPerWorker is each worker's share of Go's soft memory limit, in bytes. Near that limit, the garbage collector
-// runs more often. Each simulated server reserves 12 MiB, which counts in full although most of it stays untouched.
-// Only submissions that use a lot of memory come near the limit.
+// memoryPerWorker is the number of bytes that each goroutine that runs tests adds to Go's soft memory limit. Near that
+// limit, the garbage collector runs more often.
+//
+// Each simulated server reserves 12 MiB. All of it counts toward the limit, although most of it is never used. Even
+// so, only submissions that use a lot of memory come near the limit.
 const memoryPerWorker = 400 << 20
 
-// Build compiles a submission and reports the progress to run. It also sets the process's soft memory limit according
-// to workers, the number of goroutines that will run tests. Zero workers means one per core.
+// Build compiles a submission and displays the progress. It also sets the process's soft memory limit according to the
+// number of workers, the goroutines that will run tests. Zero workers means one per core.
 func Build(
 	ctx context.Context, lab *grader.Lab, src submission.Source, workers int, run *report.LiveProgress,
 ) (*grader.Program, error) {

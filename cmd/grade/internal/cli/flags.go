@@ -27,8 +27,8 @@ func (c *Session) CommonFlags() *pflag.FlagSet {
 	return f
 }
 
-// IntFlag adds an integer flag that accepts the numbers from least to most, as well as its default, value. The help
-// doesn't show the default automatically, so usage should mention it.
+// IntFlag adds an integer flag. The parameter `value` is the default. Any other number must be in the range [least,
+// most]. The help doesn't show the default automatically, so the usage text should mention it.
 func (c *Session) IntFlag(cmd *cobra.Command, p *int, name string, value, least, most int, usage string) {
 	cmd.Flags().IntVar(p, name, value, usage)
 	HideDefaults(cmd, name)
@@ -60,7 +60,7 @@ func (c *Session) RestrictFlag(cmd *cobra.Command, name string, choices ...strin
 func HideDefaults(cmd *cobra.Command, flags ...string) {
 	for _, name := range flags {
 		f := cmd.Flag(name)
-		// The help omits a default that is the zero value of the flag's type.
+		// Pretend that the default is the zero value of the flag's type, because the help omits zero defaults.
 		f.DefValue = map[string]string{"int": "0", "duration": "0s"}[f.Value.Type()]
 	}
 }

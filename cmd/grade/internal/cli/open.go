@@ -15,8 +15,8 @@ import (
 	"github.com/raftlab/raftlab/labs/steps"
 )
 
-// OpenLab opens a lab. name is the name of a built-in lab, a results folder of grade batch, or a folder that contains
-// lab.star. The empty name means the Raft lab.
+// OpenLab opens the lab with the given name. The name can be that of a built-in lab, the path of a results folder from
+// "grade batch", or the path of a folder that contains lab.star. The empty name means the Raft lab.
 func (c *Session) OpenLab(name string) (lab *grader.Lab, err error) {
 	if name == "" {
 		name = labs.Names[0]
@@ -45,8 +45,8 @@ func ErrNoLab(dir string) error {
 		"%s：应为含有 lab.star 的文件夹，但没有找到", dir)
 }
 
-// OpenCourse reads a course file, which contains an instructor's settings, and opens the lab. --lab takes precedence
-// over the lab in the course file. If file is "", the course has the default settings.
+// OpenCourse reads a course file, which contains an instructor's settings, and opens the lab. The flag --lab takes
+// precedence over the lab in the course file. If the file name is "", OpenCourse returns the default settings.
 func (c *Session) OpenCourse(file string) (*batch.Course, *grader.Lab, error) {
 	course := &batch.Course{}
 	if file != "" {
@@ -66,8 +66,8 @@ func (c *Session) OpenCourse(file string) (*batch.Course, *grader.Lab, error) {
 	return course, lab, nil
 }
 
-// ReadLimited reads a regular file of at most limit bytes. If the file is missing or unreadable, the error is
-// formatted from errFormat, the file's name and the underlying error.
+// ReadLimited reads a regular file, and fails if its size in bytes exceeds the limit. errFormat is the message for a
+// missing or unreadable file. It must contain two verbs, for the file's name and the underlying error.
 func (c *Session) ReadLimited(file string, limit int64, errFormat string) ([]byte, error) {
 	switch info, err := os.Stat(file); {
 	case err != nil:

@@ -28,8 +28,8 @@ func (c *Session) Report(w io.Writer, o report.Options) *report.Report {
 	return report.New(w, c.WithStyle(w, o))
 }
 
-// WithStyle returns a copy of o for writing to w. It sets the language, the width, the colors, the character set, and
-// the folder from which the report quotes code.
+// WithStyle returns a copy of the options o that is adapted to the output w. It sets the language, the width, the
+// colors, the character set, and the folder from which the report quotes code.
 func (c *Session) WithStyle(w io.Writer, o report.Options) report.Options {
 	o.Lang = c.Lang
 	o.Width = TerminalWidth(w)

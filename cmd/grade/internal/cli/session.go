@@ -2,7 +2,7 @@
 // exit codes.
 //
 // Every command prints through a [Session]. Each message is written in English and Chinese at the place where it is
-// used, and [Session.Tr] picks one of the two. A catalog of message keys would only add a way to fail.
+// used, and [Session.Tr] picks one of the two. There is no catalog of messages, so a lookup can never fail.
 //
 // Commands don't exit the process. They return an error, which [Session.ExitCode] prints and converts to an exit code.
 package cli
@@ -34,7 +34,8 @@ type Session struct {
 func NewSession(args []string, stdout, stderr io.Writer) *Session {
 	c := &Session{Stdout: stdout, Stderr: stderr, Lang: locale("LC_MESSAGES")}
 
-	// The help texts are translated when the commands are built, which happens before cobra parses --lang.
+	// Read --lang now, without waiting for cobra. The help texts are translated when the commands are built, which
+	// happens before cobra parses the flags.
 	c.readCommonFlags(args)
 	if strings.HasPrefix(c.Lang, "zh") {
 		c.Lang = "zh"

@@ -1,8 +1,8 @@
 package instructor
 
-// This file implements grade batch, which grades the submissions of a class and prints a summary. The results folder
-// (--out) stores all submissions and results, so each command adds to the earlier ones. The grade book is the table of
-// final grades that is computed from that folder.
+// This file implements "grade batch", which grades the submissions of a class and prints a summary. The results folder
+// (--out) keeps all submissions and results, so the instructor can run the command again to add more. The grade book
+// is the table of final grades that is computed from that folder.
 
 import (
 	"bufio"
@@ -94,7 +94,8 @@ shows which grades would change. To use the new grades, run it with --regrade=ac
   grade batch merge --out results/ shard1/ shard2/ ... 合并所有分片
   grade batch submissions/ --out results/ --queue nats://10.0.0.5:4222`),
 		Args: func(cmd *cobra.Command, args []string) error {
-			// "--regrade accept" is parsed as --regrade followed by a file named accept.
+			// Catch a likely mistake: without the equals sign, "--regrade accept" is parsed as --regrade followed by a
+			// file named accept.
 			if f.regrade == string(batch.PreviewRegrade) && slices.Contains(args, string(batch.AcceptRegrade)) {
 				if _, err := os.Stat(string(batch.AcceptRegrade)); err != nil {
 					return i18n.Errorf("write --regrade=accept, with an equals sign", "请写成 --regrade=accept，中间是等号")
@@ -109,8 +110,8 @@ shows which grades would change. To use the new grades, run it with --regrade=ac
 					"--erase 不能与文件、--course、--regrade 或 --explain 一起使用。请分成两条命令")
 			}
 
-			// A command that works on an existing results folder needs no files. The exception is --only-these,
-			// which selects the students by the files.
+			// A command that works on an existing results folder needs no input files. The exception is --only-these,
+			// which keeps only the students who appear in the input files.
 			_, err := os.Stat(filepath.Join(f.out, "batch.json"))
 			updatesResults := f.withdraw != nil || err == nil
 			if f.explain != "" || f.erase != "" || (updatesResults && !f.onlyThese) {
@@ -165,8 +166,8 @@ func (c *Commands) GradingCommand() *cobra.Command {
 
 const gradingCommandName = "batch-grading"
 
-// labOfResults returns the lab with which the results folder was graded. If --lab or the course file names a lab, or
-// if the folder is new, it returns the argument lab instead.
+// labOfResults returns the lab that earlier commands used for the results folder. It returns the given lab instead if
+// the folder is new, or if the user chose a lab with --lab or in the course file.
 func (c *Commands) labOfResults(store *batch.Store, course *batch.Course, lab *grader.Lab) (*grader.Lab, error) {
 	m, err := store.Manifest()
 	if c.Lab != "" || course.Lab != "" || err != nil || m.Lab == lab.Name {
@@ -375,7 +376,8 @@ func (c *Commands) printChanges(book *batch.GradeBook, s *batch.Summary, brief b
 	fmt.Fprintln(c.Stdout)
 }
 
-// printOmitted ends a list of n items that was cut off after maxListed. It refers the user to file for the rest.
+// printOmitted ends a list of n items, of which at most maxListed were printed. It prints the number of omitted items,
+// and the name of the file that lists them all.
 func (c *Commands) printOmitted(n int, file string) {
 	if n > maxListed {
 		c.Print("  and %d more. %s lists them all.\n", "  还有 %d 项。完整列表在 %s 中。\n", n-maxListed, file)
@@ -410,8 +412,8 @@ func (c *Commands) batchError(err error) error {
 	return cli.NoVerdict(err)
 }
 
-// writeGradeBook writes the grade book to the results folder and updates s to match. In the preview of a regrade, it
-// writes nothing and returns an empty grade book.
+// writeGradeBook writes the grade book to the results folder, and updates the summary s to match. If the command only
+// previews a regrade, writeGradeBook writes nothing and returns an empty grade book.
 func (r *resultsFolder) writeGradeBook(s *batch.Summary) (*batch.GradeBook, error) {
 	if s.Preview {
 		return &batch.GradeBook{Files: []string{}}, nil
@@ -459,7 +461,8 @@ func (c *Commands) finishBatch(r *resultsFolder, s *batch.Summary) error {
 	}
 
 	if s.Changes != nil {
-		// A new download from a system such as Canvas raises most grades, so the full list would be too long.
+		// Importing new submissions from a system such as Canvas raises most grades. Shorten the list of changes in
+		// that case.
 		brief := !s.Preview && r.class != nil && len(r.class.Systems) > 0
 		c.printChanges(book, s, brief)
 	}
@@ -507,8 +510,8 @@ func (c *Commands) finishBatch(r *resultsFolder, s *batch.Summary) error {
 	return nil
 }
 
-// displayName formats a student's ID in the same way as the notes of a grade book. A numeric ID is shown with the
-// student's name, as in "Ada Lovelace [1234]".
+// displayName formats a student's ID for output. A numeric ID is shown with the student's name, as in "Ada Lovelace
+// [1234]". The grade book's notes use the same format.
 func displayName(book *batch.GradeBook, id string) string {
 	compareID := func(g *batch.Grade, id string) int { return strings.Compare(g.ID, id) }
 	i, found := slices.BinarySearchFunc(book.Students, id, compareID)

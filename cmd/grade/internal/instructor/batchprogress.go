@@ -17,7 +17,7 @@ type batchProgress struct {
 	w          io.Writer
 	isTerminal bool
 
-	mu          sync.Mutex // guards the fields below and writes to w
+	mu          sync.Mutex // guards the fields below, and serializes the output
 	lineVisible bool       // the terminal currently shows the progress line
 	last        batch.Progress
 }
@@ -26,7 +26,7 @@ func newBatchProgress(c *Commands, w io.Writer) *batchProgress {
 	return &batchProgress{c: c, w: w, isTerminal: cli.IsTerminal(w)}
 }
 
-// update shows p. A batch goes through the phases "read", "prepare" and "grade".
+// update displays the progress p. A batch goes through the phases "read", "prepare" and "grade".
 func (b *batchProgress) update(p batch.Progress) {
 	if p.Stage == "grade" && p.Total == 0 {
 		return
@@ -59,7 +59,7 @@ func (b *batchProgress) update(p batch.Progress) {
 
 	switch {
 	case b.isTerminal:
-		const bar = 20
+		const bar = 20 // the width of the progress bar, in characters
 		if p.Stage == "grade" {
 			full := bar * p.Done / p.Total
 			line = "[" + strings.Repeat("=", full) + strings.Repeat(" ", bar-full) + "] " + line

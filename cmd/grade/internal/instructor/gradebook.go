@@ -83,8 +83,9 @@ func (c *Commands) lockResults(ctx context.Context, r *resultsFolder) error {
 	return nil
 }
 
-// loadStoredSettings sets r.course and r.lab to the course file and the lab that earlier commands stored in the
-// results folder, unless flags override them. It then applies --replace-grades and --confirm to r.course.
+// loadStoredSettings loads r.course and r.lab from the results folder, where earlier commands stored them. The flags
+// --course and --lab take precedence over the stored values. The function then applies --replace-grades and --confirm
+// to r.course.
 func (c *Commands) loadStoredSettings(r *resultsFolder, f *bookFlags) (err error) {
 	if f.course == "" {
 		r.course, err = r.store.Course()
@@ -113,7 +114,8 @@ func (c *Commands) loadStoredSettings(r *resultsFolder, f *bookFlags) (err error
 	return err
 }
 
-// printUploads prints, for each upload file, how importing it would change the grades in the LMS.
+// printUploads prints, for each upload file, how importing it would change the grades in the learning management
+// system.
 func (c *Commands) printUploads(book *batch.GradeBook, course *batch.Course) {
 	for _, u := range book.Uploads {
 		c.Print("Uploading %s to %q: %d new, %d changed, %d kept, %d the same\n",
@@ -154,7 +156,8 @@ func (c *Commands) printUploads(book *batch.GradeBook, course *batch.Course) {
 			}
 		}
 
-		// The kept and the changed grades were each cut off after maxListed. Report the omitted total.
+		// The loop printed at most maxListed kept grades and maxListed changed grades. printOmitted expects the length
+		// of a single list, so pass it maxListed plus the number of grades omitted from both lists.
 		c.printOmitted(max(kept, maxListed)+max(changed-maxListed, 0), "grades.json")
 		if len(zeros) > 0 {
 			c.Print("  0 points because nothing was submitted: %s\n",
@@ -177,7 +180,8 @@ func (c *Commands) printUnresolved(book *batch.GradeBook) {
 	c.Print("Check before you upload (also in unresolved.txt):\n", "上传前请检查（也写在 unresolved.txt 里）：\n")
 	for _, n := range book.Unresolved {
 		words := strings.Split(n.In(c.Lang), " ")
-		// Shorten a long warning in the middle, where it lists the students. Its end explains how to resolve it.
+		// Shorten a long warning in the middle, where it lists the students. Keep the end, which tells the instructor
+		// what to do.
 		if keep := 50; len(words) > 2*keep {
 			words = slices.Replace(words, keep, len(words)-keep, "…")
 		}

@@ -60,7 +60,8 @@ extensions apply. If the assignment has no deadline, the course file's applies.`
 	return cmd
 }
 
-// gradescopeZip fills in the defaults of content and writes the autograder zip to the file out.
+// gradescopeZip fills in defaults for the unset fields of its first argument, and writes the autograder zip to the
+// path `out`.
 func (c *Commands) gradescopeZip(content *gradescope.Contents, out string) error {
 	course, lab, err := c.OpenCourse(content.Course)
 	if err != nil {
@@ -93,7 +94,7 @@ func (c *Commands) gradescopeZip(content *gradescope.Contents, out string) error
 	if err := gradescope.Pack(&b, content); err != nil {
 		return err
 	}
-	// Only the owner may read the zip, because it can contain the course's secret seed.
+	// Only the owner may read the zip, because it can contain the secret seed for the tests.
 	if err := os.WriteFile(out, b.Bytes(), 0o600); err != nil {
 		return err
 	}

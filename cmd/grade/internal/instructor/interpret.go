@@ -17,8 +17,9 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// interpretResult repeats the failed runs of original in the interpreter, and stores the outcomes in v. The result
-// doesn't come from a batch, so the runs get a batch's default resource limits.
+// interpretResult repeats the failed runs of the original result in the WebAssembly interpreter, and stores the
+// outcomes in v. The result doesn't come from "grade batch", so it has no stored resource limits, and the default
+// limits apply.
 func interpretResult(
 	ctx context.Context, v *batch.Verification, original *grader.Result, src submission.Source, lab *grader.Lab,
 ) error {

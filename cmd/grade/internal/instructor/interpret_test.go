@@ -51,6 +51,8 @@ func TestPagesFilesAreReadLikeAFolder(t *testing.T) {
 	}
 }
 
+// A failed run that passes in the interpreter suggests a bug in the grader. The output may say so only if grading
+// again without the interpreter reproduced the original result (Verification.Same).
 func TestEngineIsBlamedOnlyIfTheResultRepeats(t *testing.T) {
 	for _, same := range []bool{true, false} {
 		var out bytes.Buffer

@@ -51,8 +51,8 @@ many quiz answers were correct before and after the lessons.`,
 	}
 }
 
-// progress runs grade progress. If a file isn't a progress file, it prints the other files and exits with
-// cli.ExitUsage.
+// progress runs "grade progress". If a file isn't a progress file, the command still prints the table for the other
+// files, and then exits with cli.ExitUsage.
 func (c *Commands) progress(files []string) error {
 	var learners []learner
 	var result error
@@ -124,7 +124,8 @@ func readLearner(data []byte) (l learner, ok bool) {
 		case section != "clinic":
 			l.Lessons++
 		case !strings.HasSuffix(name, "-property") && !strings.HasSuffix(name, "-moment"):
-			// The two questions of a case have their own IDs, which don't count as solved cases.
+			// A case of the bug clinic includes two questions, whose IDs have these suffixes. Count only the case
+			// itself.
 			l.Clinic++
 		}
 	}

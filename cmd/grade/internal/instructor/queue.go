@@ -115,8 +115,9 @@ func (c *Commands) formatQueueEvent(e queue.Event, patience time.Duration) strin
 	return cli.Printable(line)
 }
 
-// queueError explains why the queue can't be used, and returns the error that ends the command. Except with --json, it
-// prints the explanation itself, so that the problem doesn't look like a bug in the grader.
+// queueError explains why the queue can't be used, and returns the error that ends the command. It prints the
+// explanation directly, because the usual error output would make the problem look like a bug in the grader. With
+// --json, it returns the explanation as the error instead.
 func (c *Commands) queueError(err error) error {
 	var e *queue.Error
 	if !errors.As(err, &e) {
@@ -215,7 +216,8 @@ queue can write grades, so protect it with users and TLS.`,
 	return cmd
 }
 
-// worker runs grade batch worker until it is stopped or has been idle for w.Idle.
+// worker runs "grade batch worker". It returns when the process is told to stop, or when there was no work for the
+// duration w.Idle.
 func (c *Commands) worker(ctx context.Context, f *queueFlags, w *queue.Worker) error {
 	// A machine that shuts down sends SIGTERM. Handling the signal lets another queue worker take over the unfinished
 	// submissions immediately.

@@ -177,8 +177,8 @@ func printList(c *Commands, lines []string) {
 	fmt.Fprintln(c.Stdout)
 }
 
-// verifyRecord verifies a result that grade batch stored. b is the content of file. The submission comes from dir or,
-// if dir is "", from the results folder that contains file.
+// verifyRecord verifies a result that "grade batch" stored. The parameters `file` and b are the result's path and
+// content. The submission is read from the folder dir. If dir is "", it is read from the results folder.
 func (c *Commands) verifyRecord(
 	ctx context.Context, file string, b []byte, dir string, interpreter bool,
 ) (*batch.Verification, error) {
@@ -187,7 +187,8 @@ func (c *Commands) verifyRecord(
 		return nil, errNoResult(file, err)
 	}
 
-	// The grade book finds stored results by file name, so even a valid result is wrong under another name.
+	// The grade book looks up a stored result by its file name, which must equal the result's key. A renamed file
+	// would give its points to another submission, so reject it.
 	stem := strings.TrimSuffix(filepath.Base(file), ".json")
 	if stem != r.Key && filepath.Base(filepath.Dir(file)) == "records" {
 		return nil, i18n.Errorf("%s contains the result with key %s. Someone has renamed or changed it.",
@@ -232,7 +233,7 @@ func (c *Commands) verifyRecord(
 	return v, cli.NoVerdict(err)
 }
 
-// builtInName returns lab if it is the name of a built-in lab, and "" otherwise.
+// builtInName returns its argument if that is the name of a built-in lab, and "" otherwise.
 func builtInName(lab string) string {
 	if _, ok := labs.Named(lab); ok {
 		return lab
@@ -240,8 +241,9 @@ func builtInName(lab string) string {
 	return ""
 }
 
-// verifyResult verifies a result from grade --json or from the website. b is the content of file. The submission comes
-// from dir or, if dir is "", from the source files that the website embeds in its results.
+// verifyResult verifies a result from "grade --json" or from the website. The parameters `file` and b are the result's
+// path and content. The submission is read from the folder dir. If dir is "", the source files that the website embeds
+// in its results are used.
 func (c *Commands) verifyResult(
 	ctx context.Context, file string, b []byte, dir string, interpreter bool,
 ) (*batch.Verification, error) {
@@ -256,7 +258,8 @@ func (c *Commands) verifyResult(
 
 	reference := original.Program == "core" // the result is for the grader's reference Raft
 	src := submission.Source{Dir: dir, OnReference: original.Raft.IsReference()}
-	// The extra tests are listed separately only if a course file set the course year. Use the same year.
+	// A result lists extra tests separately (Further) only if the instructor's settings specified the year of the MIT
+	// course. Use the same year again instead of detecting it.
 	if original.Further != nil {
 		src.Edition = original.Edition
 	}

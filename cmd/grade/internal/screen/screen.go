@@ -52,8 +52,10 @@ type Screen struct {
 	drawn         []string // the rows that the terminal currently shows
 }
 
-// Open switches a terminal to raw mode and returns its Screen, or nil if that fails. The Screen calls quit when the
-// user types q, Ctrl-C or Ctrl-D. It calls press, from a single goroutine, for every other key that doesn't scroll.
+// Open switches a terminal to raw mode and returns its Screen, or nil if that fails.
+//
+// The callback `quit` runs when the user types q, Ctrl-C or Ctrl-D. The callback `press` receives all other keys
+// except those that scroll, always on the same goroutine.
 func Open(in, out *os.File, quit func(), press func(key rune)) *Screen {
 	columns, rows, err := term.GetSize(int(out.Fd()))
 	if err != nil || columns == 0 || rows == 0 {
@@ -145,7 +147,8 @@ func (s *Screen) readKeys(in io.Reader, keys chan<- rune) {
 	}
 }
 
-// scroll moves the body if key is a scrolling key, as in the pager less. It reports whether it handled the key.
+// scroll moves the body if the key is a scrolling key, and reports whether it is. The keys are the same as in the Unix
+// pager "less".
 func (s *Screen) scroll(key string) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -202,13 +205,14 @@ func (s *Screen) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-// statusLines wraps the status message to at most three lines. One line is too short for a long file name.
+// statusLines wraps the status message to at most three lines. It allows several lines because the message may contain
+// a long file name.
 func (s *Screen) statusLines() []string {
 	lines := wrap(s.status, s.columns)
 	return lines[:min(len(lines), 3)]
 }
 
-// height returns the number of rows for the body.
+// height returns the number of rows for the body. The headline and the bar of keys take one row each.
 func (s *Screen) height() int { return max(0, s.rows-2-len(s.statusLines())) }
 
 // frame returns the text for every row of the terminal. It also clamps s.top to the valid range.
@@ -226,7 +230,7 @@ func (s *Screen) frame() []string {
 	return slices.Concat(bar(s.page.Head), body, s.statusLines(), bar(keys))[:s.rows]
 }
 
-// draw writes the rows that have changed, so that nothing flickers.
+// draw updates the terminal. To avoid flicker, it writes only the rows that changed.
 func (s *Screen) draw() {
 	if s.out == nil {
 		return
@@ -243,8 +247,8 @@ func (s *Screen) draw() {
 	io.WriteString(s.out, b.String())
 }
 
-// wrap splits text into lines that are at most columns wide. It always returns at least one line. Wide East Asian
-// characters take two columns, and escape sequences take none.
+// wrap splits text into lines that fit into the given number of columns. It always returns at least one line. Wide
+// East Asian characters take two columns, and escape sequences take none.
 func wrap(text string, columns int) (lines []string) {
 	for line := range strings.SplitSeq(strings.ReplaceAll(text, "\t", "    "), "\n") {
 		from, used := 0, 0

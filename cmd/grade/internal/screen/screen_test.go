@@ -16,6 +16,7 @@ func TestFrameAlwaysFits(t *testing.T) {
 		}
 		return s
 	}
+	// After this replacement, a row's length in bytes equals its width in columns.
 	asColumns := strings.NewReplacer("任", "xx", "\x1b[7m", "")
 
 	s := &Screen{out: io.Discard}
@@ -37,6 +38,7 @@ func TestFrameAlwaysFits(t *testing.T) {
 }
 
 func TestScrolling(t *testing.T) {
+	// Each case maps the typed keys to the numbers of the two lines that are then visible.
 	for keys, want := range map[string]string{"": "12", "k": "12", "\x1b[B": "23", " ": "34", "G\x1bOA": "56", "jqj": "23"} {
 		s := &Screen{out: io.Discard, columns: 10, rows: 5}
 		s.Show(Page{Body: "1\n2\n3\n4\n5\n6\n7\n"}, Top)

@@ -28,8 +28,8 @@ func (files Files) blameFolder() blame.Folder {
 	return blame.Folder{Files: files, Steps: blameExercises()}
 }
 
-// Place returns the position of an exercise's gap, such as "raft/election.go:10". It returns only the file if the
-// learner removed a marker comment.
+// Place returns the file and line at which the learner writes an exercise's code, such as "raft/election.go:10". It
+// returns only the file if the learner removed one of the exercise's marker comments.
 func (files Files) Place(s Exercise) string {
 	if first, _ := files.blameFolder().Marks(s.Number); first > 0 {
 		return fmt.Sprintf("%s:%d", s.File, first)
@@ -37,12 +37,13 @@ func (files Files) Place(s Exercise) string {
 	return s.File
 }
 
-// IsUntouched reports whether an exercise's gap is empty or still contains its initial code.
+// IsUntouched reports whether the learner has yet to start an exercise: the code between its marker comments is empty
+// or unchanged.
 func (files Files) IsUntouched(s Exercise) bool { return files.blameFolder().Untouched(s.Number) }
 
-// SameFunction returns the number of an earlier exercise whose gap is further down in the same function as the gap of
-// s, or 0 if there is none. The tests call the whole function and can't tell which gap is wrong, so a report on s
-// names both exercises.
+// SameFunction returns the number of an earlier exercise that shares a function with the exercise s, or 0. The earlier
+// exercise counts only if its code comes after the code of s. The tests call the whole function and can't tell which
+// exercise is wrong, so the report for s names both.
 func SameFunction(s Exercise) int {
 	_, rest, _ := strings.Cut(readProgram()[s.File], "//gap "+s.Name+"\n")
 	rest, _, _ = strings.Cut(rest, "\n}\n")

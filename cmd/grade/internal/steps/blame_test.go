@@ -1,6 +1,8 @@
 package steps
 
-// This file tests that Files.Blame attributes a failure to the exercise ("step") that contains the mistake.
+// This file tests that Files.Blame attributes a failure to the exercise ("step") that contains the mistake. Each
+// exercise has an own check, the test "own/NAME", which calls only the exercise's function. Cluster tests run whole
+// servers, so a mistake in any exercise can make them fail.
 
 import (
 	"encoding/json"
@@ -14,8 +16,8 @@ import (
 	"github.com/raftlab/raftlab/internal/blame"
 )
 
-// withMistake returns a folder in which n exercises are solved. In the solution of step, the text right is replaced by
-// wrong.
+// withMistake returns a learner's folder in which the first n exercises are solved. It plants a mistake in the given
+// exercise by replacing the text `right` with the text `wrong`.
 func withMistake(t *testing.T, n int, step Exercise, right, wrong string) Files {
 	if !strings.Contains(step.Solution, right) {
 		t.Fatalf("the solution has no %q", right)
@@ -34,6 +36,7 @@ func TestMistakeInAFinishedRaftNamesItsStep(t *testing.T) {
 	for _, s := range All() {
 		own = append(own, blame.OwnPart+"/"+s.Name)
 	}
+
 	for line := range strings.Lines(string(must(os.ReadFile("testdata/mistakes.txt")))) {
 		f := strings.Split(strings.TrimSuffix(line, "\n"), "|")
 		step := *findByName(All(), f[0])
@@ -51,7 +54,8 @@ func TestMistakeInAFinishedRaftNamesItsStep(t *testing.T) {
 	}
 }
 
-// These mistakes also break the cluster tests of other exercises, which must not be blamed.
+// Each of these mistakes also fails the cluster tests of other exercises. The verdict must still name the exercise
+// that contains the mistake. The field `at` is the exercise that the learner has reached.
 func TestCorrectStepIsNotBlamed(t *testing.T) {
 	for _, c := range []struct{ step, right, wrong, at string }{
 		{"candidate", "votes = 1", "votes = 0", "count"},
@@ -72,12 +76,14 @@ func TestCorrectStepIsNotBlamed(t *testing.T) {
 	}
 }
 
+// If only a cluster test fails, the verdict depends on the source lines of the diagnosed cause. It names an exercise
+// only if those lines point to exactly one of the first n exercises.
 func TestClusterFailureNamesAStepOnlyByItsCause(t *testing.T) {
 	const n = 6
 	files := Folder(n+1, "en")
 	for _, c := range []struct {
 		causeIn     []int // for each line of the cause, the exercise that contains it, or 0 for none
-		step, lines int
+		step, lines int   // the expected exercise, and the expected number of lines shown
 	}{
 		{nil, 0, 0},
 		{[]int{0}, 0, 0},
@@ -123,14 +129,16 @@ func TestStepsInTheSameFunction(t *testing.T) {
 	}
 }
 
+// In this test, two exercises share a function, and the earlier exercise's check fails. If the learner has written
+// code for both, the verdict must not be sure that the earlier exercise alone is wrong.
 func TestSharedFunctionIsNotBlamedOnOneStep(t *testing.T) {
 	for first, second := range sharesFunction {
 		s := *findByName(All(), first)
 		later := *findByName(All(), second)
 		tests := []grader.TestResult{{Part: blame.OwnPart, Name: s.Name, Failure: new(grader.Failure)}}
 		for _, c := range []struct {
-			code, laterCode string
-			n, step         int
+			code, laterCode string // the learner's code for the two exercises
+			n, step         int    // the current exercise, and the exercise that the verdict should name
 			sure            bool
 		}{
 			{"x\n", "y\n", later.Number, later.Number, true},

@@ -61,7 +61,8 @@ func Pieces(lang string) (all []Piece) {
 				m[1], s.Number, s.In(lang).Title, s.Given)
 		})
 
-		// Each piece begins with a line "//from EXERCISE" or "//from EXERCISE NEEDED".
+		// Each piece begins with a line "//from EXERCISE" or "//from EXERCISE NEEDED". Both words are names of
+		// exercises, which become Piece.From and Piece.Needed.
 		parts := strings.Split(unsolved, "\n//from ")
 		for _, part := range parts[1:] {
 			line, code, _ := strings.Cut(part, "\n")
@@ -78,8 +79,8 @@ func Pieces(lang string) (all []Piece) {
 	return all
 }
 
-// grow appends the missing pieces of the first n exercises to the files, and regenerates laterFile. A folder without
-// laterFile is complete and stays unchanged.
+// grow appends any missing declarations for the first n exercises to the learner's files, and regenerates
+// raft/later.go. A folder without that file is already complete, and stays unchanged.
 func (files Files) grow(n int, lang string) {
 	old, ok := files[laterFile]
 	if !ok {
@@ -102,7 +103,7 @@ func (files Files) grow(n int, lang string) {
 	for _, p := range Pieces(lang) {
 		switch {
 		case slices.ContainsFunc(declaredNames(p.Code), func(name string) bool { return slices.Contains(names, name) }):
-			// The folder already declares one of the piece's names.
+			// Skip the piece, because the folder already declares one of its functions or types.
 		case p.From <= n:
 			files[p.File] = cmp.Or(files[p.File], p.Head) + p.Code
 		case p.Needed <= n:

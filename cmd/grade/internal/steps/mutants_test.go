@@ -30,7 +30,8 @@ func readTable(file string) (rows [][]string) {
 	return rows
 }
 
-// mutantFromRow returns the solution that a row of wrong.txt or right.txt describes.
+// mutantFromRow returns the solution that a row of wrong.txt or right.txt describes. A row contains an exercise's
+// name, a piece of our solution ("*" for all of it), and the replacement for that piece.
 func mutantFromRow(t *testing.T, row []string) mutant {
 	s := *findByName(All(), row[0])
 	piece := strings.ReplaceAll(regexp.QuoteMeta(row[1]), " ", `\s+`)
@@ -51,8 +52,9 @@ func solutionsIn(t *testing.T, file string) (all []mutant) {
 	return all
 }
 
-// Each solution in right.txt must pass its exercise, and all own checks in the finished program. Each solution in
-// wrong.txt must fail, with a message that contains the row's fourth column, if it has one.
+// Each solution in right.txt must pass the tests of its exercise. In the finished program, it must also pass the
+// checks of all other exercises. Each solution in wrong.txt must fail. If its row has a fourth column, the failure's
+// message must contain that text.
 func TestLearnersIdeasGetTheirVerdicts(t *testing.T) {
 	right := solutionsIn(t, "right.txt")
 	wrong := solutionsIn(t, "wrong.txt")
@@ -66,6 +68,7 @@ func TestLearnersIdeasGetTheirVerdicts(t *testing.T) {
 		return codes
 	})
 
+	// fresh returns the program of a learner who has just written m, so all later exercises are unsolved.
 	fresh := func(m mutant) *grader.Program { return v.with(solvedUpTo(m.step.Number, withCode(m.step, m.code))) }
 	for _, m := range right {
 		for _, f := range check(t, fresh(m), m.step.Tests, 0) {
@@ -100,8 +103,8 @@ func ownFailure(t *testing.T, p *grader.Program, s Exercise) *grader.Failure {
 	return out.Failure
 }
 
-// solvedUpTo returns an argument for versions.with that uses solution for the first n exercises, and the initial code
-// for the rest.
+// solvedUpTo returns a function that chooses each exercise's code, for the method versions.with. The first n exercises
+// get the given solution, and the rest keep their initial code.
 func solvedUpTo(n int, solution func(Exercise) string) func(Exercise) string {
 	return func(s Exercise) string {
 		if s.Number > n {
@@ -111,7 +114,8 @@ func solvedUpTo(n int, solution func(Exercise) string) func(Exercise) string {
 	}
 }
 
-// withCode returns an argument for versions.with that uses code for one exercise, and our solutions for the rest.
+// withCode returns a function that chooses each exercise's code, for the method versions.with. One exercise gets the
+// given code, and the rest get our solutions.
 func withCode(step Exercise, code string) func(Exercise) string {
 	return func(s Exercise) string {
 		if s.Number == step.Number {
@@ -121,11 +125,13 @@ func withCode(step Exercise, code string) func(Exercise) string {
 	}
 }
 
-// panickingCode crashes the server, so it reveals which checks execute a gap.
+// panickingCode crashes the server. Using it as an exercise's solution reveals which checks execute that exercise's
+// code.
 const panickingCode = `go func() { panic("reached") }(); select {}`
 
-// sharesFunction maps an exercise to a later exercise whose gap is above it in the same function. A mistake in the
-// later exercise can fail the checks of both, so Blame names both.
+// sharesFunction lists the pairs of exercises that are in the same function, with the earlier exercise as the key. The
+// later exercise's code comes first in the function. A mistake there can fail the checks of both exercises, so Blame
+// names both.
 var sharesFunction = map[string]string{"store": "conflict", "commit": "figure8"}
 
 // A wrong solution must fail its exercise's own check. It must not fail the check of an earlier exercise in another
@@ -137,6 +143,8 @@ func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
 	for _, s := range All() {
 		mutants = append(mutants, mutantsOf(s)...)
 	}
+
+	// equivalent.txt lists the mutants that are still correct solutions, and so must pass.
 	for _, row := range readTable("equivalent.txt") {
 		equivalent[row[0]] = true
 		if len(row) != 2 || row[1] == "" {
@@ -160,10 +168,12 @@ func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
 		if len(of(s)) == 0 {
 			continue
 		}
-		// An earlier check can fail only if it runs this gap.
+		// To save time, keep only the earlier exercises whose checks execute the code of s. A mutant of s can't affect
+		// the other checks.
 		earlier := slices.DeleteFunc(slices.Clone(All()[:s.Number-1]), func(e Exercise) bool {
 			return sharesFunction[e.Name] == s.Name || ownFailure(t, v.with(withCode(s, panickingCode)), e) == nil
 		})
+
 		for _, m := range of(s) {
 			fresh := v.with(solvedUpTo(s.Number, withCode(s, m.code)))
 			finished := v.with(withCode(s, m.code))
@@ -181,6 +191,7 @@ func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
 				}
 			}
 			delete(equivalent, m.String())
+
 			for _, e := range earlier {
 				for _, p := range []*grader.Program{fresh, finished} {
 					if f := ownFailure(t, p, e); f != nil {
@@ -192,8 +203,8 @@ func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
 		}
 	}
 
-	// The checks of later exercises may fail too. But they must not end with an error, or the learner would get no
-	// verdict at all.
+	// A mistake may also fail the checks of later exercises. But those checks must not abort with an error, because
+	// the learner would then get no verdict at all. ownFailure fails the test in that case.
 	for _, m := range mutants[:written] {
 		for _, later := range All()[m.step.Number:] {
 			ownFailure(t, v.with(withCode(m.step, m.code)), later)
@@ -212,14 +223,15 @@ func checkMessage(t *testing.T, m mutant, f *grader.Failure) {
 	if jargon.MatchString(f.Message.En+f.Message.Zh) || f.Message.Zh == f.Message.En {
 		t.Errorf("%v: %q, %q", m, f.Message.En, f.Message.Zh)
 	}
-	// A crash needs no expectation, because the grader reports it with the line of code (f.Code).
+	// The message for a crash need not state the expected behavior, because the grader shows the line that crashed
+	// (f.Code).
 	if !strings.Contains(f.Message.En, "should") && f.Code == "" {
 		t.Errorf("%v: %q doesn't say what was expected", m, f.Message.En)
 	}
 }
 
-// Each exercise's tests must pass with our solution and with two solutions in other styles. Its own check must fail
-// before the exercise is solved, and keep passing during later exercises.
+// Each exercise's tests must pass with our solution and with two solutions in other styles. The exercise's own check
+// must fail before the exercise is solved, and keep passing during later exercises.
 func TestOtherStylesPassEachStep(t *testing.T) {
 	styles := map[string]func(Exercise) string{"ours": func(s Exercise) string { return s.Solution }}
 	for _, name := range []string{"second", "third"} {
@@ -227,7 +239,8 @@ func TestOtherStylesPassEachStep(t *testing.T) {
 		styles[name] = func(s Exercise) string { return string(must(fs.ReadFile(files, s.Name))) }
 	}
 
-	// In folders created by an earlier release, the exercise "save" has no initial code, so persist is empty.
+	// In folders created by an earlier release, the exercise "save" has no initial code, so Raft's method persist is
+	// empty. The exercises before "save" must pass in these folders too.
 	released := func(s Exercise) string {
 		if s.Name == "save" {
 			return ""

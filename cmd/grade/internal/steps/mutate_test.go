@@ -20,7 +20,7 @@ import (
 // A mutant is an exercise's solution with one change.
 type mutant struct {
 	step   Exercise
-	change string // such as "2: rf.votes++ → rf.votes--", with the line in the solution
+	change string // the line number and the edit, such as "2: rf.votes++ → rf.votes--"
 	code   string
 }
 
@@ -45,15 +45,21 @@ var (
 	}
 )
 
-// mutantsOf returns the mutants of an exercise's solution. A mutant deletes a statement or a field of a literal,
-// changes an operator, constant or condition, adds or removes the keyword go, or comes from package mutate. All
-// mutants compile, except that they may leave a variable unused.
+// mutantsOf returns the mutants of an exercise's solution. Each mutant makes one of these changes:
+//
+//   - It deletes a statement, or a field of a struct literal.
+//   - It changes an operator, a constant or a condition.
+//   - It adds or removes the keyword go.
+//   - It applies a mutation from package mutate.
+//
+// All mutants compile, except that they may leave a variable unused.
 func mutantsOf(s Exercise) (all []mutant) {
 	src := head + s.Solution + foot
 	fset := token.NewFileSet()
 	file := must(parser.ParseFile(fset, "", src, 0))
 	offset := func(p token.Pos) int { return fset.Position(p).Offset }
 	text := func(n ast.Node) string { return src[offset(n.Pos()):offset(n.End())] }
+
 	add := func(line int, old, new, whole string) {
 		code := strings.TrimSuffix(strings.TrimPrefix(whole, head), foot)
 		if !slices.ContainsFunc(all, func(m mutant) bool { return oneLine(m.code) == oneLine(code) }) {
@@ -61,7 +67,9 @@ func mutantsOf(s Exercise) (all []mutant) {
 				line-1, oneLine(old), oneLine(new))), code})
 		}
 	}
-	// replace adds a mutant for each replacement of the text old. The enclosing node n provides the description.
+
+	// replace adds one mutant for each new text, which replaces the old text at the given source position. The
+	// mutant's description quotes the enclosing syntax node n.
 	replace := func(n ast.Node, at token.Pos, old string, news ...string) {
 		for _, new := range news {
 			before := src[offset(n.Pos()):offset(at)]

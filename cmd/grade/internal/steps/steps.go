@@ -79,7 +79,7 @@ func readProgram() map[string]string {
 	return files
 }
 
-// readText parses the section for the named exercise in file, which is en.md or zh.md.
+// readText parses the named exercise's section in the given file, which is en.md or zh.md.
 func readText(file, name string) Text {
 	_, section, _ := strings.Cut(read(file), "\n## "+name+": ")
 	section, _, _ = strings.Cut(section, "\n## ")
@@ -102,7 +102,8 @@ func readText(file, name string) Text {
 
 // All returns the exercises in order.
 var All = sync.OnceValue(func() (all []Exercise) {
-	// Each line contains an exercise's name, its lesson, and then its tests and exams.
+	// Each line contains an exercise's name and its lesson. The remaining words are tests ("part/test") or exams,
+	// which are whole parts of the Raft lab.
 	for line := range strings.Lines(read("order.txt")) {
 		f := strings.Fields(line)
 		s := Exercise{Number: len(all) + 1, Name: f[0], Lesson: f[1]}
@@ -118,7 +119,8 @@ var All = sync.OnceValue(func() (all []Exercise) {
 		all = append(all, s)
 	}
 
-	// Within a gap, lines that start with "//-" are the initial code. The other lines are the solution.
+	// Find each exercise's code in the finished program. Lines that start with "//-" are the initial code that the
+	// learner gets. The other lines are the solution.
 	for file, code := range readProgram() {
 		for _, m := range gapPattern.FindAllStringSubmatch(code, -1) {
 			s := findByName(all, m[2])

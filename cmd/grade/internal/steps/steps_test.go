@@ -1,5 +1,8 @@
 package steps
 
+// This file tests the exercises ("steps") in the order in which a learner solves them. A chapter is a group of
+// exercises. It ends with an exam, which is a whole part of the Raft lab that must then pass.
+
 import (
 	"flag"
 	"go/format"
@@ -32,8 +35,9 @@ func write(t *testing.T, files Files) string {
 	return dir
 }
 
-// moduleDir is a cache that lets the builds share the machine code of Go's standard library, which would otherwise
-// take most of their time. A build reuses only the previous build of its kind, so the tests don't run in parallel.
+// moduleDir is a cache folder that lets builds share the machine code of Go's standard library. Compiling that library
+// would otherwise take most of a build's time. A build can reuse only the most recent similar build, so the tests
+// don't run in parallel.
 var moduleDir string
 
 func TestMain(m *testing.M) {
@@ -128,6 +132,7 @@ func TestFinishedProgramPassesTheLab(t *testing.T) {
 	if failed, _ := failures(res); failed != nil || math.Abs(res.Points-100) > 1e-9 {
 		t.Errorf("%v points: %q", res.Points, failed)
 	}
+
 	for _, part := range res.Parts {
 		for _, test := range part.Tests {
 			for _, run := range test.Runs {
@@ -139,6 +144,8 @@ func TestFinishedProgramPassesTheLab(t *testing.T) {
 	}
 }
 
+// Each exercise must have a short solution, and all of its texts in both languages. Every field or method that the
+// solution uses must be mentioned in the exercise's task or in an earlier task.
 func TestStepsAreSmallAndComplete(t *testing.T) {
 	codeSpan := regexp.MustCompile("`.*?`")
 	member := regexp.MustCompile(`\b(rf|args|reply)\.\w+`)
@@ -179,6 +186,7 @@ func TestStepsAreSmallAndComplete(t *testing.T) {
 	}
 }
 
+// The tests must also accept testdata/second.txtar, which solves the exercises in a different style.
 func TestSecondSolutionPasses(t *testing.T) {
 	second := must(txtar.FS(must(txtar.ParseFile("testdata/second.txtar"))))
 	files := Folder(0, "en")
@@ -196,6 +204,7 @@ func TestSecondSolutionPasses(t *testing.T) {
 	}
 }
 
+// Grow must preserve the learner's code, even if the learner skips exercises or goes back to earlier ones.
 func TestFolderGrowsAroundTheLearnersCode(t *testing.T) {
 	const file, helper = "raft/election.go", "\r\nfunc mine() {} // no newline"
 	start := Folder(0, "en")

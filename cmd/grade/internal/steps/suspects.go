@@ -4,8 +4,8 @@ import (
 	"strings"
 )
 
-// Suspects maps each property, such as "Election Safety", to the numbers of the exercises in which a mistake can
-// violate it. The likeliest exercise comes first. Only the first n exercises are included.
+// Suspects maps each property, such as "Election Safety", to the numbers of the exercises that may be at fault when
+// the property is violated. The likeliest exercise comes first. Only the first n exercises are included.
 func Suspects(n int) map[string][]int {
 	suspects := make(map[string][]int)
 	for line := range strings.Lines(read("suspects.txt")) {

@@ -28,8 +28,8 @@ type versions struct {
 	codes   [][]string // codes[i][k] is version k of the exercise with index i
 }
 
-// selectVersions is appended to the lab's adapter, the main package that starts a server. It wraps guest.Main to read
-// the version numbers first.
+// selectVersions is source code that is appended to the server's main package (the lab's adapter). It wraps the entry
+// point guest.Main, so that a starting server first takes the version numbers from its persistent state.
 const selectVersions = `
 func selectVersions(p guest.Program) {
 	selecting := func(makeNode func(*guest.Env) *guest.Node) func(*guest.Env) *guest.Node {
@@ -45,7 +45,8 @@ func selectVersions(p guest.Program) {
 }
 `
 
-// compileVersions builds the finished program with the versions that codes returns for each exercise.
+// compileVersions builds the finished program with several versions of each exercise. The function `codes` returns the
+// source code of an exercise's versions.
 func compileVersions(t *testing.T, codes func(Exercise) []string) *versions {
 	tier.Long(t)
 	v := new(versions)
@@ -83,8 +84,8 @@ func compileVersions(t *testing.T, codes func(Exercise) []string) *versions {
 	return v
 }
 
-// withVariablesUsed adds "_ = x" for each variable x that code declares, so that a mutant compiles even if it removed
-// the only use of x.
+// withVariablesUsed adds "_ = x" for each variable x that the given code declares. This lets a mutant compile even if
+// it removed the only use of x.
 func withVariablesUsed(code string) string {
 	src := head + code + "\n" + foot
 	fset := token.NewFileSet()
@@ -117,7 +118,8 @@ func withVariablesUsed(code string) string {
 	return out.String()
 }
 
-// with returns a program that runs, for each exercise, the version that choose returns.
+// with returns a program that runs one version of each exercise. The function `choose` selects the version by
+// returning its source code.
 func (v *versions) with(choose func(Exercise) string) *grader.Program {
 	var numbers []byte
 	for i, s := range All() {

@@ -19,8 +19,9 @@ import (
 func testNamed(lab *grader.Lab, word string) *script.Test {
 	part, name, _ := strings.Cut(word, "/")
 
-	// Prefer the test with this exact name over a test that replaces it. The replacement may apply only in some course
-	// years, and the grader resolves that later, when it knows the year.
+	// A test can replace another test, and is then also found under the replaced test's name. Prefer the test that has
+	// this exact name, because the replacement may apply only in some years of the MIT course. The grader decides that
+	// later, when it knows the year.
 	var successor *script.Test
 	for _, p := range lab.Parts {
 		for _, t := range p.Tests {
@@ -36,8 +37,9 @@ func testNamed(lab *grader.Lab, word string) *script.Test {
 	return successor
 }
 
-// exactPattern returns a value for --run that matches a single test of the part p. typed is the part's name as the
-// user typed it. An alias such as 5A stays in the pattern if it means different parts in different course years.
+// exactPattern returns a value for --run that matches a single test of the part p. The parameter `typed` is the part's
+// name as the user typed it. The pattern normally uses p.Name instead. But it keeps an alias such as 5A if the alias
+// means different parts in different years of the MIT course.
 func exactPattern(p *script.Part, typed, test string) string {
 	part := p.Name
 	for _, alias := range p.Aliases {
@@ -53,8 +55,8 @@ func isPattern(word string) bool {
 	return strings.Contains(word, "/") && !isDir(word)
 }
 
-// takeTests converts the test names in args to a value for --run, and returns the remaining arguments. Any part names
-// become part of that value too. If args names no test, takeTests returns "" and args.
+// takeTests converts the names of tests and parts in args to a regular expression for --run. It returns the expression
+// and the remaining arguments. If args names no single test, takeTests returns "" and all of args.
 func takeTests(lab *grader.Lab, args []string) (run string, rest []string) {
 	var tests, parts []string
 	for _, arg := range args {
@@ -86,7 +88,8 @@ func (c *Commands) splitArgs(g *grading, args []string) (parts []string, dir str
 				"%s 既是实验的部分，又是文件夹：指文件夹请写 %s，指部分请写 --run ^%s/",
 				arg, "."+string(filepath.Separator)+arg, part.Name)
 		case part != nil:
-			// Keep the name as typed. An alias such as 3A carries more information than part.Name.
+			// Keep the name as typed instead of part.Name, because the meaning of an alias such as 3A can depend on
+			// the year of the MIT course.
 			parts = append(parts, arg)
 		case arg == "":
 			return nil, "", i18n.Errorf("expected a part or a folder, found an empty argument",
@@ -191,8 +194,8 @@ func isTypo(a, b string) bool {
 }
 
 // compileRunPattern compiles the value of --run, and returns nil for "". The value is a case-insensitive regular
-// expression, except that a test's full name selects only that test. Because of this exception, the command that
-// repeats a failure needs no anchors or shell quotes.
+// expression, except that a test's full name selects only that test. Thanks to this exception, reports can suggest
+// commands such as "grade --run compaction/install" without ^, $ or shell quotes.
 func compileRunPattern(lab *grader.Lab, run string) (*regexp.Regexp, error) {
 	if run == "" {
 		return nil, nil

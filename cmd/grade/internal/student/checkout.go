@@ -19,15 +19,16 @@ import (
 )
 
 const (
-	// maxPackageDepth is the depth of the course's deepest package below the module root, shardkv1/shardgrp/shardrpc.
+	// maxPackageDepth is the greatest depth of a package below the module root in MIT's repository. The deepest
+	// package is shardkv1/shardgrp/shardrpc.
 	maxPackageDepth = 3
-	// anyGo is a Go version that satisfies every go.mod. Detecting a lab ignores the installed version, which the
-	// build checks later.
+	// anyGo is a Go version that satisfies every go.mod. It is used when detecting labs, where the installed Go
+	// version doesn't matter. The build checks the real version later.
 	anyGo = "go1.99"
 )
 
-// A checkout describes a student's folder and the built-in labs in it or in its parent folders. The folder is either a
-// clone of the course's repository, which contains all labs from the start, or was created by grade init.
+// A checkout describes a student's folder, and the built-in labs whose code is in that folder or in its parents. The
+// folder comes either from "grade init" or from MIT's repository, which contains all labs from the start.
 type checkout struct {
 	dir         string // the folder from the command line, or "."
 	editionFlag string // the value of --edition
@@ -35,15 +36,15 @@ type checkout struct {
 	parents []string
 
 	labs         []*checkoutLab // all built-in labs, the Raft lab first
-	enclosing    *checkoutLab   // the service whose package is or contains dir, or nil
-	skeletonLabs []*checkoutLab // the labs whose skeleton from grade init is in dir
+	enclosing    *checkoutLab   // the lab, other than Raft, whose package contains dir; or nil
+	skeletonLabs []*checkoutLab // the labs whose starter code from "grade init" is in dir
 }
 
 // A checkoutLab is a built-in lab, whose code may be missing from the checkout.
 type checkoutLab struct {
 	*grader.Lab
-	// find returns the folder to grade and the course year of its code, or "" and nil if the code is missing. It has
-	// to parse the code, so the result is computed on first use.
+	// find returns the folder to grade and the year of the MIT course that the code belongs to. It returns "" and nil
+	// if the lab's code is missing. The search parses the code, so it runs only on first use.
 	find func() (string, *submission.Edition)
 }
 
@@ -66,7 +67,8 @@ func openCheckout(dir, editionFlag string) (*checkout, error) {
 
 	co.parents = co.findParents()
 	co.enclosing = co.serviceIn(dir)
-	// Unless dir contains a Raft, it may be a subpackage of a service, such as kvsrv1/rpc.
+	// dir may be a subpackage of a service, such as kvsrv1/rpc, so also look for a service in the parent folders. Skip
+	// this search if dir contains a Raft.
 	for _, parent := range co.parents {
 		if co.enclosing == nil && recognizeEdition(co.raft().Lab, dir, editionFlag) == nil {
 			co.enclosing = co.serviceIn(parent)
@@ -77,9 +79,10 @@ func openCheckout(dir, editionFlag string) (*checkout, error) {
 
 func (co *checkout) raft() *checkoutLab { return co.labs[0] }
 
-// findParents returns the folders from the parent of co.dir up to the module root. It returns nil unless co.dir is a
-// Go package in a module that contains labs. Anywhere else, the neighboring folders might be other students'
-// submissions.
+// findParents returns the folders from the parent of co.dir up to the module root. They are searched for labs too.
+//
+// It returns nil unless co.dir is a Go package in a module that contains labs. Otherwise, the parent folders might
+// contain other students' submissions.
 func (co *checkout) findParents() []string {
 	entries, _ := os.ReadDir(co.dir) // the build reports the error
 	if !slices.ContainsFunc(entries, func(e os.DirEntry) bool { return filepath.Ext(e.Name()) == ".go" }) {
@@ -98,7 +101,7 @@ func (co *checkout) findParents() []string {
 
 	for _, l := range co.labs {
 		first := filepath.Join(dir, l.Packages[0])
-		// Since 2025, the course's folder names end with a 1, as in raft1.
+		// Since 2025, MIT's folder names end with a 1, as in raft1.
 		if isDir(first) || isDir(first+"1") {
 			return above
 		}
@@ -106,7 +109,8 @@ func (co *checkout) findParents() []string {
 	return nil
 }
 
-// isModuleRoot reports whether dir contains go.mod or is named src. The course had no go.mod until 2020.
+// isModuleRoot reports whether dir contains go.mod or is named src. The name counts because MIT's repository had no
+// go.mod until 2020.
 func isModuleRoot(dir string) bool {
 	_, err := os.Stat(filepath.Join(dir, "go.mod"))
 	return err == nil || folderName(dir) == "src"
@@ -133,21 +137,21 @@ func (co *checkout) serviceIn(dir string) *checkoutLab {
 	return best
 }
 
-// find looks for a lab's code in co.dir and then in its parents. It returns the first folder that contains the code,
-// with the course year, or "" and nil.
+// find looks for a lab's code in co.dir and then in the parent folders. It returns the first folder that contains the
+// code, and the code's course year. If there is no such folder, it returns "" and nil.
 func (co *checkout) find(lab *grader.Lab) (string, *submission.Edition) {
 	if e := recognizeEdition(lab, co.dir, co.editionFlag); e != nil {
 		return co.dir, e
 	}
 	if declaresPackage(co.dir, lab.Packages[0]) {
-		// The lab's package is here but wasn't recognized. The student should see the error for this folder, and not
-		// the grade of another copy in a parent folder.
+		// The lab's package is in co.dir but wasn't recognized. Don't search the parent folders: the student should
+		// see the error for this package, and not a grade for some other copy of it.
 		return "", nil
 	}
 
 	for _, dir := range co.parents {
-		// An unrelated project can also contain a package raft. Accept a parent folder only if it belongs to the
-		// course, or if co.dir is inside a service.
+		// An unrelated project can also contain a package named raft. So accept a parent folder only if it has MIT's
+		// layout, or if co.dir is inside a service such as kvraft.
 		if e := recognizeEdition(lab, dir, co.editionFlag); isCourseYear(e) || (e != nil && co.enclosing != nil) {
 			return dir, e
 		}
@@ -201,16 +205,17 @@ func (co *checkout) year() *submission.Edition {
 	return nil
 }
 
-// isYearCertain reports whether --edition or the names of MIT's tests in the checkout confirm the Raft lab's number.
-// The code alone is ambiguous: it looks the same in 2023, when Raft was lab 2, and in 2024, when Raft was lab 3.
+// isYearCertain reports whether we know for sure which number the Raft lab has in this checkout. Either --edition or
+// the names of MIT's tests must confirm the number. The student's code alone is ambiguous: it looks the same in 2023,
+// when Raft was lab 2, and in 2024, when Raft was lab 3.
 func (co *checkout) isYearCertain() bool {
 	year := co.year()
 	inPartA := func(test string) bool { return strings.HasSuffix(test, year.Number+"A") }
 	return year != nil && (co.editionFlag != "" || slices.ContainsFunc(year.Tests, inPartA))
 }
 
-// defaultLab returns the lab to grade if the command line names only the folder. It returns nil for a package of the
-// course that belongs to no lab, such as labrpc.
+// defaultLab returns the lab to grade if the command line names only the folder. It returns nil if the folder is one
+// of MIT's packages that belong to no lab, such as labrpc.
 func (co *checkout) defaultLab() *checkoutLab {
 	switch {
 	case co.enclosing != nil:
@@ -219,6 +224,7 @@ func (co *checkout) defaultLab() *checkoutLab {
 		return co.skeletonLabs[len(co.skeletonLabs)-1]
 	}
 
+	// Search for the Raft code, first in co.dir and then in each parent folder up to the module root.
 	dir, _ := co.raft().find()
 	switch {
 	case dir == co.dir:
@@ -226,7 +232,8 @@ func (co *checkout) defaultLab() *checkoutLab {
 	case isMapReduce(folderName(co.dir)):
 		return nil
 	case dir != "" && dir == co.parents[len(co.parents)-1]:
-		// The Raft was found only from the module root, so co.dir is a package outside of it.
+		// The search had to go all the way up to the module root. So co.dir is not inside the Raft package, but is
+		// some other package of the module.
 		return nil
 	}
 	return co.raft()

@@ -19,9 +19,9 @@ import (
 // A labChoice is the result of chooseLab.
 type labChoice struct {
 	lab  *grader.Lab
-	name string // the value for --lab in the commands that a report suggests; "" if they need none
+	name string // the value of --lab in the commands that a report suggests; "" to omit the flag
 	// args contains the positional arguments without the lab's name. If the lab's code was found in a parent folder,
-	// that folder replaces the one from the command line.
+	// args names that parent instead of the folder that the student typed.
 	args []string
 	// byFolder is set if the command line named no lab, part or test. The student may then expect that all labs in the
 	// folder are graded.
@@ -30,11 +30,11 @@ type labChoice struct {
 	checkout *checkout
 }
 
-// chooseLab chooses the lab for a command that takes a student's folder. run and edition are the values of --run and
-// --edition. It considers, in this order:
+// chooseLab chooses the lab for a command that takes a student's folder. Its last two parameters are the values of
+// --run and --edition. It considers, in this order:
 //
-//  1. --lab, or a lab's name among the arguments, such as kvraft.
-//  2. The requested parts and tests, by their names in the checkout's course year.
+//  1. The flag --lab, or a lab's name among the arguments, such as kvraft.
+//  2. The requested parts and tests. Names such as 3A are interpreted for the checkout's course year.
 //  3. The folder, which also breaks a tie if several labs contain the requested tests.
 //
 // If the choice is ambiguous, the error lists the checkout's labs.
@@ -99,8 +99,8 @@ func (c *Commands) folderAndLab(args []string, edition string) (dir string, lab 
 	return append(choice.args, ".")[0], choice.lab, nil
 }
 
-// labFor chooses the lab from words, the arguments other than folders, and from run, the value of --run. It also
-// returns words without the lab's name.
+// labFor chooses the lab from the command line. The parameter `words` contains the arguments other than folders, and
+// `run` is the value of --run. The returned slice contains the words other than the lab's name.
 func (co *checkout) labFor(words []string, run string) (*checkoutLab, []string, error) {
 	var selectors []selector
 	for i, word := range words {
@@ -120,15 +120,15 @@ func (co *checkout) labFor(words []string, run string) (*checkoutLab, []string, 
 	return l, words, err
 }
 
-// labNamed returns the lab whose name, package or folder is word, or nil. It prefers labs whose code is in the
-// checkout. For example, "lock" means the lab kvlock in a checkout of the MIT course.
+// labNamed returns the lab that has the given name, package name or folder name, or nil. It prefers labs whose code is
+// in the checkout. For example, "lock" means the lab kvlock in a checkout of the MIT course.
 func (co *checkout) labNamed(word string) *checkoutLab {
-	// A part of the folder's default lab takes precedence over a lab of the same name.
+	// If the folder's default lab has a part with this name, the word means that part and not a lab.
 	if l := co.defaultLab(); l != nil && partNamed(l.Lab, word) != nil {
 		return nil
 	}
 
-	name := strings.TrimSuffix(strings.ToLower(word), "1") // since 2025, the course's folders end with a 1
+	name := strings.TrimSuffix(strings.ToLower(word), "1") // since 2025, MIT's folder names end with a 1
 	var missing *checkoutLab
 	for _, l := range co.labs {
 		if (l.Name == name || l.Packages[0] == name) && co.has(l) {
@@ -204,8 +204,8 @@ func (co *checkout) labsMatching(s selector) ([]*checkoutLab, error) {
 		}
 	}
 
-	// Raft's part names from other course years also work, such as 2A in 2024, unless the name belongs to another lab
-	// in the checkout's year.
+	// Students may select Raft's parts by their names from other course years, such as 2A in 2024. But if another lab
+	// uses the name in the checkout's year, that lab takes precedence.
 	if co.match(co.raft(), s) == matchOtherYear {
 		switch {
 		case len(present)+len(missing) > 0 && co.isYearCertain():
@@ -250,7 +250,7 @@ type match int
 
 const (
 	matchNone      match = iota
-	matchOtherYear       // matches Raft only by its number in another course year, such as 3A in 2021
+	matchOtherYear       // matches Raft, but only in other course years; for example, 3A in a 2021 checkout
 	matchThisYear
 )
 
@@ -273,7 +273,8 @@ func (co *checkout) match(l *checkoutLab, s selector) match {
 		return matchThisYear
 	}
 
-	// The Raft lab accepts its names from all years, so check whether s uses a name from this year.
+	// The Raft lab accepts the names that its parts and tests had in any course year. Check whether the selector uses
+	// a name from the checkout's year.
 	for _, t := range tests {
 		for _, name := range raftNames(t, year) {
 			if strings.EqualFold(name, s.text) || (spec.Match != nil && spec.Match.MatchString(name)) {
@@ -298,7 +299,7 @@ func raftNames(t *script.Test, year *submission.Edition) []string {
 	return names
 }
 
-// aliasesIn returns the aliases that a part has in a year of the course, such as A and 2A in 2021.
+// aliasesIn returns the aliases that a part has in one year of the MIT course, such as A and 2A in 2021.
 func aliasesIn(p *script.Part, year *submission.Edition) []string {
 	return slices.DeleteFunc(slices.Clone(p.Aliases), func(alias string) bool {
 		if p.Editions != nil {

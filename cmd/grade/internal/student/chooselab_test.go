@@ -12,10 +12,10 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// This file tests how chooseLab picks a lab. The script choice.txtar tests the same on checkouts of the MIT course.
-// The cases here would need a full grading in that script.
+// This file tests how chooseLab picks a lab. More cases, on checkouts of the MIT course, are in the script
+// choice.txtar. The cases here call chooseLab directly, because the script would have to run a full grading for them.
 
-// writeCheckout writes a minimal checkout of the 2025 course, and returns the path of its src folder.
+// writeCheckout writes a minimal checkout of MIT's 2025 course, and returns the path of its src folder.
 func writeCheckout(t *testing.T) string {
 	src := filepath.Join(t.TempDir(), "src")
 	for name, text := range map[string]string{
@@ -41,6 +41,7 @@ func writeCheckout(t *testing.T) string {
 // The folder determines the lab, even if two labs have a package of the same name.
 func TestFolderTellsTheLab(t *testing.T) {
 	src := writeCheckout(t)
+	// afterPass is part of the note about ungraded labs that is printed after all tests pass, or "" for no note.
 	for dir, want := range map[string]struct{ lab, afterPass string }{
 		src:                  {"raft", "grade --lab kvraft"},
 		src + "/raft1":       {"raft", ""},
@@ -69,6 +70,7 @@ func TestFolderTellsTheLab(t *testing.T) {
 	}
 }
 
+// The value of --run determines the lab, together with the course year and the folder.
 func TestRunTellsTheLab(t *testing.T) {
 	src := writeCheckout(t)
 	for _, x := range []struct{ edition, dir, run, lab string }{
@@ -95,11 +97,13 @@ func TestRunTellsTheLab(t *testing.T) {
 	}
 }
 
+// The same name can select different tests in different years of the MIT course.
 func TestATestsNameMeansThatOfTheYear(t *testing.T) {
 	lab, err := grader.OpenLab("shardkv")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, x := range []struct{ edition, name, want string }{
 		{"6.5840-2023", "shards/static", "shards/static"},
 		{"6.5840-2024", "shards/static", "controller/static"},

@@ -29,9 +29,9 @@ var ciPaths = map[string]string{"github": ".github/workflows/grade.yml", "gitlab
 // releasePattern matches the version of a tagged release, such as v1.2.3.
 var releasePattern = regexp.MustCompile(`^v\d+\.\d+\.\d+$`)
 
-// initCI writes the configuration file that makes GitHub or GitLab grade dir on every push. The file goes into the
-// repository's root, because both services look only there. If this command is a tagged release, the file pins that
-// version, so that a new release can't change grades during the semester.
+// initCI writes the configuration file that makes GitHub or GitLab grade the folder dir on every push. The file goes
+// into the repository's root, because both services look only there. If the running executable is a tagged release,
+// the file pins that release, so that a newer one can't change grades during the semester.
 func (c *Commands) initCI(dir, service string) error {
 	dir, err := filepath.Abs(dir)
 	if err != nil {
@@ -126,7 +126,7 @@ func repositoryOf(dir string) (root string, found bool) {
 func relativeYAMLPath(root, name string) string {
 	rel, err := filepath.Rel(root, name)
 	if err != nil {
-		panic(err) // name lies below root, and both are absolute
+		panic(err) // can't happen: both paths are absolute, and the file is below the root
 	}
 	rel = filepath.ToSlash(rel)
 	if plainYAMLPath.MatchString(rel) {

@@ -26,7 +26,7 @@ import (
 	"github.com/raftlab/raftlab/labs/clinic"
 )
 
-// clinicCase is a case in the list of grade clinic --json.
+// A clinicCase is one entry in the list of cases that "grade clinic --json" prints.
 type clinicCase struct {
 	Number int       `json:"number"`
 	Name   string    `json:"name"`
@@ -244,8 +244,9 @@ func (c *Commands) printNumbered(title string, lines []string) {
 	fmt.Fprintln(c.Stdout)
 }
 
-// ask prompts for a number until the learner gives a correct answer, and prints the text wrong after each incorrect
-// one. right contains the zero-based indexes of the correct answers. If the input ends, ask prints the solution.
+// ask prompts for a number until the learner gives a correct answer. The parameter `right` lists the zero-based
+// indexes of the correct answers, and `wrong` is the message for an incorrect answer. If the input ends, ask prints
+// the solution.
 func (c *Commands) ask(answers *bufio.Scanner, right []int, wrong string) {
 	for {
 		c.Print("Number: ", "编号：")

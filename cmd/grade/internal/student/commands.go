@@ -4,7 +4,7 @@
 // A lab is an assignment, such as Raft or the key/value service. It consists of parts, such as "election", and each
 // part contains tests. A run is one simulation of one test with one seed.
 //
-// Most commands follow the same sequence around the type grading:
+// A value of the type `grading` describes the code to build and the tests to run. Most commands use it in this way:
 //
 //  1. The command copies its flags into a grading (flags.go, selection.go).
 //  2. readArgs determines the lab, the tests and the folder (chooselab.go, args.go).

@@ -17,8 +17,8 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// readCourse reads a course file and applies its lab, course year and choice of Raft. --lab and --edition take
-// precedence over the file.
+// readCourse reads the instructor's course file, and applies three of its settings: the lab, the year of the MIT
+// course, and whether services run on the reference Raft. The flags --lab and --edition take precedence over the file.
 func (c *Commands) readCourse(g *grading, file string) (*batch.Course, error) {
 	course, lab, err := c.OpenCourse(file)
 	if err != nil {
@@ -36,8 +36,8 @@ func (c *Commands) readCourse(g *grading, file string) (*batch.Course, error) {
 	return course, nil
 }
 
-// applyCourseSpec applies the course's parts, seeds and limits to g. Parts and seeds from the command line take
-// precedence. It must be called after readArgs.
+// applyCourseSpec applies the parts, seeds and limits from the course file to g. Parts and seeds from the command line
+// take precedence, so readArgs must be called first.
 func (c *Commands) applyCourseSpec(g *grading, course *batch.Course) error {
 	seeds := &course.Seeds
 	if name := seeds.FirstEnv; name != "" && os.Getenv(name) == "" {
@@ -67,8 +67,9 @@ func (c *Commands) applyCourseSpec(g *grading, course *batch.Course) error {
 	return nil
 }
 
-// visibleResult returns res with the course's points and without the tests that the course currently hides. It also
-// returns the number of hidden tests. Without a course file, it returns res unchanged.
+// visibleResult returns the result as the student may see it. The points come from the course file, and tests that the
+// file currently hides are removed. The second result is the number of hidden tests. Without a course file, res is
+// returned unchanged.
 func (g *grading) visibleResult(res *grader.Result) (*grader.Result, int) {
 	if g.course == nil {
 		return res, 0
@@ -84,8 +85,9 @@ func (g *grading) countsAsFailure(failed *grader.TestResult) bool {
 	return res.Status == grader.Failed
 }
 
-// countedFailures reduces res to the tests for which countsAsFailure is true. These share their Failure values with
-// res. If there is no course file or no such test, it returns res itself.
+// countedFailures returns a result with only the tests that the report will show as failures. The Failure values are
+// shared with res, so explaining them also updates res. If there is no course file, or if no failure counts, it
+// returns res itself.
 func (g *grading) countedFailures(res *grader.Result) *grader.Result {
 	if g.course == nil {
 		return res
@@ -97,8 +99,9 @@ func (g *grading) countedFailures(res *grader.Result) *grader.Result {
 	return counted
 }
 
-// findCourseDir returns the path of the subfolder that the course file's setting "folder" selects, or "" if it is
-// missing. The commands that a report suggests must name this path, because they don't include --course.
+// findCourseDir returns the path of the subfolder that the course file's setting "folder" selects, or "" if that
+// subfolder is missing. The commands that a report suggests don't include --course, so they need this path to find the
+// same code.
 func (g *grading) findCourseDir() string {
 	src := g.source
 	src.Lab = g.lab.Submission()

@@ -102,11 +102,11 @@ Delve and Go 1.26 or newer.`,
 type debugTarget struct {
 	g            *grading
 	course, file string   // paths of the course file and of a saved run; each may be ""
-	args         []string // the positional arguments other than file
+	args         []string // the positional arguments other than the saved run
 }
 
-// debug records the target run and executes debugger commands from standard input. If print is not "", it only prints
-// the variables that print lists.
+// debug records the target run and executes debugger commands from standard input. The last parameter is the value of
+// --print. If that flag is set, debug only prints the listed variables and returns.
 func (c *Commands) debug(ctx context.Context, t *debugTarget, print string) error {
 	run := c.StartQuietly()
 	defer run.Stop()
@@ -154,7 +154,8 @@ func (c *Commands) debug(ctx context.Context, t *debugTarget, print string) erro
 // slowCommand is how long a command of the debugger may take before the user is asked to wait.
 const slowCommand = 2 * time.Second
 
-// runDebugCommand executes one input line. If that takes longer than slowCommand, it writes "Please wait" to status.
+// runDebugCommand executes one input line. If that takes longer than slowCommand, it prints "Please wait" to the given
+// writer.
 func (c *Commands) runDebugCommand(d *debug.Debugger, line string, status io.Writer) (out string, quit bool) {
 	note := time.AfterFunc(slowCommand, func() {
 		fmt.Fprint(status, c.Tr("Please wait: this command repeats the run.\n", "请稍候：这条命令需要重新执行这次运行。\n"))
@@ -163,9 +164,11 @@ func (c *Commands) runDebugCommand(d *debug.Debugger, line string, status io.Wri
 	return d.Do(line)
 }
 
-// openForScript chooses and prints the initial step when the commands come from a pipe. An interactive session starts
-// at the cause of the failure, but a script starts at the end of the run, or at lastClientStep for a service. Users'
-// scripts rely on this, because commands such as print and back depend on the current step.
+// openForScript chooses and prints the debugger's initial step when the commands come from a pipe. A script starts at
+// the end of the run or, in a test with clients, at lastClientStep.
+//
+// Unlike an interactive session, a script must not start at the cause of the failure. That would change the output of
+// commands such as "print" and "back" in users' existing scripts.
 func (c *Commands) openForScript(d *debug.Debugger, rec *grader.Recording) {
 	if n := lastClientStep(rec); n > 0 {
 		here, _ := d.Do("jump " + strconv.Itoa(n))
@@ -179,9 +182,11 @@ func (c *Commands) openForScript(d *debug.Debugger, rec *grader.Recording) {
 	}
 }
 
-// lastClientStep returns the number, starting at 1, of the last step that appears in the timeline of a service's
-// failure. In that step, the service deals with the affected client, whereas the final step of a run nearly always
-// belongs to Raft. It returns 0 if the timeline involves no client.
+// lastClientStep returns the number, starting at 1, of the last step that the failure's timeline mentions. It returns
+// 0 if the timeline involves no client.
+//
+// In that step, a service such as the key/value server deals with the affected client. The final step of the run is
+// less useful, because it nearly always runs only Raft's code.
 func lastClientStep(rec *grader.Recording) int {
 	f := rec.Test.Failure
 	// Node IDs from f.Servers up are clients.
@@ -236,7 +241,8 @@ func (c *Commands) findRun(
 		return program, failed, cli.NoVerdict(err)
 	}
 
-	// Unlike grade, debug also takes a pattern such as persistence/two_c as an argument.
+	// Unlike the root command, "grade debug" also accepts a partial test name, such as persistence/two_c. Treat it as
+	// the value of --run.
 	args := t.args
 	if g.run == "" && len(args) > 0 && isPattern(args[0]) && !slices.ContainsFunc(args[1:], isPattern) {
 		g.run, args = args[0], args[1:]
@@ -250,7 +256,7 @@ func (c *Commands) findRun(
 	if err != nil {
 		return nil, grader.Run{}, cli.NoVerdict(err)
 	}
-	// With several failures, report.FixFirst needs their causes to choose among them.
+	// If several tests failed, find their causes. report.FixFirst uses the causes to choose a failure.
 	if countFailedTests(res) > 1 {
 		if err := explain.Failures(ctx, program, res, explain.Options{Causes: true}); err != nil {
 			return nil, grader.Run{}, cli.NoVerdict(err)

@@ -40,7 +40,8 @@ func (c *Commands) addEditorFlags(cmd *cobra.Command, e *editorFlags) {
 	cli.HideDefaults(cmd, "port")
 }
 
-// findDelve returns the path of Delve. go install puts it in a folder that may not be in PATH.
+// findDelve returns the path of Delve, Go's debugger. Besides PATH, it searches the folders that "go install" writes
+// to.
 func findDelve() (string, error) {
 	if file, err := exec.LookPath("dlv"); err == nil {
 		return filepath.Abs(file)
@@ -103,7 +104,8 @@ func (c *Commands) debugInEditor(ctx context.Context, t *debugTarget, e *editorF
 	}
 
 	src := g.source
-	// The run used the compiled server from a .zip file. Build the native code from the current folder.
+	// There is no source folder if the run used the compiled server from a .zip file. In that case, build the native
+	// code from the current folder.
 	if src.Dir == "" {
 		src = submission.Source{Dir: ".", Edition: g.edition, OnReference: grader.Raft(g.raft).IsReference()}
 	}
@@ -199,8 +201,8 @@ func (c *Commands) printEndOfRun(out *grader.Outcome) {
 	c.Print("\nThe run has ended, and the test passes.\n", "\n运行结束，测试通过。\n")
 }
 
-// checkNativeAllowed returns an error on a CI system, unless trust is set. Native code runs without a sandbox, and CI
-// systems often run other people's code. command names the subcommand in the error message.
+// checkNativeAllowed returns an error on a CI system, unless the user passed --trust-native. Native code runs without
+// a sandbox, and CI systems often run other people's code. The command's name is used only in the error message.
 func checkNativeAllowed(command string, trust bool) error {
 	if ci := os.Getenv("CI"); ci == "" || ci == "false" || ci == "0" || trust {
 		return nil

@@ -43,7 +43,8 @@ func readExerciseNumber(dir string) (int, error) {
 	return n, checkExerciseNumber(file, n)
 }
 
-// checkExerciseNumber returns an error if there is no exercise n. where names the flag or file that n came from.
+// checkExerciseNumber returns an error if there is no exercise n. The parameter `where` names the flag or file that n
+// came from.
 func checkExerciseNumber(where string, n int) error {
 	if last := len(steps.All()); n < 1 || n > last {
 		return i18n.Errorf("%s needs a number from 1 to %d", "%s 需要一个 1 到 %d 之间的数字", where, last)
@@ -94,8 +95,8 @@ func (g *grading) selectExercise(n int) (err error) {
 	return err
 }
 
-// exerciseOptions returns grader options that omit failures from the progress display. The failure that matters for an
-// exercise can be chosen only after all tests end.
+// exerciseOptions returns grader options that omit failures from the progress display. The learner should see only the
+// most relevant failure, which can't be chosen until all tests have ended.
 func (g *grading) exerciseOptions(run *report.LiveProgress) grader.Options {
 	o := g.options(run)
 	o.Progress = func(p grader.Progress) {
@@ -126,8 +127,9 @@ func (g *grading) gradeExercise(
 	return program, res, nil
 }
 
-// findExerciseCause adds a cause to the first failed cluster test in res, so that its lines can point to one of the
-// first n exercises. It does nothing if a test of a single exercise already identifies the mistake.
+// findExerciseCause finds the cause of the first failed test in res that runs a whole cluster. The cause's source
+// lines can show which of the first n exercises is wrong. The search is skipped if the test of a single exercise
+// already identifies the mistake.
 func findExerciseCause(ctx context.Context, program *grader.Program, res *grader.Result, n int) error {
 	if (steps.Files{}).Blame(n, res).Sure {
 		return nil

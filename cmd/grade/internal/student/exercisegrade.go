@@ -16,11 +16,12 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// gradeExerciseFolder reports on the folder's current exercise and on the exams up to it. The ordinary report would
-// mostly list failures of code that isn't written yet. The exit code still reflects the whole lab.
+// gradeExerciseFolder grades the folder's current exercise and the exams that the learner has reached. It prints a
+// special report, because the ordinary report would mostly list failures of code that isn't written yet. The exit code
+// still reflects the whole lab.
 //
-// If done is false, the caller must grade the folder in the ordinary way. That happens if the folder has no exercises,
-// a flag asks for the whole lab's result, an error occurs, or the Raft is finished.
+// If it returns false, the caller must grade the folder in the ordinary way. That happens if the folder has no
+// exercises, a flag asks for the whole lab's result, an error occurs, or the Raft is finished.
 func (c *Commands) gradeExerciseFolder(ctx context.Context, g *grading, f *gradeFlags, hints int) (done bool, _ error) {
 	wantsLab := c.JSON || f.html != "" || f.save != "" || f.show.Verbose || f.show.Budgets || f.show.State
 	if wantsLab || g.source.OnReference {
@@ -31,7 +32,9 @@ func (c *Commands) gradeExerciseFolder(ctx context.Context, g *grading, f *grade
 	if err != nil || n == 0 {
 		return false, nil
 	}
-	check := *g // g keeps the Raft lab for the exams
+
+	// Select the exercise's tests in a copy, because g is still needed to run the Raft lab's tests.
+	check := *g
 	if err := check.selectExercise(n); err != nil {
 		return false, nil
 	}
@@ -50,7 +53,7 @@ func (c *Commands) gradeExerciseFolder(ctx context.Context, g *grading, f *grade
 	r := c.newExerciseReport(g.source.Dir, n, res, c.WithStyle(c.Stdout, f.show), hints)
 	fmt.Fprintln(c.Stdout, r.headline())
 	solved := n - 1
-	// Report exams only if the exercise passes. Otherwise, they would just repeat its failure.
+	// Report exams only if the exercise passes. Otherwise, the exams would fail because of the same mistake.
 	var exams []string
 	if res.Status == grader.Passed {
 		r.writePassed(c.Stdout)
@@ -95,9 +98,9 @@ func (c *Commands) gradeExerciseFolder(ctx context.Context, g *grading, f *grade
 	return true, exitStatus(failed)
 }
 
-// gradeWithMissingCode handles a folder that lacks the code for exercise n, because the learner raised the number in
-// raft-step.txt by hand. It refers the learner to grade watch, the only command that adds code. Its results mean the
-// same as those of gradeExerciseFolder.
+// gradeWithMissingCode handles a folder that lacks the starter code for exercise n. This happens if the learner raised
+// the number in raft-step.txt by hand. The learner is referred to "grade watch", the only command that adds code. If
+// the function returns false, the caller must grade the folder in the ordinary way.
 func (c *Commands) gradeWithMissingCode(ctx context.Context, g *grading, n int) (done bool, _ error) {
 	run := c.StartQuietly()
 	failed, err := g.firstFailedPart(ctx, n, nil, run)
@@ -110,9 +113,9 @@ func (c *Commands) gradeWithMissingCode(ctx context.Context, g *grading, n int) 
 	return true, exitStatus(failed)
 }
 
-// firstFailedPart runs the lab part by part, and returns the result of the first part that doesn't pass, or nil. One
-// such part is enough to determine the exit code. If the part is listed in exams, the result includes the cause of the
-// failure. n is the current exercise.
+// firstFailedPart runs the lab part by part, and returns the result of the first part that doesn't pass, or nil. It
+// stops there because one failure is enough to determine the exit code. If that part is one of the given exams, the
+// result includes the cause of the failure. n is the number of the current exercise.
 func (g *grading) firstFailedPart(
 	ctx context.Context, n int, exams []string, run *report.LiveProgress,
 ) (*grader.Result, error) {

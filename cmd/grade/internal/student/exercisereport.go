@@ -95,7 +95,7 @@ func (r *exerciseReport) writePassed(w io.Writer) {
 	r.writeText(w, r.c.Tr("PASSED. %s", "通过。%s", r.exercise.In(r.c.Lang).Rule))
 }
 
-// writeRaces writes the data races of a result, which may be nil.
+// writeRaces writes the data races in res. It does nothing if res is nil.
 func (r *exerciseReport) writeRaces(w io.Writer, res *grader.Result) {
 	if res == nil {
 		return

@@ -10,8 +10,9 @@ import (
 	"github.com/raftlab/raftlab/internal/explain"
 )
 
-// explain adds causes and evidence to the failures and the advice in res. If a course file makes only some of the
-// failures count, it explains just those failures. o selects optional details, such as the servers' variables.
+// explain adds causes and evidence to the failures in res, and to the advice (remarks that cost no points). If the
+// course file counts only some of the failures, only those are explained. The options o select further details, such
+// as the servers' variables.
 func (g *grading) explain(
 	ctx context.Context, p *grader.Program, res *grader.Result, o explain.Options, run *report.LiveProgress,
 ) error {
@@ -29,8 +30,8 @@ func (g *grading) explain(
 		return err
 	}
 
-	// The student may have seen one failure while the tests were running. If the report starts with that failure
-	// again, it needs the same details.
+	// The student may already have seen one failure (g.firstCause) while the tests were running. If the report is
+	// going to start with that failure, add the evidence and the details to it too.
 	g.repeated = repeatedFailure(g.firstCause, urgent)
 	if g.repeated == nil {
 		return nil
@@ -43,8 +44,11 @@ func (g *grading) explain(
 	return explain.Failures(ctx, p, explain.Alone(g.repeated), o)
 }
 
-// withEvidence returns o with two sources of evidence that need the student's code: the findings of grade vet, and a
-// build of the student's service on the reference Raft. If that build fails the test too, the bug is in the service.
+// withEvidence adds two sources of evidence to the options o. Both need the student's source code:
+//
+//   - The findings of "grade vet".
+//   - A build of the student's service, such as kvraft, on the reference Raft. If that build fails the test too, the
+//     bug is in the service.
 func (g *grading) withEvidence(ctx context.Context, o explain.Options) explain.Options {
 	if !g.hidesLines() {
 		o.Vet = explain.FindingsIn(ctx, g.lab, g.source)

@@ -17,16 +17,16 @@ import (
 )
 
 const (
-	// minRemainingRuns is the number of runs that must be left for an early explanation to be useful. With fewer runs,
-	// the full report arrives almost as soon.
+	// minRemainingRuns is the number of runs that must be left for an early explanation to be useful. With fewer runs
+	// left, the student would hardly wait any longer for the full report.
 	minRemainingRuns = 8
 	// firstCauseTries is the maximum number of failures to analyze early. The analysis takes CPU time from the tests.
 	firstCauseTries = 3
 )
 
-// withFirstCause starts a goroutine that analyzes failures as they occur, and returns grading options that feed it.
-// The goroutine calls g.showCause with the first failure that it can trace to lines of code. The caller must call stop
-// after the tests end.
+// withFirstCause starts a goroutine that analyzes failures while the tests run. The returned options send the failures
+// to that goroutine. The first failure that can be traced to lines of code is passed to g.showCause. The caller must
+// call the returned function after the tests end.
 func (g *grading) withFirstCause(ctx context.Context, p *grader.Program, o grader.Options) (_ grader.Options, stop func()) {
 	if g.showCause == nil || g.reference || g.hidesLines() {
 		return o, func() {}
@@ -66,8 +66,8 @@ func (g *grading) withFirstCause(ctx context.Context, p *grader.Program, o grade
 	}
 }
 
-// isWorthExplaining reports whether a progress update contains a failure to explain early. A failure due to unwritten
-// code doesn't qualify, because another test may find a missing feature that must be written first.
+// isWorthExplaining reports whether a progress update contains a failure to explain before the tests end. Failures due
+// to unwritten code are skipped, because another test may reveal missing code that the student should write first.
 func (g *grading) isWorthExplaining(at grader.Progress) bool {
 	if at.Failed == nil || at.Total-at.Done < minRemainingRuns {
 		return false
@@ -94,9 +94,11 @@ func findCauseLines(ctx context.Context, p *grader.Program, failed *grader.TestR
 	return &t
 }
 
-// repeatedFailure decides whether the final report should start with early, the failure that the student already saw.
-// It returns early if the report would otherwise show the same cause in a different run, which would look like a
-// second bug. In all other cases, it returns nil.
+// repeatedFailure decides whether the final report should start with the failure that the student already saw during
+// the tests (the parameter `early`). If so, it returns that failure, and otherwise nil.
+//
+// The failure is repeated if the report would otherwise show the same cause in a different run, which would look like
+// a second bug.
 func repeatedFailure(early *grader.TestResult, res *grader.Result) *grader.TestResult {
 	first := report.FixFirst(res)
 	if early == nil || first == nil || first.Failure.Cause == nil || first.Failure.Unfinished {
@@ -117,8 +119,8 @@ func repeatedFailure(early *grader.TestResult, res *grader.Result) *grader.TestR
 }
 
 // sharesOutput reports whether standard error and standard output go to the same terminal or file. Only then may the
-// report repeat the first cause, which was printed to standard error. A report that is redirected separately must be
-// deterministic.
+// report repeat the failure that was printed to standard error during the tests. The choice of that failure depends on
+// timing, and a report that goes to its own file must be deterministic.
 func (c *Commands) sharesOutput() bool {
 	if c.Stdout == c.Stderr {
 		return true

@@ -19,6 +19,7 @@ import (
 func TestFirstCauseComesWhileTestsRun(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()
+
 	lab, err := grader.OpenLab("raft")
 	if err != nil {
 		t.Fatal(err)
@@ -72,9 +73,9 @@ func TestReportRepeatsAnEarlyFailureWithItsCause(t *testing.T) {
 		want  bool
 	}{
 		{failed("same", "vote"), true},
-		{failed("first", "vote"), false}, // the report shows it anyway
-		{failed("other", "term"), false},
-		{failed("waived", "vote"), false},
+		{failed("first", "vote"), false},  // the report starts with this run anyway
+		{failed("other", "term"), false},  // a different cause
+		{failed("waived", "vote"), false}, // the test passes in the final result
 	} {
 		if got := repeatedFailure(&x.early, res) != nil; got != x.want {
 			t.Errorf("%s is repeated: %t, want %t", x.early.Name, got, x.want)

@@ -21,7 +21,9 @@ type runFlags struct {
 
 // serverFlags control how a submission is run.
 type serverFlags struct {
-	raft    string // the Raft under a service; "" means the student's, or the one that a saved failure used
+	// raft selects the Raft on which a service such as kvraft runs. "" means the student's Raft, except that a saved
+	// failure keeps the Raft that it was saved with.
+	raft    string
 	workers int
 }
 
@@ -67,7 +69,7 @@ func (c *Commands) addEditionFlag(cmd *cobra.Command, p *string) {
 func (c *Commands) addRaftFlag(cmd *cobra.Command, p *string) {
 	cmd.Flags().StringVar(p, "raft", "", c.Tr("run a service on `WHICH` Raft: submitted (default) or reference",
 		"服务使用的 Raft，`WHICH`：submitted（提交的，默认）或 reference（参考实现）"))
-	// Translate the values of earlier releases before the flag is validated.
+	// Earlier releases used other names for this flag's values. Convert them before the flag is validated.
 	c.Checks = append(c.Checks, func() error {
 		if now := string(grader.Raft(*p).Current()); now != *p {
 			c.NoteRenamed("--raft "+*p, "--raft "+now)

@@ -40,8 +40,9 @@ type output struct {
 	append bool
 }
 
-// parseOutputs parses the values of --format, which have the form FORMAT=FILE. FILE is optional for GitHub's formats:
-// annotations are printed, and the other two go to files named by environment variables.
+// parseOutputs parses the values of --format, which have the form FORMAT=FILE. FILE is optional for GitHub's formats.
+// Without it, "annotations" is printed, and "summary" and "classroom" go to the files that GitHub names in environment
+// variables.
 func (c *Commands) parseOutputs(formats []string) ([]output, error) {
 	var list []output
 	seen := make(map[string]bool)
@@ -82,7 +83,8 @@ func (c *Commands) parseOutputs(formats []string) ([]output, error) {
 	return list, nil
 }
 
-// writeOutputs exports res in each format of list. If res is nil, it exports gradeErr, the reason why grading failed.
+// writeOutputs exports the result res to each of the listed outputs. If res is nil, it exports gradeErr, the reason
+// why grading failed.
 func (c *Commands) writeOutputs(list []output, g *grading, show report.Options, res *grader.Result, gradeErr error) error {
 	if len(list) == 0 {
 		return nil
@@ -132,7 +134,7 @@ func (c *Commands) writeOutputs(list []output, g *grading, show report.Options, 
 	return nil
 }
 
-// encodeOutput encodes the result s in the format of out. dir is the graded folder.
+// encodeOutput encodes the result s in the format out.format. dir is the graded folder.
 func encodeOutput(out output, s *export.Sheet, dir string) ([]byte, error) {
 	var b bytes.Buffer
 	var err error

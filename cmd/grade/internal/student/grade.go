@@ -15,8 +15,8 @@ import (
 	"github.com/raftlab/raftlab/internal/explain"
 )
 
-// SetUpGrading gives cmd the flags and the action for grading a submission. If dir is given, the command grades that
-// folder. Otherwise, it takes the folder from its arguments.
+// SetUpGrading turns cmd into a command that grades a submission, by setting its flags and its RunE function. If dir
+// is given, the command grades that folder. Otherwise, the folder comes from the command line.
 func (c *Commands) SetUpGrading(cmd *cobra.Command, dir ...string) {
 	var (
 		selected selectFlags
@@ -50,7 +50,8 @@ func (c *Commands) SetUpGrading(cmd *cobra.Command, dir ...string) {
 	cmd.Flags().SortFlags = false
 }
 
-// grade runs the tests and reports the result. course is nil without a course file.
+// grade runs the tests and reports the result. The parameter `course` contains the instructor's settings, and is nil
+// without --course.
 func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats []string, course *batch.Course) error {
 	outs, err := c.parseOutputs(formats)
 	if err != nil {
@@ -119,8 +120,8 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 	return exitStatus(res)
 }
 
-// mayStopEarly reports whether the grader may skip later tests when a failing server makes them slow. It may not if a
-// flag asks for the outcome of every test.
+// mayStopEarly reports whether the grader may skip the remaining tests when a failing server makes them slow. It
+// returns false if a flag asks for the outcome of every test.
 func (c *Commands) mayStopEarly(f *gradeFlags) bool {
 	return !f.all && !c.JSON && f.seeds == 0 && f.save == ""
 }

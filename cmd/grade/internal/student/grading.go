@@ -29,7 +29,8 @@ type grading struct {
 	firstCause *grader.TestResult
 	// mayRepeat allows the final report to start with firstCause.
 	mayRepeat bool
-	// repeated is a copy of firstCause if the final report should start with it, or nil. The method explain sets it.
+	// repeated is a copy of firstCause if the final report should start with that failure, and nil otherwise. It is
+	// set by grading.explain.
 	repeated *grader.TestResult
 
 	// The remaining fields are derived from the positional arguments and the course file.
@@ -95,7 +96,7 @@ func (c *Commands) readArgs(g *grading, args []string) (err error) {
 	return nil
 }
 
-// build compiles the program to grade, and reports the progress to run.
+// build compiles the program under test, and displays the progress.
 func (g *grading) build(ctx context.Context, run *report.LiveProgress) (*grader.Program, error) {
 	if err := g.spec.Check(g.lab); err != nil {
 		return nil, err
@@ -106,8 +107,8 @@ func (g *grading) build(ctx context.Context, run *report.LiveProgress) (*grader.
 	return cli.Build(ctx, g.lab, g.source, g.workers, run)
 }
 
-// options returns grader options that report progress to run. The progress omits failures that the course file hides
-// or doesn't count.
+// options returns grader options that update the given progress display. The display omits failures that the course
+// file hides or doesn't count.
 func (g *grading) options(run *report.LiveProgress) grader.Options {
 	progress := func(p grader.Progress) {
 		if p.Failed != nil && !g.countsAsFailure(p.Failed) {
@@ -137,7 +138,8 @@ func (g *grading) grade(ctx context.Context, run *report.LiveProgress) (*grader.
 
 // replayCommand returns the command that repeats a test's first failing run.
 func (g *grading) replayCommand(t *grader.TestResult) string {
-	// If a data race is the only failure, the run itself passes, so suggest the command that finds the race.
+	// If the test failed only because of a data race, repeating the run would show no failure. Suggest the command
+	// that finds the race instead.
 	if len(t.Races) > 0 && t.Failure.Replay == t.Races[0].Command() {
 		return g.withFlags(t.Failure.Replay)
 	}
@@ -150,8 +152,8 @@ func (g *grading) replayCommand(t *grader.TestResult) string {
 	return g.withFlags(strings.Join(words, " "))
 }
 
-// withFlags appends --lab, --edition, --raft and the folder to a suggested command where they are needed, so that the
-// command works on the same code as g.
+// withFlags completes a command that a report suggests, so that it works on the same code as this grading. It appends
+// --lab, --edition, --raft and the folder, each only if needed.
 func (g *grading) withFlags(command string) string {
 	if g.labName != "" {
 		command += " --lab " + cli.Quote(g.labName)

@@ -1,7 +1,7 @@
 package student
 
-// This file writes the HTML replay, a self-contained file that plays back one run in a browser. The flag --html and
-// the commands view and watch use it.
+// This file writes the HTML replay, a self-contained web page that plays back one run. The replay is used by --html,
+// "grade view" and "grade watch".
 
 import (
 	"bytes"
@@ -13,7 +13,8 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// writeFailureHTML writes the HTML replay of the first failing run to file. If no run failed, it only prints a note.
+// writeFailureHTML writes the HTML replay of the first failing run to the given file. If no run failed, it only prints
+// a note.
 func (c *Commands) writeFailureHTML(
 	ctx context.Context, program *grader.Program, res *grader.Result, show report.Options, file string,
 ) error {
@@ -31,8 +32,9 @@ func (c *Commands) writeFailureHTML(
 	return c.writePage(p, file)
 }
 
-// failuresToKeep returns the tests from which --save and --html take failures. That is res if it contains a failing
-// run. Otherwise, it is the extra tests (res.Further), whose failures cost no points.
+// failuresToKeep returns the result in which --save and --html look for failures. If res contains a failing run, it
+// returns res. Otherwise, it returns the extra tests that cost no points (res.Further), because they may still have
+// failed.
 func failuresToKeep(res *grader.Result) *grader.Result {
 	if t, _ := firstRun(res, grader.Failed); t != nil {
 		return res
@@ -66,8 +68,8 @@ func (c *Commands) recordReplayPage(
 	return c.newReplayPage(program.Lab(), t, rec, show)
 }
 
-// newReplayPage returns the HTML replay for rec. The recording must be of the first failing run of t or, if t passed,
-// of its first run.
+// newReplayPage returns the HTML replay for the recording rec. The recorded run must be the first failing run of the
+// test t. If the test passed, it must be the test's first run.
 func (c *Commands) newReplayPage(
 	lab *grader.Lab, t *grader.TestResult, rec *grader.Recording, show report.Options,
 ) (*report.ReplayPage, error) {

@@ -167,8 +167,8 @@ func (c *Commands) hunt(ctx context.Context, f *huntFlags, h grader.HuntSpec, ar
 	return nil
 }
 
-// writeCounterexample writes a failing scenario to name.star and returns the path. dir is the value of --save. If it
-// is not "", the script goes there, along with name.zip, which includes the compiled server.
+// writeCounterexample writes the script of a failing scenario to NAME.star, and returns the path. dir is the value of
+// --save. If dir is set, the script goes into that folder, along with NAME.zip, which includes the compiled server.
 func (c *Commands) writeCounterexample(dir, name string, p *grader.Counterexample) (string, error) {
 	file := filepath.Join(dir, name+".star")
 	if dir != "" {
@@ -185,7 +185,7 @@ func (c *Commands) writeCounterexample(dir, name string, p *grader.Counterexampl
 	return file, nil
 }
 
-// writeReproducer saves a failure as name.zip in dir, and returns the path.
+// writeReproducer saves a failure as NAME.zip in the folder dir, and returns the path.
 func (c *Commands) writeReproducer(dir, name string, d *grader.Reproducer) (string, error) {
 	if err := os.MkdirAll(dir, 0o777); err != nil {
 		return "", errCannotWrite(dir, err)
@@ -218,8 +218,8 @@ func (c *Commands) saveFailures(program *grader.Program, res *grader.Result, f *
 	for _, p := range res.Parts {
 		for i := range p.Tests {
 			t := &p.Tests[i]
-			// Skip tests without a failed run. That includes a test that fails only because the course file makes
-			// advice cost points.
+			// Skip tests that have no failed run to save. Even a failed test may have none, because the course file
+			// can make a test fail for mere advice.
 			if !slices.ContainsFunc(t.Runs, func(r grader.RunResult) bool { return r.Status == grader.Failed }) {
 				continue
 			}
@@ -239,9 +239,9 @@ func (c *Commands) saveFailures(program *grader.Program, res *grader.Result, f *
 	return nil
 }
 
-// partAsTyped returns the part's name for the file name of a saved failure. Some tests moved to another part after a
-// release. If run, the value of --run, uses the old part's name, the file gets that name too, because users' scripts
-// expect it.
+// partAsTyped returns the name of a test's part, for use in the file name of a saved failure. Some tests were in a
+// different part in an earlier release. If the value of --run names the test's old part, partAsTyped returns the old
+// name, because users' scripts expect the old file name.
 func partAsTyped(lab *grader.Lab, run, part, test string) string {
 	for _, t := range partNamed(lab, part).Tests {
 		if t.Name == test && t.MovedFrom != nil && strings.Contains(run, t.MovedFrom.Name+"/") {

@@ -90,7 +90,7 @@ func (c *Commands) init(dir string) error {
 		return nil
 	}
 
-	// The lab builds on earlier labs, so list the folders into which the student must copy that code.
+	// This lab builds on earlier labs. List the folders into which the student must copy their earlier solutions.
 	var below []string
 	for _, p := range slices.Backward(lab.Packages[1:]) {
 		if slices.Contains(labs.Names, p) {
@@ -104,8 +104,8 @@ func (c *Commands) init(dir string) error {
 	return nil
 }
 
-// hasSkeleton reports whether skeleton is usable for lab. Either the lab defines its own skeleton, or the inherited
-// skeleton contains the package that students write.
+// hasSkeleton reports whether the given starter code fits the lab. It fits if the lab itself defines it. Starter code
+// that is inherited from another lab fits only if it contains the package that students write in this lab.
 func hasSkeleton(lab *grader.Lab, skeleton fs.FS) bool {
 	_, ownErr := fs.Stat(lab.Files(), "skeleton.txtar")
 	_, packageErr := fs.Stat(skeleton, lab.Packages[0])

@@ -131,7 +131,8 @@ func (c *Commands) gradeReference(ctx context.Context, f *labCheckFlags, args []
 	return c.grade(ctx, g, &f.gradeFlags, f.formats, nil)
 }
 
-// labInit writes dir/lab.star for a new lab that inherits all tests of the built-in lab named by from.
+// labInit writes dir/lab.star for a new lab that inherits all tests of a built-in lab. The parameter `from` names the
+// built-in lab.
 func (c *Commands) labInit(dir, from string) error {
 	if err := c.checkEmpty(dir); err != nil {
 		return err
@@ -151,6 +152,7 @@ func (c *Commands) labInit(dir, from string) error {
 		fmt.Fprintf(&points, "        %q: %g,\n", p.Name, math.Round(p.Points*100)/100)
 	}
 
+	// Copy the built-in lab's settings that control what the tests check.
 	checks := ""
 	if base.MaxLog > 0 {
 		checks = fmt.Sprintf("    max_log = %d,\n", base.MaxLog)

@@ -23,8 +23,8 @@ const launchName = "grade debug"
 
 var launchPort = regexp.MustCompile(`"port"\s*:\s*(\d+)`)
 
-// writeLaunch adds our entry to .vscode/launch.json, or updates it, and returns the folder to open in VS
-// Code: the repository that contains dir, or dir itself.
+// writeLaunch adds or updates our entry in .vscode/launch.json. It returns the folder to open in VS Code, which is the
+// root of the Git repository that contains dir. Outside a repository, it is dir itself.
 func writeLaunch(dir string, port int) (folder string, err error) {
 	folder, err = filepath.Abs(dir)
 	if err != nil {
@@ -51,8 +51,8 @@ func writeLaunch(dir string, port int) (folder string, err error) {
 	return folder, os.WriteFile(file, updated, 0o666)
 }
 
-// withLaunchEntry returns the text of launch.json with our entry added or updated. It edits the text by offsets, which
-// preserves the user's comments and formatting.
+// withLaunchEntry returns the text of launch.json with our entry added or updated. It changes only the necessary bytes
+// instead of encoding the JSON again, so the user's comments and formatting are preserved.
 func withLaunchEntry(text []byte, port int) ([]byte, error) {
 	entry := fmt.Sprintf(`{
       "name": %q,
@@ -125,6 +125,6 @@ func withLaunchEntry(text []byte, port int) ([]byte, error) {
 // plainJSON converts VS Code's dialect of JSON to standard JSON. It replaces a byte order mark, comments and trailing
 // commas with spaces, so all offsets stay the same.
 func plainJSON(text []byte) ([]byte, error) {
-	// Append a line break, because the parser requires one after a comment in the last line.
+	// Append a line break, because the parser rejects a final // comment that doesn't end with one.
 	return hujson.Standardize(append(bytes.Replace(text, []byte("\ufeff"), []byte("   "), 1), '\n'))
 }

@@ -52,6 +52,7 @@ func TestLaunchEntryKeepsTheRest(t *testing.T) {
 		} else if e := got.Configurations[0]; e.Name != launchName || e.Port != 4000 {
 			t.Errorf("%s: the first entry is %+v", c.name, e)
 		}
+
 		for line := range strings.Lines(c.text) {
 			if !strings.Contains(string(second), strings.TrimSpace(line)) && c.name == "comments" {
 				t.Errorf("%s: lost the line %q", c.name, line)

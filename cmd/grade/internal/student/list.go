@@ -33,7 +33,8 @@ func (c *Commands) ListCommand() *cobra.Command {
 				return nil
 			}
 			c.Report(c.Stdout, report.Options{}).Lab(g.lab)
-			// ForEdition returns a different lab only if g.lab still contains the tests of several course years.
+			// Warn if the list mixes the tests of several years of the MIT course. Only in that case does ForEdition
+			// return a different lab.
 			if g.lab.ForEdition("raftlab") != g.lab {
 				c.NoteOnce(i18n.New(
 					"These are the tests of all years. Run grade list in your lab's folder to see your tests and their points.",
@@ -44,7 +45,7 @@ func (c *Commands) ListCommand() *cobra.Command {
 	}
 }
 
-// dropUnselected reduces g.lab to the tests that grade would run with the same arguments.
+// dropUnselected removes from g.lab all tests that the command line doesn't select.
 func (g *grading) dropUnselected() error {
 	spec := g.spec
 	edition := cmp.Or(recognizeEdition(g.lab, g.source.Dir, g.edition), &submission.Edition{})

@@ -13,7 +13,7 @@ import (
 )
 
 // This file builds the messages that tell students which labs their checkout contains, and how to grade each lab. A
-// checkout of the MIT course contains all labs, but grade tests only one at a time.
+// checkout of the MIT course contains all labs, but a command grades only one lab at a time.
 
 // isMapReduce reports whether an argument or a folder name refers to MIT's MapReduce lab, which raftlab can't grade.
 func isMapReduce(name string) bool {
@@ -25,7 +25,7 @@ func noMapReduce() i18n.Text {
 		"raftlab 没有 MapReduce 实验，请使用课程自带的测试。")
 }
 
-// errWithLabs returns an error with the message why. For a checkout of the MIT course, it appends a table of the
+// errWithLabs returns an error with the given message. For a checkout of the MIT course, it appends a table of the
 // checkout's labs.
 func (co *checkout) errWithLabs(why i18n.Text) error {
 	year := co.year()
@@ -40,12 +40,12 @@ func (co *checkout) errWithLabs(why i18n.Text) error {
 	return i18n.Errorf("%v\n\nThe labs in this checkout of %s:%v", "%v\n\n这份 %s 代码中的实验：%v", why, year.Name, table)
 }
 
-// labTable formats a table of the checkout's labs, leaving out except, which may be nil. Each row starts with a line
-// break and shows the command that grades the lab, the title, and MIT's names for the parts.
+// labTable formats a table of the checkout's labs. The argument is a lab to leave out, or nil. Each row starts with a
+// line break and shows the command that grades the lab, the title, and MIT's names for the parts.
 func (co *checkout) labTable(except *checkoutLab) i18n.Text {
 	present := slices.DeleteFunc(slices.Clone(co.labs), func(l *checkoutLab) bool { return l == except || !co.has(l) })
-	// Sort the labs as in the course. Labs without numbered parts come first. In a tie, the lab with fewer packages
-	// comes first, which puts the key/value server before the lock that is built on it.
+	// Sort the labs in the order of the MIT course. Labs without numbered parts, such as 3A, come first. In a tie, the
+	// lab with fewer packages comes first. That puts the key/value server before the lock service, which builds on it.
 	slices.SortStableFunc(present, func(a, b *checkoutLab) int {
 		if order := slices.Compare(a.courseParts(co.year()), b.courseParts(co.year())); order != 0 {
 			return order
@@ -108,8 +108,8 @@ func labNames(labs []*checkoutLab) string {
 	return strings.Join(names, ", ")
 }
 
-// noteOnSkeletonLabs returns a note that names the chosen lab and the alternatives. The note is empty unless a service
-// was chosen in a folder from grade init that contains several labs.
+// noteOnSkeletonLabs returns a note that names the chosen lab and the alternatives. It applies to folders from "grade
+// init" that contain several labs. The note is empty for other folders, and if the Raft lab was chosen.
 func (co *checkout) noteOnSkeletonLabs(chosen *checkoutLab) i18n.Text {
 	i := slices.Index(co.skeletonLabs, chosen)
 	if i < 0 || len(co.skeletonLabs) == 1 || chosen == co.raft() || co.enclosing != nil {
@@ -140,7 +140,7 @@ func (c *Commands) noteUngraded(choice *labChoice) {
 	}
 }
 
-// noteNestedLabs lists the subfolders that belong to another lab, such as lock inside the course's kvsrv1.
+// noteNestedLabs lists the subfolders that belong to another lab, such as MIT's kvsrv1/lock.
 func (c *Commands) noteNestedLabs(co *checkout) {
 	entries, _ := os.ReadDir(co.dir) // the folder was just graded, so it is readable
 	for _, e := range entries {

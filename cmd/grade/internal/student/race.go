@@ -123,7 +123,7 @@ func (c *Commands) printRaces(res *race.Result, g *grading, full bool) {
 	}
 }
 
-// testsOf returns the comma-separated names of the tests that runs belong to.
+// testsOf returns the comma-separated names of the tests that the given runs belong to.
 func testsOf(runs []grader.Run) string {
 	var tests []string
 	for _, run := range runs {

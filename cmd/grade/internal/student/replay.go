@@ -119,9 +119,12 @@ func (c *Commands) readFailure(file string) (*grader.Reproducer, error) {
 	return nil, cli.ErrNotSaved(file)
 }
 
-// programFor returns the program on which to repeat r, the failure saved in file. If dirs names a folder, it builds
-// that folder with the flags in g. Otherwise, it uses the server saved in the file or, if there is none, builds the
-// current folder.
+// programFor returns the program on which to repeat the saved failure r, which was read from the given file. It uses
+// the first of these that exists:
+//
+//  1. The folder named in dirs, which is built with the flags in g.
+//  2. The compiled server in the file.
+//  3. The current folder.
 func (c *Commands) programFor(
 	ctx context.Context, g *grading, file string, r *grader.Reproducer, dirs []string, run *report.LiveProgress,
 ) (*grader.Program, error) {
@@ -172,7 +175,7 @@ func (g *grading) fileReplayCommand(file string, dirs []string) func(*grader.Tes
 	return func(*grader.TestResult) string { return command }
 }
 
-// replayFile repeats the run saved in file. dirs contains the other positional arguments.
+// replayFile repeats the run that is saved in the given file. dirs contains the other positional arguments.
 func (c *Commands) replayFile(ctx context.Context, f *replayFlags, file string, dirs []string) error {
 	r, err := c.readFailure(file)
 	if err != nil {
@@ -260,8 +263,8 @@ func (c *Commands) replayTest(cmd *cobra.Command, f *replayFlags, args []string)
 	return c.reportReplay(ctx, f, p, run)
 }
 
-// checkSingleTest returns an error if spec selects several tests. It needs the program, because the tests that a name
-// selects depend on the program's course year.
+// checkSingleTest returns an error if spec selects several tests. It needs the program to know the year of the MIT
+// course, because a name can select different tests in different years.
 func (c *Commands) checkSingleTest(program *grader.Program, spec grader.Spec) error {
 	spec.Seeds = 1
 	runs, err := program.Runs(spec)
@@ -349,7 +352,8 @@ func (c *Commands) reportReplay(
 	return nil
 }
 
-// printHashComparison prints whether a run of the saved server is identical to the saved run.
+// printHashComparison prints whether a repeated run is identical to the saved run, by comparing the hashes of their
+// traces.
 func (c *Commands) printHashComparison(out io.Writer, saved *grader.Reproducer, hash string) {
 	if hash == saved.Hash {
 		fmt.Fprint(out, c.Tr("This run is identical to the saved one (trace %.16s).\n",

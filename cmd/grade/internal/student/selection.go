@@ -33,7 +33,8 @@ func (f *selectFlags) grading() *grading {
 	return &grading{runFlags: f.runFlags, serverFlags: f.serverFlags, edition: f.edition}
 }
 
-// readSelection completes g with the arguments and the course file, which may be "".
+// readSelection completes g from the positional arguments and the course file. courseFile is "" if there is no course
+// file.
 func (c *Commands) readSelection(g *grading, courseFile string, args []string) error {
 	if courseFile == "" {
 		return c.readArgs(g, args)
@@ -56,8 +57,8 @@ func (g *grading) applyCourseHints(cmd *cobra.Command, show *report.Options) {
 	}
 }
 
-// takeSavedRun splits args into the file of a saved run, or "", and the other arguments. A saved run fixes its test
-// and seed, so it is an error to select them with flags as well.
+// takeSavedRun looks for the file name of a saved run in args. It returns that name, or "", and the other arguments. A
+// saved run determines the test and the seed, so it is an error to select them with flags as well.
 func takeSavedRun(cmd *cobra.Command, args []string) (file string, rest []string, err error) {
 	i := slices.IndexFunc(args, isSavedRun)
 	if i < 0 {
@@ -77,9 +78,12 @@ func errSelectsSaved(selection, file string) error {
 		"%s 不能与 %s 一起使用，因为文件已经指定了要显示的运行。请去掉其中一个", selection, file)
 }
 
-// inspectableTests returns the tests of res from which view, debug and replay choose a run. These are the visible
-// regular tests or the extra tests, preferring a group with a failing run. The returned result contains at least one
-// run. Extra tests qualify even if they cost no points, because the report suggests commands for them.
+// inspectableTests returns the tests from which the commands view, debug and replay choose a run. The result contains
+// at least one run.
+//
+// It returns one of two groups: the regular tests that the student may see, or the extra tests that cost no points. A
+// group with a failing run is preferred. The extra tests are considered because the report also suggests commands for
+// their failures.
 func (g *grading) inspectableTests(res *grader.Result) (*grader.Result, error) {
 	res, _ = g.visibleResult(res)
 	extra := &grader.Result{Parts: []grader.PartResult{{Tests: res.Further}}}
@@ -98,7 +102,8 @@ func (g *grading) inspectableTests(res *grader.Result) (*grader.Result, error) {
 	return nil, cli.NoVerdict(grader.ErrNoTests)
 }
 
-// chooseRun returns the first failing run of a result or else its first passing run, and the run's test.
+// chooseRun returns the first failing run in res, together with its test. If no run failed, it returns the first
+// passing run.
 func chooseRun(res *grader.Result) (*grader.TestResult, *grader.RunResult) {
 	if t, run := firstRun(res, grader.Failed); t != nil {
 		return t, run

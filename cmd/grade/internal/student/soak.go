@@ -19,7 +19,7 @@ import (
 // SoakCommand returns grade soak, which runs each test with many seeds and reports the failure rates.
 func (c *Commands) SoakCommand() *cobra.Command {
 	var f struct {
-		runFlags // this command sets the field seeds with -n instead of --seeds
+		runFlags // the number of seeds comes from -n instead of --seeds
 		serverFlags
 	}
 	cmd := &cobra.Command{

@@ -128,8 +128,8 @@ func isSavedRun(word string) bool {
 	return !isDir(word) && slices.Contains([]string{".star", ".zip", ".trace"}, strings.ToLower(filepath.Ext(word)))
 }
 
-// viewSaved shows the run in a file. It runs a saved failure or a scenario again, and shows a
-// trace as it is.
+// viewSaved shows the run that is saved in a file. A .zip or .star file is run again, whereas a .trace file is only
+// displayed.
 func (c *Commands) viewSaved(cmd *cobra.Command, f *viewFlags, file string, dirs []string) error {
 	if strings.EqualFold(filepath.Ext(file), ".trace") {
 		return c.viewTrace(f, file, dirs)
@@ -208,8 +208,8 @@ func (c *Commands) viewTrace(f *viewFlags, file string, dirs []string) error {
 // HTML replay opens slowly.
 const maxShownTrace = 64 << 20
 
-// showPage writes an HTML replay to the file html. If html is "", it writes to the cache folder instead and opens the
-// file in the browser.
+// showPage writes an HTML replay to the path from --html. If that path is "", it writes to the cache folder instead
+// and opens the file in the browser.
 func (c *Commands) showPage(p *report.ReplayPage, html string) error {
 	file := html
 	var err error
@@ -274,7 +274,7 @@ func (c *Commands) writeCachedPage(p *report.ReplayPage) (string, error) {
 	return file, c.writePage(p, file)
 }
 
-// safeFileName makes an untrusted name safe for a file.
+// safeFileName converts an untrusted string to a safe file name.
 func safeFileName(s string) string {
 	s = strings.Map(func(r rune) rune {
 		if r == '-' || r == '_' || ('0' <= r && r <= '9') || ('A' <= r && r <= 'Z') || ('a' <= r && r <= 'z') {

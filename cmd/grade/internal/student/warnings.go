@@ -27,9 +27,9 @@ func (g *grading) findWarnings(ctx context.Context, p *grader.Program, res *grad
 	return ctx.Err()
 }
 
-// defersWarnings reports whether to show the report before searching for data races. That is the case if a test
-// failed, unless the report depends on the races: a verbose report lists them, and a course file can make them cost
-// points.
+// defersWarnings reports whether to show the report before searching for data races. If a test failed, the student
+// normally shouldn't have to wait for that search. But the search must come first if the report depends on it: a
+// verbose report lists the races, and a course file can make them cost points.
 func (g *grading) defersWarnings(res *grader.Result, verbose bool) bool {
 	shown, _ := g.visibleResult(res)
 	mayCount := g.course != nil && len(g.course.Tests.EnforceAdvice) > 0
@@ -66,17 +66,17 @@ func (c *Commands) showResult(
 	return shown, hidden, nil
 }
 
-// addRaces searches for data races after grade watch has displayed r, and updates the display. It returns a copy of
-// the result that includes the races, or the original if the search fails.
+// addRaces searches for data races after "grade watch" has displayed the result r, and updates the display. It returns
+// a copy of the result that includes the races. If the search fails, it returns the original result.
 func (s *watchSession) addRaces(ctx context.Context, g *grading, r watchResult) *grader.Result {
-	// Work on a copy, because the key handler may read the original during the search.
+	// Work on a copy, because the goroutine that handles key presses may read the original during the search.
 	s.mu.Lock()
 	res := r.res.Only(func(*grader.TestResult) bool { return true })
 	s.mu.Unlock()
 
 	o := grader.Options{Workers: g.workers, PassedDir: cli.ModuleDir()}
 	if err := grader.FindRaces(ctx, r.program, res, o); err != nil {
-		return r.res // a change to the code cancels the search
+		return r.res // for example, the student saved a file, which cancels the search
 	}
 
 	s.mu.Lock()

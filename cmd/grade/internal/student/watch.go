@@ -119,14 +119,14 @@ const (
 	eventWaiting                      // the grading ended, and the watcher waits for a change
 )
 
-// watcher grades whenever a file changes.
+// A watcher grades the code again whenever a file changes.
 type watcher struct {
 	// fingerprint returns a number that changes whenever a watched file changes.
 	fingerprint  func() uint64
 	pollInterval time.Duration // the time between two calls of fingerprint
 
-	// grade runs the tests that match only, or all selected tests if only is nil. It returns a nil Result if the code
-	// doesn't build.
+	// grade runs the tests that match the given pattern, or all selected tests if the pattern is nil. It returns a nil
+	// Result if the code doesn't build.
 	grade func(ctx context.Context, only *regexp.Regexp) (*grader.Result, error)
 	// notify announces an event. For eventRetrying, n is the number of tests.
 	notify func(what watchEvent, n int)
@@ -135,8 +135,8 @@ type watcher struct {
 	untilPass bool
 	// alwaysRunAll runs all tests even if the previously failed tests still fail.
 	alwaysRunAll bool
-	// skipRetry disables running the previously failed tests first. Exercises set it, because finding the faulty
-	// exercise takes the results of all tests.
+	// skipRetry turns off the separate first run of the previously failed tests. It is set for exercise folders, where
+	// the results of all tests are needed to find the faulty exercise.
 	skipRetry bool
 }
 
@@ -170,8 +170,11 @@ func (w *watcher) run(ctx context.Context) error {
 
 var errChanged = errors.New("a file changed")
 
-// gradeRound grades the version of the code whose fingerprint is seen. It first retries the tests listed in failed,
-// and runs all tests if those pass or alwaysRunAll is set. It returns errChanged if a file changes in the meantime.
+// gradeRound grades one version of the code. It first retries the previously failed tests. If they pass, or if
+// alwaysRunAll is set, it then runs all tests.
+//
+// The parameter `seen` is the fingerprint of the files. If it changes during the grading, gradeRound returns
+// errChanged.
 func (w *watcher) gradeRound(
 	ctx context.Context, seen uint64, failed []string,
 ) (ranAll bool, nowFailed []string, err error) {
@@ -218,8 +221,8 @@ func (w *watcher) gradeRound(
 	return ranAll, nowFailed, nil
 }
 
-// waitForChange blocks until the fingerprint differs from seen and is the same in two consecutive polls. It returns
-// false if ctx ends first.
+// waitForChange blocks until the files no longer have the given fingerprint, and have stayed unchanged between two
+// polls. It returns false if ctx ends first.
 func (w *watcher) waitForChange(ctx context.Context, seen uint64) bool {
 	tick := time.NewTicker(w.pollInterval)
 	defer tick.Stop()
@@ -248,8 +251,9 @@ func matchExactly(tests []string) *regexp.Regexp {
 	return regexp.MustCompile("^(?:" + strings.Join(quoted, "|") + ")$")
 }
 
-// fingerprint returns a number that changes when a Go file or a go.mod below dir changes.
-// Polling works on every file system, and also when an editor replaces a whole folder.
+// fingerprint returns a number that changes when a Go file or a go.mod below dir changes. The watcher polls this
+// number instead of using file notifications. Polling works on every file system, even when an editor replaces a whole
+// folder.
 func fingerprint(dir string) uint64 {
 	h := fnv.New64a()
 	if target, err := filepath.EvalSymlinks(dir); err == nil {

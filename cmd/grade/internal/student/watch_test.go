@@ -30,8 +30,9 @@ func result(failing ...string) *grader.Result {
 	return r
 }
 
-// runWatcher runs a watcher with a fake grader that returns the given results in order. It simulates a saved file
-// whenever the watcher waits. It returns the pattern of tests that each grading asked for, or "all".
+// runWatcher runs a watcher with a fake grader that returns the given results in order. A nil result stands for a
+// compile error. Whenever the watcher waits, runWatcher simulates a change to a file. It returns the pattern of tests
+// that each grading asked for, or "all".
 func runWatcher(t *testing.T, until bool, rounds ...*grader.Result) (asked []string, err error) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -72,6 +73,7 @@ func TestFailingTestsRunFirst(t *testing.T) {
 		result(),         // all tests run right after the successful retry
 		result("a"),      // all tests run after the next save
 	)
+
 	want := []string{"all", "^(?:p/b|p/c)$", "^(?:p/c)$", "all", "all"}
 	if !slices.Equal(asked, want) {
 		t.Errorf("graded %q, want %q", asked, want)
@@ -129,7 +131,7 @@ func TestFingerprintFollowsTheCode(t *testing.T) {
 	last := fingerprint(dir)
 	for _, c := range []struct {
 		name, text string
-		news       bool
+		news       bool // the fingerprint should change
 	}{
 		{"raft/raft.go", "package raft ", true},
 		{"raft/notes.txt", "x", false},

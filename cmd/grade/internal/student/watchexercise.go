@@ -17,14 +17,14 @@ import (
 )
 
 // An exerciseWatch implements watchSubject for an exercise folder, in which a learner builds Raft a few lines at a
-// time. It makes grade watch show the current exercise, which messages call a "step", and advance to the next exercise
-// on request.
+// time. With it, "grade watch" shows the current exercise, and advances to the next exercise on request. Messages call
+// an exercise a "step".
 type exerciseWatch struct {
 	*watchSession
 	exercise     int         // the number of the current exercise
 	hintLevel    int         // 1 shows the hints, 2 also the pseudocode, 3 also the solution
 	helpRequests map[int]int // maps an exercise's number to how often the learner asked for more help
-	readsLines   bool        // there is no screen, and the key n is read as a line from standard input
+	readsLines   bool        // there is no full-screen display, so the learner types n and Enter to advance
 }
 
 // newWatchSubject returns an exerciseWatch for an exercise folder, and a labWatch otherwise. It adds any missing code
@@ -57,7 +57,7 @@ func (s *exerciseWatch) prepare(
 	}
 }
 
-// compare does nothing, because an exercise only passes or fails.
+// compare does nothing. An exercise only passes or fails, so there is no partial progress to show.
 func (s *exerciseWatch) compare(*watchResult) {}
 
 func (s *exerciseWatch) text() string {
@@ -171,8 +171,8 @@ func (s *exerciseWatch) advance() error {
 // readLines starts a goroutine that advances to the next exercise when the learner enters the line "n". This is for
 // consoles that can't deliver single keys, as in some editors.
 //
-// It doesn't read from a terminal if the output is redirected. The command may then be a background job, which reading
-// would suspend.
+// If the input is a terminal but the output is redirected, readLines does nothing. The command may then be a
+// background job, and a background job is suspended when it reads from the terminal.
 func (s *exerciseWatch) readLines(ctx context.Context) {
 	info, err := os.Stdin.Stat()
 	piped := err == nil && info.Mode()&(os.ModeNamedPipe|os.ModeSocket) != 0

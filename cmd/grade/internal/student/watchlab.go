@@ -27,8 +27,8 @@ func (s *labWatch) prepare(
 ) func(context.Context, explain.Options) watchResult {
 	g.spec.StopEarly = s.c.mayStopEarly(s.f)
 
-	// If the retried tests just failed, the screen already shows a failure of the current code. Don't replace it with
-	// another failure while all tests run.
+	// After a change, the previously failed tests are retried first, and then all tests run. If the retry failed, the
+	// screen already shows a failure of the current code. Don't replace it with another failure while all tests run.
 	showsFailure := !retry && s.last.retried && s.last.testToFix() != nil
 	switch {
 	case s.c.JSON:
@@ -145,8 +145,8 @@ func (s *labWatch) headline() string {
 		word, passed, all, res.Points, res.Max)
 }
 
-// nextPart returns the name of the part that follows the graded parts, or "" if they didn't pass or no part follows.
-// It skips parts that don't exist in the student's course year.
+// nextPart returns the name of the lab part that follows the graded parts. It returns "" if the graded parts didn't
+// pass, or if no part follows. It skips parts that don't exist in the student's year of the MIT course.
 func (s *labWatch) nextPart() string {
 	res := s.last.res
 	parts := s.g.lab.Parts
@@ -169,8 +169,8 @@ func (s *labWatch) hasHint() bool {
 	return t != nil && s.f.show.Hints+s.last.extraHints < len(t.Failure.Hints)
 }
 
-// page returns the screen's content: the last result and the available keys. During a grading, the first explained
-// failure replaces that result.
+// page returns the screen's content: the last result and the available keys. If a grading is in progress and has
+// already explained a failure, the page shows that failure instead.
 func (s *labWatch) page() screen.Page {
 	if s.firstCause != nil {
 		var b bytes.Buffer

@@ -25,34 +25,34 @@ import (
 // prints one report after another.
 type watchSession struct {
 	c              *Commands
-	stdout, stderr io.Writer      // the original streams, while c's streams are redirected to screen
+	stdout, stderr io.Writer      // the original streams, saved while the output goes to the full-screen display
 	screen         *screen.Screen // nil without a terminal
 	advances       atomic.Uint64  // how often the student advanced to the next part or exercise
 
-	mu      sync.Mutex // guards the fields below, which the key handler also uses
+	mu      sync.Mutex // guards the fields below, which handleKey also uses
 	g       *grading
 	f       *gradeFlags
 	last    watchResult
 	subject watchSubject
-	// firstCause is a failure that was explained while the current grading is still running, or nil. If it is set, the
-	// screen shows it instead of the last result.
+	// firstCause is the first explained failure of the grading in progress, or nil. If it is set, the screen shows
+	// this failure instead of the last result.
 	firstCause *grader.TestResult
 }
 
 // A watchSubject contains the behavior that differs between watching a lab (labWatch) and watching an exercise
 // (exerciseWatch). Its methods are called with watchSession.mu held.
 type watchSubject interface {
-	// prepare adjusts g and returns a function that does the grading. That function is called without the lock. retry
-	// is set if g selects only the previously failed tests.
+	// prepare adjusts g and returns a function that does the grading. That function is called without the lock. The
+	// parameter `retry` is true if g selects only the previously failed tests.
 	prepare(g *grading, retry bool, run *report.LiveProgress) func(context.Context, explain.Options) watchResult
-	// compare stores in r how it differs from earlier results. It is called before r becomes the last result.
+	// compare sets r.change to the differences from earlier results. It is called before r becomes the last result.
 	compare(r *watchResult)
 
-	// text formats the last result for output without a screen.
+	// text formats the last result for plain output, without the full-screen display.
 	text() string
 	// page formats the last result and the available keys for the screen.
 	page() screen.Page
-	// printRaces prints the data races that were found after the text was printed.
+	// printRaces prints the data races that were found after the report was printed.
 	printRaces(*grader.Result)
 
 	// revealHint makes one more hint visible, and reports whether the screen needs an update.
@@ -68,7 +68,7 @@ type watchResult struct {
 	res            *grader.Result
 	explainable    *grader.Result     // the tests of res whose failures can be analyzed and replayed
 	exercise       int                // the number of the graded exercise; 0 for a lab
-	repeated       *grader.TestResult // a failure shown during the grading, with which the report starts; or nil
+	repeated       *grader.TestResult // the failure to show first, because the student saw it during the grading; or nil
 	retried        bool               // res contains only the previously failed tests
 	change         progress.Change    // the differences from the results of earlier code
 	defersWarnings bool               // show the report before searching for data races
@@ -83,8 +83,8 @@ func (r *watchResult) testToFix() *grader.TestResult {
 	return cmp.Or(r.repeated, report.FixFirst(r.explainable))
 }
 
-// takeTerminal switches to the full-screen display, and redirects the command's output to its status line. If the
-// terminal has no raw mode, s.screen stays nil.
+// takeTerminal switches to the full-screen display, and redirects the command's output to the display's status line.
+// If the terminal has no raw mode, s.screen stays nil.
 func (s *watchSession) takeTerminal(ctx context.Context, quit func()) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -146,7 +146,8 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 	r.retried = only != nil
 	r.repeated = g.repeated
 
-	// If the retried tests pass, a grading of all tests follows. Leave the search for warnings to that grading.
+	// Don't search for warnings, such as data races, after a successful retry of the failed tests. A grading of all
+	// tests follows, and does that search.
 	warns := r.err == nil && !(r.retried && r.res.Status == grader.Passed)
 	later := warns && r.defersWarnings
 	if warns && !later {
@@ -240,8 +241,7 @@ func (s *watchSession) handleKey(ctx context.Context, key rune) {
 	switch t := s.last.testToFix(); {
 	case key == screen.Resized:
 		s.screen.Show(s.subject.page(), screen.Stay)
-	case s.firstCause != nil:
-	// The other keys act on the last result, which is not on the screen now.
+	case s.firstCause != nil: // ignore all other keys: they act on the last result, which is not on the screen now
 	case key == 'h':
 		revealed := s.subject.revealHint()
 		if revealed {
@@ -250,6 +250,7 @@ func (s *watchSession) handleKey(ctx context.Context, key rune) {
 	case key == 'd' && s.last.res != nil:
 		s.f.show.Verbose = !s.f.show.Verbose
 		s.screen.Show(s.subject.page(), screen.Top)
+		// The details include the time at which the failure became unavoidable. Compute it on first use.
 		if s.f.show.Verbose && t != nil && t.Failure.PointOfNoReturn == nil {
 			o := explain.Options{PointOfNoReturn: true, Work: grader.Options{Workers: s.g.workers}}
 			err = explain.Failures(ctx, s.last.program, s.last.explainable, o)
