@@ -63,6 +63,7 @@ func TestDecodeRejectsTruncatedMessages(t *testing.T) {
 }
 
 func TestDecodeErrorsSayWhatWasExpected(t *testing.T) {
+	// head is a valid AppendEntries up to its list of entries. The comment of codecVersion describes the format.
 	head := []byte{codecVersion, byte(AppendEntries), 0, 1, 2, 3, 4, 3, 0, 0}
 	with := func(more ...byte) []byte { return append(bytes.Clone(head), more...) }
 	for _, c := range []struct {
@@ -87,6 +88,9 @@ func TestDecodeErrorsSayWhatWasExpected(t *testing.T) {
 			t.Errorf("%s: got %v, want an error with %q", c.name, err, c.want)
 		}
 	}
+
+	// A membership consists of three lists, each preceded by its length: voters, outgoing voters and learners. The
+	// following ones are truncated, contain the ID 0, are unsorted, have no voters, or list a voter as a learner.
 	for _, b := range [][]byte{{9, 0, 0}, {1, 0, 0, 0}, {2, 2, 1, 0, 0}, {0, 0, 1, 1}, {1, 1, 0, 1, 1}} {
 		if m, err := decodeMembership(b); err == nil {
 			t.Errorf("membership %v was accepted as %+v", b, m)
@@ -94,7 +98,8 @@ func TestDecodeErrorsSayWhatWasExpected(t *testing.T) {
 	}
 }
 
-// ReadDisk must restore the persistent state of Figure 2 and the snapshot of section 7.
+// ReadDisk must restore the term, the vote, the log and the snapshot. A disk consists of an image, which is written
+// with each snapshot, and the records of later changes.
 func TestReadDiskRestoresWhatWasWritten(t *testing.T) {
 	e := func(index, term uint64, data string) Entry {
 		return Entry{Index: index, Term: term, Data: []byte(data)}
@@ -108,6 +113,7 @@ func TestReadDiskRestoresWhatWasWritten(t *testing.T) {
 		}),
 		AppendRecord(nil, &Effects{Save: true, State: State{Term: 5}}),
 	}
+
 	disk, err := ReadDisk(image, []byte("snap"), records)
 	if err != nil {
 		t.Fatal(err)
@@ -118,6 +124,8 @@ func TestReadDiskRestoresWhatWasWritten(t *testing.T) {
 	if !reflect.DeepEqual(disk, want) {
 		t.Errorf("got %+v, want %+v", disk, want)
 	}
+
+	// Damaged disks must be rejected.
 	for _, bad := range [][]byte{
 		AppendRecord(nil, &Effects{Append: []Entry{e(8, 3, "gap")}}),
 		AppendRecord(nil, &Effects{Append: []Entry{e(5, 3, "below the snapshot")}}),
@@ -133,27 +141,30 @@ func TestReadDiskRestoresWhatWasWritten(t *testing.T) {
 	}
 }
 
-// FuzzDecode checks that invalid bytes return an error instead of panicking, and that
-// decoding and encoding are inverse.
+// FuzzDecode checks that decoding arbitrary bytes never panics. If the bytes are a valid message, that message must
+// stay the same when it is encoded and decoded again.
 func FuzzDecode(f *testing.F) {
 	for _, m := range samples() {
 		f.Add(AppendMessage(nil, &m))
 	}
 	f.Add(AppendRecord(nil, &Effects{Save: true, Append: []Entry{{Index: 1, Term: 1}}}))
 	f.Add(AppendImage(nil, &Effects{Snapshot: &Snapshot{Index: 1, Term: 1}}))
+
 	f.Fuzz(func(t *testing.T, b []byte) {
 		var m, again Message
 		if DecodeMessage(b, &m) == nil {
 			if err := DecodeMessage(AppendMessage(nil, &m), &again); err != nil || !reflect.DeepEqual(m, again) {
 				t.Errorf("%+v became %+v (%v)", m, again, err)
 			}
-			// No message that decodes may make a server panic.
+
+			// A server must not panic on a successfully decoded message.
 			s, err := New(Config{ID: m.To, Members: Membership{Voters: []ID{1, 2, 3}}}, Disk{}, 0)
 			if err == nil && m.Index < 1<<62 {
 				_ = s.Step(0, &m)
 				s.Effects()
 			}
 		}
+
 		ReadDisk(b, nil, [][]byte{b})
 		ReadDisk(nil, nil, [][]byte{b, b})
 	})

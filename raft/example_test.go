@@ -60,7 +60,7 @@ func Example() {
 		}
 	}
 
-	// leader advances the clock to the earliest deadline until a server leads.
+	// leader fires the servers' timers in order until a server becomes the leader, and returns that server.
 	leader := func() *replica {
 		for {
 			first := cluster[a]

@@ -1,5 +1,9 @@
 package raft_test
 
+// This file tests the Raft core in the simulator (package sim). The simulator numbers servers from 0, so server n has
+// the raft.ID n+1. Cut, Heal and SetLink take a sender and a receiver, and -1 stands for all servers. Request takes a
+// server, an operation, a number, data, and a callback for the response. The response's Flag is set on success.
+
 import (
 	"bytes"
 	"flag"
@@ -51,13 +55,14 @@ type faultRun struct {
 	command int    // the number of commands proposed so far
 	wrong   string // the first wrong answer to a request
 	cfg     raft.Config
-	// promised maps the index and term that Start returned to the command.
+	// promised holds each command that a leader accepted, keyed by the index and term that the leader returned.
 	promised map[slot][]byte
 }
 
-// runSeed simulates a seed and returns the first error, if any.
+// runSeed simulates one run with the given seed. It returns the invariant checker, which holds the run's statistics,
+// and a description of the first failure, or "".
 func runSeed(seed uint64) (v *invariants, wrong string) {
-	r := sim.NewRNG(seed, 99)
+	r := sim.NewRNG(seed, 99) // 99 selects one of the seed's independent random streams
 	d := &faultRun{r: r, n: 5 + 2*int(r.N(2)), noop: !r.Chance(0.2), promised: map[slot][]byte{}}
 	d.v = newInvariants(d.n)
 	defer func() {
@@ -87,6 +92,7 @@ func runSeed(seed uint64) (v *invariants, wrong string) {
 		return d.v, d.v.violation
 	}
 
+	// Each committed entry must hold the command that a leader accepted for its index and term.
 	for i, e := range d.v.committed {
 		command, ok := d.promised[slot{uint64(i + 1), e.Term}]
 		if ok && d.wrong == "" && !bytes.Equal(command, e.Data) {
@@ -96,8 +102,8 @@ func runSeed(seed uint64) (v *invariants, wrong string) {
 	return d.v, d.wrong
 }
 
-// config chooses limits that are low enough to be reached, and turns off some
-// features.
+// config returns a random configuration. Its limits are so low that a short run reaches them, and some features are
+// turned off.
 func (d *faultRun) config() raft.Config {
 	r := d.r
 	cfg := raft.Config{
@@ -123,7 +129,7 @@ func (d *faultRun) config() raft.Config {
 	}
 
 	voters := d.n
-	if d.noop { // membership changes need the leader's empty entry
+	if d.noop { // only runs with no-op entries change the membership, so only they start with spare servers
 		voters = 3 + int(r.N(int64(d.n-2)))
 	}
 	for i := range voters {
@@ -135,8 +141,8 @@ func (d *faultRun) config() raft.Config {
 // node returns a random server.
 func (d *faultRun) node() int { return int(d.r.N(int64(d.n))) }
 
-// leader returns a server that believes it is the leader, usually the latest one,
-// or -1 if there is none.
+// leader returns a server that believes it is the leader, or -1 if there is none. Among several leaders, it usually
+// picks the one with the highest term.
 func (d *faultRun) leader() int {
 	best := -1
 	for n := range d.n {
@@ -150,8 +156,8 @@ func (d *faultRun) leader() int {
 	return best
 }
 
-// propose sends n commands to a leader. Sometimes it also sends a command to a random server, reads, or takes a
-// snapshot.
+// propose sends n commands to a leader. Sometimes it also sends a command to a random server, sends a read to the
+// leader, or lets a random server take a snapshot.
 func (d *faultRun) propose(n int) {
 	to := d.leader()
 	if to < 0 {
@@ -171,13 +177,15 @@ func (d *faultRun) propose(n int) {
 	}
 }
 
+// snapshot asks server n to take a snapshot at one of its last three applied indexes.
 func (d *faultRun) snapshot(n int) {
 	if st := d.Status(n); st.Applied > 0 {
 		d.Request(n, "snapshot", st.Applied-uint64(d.r.N(3)), fmt.Appendf(nil, "the state at %d", st.Applied), nil)
 	}
 }
 
-// read checks that a read reflects everything that was committed when it started.
+// read sends a read request to server n. A successful read must reflect all entries that were committed before the
+// request.
 func (d *faultRun) read(n int) {
 	committed := uint64(len(d.v.committed))
 	d.Request(n, "read", 0, nil, func(e *sim.Effect) {
@@ -212,7 +220,7 @@ func (d *faultRun) injectFault() {
 			a = l
 		}
 		d.Crash(a)
-	case 7:
+	case 7: // crash later, just before or after an effect such as a save
 		if l := d.leader(); l >= 0 && r.Chance(0.3) {
 			a = l
 		}
@@ -238,14 +246,14 @@ func (d *faultRun) injectFault() {
 		if l := d.leader(); l >= 0 && d.noop {
 			d.change(l)
 		}
-	case 13: // crash most servers at once, then restart them
+	case 13: // crash most servers at the same time, then restart them
 		for n := range d.n {
 			if r.Chance(0.8) {
 				d.Crash(n)
 			}
 		}
 		d.BootAll()
-	case 14:
+	case 14: // a server's service stops or resumes reading committed commands
 		if d.Up(a) {
 			d.Request(a, []string{"pause", "resume"}[r.N(2)], 0, nil, nil)
 		}
@@ -258,8 +266,8 @@ func (d *faultRun) injectFault() {
 	}
 }
 
-// shortLeaderships provokes the situation in Figure 8: one leader after another
-// gets a command and crashes around the time that it is replicated.
+// shortLeaderships provokes the situation in Figure 8 of the paper. One leader after another gets a command, and
+// crashes while replicating it.
 func (d *faultRun) shortLeaderships() {
 	d.Heal(-1, -1)
 	d.SetLink(-1, -1, sim.Reliable)
@@ -272,6 +280,7 @@ func (d *faultRun) shortLeaderships() {
 		if l < 0 || d.v.violation != "" {
 			return
 		}
+
 		for n := range d.n { // some followers miss the command
 			if n != l && d.r.Chance(0.5) {
 				d.Cut(l, n)
@@ -287,7 +296,8 @@ func (d *faultRun) shortLeaderships() {
 	}
 }
 
-// lateVotes delays answers to candidates by one or two elections.
+// lateVotes tries to make votes arrive after their election is over. It delays many messages by up to 900 ms, and
+// repeatedly crashes the leader.
 func (d *faultRun) lateVotes() {
 	d.Heal(-1, -1)
 	d.SetLink(-1, -1, sim.Link{Min: 100 * sim.Microsecond, Max: sim.Millisecond, Dup: 0.3,
@@ -313,6 +323,7 @@ func (d *faultRun) delayedLeader() {
 	d.SetLink(-1, l, sim.Link{Min: 50 * sim.Millisecond, Max: d.r.Between(60*sim.Millisecond, 400*sim.Millisecond)})
 	d.RunUntil(d.Now() + d.r.Between(0, 400*sim.Millisecond))
 	d.Cut(l, -1)
+
 	for range 15 {
 		d.RunUntil(d.Now() + 40*sim.Millisecond)
 		if other := d.latestLeader(); other >= 0 && other != l {
@@ -340,8 +351,8 @@ func (d *faultRun) change(leader int) {
 	}
 }
 
-// recoverAll repairs all faults. The cluster must then work again and tolerate
-// the faults that Raft tolerates.
+// recoverAll repairs all faults, and checks that the cluster works again. It then checks that the cluster stays
+// available under a few specific faults, such as the crash of a minority.
 func (d *faultRun) recoverAll() string {
 	for n := range d.n {
 		d.SetCrashPoint(n, nil)
@@ -367,13 +378,14 @@ func (d *faultRun) recoverAll() string {
 	return ""
 }
 
-// works checks that the leader does not change, that all members apply its commands, and that an idle cluster sends
-// only heartbeats.
+// The method works checks a cluster without faults. The leader must not change, all members must apply the leader's
+// commands, and an idle cluster must send only heartbeats.
 func (d *faultRun) works() string {
 	l := d.latestLeader()
 	if l < 0 {
 		return "no leader 6 s after the last fault"
 	}
+
 	term := d.Status(l).Term
 	var last uint64
 	for range 3 {
@@ -383,6 +395,8 @@ func (d *faultRun) works() string {
 		d.RunUntil(d.Now() + sim.Second)
 	}
 
+	// Count the messages of one idle second. The limit allows a request and a reply for each follower and heartbeat,
+	// with a margin of ten heartbeats.
 	sent := uint64(0)
 	for n := range d.n {
 		sent -= d.Cluster.Stats(n).Sent
@@ -404,8 +418,8 @@ func (d *faultRun) works() string {
 	return d.stillLeads(l, term)
 }
 
-// followerReturns checks that a follower does not depose the leader when it returns
-// from a partition, or when it cannot hear the leader.
+// followerReturns checks that a follower cannot depose a working leader. The follower first returns from a partition,
+// and then stops receiving the leader's messages.
 func (d *faultRun) followerReturns() string {
 	voters, _ := d.membership()
 	if len(voters) < 3 || d.cfg.Off.PreVote || d.cfg.Off.Stickiness {
@@ -442,6 +456,7 @@ func (d *faultRun) deposedLeader() string {
 	if len(voters) < 5 || !d.cfg.Off.CheckQuorum { // with CheckQuorum, the old leader steps down by itself
 		return ""
 	}
+
 	old := d.latestLeader()
 	d.Cut(-1, old)
 	d.Cut(old, -1)
@@ -450,6 +465,7 @@ func (d *faultRun) deposedLeader() string {
 		return wrong
 	}
 
+	// The old leader can send again, but still receives nothing. Crash its successor to force another election.
 	d.Heal(old, -1)
 	next := d.latestLeader()
 	d.Crash(next)
@@ -486,6 +502,7 @@ func (d *faultRun) minorityDown() string {
 			down--
 		}
 	}
+
 	for _, n := range voters {
 		if d.Up(n) {
 			d.Request(n, "pause", 0, nil, nil)
@@ -495,8 +512,8 @@ func (d *faultRun) minorityDown() string {
 	return d.elects("with a minority down", d.Up)
 }
 
-// elects checks that a server for which may returns true becomes the leader and commits commands within 6 s. when
-// describes the situation for the failure message.
+// elects checks that a leader commits at least four more entries within about 6 s. Only leaders for which may(server)
+// is true get commands. The parameter `when` describes the situation for the failure message.
 func (d *faultRun) elects(when string, may func(int) bool) string {
 	committed := len(d.v.committed)
 	for range 60 {
@@ -512,7 +529,7 @@ func (d *faultRun) elects(when string, may func(int) bool) string {
 	return "no command could be committed within 6 s " + when
 }
 
-// stillLeads checks that server l is still the leader of term.
+// stillLeads checks that server l is still the leader in the given term.
 func (d *faultRun) stillLeads(l int, term uint64) string {
 	if st := d.Status(l); st.Role != sim.Leader || st.Term != term {
 		return fmt.Sprintf("server %d lost its leadership of term %d for no reason", l, term)
@@ -556,8 +573,9 @@ func (d *faultRun) membership() (voters, learners []int) {
 	for _, id := range d.cfg.Members.Voters {
 		lists[0] = append(lists[0], int(id)-1)
 	}
+
 	for _, e := range d.v.committed {
-		if len(e.Data) == 0 || e.Data[0] == 'c' {
+		if len(e.Data) == 0 || e.Data[0] == 'c' { // a no-op, or a command such as "c7"
 			continue
 		}
 		// The entry is a membership: the lists of voters, outgoing voters and learners, each preceded by its length.

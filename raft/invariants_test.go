@@ -8,8 +8,8 @@ import (
 	"github.com/raftlab/raftlab/raft"
 )
 
-// invariants watches a simulated cluster and records the first violation of the
-// properties in Figure 3, or of the rules that they depend on.
+// invariants watches a simulated cluster and records the first violation of Raft's safety properties (Figure 3 of the
+// paper). It also checks the underlying rules, such as one vote per term.
 type invariants struct {
 	nodes       []nodeView
 	leaders     map[uint64]int         // Election Safety: the leader of each term
@@ -17,7 +17,7 @@ type invariants struct {
 	committed   []sim.LogEntry         // committed[i] is the entry at index i+1
 	committedIn []uint64               // the term in which committed[i] was first seen to be committed
 	applied     map[uint64][]byte      // State Machine Safety: the command at each index
-	votes       map[int]map[uint64]int // node -> term -> vote
+	votes       map[int]map[uint64]int // votes[server][term] is the candidate that the server voted for
 	violation   string
 	elections   int
 	commits     uint64
@@ -26,13 +26,14 @@ type invariants struct {
 	second      sim.Time // the start of that window
 }
 
-// stormLimit is the number of messages per virtual second that counts as a message
-// storm. It is ten times what these clusters need. A storm panics, because
-// simulating it to the end would take minutes.
+// stormLimit is the maximum number of messages per virtual second. It is ten times what these clusters need. Beyond
+// the limit, Watch panics to end the run, because simulating such a message storm would take minutes.
 const stormLimit = 20_000
 
+// A slot identifies a log entry.
 type slot struct{ index, term uint64 }
 
+// An entry holds the data of a log entry, and the term of the entry before it.
 type entry struct {
 	prevTerm uint64
 	data     []byte
@@ -41,11 +42,11 @@ type entry struct {
 // nodeView is the state of one server, reconstructed from the simulator's records.
 type nodeView struct {
 	status    sim.Status
-	seen      bool           // status was reported since the last restart
+	seen      bool           // whether the server reported its status since its last restart
 	term      uint64         // highest term, including before restarts
 	base      slot           // the last entry that the snapshot includes
 	log       []sim.LogEntry // the entries after base
-	truncated bool           // the log was truncated since the last status
+	truncated bool           // whether the log was truncated since the last reported status
 	applied   uint64
 }
 
@@ -71,6 +72,7 @@ func (n *nodeView) at(index uint64) (sim.LogEntry, bool) {
 	return n.log[index-n.base.index-1], true
 }
 
+// Watch checks one event of the simulation. The simulator calls it for every event.
 func (v *invariants) Watch(r *sim.Record) {
 	if r.Node < 0 || r.Node >= len(v.nodes) {
 		return
@@ -118,17 +120,20 @@ func (v *invariants) compact(n *nodeView, r *sim.Record) {
 		n.log = nil
 	}
 	n.base = slot{r.Index, r.Term}
+
 	if c := uint64(len(v.committed)); r.Index <= c && r.Index > 0 && v.committed[r.Index-1].Term != r.Term {
 		v.violate(r, "snapshot %d has term %d, but the entry committed there has term %d",
 			r.Index, r.Term, v.committed[r.Index-1].Term)
 	}
+
+	// A server that just restarted begins with the state of its saved snapshot.
 	if !n.seen {
 		n.applied = r.Index
 	}
 }
 
-// write checks Log Matching by induction: entries with the same index and term hold
-// the same command and follow entries of the same term.
+// write applies a log write to n.log, and checks Log Matching. Entries with the same index and term must hold the same
+// command, and their predecessors must have the same term. By induction, all earlier entries are then equal too.
 func (v *invariants) write(n *nodeView, r *sim.Record) {
 	if r.Index <= n.base.index || r.Index > n.base.index+uint64(len(n.log))+1 {
 		v.violate(r, "log write at %d leaves a gap after %d+%d", r.Index, n.base.index, len(n.log))
@@ -163,8 +168,8 @@ func (v *invariants) write(n *nodeView, r *sim.Record) {
 	}
 }
 
-// vote records a vote when it is sent. From then on the server is bound by it, even
-// after a crash.
+// vote checks a RequestVoteReply that a server sends. After granting a vote, the server must not vote for another
+// candidate in that term, even after a crash.
 func (v *invariants) vote(n *nodeView, r *sim.Record) {
 	var m raft.Message
 	if err := raft.DecodeMessage(r.Data, &m); err != nil || m.Reject {
@@ -199,7 +204,7 @@ func (v *invariants) observe(n *nodeView, r *sim.Record) {
 		v.violate(r, "out of order: first %d, applied %d, commit %d, last %d", s.First, s.Applied, s.Commit, s.Last)
 	}
 
-	led := n.seen && was.Role == sim.Leader && was.Term == s.Term
+	led := n.seen && was.Role == sim.Leader && was.Term == s.Term // the server was already the leader of this term
 	if led && s.Role == sim.Leader && n.truncated {
 		v.violate(r, "Leader Append-Only: the leader of term %d truncated its log", s.Term)
 	}
@@ -217,6 +222,8 @@ func (v *invariants) observe(n *nodeView, r *sim.Record) {
 		}
 	}
 
+	// Check the entries that this server newly committed. If another server committed an index first, the entries must
+	// be equal. Otherwise, all leaders of later terms must have the entry.
 	for i := max(n.base.index+1, was.Commit+1); i <= s.Commit; i++ {
 		e, ok := n.at(i)
 		if !ok {
@@ -244,7 +251,7 @@ func (v *invariants) observe(n *nodeView, r *sim.Record) {
 	}
 }
 
-// mustHave checks Leader Completeness for the committed entry at index.
+// mustHave checks Leader Completeness: the leader n must have the committed entry with this index.
 func (v *invariants) mustHave(n *nodeView, r *sim.Record, index uint64) {
 	if index <= n.base.index {
 		return
@@ -259,11 +266,15 @@ func (v *invariants) apply(n *nodeView, r *sim.Record) {
 	if r.Index <= n.applied {
 		v.violate(r, "applied %d after %d", r.Index, n.applied)
 	}
+
+	// A server may skip no-ops and membership changes, but no commands. The commands of TestRandomFaults start with
+	// "c".
 	for i := n.applied + 1; i < r.Index; i++ {
 		if e, ok := n.at(i); ok && bytes.HasPrefix(e.Data, []byte("c")) {
 			v.violate(r, "applied %d after %d and skipped %d", r.Index, n.applied, i)
 		}
 	}
+
 	n.applied = r.Index
 	old, ok := v.applied[r.Index]
 	if !ok {

@@ -1,7 +1,8 @@
 package raft_test
 
-// This file builds a small key/value service on the Raft core, and checks that it stays linearizable under random
-// faults.
+// This file builds a small key/value service on the Raft core, and checks that the service stays linearizable under
+// random faults. The servers run in the simulator (package sim). In its methods Cut and Heal, -1 stands for all
+// servers. In the response to a Request, Flag is set on success.
 
 import (
 	"encoding/json"
@@ -26,7 +27,7 @@ type kvOp struct {
 	done   bool
 }
 
-// started is one attempt at an operation, with the term in which a leader accepted it.
+// The type started describes one attempt at an operation, with the term in which a leader accepted the attempt.
 type started struct {
 	op   *kvOp
 	term uint64
@@ -72,6 +73,8 @@ func newStore(snapshot []byte) *store {
 	return s
 }
 
+// Watch updates a server's store when the server starts, or applies a command or a snapshot. The simulator calls it
+// for every event.
 func (k *kvTest) Watch(r *sim.Record) {
 	if r.Node < 0 {
 		return
@@ -93,8 +96,9 @@ func (k *kvTest) Watch(r *sim.Record) {
 	}
 }
 
-// answer is called when server n applies the entry at index. It completes the operation that waits for this index if
-// the terms match. Otherwise another leader's command took the index.
+// answer is called when server n applies the entry with this index and term. It completes the operation that waits for
+// the index, but only if the operation was accepted in the same term. A different term means that another leader's
+// command took the index.
 func (k *kvTest) answer(n int, index, term uint64) {
 	w, ok := k.waiting[n][index]
 	if !ok {
@@ -106,6 +110,7 @@ func (k *kvTest) answer(n int, index, term uint64) {
 	}
 }
 
+// finish adds a completed operation to the history, and schedules the client's next operation.
 func (k *kvTest) finish(op *kvOp, value string) {
 	if op.done {
 		return
@@ -126,7 +131,7 @@ func (k *kvTest) begin(client, number int) {
 	k.try(op)
 }
 
-// try sends the operation to a server, and to another one if there is no answer.
+// try sends the operation to a random server, and schedules a retry in case there is no answer.
 func (k *kvTest) try(op *kvOp) {
 	if op.done {
 		return
@@ -139,6 +144,7 @@ func (k *kvTest) try(op *kvOp) {
 	}
 	k.At(k.Now()+k.r.Between(20*sim.Millisecond, 300*sim.Millisecond), func() { k.try(op) })
 
+	// Most reads use ReadIndex. The remaining reads go through the log, like appends.
 	if op.Append == "" && k.r.Chance(0.7) {
 		k.Request(n, "read", 0, nil, func(e *sim.Effect) {
 			if e.Flag {
@@ -206,8 +212,8 @@ var kvModel = porcupine.Model{
 	},
 }
 
-// TestLinearizable checks that a replicated map behaves like a single one (section
-// 8) while clients retry and servers fail.
+// TestLinearizable checks that the replicated map behaves like a map on a single machine, while clients retry and
+// servers fail (section 8 of the paper).
 func TestLinearizable(t *testing.T) {
 	for seed := range uint64(12) {
 		k := &kvTest{r: sim.NewRNG(seed, 77), stores: make([]*store, 5), waiting: make([]map[uint64]started, 5),
@@ -232,6 +238,7 @@ func TestLinearizable(t *testing.T) {
 		if len(k.history) < 200 {
 			t.Errorf("seed %d: only %d operations finished", seed, len(k.history))
 		}
+
 		for client := range 5 {
 			if op := k.open[client]; op != nil && op.Append != "" { // an unfinished append may still take effect
 				k.history = append(k.history, porcupine.Operation{

@@ -19,23 +19,21 @@ var (
 	soak         = flag.Bool("soak", false, "also run the searches that take minutes; implies -allbugs")
 )
 
-// A bug is a common mistake in Raft implementations, written as an edit of the
-// source: old, which occurs once, is replaced by new. All edits are compiled into one
-// program, using a build overlay. The number in $RAFT_PLANTED selects the bug that is
-// active.
+// A bug is a common mistake in Raft implementations, written as an edit of the source. The text `old` must occur
+// exactly once in the file, and is replaced by the text `new`. All edits are compiled into one program, using a build
+// overlay. The number in $RAFT_PLANTED selects the active bug. The edits read it from the variable `planted`.
 //
-// TestRandomFaults finds most of the bugs within 800 seeds. For the others, the field by
-// names another test:
-//   - 53 and 54 are bugs of the service, which TestLinearizable checks.
-//   - 32 costs only messages, because the commit index never decreases.
-//   - 12 and 35 are harmless as long as pre-votes and stickiness work.
-//   - 46 and 59 need a few thousand seeds.
+// TestRandomFaults finds most of the bugs within 800 seeds. The following bugs need another test:
+//   - 53 and 54 are bugs of the key/value service, which only TestLinearizable runs.
+//   - 32 only causes extra messages, because the commit index never decreases.
+//   - 12 and 35 are harmless as long as the features PreVote and Stickiness work.
+//   - 46 and 59 would need a few thousand seeds.
 type bug struct {
 	number   int
 	name     string // empty if this is an additional edit for the previous bug
 	file     string // a file in raft/, or "reference" for grader/reference, or "kv" for kv_test.go
 	old, new string
-	by       string // the test that finds it, by default TestRandomFaults
+	by       string // the test that must find the bug; empty for TestRandomFaults
 }
 
 var bugs = []bug{
@@ -497,7 +495,7 @@ var bugs = []bug{
 	},
 }
 
-// plantedSource is compiled into the package. The edits refer to it.
+// plantedSource is an additional file for package raft. It declares the variables and helpers that the edits use.
 const plantedSource = `package raft
 
 import (
@@ -556,13 +554,17 @@ func plantedRead(s *Server) uint64 {
 }
 `
 
-// TestPlantedBugs checks that the tests find every bug, and that the same program
-// passes if no bug is active.
+// TestPlantedBugs checks that the tests fail with each planted bug, and that they pass if no bug is active. Without
+// -allbugs, it only tries every eighth bug.
 func TestPlantedBugs(t *testing.T) {
 	if testing.Short() || os.Getenv("RAFT_PLANTED") != "" {
 		t.Skip("builds a program and runs it once for each bug")
 	}
+
 	program := buildPlanted(t)
+
+	// run runs a test with one bug active (0 for none). It returns whether the test failed, and the second line of the
+	// output, which holds the reason.
 	run := func(number int, test string, seeds int) (caught bool, how string) {
 		cmd := exec.Command(program, "-test.run", "^"+test+"$", "-seeds", fmt.Sprint(seeds))
 		cmd.Env = append(os.Environ(), fmt.Sprintf("RAFT_PLANTED=%d", number))
@@ -574,6 +576,7 @@ func TestPlantedBugs(t *testing.T) {
 	if caught, how := run(0, "TestRandomFaults|TestLinearizable", 20); caught {
 		t.Fatalf("without a bug: %s", how)
 	}
+
 	for _, b := range bugs {
 		if b.name == "" {
 			continue // this is an additional edit for the previous bug
@@ -603,6 +606,7 @@ func buildPlanted(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	sources := map[string]string{}
 	path := func(name string) string {
 		switch name {

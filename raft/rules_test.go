@@ -7,12 +7,13 @@ import (
 	"time"
 )
 
-// Each test checks one rule of the paper on a single server. The test plays the
-// other servers.
+// Each test in this file checks one rule of Raft on a single server, which has the ID 1. The test itself sends the
+// messages of the other servers. Sections and figures refer to the extended Raft paper, and "dissertation" to Diego
+// Ongaro's dissertation. Setting a field in Config.Off or Config.Unsafe turns that feature or rule off.
 
 const ms = time.Millisecond
 
-// boot starts server 1 of a cluster with three servers, or with the given voters.
+// boot starts server 1. Unless cfg lists other voters, the cluster consists of the servers 1, 2 and 3.
 func boot(t *testing.T, cfg Config, disk Disk) *Server {
 	t.Helper()
 	cfg.ID = 1
@@ -26,7 +27,8 @@ func boot(t *testing.T, cfg Config, disk Disk) *Server {
 	return s
 }
 
-// diskOf returns a disk in the given term whose log has entries of the given terms.
+// diskOf returns a disk with the given current term, and one log entry for each further argument. For example,
+// diskOf(4, 1, 2) is in term 4, and has two entries with the terms 1 and 2.
 func diskOf(term uint64, terms ...uint64) Disk {
 	d := Disk{State: State{Term: term}}
 	for i, t := range terms {
@@ -55,7 +57,8 @@ func answer(t *testing.T, s *Server, m Message) Message {
 	return out[0]
 }
 
-// lead makes s the leader of the next term and returns the messages it then sends.
+// lead makes s the leader of the next term, by firing its election timer and granting it pre-votes and votes. It
+// returns the messages that s sends. Unless NoOp is off, the new leader appends a no-op entry.
 func lead(t *testing.T, s *Server) []Message {
 	t.Helper()
 	s.Tick(s.Deadline())
@@ -78,7 +81,7 @@ func lead(t *testing.T, s *Server) []Message {
 	return s.Effects().Messages
 }
 
-// ack returns a follower's reply which confirms that its log matches the log of s up to index.
+// ack returns a successful AppendEntriesReply to the leader s. It confirms that the sender's log matches up to index.
 func ack(from ID, s *Server, index uint64) Message {
 	return Message{Kind: AppendEntriesReply, From: from, Term: s.term, Index: index, Round: s.round}
 }
@@ -104,7 +107,8 @@ func TestHigherTermMakesFollower(t *testing.T) {
 	}
 }
 
-// Section 5.1: a server rejects requests with an older term and returns its own.
+// Section 5.1: a server rejects a request with an older term, and replies with its current term. It ignores a reply
+// with an older term.
 func TestStaleRequestIsRejected(t *testing.T) {
 	for _, kind := range []MessageKind{PreVote, RequestVote, AppendEntries, InstallSnapshot} {
 		s := boot(t, Config{}, diskOf(5))
@@ -113,6 +117,7 @@ func TestStaleRequestIsRejected(t *testing.T) {
 			t.Errorf("%v of term 4: %+v", kind, r)
 		}
 	}
+
 	s := boot(t, Config{}, diskOf(5))
 	if out := give(t, s, Message{Kind: RequestVoteReply, From: 2, Term: 4}); len(out) != 0 || s.term != 5 {
 		t.Errorf("stale reply: sent %+v", out)
@@ -128,6 +133,7 @@ func TestOneVotePerTerm(t *testing.T) {
 	if r := answer(t, s, Message{Kind: RequestVote, From: 2, Term: 1}); r.Reject {
 		t.Error("the same candidate asked again and was rejected")
 	}
+
 	restarted := boot(t, Config{}, Disk{State: State{Term: s.term, Vote: s.vote}})
 	for name, s := range map[string]*Server{"running": s, "restarted": restarted} {
 		if r := answer(t, s, Message{Kind: RequestVote, From: 3, Term: 1}); !r.Reject {
@@ -151,11 +157,11 @@ func TestVoteIsSavedBeforeItIsSent(t *testing.T) {
 	}
 }
 
-// Section 5.4.1: a server does not vote for a candidate whose log is behind its
-// own. It compares the last terms first, then the lengths.
+// Section 5.4.1: a server does not vote for a candidate whose log is less up-to-date than the server's own log. The
+// terms of the last entries are compared first, and then the lengths.
 func TestNoVoteForOutdatedLog(t *testing.T) {
 	for _, c := range []struct {
-		index, term uint64
+		index, term uint64 // the candidate's last entry; the voter's has index 2 and term 2
 		granted     bool
 	}{{2, 2, true}, {3, 2, true}, {1, 2, false}, {9, 1, false}, {1, 3, true}, {0, 0, false}} {
 		for _, kind := range []MessageKind{PreVote, RequestVote} {
@@ -169,8 +175,8 @@ func TestNoVoteForOutdatedLog(t *testing.T) {
 	}
 }
 
-// Section 5.2: only a granted vote restarts the election timer. A candidate that
-// cannot win must not keep others from trying.
+// Section 5.2: a vote request restarts the election timer only if the vote is granted. Otherwise a candidate that
+// cannot win could keep the other servers from starting elections.
 func TestRejectedCandidateDoesNotRestartTimer(t *testing.T) {
 	s := boot(t, Config{}, diskOf(2, 1, 2))
 	before := s.Deadline()
@@ -180,13 +186,14 @@ func TestRejectedCandidateDoesNotRestartTimer(t *testing.T) {
 	if s.Deadline() != before {
 		t.Error("a rejected candidate restarted the timer")
 	}
+
 	give(t, s, Message{Kind: RequestVote, From: 3, Term: 4, Index: 2, LogTerm: 2})
-	if s.Deadline() < 50*ms+150*ms {
+	if s.Deadline() < 50*ms+150*ms { // 150 ms is the minimum election timeout
 		t.Error("a granted vote did not restart the timer")
 	}
 }
 
-// Section 5.1: messages from a deposed leader are ignored.
+// Section 5.1: a heartbeat from the leader of an older term does not restart the election timer.
 func TestStaleLeaderDoesNotRestartTimer(t *testing.T) {
 	s := boot(t, Config{}, diskOf(5))
 	before := s.Deadline()
@@ -210,6 +217,7 @@ func TestElectionTimeoutsAreRandom(t *testing.T) {
 	if len(seen) < 14 {
 		t.Errorf("200 timeouts fell into %d of 15 slots", len(seen))
 	}
+
 	if s := boot(t, Config{Unsafe: Rules{RandomTimeouts: true}}, Disk{}); s.Deadline() != 150*ms {
 		t.Errorf("without randomness: %v, want 150 ms", s.Deadline())
 	}
@@ -220,6 +228,7 @@ func TestEachVoterCountsOnce(t *testing.T) {
 	s := boot(t, Config{Members: Membership{Voters: []ID{1, 2, 3, 4, 5}}, Off: Features{PreVote: true}}, Disk{})
 	s.Tick(s.Deadline())
 	s.Effects()
+
 	for range 3 {
 		give(t, s, Message{Kind: RequestVoteReply, From: 2, Term: 1})
 	}
@@ -228,12 +237,14 @@ func TestEachVoterCountsOnce(t *testing.T) {
 	if s.role != Candidate {
 		t.Fatalf("%v after the same vote three times", s.role)
 	}
+
 	s.Tick(s.Deadline()) // the vote was split; start the next term
 	give(t, s, Message{Kind: RequestVoteReply, From: 3, Term: 1})
 	give(t, s, Message{Kind: RequestVoteReply, From: 4, Term: 1})
 	if s.role != Candidate || s.term != 2 {
 		t.Errorf("%v of term %d by votes of term 1", s.role, s.term)
 	}
+
 	give(t, s, Message{Kind: RequestVoteReply, From: 4, Term: 2})
 	give(t, s, Message{Kind: RequestVoteReply, From: 5, Term: 2})
 	if s.role != Leader {
@@ -241,7 +252,7 @@ func TestEachVoterCountsOnce(t *testing.T) {
 	}
 }
 
-// Section 5.2: a candidate follows the leader of its term.
+// Section 5.2: a candidate becomes a follower when it hears from a leader of the same term.
 func TestCandidateFollowsLeader(t *testing.T) {
 	s := boot(t, Config{Off: Features{PreVote: true}}, Disk{})
 	s.Tick(s.Deadline())
@@ -257,9 +268,9 @@ func TestCandidateFollowsLeader(t *testing.T) {
 func TestNoVoteWhileLeaderIsActive(t *testing.T) {
 	for _, c := range []struct {
 		name    string
-		off     bool
-		at      time.Duration
-		force   bool
+		off     bool          // whether this rule (Stickiness) is turned off
+		at      time.Duration // the time between the heartbeat and the vote request
+		force   bool          // whether the leader asked for the election
 		granted bool
 	}{{"soon", false, 100 * ms, false, false}, {"later", false, 150 * ms, false, true},
 		{"forced", false, 100 * ms, true, true}, {"off", true, 100 * ms, false, true}} {
@@ -273,7 +284,8 @@ func TestNoVoteWhileLeaderIsActive(t *testing.T) {
 	}
 }
 
-// Dissertation, 9.6: granting a pre-vote does not bind the server, and does not change its term.
+// Dissertation, 9.6: a server may grant pre-votes to several candidates, and doing so changes neither its term nor its
+// vote.
 func TestPreVoteChangesNothing(t *testing.T) {
 	s := boot(t, Config{}, diskOf(3))
 	before := s.Status()
@@ -285,6 +297,8 @@ func TestPreVoteChangesNothing(t *testing.T) {
 	if s.Status() != before {
 		t.Errorf("status %+v became %+v", before, s.Status())
 	}
+
+	// A server that asks for pre-votes keeps its term until a majority grants them.
 	s.Tick(s.Deadline())
 	if s.role != PreCandidate || s.term != 3 || len(s.Effects().Messages) != 2 {
 		t.Errorf("%v in term %d", s.role, s.term)
@@ -294,6 +308,7 @@ func TestPreVoteChangesNothing(t *testing.T) {
 	if s.role != PreCandidate {
 		t.Errorf("%v by a pre-vote for another term", s.role)
 	}
+
 	give(t, s, Message{Kind: PreVoteReply, From: 2, Term: 4})
 	if s.role != Candidate || s.term != 4 {
 		t.Errorf("%v in term %d after a majority of pre-votes", s.role, s.term)
@@ -313,6 +328,8 @@ func TestLeaderWithoutMajorityStepsDown(t *testing.T) {
 		if s.role != Leader {
 			t.Fatalf("%v after %v", s.role, s.now-start)
 		}
+
+		// Two more heartbeats take the leader past the maximum election timeout of 300 ms.
 		s.Tick(s.Deadline())
 		s.Tick(s.Deadline())
 		if (s.role == Leader) != off {
@@ -321,16 +338,17 @@ func TestLeaderWithoutMajorityStepsDown(t *testing.T) {
 	}
 }
 
-// Section 5.3: the consistency check, and which entries a conflict removes.
+// Section 5.3: a follower rejects an AppendEntries unless its log contains the preceding entry. It truncates its log
+// only at a conflicting entry. In each case, the follower starts with entries of the terms 1, 2, 2 and 3.
 func TestAppendEntriesReceiverRules(t *testing.T) {
 	e := func(index, term uint64) Entry { return Entry{Index: index, Term: term, Data: []byte("new")} }
 	for _, c := range []struct {
 		name        string
-		index, term uint64
+		index, term uint64 // prevLogIndex and prevLogTerm
 		entries     []Entry
 		reject      bool
 		match       uint64 // the reply's Index, or its HintIndex after a rejection
-		last        uint64
+		last        uint64 // the follower's last index afterwards
 	}{
 		{"next", 4, 3, []Entry{e(5, 4)}, false, 5, 5},
 		{"gap", 6, 4, []Entry{e(7, 4)}, true, 4, 4},
@@ -379,6 +397,7 @@ func TestOnlyEntriesOfCurrentTermAreCounted(t *testing.T) {
 		if got := s.log.commit == 2; got != unsafe {
 			t.Errorf("unsafe %v: commit %d after counting an entry of term 2 in term %d", unsafe, s.log.commit, s.term)
 		}
+
 		propose(t, s, "x")
 		give(t, s, ack(2, s, 3))
 		if s.log.commit != 3 {
@@ -394,6 +413,7 @@ func TestMatchIndexNeverDecreases(t *testing.T) {
 	for range 4 {
 		propose(t, s, "x")
 	}
+
 	give(t, s, ack(2, s, 5))
 	give(t, s, ack(2, s, 3))
 	give(t, s, Message{Kind: AppendEntriesReply, From: 2, Term: s.term, Index: 4, Reject: true})
@@ -402,12 +422,14 @@ func TestMatchIndexNeverDecreases(t *testing.T) {
 	}
 }
 
-// End of section 5.3: the leader skips a conflicting term in one step. Without the
-// feature, it goes back one entry at a time.
+// End of section 5.3: after a rejection, the leader skips all entries of a conflicting term. With FastBackup off, it
+// goes back one entry at a time.
 func TestFastBackupSkipsConflictingTerm(t *testing.T) {
 	for _, off := range []bool{false, true} {
 		s := boot(t, Config{Off: Features{FastBackup: off}}, diskOf(6, 1, 1, 4, 5, 5, 6, 6))
 		lead(t, s)
+
+		// The follower's entry 6 has term 3. The leader's entries 3 to 6 have higher terms, so none of them can match.
 		r := Message{Kind: AppendEntriesReply, From: 2, Term: s.term, Index: 7, Reject: true, HintIndex: 6, HintTerm: 3}
 		give(t, s, r)
 		want := uint64(3)
@@ -417,6 +439,7 @@ func TestFastBackupSkipsConflictingTerm(t *testing.T) {
 		if p := s.peer(2); p.next != want {
 			t.Errorf("off %v: next %d, want %d", off, p.next, want)
 		}
+
 		before := *s.peer(2)
 		give(t, s, Message{
 			Kind: AppendEntriesReply, From: 2, Term: s.term, Index: 5, Reject: true, HintIndex: 1, HintTerm: 1,
@@ -427,12 +450,14 @@ func TestFastBackupSkipsConflictingTerm(t *testing.T) {
 	}
 }
 
-// Dissertation, 10.2.1: the leader sends entries without waiting, up to a limit.
-// Entries that arrive in the meantime share a message.
+// Dissertation, 10.2.1: the leader sends up to MaxInflight messages without waiting for replies. Entries that are
+// waiting to be sent share a message.
 func TestEntriesArePipelinedAndCoalesced(t *testing.T) {
 	s := boot(t, Config{MaxInflight: 2, MaxMessageBytes: 10}, Disk{})
 	lead(t, s)
 	give(t, s, ack(2, s, 1))
+
+	// sent returns the number of entries in each new message to server 2.
 	sent := func() (lengths []int) {
 		for _, m := range s.Effects().Messages {
 			if m.To == 2 && len(m.Entries) > 0 {
@@ -441,16 +466,19 @@ func TestEntriesArePipelinedAndCoalesced(t *testing.T) {
 		}
 		return lengths
 	}
+
 	propose(t, s, "one")
 	if got := fmt.Sprint(sent()); got != "[1]" {
 		t.Errorf("first: %s", got)
 	}
+
 	for range 5 {
 		propose(t, s, "12345")
 	}
-	if got := fmt.Sprint(sent()); got != "[2]" { // two entries fill a message, which then reaches MaxInflight
+	if got := fmt.Sprint(sent()); got != "[2]" { // two entries fill a message, and MaxInflight allows no third message
 		t.Errorf("then: %s", got)
 	}
+
 	give(t, s, ack(2, s, 2))
 	give(t, s, ack(2, s, 4))
 	if p := s.peer(2); p.next != 8 || p.inflight.size != 2 {
@@ -458,7 +486,8 @@ func TestEntriesArePipelinedAndCoalesced(t *testing.T) {
 	}
 }
 
-// An overloaded leader rejects commands, but never the first entry of its term.
+// A leader with too many uncommitted entries rejects commands. It must still accept the first command of its term,
+// because it can commit the older entries only together with that command.
 func TestOverloadedLeaderIsBusy(t *testing.T) {
 	s := boot(t, Config{MaxUncommittedEntries: 3, Off: Features{NoOp: true}}, diskOf(1, 1, 1, 1, 1))
 	lead(t, s)
@@ -468,6 +497,8 @@ func TestOverloadedLeaderIsBusy(t *testing.T) {
 	}
 	give(t, s, ack(2, s, 5))
 	propose(t, s, "y")
+
+	// The size of the uncommitted entries is limited too.
 	s = boot(t, Config{MaxUncommittedBytes: 10}, Disk{})
 	lead(t, s)
 	propose(t, s, "0123456789")
@@ -484,11 +515,12 @@ func TestInstallSnapshotReceiverRules(t *testing.T) {
 		return Message{Kind: InstallSnapshot, From: 2, Term: 5, Index: 3, LogTerm: 2, Offset: offset,
 			Data: []byte(data), Done: done, Members: &members}
 	}
+
 	s := boot(t, Config{}, Disk{})
 	for _, c := range []struct {
 		m    Message
-		has  uint64
-		done bool
+		has  uint64 // the expected Offset of the reply: the bytes of an incomplete snapshot so far
+		done bool   // the expected Done of the reply
 	}{{chunk(4, "late", true), 0, false}, {chunk(0, "abcd", false), 4, false}, {chunk(0, "abcd", false), 4, false},
 		{chunk(4, "", false), 4, false}, {chunk(4, "ef", true), 0, true}, {chunk(0, "abcd", false), 0, true}} {
 		if r := answer(t, s, c.m); r.Offset != c.has || r.Done != c.done {
@@ -499,6 +531,7 @@ func TestInstallSnapshotReceiverRules(t *testing.T) {
 		t.Errorf("snapshot %q, commit %d", got, s.log.commit)
 	}
 
+	// This log matches the snapshot at index 3, so entry 4 must be kept.
 	s = boot(t, Config{}, diskOf(5, 1, 2, 2, 3))
 	m := Message{Kind: InstallSnapshot, From: 2, To: 1, Term: 5, Index: 3, LogTerm: 2, Done: true, Members: &members}
 	if err := s.Step(0, &m); err != nil {
@@ -519,8 +552,8 @@ func TestSnapshotReplacesConflictingLog(t *testing.T) {
 	}
 }
 
-// Section 7: the leader sends a snapshot, in chunks, to a follower that needs
-// compacted entries. The next heartbeat reveals a lost chunk.
+// Section 7: if a follower needs entries that were compacted, the leader sends it the snapshot in chunks. If a chunk
+// is lost, the reply to the next heartbeat reveals that, and the leader sends the chunk again.
 func TestLeaderSendsSnapshotInChunks(t *testing.T) {
 	s := boot(t, Config{MaxChunkBytes: 4}, Disk{})
 	lead(t, s)
@@ -531,6 +564,8 @@ func TestLeaderSendsSnapshotInChunks(t *testing.T) {
 	if err := s.Compact(1, nil); !errors.Is(err, ErrNotApplied) {
 		t.Errorf("a second snapshot up to 1: %v", err)
 	}
+
+	// The function `only` returns the first message to server 3.
 	only := func(out []Message) Message {
 		t.Helper()
 		for _, m := range out {
@@ -545,11 +580,14 @@ func TestLeaderSendsSnapshotInChunks(t *testing.T) {
 		return Message{Kind: InstallSnapshotReply, From: 3, Term: s.term, Index: 1, LogTerm: 1,
 			Offset: offset, Done: done}
 	}
+
 	s.peer(3).next = 1 // as if server 3 had reported an empty log
 	m := only(s.Effects().Messages)
 	if m.Kind != InstallSnapshot || string(m.Data) != "abcd" || m.Done {
 		t.Fatalf("first chunk: %+v", m)
 	}
+
+	// The first chunk is lost, so server 3 answers the next heartbeat with the offset 0.
 	s.Tick(s.Deadline())
 	if m = only(s.Effects().Messages); len(m.Data) != 0 || m.Done {
 		t.Errorf("heartbeat: %+v", m)
@@ -557,6 +595,7 @@ func TestLeaderSendsSnapshotInChunks(t *testing.T) {
 	if m = only(give(t, s, reply(0, false))); string(m.Data) != "abcd" {
 		t.Errorf("lost chunk: %+v", m)
 	}
+
 	if m = only(give(t, s, reply(4, false))); string(m.Data) != "ef" || !m.Done || m.Members == nil {
 		t.Errorf("last chunk: %+v", m)
 	}

@@ -18,9 +18,9 @@ import (
 
 var update = flag.Bool("update", false, "rewrite the output in testdata/*.txt")
 
-// TestScripts runs the scripts in testdata. Each file begins with a description of its scenario. In each section,
-// lines that start with > are commands to the cluster, and the other lines are the expected output. scriptRun.do
-// defines the commands.
+// TestScripts runs the scripts in testdata. Each is a txtar archive that begins with a description of its scenario. In
+// each section, lines that start with > are commands to the cluster, and the other lines are the expected output. The
+// method scriptRun.do defines the commands.
 func TestScripts(t *testing.T) {
 	files, err := filepath.Glob("testdata/*.txt")
 	if err != nil || len(files) == 0 {
@@ -33,6 +33,7 @@ func TestScripts(t *testing.T) {
 				t.Fatal(err)
 			}
 			s := &scriptRun{servers: map[ID]*scriptServer{}, cut: map[[2]ID]bool{}}
+
 			for i, scene := range script.Files {
 				got := s.play(t, string(scene.Data))
 				if !*update && got != string(scene.Data) {
@@ -41,6 +42,7 @@ func TestScripts(t *testing.T) {
 				}
 				script.Files[i].Data = []byte(got)
 			}
+
 			if *update {
 				if err := os.WriteFile(file, txtar.Format(script), 0o666); err != nil {
 					t.Fatal(err)
@@ -58,7 +60,7 @@ type scriptRun struct {
 	ids      []ID
 	servers  map[ID]*scriptServer
 	inFlight []Message
-	cut      map[[2]ID]bool
+	cut      map[[2]ID]bool // the links that drop messages, as {sender, receiver}
 	now      time.Duration
 	quiet    bool // do not print messages
 }
@@ -67,7 +69,7 @@ type scriptServer struct {
 	*Server
 	up    bool
 	disk  Disk
-	shown Status
+	shown Status // the previous status, to print only changes of the role or term
 }
 
 func (s *scriptRun) print(format string, args ...any) { fmt.Fprintf(&s.out, format+"\n", args...) }
@@ -104,10 +106,10 @@ func ids(word string) (list []ID) {
 	return list
 }
 
-// do executes one command of a script. The comments on the cases show the syntax.
+// The method do executes one command of a script. The comments on the cases give examples.
 func (s *scriptRun) do(command string, args []string) {
 	switch command {
-	case "cluster": // cluster 1,2,3 [off=NoOp,PreVote] [unsafe=...]
+	case "cluster": // cluster 1,2,3 [off=NoOp,PreVote] [unsafe=Persistence]: start these servers
 		s.cfg.Members.Voters = ids(args[0])
 		for _, a := range args[1:] {
 			what, names, _ := strings.Cut(a, "=")
@@ -124,7 +126,7 @@ func (s *scriptRun) do(command string, args []string) {
 		}
 	case "boot": // boot 4: start a new server 4, or restart it after a crash
 		s.boot(id(args[0]))
-	case "crash":
+	case "crash": // crash 1: stop server 1, and drop the messages on their way to it
 		s.servers[id(args[0])].up = false
 		s.inFlight = slices.DeleteFunc(s.inFlight, func(m Message) bool { return m.To == id(args[0]) })
 	case "timeout": // timeout 1: fire the timer of server 1
@@ -138,27 +140,27 @@ func (s *scriptRun) do(command string, args []string) {
 			s.t.Fatal(err)
 		}
 		s.now += d
-	case "propose": // propose 1 x=1
+	case "propose": // propose 1 x=1: give server 1 the command x=1
 		a := s.servers[id(args[0])]
 		_, _, err := a.Propose(s.now, []byte(args[1]))
 		s.refused(a, err)
 		s.effects(a)
-	case "read":
+	case "read": // read 1: start a read on server 1
 		a := s.servers[id(args[0])]
 		s.refused(a, a.ReadIndex(s.now, 1))
 		s.effects(a)
-	case "transfer": // transfer 1 2
+	case "transfer": // transfer 1 2: ask server 1 to transfer its leadership to server 2
 		a := s.servers[id(args[0])]
 		s.refused(a, a.TransferLeadership(s.now, id(args[1])))
 		s.effects(a)
-	case "members": // members 1 1,2,4 [learners]
+	case "members": // members 1 1,2,4 [5]: ask server 1 to change the voters to 1,2,4, with 5 as a learner
 		a, learners := s.servers[id(args[0])], []ID(nil)
 		if len(args) > 2 {
 			learners = ids(args[2])
 		}
 		s.refused(a, a.ChangeMembership(s.now, ids(args[1]), learners))
 		s.effects(a)
-	case "compact": // compact 1 3 state
+	case "compact": // compact 1 3 abc: give server 1 the snapshot "abc", which ends at index 3
 		a := s.servers[id(args[0])]
 		n, err := strconv.ParseUint(args[1], 10, 64)
 		if err != nil {
@@ -185,13 +187,13 @@ func (s *scriptRun) do(command string, args []string) {
 		for range n {
 			s.step()
 		}
-	case "settle": // settle [quietly]: deliver all messages; with quietly, don't print the messages themselves
+	case "settle": // settle [quietly]: deliver messages until none are left; "quietly" doesn't print them
 		s.quiet = len(args) > 0
 		for len(s.inFlight) > 0 {
 			s.step()
 		}
 		s.quiet = false
-	case "logs":
+	case "logs": // logs: print the log of each server
 		for _, id := range s.ids {
 			s.log(s.servers[id])
 		}
@@ -207,6 +209,7 @@ func (s *scriptRun) boot(id ID) {
 		s.servers[id] = a
 		s.ids = append(s.ids, id)
 	}
+
 	cfg := s.cfg
 	cfg.ID = id
 	if !slices.Contains(cfg.Members.Voters, id) {
@@ -226,7 +229,7 @@ func (s *scriptRun) refused(a *scriptServer, err error) {
 	}
 }
 
-// step delivers the message that was sent first.
+// step delivers the oldest message in flight. The message is lost if its link is cut or its receiver is down.
 func (s *scriptRun) step() {
 	if len(s.inFlight) == 0 {
 		return

@@ -6,8 +6,12 @@ import (
 	"time"
 )
 
-// Tests of membership changes, reads, leadership transfers and configurations. They
-// use the helpers in rules_test.go.
+// This file tests membership changes, reads, leadership transfers and invalid input on a single server, which has the
+// ID 1. Sections refer to the extended Raft paper, and "dissertation" to Diego Ongaro's dissertation.
+//
+// The helpers are in rules_test.go: `boot` starts the server, `lead` makes it the leader, and `give` and `answer`
+// deliver a message to it. ack(2, s, 5) is server 2's acknowledgment of the log up to index 5. diskOf takes the
+// current term, followed by the term of each log entry.
 
 // Section 6: a membership takes effect when its entry is appended, and is reverted
 // when the entry is removed.
@@ -19,6 +23,7 @@ func TestTruncationRevertsMembership(t *testing.T) {
 	if len(s.Members().Voters) != 4 {
 		t.Errorf("appended, but not in effect: %+v", s.Members())
 	}
+
 	answer(t, s, Message{
 		Kind: AppendEntries, From: 3, Term: 2, Index: 1, LogTerm: 1, Entries: []Entry{{2, 2, NoOp, nil}},
 	})
@@ -27,17 +32,20 @@ func TestTruncationRevertsMembership(t *testing.T) {
 	}
 }
 
-// Section 6: C_old,new needs both majorities. The leader then appends C_new automatically. A leader that is not part
-// of C_new steps down once C_new is committed.
+// Section 6: committing the joint membership C_old,new needs a majority of the old voters and a majority of the new
+// voters. The leader then appends the new membership C_new automatically. A leader that is not part of C_new steps
+// down once C_new is committed.
 func TestMembershipChangeNeedsBothMajorities(t *testing.T) {
 	s := boot(t, Config{}, Disk{})
 	if err := s.ChangeMembership(0, []ID{2}, nil); !errors.Is(err, ErrNotLeader) {
 		t.Error(err)
 	}
+
 	lead(t, s)
 	if err := s.ChangeMembership(s.now, []ID{2, 3, 4}, nil); !errors.Is(err, ErrNotReady) {
 		t.Errorf("before an entry of the term is committed: %v", err)
 	}
+
 	give(t, s, ack(2, s, 1))
 	for _, bad := range [][]ID{nil, {0}, {2, 2}} {
 		if s.ChangeMembership(s.now, bad, nil) == nil {
@@ -47,6 +55,8 @@ func TestMembershipChangeNeedsBothMajorities(t *testing.T) {
 	if s.ChangeMembership(s.now, []ID{2}, []ID{2}) == nil {
 		t.Error("a server that is both voter and learner was accepted")
 	}
+
+	// Replace the voters 1, 2 and 3 with 4 and 5, and add the learner 6. C_old,new gets index 2.
 	if err := s.ChangeMembership(s.now, []ID{5, 4}, []ID{6}); err != nil {
 		t.Fatal(err)
 	}
@@ -56,7 +66,8 @@ func TestMembershipChangeNeedsBothMajorities(t *testing.T) {
 	if err := s.ChangeMembership(s.now, []ID{2}, nil); !errors.Is(err, ErrChanging) {
 		t.Error(err)
 	}
-	give(t, s, ack(2, s, 2)) // completes the old majority
+
+	give(t, s, ack(2, s, 2)) // servers 1 and 2 are a majority of the old voters
 	give(t, s, ack(4, s, 2))
 	if s.log.commit != 1 {
 		t.Error("committed without the new majority")
@@ -65,6 +76,8 @@ func TestMembershipChangeNeedsBothMajorities(t *testing.T) {
 	if s.log.commit != 2 || s.Members().Joint() || s.log.last() != 3 {
 		t.Errorf("commit %d, members %+v, last %d", s.log.commit, s.Members(), s.log.last())
 	}
+
+	// Commit C_new, which has index 3.
 	give(t, s, ack(4, s, 3))
 	give(t, s, ack(5, s, 3))
 	if s.role != Follower || s.log.commit != 3 || s.Deadline() != Never {
@@ -72,8 +85,8 @@ func TestMembershipChangeNeedsBothMajorities(t *testing.T) {
 	}
 }
 
-// Dissertation, 4.2.2: a server must keep campaigning while its removal is uncommitted, because it may be the only
-// server that can win. It stops once C_new is committed.
+// Dissertation, 4.2.2: a server must keep starting elections while its removal from the cluster is uncommitted,
+// because it may be the only server that can win. It stops once the removal is committed.
 func TestRemovedServerCampaignsUntilRemovalIsCommitted(t *testing.T) {
 	disk := diskOf(1, 1)
 	removal := encodeMembership(nil, Membership{Voters: []ID{2, 3}})
@@ -83,6 +96,7 @@ func TestRemovedServerCampaignsUntilRemovalIsCommitted(t *testing.T) {
 	if s.role != PreCandidate {
 		t.Errorf("%v, want pre-candidate", s.role)
 	}
+
 	s.Effects()
 	answer(t, s, Message{Kind: AppendEntries, From: 2, Term: 1, Index: 2, LogTerm: 1, Commit: 2})
 	s.Tick(s.Deadline())
@@ -97,6 +111,7 @@ func TestLearnersDoNotVote(t *testing.T) {
 	if s := boot(t, Config{Members: members}, Disk{}); s.Deadline() != Never || s.Status().Voter {
 		t.Error("a learner has an election timer")
 	}
+
 	s := boot(t, Config{Members: Membership{Voters: []ID{1, 2, 3}, Learners: []ID{4, 5}}}, Disk{})
 	lead(t, s)
 	give(t, s, ack(4, s, 1))
@@ -106,7 +121,7 @@ func TestLearnersDoNotVote(t *testing.T) {
 	}
 }
 
-// A cluster of one server needs no replies.
+// The only server of a cluster elects itself, commits entries and answers reads without any messages.
 func TestSingleServerCluster(t *testing.T) {
 	s := boot(t, Config{Members: Membership{Voters: []ID{1}}}, Disk{})
 	s.Tick(s.Deadline())
@@ -114,28 +129,33 @@ func TestSingleServerCluster(t *testing.T) {
 	if s.role != Leader || len(fx.Apply) != 1 || s.Deadline() != Never {
 		t.Fatalf("%v, %+v", s.role, fx)
 	}
+
 	if err := s.ReadIndex(s.now, 7); err != nil {
 		t.Fatal(err)
 	}
 	if fx = s.Effects(); len(fx.Reads) != 1 || !fx.Reads[0].OK || fx.Reads[0].ID != 7 {
 		t.Errorf("reads %+v", fx.Reads)
 	}
+
 	if err := s.ChangeMembership(s.now, []ID{1, 2}, nil); err != nil || s.Deadline() == Never {
 		t.Errorf("adding a second server: %v", err)
 	}
 }
 
-// Section 8; dissertation, 6.4: a read waits until a majority answers a message that
-// was sent after it, and until an entry of the term is committed.
+// Section 8; dissertation, 6.4: the leader answers a read only when two conditions hold. A majority has replied to a
+// message that was sent after the read arrived, and an entry of the leader's term is committed.
 func TestReadWaitsForConfirmation(t *testing.T) {
 	s := boot(t, Config{Off: Features{NoOp: true}}, diskOf(1, 1))
 	if err := s.ReadIndex(0, 1); !errors.Is(err, ErrNotLeader) {
 		t.Error(err)
 	}
+
 	lead(t, s)
 	if err := s.ReadIndex(s.now, 1); !errors.Is(err, ErrNotReady) {
 		t.Error(err)
 	}
+
+	// A reply to a message from before the read commits the entry, but doesn't confirm the read.
 	propose(t, s, "x")
 	old := ack(2, s, 2)
 	if err := s.ReadIndex(s.now, 1); err != nil {
@@ -149,6 +169,8 @@ func TestReadWaitsForConfirmation(t *testing.T) {
 	if fx := s.Effects(); s.log.commit != 2 || len(fx.Reads) != 0 {
 		t.Errorf("commit %d, reads %+v after a reply to an earlier round", s.log.commit, fx.Reads)
 	}
+
+	// A reply to a later message confirms the read.
 	m = ack(2, s, 2)
 	m.To = 1
 	if err := s.Step(s.now, &m); err != nil {
@@ -157,6 +179,8 @@ func TestReadWaitsForConfirmation(t *testing.T) {
 	if fx := s.Effects(); len(fx.Reads) != 1 || fx.Reads[0] != (Read{ID: 1, Index: 2, OK: true}) {
 		t.Errorf("reads %+v", fx.Reads)
 	}
+
+	// A pending read fails when the leader is deposed.
 	if err := s.ReadIndex(s.now, 2); err != nil {
 		t.Fatal(err)
 	}
@@ -169,20 +193,23 @@ func TestReadWaitsForConfirmation(t *testing.T) {
 	}
 }
 
-// Dissertation, 6.4.1: a leader with a lease answers reads at once. A leadership
+// Dissertation, 6.4.1: a leader with a lease answers reads immediately, without asking the followers. A leadership
 // transfer ends the lease.
 func TestLeaseAnswersReadsAtOnce(t *testing.T) {
 	s := boot(t, Config{LeaseReads: true}, Disk{})
 	lead(t, s)
 	start := s.now
 	give(t, s, ack(2, s, 1))
+
+	// reads starts a read, and returns the number of reads that are answered immediately.
 	reads := func() int {
 		if err := s.ReadIndex(s.now, 1); err != nil {
 			t.Fatal(err)
 		}
 		return len(s.Effects().Reads)
 	}
-	s.now = start + 134*ms // the lease lasts 150 ms minus a tenth
+
+	s.now = start + 134*ms // the lease lasts 135 ms: the election timeout of 150 ms, minus 10% for clock drift
 	if reads() != 1 {
 		t.Error("the lease expires too early")
 	}
@@ -190,40 +217,48 @@ func TestLeaseAnswersReadsAtOnce(t *testing.T) {
 	if reads() != 0 {
 		t.Error("the lease expires too late")
 	}
+
 	give(t, s, ack(2, s, 1))
 	if reads() != 1 {
 		t.Error("the lease was not renewed")
 	}
+
 	if err := s.TransferLeadership(s.now, 2); err != nil {
 		t.Fatal(err)
 	}
 	if s.Effects(); reads() != 0 {
 		t.Error("the lease survives a transfer")
 	}
+
+	// Leases are only safe with Stickiness and CheckQuorum.
 	for _, off := range []Features{{Stickiness: true}, {CheckQuorum: true}} {
 		if _, err := New(Config{ID: 1, LeaseReads: true, Off: off}, Disk{}, 0); err == nil {
 			t.Errorf("LeaseReads was accepted without %+v", off)
 		}
 	}
+
+	// A server that just restarted must refuse votes, because a leader's lease may still rely on it.
 	s = boot(t, Config{LeaseReads: true}, diskOf(3))
 	if !answer(t, s, Message{Kind: PreVote, From: 2, Term: 4}).Reject {
 		t.Error("a restarted server votes although it may have promised not to")
 	}
 }
 
-// Dissertation, 3.10: the leader sends the transferee the whole log, then TimeoutNow.
-// It rejects proposals until the transfer succeeds or an election timeout passes.
+// Dissertation, 3.10: to transfer its leadership, the leader brings the target server's log up to date, and then sends
+// TimeoutNow. The leader rejects proposals until the transfer succeeds or an election timeout passes.
 func TestLeadershipTransfer(t *testing.T) {
 	s := boot(t, Config{}, Disk{})
 	if err := s.TransferLeadership(0, 2); !errors.Is(err, ErrNotLeader) {
 		t.Error(err)
 	}
+
 	lead(t, s)
 	for _, to := range []ID{1, 9} {
 		if err := s.TransferLeadership(s.now, to); !errors.Is(err, ErrNoVoter) {
 			t.Errorf("to %d: %v", to, err)
 		}
 	}
+
 	if err := s.TransferLeadership(s.now, 2); err != nil || len(s.Effects().Messages) != 0 {
 		t.Errorf("before the log is complete: %v", err)
 	}
@@ -236,6 +271,8 @@ func TestLeadershipTransfer(t *testing.T) {
 	if _, _, err := s.Propose(s.now, nil); !errors.Is(err, ErrTransferring) {
 		t.Error(err)
 	}
+
+	// Server 2 catches up and gets TimeoutNow, but never starts an election. The leader gives up after 300 ms.
 	now := s.now
 	if out := give(t, s, ack(2, s, 1)); out[0].Kind != TimeoutNow {
 		t.Errorf("sent %+v", out)
@@ -246,6 +283,7 @@ func TestLeadershipTransfer(t *testing.T) {
 	}
 	propose(t, s, "the transfer was abandoned")
 
+	// A server that receives TimeoutNow starts an election immediately, without a pre-vote.
 	s = boot(t, Config{}, diskOf(4))
 	out := give(t, s, Message{Kind: TimeoutNow, From: 2, Term: 4})
 	if s.role != Candidate || s.term != 5 || !out[0].Force {
@@ -253,12 +291,14 @@ func TestLeadershipTransfer(t *testing.T) {
 	}
 }
 
-// Figure 2: without its safety rules, a server loses state.
+// Config.Unsafe turns safety rules off. Without Persistence, a restarted server forgets its term and log. Without
+// ElectionRestriction, a candidate with an empty log gets votes, and then overwrites committed entries.
 func TestUnsafeRulesLoseState(t *testing.T) {
 	s := boot(t, Config{Unsafe: Rules{Persistence: true}}, diskOf(5, 1, 2))
 	if s.term != 0 || s.log.last() != 0 {
 		t.Errorf("term %d, log to %d", s.term, s.log.last())
 	}
+
 	s = boot(t, Config{Unsafe: Rules{ElectionRestriction: true}}, diskOf(1, 1, 1))
 	answer(t, s, Message{Kind: AppendEntries, From: 2, Term: 1, Index: 2, LogTerm: 1, Commit: 2})
 	s.now = time.Second
@@ -271,13 +311,15 @@ func TestUnsafeRulesLoseState(t *testing.T) {
 	}
 }
 
-// Section 5.4.3: a leader that lacks a committed entry violates Leader Completeness.
+// Section 5.4.3: a follower panics if a leader tries to overwrite a committed entry. That can only happen if Leader
+// Completeness is violated.
 func TestRemovingCommittedEntryPanics(t *testing.T) {
 	defer func() {
 		if recover() == nil {
 			t.Error("a committed entry was removed")
 		}
 	}()
+
 	s := boot(t, Config{}, diskOf(1, 1, 1))
 	answer(t, s, Message{Kind: AppendEntries, From: 2, Term: 1, Index: 2, LogTerm: 1, Commit: 2})
 	give(t, s, Message{Kind: AppendEntries, From: 3, Term: 2, Entries: []Entry{{1, 2, NoOp, nil}}})
@@ -297,12 +339,14 @@ func TestInvalidInputIsRejected(t *testing.T) {
 			t.Errorf("%s: accepted", name)
 		}
 	}
+
 	if _, err := New(Config{ID: 1}, Disk{Entries: []Entry{{Index: 2}}}, 0); err == nil {
 		t.Error("a log with a gap was accepted")
 	}
 	if _, err := New(Config{ID: 1}, Disk{Entries: []Entry{{1, 0, MembershipChange, []byte{9}}}}, 0); err == nil {
 		t.Error("a corrupted membership was accepted")
 	}
+
 	s := boot(t, Config{}, Disk{})
 	for _, m := range []Message{{Kind: PreVote, From: 2, To: 9}, {Kind: PreVote, From: 1, To: 1}} {
 		if err := s.Step(0, &m); !errors.Is(err, ErrMisdirected) {
@@ -316,6 +360,7 @@ func TestInvalidInputIsRejected(t *testing.T) {
 	if _, _, err := s.Propose(0, nil); !errors.Is(err, ErrNotLeader) {
 		t.Errorf("propose: %v", err)
 	}
+
 	if MessageKind(99).String() == "" || Leader.String() != "leader" || AppendEntries.String() != "AppendEntries" {
 		t.Error("wrong names")
 	}

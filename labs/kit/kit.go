@@ -2,13 +2,14 @@ package kit
 
 import "embed"
 
-// FS contains the kit's packages, each in the folder with its name. Their import paths start with
-// Import.
+// FS contains the source of the kit's packages, with one folder for each package. Their import paths start with the
+// constant Import.
 //
 //go:embed guest kvapi labgob labrpc raftapi rand sched sync tester wire
 var FS embed.FS
 
-// Core contains package coreraft. Only modules that use the grader's Raft include it.
+// Core contains the source of package coreraft. It is only compiled into modules in which the reference Raft replaces
+// the student's Raft.
 //
 //go:embed coreraft
 var Core embed.FS
@@ -17,7 +18,7 @@ var Core embed.FS
 // Go module.
 const Import = "github.com/raftlab/raftlab/labs/kit"
 
-// Framework lists the packages that the student's code imports, such as the replacement for the course's labrpc. The
+// Framework lists the packages that the student's code imports, such as the replacement for MIT's labrpc. The
 // grader copies each of them to the import path that the student's code uses.
 func Framework() []string { return []string{"kvapi", "labgob", "labrpc", "raftapi", "tester"} }
 

@@ -11,7 +11,8 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// The kit is part of the student's module, whose go.mod selects the version of the language.
+// The kit is compiled as part of the student's Go module, so it must work with the language version in the student's
+// go.mod.
 func TestKitCompilesWithOldVersionsOfTheLanguage(t *testing.T) {
 	tier.Long(t)
 	for _, line := range []string{"1.13", "1.15", "1.20", "1.22"} {
@@ -27,6 +28,7 @@ func TestKitCompilesWithOldVersionsOfTheLanguage(t *testing.T) {
 				}
 			}
 
+			// Copy the kit into a module that is named like MIT's, and rewrite its imports.
 			err := fs.WalkDir(FS, ".", func(p string, e fs.DirEntry, err error) error {
 				if err != nil || e.IsDir() || !strings.HasSuffix(p, ".go") ||
 					strings.HasSuffix(p, "_test.go") || strings.Contains(p, "testdata") {

@@ -11,7 +11,7 @@ type coreCluster struct {
 	row
 	nodes  []*coreNode
 	leader *coreNode
-	buf    []byte // the shared buffer of encodeMessage
+	buf    []byte // the buffer into which encodeMessage writes
 	sum    byte   // sums the first byte of each applied command, as a minimal state machine
 }
 
@@ -50,7 +50,7 @@ func newCore(r row) *coreCluster {
 	return c
 }
 
-// round handles every node's effects once.
+// round lets each node carry out its pending effects: it saves, delivers its messages, and applies entries.
 func (c *coreCluster) round() {
 	for _, n := range c.nodes {
 		fx := n.Effects()
@@ -93,8 +93,8 @@ func (c *coreCluster) round() {
 	}
 }
 
-// encodeMessage encodes m into a shared buffer. Followers keep references to the
-// entries they append, so it reuses only the bytes of messages without entries.
+// encodeMessage encodes m into c.buf. A follower's decoded entries keep pointing into these bytes, so a message with
+// entries is never overwritten. The space of other messages is reused.
 func (c *coreCluster) encodeMessage(m *raft.Message) []byte {
 	if need := 64 + len(m.Entries)*(c.size+8); cap(c.buf)-len(c.buf) < need {
 		c.buf = make([]byte, 0, max(64<<10, need))

@@ -60,7 +60,7 @@ func newEtcd(r row, batch bool) *etcdCluster {
 	return c
 }
 
-// round handles one Ready of each node, and reports whether there was any.
+// round handles one raft.Ready (etcd's batch of pending work) for each node. It reports whether any node had work.
 func (c *etcdCluster) round() (busy bool) {
 	for _, n := range c.nodes {
 		if !n.HasReady() {

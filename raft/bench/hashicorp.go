@@ -54,7 +54,7 @@ func newHashicorp(r row) *hashicorpCluster {
 		cfg.LogOutput = io.Discard
 		cfg.MaxAppendEntries = 1024
 		cfg.BatchApplyCh = true
-		// The leader must not change, even on a busy machine.
+		// Use long timeouts, so that the leader doesn't change even on a busy machine.
 		cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLeaseTimeout = 2*time.Second, 2*time.Second, 2*time.Second
 
 		store, snaps := raft.NewInmemStore(), raft.NewInmemSnapshotStore()

@@ -17,20 +17,19 @@ import (
 
 // A cluster replicates commands.
 type cluster interface {
-	// commit proposes count commands at once and returns when all nodes have applied
-	// them.
+	// commit proposes `count` copies of the command together, and returns when all nodes have applied them.
 	commit(count int, command []byte)
 	close()
 }
 
-// A row is one workload in the table: the number of nodes, the size of a command in bytes, the number of commands
-// proposed at once, and whether messages are encoded and decoded.
+// A row is one workload in the printed table. It gives the number of nodes, the size of a command in bytes, the number
+// of commands that are proposed together, and whether messages are encoded and decoded.
 type row struct {
 	nodes, size, inflight int
 	encode                bool
 }
 
-// result is the cost of one entry.
+// result is the average cost of replicating one log entry.
 type result struct {
 	cpu           time.Duration
 	allocs, bytes float64
@@ -44,14 +43,15 @@ func cpuTime() time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// measure runs the workload on c for about budget of CPU time, after warming up for a tenth of that time.
+// measure runs the workload r on c until it has used the given budget of CPU time. Before that, it warms up for a
+// tenth of the budget.
 func measure(c cluster, r row, budget time.Duration) result {
 	defer c.close()
 	command := make([]byte, r.size)
 	run := func(budget time.Duration) (entries int, used time.Duration) {
 		start := cpuTime()
 		for used < budget {
-			for range max(1, 256/r.inflight) {
+			for range max(1, 256/r.inflight) { // commit at least 256 entries between two readings of the clock
 				c.commit(r.inflight, command)
 				entries += r.inflight
 			}
@@ -127,7 +127,7 @@ func entries(budget time.Duration, hashicorp bool) {
 					ratio := float64(etcd.cpu) / float64(own.cpu)
 					fmt.Printf("%-36s | %7d %7.2f %7.0f | %7d %7.2f %7.0f | %5.1fx |", name,
 						own.cpu, own.allocs, own.bytes, etcd.cpu, etcd.allocs, etcd.bytes, ratio)
-					if hashicorp && !encode { // its in-memory transport does not encode messages
+					if hashicorp && !encode { // hashicorp's in-memory transport does not encode messages
 						h := measure(newHashicorp(r), r, budget)
 						fmt.Printf(" %8d %7.1f %6.1fx", h.cpu, h.allocs, float64(h.cpu)/float64(own.cpu))
 					}

@@ -22,12 +22,11 @@ type eventQueue[M any] struct {
 	rng   uint64
 }
 
-// An event is the arrival of a message at a node. slot is the message's index in eventQueue.slots, or -1 if the event
-// is a timer.
+// An event is the arrival of a message at a node, or the firing of a timer.
 type event struct {
 	at   time.Duration
 	seq  uint64
-	slot int32
+	slot int32 // the message's index in eventQueue.slots, or -1 for a timer
 	node int32
 }
 
@@ -76,17 +75,19 @@ func (w *eventQueue[M]) send(node int32, m M) {
 		w.slots = append(w.slots, m)
 	}
 	w.slots[slot] = m
+
+	// The upper 22 bits of a linear congruential generator add a delay of up to 4.2 ms.
 	w.rng = w.rng*6364136223846793005 + 1442695040888963407
 	w.push(w.now+time.Millisecond+time.Duration(w.rng>>42), node, slot)
 }
 
-// client is the node number of the timer that proposes commands.
+// client is the node number of the client, which proposes a command whenever its timer fires. The servers are 0 to 4.
 const client = 5
 
-// simulateCore simulates five servers of raftlab's Raft for the virtual duration d. every is the interval between
-// proposals, or 0 for none. It returns the number of entries that all servers applied.
+// simulateCore simulates five servers of raftlab's Raft for the virtual duration d. The parameter `every` is the
+// interval between proposals, or 0 for no proposals. The result is the number of entries that every server applied.
 func simulateCore(d time.Duration, every time.Duration, encode bool) (applied int) {
-	c := newCore(row{nodes: 5, size: 16, encode: encode})
+	c := newCore(row{nodes: 5, size: 16, encode: encode}) // only used for encodeMessage
 	w := &eventQueue[raft.Message]{rng: 1}
 	var members raft.Membership
 	for i := range 5 {
@@ -95,8 +96,10 @@ func simulateCore(d time.Duration, every time.Duration, encode bool) (applied in
 
 	var nodes [5]*raft.Server
 	var wake [5]time.Duration // the time of each node's earliest timer in the queue
-	var counts [5]int
+	var counts [5]int         // the number of entries that each node applied
 	var in raft.Message
+
+	// work carries out the pending effects of node n, and schedules its next timer.
 	work := func(n int32) {
 		fx := nodes[n].Effects()
 		for i := range fx.Messages {
@@ -157,7 +160,7 @@ func simulateCore(d time.Duration, every time.Duration, encode bool) (applied in
 			w.slots[e.slot] = raft.Message{}
 			w.free = append(w.free, e.slot)
 		case e.at != wake[e.node]:
-			continue // an earlier timer replaced this one
+			continue // this timer is outdated, because the node's deadline changed
 		default:
 			wake[e.node] = raft.Never
 			nodes[e.node].Tick(w.now)
@@ -167,8 +170,8 @@ func simulateCore(d time.Duration, every time.Duration, encode bool) (applied in
 	return min(counts[0], counts[1], counts[2], counts[3], counts[4])
 }
 
-// simulateEtcd is like simulateCore, for etcd/raft. It ticks every 100 ms, which is the longest tick that gives the
-// same heartbeat interval.
+// simulateEtcd is like simulateCore, for etcd/raft. etcd measures time in ticks. A tick lasts 100 ms here, which is
+// the longest (and so the cheapest) tick that allows a heartbeat every 100 ms.
 func simulateEtcd(d time.Duration, every time.Duration, encode bool) (applied int) {
 	c := newEtcd(row{nodes: 5, size: 16}, false)
 	w := &eventQueue[*raftpb.Message]{rng: 1}

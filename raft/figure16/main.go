@@ -26,9 +26,11 @@ type experiment struct {
 	paper [8]float64
 }
 
+// wan is the wide-area network of the dissertation.
 var wan = trial.Network{Request: [2]time.Duration{30 * ms, 40 * ms}, Answer: [2]time.Duration{30 * ms, 40 * ms}}
 
-// broadcast returns an experiment on the paper's network, with timeouts in ms.
+// broadcast returns an experiment on the paper's network (trial.Broadcast). The election timeouts range from `lowest`
+// to `highest`, in ms. The last argument holds the published results.
 func broadcast(lowest, highest, trials int, paper [8]float64) experiment {
 	return experiment{trial.Experiment{
 		Min: time.Duration(lowest) * ms, Max: time.Duration(highest) * ms,
@@ -36,8 +38,8 @@ func broadcast(lowest, highest, trials int, paper [8]float64) experiment {
 	}, trials, paper}
 }
 
-// figure lists the curves of Figure 16. The upper plot varies the maximum timeout, and the lower plot shortens both
-// the minimum and the maximum. The published values were measured in the paper's vector graphics.
+// figure lists the curves of Figure 16. The figure's upper plot (the first six curves) varies the maximum timeout. Its
+// lower plot shortens both the minimum and the maximum. The published values were read from the paper's plots.
 var figure = []experiment{
 	broadcast(150, 150, 100, [8]float64{9865, 19969, 41104, 54780, 84933, 121426, 0, 527964}),
 	broadcast(150, 151, 1000, [8]float64{86, 434, 1199, 1537, 3132, 4007, 6013, 8231}),
@@ -51,8 +53,8 @@ var figure = []experiment{
 	broadcast(12, 24, 1000, [8]float64{15, 20, 30, 35, 53, 67, 87, 152}),
 }
 
-// wide lists the experiments on the dissertation's wide-area network. The dissertation gives only the mean and an
-// upper bound for 99.9 % of the trials.
+// wide lists the experiments on the dissertation's wide-area network. The dissertation gives only the mean (index 3 of
+// the published values), and the time within which 99.9 % of the trials ended.
 var wide = []experiment{
 	{trial.Experiment{Min: 300 * ms, Max: 600 * ms, Network: wan, Down: 1}, 10000, [8]float64{3: 475}},
 	{trial.Experiment{Min: 300 * ms, Max: 600 * ms, Network: wan, Down: 2}, 10000, [8]float64{3: 650}},

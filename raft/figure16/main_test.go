@@ -9,8 +9,9 @@ import (
 	"testing"
 )
 
-// TestMediansMatchPaper compares the median time without a leader with the paper. If the range of timeouts is at least
-// 12 ms wide, the two may differ by at most 10 % or 5 ms. Very narrow ranges must make elections slower.
+// TestMediansMatchPaper compares the median time without a leader with the paper's median. If the range of timeouts is
+// at least 12 ms wide, the medians may differ by 10 % or 5 ms, whichever is more. For narrower ranges, the test only
+// checks that less randomness makes elections slower.
 func TestMediansMatchPaper(t *testing.T) {
 	var medians []float64
 	for _, e := range figure {
@@ -24,6 +25,7 @@ func TestMediansMatchPaper(t *testing.T) {
 			t.Errorf("%s: median %.0f ms, published %.0f ms", e.name(), median, e.paper[2])
 		}
 	}
+
 	if !(medians[0] > medians[1] && medians[1] > medians[2] && medians[2] > medians[3]) {
 		t.Errorf("medians with 0, 1, 5 and 25 ms of randomness: %.0f ms; want each below the previous", medians[:4])
 	}
@@ -34,6 +36,7 @@ func TestPlotIsXML(t *testing.T) {
 	for _, e := range figure {
 		curves = append(curves, curve{e.name(), []float64{1, 100, 1e6}})
 	}
+
 	d := xml.NewDecoder(bytes.NewReader(plot(curves)))
 	for {
 		if _, err := d.Token(); errors.Is(err, io.EOF) {

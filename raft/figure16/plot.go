@@ -6,7 +6,7 @@ import (
 	"math"
 )
 
-// curve is a cumulative distribution.
+// A curve holds the results of one experiment. It is drawn as a cumulative distribution.
 type curve struct {
 	name  string
 	times []float64 // sorted, in ms
@@ -37,7 +37,7 @@ func plot(curves []curve) []byte {
 	return b.Bytes()
 }
 
-// drawHalf draws one of the two plots, with its upper edge at the y coordinate top.
+// drawHalf draws one of the two plots. The parameter `top` is the y coordinate of the plot's upper edge.
 func drawHalf(b *bytes.Buffer, top int, curves []curve) {
 	x := func(t float64) float64 {
 		return plotLeft + plotWidth*(math.Log10(min(max(t, 10), 1e5))-1)/4

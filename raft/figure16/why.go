@@ -1,6 +1,6 @@
 package main
 
-// why explains the results. It is printed after the tables.
+// The text `why` is printed after the tables, and explains the results.
 const why = `Assumptions
 - The paper gives a broadcast time of about 15 ms but not how it divides into
   requests and replies. We use 1-3 ms for requests, 5-12 ms for replies, and timers

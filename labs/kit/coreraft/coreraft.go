@@ -11,10 +11,10 @@ import (
 	"github.com/raftlab/raftlab/raft"
 )
 
-// switchedOff lists the features of the core (package raft) that go beyond the paper's Figure 2 and the lab. An
-// isolated leader must keep believing that it is the leader, as a student's does, so that the tests can catch services
-// that answer reads from it. Because such leaders do not step down, servers must also grant votes soon after a
-// heartbeat, which Stickiness would prevent.
+// switchedOff lists the features of the core (package raft) that a student's Raft lacks. Without CheckQuorum, an
+// isolated leader keeps believing that it is the leader, so the tests can catch a service that reads from a stale
+// leader. Stickiness (refusing votes soon after a heartbeat) must then be off too. Otherwise the heartbeats of a leader
+// that can send but not receive would prevent all elections.
 var switchedOff = raft.Features{
 	PreVote: true, CheckQuorum: true, Stickiness: true,
 	NoOp:           true, // a no-op entry would take an index that the service never sees
@@ -30,7 +30,7 @@ func config(me, servers int) raft.Config {
 		HeartbeatInterval:     100 * time.Millisecond,
 		ElectionTimeoutMin:    300 * time.Millisecond,
 		ElectionTimeoutMax:    600 * time.Millisecond,
-		MaxInflight:           1, // commands that arrive together share a message
+		MaxInflight:           1, // commands that arrive while a message is in flight share the next message
 		MaxUncommittedEntries: 1 << 20,
 		Off:                   switchedOff,
 	}
@@ -49,10 +49,10 @@ func members(servers int) *raft.Membership {
 func id(server int) raft.ID { return raft.ID(server + 1) }
 func server(id raft.ID) int { return int(id) - 1 }
 
-// position identifies an entry. Two entries at the same position are equal (Log Matching).
+// position identifies a log entry. Two entries with the same index and term are equal (Log Matching).
 type position struct{ index, term uint64 }
 
-// Raft is one server.
+// Raft is one server. It wraps a server of package raft (the core) in the API of a student's Raft.
 type Raft struct {
 	peers     []*labrpc.ClientEnd
 	me        int
@@ -62,14 +62,14 @@ type Raft struct {
 
 	mu   sync.Mutex // protects the following fields
 	core *raft.Server
-	// commands holds the commands of the log, and the core stores only entries without data. So, as in a student's
-	// Raft, a command is encoded only when it is sent or saved, and the leader applies the same value that was passed
+	// commands holds the command of each log entry. The core's own entries contain no data. This imitates a student's
+	// Raft: a command is encoded only when it is sent or saved, and the leader applies the very value that was passed
 	// to Start.
 	commands map[position]interface{}
-	timerAt  time.Duration // when timer fires, measured from started
+	timerAt  time.Duration // when the timer fires, as a duration since rf.started
 	killed   bool
 	pending  []raftapi.ApplyMsg // not yet sent to the apply channel
-	changed  *sync.Cond         // signalled when pending grows or killed is set
+	changed  *sync.Cond         // signalled when rf.pending grows or rf.killed is set
 }
 
 // Make starts a server with the state that persister contains.
@@ -173,7 +173,7 @@ func (rf *Raft) step(m raft.Message, entries ...Entry) (answer raft.Message) {
 	return rf.execute()
 }
 
-// execute carries out the core's effects in order. It returns an RPC's reply instead of sending it. rf.mu must be held.
+// execute saves, sends and applies as the core requests. A reply to an RPC is returned, not sent. rf.mu must be held.
 func (rf *Raft) execute() (answer raft.Message) {
 	fx := rf.core.Effects()
 	if fx.Durable() {
@@ -207,15 +207,15 @@ func (rf *Raft) execute() (answer raft.Message) {
 	if len(rf.pending) > 0 {
 		rf.changed.Signal()
 	}
-	if d := rf.core.Deadline(); d < rf.timerAt { // a later deadline can wait: tick sets the timer again when it fires
+	if d := rf.core.Deadline(); d < rf.timerAt { // a later deadline needs no reset, because each tick sets the timer
 		rf.timerAt = d
 		rf.timer.Reset(d - rf.now())
 	}
 	return answer
 }
 
-// deliver sends messages to the apply channel. It does so without the lock, because the receiver
-// may call Start before it receives the next message.
+// deliver sends the pending messages to the apply channel. It releases rf.mu before sending, because the service may
+// call Start, which needs rf.mu, before reading the next message.
 func (rf *Raft) deliver(applyCh chan raftapi.ApplyMsg) {
 	for {
 		rf.mu.Lock()

@@ -27,7 +27,7 @@ func (rf *Raft) save() {
 		s.Log = rf.entries(rf.core.Entries(st.First, st.Last))
 	}
 
-	// Use an encoder, as students do. labgob.Marshal would not pad the state to the size of encoding/gob.
+	// Use an encoder, as students do. Unlike labgob.Marshal, it can pad the state to its size in encoding/gob.
 	var b bytes.Buffer
 	err := labgob.NewEncoder(&b).Encode(&s)
 	if err != nil {

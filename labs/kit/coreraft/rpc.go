@@ -1,7 +1,7 @@
 package coreraft
 
-// This file translates between the messages of package raft and the RPCs in Figures 2 and 13 of the paper. The RPCs
-// also carry raft.Message.Round, which a follower echoes, and hints that let the leader skip conflicting entries.
+// This file translates between the messages of package raft (the core) and the RPCs in Figures 2 and 13 of the paper.
+// The additional field Round carries raft.Message.Round, a number that a follower copies into its reply.
 
 import "github.com/raftlab/raftlab/raft"
 
@@ -19,8 +19,8 @@ type RequestVoteArgs struct {
 	LastLogTerm  int
 }
 
-// RequestVoteReply is the reply to RequestVote. In all replies, Term is 0 if the server did not
-// answer.
+// RequestVoteReply is the reply to RequestVote. In this and the other replies, a Term of 0 means that the receiver
+// ignored the request, for example because it was killed.
 type RequestVoteReply struct {
 	Term        int
 	VoteGranted bool
@@ -107,8 +107,8 @@ func (rf *Raft) InstallSnapshot(args *InstallSnapshotArgs, reply *InstallSnapsho
 	}
 }
 
-// send sends a message of the core as an RPC, and passes the reply to the core. The core has its own
-// timeouts for lost messages.
+// send sends a message of the core as an RPC, and passes the reply to the core. It does not retry a failed RPC, because
+// the core has its own timeouts for lost messages.
 func (rf *Raft) send(m *raft.Message) {
 	switch m.Kind {
 	case raft.RequestVote:
@@ -148,7 +148,7 @@ func (rf *Raft) send(m *raft.Message) {
 	}
 }
 
-// call makes an RPC. answer turns its reply into a message for the core.
+// call makes an RPC, converts the reply to a raft.Message with the callback `answer`, and passes it to the core.
 func (rf *Raft) call(to raft.ID, method string, args, reply interface{}, answer func() raft.Message) {
 	if !rf.peers[server(to)].Call(method, args, reply) {
 		return
@@ -168,8 +168,8 @@ func (rf *Raft) entries(list []raft.Entry) []Entry {
 	return out
 }
 
-// addCommands stores the commands of entries that follow the index prev, and returns the entries
-// for the core.
+// addCommands stores the commands of the given entries in rf.commands, and returns the entries without commands, for
+// the core. The first entry gets the index prev+1.
 func (rf *Raft) addCommands(prev uint64, list []Entry) []raft.Entry {
 	out := make([]raft.Entry, len(list))
 	for i, e := range list {

@@ -8,7 +8,7 @@ package guest
 
 import "encoding/binary"
 
-// The end markers appear where the length of the next effect would be.
+// These are the two end markers. A marker appears where the length of the next effect would otherwise be.
 const (
 	stepDone = 1<<32 - 1 // all goroutines are blocked; the time of the next timer follows
 	stepStop = 1<<32 - 2 // the server stopped; a reason such as wire.StopExit, a length and a text follow

@@ -9,7 +9,7 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// Clerk connects a student's client to the tests. Operations that the lab doesn't have are nil.
+// Clerk holds the functions through which tests call a student's client. A function is nil if the lab lacks it.
 type Clerk struct {
 	Get        func(key string) (value string, version uint64, err string)
 	Put        func(key, value string, version uint64) (err string)
@@ -21,16 +21,16 @@ type Clerk struct {
 
 	Plain bool // keys have no versions, and no operation returns an error
 	Maybe bool // Put may return ErrMaybe
-	// Year is the first course year that the adapter supports. Tests that differ between years read it.
+	// Year is the first MIT course year with this clerk's API. Tests that differ between years depend on it.
 	Year int
 
 	locks map[string]kvapi.Lock // the results of Lock so far, by name
 }
 
-// A Client performs the operation op. For example, "get" takes a key in texts, and returns version, {err, value}.
+// A Client performs an operation. For example, "get" takes the key in texts[0], and returns (version, {err, value}).
 type Client func(op string, number uint64, texts []string) (uint64, []string)
 
-// do implements Client by calling the clerk's function for op. The special operation "api" lists the clerk's features.
+// The method do implements Client by calling the clerk's function for op. The op "api" lists the clerk's features.
 func (ck *Clerk) do(op string, number uint64, t []string) (uint64, []string) {
 	switch {
 	case op == "api":
@@ -83,7 +83,7 @@ func (ck *Clerk) api() string {
 	return strings.Join(words, " ")
 }
 
-// useClerk directs the following operations to the clerk with this number, which it creates on first use.
+// useClerk directs all later operations to the clerk with this number. The clerk is created on first use.
 func (s *server) useClerk(number uint64) {
 	if s.numbered == nil {
 		s.numbered = map[uint64]*Clerk{}
@@ -96,8 +96,8 @@ func (s *server) useClerk(number uint64) {
 
 // invoke performs a client operation, and responds to the test's request with this id.
 //
-// A client performs one operation at a time. The lock tells Go's race detector that each operation happens before
-// the next. "api" needs no lock, because it doesn't call the student's clerk.
+// A client performs one operation at a time, but Go's race detector can't see that. So in its build (reuse is false),
+// each operation locks s.order. The operation "api" needs no lock, because it doesn't call the student's clerk.
 func (s *server) invoke(id, number uint64, op string, args []byte) {
 	s.made()
 	if !reuse && s.client != nil && op != "api" {
@@ -107,7 +107,7 @@ func (s *server) invoke(id, number uint64, op string, args []byte) {
 
 	switch op {
 	case "new clerk":
-		s.makeClient(s.service.env, int(number)) // number counts the other clients, whose clerks may be replaced too
+		s.makeClient(s.service.env, int(number)) // number is the count of other clients
 		s.emit(&wire.Frame{Kind: wire.FxRespond, A: id})
 		return
 	case "use clerk":

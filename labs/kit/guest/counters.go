@@ -1,8 +1,8 @@
 package guest
 
-// This file lets nodes share the student's counters: integers in package variables that the code only adds to, such as
-// the next clerk ID. Only one node handles an event at a time. So it is enough that a node reports the values after
-// each event that changed them, and that the host passes the latest values to each node before its next event.
+// This file lets nodes share the student's counters. A counter is an integer in a package variable that the code only
+// adds to, such as the next clerk ID. A node reports changed values to the host (the grader), which passes them to each
+// other node before that node's next event. Updates can't conflict, because only one node runs at a time.
 
 import (
 	"bytes"
@@ -11,13 +11,13 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-var serversShareCounters bool // if false, only clients share them
+var serversShareCounters bool // if false, only clients share the counters
 
-// OneProcess declares that the course runs servers in the same process as clients, as it does until 2025. The counters
+// OneProcess declares that MIT's tests run servers and clients in one process, as they do until 2025. The counters
 // registered with sched.AddCounter are then shared by servers too, not only by clients.
 func OneProcess() { serversShareCounters = true }
 
-// counterSize is the number of bytes for each counter in a frame.
+// counterSize is the number of bytes that each counter takes in a wire.Frame.
 const counterSize = 8
 
 // setCounters overwrites this node's counters with the latest values from the host.

@@ -37,20 +37,21 @@
 // goroutine can run, and the poll's timeout tells the host when the server's next timer is due. The host then declares
 // the file ready.
 //
-// Before step returns, it wakes the observer, a goroutine that calls GetState to learn the server's term and role. No
-// other goroutine can run at that point, so step normally only has to yield once. That saves a second poll, which
-// costs as much as a small step. If GetState blocks or wakes other goroutines, step waits for the file again. Later
-// steps skip the observer for as long as it is blocked.
+// Before the function step returns, it wakes the observer, a goroutine that calls GetState to learn the server's term
+// and role. All other goroutines are blocked at that point, so yielding once is normally enough to let the observer
+// finish. That saves a second poll, which costs as much as a small step. The function waits for the file again in three
+// cases: GetState blocked, GetState woke other goroutines, or the scheduler resumed the yielding goroutine first, as it
+// does every 61st time. Later steps skip the observer for as long as it is blocked.
 //
 // # Package variables
 //
-// The course's tests run all clerks in one process, and some solutions take their clerk IDs from a package variable.
+// MIT's tests run all clerks in one process, and some solutions take their clerk IDs from a package variable.
 // Here, each node has its own memory. Two mechanisms keep such IDs distinct:
 //
 //   - Integers that the code only adds to are shared between nodes, and survive crashes (counters.go).
-//   - Each client first creates an idle clerk for every client with a lower number. This covers any other variable, as
-//     long as only constructors change it. Constructors of locks and of the newer shard clerks may send requests, so
-//     their adapters do this only if the package has variables.
+//   - Each client first creates an unused clerk for every client with a lower number. This works for any kind of
+//     variable, as long as only constructors change it. The constructors of locks and of the newer shard clerks may
+//     send requests, so their adapters create unused ones only if the student's package has variables.
 //
 // No other variables are shared, because servers could then remember their state without saving it.
 //
@@ -67,12 +68,12 @@
 // # Paused goroutines
 //
 // holds.go pauses random goroutines for up to 4.5 s, as an overloaded computer may. The names in the code call such a
-// pause a hold. It exposes code that acts on outdated state, which the 5 ms sleeps of sched.Point can miss because they
-// never span an election.
+// pause a hold. Pauses expose code that acts on outdated state. The sleeps of sched.Point can miss such code, because
+// they last at most 5 ms, which is too short for an election.
 //
-// A pause can begin at any preemption point (a call of sched.Point) outside of critical sections. Inside one, it would
-// stop the whole server. The more points a server reaches within a second, the smaller the share of them that is
-// considered.
+// A pause can begin at any call of sched.Point outside of critical sections. A pause inside a critical section would
+// stop the whole server. Considering a pause needs a costly stack trace, so a server that calls sched.Point often
+// considers a smaller share of the calls.
 //
 // # Loops that repeat an RPC
 //
@@ -82,8 +83,11 @@
 //
 // A call counts as back-to-back if it begins at the same virtual time at which another call of its method returned.
 // After too many such calls to one receiver, each further call is delayed, and the student's report shows the loop's
-// stack as advice. The delay depends on calls and not on fuel, because a print statement or a native debugger must not
-// change a run.
+// stack as advice. The delay depends on the number of calls and not on fuel, because adding a print statement or using
+// the native debugger must not change a run.
+//
+// The counts start over when the node makes progress. A save resets the counts of Raft's RPCs, and a new client
+// operation resets the counts of all other RPCs.
 //
 // # Other files
 //

@@ -13,25 +13,25 @@ import (
 )
 
 const (
-	// At most one in lookOdds calls of sched.Point is considered for a pause, because that needs a costly stack trace.
+	// At most 1/lookOdds of the calls of sched.Point are considered for a pause, since each needs a stack trace.
 	lookOdds = 3
 	// siteInterval is the minimum average time between two pauses at one call site. Without it, a polling loop would
 	// be paused all the time, and the rest of the program hardly ever.
 	siteInterval = 3 * time.Second
-	// siteDepth stack frames identify a call site. One is too few, because all locking may go through one helper.
+	// siteDepth is the number of stack frames that identify a call site. The innermost may be just a lock helper.
 	siteDepth = 3
 )
 
-// holdMillis lists the base lengths of a pause in ms, from a round trip to several elections. Up to 50% is added.
+// holdMillis lists the possible lengths of a pause in ms. Each pause is randomly extended by up to 50%.
 var holdMillis = [...]int64{10, 120, 120, 700, 1500, 3000}
 
 // holds decides which goroutines of a server are paused, and for how long.
 type holds struct {
 	random  uint64        // state of the xorshift64 generator, which must not be 0
 	release chan struct{} // closed to resume all paused goroutines
-	sites   []site        // not a map, which would consume the runtime's random numbers and change runs
+	sites   []site        // a slice, because creating a map would consume the runtime's random numbers
 	second  int64         // the current second of virtual time
-	looks   int64         // the number of preemption points considered in that second
+	looks   int64         // how many calls of sched.Point were considered for a pause in that second
 }
 
 type site struct { // a place in the student's code where goroutines can be paused
@@ -47,26 +47,26 @@ func (h *holds) draw(n int64) int64 {
 	return int64(h.random>>1) % n
 }
 
-// considers randomly decides whether the current preemption point is a candidate for a pause.
+// considers randomly decides whether the current call of sched.Point is a candidate for a pause.
 func (h *holds) considers(now int64) bool {
 	if second := now / int64(time.Second); second != h.second {
 		h.second, h.looks = second, 0
 	}
-	if h.draw(lookOdds+h.looks/8) != 0 {
+	if h.draw(lookOdds+h.looks/8) != 0 { // the chance falls with the number of candidates in this second
 		return false
 	}
 	h.looks++
 	return true
 }
 
-// duration returns how long to pause a goroutine at the site that lines identifies. The result is usually 0.
+// duration returns how long to pause a goroutine, usually 0. The parameter `lines` identifies the call site.
 func (h *holds) duration(lines string, now int64) time.Duration {
 	i := 0
 	for i < len(h.sites) && h.sites[i].lines != lines {
 		i++
 	}
 	if i == len(h.sites) {
-		h.sites = append(h.sites, site{lines, now - int64(siteInterval)/3}) // the first visit has a chance of 1 in 3
+		h.sites = append(h.sites, site{lines, now - int64(siteInterval)/3}) // gives the first visit a 1/3 chance
 	}
 	rested := now - h.sites[i].seen // the chance of a pause is proportional to this time
 	h.sites[i].seen = now
@@ -88,7 +88,7 @@ func (s *server) setHolds(on bool) {
 	}
 }
 
-// asInSandbox returns x. A run that is recorded for the debugger also stores x, and its replay returns the stored x.
+// asInSandbox normally returns x. When the debugger replays a run, it returns the x of the original run instead.
 var asInSandbox = func(x uint64) uint64 { return x }
 
 // hold sometimes pauses the calling goroutine. While pauses are on, sched.Point calls it through sched.Unlocked.
@@ -96,16 +96,16 @@ func (s *server) hold() {
 	if s.unstarted || !s.holds.considers(sched.Now()) {
 		return
 	}
-	//lint:ignore SA4006 emit returns in every build but the one that staticcheck sees
-	release := s.holds.release // setHolds may replace it while this goroutine allocates
+	//lint:ignore SA4006 the variable only looks unused because staticcheck sees a stub of emit that panics
+	release := s.holds.release // read it now, because setHolds may replace it while holdableLines runs
 	lines := holdableLines()
 	if lines == "" {
 		return
 	}
-	hide()
+	hide() // begins a critical section, which show() ends
 	d := s.holds.duration(lines, sched.Now())
 	show()
-	// The debugger replays the recorded decision, because its unoptimized build can put deferred calls on other lines.
+	// The debugger must reuse the original run's decision, because its build can report different line numbers.
 	d, s.holds.random = time.Duration(asInSandbox(uint64(d))), asInSandbox(s.holds.random)
 	if d == 0 {
 		return
@@ -119,9 +119,9 @@ func (s *server) hold() {
 	}
 }
 
-// holdableLines returns the innermost lines of the student's code on this goroutine's stack, each after a space. It
-// returns "" inside the grader's own calls of GetState and Snapshot, which must not be paused. GetState would report an
-// outdated state, and Snapshot could be overtaken by the next Snapshot, which never happens in a real service.
+// holdableLines returns the innermost lines of the student's code on the stack, as in " raft.go:42 raft.go:17". It
+// returns "" to forbid a pause inside the grader's own calls of GetState and Snapshot. A paused GetState would report
+// an outdated state. A paused Snapshot could be overtaken by the next Snapshot, which no real service allows.
 func holdableLines() (lines string) {
 	var pcs [24]uintptr
 	frames := runtime.CallersFrames(pcs[:runtime.Callers(4, pcs[:])]) // start at the caller of sched.Point
@@ -139,7 +139,7 @@ func holdableLines() (lines string) {
 	return lines
 }
 
-// inFramework reports whether a function belongs to the kit, or to a package of Go that calls the student's code.
+// inFramework reports whether a function belongs to the kit, or to a standard package that calls the student's code.
 func inFramework(function string) bool {
 	name := function[strings.LastIndexByte(function, '/')+1:]
 	switch name[:strings.IndexByte(name, '.')+1] {

@@ -7,6 +7,7 @@ import (
 	"time"
 )
 
+// However often a line runs, it should be paused about once per siteInterval.
 func TestALoopIsHeldNoMoreOftenThanOtherCode(t *testing.T) {
 	const rounds = 200
 	for _, every := range []time.Duration{time.Millisecond, 100 * time.Millisecond, time.Second} {
@@ -27,6 +28,8 @@ func TestALoopIsHeldNoMoreOftenThanOtherCode(t *testing.T) {
 	}
 }
 
+// Each call of sched.Point that is considered for a pause costs a stack trace. So of 10,000 calls within a second,
+// only a few hundred may be considered.
 func TestABusyServerLooksUpFewLines(t *testing.T) {
 	h := holds{random: 1}
 	for second := int64(0); second < 3; second++ {

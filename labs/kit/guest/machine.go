@@ -18,8 +18,8 @@ type Machine struct {
 	text string
 }
 
-// These are the requests and results of a Machine. A Write appends to the string, and returns a Written. A Look only
-// reads, and returns a Seen. In both results, N is the number of writes so far.
+// These types are the requests and results of a Machine. The request Write appends to the string, and has the result
+// type Written. The request Look reads the string, and has the result type Seen. N is the number of writes so far.
 type (
 	Write   struct{ Text string }
 	Written struct{ N int }
@@ -30,8 +30,8 @@ type (
 	}
 )
 
-// inc is the request that writes incText. Like the requests of the MIT course's tests, it has no
-// fields. Its name is short, because it counts toward the size of each log entry.
+// inc is a request that appends incText to the string. Like the requests of MIT's tests, it has no fields. The type's
+// name is short because the name counts toward the size of each log entry.
 type inc struct{}
 
 const incText = "+"
@@ -90,8 +90,8 @@ func max0(i int) int {
 	return i
 }
 
-// Client returns the function through which tests use this machine. The operations "append" and "get" go through
-// submit, which wraps the student's Submit. The operation "value" reads the local state directly.
+// Client returns the function through which tests use this machine. The operations "append" and "get" call the
+// parameter `submit`, which wraps the student's Submit. The operation "value" reads the local state directly.
 func (m *Machine) Client(submit func(req interface{}) (string, interface{})) Client {
 	wrong := func(result interface{}) {
 		stop(wire.StopProtocol, wire.Cause("wrong-result", fmt.Sprintf("%T", result)), false)

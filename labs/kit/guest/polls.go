@@ -1,7 +1,7 @@
 package guest
 
-// This file slows down a loop that repeats an RPC back-to-back, that is, without sleeping. On a real computer, the work
-// that the loop causes also delays it. Here, work takes no time, so the loop would use up the computation budget.
+// This file slows down a loop that repeats an RPC back-to-back, that is, without sleeping. In the simulation, computing
+// takes no time, so the loop would run faster than on a real computer, and use up the run's computation budget.
 
 import (
 	"time"
@@ -11,34 +11,34 @@ import (
 )
 
 const (
-	// pauseWorth is subtracted from the counts of back-to-back calls whenever a call follows a sleep. The counts are
-	// not reset, because the goroutine that slept may not be the one that polls.
+	// pauseWorth is subtracted from the counts of back-to-back calls whenever a call follows a sleep. Resetting the
+	// counts to 0 would be wrong, because one goroutine may sleep while another keeps calling.
 	pauseWorth = 8
-	// freeCalls is the number of back-to-back calls to one receiver that are not delayed. Raft's own RPCs get
-	// freeRaftCalls, because a leader may need a round trip for each entry of a log that it repairs.
+	// The first freeCalls back-to-back calls to a receiver are not delayed. Raft's own RPCs have the higher limit
+	// freeRaftCalls, because a leader that repairs a follower's log may need one call for each entry.
 	freeCalls     = 50
 	freeRaftCalls = 300
-	// Each further call waits slowerBy longer than the last, up to longestDelay, the usual interval of heartbeats.
+	// Beyond that limit, the delay grows by slowerBy with each call, up to longestDelay (a usual heartbeat interval).
 	slowerBy     = time.Millisecond
 	longestDelay = 100 * time.Millisecond
 )
 
-// polls has one element for each RPC method that this node calls. It is not a map, because a map would consume the
-// runtime's random numbers, and so change runs.
+// polls has one element for each RPC method that this node calls. It is a slice, because creating a map would consume
+// the runtime's random numbers, and so change the execution of the student's code.
 type polls []*poll
 
 type poll struct { // counts the back-to-back calls of one RPC method
 	method   string
-	raft     bool  // the first call went to this server's own group, so the method counts as Raft's
+	raft     bool  // whether this is one of Raft's RPCs; assumed if the first call stayed within the group
 	returned int64 // virtual time in ns at which the last call returned
 	hasty    []int // the number of back-to-back calls, indexed by receiver
-	reported bool  // the loop was reported to the host
+	reported bool  // whether the loop was already reported to the grader
 }
 
 // ended records that a call just returned.
 func (p *poll) ended() { p.returned = sched.Now() }
 
-// progress resets the counts of Raft's methods after a save (raft is true), or all others when an operation begins.
+// progress resets the counts of back-to-back calls: for Raft's RPCs if raft is true, and otherwise for all other RPCs.
 func (all polls) progress(raft bool) {
 	for _, p := range all {
 		for to := 0; p.raft == raft && to < len(p.hasty); to++ {
@@ -47,8 +47,8 @@ func (all polls) progress(raft bool) {
 	}
 }
 
-// delay counts a call to the server to, and returns how long the call must wait (0 or less for no delay). resumed is
-// true if the kit itself just slept in sched.Point. That sleep is not the student's, so it does not lower the counts.
+// delay counts a call to server `to`, and returns how long the call must wait (0 or less for no delay). The parameter
+// `resumed` is true if the kit just slept in sched.Point. Only the student's own sleeps lower the counts.
 func (p *poll) delay(to int, now int64, resumed bool) time.Duration {
 	paused := now > p.returned
 	if paused && !resumed {
@@ -70,7 +70,7 @@ func (p *poll) delay(to int, now int64, resumed bool) time.Duration {
 	return time.Duration(p.hasty[to]-free) * slowerBy
 }
 
-// pace sleeps if there were too many back-to-back calls. The caller must call ended on the result after the RPC.
+// pace sleeps before an RPC if there were too many back-to-back calls. Call the result's method ended after the RPC.
 func (s *server) pace(to int, method string) *poll {
 	if to < 0 || to >= s.peers { // there is no such server, so the host will reject the call
 		return new(poll)
@@ -87,7 +87,7 @@ func (s *server) pace(to int, method string) *poll {
 }
 
 func (s *server) pollOf(to int, method string) *poll { // finds or creates the counts for a method
-	hide()
+	hide() // begins a critical section, which show() ends
 	defer show()
 	for _, p := range s.polls {
 		if p.method == method {

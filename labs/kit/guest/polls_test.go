@@ -27,6 +27,7 @@ func TestOnlyLoopsWithoutPausesAreSlowed(t *testing.T) {
 		random, longest := rand.New(rand.NewSource(1)), time.Duration(0)
 		p := &poll{raft: c.raft, hasty: make([]int, 1)}
 		for i := 0; i < 2000; i++ {
+			// A quarter of the calls follow a sleep that the kit inserted. Such a sleep must not count as a pause.
 			now, resumed := p.returned, random.Intn(4) == 0
 			if resumed || random.Float64() < c.pauses {
 				now += int64(time.Millisecond)
@@ -39,12 +40,14 @@ func TestOnlyLoopsWithoutPausesAreSlowed(t *testing.T) {
 			}
 			p.returned = now + int64(time.Millisecond)
 		}
+
 		if longest != c.want {
 			t.Errorf("%s: calls wait up to %v, want %v", c.name, longest, c.want)
 		}
 	}
 }
 
+// A clerk that tries all seven servers and then sleeps once must never be delayed.
 func TestOnePauseForAllServersIsEnough(t *testing.T) {
 	p := &poll{hasty: make([]int, 7)}
 	for round := 0; round < 1000; round++ {

@@ -16,14 +16,14 @@ import (
 // Program holds the constructors for the servers and clients of a run. A lab's adapter passes it to Main.
 type Program struct {
 	Server func(*Env) *Node // creates a server
-	// Components holds constructors that test one of the student's packages without the service that builds on it. The
-	// key is the package's name, such as "rsm", by which a test selects the constructor.
+	// Components holds constructors for testing one of the student's packages alone, without the service on top of it.
+	// The key is the package's name, such as "rsm".
 	Components map[string]func(*Env) *Node
 	// Client creates the clerk of a client node. It is nil if the lab has no clients.
 	Client func(*Env) *Clerk
-	// GobSizes makes saved state and snapshots almost as large as with encoding/gob, and never larger.
-	// It is for labs with the MIT course's limits in bytes. Larger state takes longer to save, so it
-	// only applies in tests with a maxraftstate.
+	// GobSizes pads saved state and snapshots to almost the size that they would have with encoding/gob. Labs set it if
+	// they use MIT's size limits, which assume gob. Padding makes saves slower, so it is only added in tests that set
+	// maxraftstate.
 	GobSizes bool
 }
 
@@ -34,8 +34,8 @@ type Node struct {
 	Local  Client        // if not nil, performs the operations that a test sends directly to this server
 }
 
-// Raft contains the methods of a student's Raft that the kit calls in every course year. If the value also has a
-// method Snapshot(index int, snapshot []byte), the kit uses it.
+// Raft contains the methods that a student's Raft has in every year of the MIT course. The kit also calls the method
+// Snapshot(index int, snapshot []byte) if it exists.
 type Raft interface {
 	Start(command interface{}) (index int, term int, isLeader bool)
 	GetState() (term int, isLeader bool)
@@ -54,8 +54,8 @@ type Env struct {
 	// MaxRaftState is the size of the saved Raft state, in bytes, at which a service must take a snapshot (-1: never).
 	MaxRaftState int
 
-	// Applied starts the kit's own service, for a lab that grades only Raft. The service calls recv repeatedly. recv
-	// must wait until it can receive from the apply channel or from wake. Most adapters call Apply instead.
+	// Applied is like the method Apply, but for an apply channel of any type. The kit calls recv repeatedly. Each call
+	// must block until it receives either from the apply channel or from the channel `wake`.
 	Applied func(recv func(wake <-chan struct{}) (Msg, Received))
 
 	// CondInstall, if not nil, is called before the kit's service accepts a snapshot from the apply channel. If it
@@ -64,8 +64,8 @@ type Env struct {
 	// Redelivers allows Raft to deliver commands that the kit's service already applied. The service skips them.
 	Redelivers bool
 
-	// AlwaysReads keeps the service reading when a test pauses it. It is for courses whose
-	// service never waits for Raft, so that a server may hold its lock while it sends.
+	// AlwaysReads makes the kit keep reading the apply channel even if a test asks it to pause. It is for versions of
+	// the lab without snapshots, in which Raft may safely hold its lock while it sends to the channel.
 	AlwaysReads bool
 
 	random uint64 // state of the generator for Shuffled
@@ -154,7 +154,7 @@ func (e *Env) End(name string) *labrpc.ClientEnd {
 	return nil
 }
 
-// Clnt returns a tester.Clnt that can call all servers. Clerks send their RPCs through it since the course year 2025.
+// Clnt returns a tester.Clnt that can call all servers. Since 2025, clerks in MIT's labs send their RPCs through one.
 func (e *Env) Clnt() *tester.Clnt {
 	var names []string
 	var ends []*labrpc.ClientEnd
@@ -180,8 +180,8 @@ func RaftNode(services ...interface{}) *Node {
 	return nil
 }
 
-// apiRaft adapts a raftapi.Raft to the interface Raft. It makes the same calls as the course's tests and needs no exact
-// signatures, because students may change their raftapi, for example by adding a variadic parameter.
+// apiRaft adapts a raftapi.Raft to the interface Raft. The wrapper is needed because students may change the method
+// signatures in their raftapi, for example by adding a variadic parameter. Calls like MIT's then still compile.
 type apiRaft struct{ rf raftapi.Raft }
 
 func (s *apiRaft) Start(command interface{}) (index int, term int, isLeader bool) {
@@ -212,9 +212,9 @@ func Require(function string, result interface{}) {
 	}
 }
 
-// Field returns a field of the struct that v points to, even an unexported one. The field must have the same type as
-// the argument like, or the server stops. Among several such fields, Field prefers the one with the given name.
-// Adapters use it to find the Raft inside a student's service: guest.Field(kv, "rf", (*raft.Raft)(nil)).
+// Field returns a field of the struct that v points to, even an unexported one. It looks for a field with the same type
+// as the argument `like`, and prefers the given name. If no field has that type, Field stops the server. Adapters use
+// Field to find the Raft inside a student's service: guest.Field(kv, "rf", (*raft.Raft)(nil)).
 func Field(v interface{}, name string, like interface{}) interface{} {
 	s, want := reflect.Indirect(reflect.ValueOf(v)), reflect.TypeOf(like)
 	found := -1
@@ -238,8 +238,8 @@ func absent(v interface{}) bool {
 	return v == nil || (reflect.ValueOf(v).Kind() == reflect.Ptr && reflect.ValueOf(v).IsNil())
 }
 
-// Handlers registers the methods that may be RPC handlers. The grader generates the call. find maps each method's name
-// to a function that returns this method of a server, or the zero Value if the server has no such method. These
-// functions must use the name as a constant. Otherwise the linker would have to keep the exported methods of all types,
-// and the module would be a third larger.
+// Handlers registers the methods that may be RPC handlers. The grader generates the call. The map's keys are method
+// names. Each value is a function that looks up that method on a server, and returns the zero Value if it is missing.
+// The function must pass a constant name to MethodByName. With a variable name, the linker would keep the exported
+// methods of all types, and the module would be a third larger.
 func Handlers(find map[string]func(server reflect.Value) reflect.Value) { self.handlers = find }

@@ -1,7 +1,7 @@
 package guest
 
 // This file shuffles the run queue of Go's scheduler. On WebAssembly, goroutines run in the order in which they became
-// runnable. On other systems, any order is possible, so the tests must expose programs that rely on one.
+// runnable. On other systems, any order is possible, so the tests must expose programs that rely on a fixed order.
 
 import (
 	"unsafe"
@@ -16,7 +16,7 @@ func runqget(p unsafe.Pointer) (g unsafe.Pointer, inheritTime bool)
 func runqput(p, g unsafe.Pointer, next bool)
 
 var (
-	turning bool // raftlabTurn is running; prevents recursion through its own calls of runqget
+	turning bool // true while raftlabTurn runs, so that its own calls of runqget don't recurse
 	looks   int  // counts the scheduler's checks of the run queue; takeStep resets it
 )
 

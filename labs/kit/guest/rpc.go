@@ -11,8 +11,8 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// method is an RPC handler: an exported method with two parameters and no results. The
-// second parameter is a pointer.
+// A method describes an RPC handler. A handler is an exported method with two parameters and no results, and its second
+// parameter is a pointer.
 type method struct {
 	name  string // such as "Raft.RequestVote"
 	fn    reflect.Value
@@ -53,7 +53,7 @@ func (s *server) names() []string { // returns the sorted names of this server's
 	return names
 }
 
-// types describes the methods and their types as JSON:
+// types returns a JSON description of the RPC handlers and their parameter types:
 //
 //	{"methods": {"Raft.RequestVote": [type of args, of reply], ...}, "types": ...}
 func (s *server) types() []byte {
@@ -85,7 +85,7 @@ type reply struct {
 
 // Prepare implements labrpc.Transport.
 func (s *server) Prepare(m string) {
-	// Report a misspelled method at the caller. This needs a single group, because groups may have different methods.
+	// With only one group, all servers have the same methods, so the caller can already detect a misspelled name.
 	if s.methods != nil && s.methods[m] == nil && len(s.service.env.Groups) == 1 {
 		s.unknown(m)
 	}
@@ -96,9 +96,9 @@ func (s *server) unknown(m string) { s.Misuse("no-method", m, strings.Join(s.nam
 
 // Call implements labrpc.Transport.
 func (s *server) Call(to int, m string, args []byte) ([]byte, bool) {
-	//lint:ignore SA4006 emit returns in every build but the one that staticcheck sees
+	//lint:ignore SA4006 the variable only looks unused because staticcheck sees a stub of emit that panics
 	polled := s.pace(to, m)
-	hide()
+	hide() // begins a critical section, which show() ends
 	var ch chan reply
 	if n := len(s.spare); n > 0 {
 		ch, s.spare = s.spare[n-1], s.spare[:n-1]
@@ -112,7 +112,7 @@ func (s *server) Call(to int, m string, args []byte) ([]byte, bool) {
 	s.emit(&wire.Frame{Kind: wire.FxCall, A: id, B: uint64(to), Name: m, X: args})
 	r := <-ch
 	polled.ended()
-	if reuse {
+	if reuse { // false only in the build for Go's race detector
 		hide()
 		s.spare = append(s.spare, ch)
 		show()

@@ -12,7 +12,7 @@ type service struct {
 	every  int // take a snapshot at each index that is a multiple of this number; 0 means never
 	digest wire.Digest
 	paused bool
-	wake   chan struct{} // signals to run that paused changed
+	wake   chan struct{} // tells the method run that the field paused changed
 	buf    []byte        // reusable buffer for encoding a command
 	env    *Env          // holds the options that differ between course years
 }
@@ -27,8 +27,8 @@ func (v *service) pause(p bool) { // stops the reading of the apply channel if p
 	show()
 }
 
-// run reads the apply channel. Like the course's tester, it calls Snapshot from the same goroutine. So a Raft that
-// holds its lock while it sends to the channel can deadlock.
+// run reads the apply channel. Like MIT's tester, it calls Snapshot on the goroutine that reads the channel. So a Raft
+// that holds its lock while it sends to the channel can deadlock.
 func (v *service) run(recv func(wake <-chan struct{}) (Msg, Received)) {
 	v.unwrap()
 	for {
@@ -52,14 +52,14 @@ func (v *service) run(recv func(wake <-chan struct{}) (Msg, Received)) {
 	}
 }
 
-// isSnapshot reports whether m counts as a snapshot. If both CommandValid and SnapshotValid are set, it decides like
-// the course's tester, which checks SnapshotValid first in tests with snapshots, and only CommandValid in other tests.
+// isSnapshot reports whether m counts as a snapshot. A message may have both CommandValid and SnapshotValid set. As in
+// MIT's tester, it then counts as a snapshot in tests with snapshots, and as a command in other tests.
 func (v *service) isSnapshot(m *Msg) bool {
 	withSnapshots := v.every != 0 || len(m.Snapshot) > 0
 	return m.SnapshotValid && (withSnapshots || !m.CommandValid)
 }
 
-// bothFlags returns the Flag of the frame that reports m: 1 if it claims to be both a command and a snapshot.
+// bothFlags returns 1 if m claims to be both a command and a snapshot, and 0 otherwise.
 func bothFlags(m *Msg) byte {
 	if m.CommandValid && m.SnapshotValid {
 		return 1
@@ -67,8 +67,8 @@ func bothFlags(m *Msg) byte {
 	return 0
 }
 
-// unwrap restores the service from a saved snapshot that the student's Raft wrapped in its own data. Only the course
-// year 2021, which sets Redelivers, allows such wrapping, because its tests never read the saved snapshot.
+// unwrap restores the service from the saved snapshot if the student's Raft added its own data to that snapshot. This
+// is only allowed in the course year 2021 (Redelivers is set), when MIT's tests never read the saved snapshot.
 func (v *service) unwrap() {
 	if !v.env.Redelivers || v.digest.Index > 0 {
 		return

@@ -2,8 +2,8 @@ package guest
 
 import "github.com/raftlab/raftlab/labs/kit/labrpc"
 
-// Shuffled returns a copy of servers in a random order, as the MIT course's tests until 2024 pass
-// them to a clerk. Each call picks a new order, which depends only on the run's seed and the node.
+// Shuffled returns a copy of servers in a random order. Until 2024, MIT's tests shuffle each clerk's servers like this.
+// Each call picks a new order, which depends only on the run's seed and the node.
 func (e *Env) Shuffled(servers []*labrpc.ClientEnd) []*labrpc.ClientEnd {
 	shuffled := append([]*labrpc.ClientEnd(nil), servers...)
 	for i := len(shuffled) - 1; i > 0; i-- {

@@ -1,7 +1,7 @@
 package guest
 
-// shutDown calls Kill, as the course's tester does at the end of a test. The grader requests this only after a run
-// with race detection, to find races in Kill, and expects no response.
+// shutDown calls the student's Kill, as MIT's tester does at the end of a test. The grader requests this only in runs
+// with race detection, to find races in Kill. No response is sent.
 func (s *server) shutDown() {
 	if s.node != nil && !s.killed {
 		s.killed = true
@@ -9,7 +9,7 @@ func (s *server) shutDown() {
 	}
 }
 
-// killServices calls Kill on the values in Node.Remote, where a service comes before its Raft.
+// killServices calls Kill on the values in Node.Remote: first on the student's service, and then on its Raft.
 func (s *server) killServices() {
 	s.made()
 	for _, x := range s.node.Remote {
@@ -19,7 +19,7 @@ func (s *server) killServices() {
 		}
 		service.Kill()
 
-		// Before 2025, the tester kills only the service, and the service kills its Raft.
+		// Before 2025, MIT's tester kills only the service, and the service kills its Raft.
 		if !s.callsKill {
 			return
 		}

@@ -3,5 +3,5 @@
 
 package guest
 
-// ownStacks filters a dump of all stacks down to this server's goroutines. In this build, there are no others.
+// ownStacks returns the stack dump b unchanged. Only the debugger's build must remove other servers' goroutines.
 func ownStacks(b []byte) []byte { return b }

@@ -12,7 +12,7 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// Limits for the description of a server's state.
+// This file formats the fields of a student's server as text, for the grader to show. These constants limit the text.
 const (
 	maxFields = 100  // fields of all structs together
 	maxValue  = 400  // bytes of one field's value
@@ -20,9 +20,9 @@ const (
 	maxDepth  = 6    // levels of nesting within one value
 )
 
-// state returns all fields of the student's server as alternating names and values. Except for the last value in
-// Node.Remote, usually the Raft, names are prefixed with the type, as in "KVServer.data". The host undoes all changes
-// to memory afterwards, so this code can allocate and iterate over maps without changing the run.
+// state returns all fields of the student's server as alternating names and values. A service's fields have a prefix,
+// as in "KVServer.data". The fields of the last value in Node.Remote, usually the Raft, have none. The grader undoes
+// all changes to memory afterwards, so this code can allocate and iterate over maps without affecting the run.
 func (s *server) state() []string {
 	if s.node == nil || s.unstarted {
 		return nil
@@ -50,7 +50,7 @@ type describer struct {
 	out     []string     // alternating field names and values
 	visited int          // the number of values so far, limited by maxNodes
 	start   int64        // virtual time at which the process's monotonic clock was 0
-	lists   int          // the number of lists around the current value; inside lists, field names are omitted
+	lists   int          // how many lists enclose the current value; structs in lists omit field names
 	b       []byte       // the text of the current field's value
 }
 
@@ -84,8 +84,8 @@ func (d *describer) fields(v reflect.Value, prefix string, depth int) {
 	}
 }
 
-// uninformative reports whether values of type t are left out because they reveal nothing about the server's state.
-// These are functions, the framework's objects, and synchronization helpers such as WaitGroup.
+// uninformative reports whether values of type t reveal nothing about the server's state, and so are left out. Examples
+// are functions, ClientEnd, Persister and WaitGroup.
 func uninformative(t reflect.Type) bool {
 	for t.Kind() == reflect.Ptr || t.Kind() == reflect.Slice {
 		t = t.Elem()
@@ -169,7 +169,7 @@ func cut(s string) string { // shortens a long string
 	return s
 }
 
-// list formats a slice or an array. It omits the middle of a long one.
+// list formats a slice or an array. If there are many elements, it shows only the first 2 and the last 6.
 func (d *describer) list(v reflect.Value, depth int) {
 	n := v.Len()
 	if v.Type().Elem().Kind() == reflect.Uint8 {
@@ -210,7 +210,7 @@ func (d *describer) bytes(v reflect.Value) {
 	d.b = append(strconv.AppendInt(d.b, int64(len(b)), 10), " bytes"...)
 }
 
-func (d *describer) mapping(v reflect.Value, depth int) { // formats the first 16 entries, sorted by their text
+func (d *describer) mapping(v reflect.Value, depth int) { // formats up to 16 entries of a map, sorted
 	const most = 16
 	var pairs []string
 	keep := d.b
@@ -230,7 +230,7 @@ func (d *describer) mapping(v reflect.Value, depth int) { // formats the first 1
 	d.b = append(d.b, '}')
 }
 
-func (d *describer) structure(v reflect.Value, depth int) { // times, atomic values and locks have special forms
+func (d *describer) structure(v reflect.Value, depth int) { // appends the text for the struct v to d.b
 	t := v.Type()
 	switch {
 	case t.PkgPath() == "time" && t.Name() == "Time":
@@ -270,7 +270,7 @@ func (d *describer) structure(v reflect.Value, depth int) { // times, atomic val
 	d.b = append(d.b, '}')
 }
 
-// lock formats a lock as "free" or as "locked at raft/raft.go:42". held is the lock's field of type sched.Held.
+// lock formats a lock as "free" or as "locked at raft/raft.go:42". Its argument is the lock's sched.Held.
 func (d *describer) lock(held reflect.Value) {
 	if held.FieldByName("position").Int() == 0 {
 		d.b = append(d.b, "free"...)
@@ -281,7 +281,7 @@ func (d *describer) lock(held reflect.Value) {
 	d.b = strconv.AppendInt(append(d.b, ':'), int64(f.Line), 10)
 }
 
-// time formats a time.Time, given as its private fields wall and ext, as virtual seconds since the start of the run.
+// time formats a time.Time as virtual seconds since the start of the run. wall and ext are the Time's private fields.
 func (d *describer) time(wall uint64, ext int64) {
 	const monotonic = 1 << 63
 	switch {

@@ -10,11 +10,11 @@ import _ "unsafe" // for linkname
 //
 // grader/internal/sandbox/goruntime/patches/turns.txtar declares the same struct, so the two layouts must match.
 type turns struct {
-	follow  bool     // replay the decisions instead of recording them
+	follow  bool     // if true, the runtime replays the decisions instead of recording them
 	created uint32   // the number of goroutines created since the server started
-	next    int      // the current index in list
-	list    []uint16 // the goroutines in the order in which they run, numbered from 1 by creation
-	chosen  int      // the current index in choices
+	next    int      // the current index in the field list
+	list    []uint16 // the goroutines in the order in which they run; the n-th one created has the number n
+	chosen  int      // the current index in the field choices
 	choices []uint16 // the random numbers that choose among the cases of select statements
 }
 

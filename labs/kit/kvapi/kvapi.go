@@ -35,7 +35,7 @@ type Clerk interface {
 	TestAndSet(key, expect, value string) Err
 }
 
-// Lock is a client's handle of a lock that several clients use.
+// Lock is one client's handle for a distributed lock.
 type Lock interface {
 	// Acquire waits until this client holds the lock. It returns a fencing token, which is higher than the tokens of
 	// all previous holders.

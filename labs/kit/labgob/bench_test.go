@@ -6,12 +6,11 @@ import (
 	"testing"
 )
 
-// messages lists the inputs of the benchmarks, from a heartbeat to a whole log. v returns the value to encode, and
-// into returns a variable to decode it into.
+// messages lists the inputs of the benchmarks, from a heartbeat to a whole log.
 var messages = []struct {
 	name string
-	v    func() interface{}
-	into func() interface{}
+	v    func() interface{} // returns the value to encode
+	into func() interface{} // returns a pointer to a new variable for the decoded value
 }{
 	{"heartbeat", func() interface{} { return &appendArgs{7, 1, 120, 7, nil, 118} },
 		func() interface{} { return new(appendArgs) }},
@@ -38,7 +37,8 @@ func entriesOf(n int, ops bool) (es []entry) {
 	return es
 }
 
-// Like a student's code, each iteration uses a new encoder and a new decoder.
+// BenchmarkGob measures encoding/gob, for comparison. Each iteration creates a new encoder or decoder, as a student's
+// code does.
 func BenchmarkGob(b *testing.B) {
 	for _, m := range messages {
 		v := m.v()

@@ -1,6 +1,6 @@
 package labgob
 
-// This file compiles a sender's type (a wireType) and the receiver's Go type into a program, which decode.go executes.
+// This file builds programs. A program tells decode.go how to decode a sender's type (a wireType) into a local Go type.
 
 import (
 	"errors"
@@ -26,16 +26,16 @@ type program struct {
 	length   int          // for arrays
 	skip     *wireType    // for opSkip: the type of the value to discard
 
-	// For a type that decodes itself, ext is refGob or refBinary, and pointer is set if the method takes a pointer.
-	ext     int
-	pointer bool
+	// These fields describe the method of a type that decodes itself.
+	ext     int  // refGob for GobDecode, or refBinary for UnmarshalBinary
+	pointer bool // whether the method is called on a pointer
 }
 
 type decField struct { // describes how to decode one field of the sender's struct
 	decLink
 	off  uintptr // the field's offset in the receiver's struct
 	name string
-	path []int // field indexes that replace off if the field is promoted through an embedded pointer
+	path []int // if the field is behind an embedded pointer: the field indexes that lead to it
 }
 
 type programKey struct {
@@ -43,12 +43,12 @@ type programKey struct {
 	wire *wireType
 }
 
-// compiler creates the programs for a pair of types and all types that they contain.
+// A compiler creates the program for a sender's type and a local type, and the programs for their nested types.
 type compiler struct {
 	programs map[programKey]*program
 }
 
-// compile creates the program that decodes w into t.
+// compile creates the program that decodes the sender's type w into the local type t.
 func compile(t reflect.Type, w *wireType) (decLink, error) {
 	base, _, err := flatten(t)
 	if err != nil {
@@ -70,9 +70,9 @@ func compile(t reflect.Type, w *wireType) (decLink, error) {
 	return c.link(t, w)
 }
 
-// compatible reports whether w can be decoded into t, by the rules of gob. It accepts all structs, because their
-// fields are checked when they are compiled. seen maps each visited Go type to the sender's type that it was paired
-// with, which ends the recursion for recursive types.
+// compatible reports whether the sender's type w can be decoded into t, by the rules of gob. It accepts all structs,
+// because their fields are checked later. The map `seen` holds the pairs of types that were already visited, so that a
+// recursive type doesn't cause endless recursion.
 func compatible(t reflect.Type, w *wireType, seen map[reflect.Type]*wireType) bool {
 	if s, ok := seen[t]; ok {
 		return s == w
@@ -191,7 +191,7 @@ func (c *compiler) composite(p *program, w *wireType) (err error) { // fills in 
 	return err
 }
 
-func (c *compiler) field(p *program, f *decField, w *wireField) (err error) { // f discards w if p.typ has no such field
+func (c *compiler) field(p *program, f *decField, w *wireField) (err error) { // fills in f for the sender's field w
 	f.name = w.name
 	local, ok := p.typ.FieldByName(w.name)
 	if !ok || !exported(w.name) {
@@ -206,7 +206,7 @@ func (c *compiler) field(p *program, f *decField, w *wireField) (err error) { //
 		return err
 	}
 	p.matched++
-	t := p.typ // the loop adds up the offsets through embedded structs, unless it meets a pointer
+	t := p.typ // the loop adds up the field's offset, because the field may be in an embedded struct
 	for _, i := range local.Index {
 		if t.Kind() == reflect.Ptr {
 			f.path = local.Index
@@ -219,7 +219,7 @@ func (c *compiler) field(p *program, f *decField, w *wireField) (err error) { //
 	return nil
 }
 
-// decoding returns the cached decLink for the common case in which the sender used the same type.
+// decoding returns the cached decLink for the common case in which the sender's type equals the local type in.typ.
 func (in *info) decoding() (*decLink, error) {
 	in.decOnce.Do(func() {
 		var enc *link

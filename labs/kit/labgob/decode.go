@@ -17,7 +17,7 @@ const maxDepth = 4000
 // maxStart limits the memory in bytes that is allocated for a slice before its elements are read.
 const maxStart = 64 << 10
 
-// decoder contains the state of a stream and the rest of the current message.
+// decoder holds the types that a stream has defined so far, and the unread rest of the current message.
 type decoder struct {
 	input
 	depth  int                   // the nesting depth of the current value
@@ -29,18 +29,18 @@ type decoder struct {
 
 // A block is one definition in a stream. It defines one or more composite types: structs, slices, arrays or maps.
 type block struct {
-	first, n int         // the index of its first type among the stream's types, and the number of its types
+	first, n int         // the block defines n of the stream's composite types, starting at index `first`
 	bytes    []byte      // the encoded definition
 	same     *info       // the last local type found to have an identical definition, or nil
 	types    []*wireType // the parsed definition, or nil until it is needed
-	owned    bool        // bytes no longer points into the message's buffer
+	owned    bool        // whether the field bytes stays valid after the current message is gone
 }
 
-// received is a concrete type that the stream defined for use in interface values.
+// The type received describes a concrete type that the stream defined for use in interface values.
 type received struct {
 	name string
-	ref  int
-	info *info    // the local type that is registered under name, or nil
+	ref  int      // the type's number in the stream
+	info *info    // the local type that is registered under this name, or nil
 	link *decLink // nil until the first value of this type is decoded
 }
 
@@ -65,7 +65,7 @@ func (d *decoder) reset() {
 	d.input = input{}
 }
 
-// keep copies the type definitions out of the current message, because later messages need them after it is gone.
+// keep copies the type definitions out of the current message's buffer, because later messages still need them.
 func (d *decoder) keep() {
 	for i := range d.blocks {
 		if b := &d.blocks[i]; !b.owned {
@@ -80,8 +80,8 @@ func (d *decoder) keep() {
 	d.b, d.pos = nil, 0
 }
 
-// message decodes a message without its length into the variable that v points to. If v is nil,
-// it discards the value.
+// message decodes one message into the variable that v points to, or discards the value if v is nil. The argument
+// `body` is the message without its length prefix.
 func (d *decoder) message(body []byte, v interface{}) error {
 	d.input = input{b: body}
 	d.depth = 0
@@ -164,7 +164,7 @@ func (d *decoder) definition() { // reads one type definition, and adds it to th
 	}
 }
 
-func (d *decoder) blockOf(ref int) *block { // returns the block that defines the composite type ref
+func (d *decoder) blockOf(ref int) *block { // returns the block that defines the type with this number
 	i := len(d.blocks) - 1
 	for d.blocks[i].first > ref-firstComposite {
 		i--
@@ -197,7 +197,7 @@ func (d *decoder) wire(ref int) *wireType {
 	return b.types[ref-firstComposite-b.first]
 }
 
-// link returns the decLink that decodes the sender's type ref into the local type in.
+// link returns the decLink that decodes the sender's type with the number ref into the local type in.typ.
 func (d *decoder) link(ref int, in *info) (*decLink, error) {
 	if enc, err := in.encoding(); err == nil { // fast path: identical definitions need no parsing or compiling
 		if ref < firstComposite {
@@ -233,7 +233,7 @@ func (d *decoder) link(ref int, in *info) (*decLink, error) {
 	return &r.link, nil
 }
 
-// reach follows ptrs pointers from a variable of type t. It allocates values for nil pointers.
+// reach dereferences the variable at q, which has type t, ptrs times. It allocates a value for each nil pointer.
 func reach(q unsafe.Pointer, ptrs int, t reflect.Type) unsafe.Pointer {
 	for ; ptrs > 0; ptrs-- {
 		t = t.Elem()
@@ -395,7 +395,7 @@ func (d *decoder) structure(p *program, base unsafe.Pointer) { // decodes a stru
 		}
 		return
 	}
-	for i := -1; ; { // a larger struct: each field follows its distance from the previous one, and 0 ends the list
+	for i := -1; ; { // in a large struct, each field starts with the increase of the field index; 0 is the end
 		step := d.uint()
 		if step == 0 {
 			return
@@ -444,8 +444,8 @@ func (d *decoder) field(f *decField, p *program, base unsafe.Pointer) {
 	d.value(f.op, f.prog, q)
 }
 
-// promoted returns the address of a field in embedded structs, or nil if one of the pointers to
-// them is nil.
+// promoted returns the address of a field of an embedded struct. path lists the field indexes that lead there from v.
+// The result is nil if an embedded pointer on the way is nil.
 func promoted(v reflect.Value, path []int) unsafe.Pointer {
 	for _, i := range path {
 		if v.Kind() == reflect.Ptr {
@@ -468,7 +468,7 @@ func (d *decoder) slice(p *program, s *sliceHeader) {
 		d.elements(p, s.data, n)
 		return
 	}
-	start := n // limited below, because a damaged message may announce far too many elements
+	start := n // the initial length; limited below, because a damaged message may announce a huge n
 	if p.elemSize > 0 && uintptr(n) > maxStart/p.elemSize {
 		start = int(maxStart/p.elemSize) + 1
 	}

@@ -6,8 +6,8 @@ import (
 	"strconv"
 )
 
-// Describe describes the types of vs as JSON, for programs that show messages but do not have these
-// types:
+// Describe returns a JSON description of the types of vs. Other programs use it to display messages without access to
+// the Go types:
 //
 //	{
 //	  "version": 1,
@@ -25,9 +25,9 @@ import (
 //	  ]
 //	}
 //
-// Types are indexes in "types". "roots" contains the types of vs, in order and without pointers.
-// "concrete" contains the registered types, except the basic ones. "fields" contains the fields that
-// are sent, in order. "kind" is one of:
+// Each type is referred to by its index in "types". "roots" lists the types of vs, in order and without pointers.
+// "concrete" lists the registered types, except for basic types such as int. "fields" lists the fields that are sent,
+// in order. "kind" is one of:
 //
 //   - bool, string, bytes, interface, struct, slice, array, map
 //   - int, uint, float, complex, with "bits"
@@ -74,7 +74,7 @@ type describer struct { // collects the types for the JSON list "types"
 	types []reflect.Type
 }
 
-// number returns the type's position in the list. It adds the type if necessary.
+// number returns the index of t in d.types. It appends t if necessary.
 func (d *describer) number(t reflect.Type) int {
 	if t != nil {
 		if base, _, err := flatten(t); err == nil {
@@ -144,8 +144,8 @@ func (d *describer) describe(b []byte, t reflect.Type) []byte { // appends the J
 	return append(b, '}')
 }
 
-// appendJSON appends s as a JSON string. It keeps invalid UTF-8, which only registered names can
-// contain.
+// appendJSON appends s as a JSON string. It does not escape invalid UTF-8, which can only occur in a name that was
+// passed to RegisterName.
 func appendJSON(b []byte, s string) []byte {
 	const hex = "0123456789abcdef"
 	b = append(b, '"')

@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// codec is one of the two implementations that must behave the same.
+// A codec wraps either encoding/gob or labgob, so that tests can treat both alike.
 type codec struct {
 	name   string
 	encode func(w *bytes.Buffer, vs []interface{}) error
@@ -35,7 +35,7 @@ var codecs = [2]codec{
 		}},
 }
 
-// all calls f for every value and returns the last error. A panic counts as an error.
+// The function all calls f for every value and returns the last error. A panic counts as an error.
 func all(vs []interface{}, f func(interface{}) error) (last error) {
 	for _, v := range vs {
 		func() {
@@ -59,6 +59,7 @@ type result struct {
 	out            []interface{}
 }
 
+// run encodes the values of `in` as one stream, and decodes the stream into the pointers of `out`.
 func (c codec) run(in []interface{}, out []interface{}) (r result) {
 	var b bytes.Buffer
 	r.encErr = c.encode(&b, in)
@@ -70,8 +71,9 @@ func (c codec) run(in []interface{}, out []interface{}) (r result) {
 	return r
 }
 
-// compare encodes the values with both codecs, and decodes them into the variables that receivers returns. The test
-// fails if only one codec reports an error, if the decoded values differ, or if labgob's encoding is longer.
+// compare encodes and decodes the values with both gob and labgob. The callback `receivers` must return new pointers
+// to decode into, one for each value. The test fails if only one codec reports an error, if the decoded values differ,
+// or if labgob's encoding is longer.
 func compare(t *testing.T, in []interface{}, receivers func() []interface{}) (ours result) {
 	t.Helper()
 	want := codecs[0].run(in, receivers())
@@ -102,8 +104,10 @@ func compare(t *testing.T, in []interface{}, receivers func() []interface{}) (ou
 	return got
 }
 
-// gobCannotSkip reports whether v contains a value that gob fails to skip if the receiver does not
-// have the field: a nil interface in a slice, array or map, or an interface in an interface.
+// gobCannotSkip reports whether v triggers a bug in gob. A decoder must skip fields that the receiver lacks. Gob fails
+// to skip a nil interface in a slice, array or map, and an interface in an interface.
+//
+// The parameter `element` is true if v is an element or a map key, and `inside` is true if an interface encloses v.
 func gobCannotSkip(v reflect.Value, element, inside bool, depth int) bool {
 	if depth > 50 {
 		return false

@@ -31,9 +31,8 @@
 //   - When decoding, values can only nest 4,000 levels deep.
 //   - Decoding returns an error where gob panics: for map keys that cannot be hashed, and for
 //     promoted fields behind a nil embedded pointer.
-//   - Some values work that gob cannot handle because of bugs: nil interfaces in slices and
-//     interfaces in interfaces, if the receiver does not have the field; and pointers to pointers to
-//     types that encode themselves.
+//   - labgob lacks two bugs of gob. Gob cannot skip an unknown field that contains a nil interface in a slice, or an
+//     interface in an interface. Gob also fails on a pointer to a pointer to a type that encodes itself.
 //   - If the encoding of a value fails, nothing is written. Gob may already have written the
 //     definition of its type.
 //
@@ -47,7 +46,7 @@
 //
 // Counts are unsigned numbers. Numbers up to 247 take one byte. Larger ones have a byte 247+n,
 // followed by n bytes, starting with the least significant one. Signed numbers are zigzag-encoded.
-// For floats, the bytes of their 64 bits are reversed, so that short numbers remain short.
+// A float is sent as an unsigned number with its 8 bytes reversed, so that simple values such as 1.5 take few bytes.
 //
 // A type is 1 to 10 for bool, int, uint, float, complex, string, []byte, interface, GobEncoder and
 // BinaryMarshaler, or 16+i for the i-th composite type that the stream has defined. A definition is
@@ -83,10 +82,10 @@
 // ref is the number that identifies a type within a stream.
 //
 // encode.go encodes values. It follows the plans of plan.go, and reads directly from the value's memory. Most of its
-// functions append to b and return the result. They append nothing for a zero value, as in a struct's field, unless
-// their parameter all is true.
+// functions append to b and return the result. They omit a zero value, because structs leave out zero fields. Their
+// parameter `all` makes them write zero values too.
 //
-// padding.go pads messages to about the length that they have in encoding/gob. The course limits the size of the saved
+// padding.go pads messages to about the length that they have in encoding/gob. MIT's tests limit the size of the saved
 // Raft state, and labgob's shorter encoding would otherwise make those limits easier to meet.
 //
 // plan.go prepares encoding. It analyzes each Go type once with reflection, and caches the result as a plan, which
@@ -95,7 +94,7 @@
 //
 // skip.go reads past values that the receiver does not want, such as a field that only the sender's struct has.
 //
-// warn.go warns about two common mistakes, as the course's labgob does: lower-case fields, which are not sent, and
+// warn.go warns about two common mistakes, as MIT's labgob does: lower-case fields, which are not sent, and
 // decoding into a used variable, which is one that already contains nonzero values.
 //
 // wire.go reads and writes the building blocks of the format: numbers, strings and type definitions.

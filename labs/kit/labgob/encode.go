@@ -7,7 +7,7 @@ import (
 	"unsafe"
 )
 
-// encoder contains the state of a stream and the current message.
+// encoder holds the types that a stream has defined so far, and the message that is being encoded.
 type encoder struct {
 	val   []byte            // the encoded value of the current message
 	defs  []byte            // the type definitions that precede that value
@@ -19,7 +19,7 @@ type encoder struct {
 	addressable bool
 
 	padded bool  // pad each message to almost the length that it has in gob
-	saved  int32 // the message's value is at least this many bytes shorter than with gob
+	saved  int32 // a lower bound on how many more bytes gob would need for the current value
 
 	err error
 }
@@ -82,8 +82,8 @@ func (e *encoder) appendMessage(b []byte, head uint64) []byte {
 	return append(b, e.val...)
 }
 
-// locate returns the memory of the value in x, and the number of pointers that still have to be
-// followed from there.
+// locate finds the data of the interface value x. The data is reached by starting at the address q, and following ptrs
+// more pointers.
 func (in *info) locate(l *link, x interface{}) (q unsafe.Pointer, ptrs int) {
 	switch {
 	case in.boxed:
@@ -91,13 +91,13 @@ func (in *info) locate(l *link, x interface{}) (q unsafe.Pointer, ptrs int) {
 	case l.ptrs > 0:
 		return unpack(&x).data, l.ptrs - 1
 	}
-	v := reflect.New(in.typ) // copy the value to get an address: the interface may hold it directly, like a map
+	v := reflect.New(in.typ) // an interface holds values such as maps directly, so copy x to get an address
 	v.Elem().Set(reflect.ValueOf(x))
 	return v.UnsafePointer(), 0
 }
 
 // root encodes x, which is the value of a whole message or the content of an interface. If x points to a nil pointer,
-// root behaves like gob: it writes an empty struct for a struct type, and otherwise nothing, so that decoding fails.
+// the result is as in gob: a struct is written as empty. For other types nothing is written, so decoding will fail.
 func (e *encoder) root(b []byte, in *info, l *link, x interface{}) []byte {
 	q, ptrs := in.locate(l, x)
 	for ; ptrs > 0; ptrs-- {
@@ -134,7 +134,7 @@ func (e *encoder) ref(l *link) int {
 	if i >= 0 {
 		return firstComposite + i
 	}
-	p := l.plan // p.block defines p and all types inside it, so it only fits if the stream knows none of them
+	p := l.plan // the cached p.block also defines all nested types, so it is usable only if they are all new
 	i = len(e.types)
 	block := p.block
 	for _, q := range p.closure[1:] {
@@ -152,9 +152,9 @@ func (e *encoder) ref(l *link) int {
 		}
 		block = describeTypes(e.types[i:], func(q *plan) int {
 			if k := known(q); k < i {
-				return firstComposite + 1 + 2*k
+				return firstComposite + 1 + 2*k // odd numbers refer to the stream's earlier types
 			} else {
-				return firstComposite + 2*(k-i)
+				return firstComposite + 2*(k-i) // even numbers refer to the types of this definition
 			}
 		})
 	}
@@ -164,7 +164,7 @@ func (e *encoder) ref(l *link) int {
 	return firstComposite + i
 }
 
-// value encodes the value at q. It appends nothing for a zero value, unless all is true.
+// value appends the encoding of the value at q to b. It omits a zero value, unless the parameter `all` is true.
 func (e *encoder) value(b []byte, o op, p *plan, q unsafe.Pointer, all bool) []byte {
 	switch o {
 	case opBool:
@@ -262,8 +262,8 @@ func complexNumber(b []byte, v complex128, all bool) []byte {
 	return b
 }
 
-// field encodes a field of a struct, unless it is zero. The most frequent types come first,
-// because a server encodes its whole log each time it saves.
+// field encodes a field of a struct, unless the field is zero. It has fast paths for int and interface{}, the usual
+// fields of a log entry, because a server encodes its whole log each time it saves.
 func (e *encoder) field(b []byte, f *field, base unsafe.Pointer) []byte {
 	q := at(base, f.off)
 	if f.ptrs == 0 {
@@ -290,7 +290,7 @@ func (e *encoder) field(b []byte, f *field, base unsafe.Pointer) []byte {
 	return b
 }
 
-func (e *encoder) structure(b []byte, p *plan, base unsafe.Pointer) []byte { // omits the struct's zero fields
+func (e *encoder) structure(b []byte, p *plan, base unsafe.Pointer) []byte { // encodes a struct's nonzero fields
 	if len(p.fields) <= maskFields {
 		start := len(b)
 		b = append(b, 0)
@@ -306,7 +306,7 @@ func (e *encoder) structure(b []byte, p *plan, base unsafe.Pointer) []byte { // 
 		b[start] = mask
 		return b
 	}
-	last := -1 // a larger struct: each field follows its distance from the previous one, and 0 ends the list
+	last := -1 // in a large struct, each field starts with the increase of the field index; 0 is the end
 	for i := range p.fields {
 		start := len(b)
 		b = appendUint(b, uint64(i-last))
@@ -478,8 +478,8 @@ func (e *encoder) firstContent(b []byte, in *info, x interface{}) []byte {
 	return e.content(appendUint(b, uint64(firstConcrete+len(e.conc)-1)), in, x)
 }
 
-// receiver follows p.indir pointers from the variable at q, and returns the value whose encoding method to call. ok is
-// false if it meets a nil pointer. With no pointers to follow, the variable may be nil, because methods accept that.
+// receiver follows p.indir pointers from the variable at q, and returns the receiver for GobEncode or MarshalBinary. ok
+// is false if it meets a nil pointer on the way. If p.indir is 0, a nil pointer is a valid receiver.
 func (p *plan) receiver(q unsafe.Pointer) (v reflect.Value, ok bool) {
 	v = reflect.NewAt(p.typ, q).Elem()
 	for i := p.indir; i > 0; i-- {

@@ -23,6 +23,8 @@ func (s *source) next() int {
 
 func (s *source) upTo(n int) int { return s.next() % n }
 
+// leafTypes has a value of each type that randomType uses as a building block. meaning_test.go declares the named
+// types.
 var leafTypes = []interface{}{
 	false, int(0), int8(0), int16(0), int32(0), int64(0), uint(0), uint8(0), uint16(0), uint32(0), uint64(0),
 	uintptr(0),
@@ -32,7 +34,8 @@ var leafTypes = []interface{}{
 	scalars{}, tree{},
 }
 
-// keyTypes contains no pointers, because keys with pointers never equal others.
+// keyTypes has a value of each type that randomType uses for map keys. It contains no pointers, because two decoded
+// pointers are never equal, so the maps couldn't be compared.
 var keyTypes = []interface{}{int(0), "", int8(0), uint64(0), false, 0.0, named(0), namedStr(""), inner{}, [2]int{},
 	operation{}, valueGob{}}
 
@@ -69,8 +72,8 @@ func randomType(s *source, depth int) reflect.Type {
 	return reflect.TypeOf(leafTypes[s.upTo(len(leafTypes))])
 }
 
-// gene expands ten bits of s into the input for randomType. That allows only 1024 different types, so the type caches
-// of both codecs stay small over millions of runs.
+// gene takes ten bits from s, and expands them into a pseudorandom source for randomType. Ten bits allow only 1024
+// different types, so the type caches of gob and labgob stay small over millions of runs.
 func gene(s *source) *source {
 	x := uint32(s.next()&3)<<8 | uint32(s.next())
 	b := make([]byte, 64)
@@ -104,7 +107,7 @@ func fill(s *source, v reflect.Value, depth int) {
 	case reflect.String:
 		n := s.upTo(12)
 		if n == 11 {
-			n = 260
+			n = 260 // the length no longer fits into one byte
 		}
 		v.SetString(string(bytes.Repeat([]byte{byte(s.next())}, n)))
 	case reflect.Ptr:
@@ -163,6 +166,7 @@ func fill(s *source, v reflect.Value, depth int) {
 // FuzzSameMeaning compares labgob with gob on a stream of values of random types. The receiving variables may have
 // other types, and may already contain data.
 func FuzzSameMeaning(f *testing.F) {
+	// Seed the corpus with pseudorandom inputs.
 	for i := 0; i < 200; i++ {
 		x := uint32(i)
 		b := make([]byte, 120)
@@ -175,21 +179,21 @@ func FuzzSameMeaning(f *testing.F) {
 
 	f.Fuzz(func(t *testing.T, b []byte) {
 		s := &source{b}
-		how := s.next()
+		how := s.next() // selects the number of values and the variants below
 		first, other := randomType(gene(s), 3), randomType(gene(s), 3)
 		in := []interface{}{}
 		types := []reflect.Type{first, first, other}
 		for _, typ := range types[:1+how%3] {
 			p := reflect.New(typ)
 			fill(s, p.Elem(), 6)
-			if how&4 != 0 {
+			if how&4 != 0 { // encode a pointer to the value
 				in = append(in, p.Interface())
 			} else {
 				in = append(in, p.Elem().Interface())
 			}
 		}
 
-		if how&8 != 0 {
+		if how&8 != 0 { // decode into other types
 			types = []reflect.Type{other, first, first}
 		}
 		rest := s.b
@@ -197,7 +201,7 @@ func FuzzSameMeaning(f *testing.F) {
 			s := &source{rest}
 			for i := range in {
 				p := reflect.New(types[i])
-				if how&16 != 0 {
+				if how&16 != 0 { // decode into a variable that already contains data
 					fill(s, p.Elem(), 5)
 				}
 				out = append(out, p.Interface())
@@ -226,14 +230,16 @@ func FuzzZoo(f *testing.F) {
 		how := s.next()
 		p := reflect.New(reflect.TypeOf(zooTypes[int(from)%len(zooTypes)]))
 		fill(s, p.Elem(), 7)
+
 		typ := p.Type().Elem()
-		if how&1 != 0 {
+		if how&1 != 0 { // decode into another type
 			typ = reflect.TypeOf(zooTypes[int(into)%len(zooTypes)])
 		}
+
 		rest := s.b
 		compare(t, []interface{}{p.Interface(), 1, p.Interface()}, func() []interface{} {
 			q := reflect.New(typ)
-			if how&2 != 0 {
+			if how&2 != 0 { // decode into a variable that already contains data
 				fill(&source{rest}, q.Elem(), 5)
 			}
 			return []interface{}{q.Interface(), new(int), q.Interface()}
@@ -252,11 +258,13 @@ func FuzzDecode(f *testing.F) {
 			f.Add(b)
 		}
 	}
+
 	f.Fuzz(func(t *testing.T, b []byte) {
 		decodeAnything(b)
 	})
 }
 
+// decodeAnything decodes b into many different types, and ignores all errors.
 func decodeAnything(b []byte) {
 	for _, v := range []interface{}{nil, new(appendArgs), new(snapshot), new(slices), new(maps), new(arrays),
 		new(tree), new(scalars), new(shapes),
@@ -272,23 +280,30 @@ func decodeAnything(b []byte) {
 	}
 }
 
-// damaged returns malformed messages, for example with impossible lengths, undefined types or extremely deep nesting.
+// damaged returns malformed messages. The package comment describes the format of the bytes.
 func damaged() (list [][]byte) {
 	message := func(body ...byte) { list = append(list, append(appendUint(nil, uint64(len(body))), body...)) }
-	huge := []byte{255, 255, 255, 255, 255, 255, 255, 255, 127}
+	huge := []byte{255, 255, 255, 255, 255, 255, 255, 255, 127} // the encoding of math.MaxInt64
+
+	// Missing or impossible lengths.
 	list = append(list, huge, []byte{251, 255, 255, 255, 63}, nil, []byte{0})
 	message(append([]byte{refString << 1}, huge...)...)
 	message(append([]byte{refBytes << 1}, huge...)...)
 	message(append([]byte{refInterface<<1 | 1}, huge...)...)
 	message(append([]byte{firstComposite<<1 | 1, 5, defTypes, 3, 1, compSlice, refInt}, huge...)...)
 	message(append([]byte{firstComposite<<1 | 1, 6, defTypes, 4, 1, compMap, refInt, refInt}, huge...)...)
-	message(firstComposite<<1|1, 5, defTypes, 3, 1, compSlice, 16) // a slice of itself
+
+	// Types that contain themselves (type number 16). The first message lacks a value, and the others nest a million
+	// levels deep.
+	message(firstComposite<<1|1, 5, defTypes, 3, 1, compSlice, 16)
 	message(append([]byte{firstComposite<<1 | 1, 5, defTypes, 3, 1, compSlice, 16},
 		bytes.Repeat([]byte{1}, 1<<20)...)...)
 	message(append([]byte{firstComposite<<1 | 1, 6, defTypes, 4, 1, compArray, 1, 16},
 		bytes.Repeat([]byte{1}, 1<<20)...)...)
 	message(append([]byte{firstComposite<<1 | 1, 11, defTypes, 9, 1, compStruct, 1, 16, 4, 'N', 'e', 'x', 't'},
 		bytes.Repeat([]byte{1}, 1<<20)...)...)
+
+	// Surplus bytes, undefined types and invalid definitions.
 	message(append([]byte{refInterface << 1}, bytes.Repeat([]byte{tagBool}, 9)...)...)
 	message(firstComposite << 1)
 	message(firstComposite<<1|1, 5, defTypes, 3, 1, compSlice, 17)
@@ -299,6 +314,7 @@ func damaged() (list [][]byte) {
 	return list
 }
 
+// A damaged message must not make the decoder panic, or allocate more than 8 MiB plus 400 times the message's size.
 func TestDamagedMessagesAreErrors(t *testing.T) {
 	for i, b := range damaged() {
 		var before, after runtime.MemStats

@@ -11,6 +11,7 @@ func TestImportsStaySmall(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	allowed := map[string]bool{"bytes": true, "encoding": true, "errors": true, "io": true, "math": true,
 		"math/bits": true, "os": true, "reflect": true,
 		"sort": true, "strconv": true, "sync": true, "sync/atomic": true, "unicode": true, "unicode/utf8": true,

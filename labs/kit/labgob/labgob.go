@@ -55,7 +55,7 @@ func (enc *LabEncoder) Encode(e interface{}) error {
 	return err
 }
 
-// buffers contains the memory for encoding a message.
+// buffers holds reusable memory for a message's value, for its type definitions, and for the complete message.
 type buffers struct{ val, defs, out []byte }
 
 // maxKept limits the size in bytes of the buffers that are kept for the next message.
@@ -133,7 +133,7 @@ func Unmarshal(b []byte, v interface{}) error {
 	return err
 }
 
-// checkReceiver returns an error if v is not a pointer to a variable.
+// checkReceiver returns an error unless v is nil or points to a variable.
 func checkReceiver(v interface{}) error {
 	if v == nil {
 		return nil
@@ -165,8 +165,8 @@ func NewDecoder(r io.Reader) *LabDecoder {
 	return dec
 }
 
-// Decode reads the next value into the variable that e points to. If e is nil, it discards the
-// value. At the end of the stream it returns io.EOF. After another error, the next value can
+// Decode reads the next value into the variable that e points to. If e is nil, it discards the value.
+// At the end of the stream it returns io.EOF. If one value cannot be decoded, the following values can
 // still be read.
 func (dec *LabDecoder) Decode(e interface{}) error {
 	if err := checkReceiver(e); err != nil {

@@ -229,7 +229,7 @@ func (t *text) UnmarshalText([]byte) error    { t.N = -1; return nil }
 func (failing) GobEncode() ([]byte, error)    { return nil, errors.New("cannot") }
 func (*failing) GobDecode(b []byte) error     { return errors.New("cannot") }
 
-// unregistered is never registered.
+// unregistered is never passed to Register, so sending it inside an interface must fail.
 type unregistered struct{ A int }
 
 func init() {
@@ -244,6 +244,7 @@ func init() {
 	SetWarn(func(string) {})
 }
 
+// ptr returns a pointer to a copy of v.
 func ptr(v interface{}) interface{} {
 	p := reflect.New(reflect.TypeOf(v))
 	p.Elem().Set(reflect.ValueOf(v))
@@ -262,6 +263,7 @@ func zoo() []interface{} {
 	cycle := &list{1, &list{2, &list{0, nil}}}
 	op := operation{"Put", "k", "v", 1 << 60, 3}
 	long := strings.Repeat("x", 5000)
+
 	return []interface{}{
 		true, false, 0, 1, -1, math.MaxInt64, math.MinInt64, int8(-128), int16(300), int32(-70000), int64(1 << 40),
 		uint(0), uint8(255), uint16(65535), uint32(1 << 31), uint64(math.MaxUint64), uintptr(12345),
@@ -339,6 +341,8 @@ func TestDecodesLikeGob(t *testing.T) {
 		if ext, _ := external(typ, gobEncoderType, marshalerType); ext == 0 || typ.Kind() != reflect.Ptr {
 			compare(t, []interface{}{ptr(v)}, fresh) // gob can't handle a pointer to a pointer with encoding methods
 		}
+
+		// Also discard the value, decode it into an interface, and send it inside an interface.
 		compare(t, []interface{}{v}, func() []interface{} { return []interface{}{nil} })
 		compare(t, []interface{}{v}, func() []interface{} { return []interface{}{new(interface{})} })
 		x := v
@@ -346,8 +350,8 @@ func TestDecodesLikeGob(t *testing.T) {
 	}
 }
 
-// A reused variable keeps its old values in fields that the message omits. So this test decodes every value into a
-// variable that holds each other value of its type.
+// A reused variable keeps its old values in fields that the message omits. So for every pair of sample values of the
+// same type, this test decodes the first value into a variable that already holds the second.
 func TestDecodesLikeGobIntoUsedVariables(t *testing.T) {
 	values := zoo()
 	for _, v := range values {
@@ -365,6 +369,7 @@ func TestDecodesLikeGobIntoOtherTypes(t *testing.T) {
 	for _, v := range zoo() {
 		types[reflect.TypeOf(v)] = true
 	}
+
 	for _, v := range zoo() {
 		for typ := range types {
 			if reflect.TypeOf(v).Kind() == reflect.Struct && typ == reflect.TypeOf(behindPtr{}) {
@@ -373,11 +378,13 @@ func TestDecodesLikeGobIntoOtherTypes(t *testing.T) {
 			compare(t, []interface{}{v}, func() []interface{} { return []interface{}{reflect.New(typ).Interface()} })
 		}
 	}
+
 	compare(t, []interface{}{Inner3{1}}, func() []interface{} { return []interface{}{new(behindPtr)} })
 	compare(t, []interface{}{Inner3{1}}, func() []interface{} { return []interface{}{&behindPtr{new(Inner3)}} })
 }
 
-// A stream defines each type once, and continues after an error.
+// This test sends several values through one stream. Later values rely on the type definitions of earlier ones, even
+// if an earlier value could not be decoded.
 func TestStreamsBehaveLikeGob(t *testing.T) {
 	values := zoo()
 	fresh := func(vs []interface{}) func() []interface{} {
@@ -389,6 +396,7 @@ func TestStreamsBehaveLikeGob(t *testing.T) {
 		}
 	}
 
+	// Collect the values that gob can encode and decode.
 	var good []interface{}
 	for _, v := range values {
 		to := reflect.New(reflect.TypeOf(v)).Interface()
@@ -404,7 +412,8 @@ func TestStreamsBehaveLikeGob(t *testing.T) {
 	for i := range good {
 		two := []interface{}{good[i], good[(i*7+3)%len(good)], good[i]}
 		compare(t, two, fresh(two))
-		// The first value does not fit its variable. The following values must still be decoded.
+
+		// Decode the first value into a variable of the wrong type. The following values must still be decoded.
 		compare(t, two, func() []interface{} {
 			out := fresh(two)()
 			out[0] = new(chanElems)
@@ -425,6 +434,7 @@ func TestFailedValueWritesNothing(t *testing.T) {
 		t.Fatalf("%d bytes were written", b.Len())
 	}
 
+	// The encoder must still work after the errors.
 	want := entry{2, operation{Key: "k"}}
 	if err := enc.Encode(want); err != nil {
 		t.Fatal(err)
@@ -472,6 +482,7 @@ func TestDecoderStopsAtTheEndOfTheStream(t *testing.T) {
 			t.Errorf("after the last value: %v, want io.EOF", err)
 		}
 
+		// Truncate the stream at every possible length.
 		for n := 1; n < len(data); n++ {
 			dec := NewDecoder(wrap(bytes.NewBuffer(data[:n])))
 			var err error
@@ -511,6 +522,7 @@ func TestNilAndNonPointersAreErrors(t *testing.T) {
 			}
 		}
 	}
+
 	if _, err := Marshal((*operation)(nil)); err == nil {
 		t.Error("Marshal of a nil pointer gave no error")
 	}
@@ -538,6 +550,8 @@ func TestEncodeValue(t *testing.T) {
 func TestRegisterHasTheErrorsOfGob(t *testing.T) {
 	type first struct{ A int }
 	type second struct{ A int }
+
+	// Each step runs with gob's Register and RegisterName, and then with labgob's. Either both or neither must panic.
 	steps := []func(reg func(interface{}), name func(string, interface{})){
 		func(reg func(interface{}), name func(string, interface{})) { name("", first{}) },
 		func(reg func(interface{}), name func(string, interface{})) { name("t1", first{}) },
@@ -576,6 +590,7 @@ func TestMessagesAreIndependent(t *testing.T) {
 		if err := Unmarshal(b, &got); err != nil || !reflect.DeepEqual(got, want) {
 			t.Fatalf("got %v, %v", got, err)
 		}
+
 		for n := range b {
 			if err := Unmarshal(b[:n], &got); err == nil {
 				t.Errorf("a message cut after %d of %d bytes was accepted", n, len(b))

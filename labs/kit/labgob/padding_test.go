@@ -7,7 +7,8 @@ import (
 	"testing"
 )
 
-// paddedCodec is labgob after PadLikeGob. The function compare checks it with every example.
+// paddedCodec is labgob with padding, as after PadLikeGob. The test helper compare checks that its output can be
+// decoded, and is never longer than gob's.
 var paddedCodec = codec{"padded labgob",
 	func(w *bytes.Buffer, vs []interface{}) error {
 		enc := NewEncoder(w)
@@ -17,6 +18,7 @@ var paddedCodec = codec{"padded labgob",
 	codecs[1].decode,
 }
 
+// These types resemble the log entries of a student's key/value service.
 type (
 	paddedEntry struct {
 		Term    int
@@ -49,7 +51,7 @@ func TestPaddedStateIsAlmostAsLongAsWithGob(t *testing.T) {
 		}
 
 		for name, values := range map[string][]interface{}{"log": {3, -1, log}, "snapshot": {n, data}} {
-			want := codecs[0].run(values, nil).size
+			want := codecs[0].run(values, nil).size // encoding/gob
 			got := paddedCodec.run(values, nil).size
 			t.Logf("%s of %d: %d of gob's %d bytes", name, n, got, want)
 			if got > want || got < want*9/10 {

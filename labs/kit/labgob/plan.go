@@ -44,8 +44,8 @@ const (
 	opSkip     // decoding only: the receiver has no such field
 )
 
-// refOf maps an op to its type number on the wire. It is 0 for composite types, and for opExternal, whose number is in
-// plan.ext.
+// refOf maps an op to the number that identifies its type in a stream. The number is 0 for composite types (structs,
+// slices, arrays and maps). It is also 0 for opExternal, because plan.ext holds the number in that case.
 var refOf = [...]int{
 	opBool: refBool,
 	opInt:  refInt, opInt8: refInt, opInt16: refInt, opInt32: refInt, opInt64: refInt,
@@ -74,7 +74,7 @@ func (l *link) ref() int {
 // A plan holds the details for encoding the values of one type. Each type is analyzed once with reflection, and all
 // streams share the resulting plan.
 type plan struct {
-	typ      reflect.Type // the type without pointers; opExternal keeps them
+	typ      reflect.Type // the type; its pointers are removed unless op is opExternal
 	fields   []field      // for structs: the fields that are sent, in order
 	key      link         // for maps
 	elem     link         // for slices, arrays and maps
@@ -136,13 +136,13 @@ func implements(t, iface reflect.Type) (ok bool, indir int) {
 	return false, 0
 }
 
-// external returns refGob or refBinary if t implements the interface gob or binary, or else 0. indir is as in plan.
+// external returns refGob if t implements the interface `gob`, refBinary if it implements `binary`, and otherwise 0.
 func external(t, gob, binary reflect.Type) (ext, indir int) {
 	switch t.Kind() {
 	case reflect.Ptr, reflect.Struct, reflect.Interface:
 	default:
-		// Checking for methods is slow, so skip it where possible. A type of any other kind can only have methods if a
-		// package declares it.
+		// Checking for methods is slow. Predeclared and unnamed types, such as int and []int, have no package path and
+		// no methods, so skip the check for them.
 		if t.PkgPath() == "" {
 			return 0, 0
 		}
@@ -156,7 +156,7 @@ func external(t, gob, binary reflect.Type) (ext, indir int) {
 	return 0, 0
 }
 
-// flatten returns the type behind t's pointers, and their number.
+// flatten removes the pointers from t and counts them. For **int, it returns int and 2.
 func flatten(t reflect.Type) (base reflect.Type, ptrs int, err error) {
 	seen := t // follows the pointers at half the speed, to detect cyclic types such as "type P *P"
 	for base = t; base.Kind() == reflect.Ptr; ptrs++ {
@@ -176,8 +176,8 @@ func exported(name string) bool {
 	return unicode.IsUpper(r)
 }
 
-// sent reports whether a field of a struct is sent. It must be exported, and not be a chan, a
-// func, or a pointer to one.
+// sent reports whether a struct field is included in messages. The field must be exported, and must not be a chan, a
+// func, or a pointer to either.
 func sent(f *reflect.StructField) bool {
 	if !exported(f.Name) {
 		return false
@@ -193,7 +193,7 @@ func sent(f *reflect.StructField) bool {
 // If one of these types cannot be encoded, all of the new plans are discarded.
 type planner struct {
 	plans map[reflect.Type]*plan
-	made  []reflect.Type // the types that it added to plans, which must be removed again after an error
+	made  []reflect.Type // the keys that this planner added to the map; they are removed after an error
 }
 
 func (b *planner) link(t reflect.Type) (link, error) { // returns the link that encodes a variable of type t
@@ -282,7 +282,7 @@ func (p *plan) define() {
 	p.block = describeTypes(p.closure, func(q *plan) int { return firstComposite + 2*index[q] })
 }
 
-// each calls f for every type that the definition of this type mentions.
+// The method each calls f for the types of p's fields, or of its keys and elements.
 func (p *plan) each(f func(l *link)) {
 	switch p.op {
 	case opStruct:
@@ -297,7 +297,7 @@ func (p *plan) each(f func(l *link)) {
 	}
 }
 
-// describeTypes encodes one definition of all types in plans. The callback returns the number of a composite type.
+// describeTypes encodes one definition that covers all the given types. The callback numbers the composite types.
 func describeTypes(plans []*plan, number func(*plan) int) []byte {
 	b := appendUint(nil, uint64(len(plans)))
 	ref := func(l *link) {
@@ -336,8 +336,8 @@ func describeTypes(plans []*plan, number func(*plan) int) []byte {
 // with a sync.Once is computed on first use.
 type info struct {
 	typ     reflect.Type
-	word    unsafe.Pointer // identifies the type in an interface value, as eface.word
-	boxed   bool           // eface.data is known to point to the value, instead of being the value
+	word    unsafe.Pointer // the value of eface.word in an interface that holds this type
+	boxed   bool           // true if eface.data points to the value; false if it may be the value itself
 	pointer bool           // typ is a pointer type
 
 	encOnce sync.Once
@@ -349,20 +349,20 @@ type info struct {
 	decErr  error
 
 	warnOnce  sync.Once
-	mayWarn   bool    // the type points to a value that warnUsed must check
+	mayWarn   bool    // whether typ points to a value that warnUsed must check
 	valueSize uintptr // the size of that value in bytes
 }
 
 // eface is the memory layout of an interface value without methods.
 type eface struct {
-	word unsafe.Pointer
-	data unsafe.Pointer
+	word unsafe.Pointer // identifies the dynamic type
+	data unsafe.Pointer // points to the value, or is the value itself if that is a single pointer
 }
 
 func unpack(x *interface{}) *eface { return (*eface)(unsafe.Pointer(x)) }
 
-// types caches the infos, keyed by eface.word, and the plans. The map of infos is copied on write, so reading it needs
-// no lock. The mutex guards plans and updates of infos.
+// types is the global cache of infos and plans. The map types.infos is keyed by eface.word. It is copied on write, so
+// reading it needs no lock. The mutex guards types.plans, and writes to types.infos.
 var types struct {
 	sync.Mutex
 	infos atomic.Value // map[unsafe.Pointer]*info
@@ -378,7 +378,7 @@ func infoOf(x interface{}) *info { // returns the info for the dynamic type of x
 	return addInfos([]interface{}{x})[0]
 }
 
-// addInfos returns the infos of the types of several values, and creates missing ones.
+// addInfos returns the info for the type of each value. It adds missing infos to the cache.
 func addInfos(values []interface{}) []*info {
 	types.Lock()
 	defer types.Unlock()
@@ -405,8 +405,8 @@ func newInfo(x interface{}) *info {
 	switch t.Kind() {
 	case reflect.Ptr, reflect.Map, reflect.Chan, reflect.Func, reflect.UnsafePointer:
 	case reflect.Struct, reflect.Array:
-		// An interface stores a struct or array directly if it consists of a single pointer. That is impossible if its
-		// size differs from a pointer's.
+		// An interface holds a struct or array directly only if the value consists of a single pointer. So a value of
+		// any other size is certainly stored behind a pointer.
 		in.boxed = t.Size() != unsafe.Sizeof(word)
 	default:
 		in.boxed = true
@@ -414,7 +414,7 @@ func newInfo(x interface{}) *info {
 	return in
 }
 
-func (in *info) encoding() (*link, error) { // returns the link that encodes this type, which it creates on first use
+func (in *info) encoding() (*link, error) { // returns the link for this type, created on first use
 	in.encOnce.Do(func() {
 		types.Lock()
 		defer types.Unlock()

@@ -19,7 +19,7 @@ type concrete struct {
 var registry struct {
 	sync.Mutex
 	basic sync.Once    // registers basicTypes on first use
-	maps  atomic.Value // holds a value of type registered
+	maps  atomic.Value // holds a struct of the type `registered`
 }
 
 type registered struct {
@@ -27,8 +27,8 @@ type registered struct {
 	byBase map[reflect.Type]*concrete // keyed by the type without its pointers
 }
 
-// basicTypes lists the types that interface values may contain without registration. The tag of a
-// type is its position in this list, starting with 1.
+// basicTypes lists the types that interface values may contain without registration. Messages identify each of these
+// types by a tag, which is its index in this list plus 1.
 var basicTypes = []interface{}{
 	int(0), int8(0), int16(0), int32(0), int64(0),
 	uint(0), uint8(0), uint16(0), uint32(0), uint64(0),
@@ -46,8 +46,8 @@ const (
 	tagString = 17
 )
 
-// known returns the registry's maps. It creates them when they are first needed, because many
-// servers only send numbers and strings, and a grading starts thousands of servers.
+// known returns the registry's maps, and creates them on first use. The grader starts thousands of servers, and many of
+// them never need the maps, because their commands are only numbers and strings.
 func known() registered {
 	registry.basic.Do(func() {
 		r := registered{make(map[string]*concrete, len(basicTypes)),
@@ -66,9 +66,9 @@ func concreteOf(base reflect.Type) *concrete { return known().byBase[base] }
 
 func concreteNamed(name []byte) *concrete { return known().byName[string(name)] }
 
-// Register allows interface values to contain values of value's type, or pointers to them. The
-// sender and the receiver must both register the type. Register panics if another type has the
-// same name, or if the type already has another name.
+// Register allows the argument's type, and pointers to that type, to be sent inside interface values. The sender and
+// the receiver must both register the type. Register panics if another type has the same name, or if the type already
+// has another name.
 func Register(value interface{}) { register(defaultName(reflect.TypeOf(value)), value) }
 
 // RegisterName is like Register, but uses the given name.

@@ -6,7 +6,7 @@ import (
 	"strconv"
 )
 
-// skip discards a value of type t.
+// skip reads past a value of type t, such as a field that only the sender's struct has.
 func (d *decoder) skip(t *wireType) {
 	if d.err != nil || !d.deeper() {
 		return
@@ -52,7 +52,7 @@ func (d *decoder) skipStruct(t *wireType) {
 		}
 		return
 	}
-	for i := -1; d.err == nil; { // a larger struct: each field follows its distance from the previous one
+	for i := -1; d.err == nil; { // in a large struct, each field starts with the increase of the field index
 		step := d.uint()
 		if step == 0 {
 			return

@@ -7,8 +7,8 @@ import (
 	"unsafe"
 )
 
-// warnings remembers the reported mistakes, so that each is reported only once. Like the course's labgob, this file
-// warns about lower-case fields, and about decoding into a used variable (one that contains nonzero values).
+// warnings remembers the reported mistakes, so that each is reported only once. Like MIT's labgob, this file warns
+// about lower-case fields, and about decoding into a used variable (one that contains nonzero values).
 var warnings struct {
 	sync.Mutex
 	tell  func(string)          // set by SetWarn
@@ -16,15 +16,15 @@ var warnings struct {
 	used  map[string]bool       // the names of the variables and fields that warnUsed reported
 }
 
-// SetWarn sets the function that receives warnings, each one line without a line break. By
-// default, they are written to the standard output.
+// SetWarn sets the function that receives warnings. Each warning is one line without a line break. By default, warnings
+// are written to the standard output.
 func SetWarn(warn func(string)) {
 	warnings.Lock()
 	defer warnings.Unlock()
 	warnings.tell = warn
 }
 
-// warn prints a warning. The caller must hold the lock of warnings.
+// warn prints a warning. The caller must hold warnings.Mutex.
 func warn(s string) {
 	if warnings.tell != nil {
 		warnings.tell(s)
@@ -33,7 +33,7 @@ func warn(s string) {
 	os.Stdout.WriteString(s + "\n")
 }
 
-// warnNames warns about lower-case fields on the first use of a type. It also sets the fields that warnUsed needs.
+// warnNames warns about lower-case fields on the first use of a type. It also sets in.mayWarn and in.valueSize.
 func (in *info) warnNames() {
 	in.warnOnce.Do(func() {
 		warnings.Lock()
@@ -75,11 +75,11 @@ func warnLower(t reflect.Type) { // warns about each lower-case field in t and i
 	}
 }
 
-// usedDepth limits the search for nonzero values to three levels: the pointer, the struct, and its fields. The
-// course's labgob has the same limit.
+// usedDepth limits how deep warnUsed searches for nonzero values. The three levels are the pointer, the struct, and the
+// struct's fields. MIT's labgob has the same limit.
 const usedDepth = 3
 
-// mayBeUsed reports whether warnUsed could find anything in a variable of type t.
+// mayBeUsed reports whether t contains a value that warnUsed checks: a bool, integer or string within usedDepth levels.
 func mayBeUsed(t reflect.Type, depth int) bool {
 	if depth > usedDepth {
 		return false
@@ -110,7 +110,7 @@ func (in *info) warnUsed(v interface{}) {
 	warnUsed(reflect.ValueOf(v), 1, "")
 }
 
-func warnUsed(v reflect.Value, depth int, name string) { // warns about nonzero values in v, whose field path is name
+func warnUsed(v reflect.Value, depth int, name string) { // checks v recursively; name is v's field path
 	if depth > usedDepth {
 		return
 	}

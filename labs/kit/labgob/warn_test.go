@@ -1,4 +1,4 @@
-//lint:file-ignore U1000 labgob warns of fields that it leaves out, so nothing reads them
+//lint:file-ignore U1000 the unexported fields exist only to test how labgob treats them
 
 package labgob
 
@@ -45,6 +45,7 @@ func TestWarnsOnceAboutLowerCaseField(t *testing.T) {
 	}
 }
 
+// A used variable is one that already contains nonzero values when a message is decoded into it.
 func TestWarnsOnceAboutUsedVariable(t *testing.T) {
 	type usedReply struct {
 		UsedTerm int
@@ -57,7 +58,7 @@ func TestWarnsOnceAboutUsedVariable(t *testing.T) {
 	}
 
 	said := heard(t, func() {
-		Unmarshal(b, &usedReply{Log: []int{1}})
+		Unmarshal(b, &usedReply{Log: []int{1}}) // no warning, because slices are not checked
 		r := usedReply{}
 		for i := 0; i < 3; i++ {
 			if err := Unmarshal(b, &r); err != nil {
@@ -142,6 +143,7 @@ func TestDescribe(t *testing.T) {
 	if root.Kind != "struct" || root.Name != "labgob.state" || !reflect.DeepEqual(got, want) {
 		t.Errorf("fields of %s %s are %q, want %q", root.Kind, root.Name, got, want)
 	}
+
 	if k := d.Types[d.Roots[1]]; k.Kind != "int" || k.Bits != 64 {
 		t.Errorf("int is described as %+v", k)
 	}
@@ -150,7 +152,7 @@ func TestDescribe(t *testing.T) {
 			t.Errorf("what cannot be sent is described as %+v", k)
 		}
 	}
-	if !bytes.Contains(b, []byte(`{"name":"another name"`)) {
+	if !bytes.Contains(b, []byte(`{"name":"another name"`)) { // registered in meaning_test.go
 		t.Error("a registered name is missing")
 	}
 }

@@ -22,7 +22,7 @@ const (
 	firstComposite = 16
 )
 
-// A def constant begins a definition. A comp constant begins each struct, slice, array or map within a definition.
+// defTypes or defConcrete is the first byte of a type definition. compStruct etc. give the kind of each defined type.
 const (
 	defTypes    = 0
 	defConcrete = 1
@@ -35,7 +35,7 @@ const (
 
 const (
 	maskFields    = 8  // structs with at most this many fields start with a bit mask of the present fields
-	firstConcrete = 64 // interface values number the stream's concrete types from here
+	firstConcrete = 64 // in interface values, the tag of the first concrete type that a stream defines
 )
 
 // maxByte is the largest number that takes one byte on the wire.
@@ -128,8 +128,8 @@ func (in *input) longUint() uint64 { // reads the byte maxByte+n, and then a lit
 
 func (in *input) int() int64 { return unfold(in.uint()) }
 
-// count reads the number of elements that follow. Each takes at least one byte, so the number
-// can't be larger than the rest of the input.
+// count reads the number of elements that follow. It fails if the number exceeds the remaining bytes, because each
+// element takes at least one byte.
 func (in *input) count() int {
 	u := in.uint()
 	if u > uint64(in.left()) {
@@ -162,7 +162,7 @@ type wireField struct {
 	typ  *wireType
 }
 
-var basicWire = func() (t [firstComposite]*wireType) { // the predefined types by number; nil if unused
+var basicWire = func() (t [firstComposite]*wireType) { // the predefined types, indexed by refBool etc.
 	for r := refBool; r <= refBinary; r++ {
 		t[r] = &wireType{ref: r}
 	}
@@ -194,8 +194,8 @@ func (t *wireType) String() string {
 	return basicNames[t.ref]
 }
 
-// parseTypes parses the composite types of one definition. lookup returns the i-th type of the stream's earlier
-// definitions, or nil.
+// parseTypes parses one definition of composite types. These may refer to types that the stream defined earlier.
+// lookup(i) must return the i-th earlier type, or nil if there is none.
 func parseTypes(block []byte, lookup func(i int) *wireType) ([]*wireType, error) {
 	in := input{b: block}
 	n := in.count()
@@ -203,15 +203,15 @@ func parseTypes(block []byte, lookup func(i int) *wireType) ([]*wireType, error)
 	for i := range types {
 		types[i] = new(wireType)
 	}
-	ref := func() *wireType { // reads a type number; composite types are even in this definition, odd in earlier ones
+	ref := func() *wireType { // reads a type number, and returns that type
 		r := in.uint()
 		var t *wireType
 		switch {
 		case r < firstComposite:
 			t = basicWire[r]
-		case r&1 == 0 && (r-firstComposite)/2 < uint64(n):
+		case r&1 == 0 && (r-firstComposite)/2 < uint64(n): // even numbers refer to the types of this definition
 			t = types[(r-firstComposite)/2]
-		case r&1 == 1 && r < 1<<31:
+		case r&1 == 1 && r < 1<<31: // odd numbers refer to the stream's earlier types
 			t = lookup(int(r-firstComposite-1) / 2)
 		}
 		if t == nil {

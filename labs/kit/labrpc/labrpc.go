@@ -6,10 +6,10 @@ import "github.com/raftlab/raftlab/labs/kit/labgob"
 type Transport interface {
 	// Prepare is called before the arguments of a call are encoded.
 	Prepare(method string)
-	// Call waits for the reply. ok is false if there will be none.
+	// Call sends an RPC to server `to`, and waits for the reply. ok is false if no reply will arrive.
 	Call(to int, method string, args []byte) (reply []byte, ok bool)
-	// Misuse stops the server because it misused the RPC API, and does not return. code and values describe the
-	// mistake, and are passed to wire.Cause.
+	// Misuse stops a server that misused the RPC API, and does not return. The arguments describe the mistake, and are
+	// passed to wire.Cause.
 	Misuse(code string, values ...string)
 }
 
@@ -19,15 +19,15 @@ type ClientEnd struct {
 	t  Transport
 }
 
-// MakeClientEnd returns a ClientEnd that sends RPCs through t. The argument to is the receiver's number.
+// MakeClientEnd returns a ClientEnd that sends RPCs through t to the server with the given number.
 func MakeClientEnd(to int, t Transport) *ClientEnd { return &ClientEnd{to, t} }
 
-// Call executes svcMeth, such as "Raft.RequestVote", on the peer, and waits for the reply. It
-// returns false if the request or the reply was lost, or if the peer is unreachable. It always
-// returns, unless the handler does not.
+// Call executes the method svcMeth, such as "Raft.RequestVote", on the peer, and waits for the reply. It returns false
+// if the request or the reply was lost, or if the peer is unreachable. Call blocks forever only if the peer's handler
+// never returns.
 //
-// labgob encodes args and reply, which is a pointer. So the names of their fields must start with
-// capital letters. Several calls can run at the same time and may overtake each other.
+// reply must be a pointer. The fields of args and reply must start with capital letters, or labgob won't send them.
+// Several calls can run at the same time and may overtake each other.
 func (e *ClientEnd) Call(svcMeth string, args interface{}, reply interface{}) bool {
 	e.t.Prepare(svcMeth)
 	b, err := labgob.Marshal(args)

@@ -2,9 +2,9 @@ package raftapi
 
 // Raft is one server of a cluster that agrees on a log of commands.
 type Raft interface {
-	// Start proposes a command and returns immediately. It returns the index that the command
-	// will have if it is committed, the current term, and whether this server believes that it is
-	// the leader. If it is not, the command is ignored.
+	// Start proposes a command and returns immediately. It returns the index that the command will have if it is
+	// committed, the current term, and whether this server believes that it is the leader. A server that is not the
+	// leader ignores the command.
 	Start(command interface{}) (index int, term int, isLeader bool)
 
 	// GetState returns the current term, and whether this server believes that it is the leader.

@@ -1,13 +1,13 @@
 // Package rand replaces math/rand in a student's files that call Seed.
 //
-// The course runs all servers in one process, where they share one stream of random numbers. Here,
-// each server is a separate program. With equal seeds, all servers would always draw the same
-// election timeouts. So Seed also uses a number that differs between servers.
+// MIT's tests run all servers in one process, where they share one stream of random numbers. Here, each server is a
+// separate program. With equal seeds, all servers would always draw the same election timeouts. So this package's Seed
+// mixes in a number that differs between servers.
 //
-// The package must have everything that math/rand has.
+// The package must export every name that math/rand exports.
 package rand
 
-//lint:file-ignore SA1019 students call what math/rand has deprecated, too
+//lint:file-ignore SA1019 students also call the deprecated functions of math/rand
 
 import (
 	"hash/maphash"
@@ -22,15 +22,15 @@ type (
 	Zipf     = rand.Zipf
 )
 
-// Seed restarts the shared stream of random numbers. It combines seed with a random number that
-// differs between servers.
+// Seed seeds the global generator of math/rand. It combines seed with a random number that differs
+// between servers.
 func Seed(seed int64) {
 	var own maphash.Hash
 	rand.Seed(seed ^ int64(own.Sum64()))
 }
 
-// New returns a Rand that uses src. With equal seeds, servers draw equal numbers, as in the
-// course.
+// New returns a Rand that uses src. Unlike Seed, it mixes in nothing, because sources with equal seeds also produce
+// equal numbers in MIT's tests.
 func New(src Source) *Rand { return rand.New(src) }
 
 // NewSource calls rand.NewSource.
@@ -39,7 +39,7 @@ func NewSource(seed int64) Source { return rand.NewSource(seed) }
 // NewZipf calls rand.NewZipf.
 func NewZipf(r *Rand, s float64, v float64, imax uint64) *Zipf { return rand.NewZipf(r, s, v, imax) }
 
-// The following functions use the shared stream, as in math/rand.
+// The following functions use the global generator of math/rand.
 
 // Int63 calls rand.Int63.
 func Int63() int64 { return rand.Int63() }

@@ -5,8 +5,8 @@ package sched
 
 import "unsafe"
 
-// Tracking reports whether this build records which locks are held. The debugger's build must do so, because held
-// locks decide where goroutines can be paused, and the pauses must be the same as in the sandbox.
+// Tracking reports whether this build records which locks are held. The kit pauses goroutines only outside of critical
+// sections. So the debugger's build must track locks, to repeat the pauses of the original run.
 const Tracking = true
 
 // CallerPC returns 0. This build doesn't record where a lock was acquired, because the debugger shows the stacks.

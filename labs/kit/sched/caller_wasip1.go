@@ -9,9 +9,9 @@ const Tracking = true
 // CallerPC returns the return address of the function whose first argument or receiver is at arg.
 // That function must not be inlined.
 //
-// On wasm, Go passes all arguments on the stack, after the return address. runtime.Callers would
-// take fifty times longer at every lock operation. If the address is ever wrong, only the line of
-// a held lock is missing.
+// On wasm, Go passes all arguments on the stack, directly after the 8-byte return address. Reading the address there is
+// fifty times faster than runtime.Callers, which matters because every Lock needs it. A wrong address is harmless:
+// reports would only lack the line at which a lock was acquired.
 func CallerPC(arg unsafe.Pointer) uintptr {
 	return *(*uintptr)(unsafe.Pointer(uintptr(arg) - 8))
 }

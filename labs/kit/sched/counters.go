@@ -13,8 +13,8 @@ type counter struct {
 
 var counters []counter
 
-// AddCounter registers a counter that all nodes share. pointer is the address of a package variable, and fields is the
-// path to the counter if that is a struct. grader/submission inserts the calls, and package guest shares the values.
+// AddCounter registers a counter that nodes share through package guest. pointer is the address of a package variable.
+// If the variable is a struct, the field names lead to the counter. Package grader/submission generates the calls.
 func AddCounter(pointer interface{}, fields ...string) {
 	counters = append(counters, counter{reflect.ValueOf(pointer).Elem(), fields})
 }

@@ -66,7 +66,7 @@ type reference struct {
 	of reflect.Type
 }
 
-// copy sets to to a deep copy of from. Both must be addressable. The copy of a channel is empty.
+// copy stores a deep copy of `from` in `to`. Both must be addressable. The copy of a channel is empty.
 func (c copier) copy(to, from reflect.Value) {
 	to.Set(from)
 	switch from.Kind() {
@@ -115,8 +115,8 @@ func (c copier) copy(to, from reflect.Value) {
 	}
 }
 
-// once returns the copy of the pointer, map or channel v. On the first visit, it creates the copy with make, and then
-// passes it to fill, which may be nil.
+// The method once returns the copy of the pointer, map or channel v, and copies each v only once. The callback `make`
+// creates an empty copy. The callback `fill`, which may be nil, then copies the contents.
 func (c copier) once(v reflect.Value, make func() reflect.Value, fill func(reflect.Value)) reflect.Value {
 	k := reference{unsafe.Pointer(v.Pointer()), v.Type()}
 	if _, ok := c[k]; !ok {
@@ -128,8 +128,8 @@ func (c copier) once(v reflect.Value, make func() reflect.Value, fill func(refle
 	return c[k]
 }
 
-// own reports whether each server gets its own copy of a value of type t behind a pointer. All servers share the other
-// values, such as files.
+// The function own reports whether a deep copy follows pointers to the type t, so that each server gets its own value.
+// Values of other types, such as os.File, remain shared between the servers.
 func own(t reflect.Type) bool {
 	p := t.PkgPath()
 	return p == "" || strings.HasPrefix(p, module) || p == "math/rand" || p == "math/rand/v2" || p == "sync"
@@ -138,7 +138,7 @@ func own(t reflect.Type) bool {
 // plain reports whether k is a boolean or numeric kind, which needs no deep copy.
 func plain(k reflect.Kind) bool { return k >= reflect.Bool && k <= reflect.Complex128 }
 
-// field returns a field that can be set, even if it is unexported.
+// field returns field i of the struct v. The result can be set, even if the field is unexported.
 func field(v reflect.Value, i int) reflect.Value {
 	f := v.Field(i)
 	return reflect.NewAt(f.Type(), unsafe.Pointer(f.UnsafeAddr())).Elem()

@@ -6,10 +6,10 @@ import (
 	"time"
 )
 
-// Held records where and when a lock was acquired. The zero value means that the lock is free. guest/state.go reads
-// the fields position and pc by name, through reflection.
+// Held records where and when a lock was acquired. The zero value means that the lock is free. Don't rename the fields
+// `position` and `pc`, because guest/state.go reads them through reflection.
 type Held struct {
-	position int     // 1 + the index in held, or 0 if the lock is free
+	position int     // 1 + this lock's index in the list `held`, or 0 if the lock is free
 	pc       uintptr // the return address of the call that acquired the lock
 	since    int64   // the virtual time of that call, in ns
 	what     string  // the kind of lock, such as "Mutex"
@@ -17,8 +17,8 @@ type Held struct {
 
 var held []*Held // the locks that this server's goroutines currently hold, in no particular order
 
-// Take records that the lock was acquired. The parameter what names the kind of lock, such as "Mutex", and pc is the
-// return address of the call that acquired it.
+// Take records that the lock was acquired. The parameter `what` is the kind of lock, such as "Mutex", and pc is the
+// return address of the call that acquired the lock.
 func (h *Held) Take(what string, pc uintptr) {
 	if !Tracking {
 		return
@@ -33,8 +33,8 @@ func (h *Held) Take(what string, pc uintptr) {
 	h.what, h.pc, h.since = what, pc, now
 }
 
-// growHeld makes room for one more lock, so that appending it allocates nothing. During an allocation, the
-// garbage collector may let other goroutines take and drop locks, so the list is read only afterwards.
+// growHeld makes room for one more lock in the list `held`. Other goroutines may run during the allocation, and change
+// the list. So growHeld copies the list only after allocating, and tries again if there is still no room.
 func growHeld() {
 	for len(held) == cap(held) {
 		larger := make([]*Held, 0, 2*cap(held)+4)
@@ -44,7 +44,7 @@ func growHeld() {
 	}
 }
 
-// Move attributes a held lock to another call, whose return address is pc.
+// Move changes the recorded place where a held lock was acquired. pc is the new return address.
 func (h *Held) Move(pc uintptr) {
 	if h.position != 0 {
 		h.pc = pc
@@ -63,12 +63,12 @@ func (h *Held) Drop() {
 	h.position = 0
 }
 
-// longestCriticalSection is the virtual time in ns for which a lock counts as guarding a critical section. Computing
-// takes no virtual time, so such a section only lasts as long as the sleeps that Point inserts into it.
+// longestCriticalSection is the assumed maximum length of a critical section, in ns of virtual time. It can be short,
+// because computing takes no virtual time. Only the sleeps that Point inserts do.
 const longestCriticalSection = int64(20 * time.Millisecond)
 
-// inCriticalSection reports whether any goroutine holds a lock that it acquired within longestCriticalSection. It
-// ignores older locks, which might never be released. For example, a ticker may hold a lock for as long as it runs.
+// inCriticalSection reports whether any held lock was acquired less than longestCriticalSection ago. Older locks are
+// ignored, because they might never be released. For example, a ticker may hold a lock for as long as it runs.
 func inCriticalSection() bool {
 	for _, h := range held {
 		if now-h.since < longestCriticalSection {

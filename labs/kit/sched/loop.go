@@ -6,10 +6,10 @@ import "time"
 // blocked, so a loop that polls a variable would spin forever, although it works on a real machine. grader/submission
 // inserts a call of Turn into each loop that may be endless, and Turn sleeps after a few thousand iterations.
 type Loop struct {
-	left int    // iterations until the next call of look
-	step uint64 // the number of the step in which look last returned
+	left int    // iterations until the next call of Loop.look
+	step uint64 // the server's step (its count of events) when Loop.look last returned
 	busy int    // grows with each forced sleep, and shrinks when the loop blocks by itself
-	told bool   // Busy was called for this loop
+	told bool   // whether the hook Busy was already called for this loop
 }
 
 const (
@@ -17,7 +17,7 @@ const (
 	// that only computes something usually needs fewer.
 	freeTurns = 4096
 
-	// After freePauses forced sleeps, the number of iterations between two sleeps halves each time, down to minTurns.
+	// Once a loop was forced to sleep freePauses times, each further sleep halves its iterations, down to minTurns.
 	freePauses = 4
 	minTurns   = 16
 	pause      = time.Millisecond // the length of a forced sleep
@@ -27,12 +27,12 @@ const (
 	longPause  = 4 * time.Millisecond
 )
 
-// Busy is called once for each busy loop, on its goroutine.
+// Busy is a hook for reporting a busy loop. It is called once for each such loop, on the loop's goroutine.
 var Busy = func() {}
 
-// look grants the loop more iterations. It first sleeps if the server is still in the same step as at the last call.
+// look is called when the loop has used up its iterations, and grants it more.
 func (l *Loop) look() {
-	if l.step != step {
+	if l.step != step { // the loop blocked by itself since the last call, so it needs no forced sleep
 		l.busy = max(0, l.busy-1)
 	} else if l.busy++; l.busy <= busyPauses {
 		time.Sleep(pause)

@@ -16,13 +16,13 @@ type (
 	WaitGroup = sync.WaitGroup
 )
 
-// A Mutex is a sync.Mutex.
+// A Mutex wraps a sync.Mutex. It may preempt the caller at each operation, and records where it was locked.
 type Mutex struct {
 	mu   sync.Mutex
 	held sched.Held
 }
 
-// Lock is sync.Mutex.Lock.
+// Lock is sync.Mutex.Lock. Methods that call sched.CallerPC must not be inlined, as it reads their return address.
 //
 //go:noinline
 func (m *Mutex) Lock() {
@@ -50,7 +50,7 @@ func (m *Mutex) Unlock() {
 	sched.Point()
 }
 
-// A RWMutex is a sync.RWMutex.
+// A RWMutex wraps a sync.RWMutex. It may preempt the caller at each operation, and records where it was locked.
 type RWMutex struct {
 	mu      sync.RWMutex
 	held    sched.Held // where the writer acquired the lock
@@ -144,14 +144,14 @@ type Cond struct {
 // NewCond is sync.NewCond.
 func NewCond(l Locker) *Cond { return &Cond{L: l} }
 
-// Wait is sync.Cond.Wait. The race detector skips it: readers may set c.c.L at once, which is not the student's fault.
+// Wait is sync.Cond.Wait. It is hidden from the race detector, which would blame the student for a race on c.c.L.
 //
 //go:noinline
 //go:norace
 func (c *Cond) Wait() {
-	c.c.L = c.L
+	c.c.L = c.L // goroutines that hold a read lock may run this line concurrently
 	c.c.Wait()
-	// The standard Wait locked the mutex again. Attribute the lock to the student's call instead.
+	// c.c.Wait locked the mutex again. Record the student's call of Wait as the place where it was locked.
 	switch m := c.L.(type) {
 	case *Mutex:
 		m.held.Move(sched.CallerPC(unsafe.Pointer(&c)))

@@ -7,7 +7,8 @@ import (
 	"testing"
 )
 
-// This test compares the package with sync in the installed Go, to detect names that a new Go release adds.
+// This package must export all names and methods of the standard package sync. The test fails if a new Go release adds
+// any.
 func TestAllNamesOfSyncExist(t *testing.T) {
 	imp := importer.ForCompiler(token.NewFileSet(), "source", nil)
 	std, err := imp.Import("sync")
@@ -29,6 +30,7 @@ func TestAllNamesOfSyncExist(t *testing.T) {
 			t.Errorf("sync.%s is missing", name)
 			continue
 		}
+
 		if _, ok := want.(*types.TypeName); !ok {
 			continue
 		}
@@ -74,6 +76,7 @@ func TestCondWaitsForBroadcast(t *testing.T) {
 	mu.Unlock()
 	c.Broadcast()
 	<-seen
+
 	if !mu.TryLock() || mu.TryLock() {
 		t.Error("TryLock: want true, then false")
 	}
@@ -87,6 +90,7 @@ func TestRWMutexAllowsSeveralReaders(t *testing.T) {
 	if mu.TryLock() {
 		t.Error("a writer got in next to two readers")
 	}
+
 	l.Unlock()
 	mu.RUnlock()
 	if !mu.TryLock() || mu.TryRLock() {

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// note receives the annotations, unless it is nil.
+// note receives the annotations that a student's code adds to the timeline of a run. If it is nil, they are dropped.
 var note func(text, details string)
 
 // SetNote sets the function that receives annotations. Package guest calls it.
@@ -21,7 +21,7 @@ func mark(tag, desp, details string) { // reports an annotation with the text "t
 	note(desp, details)
 }
 
-// Annotate adds a note with the text "tag: desp" to the timeline, at the current time.
+// Annotate adds the note "tag: desp" to the timeline. tag is a subject such as "Server 1", and desp a description.
 func Annotate(tag, desp, details string) { mark(tag, desp, details) }
 
 // AnnotatePointColor is like Annotate. The color is ignored.
@@ -41,8 +41,8 @@ func AnnotateIntervalColor(tag string, start int64, desp, details, bgcolor strin
 	AnnotateInterval(tag, start, desp, details)
 }
 
-// AnnotateContinuous annotates the time from now until the next continuous annotation with this
-// tag.
+// AnnotateContinuous marks the start of a period, which lasts until the next continuous annotation
+// with the same tag.
 func AnnotateContinuous(tag, desp, details string) { mark(tag, desp, details) }
 
 // AnnotateContinuousColor is like AnnotateContinuous. The color is ignored.

@@ -18,14 +18,14 @@ func ServerName(gid Tgid, i int) string {
 	return "server-" + strconv.Itoa(int(gid)) + "-" + strconv.Itoa(i)
 }
 
-// Clnt calls servers by their names. Clerks use it.
+// Clnt lets a clerk (a client of the service) send RPCs to servers by name.
 type Clnt struct {
 	names []string
 	call  func(server int, method string, args interface{}, reply interface{}) bool
 }
 
-// OpenClnt returns a Clnt for the servers with these names. The Clnt sends each RPC through call, where server is an
-// index into names. Package guest calls OpenClnt.
+// OpenClnt returns a Clnt for the servers with these names. The Clnt passes each RPC to the function `call`, and
+// identifies the server by its index in names. Package guest calls OpenClnt.
 func OpenClnt(
 	names []string, call func(server int, method string, args interface{}, reply interface{}) bool,
 ) *Clnt {
@@ -42,13 +42,13 @@ func (c *Clnt) Call(server, method string, args interface{}, reply interface{}) 
 	panic("tester: there is no server named " + strconv.Quote(server) + ": call one of those that MakeClerk was given")
 }
 
-// TesterClnt exists only so that students' code compiles. Since 2026, the course runs servers as processes, which use
+// TesterClnt exists only so that students' code compiles. Since 2026, MIT's tester runs servers as processes, which use
 // this type to communicate with the tests.
 type TesterClnt struct{}
 
-// MaxRaftState exists only so that students' code compiles. In the course, server processes read it. Here, servers get
-// maxraftstate as an argument.
+// MaxRaftState exists only so that students' code compiles. With MIT's tester, server processes read it. Here, servers
+// get maxraftstate as an argument.
 var MaxRaftState = -1
 
-// UseRaftStateMachine exists only so that students' code compiles. In the course, it selects another Raft for rsm.
+// UseRaftStateMachine exists only so that students' code compiles. In MIT's tester, it selects the Raft that rsm uses.
 var UseRaftStateMachine bool

@@ -1,8 +1,8 @@
-// Package tester contains the part of the course's test framework that servers use: the Persister,
+// Package tester contains the part of MIT's test framework that servers use: the Persister,
 // annotations on the timeline, and the Clnt of clerks.
 //
 // The tests themselves are in the grader, where servers can't reach them.
 //
-// annotate.go implements the course's annotation functions, with which students add notes to the timeline of a run. As
-// in the course, desp is a short description, and tag names its subject, such as "Server 1".
+// annotate.go implements MIT's annotation functions, with which students add notes to the timeline of a run. As
+// in MIT's tester, desp is a short description, and tag names its subject, such as "Server 1".
 package tester

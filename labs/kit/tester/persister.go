@@ -14,8 +14,8 @@ type Persister struct {
 // MakePersister returns an empty Persister.
 func MakePersister() *Persister { return &Persister{} }
 
-// OpenPersister returns a Persister that contains state and snapshot, without copying them. The Persister calls save
-// before each change. save must not retain its arguments.
+// OpenPersister returns a Persister that contains state and snapshot, without copying them. Before each change, the
+// Persister passes the new contents to the callback `save`, which must not retain them.
 func OpenPersister(state, snapshot []byte, save func(state, snapshot []byte)) *Persister {
 	return &Persister{state: state, snapshot: snapshot, save: save}
 }
@@ -65,7 +65,7 @@ func (ps *Persister) Copy() *Persister {
 	return &Persister{state: clone(ps.state), snapshot: clone(ps.snapshot)}
 }
 
-// Checkpoint is the same as Copy, which the course renamed in 2026.
+// Checkpoint is the same as Copy. MIT's tester uses this name since 2026.
 func (ps *Persister) Checkpoint() *Persister { return ps.Copy() }
 
 func clone(b []byte) []byte {

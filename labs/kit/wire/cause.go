@@ -2,8 +2,8 @@ package wire
 
 import "strings"
 
-// Cause encodes why a program was stopped as one line: Cause("nil-result", "Make") is "@nil-result\tMake". The grader
-// turns the line into a message later, so that traces do not depend on the wording of messages.
+// Cause encodes the reason for stopping a server as one line: Cause("nil-result", "Make") is "@nil-result\tMake". The
+// grader turns the line into a message later, so that traces do not depend on the wording of messages.
 func Cause(code string, values ...string) string {
 	s := "@" + code
 	for _, v := range values {

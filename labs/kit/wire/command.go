@@ -36,7 +36,7 @@ func ParseCommand(b []byte) (interface{}, error) {
 		return string(b[1:]), nil
 	case 'i':
 		u, n := binary.Uvarint(b[1:])
-		if n <= 0 || n != len(b)-1 || (n > 1 && b[n] == 0) { // a final 0 would be a second encoding of the int
+		if n <= 0 || n != len(b)-1 || (n > 1 && b[n] == 0) { // only the shortest varint is valid
 			return nil, ErrCommand
 		}
 		i := int64(u>>1) ^ -int64(u&1)

@@ -10,8 +10,8 @@ type ServerConfig struct {
 	// means never.
 	MaxRaftState int
 
-	// Component names one of the student's packages, such as "rsm", to test without the service that builds on it. If
-	// it is empty, the whole server runs.
+	// Component names one of the student's packages, such as "rsm", to test alone, without the service on top of it. If
+	// Component is empty, the whole server runs.
 	Component string
 
 	// GroupSize divides the servers into Raft groups of this size. If it is 0, all servers form one group.

@@ -38,7 +38,7 @@ type Replay struct {
 	Choices [][]uint16
 }
 
-// These are the names of the FxNote frames in which a recorded server reports its execution.
+// While a run is recorded for the debugger, servers send FxNote frames with these names.
 const (
 	NoteRandom  = "raftlab random"  // one element of Replay.Random, in 8 bytes
 	NoteTurns   = "raftlab turns"   // this step's Replay.Turns, in 2 bytes each

@@ -6,10 +6,10 @@ import (
 	"errors"
 )
 
-// Digest represents the state of a service that has applied all commands up to Index. The kit
-// uses it as the content of snapshots, so that the grader can check whether a snapshot is
-// correct. Sum is the 64-bit FNV-1a hash of the commands in order, each as its length (uvarint)
-// and its encoding.
+// Digest represents the state of a service that has applied all commands up to Index. The kit uses it
+// as the content of snapshots, so that the grader can check whether a snapshot is correct. Sum is the
+// 64-bit FNV-1a hash of the encoded commands in order. Each command is preceded by its length, as a
+// uvarint.
 type Digest struct {
 	Index uint64
 	Sum   uint64
@@ -49,7 +49,7 @@ func (d Digest) Append(b []byte) []byte {
 	return append(b, s[:]...)
 }
 
-// ErrDigest is returned for bytes that are not a snapshot of the kit.
+// ErrDigest is returned for bytes that are not an encoded Digest.
 var ErrDigest = errors.New("wire: not a snapshot of the kit: want \"RLS1\", a uvarint and 8 bytes")
 
 // ParseDigest returns the digest in a snapshot.
@@ -65,7 +65,7 @@ func ParseDigest(b []byte) (Digest, error) {
 	return Digest{Index: i, Sum: binary.LittleEndian.Uint64(b[n:])}, nil
 }
 
-// FindDigest returns the first digest in a snapshot to which Raft may have added its own data.
+// FindDigest is like ParseDigest, but allows other data around the digest. Some Rafts add their own data to a snapshot.
 func FindDigest(b []byte) (Digest, bool) {
 	at := bytes.Index(b, []byte(digestMagic))
 	if at < 0 {

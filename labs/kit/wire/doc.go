@@ -31,7 +31,7 @@
 // called, which depends on the course year. If B is 1, the test is over, and there is no response.
 //
 // [EvCounters] updates the counters that nodes share, and then delivers another event. X holds the counters' values. Y
-// is the encoded frame of the other event, or empty for a tick.
+// is the encoded frame of the other event. Y is empty if only time passes, which needs no frame.
 //
 // # Fields of effects
 //

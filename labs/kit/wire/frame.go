@@ -5,10 +5,10 @@ import (
 	"errors"
 )
 
-// Events are the kinds of frames that the host sends to a server. The package comment has more on their fields.
+// Events are the kinds of Frame that the host (the grader) sends to a server. A, B, X, Y and Name are fields of Frame.
 //
-// A call is an RPC between nodes. A request comes from the test, and the server answers it with an FxRespond.
-// In both cases, the field A holds the ID. If only time passes (a tick), there is no frame.
+// Below, a call is an RPC between nodes. A request comes from the test, and the server answers it with an FxRespond.
+// The field A holds the ID of the call or request. The package comment describes the remaining fields.
 const (
 	EvBoot       byte = iota + 1 // starts a server or client with the saved Raft state X and the snapshot Y
 	EvCall                       // delivers a call of the method Name from node B, with the arguments X
@@ -22,24 +22,24 @@ const (
 	EvTypes                      // asks for an FxTypes, which the server sends as soon as Make returns
 	EvInvoke                     // requests the client operation Name, such as "put", with the arguments B and X
 	EvState                      // asks for an FxState
-	EvKill                       // requests the server's Kill, if the course year's tests call it
+	EvKill                       // requests a call of the server's Kill, if MIT's tests of this course year call it
 	EvBeginHolds                 // allows the kit to pause random goroutines for up to several seconds
 	EvEndHolds                   // resumes all paused goroutines, and prevents further pauses
 	EvCounters                   // sets the shared counters to X, and then delivers the event encoded in Y
 )
 
-// NoteCounters is the Name of the FxNote that reports the values of the shared counters: integers in the student's
-// package variables, such as the next clerk ID. Clients always share them. Flag is set if servers do too.
+// NoteCounters is the Name of the FxNote that reports the shared counters: integers in the student's package variables,
+// such as the next clerk ID. Clients always share the counters. The frame's Flag is set if servers share them too.
 const NoteCounters = "grade shares counters"
 
 // NoteHold is the Name of the FxNote that reports a paused goroutine. X holds the maximum duration of the pause and
 // the innermost lines of the goroutine's stack, as in "1.5s raft/raft.go:42 raft/raft.go:17".
 const NoteHold = "grade holds a goroutine"
 
-// Effects are the kinds of frames that a server sends to the host. The package comment has more on their fields.
+// Effects are the kinds of Frame that a server sends to the host (the grader). A, B, X, Y and Name are fields of Frame.
 const (
-	FxCall          byte = iota + 1 // sends the call A of the method Name to node B, with the arguments X
-	FxReply                         // answers node B's call A of the method Name with the reply X
+	FxCall          byte = iota + 1 // calls the method Name on node B with the arguments X; A is the call's ID
+	FxReply                         // sends the reply X to node B; A is the call's ID, and Name is its method
 	FxSave                          // writes the Raft state X and the snapshot Y to disk
 	FxApply                         // reports that the service received the command X for index A
 	FxApplySnapshot                 // reports that the service received the snapshot X, up to index A and term B
@@ -86,8 +86,8 @@ func (f *Frame) Append(b []byte) []byte {
 	return append(b, f.Y...)
 }
 
-// Parse decodes b into f. X and Y share memory with b. intern returns the string for the bytes of
-// Name, so that Parse does not allocate the same names repeatedly.
+// Parse decodes b into f. f.X and f.Y share memory with b. The callback `intern` converts the bytes of f.Name to a
+// string. It can return a cached string, to avoid an allocation.
 func (f *Frame) Parse(b []byte, intern func([]byte) string) error {
 	if len(b) < 2 {
 		return ErrFrame
@@ -104,7 +104,7 @@ func (f *Frame) Parse(b []byte, intern func([]byte) string) error {
 	return nil
 }
 
-// reader reads numbers and byte strings from b. It sets bad after an error.
+// reader reads numbers and byte strings from b. After an error, its field `bad` is true.
 type reader struct {
 	b   []byte
 	bad bool

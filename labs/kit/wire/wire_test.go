@@ -22,6 +22,7 @@ func TestFrameRoundTrip(t *testing.T) {
 			t.Errorf("want %+v, got %+v", f, g)
 		}
 
+		// Every truncated encoding must be rejected.
 		for i := range b {
 			if err := g.Parse(b[:i], func(n []byte) string { return "" }); err == nil {
 				t.Errorf("%+v: its first %d of %d bytes parse as a frame", f, i, len(b))
@@ -107,6 +108,8 @@ func FuzzDigest(f *testing.F) {
 	})
 }
 
+// FindDigest must find a digest between arbitrary other bytes, and must reject a digest that lacks its last byte. If
+// the preceding bytes contain digestMagic, any result is allowed.
 func FuzzFindDigest(f *testing.F) {
 	f.Add([]byte("header"), uint64(300), []byte("rest"))
 	f.Add([]byte("RLS1\x80"), uint64(1), []byte{})

@@ -9,23 +9,23 @@ import (
 	"github.com/raftlab/raftlab/raft"
 )
 
-// Experiment describes one curve of Figure 16.
+// Experiment holds the settings for one curve in Figure 16 of the Raft paper.
 type Experiment struct {
 	Min, Max time.Duration // the range of election timeouts
 	Network  Network
 	// Down is the number of crashed servers, including the leader. Behind is the
 	// number of running servers whose log is too short to win an election.
 	Down, Behind int
-	// Limit ends a trial that may never finish, for example because timeouts are
-	// shorter than a broadcast. 0 means no limit.
+	// Limit is the longest time to wait for a new leader, or 0 for no limit. Without a limit, a trial may never end,
+	// for example if the election timeouts are shorter than a round trip.
 	Limit time.Duration
 }
 
 // Network gives the range of delays for requests and replies.
 type Network struct{ Request, Answer [2]time.Duration }
 
-// Broadcast is the network of Figure 16. The paper gives only its broadcast time, about 15 ms, and not the shares of
-// requests and replies. We assume that replies take most of it, because voters write to disk first.
+// Broadcast is the network of Figure 16. The paper gives only the broadcast time: a round trip to all servers takes
+// about 15 ms. We assume that replies take most of that time, because voters write to disk before they reply.
 var Broadcast = Network{
 	Request: [2]time.Duration{1 * time.Millisecond, 3 * time.Millisecond},
 	Answer:  [2]time.Duration{5 * time.Millisecond, 12 * time.Millisecond},
@@ -33,8 +33,8 @@ var Broadcast = Network{
 
 const (
 	servers = 5
-	// timerLate is the maximum delay of a timer. Without it, servers with equal
-	// timeouts would split the vote forever.
+	// Each timer fires late by a random duration of up to timerLate. With exact timers, servers with equal timeouts
+	// would split the vote forever.
 	timerLate = time.Millisecond / 2
 )
 
@@ -44,7 +44,8 @@ type flight struct {
 	m  raft.Message
 }
 
-// Run crashes the leader and returns how long the cluster has none, at most Limit.
+// Run simulates one crash of the leader. It returns the time until a new leader is elected, but at most e.Limit if
+// that is set.
 func (e Experiment) Run(r *rand.Rand) time.Duration {
 	uniform := func(lo, hi time.Duration) time.Duration { return lo + time.Duration(r.Int64N(int64(hi-lo)+1)) }
 	heartbeat := e.Min / 2
@@ -54,10 +55,10 @@ func (e Experiment) Run(r *rand.Rand) time.Duration {
 		members.Voters = append(members.Voters, raft.ID(i+1))
 	}
 
-	// Server 1 is the leader of term 1. It crashes after a heartbeat that all servers
-	// receive, and before the next one.
+	// Server 1 is the leader of term 1. It sends a heartbeat at time 0, and crashes before the next heartbeat. Crashed
+	// servers are not simulated, so their elements of nodes stay nil.
 	var nodes [servers]*raft.Server
-	var deadline, wake [servers]time.Duration
+	var deadline, wake [servers]time.Duration // when each server's timer is due, and when it really fires
 	var flying []flight
 	for i := e.Down; i < servers; i++ {
 		disk := raft.Disk{State: raft.State{Term: 1, Vote: 1}, Entries: []raft.Entry{{Index: 1, Term: 1}}}
@@ -69,7 +70,7 @@ func (e Experiment) Run(r *rand.Rand) time.Duration {
 			ElectionTimeoutMin: e.Min, ElectionTimeoutMax: e.Max,
 			Off: raft.Features{PreVote: true, CheckQuorum: true, Stickiness: true, NoOp: true},
 		}
-		cfg.Unsafe.RandomTimeouts = e.Min == e.Max
+		cfg.Unsafe.RandomTimeouts = e.Min == e.Max // true turns random timeouts off
 		var err error
 		if nodes[i], err = raft.New(cfg, disk, 0); err != nil {
 			panic(err)
@@ -80,7 +81,7 @@ func (e Experiment) Run(r *rand.Rand) time.Duration {
 
 	crash := uniform(0, heartbeat)
 	for {
-		// Find the next message or timer.
+		// Find the next event. It is the timer of nodes[node] or, if node stays -1, the arrival of flying[next].
 		next, node := 0, -1
 		for i := range flying {
 			if flying[i].at < flying[next].at {
