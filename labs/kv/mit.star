@@ -3,8 +3,8 @@
 # MIT's time limit for a whole test.
 TEST_LIMIT = 120 * s
 
-# Time limits for one operation, without and with faults. MIT has none, but they let a report name the operation that
-# hangs, and end the run sooner. With faults, a clerk that retries slowly can be unlucky several times in a row.
+# Time limits for one operation, without and with faults. MIT's tests have no such limits. Ours let a report name the
+# operation that hangs. The second limit is higher, because a slow clerk may lose several retries in a row.
 CALM_LIMIT = 20 * s
 FAULTY_LIMIT = 60 * s
 
@@ -12,12 +12,12 @@ def wait_for_boot(c):
     """Waits for the servers to start. An earlier request would be lost, which can't happen in MIT's tests."""
     c.sleep(50 * ms)
 
-def new_contest(keys, within): # within is the time limit for each operation.
-    """Returns the shared state of clients that race to Put these keys. Its field results counts the Puts by result."""
+def new_contest(keys, within): # `within` is the time limit for each operation.
+    """Returns a contest: the shared state of clients that race to Put these keys. It counts the Puts by result."""
     return struct(keys = keys, within = within, results = {"OK": 0, "ErrMaybe": 0, "ErrVersion": 0})
 
 def new_contestant(client):
-    """Returns one client's state in a contest. Its field versions maps each key to the last version read."""
+    """Returns the state of one client in a race of Puts: the last version that the client read of each key."""
     return struct(client = client, versions = {})
 
 def compete(c, contest, contestant, attempts):
@@ -45,9 +45,9 @@ def read_written(c, client, key, within):
     return got
 
 def check_version(c, contest, version, exact):
-    """Checks that a contest's only key has one version per successful Put. Unless exact, ErrMaybe may be a success."""
+    """Checks that a key's version equals the number of successful Puts. The contest must have only this key."""
     ok, maybe = contest.results["OK"], contest.results["ErrMaybe"]
-    most = ok if exact else ok + maybe
+    most = ok if exact else ok + maybe # A Put that returned ErrMaybe may have succeeded.
     c.expect(ok <= version and version <= most, "Linearizability",
         text("the key's version doesn't match the number of successful Puts", "键的版本与成功的 Put 的次数不符"),
         expected = text("each Put that raises the version returns OK, or ErrMaybe after a fault", "每个提高版本的 Put 都返回 OK，发生故障后也可以返回 ErrMaybe"),

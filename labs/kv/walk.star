@@ -10,11 +10,11 @@ def others(servers, *without):
     return [i for i in servers if i not in without]
 
 def request(client, kind, key):
-    """Describes an operation that will stay unanswered for a while. A write needs a key that doesn't exist yet."""
+    """Describes an operation whose reply the test will withhold. For a write, the key must not exist yet."""
     return struct(client = client, kind = kind, key = key)
 
 def send(c, r):
-    """Starts request r without waiting. The client's next operation waits for r, and its time limit covers both."""
+    """Starts request r in the background. The client's next operation first waits for r to finish."""
     value = "<%s>" % r.key
     if r.kind == "get":
         c.get(r.client, r.key, wait = False)
@@ -43,14 +43,14 @@ def lose_replies(c, requests, servers):
         c.append(0, r.key, "<later>") # A Put that is executed twice would overwrite this text.
 
 def retry(c, requests, first, servers):
-    """Lets the clients finish their requests and read the keys. For up to 3 s, they reach only the list first."""
+    """Lets the clients finish their requests and read the keys."""
     results = []
 
     def read(r):
-        results.append(c.get(r.client, r.key, within = 23 * s))
+        results.append(c.get(r.client, r.key, within = 23 * s)) # those 3 s, plus the usual limit of 20 s
 
     for r in requests:
-        c.reach(r.client, first)
+        c.reach(r.client, first) # For up to 3 s, the clients reach only these servers.
     reads = [c.spawn(read, r) for r in requests]
     c.wait_until(lambda: len(results) == len(requests), within = 3 * s)
     for r in requests:
@@ -71,9 +71,9 @@ def kinds_of_mit(c):
     return ["put", "put", "get"] if c.versions else ["append", "put", "get"]
 
 def random_walk(c, kinds, snapshots = False):
-    """In each round, a server (heir) misses requests whose replies are lost. Then it leads, and gets the retries.
+    """In each round, the server `heir` misses requests whose replies are lost. Then it leads, and gets the retries.
 
-    Client 0 keeps working. Client 1 calls servers that are cut off. Each other client sends one of the kinds.
+    Client 0 keeps working. Client 1 calls servers that are cut off. Each other client sends an operation from `kinds`.
     """
     servers = range(c.servers)
     keys = ["all"]
@@ -84,7 +84,7 @@ def random_walk(c, kinds, snapshots = False):
     c.isolate(heir)
     stranded = [] # client 1's unanswered request from the previous round
 
-    # Without snapshots, a restart only replays the log, so a long wait before the retries replaces two restart rounds.
+    # Without snapshots, a restart only replays the log. So test fewer restarts, and a long wait before the retries.
     rounds = ["no restart", "restart after"] + (["restart before", "restart both"] if snapshots else ["long wait"])
     for n, event in enumerate(c.shuffle(rounds)):
         requests = [
@@ -96,7 +96,7 @@ def random_walk(c, kinds, snapshots = False):
         if snapshots:
             force_snapshot(c, "filler")
 
-        # Only heir and witness stay connected, so heir has to catch up before the next write can commit.
+        # Only `heir` and `witness` stay connected, so `heir` has to catch up before the next write can commit.
         behind, witness = c.shuffle(others(servers, heir))
         if event == "restart before":
             c.restart(heir)
@@ -108,7 +108,7 @@ def random_walk(c, kinds, snapshots = False):
         if event == "long wait":
             c.sleep(8 * s)
 
-        # With witness cut off, only heir has a log that can win. Client 1 sends witness a request that can't commit.
+        # Cut off `witness`, so that only `heir` can win an election. Client 1's request to `witness` can't commit.
         c.rejoin(behind)
         c.isolate(witness)
         silence(c, requests)
@@ -128,8 +128,8 @@ def random_walk(c, kinds, snapshots = False):
     retry(c, stranded, servers, servers)
 
 def many_clerks(c, most):
-    """Creates up to most clerks, which write once each. If two get the same ID, a write is mistaken for a retry."""
-    c.quiet()
+    """Creates up to `most` clerks, which write once each. If two get the same ID, a write is mistaken for a retry."""
+    c.quiet() # End all faults and goroutine pauses.
     each, end = c.rand(most // 2, most) // c.clients, c.now + 10 * s
 
     def visit(client):

@@ -10,7 +10,7 @@ FIRST, SECOND = "printerqueue", "scannerqueue"
 GUARDED = "l0"
 
 def take_turns(c, turns, within):
-    """Lets each client take the lock repeatedly, for 2 s or this many turns. within is each operation's time limit."""
+    """Lets each client take the lock repeatedly, for 2 s or this many turns. `within` limits each operation's time."""
     wait_for_boot(c)
     end = c.now + 2 * s
     lock = FIRST if c.year >= 2026 else "l"
@@ -34,7 +34,7 @@ def take_turns(c, turns, within):
         thread.join()
 
 def use_guarded_key(c, client, within):
-    """Stores the holder's ID in the guarded key for 10 ms, through the same clerk that its lock uses."""
+    """Stores the lock holder's ID in the guarded key for 10 ms. The Puts use the same clerk as the lock."""
     got = read_written(c, client, GUARDED, within)
     c.expect(got.value == "", "Lost Update",
         text("the lock's last holder has emptied the key %s, but the next one finds a value", "锁的上一个持有者已清空键 %s，下一个持有者却读到了值", GUARDED),

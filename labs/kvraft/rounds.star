@@ -10,9 +10,9 @@ MAX_STATE = 1000 # maxraftstate in the tests with snapshots, in bytes
 MAX_LOG = 8 * MAX_STATE # MIT's limit for the saved Raft state, without the snapshot
 
 def rounds(c, burst, lossy = False, partitions = False, crash = False, snapshots = False, random_keys = False):
-    """Runs the scenario of the code's course year. burst counts a client's operations (or Put/Get pairs) per burst.
+    """Runs the three rounds. `burst` is the number of a client's operations (or Put/Get pairs) in each burst.
 
-    The last client only checks results, and keeps its clerk. lossy and snapshots must match the test's declaration.
+    The last client only checks results. `lossy` and `snapshots` must agree with the test's `net` and `max_state`.
     """
     plan = struct(
         burst = burst,
@@ -24,17 +24,17 @@ def rounds(c, burst, lossy = False, partitions = False, crash = False, snapshots
         workers = range(c.clients - 1),
         checker = c.clients - 1,
         within = FAULTY_LIMIT if lossy or partitions else CALM_LIMIT,
-        lead = 50 * ms if lossy else 4 * ms, # A burst starts up to this long before its fault: about two operations.
+        lead = 50 * ms if lossy else 4 * ms, # how long before a fault its burst may start: about two operations
     )
     wait_for_boot(c)
-    if c.versions:
+    if c.versions: # Keys have versions since the course year 2025.
         rounds_since_2025(c, plan)
     else:
         rounds_until_2024(c, plan)
 
 def rounds_since_2025(c, plan):
-    """Lets the clerks race with versioned Puts. Partitions begin as they finish, and the restarts come after that."""
-    # MIT's test picks from 100 keys. With our few operations, two clerks would then rarely use the same key.
+    """Lets the clerks race with versioned Puts. Partitions begin during the last Puts, and restarts follow."""
+    # Use one key per clerk instead of MIT's 100 keys. Otherwise, our few operations would rarely hit the same key.
     keys = ["k%d" % i for i in plan.workers] if plan.random_keys else ["k"]
     contest = new_contest(keys, plan.within)
     first_term = c.spawn(term_of_first_leader, c)
@@ -82,7 +82,7 @@ def rounds_until_2024(c, plan):
         writers = [struct(client = i, round = round, written = []) for i in plan.workers]
         join([c.spawn(first_burst, c, plan, w) for w in writers])
 
-        # times lists the start of each partition, followed by the time at which the clerks stop.
+        # The list `times` has the start of each partition, followed by the time at which the clerks stop.
         times = [c.now + plan.lead]
         if plan.partitions:
             for _ in range(2 if plan.crash else 3):
@@ -104,7 +104,7 @@ def rounds_until_2024(c, plan):
         check_disks(c, plan)
 
 def first_burst(c, plan, writer):
-    """Runs a round's first burst, on an emptied key unless keys are shared. It always appends, for the final check."""
+    """Runs a round's first burst. The burst always includes an Append, so that the final check has a text to find."""
     key = str(writer.client)
     if not plan.random_keys:
         c.put(writer.client, key, "", within = plan.within)
@@ -153,7 +153,7 @@ def term_of_first_leader(c):
     return newest_term(c)
 
 def split(c):
-    """Puts each server on a random side. Clients still reach all of them."""
+    """Splits the servers into two random partitions. Clients still reach all servers."""
     side = [i for i in range(c.servers) if c.chance(0.5)]
     c.partition(side, others(c, side))
 
@@ -177,7 +177,7 @@ def check_disks(c, plan):
     else:
         c.short_log(MAX_LOG) # Without a maxraftstate, this checks that no server took a snapshot.
 
-def wait_for_snapshots(c, limit): # In the simulation, more operations fit between two timer ticks than in real time.
+def wait_for_snapshots(c, limit):
     """Waits up to 200 ms for the logs to shrink to limit bytes, because some servers check the size on a timer."""
     c.wait_until(lambda: max([c.state_size(i) for i in range(c.servers)]) <= limit, within = 200 * ms)
 

@@ -1,4 +1,4 @@
-# Helpers for the mirrored MIT tests that don't use rounds.star. They work with and without versioned keys.
+# Helpers that write and read one key at a time. They work with versioned keys (c.versions, since 2025) and without.
 
 load("kv/mit.star", "CALM_LIMIT")
 load("rounds.star", "newest_term")

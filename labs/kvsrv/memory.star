@@ -1,12 +1,12 @@
 # This file measures how much memory the server keeps for each clerk that has written.
 #
-# MIT's test uses so many clerks that one-time allocations and fixed-size caches don't matter. We begin with a few,
-# which is enough for most servers. While the average is too high, we double the total and measure again.
+# MIT's test uses so many clerks that one-time allocations and fixed-size caches don't matter. We begin with 128 clerks,
+# which is enough for most servers. While the memory per clerk is too high, we double the clerks and measure again.
 
 load("kv/mit.star", "TEST_LIMIT")
 load("work.star", "check_put")
 
-# New clerks per measurement. More would make a failure slow to view, as that reads all variables after each event.
+# The number of new clerks in each measurement. With more clerks, the replay of a failure would be slow to open.
 BATCHES = [128, 128, 256]
 VALUE = "v" * 1000
 
@@ -15,7 +15,7 @@ DELAY = 250 * us
 fixed_delay = link(min = DELAY, max = DELAY)
 
 def check_memory(c):
-    course_clerks, limit = (20000, 10) if c.year >= 2026 else (100000, 200) # MIT's number of clerks, and bytes per clerk
+    course_clerks, limit = (20000, 10) if c.year >= 2026 else (100000, 200) # MIT's clerks, and bytes per clerk
     check_put(c, "k", VALUE, 0, "OK")
 
     first = 1

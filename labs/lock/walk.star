@@ -4,7 +4,7 @@
 steady = link(min = 4*ms, max = 4*ms)
 
 def turns(c, client, lock, n, hold, log):
-    """Acquires a lock n times, each for the duration hold. Appends "acquired" and "released" to the list log."""
+    """Acquires a lock n times, each for the duration `hold`. Appends "acquired" and "released" to the list `log`."""
     for _ in range(n):
         c.acquire(client, lock, within = 40 * s)
         log.append("acquired")
@@ -13,11 +13,11 @@ def turns(c, client, lock, n, hold, log):
         log.append("released")
 
 def random_walk(c, requests, outage):
-    """Drops a client's requests or replies from its k-th request on, for each k up to requests.
+    """Drops the requests or replies of one client, the victim, from its k-th request on, for each k up to `requests`.
 
-    Meanwhile, a rival wants the lock. The network heals when the rival gets it, or after the duration outage.
+    Meanwhile, a rival wants the lock. The network heals when the rival gets the lock, or after the duration `outage`.
     """
-    # The rounds below wait for the victim's RPCs, so first catch a lock that sends none.
+    # The rounds below wait for the victim's RPCs. First let both clients compete, to catch a lock that sends no RPCs.
     for t in [c.spawn(turns, c, i, "l", 1, 100 * ms, []) for i in [0, 1]]:
         t.join()
 
@@ -27,7 +27,7 @@ def random_walk(c, requests, outage):
         lock = c.pick(["l", "l%d" % n])
         victim_log, rival_log = [], []
         before = c.client_rpcs(victim)
-        threads = [c.spawn(turns, c, victim, lock, 2, 100 * ms, victim_log)]
+        threads = [c.spawn(turns, c, victim, lock, 2, 100 * ms, victim_log)] # Two turns add four items to the log.
         c.wait_until(lambda: c.client_rpcs(victim) > before + k or len(victim_log) == 4, every = 1 * ms)
         for i in range(c.servers):
             if lost == "request":

@@ -1,11 +1,11 @@
-# Helpers for targeted faults. The next heartbeat repairs most mistakes, so each scenario steers a server into a risky
-# state and injects a fault at once. If a server never gets there, the scenario finds less, but doesn't fail.
+# Helpers for precisely timed faults. The next heartbeat repairs most mistakes, so each scenario steers a server into a
+# risky state, and injects a fault immediately. If the server never reaches that state, the test simply goes on.
 
 load("work.star", "others")
 
-lost = link(loss = 1.0)
+lost = link(loss = 1.0) # a network that loses every message
 
-def next_scene(c, commit = True):
+def next_scene(c, commit = True): # With commit = True, all servers must also apply a new command.
     """Ends all faults, and waits for a leader. Returns all servers, with the leader first."""
     c.calm()
     c.wait_leader(within = 20 * s)
@@ -21,7 +21,7 @@ def hide(c, servers):
     c.block(range(c.servers), servers)
 
 def wait_send(c, server, within = 150 * ms):
-    """Waits until the server sends a request or a reply. server can also be a list, of which any one may send."""
+    """Waits until the server sends a request or a reply. Given a list of servers, it waits for any one of them."""
     sent = c.bytes(server)
     c.wait_until(lambda: c.bytes(server) > sent, within = within, every = 2 * ms)
 
@@ -38,7 +38,7 @@ def propose(c, leader):
     return r.index if r != None and r.leader else 0
 
 def offer(c, leader, follower):
-    """Like propose, but also waits until the follower sends a reply."""
+    """Starts a new command, waits until the follower sends a reply, and returns the command's index or 0."""
     index = propose(c, leader)
     wait_send(c, follower)
     return index
@@ -56,13 +56,13 @@ def elect(c, server, within = 8 * s):
     return c.wait_until(lambda: c.leader(among = [server]) == server, within = within)
 
 def go_on_alone(c, majority):
-    """Makes this majority commit a command without the other servers. That exposes committed entries that it lacks."""
+    """Makes this majority commit a command without the other servers, which exposes any lost committed entry."""
     c.calm(majority)
     c.wait_leader(within = 20 * s)
     c.commit(servers = len(majority), within = 20 * s)
 
-def strike(c, risk, restart): # risk comes from c.wait_risk. With restart, the affected servers crash first.
-    """Tries to lose the entry at risk: lets it commit, and then continues with a majority that lacks it."""
+def strike(c, risk, restart): # With restart = True, the affected servers crash first.
+    """Tries to lose the entry at risk.index: lets it commit, and continues with a majority from risk.without."""
     leader = c.leader()
     majority = sorted(risk.without, key = lambda i: (i != risk.server, i == leader))[:c.majority]
     if restart:
@@ -73,8 +73,8 @@ def strike(c, risk, restart): # risk comes from c.wait_risk. With restart, the a
         c.wait_until(lambda: c.last_applied() >= risk.index, within = 500 * ms)
     go_on_alone(c, majority or list(range(c.servers)))
 
-def late_copies(c, l, f, third, disturb = None): # l leads, f follows, and disturb runs before the copies arrive.
-    """Lets f acknowledge entries, and sends it copies of older requests before it learns of the commit."""
+def late_copies(c, l, f, third, disturb = None): # l is the leader. f and third are the followers.
+    """Lets f acknowledge new entries. Before f learns that they are committed, it gets copies of older requests."""
     hide(c, third)
     if c.chance(0.7):
         c.block(f, l)
@@ -85,17 +85,17 @@ def late_copies(c, l, f, third, disturb = None): # l leads, f follows, and distu
     c.block(l, f)
     c.unblock(f, l)
     wait_index(c, l, index)
-    if disturb:
+    if disturb: # The caller can inject another fault before the copies arrive.
         disturb()
-    for back in range(c.pick([1, 3]), 12):
+    for back in range(c.pick([1, 3]), 12): # back = 0 would be the latest request.
         c.repeat([third, l], f, back)
-        if c.wait_risk(1 * ms):
+        if c.wait_risk(1 * ms): # Stop as soon as a mistake puts an entry at risk.
             break
     c.sleep(15 * ms)
     go_on_alone(c, [f, third])
 
-def under_load(c, f, rounds, disturb, restart): # f is part of the majority. disturb runs in each round.
-    """Replicates to a bare majority with reordering. At the first risk, or at the end, checks for lost entries."""
+def under_load(c, f, rounds, disturb, restart): # Each round starts one command, and calls disturb().
+    """Replicates to a bare majority that includes server f, with reordering. Then checks that no entry was lost."""
     l = c.wait_leader(within = 20 * s)
     behind = others(c, l, f)[:c.servers // 2]
     hide(c, behind)
@@ -103,7 +103,7 @@ def under_load(c, f, rounds, disturb, restart): # f is part of the majority. dis
     for _ in range(rounds):
         propose(c, c.leader(otherwise = l))
         disturb()
-        risk = c.wait_risk(c.rand(1, 60) * ms)
+        risk = c.wait_risk(c.rand(1, 60) * ms) # None, unless a server's mistake puts an entry at risk
         if risk:
             strike(c, risk, restart)
             return
@@ -112,7 +112,7 @@ def under_load(c, f, rounds, disturb, restart): # f is part of the majority. dis
     go_on_alone(c, behind + [f])
 
 def out_of_turn(c, role, elections, snapshots):
-    """Lets a server miss elections and commits. Then, in the given role, it gets some missed requests in any order."""
+    """Lets server x miss elections and commits. Then x, in the given role, gets missed requests in any order."""
     x, f, third = next_scene(c)
     hide(c, x)
     for _ in range(c.pick([0, 2, 5, 5])):
@@ -129,14 +129,14 @@ def out_of_turn(c, role, elections, snapshots):
         wait_index(c, new, propose(c, new))
     if snapshots:
         c.snapshot(new, back = c.rand(0, 1))
-    c.sleep(130 * ms)
+    c.sleep(130 * ms) # Wait for a heartbeat.
     if role != "leader":
         c.restart(x)
-        c.sleep(15 * ms)
+        c.sleep(15 * ms) # Wait for x to boot.
     if role == "candidate":
         wait_send(c, x, within = 2 * s)
     c.network(reliable)
-    for back in c.pick([[0], [0], [0] + c.shuffle(range(5))]):
+    for back in c.pick([[0], [0], [0] + c.shuffle(range(5))]): # 0 is the latest request, 1 the one before it.
         c.repeat(new, x, back)
         c.sleep(6 * ms)
     if c.chance(0.7):
@@ -155,12 +155,12 @@ def meet(c, x, snapshots):
     deliver = lambda: c.deliver(others(c, x), x, c.pick(["any", "call", "reply"]), newest = c.chance(0.5))
     events = c.rand(1, 3) * [start] + c.rand(2, 3) * [deliver]
 
-    # A real service doesn't read applyCh while it takes a snapshot.
+    # A real service doesn't read applyCh while it takes a snapshot, so the test stops reading too.
     snapshot = snapshots and c.chance(0.8)
     if snapshot:
         c.pause_apply(x)
         events.append(lambda: c.snapshot(x))
-    c.gather(x)
+    c.gather(x) # The following events reach x at the same instant.
     for event in c.shuffle(events):
         event()
     if snapshot:

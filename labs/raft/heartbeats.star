@@ -9,7 +9,7 @@ LONG_SILENCE = 250 * ms # longer than the usual time between two heartbeats
 TENURE = 2 * s # how long a leader must last: longer than the usual election timeouts
 
 def watch_leader(c, leader):
-    """Returns None if the leader lasts. Otherwise, it returns a description of its term for the report."""
+    """Returns None if the leader stays leader for TENURE. Otherwise, it returns a text that describes what happened."""
     term, began = c.term(leader), c.now
     rpcs, last_rpc, last_seen = c.rpcs(leader), c.now, c.now
 
@@ -28,7 +28,7 @@ def watch_leader(c, leader):
     return None
 
 def demand_lasting_leader(c, next_leader, message):
-    """Fails with the message unless one of TRIES leaders lasts. next_leader returns the leader to watch."""
+    """Fails with the message unless one of TRIES leaders lasts. The function next_leader picks each leader to watch."""
     last_term = None
     for _ in range(TRIES):
         last_term = watch_leader(c, next_leader())
@@ -71,8 +71,8 @@ def heartbeats_keep_leader(c):
     ))
 
 def replace_leader(c, old):
-    """Drops the old leader's messages until another server leads, and returns that server. No RPC stays blocked."""
-    c.network(lost, source = old)
+    """Drops the old leader's outgoing messages until another server leads, and returns the new leader."""
+    c.network(lost, source = old) # Unlike c.isolate, this leaves no RPC blocked for seconds.
     new = c.wait_leader(among = [i for i in range(c.servers) if i != old], within = 20 * s)
     c.network(reliable)
     return new

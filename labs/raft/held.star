@@ -13,7 +13,7 @@ def burst(c, commands): # Starts this many commands at the leader, with short ra
 def replace_leader(c):
     """Gives the leader commands that reach no follower, and lets a new leader take over."""
     old = c.wait_leader(within = 20 * s)
-    hide(c, old)
+    hide(c, old) # Hold back all messages to and from the old leader.
     for _ in range(c.rand(0, 4)):
         c.start(old, c.command(), wait = False)
     c.wait_leader(within = 20 * s)
@@ -29,12 +29,12 @@ def overtake(c):
 def held_rounds(c): # Runs five rounds with paused goroutines. After each, all committed entries must be applied.
     c.commit(servers = c.servers, within = 20 * s)
     for moves in c.shuffle([[], [], [overtake], [overtake, replace_leader], [replace_leader, replace_leader]]):
-        c.hold_goroutines()
+        c.hold_goroutines() # Start pausing random goroutines.
         burst(c, 2)
         for move in moves:
             move(c)
             burst(c, c.rand(0, 2))
         burst(c, 1)
         c.sleep(130 * ms) # Wait for a heartbeat to bring the commit index to the followers.
-        c.quiet()
+        c.quiet() # End the pauses, and wait until all committed entries are applied.
     c.commit(servers = c.servers, within = 20 * s)

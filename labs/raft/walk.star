@@ -1,4 +1,4 @@
-# Randomized tests. In each round, the seed picks a leader, its reachable followers, its commands and other faults.
+# Randomized tests. Each round picks a random leader, the followers that it reaches, its commands and other faults.
 # Progress is required only while a majority has no faults. The grader's usual safety checks find the other bugs.
 
 load("aim.star", "go_on_alone", "hide", "lost", "wait_index")
@@ -15,8 +15,8 @@ def connect(c, source, target, how):
         c.unblock(source, target)
 
 def draw_commands(c):
-    """Returns give(leader, count), which starts count commands. Some are equal, to catch a Raft that merges them."""
-    favorite, share = c.command(), c.pick([0.2, 0.3, 0.7])
+    """Returns a function give(leader, count) that starts commands. It repeats some, in case Raft merges equal ones."""
+    favorite, share = c.command(), c.pick([0.2, 0.3, 0.7]) # the repeated command, and its probability
     taken = {}
 
     def give(leader, count):
@@ -44,12 +44,12 @@ def surprise(c, x):
     deliver = lambda: c.deliver(c.pick(others(c, x)), x, c.pick(["any", "call", "reply"]), newest = c.chance(0.5))
     start = lambda: c.start(x, c.command(), wait = False)
     if c.chance(0.5):
-        c.gather(x)
+        c.gather(x) # The following events reach x at the same instant.
     for _ in range(c.rand(1, 3)):
         c.pick([repeat, repeat, deliver, deliver, start])()
     c.sleep(c.pick([1, 6]) * ms)
 
-def lead(c, leader, snapshots, give = None):
+def lead(c, leader, snapshots, give = None): # give is a function from draw_commands.
     """Starts commands at a leader that reaches nobody, a bare majority, or all. Returns the followers it reaches."""
     followers = others(c, leader)
     hear = followers[:c.pick([0, 1, 1, 1, 1, 2]) * (c.servers // 2)]
@@ -57,7 +57,7 @@ def lead(c, leader, snapshots, give = None):
         connect(c, leader, i, "arrive" if i in hear else c.pick(["vanish", "vanish", "wait"]))
         connect(c, i, leader, "arrive" if i in hear and c.chance(0.8) else c.pick(["vanish", "wait"]))
     (give or draw_commands(c))(leader, c.pick([0, 1, 1, 2, c.rand(3, 12)]))
-    c.sleep(c.pick([7, 15, 130, 130, 250]) * ms)
+    c.sleep(c.pick([7, 15, 130, 130, 250]) * ms) # The longer times include one or two heartbeats.
     for i in range(c.servers):
         if snapshots and c.chance(0.25):
             c.snapshot(i, back = c.pick([0, 0, 0, 1]))
@@ -86,14 +86,14 @@ def flood(c, x):
     c.sleep(6 * ms)
 
 def close_elections(c, servers, during): # Catches a candidate that counts votes after its term has changed.
-    """Holds back messages until a server starts a new term, so a candidate gets votes and a higher term at once."""
+    """Delays messages so that a candidate receives its votes at the same instant as a message with a higher term."""
     newest_term = lambda: max([c.term(i) for i in servers])
 
     def wait_new_term(every):
         term = newest_term()
         return c.wait_until(lambda: newest_term() > term, within = 2 * s, every = every)
 
-    # Hold back messages only after the first new term begins, so that its pre-votes get through.
+    # Hold back messages only after the first new term begins. Otherwise, a Raft with PreVote would never start one.
     end = c.now + during
     c.unblock(servers, servers)
     began = wait_new_term(3 * ms)
@@ -112,7 +112,7 @@ def commit_some(c, leader, give): # Starts one to three commands, and waits brie
     c.wait_until(lambda: c.last_applied() > applied, within = 250 * ms)
 
 def fall_behind(c, leader, x, snapshots, give):
-    """Lets follower x miss commands and catch up, perhaps by snapshot. Then it gets commands that others may miss."""
+    """Lets follower x miss commands and catch up, perhaps by snapshot. Then x gets commands that others may miss."""
     connect(c, leader, x, "vanish")
     commit_some(c, leader, give)
     if snapshots:
@@ -130,7 +130,7 @@ def fall_behind(c, leader, x, snapshots, give):
         c.snapshot(x)
 
 def restart_into_old_requests(c, x, source):
-    """Restarts server x so that its first message is a copy of an old request from source.
+    """Restarts server x so that the first message it receives is a copy of an old request from the server `source`.
 
     The next heartbeat would restore any state that x forgot, so x restarts once for each RPC method.
     """
@@ -139,21 +139,21 @@ def restart_into_old_requests(c, x, source):
         c.restart(x)
         c.wait_until(lambda: c.term(x) > 0, within = 12 * ms, every = 1 * ms) # Wait for x to boot.
         choices = [back for back, m in enumerate(c.requests(source, x)) if m == method]
-        if choices: # Only recent requests can be repeated, so none of this method may be left.
+        if choices: # The simulator keeps only the last 32 requests, so the list may be empty by now.
             c.repeat(source, x, c.pick(choices[:c.pick([1, 4, 32])]))
         c.sleep(6 * ms)
 
 def release(c, majority):
-    """Like go_on_alone, but first lets all held-back messages arrive.
+    """Lets all held-back messages arrive, and then makes this majority commit a command without the other servers.
 
-    They arrive at one instant, and may elect a leader. A minimized replay couldn't start a command between them.
+    The messages arrive at one instant. The sleep keeps Start out of that instant, where a replay couldn't place it.
     """
     c.calm(majority)
     c.sleep(1 * ms)
     go_on_alone(c, majority)
 
 def crowded_round(c, snapshots, give):
-    """Sends old requests to a restarted follower. Then candidates and the old leader get several messages at once."""
+    """Sends old requests to a restarted follower. Then candidates and the old leader get simultaneous messages."""
     leader = c.wait_leader(within = 20 * s)
     x = c.pick(others(c, leader))
     c.network(usual)
@@ -182,11 +182,11 @@ def random_walk(c, rounds, snapshots): # Runs this many rounds of commands, faul
             heard = lead(c, leader, snapshots, give)
         if c.chance(0.4):
             c.restart(c.pick(heard + [leader]))
-            c.sleep(12 * ms)
+            c.sleep(12 * ms) # Wait for the server to boot.
         leader = next_leader(c, leader, heard)
     go_on_alone(c, range(c.servers))
 
-    # With more rounds, a server with a busy loop would exceed the run's CPU budget, but such a loop is only advice.
+    # Run only two rounds. With more, a busy loop would exceed the CPU budget, although it should cost no points.
     for _ in range(2):
         crowded_round(c, snapshots, give)
 
@@ -201,7 +201,7 @@ def seesaw_walk(c):
     leader = c.wait_leader(within = 20 * s)
     rival, voter = others(c, leader)
     sizes = [c.pick([3, 12, 20, 40, 70]), c.pick([0, 1, 3, 12])] + [c.rand(0, 2) for _ in range(c.pick([0, 0, 1, 2]))]
-    for size in sizes:
+    for size in sizes: # size is the number of entries that only this leader gets.
         hide(c, leader)
         give(leader, size)
         leader, rival = rival, leader

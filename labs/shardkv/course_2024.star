@@ -1,5 +1,5 @@
 # The scenarios that mirror MIT's shardkv tests until 2024, when the groups moved the shards themselves.
-# controller.star, shards.star and challenges.star declare the tests. known maps each key to its expected value.
+# controller.star, shards.star and challenges.star declare the tests. The dict `known` has each key's expected value.
 #
 # Client 0 changes the configuration, and writes and checks the keys. The other clients work in the background.
 
@@ -24,7 +24,7 @@ def check_and_append(c, known, tag):
         known[key] += more
 
 def check_no_snapshots(c):
-    for server in range(GROUP, c.servers):
+    for server in range(GROUP, c.servers): # Skip the first GROUP servers, which run the controller.
         size = c.snapshot_size(server)
         c.expect(
             size == 0,
@@ -37,14 +37,14 @@ def check_no_snapshots(c):
 
 def fill_two_groups(c):
     """Lets two groups join and then writes all keys, so that no data has to move. Returns the values by key."""
-    joins(c, 1)
+    joins(c, 1) # Group 1 joins.
     joins(c, 2)
     known = put_all(c)
     check(c, known)
     return known
 
 def expect_only_first_group(c, known, message):
-    """Reads each key with a new clerk, and fails with the message unless exactly the first group's keys return."""
+    """Reads each key with a new clerk. Fails with the message unless exactly the reads of group 1's keys finish."""
     returned = []
 
     def read(client, key):
@@ -70,7 +70,7 @@ def expect_only_first_group(c, known, message):
     )
 
 def static(c):
-    """Two groups have the shards. When one is down, only the keys of the other can be read."""
+    """Two groups share the shards. While group 2 is down, only the keys of group 1 can be read."""
     known = fill_two_groups(c)
     stop(c, 2)
     check_no_snapshots(c)
@@ -83,7 +83,7 @@ def static(c):
     check(c, known)
 
 def rejection(c):
-    """Clerks send all requests to the first group. It rejects those for the second group's shards."""
+    """Clerks send all requests to group 1, which must reject the requests for group 2's shards."""
     known = fill_two_groups(c)
     c.sleep(1 * s) # MIT's test starts another controller here, which gives group 1 time to learn of group 2.
     for client in range(1, c.clients):
@@ -111,7 +111,7 @@ def join_leave(c):
     check(c, known)
 
 def snapshot(c):
-    """Snapshots keep the logs short while shards move. Then all groups restart from them."""
+    """Snapshots keep the logs short while shards move. Then all groups restart from their snapshots."""
     joins(c, 1)
     known = put_all(c, MORE_KEYS, size = 20)
     check(c, known)
@@ -135,7 +135,7 @@ def snapshot(c):
     check(c, known)
 
 def miss_change(c):
-    """One server of each group is down during several changes, and catches up. Then another one is down."""
+    """One server of each group misses several configuration changes, and catches up. Then a second server does."""
     def in_each_group(action, position):
         for number in [1, 2, 3]:
             action(group(number)[position])
@@ -183,16 +183,16 @@ def in_background(c, operation, pause):
     return finish
 
 def append_in_background(c, known, pause, **kw):
-    """Starts appends in the background, and returns a stop function. Each key has one writer, so known stays exact."""
+    """Starts appends in the background, and returns a function that stops them. `pause` is the average sleep."""
     def append(client, tag):
-        key = c.pick(KEYS[client - 1::c.clients - 1])
+        key = c.pick(KEYS[client - 1::c.clients - 1]) # Each key has only one writer, so `known` stays exact.
         c.append(client, key, tag, **kw)
         known[key] += tag
 
     return in_background(c, append, pause)
 
 def concurrent(c):
-    """Clients append during changes. All groups go down in the middle of one, and another change happens meanwhile."""
+    """Clients append while shards move. All groups crash during a move, and miss the next configuration change."""
     joins(c, 1)
     known = put_all(c)
     finish = append_in_background(c, known, 40 * ms)
@@ -267,7 +267,7 @@ def restarts(c):
     check(c, known)
 
 def unreliable_one(c):
-    """One client reads and appends between changes, on a network that loses messages."""
+    """One client reads and appends between configuration changes, on a network that loses messages."""
     joins(c, 1)
     known = put_all(c)
 
@@ -282,7 +282,7 @@ def unreliable_one(c):
     check(c, known)
 
 def six_changes(c):
-    """Makes six changes in two seconds. Two seconds later, the network becomes reliable."""
+    """Makes six configuration changes in two seconds. Two seconds later, the network becomes reliable."""
     c.sleep(150 * ms)
     for change, number in [(joins, 2), (joins, 3), (leaves, 1), (leaves, 2)]:
         change(c, number)
@@ -293,7 +293,7 @@ def six_changes(c):
     c.network(reliable)
 
 def unreliable_many(c):
-    """Clients append during changes, on a network that loses messages."""
+    """Clients append during configuration changes, on a network that loses messages."""
     joins(c, 1)
     known = put_all(c)
     finish = append_in_background(c, known, 10 * ms)
@@ -319,7 +319,7 @@ def shared(c):
     finish()
 
 def delete(c):
-    """A group that has given a shard away doesn't keep its data."""
+    """After a group hands over a shard, it must delete the shard's data."""
     joins(c, 1)
     known = put_all(c, MORE_KEYS, size = 1000)
     sample = {key: known[key] for key in MORE_KEYS[:3]}
@@ -337,7 +337,7 @@ def delete(c):
         c.sleep(1 * s)
         check(c, sample)
 
-    # Three servers store each of the 30,000 bytes. The course allows 30 % more, for example for the results of reads.
+    # Three servers store each of the 30,000 bytes. MIT's test allows 30% more, for example for the results of reads.
     total = 0
     for server in range(GROUP, c.servers):
         total += c.state_size(server) + c.snapshot_size(server)
@@ -352,7 +352,7 @@ def overwrite(c, known, keys, tag):
         check_key(c, known, key)
 
 def unaffected(c):
-    """A group waits for the shards of a group that is down. It keeps serving its other shards."""
+    """Group 2 waits for the shards of group 1, which is down. Group 2 must keep serving the shards that it has."""
     joins(c, 1)
     known = put_all(c)
     joins(c, 2)
@@ -366,7 +366,7 @@ def unaffected(c):
     overwrite(c, known, kept, "b")
 
 def partial(c):
-    """Two groups leave, and one of them is down. The shards of the other are served as soon as they arrive."""
+    """Groups 1 and 3 leave while group 1 is down. Group 2 must serve group 3's shards as soon as they arrive."""
     joins(c, 1, 2, 3)
     c.sleep(1 * s)
     known = put_all(c)

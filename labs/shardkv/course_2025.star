@@ -1,5 +1,5 @@
 # The scenarios that mirror MIT's shardkv tests since 2025, in which a controller moves the shards.
-# shards.star, recovery.star and fencing.star declare the tests. known maps each key to its expected value.
+# shards.star, recovery.star and fencing.star declare the tests. The dict `known` has each key's expected value.
 #
 # Client 0 is the first controller, and client 1 is the clerk that writes and checks the keys. As in MIT's tests, a
 # group starts just before it joins, and is shut down as soon as it has left.
@@ -15,7 +15,7 @@ PAUSE_AFTER_CHANGE = 200 * ms
 
 def begin(c):
     """Starts only the first group, and stores the first configuration."""
-    c.postpone(list(range(2 * GROUP, c.servers)))
+    c.postpone(list(range(2 * GROUP, c.servers))) # GROUP is a group's size. Group 0 stores the configurations.
     change(c, "Join", [1], client = 0, sure = True, first = True)
 
 def later_groups(c): # Returns the numbers of all replica groups except the first.
@@ -47,7 +47,7 @@ def begin_with_keys(c, keys = KEYS, size = 0):
 def is_member(c, number, client):
     return gid(number) in query(c, client = client, within = PATIENCE).groups
 
-def reconfigure(c, op, number, client = 0, sure = True): # op is "Join" or "Leave". sure checks that it took effect.
+def reconfigure(c, op, number, client = 0, sure = True): # op is "Join" or "Leave". sure = True checks the result.
     change(c, op, [number], client, sure, within = PATIENCE)
 
 def add_groups(c, numbers):
@@ -73,7 +73,7 @@ def expect_number(c, num):
     )
 
 def read_while_down(c, number, readers):
-    """Stops a group for 2 s, while two clients read a key of that group and of another. They must not both succeed."""
+    """Stops a group for 2 s. Two clients read one key of this group and one of another. At most one read may finish."""
     unavailable = keys_of(c, KEYS, [number])
     available = [key for key in KEYS if key not in unavailable]
     returned = []
@@ -164,12 +164,12 @@ def second_group(c):
     add_groups(c, [2])
     expect_number(c, num + 1)
 
-    for number, readers in [(1, [2, 3]), (2, [4, 5])]:
+    for number, readers in [(1, [2, 3]), (2, [4, 5])]: # the group to stop, and the two clients that read
         read_while_down(c, number, readers)
         check(c, known)
 
 def delete(c):
-    """A group's snapshot no longer contains the shards that it has given away."""
+    """After a group hands over shards, its snapshot must no longer contain them."""
     def snapshot_size(number):
         return max([c.snapshot_size(server) for server in group(number)])
 
@@ -180,7 +180,7 @@ def delete(c):
     def growth():
         return snapshot_size(1) + snapshot_size(2) - before
 
-    # The reads fill the logs, so that both groups take a new snapshot. The course reads each key five times. Our
+    # The reads fill the logs, so that both groups take a new snapshot. MIT's test reads each key five times. Our
     # entries are slightly smaller than gob's, so a correct service may need more reads.
     limit = 10000
     for rounds in range(1, 8):
@@ -226,7 +226,7 @@ def shutdown(c):
     check(c, known)
 
 def groups_down(c):
-    """Two of five groups are down. The keys of two others can be read in two seconds."""
+    """Two of five groups are down. Reading the keys of two running groups may take at most two seconds."""
     known = begin_with_keys(c, ALL_KEYS)
     add_groups(c, later_groups(c))
     available = {key: known[key] for key in keys_of(c, ALL_KEYS, [4, 5])}
@@ -268,7 +268,7 @@ def stable_shards(c):
     finished.append(True)
     changes.join()
 
-def clerks_during_changes(pause): # Returns a test function. pause is a clerk's average sleep between writes.
+def clerks_during_changes(pause): # Returns a test function. `pause` is a clerk's average sleep between writes.
     def scenario(c):
         """Clerks keep writing and reading one key while groups join, leave and are shut down."""
         begin(c)
@@ -282,7 +282,7 @@ def clerks_during_changes(pause): # Returns a test function. pause is a clerk's 
 # Parts B and C: controllers wait, crash and compete.
 
 def change_while_down(c, number, downtime, do_change):
-    """Runs do_change while a group is down. It must wait for the group, and finish within 2 s of the restart."""
+    """Calls do_change while a group is down. The change must wait, and finish within 2 s of the group's restart."""
     finished = []
     stop(c, number)
     thread = c.spawn(lambda: finished.append(do_change()))
@@ -293,7 +293,7 @@ def change_while_down(c, number, downtime, do_change):
         text("ChangeConfigTo has returned, although it needs group %d, which is down", "ChangeConfigTo 需要已停机的组 %d，却已经返回", gid(number)),
     )
 
-    # MIT's test allows a second for an election. Any more is due to a split vote, so it doesn't count as service time.
+    # MIT's test allows a second for an election. A longer election is due to a split vote, so don't count the excess.
     start(c, number)
     restarted = c.now
     c.wait_until(lambda: all([c.leader(among = group(n)) != None for n in [1, 2]]))
@@ -311,7 +311,7 @@ def group_down(c):
     check(c, known)
 
 def wait_until_stuck(c, controller, number):
-    """Waits until a controller keeps calling a group that is down. By then, it must have stored its change."""
+    """Waits until a controller keeps calling a group that is down. By then, the controller has stored its change."""
     c.sleep(1 * s)
     c.wait_messages([c.client(controller)], group(number), 3 * s)
 
@@ -333,8 +333,8 @@ def expect_recovered(c, client, num, op, number): # Checks that the group's inte
     )
 
 def interrupt_controller(c, old, op, unused):
-    """Lets the controller on client old add and remove groups from the list unused. Stops group 1 during or just
-    after op, and then cuts off the stuck controller. Returns its unfinished change as (operation, group number)."""
+    """Lets the controller on client `old` add and remove groups from the list `unused`. Stops group 1 during or just
+    after `op`, and then cuts off the stuck controller. Returns the unfinished change as (operation, group number)."""
     changes = []
     replaced = []
 
@@ -364,7 +364,7 @@ def interrupt_controller(c, old, op, unused):
     replaced.append(True)
     return changes[-1]
 
-def replace_controllers(c, known, reconnect): # With reconnect, each old controller comes back after the takeover.
+def replace_controllers(c, known, reconnect): # With reconnect = True, each replaced controller comes back.
     """Cuts off the controllers on clients 2 and 3 in turn, each during a change. Client 0 must finish the change."""
     unused = later_groups(c)
     for old, op in zip([2, 3], c.shuffle(["Join", "Leave"])):
@@ -387,11 +387,11 @@ def replace_controllers(c, known, reconnect): # With reconnect, each old control
         c.reach(old, [])
 
 def unfinished(c):
-    """A controller is cut off while it waits for a group. The next one finishes the change."""
+    """A controller is cut off while it waits for a group. The next controller must finish the change."""
     replace_controllers(c, begin_with_keys(c), reconnect = False)
 
 def replaced(c):
-    """A controller is cut off during a change. It comes back after the next one has finished that change."""
+    """A controller is cut off during a configuration change, and comes back after its successor finishes the change."""
     replace_controllers(c, begin_with_keys(c), reconnect = True)
 
 def replaced_with_clerks(c):

@@ -31,7 +31,7 @@ def expect_unchanged(c, before, after):
     )
 
 def move_every_shard(c, low, high, boundary):
-    """Moves the shards below the boundary to the group low, and the others to the group high."""
+    """Moves the shards below the boundary to the group with the ID `low`, and the others to the group `high`."""
     config = read_config(c)
     wanted = [low if shard < boundary else high for shard in range(len(config.shards))]
     for shard, gid in enumerate(wanted):
@@ -95,7 +95,7 @@ def basic(c):
         read_config(c)
 
 def multi(c): # Catches rebalancing that depends on the iteration order of a map.
-    """Several groups join or leave in one call. The next leader has computed the same configuration."""
+    """Several groups join or leave in one call. After a leader change, Query must return the same configuration."""
     expect_groups(c, [])
     for op, gids, groups in [("Join", [1, 2], [1, 2]), ("Join", [3], [1, 2, 3]), ("Leave", [1, 3], [2])]:
         c.ask(0, op, *gids)

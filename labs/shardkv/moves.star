@@ -1,5 +1,5 @@
-# This file moves shards back and forth, and injects a fault at one message of each move, to catch moves that get stuck
-# or lose data. Until 2024, it targets messages between the groups, and since 2025 the controller's (client 0).
+# This file moves shards back and forth between groups 1 and 2, and injects a fault at one message of each move. That
+# catches moves that get stuck or lose data.
 
 load("work.star", "GROUP", "KEYS", "check_key", "fill", "gid", "group", "joins", "leaves", "owner", "query")
 
@@ -8,11 +8,11 @@ MOST_MOVES = 8 # More moves would exceed the CPU budget of a run.
 def kind_of(message):
     return (message.method, message.reply)
 
-def is_follower(c, node):
+def is_follower(c, node): # The first GROUP nodes store the configurations, and the nodes from c.servers on are clients.
     return node >= GROUP and node < c.servers and c.leader(among = [node]) == None
 
-def next_messages(c, within):
-    """Waits for a move's next messages and returns them. It omits followers, which mostly reply "wrong leader"."""
+def next_messages(c, within): # Since 2025 (c.versions), the controller on client 0 moves the shards.
+    """Waits for a move's next messages and returns them. It ignores followers, which mostly reply "wrong leader"."""
     a, b = ([c.client(0)], range(c.servers)) if c.versions else (group(1), group(2))
     return [m for m in c.wait_messages(a, b, within) if not is_follower(c, m.source) and not is_follower(c, m.target)]
 
@@ -20,13 +20,13 @@ def lose(c, message):
     c.intercept(message.source, message.target, "drop")
 
 def cut_off(c, leader):
-    """Cuts a leader off from its followers until they elect a new one. It still reaches clients and other groups."""
+    """Cuts a leader off from its followers until they elect a new leader. Clients and other groups still reach it."""
     followers = [i for i in group(leader // GROUP) if i != leader]
     for i in followers:
         c.cut(leader, i)
         c.cut(i, leader)
     c.wait_until(lambda: c.leader(among = followers) != None)
-    c.restart(leader) # This ends blocked RPCs, which MIT allows to wait at an old leader until the next command.
+    c.restart(leader) # End the RPCs that wait at the old leader. MIT lets them wait until the next command.
     c.heal()
 
 def cut_sender(c, message):
@@ -48,7 +48,7 @@ def watch(c, move):
     return messages
 
 def strike(c, kind, skip, fault):
-    """Skips skip messages of this kind, and injects the fault at the next one. Gives up after 2 s."""
+    """Lets `skip` messages of this kind pass, and injects the fault at the next one. Gives up after 2 s."""
     end = c.now + 2 * s
     while c.now < end:
         for message in next_messages(c, end - c.now):

@@ -1,10 +1,10 @@
-# The randomized test of shardkv. It catches diverging replicas by making a replica that caught up late the leader.
+# The randomized test of shardkv. A replica that caught up late becomes leader, which reveals if its state has diverged.
 
 load("kv/walk.star", "force_snapshot", "kinds_of_mit", "lose_replies", "others", "request", "retry", "silence")
 load("work.star", "KEYS", "gid", "group", "joins", "leaves", "owner")
 
 def leader_of(c, number):
-    """Returns a group's leader. Without one, any server will do, because the next operation fails anyway."""
+    """Returns a group's leader. If none is elected, it returns any server, because the next operation fails anyway."""
     c.wait_until(lambda: c.leader(among = group(number)) != None)
     return c.leader(among = group(number), otherwise = group(number)[0])
 
@@ -21,7 +21,7 @@ def append_all(c, keys, tag):
         c.append(0, key, "<%s>" % tag)
 
 def takes_snapshots(c, number): # Without this check, a group that ignores maxraftstate would pass.
-    """Checks that the group takes a snapshot before clients write much more than 8 * maxraftstate, MIT's log limit."""
+    """Checks that the group takes a snapshot by the time its log passes MIT's limit of 8 * maxraftstate."""
     saved = lambda: [i for i in group(number) if c.snapshot_size(i) > 0]
     for _ in range(8):
         if saved():
@@ -36,7 +36,7 @@ def takes_snapshots(c, number): # Without this check, a group that ignores maxra
     )
 
 def random_walk(c):
-    """In each round, one server per group (its heir) misses a shard move. It catches up, leads, and gets retries.
+    """In each round, one server per group (the heir) misses a shard move. It catches up, leads, and gets retries.
 
     Client 0 keeps working. Client 1 keeps an old configuration. The replies to the other clients are lost.
     """
@@ -62,14 +62,14 @@ def random_walk(c):
         for number in [1, 2]:
             force_snapshot(c, key_in(c, number, ".filler"))
 
-        # Each group keeps only its heir and one witness, so the heir must catch up before a write can commit. The third
-        # server crashes instead of being cut off, where an RPC from another group could block forever.
+        # Each group keeps only its heir and one other server (the witness), so the heir must catch up before a write
+        # can commit. The third server crashes. If it were only cut off, another group's RPC could wait there forever.
         behind, witnesses = zip(*[c.shuffle(others(group(number), *heirs)) for number in [1, 2]])
         for i in behind:
             c.crash(i)
         for i in heirs:
             c.rejoin(i)
-        silence(c, requests)
+        silence(c, requests) # c.rejoin also repaired the links to these requests' clients, so cut them again.
         append_all(c, [stayed, moved], "seen%d" % n)
 
         # One group leaves: either the moved shards return, or the remaining shards move too.

@@ -1,10 +1,10 @@
-# This file checks a case: a prepared server state, a method call, and its expected effects. It repeats the case with
-# equal commands, and with a rival goroutine that changes the state at each opening (a moment when rf.mu is free).
+# This file checks one case of an exercise's unit test: a prepared server state, a call of the learner's method, and the
+# expected effects. The notes at the end of this file define its terms, such as trial, fault and rival.
 
 load("trial.star", "PERSISTENT", "UNLOCKED", "encoded", "joined", "judge", "method_name", "role_name", "run", "sentences", "server", "shown")
 
 def outcome(got, ignored = None):
-    """Returns the deterministic part of a trial's answer got, without the Raft field named by ignored."""
+    """Returns the deterministic part of a trial's answer `got`, without the Raft field that `ignored` names."""
     fields = PERSISTENT + ["role", "votes", "commitIndex", "nextIndex", "matchIndex"]
     names = ["rf." + name for name in fields if name != ignored] + ["crash", "sent"]
     if got.get("result2") == "false": # A Start that refuses the command may return any index.
@@ -12,7 +12,7 @@ def outcome(got, ignored = None):
     return {name: value for name, value in got.items() if name in names or name.startswith(("result", "args.", "sent.Term", "sent.Prev", "sent.Entries"))}
 
 def rivals(state):
-    """Returns the rival's possible actions, as (description, request fields). Each action also appends an entry."""
+    """Returns a rival goroutine's possible actions, as (description, request fields). Each also appends an entry."""
     term, last = state["currentTerm"], state["snapshotIndex"] + len(state["log"])
     elected = dict(votedFor = state["me"], nextIndex = [last + 1] * state["servers"], matchIndex = [0] * state["servers"])
     all = [(text("makes S%d %v in term %d", "使 S%d 成为%v，任期变为 %d", state["me"], role_name(role), term + 1), dict(fields, role = role, currentTerm = term + 1))
@@ -22,7 +22,7 @@ def rivals(state):
     return [(words, {"rival." + name: value for name, value in fields.items()}) for words, fields in all]
 
 def mixes(c, method, state, args, more, openings):
-    """Returns a fault unless the call is atomic: a rival during it must have the effect of one before or after it."""
+    """Checks that the call is atomic: a rival goroutine during the call must look as if it ran before or after it."""
     for words, rival in rivals(state):
         tried = [run(c, method, state, args, dict(more, rivalAt = at, **rival)) for at in ["before", "after"] + list(range(1, openings + 1))]
         for got in tried[2:]:
@@ -40,20 +40,20 @@ def sends_too_late(c, method, state, args, more): # Catches a request that is bu
             "调用刚结束，另一个 goroutine 就%v。请求应在这之前构造，实际却是新的 goroutine 事后用新任期构造的", words)
     return None
 
-def loses_to_rival(c, method, state, args, more, got): # Returns a fault that only a rival goroutine exposes, if any.
-    openings = int(got.get("openings", "0"))
+def loses_to_rival(c, method, state, args, more, got): # Returns a mistake that only a rival goroutine exposes, if any.
+    openings = int(got.get("openings", "0")) # how often another goroutine could have taken rf.mu
     given = 0 if method == "Start" else 2 # In the other methods, the provided code locks and unlocks once.
     fault = method in UNLOCKED and openings > given and mixes(c, method, state, args, more, min(openings, 12))
     return fault or (got.get("sentLater") == "true" and sends_too_late(c, method, state, args, more))
 
-def fixed_timeout(c, method, state, args, more, got): # Returns a fault if 16 more calls all set the same timeout.
+def fixed_timeout(c, method, state, args, more, got): # Reports a mistake if 16 more calls all set the same timeout.
     for _ in range(16):
         if run(c, method, state, args, more)["rf.deadline"] != got["rf.deadline"]:
             return None
     return text("The new timeout should be random, as in rf.resetTimer, but it is always %s ms", "新的超时应像 rf.resetTimer 那样是随机的，实际却总是 %s 毫秒", got["rf.deadline"])
 
 def fields_read(c, method, state, args, more, got):
-    """Returns the fields that affect the call. Checks can't read the source, so this tries low and high values."""
+    """Returns the Raft fields that affect the call. It finds them by repeating the call with low and high values."""
     low, n = state["snapshotIndex"], state["servers"]
     high = low + len(state["log"])
     read = []
@@ -73,15 +73,15 @@ def fields_read(c, method, state, args, more, got):
     return read
 
 def old_values(state, names, texts):
-    """Returns a list of at most one sentence, with the initial values of the named fields that texts don't mention."""
+    """Returns a list of at most one sentence, which gives the named fields' initial values unless `texts` has them."""
     values = [text("rf.%s is %v", "rf.%s 是 %v", name, shown("rf." + name, encoded(state[name]))) for name in names if "rf." + name not in str(texts)]
     return [text("Before the call, %v.", "调用之前，%v。", joined(values, "，"))] if values else []
 
 def checker(c, property, method, excused = None, judge = judge, told = []):
-    """Returns two functions: case runs and judges a trial, and report fails the test with a given fault, if any.
+    """Returns two functions: `case` calls the method and checks the effects, and `report` fails with a given mistake.
 
-    The method may call a later exercise's code. excused(state, args) tests that code alone: if it is wrong, the fault
-    is left to that exercise's check. told lists the fields that the situation texts already describe.
+    The method may call a later exercise's code. If excused(state, args) finds that code wrong, this check ignores the
+    mistake. `told` lists the Raft fields whose values the description of each case already gives.
     """
 
     def fail(got, *words):
@@ -94,7 +94,7 @@ def checker(c, property, method, excused = None, judge = judge, told = []):
         if counts(fault, state, args):
             fail(got, situation, fault)
 
-    def case(situation, state, args = [], more = {}, **wants): # situation describes the case. wants go to judge.
+    def case(situation, state, args = [], more = {}, **wants): # `situation` describes the case to the learner.
         got = run(c, method, state, args, more)
         if "missing" in got and method:
             c.fail(property, text("The folder should have the method %s by this step, but it doesn't", "到这一步时文件夹里应有方法 %s，实际却没有", method))
@@ -115,3 +115,12 @@ def checker(c, property, method, excused = None, judge = judge, told = []):
             report(situation, got, fixed_timeout(c, method, state, args, more, got), state, args)
 
     return struct(case = case, report = report)
+
+# A case that passes is repeated with equal commands, and with a rival at each opening. The terms are:
+#   trial    one call of the learner's method on a prepared server. The function `run` of trial.star performs it.
+#   more     additional fields for a trial's request
+#   got      a trial's answer: a dict of strings, such as got["rf.role"] for the server's role after the call
+#   wants    the expected effects, as keyword arguments for the function `judge` of trial.star
+#   fault    a sentence that describes the learner's mistake. None or False means that there is no mistake.
+#   opening  a moment during the call at which rf.mu is free
+#   rival    a goroutine that changes the server's state at an opening, or right before or after the call

@@ -1,7 +1,7 @@
-# This file has a unit test for each exercise, which calls the learner's method on prepared servers (trial.star). A test
-# may rely on earlier exercises, but not on later ones, so the first failing test locates the mistake. Only store and
-# commit share their function with a later exercise. Once that is written, a verdict names both. All prepared states are
-# reachable in a real cluster, so that every correct solution passes.
+# This file has a unit test for each exercise, which calls the learner's method on prepared servers. A test may rely on
+# earlier exercises, but not on later ones, so the first failing test locates the mistake. All prepared states are
+# reachable in a real cluster, so that every correct solution passes. The notes at the end of this file explain how to
+# read a test.
 
 load("checker.star", "checker")
 load("trial.star", "LONGEST", "afterwards", "changes_wrongly", "command", "differs", "each_save", "entries", "entries_differ", "fault_of",
@@ -11,8 +11,8 @@ load("trial.star", "LONGEST", "afterwards", "changes_wrongly", "command", "diffe
 part("own", title = text("Each step by itself", "单独检查每一步"), points = 26)
 
 NOBODY = -1
-STALL = 700 # seconds that a slow service stalls, in each of four trials
-LONG = 130 # a log length that exceeds any limit that a learner is likely to put on a batch or a loop
+STALL = 700 # how long the slow service in the test of rf.apply stalls, in seconds
+LONG = 130 # a log length above any limit that a learner is likely to put on a batch or a loop
 
 # The fields of a server whose snapshot index, lastApplied, commitIndex and last log index all differ.
 USED = dict(snapshotIndex = 10, log = [1, 2, 2], commitIndex = 12, lastApplied = 11)
@@ -20,7 +20,7 @@ USED = dict(snapshotIndex = 10, log = [1, 2, 2], commitIndex = 12, lastApplied =
 def persist_fault(c, state):
     return fault_of(c, "persist", state, saves = True, timer = False)
 
-def persist_is_wrong(c): # Returns an excused function for checker, which ignores faults if persist is wrong.
+def persist_is_wrong(c): # Returns a function that makes a checker ignore mistakes while rf.persist itself is wrong.
     return lambda state, _: persist_fault(c, state)
 
 def in_term(state):
@@ -33,7 +33,7 @@ def its_vote(state):
     return text("It hasn't voted.", "它还没有投票。") if state["votedFor"] == NOBODY else text("It has voted for S%d.", "它已投票给 S%d。", state["votedFor"])
 
 def candidate(c): # startElection must raise the term, become a candidate, and vote for itself.
-    # With an empty rf.log, the call panics in voteArgs. That stops it before the goroutines of exercise 3 start.
+    # An empty rf.log makes the call panic in voteArgs. That is intended: it stops before the code of exercise 3 runs.
     no_log = {"rf.log": ""}
 
     def later_is_wrong(state, _):
@@ -79,7 +79,7 @@ def timer(c): # resetTimer must pick a new random timeout from 300 to 600 ms in 
                 shown("rf.deadline", str(state["deadline"])))),
             state, more = {"how": "often"}, also = wrong_range)
 
-def wrong_request(got, **fields): # Returns a fault if the last request sent differs in one of these fields.
+def wrong_request(got, **fields): # Reports a mistake if the last RPC sent differs in one of these fields.
     for name, want in fields.items():
         fault = got["sent"] and differs("args." + name, want, got["sent." + name])
         if fault:
@@ -137,8 +137,8 @@ def vote(c): # RequestVote must grant one vote per term, save it, and reset the 
             also = lambda got: differs("reply.VoteGranted", grants, got["args.VoteGranted"]) or differs("reply.Term", 3, got["args.Term"]),
             sets = dict(votedFor = asker if grants else voted), timer = grants, saves = voted == NOBODY)
 
-def late(c): # The method still must return true only if both the role and the term are unchanged.
-    for asked, role, now in [
+def late(c): # rf.still must return true only if both the role and the term are unchanged.
+    for asked, role, now in [ # the role when the request was sent, the current role, and the current term
         ("candidate", "candidate", 3), ("candidate", "candidate", 4), ("candidate", "follower", 3), ("candidate", "leader", 3),
         ("candidate", "follower", 4), ("leader", "leader", 3), ("leader", "leader", 5), ("leader", "follower", 4),
         ("candidate", "leader", 4), ("leader", "candidate", 5),
@@ -147,10 +147,10 @@ def late(c): # The method still must return true only if both the role and the t
             text("S0 sent a request as %v in term 3. Now it is %v in term %d.", "S0 发出请求时是%v，任期为 3。现在它是%v，任期为 %d。", role_name(asked), role_name(role), now),
             server(role = role, currentTerm = now, votedFor = 0), [asked, 3], returns = [asked == role and now == 3], timer = False)
 
-def heartbeat(c): # heartbeat must send to all followers only when it is due, and then wait for 100 ms.
+def heartbeat(c): # rf.heartbeat must send to all followers only when a heartbeat is due, and then wait for 100 ms.
     confirmed, unconfirmed = dict(log = [3, 3], matchIndex = [2, 2, 2], commitIndex = 2), dict(log = [3, 3])
     for servers, me, due, past in [(3, 0, -500, {}), (5, 2, -1, {}), (3, 2, -9, {}), (3, 0, 90, {}), (3, 0, 1, {}), (3, 1, -5, confirmed), (3, 1, -5, unconfirmed)]:
-        # With this nextIndex, replicate returns before the code of exercise 11.
+        # With a nextIndex of 0, rf.replicate returns before it reaches the code of exercise 11, which comes later.
         state = dict(leader(servers = servers, me = me, nextIndex = [0] * servers, **past), nextHeartbeat = due)
         want = 100 if due < 0 else due
 
@@ -168,7 +168,7 @@ def heartbeat(c): # heartbeat must send to all followers only when it is due, an
                 text("Its heartbeat has been due for %d ms.", "它的心跳已到期 %d 毫秒。", -due) if due < 0 else text("Its next heartbeat is due only in %d ms.", "它的下一次心跳还要 %d 毫秒才到期。", due)),
             state, asks = others(state) if due < 0 else [], also = wrong_time)
 
-def follow(c): # follow must reject an old term. Otherwise, the server becomes a follower and resets its timer.
+def follow(c): # rf.follow must reject an old term. Otherwise, the server becomes a follower and resets its timer.
     check = checker(c, "Leader Stability", "follow", persist_is_wrong(c))
     follower, loser = server(votedFor = 1), server(role = "candidate", votedFor = 0)
     for state, sender in [(follower, 3), (loser, 3), (follower, 4), (follower, 2), (follower, 1), (loser, 2), (leader(), 2), (server(me = 2, deadline = 290, **USED), 3)]:
@@ -204,15 +204,15 @@ def start(c): # Start must take the lock. Only a leader appends the entry, saves
                 text("Start should wait for the lock, but it goes ahead", "Start 应当等待这把锁，实际却直接执行了"))
 
 def floods(got):
-    """Returns a fault if the next heartbeat is due at once. With nothing new to send, that would flood the network."""
+    """Reports a mistake if the next heartbeat is due immediately. With nothing to send, that floods the network."""
     if int(got["rf.nextHeartbeat"]) <= 0:
         return text(
             "There is nothing new to send, so the next heartbeat should wait for its interval. But it is due at once",
             "没有新内容要发送，下一次心跳应等满间隔再发，实际却立即到期")
     return None
 
-def send(c): # replicate must build the request from nextIndex. covered is snapshotIndex, and done is commitIndex.
-    for covered, log, done, next in [
+def send(c): # rf.replicate must build the request from nextIndex.
+    for covered, log, done, next in [ # snapshotIndex, the entries' terms, commitIndex, and the follower's nextIndex
         (0, [1, 2, 3], 0, 3), (0, [1, 2, 3], 3, 2), (0, [1, 2, 3], 1, 1), (0, [1, 2], 1, 3), (0, [], 0, 1), (10, [2, 3], 10, 12), (10, [2, 3], 11, 11),
         (0, [2] * LONG, 0, 2),
     ]:
@@ -234,13 +234,13 @@ def gets_entry(state, index, term):
 def stored(index, term): # Returns the arguments of rf.store for an entry.
     return [index, dict(Term = term, Command = command(index, term))]
 
-def store(c): # store must append a new entry, and leave the log alone if it already contains the entry.
+def store(c): # rf.store must append a new entry, and leave the log alone if it already contains the entry.
     for covered, log, index, term in [(0, [], 1, 2), (0, [1, 2], 3, 2), (0, [1, 2], 2, 2), (0, [1, 2, 2], 1, 1), (10, [2], 12, 3), (10, [2, 3], 12, 3), (10, [2, 3], 11, 2)]:
         state = server(snapshotIndex = covered, log = log)
         want = log + [term] if index > covered + len(log) else log
         checker(c, "Log Matching", "store").case(gets_entry(state, index, term), state, stored(index, term), sets = dict(log = want))
 
-def confirm(c): # confirm must update matchIndex and nextIndex, and never lower matchIndex for a late reply.
+def confirm(c): # rf.confirm must update matchIndex and nextIndex, and never lower matchIndex for a late reply.
     def case(state, index, **wants):
         checker(c, "Log Matching", "confirm", told = ["matchIndex"]).case(
             sentences(with_log(state), text(
@@ -248,7 +248,7 @@ def confirm(c): # confirm must update matchIndex and nextIndex, and never lower 
                 "S2 已确认到索引 %d。现在 S2 的一个回复确认到索引 %d。", state["matchIndex"][2], index)),
             state, [2, index], **wants)
 
-    # No reply completes a majority, so a solution may also call advanceCommit.
+    # None of these replies completes a majority, so a solution that also calls advanceCommit passes too.
     for covered, match, next, index in [(0, 0, 1, 1), (0, 2, 3, 5), (0, 0, 4, 3), (0, 4, 5, 4), (0, 4, 5, 3), (0, 4, 5, 0), (10, 0, 4, 10), (10, 12, 13, 16)]:
         best, end = max(match, index), covered + 7
         state = leader(servers = 5, snapshotIndex = covered, log = [2, 2, 2, 3, 3, 3], commitIndex = covered + 1, matchIndex = [0, 1, match, 0, 0], nextIndex = [end, 2, next, 4, 4])
@@ -268,12 +268,12 @@ def saved_state(state): # Returns the request fields that put this state on the 
     }
 
 def copies_checker(c, property):
-    """Returns a function that tests advanceCommit. It sets the leader's own matchIndex if the learner's Start does."""
+    """Returns a function that tests advanceCommit, given a leader's state and the expected commitIndex."""
     keeps_own = run(c, "Start", leader(), [command(1, 3)])["rf.matchIndex"].startswith("1,")
-    check = checker(c, property, "advanceCommit", persist_is_wrong(c), told = ["matchIndex"]) # persist can end Start early
+    check = checker(c, property, "advanceCommit", persist_is_wrong(c), told = ["matchIndex"]) # Start calls persist.
 
     def case(state, commits):
-        if keeps_own and state["log"][-1] == state["currentTerm"]:
+        if keeps_own and state["log"][-1] == state["currentTerm"]: # This learner's Start sets the leader's matchIndex.
             state["matchIndex"][state["me"]] = state["snapshotIndex"] + len(state["log"])
         check.case(with_copies(state), state, sets = dict(commitIndex = commits))
 
@@ -281,7 +281,7 @@ def copies_checker(c, property):
 
 def commit(c): # advanceCommit must commit the highest index that a majority stores, counting the leader.
     case = copies_checker(c, "Commit Without Majority")
-    for me, covered, match, want in [
+    for me, covered, match, want in [ # the leader's ID, snapshotIndex, matchIndex, and the expected commitIndex
         (0, 0, [0, 3, 0], 3), (0, 0, [0, 0, 0], 0), (0, 0, [0, 0, 1], 1), (2, 0, [2, 0, 0], 2), (0, 0, [0, 3, 0, 0], 0), (1, 0, [3, 0, 0, 3], 3),
         (0, 0, [0, 3, 2, 1, 0], 2), (0, 0, [0, 0, 0, 0, 0], 0), (4, 0, [0, 0, 3, 0, 0], 0), (0, 0, [0, 3, 3, 2, 1, 0, 0], 2), (0, 10, [0, 12, 10], 12),
         (0, 0, [0, 3, 3], 3), (1, 0, [2, 0, 2, 2, 2], 2), (0, 0, [0, 1, 0, 0, 3], 1), (0, 0, [0, 3, 3, 0, 0, 0], 0),
@@ -290,7 +290,7 @@ def commit(c): # advanceCommit must commit the highest index that a majority sto
     case(leader(log = [1, 3, 3, 3, 3], commitIndex = 2, lastApplied = 1, matchIndex = [0, 2, 4]), 4)
 
 def learn(c): # AppendEntries must raise commitIndex to LeaderCommit, but not beyond the request's last entry.
-    for covered, log, done, prev, new, leader_commit in [
+    for covered, log, done, prev, new, leader_commit in [ # The last three describe the request.
         (0, [1, 1], 0, 2, [], 2), (0, [1, 1], 0, 2, [], 1), (0, [1, 1], 0, 2, [3, 3], 4), (0, [1, 1], 0, 2, [3, 3], 3), (0, [1, 1], 0, 2, [3], 5),
         (0, [1, 2, 2], 0, 1, [], 3), (0, [1, 1], 2, 2, [], 1), (0, [1, 1], 2, 1, [], 2), (10, [2], 10, 11, [3], 12),
         (0, [1, 1, 2], 0, 1, [1], 3), (0, [], 0, 0, [2, 3], 1), (0, [1], 0, 0, [], 1), (10, [], 10, 10, [3, 3], 14),
@@ -316,10 +316,10 @@ def learn(c): # AppendEntries must raise commitIndex to LeaderCommit, but not be
             also = lambda got: differs("reply.Success", True, got["args.Success"]),
             sets = dict(log = log_with(len(new)), commitIndex = max(done, min(leader_commit, prev + len(new)))))
 
-def apply(c): # apply must deliver messages in order, and must not hold the lock while it waits for the service.
+def apply(c): # rf.apply must deliver messages in order, and must not hold the lock while it waits for the service.
     def judge(c, method, state, got):
         applied = [n for n in got.get("applied", "").split(",") if n]
-        fault = unfinished(method, dict(got, took = "0")) or misuses_lock(method, got) # apply is allowed to block.
+        fault = unfinished(method, dict(got, took = "0")) or misuses_lock(method, got) # rf.apply may block.
         if not fault and applied != [str(n) for n in range(max(state["snapshotIndex"], 1), 11)]:
             fault = text("The service should get all these messages in order, but it gets %v", "服务应按这个顺序全部收到，实际收到：%v", joined(applied) if applied else text("nothing", "（无）"))
         if got.get("waitsLocked") == "true" and (not fault or "stuck" in got):
@@ -352,8 +352,8 @@ def match(c): # rf.has must return true only if the log contains an entry with t
                 sentences(with_log(state), text("rf.has gets index %d and term %d.", "rf.has 的参数是索引 %d 和任期 %d。", index, term)),
                 state, [index, term], returns = [(index, term) in held])
 
-def retry(c): # After a rejection, sendEntries must retry from ConflictIndex at once, unless the reply is stale.
-    for covered, prev, next, conflict in [
+def retry(c): # After a rejection, sendEntries must retry from ConflictIndex immediately, unless the reply is stale.
+    for covered, prev, next, conflict in [ # snapshotIndex, PrevLogIndex, nextIndex and ConflictIndex
         (0, 5, 6, 3), (0, 5, 6, 5), (0, 5, 6, 1), (0, 6, 7, 4), (0, 1, 2, 1), (0, 5, 3, 4), (0, 5, 5, 2), (0, 3, 7, 2), (0, 5, 7, 2), (3, 5, 6, 2),
     ]:
         fresh = next == prev + 1
@@ -377,7 +377,7 @@ def retry(c): # After a rejection, sendEntries must retry from ConflictIndex at 
             state, [2, dict(Term = 3, PrevLogIndex = prev, PrevLogTerm = 2, Entries = entries(prev + 1, refused), LeaderCommit = 4)],
             more = {"reply.Term": 3, "reply.ConflictIndex": conflict}, also = wrong, sets = sets, asks = None if fresh else [])
 
-def conflict(c): # store must truncate the log at a conflicting entry, but not at a matching one.
+def conflict(c): # rf.store must truncate the log at a conflicting entry, but not at a matching one.
     for covered in [0, 10]:
         for position, term, want in [(3, 3, [1, 2, 3]), (2, 3, [1, 3]), (2, 1, [1, 1]), (1, 3, [3]), (1, 1, [1, 2, 2]), (2, 2, [1, 2, 2]), (3, 2, [1, 2, 2]), (4, 3, [1, 2, 2, 3])]:
             state, index = server(snapshotIndex = covered, log = [1, 2, 2]), covered + position
@@ -387,7 +387,7 @@ def restrict(c): # upToDate must compare the last terms first, and then the last
     def around(index, term):
         return [(index + i, term + t) for t in [0, 1, -1] for i in [0, 1, -1] if term + t > 0]
 
-    for covered, log, candidates in [
+    for covered, log, candidates in [ # Each candidate is the index and the term of its last entry.
         (0, [1, 2, 2], around(3, 2) + [(0, 0), (1, 4), (5000000, 1)]), (10, [1, 2, 2], around(13, 2)), (10, [], around(10, 1)), (0, [], [(0, 0), (1, 1)]),
     ]:
         state = server(currentTerm = 5, snapshotIndex = covered, log = log)
@@ -399,7 +399,7 @@ def restrict(c): # upToDate must compare the last terms first, and then the last
                     "所以它的最后一个条目索引为 %d、任期为 %d。候选人的最后一个条目索引为 %d、任期为 %d。", last, last_term, index, term)),
                 state, [dict(Term = 5, CandidateId = 1, LastLogIndex = index, LastLogTerm = term)], returns = [(term, index) >= (last_term, last)], timer = False)
 
-DURABLE = [ # the states that the tests save and restore use
+DURABLE = [ # the server states for the tests `save` and `restore`
     server(votedFor = 2, log = [1, 2]), server(currentTerm = 4), server(me = 1, votedFor = 0, **USED),
     server(me = 2, role = "candidate", votedFor = 2, snapshotIndex = 10), leader(log = [3, 3], commitIndex = 1),
 ]
@@ -416,7 +416,7 @@ def wrong_disk(state, save):
              differs("snapshot", state["snapshot"], save["diskSnapshot"]))
     return fault and text("On the disk, %v", "磁盘上的 %v", fault)
 
-def save(c): # persist must write the whole persistent state and the snapshot in each save.
+def save(c): # rf.persist must write the whole persistent state and the snapshot in each save.
     def case(state, calls, more = {}):
         def wrong(got):
             faults = [wrong_disk(state, save) for save in each_save(got)]
@@ -456,7 +456,7 @@ def figure8(c): # advanceCommit must count replicas only for entries of the curr
 
 def skip(c): # conflictIndex must skip back to the log's end or over a whole term, but not over committed entries.
     for covered in [0, 10]:
-        for log, done, position, want in [
+        for log, done, position, want in [ # `position` and `want` count from the snapshot's last index.
             ([1, 2], 0, 9, 3), ([1, 2], 0, 3, 3), ([], 0, 4, 1), ([1, 1, 2, 2, 2], 0, 5, 3), ([1, 1, 2, 2, 2], 0, 4, 3), ([1, 1, 2, 2, 2], 0, 3, 3),
             ([1, 1, 1, 2], 0, 3, 1), ([1, 1, 1, 1, 1], 2, 5, 3), ([1, 1, 1], 2, 3, 3), ([1, 1, 2, 2], 1, 4, 3), ([2] * LONG, 0, LONG, 1),
         ]:
@@ -488,7 +488,7 @@ def snapshot(c): # Snapshot must trim the log and save, unless the current snaps
         sets = dict(snapshotIndex = index, snapshot = "new", placeholder = log[index - covered - 1], log = log[index - covered:])
         check.case(situation, state, [index, "new"], sets = sets, also = wrong, saves = True)
 
-def install(c): # install must ignore a snapshot of committed entries, and keep later entries only if the log matches.
+def install(c): # rf.install must ignore a snapshot of committed entries, and keep later entries if the log matches.
     check = checker(c, "Snapshot Integrity", "install", told = ["commitIndex"])
     for covered, more in [(0, [(6, 3, []), (3, 1, [])]), (10, [(0, 1, None), (-3, 1, None)])]:
         for position, term, kept in [(7, 4, []), (3, 2, [2, 3]), (4, 2, [3]), (5, 3, []), (3, 4, []), (2, 1, None), (1, 1, None)] + more:
@@ -528,3 +528,22 @@ own(figure8, text("advanceCommit counts only its own term", "advanceCommit 只�
 own(skip, text("conflictIndex skips a term", "conflictIndex 跳过整个任期"))
 own(snapshot, text("Snapshot shortens the log", "Snapshot 缩短日志"))
 own(install, text("install takes a snapshot", "install 安装快照"))
+
+# How to read a test:
+#
+# server(...) and leader(...) return a prepared state. By default, it is server 0 of three, in term 3. A log is the list
+# of its entries' terms, and times are in ms from now. `covered` stands for snapshotIndex, and `done` for commitIndex.
+#
+# checker(c, property, method).case(description, state, arguments, ...) calls the method, and reports a mistake as a
+# violation of the property. `more` adds fields to the request (see trial.star). The other keywords are expectations:
+#   returns  the method's results, where None allows any value
+#   sets     the new values of Raft fields, where None allows any value. Other fields must not change.
+#   timer    whether the election timer must restart
+#   asks     the servers that must get an RPC
+#   saves    whether the state must be saved
+#   also     an additional check. It gets the dict of observations `got`, and returns a fault or None.
+#
+# A fault is a sentence that describes the learner's mistake.
+#
+# The exercises "store" and "commit" share their method with a later exercise. Once the learner has written the later
+# exercise, a failure of their tests names both exercises.

@@ -1,4 +1,4 @@
-# Cluster tests for the exercises. An unfinished Raft is unsafe, so they pick the leader and avoid later topics.
+# A cluster test for each exercise. An unfinished Raft is unsafe, so the tests choose the leader. S0 means server 0.
 
 part("steps", title = text("Steps", "步骤"), points = 20)
 
@@ -28,7 +28,7 @@ def second_leader(c):
     c.unblock(1, range(c.servers))
     wins(c, 1)
 
-def put(c, server, index, size = 0): # Starts a command, which must get this index.
+def put(c, server, index, size = 0): # Starts a command, and checks that Start returns the given index.
     r = c.start(server, c.command(size = size))
     c.expect(r.leader and r.index == index, "Start Contract", text("Start on the leader S%d must return index %d and true. It returned %d and %s", "领导者 S%d 的 Start 应返回索引 %d 和 true，实际返回 %d 和 %s", server, index, r.index, str(r.leader).lower()))
 
@@ -37,7 +37,7 @@ def candidate(c): # A server that hears nobody must keep starting elections, but
     c.expect(c.wait_until(lambda: c.term(0) >= 2), "Leader Elected", text("S0 hears from no leader, but its term doesn't keep rising", "S0 没有收到领导者的消息，任期却没有持续增加"))
     c.no_leader([0], during = 100 * ms)
 
-def timer(c):
+def timer(c): # Election timeouts must vary between about 300 and 600 ms.
     hold_all(c)
     waits = []
     for _ in range(12):
@@ -47,7 +47,7 @@ def timer(c):
     low, high = min(waits), max(waits)
     c.expect(low >= 250 and high <= 700 and high - low > 40, "Leader Stability", text("S0's timeouts were %d to %d ms. They must vary between 300 and 600 ms", "S0 的超时为 %d 到 %d 毫秒，应在 300 到 600 毫秒之间随机变化", low, high))
 
-def ask(c):
+def ask(c): # A candidate must ask both other servers for their votes.
     hold_all(c)
     c.wait_until(lambda: c.term(0) > 0)
     c.sleep(50 * ms)
@@ -101,7 +101,7 @@ def late(c): # A vote from an earlier term must not count.
     c.sleep(30 * ms)
     c.expect(c.leader() != 0, "Election Safety", text("S0 became leader with a vote from an earlier term", "S0 靠更早任期的选票成为了领导者"))
 
-def heartbeat(c):
+def heartbeat(c): # A leader must send each follower about ten heartbeats per second.
     first_leader(c)
     c.block([1, 2], 0)
     before = c.rpcs(0)
@@ -110,13 +110,13 @@ def heartbeat(c):
     c.no_busy_loop()
     c.expect(sent >= 12 and sent <= 50, "Leader Stability", text("The leader sent %d requests in a second. Two followers need about 20", "领导者一秒内发送了 %d 个请求，两个跟随者大约需要 20 个", sent))
 
-def start(c):
+def start(c): # Only the leader may accept commands.
     first_leader(c)
     put(c, 0, 1)
     put(c, 0, 2)
     c.expect(not c.start(1, c.command()).leader, "Start Contract", text("The follower S1 accepted a command", "跟随者 S1 接受了命令"))
 
-def send(c):
+def send(c): # The leader must send a new entry to both followers.
     first_leader(c)
     c.sleep(150 * ms)
     before = c.bytes(0)
@@ -124,21 +124,21 @@ def send(c):
     c.sleep(250 * ms)
     c.expect(c.bytes(0) - before >= 10000, "Agreement", text("The leader didn't send its new entry to both followers", "领导者没有把新条目发给两个跟随者"))
 
-def store(c): # A follower must store an entry only once. Its next index as leader reveals its log's length.
+def store(c): # A follower must store an entry only once.
     first_leader(c)
     put(c, 0, 1)
     c.sleep(350 * ms)
     second_leader(c)
-    n = c.start(1, c.command()).index - 1
+    n = c.start(1, c.command()).index - 1 # S1 leads now, so Start reveals the length of its log.
     c.expect(n == 1, "Agreement", text("S0 sent one entry, but S1 has %d", "S0 发送了一个条目，S1 却有 %d 个", n))
 
-def confirm(c):
+def confirm(c): # The leader must stop sending an entry that the followers have acknowledged.
     send(c)
     before = c.bytes(0)
     c.sleep(250 * ms)
     c.expect(c.bytes(0) - before < 5000, "Byte Budget", text("The leader keeps sending an entry that both followers have confirmed", "两个跟随者都已确认的条目，领导者还在反复发送"))
 
-def commit(c): # Three of four replicas must commit an entry, but two must not.
+def commit(c): # An entry is committed when three of four servers store it, but not when only two do.
     first_leader(c)
     c.isolate(3)
     put(c, 0, 1)
@@ -161,7 +161,7 @@ def apply(c): # The leader must keep accepting commands while its service isn't 
     c.wait_applied(4, servers = 3)
 
 def diverge(c, extra, n = 1):
-    """Makes S0 miss n entries of leader S1, and append extra conflicting ones. Then S2 leads, and S0 rejoins."""
+    """Makes S0 miss n entries of leader S1, and append `extra` conflicting ones. Then S2 leads, and S0 rejoins."""
     first_leader(c)
     c.sleep(150 * ms)
     c.isolate(0)
@@ -177,16 +177,16 @@ def diverge(c, extra, n = 1):
     c.rejoin(0)
     put(c, 2, n + 1)
 
-def match(c): # S0 lacks entry 1, so it must not store and apply entry 2 at that index.
+def match(c): # S0 lacks entry 1, so it must reject entry 2 instead of storing it at index 1.
     diverge(c, extra = 0)
     c.wait_applied(2, servers = [1, 2])
     c.sleep(500 * ms)
 
-def retry(c):
+def retry(c): # A follower that missed an entry must catch up.
     diverge(c, extra = 0)
     c.wait_applied(2, servers = 3)
 
-def conflict(c):
+def conflict(c): # A follower must replace a conflicting entry.
     diverge(c, extra = 1)
     c.wait_applied(2, servers = 3)
 
@@ -203,14 +203,14 @@ def repeated(c): # Copies of old AppendEntries requests must not truncate a foll
     n = c.start(1, c.command()).index - 1
     c.expect(n == 2, "Leader Completeness", text("S1 had 2 entries. After a copy of an old request, it has %d", "S1 原有 2 个条目，收到旧请求的副本后变成了 %d 个", n))
 
-def skip(c):
+def skip(c): # Repairing a long conflict must take only a few requests.
     diverge(c, extra = 40, n = 80)
     before = c.rpcs(2)
     c.wait_applied(81, servers = 3, within = 20 * s)
     sent = c.rpcs(2) - before
     c.expect(sent <= 30, "RPC Budget", text("The leader needed %d requests to repair one log. 30 are plenty", "领导者用了 %d 个请求才修复一份日志，30 个就足够了", sent))
 
-def save(c):
+def save(c): # Every server must save its log.
     send(c)
     for i in range(c.servers):
         c.expect(c.state_size(i) >= 5000, "Recovery", text("S%d hasn't saved its entry", "S%d 没有保存它的条目", i))
@@ -221,17 +221,17 @@ def snapshot(c): # Snapshot must trim the saved log, keep later entries, and ign
     put(c, 0, 3)
     c.wait_applied(3, servers = 3)
     c.isolate(0) # Otherwise, the leader would repair S1's log, and hide a mistake.
-    c.snapshot(1, back = 1)
+    c.snapshot(1, back = 1) # a snapshot up to index 2
     c.sleep(50 * ms)
     c.expect(c.state_size(1) < 5000, "Log Size", text("S1's saved log still has an entry that its snapshot covers", "S1 保存的日志里仍有快照已涵盖的条目"))
-    c.snapshot(1, back = 2, late = True)
+    c.snapshot(1, back = 2, late = True) # an older snapshot, up to index 1
     c.sleep(50 * ms)
     c.restart(1)
     second_leader(c)
     put(c, 1, 4)
     c.wait_applied(4, servers = [1, 2])
 
-def install(c):
+def install(c): # A follower must install the leader's snapshot, and be able to lead afterwards.
     first_leader(c)
     c.crash(1)
     put(c, 0, 1)

@@ -1,11 +1,11 @@
 # A trial calls one of the learner's methods on a prepared server. The Go package given/raftlabtrial runs it.
-# The trial's request and its answer (got) map names to strings. "0" is the first argument. The prefixes are:
+# A trial's request and its answer (`got`) map names to strings. "0" is the method's first argument. The prefixes are:
 #   "rf."      a field of the server           "0."        a field of the first argument
 #   "sent."    the last RPC that it sent       "reply."    the reply to its first RPC
 #   "disk."    its saved state                 "save0."    its state and disk at its first save
 #   "rival."   set by a competing goroutine    "earlier."  a field's value during an earlier call
 
-# The checks write a log as the list of terms after the placeholder rf.log[0]. A command encodes its index and term.
+# Returns a command that names its entry's index and term, so that the checks notice a misplaced command.
 def command(index, term):
     return "c@%dt%d" % (index, term)
 
@@ -25,11 +25,11 @@ def encoded(value):
     return str(value).lower() if type(value) == "bool" else str(value)
 
 def whole_log(snapshot_index, terms):
-    """Encodes rf.log with its placeholder, whose term is 1 if there is a snapshot, and 0 otherwise."""
+    """Encodes rf.log from its entries' terms. The placeholder rf.log[0] has term 1 after a snapshot, or else 0."""
     return "%d:,%s" % (min(snapshot_index, 1), entries(snapshot_index + 1, terms))
 
 def server(**fields):
-    """Returns a server's state. servers and me are arguments of Make. Times are in ms from now."""
+    """Returns a server's state. `log` lists the entries' terms, and times are in ms from now."""
     state = dict(servers = 3, me = 0, role = "follower", currentTerm = 3, votedFor = -1, log = [], snapshotIndex = 0, deadline = 7)
     state.update(fields)
     covered = state["snapshotIndex"]
@@ -47,7 +47,7 @@ def leader(**fields):
 def others(state):
     return [i for i in range(state["servers"]) if i != state["me"]]
 
-# These methods are called without the lock. The method "" only calls Make.
+# These methods are called without the lock. The empty name stands for a trial that only calls Make.
 UNLOCKED = ["RequestVote", "AppendEntries", "Start", "Snapshot", "sendEntries", ""]
 
 FIELDS = [
@@ -55,10 +55,10 @@ FIELDS = [
     "commitIndex", "lastApplied", "nextHeartbeat", "nextIndex", "matchIndex",
 ]
 
-LONGEST = 3600 * s # the most that a test may take
+LONGEST = 3600 * s # the time limit of a test, in virtual time
 
-def run(c, method, state, args = [], more = {}, equal = False): # more has additional fields for the request.
-    """Runs a trial, and returns its answer. With equal, all commands are the same."""
+def run(c, method, state, args = [], more = {}, equal = False): # `more` has additional fields for the request.
+    """Calls the method on a server with this state, and returns the answer. `equal` makes all commands the same."""
     request = {"call": method, "locked": "" if method in UNLOCKED else "yes"}
     for name, value in state.items():
         if name in ["servers", "me"]:
@@ -80,7 +80,7 @@ def run(c, method, state, args = [], more = {}, equal = False): # more has addit
 # Helpers that build the messages for the learner.
 
 def joined(items, zh = None):
-    """Joins items as in "1, 2 and 3". zh replaces the Chinese separators, which is needed for joining clauses."""
+    """Joins items as in "1, 2 and 3". To join clauses, pass the Chinese separator as `zh`."""
     if len(items) == 1:
         return items[0]
     out = items[0]
@@ -142,7 +142,7 @@ def afterwards(fault):
     return fault and text("Afterwards, %v", "之后，%v", fault)
 
 def changes_wrongly(name, old, want, got):
-    """Like differs, but for a field whose value was old before the call."""
+    """Returns a fault unless the field has the value `want`. `old` is the field's value before the call."""
     if encoded(want) == got:
         return None
     was, wanted, found = [shown(name, encoded(value)) for value in [old, want, got]]
@@ -172,7 +172,7 @@ def log_differs(name, first, placeholder_term, terms, got):
     return entries_differ(name, entries(first, terms), rest) or wrong_placeholder
 
 def method_name(method):
-    """Returns a method's name for a message. Without "rf.", names such as still and has read as English words."""
+    """Returns a method's name for a message. Without "rf.", names such as `still` and `has` read as English words."""
     return "rf." + method if method else "Make"
 
 def unfinished(method, got):
@@ -188,9 +188,9 @@ def unfinished(method, got):
         return text("%s should return at once, but it waits for %s ms", "%s 应当立即返回，却等待了 %s 毫秒", method, got["took"])
     return None
 
-def lets_go(method, got): # askAll may unlock, because it is called last and gets its data as an argument.
+def lets_go(method, got):
     """Returns a fault if the method released its caller's lock. The caller relies on the state staying the same."""
-    if "openings" in got and method not in UNLOCKED + ["askAll"]:
+    if "openings" in got and method not in UNLOCKED + ["askAll"]: # askAll runs last, so it may unlock.
         return text(
             "%s should keep rf.mu locked, but it unlocks it, and so lets another goroutine change the state",
             "%s 应让 rf.mu 一直锁着，实际却中途解锁，另一个 goroutine 就能趁机改变状态", method_name(method))
@@ -222,7 +222,7 @@ def wrong_field(name, state, want, found):
 def wrong_state(state, sets, got):
     """Returns the first fault in the state, or None.
 
-    sets has the expected values, where None allows any value. Other fields must not change.
+    The dict `sets` has the expected values, where None allows any value. Other fields must not change.
     The key "placeholder" stands for the term of rf.log[0].
     """
     want = dict(state, placeholder = min(state["snapshotIndex"], 1))
@@ -237,7 +237,7 @@ def wrong_state(state, sets, got):
         return text("The applier should wake up when rf.commitIndex rises, but it doesn't. rf.commitUpTo would wake it", "rf.commitIndex 增加时 applier 应被唤醒，实际却没有。rf.commitUpTo 会唤醒它")
     return None
 
-def wrong_timer(restarts, state, got): # restarts is whether the election timer must restart. None allows both.
+def wrong_timer(restarts, state, got): # `restarts` is whether the election timer must restart. None allows both.
     deadline = int(got["rf.deadline"])
     if restarts == True and deadline <= state["deadline"]:
         return text("The election timer should restart, but it doesn't", "选举计时器应当重置，实际却没有")
@@ -256,7 +256,7 @@ def wrong_requests(servers, got):
     return None
 
 def each_save(got):
-    """Returns a dict for each save, with the answer's "saveN." fields without that prefix."""
+    """Returns a dict for each save to disk. Dict N has the answer's "saveN." fields, without that prefix."""
     prefixes = ["save%d." % i for i in range(int(got.get("saves", "0")))]
     return [{name[len(prefix):]: value for name, value in got.items() if name.startswith(prefix)} for prefix in prefixes]
 
@@ -273,7 +273,7 @@ def half_done(state, save, got):
 def unsaved(c, state, got): # Returns a fault unless the call saved its final state while it held the lock.
     saves = each_save(got)
     if not saves:
-        if "saves" not in run(c, "persist", server()): # persist is still empty, so calls to it can't be observed.
+        if "saves" not in run(c, "persist", server()): # rf.persist is still empty, so its calls leave no trace.
             return None
         return text("The change should be saved at once, but rf.persist hasn't run", "这个改动应当立即保存，但 rf.persist 没有运行")
     if any([save["locked"] == "false" for save in saves]):
@@ -282,7 +282,7 @@ def unsaved(c, state, got): # Returns a fault unless the call saved its final st
     return late and text("rf.persist should come after all changes, but rf.%s changes after it", "rf.persist 应在所有改动之后调用，但 rf.%s 在它之后又变了", late)
 
 def judge(c, method, state, got, returns = [], sets = {}, timer = None, asks = None, saves = False, also = None):
-    """Returns the first fault. It expects the results returns, the fields sets, and RPCs to the servers asks."""
+    """Returns the first fault in a trial's answer, or None. The notes below explain the parameters."""
     fault = unfinished(method, got) or misuses_lock(method, got)
     for i, want in enumerate(returns):
         if not fault and want != None and got["result%d" % i] != encoded(want):
@@ -295,3 +295,11 @@ def judge(c, method, state, got, returns = [], sets = {}, timer = None, asks = N
 def fault_of(c, method, state, args = [], more = {}, **wants): # Runs and judges a trial. A missing method is no fault.
     got = run(c, method, state, args, more)
     return None if "missing" in got else judge(c, method, state, got, **wants)
+
+# The function `judge` takes these expectations:
+#   returns  the method's results, where None allows any value
+#   sets     the new values of Raft fields, where None allows any value. Other fields must not change.
+#   timer    whether the election timer must restart, or None to allow both
+#   asks     the servers that must get an RPC, or None to allow any
+#   saves    whether the state must be saved
+#   also     an additional check, which gets the answer and returns a fault or None
