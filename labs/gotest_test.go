@@ -14,13 +14,14 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// A skeleton's Go tests call the grade command. They must fail if grade is missing or fails, and go test must not
-// reuse a cached pass after any source file changes.
+// The Go tests in a skeleton (the students' starting code) run the command "grade". They must fail if that command is
+// missing or fails. After any source file changes, "go test" must not reuse a cached pass.
 func TestGoTestFollowsGrade(t *testing.T) {
 	tier.Long(t)
 	if runtime.GOOS == "windows" {
 		t.Skip("the mock of grade is a shell script")
 	}
+
 	check := func(err error) {
 		t.Helper()
 		if err != nil {
@@ -28,7 +29,7 @@ func TestGoTestFollowsGrade(t *testing.T) {
 		}
 	}
 
-	// The mock of grade passes as long as util/deep/deep.go is unchanged.
+	// This mock of the command "grade" succeeds as long as util/deep/deep.go is unchanged.
 	withGrade := t.TempDir()
 	mock := "#!/bin/sh\nread line <../util/deep/deep.go\n[ \"$line\" = 'package deep' ]\n"
 	check(os.WriteFile(filepath.Join(withGrade, "grade"), []byte(mock), 0o777))
@@ -50,6 +51,7 @@ func TestGoTestFollowsGrade(t *testing.T) {
 		old := time.Now().Add(-time.Hour)
 		check(filepath.WalkDir(dir, func(p string, _ fs.DirEntry, _ error) error { return os.Chtimes(p, old, old) }))
 
+		// goTest runs "go test" with the given PATH, and checks whether it passes and what it prints.
 		goTest := func(path string, pass bool, says string) {
 			t.Helper()
 			cmd := exec.Command("go", "test", "-vet=off", "./"+pkg)

@@ -1,9 +1,3 @@
-// Package labs embeds the labs that come with the grader. It serves raftlab itself and is not meant for use by other
-// modules.
-//
-// Each lab is a folder with tests in Starlark (*.star) and hints. It may also contain a handout, a skeleton (the code
-// that students start from) and adapters (which connect a student's code to the simulator). This package only provides
-// the files. Package grader/script runs the tests.
 package labs
 
 import (
@@ -24,8 +18,8 @@ var files embed.FS
 // Raft returns the files of the Raft lab.
 func Raft() fs.FS { return labFS("raft") }
 
-// Names are the names of the labs. Labs with a skeleton come first, each after the lab that it
-// builds on. The others are for checkouts of the MIT course.
+// Names lists the names of the built-in labs. Labs with a skeleton (starting code for students) come first, each after
+// the lab that it builds on. The remaining labs only grade checkouts of MIT's repository.
 var Names = sortedNames()
 
 func sortedNames() []string {
@@ -106,6 +100,7 @@ func FirstFile(lab fs.FS) string {
 	return ""
 }
 
+// skeleton returns the files of a lab's skeleton.txtar, merged with those of the labs that it builds on.
 func skeleton(lab fs.FS) ([]txtar.File, error) {
 	data, err := fs.ReadFile(lab, "skeleton.txtar")
 	if err != nil {

@@ -135,10 +135,11 @@ func typeText(s *ast.TypeSpec, text func(any) string) string {
 	return text(s)
 }
 
+// requires matches the argument in a Starlark file that names a function without which the file's tests are skipped.
 var requires = regexp.MustCompile(`requires = \["(\w+)"\]`)
 
-// parts returns the names of the lab's parts that apply to its skeleton. The other parts require functions that exist
-// only in checkouts of the MIT course.
+// parts returns the names of the lab's parts (groups of tests) that can run on its skeleton. It omits the parts that
+// require functions that exist only in MIT's repository.
 func parts(t *testing.T, lab string) (names []string) {
 	t.Helper()
 	files, err := fs.Glob(labFiles(lab), "*.star")

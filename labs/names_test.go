@@ -14,7 +14,8 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// otherMeanings lists the files in which a string such as "raft" doesn't refer to a lab, with its meaning there.
+// otherMeanings lists the files that use a lab's name, such as "raft", for something other than the lab. Each value
+// says what the string means in that file.
 var otherMeanings = map[string]string{
 	"cmd/grade/internal/student/flags.go":                     "the flag --raft",
 	"cmd/grade/internal/student/lab.go":                       "names of earlier releases",

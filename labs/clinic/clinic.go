@@ -32,7 +32,7 @@ var files embed.FS
 // event that caused the violation, and chooses the fix. The case ends with the relevant rule of the Raft paper.
 type Case struct {
 	Name string `json:"-"`   // the file name without .json; its leading number orders the cases
-	Bug  string `json:"bug"` // the planted bug in grader/testdata/bugs
+	Bug  string `json:"bug"` // the name of the planted bug in grader/testdata/bugs
 
 	Title i18n.Text `json:"title"`
 	Story i18n.Text `json:"story"` // the introduction that the learner reads first
@@ -46,10 +46,10 @@ type Case struct {
 
 	// Clue identifies the event in the failure's timeline that the learner must find.
 	Clue   Clue      `json:"clue"`
-	Moment i18n.Text `json:"moment"` // explains why that event is the cause
+	Moment i18n.Text `json:"moment"` // explains why the event that Clue selects is the cause
 
-	// Broken is the buggy code, as whole lines of the server's source file File. Each of the Fixes is a replacement
-	// for those lines, and exactly one is correct.
+	// Broken is the buggy code, as whole lines, and File is the server's source file that contains them. Each element
+	// of Fixes is a replacement for those lines, and exactly one is correct.
 	File   string `json:"file"`
 	Broken string `json:"broken"`
 	Fixes  []Fix  `json:"fixes"`
@@ -72,8 +72,8 @@ type Fix struct {
 	Why     i18n.Text `json:"why"` // explains why the change works or fails
 }
 
-// Find returns the indexes of the events that the clue selects. steps contains the English text of each timeline
-// event.
+// Find returns the indexes of the timeline events that the clue selects. The parameter steps contains the English text
+// of each event.
 func (c Clue) Find(steps []string) []int {
 	var found []int
 	for i, s := range steps {

@@ -22,6 +22,7 @@ import (
 
 var update = flag.Bool("update", false, "copy the correct server")
 
+// The embedded server must be an up-to-date copy of the correct server in the grader's test data.
 func TestServerIsFresh(t *testing.T) {
 	const file = "server/server.txtar"
 	want := txtar.Archive{Comment: []byte("The correct server of grader/testdata/correct. make golden copies it.\n")}
@@ -135,7 +136,8 @@ func checkFixes(t *testing.T, c Case) {
 	}
 }
 
-// checkRun compares a case with its recorded run.
+// checkRun checks that a case's recorded run violates the case's property, and that the case's Clue selects the
+// expected timeline events.
 func checkRun(t *testing.T, c Case) {
 	f, err := os.Open("runs/" + c.Name + ".run")
 	if err != nil {
@@ -169,8 +171,8 @@ func checkRun(t *testing.T, c Case) {
 	}
 }
 
-// correctEvents lists, by case name, the indexes of the recorded timeline events that the explanation in Case.Moment
-// describes. The case's Clue must select exactly these events.
+// correctEvents maps each case's name to the indexes of the timeline events that count as correct answers. They are
+// the events that the text Case.Moment describes.
 var correctEvents = map[string][]int{
 	"01-no-patience":               {4},
 	"02-one-vote-for-life":         {1, 3},

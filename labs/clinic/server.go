@@ -20,7 +20,7 @@ func (c *Case) Code() (string, error) {
 	return "package raft\n\n" + fn, err
 }
 
-// Server returns the whole server as a folder, with code as the text of the learner's file.
+// Server returns the source files of the whole server. The argument is the text of the learner's file.
 func (c *Case) Server(code string) (fs.FS, error) {
 	server, _, err := c.split()
 	if err != nil {
@@ -33,8 +33,8 @@ func (c *Case) Server(code string) (fs.FS, error) {
 
 var functionName = regexp.MustCompile(`^func \(rf \*Raft\) \w+`)
 
-// split returns the rest of the server, and the source of the buggy function. The server keeps the correct version of
-// that function under the name _, so that the imports of its file are still used.
+// split returns the server without the case's function, and the buggy source of that function. The correct version is
+// renamed to _ instead of being deleted, because its file might otherwise have unused imports.
 func (c *Case) split() (*txtar.Archive, string, error) {
 	data, err := fs.ReadFile(files, "server/server.txtar")
 	if err != nil {
@@ -70,8 +70,8 @@ func (c *Case) split() (*txtar.Archive, string, error) {
 
 var importLine = regexp.MustCompile(`(?m)^(?:import |\t)("[\w./]+")$`)
 
-// withImports returns code with its missing imports added. It considers only packages that the server imports too. The
-// imports go on the line of the package clause, so that the compiler's line numbers match the learner's file.
+// withImports adds the missing imports to the learner's code. It considers only packages that the server imports too.
+// The imports go on the line of the package clause, so that the compiler's line numbers match the learner's file.
 func withImports(server *txtar.Archive, code string) string {
 	imports := ""
 	for _, f := range server.Files {

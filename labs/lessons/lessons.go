@@ -41,7 +41,8 @@ type (
 	// Text is a text in English and Chinese.
 	Text struct{ EN, ZH string }
 
-	// Scenario describes a lesson's initial cluster. In a Task, it contains only the differences from the lesson's.
+	// Scenario describes a lesson's initial cluster. The Scenario of a Task contains only the fields that differ from
+	// the lesson's Scenario.
 	Scenario struct {
 		Kind             string
 		Servers, Clients int
@@ -73,8 +74,8 @@ type (
 		Client, Op, Key, Value string
 		EveryMs                float64
 	}
-	// Action is a fault or a request, such as a crash. At is its virtual time in ms. Do is its verb, which determines
-	// the other fields that are used.
+	// Action is a fault or a request, such as a crash. The field At is its virtual time in ms. The field Do is its
+	// verb, such as "crash", and determines which other fields are used.
 	Action struct {
 		At                                    *float64
 		Do, Server, Between, From, To, Method string
@@ -95,7 +96,7 @@ type (
 		Goal              Goal
 		Solution          []Action
 	}
-	// Expect asks the learner to predict the outcome of a task. It is zero for a challenge, a lesson's optional task.
+	// Expect asks the learner to predict the outcome of a task. Optional tasks (challenges) leave it empty.
 	Expect struct {
 		Prompt  Text
 		Choices []Choice
@@ -104,7 +105,7 @@ type (
 	Won struct{ Title, Text Text }
 	// Goal is the condition for solving a task: all its subgoals must be reached, in order.
 	Goal struct{ Steps []Step }
-	// Step is a subgoal: a predicate with modifiers, such as a time limit. Say describes it to the learner.
+	// Step is a subgoal: a predicate with modifiers, such as a time limit. The field Say is its text for the learner.
 	Step struct {
 		Say Text
 		Predicate
@@ -125,7 +126,7 @@ type (
 		Is                                              any
 		Sizes                                           []int
 	}
-	// Servers is a number of servers, or All.
+	// Servers is a number of servers, or the constant [All].
 	Servers int
 	// Names is a list of names. In JSON, it is an array of strings or a single string.
 	Names []string
@@ -260,7 +261,8 @@ func (s *Scenario) UnmarshalJSON(data []byte) error {
 	}
 	head["config"] = config
 	if len(load) > 0 || head["kind"] != nil {
-		// A script that sets the kind inherits nothing, so even an empty list must replace the lesson's in Patched.
+		// A script that sets the kind of cluster must not inherit the lesson's client load. So store the list even if
+		// it is empty, which makes Scenario.Patched replace the lesson's list.
 		head["load"] = load
 	}
 
@@ -324,7 +326,7 @@ func (a *Action) UnmarshalJSON(data []byte) error {
 			}
 		case name == "value":
 			object[name] = strings.Join(w[i+2:], " ")
-		case word != "-":
+		case word != "-": // "-" stands for an omitted argument
 			object[name] = word
 		}
 	}

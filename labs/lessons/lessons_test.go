@@ -26,6 +26,8 @@ func TestLoad(t *testing.T) {
 	}
 }
 
+// The first task inherits its scenario from named scripts through the key "from". The second task spells out the same
+// scenario, so both must load to equal values.
 func TestATaskHasTheScriptsThatItContinues(t *testing.T) {
 	all, err := LoadFS(fstest.MapFS{"a/en.md": {}, "a/zh.md": {}, "a/lesson.json": {Data: []byte(`{
 		"scenario": {"script": ["kind raft", "servers 3"], "actions": ["10 timeOut S1"]},

@@ -13,7 +13,7 @@ import (
 
 // A script is either a named script or a task's scenario.
 type script struct {
-	From    string   // the script to continue: "NAME", or "NAME:N" to start after its Nth sentence
+	From    string   // the script to continue: "NAME", or "NAME:N" to start after sentence N of its Story
 	Script  []string // setup lines, such as "servers 5"
 	Actions []Action
 	// Story is the script's narrated animation, with one element per sentence. Until is the sentence's end in ms.
@@ -23,9 +23,9 @@ type script struct {
 	}
 }
 
-// expandScripts copies the named scripts in data, a lesson.json, into the scenarios of the tasks that continue them.
-// [Scenario.Patched] then returns a task's complete cluster. opening contains the actions of the lesson's own
-// scenario.
+// expandScripts resolves the key "from" in each task's scenario, by copying in the named scripts that the task
+// continues. [Scenario.Patched] then returns the task's complete cluster. The parameter data is the content of
+// lesson.json, and the parameter opening contains the actions of the lesson's own scenario.
 func expandScripts(data []byte, tasks []Task, opening []Action) error {
 	var file struct {
 		Scripts map[string]script
@@ -56,7 +56,7 @@ func expandScripts(data []byte, tasks []Task, opening []Action) error {
 	return nil
 }
 
-// expand follows the chain of From references, and returns s with their setup lines and actions prepended.
+// expand follows the chain of From references, and prepends the setup lines and actions of those scripts to s.
 func (s script) expand(scripts map[string]script, opening []Action) (script, error) {
 	for depth := 0; s.From != ""; depth++ {
 		name, count, _ := strings.Cut(s.From, ":")

@@ -19,16 +19,28 @@
 // The solution of exercise NAME is between the lines "//gap NAME" and "//end". Within that range, lines that start
 // with "//-" are the placeholder code that the learner sees instead of the solution.
 //
-// The code after "//from NAME" is added to the learner's file when exercise NAME begins. "//from NAME EARLIER" marks
-// code that is already called in exercise EARLIER. From EARLIER until NAME, that code is kept in the learner's file
-// later.go.
+// The code after "//from NAME" is added to the learner's file when exercise NAME begins. If an earlier exercise already
+// calls that code, the marker is "//from NAME EARLIER". From exercise EARLIER until exercise NAME, the code is then
+// kept in a separate file, later.go.
 //
 // # Recorded runs
 //
-// Each recording needs a compilation, so the files are committed. "make test-site" repeats each run and fails if it
-// differs. To record the runs again:
+// Recording a run needs a compilation, so the recordings are checked in. "make test-site" repeats each run, and fails
+// if the result differs from the recording. To record the runs again:
 //
 //	make site && cd site && UPDATE=1 npx node --test tests/unit/recordings.test.ts
+//
+// # Adding an exercise
+//
+// Learners' folders contain the numbers of the exercises, so add an exercise only at the end.
+//
+//  1. Mark its solution in the program, add its line to order.txt, and write its instructions in en.md and zh.md.
+//  2. Write its unit test in checks/own.star, and a test with a whole cluster in checks/steps.star.
+//  3. Run "go test ./cmd/grade/internal/steps". That test mutates your solution, and lists the mistakes that your
+//     unit test misses. Run it after any other change to this folder too.
+//  4. Add the exercise's scenario to site/src/steps/scenarios.ts. In suspects.txt, add the exercise to each property
+//     that a wrong solution can violate.
+//  5. Record the runs again.
 package steps
 
 import (
@@ -36,7 +48,8 @@ import (
 	"io/fs"
 )
 
-// Files contains the exercises' order, suspects and instructions, and the finished program.
+// Files contains the list of exercises, their instructions, the finished program, and suspects.txt, which maps each
+// violated property to the exercises that may be at fault.
 //
 //go:embed order.txt suspects.txt en.md zh.md program
 var Files embed.FS

@@ -19,7 +19,7 @@ const (
 	methodReply = "Reply"
 )
 
-// message returns the effect that sends a one-way message to node to.
+// message returns the effect that sends a one-way message to the given node.
 func message(to int, method, body string) sim.Effect {
 	return sim.Effect{Kind: sim.Send, To: to, Msg: sim.Message{Kind: sim.MsgOneWay, Method: method, Body: []byte(body)}}
 }
@@ -48,9 +48,10 @@ func (s *Settings) nodeOf(name string) int {
 // A clientProtocol is the part of a client that depends on the kind of cluster. It sends one request at a time with
 // clientNode.call, and ends the operation with clientNode.finish.
 type clientProtocol interface {
-	// begin starts the operation op with the argument arg. hint is the server to contact first, or -1.
+	// begin starts an operation, such as "put" with the argument "x 1". The parameter hint is the server to contact
+	// first, or -1.
 	begin(c *clientNode, op, arg string, hint int)
-	// onReply handles the reply to the current request. words is the reply's body without the request number.
+	// onReply handles the reply to the current request. It gets the reply's body without the request number.
 	onReply(c *clientNode, words string)
 	// onAlarm is called at the time that the protocol stored in c.alarmAt.
 	onAlarm(c *clientNode)
@@ -100,7 +101,7 @@ func (c *clientNode) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.E
 		}
 		c.operationID = ev.Req.ID
 		c.serial++
-		// Req.Index is the node ID of the server to contact first plus 1, or 0 for no preference.
+		// Req.Index selects the server to contact first: 0 means no preference, and n means node n-1.
 		c.protocol.begin(c, ev.Req.Op, string(ev.Req.Data), int(ev.Req.Index)-1)
 	case sim.Receive:
 		number, words, _ := strings.Cut(string(ev.Msg.Body), " ")
@@ -133,10 +134,10 @@ func (c *clientNode) call(to int, method, words string, interval sim.Time) {
 	c.send()
 }
 
-// callWithSerial is like call, but uses the operation's serial number as the request number. All attempts at one
-// operation then have the same number, so servers can detect duplicates.
+// callWithSerial is like the method call, but uses the operation's serial number as the request number. All attempts
+// at one operation then have the same number, so servers can detect duplicates.
 func (c *clientNode) callWithSerial(to int, method, words string, interval sim.Time) {
-	c.requestNumber = c.serial - 1
+	c.requestNumber = c.serial - 1 // c.call increments it
 	c.call(to, method, words, interval)
 }
 

@@ -155,6 +155,7 @@ func (d *decider) assignJobs(now sim.Time, fx []sim.Effect) []sim.Effect {
 		d.lastWorker = d.lastWorker%(d.servers-1) + 1
 		j.worker = d.lastWorker
 		j.assignAt = now + taskTimeout
+		// Every message starts with a request number. Tasks are identified by their job, so the number is always 0.
 		fx = append(fx, message(j.worker, methodTask, "0 "+j.id))
 	}
 	return fx
@@ -186,7 +187,7 @@ func (d *decider) save(fx []sim.Effect) []sim.Effect {
 	return append(fx, sim.Effect{Kind: sim.Save, Data: []byte(b.String())})
 }
 
-// restore loads the state that save wrote. Unfinished jobs become due for assignment immediately.
+// restore loads the state that d.save wrote. Unfinished jobs become due for assignment immediately.
 func (d *decider) restore(now sim.Time, state string) {
 	lines := strings.Split(state, "\n")
 	d.winner = lines[0]

@@ -54,7 +54,7 @@ func (s *lockServer) noteHolder(fx []sim.Effect) []sim.Effect {
 
 // lockClient is the clientProtocol that acquires or frees the lock on one server after the other.
 type lockClient struct {
-	freeing  bool   // whether the client is freeing the lock, for "unlock" or after a refusal
+	freeing  bool   // whether the client is freeing the lock, for the operation "unlock" or because a server refused
 	result   string // the operation's result once the freeing is complete
 	server   int    // the server that the client is contacting
 	acquired []bool // by server: whether it granted the lock during this operation
@@ -114,7 +114,7 @@ func (l *lockClient) onReply(c *clientNode, words string) {
 	case words == "yes":
 		l.acquired[l.server] = true
 	default:
-		// Another client holds the lock on this server. Free it on the servers that already granted it.
+		// Another client holds the lock on this server. Give the lock back to the servers that already granted it.
 		l.freeing = true
 		l.result = resultRefused
 		l.server = -1

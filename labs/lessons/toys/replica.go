@@ -25,7 +25,7 @@ type replica struct {
 	settings *Settings
 	cfg      raft.Config
 	core     *raft.Server
-	// servers is the number of all servers, members or not.
+	// servers is the total number of servers, including those that are not members of the Raft cluster.
 	servers int
 	rng     *sim.RNG
 	inbound raft.Message // reused to decode each incoming message
@@ -35,7 +35,7 @@ type replica struct {
 	applied        uint64      // the index of the last entry applied to the service
 
 	service  service
-	lastNote string // the text of the last NoteValue note
+	lastNote string // the last text that noteValue reported for display
 	// pendingOps contains the client requests that this leader proposed but has not answered yet, by log index. It is
 	// cleared when the server stops being leader.
 	pendingOps map[uint64]pendingRequest
@@ -117,8 +117,8 @@ func (s *replica) Step(at sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 	return fx, sim.Time(s.core.Deadline())
 }
 
-// handleClientRequest answers a client's request or proposes it to Raft. body is a serial number followed by the
-// operation, such as "7 put x 1".
+// handleClientRequest answers a client's request or proposes it to Raft. The request's body is a serial number
+// followed by the operation, such as "7 put x 1".
 func (s *replica) handleClientRequest(now time.Duration, client int, method, body string, fx []sim.Effect) []sim.Effect {
 	serial, op, _ := strings.Cut(body, " ")
 	for _, pending := range []map[uint64]pendingRequest{s.pendingOps, s.pendingReads} {
@@ -129,7 +129,7 @@ func (s *replica) handleClientRequest(now time.Duration, client int, method, bod
 		}
 	}
 
-	// Depending on the settings, a get can bypass the log.
+	// Depending on the settings, a read can bypass the log.
 	if key, isGet := strings.CutPrefix(op, "get "); method == methodGet && isGet {
 		switch {
 		case s.settings.Reads == ReadsAny, s.settings.Reads == ReadsLeader && s.lastStatus.Role == raft.Leader:
@@ -194,8 +194,8 @@ func (s *replica) answerReads(fx []sim.Effect, reads []raft.Read) []sim.Effect {
 	return fx
 }
 
-// drainCore appends all pending effects of the core to fx, and takes a snapshot if one is due. respond is the response
-// to the simulator's current request, or nil.
+// drainCore appends all pending effects of the raft.Server to fx, and takes a snapshot if one is due. The parameter
+// respond is the response to the simulator's current request, or nil.
 func (s *replica) drainCore(fx []sim.Effect, respond *sim.Effect) []sim.Effect {
 	fx = s.appendCoreEffects(fx, respond)
 	for s.maybeCompact() {
@@ -264,7 +264,7 @@ func (s *replica) apply(fx []sim.Effect, e *raft.Entry) []sim.Effect {
 // NoteValue is the name of the sim.Note effects that display the last write to a server's store, such as "x = 3".
 const NoteValue = "value"
 
-// noteValue appends a NoteValue note if its text changed since the last one.
+// noteValue reports the store's last write for display, unless that text is unchanged since the last report.
 func (s *replica) noteValue(fx []sim.Effect) []sim.Effect {
 	shown := s.service.summary()
 	if shown == s.lastNote {
@@ -292,8 +292,8 @@ func (s *replica) reportStatus(fx []sim.Effect) []sim.Effect {
 		Commit: st.Commit, Applied: st.Applied, First: st.First, Last: st.Last, Deadline: sim.Time(st.Deadline)}})
 }
 
-// reportLogWrite tells the simulator that entries replace the log from index on. The effect is only for display and
-// checks, and writes nothing to disk.
+// reportLogWrite tells the simulator that the given entries replace the log, starting at the given index. The effect
+// is only for display and checks, and writes nothing to disk.
 func reportLogWrite(fx []sim.Effect, index uint64, entries []raft.Entry) []sim.Effect {
 	shown := make([]sim.LogEntry, len(entries))
 	for i, e := range entries {

@@ -24,7 +24,7 @@ type service struct {
 // A session is the serial number and the result of a client's last operation.
 type session struct{ serial, result string }
 
-// Results of lock, unlock and write.
+// Results of the client operations "lock", "unlock" and "write".
 const (
 	resultGranted  = "granted"
 	resultRefused  = "refused"
@@ -38,8 +38,8 @@ func newService() service {
 	return service{values: map[string]string{}, sessions: map[string]session{}}
 }
 
-// execute performs a client's operation, such as "put x 1", and returns its result. If deduplicate is set and serial
-// is the client's last serial number, execute only returns the stored result.
+// execute performs a client's operation, such as "put x 1", and returns its result. If deduplicate is true and the
+// client's last operation had the same serial number, it returns the stored result instead.
 func (s *service) execute(client, serial, op string, deduplicate bool) (result string) {
 	if d := s.sessions[client]; deduplicate && d.serial == serial {
 		return d.result
@@ -91,9 +91,9 @@ func (s *service) summary() string {
 	return s.lastKey + " = " + s.values[s.lastKey]
 }
 
-// lock grants the lock to a client, unless another client holds it. lease is the requested lease's start and end in
-// ms, such as "1200-3200", or "" if leases are off. A lease can take over a lock whose previous lease has expired, and
-// its result includes a new fencing token: "granted 3".
+// lock grants the lock to a client, unless another client holds it. The parameter lease is the requested start and end
+// in ms, such as "1200-3200", or "" if leases are off. With leases, the client also gets the lock if the holder's
+// lease has expired, and the result includes a new fencing token: "granted 3".
 func (s *service) lock(client, lease string) string {
 	from, until, leased := strings.Cut(lease, "-")
 	if s.holder != "" && s.holder != client && (!leased || atoiOrZero(from) < s.leaseEnd) {

@@ -10,7 +10,7 @@ func TestASnapshotHoldsTheWholeService(t *testing.T) {
 	for serial, op := range []string{"put x a b", "add y 3", "lock 100-2100", "write red 1"} {
 		s.execute("C1", string(rune('1'+serial)), op, true)
 	}
-	s.execute("C2", "1", "lock 200-2200", true) // the snapshot must also preserve this refusal, in C2's session
+	s.execute("C2", "1", "lock 200-2200", true) // C2 is refused, and the snapshot must preserve that result too
 
 	var restored service
 	restored.restore(s.snapshot(true))

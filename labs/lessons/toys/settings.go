@@ -53,7 +53,7 @@ type Settings struct {
 	Sessions       string        // one of the Sessions constants
 	Lease          time.Duration // how long a client holds the lock; 0 means until it unlocks
 	Fencing        bool          // clients send their fencing token with each "write" operation
-	Members        int           // the first Members servers are voters; 0 means all servers
+	Members        int           // the number of voters, counted from the first server; 0 means all servers
 	JointConsensus bool          // membership changes use joint consensus (Raft paper, section 6)
 
 	GoOnAlone bool   // for KindLock: clients skip a server that doesn't respond
@@ -81,8 +81,8 @@ func Default() Settings {
 	}
 }
 
-// config returns the raft.Config that all servers share. It leaves ID, Seed and Members unset. In Off and Unsafe, true
-// disables a feature or a rule.
+// config returns the raft.Config that all servers share. It leaves ID, Seed and Members unset. The fields Off and
+// Unsafe list what is disabled, so most settings are negated there.
 func (s *Settings) config() raft.Config {
 	c := raft.Config{
 		ElectionTimeoutMin: s.ElectionMin, ElectionTimeoutMax: s.ElectionMax, HeartbeatInterval: s.Heartbeat,

@@ -37,8 +37,8 @@ func (s *replica) restoreFromDisk(fx []sim.Effect) []sim.Effect {
 	return fx
 }
 
-// save appends the disk writes that out requires, and reports the log's changes to the simulator. A snapshot rewrites
-// the whole disk. Any other change is appended to the write-ahead log.
+// save appends the disk writes that Raft's output requires, and reports the log's changes to the simulator. A snapshot
+// rewrites the whole disk. Any other change is appended to the write-ahead log.
 func save(fx []sim.Effect, out *raft.Effects) []sim.Effect {
 	if !out.Durable() {
 		return fx

@@ -20,7 +20,7 @@ type State struct {
 	Note string `json:"note"`
 }
 
-// StateOf returns the state of a running server that was created by the factory from New.
+// StateOf returns the state of a running server. The server must come from the factory that [New] returns.
 func StateOf(s sim.Server) State {
 	switch s := s.(type) {
 	case *replica:

@@ -17,8 +17,9 @@ func coreField[T any](core *raft.Server, name string) *T {
 	return (*T)(unsafe.Pointer(reflect.ValueOf(core).Elem().FieldByName(name).UnsafeAddr()))
 }
 
-// reconfigure applies c to a running core, but keeps the core's identity and the options that Settings doesn't
-// control. It restarts the running timers. spread is a random number that selects the new election timeout.
+// reconfigure applies c to a running Raft server, but keeps the server's identity and the options that Settings
+// doesn't control. It restarts the running timers. The parameter spread is a random number that selects the new
+// election timeout.
 func reconfigure(core *raft.Server, c raft.Config, now time.Duration, spread uint64) {
 	old := coreField[raft.Config](core, "cfg")
 	c.ID = old.ID
