@@ -80,7 +80,7 @@ class Program {
     return this.data;
   }
 
-  /** Saves the state between two steps, for restore. */
+  /** Saves the state between two steps, so that restore() can return to it. */
   save() {
     const globals = Object.entries(this.exports).filter(([name, g]) => g instanceof WebAssembly.Global && name.startsWith('raftlab_'));
     const memory = new Uint8Array(this.memory.buffer);
@@ -234,7 +234,7 @@ class Program {
     const err = this.files.vectors(v, n, (b) => {
       this.burn(Math.floor(b.length / 16) + 16);
       this.note(fd === STDERR ? STDERR_LOG : STDOUT, b);
-      if ((this.printed += b.length) > this.settings.PrintMax) throw new Stopped(); // Go reports the fault
+      if ((this.printed += b.length) > this.settings.PrintMax) throw new Stopped(); // engine_js.go reports the fault
       total += b.length;
     });
     return err || this.put32(p, total >>> 0);
@@ -281,7 +281,7 @@ class Program {
     return this.put32(p, 1);
   }
 
-  /** Calls code, which enters the program, and returns RETURNED, STOPPED, TOO_DEEP or TRAPPED. */
+  /** Calls `code`, a function that enters the program. Returns RETURNED, STOPPED, TOO_DEEP or TRAPPED. */
   run(now, fuel, event, code) {
     if (now > this.local) this.local = now;
     this.event = event;
@@ -313,13 +313,13 @@ export function engine() {
   const modules = new Map();
   const compiled = []; // modules, indexed by the ID that Go uses
   const running = []; // programs, indexed by the ID that Go uses
-  const idle = []; // unused indexes of running
+  const idle = []; // unused indexes in the array `running`
   let memory, probe, settings, why = '';
 
   const bytes = (p, n) => new Uint8Array(memory.buffer, p >>> 0, n >>> 0);
   const hex = (p) => Array.from(bytes(p, 32), (b) => b.toString(16).padStart(2, '0')).join('');
 
-  // Writes the result of a call to the jsOutcome at the address out in the grader's memory.
+  // Writes the result of a call into the grader's memory. `out` is the address of a jsOutcome (engine_js.go).
   const finish = (program, status, out) => {
     const d = new DataView(memory.buffer);
     out >>>= 0;

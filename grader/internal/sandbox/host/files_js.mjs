@@ -220,7 +220,7 @@ export class Files {
     return 0;
   }
 
-  /** Writes the fd_fdstat_get result for an open file to p, which must be zeroed. */
+  /** Writes the fd_fdstat_get result for an open file to the address p. The caller must zero that memory first. */
   status(fd, p) {
     const h = this.open.get(fd);
     if (fd !== ROOT && !h) return BADF;

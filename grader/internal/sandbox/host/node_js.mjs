@@ -1,4 +1,4 @@
-// This script runs a Go program that is built for GOOS=js and uses package host in Node. It does the same as Go's
+// This script uses Node to run a Go program that imports package host and is built for GOOS=js. It works like Go's
 // go_js_wasm_exec, but also provides the engine of engine_js.mjs. Tests start it directly or with go test -exec:
 //
 //	node node_js.mjs GOROOT PROGRAM [ARGUMENTS]
