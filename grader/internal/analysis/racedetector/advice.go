@@ -94,7 +94,8 @@ func (a Access) formatSentence() i18n.Text {
 // inMake reports whether the access happens in a constructor, such as Make or MakeClerk.
 func (a Access) inMake() bool { return a.Entry == EntryMake || a.Entry == EntryMaker }
 
-// fixRank ranks the accesses of a race. The access with the lower rank is more likely the one that needs a fix.
+// fixRank ranks a for comparison with the other access of its race. The access with the lower rank is more likely to
+// need a fix.
 func (a Access) fixRank() int {
 	switch unlocked := a.Locks == nil; {
 	case unlocked && (a.InCall() || a.encodesReply || a.inMake()):
@@ -109,8 +110,8 @@ func (a Access) fixRank() int {
 	return 4
 }
 
-// advise puts the access that more likely needs a fix first, and sets r.Advice. element is true if the race is on an
-// element of a slice or a map.
+// advise sorts r.Accesses so that the access that more likely needs a fix comes first, and sets r.Advice. The
+// parameter element is true if the race is on an element of a slice or a map.
 func (r *Race) advise(element bool) {
 	slices.SortStableFunc(r.Accesses[:], func(a, b Access) int {
 		return cmp.Or(cmp.Compare(a.fixRank(), b.fixRank()), a.At.Compare(b.At))
@@ -118,7 +119,7 @@ func (r *Race) advise(element bool) {
 	r.Advice = adviceFor(r.Accesses[0], r.Accesses[1], element)
 }
 
-// adviceFor returns advice on how to fix the access a, which races with other.
+// adviceFor returns advice on a race between two accesses. The first access, a, is the one that should change.
 func adviceFor(a, other Access, element bool) i18n.Text {
 	sends := a.InCall() || a.encodesReply
 	switch {

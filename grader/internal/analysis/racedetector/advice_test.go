@@ -26,6 +26,7 @@ func TestAdviceFitsTheAccessThatNeedsAChange(t *testing.T) {
 		"Close the channel in only one place":          {Access{Write: true, onChannel: true}, Access{Write: true, onChannel: true, Locks: locked.Locks}, false},
 		"Different locks":                              {locked, Access{Locks: []Lock{{Name: "kv.mu"}}}, false},
 	} {
+		// Mark the access that needs a fix with line 1, and list it second. Race.advise must move it to the front.
 		c.wrong.At.Line = 1
 		r := Race{Accesses: [2]Access{c.other, c.wrong}}
 		r.advise(c.element)
@@ -41,6 +42,7 @@ func TestEachVariableGetsOneEntry(t *testing.T) {
 			{At: Place{Line: line}, Near: near}, {At: Place{Line: 100 + line}, Locks: []Lock{{Name: "mu"}}},
 		}}
 	}
+
 	got := ByVariable([]Race{
 		race("rf.log", nil, 1, true), race("rf.log", nil, 2, false), race("rf.log", nil, 3, false), race("rf.log", nil, 3, false),
 		race("reply", &Place{Line: 4}, 5, false), race("reply", &Place{Line: 4}, 5, false), race("reply", &Place{Line: 6}, 7, false),

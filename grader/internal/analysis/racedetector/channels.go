@@ -1,8 +1,7 @@
 package racedetector
 
-// This file creates the happens-before edges of channels, and detects races between a send and a close. Its hooks run
-// at the entry or exit of the following runtime functions. d.word(args, n) reads word n of the arguments, which the
-// results follow.
+// This file creates the happens-before edges of channels, and detects races between a send and a close. The detector
+// calls its hooks at the entry or exit of these functions of Go's runtime:
 //
 //	makechan(type, size) channel
 //	chansend(channel, elem, block, pc) sent
@@ -10,13 +9,17 @@ package racedetector
 //	closechan(channel)
 //	selectgo(cases, order, pcs, sends, receives, block) chosen
 //
-// Each case of a select takes two words, of which the first is the channel. The sends come first.
+// A function's arguments and then its results lie in memory at the address args, and d.word(args, n) reads word n. For
+// example, word 2 of makechan is the new channel.
+//
+// Each case of a select takes two words, of which the first is the channel. The send cases come first.
 
 import "github.com/raftlab/raftlab/grader/internal/sandbox/goruntime"
 
-// A channel holds the vector clocks of a Go channel. A receive is ordered after all sends that began before it ended.
-// Once the number of sends exceeds the capacity, a send is also ordered after all receives that began before it ended.
-// This is more order than Go guarantees, which can only hide races.
+// A channel holds the vector clocks of a Go channel. When a receive ends, it is ordered after all sends that have
+// begun. When a send ends, it is ordered after all receives that have begun, but only once the total number of sends
+// exceeds the channel's capacity. Go guarantees less order than this. The extra order can hide a race, but cannot
+// cause a false positive.
 type channel struct {
 	sent, received clock
 	sends          uint32 // the number of completed sends
@@ -29,9 +32,10 @@ const (
 	channelBuffer   = 2 // only the runtime touches this word, so sends and closes are recorded as accesses to it
 )
 
-// channelCalls maps the runtime functions that send on a channel or close it to the hooks for their calls in the
-// student's code. As in Go's own detector, a send reads the channel and a close writes it, because a send on a closed
-// channel panics. These hooks run before the callee's hooks, so the access precedes the operation's edges.
+// channelCalls contains the hooks that run when the student's code sends on a channel or closes it, keyed by the
+// runtime function that is called. A send on a closed channel panics, so a send and a close must not race. As in Go's
+// own detector, the hooks record a send as a read of the channel, and a close as a write. They run just before the
+// call, and so before the operation creates its happens-before edges.
 var channelCalls = map[string]hook{
 	goruntime.SendStatement: (*detector).accessForSend,
 	goruntime.SendOrDefault: (*detector).accessForSend,
@@ -96,8 +100,9 @@ func (d *detector) endTransfer(t *task, address uint32, send bool) {
 	}
 }
 
-// transferHooks returns the hooks for chansend or chanrecv. result is the index of the word in which the function
-// returns whether the operation took place.
+// transferHooks returns the hooks for runtime.chansend or runtime.chanrecv. Both functions return a bool that tells
+// whether the operation took place. The parameter result is the index of that bool's word, counted from the first
+// argument.
 func transferHooks(send bool, result int) hooks {
 	return hooks{
 		entry: func(d *detector, t *task, args uint32) { d.beginTransfer(t, d.word(args, 0), send) },
@@ -142,8 +147,8 @@ func (d *detector) onCloseChannel(t *task, args uint32) {
 		return
 	}
 
-	// The kit first closes one of its channels when the student's Make returns. Order Make before all later calls from
-	// the kit into the student's code.
+	// This is the first time that the kit (our code in the program) closes one of its channels, which means that the
+	// student's Make has returned. Order Make before all later calls from the kit into the student's code.
 	d.makeClock = clock{}
 	d.join(&d.makeClock, c.sent)
 	for _, other := range d.tasks {

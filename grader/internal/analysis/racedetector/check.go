@@ -20,8 +20,9 @@ const (
 	maxStepProbes = host.MaxProbes - 1
 )
 
-// A Runner runs a test on servers created from Program.Wasm, and must pass their factory through wrap. It should stop
-// as soon as enough returns true. Every call must produce exactly the same run.
+// A Runner runs a test on servers created from Program.Wasm. It must create the servers with wrap(factory), which
+// attaches the detectors, and should stop as soon as enough() returns true. Every call must produce exactly the same
+// run.
 type Runner func(wrap func(sim.Factory) sim.Factory, enough func() bool)
 
 // A Report lists the races of one run.
@@ -31,8 +32,9 @@ type Report struct {
 	Cut bool
 }
 
-// Check returns the races of a run. It calls run once, and a second time if it finds a race. limit bounds the work of
-// each pass. Its unit is the cost of one probe, and ten million take about a second.
+// Check returns the races of a run. It calls the Runner once, and a second time if it finds a race. The parameter
+// limit bounds the work of each of these passes. One unit of work is the cost of one probe, and ten million units take
+// about a second.
 func (p *Program) Check(run Runner, limit uint32) Report {
 	first := &pass{Program: p, workLeft: int64(limit), seen: map[[2]origin]bool{}}
 	run(first.wrap, func() bool { return first.stopped })

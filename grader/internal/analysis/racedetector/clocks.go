@@ -1,8 +1,12 @@
 package racedetector
 
-// This file implements vector clocks. Each task (roughly, a goroutine) that accesses memory owns a slot, which is its
-// index in all clocks. The task's epoch is the value of that slot in its own clock, and grows with each release, such
-// as an Unlock. An access with slot s and epoch e happens before all that task t does from now on if e <= t.clock[s].
+// This file implements vector clocks. Each task (roughly, a goroutine) that accesses memory owns a slot, which is an
+// index into all clocks. A task t is in the epoch t.clock[t.slot]. The epoch grows with each release, such as an
+// Unlock.
+//
+// Each access is stamped with the slot and the epoch of its task. If epoch <= u.clock[slot] for a task u, then the
+// access happens before everything that u does from now on.
+//
 // The slots of finished tasks are reused to keep the clocks short.
 
 import (
@@ -53,8 +57,8 @@ const noSlot = -1
 // word of 4 bytes.
 const objectWords = 40
 
-// wordsPerProbe converts loops into units of pass.workLeft: processing this many clock entries takes about as long as
-// one probe.
+// wordsPerProbe is the number of clock entries that take about as long to process as one probe. Dividing the length of
+// a loop by it gives the loop's cost in units of pass.workLeft.
 const wordsPerProbe = 64
 
 // reserve counts memory toward maxClockWords until the detector is closed.
@@ -114,12 +118,13 @@ type freeSlot struct {
 	lastAccess, epoch uint32
 }
 
-// quarantine is the number of free slots at which the oldest one is reused unconditionally. That orders the new owner
-// after the previous owner, which can hide a race. But otherwise the clocks would grow with each RPC.
+// quarantine is the number of free slots at which takeSlot reuses the oldest slot instead of creating a new one. The
+// reuse orders the slot's new owner after its previous owner, which can hide a race. But without it, the clocks would
+// grow with each RPC.
 const quarantine = 48
 
-// takeSlot assigns a slot to t. It prefers a free slot whose last access already happens before t, because reusing
-// such a slot hides no race.
+// takeSlot assigns a slot to t. It prefers the slot of a finished task whose accesses all happen before t anyway,
+// because reusing that slot hides no race.
 func (d *detector) takeSlot(t *task) {
 	d.workLeft -= int64(len(d.freeSlots) / wordsPerProbe)
 	i := slices.IndexFunc(d.freeSlots, func(f freeSlot) bool { return t.clock.at(f.slot) >= f.lastAccess })

@@ -14,7 +14,7 @@ type collector struct {
 	addresses  map[uint32][]uint32 // the addresses with conflicts, by the serial number of the access
 	lastSerial uint32              // the highest key in addresses; the pass stops there
 
-	locations   []location              // the locations of all conflicts, sorted
+	locations   []location              // the memory locations of all conflicts, sorted
 	allocations map[location]allocation // the latest heap allocation that covers each of the locations
 
 	details map[uint32]*accessDetails // the results, by the serial number of the access
@@ -184,7 +184,8 @@ func (d *detector) addRoot(_ *task, args uint32) {
 
 // noteGo runs at a go statement, and saves its place in the student's code for the new goroutine.
 func (d *detector) noteGo(t *task, _ uint32) {
-	// If the scheduler starts the goroutine for a timer, onRunTimer already saved the place that set the timer.
+	// If t is Go's scheduler, it is starting the goroutine of a timer. onRunTimer has then already saved the place
+	// where the student's code set the timer.
 	if !t.isRuntime {
 		t.childStartedAt = d.studentCaller()
 	}
@@ -197,8 +198,9 @@ func (d *detector) notePlace(address uint32, pc instrument.PC) {
 	}
 }
 
-// noteLock adds l to the locks that t holds. If the caller is not the student's code, as when Cond.Wait locks again,
-// the student's last Lock call on that mutex provides the name.
+// noteLock adds l to the locks that t holds. The report takes the lock's name from the line of the Lock call. If that
+// call is outside of the student's code, as in Cond.Wait, the student's latest Lock call on the same mutex is used
+// instead.
 func (d *detector) noteLock(t *task, l heldLock, returnAddress instrument.PC) {
 	if d.collector == nil || len(t.locks) == maxLocks {
 		return

@@ -79,12 +79,14 @@ func (p *Program) isRuntimeField(f field) bool {
 	return isRuntimeShape && !p.source().declares(f.shape)
 }
 
-// describeAccess describes one side of a race on t. ok is false if the student's code did not cause the access.
+// describeAccess describes one of the two accesses of a race on the memory t. ok is false if the student's code did
+// not cause the access.
 func (p *Program) describeAccess(s side, t *target) (a Access, ok bool) {
 	a = Access{Write: s.mode&write != 0, Entry: p.findEntry(s.accessDetails), onChannel: s.mode&ofChannel != 0}
 	calls := p.buildStack(&a, s, t)
 	a.encodesReply = calls == nil && a.Entry == EntryRPC && s.mode == byCodec
-	// The handler already returned, so it is not on the stack. It is the first of the student's functions that ran.
+	// The handler has already returned, so it is not on the stack. Find it through the first probe that this RPC
+	// passed in the student's code.
 	if a.encodesReply {
 		calls, _ = p.studentCalls(s.firstProbe.Start())
 		a.In = inCodec

@@ -1,7 +1,8 @@
 package racedetector
 
-// This file receives the probes of a running server, which report its loads, stores and synchronizing calls. Accesses
-// go to the shadow memory (shadow.go), and calls to the hooks that update the vector clocks (edges.go).
+// This file receives the probes of a running server. A probe is a call to the host that reports a load, a store or a
+// synchronizing call, and its site is its location in the code. Loads and stores are checked against the shadow memory
+// (shadow.go). Synchronizing calls are passed to hooks, which update the vector clocks (edges.go).
 
 import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/goruntime"
@@ -35,7 +36,7 @@ type detector struct {
 	reservedWords int                 // this detector's share of pass.clockWords
 
 	shadow       []*page         // indexed by address / pageSize; nil for pages without accesses
-	evictions    int             // selects, round-robin, the access to evict from a full cell
+	evictions    int             // counts the evictions from shadow memory, to choose the next entry round-robin
 	loopCounters map[uint32]bool // the addresses of the counters that the grader adds to the student's loops
 
 	// The following fields are filled only in the second pass, which collects details for the report.
@@ -67,8 +68,8 @@ func (d *detector) probe(m host.Memory, number int, g, value uint32) {
 	exhausted := d.workLeft < 0 || d.clockWords > maxClockWords || d.serial-d.stepStartSerial >= maxStepProbes
 	if d.stopped || exhausted || number >= len(d.sites) {
 		d.stopped = true
-		// End the program at its next probe. Probes don't count toward the sandbox's CPU limit (fuel), so handling the
-		// rest of the event could take very long.
+		// Removing the callback ends the program at its next probe. Otherwise the rest of the event could take very
+		// long, because probes don't count toward the sandbox's CPU limit (fuel).
 		d.server.SetProbe(nil)
 		return
 	}
@@ -119,8 +120,8 @@ func (s *site) mode() mode {
 	return 0
 }
 
-// taskOf returns the task of goroutine g. A goroutine that no go statement created belongs to Go's scheduler, so a new
-// task starts with isRuntime set.
+// taskOf returns the task of goroutine g, and creates it if necessary. A new task counts as part of Go's runtime until
+// the hook for go statements resets it, because only the scheduler's goroutines start without a go statement.
 func (d *detector) taskOf(g uint32) *task {
 	if d.tasks[g] == nil {
 		d.tasks[g] = &task{slot: noSlot, isRuntime: true}

@@ -36,6 +36,23 @@
 //
 // The server's memory is untrusted, so all work on it is bounded.
 //
+// # Races that the detector misses
+//
+//   - It watches the student's code, labgob, slices, maps, sort, container and math/rand. It misses memory that only
+//     another package reads or writes, such as a shared bytes.Buffer, or the elements of a slice that is passed to fmt
+//     or encoding/json.
+//   - It misses Rand.Seed, the generator ChaCha8, and the reads that == makes in arrays.
+//   - It misses a WaitGroup.Add that races with Wait, and a mutex or a sync.Map that is overwritten while in use.
+//   - It misses some races between goroutines that also share a channel: if the channel is buffered, or if a select has
+//     tried to send on it and has taken another case.
+//   - It misses some races between accesses that are far apart in time.
+//   - In most tests, it calls Kill only after the run, and delivers no more messages. So it misses races in code that
+//     only runs when an RPC or a reply reaches a killed server.
+//   - log.Printf can hide a race, because goroutines that log wait for each other.
+//
+// For the labs up to 2025, the check calls Kill after each run, as MIT's tests do, and then watches each server for one
+// more second of virtual time.
+//
 // # Why this design
 //
 // Go's own race detector needs a C compiler, runs the student's code with the user's privileges, and cannot repeat a

@@ -13,7 +13,8 @@ import (
 // clock, and another task later acquires the same clock. Once, WaitGroup, sync.Map and context need no hooks, because
 // they are built from atomics, semaphores and channels.
 //
-// In a hook, d.word(args, n) reads word n of the hooked function's arguments, which its results follow.
+// The hooked function's arguments and then its results lie in memory at the address args. In a hook, d.word(args, n)
+// reads word n, so word 0 is the receiver or the first argument.
 
 // hooks holds the handlers for a function's entry and exit. Either may be nil. The entry hook runs a second time if
 // the goroutine's stack has to grow. The exit hook may read the results, and those arguments that the function never
@@ -46,16 +47,16 @@ var kitHooks = []goruntime.Hook{
 	{Name: kitRWMutex + "RUnlock", Words: 1, NeededBy: kitRWMutex + "RUnlock"},
 }
 
-// These keys in detector.clocks belong to no object. They start above poolClock, because Get on an empty pool returns
-// nil, and so acquires the key 0 + poolClock.
+// Keys in detector.clocks for the clocks that belong to no object, and so have no address. The key poolClock itself is
+// taken: Get on an empty sync.Pool returns nil, so its hook acquires the key 0 + poolClock.
 const (
 	keyCoroutines = poolClock + 1 + iota
 	keyOperations
 	keyService
 )
 
-// These offsets are added to an object's address to form keys in detector.clocks. Atomic variables are aligned, so
-// their keys cannot collide with these.
+// These offsets are added to the address of a mutex or a pooled object to form its keys in detector.clocks. The key of
+// an atomic variable is its plain address. That is a multiple of 4, so the keys cannot collide.
 const (
 	writerClock = 1 // released by Unlock
 	readerClock = 2 // released by RUnlock
@@ -138,8 +139,9 @@ var hooksByName = map[string]hooks{
 	kitSnapshot:            {(*detector).actAsService, (*detector).actAsService},
 }
 
-// actAsService orders the receiving of applied messages and the calls of Snapshot, because a real service does both on
-// one goroutine. Without this hook, a Snapshot that a test requests would be an unordered event.
+// actAsService runs when the kit receives an applied message or calls Snapshot. It orders all of these one after the
+// other, because a real service does them on one goroutine. Without this hook, a Snapshot call that a test requests
+// would seem concurrent with the messages that the snapshot covers.
 func (d *detector) actAsService(t *task, _ uint32) {
 	d.acquire(t, keyService)
 	d.release(t, keyService)
@@ -201,8 +203,8 @@ func (d *detector) onPoolPut(t *task, args uint32) {
 	}
 }
 
-// readsMap returns a hook that records a read of the map in the given argument word. The first word of a map stands
-// for the whole map.
+// readsMap returns a hook that records a read of a map. The parameter `argument` is the index of the word in which the
+// hooked function receives the map. The read is recorded at the map's first word, which stands for the whole map.
 func readsMap(argument int, m mode) hook {
 	return func(d *detector, t *task, args uint32) {
 		if address := d.word(args, argument); address != 0 {

@@ -65,12 +65,13 @@ func testHostileMemory(t *testing.T, s testProgram) {
 			memory := newNoise(r, s.sites)
 			d := wrap(func(int, int, uint64) sim.Server { return server })(0, 0, 0).(*watchedServer).detector
 
-			// The detector ignores goroutines that no go statement created, and random probes rarely form a go
-			// statement.
+			// The detector ignores a goroutine until it sees the go statement that creates it, and random probes
+			// rarely look like a go statement. So mark every possible goroutine as created.
 			for g := uint32(0); g < noiseSize; g += wordSize {
 				d.taskOf(g).isRuntime = false
 			}
 
+			// Report random probes until the detector reaches its work limit and removes the callback.
 			for server.probe != nil {
 				number := r.IntN(len(s.sites))
 				if r.IntN(4) == 0 {
@@ -79,6 +80,7 @@ func testHostileMemory(t *testing.T, s testProgram) {
 				server.probe(memory, number, r.Uint32N(noiseSize)&^(wordSize-1), r.Uint32N(noiseSize+64)&^(wordSize-1))
 			}
 		}, 300_000)
+
 		described += len(report.Races)
 		if !report.Cut || len(report.Races) > maxConflicts {
 			t.Errorf("seed %d: cut is %v, with %d races", seed, report.Cut, len(report.Races))

@@ -17,8 +17,8 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// The size of the cluster selects the idioms that tryIdioms in testdata runs, so one compiled program serves all
-// tests.
+// These constants are cluster sizes. The function tryIdioms in testdata chooses the idioms to run by the size of the
+// cluster, so one compiled program serves all tests.
 const (
 	clean = iota + 3
 	racy
@@ -35,8 +35,8 @@ func TestIdioms(t *testing.T) {
 		files["raft/"+name] = f
 	}
 
-	// Make writes the variable made, and three methods read it without a lock. Only the edge from the end of Make
-	// orders these accesses.
+	// Add a variable `made` that Make writes, and that three methods read without a lock. These accesses are ordered
+	// only by the happens-before edge from the end of Make to later calls.
 	replace(t, files["raft/raft.go"], `\treturn rf\n`, "\ttryIdioms(len(peers), me)\n\tmade = true\n$0")
 	replace(t, files["raft/raft.go"], `func \(rf \*Raft\) (GetState|Start|Snapshot)\(.*\n`, "$0\tuse(made)\n")
 	replace(t, files["raft/raft.go"], `\z`, "var made bool\n")
@@ -73,6 +73,7 @@ func testEdges(t *testing.T, s testProgram) {
 			return s.runPass(scenario{servers: clean, seed: seed}, nil).conflicts != nil
 		})
 	}
+
 	for _, name := range []string{
 		goruntime.Sweep, goruntime.Makechan, goruntime.Chansend, goruntime.Chanrecv, goruntime.Closechan, goruntime.Select,
 		goruntime.SetTimer, goruntime.RunTimer, goruntime.CondWait, goruntime.CondOne, goruntime.CondAll,
@@ -87,8 +88,8 @@ func testEdges(t *testing.T, s testProgram) {
 		}
 	}
 
-	// Libraries use Go's own mutexes, which have no hooks. The hooks for the atomics and semaphores inside a mutex
-	// must be enough to order its users.
+	// Libraries use Go's own mutexes, whose methods have no hooks. The hooks for the atomics and semaphores inside a
+	// mutex must be enough to order its users. To test that, disable the hooks of the mutexes that the idioms use.
 	plain := s.withoutHooks("^kit/sync")
 	if findsRace(plain) {
 		t.Error("Go's own locks don't order the idioms")
@@ -139,6 +140,7 @@ func testRacy(t *testing.T, s testProgram) {
 	}
 }
 
+// testSameRun checks that a run has the same records with and without the probes.
 func testSameRun(t *testing.T, s testProgram) {
 	plain := s.withModule(s.built.Wasm)
 	never := func() bool { return false }
@@ -150,6 +152,7 @@ func testSameRun(t *testing.T, s testProgram) {
 	}
 }
 
+// testLimits checks that the detector stays within its limits on work and memory.
 func testLimits(t *testing.T, s testProgram) {
 	for name, servers := range map[string]int{"probes in a step": spinning, "memory for clocks": manyClocks} {
 		if p := s.runPass(scenario{servers: servers}, nil); !p.stopped || p.workLeft <= 0 || p.conflicts != nil {
@@ -164,6 +167,7 @@ func testLimits(t *testing.T, s testProgram) {
 		t.Errorf("with little work, want the first races of a run that is cut, got %+v", r)
 	}
 
+	// Each server may exceed the limit of shadow pages by one page, and muchMemory is the number of servers.
 	p := &pass{Program: s.Program, workLeft: ampleWork}
 	most := 0
 	s.run(scenario{servers: muchMemory}, p.wrap, func() bool { most = max(most, p.pages); return false })
@@ -172,6 +176,7 @@ func testLimits(t *testing.T, s testProgram) {
 	}
 }
 
+// testUnknownRelease imitates Go releases that have changed the runtime, and expects checkHooks to reject them.
 func testUnknownRelease(t *testing.T, s testProgram) {
 	for want, change := range map[string]func(*instrument.Function){
 		"selectgo is missing":  func(f *instrument.Function) { f.Name += "2" },

@@ -6,11 +6,12 @@ import (
 )
 
 // A Killer calls Kill on the servers of a finished run, as MIT's tester does at the end of each test in some course
-// years. The simulation itself calls Kill only in a few tests of 2025, so without a Killer the detector would miss the
-// races that involve Kill.
+// years. The simulation itself calls Kill only in a few tests of the 2025 labs, so without a Killer the detector would
+// miss the races that involve Kill.
 //
-// The Killer works outside of the simulation, and discards the servers' effects. So the run stays the same, and
-// nothing that happens after Kill can fail a test. The zero value is ready to use. Call Close at the end.
+// The Killer works outside of the simulation, and discards the servers' messages and other output. So the run stays
+// the same, and nothing that happens after Kill can fail a test. The zero value is ready to use. Call Close at the
+// end.
 type Killer struct {
 	servers []*keptServer // the last incarnation of each node, or nil
 }
@@ -51,8 +52,8 @@ const afterKill = sim.Second
 // request, it also kills the service, works in every course year, and gets no response.
 const atEndOfTest = 1
 
-// Kill calls Kill on each server, including crashed ones, and then fires its timers for the duration afterKill. It
-// stops as soon as enough returns true.
+// Kill calls Kill on each server, including crashed ones, and then fires the server's timers for the duration
+// afterKill. It stops as soon as enough() returns true.
 func (k *Killer) Kill(enough func() bool) {
 	for _, s := range k.servers {
 		if s == nil || enough() {

@@ -7,9 +7,12 @@ import (
 )
 
 // This file finds the source line of a load or a store. On WebAssembly, Go's line table contains the lines of calls
-// and of the ends of blocks, but not those of single loads and stores. An access lies between two such known lines,
-// called anchors, with no call in between. So we pick the expression (a mention) that is closest to the anchors and
-// uses the same variable in the same way. If two lines there qualify, either is right, because both are in the race.
+// and of the ends of blocks, but not the lines of single loads and stores. The known lines around an access are its
+// anchors. An expression in the source that reads or writes a variable is a mention.
+//
+// We pick the mention that is closest to the anchors, and that reads or writes the same variable as the access. If two
+// mentions between the anchors qualify, either is right: there is no call between them, and so no synchronization,
+// which means that both are in the race.
 
 // An anchor is an entry of the line table that is close to an access.
 type anchor struct {
@@ -19,7 +22,8 @@ type anchor struct {
 }
 
 // studentCalls returns the student's frames at pc, the innermost first. Inlining can put several frames at one
-// address. inside is the library function that the innermost of these frames calls inline at pc, or "".
+// address. If pc belongs to a library function that was inlined into the student's code, the second result is that
+// function's name. Otherwise it is "".
 func (p *Program) studentCalls(pc instrument.PC) (calls []instrument.Call, inside string) {
 	for _, c := range p.symbols.Calls(pc) {
 		if p.isStudentFile(c.File) {
@@ -42,7 +46,7 @@ const anchorsBefore = 3
 func (p *Program) anchors(s *site) (list []anchor) {
 	add := func(pc instrument.PC, before bool) {
 		if calls, inside := p.studentCalls(pc); calls != nil {
-			if pc+1 < s.First { // a function that was inlined this far back ended before the access
+			if pc+1 < s.First { // this anchor is so far back that its inlined function ended before the access
 				inside = ""
 			}
 			list = append(list, anchor{calls: calls, before: before, inlined: inside})
@@ -71,8 +75,8 @@ const (
 	callerPenalty = 4
 	// The mention may refer to another variable (fitsMaybe).
 	maybePenalty = 6
-	// The mention is on the wrong side of the anchor. It can still be the access, because the compiler moves code and
-	// places the header of a loop after its body.
+	// The mention and the access are on opposite sides of the anchor. The mention can still be the access, because the
+	// compiler moves code and places the header of a loop after its body.
 	wrongSidePenalty = 30
 	// The mention is in a block that does not contain the anchor, so it may not have run.
 	branchPenalty = 60
@@ -80,8 +84,8 @@ const (
 	tooFar = 1 << 20
 )
 
-// findMention returns the expression closest to the anchors that reads or writes t, as u specifies. If there is none,
-// the match has a nil mention and the distance tooFar.
+// findMention returns the expression closest to the anchors that uses the memory t in the way u (reading or writing).
+// If there is none, the match has a nil mention and the distance tooFar.
 func (s *source) findMention(anchors []anchor, t *target, u use) match {
 	best := match{distance: tooFar}
 	for _, a := range anchors {
@@ -127,8 +131,8 @@ func (s *source) mentionsAround(l instrument.Line) (list []*mention) {
 	return slices.DeleteFunc(list, func(m *mention) bool { return m.function.first < innermost })
 }
 
-// distance returns the number of lines between m and an anchor's line, plus penalties. before means that the anchor
-// precedes the access.
+// distance returns the number of lines between m and an anchor's line, plus penalties. The parameter `before` is true
+// if the anchor precedes the access.
 func (m *mention) distance(line int, before bool) int {
 	lines := line - m.line
 	if before {
@@ -136,8 +140,8 @@ func (m *mention) distance(line int, before bool) int {
 	}
 	distance := max(lines, -lines)
 
-	// A call that spans several lines has the line of its opening parenthesis. Its arguments are on later lines but
-	// run first, so they are not on the wrong side.
+	// If a call spans several lines, its anchor is the line of the opening parenthesis. The arguments are on later
+	// lines but run before the call, so they get no penalty for following the anchor.
 	sameStatement := span{m.statement.first, m.line}.contains(line)
 	if lines < 0 && !sameStatement {
 		distance += wrongSidePenalty

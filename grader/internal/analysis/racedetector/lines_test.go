@@ -76,6 +76,7 @@ func TestLinesAreThoseOfTheCompiler(t *testing.T) {
 			src := raftSource(os.DirFS(dir))
 			s := compile(t, src).withoutHooks(`^kit/sync|^sync|\.sem|\.chan|\.select`)
 			places := listing(t, src, s)
+
 			compared := map[*site]bool{}
 			seen := map[[2]origin]bool{}
 			for seed := range uint64(6) {
@@ -121,7 +122,8 @@ func (s testProgram) listedAt(places map[listingKey][]string, at *site) (list []
 	return list
 }
 
-// hasLine reports whether one of the lines in want is on the stack of a write of r, or of a read if writes is false.
+// hasLine reports whether the stack of an access of r contains one of the wanted lines. It looks only at write
+// accesses if the parameter `writes` is true, and otherwise only at read accesses.
 func hasLine(t *testing.T, r Race, writes bool, want []string) bool {
 	var got []string
 	for _, a := range r.Accesses {

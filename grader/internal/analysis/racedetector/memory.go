@@ -66,13 +66,15 @@ func (m memory) size(t uint32) uint32       { return m.word(t, 0) }
 func (m memory) elem(t uint32) uint32       { return m.word(t, typeElem) }
 func (m memory) kind(t uint32) reflect.Kind { return reflect.Kind(m.word(t+typeKindByte, 0) & 31) }
 
-// A field is one component of a path: a struct field or, if name is "", an element of a slice, an array or a map.
-// shape identifies the struct that contains the field. A name from the untrusted memory appears in a report only if
-// the student's source declares a struct with the same shape.
+// A field is one component of a path such as rf.log[3].Term. It is a struct field, or an element of a slice, an array
+// or a map. An element has an empty name.
+//
+// The shape lists the field names of the enclosing struct. Names come from untrusted memory, so a report shows a name
+// only if the student's source declares a struct with the same shape.
 type field struct{ name, shape string }
 
-// shapeOf returns the shape of a struct, which is the list of its field names, such as "Term,Command". Shapes match
-// the struct types in memory with the struct types in the source.
+// shapeOf returns the shape of a struct, which is the list of its field names, such as "Term,Command". A struct type
+// in memory and a struct type in the source count as the same type if their shapes are equal.
 func shapeOf(names []string) string { return strings.Join(names, ",") }
 
 // A value is a variable in the program's memory, together with the path by which the search reached it.
@@ -87,7 +89,7 @@ func (v value) inner(address, typ uint32, f field) value {
 	return value{address: address, typ: typ, path: append(slices.Clip(v.path), f), directFrom: v.directFrom}
 }
 
-// A pathSearch finds the field path, such as rf.log[3].Term, that leads to the address target.
+// A pathSearch finds the field path, such as rf.log[3].Term, that leads to a target address.
 type pathSearch struct {
 	memory
 	target uint32
@@ -123,8 +125,8 @@ func (s *pathSearch) fields(v value) (list []value) {
 	return list
 }
 
-// element returns the element of the array or slice list that contains the target. The elements start at address and
-// have the type typ.
+// element returns the element of an array or a slice that contains the target address. The elements start at the given
+// address and have the type typ.
 func (s *pathSearch) element(list value, address, typ uint32) value {
 	return list.inner(s.target-(s.target-address)%max(1, s.size(typ)), typ, field{})
 }
@@ -147,8 +149,8 @@ func (s *pathSearch) narrow(v value) value {
 	return v
 }
 
-// findFrom searches breadth-first from the roots, and returns the variable at the target with its shortest path. It
-// follows the pointers in a struct only if known returns true for the struct's shape.
+// findFrom searches breadth-first from the roots, and returns the variable at the target address with its shortest
+// path. It follows the pointers in a struct only if known(shape) is true for that struct.
 func (s *pathSearch) findFrom(roots []value, known func(shape string) bool) (_ value, found bool) {
 	for queue := slices.Clone(roots); len(queue) > 0 && s.visits < maxVisits; queue = queue[1:] {
 		v := queue[0]

@@ -21,7 +21,7 @@ type mention struct {
 	statement, block, function span // the lines of the innermost enclosing statement, block and function
 }
 
-// A use is a set of the flags reads and writes.
+// A use tells whether an expression is read, written or both.
 type use uint8
 
 const (
@@ -29,8 +29,8 @@ const (
 	writes
 )
 
-// mentionOf returns n as a mention. ok is false unless n reads or writes a variable inside a function. outer contains
-// the ancestors of n, the outermost first.
+// mentionOf returns n as a mention. ok is true if n is inside a function, and reads or writes a variable. The slice
+// outer contains the ancestors of n, the outermost first.
 func (s *source) mentionOf(n ast.Node, outer []ast.Node) (m mention, ok bool) {
 	switch n := n.(type) {
 	case *ast.Ident:
@@ -152,7 +152,7 @@ const (
 	fitsSurely
 )
 
-// fit returns the confidence that m reads or writes t, as u specifies.
+// fit returns the confidence that the expression m uses the memory t in the way u (reading or writing).
 func (s *source) fit(m *mention, t *target, u use) fit {
 	through := s.leadsTo(nameIn(m.expr), t)
 	if t.element && m.elements&u != 0 {

@@ -141,8 +141,8 @@ func (p *Program) chooseCandidate(candidates []ast.Expr, t *target, sides [2]sid
 		}
 		switch s.typeOf(e).(type) {
 		case *types.Map, *types.Slice:
-			// The allocation of a map looks like a plain struct, and so does that of a slice with a single struct.
-			// Only the variable's type reveals that the memory is an element.
+			// In memory, a map looks like a plain struct, and so does a slice that contains a single struct. Only the
+			// variable's type in the source reveals that the race is on an element.
 			named.element = t.element || t.fields != nil
 		}
 

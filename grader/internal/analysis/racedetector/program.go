@@ -39,8 +39,8 @@ type site struct {
 	hook hook // nil for a load or a store
 }
 
-// A hook handles a probe at a call, or at a function's entry or exit. t is the running task. args is the address of
-// the function's arguments, which its results follow, so d.word(args, n) reads word n of them.
+// A hook handles a probe at a call, or at a function's entry or exit. t is the task of the running goroutine. The
+// function's arguments and then its results lie in memory at the address args, and d.word(args, n) reads word n.
 type hook func(d *detector, t *task, args uint32)
 
 // A role classifies a function by how the detector treats it.
@@ -57,7 +57,7 @@ const (
 	noEdges                 // synchronizes only internally, as fmt does; its atomics and pools create no edges
 )
 
-// Patterns for roleOf. libraries contains prefixes of file paths, and the others match function names.
+// Patterns for roleOf. The strings are prefixes of file paths, and the regular expressions match function names.
 var (
 	libraries = []string{
 		"slices/", "maps/", "sort/", "container/", "internal/reflectlite/swapper.go",
@@ -93,7 +93,7 @@ func (p *Program) roleOf(f *instrument.Function) role {
 		// This includes our adapter functions if the compiler inlined the student's code into them.
 		return studentCode
 	case slices.ContainsFunc(libraries, isDefinedIn) && !strings.HasSuffix(name, ".Seed"):
-		// The Seed methods are left out because seeding math/rand writes 607 words.
+		// The Seed methods get no probes, because seeding math/rand writes 607 words, which would be costly to check.
 		return library
 	case strings.HasPrefix(name, "kit/guest."):
 		return kit

@@ -13,7 +13,8 @@ import (
 type Race struct {
 	Variable string `json:"variable"`           // such as rf.log or votes; "" if it is unknown
 	Declared *Place `json:"declared,omitempty"` // the variable's declaration; nil for a struct field
-	// Accesses lists first the access that more likely needs a fix. It is zero if the course hides source lines.
+	// Accesses contains the two accesses. The first is more likely to need a fix. Both are zero if the instructor
+	// hides source lines from students.
 	Accesses [2]Access `json:"accesses,omitzero"`
 	// Others lists further lines that race on the same variable without holding a lock.
 	Others []Place   `json:"others,omitempty"`
@@ -33,12 +34,12 @@ type Access struct {
 	Write bool   `json:"write"`
 	At    Place  `json:"at"`
 	Near  bool   `json:"near,omitempty"` // the exact line is unknown, and At is a line nearby
-	Text  string `json:"text"`           // the source text of the line At
+	Text  string `json:"text"`           // the source text of the line that At refers to
 	// In is the function or package that accesses the memory on behalf of the line, such as labrpc.Call. It is empty
 	// if the line accesses the memory directly.
 	In      string  `json:"in,omitempty"`
 	Stack   []Place `json:"stack"`             // the frames in the student's code, starting with At
-	Entry   string  `json:"entry"`             // how the goroutine entered that code; an Entry constant
+	Entry   string  `json:"entry"`             // how the goroutine entered the student's code, such as EntryRPC
 	Started *Place  `json:"started,omitempty"` // the go statement, or where the timer was set
 	Locks   []Lock  `json:"locks,omitempty"`
 	// What is a sentence for the report, such as "The RPC handler RequestVote reads it without a lock."
@@ -116,8 +117,8 @@ const (
 	maxOthers    = 20 // the length of Race.Others, and of Race.Shared
 )
 
-// ByVariable returns one race for each variable, choosing the race that is easiest to understand. It adds the unlocked
-// lines of the variable's other races to Others.
+// ByVariable returns one race for each variable, choosing the race that is easiest to understand. From the variable's
+// remaining races, it adds the lines that hold no lock to Race.Others.
 func ByVariable(all []Race) (list []Race) {
 	all = slices.Clone(all)
 	slices.SortStableFunc(all, func(a, b Race) int { return cmp.Compare(a.clarityRank(), b.clarityRank()) })
@@ -187,7 +188,7 @@ func (r Race) Sides() []Access {
 	return r.Accesses[:]
 }
 
-// WithoutLines returns a copy without source locations, for a course that hides them from students.
+// WithoutLines returns a copy without source locations, for instructors who hide them from students.
 func (r Race) WithoutLines() Race {
 	r.Declared = nil
 	r.Accesses = [2]Access{}

@@ -1,6 +1,12 @@
 package racedetector
 
-// This file contains the test helpers that compile a server with probes and run it in a small simulated cluster.
+// This file contains the test helpers that compile a server and run it under the detector in a small simulated
+// cluster.
+//
+// The compiled server gets probes, which are calls that report its memory accesses and its synchronization. A site is
+// the location of a probe in the code. A hook is the detector's handler for a probe at a function such as Lock. The
+// detector goes over a run twice: the first pass finds conflicting accesses, and in the second pass a collector saves
+// their stacks and locks.
 
 import (
 	"io/fs"
@@ -64,6 +70,7 @@ type testProgram struct {
 	module *host.Module
 }
 
+// compile builds the source and adds the probes. It marks the calling test as a long test.
 func compile(t *testing.T, src submission.Source) testProgram {
 	tier.Long(t)
 	s := testProgram{t: t, built: must(build.Build(t.Context(), src, build.Options{}))}
@@ -92,6 +99,7 @@ func (s testProgram) withoutHooks(patterns ...string) testProgram {
 		re := regexp.MustCompile(pattern)
 		found := false
 		for i, site := range p.sites {
+			// Disable only the hooks at the function's own entry and exit. The sites of calls inside it have a Callee.
 			if site.hook != nil && site.Callee == nil && re.MatchString(p.nameAt(site.First)) {
 				p.sites[i].hook = func(*detector, *task, uint32) {}
 				found = true
@@ -105,7 +113,7 @@ func (s testProgram) withoutHooks(patterns ...string) testProgram {
 }
 
 // A scenario configures a run of 30 rounds of 100 ms. In each round, every server gets a command. If there is a
-// client, it gets an operation instead.
+// client, the client reads a key instead.
 type scenario struct {
 	servers, clients int
 	seed             uint64
@@ -133,7 +141,8 @@ func (f *faults) Watch(r *sim.Record) {
 // lateBoot is the round in which server 0 starts, in a scenario with snapshots.
 const lateBoot = 20
 
-// run runs a scenario until it ends or enough returns true, and returns the hash of its records.
+// run runs a scenario until it ends or enough() returns true. It returns the hash of the simulator's records, which
+// identifies the run.
 func (s testProgram) run(sc scenario, wrap func(sim.Factory) sim.Factory, enough func() bool) string {
 	rec := sim.NewRecorder(false)
 	stopped := new(faults)
@@ -149,7 +158,7 @@ func (s testProgram) run(sc scenario, wrap func(sim.Factory) sim.Factory, enough
 		}
 	}
 
-	waits := false
+	waits := false // the client's operation has not returned yet
 	for i := 0; i < 30 && !enough(); i++ {
 		c.RunUntil(c.Now() + 100*sim.Millisecond)
 		if sc.snapshots {
@@ -179,14 +188,15 @@ func (s testProgram) run(sc scenario, wrap func(sim.Factory) sim.Factory, enough
 	return rec.Hash().String()
 }
 
-// ampleWork is a limit for Check that no test reaches.
+// ampleWork is a work limit for Program.Check that no test reaches.
 const ampleWork = 50_000_000
 
 func (s testProgram) check(sc scenario) Report {
 	return s.Check(func(wrap func(sim.Factory) sim.Factory, enough func() bool) { s.run(sc, wrap, enough) }, ampleWork)
 }
 
-// runPass runs a single pass of the detector: the first pass if w is nil, and otherwise the second.
+// runPass runs a single pass of the detector. If w is nil, it is the first pass, which finds conflicts. Otherwise it
+// is the second pass, in which w collects the details of these conflicts.
 func (s testProgram) runPass(sc scenario, w *collector) *pass {
 	p := &pass{Program: s.Program, workLeft: ampleWork, seen: map[[2]origin]bool{}, collector: w}
 	s.run(sc, p.wrap, func() bool { return p.stopped })

@@ -37,15 +37,15 @@ type shadowAccess struct {
 	mode   mode
 }
 
-// conflicts reports whether two accesses to the same bytes are a race if they are unordered. At least one must write,
-// and they must not both be atomic. Two accesses by labgob don't count either, because labgob shares its own buffers
-// through a sync.Pool whose synchronization the detector ignores.
+// conflicts reports whether r and another access to the same bytes are a race, assuming that they are unordered. At
+// least one must write, and they must not both be atomic. Two accesses by labgob don't count either, because labgob
+// shares its own buffers through a sync.Pool whose synchronization the detector ignores.
 func (r *shadowAccess) conflicts(other *shadowAccess) bool {
 	return (r.mode|other.mode)&write != 0 && r.mode&other.mode&(atomically|byCodec) == 0
 }
 
-// replaces reports whether old, which happens before r, can be forgotten because any later access that races with old
-// also races with r.
+// replaces reports whether an old access that happens before r can be forgotten. That is safe if every future access
+// that races with the old access also races with r.
 func (r *shadowAccess) replaces(old *shadowAccess) bool {
 	return old.mask&^r.mask == 0 && // r covers all bytes of old
 		old.mode&^r.mode&write == 0 && // r writes if old does
@@ -122,7 +122,8 @@ func (d *detector) access(t *task, address, size uint32, from origin) {
 	}
 }
 
-// accessWord compares now with the remembered accesses to the word at address, and then stores it among them.
+// accessWord compares the current access (the parameter `now`) with the remembered accesses to one word, and then
+// remembers the current access too.
 func (d *detector) accessWord(t *task, address uint32, now *shadowAccess) {
 	c := d.cell(address)
 	var unused *shadowAccess
@@ -130,7 +131,7 @@ func (d *detector) accessWord(t *task, address uint32, now *shadowAccess) {
 		old := &c[i]
 		switch shared := old.mask & now.mask; {
 		case shared == 0:
-		case old.epoch > t.clock.at(int(old.slot)): // old does not happen before now
+		case old.epoch > t.clock.at(int(old.slot)): // the old access does not happen before the current one
 			if now.conflicts(old) {
 				d.addConflict(address+uint32(bits.TrailingZeros8(shared)), *old, *now)
 			}
@@ -142,8 +143,8 @@ func (d *detector) accessWord(t *task, address uint32, now *shadowAccess) {
 		}
 	}
 
-	// If the cell is full, evict its entries in turn. Writes are more valuable than reads, so if the turn falls on a
-	// write, evict the next entry instead.
+	// If the cell is full, evict its entries round-robin. Writes reveal more races than reads, so if the chosen entry
+	// is a write, evict the next entry instead.
 	if unused == nil {
 		d.evictions++
 		unused = &c[d.evictions%len(c)]

@@ -6,8 +6,8 @@
 // linearizable.
 //
 // The linearizability search is limited by a number of tries instead of a timeout, so that verdicts are the same on
-// every machine. Tests compare its results with those of porcupine.
+// every machine. Tests compare its results with those of the linearizability checker Porcupine.
 //
-// This package is separate from grader/check because the website's cluster simulator links that package, and does not
-// need the search.
+// This code is not part of grader/check, because the website's cluster simulator links grader/check and does not need
+// the search.
 package history

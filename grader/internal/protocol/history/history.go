@@ -57,7 +57,8 @@ func (h *History) key(k string) *keyInfo {
 }
 
 // Invoke records the start of an operation. When the operation returns, the caller must fill in its results and call
-// judge. judge checks the results against the operations that completed earlier, and returns a violation or nil.
+// the returned function. That function checks the results against the operations that completed earlier, and returns a
+// violation or nil.
 func (h *History) Invoke(o *Operation) (judge func() *check.Violation) {
 	h.count++
 	o.Return = sim.Never
@@ -89,8 +90,8 @@ func (h *History) Invoke(o *Operation) (judge func() *check.Violation) {
 	}
 }
 
-// newViolation returns a violation of p for the wrong result of o. earlier lists the operations that this result
-// contradicts.
+// newViolation returns a violation of the property p for the wrong result of o. The first parameter lists the earlier
+// operations that this result contradicts.
 func newViolation(earlier []*Operation, o *Operation, p check.Property, message, expected i18n.Text) *check.Violation {
 	shown := append(slices.Clone(earlier), o)
 	var found []string
@@ -104,7 +105,8 @@ func newViolation(earlier []*Operation, o *Operation, p check.Property, message,
 	}
 }
 
-// checkResult records and checks the result of o. before and finished are passed on to checkRead.
+// checkResult records and checks the result of o. The parameters `before` and `finished` describe the key at the time
+// of o's call, and are needed only for checkRead.
 func (h *History) checkResult(o *Operation, before *keyInfo, finished []string) *check.Violation {
 	f := h.key(o.Key)
 	if o.isUncertain() {
@@ -127,8 +129,8 @@ func (h *History) checkResult(o *Operation, before *keyInfo, finished []string) 
 	return nil
 }
 
-// checkRead checks a get for a stale version, a lost append and a duplicated append. before is the key's summary at
-// the time of the call. finished lists the texts whose Append had returned by then.
+// checkRead checks a Get for a stale version, a lost append and a duplicated append. The parameter `before` is the
+// key's summary at the time of the call, and `finished` lists the texts whose Append had returned by then.
 func (h *History) checkRead(o *Operation, before *keyInfo, finished []string) *check.Violation {
 	f := h.key(o.Key)
 	if before.versionSeenBy != nil && o.GotVersion < before.version {

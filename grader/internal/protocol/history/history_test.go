@@ -58,7 +58,11 @@ func replay(h *History, ops []*Operation) (first *check.Violation) {
 	return first
 }
 
-// op returns an operation that is called at a ms and returns at b ms. If b is negative, it never returns.
+// op completes the operation o with its client and its times. The parameter `a` is the time of the call and `b` is the
+// time of the return, both in milliseconds. If b is negative, the operation never returns.
+//
+// The following helpers start with the same three parameters. For example, get(1, 8, 9, "c", 3) is a Get by client 1
+// that runs from 8 to 9 ms, and returns the value "c" with version 3.
 func op(client int, a, b sim.Time, o Operation) *Operation {
 	o.Client = client
 	o.Call = a * ms
@@ -88,14 +92,17 @@ func put(client int, a, b sim.Time, text string, version uint64, err string) *Op
 	return op(client, a, b, Operation{Op: "put", Key: "k", Value: text, Version: version, Err: err})
 }
 
+// set returns a TestAndSet operation.
 func set(client int, a, b sim.Time, expect, text, err string) *Operation {
 	return op(client, a, b, Operation{Op: "testandset", Key: "k", Expect: expect, Value: text, Err: err})
 }
 
+// mutex returns an Acquire of a lock that has no lease.
 func mutex(client int, a, b sim.Time) *Operation {
 	return op(client, a, b, Operation{Op: "acquire", Key: "l", Lasting: true})
 }
 
+// acquire returns an Acquire of a lock whose lease lasts 2000 ms (LockLease).
 func acquire(client int, a, b sim.Time, token uint64) *Operation {
 	return op(client, a, b, Operation{Op: "acquire", Key: "l", GotVersion: token})
 }
@@ -221,10 +228,12 @@ func TestViolationShowsOnlyRelevantOperations(t *testing.T) {
 	}
 	ops = append(ops, put(0, 200, 210, "b", 1, "OK"), put(1, 200, 210, "c", 1, "OK"))
 	ops = append(ops, get(0, 220, 221, "c", 3), get(0, 230, 231, "c", 3))
+
 	v, _ := checkHistory(ops)
 	if v == nil || v.Property != check.Linearizability {
 		t.Fatalf("expected a violation of Linearizability, found %v", v)
 	}
+
 	const want = `C0 [200.0-210.0 ms] Put("k", "b", 1) = OK
 C1 [200.0-210.0 ms] Put("k", "c", 1) = OK`
 	if v.Found.En != want {
@@ -239,13 +248,15 @@ func TestLongSearchIsUndecided(t *testing.T) {
 		ops = append(ops, op(i+24, 10, 100, Operation{Op: "append", Key: "k", Value: fmt.Sprint(i)}))
 	}
 	ops = append(ops, get(0, 200, 201, "nothing of the sort", 25))
+
 	v, undecided := checkHistory(ops)
 	if v != nil || !slices.Equal(undecided, []string{"k"}) {
 		t.Errorf("expected no violation and the key k undecided, found %v and %q", v, undecided)
 	}
 }
 
-// A call comes after the same client's previous return, even if both have the same virtual time.
+// If a client starts a call at the same virtual time at which its previous call returned, the two calls are still
+// ordered, not concurrent.
 func TestCallRightAfterReturn(t *testing.T) {
 	v, _ := checkHistory([]*Operation{
 		op(0, 0, 1, Operation{Op: "put", Key: "k", Value: "old", Unversioned: true}),
@@ -268,6 +279,7 @@ func TestStaleReadAfterManyAppends(t *testing.T) {
 		}
 	}
 	ops = append(ops, op(0, 400, 401, Operation{Op: "get", Key: "k", Result: value, Unversioned: true}))
+
 	v, _ := checkHistory(ops)
 	if v == nil || len(v.History) != 2 || v.History[0].Operation != `Append("k", ",199")` {
 		t.Errorf("expected the last Append and the Get, found %v", v)
@@ -277,6 +289,7 @@ func TestStaleReadAfterManyAppends(t *testing.T) {
 // A request that a server refused may or may not have been executed. The search must still finish with many such
 // requests, because each successful result contains the number of writes so far.
 func TestRefusedRequests(t *testing.T) {
+	// n is the key's version after a successful request, or 0 for a refused request.
 	submit := func(server int, a, b sim.Time, n uint64) *Operation {
 		o := Operation{Op: "append", Key: "k", Value: fmt.Sprintf("<%d>", n), Direct: true, GotVersion: n, Err: "OK"}
 		if n == 0 {
@@ -285,6 +298,7 @@ func TestRefusedRequests(t *testing.T) {
 		}
 		return op(server, a, b, o)
 	}
+
 	var ops []*Operation
 	for i := range sim.Time(60) {
 		ops = append(ops, submit(1, 4*i, 4*i+1, 0), submit(2, 4*i+1, 4*i+2, 0), submit(0, 4*i+2, 4*i+3, uint64(i)+1))
@@ -292,6 +306,7 @@ func TestRefusedRequests(t *testing.T) {
 	if v, undecided := checkHistory(ops); v != nil || len(undecided) > 0 {
 		t.Errorf("expected an order, found %v, undecided %q", v, undecided)
 	}
+
 	ops[len(ops)-1].GotVersion = 59 // the same result as the previous successful request
 	if v, undecided := checkHistory(ops); v == nil || len(v.History) != 2 {
 		t.Errorf("expected the two requests with the same result, found %v, undecided %q", v, undecided)
@@ -326,6 +341,8 @@ func TestSearchAgreesWithPorcupine(t *testing.T) {
 		}
 		h := New()
 		ops := generateHistory(&choiceSource{data: data})
+
+		// In most histories, overwrite one result, which may make the history wrong.
 		if o := ops[r.IntN(len(ops))]; r.IntN(2) == 0 {
 			o.Result = o.Expect
 			o.GotVersion = uint64(r.IntN(3))

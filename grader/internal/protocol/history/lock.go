@@ -16,7 +16,7 @@ const LockLease = 2 * sim.Second
 //
 // The service grants the lock at an unknown time between the call and the return of Acquire. That interval can last
 // seconds if replies are lost. Acquire may even return after its lease expired and another client got the lock. The
-// checks therefore report a violation only if no possible grant time avoids it.
+// checks therefore report a violation only if it exists for every possible time of the grant.
 type lockInfo struct {
 	grants       []*grant // in the order in which Acquire returned
 	highestToken uint64   // the highest token that was used for a guarded write
@@ -68,8 +68,8 @@ func (l *lockInfo) checkAcquire(o *Operation) *check.Violation {
 	defer func() { l.grants = append(l.grants, current) }()
 
 	for _, t := range l.grants {
-		// o may have returned late: its lease expired before the reply arrived, and t is a later holder. Then t may
-		// still hold the lock when o returns.
+		// The reply to this Acquire may be so late that its lease has expired, and that t is a later holder. In that
+		// case, it is correct that t still holds the lock now.
 		late := t.acquire.GotVersion > o.GotVersion && t.acquire.Return >= o.Call+LockLease
 		if t.earliestEnd() > o.Return && !late {
 			expected := i18n.Sprintf(
@@ -91,7 +91,8 @@ func (l *lockInfo) checkAcquire(o *Operation) *check.Violation {
 		return nil
 	}
 	for _, t := range l.grants {
-		// If t returned before the lease of o could expire, then t held the lock before o.
+		// If t's Acquire returned before the lease of the current Acquire could expire, then t held the lock first,
+		// and must have a lower token.
 		before := t.acquire.Return < o.Call+LockLease
 		if token := t.acquire.GotVersion; token == o.GotVersion || (token > o.GotVersion && before) {
 			return newViolation([]*Operation{t.acquire}, o, check.FencingToken,
@@ -104,8 +105,8 @@ func (l *lockInfo) checkAcquire(o *Operation) *check.Violation {
 	return nil
 }
 
-// GuardedWrite writes to a store that requires the lock's fencing token. It reports whether the
-// store accepted the write. The store rejects tokens below the highest it has seen.
+// GuardedWrite writes to a simulated store that the lock guards, and reports whether the store accepted the write. The
+// store rejects a fencing token that is below the highest token it has seen.
 func (h *History) GuardedWrite(lock string, token uint64, text string) bool {
 	l := h.lock(lock)
 	if token < l.highestToken {

@@ -15,7 +15,8 @@ type Operation struct {
 	ID     uint64
 	Client int
 	// Op is "get", "put", "append", "testandset", "acquire", "release" or "ask". An "ask" is an operation that the lab
-	// defines and this package does not check. Its Key is its name, and its Value lists its arguments.
+	// defines and this package does not check. For an "ask", Key is the operation's name, and Value lists the
+	// arguments.
 	Op      string
 	Key     string
 	Value   string // put, append, testandset: the value to write
@@ -170,8 +171,8 @@ func (o *Operation) String() string {
 		o.caller(), float64(o.Call)/float64(sim.Millisecond), until, o.CallText(), o.ResultText())
 }
 
-// keyState is the state of a key in a correct, sequential service. With versions, version 0 means that the key does
-// not exist.
+// keyState is the state of a key in a correct, sequential service. In a service with versions, version 0 means that
+// the key does not exist.
 type keyState struct {
 	value   string
 	version uint64

@@ -38,8 +38,8 @@ type searchState struct {
 	state keyState
 }
 
-// linearizable reports whether the operations on one key are linearizable. If the search runs out of tries, ok is true
-// and sure is false.
+// linearizable reports whether the operations on one key are linearizable. If the search runs out of tries, it returns
+// ok = true and sure = false.
 func linearizable(ops []*Operation, tries int) (ok, sure bool) {
 	// A read without a result puts no constraint on the order.
 	ops = slices.DeleteFunc(slices.Clone(ops), func(o *Operation) bool { return o.Op == "get" && o.isUncertain() })
@@ -145,7 +145,8 @@ func (x *search) apply(o *Operation, s keyState) (bool, keyState) {
 
 	if x.appendOnly {
 		if len(next.value) > len(x.longestRead) {
-			// No read saw this value or a later one, so all such values can share one state.
+			// The value is longer than every value that was read, so no read can follow, and its content no longer
+			// matters. Replace it with a placeholder, so that the search has fewer states to visit.
 			next.value = x.longestRead + "\x00"
 		} else if !strings.HasPrefix(x.longestRead, next.value) {
 			return false, next
@@ -162,7 +163,7 @@ func (x *search) apply(o *Operation, s keyState) (bool, keyState) {
 }
 
 // Linearize returns a violation if the operations on some key are not linearizable, and otherwise nil. The violation
-// lists a minimal set of contradicting operations. undecided lists the keys for which the search gave up.
+// lists a minimal set of contradicting operations. The second result lists the keys for which the search gave up.
 func (h *History) Linearize() (v *check.Violation, undecided []string) {
 	byKey := map[string][]*Operation{}
 	var keys []string
@@ -250,7 +251,8 @@ func minimize(ops []*Operation) []*Operation {
 		return part
 	}
 
-	// If a prefix of a history is not linearizable, no longer prefix is, so a binary search finds the shortest one.
+	// If a prefix of a history is not linearizable, then neither are the longer prefixes. So a binary search finds the
+	// shortest prefix that fails.
 	n := sort.Search(len(ends), func(i int) bool { return hasNoOrder(prefixUntil(ends[i])) })
 	if n < len(ends) {
 		ops = prefixUntil(ends[n])

@@ -14,7 +14,7 @@ import (
 // unknown bugs, so we count how often the tests reach each coverage point. A coverage point is a case that a server
 // must handle, and is identified by a text such as "RequestVote of a newer term to a leader".
 //
-// The traces must come from a correct server that appends no hidden no-op entries.
+// The traces must come from a correct server whose log contains only the commands from Start, and no no-op entries.
 
 // Parts of the names of coverage points. termOrder and indexOrder are indexed by 1 + cmp.Compare.
 var (
@@ -91,8 +91,8 @@ type coverageCounter struct {
 	lastPoints     map[int][]string // the coverage points of the last request that each server received
 }
 
-// CountCoverage increments counts for each coverage point that a trace reaches. switches tells whether the run
-// switched goroutines at every lock. Only then are pairs of concurrent calls counted.
+// CountCoverage increments counts[name] each time a trace reaches the coverage point with that name. The parameter
+// `switches` tells whether the run switched goroutines at every lock. Only then are pairs of concurrent calls counted.
 func CountCoverage(t *sim.Trace, switches bool, counts map[string]int) {
 	c := coverageCounter{
 		Observer:       New(t.Header.Servers, nil),
@@ -269,9 +269,10 @@ func (c *coverageCounter) compareLogs(d *disk, q *schema.Request) (found []strin
 	return append(found, what+ends[1+cmp.Compare(q.End().Or(0), d.lastIndex())])
 }
 
-// countConcurrentCalls counts the pairs of calls that run concurrently in a server. Calls are concurrent if they reach
-// the server at the same virtual time, before any of them has an effect. The applier, the goroutine that sends on
-// applyCh, is concurrent with them if it applies an entry in the same step.
+// countConcurrentCalls counts the pairs of calls that run concurrently in a server. Calls are concurrent if the server
+// handles them in one step: they arrive at the same virtual time, before any of them has an effect such as a send or a
+// save. The applier is the goroutine that sends on applyCh. It counts as one more call if it applies an entry in that
+// step.
 func (c *coverageCounter) countConcurrentCalls(records []sim.Record) {
 	var first sim.Record // the first record of the current step
 	var calls []string   // the calls in the current step

@@ -7,10 +7,10 @@
 // check, fails a run. But the next heartbeat repairs most damage before a property is violated, so random faults
 // rarely expose these bugs. The Observer therefore tells tests when to inject a fault, in two ways:
 //
-//   - A running test asks for a [Risk], and injects a fault at once. For example, it restarts a server whose vote is
-//     not on disk, so that the server can vote a second time.
-//   - If another test passes with a wrong step, the grader can repeat the run up to that step, and inject faults
-//     there. A [Target] describes such a step. A program without wrong steps needs no extra runs.
+//   - A running test asks for a [Risk], and injects a fault immediately. For example, it restarts a server whose vote
+//     is not on disk, so that the server can vote a second time.
+//   - If a run has a wrong step but passes, the grader can repeat the run up to that step, and inject faults there. A
+//     [Target] describes the step. A program without wrong steps needs no extra runs.
 //
 // # Limits
 //

@@ -10,8 +10,9 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// This file tracks which servers have each log entry on disk. It detects entries that a server wrongly removes,
-// confirms without saving them, or applies before a majority has saved them.
+// This file tracks which servers have each log entry on disk. It detects wrong steps, which are actions that Raft
+// forbids: a server removes an entry that it must keep, confirms an entry without saving it, or applies an entry
+// before a majority has saved it.
 
 // An entry is a command that was passed to Start.
 type entry struct {
@@ -116,9 +117,9 @@ func (o *Observer) handleSave(r *sim.Record) {
 	o.checkVoteKept(n, &old)
 }
 
-// checkGap looks for a gap between the snapshot and the log of server n: the entry right after the snapshot is
-// missing, although the log has later entries or the previous snapshot covered it. If there is a gap, checkGap reports
-// the wrong step and returns true. old is the disk before the save.
+// checkGap looks for a gap between the snapshot and the log of server n. There is a gap if the entry right after the
+// snapshot is missing, and either the log has later entries or the server's previous snapshot covered that entry.
+// checkGap then reports the wrong step and returns true. The parameter `old` is the disk before the latest save.
 func (o *Observer) checkGap(n int, old *disk) bool {
 	d := &o.servers[n].disk
 	next := o.applied[d.snapshot+1]
@@ -140,7 +141,7 @@ func (o *Observer) checkGap(n int, old *disk) bool {
 }
 
 // checkDropped reports a wrong step if the latest save of server n removed an entry that is committed, or that is in
-// its leader's log. old is the disk before that save.
+// the log of n's leader. The parameter `old` is the disk before that save.
 func (o *Observer) checkDropped(n int, old *disk) {
 	term := o.servers[n].term
 	leader, led := o.leaders[term]

@@ -87,7 +87,8 @@ type server struct {
 	possibleDoubleVote *doubleVote
 }
 
-// longestPause is an upper bound on the time by which the simulation's short pauses can delay GetState.
+// longestPause is an upper bound on how late GetState can report a change. The delay arises because the simulation
+// briefly pauses goroutines.
 const longestPause = 50 * sim.Millisecond
 
 // A message records the state of the sender and the receiver of one request or reply.
@@ -195,8 +196,8 @@ func (o *Observer) Watch(r *sim.Record) {
 	o.watchTimers(r)
 }
 
-// termIsAtMost reports whether server n certainly knows of no leader of a later term than the given one. It allows for
-// terms that n received in messages, but that GetState has not reported yet.
+// termIsAtMost reports whether it is certain that server n has not moved beyond the given term. It also returns false
+// if n recently received a higher term in a message, because GetState may not have reported that term yet.
 func (o *Observer) termIsAtMost(n int, term int64) bool {
 	s := &o.servers[n]
 	return s.term <= term && (s.possibleTerm <= term || o.now >= s.possibleTermUntil)

@@ -62,6 +62,7 @@ func logOf(indexes ...int) (log []logEntry) {
 	return log
 }
 
+// save makes server n save its term, its votedFor, and a log with the entries at the given indexes.
 func (s *scenario) save(n, term, vote int, indexes ...int) {
 	s.play(sim.Record{Kind: sim.RecSave, Node: n, Data: encoded(savedState{term, vote, logOf(indexes...)})})
 }
@@ -70,7 +71,7 @@ func (s *scenario) setStatus(n int, term uint64, role sim.Role) {
 	s.play(sim.Record{Kind: sim.RecObserve, Node: n, Status: &sim.Status{Term: term, Role: role}})
 }
 
-// call delivers a request to server 1, runs handle, and sends a successful reply.
+// call delivers a request to server 1, calls handle() to imitate the RPC handler, and sends a successful reply.
 func (s *scenario) call(from int, method string, args any, handle func()) {
 	id := uint64(len(s.records))
 	s.play(sim.Record{
@@ -84,7 +85,7 @@ func (s *scenario) call(from int, method string, args any, handle func()) {
 	})
 }
 
-// vote makes server 1 grant its vote to candidate in term 6. The server saves savedAs as its votedFor.
+// vote makes server 1 grant its vote to the candidate in term 6. savedAs is the value that server 1 saves as votedFor.
 func (s *scenario) vote(candidate int, args voteArgs, savedAs int) {
 	s.setStatus(candidate, 6, sim.Follower)
 	s.call(candidate, "Raft.RequestVote", args, func() { s.save(1, 6, savedAs, 1, 2) })
@@ -123,9 +124,12 @@ func newScenario() *scenario {
 	return s
 }
 
+// newestLog is a vote request from a candidate that has all three entries.
 var newestLog = voteArgs{Term: 6, LastLogIndex: 3, LastLogTerm: 5}
 
-// scenarios lists continuations of newScenario, each with the expected wrong step and risk.
+// scenarios lists sequences of events that start in the cluster of newScenario. Each has the expected kind of wrong
+// step (an action that Raft forbids) or "", and the expected result of TakeRisk. For example, Risk{1, 2, []int{1, 2}}
+// means that server 1 endangered entry 2, which servers 1 and 2 lack.
 var scenarios = []struct {
 	name string
 	play func(*scenario)
@@ -233,8 +237,8 @@ func TestARiskAlwaysHasAWrongStepAndAMajority(t *testing.T) {
 			}
 			risks++
 
-			// A late vote for an elected leader is a risk without a wrong step. All votes in the scenarios are for
-			// term 6.
+			// A faulty vote for a candidate that has already won is a risk, but not a wrong step. All votes in the
+			// scenarios are for term 6.
 			mayBeLateVote := risk.Index == 0 && slices.ContainsFunc([]int{0, 1, 2}, func(n int) bool { return o.hasWon(n, 6) })
 			explained := len(o.WrongSteps()) > 0 || mayBeLateVote
 			if !explained || (risk.Index > 0 && len(risk.Without) < 2) {

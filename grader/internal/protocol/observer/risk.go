@@ -2,7 +2,8 @@ package observer
 
 import "slices"
 
-// This file tells tests where to inject a fault, so that a wrong step, such as an unsaved vote, leads to a violation.
+// This file tells tests where to inject a fault. A wrong step is an action that Raft forbids, such as granting a vote
+// without saving it. It often stays harmless, but a fault at the right moment turns it into a violation.
 
 // A Risk is a wrong or suspicious step that a fault could turn into a violation right now.
 type Risk struct {
@@ -13,7 +14,7 @@ type Risk struct {
 	Without []int
 }
 
-// A pendingRisk is a recent wrong or suspicious step. TakeRisk checks whether it was repaired in the meantime.
+// A pendingRisk is a recent wrong or suspicious step. TakeRisk checks whether its damage has been repaired since.
 type pendingRisk struct {
 	server int
 	entry  *entry // the affected entry, or nil
@@ -58,8 +59,8 @@ type Target struct {
 	Without []int
 }
 
-// ReportTarget calls OnTarget for a wrong step that was detected outside of this package. index is the log index of the applied
-// entry that could be lost, or 0.
+// ReportTarget calls OnTarget for a wrong step that was detected outside of this package. index is the log index of
+// the applied entry that could be lost, or 0.
 func (o *Observer) ReportTarget(step WrongStep, index int64) {
 	if o.OnTarget != nil && !o.stopped {
 		o.OnTarget(o.newTarget(step, o.applied[index]))

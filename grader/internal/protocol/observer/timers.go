@@ -32,8 +32,8 @@ type timer struct {
 	confirmedAt sim.Time // when the server last accepted a leader's request; reset to 0 by its next election
 	askedAt     sim.Time // when the last vote request arrived
 	term        int64    // the term of the server's last vote, for itself or for another server
-	// grant is the server's last vote. It becomes nil after any message that could give the server a reason other than
-	// its timer to start an election.
+	// grant is the server's last vote for another server. Some messages can make a server start an election before its
+	// timer fires. After one of them, an early election proves nothing, so grant is reset to nil.
 	grant *grant
 }
 
@@ -64,7 +64,8 @@ func (o *Observer) watchTimers(r *sim.Record) {
 			t.confirmedAt = r.T
 		}
 	case r.Kind == sim.RecReceive && isReply:
-		// A reply to the server's own earlier vote request may cause it to continue that campaign.
+		// The reply belongs to the server's own earlier campaign, and may make the server campaign again without a
+		// timeout.
 		t.grant = nil
 	case r.Kind == sim.RecReceive:
 		t.askedAt = r.T

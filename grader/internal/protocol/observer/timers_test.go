@@ -33,10 +33,12 @@ func (s *timedScenario) request(from, to int, method string, args any) sim.Recor
 	return s.send(sim.Record{Node: from, Peer: to, Term: uint64(sim.MsgCall), Name: "Raft." + method}, args)
 }
 
+// ask sends a vote request.
 func (s *timedScenario) ask(from, to, term int) sim.Record {
 	return s.request(from, to, "RequestVote", voteArgs{Term: term})
 }
 
+// answer delivers the request q, and sends the given reply.
 func (s *timedScenario) answer(q sim.Record, a answer) sim.Record {
 	s.deliver(q)
 	return s.send(sim.Record{Node: q.Peer, Peer: q.Node, Call: q.ID, Term: uint64(sim.MsgReply), Name: q.Name}, a)
@@ -47,10 +49,10 @@ func (s *timedScenario) answer(q sim.Record, a answer) sim.Record {
 func TestTimerKept(t *testing.T) {
 	nothing := func(*timedScenario) {}
 	for name, c := range map[string]struct {
-		timeout, wait int // milliseconds before the election of server 2, and before that of server 1
-		refuses       bool
-		between       func(*timedScenario)
-		want          bool
+		timeout, wait int                  // milliseconds before the election of server 2, and before that of server 1
+		refuses       bool                 // server 1 refuses the vote
+		between       func(*timedScenario) // runs right after server 1 answers
+		want          bool                 // the wrong step TimerKept is expected
 	}{
 		"an election soon after a vote": {timeout: 400, wait: 80, between: nothing, want: true},
 		"a refusal in between": {timeout: 400, wait: 80, want: true, between: func(s *timedScenario) {

@@ -15,8 +15,9 @@ type vote struct {
 	late bool
 }
 
-// reportWrongVote reports a wrong vote of server n. If late is set, the candidate had already won, so the vote is not
-// a wrong step. It still counts as a Risk, because a server that mishandles this vote may mishandle others too.
+// reportWrongVote reports a wrong vote of server n. If the parameter `late` is true, the candidate had already won, so
+// the vote is not a wrong step. It still counts as a Risk, because a server that mishandles this vote may mishandle
+// others too.
 func (o *Observer) reportWrongVote(rule Rule, n int, late bool, what i18n.Text) {
 	if late {
 		o.addPendingRisk(n, nil)
@@ -25,7 +26,8 @@ func (o *Observer) reportWrongVote(rule Rule, n int, late bool, what i18n.Text) 
 	}
 }
 
-// hasWon reports whether server n claimed to lead term, either through GetState or by sending a leader's request.
+// hasWon reports whether server n claimed to be the leader of the term, either through GetState or by sending
+// AppendEntries or InstallSnapshot.
 func (o *Observer) hasWon(n int, term int64) bool {
 	leader, led := o.leaders[term]
 	return (led && leader == n) || o.servers[n].actedAsLeader.Is(term)
@@ -62,8 +64,8 @@ func (o *Observer) recordVote(n int, term int64, v vote) vote {
 		return first
 	}
 
-	// One of the two votes is the server's vote for itself, which is only an assumption. checkNewLeader reports the
-	// double vote if the server later wins with it.
+	// One of the two votes is the server's vote for itself. No message shows that vote, so it may never have been
+	// cast. checkNewLeader reports the double vote only if the server later needs its own vote to win.
 	o.addPendingRisk(n, nil)
 	s.possibleDoubleVote = &both
 	if first.candidate == n {
@@ -84,9 +86,9 @@ func (o *Observer) reportDoubleVote(n int, d doubleVote) {
 		"服务器 %d 在任期 %d 投了两次票：分别投给服务器 %d 和服务器 %d。", n, d.term, d.first.candidate, d.second.candidate))
 }
 
-// neededOwnVote reports whether server n won a term in which the other servers' votes were not a majority. Only that
-// proves that n voted for itself. A correct candidate may delay its own vote until it is the deciding one, and may
-// give it to a rival instead.
+// neededOwnVote reports whether server n won the term although the other servers' votes alone were not a majority.
+// That is the only proof that n voted for itself. Being a candidate is no proof: a correct candidate may keep its vote
+// until that vote would decide the election, and may give it to a rival in the meantime.
 func (o *Observer) neededOwnVote(n int, term int64) bool {
 	others := 0
 	for voter := range o.servers {
@@ -150,8 +152,8 @@ func (o *Observer) hasOlderLog(c *schema.Call, e *entry) bool {
 	return older && o.termIsAtMost(c.From, q.Term.Or(0))
 }
 
-// checkVoteKept reports a wrong step if the latest save of server n cleared its vote in the current term. old is the
-// disk before that save.
+// checkVoteKept reports a wrong step if the latest save of server n cleared its vote in the current term. The
+// parameter `old` is the disk before that save.
 func (o *Observer) checkVoteKept(n int, old *disk) {
 	s := &o.servers[n]
 	v, voted := s.votes[s.term]

@@ -9,7 +9,8 @@ import (
 // This file caches parsed type definitions. Each RPC message starts with the definitions of its types, which are the
 // same for all calls of a method. Parsing them takes longer than decoding the value, so readers share the result.
 
-// definitions are the parsed definitions at the start of a stream. They never change.
+// definitions holds the type definitions at the start of a stream, both encoded and parsed. Readers share it, so it
+// must not be modified.
 type definitions struct {
 	text     string
 	wires    []*wireType
@@ -28,8 +29,8 @@ var (
 
 // define adds the definitions in text to the reader's types.
 func (r *reader) define(text []byte) {
-	// Only the first definitions of a stream are cached, because later ones may refer to earlier ones. A reader with
-	// Types bypasses the cache, because Types.find modifies the wire types.
+	// Only the first definitions of a stream are cached, because later ones may refer to earlier ones. If r.types is
+	// set, the cache is bypassed, because Types.find would write to the shared wireType values.
 	first := len(r.wires) == 0 && len(r.concrete) == 0
 	if !first || r.types != nil || len(text) > maxCachedSize {
 		r.parseDefinitions(text)

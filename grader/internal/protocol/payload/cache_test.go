@@ -26,6 +26,7 @@ func TestOnlyReadersWithoutTypesShareDefinitions(t *testing.T) {
 		w, _ := (&reader{types: types, b: encodeAll(t, v)}).readHead()
 		return w
 	}
+
 	first := typeOf(nil, args{Term: 1})
 	if typeOf(nil, args{Term: 2}) != first {
 		t.Error("the definitions were parsed again")
@@ -41,6 +42,7 @@ func TestStreamsThatBeginAlikeKeepTheirLaterTypes(t *testing.T) {
 		{b: encodeAll(t, args{}, node{Name: "c"}, node{Name: "d"})},
 		{b: encodeAll(t, args{}, ambiguous1{5}, ambiguous1{6})},
 	}
+
 	var last []string
 	// Interleave the readers, so that each has a chance to overwrite the definitions of another.
 	for range 3 {
@@ -49,6 +51,7 @@ func TestStreamsThatBeginAlikeKeepTheirLaterTypes(t *testing.T) {
 			last = append(last, r.readMessage().String())
 		}
 	}
+
 	if got, want := fmt.Sprint(last), `[{Key:"b"} {Name:"d"} {Term:6}]`; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}

@@ -58,7 +58,7 @@ type Entry struct {
 type Types struct {
 	types   []goType
 	byName  map[string]int // index in types, by the name under which a type is sent in an interface
-	byShape map[string]int // index in types, by the result of shape; unknownType if that is ambiguous
+	byShape map[string]int // index in types, by the result of Types.shape; unknownType if several types have that shape
 }
 
 // A goType is one type in the JSON of labgob.Describe. Type, Key and Elem are indexes in Types.types.
@@ -74,7 +74,7 @@ type goType struct {
 	Length int `json:"length"`
 }
 
-// unknownType replaces an index in Types.types if no type matches, or more than one does.
+// unknownType is used instead of an index in Types.types if no type matches, or more than one does.
 const unknownType = -1
 
 // Parse parses the JSON of labgob's Describe.
@@ -183,8 +183,8 @@ type wireField struct {
 	typ  *wireType
 }
 
-// isBasic reports whether w is a basic type. Many Go types are sent as one of these, so w does not
-// identify a Go type.
+// isBasic reports whether w is a basic type, such as int. Many Go types share each basic type, so it cannot be mapped
+// back to a Go type.
 func (w *wireType) isBasic() bool {
 	return w.kind != "struct" && w.kind != "slice" && w.kind != "array" && w.kind != "map"
 }
@@ -261,7 +261,7 @@ type reader struct {
 	b        []byte         // the unread bytes
 	values   int            // the number of values so far, limited by maxValues
 	wires    []*wireType    // the composite types that the stream defined so far
-	concrete []concreteType // the types for interface values that it defined so far
+	concrete []concreteType // the types for interface values that the stream defined so far
 
 	termField string // the name of the field that ScanTerms stores in Item.Term
 }
@@ -557,7 +557,7 @@ func (r *reader) readInterface(v Value, depth int) Value {
 		c := r.readValue(taggedWire(name), unknownType, depth+1)
 		c.Type = name
 		return c
-	case tag >= 64 && tag-64 < uint64(len(r.concrete)):
+	case tag >= 64 && tag-64 < uint64(len(r.concrete)): // the tag 64+i stands for the i-th concrete type of the stream
 		c := r.concrete[tag-64]
 		i := unknownType
 		if r.types != nil {
@@ -576,7 +576,7 @@ func (r *reader) readInterface(v Value, depth int) Value {
 	return v
 }
 
-// shorten formats the first maxText bytes of b with text. If b is longer, it appends the full length.
+// shorten formats the first maxText bytes of b with the given function. If b is longer, it appends the full length.
 func shorten(b []byte, text func([]byte) string) string {
 	if len(b) <= maxText {
 		return text(b)
@@ -596,8 +596,8 @@ func formatSelfEncoded(name string, b []byte) string {
 	return shorten(b, hex.EncodeToString)
 }
 
-// String returns the value on one line, as Go prints it, but without the fields that were left
-// out.
+// String formats the value on one line in a Go-like syntax. It skips the fields that were not sent because they are
+// zero.
 func (v Value) String() string {
 	var b strings.Builder
 	v.write(&b)
@@ -656,7 +656,8 @@ func (v Value) Brief(maxLen int) string {
 	return s
 }
 
-// AllFields is like Brief, but shortens each field of a struct by itself, so that none is cut off.
+// AllFields is like Brief, but limits the length of each field of a struct instead of the whole line, so that the last
+// fields are not cut off.
 func (v Value) AllFields() string { return v.allFields(false) }
 
 // WithLongStrings is like AllFields, but shows up to maxText bytes of a field that is a string.
@@ -705,7 +706,7 @@ func (v Value) brief(maxLen int) string {
 	return v.briefNested(maxLen)
 }
 
-// briefNested is like brief, but for a value inside another one.
+// briefNested is like the method brief, but for a field or an element. It puts braces around a struct.
 func (v Value) briefNested(maxLen int) string {
 	switch v.Kind {
 	case "struct":
@@ -731,9 +732,9 @@ func (v Value) briefNested(maxLen int) string {
 	return v.Text
 }
 
-// ParseModule parses a module's description of itself: its RPC methods, each with the types of
-// its arguments and its reply, and its types. An empty description is not an error, but then
-// nothing is known.
+// ParseModule parses the JSON in which a student's WebAssembly module describes itself. It returns the module's types,
+// and a map from each RPC method to the type names of its arguments and its reply. For an empty description, all
+// results are nil.
 func ParseModule(description []byte) (*Types, map[string][2]string, error) {
 	if len(description) == 0 {
 		return nil, nil, nil

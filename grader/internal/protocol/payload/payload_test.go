@@ -41,6 +41,7 @@ type big struct {
 	Ref                       *node
 }
 
+// These two types have the same structure, so a stream doesn't reveal which of them it contains.
 type ambiguous1 struct{ Term int }
 type ambiguous2 struct{ Term int }
 
@@ -51,6 +52,7 @@ func TestShownAsGoWritesIt(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, c := range []struct {
 		v    interface{}
 		want string
@@ -96,6 +98,7 @@ func TestSavedStateIsAStream(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	vs, err := (*Types)(nil).Values(w.Bytes())
 	var got []string
 	for _, v := range vs {
@@ -106,6 +109,8 @@ func TestSavedStateIsAStream(t *testing.T) {
 	if err != nil || strings.Join(got, " ") != want {
 		t.Errorf("got  %s (%v)\nwant %s", strings.Join(got, " "), err, want)
 	}
+
+	// A truncated stream must not cause a panic.
 	for n := range w.Bytes() {
 		(*Types)(nil).Values(w.Bytes()[:n])
 	}
@@ -128,6 +133,7 @@ func TestScanFindsWhatWasEncoded(t *testing.T) {
 			v.Log = append(v.Log, entry{term, []any{nil, 7, "x"}[k]})
 			want.Items = append(want.Items, Item{int64(term), []Command{{}, IntCommand(7), TextCommand([]byte("x"))}[k]})
 		}
+
 		b, err := labgob.Marshal(v)
 		if got := Scan(b); err != nil || !reflect.DeepEqual(got, want) {
 			t.Fatalf("%+v: got %+v, %v", v, got, err)
@@ -149,6 +155,7 @@ func TestWithChangesOnlyOneField(t *testing.T) {
 		Log                 []entry
 		H                   int
 	}
+
 	for _, before := range []large{{Inner: small{X: 1}}, {1, 0, -3, 0, 500, 6, 7, small{300, true}, []entry{{1, "x"}}, 8}} {
 		for n, change := range map[Number]func(*large){
 			{Name: "A"}:               func(v *large) { v.A = 0 },
@@ -183,6 +190,7 @@ func FuzzValues(f *testing.F) {
 			f.Add(b)
 		}
 	}
+
 	f.Fuzz(func(t *testing.T, b []byte) {
 		types.Values(b)
 		(*Types)(nil).Values(b)

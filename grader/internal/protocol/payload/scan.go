@@ -38,8 +38,8 @@ type Command struct {
 // IntCommand returns the Command for an int.
 func IntCommand(n int64) Command { return Command{set: true, number: n} }
 
-// TextCommand returns the Command for a string. Strings with the same length and the same first 16
-// bytes get the same one.
+// TextCommand returns the Command for a string. Strings with the same length and the same first 16 bytes get equal
+// Commands.
 func TextCommand(b []byte) Command {
 	c := Command{set: true, number: int64(len(b))}
 	copy(c.start[:], b)
@@ -167,8 +167,8 @@ func (r *reader) scanFields(f *Flat, w *wireType, item *Item, depth int) {
 
 func (w *wireType) isNumeric() bool { return w.kind == "int" || w.kind == "uint" || w.kind == "bool" }
 
-// usesFieldMask reports whether a struct of type w starts with a bit mask of the fields that were sent. In a larger
-// struct, each field instead starts with its distance from the previous field.
+// usesFieldMask reports whether a struct of type w starts with a bit mask of the fields that were sent. In a struct
+// with more than 8 fields, each field instead starts with its distance from the previous field.
 func (w *wireType) usesFieldMask() bool { return len(w.fields) <= 8 }
 
 // fieldsSent yields the index of each field of a struct, and whether the field was sent. The caller must read each

@@ -4,6 +4,9 @@
 // Every switch or map over these operations must list all of them, even the ones that it ignores.
 // TestEachReaderKnowsEachRequest enforces this, so after you add an operation, the test shows each place that needs an
 // update.
+//
+// A new operation also needs a frame in labs/kit/wire, code in labs/kit/guest that answers the frame, and a method in
+// the table in grader/script/cluster.go, through which tests call the operation.
 package request
 
 // An Op is the name of an operation, as used in sim.Request.Op and sim.Record.Name. Trace files store these names, so

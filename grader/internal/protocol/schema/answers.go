@@ -7,16 +7,20 @@ import (
 )
 
 // This file finds the field of a reply that means yes, such as VoteGranted, without relying on its name. It takes a
-// success (a won election or a commit) from an experiment, and replays the winning server's events with one field of
-// the replies changed. If the success no longer happens, the field is part of the answer.
+// success, which is a won election or a commit, from a short trial run of the program (experiment.go). It then replays
+// the successful server's events with one field of the replies changed. If the success no longer happens, the field is
+// part of the answer.
 
 // maxTrialFields is the largest number of reply fields for which replays are tried. It limits the cost for a program
 // with huge replies. Real programs have at most half as many fields.
 const maxTrialFields = 16
 
-// learnAnswer sets r.yesValues and r.ignoredFields by replaying a success with each unexplained reply field set to 0
-// and to 1. A field that matters is part of the answer if it is a bool or a constant. If it is a varying number, it
-// may count the accepted entries, so it goes into neither list.
+// learnAnswer sets r.yesValues and r.ignoredFields. For each reply field whose meaning is still unknown, it replays a
+// success with the field set to 0, and again with the field set to 1.
+//
+// If neither value prevents the success, the field goes into ignoredFields. Otherwise it goes into yesValues, provided
+// that it is a bool or has the same value in all replies. A number that varies may count the accepted entries, so it
+// goes into neither list.
 func (l *learner) learnAnswer(r *rpc, method string) {
 	var replayed *success
 	var replies [][]Field
@@ -43,7 +47,8 @@ func (l *learner) learnAnswer(r *rpc, method string) {
 	var yes []Field
 	ignored := []string{}
 	for _, f := range candidates {
-		// Every replayed commit has an index above 1, so both values prevent it if the field is a match index.
+		// The field could be a match index. Both 0 and 1 then prevent the commit, because every replayed commit has an
+		// index above 1.
 		zero := Field{Name: f.Name, Bool: f.Bool}
 		one := Field{Name: f.Name, Value: 1, Bool: f.Bool}
 		zeroStops := l.preventsSuccess(replayed, calls, zero)
@@ -73,9 +78,9 @@ func (l *learner) learnAnswer(r *rpc, method string) {
 	}
 }
 
-// guessIgnoredAnswer finds the answer field in a buggy program that succeeds regardless of the replies. The replies
-// belong to requests that deserved a yes. So if one bool is true in all of them, and no other candidate field is ever
-// set, that bool is the answer. Otherwise both results are nil.
+// guessIgnoredAnswer finds the answer field in a buggy program that succeeds regardless of the replies. The candidates
+// are the fields with an unknown meaning. All the replies belong to requests that deserved a yes. So if one bool is
+// true in all replies, and no other candidate is ever set, that bool is the answer. Otherwise both results are nil.
 func guessIgnoredAnswer(candidates []Field, replies [][]Field) (yes []Field, ignored []string) {
 	ignored = []string{}
 	for _, f := range candidates {
@@ -109,7 +114,8 @@ func (s *success) exchanges(method string, kind Kind) (found []*exchange) {
 	return found
 }
 
-// preventsSuccess reports whether s no longer happens if the field f has f's value in the replies to all calls.
+// preventsSuccess replays the success s with the field f.Name set to f.Value in the replies to the given calls. It
+// reports whether that change prevents the success.
 func (l *learner) preventsSuccess(s *success, calls []*exchange, f Field) bool {
 	changed := map[*step][]byte{}
 	for _, e := range calls {
@@ -120,8 +126,8 @@ func (l *learner) preventsSuccess(s *success, calls []*exchange, f Field) bool {
 	return len(changed) > 0 && !l.replaySucceeds(s, changed)
 }
 
-// replaySucceeds replays the events of s.server on a new server, and reports whether s happens again. changed maps
-// steps to replacements for the bodies of their messages.
+// replaySucceeds replays the events of s.server on a new server, and reports whether the success s happens again. In
+// each step that is a key of the map `changed`, the body of the received message is replaced with the map's value.
 func (l *learner) replaySucceeds(s *success, changed map[*step][]byte) bool {
 	server := l.factory(s.server.node, 1, s.server.seed)
 	defer server.Close()

@@ -12,8 +12,9 @@ type Call struct {
 	ID       uint64 // the request's message ID
 	From, To int
 	Method   string // without the receiver type, such as "RequestVote"
-	// These are positions of records, as passed to Calls.Watch, or 0 before the event happens. Sent and Arrived are
-	// the departure and arrival of the request. Answered and Returned are the departure and arrival of the reply.
+	// These are the positions of four events in the run's list of records, or 0 before the event happens. Sent and
+	// Arrived are the departure and arrival of the request. Answered and Returned are the departure and arrival of the
+	// reply.
 	Sent, Arrived, Answered, Returned int
 
 	request *lazyRequest
@@ -101,11 +102,12 @@ func NewCalls(v *Schema) *Calls {
 	}
 }
 
-// Watch processes the next record of the run. at is the record's position, which must be positive. Watch returns the
-// call that the record belongs to, or nil. Exactly one of the call's four positions equals at.
+// Watch processes the next record of the run, and returns the call that the record belongs to, or nil. The parameter
+// `at` is the record's position in the run, and must be positive. Watch stores it in Call.Sent, Arrived, Answered or
+// Returned, so the caller can compare these fields with the position to see what just happened.
 //
-// The Call that is returned when a request arrives is updated in place when the reply is sent. All other returned
-// Calls never change.
+// When a request arrives, Watch returns a Call that it later updates with the reply. It never changes the Calls that
+// it returns for other records.
 func (all *Calls) Watch(r *sim.Record, at int) *Call {
 	switch {
 	case r.Kind == sim.RecReceive:
@@ -125,8 +127,8 @@ func (all *Calls) Watch(r *sim.Record, at int) *Call {
 	return c
 }
 
-// Of returns the call to which the message with this ID belongs, in its state when that message was sent. It returns
-// nil for an unknown ID.
+// Of returns the call that contains the request or reply with this message ID, or nil. The result describes the call
+// at the time when that message was sent.
 func (all *Calls) Of(id uint64) *Call { return all.sent[id] }
 
 // onReceive handles the arrival of a request or a reply. It copies the Call, because the message may arrive again.
@@ -156,8 +158,8 @@ func (all *Calls) onReplySent(r *sim.Record, at int) *Call {
 	if len(waiting) == 1 {
 		delete(all.handling, r.Call)
 	} else {
-		// The request was duplicated, and its handlers may finish in any order. The next reply could thus belong to
-		// the first delivery, so it gets the earlier arrival position too.
+		// The request was duplicated, and its handlers may finish in any order. So the next reply could belong to the
+		// first delivery. To allow for that, the next delivery takes over the first delivery's arrival position.
 		waiting[1].Arrived = c.Arrived
 		all.handling[r.Call] = waiting[1:]
 	}

@@ -39,9 +39,11 @@ func TestEachDeliveryIsPairedWithOneReply(t *testing.T) {
 			Data: mustEncode(voteReply{4, granted})}
 	}
 	type summary struct {
-		positions        [4]int
+		positions        [4]int // Call.Sent, Arrived, Answered and Returned
 		granted, refused bool
 	}
+
+	// The request with ID 7 arrives twice. Its two replies, with IDs 8 and 9, return in reverse order.
 	calls := NewCalls(nil)
 	for i, step := range []struct {
 		record sim.Record
@@ -64,6 +66,7 @@ func TestEachDeliveryIsPairedWithOneReply(t *testing.T) {
 			t.Errorf("record %d: got %+v", i+1, c)
 		}
 	}
+
 	for _, stray := range []sim.Record{{Kind: sim.RecReceive, ID: 99}, reply(10, true), {Kind: sim.RecSave, ID: 7}} {
 		if c := calls.Watch(&stray, 8); c != nil {
 			t.Errorf("%+v belongs to %+v", stray, c)

@@ -47,6 +47,6 @@
 // explain the remaining methods and fields (names.go). Names alone would not be enough either: they can make a
 // pre-vote look like a real vote. If an experiment contradicts one name, all names in that program are ignored.
 //
-// A field that neither source explains could change the meaning of its message. Such a vote request is classified as
-// [Poll], such an AppendEntries as [Unknown], and such a reply is marked as Qualified.
+// If neither the experiments nor the names explain a field, the field could change the meaning of its message. A vote
+// request is then classified as [Poll], an AppendEntries as [Unknown], and a reply is marked as Qualified.
 package schema

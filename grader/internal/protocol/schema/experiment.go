@@ -17,8 +17,9 @@ const (
 	// servers is the size of the cluster. One server is always isolated, so a single reply decides each election and
 	// each commit.
 	servers = 3
-	// rounds is the number of elections, enough for each server to become leader. Vote requests and snapshots describe
-	// the log of the previous round, so five rounds yield four different values, one more than minValues.
+	// rounds is the number of elections, enough for each server to become leader. Identifying a field takes minValues
+	// different values. Vote requests and snapshots describe the log of the previous round, so five rounds yield four
+	// values, which leaves one to spare.
 	rounds = 5
 
 	// electionTime is the time limit for an election. The lab's tests allow 5 s, but here a server with a stale log
@@ -91,7 +92,7 @@ func (l *recordedServer) Step(now sim.Time, ev *sim.Event, effects []sim.Effect)
 	return effects, deadline
 }
 
-// firstStep returns the number of the first step whose resulting status satisfies wanted, or -1.
+// firstStep returns the number of the first step after which wanted(status) is true, or -1.
 func (l *recordedServer) firstStep(wanted func(status) bool) int {
 	return slices.IndexFunc(l.steps, func(s *step) bool { return wanted(s.after) })
 }
@@ -121,14 +122,14 @@ type exchange struct {
 	kind     Kind         // the result of observedKind
 }
 
-// A success is a won election or a commit. It requires a positive reply to a request that the server sent between the
-// steps begin and end.
+// A success is a won election or a commit. It proves that the server got a positive reply to a request that it sent
+// between the steps numbered `begin` and `end`.
 type success struct {
 	*experiment
 	kind       Kind // Vote for an election, Append for a commit
 	server     *recordedServer
 	begin, end int               // indexes in server.steps
-	reached    func(status) bool // detects the success; becomes true in step end
+	reached    func(status) bool // reports whether the success has happened; first true after server.steps[end]
 }
 
 // An experiment is a run in which the terms and the indexes are known without reading a message.
@@ -249,9 +250,11 @@ func (x *experiment) runRound(round int64, leader, follower *recordedServer) *re
 		})
 	}
 
-	// Submit three bursts of commands. The first makes the indexes larger than terms and server IDs, and brings the
-	// follower up to date. The second is a single command, whose commit is recorded as a success. The round ends
-	// before the follower learns that the third is committed, so its last index differs from its commit index.
+	// Submit three bursts of commands:
+	//   - The first burst makes the indexes larger than terms and server IDs, and brings the follower up to date.
+	//   - The second burst is a single command. Its commit is recorded as a success.
+	//   - The third burst makes the follower's last index differ from its commit index, because the round ends before
+	//     the follower learns that these commands are committed.
 	for _, burst := range []int64{5 + round, 1, 2} {
 		x.wait(settleTime, func() bool { return false })
 		begin := len(leader.steps)
@@ -278,8 +281,8 @@ func (x *experiment) runRound(round int64, leader, follower *recordedServer) *re
 // firstCommand is the value of the first command. It is large so that no command equals a term or an index.
 const firstCommand = 70_001
 
-// startCommands calls the leader's Start with n new commands. It returns the position of the last accepted command, or
-// nil.
+// startCommands calls the leader's Start with n new commands. It returns the log position of the last accepted
+// command, or nil.
 func (x *experiment) startCommands(leader *recordedServer, n, round int64) (last *logPosition) {
 	for range n {
 		number := firstCommand + len(x.commands)
@@ -300,8 +303,8 @@ func (x *experiment) startCommands(leader *recordedServer, n, round int64) (last
 	return last
 }
 
-// wait runs the cluster until done returns true, for at most d. It returns false after a timeout, or if the experiment
-// is aborted.
+// wait runs the cluster until done() returns true, for at most the duration d. It returns false after a timeout, or if
+// the experiment is aborted.
 func (x *experiment) wait(d sim.Time, done func() bool) bool {
 	end := x.cluster.Now() + d
 	for !x.isAborted() {

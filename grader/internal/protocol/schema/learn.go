@@ -1,7 +1,8 @@
 package schema
 
-// This file contains Learn, which runs the experiments of experiment.go and derives a Schema from the RPCs that it
-// observed. It also determines the purpose of each RPC method.
+// This file contains Learn, which derives a Schema from the RPCs that it observes in experiments. An experiment is a
+// short run of the student's program with a few elections and commits (experiment.go). The file also determines the
+// purpose of each RPC method.
 
 import (
 	"maps"
@@ -35,7 +36,7 @@ type learner struct {
 
 // Learn finds out by experiment what the messages of a program mean. The result depends only on the program.
 func Learn(factory sim.Factory) (v *Schema) {
-	// A bug in this package must not cost the student the verdict.
+	// Recover from a panic, so that the student's program is still graded if this package has a bug.
 	defer func() {
 		if panicsEndTests {
 			return
@@ -73,7 +74,8 @@ func Learn(factory sim.Factory) (v *Schema) {
 		}
 	}
 
-	// This needs a second pass, because any method in the first pass may reveal that the names are misleading.
+	// This loop relies on field names. It is separate from the previous loop, in which any method may reveal that the
+	// program's names are misleading.
 	for _, method := range l.methods() {
 		if r := l.rpcs[method]; r != nil && r.kind != Snapshot {
 			l.learnConditions(r, l.exchanges[method])
@@ -141,8 +143,8 @@ func (e *exchange) snapshotIndex() int64 {
 	return 0
 }
 
-// isHeartbeat reports whether the request arrived and came from a server that was leader for at least settleTime. A
-// newer leader may still be sending vote requests.
+// isHeartbeat reports whether the request arrived, and its sender had been leader for at least settleTime. A server
+// that has only just won may still be sending vote requests.
 func (e *exchange) isHeartbeat() bool {
 	if !e.sent.after.leads || e.arrived == nil {
 		return false
@@ -163,7 +165,7 @@ func (l *learner) learnKinds() {
 		shown := func(k Kind) bool { return count[k] >= 2 } // once may be a coincidence
 		switch {
 		case shown(Vote) && (shown(Append) || shown(Snapshot)):
-			l.rpcs[method] = nil // it serves several purposes
+			l.rpcs[method] = nil // the method serves several purposes
 		case shown(Vote):
 			l.setKind(method, Vote)
 		case shown(Append): // the method may also carry snapshots, which Schema.Request doesn't interpret
@@ -175,8 +177,8 @@ func (l *learner) learnKinds() {
 		}
 	}
 
-	// No entries are visible if the program encodes them as bytes, or doesn't replicate yet. AppendEntries is then the
-	// only method that leaders keep calling.
+	// No entries are visible if the program encodes them as bytes, or doesn't replicate yet. In that case, if leaders
+	// keep calling exactly one method, assume that it is AppendEntries.
 	if len(heartbeatMethods) == 1 && !l.hasLearned(Append) {
 		l.setKind(heartbeatMethods[0], Append)
 	}
@@ -190,8 +192,9 @@ func (l *learner) setKind(method string, kind Kind) {
 	}
 }
 
-// learnConditions sets r.requiredValues: the field values that distinguish the requests that took effect from the
-// method's other requests. An example is PreVote = false in a method that serves both votes and pre-votes.
+// learnConditions sets r.requiredValues to the field values that a request needs in order to count as r.kind. It
+// compares the requests that visibly acted as that kind with the method's other requests. For example, it finds
+// PreVote = false in a method that serves both votes and pre-votes.
 func (l *learner) learnConditions(r *rpc, all []*exchange) {
 	var proven, rest [][]Field
 	for _, e := range all {
@@ -216,7 +219,7 @@ func (l *learner) learnConditions(r *rpc, all []*exchange) {
 	r.verified = true
 }
 
-// inAll reports whether every message contains the field f with f's value.
+// inAll reports whether the field f.Name has the value f.Value in every message.
 func inAll(messages [][]Field, f Field) bool {
 	return !slices.ContainsFunc(messages, func(fields []Field) bool { return !slices.Contains(fields, f) })
 }

@@ -21,16 +21,18 @@ func learnFrom(f serverFunc) *Schema {
 	return Learn(func(int, int, uint64) sim.Server { return f })
 }
 
+// If the experiments reveal nothing, the schema still decodes messages by their usual method and field names.
 func TestUselessServersLeaveTheNamesInForce(t *testing.T) {
 	panicsEndTests = false
 	defer func() { panicsEndTests = true }()
+
 	send := func(to int) sim.Effect {
 		return sim.Effect{Kind: sim.Send, To: to, Msg: sim.Message{Kind: sim.MsgOneWay, Method: "Raft.Noise", Body: []byte{255}}}
 	}
 	for _, x := range []struct {
 		name   string
 		server serverFunc
-		gap    string
+		gap    string // a text that Schema.Limitations must contain, or "" if there are no limitations
 	}{
 		{"idle", func(sim.Time) ([]sim.Effect, sim.Time) { return nil, sim.Never }, ""},
 		{"dead", func(sim.Time) ([]sim.Effect, sim.Time) {
@@ -48,6 +50,7 @@ func TestUselessServersLeaveTheNamesInForce(t *testing.T) {
 		if (gaps == "") != (x.gap == "") || !strings.Contains(gaps, x.gap) {
 			t.Errorf("%s: the gaps are %q, want %q", x.name, gaps, x.gap)
 		}
+
 		if q := v.Request("Raft.RequestVote", mustEncode(voteArgs{Term: 1})); q.Kind != Vote {
 			t.Errorf("%s: a usual request reads as %+v", x.name, q)
 		}

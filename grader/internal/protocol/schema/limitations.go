@@ -12,7 +12,7 @@ import (
 )
 
 // findLimitations decodes the data of the experiments with the finished schema, and returns a message for each part
-// that remains unknown. plain contains the RPCs of the experiments without snapshots.
+// that remains unknown. Its argument lists the RPCs of the experiments without snapshots.
 func (l *learner) findLimitations(plain []*exchange) (limitations []i18n.Text) {
 	for _, method := range l.methods() {
 		if limitation := l.findLimitation(method); limitation.En != "" {
@@ -35,8 +35,9 @@ func (l *learner) findLimitations(plain []*exchange) (limitations []i18n.Text) {
 	return limitations
 }
 
-// findLimitation describes the most basic information that could not be decoded from any call of the method. It
-// returns an empty text if nothing is missing.
+// findLimitation tries to decode all observed calls of the method, and returns a message about information that is
+// missing from all of them. If several things are missing, it reports only the most basic one. If nothing is missing,
+// it returns an empty text.
 func (l *learner) findLimitation(method string) i18n.Text {
 	var readable, namesEntry, replied, answered, unqualified bool
 	for _, e := range l.exchanges[method] {

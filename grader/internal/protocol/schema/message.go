@@ -46,7 +46,7 @@ func CommandOf(data []byte) Command {
 // callers must not modify it.
 type Request struct {
 	// Kind is Unknown if Term is unknown. An AppendEntries is also Unknown if some of its entries can't be decoded, or
-	// if an unexplained field might change its meaning.
+	// if it has an unrecognized field that might change its meaning.
 	Kind Kind
 	Term Number
 	// Index and LogTerm identify a log entry: the candidate's last entry for a Vote or Poll, the entry before the new
@@ -65,8 +65,8 @@ type Request struct {
 // NamesEntry reports whether both Index and LogTerm are known.
 func (q *Request) NamesEntry() bool { return q.Index.Known() && q.LogTerm.Known() }
 
-// End returns the index of the last entry that the request covers: Index plus the number of entries. The result has
-// the field name of Index.
+// End returns the index of the last entry that the request covers: q.Index plus the number of entries. The result's
+// Name is q.Index.Name().
 func (q *Request) End() Number {
 	if q.Kind == Unknown || !q.Index.Known() {
 		return Number{}
@@ -92,7 +92,7 @@ type Reply struct {
 	// such field, so it counts as Yes unless its term is higher than the request's.
 	Answer     Answer
 	AnswerName string
-	// Qualified is true if a Yes might not apply to the whole request. For example, an unexplained field could be the
+	// Qualified is true if a Yes might not apply to the whole request. For example, an unrecognized field could be the
 	// number of entries that the follower accepted.
 	Qualified bool
 	Others    []Field // the remaining numbers and bools, such as ConflictIndex

@@ -60,7 +60,8 @@ func guessReplyField(f Field) meaning {
 		"leaderterm", "candidateterm", "followerterm", "replyterm"):
 		return termField
 	case isServerIDName(f.Name) && !containsAny(f.Name, "candidate", "leader"):
-		// Candidates and leaders are excluded because such a field may identify the server that got the vote.
+		// A field such as CandidateId or LeaderId is excluded, because it may identify the server that got the vote
+		// instead of the reply's sender.
 		return senderField
 	}
 	return unexplained
@@ -80,7 +81,8 @@ func guessYesValues(reply []Field) (yes []Field) {
 	bools := slices.DeleteFunc(slices.Clone(reply), func(f Field) bool { return !f.Bool })
 	for _, f := range bools {
 		clear := containsAny(f.Name, "succ", "grant", "accept") || equalsAny(f.Name, "ok")
-		// These names count only for the sole bool of a reply. Next to VoteGranted, Voted means something else.
+		// These names count only if the reply has no other bool. In a reply that also has VoteGranted, a field named
+		// Voted means something else.
 		vague := equalsAny(f.Name, "vote", "voted", "agree")
 		if clear || (vague && len(bools) == 1) {
 			yes = append(yes, Field{Name: f.Name, Value: 1, Bool: true})

@@ -1,6 +1,7 @@
 package schema
 
-// This file uses a Schema to translate a student's RPC messages into the fields of the Raft paper.
+// This file uses a Schema to translate a student's RPC messages into the fields of the Raft paper. A field is
+// unexplained if the Schema doesn't know its meaning.
 
 import (
 	"slices"
@@ -35,8 +36,8 @@ func (v *Schema) Request(method string, body []byte) *Request {
 	}
 
 	hasUnexplained := slices.ContainsFunc(others, func(f Field) bool { return !m.explains(f) && !isDisabledExtension(f) })
-	// packed means that the request may hide entries in data that can't be decoded. flat.Other alone doesn't prove
-	// that, because a visible entry also sets it if its command is neither an int nor a string.
+	// The request is "packed" if it may hide entries in data that can't be decoded. flat.Other counts only if no
+	// entries are visible, because it is also set for a visible entry whose command is neither an int nor a string.
 	packed := len(flat.Blobs) > 0 || (flat.Other && len(flat.Items) == 0)
 	doubtful := packed || (hasUnexplained && !q.rpc.verified) || !hasAll(flat.Numbers, q.rpc.requiredValues)
 	switch kind := q.rpc.kind; {
@@ -92,8 +93,9 @@ func (v *Schema) Reply(q *Request, body []byte) *Reply {
 	limited := slices.ContainsFunc(r.Others, func(f Field) bool { return !m.explains(f) && mayLimit(f) })
 	r.Qualified = limited || hasData(flat) || !r.Term.Known()
 
-	// A vote can't be granted in part. If the experiments showed that another field matters too, that field may name
-	// the candidate that got the vote, which could be a different server.
+	// The experiments showed that the caller depends on a field whose meaning is unknown. A vote can't be granted in
+	// part, so in a vote reply, that field may name the server that got the vote. That server need not be the caller,
+	// so a Yes is not certain.
 	alsoDecides := limited && q.rpc.ignoredFields != nil
 	if alsoDecides && q.Kind.AsksForVotes() && r.Answer == Yes {
 		r.Answer = Unclear
@@ -113,9 +115,9 @@ func (v *Schema) Reply(q *Request, body []byte) *Reply {
 // readAnswer compares the fields of a reply with the values that mean yes. It returns the answer, and the name of the
 // deciding field.
 func readAnswer(fields, yes []Field) (Answer, string) {
-	// The answer is No only if the reply has all the values in no, which are the negated bools of yes. Numbers are
-	// left out, because a different status code might mean yes too. For the same reason, a bool that should be false
-	// is left out unless it is the only field in yes.
+	// Collect the values that together mean No, by negating the bools that mean Yes. Skip numbers, because a different
+	// status code might mean Yes too. Also skip a bool that was false in the positive replies, because true might be
+	// another form of Yes. The exception is a bool that is the only deciding field.
 	var no []Field
 	for _, want := range yes {
 		if want.Bool && (want.Value != 0 || len(yes) == 1) {

@@ -17,6 +17,7 @@ func TestRequestsByTheirNames(t *testing.T) {
 		Term, LastIncludedIndex, Offset int
 		Done                            bool
 	}
+
 	for _, x := range []struct {
 		method string
 		args   any
@@ -70,6 +71,7 @@ func TestRepliesByTheirNames(t *testing.T) {
 			Success     bool
 		}
 	)
+
 	for _, x := range []struct {
 		method    string
 		reply     any
@@ -106,6 +108,7 @@ func TestLearnedAnswers(t *testing.T) {
 	a1 := flag("A", 1)
 	b0 := flag("B", 0)
 	b1 := flag("B", 1)
+
 	for _, x := range []struct {
 		yes, reply []Field
 		want       Answer
@@ -127,10 +130,12 @@ func TestLearnedAnswers(t *testing.T) {
 }
 
 func TestLeaderTerm(t *testing.T) {
+	// In this program the names mislead: AppendEntries requests votes, and RequestVote replicates entries.
 	swapped := &Schema{namesMislead: true, rpcs: map[string]*rpc{
 		"Raft.AppendEntries": {kind: Vote},
 		"Raft.RequestVote":   {kind: Append, leadersOnly: true, request: meanings{termField: "PrevLogTerm"}},
 	}}
+
 	for _, x := range []struct {
 		v      *Schema
 		method string
@@ -149,12 +154,13 @@ func TestLeaderTerm(t *testing.T) {
 	}
 }
 
+// The term field is identified by its values. Its name only breaks ties.
 func TestValuesOverruleNames(t *testing.T) {
 	terms := []int64{3, 5, 8, 9}
 	for _, x := range []struct {
 		name       string
 		fields     func(term int64) []Field
-		want       string
+		want       string // the name of the term field, or "" if none is found
 		misleading bool
 	}{
 		{"a new name", func(t int64) []Field { return twoFields("A", t-1, "B", t) }, "B", false},
@@ -200,6 +206,7 @@ func TestLayoutsOfTheSavedVote(t *testing.T) {
 			t.Errorf("%s: got %v", x.name, got)
 		}
 	}
+
 	hidden := (&Schema{voteHidden: true}).State(slices.Concat(mustEncode(3), mustEncode(4)))
 	plain := (*Schema)(nil).State(slices.Concat(mustEncode(3), mustEncode(4)))
 	if hidden.LacksVote(7, 1) || !plain.LacksVote(7, 1) {

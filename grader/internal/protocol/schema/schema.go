@@ -30,10 +30,10 @@ type rpc struct {
 	kind           Kind
 	request, reply meanings // the field meanings that experiments found
 
-	// verified is true if the experiments saw requests take effect, for example by replicating a command. Unexplained
-	// fields of a request are then assumed not to change its meaning, except for requiredValues.
+	// verified is true if the experiments saw requests of this method take effect, for example by replicating a
+	// command. Request fields with an unknown meaning are then ignored, except for the fields in requiredValues.
 	verified bool
-	// requiredValues are the field values that all effective requests shared, such as PreVote = false.
+	// requiredValues are the field values that a request needs to take effect, such as PreVote = false.
 	requiredValues []Field
 	// leadersOnly is true if each request in the experiments carried a term in which its sender was leader.
 	leadersOnly bool
@@ -61,10 +61,11 @@ const (
 // meanings maps each meaning to the name of the field that has it, or to "" if the field is unknown.
 type meanings [numMeanings]string
 
-// fill returns a copy of m in which the unassigned meanings are given to unexplained fields, according to guess.
+// fill returns a copy of m with guessed meanings added. Each field f without a meaning gets guess(f), unless another
+// field already has that meaning.
 func (m meanings) fill(fields []Field, guess func(Field) meaning) meanings {
 	for _, f := range fields {
-		if m.explains(f) { // checked first, because guess is slow
+		if m.explains(f) { // checked first, because guessing is slow
 			continue
 		}
 		if x := guess(f); x != unexplained && m[x] == "" {
@@ -77,8 +78,8 @@ func (m meanings) fill(fields []Field, guess func(Field) meaning) meanings {
 // explains reports whether m assigns a meaning to f.
 func (m *meanings) explains(f Field) bool { return f.Name != "" && slices.Contains(m[:], f.Name) }
 
-// split returns the terms and indexes among fields, indexed by meaning, and all other fields. The sender's ID counts
-// as one of the others.
+// split separates the fields that are terms or log indexes from all other fields. The first result is indexed by
+// meaning. The sender's ID goes into the second result.
 func (m *meanings) split(fields []Field) (numbers [numMeanings]Number, others []Field) {
 	for _, f := range fields {
 		x := slices.Index(m[:], f.Name)
@@ -101,8 +102,9 @@ func (v *Schema) orDefault() *Schema {
 	return v
 }
 
-// Trusting is a schema that reads messages as release 47a1d1d5 did. It relies on the usual names, and ignores most
-// unexplained fields in AppendEntries requests and in replies. Its only use is to repeat that release's runs.
+// Trusting is a schema that reads messages as raftlab did at commit 47a1d1d5. It relies on the usual names, and
+// ignores most unrecognized fields in AppendEntries requests and in replies. The schema affects which faults a test
+// injects, so Trusting is needed to repeat the runs that were saved by that release.
 var Trusting = &Schema{trusting: true}
 
 // Err returns the error of the WebAssembly engine that interrupted the experiments, or nil. After an error the schema
@@ -123,8 +125,8 @@ func FromWatchers(watchers []sim.Watcher) *Schema {
 	return nil
 }
 
-// Limitations returns a message for the student about each RPC or saved state that the schema can't fully interpret. The
-// message names the checks that are skipped as a result.
+// Limitations returns a message for the student about each RPC or saved state that the schema can't fully interpret.
+// The message names the checks that are skipped as a result.
 func (v *Schema) Limitations() []i18n.Text { return v.orDefault().limitations }
 
 // EntryTerm returns the name of the term field of a log entry, or "" if no experiment found it.
@@ -140,7 +142,8 @@ func (v *Schema) KindOf(method string) Kind {
 }
 
 // lookupRPC returns the description of a method, or nil if its purpose is unknown. If the experiments revealed nothing
-// about the method, its name decides, unless another method is known to have that purpose.
+// about the method, the purpose is guessed from the method's name. The guess is rejected if the experiments found
+// another method with that purpose.
 func (v *Schema) lookupRPC(method string) *rpc {
 	r, learned := v.rpcs[method]
 	if learned {
@@ -210,7 +213,8 @@ func (v *Schema) LeaderTerm(method string, body []byte) (term uint64, ok bool) {
 	return decodeTermField(body)
 }
 
-// decodeTermField returns the value of the field named Term, in any case. Unlike scan, it is not limited to maxData.
+// decodeTermField returns the value of the field named Term, ignoring case. Unlike Schema.scan, it also reads messages
+// that exceed maxData.
 func decodeTermField(body []byte) (term uint64, ok bool) {
 	values, err := (*payload.Types)(nil).Values(body)
 	if err != nil || len(values) != 1 {

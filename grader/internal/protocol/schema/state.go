@@ -21,16 +21,16 @@ func (v *Schema) State(data []byte) State {
 	return State{Entries: flat.Items, Opaque: hasData(flat), numbers: flat.Numbers, voteHidden: v.voteHidden}
 }
 
-// LacksVote reports whether the state certainly doesn't contain a vote for candidate in term. It returns false if the
-// state may already be in term+1, where that vote is obsolete.
+// LacksVote reports whether it is certain that the state has no vote for the given candidate and term. It returns
+// false if the state may already be in term+1, where that vote is obsolete.
 func (s *State) LacksVote(term int64, candidate int) bool {
 	// Some programs count servers from 1.
 	holdsVote := s.contains(term, int64(candidate)) || s.contains(term, int64(candidate+1))
 	return s.isPlain() && !holdsVote && !s.contains(term+1)
 }
 
-// ClearsVote reports whether s is still in term, and its numbers differ from old's only in that the vote for candidate
-// became -1.
+// ClearsVote reports whether s erases a vote for the candidate that the old state contained. That is the case if s is
+// still in the given term, and the only change outside of the log is that the candidate's ID became -1.
 func (s *State) ClearsVote(old *State, term int64, candidate int) bool {
 	if !s.isPlain() || len(old.numbers) != len(s.numbers) || s.contains(term, int64(candidate)) {
 		return false
@@ -65,7 +65,7 @@ func (s *State) contains(numbers ...int64) bool {
 }
 
 // hidesVote reports whether the program may save its vote as something other than the candidate's ID, such as a bit
-// mask. It inspects the states that were saved during the vote requests among all.
+// mask. It picks the vote requests from the given RPCs, and inspects the saved states of their senders and receivers.
 func hidesVote(all []*exchange) bool {
 	var ofVoters, ofCandidates []savedVote
 	for _, e := range all {
@@ -77,21 +77,23 @@ func hidesVote(all []*exchange) bool {
 		}
 	}
 
-	// A missing save should not look like a hidden vote. A bug rarely affects the saves of both voters and candidates,
-	// so one readable kind is enough. With too few elections, the vote is assumed to be plain.
+	// A program that forgets to save should not seem to hide its vote. That bug rarely affects both voters and
+	// candidates, so the vote counts as hidden only if it is unreadable in both. With too few elections to tell, the
+	// vote is assumed to be a plain number.
 	return len(ofVoters) >= minValues && !isVoteReadable(ofVoters) && !isVoteReadable(ofCandidates)
 }
 
-// A savedVote is the saved state of a server that should have just voted for candidate in term.
+// A savedVote is the saved state of a server, together with the vote that the server should have just cast.
 type savedVote struct {
 	State
 	term, candidate int64
 }
 
-// isVoteReadable reports whether the states contain the term as a plain number, and either contain the vote as a plain
-// number too, or contain no varying data that could encode it.
+// isVoteReadable reports whether we can tell from the states if the vote was saved. The term must be a plain number.
+// The vote must either be a plain number too, or be clearly absent because the states have no other data that could
+// encode it.
 func isVoteReadable(states []savedVote) bool {
-	// always reports whether the i-th number of every state has the wanted value.
+	// always(i, want) reports whether the i-th number of every state s equals want(s).
 	always := func(i int, want func(savedVote) int64) bool {
 		return !slices.ContainsFunc(states, func(s savedVote) bool {
 			return i >= len(s.numbers) || s.numbers[i].Value != want(s)

@@ -18,8 +18,8 @@ const (
 	minAgreement = 2.0 / 3
 )
 
-// A sample contains the fields of one message, and the value that one of them should have. Programs follow different
-// conventions, such as counting from 0 or from 1, so want has one value per convention.
+// A sample contains the fields of one message, and the value that one of these fields should have. Programs follow
+// different conventions, such as counting from 0 or from 1, so there is one wanted value for each convention.
 type sample struct {
 	fields []Field
 	want   []int64
@@ -45,8 +45,8 @@ func (ev *evidence) addServer(fields []Field, l *recordedServer) {
 }
 
 // agreement returns the fraction of samples in which the named field has the expected value, under the convention that
-// fits best. Samples with the same actual and expected values count once. The result is 0 if fewer than minValues
-// distinct values match.
+// fits best. Repeated pairs of an actual and an expected value count only once. The result is 0 if fewer than
+// minValues distinct values match.
 func agreement(samples []sample, name string) (best float64) {
 	for convention := range samples[0].want {
 		pairs := map[[2]int64]bool{} // the set of {actual, expected}
@@ -94,8 +94,8 @@ func (ev *evidence) matches() (all []match) {
 	return all
 }
 
-// assignMeanings gives each meaning to the field whose values fit it best. guess derives a meaning from a field's
-// name, and breaks ties. If the values contradict the names, assignMeanings sets l.namesMislead.
+// assignMeanings gives each meaning to the field whose values fit it best. Ties are broken by the function `guess`,
+// which derives a meaning from a field's name. If the values contradict the names, assignMeanings sets l.namesMislead.
 func (l *learner) assignMeanings(ev *evidence, guess func(Field) meaning) (learned meanings) {
 	var named meanings
 	if senders := ev[senderField]; len(senders) > 0 {
@@ -129,9 +129,9 @@ func (l *learner) assignMeanings(ev *evidence, guess func(Field) meaning) (learn
 	return learned
 }
 
-// contradict reports whether the meanings that were guessed from names conflict with m: they already assign its
-// meaning, or already explain its field. The guess for the sender is ignored, because a field named ID could identify
-// anything.
+// contradict reports whether the meanings that were guessed from names conflict with the match m, which comes from
+// values. They conflict if the names already give m.meaning to a field, or already give m.field a meaning. The guess
+// for the sender is ignored, because a field named ID could identify anything.
 func (named meanings) contradict(m match) bool {
 	named[senderField] = ""
 	return named[m.meaning] != "" || named.explains(m.field)
@@ -178,8 +178,8 @@ func (e *exchange) claimsOwnTerm(name string) bool {
 	}) >= 0
 }
 
-// addLast adds samples for a request that should contain the index and the term of last. It does nothing if last is
-// nil.
+// addLast adds samples for a request that should contain the index and the term of the given last entry. It does
+// nothing if that entry is nil.
 func (ev *evidence) addLast(fields []Field, last *logPosition) {
 	if last != nil {
 		ev.addIndex(indexField, fields, last, 0)
@@ -187,8 +187,9 @@ func (ev *evidence) addLast(fields []Field, last *logPosition) {
 	}
 }
 
-// addEntries adds samples for leaderCommit, prevLogIndex and prevLogTerm of an AppendEntries request. It adds a sample
-// for the term field of the request's first entry to ofEntry.
+// addEntries adds samples for leaderCommit, prevLogIndex and prevLogTerm of an AppendEntries request. The parameter
+// ofEntry collects the evidence about the fields of a log entry, and gets a sample for the term of the request's first
+// entry.
 func (ev *evidence) addEntries(e *exchange, ofEntry *evidence) {
 	fields := e.request.Numbers
 	if applied := e.log[e.sent.after.applied]; applied != nil {

@@ -1,5 +1,5 @@
-// Package cache stores files that only save time, such as compiled machine code. It must not depend on what the files
-// contain.
+// Package cache stores files that can be created again, such as compiled machine code. It treats their contents as
+// opaque bytes.
 //
 // Each file ends with a checksum, because damaged machine code could make a correct server fail. A damaged file counts
 // as missing, and writing to a full or read-only folder does nothing, so no function returns an error.

@@ -22,6 +22,7 @@ func TestTrimRemovesLeastRecentlyUsed(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	left := func() (names []string) {
 		entries, err := os.ReadDir(filepath.Join(dir, "wazero"))
 		if err != nil {
@@ -37,6 +38,8 @@ func TestTrimRemovesLeastRecentlyUsed(t *testing.T) {
 	if got := left(); len(got) != 4 {
 		t.Errorf("below the limit only %q are left", got)
 	}
+
+	// Reading "b" makes it the most recently used file. Each file has 100 bytes, so two files fit.
 	Read(filepath.Join(dir, "wazero", "b"))
 	Trim(dir, 250)
 	if got := left(); !slices.Equal(got, []string{"b", "c"}) {

@@ -14,9 +14,9 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// Run returns an error if wasm, the compiled server of grader/build/selftest, misbehaves in the sandbox. It checks
-// that a step ends when all goroutines are blocked, that sleeping takes as long as it should, and that endless loops
-// and endless recursion are stopped. It runs the checks twice, and expects identical effects.
+// Run returns an error if the compiled server of grader/build/selftest misbehaves in the sandbox. It checks that a
+// step (the handling of one event) ends when all goroutines are blocked, that sleeping takes as long as it should, and
+// that endless loops and endless recursion are stopped. It runs the checks twice, and expects identical results.
 func Run(ctx context.Context, wasm []byte) error {
 	m, err := host.Compile(ctx, wasm, host.Options{})
 	if err != nil {
@@ -43,7 +43,7 @@ func Run(ctx context.Context, wasm []byte) error {
 func runChecks(factory sim.Factory) (string, error) {
 	var log strings.Builder
 	for _, check := range []func(*testServer) error{checkIdle, checkClock, checkBusy, checkSpin, checkStack} {
-		s := &testServer{server: factory(0, 1, 1), log: &log}
+		s := &testServer{server: factory(0, 1, 1), log: &log} // node 0, incarnation 1, seed 1
 		err := check(s)
 		s.server.Close()
 		if err != nil {
@@ -91,8 +91,8 @@ func (s *testServer) tick() []sim.Effect {
 // clockSlack is the tolerance for measured times. A server's clock advances by 1 ns whenever it is read.
 const clockSlack = sim.Microsecond
 
-// expectDeadline returns an error unless the step with the effects fx ended without a fault, and the server's next
-// timer fires after the given duration.
+// expectDeadline checks the latest step, whose effects are fx. The step must end without a fault, and the server's
+// next timer must be due after the given duration.
 func (s *testServer) expectDeadline(fx []sim.Effect, after sim.Time) error {
 	if e := findEffect(fx, sim.Fault); e != nil {
 		return fmt.Errorf("expected the server to wait, found a fault: %s: %s", e.Text, e.Data)
@@ -146,8 +146,8 @@ func checkClock(s *testServer) error { return s.expectDuration("clock", clockSla
 // checkBusy checks that time passes in a loop that never waits.
 func checkBusy(s *testServer) error { return s.expectDuration("busy", 2*sim.Millisecond) }
 
-// expectDuration returns an error unless a command takes 25 ms, plus at most slack, both in simulated time and by the
-// server's own measurement. The server returns its measurement in ns as the index.
+// expectDuration checks that a command takes between 25 ms and 25 ms + slack, both in simulated time and by the
+// server's own measurement. The server's Start method returns that measurement, in ns, instead of a log index.
 func (s *testServer) expectDuration(command string, slack sim.Time) error {
 	if err := s.boot(); err != nil {
 		return err
@@ -179,8 +179,8 @@ func checkSpin(s *testServer) error { return s.expectFault("spin", sim.FaultSpin
 // checkStack checks that endless recursion is stopped.
 func checkStack(s *testServer) error { return s.expectFault("stack", sim.FaultStack, "") }
 
-// expectFault returns an error unless a command stops the server with the given kind of fault, and with a stack trace
-// that contains function.
+// expectFault checks that a command stops the server with the given kind of fault, and that the stack trace contains
+// the given function name.
 func (s *testServer) expectFault(command, fault, function string) error {
 	if err := s.boot(); err != nil {
 		return err

@@ -23,7 +23,7 @@ func TestSelfTest(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	// Use a new cache folder, which records no passed check, but link it to Go's build cache to save time.
+	// Use an empty cache folder, so that the release counts as unchecked. Link Go's build cache into it to save time.
 	dir := t.TempDir()
 	if err := os.Symlink(strings.TrimSpace(string(cache)), filepath.Join(dir, "go-build")); err != nil {
 		t.Skip("no symbolic links here:", err)
@@ -49,6 +49,8 @@ func TestSelfTest(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
+	// The self-test ran once when it failed, and once when it passed. The third call skipped it.
 	if got := fmt.Sprint(did); got != "[standard library self-test standard library self-test]" {
 		t.Errorf("stages %s", got)
 	}

@@ -47,8 +47,9 @@ func TestReleaseFits(t *testing.T) {
 	}
 }
 
-// Only the kit may use linkname directives, and only for symbols that this package lists or that a patch adds. No
-// string literal in another package may name a private symbol of the runtime.
+// Only the kit (our code inside the student's program) may use linkname directives, and only for symbols that this
+// package lists or that a patch adds. Outside of this package, no string literal may name a private symbol of the
+// runtime.
 func TestNoOtherPrivateSymbolIsUsed(t *testing.T) {
 	known := func(symbol string) bool {
 		name, ok := strings.CutPrefix(symbol, "runtime.")

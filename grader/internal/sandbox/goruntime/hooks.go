@@ -106,8 +106,9 @@ type Copy struct{ To, From, Size uint32 }
 // A Word reads the program's memory. It returns the low 32 bits of the 8-byte word at address+8*n.
 type Word = func(address uint32, n int) uint32
 
-// CopyBy returns a function that computes the Copy of a call to callee from the address of the call's arguments. It
-// returns nil if callee is not a runtime function that is known to access its caller's memory.
+// CopyBy describes the memory accesses of the runtime function named callee. It returns a decoder, which takes the
+// address of a call's arguments and computes what that call reads and writes. It returns nil if callee is not known to
+// access its caller's memory.
 //
 // Every map operation counts as an access to the map's first word, which holds its length.
 func CopyBy(callee string) func(w Word, args uint32) Copy {

@@ -26,12 +26,12 @@ func Debug() []Patch { return load("virtual-time", "bubbles", "turns", "follow-t
 type Patch struct {
 	File string // relative to GOROOT/src, with slashes
 
-	old, new string // if old is "", new is appended
+	old, new string // the text to replace and its replacement; if p.old is "", p.new is appended to the file
 	optional bool   // skip the patch instead of failing if it doesn't apply
 }
 
-// Apply returns the patched text of the file. It reports false if the patch is required, and the text to replace does
-// not occur exactly once.
+// Apply returns the patched text of the file. If the text to replace does not occur exactly once, Apply returns the
+// file unchanged, and reports success only for an optional patch.
 func (p Patch) Apply(text string) (string, bool) {
 	switch {
 	case p.old == "":

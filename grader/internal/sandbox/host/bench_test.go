@@ -22,11 +22,14 @@ func cpuTime(b *testing.B) time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// benchCluster simulates a cluster of the test server for 20 virtual seconds.
+// benchCluster simulates a cluster of the test server for 20 virtual seconds. The parameter `every` is the time
+// between two commands, or 0 for none. The parameter `preempt` is 0 if goroutines run until they block, and 2 if they
+// also sleep at locks.
 func benchCluster(b *testing.B, servers int, every sim.Time, preempt int) {
 	m := compileGuest(b, "raft", Options{})
 	b.ResetTimer()
 	before := cpuTime(b)
+
 	var steps, calls, seconds uint64
 	for i := 0; i < b.N; i++ {
 		w := sim.New(sim.Config{
@@ -34,6 +37,7 @@ func benchCluster(b *testing.B, servers int, every sim.Time, preempt int) {
 			ServerConfig: wire.ServerConfig{Preempt: preempt, SnapshotEvery: 50},
 		})
 		w.BootAll()
+
 		lead := 0
 		for t := sim.Second; t < 20*sim.Second; t += max(every, 100*sim.Millisecond) {
 			w.RunUntil(t)
@@ -50,6 +54,7 @@ func benchCluster(b *testing.B, servers int, every sim.Time, preempt int) {
 				w.Request(lead, "start", 0, wire.AppendCommand(nil, int(t+k)), nil)
 			}
 		}
+
 		for k := range servers {
 			st := w.Stats(k)
 			steps += st.Steps
@@ -58,6 +63,7 @@ func benchCluster(b *testing.B, servers int, every sim.Time, preempt int) {
 		seconds += 20
 		w.Close()
 	}
+
 	s := (cpuTime(b) - before).Seconds()
 	b.ReportMetric(s*1e6/float64(steps), "us/step")
 	b.ReportMetric(float64(calls)/s, "calls/s")
@@ -88,6 +94,7 @@ func BenchmarkEmptyStep(b *testing.B) {
 	s := m.Factory(context.Background())(0, 1, 1)
 	defer s.Close()
 	s.Step(0, &sim.Event{Kind: sim.Boot, Boot: &sim.BootInfo{Servers: 3}}, nil)
+
 	b.ResetTimer()
 	before := cpuTime(b)
 	defer func() { b.ReportMetric(float64(cpuTime(b)-before)/1e3/float64(b.N), "cpu-us/op") }()

@@ -28,8 +28,9 @@ type CounterCopy struct {
 	values []byte // the values in the node's own memory
 }
 
-// Before returns the encoded event to pass to the node's next step. That is frame itself, which is empty for a tick,
-// unless another node changed the counters. Then Before wraps frame in an EvCounters event with the new values.
+// Before returns the encoded event to pass to the node's next step. Usually that is the unchanged argument, which is
+// empty for a tick. But if another node has changed the counters, Before wraps the argument in an EvCounters event
+// with the new values.
 func (c *CounterCopy) Before(frame []byte) []byte {
 	if bytes.Equal(c.values, c.Shared.values) || !(c.Client || c.Shared.includeServers) {
 		return frame

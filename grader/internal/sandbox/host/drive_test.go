@@ -25,7 +25,7 @@ type driver struct {
 	last  []sim.Effect // effects of the last step
 }
 
-// drive boots a server of m and returns its driver.
+// drive boots a server of the module m with the given seed, and returns its driver.
 func drive(t testing.TB, m *Module, boot sim.BootInfo, seed uint64) *driver {
 	d := &driver{t: t, s: m.Factory(context.Background())(boot.Me, 1, seed)}
 	t.Cleanup(d.s.Close)
@@ -96,7 +96,7 @@ func (d *driver) start(cmd interface{}) *driver {
 	return d.request("start", 0, wire.AppendCommand(nil, cmd))
 }
 
-// echo immediately delivers the server's calls to the server itself.
+// echo immediately delivers the server's RPC to the server itself, and then delivers the reply.
 func (d *driver) echo() *driver {
 	for _, e := range d.last {
 		if e.Kind == sim.Send {

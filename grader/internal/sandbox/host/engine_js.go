@@ -114,7 +114,7 @@ const (
 // jsEngine runs modules in the JavaScript runtime of the browser or of Node.
 type jsEngine struct{ module int32 }
 
-// newEngine compiles the module that code returns. It doesn't call code if JavaScript already has a compiled module
+// newEngine calls code() to get the module, and compiles it. It skips both if JavaScript already has a compiled module
 // with this hash.
 func newEngine(_ context.Context, hash [32]byte, code func() ([]byte, error), _ *Options) (engine, error) {
 	engineConfigure(unsafe.Pointer(&jsSettings[0]), uint32(len(jsSettings)))

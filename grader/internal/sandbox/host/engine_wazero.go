@@ -34,28 +34,29 @@ type wazeroEngine struct {
 	initial *initialState     // nil before the first instance
 	free    []*wazeroInstance // stopped instances that can be reused
 
-	// largeSpare is a spare instance for checkpoints of servers whose memory is too large for the free list, or nil.
-	// Without it, each inspection of such a server would allocate a new memory.
+	// largeSpare is a spare instance with a large memory, or nil. Inspecting a server needs a second instance to copy
+	// the server into, but the free list keeps only instances with small memories. Without the spare, each inspection
+	// of a large server would allocate a new memory.
 	largeSpare atomic.Pointer[wazeroInstance]
 }
 
-// initialState is the state of an instance that has not run any code yet. An instance
-// consists only of its memory and its globals: Go code never changes tables or drops data
-// segments, and instrument rejects code that does. A global holds the size of the memory.
+// initialState is the state of an instance that has not run any code yet. The memory and the globals are the complete
+// state, because Go code never changes WebAssembly tables or drops data segments, and package instrument rejects code
+// that does. The program keeps its count of memory pages in one of the globals.
 type initialState struct {
 	size    uint32   // of the memory, in bytes
 	memory  []byte   // the first pages; the rest is zero
 	globals []uint64 // in the order of wazeroInstance.globals
 }
 
-// pageSize is the unit in which memory is compared and restored. Every WebAssembly memory is
-// a multiple of it.
+// pageSize is the unit in which memory is compared and restored, in bytes. The size of every WebAssembly memory is a
+// multiple of pageSize.
 const pageSize = 4096
 
 // wasmPage is the unit in which a WebAssembly memory grows, in bytes.
 const wasmPage = 64 << 10
 
-// newEngine compiles the module that code returns.
+// newEngine calls code() to get the module, and compiles it.
 func newEngine(ctx context.Context, _ [32]byte, code func() ([]byte, error), opt *Options) (engine, error) {
 	wasm, err := code()
 	if err != nil {
@@ -131,7 +132,8 @@ func (e *wazeroEngine) compile(ctx context.Context, wasm []byte) error {
 // processKey is the context key of the *process that a host function uses.
 type processKey struct{}
 
-// wazeroFunc adapts f to wazero's calling convention. result is true if the imported function returns a value.
+// wazeroFunc adapts f to wazero's calling convention. The parameter `result` is true if the imported function returns
+// a value.
 func wazeroFunc(f hostFunc, result bool) api.GoModuleFunc {
 	return func(ctx context.Context, mod api.Module, stack []uint64) {
 		mem := mod.Memory()
@@ -253,9 +255,9 @@ func (in *wazeroInstance) captureState() *initialState {
 	return f
 }
 
-// restore resets mem to the initial state, including the constants: WebAssembly has no read-only
-// memory. It compares pages before it writes, because a server changes only a few of them, and
-// reading is faster than writing.
+// restore resets mem to the initial state. That includes the program's constants, because WebAssembly has no read-only
+// memory. It writes only the pages that differ, because a server changes few pages, and comparing is faster than
+// writing.
 func (f *initialState) restore(mem []byte) {
 	var zeros [pageSize]byte
 	for at := 0; at < len(mem); at += pageSize {
@@ -283,7 +285,7 @@ func (e *wazeroEngine) takeFree() *wazeroInstance {
 }
 
 // reuseInstance takes an instance from the free list and resets it. It returns nil if the list is empty or the reset
-// fails. A reset is three times as fast as creating an instance, mostly because of the function table.
+// fails. A reset is three times as fast as creating an instance, mostly because it doesn't rebuild the function table.
 func (e *wazeroEngine) reuseInstance() *wazeroInstance {
 	in := e.takeFree()
 	if in == nil {
@@ -342,8 +344,8 @@ func (in *wazeroInstance) step(n int32, now int64) error {
 	return in.engine.callError(err)
 }
 
-// checkpoint switches the program to a copy of the instance, and undo switches back to the untouched original. This
-// copies the memory only once, whereas saving and restoring it would copy it twice.
+// checkpoint switches the program to a copy of the instance. The returned function switches back to the untouched
+// original. This copies the memory only once, whereas saving and restoring the memory would copy it twice.
 func (in *wazeroInstance) checkpoint() (undo func()) {
 	var copied *wazeroInstance
 	large := in.mod.Memory().Size() > memoryReserve

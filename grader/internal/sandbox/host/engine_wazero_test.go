@@ -70,9 +70,8 @@ func TestReusedInstanceIsReset(t *testing.T) {
 	}
 }
 
-// Machine code must produce the same run as the interpreter, with both the original wazero and fastwazero's patched
-// one. With the patched one, the second module reuses cached functions from a build with different addresses and
-// function indexes.
+// Machine code must produce the same run as wazero's interpreter. This applies to the original wazero, and also to the
+// patched wazero that the command fastwazero creates.
 func TestCompiledCodeBehavesLikeInterpreter(t *testing.T) {
 	run := func(m *Module) sim.Hash {
 		defer m.Close()
@@ -97,6 +96,10 @@ func TestCompiledCodeBehavesLikeInterpreter(t *testing.T) {
 		}
 		return m
 	}
+
+	// Fill the cache from a build without inlining, which has different addresses and function indexes. Then compile
+	// the normal build twice: first without a cache, and then with this cache, whose functions the patched wazero
+	// reuses.
 	compiled(buildGuest(t, "raft", "-gcflags=-l"), dir).Close()
 	first := compiled(wasm, "")
 	second := compiled(wasm, dir)
@@ -105,6 +108,7 @@ func TestCompiledCodeBehavesLikeInterpreter(t *testing.T) {
 		t.Errorf("the second module's run has the hash %v, the first one's %v", got, want)
 	}
 
+	// Run the same program on the interpreter.
 	code, err := instrument.Module(wasm, 512)
 	if err != nil {
 		t.Fatal(err)
@@ -135,10 +139,12 @@ func TestCloseFreesMemory(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	w := sim.New(sim.Config{Servers: 5, New: m.Factory(t.Context()), Seed: 1})
 	w.BootAll()
 	w.RunUntil(sim.Second)
 	w.Close()
+
 	open := heap() - before
 	m.Close()
 	if closed := heap() - before; open < 4*memoryReserve || closed > memoryReserve/4 {
@@ -147,12 +153,15 @@ func TestCloseFreesMemory(t *testing.T) {
 	runtime.KeepAlive(m)
 }
 
+// To read a server's state, the engine copies the server into a spare instance. That instance must be reused even if
+// the server's memory is too large for the free list.
 func TestLargeServerIsInspectedInOneCopy(t *testing.T) {
 	m := compileGuest(t, "raft", Options{})
 	s := m.Factory(t.Context())(0, 1, 9).(*server)
 	defer s.Close()
 	s.Step(0, &sim.Event{Kind: sim.Boot, Boot: &sim.BootInfo{Servers: 3}}, nil)
 	want := s.State()
+
 	in := s.instance.(*wazeroInstance)
 	in.mod.Memory().Grow(memoryReserve / wasmPage)
 	s.State()

@@ -62,6 +62,7 @@ func TestFaultSaysWhyServerStopped(t *testing.T) {
 			if d.fault.Text != c.kind || !strings.Contains(string(d.fault.Data), c.want) {
 				t.Errorf("want %s with %q, got %s:\n%.3000s", c.kind, c.want, d.fault.Text, d.fault.Data)
 			}
+
 			for _, h := range []string{"runtime.", "kit/guest", "raftlab_step"} {
 				if strings.Contains(string(d.fault.Data), h) {
 					t.Errorf("the stack shows %q, which says nothing to a student:\n%.3000s", h, d.fault.Data)
@@ -71,6 +72,7 @@ func TestFaultSaysWhyServerStopped(t *testing.T) {
 				t.Errorf("the fault's data has %d bytes", n)
 			}
 			t.Logf("%v", time.Since(begin))
+
 			d.step(&sim.Event{Kind: sim.Tick})
 			if len(d.last) > 0 || d.next != sim.Never {
 				t.Errorf("a stopped server continues: %v, %d", d.last, d.next)
@@ -79,8 +81,8 @@ func TestFaultSaysWhyServerStopped(t *testing.T) {
 	}
 }
 
-// A student's code can call the host function stop directly, with any reason. The result must always be a fault that
-// blames the program. Reasons that the kit never passes are reported as tampering.
+// A student's code can bypass the kit (our code in the program) and call the host function "stop" with any reason. The
+// result must always be a fault that blames the program. Reasons that the kit never passes are reported as tampering.
 func TestProgramCannotForgeExitReason(t *testing.T) {
 	m := compileGuest(t, "probe", Options{})
 	const tampered = "@kit-changed\t" + unknownReason
@@ -109,6 +111,7 @@ func TestProgramCannotForgeExitReason(t *testing.T) {
 			if d.fault == nil || d.fault.Text != c.kind || string(d.fault.Data) != want || d.fault.Index != 0 {
 				t.Errorf("reason %d%s: want %s with %q, got\n%s", c.reason, where, c.kind, want, d.text())
 			}
+
 			d.step(&sim.Event{Kind: sim.Tick})
 			if len(d.last) > 0 || d.next != sim.Never {
 				t.Errorf("reason %d%s: the server continues: %v, %d", c.reason, where, d.last, d.next)
@@ -124,6 +127,7 @@ func TestFaultHasExitCode(t *testing.T) {
 	}
 }
 
+// The saved state tells the Make function in testdata/probe how to misbehave.
 func TestBrokenMakeIsReported(t *testing.T) {
 	m := compileGuest(t, "probe", Options{})
 	for _, c := range []struct{ state, kind, want string }{
@@ -149,7 +153,7 @@ func TestEventsWaitUntilMakeReturns(t *testing.T) {
 	d.run(2 * sim.Second).want(`10000000\d\d: respond 1: 1 1 true \n10000000\d\d: observe 1 0`)
 }
 
-// The server in testdata/badinit chooses how its initialization fails by the hour of its clock.
+// The server in testdata/badinit fails during its initialization. The hour on its clock selects the kind of failure.
 func TestFaultBeforeMainIsReported(t *testing.T) {
 	m := compileGuest(t, "badinit", Options{})
 	for _, c := range []struct {
@@ -188,6 +192,7 @@ func TestCancelledRunIsNoVerdict(t *testing.T) {
 	s := m.Factory(ctx)(0, 1, 1)
 	defer s.Close()
 	s.Step(0, &sim.Event{Kind: sim.Boot, Boot: &sim.BootInfo{Servers: 3}}, nil)
+
 	cancel()
 	fx, _ := s.Step(1, &sim.Event{Kind: sim.Tick}, nil)
 	if len(fx) != 1 || fx[0].Kind != sim.Fault || fx[0].Text != sim.FaultEngine {
@@ -201,6 +206,7 @@ func TestCompileRejectsOtherPrograms(t *testing.T) {
 			t.Errorf("%q was accepted", b)
 		}
 	}
+
 	if _, err := exec.LookPath("go"); err != nil {
 		t.Skip("no go command")
 	}

@@ -42,7 +42,7 @@ type handle struct {
 	append      bool
 	read, write bool
 	names       []string // the entries of a directory that is being listed
-	listed      bool     // whether names is set
+	listed      bool     // whether the field `names` is filled in
 }
 
 // files is a program's file system. Paths are clean and relative. The root is ".".
@@ -332,7 +332,8 @@ func fdSeek(p *process, m memory, a []uint64) uint64 {
 // fdTell implements fd_tell(fd, resultPtr).
 func fdTell(p *process, m memory, a []uint64) uint64 { return fdSeek(p, m, []uint64{a[0], 0, 1, a[1]}) }
 
-// forEachBuffer calls use for each buffer in a list of WASI I/O vectors, until use returns true.
+// forEachBuffer calls use(b) for each buffer in a list of n WASI I/O vectors, and stops early if a call returns true.
+// A vector consists of the buffer's address and its length, with 4 bytes each.
 func forEachBuffer(m memory, at, n uint64, use func(b []byte) (done bool)) uint64 {
 	for i := uint64(0); i < uint64(uint32(n)); i++ {
 		v := m.at(at+8*i, 8)
@@ -351,8 +352,8 @@ func forEachBuffer(m memory, at, n uint64, use func(b []byte) (done bool)) uint6
 	return 0
 }
 
-// readAt reads from the open file a[0] into the a[2] I/O vectors at the address a[1], and stores the number of bytes
-// at countPtr. The parameter at is the file offset, or -1 for the current position.
+// readAt reads from an open file, and stores the number of bytes at countPtr. The slice a starts with the arguments
+// (fd, vectorsPtr, vectorCount). The parameter `at` is the file offset, or -1 for the file's current offset.
 func readAt(p *process, m memory, a []uint64, at int64, countPtr uint64) uint64 {
 	h := p.files.open[uint32(a[0])]
 	switch {
@@ -618,6 +619,9 @@ func fdReaddir(p *process, m memory, a []uint64) uint64 {
 	used := 0
 	for i := a[3]; i < uint64(len(h.names)) && used < len(buf); i++ {
 		name := h.names[i]
+
+		// A WASI directory entry has the index of the next entry at offset 0, the file's ID at 8, the length of the
+		// name at 16, the file type at 20, and the name at 24.
 		entry := make([]byte, 24, 24+len(name))
 		le := binary.LittleEndian
 		le.PutUint64(entry, i+1)

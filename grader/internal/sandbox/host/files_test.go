@@ -45,6 +45,7 @@ func TestFileSizeIsLimited(t *testing.T) {
 	if n := strings.Count(d.text(), "files are full"); n != 1 || d.fault != nil {
 		t.Errorf("said %d times that the files are full; fault %v:\n%s", n, d.fault, d.text())
 	}
+
 	d = drive(t, compileGuest(t, "probe", Options{}), sim.BootInfo{}, 1).start("manyfiles").run(10 * sim.Millisecond)
 	d.want("note last: open last: .*").want("respond 1: ")
 }

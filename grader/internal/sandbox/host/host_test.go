@@ -26,10 +26,12 @@ var guests struct {
 	m map[string][]byte
 }
 
-// buildGuest compiles testdata/name like a student's server.
+// buildGuest compiles the test server in the named subfolder of testdata to WebAssembly, like a student's server. A
+// guest is a program that runs in the sandbox.
 func buildGuest(t testing.TB, name string, flags ...string) []byte {
 	guests.Lock()
 	defer guests.Unlock()
+
 	key := name + " " + strings.Join(flags, " ")
 	if b := guests.m[key]; b != nil {
 		return b
@@ -41,6 +43,7 @@ func buildGuest(t testing.TB, name string, flags ...string) []byte {
 		}
 		return b
 	}
+
 	tier.Long(t)
 	out := filepath.Join(t.TempDir(), "guest.wasm")
 	args := append([]string{
@@ -51,6 +54,7 @@ func buildGuest(t testing.TB, name string, flags ...string) []byte {
 	if msg, err := c.CombinedOutput(); err != nil {
 		t.Fatalf("building testdata/%s: %v\n%s", name, err, msg)
 	}
+
 	b, err := os.ReadFile(out)
 	if err != nil {
 		t.Fatal(err)
@@ -64,6 +68,7 @@ func buildGuest(t testing.TB, name string, flags ...string) []byte {
 
 var cacheDir = filepath.Join(os.TempDir(), "raftlab-host-test-cache")
 
+// compileGuest builds the named test server, and loads it into the sandbox.
 func compileGuest(t testing.TB, name string, opt Options) *Module {
 	opt.CacheDir = cacheDir
 	m, err := Compile(context.Background(), buildGuest(t, name), opt)
@@ -99,6 +104,7 @@ func TestRaftElectsAndCommits(t *testing.T) {
 				ServerConfig: wire.ServerConfig{Preempt: level, SnapshotEvery: 4},
 			}, seen)
 			defer w.Close()
+
 			w.BootAll()
 			w.RunUntil(2 * sim.Second)
 			lead := -1
@@ -110,6 +116,7 @@ func TestRaftElectsAndCommits(t *testing.T) {
 			if lead < 0 {
 				t.Fatalf("no leader after 2 s; faults: %+v", seen.faults)
 			}
+
 			for k := range 10 {
 				w.Request(lead, "start", 0, wire.AppendCommand(nil, 100+k), func(e *sim.Effect) {
 					if !e.Flag || e.Index != uint64(k+1) {
@@ -119,6 +126,8 @@ func TestRaftElectsAndCommits(t *testing.T) {
 				w.RunUntil(w.Now() + 100*sim.Millisecond)
 			}
 			w.RunUntil(w.Now() + sim.Second)
+
+			// The servers take a snapshot every 4 commands, so their last snapshots cover 8 of the 10 commands.
 			want := wire.NewDigest()
 			for k := range 8 {
 				want.Apply(wire.AppendCommand(nil, 100+k))

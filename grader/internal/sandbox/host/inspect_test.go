@@ -21,6 +21,7 @@ func TestInspectionChangesNothing(t *testing.T) {
 		}
 		return d.text(), fields, goroutines
 	}
+
 	alone, _, _ := run(false)
 	watched, fields, goroutines := run(true)
 	if alone != watched {

@@ -21,12 +21,14 @@ func TestJavaScriptEngineBehavesTheSame(t *testing.T) {
 	if err != nil {
 		t.Skip("there is no node")
 	}
+
 	dir := t.TempDir()
 	for _, name := range []string{"probe", "raft", "badinit"} {
 		if err := os.WriteFile(filepath.Join(dir, name+".wasm"), buildGuest(t, name), 0o666); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	tests := filepath.Join(dir, "host.test")
 	c := exec.Command("go", "test", "-c", "-o", tests, ".")
 	c.Env = append(os.Environ(), "GOOS=js", "GOARCH=wasm", "GOFLAGS=-trimpath", "GOWORK=off")
@@ -37,7 +39,8 @@ func TestJavaScriptEngineBehavesTheSame(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// Browsers have less stack than Node, so use a little less than its default.
+
+	// Browsers have a smaller stack than Node, so make the stack a little smaller than Node's default.
 	c = exec.Command(node, "--stack-size=900", "node_js.mjs", strings.TrimSpace(string(goroot)), tests,
 		"-test.v", "-test.short", "-test.run=^Test", "-guests="+dir)
 	out, err := c.CombinedOutput()
@@ -45,6 +48,8 @@ func TestJavaScriptEngineBehavesTheSame(t *testing.T) {
 	if err != nil || passed < 40 {
 		t.Fatalf("%d passed: %v\n%s", passed, err, out)
 	}
+
+	// TestFuelIsDeterministic logs this line in Node. Its number must equal the fuel that wazero uses.
 	want := fmt.Sprintf("fuel for boot and seven requests: %d\n", fuelUsed(t))
 	if !strings.Contains(string(out), want) {
 		t.Errorf("want %s, got\n%s", want, out)

@@ -18,20 +18,20 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/cache"
 )
 
-// This file caches wazero's machine code on disk. A file with the suffix .code holds a whole module. A file with the
-// suffix .functions holds single functions that other modules can reuse, such as those of Go's runtime. Only the
-// patched wazero of the command fastwazero produces the second kind.
+// This file caches wazero's machine code on disk. A .code file holds a whole module. A .functions file holds single
+// functions that other modules can reuse, such as those of Go's runtime. Only the patched wazero, which the command
+// fastwazero creates, writes .functions files.
 //
-// wazero never uses the cache folder directly, because it verifies only a part of its files, and fails if it can't
-// write. Instead, it gets a temporary folder with a verified copy. Each file in our cache holds wazero's name for the
-// file, a newline, and the content.
+// We don't let wazero use the cache folder directly, because wazero verifies only a part of each file, and fails if it
+// can't write. Instead, it gets a temporary folder with a verified copy. Each file in our cache holds wazero's name
+// for the file, a newline, and the content.
 
 // functionsPrefix is the name prefix of the file in which the patched wazero stores reusable functions.
 const functionsPrefix = "0000000000000000"
 
-// onlyFunctions disables the caching of whole modules if it is not empty. Single functions are still cached. The
-// Makefile sets it with the linker's flag -X for TestVerdicts, whose 600 modules would evict each other. It is not the
-// default, because an unchanged module then takes longer to load.
+// onlyFunctions, if it is not empty, makes the cache store single functions but no whole modules. The Makefile sets it
+// with the linker's flag -X for TestVerdicts, because that test's 600 modules would evict each other. By default,
+// whole modules are cached too, because an unchanged module then loads faster.
 var onlyFunctions string
 
 // A codeCache holds the paths of the cache files that one compilation reads and writes.
@@ -86,7 +86,7 @@ func hashOfImports(wasm []byte) []byte {
 	return h.Sum(nil)
 }
 
-// withTempDir calls compile with a temporary folder for wazero's cache. It copies the cached code into the folder
+// withTempDir calls compile(tmp) with a temporary folder for wazero's cache. It copies the cached code into the folder
 // first, and afterwards stores the files that wazero wrote there.
 func (c *codeCache) withTempDir(compile func(tmp string) error) error {
 	tmp, err := os.MkdirTemp("", "raftlab-code-")

@@ -13,6 +13,10 @@ import (
 	"github.com/tetratelabs/wazero"
 )
 
+// These tests cover the disk cache of machine code. A .code file holds a whole module, and a .functions file holds
+// single functions for other modules to reuse. Only the patched wazero from the command fastwazero writes .functions
+// files, so some tests are skipped with the original wazero.
+
 // moduleStoringAt returns a module with two pages of memory. Its function f stores the given address at that same
 // address.
 func moduleStoringAt(at uint32) []byte {
@@ -41,6 +45,7 @@ func TestReusedCodeChecksBounds(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		_, err = mod.ExportedFunction("f").Call(t.Context())
 		trapped := err != nil && strings.Contains(err.Error(), "out of bounds memory access")
 		if got, inside := mod.Memory().ReadUint64Le(at); inside == trapped || (inside && got != uint64(at)) {
@@ -56,6 +61,7 @@ func withExtraType(wasm []byte) []byte {
 	return bytes.Replace(wasm, []byte{1, 4, 1, 0x60, 0, 0}, []byte{1, 8, 2, 0x60, 0, 0, 0x60, 1, 0x7f, 0}, 1)
 }
 
+// Modules with different types or imports can't share functions, so they get separate .functions files.
 func TestEachKindOfModuleKeepsItsFunctions(t *testing.T) {
 	dir := t.TempDir()
 	compile := func(wasm []byte) (kept []string) {
@@ -71,10 +77,12 @@ func TestEachKindOfModuleKeepsItsFunctions(t *testing.T) {
 		}
 		return kept
 	}
+
 	first := compile(moduleStoringAt(wasmPage))
 	if first == nil {
 		t.Skip("this wazero keeps no functions")
 	}
+
 	both := compile(withExtraType(moduleStoringAt(wasmPage)))
 	if len(both) != 2 || !slices.Contains(both, first[0]) {
 		t.Fatalf("another kind of module must add a file and leave the first one. There are %d", len(both))
@@ -84,6 +92,7 @@ func TestEachKindOfModuleKeepsItsFunctions(t *testing.T) {
 	}
 }
 
+// A module with the race detector's probes gets a separate .functions file, and no .code file.
 func TestModulesForRacesKeepOnlyTheirOwnFunctions(t *testing.T) {
 	dir := t.TempDir()
 	compile := func(races bool) (functions, modules []string) {
@@ -97,10 +106,12 @@ func TestModulesForRacesKeepOnlyTheirOwnFunctions(t *testing.T) {
 		modules, _ = filepath.Glob(filepath.Join(dir, "*.code"))
 		return functions, modules
 	}
+
 	own, modules := compile(true)
 	if modules != nil {
 		t.Errorf("the cache keeps the whole module: %v", modules)
 	}
+
 	both, _ := compile(false)
 	if both == nil {
 		t.Skip("this wazero keeps no functions")
@@ -123,6 +134,7 @@ func TestOnlyFunctionsKeepsNoWholeModule(t *testing.T) {
 		functionFiles, _ := filepath.Glob(filepath.Join(dir, "*.functions"))
 		return len(moduleFiles), len(functionFiles)
 	}
+
 	modules, usual := count()
 	if modules != 1 {
 		t.Fatalf("by default, the cache must keep the module. It has %d", modules)
@@ -167,12 +179,14 @@ func TestOnlyTrustedModulesWriteSharedFunctions(t *testing.T) {
 		b, _ := os.ReadFile(file)
 		return string(b)
 	}
+
 	if err := os.WriteFile(file, []byte("damaged"), 0o666); err != nil {
 		t.Fatal(err)
 	}
 	if got := compile(false); got != "damaged" {
 		t.Errorf("an untrusted module has written %q", got)
 	}
+
 	written := compile(true)
 	if written == "damaged" {
 		t.Skip("this wazero keeps no functions")

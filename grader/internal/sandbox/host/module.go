@@ -126,8 +126,8 @@ func (m *Module) GiveMemory(to *Module) { m.engine.giveMemory(to.engine) }
 //
 //	{"methods": {"Raft.X": [type of arguments, type of reply]}, "types": ...}
 //
-// The format of types is described in package labgob. Types runs a separate server to get
-// this information.
+// Package labgob describes the format of the value under "types". The first call boots a separate server to get this
+// information.
 func (m *Module) Types() (json.RawMessage, error) { return m.types() }
 
 func (m *Module) queryTypes() (json.RawMessage, error) {
@@ -153,15 +153,15 @@ func (m *Module) queryTypes() (json.RawMessage, error) {
 	return json.RawMessage(s.process.types), nil
 }
 
-// Factory returns a factory for servers of one simulation. Once ctx is done, each server
-// stops at its next step with sim.FaultEngine, which is no verdict on the student's code.
+// Factory returns a factory for the servers of one simulation. Once ctx is done, each server stops at its next step
+// with sim.FaultEngine, which doesn't count as a failure of the student's code.
 func (m *Module) Factory(ctx context.Context) sim.Factory {
 	factory, _ := m.FactoryWithFuel(ctx, 0)
 	return factory
 }
 
 // FactoryWithFuel is like Factory, but limits the total fuel of the servers. A limit of 0 means Options.RunFuel. The
-// function used returns the fuel consumed so far, and may be called only between steps.
+// second result is a function that returns the fuel consumed so far. It may be called only between steps.
 func (m *Module) FactoryWithFuel(ctx context.Context, limit int64) (factory sim.Factory, used func() int64) {
 	limit = cmp.Or(limit, m.options.RunFuel)
 	left := limit
@@ -187,8 +187,8 @@ type instance interface {
 	// initialize starts Go's runtime and initializes the program's packages. It returns an error if the program traps
 	// or a host function stops it.
 	initialize() error
-	// step lets the program handle the process's event, which is n bytes long, at the virtual time now. n is 0 for a
-	// tick. The errors are the same as for initialize.
+	// step lets the program handle process.event at the given virtual time. n is the event's length in bytes, or 0 for
+	// a tick. The errors are the same as for the method initialize.
 	step(n int32, now int64) error
 
 	fuel() int64

@@ -12,9 +12,9 @@ type Memory interface {
 // Read implements Memory.
 func (m *memory) Read(address, n uint32) []byte { return m.at(uint64(address), uint64(n)) }
 
-// A Probe is a callback that runs whenever the program reaches a probe. number identifies the probe, and goroutine is
-// the address of the running goroutine's descriptor. sp is Go's stack pointer, except that the probes of
-// instrument.Accesses pass the value that their SiteKind specifies.
+// A Probe is a callback that runs whenever the program reaches a probe. It gets the probe's number and the address of
+// the running goroutine's descriptor. For the probes of instrument.Probes, sp is Go's stack pointer. For the probes of
+// instrument.Accesses, sp is the value that instrument.SiteKind describes, such as the accessed address.
 type Probe func(m Memory, number int, goroutine, sp uint32)
 
 // Probed is a server that can report the probes that its program reaches. If the module contains probes, call SetProbe
@@ -27,7 +27,8 @@ type Probed interface {
 }
 
 // MaxProbes is the number of probes per step that every engine is guaranteed to report. The browser's engine drops any
-// further probes, because an endless loop reaches far more. An execution trace holds fewer than MaxProbes.
+// further probes, because reporting all probes of an endless loop would take too long. Execution traces lose nothing
+// by that, because they hold fewer probes than MaxProbes.
 const MaxProbes = 1 << 21
 
 // StackPointer implements Probed.

@@ -19,6 +19,7 @@ func TestProbesCanReadMemory(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer m.Close()
+
 	s := m.Factory(t.Context())(0, 1, 9).(*server)
 	defer s.Close()
 	read := 0
@@ -27,6 +28,7 @@ func TestProbesCanReadMemory(t *testing.T) {
 			read++
 		}
 	})
+
 	s.Step(0, &sim.Event{Kind: sim.Boot, Boot: &sim.BootInfo{Servers: 3}}, nil)
 	if read == 0 {
 		t.Error("no probe could read its stack")

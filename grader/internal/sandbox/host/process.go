@@ -18,8 +18,8 @@ type process struct {
 	random      random
 	clockOffset int64 // added to this server's wall clock, in ns
 
-	// clock is this server's time in virtual ns. It is never behind the simulation, and each reading advances it by 1
-	// ns. lastReading is the value that the program read last.
+	// clock is this server's time in virtual ns. It is never behind the simulation. Each reading advances it by one
+	// nanosecond. lastReading is the value that the program read last.
 	clock, lastReading int64
 
 	event    []byte       // the encoded event of this step
@@ -54,7 +54,7 @@ const (
 	stopKit                   // the program sent something that the kit never sends
 )
 
-// unknownReason is the message for a program that passes an invalid reason to the host function stop.
+// unknownReason is the message for a program that passes an invalid reason to the host function "stop".
 const unknownReason = "unknown exit reason"
 
 // maxNodes is the highest node number that a message may contain, plus one.
@@ -111,7 +111,8 @@ func (p *process) intern(b []byte) string {
 	return s
 }
 
-// emit handles an effect that the kit reports.
+// emit decodes and records an effect, such as a message or a save. The kit, which is our code inside the student's
+// program, reports each effect as an encoded wire.Frame.
 func (p *process) emit(b []byte) {
 	var f wire.Frame
 	if err := f.Parse(bytes.Clone(b), p.intern); err != nil {
@@ -230,8 +231,8 @@ func (p *process) print(stderr bool, b []byte) {
 // maxErrorText limits the stored message and stack trace of a stopped program, in bytes.
 const maxErrorText = 32 << 10
 
-// captureRuntimeError collects the message that Go's runtime prints when a program dies. The
-// runtime writes its first line in a single call, at the start of a line.
+// captureRuntimeError collects the message that Go's runtime prints when a program dies. The message is recognized by
+// a write that starts a line with "panic: " or "fatal error: ". The runtime never splits these prefixes across writes.
 func (p *process) captureRuntimeError(b []byte) {
 	if !p.midLine && (bytes.HasPrefix(b, []byte("panic: ")) || bytes.HasPrefix(b, []byte("fatal error: "))) {
 		p.runtimeError = append(p.runtimeError[:0], b...)

@@ -7,7 +7,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// unmix inverts the output function of splitmix64. It returns the state after the draw.
+// unmix inverts the output function of the random number generator splitmix64. Given a number that the generator
+// returned, it computes the generator's state at that point.
 func unmix(z uint64) uint64 {
 	z ^= z>>31 ^ z>>62
 	z *= 0x319642b2d24d8ec3 // the inverse of 0x94d049bb133111eb
@@ -16,10 +17,10 @@ func unmix(z uint64) uint64 {
 	return z ^ z>>30 ^ z>>60
 }
 
-// A program can compute the initial state of its stream from a number it has read. That state
-// must not lead to the server's seed or to another stream.
+// From a random number, a student's program can compute the initial state of its generator. That state must not reveal
+// the server's seed, or the separate seed that decides where goroutines are preempted.
 func TestRandomNumbersDoNotRevealSeed(t *testing.T) {
-	gamma := uint64(0x9e3779b97f4a7c15)
+	gamma := uint64(0x9e3779b97f4a7c15) // splitmix64 adds this to its state for each number
 	for seed := uint64(1); seed <= 1000; seed++ {
 		first := newRandom(seed)
 		r := first
@@ -27,11 +28,14 @@ func TestRandomNumbersDoNotRevealSeed(t *testing.T) {
 		if uint64(first) == seed || first == newRandom(seed+1) {
 			t.Fatalf("seed %d: the stream begins with %#x", seed, first)
 		}
+
 		drawn := r.next()
 		begin := unmix(drawn) - 2*gamma
 		if begin != uint64(first) {
 			t.Fatalf("seed %d: computed the initial state %#x, want %#x: unmix is wrong", seed, begin, first)
 		}
+
+		// Try the inversions that would work if the seeds were derived from each other with splitmix64.
 		preempt := Frame(&sim.Event{Kind: sim.Boot, Boot: &sim.BootInfo{}}, seed).D
 		for _, known := range []uint64{drawn, begin, begin - gamma, preempt} {
 			for _, stream := range []uint64{0, streamProgram, streamPreempt} {

@@ -18,7 +18,7 @@ type server struct {
 	runFuel      *int64   // remaining fuel of all servers in the simulation
 	counters     CounterCopy
 	dead         bool
-	encodedState []byte // the fields that the program reported in the last call of inspect
+	encodedState []byte // the student's variables, as reported in the last call of server.inspect
 	buf          []byte // reused for encoding events
 }
 

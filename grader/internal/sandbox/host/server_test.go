@@ -1,7 +1,10 @@
 package host
 
 // Most of these tests run the server in testdata/probe, whose Start method takes the name of a behavior, such as
-// "timers". They match regular expressions against the log of effects that the driver in drive_test.go keeps.
+// "timers". The driver in drive_test.go logs each effect of the server as a line such as "500: note hello", which
+// starts with the virtual time in ns. Its method `want` matches a regular expression against that log.
+//
+// ServerConfig.Preempt selects what goroutines may do at a lock: continue (0), yield (1), or also sleep (2).
 
 import (
 	"encoding/json"
@@ -24,6 +27,7 @@ func TestTimersFireOnTime(t *testing.T) {
 	d := drive(t, compileGuest(t, "probe", Options{}), sim.BootInfo{}, 1)
 	d.now = 5 * sim.Second
 	d.start("timers").run(10 * sim.Second)
+
 	// Each reading of the clock takes 1 ns, so the notes come a few ns late.
 	d.want(`530000\d{4}: note ticked twice\n540000\d{4}: note reset timer`)
 	if strings.Contains(d.text(), "must not run") {
@@ -32,6 +36,7 @@ func TestTimersFireOnTime(t *testing.T) {
 	if d.next != sim.Never {
 		t.Errorf("a goroutine sleeps for centuries: want no deadline, got %d", d.next)
 	}
+
 	d.start("nested").run(10*sim.Second + 1000)
 	if d.next != sim.Never || d.fault != nil {
 		t.Errorf("sleeps of a few ns did not end: next %d, %v", d.next, d.fault)
@@ -46,7 +51,6 @@ func TestDeadlineMatchesTimer(t *testing.T) {
 		d.now = d.next - early
 		d.step(&sim.Event{Kind: sim.Tick})
 		if fired := strings.Contains(d.text(), "respond"); fired != (early == 0) {
-
 			t.Errorf("%d ns before the deadline: timer fired: %v", early, fired)
 		}
 	}
@@ -58,12 +62,14 @@ func TestClocksFollowVirtualTime(t *testing.T) {
 	d := drive(t, m, sim.BootInfo{ClockOffset: offset}, 1)
 	d.now = 7 * sim.Second
 	d.start("clock").run(8 * sim.Second)
+
 	var wall, delta, slept int64
 	found := regexp.MustCompile(`note (\d+ \d+)`).FindString(d.text())
 	if n, _ := fmt.Sscanf(found, "note %d %d", &wall, &delta); n != 2 {
 		t.Fatal(d.text())
 	}
 	fmt.Sscanf(regexp.MustCompile(`note (\d+)\n`).FindString(d.text()), "note %d", &slept)
+
 	if off := wall - epoch - int64(7*sim.Second+offset); off < 0 || off > 1000 {
 		t.Errorf("the wall clock is %d ns off", off)
 	}
@@ -86,10 +92,12 @@ func TestSameSeedGivesSameEffects(t *testing.T) {
 		d.start("random").start("locks").run(100 * sim.Millisecond)
 		return d.text()
 	}
+
 	if *printRunFlag {
 		fmt.Printf("<%x>", run(1, 2))
 		return
 	}
+
 	want := run(1, 2)
 	if run(1, 2) != want {
 		t.Error("two servers with one seed differ")
@@ -97,6 +105,7 @@ func TestSameSeedGivesSameEffects(t *testing.T) {
 	if run(2, 2) == want {
 		t.Error("two seeds give the same run")
 	}
+
 	results := make(chan string)
 	for range 4 {
 		go func() { results <- run(1, 2) }()
@@ -106,6 +115,7 @@ func TestSameSeedGivesSameEffects(t *testing.T) {
 			t.Error("the server behaves differently while others run in parallel")
 		}
 	}
+
 	if runtime.GOOS == "js" {
 		return // there are no other processes
 	}
@@ -143,6 +153,7 @@ func TestPreemptionChangesOrderOfGoroutines(t *testing.T) {
 		}
 		return s, last
 	}
+
 	runs := func(s string) int { // number of switches between goroutines
 		n := 0
 		for i := 1; i < len(s); i++ {
@@ -152,6 +163,7 @@ func TestPreemptionChangesOrderOfGoroutines(t *testing.T) {
 		}
 		return n
 	}
+
 	off, _ := order(0, 1)
 	if runs(off) != 7 {
 		t.Errorf("off: want each goroutine to run through, got %s", off)
@@ -177,6 +189,7 @@ func TestBusyLoopLetsTimePass(t *testing.T) {
 		d := drive(t, m, sim.BootInfo{Config: wire.ServerConfig{Preempt: level}}, 1).start("pollock").run(sim.Second)
 		d.want("note polled until it was done")
 	}
+
 	d := drive(t, m, sim.BootInfo{}, 1).start("pollforever").run(10 * sim.Second).want("busy .*probe.go:")
 	if n := strings.Count(d.text(), "busy "); n != 1 || d.fault != nil {
 		t.Errorf("want one busy loop and no fault, got %d and %v", n, d.fault)
@@ -192,6 +205,7 @@ func TestOutputIsRecorded(t *testing.T) {
 func TestOutputIsLimited(t *testing.T) {
 	d := drive(t, compileGuest(t, "probe", Options{}), sim.BootInfo{}, 1)
 	d.start("flood")
+
 	kept := 0
 	for _, e := range d.last {
 		if e.Kind == sim.Print {
@@ -209,18 +223,21 @@ func TestServersCannotSeeTheMachine(t *testing.T) {
 	d.want(`note read: open /etc/passwd: .*note create: <nil>.*note env \["GODEBUG=gcshrinkstackoff=1"\] args \[\]\n.*note stdin: 0 EOF`)
 }
 
+// An "observe" line in the log shows the term and the role that GetState returned.
 func TestBlockedGetStateDoesNotStopServer(t *testing.T) {
 	d := drive(t, compileGuest(t, "probe", Options{}), sim.BootInfo{}, 1)
 	d.start("holdlock")
 	if strings.Contains(d.text(), "observe 1") {
 		t.Errorf("the term was read through a held lock:\n%s", d.text())
 	}
+
 	d.start(7) // other requests still work
 	d.want("respond 2: 7 1 true")
 	d.run(49 * sim.Millisecond)
 	if strings.Contains(d.text(), "observe 1") || strings.Contains(d.text(), "observe 2") {
 		t.Errorf("the term was read through a held lock:\n%s", d.text())
 	}
+
 	d.run(60 * sim.Millisecond).want(`5\d{7}: observe 2 0`)
 	d.start("term").want(`observe 3 0`)
 	if n := strings.Count(d.text(), "observe"); n != 3 {
@@ -228,8 +245,8 @@ func TestBlockedGetStateDoesNotStopServer(t *testing.T) {
 	}
 }
 
-// A new term must be reported in the step that changes it. The test takes many steps, because Go's scheduler picks a
-// goroutine out of order every 61st time.
+// A new term must be reported in the same step (the handling of one event) that changes it. The test repeats this 200
+// times to cover a rare case: every 61st time, Go's scheduler picks a goroutine out of order.
 func TestTermIsObservedInItsStep(t *testing.T) {
 	for preempt := range 2 {
 		d := drive(t, compileGuest(t, "probe", Options{}), sim.BootInfo{Config: wire.ServerConfig{Preempt: preempt}}, 1)
@@ -251,6 +268,7 @@ func TestDumpShowsLockHolders(t *testing.T) {
 	d.start("deadlock")
 	d.now += 30 * sim.Millisecond
 	d.request("dump", 0, nil)
+
 	d.want("Mutex held since 30000 us by main.*" + lineOf(t, "probe/probe.go", "deadlock line"))
 	d.want(`RWMutex \(reading\) held since 30000 us`)
 	d.want(`sync.Mutex.Lock`)
@@ -287,7 +305,7 @@ func TestServiceAppliesAndTakesSnapshots(t *testing.T) {
 	}
 	d.request("resume", 0, nil).want("apply 4 4")
 
-	// After a restart, the digest continues from the snapshot on disk.
+	// After a restart, the service's state (a digest of the applied commands) continues from the snapshot on disk.
 	d = drive(t, m, sim.BootInfo{Config: wire.ServerConfig{SnapshotEvery: 4},
 		Disk: sim.Disk{Snapshot: want.Append(nil)}}, 1)
 	want.Apply(wire.AppendCommand(nil, 4))
@@ -303,7 +321,7 @@ func TestCallsReturnReplyOrFailure(t *testing.T) {
 	m := compileGuest(t, "probe", Options{})
 	d := drive(t, m, sim.BootInfo{}, 1)
 	d.start("call").echo()
-	d.want(`send 2 to 0: Raft.Echo`).want(`send 3 to 0: Raft.Echo`).want(`note call: true \{X:7 S:seven\}`)
+	d.want(`send 2 to 0: Raft.Echo`).want(`send 3 to 0: Raft.Echo`).want(`note call: true \{X:7 S:seven\}`) // 2 is sim.MsgCall, and 3 is sim.MsgReply
 
 	d = drive(t, m, sim.BootInfo{}, 1)
 	d.start("call")
@@ -327,6 +345,7 @@ func TestTypesDescribeRPCs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var v struct {
 		Methods map[string][2]string
 		Types   json.RawMessage
@@ -350,6 +369,7 @@ func TestStoppedServersReleaseMemory(t *testing.T) {
 		runtime.ReadMemStats(&s)
 		return s.HeapAlloc
 	}
+
 	n := 1000
 	if testing.Short() {
 		n = 100
@@ -368,6 +388,7 @@ func TestStoppedServersReleaseMemory(t *testing.T) {
 		}
 		s.Close()
 	}
+
 	after := heap()
 	t.Logf("%d instances in %v; heap %d -> %d KiB", n, time.Since(begin), before>>10, after>>10)
 	if after > before+4<<20 {
@@ -383,6 +404,7 @@ func TestFuelIsDeterministic(t *testing.T) {
 	t.Logf("fuel for boot and seven requests: %d", a)
 }
 
+// fuelUsed returns the fuel that a server uses for its boot and seven fixed requests.
 func fuelUsed(t *testing.T) int64 {
 	m := compileGuest(t, "probe", Options{})
 	s := m.Factory(t.Context())(0, 1, 9).(*server)

@@ -1,7 +1,8 @@
 package host
 
-// This file implements the host functions, which a sandboxed program imports: three functions for the kit, and the
-// system calls of WASI, WebAssembly's system interface. files.go adds the calls for files.
+// This file implements the host functions, which a sandboxed program imports. Three of them serve the kit, which is
+// our code inside the student's program. The rest are the system calls of WASI, WebAssembly's system interface.
+// files.go adds the calls for files.
 //
 // A host function gets its arguments in the slice a, in the order that its comment shows. Arguments whose names end in
 // Ptr are addresses in the program's memory. The result is a WASI error number, or 0 for success.
@@ -72,11 +73,11 @@ const (
 // Epoch is the servers' wall clock at the start of the simulation, in Unix ns.
 const Epoch = epoch
 
-// hostFunc is a function that a program imports. a holds its arguments.
+// A hostFunc is a function that a program imports. The slice a holds the arguments of the call.
 type hostFunc func(p *process, m memory, a []uint64) uint64
 
-// importFunc returns the function that a program imports under this name. Functions that
-// are not supported return errNoSys.
+// importFunc returns the function that a program imports under this name. For an unsupported name, it returns a
+// function that fails with errNoSys.
 func importFunc(module, name string) hostFunc {
 	if module == "raftlab" {
 		if f := kitFuncs[name]; f != nil {

@@ -38,6 +38,7 @@ func FuzzHostFunctions(f *testing.F) {
 	}
 	sort.Slice(all, func(i, j int) bool { return all[i].name < all[j].name })
 
+	// Seed the fuzzer with two plausible memories: an encoded RPC, and a poll_oneoff subscription to fdDone.
 	frame := (&wire.Frame{Kind: wire.FxCall, A: 1, B: 1, Name: "Raft.X", X: []byte("args")}).Append(nil)
 	poll := make([]byte, 64)
 	poll[8] = 1
@@ -47,6 +48,7 @@ func FuzzHostFunctions(f *testing.F) {
 		f.Add(byte(i), uint32(0), uint32(16), uint32(1), uint32(60), poll)
 		f.Add(byte(i), uint32(1), uint32(0xfffffff0), uint32(0xffffffff), uint32(0x80000000), poll)
 	}
+
 	f.Fuzz(func(t *testing.T, which byte, a, b, c, d uint32, mem []byte) {
 		if len(mem) > 1<<16 {
 			return
@@ -58,6 +60,7 @@ func FuzzHostFunctions(f *testing.F) {
 				panic(r)
 			}
 		}()
+
 		fn := all[int(which)%len(all)]
 		for range 3 {
 			args := []uint64{uint64(a), uint64(b), uint64(c), uint64(d), uint64(d), uint64(c), uint64(b), uint64(a), 8}

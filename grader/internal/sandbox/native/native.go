@@ -22,7 +22,8 @@ import (
 // ErrEnded is returned by Answer if the server stopped itself. The last effect is then a fault with the reason.
 var ErrEnded = errors.New("the server ended itself")
 
-// Each effect in an answer starts with its length as a uint32. These two values of the length end the answer.
+// The server answers each event with a list of effects, such as messages and saves. Each effect starts with its length
+// as a uint32. These two special lengths mark the end of the answer.
 const (
 	stepDone = 1<<32 - 1 // followed by the next deadline
 	stepStop = 1<<32 - 2 // followed by the stop reason, the length of a text, and the text
@@ -33,8 +34,8 @@ var faultByStopReason = map[uint32]string{
 	wire.StopProtocol: sim.FaultProtocol, wire.StopDeadlock: sim.FaultDeadlock,
 }
 
-// Answer reads the result of a step: its effects, which it appends to fx, and the next deadline.
-// servers is the number of servers in the run.
+// Answer reads the server's answer to one event. It returns fx with the server's effects appended, and the deadline of
+// the next timer. The parameter `servers` is the size of the cluster.
 func Answer(r *bufio.Reader, servers int, fx []sim.Effect) ([]sim.Effect, sim.Time, error) {
 	var head [8]byte
 	readUint := func(n int) uint64 {

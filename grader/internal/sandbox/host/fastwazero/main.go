@@ -11,9 +11,9 @@
 //
 //   - On amd64, the code for traps, such as failed bounds checks, moves out of the hot path. Package instrument can't
 //     remove these checks, because Go reloads each pointer from the stack.
-//   - Machine code is cached per function, so little is recompiled after a student's edit. Addresses and callees are
-//     filled in after compiling, because one new string moves most of them. The compiler never sees the addresses, so
-//     it can't drop a bounds check because of their values.
+//   - Machine code is cached per function, so little is recompiled after a student's edit. Even one new string shifts
+//     most addresses, so the cached code has placeholders for addresses and callees, which are filled in afterwards.
+//     The compiler never sees the real addresses, so it can't drop a bounds check that another address would need.
 package main
 
 import (
@@ -32,17 +32,17 @@ import (
 
 const module = "github.com/tetratelabs/wazero"
 
-// checked is the version of wazero for which the edits were reviewed. They affect the sandbox's bounds
-// checks, and can be wrong for another version even if they still apply. Before you change it:
+// checked is the version of wazero for which the edits were reviewed. The edits affect the sandbox's bounds checks, and
+// can be wrong for another version even if they still apply. Before you change the version, review the files in _new:
 //
-//   - Check that the function environment in functions.go covers every field of a module that the compiler reads.
+//   - Check that environment() in functions.go covers every field of a module that the compiler reads.
 //   - Check that moveTraps in traps.go still matches the code that the backend emits for a trap.
 //   - Check that no caller of wazero's ConstantVal can use the value of a placeholder from holes.go.
 //   - Run .ci/wazero.
 const checked = "v1.12.0"
 
-// markerFiles identify a folder as this command's output, because neither wazero nor _new contains both files. They
-// are written early, so the output of an interrupted run is recognized too.
+// markerFiles identify a folder as this command's output. One file comes from _new and one from wazero, so only the
+// output contains both. They are written early, so the output of an interrupted run is recognized too.
 var markerFiles = []string{"internal/engine/wazevo/functions.go", "LICENSE"}
 
 //go:embed all:_new
@@ -63,7 +63,7 @@ var edits = []edit{{
 	"\tnewBranch.opcode = originalBranch.opcode\n",
 	"\tnewBranch.opcode, newBranch.gid = originalBranch.opcode, originalBranch.gid\n",
 }, {
-	// Mark the comparison as lowered, or it would be emitted twice.
+	// Mark the comparison as lowered (already translated to machine code), or it would be emitted twice.
 	amd64 + "machine.go",
 	"\t\ticmp.Lowered()\n",
 	"\t\ticmp.MarkLowered()\n",
@@ -127,8 +127,8 @@ func write(dir string) error {
 		return err
 	}
 
-	// wazero includes magic in its cache keys. Replacing it with a hash of the changes keeps the machine code of the
-	// original and of each patched version apart.
+	// wazero includes its variable `magic` in its cache keys. Set that variable to a hash of our changes, so that the
+	// original wazero and each patched version use separate cache entries.
 	version := edit{
 		"internal/engine/wazevo/engine_cache.go",
 		"var magic = []byte{'W', 'A', 'Z', 'E', 'V', 'O'}",
@@ -169,7 +169,7 @@ func checkVersion(version string) error {
 	return nil
 }
 
-// removeOutput deletes the output of an earlier run. It fails if dir is any other folder with files.
+// removeOutput deletes dir if it is the output of an earlier run. If dir contains other files, it returns an error.
 func removeOutput(dir string) error {
 	entries, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -201,7 +201,7 @@ func hashChanges(files fs.FS) string {
 	return fmt.Sprintf("%x", h.Sum(nil)[:8])
 }
 
-// runGoJSON runs the go command and decodes its JSON output into answer.
+// runGoJSON runs the go command, and decodes its JSON output into the first argument.
 func runGoJSON(answer any, args ...string) error {
 	c := exec.Command("go", args...)
 	c.Env = append(os.Environ(), "GOWORK=off")

@@ -19,6 +19,7 @@ func TestOnlyOwnOutputIsDeleted(t *testing.T) {
 	if err := write(own); err != nil {
 		t.Fatal(err)
 	}
+
 	stale := filepath.Join(own, "stale.go")
 	precious := filepath.Join(other, "LICENSE")
 	for _, file := range []string{stale, precious} {
@@ -26,12 +27,14 @@ func TestOnlyOwnOutputIsDeleted(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+
 	if err := write(own); err != nil {
 		t.Error(err)
 	}
 	if _, err := os.Stat(stale); err == nil {
 		t.Error("the earlier output was not deleted")
 	}
+
 	for _, target := range []string{other, precious} {
 		if err := write(target); err == nil {
 			t.Errorf("%s was not refused", target)

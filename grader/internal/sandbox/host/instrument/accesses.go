@@ -49,7 +49,7 @@ type Site struct {
 }
 
 // Accesses returns wasm with probes at loads, stores and calls, and a Site for each probe, indexed by the probe's
-// number. It calls watch with each index of s.Functions to select the probes. Pass the returned module to Module.
+// number. The callback watch(i) selects the probes for s.Functions[i]. Pass the returned module to Module.
 func Accesses(wasm []byte, s *Symbols, watch func(function int) Watch) ([]byte, []Site, error) {
 	m, err := parse(wasm)
 	if err != nil {
@@ -141,8 +141,8 @@ func (w *accessProber) rewrite(i int, src []byte) []byte {
 	spans := make([]span, len(w.code))
 	for _, b := range w.splitBlocks(start) {
 		w.assignSpans(b, spans)
-		// A write barrier copies pointers to a buffer that all goroutines share, so its block gets no probes. The
-		// program's own store comes after that block.
+		// The garbage collector's write barrier copies pointers to a buffer that all goroutines share. That would look
+		// like a race, so the barrier's block gets no probes. The program's own store comes after that block.
 		isBarrier := slices.ContainsFunc(w.code[b.from:b.to], func(in instruction) bool {
 			return in.op == opCall && strings.HasPrefix(w.names[int(in.arg)], goruntime.WriteBarrier)
 		})
@@ -207,7 +207,7 @@ func (w *accessProber) returnsNormally(k int) bool {
 func (w *accessProber) addLocalOp(op byte, n uint64) { w.out = appendU(append(w.out, op), w.locals+n) }
 func (w *accessProber) localGetCode(n uint64) []byte { return appendU([]byte{opLocalGet}, w.locals+n) }
 
-// addProbe appends a probe for the site s. value is the code that computes the reported value.
+// addProbe appends a probe for the site s. The second argument is the code that computes the value to report.
 func (w *accessProber) addProbe(s Site, value []byte) {
 	s.First = w.span.first
 	s.Last = max(w.span.first, w.span.last)
@@ -219,7 +219,7 @@ func (w *accessProber) addProbe(s Site, value []byte) {
 
 // A codeBlock is the code from one target of a function's jump table to the next.
 type codeBlock struct {
-	from, to int // indexes of instructions; to is exclusive
+	from, to int // the half-open range [from, to) of instruction indexes
 	span
 }
 

@@ -7,8 +7,9 @@ import (
 	"github.com/tetratelabs/wazero"
 )
 
-// TestComparisonOfAndWithZero branches on every comparison between x&mask and 0. The machine code
-// of the instrumented module must agree with the interpreter on the original.
+// This test covers the workaround for a bug in wazero, which compiles some comparisons between x&mask and 0 wrongly.
+// It branches on every such comparison. The machine code of the instrumented module must give the same result as the
+// original module on the interpreter.
 func TestComparisonOfAndWithZero(t *testing.T) {
 	const comparisons = 10 // from eq to ge_u
 	const opI64ExtendS, opI64Eq = 0xac, 0x51

@@ -1,8 +1,11 @@
 package instrument
 
-// This file rewrites the code of each function. First, scan finds the instructions to replace. Then appendInstrumented
-// writes the function with fuel checks and with calls to the kit's hooks. The package comment explains fuel and Go's
-// calling convention.
+// This file rewrites the code of each function. First, the function scan finds the instructions to replace. Then
+// appendInstrumented writes the new code, with fuel checks and with calls to hooks. Fuel is a budget of work that
+// loops and calls use up. The hooks are functions of the kit, which is our code inside the student's program. The
+// package comment explains Go's calling convention on WebAssembly.
+//
+// In the generated code, each load or store opcode is followed by two numbers: log2 of the alignment, and the offset.
 
 import (
 	"bytes"
@@ -73,8 +76,8 @@ const (
 // sp is the index of the global that holds Go's stack pointer, SP.
 const sp = 0
 
-// rewriteCode returns the instrumented code section. If the model like contains the same function, rewriteCode copies
-// its instrumented code from there. like may be nil.
+// rewriteCode returns the instrumented code section. The Model describes an earlier module, and may be nil. If a
+// function is the same in both modules, its instrumented code is copied from the Model.
 func (m *module) rewriteCode(s section, like *Model) ([]byte, error) {
 	r := reader{b: s.body}
 	n := r.u32()
@@ -140,10 +143,9 @@ func (m *module) appendFuelCheck(b []byte, i int) []byte {
 	return append(b, opEnd)
 }
 
-// appendHookCall appends a call from function i to one of the kit's hooks, which never returns.
-// To make Go's traceback accept the call at any point of a function, the stack looks as if
-// function i had dereferenced a nil pointer in its current block. This requires a frame of
-// runtime.sigpanic between the two functions.
+// appendHookCall appends a call from function i to one of the kit's hooks, which never returns. The hook takes a stack
+// trace, so Go's traceback must accept the call at any point of a function. Go allows that for a nil dereference. So
+// the code imitates one, by pushing a frame of runtime.sigpanic between function i and the hook.
 func (m *module) appendHookCall(b []byte, i, hook int) []byte {
 	b = append(b, opGlobalGet, sp, opI32Const, 16, opI32Sub, opGlobalSet, sp)
 	b = append(b, opGlobalGet, sp, opI64Const)
@@ -214,7 +216,7 @@ type scanResult struct {
 
 // A replacement is a range of a function's code that appendInstrumented replaces or extends.
 type replacement struct {
-	from, to int  // offsets in the function; to is exclusive
+	from, to int  // the half-open range [from, to) of byte offsets in the function
 	op       byte // selects the new code in appendInstrumented
 	label    int  // the branch target, if op is opBr, opBrIf or opDrop
 }
@@ -271,8 +273,8 @@ func (m *module) appendInstrumented(out, src []byte, sc scanResult, fuelCheck []
 	return append(out, src[last:]...)
 }
 
-// appendGrow appends the replacement of memory.grow. The program counts its pages in a global, so it also works in a
-// reused memory that is larger than it expects. For a request of n pages, the code is:
+// appendGrow appends the replacement of memory.grow. The program keeps its own count of pages in a global. That lets
+// it run in a reused memory that is already larger than the program expects. For a request of n pages, the code is:
 //
 //	if pages+n > memory.size && memory.grow(pages+n-memory.size) == -1 {
 //		result = -1
@@ -318,9 +320,10 @@ func (m *module) appendLengthCharge(b []byte) []byte {
 
 // scan finds the places to change in a function. It returns an error for instructions that Go does not use.
 //
-// unwinds is the set of functions that never return normally. Go still follows each call to them with a conditional
-// branch out of the caller. scan makes that branch unconditional, so the engine knows that the call can't move the
-// memory or the stack for the code that follows.
+// The parameter `unwinds` is the set of functions that never return normally. After a call to one of them, Go still
+// emits a conditional branch out of the caller, which is always taken. Making that branch unconditional tells the
+// engine that the following code never runs after the call. The engine then need not allow for a memory or a stack
+// that the call has moved.
 func scan(f []byte, unwinds map[int64]bool) (scanResult, error) {
 	var s scanResult
 	var j jumpFinder

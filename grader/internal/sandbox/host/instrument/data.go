@@ -22,8 +22,8 @@ type segment struct {
 
 func (g segment) end() uint64 { return g.offset + uint64(len(g.data)) }
 
-// joinData merges neighbouring data segments. It returns the section unchanged if it contains
-// overlapping segments or segments of other kinds.
+// joinData merges neighbouring data segments. It returns the section unchanged if segments overlap, or if a segment
+// has no constant address in memory 0.
 func joinData(s section) ([]byte, error) {
 	r := reader{b: s.body}
 	n := r.u32()

@@ -45,6 +45,7 @@ func TestJoinDataKeepsMemoryContents(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	want, _ := memoryOf(t, s.body)
 	got, n := memoryOf(t, out)
 	if !bytes.Equal(got, want) {
@@ -63,6 +64,7 @@ func TestJoinDataIgnoresOtherSegments(t *testing.T) {
 			t.Errorf("%v became %v, %v", s.body, out, err)
 		}
 	}
+
 	cut := dataSection(segment{100, []byte("first")})
 	cut.body = cut.body[:len(cut.body)-1]
 	if _, err := joinData(cut); err == nil {

@@ -3,7 +3,7 @@ package instrument
 // This file rewrites accesses to Go's stack so that wazero needs fewer bounds checks.
 //
 // Go keeps a copy of its stack pointer SP in local 1, and changes it at every call. wazero therefore can't tell that
-// two stack accesses are close together, and checks the bounds of each. These checks would be half of its machine
+// two stack accesses are close together, and checks the bounds of each. These checks would be half of the machine
 // code. After the rewrite, local 1 holds the base instead: an address 8 bytes below the function's frame, which stays
 // the same while the function runs. The function first reads the highest address that it uses, and only that read
 // needs a check.
@@ -12,10 +12,10 @@ package instrument
 //	SP = SP - 8; store the return address at SP       store the return address at base
 //	load from SP + 40                                 load from base + 48
 //
-// A stack moves when it grows, but Go then leaves all functions and resumes them, which recomputes the base. A
-// shrinking stack could move while its functions run, so package host turns shrinking off.
+// A stack moves when it grows. That is safe, because Go then leaves all functions and resumes them, which recomputes
+// the base. A shrinking stack could move while its functions run, so package host turns shrinking off.
 //
-// wazero forgets its earlier checks in three places, so the rewrite emits equivalent code there:
+// Three constructs make wazero forget its earlier checks, so the rewrite replaces them with equivalent code:
 //
 //   - A jump table becomes a series of comparisons.
 //   - An if without an else gets an empty else.
@@ -32,8 +32,8 @@ const (
 type frameRewriter struct {
 	code           []instruction // the current function
 	edits          []edit        // edits[i] applies to code[i]
-	outerSPOffsets []int64       // in plan: SP minus the base at the start of each enclosing block
-	openBlocks     []byte        // in write: the opcodes of the enclosing blocks
+	outerSPOffsets []int64       // used by plan(): SP minus the base at the start of each enclosing block
+	openBlocks     []byte        // used by write(): the opcodes of the enclosing blocks
 	size           int64         // size of the function's frame, in bytes
 	top            int64         // end of the highest stack access, as an offset from the base
 }
@@ -63,8 +63,8 @@ func (f *frameRewriter) rewrite(m *module, i int, out, src []byte) []byte {
 		f.edits = append(f.edits, edit{})
 	}
 
-	// begin is the index of the code that copies SP to local 1. table is the index of the jump table, or 0 if the
-	// function has none.
+	// Find the code that copies SP to local 1, and the jump table. Both variables are instruction indexes. The table's
+	// index is 0 if the function has no jump table.
 	begin := f.find(opGlobalGet, opLocalSet)
 	table := f.find(opLocalGet, opBrTable) + 1
 	copiesSP := begin >= 0 && f.code[begin].arg == sp && f.code[begin+1].arg == base
@@ -118,8 +118,8 @@ func (f *frameRewriter) spChange(i int) int64 {
 	return 0
 }
 
-// plan computes the edits for the instructions after the index begin. It returns false if it doesn't understand how
-// function i uses SP.
+// plan computes f.edits for function i. The parameter `begin` is the index of the instruction that first reads SP. The
+// result is false if the function uses SP in an unknown way.
 func (f *frameRewriter) plan(m *module, i, begin int) bool {
 	f.size = 0
 	f.top = 0
@@ -198,12 +198,12 @@ func (f *frameRewriter) drop(i, n int) {
 	}
 }
 
-// planSPRead plans the edits for instruction i, which reads SP from local 1. It will get the base instead, so spOffset
-// must be added. If the value is the address of a load or store, spOffset becomes part of that instruction's constant
-// offset.
+// planSPRead plans the edits for instruction i, which reads SP from local 1. After the rewrite, local 1 holds the base
+// instead, so spOffset must be added to the value. If the value is the address of a load or store, spOffset is added
+// to that access's constant offset.
 func (f *frameRewriter) planSPRead(i int, spOffset int64) {
-	// Skip the instructions that only convert SP or add a constant to it. next is the first instruction after them,
-	// and offset is their result minus the base.
+	// Skip the instructions that only convert SP or add a constant to it. Afterwards, f.code[next] is the first
+	// remaining instruction, and the skipped instructions compute base+offset.
 	next := i + 1
 	offset := spOffset
 	switch {
@@ -367,8 +367,8 @@ func jumpTargets(table []uint64) []target {
 	return list
 }
 
-// appendJump appends comparisons that replace a jump table indexed by local 0. They test the first target first,
-// because most calls start at the beginning of the function.
+// appendJump appends comparisons that replace a jump table indexed by local 0. The first target is tested before the
+// binary search, because most calls start at the beginning of the function.
 func appendJump(b []byte, list []target) []byte {
 	if len(list) > 4 {
 		b = appendS(append(b, opLocalGet, 0, opI32Const), list[0].last)

@@ -6,9 +6,11 @@ import (
 	"testing"
 )
 
-// stackFunction returns the code of a random function in the style of Go's compiler, for index i of a module. The
-// function stores and copies numbers and addresses in its stack frame. It calls the function leaf, which always
-// returns normally, and the function callee, which may unwind the stack so that the caller must be resumed.
+// stackFunction returns the code of a random function in the style of Go's compiler. The function stores and copies
+// numbers and addresses in its stack frame, and calls two other functions.
+//
+// The integer parameters are function indexes. `i` is the new function itself, `leaf` always returns normally, and
+// `callee` may unwind the stack so that its caller must be resumed.
 func stackFunction(r *rand.Rand, i, leaf, callee int) []byte {
 	size := int64(r.IntN(5)+2) * 8
 	calls := r.IntN(4)
@@ -87,7 +89,8 @@ func TestFrameBehavesTheSame(t *testing.T) {
 		callee := len(s.bodies) + 2
 		i := len(s.bodies) + 3
 
-		// The callee counts its calls at address 0, and returns the next coin flip. A result of 1 unwinds the caller.
+		// main.callee counts its calls at address 0, and returns the next random bit from the list at the address
+		// `coins`. A result of 1 unwinds the caller.
 		s.names = append(s.names, "main.sp", "main.leaf", "main.callee", "main.frame")
 		pop := []byte{opGlobalGet, sp, opI32Const, 8, opI32Add, opGlobalSet, sp}
 		s.bodies = append(s.bodies, []byte{opGlobalGet, sp}, append(pop, opI32Const, 0), cat(pop,
@@ -105,6 +108,7 @@ func TestFrameBehavesTheSame(t *testing.T) {
 		for k := range flips {
 			flips[k] = byte(r.IntN(2))
 		}
+
 		finalMemory := func(wasm []byte) []byte {
 			m := load(t, wasm)
 			m.Memory().Write(coins, flips)
@@ -123,6 +127,8 @@ func TestFrameBehavesTheSame(t *testing.T) {
 					b, _ := m.Memory().Read(0, 0x2000)
 					return b
 				}
+
+				// The function was unwound. Resume it at the position in the low 16 bits of the last return address.
 				number, _ = m.Memory().ReadUint64Le(uint32(stack[0]) - 8)
 				number &= 0xffff
 			}

@@ -10,9 +10,9 @@ import (
 	"slices"
 )
 
-// Byte offsets in a function's descriptor, which is the struct _func in package runtime. lines.go defines further
-// ones. Starting at functionTables, the descriptor lists the offsets of the function's PC-value tables (pcdata), and
-// then those of its other data (funcdata).
+// Byte offsets in a function's descriptor, which is the struct _func in package runtime. lines.go defines more of
+// these offsets. The descriptor ends with an array that starts at functionTables. The array first points to the
+// function's tables that map each PC to a value (pcdata), and then to its other data (funcdata).
 const (
 	functionArgs       = 8
 	functionStack      = 16
@@ -69,7 +69,7 @@ type Call struct {
 type Symbols struct {
 	Functions []Function
 
-	memory       lineTable // the module's whole initial memory; a lineTable only for the methods that read it
+	memory       lineTable // the module's whole initial memory; it has this type only to reuse the method intAt
 	table        lineTable
 	funcdataBase int // the address to which funcdata offsets are relative
 }
@@ -178,8 +178,8 @@ func (s *Symbols) findFuncdataBase() bool {
 	return false
 }
 
-// startsName reports whether offset is the start of a function name other than the first. Such a name follows the NUL
-// byte that ends the previous name.
+// startsName reports whether a function name starts at this offset in the table of names. It looks for the NUL byte
+// that ends the previous name, so it returns false for the table's first name.
 func (s *Symbols) startsName(offset int) bool {
 	return offset != 0 && s.name(offset) != "" && s.name(offset-1) == ""
 }

@@ -16,7 +16,7 @@ import (
 type sample struct {
 	names  []string
 	bodies [][]byte
-	locals []byte // of the last function; the others have none
+	locals []byte // the encoded locals of the last function; the other functions have none
 }
 
 // sec encodes a section of a module.
@@ -29,6 +29,8 @@ func str(s string) []byte { return append(appendU(nil, uint64(len(s))), s...) }
 
 func cat(bs ...[]byte) []byte { return bytes.Join(bs, nil) }
 
+// build encodes the sample as a WebAssembly module. Go's stack pointer SP starts at 512, so a function finds its
+// argument at the address 512+8.
 func (s sample) build() []byte {
 	n := byte(len(s.bodies))
 	var funcs, code, names, exports []byte
@@ -43,6 +45,7 @@ func (s sample) build() []byte {
 		names = cat(names, []byte{byte(i)}, str(s.names[i]))
 		exports = cat(exports, str(s.names[i]), []byte{0, byte(i)})
 	}
+
 	exports = cat(exports, str("mem"), []byte{2, 0})
 	return cat([]byte(header),
 		sec(secType, 1, 0x60, 1, 0x7f, 1, 0x7f),
@@ -59,6 +62,7 @@ func (s sample) clone() sample {
 	return sample{names: slices.Clone(s.names), bodies: slices.Clone(s.bodies)}
 }
 
+// program is the sample that the tests start from. It has stubs of all functions that Module requires.
 var program = sample{
 	names: []string{"m/kit_guest.raftlabSpin", "m/kit_guest.raftlabExit", "runtime.sigpanic", "main.loop", "main.copy", "os.Exit", "main.chain", "runtime.loop", "m/kit_guest.raftlabTurn", "runtime.runqget", "runtime.malg"},
 	bodies: [][]byte{
@@ -89,6 +93,7 @@ func load(t *testing.T, wasm []byte) api.Module {
 	return m
 }
 
+// run instantiates a module, and calls its function fn with the given amount of fuel.
 func run(t *testing.T, wasm []byte, fn string, fuel int64) (api.Module, error) {
 	m := load(t, wasm)
 	m.ExportedGlobal(FuelGlobal).(api.MutableGlobal).Set(uint64(fuel))
@@ -101,6 +106,7 @@ func TestFuel(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, c := range []struct {
 		fn   string
 		fuel int64
@@ -123,13 +129,14 @@ func TestFuel(t *testing.T) {
 	}
 }
 
-// The inserted call leaves two return addresses on Go's stack: that of runtime.sigpanic, and
-// above it that of the block with the busy loop.
+// An inserted call to a hook must look like a nil dereference to Go's traceback. So it leaves two return addresses on
+// Go's stack: the lower one is in runtime.sigpanic, and the upper one is in the interrupted function.
 func TestHookCallLooksLikePanicInBlock(t *testing.T) {
 	wasm, err := Module(program.build(), 16)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, c := range []struct {
 		fn    string
 		index uint64
@@ -143,12 +150,14 @@ func TestHookCallLooksLikePanicInBlock(t *testing.T) {
 	}
 }
 
-// The inserted call passes runqget's argument on and restores the stack pointer.
+// Module makes runtime.runqget call the hook raftlabTurn, which shuffles the run queue. The hook must get runqget's
+// argument, and the stack pointer must be restored afterwards.
 func TestTurnHookGetsRunQueue(t *testing.T) {
 	wasm, err := Module(program.build(), 16)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	m, _ := run(t, wasm, "main.copy", 1000)
 	const queue = 77
 	m.Memory().WriteUint64Le(512+8, queue)
@@ -168,6 +177,7 @@ func TestStackSize(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	m, _ := run(t, wasm, "main.copy", 1000)
 	for _, c := range []struct {
 		asked    uint32
@@ -187,6 +197,7 @@ func TestMemoryIsLimited(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	m, _ := run(t, wasm, "main.copy", 1000)
 	if _, ok := m.Memory().Grow(2); !ok {
 		t.Error("memory does not grow to its limit")
@@ -203,6 +214,7 @@ func TestOtherModulesAreRejected(t *testing.T) {
 		f(&s)
 		return s.build()
 	}
+
 	for _, c := range []struct {
 		name string
 		wasm []byte
@@ -234,6 +246,7 @@ func TestOtherModulesAreRejected(t *testing.T) {
 			t.Errorf("%s: want an error with %q, got %v", c.name, c.want, err)
 		}
 	}
+
 	once, err := Module(good, 16)
 	if err != nil {
 		t.Fatal(err)
@@ -253,6 +266,7 @@ func FuzzModule(f *testing.F) {
 		if err != nil {
 			return
 		}
+
 		ctx := context.Background()
 		r := wazero.NewRuntimeWithConfig(ctx, wazero.NewRuntimeConfigInterpreter().WithMemoryLimitPages(16))
 		defer r.Close(ctx)

@@ -28,7 +28,7 @@ type jumpFinder struct {
 	loop         int      // the loop's index in openBlocks
 	loopAt       int      // the loop's offset in the code
 	blocks       int      // number of blocks between the loop and the table
-	table        []uint64 // the target block for each value of the parameter; all valid in state tableSeen
+	table        []uint64 // the target block for each value of the parameter; valid only in the state tableSeen
 	closedBlocks int      // number of the table's blocks that ended before the current instruction
 	backJumps    int      // number of jumps that still use the loop's head
 }
@@ -130,7 +130,8 @@ func (j *jumpFinder) forwardJump(in *instruction, src []byte) (replacement, bool
 	s.label = len(j.openBlocks) - 1 - (j.loop + j.blocks - int(to))
 
 	cond := j.recent[0]
-	// An if that contains only the jump becomes a br_if. That removes one level of nesting from the label.
+	// An `if` that contains only the jump becomes a br_if. The branch then leaves one block fewer, so its label
+	// decreases.
 	opensIf := cond.op == opIf && cond.arg == blockEmpty-0x80
 	endsIf := int(in.end) < len(src) && src[in.end] == opEnd
 	if opensIf && endsIf {

@@ -41,6 +41,7 @@ func jumpingFunction(r *rand.Rand, targets []int) []byte {
 	for k, to := range targets {
 		b = append(b, opEnd)
 		open := byte(n - 1 - k) // enclosing blocks, without the loop
+
 		// visited[counter] = k; counter++
 		load(counter)
 		b = append(appendS(append(b, opI32Const), int64(k)), 0x3a, 0)
@@ -48,9 +49,11 @@ func jumpingFunction(r *rand.Rand, targets []int) []byte {
 		b = appendS(append(b, opI32Const), counter)
 		load(counter)
 		b = append(b, opI32Const, 1, opI32Add, 0x36, 2, 0)
+
 		// Return after 100 blocks.
 		load(counter)
 		b = append(appendS(append(b, opI32Const), 99), opI32GtU, opIf, blockEmpty, opI32Const, 0, 0x0f, opEnd)
+
 		if to < 0 {
 			continue
 		}
@@ -90,6 +93,7 @@ func TestDirectJumpsBehaveTheSame(t *testing.T) {
 			}
 			back = back || (targets[k] >= 0 && targets[k] <= k)
 		}
+
 		s := program.clone()
 		s.names, s.bodies = append(s.names, "main.blocks"), append(s.bodies, jumpingFunction(r, targets))
 		before := s.build()
@@ -97,6 +101,7 @@ func TestDirectJumpsBehaveTheSame(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		sc, err := scan(append([]byte{0}, append(s.bodies[len(s.bodies)-1], opEnd)...), nil)
 		if err != nil {
 			t.Fatal(err)
@@ -143,13 +148,14 @@ func TestDirectJumpsBehaveTheSame(t *testing.T) {
 			t.Errorf("seed %d, jumps %v: %d fuel for %v, expected %d", seed, targets, burnt, got, fuel)
 		}
 	}
+
 	if direct < 500 {
 		t.Errorf("%d jumps became direct: this test shows little", direct)
 	}
 }
 
-// The branch after a call of sigpanic becomes unconditional. To show that, the sample's sigpanic returns 0, for which
-// the original code would not branch.
+// Module makes the branch after a call of runtime.sigpanic unconditional. Here sigpanic returns 0, so the original
+// function would not branch, and would return 7. The instrumented function must branch, and return 1.
 func TestNilPointerLeavesFunction(t *testing.T) {
 	s := program.clone()
 	s.names = append(s.names, "main.nil")

@@ -55,7 +55,7 @@ func initialMemory(s section) (memory []byte) {
 	for n := r.u32(); n > 0 && r.err == nil; n-- {
 		r.bytes(2) // skip the segment's kind and the opcode i32.const
 		at := int(r.s32())
-		r.byte() // skip the opcode end
+		r.byte() // skip the opcode that ends the offset
 		data := r.bytes(r.u32())
 		if at < 0 || at > maxData {
 			break
@@ -92,7 +92,7 @@ func (t lineTable) stringAt(at int) string {
 	return string(b)
 }
 
-// functions maps function names to the offsets of their descriptors, for at most limit functions. The names are
+// functions maps function names to the offsets of their descriptors. It reads at most `limit` functions. The names are
 // spelled as in the module's name section, where "raft.(*Raft).Start" is "raft.__Raft_.Start".
 func (t lineTable) functions(limit int) map[string]int {
 	mangle := func(r rune) rune {
@@ -113,7 +113,7 @@ func (t lineTable) functions(limit int) map[string]int {
 }
 
 // values decodes a PC-value table, which assigns a number, such as the source line, to each PC of a function. It
-// returns the values of at most limit PCs. A value of -1 means that the PC has none.
+// returns at most `limit` values. A value of -1 means that the PC has none.
 func (t lineTable) values(offset, limit int) (list []int) {
 	r := reader{b: t.bytesAt(t.intAt(tableValues) + offset)}
 	for value := -1; offset > 0 && len(list) < limit; {
@@ -133,7 +133,7 @@ func (t lineTable) values(offset, limit int) (list []int) {
 	return list
 }
 
-// lines returns the source line of each PC of a function, for at most limit PCs. f is the offset of the function's
+// lines returns the source line of each PC of a function, but at most `limit` lines. f is the offset of the function's
 // descriptor.
 func (t lineTable) lines(f, limit int) (list []Line) {
 	files := t.values(t.intAt(f+functionFiles), limit)

@@ -13,9 +13,9 @@ type Model struct {
 	code, data []byte // the instrumented sections
 }
 
-// fits reports whether m differs from the model only in its code. Then equal functions are instrumented in the same
-// way, because the result depends only on the function and on the other sections, such as the names. A nil Model
-// fits no module.
+// fits reports whether m differs from the model only in its code section. In that case the model's instrumented
+// functions can be reused, because instrumenting a function depends only on its code and on the other sections, such
+// as the names. A nil Model fits no module.
 func (like *Model) fits(m *module) bool {
 	return like != nil && slices.EqualFunc(like.original, m.sections, func(a, b section) bool {
 		return a.id == b.id && (a.id == secCode || bytes.Equal(a.body, b.body))
@@ -31,7 +31,7 @@ func (like *Model) functions() []modelFunction {
 		return nil
 	}
 
-	// Errors are impossible here: rewriteCode already parsed the original section and produced the other one.
+	// Errors are impossible here: rewriteCode already parsed the original section, and wrote the instrumented section.
 	i := slices.IndexFunc(like.original, func(s section) bool { return s.id == secCode })
 	before := reader{b: like.original[i].body}
 	after := reader{b: like.code}

@@ -49,6 +49,7 @@ func TestEqualPartsComeFromTheModel(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	// Overwrite parts of the model with marker texts, to see which parts are copied to the result.
 	copy(model.functions()[3].instrumented, "edited")
 	copy(model.functions()[4].instrumented, "equal")

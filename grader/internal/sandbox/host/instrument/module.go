@@ -13,13 +13,13 @@ import (
 const (
 	FuelGlobal = "raftlab_fuel" // i64: remaining fuel
 	ExitGlobal = "raftlab_exit" // i64: the argument of os.Exit
-	// OwnGlobal is the prefix of the names under which the module's own globals are exported,
-	// numbered from 0. The last one holds the number of memory pages. Together with the two
-	// globals above and the memory, they are the complete state of a program.
+	// OwnGlobal is the prefix of the names under which the module's own globals are exported, numbered from 0. One
+	// more global with this prefix follows them, and holds the number of memory pages. All exported globals and the
+	// memory together are the complete state of a program.
 	OwnGlobal = "raftlab_global"
 )
 
-// Overdraft is the amount of fuel that Go's runtime may use below zero.
+// Overdraft is how far the fuel may drop below zero inside Go's runtime, which can't be interrupted safely.
 const Overdraft = 10_000_000
 
 // StartFuel is the fuel of a new instance.
@@ -81,8 +81,9 @@ func Module(wasm []byte, maxPages uint32) ([]byte, error) {
 	return out, err
 }
 
-// ModuleLike returns the same bytes as Module, but saves time by copying the parts that wasm has in common with the
-// model of an earlier module. like may be nil. ModuleLike also returns a model of wasm for later calls.
+// ModuleLike returns the same bytes as Module, but saves time by copying the parts that wasm has in common with an
+// earlier module. The last argument is the Model of that module, or nil. ModuleLike also returns a Model of wasm for
+// later calls.
 func ModuleLike(wasm []byte, maxPages uint32, like *Model) ([]byte, *Model, error) {
 	out, model, err := instrumentModule(wasm, maxPages, like)
 	if err != nil {

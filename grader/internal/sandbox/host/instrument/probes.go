@@ -16,7 +16,7 @@ import (
 
 // The numbers of probes.
 const (
-	ProbeEffect = iota // the kit is about to report an effect
+	ProbeEffect = iota // the kit is about to report an effect, such as a message or a save
 	ProbeIdle          // no goroutine can run
 	ProbeExit          // the goroutine ends
 	ProbeServer        // the kit registers a server's RPC methods; the server is an interface value at SP+8
@@ -44,8 +44,9 @@ type blockProber struct {
 	blocks []Block // blocks[i] has the probe ProbeBlock+i
 }
 
-// Probes returns wasm with a probe before each block of the functions whose source file is wanted, and the list of
-// these blocks. It also adds the probes from ProbeEffect to ProbeServer. Pass the returned module to Module.
+// Probes returns wasm with a probe before each basic block, and the list of these blocks. It covers only the functions
+// for whose source file wanted(file) is true. It also adds the four probes from ProbeEffect to ProbeServer. Pass the
+// returned module to Module.
 func Probes(wasm []byte, wanted func(file string) bool) ([]byte, []Block, error) {
 	m, err := parse(wasm)
 	if err != nil {
@@ -106,8 +107,8 @@ func (m *module) importIndex(name string) (index uint64) {
 	return index
 }
 
-// withCode encodes the module with each function's code replaced by the result of change. size is the original
-// module's size in bytes, and only serves to preallocate buffers.
+// withCode encodes the module, and replaces the code of each function i with change(i, code). The parameter `size` is
+// the original module's size in bytes, and only serves to preallocate buffers.
 func (m *module) withCode(size int, change func(i int, src []byte) []byte) []byte {
 	out := append(make([]byte, 0, size+size/16), header...)
 	for _, s := range m.sections {
@@ -148,8 +149,8 @@ func (p *blockProber) probeEntry(src []byte, n int) []byte {
 	return slices.Concat(src[:start], probe, []byte{opEnd}, src[start:])
 }
 
-// probeBlocks returns the function src with probes before its blocks. lines holds the source line of each PC. The
-// function's jump table, which jumps.go describes, maps each PC to its block.
+// probeBlocks returns the function src with probes before its blocks. lines[pc] is the source line of each code
+// address (PC) in the function. The function's jump table, which jumps.go describes, maps each PC to its block.
 func (p *blockProber) probeBlocks(src []byte, function int, lines []Line) (out []byte) {
 	r := skipLocals(src)
 	in := instruction{}
@@ -167,8 +168,9 @@ func (p *blockProber) probeBlocks(src []byte, function int, lines []Line) (out [
 
 	// Block -1 is the code up to the end of the jump table.
 	for block, start := -1, 0; r.left() > 0; block, start = block+1, r.pos {
-		// Don't report lines that don't really run here. A block that the compiler added either only moves variables,
-		// or inherits the line of an earlier block. The first PC after an inlined call inherits its line too.
+		// The line table also assigns lines to code that the compiler added, and these lines must not be reported as
+		// executed. An added block either only moves variables, or repeats ("inherits") a line of an earlier block.
+		// The first PC after an inlined call also repeats an earlier line, so an inherited first line is dropped.
 		own := slices.Compact(slices.Clone(linesOf[block]))
 		inherits := own != nil &&
 			slices.Contains(slices.Concat(linesOf[block-3], linesOf[block-2], linesOf[block-1]), own[0])
@@ -188,9 +190,9 @@ func (p *blockProber) probeBlocks(src []byte, function int, lines []Line) (out [
 	return out
 }
 
-// skipBlock reads up to the end of the current block. jumps reports whether the block contains a condition, a return
-// or a call, including an inlined call, which Go marks with a nop. computes reports whether it contains more than
-// loads, stores and constants.
+// skipBlock reads up to the end of the current block. The first result reports whether the block contains a condition,
+// a return or a call. That includes an inlined call, which Go marks with a nop. The second result reports whether the
+// block contains more than loads, stores and constants.
 func (r *reader) skipBlock() (jumps, computes bool) {
 	var in instruction
 	for depth := 0; depth >= 0 && r.left() > 0; {

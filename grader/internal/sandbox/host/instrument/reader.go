@@ -57,7 +57,7 @@ func (r *reader) u32() uint64 {
 // An instruction is a decoded WebAssembly instruction.
 type instruction struct {
 	op      byte
-	at, end int32     // offsets in the reader's bytes; end is exclusive
+	at, end int32     // the half-open range [at, end) of offsets in the reader's bytes
 	arg     int64     // the immediate operand: a label, an index, a constant, or the offset of a load or store
 	table   *[]uint64 // the labels of opBrTable, the default last; nil for other instructions
 }
