@@ -1,7 +1,8 @@
 package grader
 
 // This file handles advice: remarks about a passing run, such as too many RPCs or a needless election. Advice costs no
-// points unless a course enforces it.
+// points unless the instructor enforces it. Advice comes from measurements above an advisory limit, from harmless
+// violations, and from wrong steps (actions that Raft forbids, such as a second vote in one term).
 
 import (
 	"slices"
@@ -14,8 +15,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Advice returns the measurements that exceeded an advisory limit, which costs no points. Each measurement appears
-// once, with its highest value over the test's runs.
+// Advice returns the measurements that exceeded a limit without failing the test. Each measurement appears once, with
+// its highest value over the test's runs.
 func (t *TestResult) Advice() []script.Measurement {
 	var list []script.Measurement
 	for _, run := range t.Runs {
@@ -35,14 +36,15 @@ func (t *TestResult) Advice() []script.Measurement {
 
 func exceedsAdvisoryLimit(m script.Measurement) bool { return m.Advice != "" && m.Used > m.Limit }
 
-// harmlessViolations converts the violations that did not fail a run to their form in a result. A violation with a
-// stack trace also gets its cause.
+// harmlessViolations converts violations that did not fail a run to the type that results store. If a violation has a
+// stack trace, the responsible line is looked up there.
 func (p *Program) harmlessViolations(violations []*check.Violation) (list []HarmlessViolation) {
 	for _, v := range violations {
 		h := HarmlessViolation{
 			Property: v.Property, Time: v.Time, Server: v.Server, Message: v.Message, Expected: v.Expected, Found: v.Found,
 		}
 		if v.Stack != "" && p.lab.findsCauses() {
+			// The empty Failure only serves to catch a panic in the analysis.
 			new(Failure).analyze(func() { h.Cause = p.causeInStack(v) })
 		}
 		list = append(list, h)
@@ -59,8 +61,8 @@ func (p *Program) causeInStack(v *check.Violation) *Cause {
 	return diagnosis.Stopped(p.code(), p.studentStack(v.Stack), v.Server, v.Time)
 }
 
-// firstAdvice returns the run's first piece of advice, or nil. In a course that enforces advice, it becomes the test's
-// failure.
+// firstAdvice returns the run's first piece of advice, or nil. If the instructor enforces advice, this piece is
+// reported as the test's failure.
 func (run RunResult) firstAdvice() *HarmlessViolation {
 	if i := slices.IndexFunc(run.Budgets, exceedsAdvisoryLimit); i >= 0 {
 		v := run.Budgets[i].Violation(run.Budgets[i].Advice)
@@ -74,8 +76,9 @@ func (run RunResult) firstAdvice() *HarmlessViolation {
 	return nil
 }
 
-// withWorkAdvice adds advice to a passing run that used more fuel (loop iterations) than groups of three servers may
-// use. Such a run passed only because larger groups have a higher limit.
+// withWorkAdvice adds advice to a passing run that used a lot of fuel (loop iterations). The threshold is the fuel
+// limit for Raft groups of three servers. A run can exceed it and still pass, because larger groups have a higher
+// limit.
 func (s Spec) withWorkAdvice(t *script.Test, run RunResult) RunResult {
 	usual := s.groupFuel() * int64(t.Groups())
 	if run.Status == Passed && int64(run.Fuel) > usual {
@@ -114,12 +117,13 @@ func (l *Lab) EnforceAdvice(t *TestResult) *TestResult {
 	return l.enforceRaces(t)
 }
 
-// An advisedRun is a passing run with one piece of advice, whose source lines FindCauses should look for.
+// An advisedRun pairs a passing run with one piece of its advice. FindCauses repeats the run to find the source lines
+// that caused the advice.
 type advisedRun struct {
 	test *script.Test
 	run  *RunResult
 
-	// At most one of step and violation is set. If both are nil, the advice is about wasted messages.
+	// At most one of these two fields is set. If both are nil, the advice is about wasted messages.
 	step      *WrongStep
 	violation *HarmlessViolation
 }

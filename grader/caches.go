@@ -1,12 +1,12 @@
 package grader
 
-// This file manages two caches, which only save time.
+// This file manages two caches. They save time, and never change a result.
 //
-// The first holds machine code. Most of a student's WebAssembly module is Go's runtime and the lab's support packages,
-// which are the same for everyone. Warm compiles them once, from raftlab's own skeleton. Builds of untrusted code only
-// read that cache, so no submission can affect another.
+// The first cache holds machine code. Most of a student's WebAssembly module is Go's runtime and the lab's support
+// packages, which are the same for everyone. The function Warm compiles them once, by building the Raft lab's starter
+// code (the skeleton). Builds of untrusted code only read this cache, so no submission can affect another.
 //
-// The second holds the results of passed runs, so that grading unchanged code doesn't repeat them.
+// The second cache holds the results of passed runs, so that grading unchanged code doesn't repeat them.
 
 import (
 	"context"
@@ -110,7 +110,7 @@ func passedKey(t *script.Test, seed uint64) string {
 	return fmt.Sprintf("%s/%s %d", t.Part.Name, t.Name, seed)
 }
 
-// passedFile returns the path in dir of the program's passedRuns, or "" if its runs can't be cached.
+// passedFile returns the path of the file in dir that caches the program's passed runs, or "" if they can't be cached.
 func (p *Program) passedFile(dir string) string {
 	if dir == "" || p.module == nil || executableHash() == "" {
 		return ""
@@ -142,7 +142,7 @@ func (runs passedRuns) outcomes(pl *plan) (outcomes []*Outcome, known int) {
 	return outcomes, known
 }
 
-// save adds the passing outcomes to the cache, and writes it to file if it grew.
+// save adds the passing outcomes to the cache. If any of them is new, it writes the cache to the given file.
 func (runs passedRuns) save(file string, pl *plan, outcomes []*Outcome) {
 	known := len(runs)
 	for i, o := range outcomes {
@@ -159,8 +159,8 @@ func (runs passedRuns) save(file string, pl *plan, outcomes []*Outcome) {
 	}
 }
 
-// executableHash returns the SHA-256 of the running command, or "" if it can't be read. The version
-// isn't enough, because all builds during development have the same one.
+// executableHash returns the SHA-256 of the running executable, or "" if the file can't be read. Cache keys use this
+// hash instead of the grader's version, because different development builds can have the same version.
 var executableHash = sync.OnceValue(func() string {
 	name, err := os.Executable()
 	if err != nil {

@@ -23,9 +23,9 @@ type Cause = diagnosis.Cause
 // Cost limits for execution traces. One unit takes about as long as one probe, and a million take less than a second.
 // The limits count work and not time, so that a report is the same on every machine.
 const (
-	causesCost   = 1_000_000 // shared by all runs of one FindCauses; costLimit makes exceptions
+	causesCost   = 1_000_000 // shared by all runs in one call of FindCauses, with exceptions in costLimit
 	shardsCost   = 8_000_000 // for the first wrong answer of a sharded service, which has many servers and long runs
-	floodCost    = 400_000   // for a run that exceeded a budget, and so mostly repeats the same actions
+	floodCost    = 400_000   // for a run that exceeded a budget, such as RPCs; such runs are repetitive
 	debuggerCost = 5_000_000 // for a run that a student examines in the debugger
 	sampleCost   = 80_000    // for each extra run that helps to identify variables; also the smallest useful limit
 )
@@ -81,8 +81,8 @@ func (f *Failure) hasBadIndex() bool {
 
 func (f *Failure) isDeadlock() bool { return f.Property == string(check.NoDeadlock) }
 
-// isExplained reports whether the cause is known without an execution trace. A trace then only adds source lines to
-// f.Steps.
+// isExplained reports whether the cause of f is known without an execution trace. In that case, a trace only serves to
+// add source lines to f.Steps.
 func (f *Failure) isExplained() bool {
 	if f.Cause != nil {
 		// A deadlock still needs a trace, which shows when the lock was taken.
@@ -101,14 +101,15 @@ func (f *Failure) symptom() diagnosis.Symptom {
 	return diagnosis.Symptom{Property: check.Property(f.Property), Server: f.Server}
 }
 
-// maxSymptoms is the number of distinct symptoms that are examined even if the first one uses up causesCost.
+// maxSymptoms is the number of distinct symptoms that FindCauses examines in any case, even if the first failure uses
+// up the shared limit causesCost.
 const maxSymptoms = 12
 
 // sortBySymptom orders failed tests so that each symptom appears once before any symptom repeats. For example, the
 // symptoms A A B B C become A B C A B. It also returns the number of distinct symptoms.
 //
-// The first test stays first. The rest of the first round is sorted by the length of the run, shortest first, to leave
-// as much of the cost limit as possible for later tests.
+// The first test stays first. The tests that introduce the other symptoms (the first B and C) are sorted by the length
+// of their runs, shortest first. That leaves as much of the shared cost limit as possible for later tests.
 func sortBySymptom(failed []*TestResult) (sorted []*TestResult, symptoms int) {
 	var rounds [][]*TestResult // rounds[n] holds the nth test with each symptom
 	seen := map[string]int{}
@@ -129,8 +130,13 @@ func sortBySymptom(failed []*TestResult) (sorted []*TestResult, symptoms int) {
 	return slices.Concat(rounds...), len(seen)
 }
 
-// costLimit returns the cost limit for tracing the failure at position i in the order of sortBySymptom. kind is the
-// kind of that failure, groups is the number of Raft groups in its test, and spent is the cost of all earlier traces.
+// costLimit returns the maximum cost of the execution trace for one failure. Its parameters are:
+//
+//   - kind: the kind of the failure
+//   - groups: the number of Raft groups in the failed test
+//   - i: the index of the test in the result of sortBySymptom
+//   - symptoms: the number of distinct symptoms among all failures
+//   - spent: the total cost of the earlier traces
 func costLimit(kind check.Kind, groups, i, symptoms, spent int) int {
 	if i == 0 && kind == check.Safety && groups > 1 {
 		return shardsCost
@@ -159,7 +165,7 @@ func (t *TestResult) symptomKey() string {
 	return strings.Join(key, "\n")
 }
 
-// failingRun returns the run that a test's failure describes, or an empty one.
+// failingRun returns the run that t.Failure describes, or the zero RunResult if t.Runs lacks that run.
 func (t *TestResult) failingRun() RunResult {
 	if i := slices.IndexFunc(t.Runs, func(r RunResult) bool { return r.Seed == t.Failure.Seed }); i >= 0 {
 		return t.Runs[i]
@@ -177,8 +183,8 @@ func (p *Program) needsServiceTrace(t *TestResult) bool {
 		diagnosis.ExplainsService(check.Property(f.Property))
 }
 
-// noteWrongStep adds a note to the failure of a service if the underlying Raft took a wrong step earlier in the same
-// run.
+// noteWrongStep advises the student to check Raft first, if f is the failure of a service and the underlying Raft
+// broke one of its rules earlier in the same run.
 func (f *Failure) noteWrongStep(runs []RunResult) {
 	for _, run := range runs {
 		if run.Seed == f.Seed && len(run.WrongSteps) > 0 && run.WrongSteps[0].Time <= f.Time {

@@ -34,6 +34,8 @@ func TestEachSymptomComesBeforeAnyRepeat(t *testing.T) {
 	}
 }
 
+// All failures share one limit on the cost of their execution traces. Even if the first failure uses up that limit, up
+// to maxSymptoms distinct symptoms must be examined, for at most twice the limit in total.
 func TestCostLimitReachesEachSymptom(t *testing.T) {
 	for _, first := range []int{1, causesCost} {
 		for symptoms := 1; symptoms < 50; symptoms++ {

@@ -18,11 +18,13 @@ type mitList struct {
 	unsupported  string // why raftlab can't grade the lab of that year, or ""
 }
 
+// readMITLists parses testdata/mit-tests.txt, in which a header "[LAB YEAR...]" precedes each list of names.
 func readMITLists(t *testing.T) (lists []mitList) {
 	data, err := os.ReadFile("testdata/mit-tests.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, section := range strings.Split(string(data), "\n[")[1:] {
 		header, names, _ := strings.Cut(section, "\n")
 		header, reason, _ := strings.Cut(header, "]")
@@ -46,8 +48,8 @@ func selectedBy(p *Program, name string) (tests []*script.Test) {
 	return tests
 }
 
-// The report counts the tests that the student's course also has. That count is right only if those tests correspond
-// one to one with MIT's.
+// A report tells the student how many of raftlab's tests have a counterpart among MIT's tests. That number is right
+// only if each MIT test corresponds to exactly one of raftlab's tests.
 func TestEveryMITTestHasACounterpart(t *testing.T) {
 	manual, err := os.ReadFile("../docs/students/mit-tests.md")
 	if err != nil {
@@ -81,6 +83,8 @@ func TestEveryMITTestHasACounterpart(t *testing.T) {
 	}
 }
 
+// The tests of the lab shardkv differ between course years. A test name from an earlier release of raftlab must still
+// select exactly one test.
 func TestReleasedNamesOfShardTestsWorkInEveryYear(t *testing.T) {
 	always := strings.Fields(`shards/static shards/join_leave shards/snapshot shards/miss_change shards/concurrent
 		shards/crashes shards/unreliable shards/shared shards/walk shards/interrupted challenges/delete challenges/unaffected`)

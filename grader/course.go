@@ -23,14 +23,14 @@ import (
 // courseFile is the file of a lab that holds its courseTable.
 const courseFile = "course.json"
 
-// A courseTable maps "part" or "part/test" to the course years that lack the part or test. A test has a counterpart in
-// the course if it has an entry here, or if its script.Test.CourseTest is set.
+// A courseTable maps "part" or "part/test" to the years in which MIT's course lacks that part or test. In the other
+// years, a test has an MIT counterpart if it has an entry in the table, or if its field CourseTest is set.
 type courseTable map[string]struct {
 	Except []string `json:"except"`
 }
 
-// readCourseTable merges the tables of the labs listed in needs with the table in files, whose entries take
-// precedence. named returns the files of a lab by its name.
+// readCourseTable reads the courseTable of the lab in the folder `files`. It merges in the tables of the labs listed
+// in `needs`, but the lab's own entries take precedence. The function `named` returns the folder of a lab by its name.
 func readCourseTable(files fs.FS, needs []string, named func(string) (fs.FS, bool)) (courseTable, error) {
 	var labs []fs.FS
 	for _, name := range needs {
@@ -47,7 +47,7 @@ func readCourseTable(files fs.FS, needs []string, named func(string) (fs.FS, boo
 	return table, nil
 }
 
-// add merges the course.json in files, if there is one, into c.
+// add merges the entries of a lab folder's course.json into c. The file is optional.
 func (c courseTable) add(files fs.FS) error {
 	b, err := fs.ReadFile(files, courseFile)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -77,7 +77,7 @@ func (c courseTable) add(files fs.FS) error {
 }
 
 // ForEdition returns the lab with the tests and points of one course year, such as "6.5840-2024". For "", it returns
-// l, which contains the tests of all years. There is no need to call it before creating a Program.
+// l, which contains the tests of all years. The functions that create a Program call ForEdition themselves.
 func (l *Lab) ForEdition(edition string) *Lab {
 	tests := l.Lab.ForEdition(edition)
 	if tests == l.Lab {
@@ -88,7 +88,7 @@ func (l *Lab) ForEdition(edition string) *Lab {
 	return &narrowed
 }
 
-// InCourse reports whether t has a counterpart in a course year, such as "6.5840-2024".
+// InCourse reports whether MIT's course has a counterpart of t in the given year, such as "6.5840-2024".
 func (l *Lab) InCourse(t *script.Test, edition string) bool {
 	// The first edition is raftlab's own skeleton, which belongs to no course.
 	if !slices.Contains(submission.Editions()[1:], edition) {
@@ -109,12 +109,13 @@ func (l *Lab) InCourse(t *script.Test, edition string) bool {
 		!newyear.Listed(l.course[p.Name].Except, edition)
 }
 
-// courseTests returns the set of tests that have a counterpart in the student's course. It is empty if the submission
-// is not a checkout of a course.
+// courseTests returns the set of tests that have a counterpart in the student's course. The set is empty if the
+// submission is not a checkout of a course's repository.
 //
-// Several years and courses are recognized as the same edition, although their Raft labs differ by a few tests. So the
-// test names in the checkout's _test.go files take precedence. But if those files contain at most half as many known
-// tests as the edition, they are probably the student's own, and the edition's list applies.
+// The detected course year (edition) can stand for several years and courses, whose Raft labs differ by a few tests.
+// So courseTests prefers the test names that it finds in the checkout's _test.go files. However, if it finds no more
+// than half of the usual number of tests, the student probably wrote those files. It then uses the edition's usual
+// tests.
 func (p *Program) courseTests() map[*script.Test]bool {
 	byFiles := make(map[*script.Test]bool)
 	byEdition := make(map[*script.Test]bool)
@@ -170,8 +171,8 @@ func (s Spec) wantsPartInYear(p *script.Part, e *submission.Edition) bool {
 	})
 }
 
-// matchesInYear reports whether s.Match still selects t if only the names of the course year e count. It assumes that
-// s.matches(t) is true.
+// matchesInYear reports whether s.Match selects t by a name that is valid in the course year e. The caller must have
+// checked s.matches(t), which accepts the names of all years.
 func (s Spec) matchesInYear(t *script.Test, e *submission.Edition) bool {
 	if t.Part.Editions == nil || s.matchesOwnName(t) {
 		return true
@@ -207,7 +208,8 @@ func (s Spec) needsUnselectedPart(t *script.Test, lab *Lab) bool {
 func courseName(p *script.Part, e *submission.Edition) string {
 	name := ""
 	for _, alias := range p.Aliases {
-		// An alias is either restricted to a list of years, or applies to every year with its lab number.
+		// If p.Editions lists years for the alias, it is valid in those years. Otherwise it must begin with the year's
+		// lab number: "3A" is valid in the years in which Raft is lab 3.
 		_, restricted := p.Editions[alias]
 		hasLabNumber := e.Number != "" && strings.HasPrefix(alias, e.Number)
 		if (restricted && p.AliasInEdition(alias, e.Name)) || (!restricted && hasLabNumber) {

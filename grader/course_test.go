@@ -43,6 +43,7 @@ func TestCourseTestsOfEachEdition(t *testing.T) {
 		t.Fatalf("add the new one of %v here and to the labs' %s", submission.Editions(), courseFile)
 	}
 
+	// Each row has one number for each element of editions.
 	for name, want := range map[string][]int{
 		"raft":    {10, 17, 18, 24, 25, 28, 28, 28, 28, 0},
 		"kvraft":  {0, 18, 21, 23, 23, 23, 23, 30, 30, 0},
@@ -64,6 +65,9 @@ func TestCourseTestsOfEachEdition(t *testing.T) {
 	}
 }
 
+// The tests in a checkout's _test.go files override the usual list of its course year, unless there are too few of
+// them. In each case, the result must include the test in the field `has`, and exclude the test in the field
+// `further`.
 func TestCheckoutsOwnTestFilesDecide(t *testing.T) {
 	lab := mustOpen(t, "raft")
 	var of2018 []string
@@ -131,8 +135,8 @@ func TestCourseTablesFitTheLabs(t *testing.T) {
 	}
 }
 
-// Earlier releases stored a lab without course.json, or stored only its results. A lab restored from either must still
-// know which tests have a counterpart in the course.
+// Earlier releases stored labs without the file course.json, or stored only results and no lab. A lab that is restored
+// from such data must still know which of its tests have an MIT counterpart.
 func TestKeptLabsKnowTheCoursesTests(t *testing.T) {
 	lab := mustOpen(t, "raft")
 	edition := submission.Edition{Name: "6.824-2020"}

@@ -26,25 +26,25 @@
 // determine the Result. [Options], such as the number of workers, never change the verdict.
 //
 // Because every run can be repeated exactly, a grading keeps no details in advance. [Program.Run] repeats a run and
-// keeps its [Trace], the list of all simulator events. [FindCauses] repeats a run with probes, which are instructions
-// added to the module that report the executed statements. [Program.Record] repeats a run and reads the student's
-// variables after each event. It restores the server's memory afterwards, so the run stays the same. A [Reproducer] is
-// the file that repeats a failure on another machine.
+// keeps its [Trace], the list of all simulator events. [FindCauses] repeats a run with probes: instructions that are
+// added to the module to report each executed statement. [Program.Record] repeats a run and reads the student's
+// variables after each event. It restores the server's memory after each reading, so the run stays the same. A
+// [Reproducer] is a file with which another machine can repeat a failure.
 //
 // To follow a grading through the source, read spec.go (plans the runs), schedule.go (hands them to workers), run.go
 // (runs one seed), grade.go (adds up the points) and result.go (documents the JSON).
 //
 // # What costs points
 //
-// A test passes only if all its seeds pass, because a log that usually works is not replicated. By default, a failure
-// after 8 s or more of virtual time skips the test's remaining seeds, which would probably stall too.
+// A test passes only if it passes with all its seeds, because Raft must be correct under every schedule. By default, a
+// failure after 8 s or more of virtual time skips the test's remaining seeds, whose runs would probably stall too.
 //
 // An instructor must be able to defend each lost point, and valid designs differ too much for tight limits. So only
 // three things cost points: a safety or liveness violation, behavior that MIT's own tests reject, and a missing
 // feature. Missing features count because a Raft without heartbeats may violate nothing, but is still not a solution.
-// Everything else is advice, a remark that costs no points unless the course enforces it ([Lab.EnforceAdvice]). This
-// policy is the lab's setting only_harm. It is not built in, so that stored labs and saved failures keep their
-// verdicts, and so that the guided exercises can demand all of the paper's Figure 2.
+// Everything else is advice, a remark that costs no points unless the instructor enforces it ([Lab.EnforceAdvice]). A
+// lab turns this policy on with the setting only_harm. The policy is optional so that stored labs and saved failures
+// keep their verdicts, and so that the guided exercises can demand all of the paper's Figure 2.
 //
 // A wrong step is an action that Raft forbids, such as granting a vote without saving it. By itself it is only advice,
 // because some designs make up for it. If a run passes with a wrong step, the grader repeats the run and injects a
@@ -58,8 +58,8 @@
 //
 // Students test unfinished programs for weeks, so each part declares the features that its tests use. For example, the
 // part "agreement" must not restart a server, because that needs persistence. The declaration is checked during the
-// runs, because some test helpers restart a server only if one is down. [Result.Undeclared] lists the tests that break
-// it.
+// runs, because some test helpers restart a server only if one is down. [Result.Undeclared] lists the tests that use an
+// undeclared feature.
 //
 // # Limits and shortcuts
 //
@@ -77,6 +77,6 @@
 // # Explaining failures
 //
 // Reports name the first wrong step, because the symptom often comes seconds later. Probes are added to the compiled
-// module, so the search needs no second build. It is limited by work instead of time, so that a report is the same on
-// every machine. No verdict depends on the search: if it panics, the failure only gets a note.
+// module, so the search for that step needs no second build. The search is limited by work instead of time, so that a
+// report is the same on every machine. No verdict depends on the search: if it panics, the failure only gets a note.
 package grader

@@ -2,6 +2,15 @@ package grader
 
 // This file turns the violation that ended a run into a Failure, with an explanation and hints. It uses only that run
 // and the source code. FindCauses can add more later, by repeating the run.
+//
+// To add a field to Failure:
+//
+//  1. Declare it in result.go with omitempty or omitzero, because stored results lack it. Once released, its name is
+//     permanent.
+//  2. Set it in Program.fillFailure if it comes from the search for the cause. If it needs another run, set it in the
+//     top-level package internal/explain, which the grade command, batch grading and the website share.
+//  3. If it reveals a line of code, clear it in TestResult.WithoutLines.
+//  4. Print it in report/failure.go. Run "make golden" to update the website's types and the expected outputs.
 
 import (
 	"cmp"
@@ -34,13 +43,14 @@ func (p *Program) newFailure(
 		Test: out.Line, Source: out.Source, Events: events.Log(v, messages),
 		Replay: replayCommand(t.Part.Name, t.Name, seed) + p.raft().Flag(),
 	}
+	// The reference Raft ("core") is run by a different command than a student's code.
 	if p.kind == "core" {
 		f.Replay = "grade lab check" + strings.TrimPrefix(f.Replay, "grade")
 	}
 
 	f.Stack = p.studentStack(v.Stack)
 	if v.Property == check.NoPanic && !events.Ended(v.Server) {
-		// The server is still running, so the stack comes from a goroutine dump and not from its exit.
+		// The server panicked but has not exited, so the stack comes from a goroutine dump and must still be trimmed.
 		f.Stack = p.studentStack(host.TrimStack(v.Stack))
 	}
 	if v.Property == check.NoDeadlock {
@@ -122,8 +132,8 @@ func (p *Program) evidentCause(f *Failure, x *timeline.Explanation, out *script.
 		return diagnosis.SendsWithLock(p.code(), f.Stack, f.Server, f.Time)
 	}
 	if broken == check.NoPanic && !f.Ended {
-		// The server is still running. f.Code has the line of the panic, but a cause also needs its time, which is
-		// unknown.
+		// The server panicked but has not exited, so the time of the panic is unknown. A Cause needs a time, so only
+		// f.Code names the line.
 		return nil
 	}
 	if f.Kind == check.Fault {
@@ -164,7 +174,8 @@ func (p *Program) fillFailure(f *Failure, x *timeline.Explanation, c *Cause) {
 		return
 	}
 
-	// A Raft lab always uses the property's general hints. In a service, the explanation may replace them.
+	// In a Raft lab, which has no Service.Model, the general hints are always those of the violated property. In a
+	// service lab, the explanation x may supply other hints.
 	general := p.lab.hints[f.Property].Hints
 	switch {
 	case p.lab.Service.Model == "":
@@ -200,8 +211,8 @@ func (p *Program) rpcLocationHint(x *timeline.Explanation) []i18n.Text {
 // unnoticed.
 var panicsEndTests = testing.Testing()
 
-// analyze calls part, and turns a panic into a note in f.Evidence. The analysis reads data from untrusted code, and a
-// bug in it must not prevent the verdict.
+// analyze runs one part of the search for f's cause, and turns a panic into a note in f.Evidence. The search reads
+// data from untrusted code, and a bug in the search must not prevent the verdict.
 func (f *Failure) analyze(part func()) {
 	defer func() {
 		if panicsEndTests {
@@ -253,8 +264,9 @@ func (p *Program) firstStudentLine(stack string) string {
 	return ""
 }
 
-// addTestHints prepends the hints that hints.json lists under "part/test", if the test failed by exceeding a limit.
-// Such a test targets one specific mistake, for which the hints of its property are too general.
+// addTestHints puts a test's own hints before its other hints, if the test failed by exceeding a limit. The lab's
+// hints.json lists them under "part/test". A test has its own hints if it targets one specific mistake, for which the
+// hints of the violated property are too general.
 func (l *Lab) addTestHints(t *TestResult) {
 	f := t.Failure
 	own := l.hints[t.Part+"/"+t.Name].Hints

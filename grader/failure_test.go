@@ -17,6 +17,7 @@ func TestPanicInAnalysisEndsTests(t *testing.T) {
 func TestPanicInAnalysisLeavesUsersANote(t *testing.T) {
 	panicsEndTests = false
 	defer func() { panicsEndTests = true }()
+
 	f := new(Failure)
 	f.analyze(func() { panic("a bug") })
 	if len(f.Evidence) != 1 || !strings.Contains(f.Evidence[0].En, "(a bug). The verdict is not affected.") {

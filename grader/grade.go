@@ -42,7 +42,8 @@ type Progress struct {
 	Done  int // number of finished runs
 	Total int // number of planned runs, or 0 if unknown
 
-	// Actions is the number of actions left in the scenario during StageShrink.
+	// Actions is the number of faults and requests that remain in the scenario being shrunk. It is set only during
+	// StageShrink.
 	Actions int
 
 	// Failed is set when a test fails for the first time, and is nil in all other reports. It contains only the
@@ -163,8 +164,9 @@ func (p *Program) verdict(pl *plan, outcomes []*Outcome) (*Result, error) {
 	return res, nil
 }
 
-// testResult returns the verdict on pl.tests[i]. A test earns its points only if all its runs pass, with one
-// exception: a [LatentMistake] is waived if charges shows that earlier tests lost enough points for it.
+// testResult returns the verdict on pl.tests[i]. A test earns its points only if all its runs pass. As an exception, a
+// failure for a [LatentMistake] is waived if earlier tests already lost enough points for the same mistake. The
+// parameter `charges` tracks those losses.
 func (pl *plan) testResult(i int, outcomes []*Outcome, charges *charges) (*TestResult, error) {
 	t := pl.tests[i]
 	decisive, _ := pl.decisiveOutcomes(i, outcomes)
@@ -232,8 +234,8 @@ func (p *Program) newResult() *Result {
 // roundPoints removes floating-point error, so that the points of a part's tests add up exactly to the part's points.
 func roundPoints(points float64) float64 { return math.Round(points*1e9) / 1e9 }
 
-// sum computes the statuses and points of r and its parts, and the hash of r, from the tests. The points of r and its
-// parts must be zero beforehand.
+// sum derives the totals from the results of the tests: the status and points of each part, and the status, points and
+// hash of r. Points and Max must be zero beforehand, both in r and in its parts.
 func (r *Result) sum() {
 	h := sha256.New()
 	r.Status = Passed

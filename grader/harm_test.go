@@ -1,8 +1,10 @@
 package grader
 
-// This file tests which violations fail a run. In a lab with only_harm, a check marked harm = False gives only advice.
-// A missed limit is also excused while the test pauses goroutines (c.hold_goroutines), and the run is then repeated
-// without pauses.
+// This file tests which violations fail a run, and which are only advice that costs no points. In a lab that sets
+// only_harm, an assertion with the argument harm = False gives only advice.
+//
+// A test can also pause the servers' goroutines with c.hold_goroutines, until it calls c.quiet. A limit that is missed
+// during these pauses ("holds") is excused, and the run is repeated without pauses.
 
 import (
 	"context"
@@ -13,8 +15,9 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 )
 
-// runInlineTest runs a Starlark test with the given body on the reference Raft. settings and arguments are extra
-// arguments for lab() and test(). The body may call outage(c, d), which drops all messages for the duration d.
+// runInlineTest runs a Starlark test with the given body on the reference Raft, with seed 1. The string `settings` is
+// added to the call of lab(), and `arguments` to the call of test(). The body may call outage(c, d), which drops all
+// messages for the duration d.
 func runInlineTest(ctx context.Context, settings, arguments, body string) (*Outcome, error) {
 	lab, err := ReadLab(fstest.MapFS{
 		"lab.star": {Data: fmt.Appendf(nil, `lab(name = "l", parts = ["p.star"], %s)`, settings)},
@@ -48,6 +51,8 @@ func TestOnlyHarmFails(t *testing.T) {
 			onlyHarm, "", `c.wait_leader(); c.spawn(c.fail, "Agreement", "y"); c.stable_leader(harm = False)`,
 			check.Agreement, "",
 		},
+		// With only_harm, an election that takes longer than MIT allows is advice, and fails the test only after 20 s.
+		// That doesn't apply if the test sets its own limit (within) or mirrors an MIT test (like).
 		{onlyHarm, "", "outage(c, 1 * s); c.wait_leader()", "", ""},
 		{onlyHarm, "", "outage(c, 6 * s); c.wait_leader()", "", check.LeaderElected},
 		{onlyHarm, "", "outage(c, 11 * s); c.commit()", "", check.LeaderElected},
@@ -96,7 +101,7 @@ func TestHoldsExcuseOnlyDelaysAndCosts(t *testing.T) {
 		{"", hold + `c.quiet(); c.fail("Recovery", "x")`, check.Recovery, false},
 		{"", hold + `c.quiet(); c.fail("Work", "x")`, check.Work, false}, // the reference Raft has no goroutine to pause
 		{"", hold + `c.hold_goroutines(False); c.fail("Recovery", "x")`, check.Recovery, false},
-		// Before a wait times out, it gets its full timeout with the pauses suspended. Afterwards, the pauses resume.
+		// A wait that times out during pauses is repeated with the pauses suspended. Afterwards, the pauses resume.
 		{"", hold + "outage(c, 5 * s); c.wait_leader(within = 5 * s)", "", false},
 		{"", hold + `outage(c, 3 * s); c.wait_leader(within = 5 * s); c.fail("Recovery", "x")`, check.Recovery, true},
 		{"", hold + "outage(c, 8 * s); c.wait_leader(within = 5 * s)", check.LeaderElected, false},
@@ -122,7 +127,8 @@ func TestHoldsExcuseOnlyDelaysAndCosts(t *testing.T) {
 	}
 }
 
-// With pauses, the wait takes twice its timeout of 2 s and misses the limit of 3 s. Without pauses, the run passes.
+// With goroutine pauses, the 2 s wait is tried twice, so the script misses its limit of 3 s. Without pauses, the run
+// passes, so the violation is excused.
 func TestARunThatPassesWithoutHoldsIsExcused(t *testing.T) {
 	out, err := runInlineTest(t.Context(), "only_harm = True", "",
 		`c.hold_goroutines(); c.wait_applied(1, within = 2 * s, harm = False); c.expect(c.now < 3 * s, "Recovery", "x")`)
@@ -146,6 +152,7 @@ func TestAwaitedMessagesAreStillInFlight(t *testing.T) {
 	if out.Failure != nil {
 		t.Error(out.Failure.Message)
 	}
+
 	if _, err := runInlineTest(t.Context(), "", "", "c.wait_messages(0, 3, 1 * s)"); err == nil {
 		t.Error("a node that doesn't exist is accepted")
 	}

@@ -1,8 +1,8 @@
 package grader
 
-// This file searches for failures with random scenarios (a hunt), shrinks a failure to a short scenario, and finds the
-// time from which a failure was certain. A scenario is a script of actions, such as crashes, partitions and client
-// requests.
+// This file has three tools: Hunt searches for failures with random scenarios, Shrink reduces a failure to a short
+// scenario, and FindPointOfNoReturn finds the time from which a failure was certain. A scenario is a script of
+// actions, such as crashes, partitions and client requests.
 
 import (
 	"cmp"
@@ -156,8 +156,8 @@ func Shrink(ctx context.Context, p *Program, r *Reproducer, o Options) (*Counter
 
 	property := out.Violation.Property
 	if kind := check.KindOf(property); service.Model != "" && kind != check.Safety && kind != check.Fault {
-		// Shrinking could produce a scenario whose limits no server can meet. For Raft, the reference implementation
-		// rules that out, but there is no reference service.
+		// Shrinking a timeout or an exceeded budget could produce a scenario that even a correct server fails. For
+		// Raft, the shrinker rules that out by also running the reference Raft. For a service, there is no reference.
 		return nil, ErrNoScript
 	}
 
@@ -242,13 +242,13 @@ func (p *Program) completeCounterexample(
 	return nil
 }
 
-// A PointOfNoReturn is the virtual time from which a failure was certain. It is found by repeating the run with other
-// network schedules (random delays and losses) from a chosen time on.
+// A PointOfNoReturn is the virtual time from which a failure was certain. To find it, the grader repeats the run up to
+// various times, and continues from there with other network schedules (random delays and losses).
 type PointOfNoReturn struct {
 	Time   sim.Time `json:"time"`   // earliest tried time from which all schedules failed in the same way
-	Before sim.Time `json:"before"` // latest tried time before Time, or 0
+	Before sim.Time `json:"before"` // the last time tried that is earlier than the field Time, or 0
 	Tried  int      `json:"tried"`  // number of schedules tried at each time
-	Some   int      `json:"some"`   // number of schedules that failed from Before on
+	Some   int      `json:"some"`   // number of schedules that failed when tried at the time in the field Before
 }
 
 // Limits of FindPointOfNoReturn.
@@ -269,13 +269,13 @@ func FindPointOfNoReturn(ctx context.Context, p *Program, r *Reproducer, o Optio
 		return nil, err
 	}
 	variant, err := p.decisiveVariant(ctx, t, r.Seed)
-	// A targeted fault is tied to one wrong step, which another schedule would not repeat.
+	// A targeted fault is injected at one particular step of a server, which might not occur under another schedule.
 	if err != nil || variant.targetedFault != nil {
 		return nil, err
 	}
 
-	// countFailures returns the number of schedules that still violate the property if they diverge from the original
-	// run at the given time.
+	// countFailures repeats the run several times, switching to a different network schedule at the given time. It
+	// returns the number of repetitions that still violate the property.
 	countFailures := func(at sim.Time) (int, error) {
 		failed := make([]bool, schedulesPerTime)
 		err := inParallel(o.workers(), schedulesPerTime, func(k int) error {

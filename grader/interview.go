@@ -71,7 +71,7 @@ func (p *Program) Interview(ctx context.Context, r Run) (*Recording, []Question,
 const maxQuestionsPerKind = 10
 
 // ChooseQuestions chooses up to [Questions] questions, of different kinds where possible, and returns them in the
-// order of the run. pick seeds the random choice.
+// order of the run. The parameter `pick` is the seed for the random choice.
 func ChooseQuestions(all []Question, pick uint64) []Question {
 	random := rand.New(rand.NewPCG(pick, 0))
 	all = slices.Clone(all)
@@ -230,8 +230,8 @@ func (x *interviewer) askAboutElection(i int, s *Step) {
 		heard, x.describeChanges(s))
 }
 
-// votesFor describes the votes that the server of step i received in its latest election, up to that step. last is the
-// index of the step in which the last vote arrived, or -1.
+// votesFor describes the votes that the server of step i had received in its latest election by then. It also returns
+// the index of the step in which the last vote arrived, or -1.
 func (x *interviewer) votesFor(i int) (last int, votes i18n.Text) {
 	n := x.Steps[i].Server
 	last = -1
@@ -299,8 +299,8 @@ func (s *Step) reply() []byte {
 	return nil
 }
 
-// hasField reports whether a message has a field with the given value whose name contains word. For example, the word
-// "grant" finds VoteGranted.
+// hasField reports whether a message has a field with the given value. Only fields whose lowercased names contain
+// `word` count. For example, the word "grant" finds the field VoteGranted.
 func (x *interviewer) hasField(body []byte, word, value string) bool {
 	for _, v := range x.program.messages().Values(body) {
 		for _, f := range v.Fields {
@@ -321,8 +321,8 @@ func (x *interviewer) describeEvent(s *Step) i18n.Text {
 	return text.Add(i18n.New(".", "。"))
 }
 
-// describeNextRequest returns a sentence about the request that followed the one in step i, between the same two
-// servers. The text is empty if there was none.
+// describeNextRequest returns a sentence about the next request that the server of step i is sent by the same sender.
+// The text is empty if there is no such request.
 func (x *interviewer) describeNextRequest(i int) i18n.Text {
 	ev := &x.Steps[i].details.event
 	for k := i + 1; k < len(x.Steps); k++ {
@@ -386,9 +386,9 @@ func (x *interviewer) describeRestart(s *Step) []i18n.Text {
 		}
 		i := slices.IndexFunc(s.Changes, func(c Change) bool { return c.Field == old.Name })
 		switch {
-		// Ignore a variable that no longer exists or that holds the server's own ID. Below, a zero value doesn't count
-		// as kept, because it needs no disk.
+		// Ignore a variable that no longer exists or that holds the server's own ID.
 		case i < 0 || isServerID(old.Value, s.Server):
+		// An unchanged zero value is not listed, because a server has it after a restart even without saving it.
 		case s.Changes[i].After == old.Value && strings.Trim(old.Value, "[0 ]") != "" && old.Value != "false":
 			kept = append(kept, old.Name+" = "+old.Value)
 		case s.Changes[i].After != old.Value:

@@ -168,7 +168,8 @@ func (l *Lab) GradingFiles() (map[string][]byte, error) {
 	return files, err
 }
 
-// test looks up the test "part/name". If that test no longer exists, it returns the test that replaces it.
+// test looks up a test by the name of its part and its own name. If the test no longer exists, the result is its
+// replacement.
 func (l *Lab) test(part, name string) (*script.Test, error) {
 	// A test may be replaced only in some course years, so the lab can contain both the test and its successor. The
 	// test itself takes precedence.
@@ -198,7 +199,8 @@ type Hints map[string]Hint
 // The guided exercises are an exception, because they supply their hints separately.
 func (l *Lab) findsCauses() bool { return l.Lab.Hints != 0 || l.Name == steps.LabName }
 
-// limitHints truncates hints to the number that the lab reveals. A negative setting reveals all.
+// limitHints truncates a list of hints to the number that the lab allows. If that number is negative, there is no
+// limit.
 func (l *Lab) limitHints(hints []i18n.Text) []i18n.Text {
 	if l.Lab.Hints < 0 {
 		return hints
@@ -215,8 +217,8 @@ type Hint struct {
 	Hints   []i18n.Text `json:"hints"` // in the order in which they are revealed
 }
 
-// readHints merges the hints of the labs listed in extends with the hints in files, which take precedence. named
-// returns the files of a lab by its name.
+// readHints reads the hints of the lab in the folder `files`. It merges in the hints of the labs listed in `extends`,
+// but the lab's own hints take precedence. The function `named` returns the folder of a lab by its name.
 func readHints(files fs.FS, extends []string, named func(string) (fs.FS, bool)) (Hints, error) {
 	hints := make(Hints)
 	for _, name := range extends {
@@ -231,7 +233,8 @@ func readHints(files fs.FS, extends []string, named func(string) (fs.FS, bool)) 
 	return hints, nil
 }
 
-// add merges the hints.json in files, if there is one, into h. It overwrites entries with the same key.
+// add merges the entries of a lab folder's hints.json into h, overwriting entries with the same key. The file is
+// optional.
 func (h Hints) add(files fs.FS) error {
 	b, err := fs.ReadFile(files, "hints.json")
 	if errors.Is(err, fs.ErrNotExist) {
@@ -252,9 +255,9 @@ func (h Hints) add(files fs.FS) error {
 // basesDir is the subfolder in which KeepFiles stores copies of the built-in labs that a lab depends on.
 const basesDir = "extends"
 
-// KeepFiles returns the files to store so that a later release can grade with the same tests: the lab's own files, and
-// copies of the built-in labs that it depends on. It omits the adapters of built-in labs, which must match the release
-// that compiles them. ReadLab adds them again.
+// KeepFiles returns the files to store so that a later release can grade with the same tests. These are the lab's own
+// files, and copies of the built-in labs that it depends on. The adapters of built-in labs are omitted, because an
+// adapter must match the release that compiles it. ReadLab supplies the current adapters instead.
 func (l *Lab) KeepFiles() (map[string][]byte, error) {
 	files, err := l.GradingFiles()
 	if err != nil {
@@ -290,8 +293,8 @@ func (l *Lab) KeepFiles() (map[string][]byte, error) {
 	return files, nil
 }
 
-// baseLabFinder returns a function that finds a built-in lab by its name. The function prefers a copy stored in files
-// to the version in this release.
+// baseLabFinder returns a function that finds a built-in lab by its name. If the given lab folder contains a stored
+// copy of the built-in lab, the function prefers that copy to the version in this release.
 func baseLabFinder(files fs.FS) func(name string) (fs.FS, bool) {
 	return func(name string) (fs.FS, bool) {
 		ours, ok := labs.Named(name)
@@ -309,7 +312,7 @@ func exists(files fs.FS, name string) bool {
 	return err == nil
 }
 
-// An overlayFS opens a file in top if it exists there, and otherwise in below.
+// An overlayFS combines two file systems. It looks for a file first in `top`, and then in `below`.
 type overlayFS struct{ top, below fs.FS }
 
 func (l overlayFS) Open(name string) (fs.File, error) {

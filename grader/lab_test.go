@@ -7,6 +7,8 @@ import (
 	"testing/fstest"
 )
 
+// A custom lab that asks for the same Go packages as a built-in lab borrows that lab's adapters, the code that
+// connects a submission to the simulator. The table maps arguments of lab() to the matching built-in lab.
 func TestLabWithBuiltInPackagesGetsTheirAdapters(t *testing.T) {
 	for arguments, name := range map[string]string{
 		`packages = ["raft"]`:                                "raft",

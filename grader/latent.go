@@ -10,10 +10,11 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// A LatentMistake is an action that Raft or the lab's handout forbids, but that had no consequences under the faults
-// of the test itself. There are two cases:
+// A LatentMistake is an action that Raft or the lab's handout forbids, but that did no damage in the test as written.
+// There are two cases:
 //
-//   - A wrong step became a violation only when the grader repeated the run and injected a targeted fault.
+//   - A server took a wrong step, such as granting a vote without saving it. That led to a violation only when the
+//     grader repeated the run and injected a targeted fault right after the step.
 //   - A snapshot rolled the service back to an older state, but the later entries were then applied again in order.
 //
 // Such a mistake is unrelated to the subject of the test. For example, a server that saves twice for each snapshot can
@@ -23,8 +24,9 @@ type LatentMistake struct {
 	Passed RunResult `json:"passed"` // the same run without the targeted fault, or with the rollback allowed
 }
 
-// markLatentRollback sets failed.Latent if the run failed only because a snapshot rolled the service back. To find
-// out, it repeats the run with rollbacks allowed. It returns failed in either case.
+// markLatentRollback sets the field Latent of a failed outcome if the only reason for the failure is a snapshot that
+// rolled the service back. To find out, it repeats the run with rollbacks allowed. It returns the outcome that it was
+// given.
 func (p *Program) markLatentRollback(
 	ctx context.Context, t *script.Test, seed uint64, o runOptions, failed *Outcome,
 ) (*Outcome, error) {
@@ -51,7 +53,7 @@ const (
 	labShare  = 0.05
 )
 
-// charges records the points that latent mistakes have cost so far in one grading.
+// The type charges records the points that latent mistakes have cost so far in one grading.
 type charges struct {
 	labPoints float64           // total points of the lab
 	byKind    map[string]charge // keyed by LatentMistake.Kind
@@ -81,10 +83,11 @@ func newCharges(lab *Lab) *charges {
 	return c
 }
 
-// settle decides whether t keeps its points despite failed runs. That is the case if all its failures are latent
-// mistakes for which earlier tests already lost enough points. settle then returns the name of one of those tests.
-// Otherwise it returns "", and records the loss if t fails only for latent mistakes. It must be called for the tests
-// in the lab's order.
+// settle decides whether t keeps its points despite failed runs. It must be called for the tests in the lab's order.
+//
+// t keeps its points if all its failures are latent mistakes, and earlier tests already lost enough points for them.
+// settle then returns the name of one of those earlier tests, and otherwise "". If t loses its points only because of
+// a latent mistake, settle records that loss.
 func (c *charges) settle(t *script.Test, outcomes []*Outcome) (paidBy string) {
 	var kinds []string
 	for _, out := range outcomes {
@@ -117,7 +120,7 @@ func (c *charges) settle(t *script.Test, outcomes []*Outcome) (paidBy string) {
 	return first.Part.Name + "/" + first.Name
 }
 
-// isPaid reports whether a mistake has cost enough, so that t need not fail for it.
+// isPaid reports whether the tests in ch lost enough points for their mistake, so that t need not fail for it too.
 func (c *charges) isPaid(ch charge, t *script.Test) bool {
 	partHasPaid := roundPoints(ch.inPart(t.Part).points()) >= roundPoints(partShare*c.labPoints)
 	tooMuch := roundPoints(ch.points()+t.Points) > roundPoints(labShare*c.labPoints)

@@ -11,9 +11,9 @@ import (
 // TestCharges checks which tests keep their points when several fail for the same LatentMistake. The lab has 100
 // points.
 //
-// Each word in the field tests describes one test: its part, a colon, and one character per run. "." passes, "X" is an
-// ordinary failure, and any other letter is a latent mistake of that kind. For example, "A:.a" is a test in part A
-// whose second run fails for the mistake a.
+// In the field `tests`, each word describes one test: its part, a colon, and one character per run. "." passes, "X" is
+// an ordinary failure, and any other letter is a latent mistake of that kind. For example, "A:.a" is a test in part A
+// whose second run fails for the mistake "a".
 func TestCharges(t *testing.T) {
 	for _, c := range []struct {
 		name   string
@@ -42,6 +42,7 @@ func TestCharges(t *testing.T) {
 				spared = append(spared, i)
 			}
 		}
+
 		if got := fmt.Sprint(spared); got != c.spared {
 			t.Errorf("%s: %s are spared, want %s", c.name, got, c.spared)
 		}

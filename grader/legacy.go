@@ -21,8 +21,8 @@ var format1Keys = map[string]string{
 	"certain": "pointOfNoReturn", "mark": "violation", "who": "client", "ask": "operation", "answer": "result",
 }
 
-// FromFormat1 converts a JSON object of format 1 that is or contains a Result to the current format. It preserves all
-// hashes and measurements. Any other input is returned unchanged.
+// FromFormat1 converts JSON from format 1 to the current format. The input is a Result, or an object that contains a
+// Result. All hashes and measurements are preserved. Input that is not in format 1 is returned unchanged.
 func FromFormat1(b []byte) []byte {
 	var head struct {
 		Format int `json:"format"`
@@ -80,7 +80,7 @@ func fromFormat1(v any) any {
 	return v
 }
 
-// updateResult converts the fields of a Result whose values, and not only keys, differ in format 1.
+// updateResult converts those fields of a format 1 Result for which renaming the key is not enough.
 func updateResult(v map[string]any) {
 	v["format"] = ResultFormat
 	if v["raft"] == "core" {
@@ -111,8 +111,8 @@ func isUnmarkedEvidenceWithLine(evidence i18n.Text) bool {
 // scenarioFile1 is the scenario's name in a Reproducer of format 1.
 const scenarioFile1 = "world.star"
 
-// migrate1 converts a Reproducer of format 1, which release 2a099c0 wrote. head is its
-// failure.json.
+// migrate1 converts a Reproducer of format 1, which release 2a099c0 wrote. The argument is the content of the
+// archive's failure.json.
 func (r *Reproducer) migrate1(head []byte) error {
 	var old struct {
 		Subject string `json:"subject"`
@@ -168,6 +168,7 @@ func (r *Reproducer) withLegacyBehavior(ctx context.Context, p *Program) *Progra
 		return &strict
 	}
 
+	// Both of these schemas interpret RPCs by their names, as different earlier releases did.
 	for _, v := range []*schema.Schema{nil, schema.Trusting} {
 		if byNames := strict.withSchema(v); repeats(byNames) {
 			return byNames

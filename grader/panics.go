@@ -15,11 +15,11 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// isOwnPanic reports whether the program raised the panic with this stack trace on purpose. It looks at the function
-// that panicked, and never at the message, which the program controls.
+// isOwnPanic reports whether the program raised the panic with this stack trace on purpose. It looks at the code that
+// panicked. It ignores the panic's message, which the program could fake.
 //
-// Go's stack traces omit the runtime's functions. So the innermost function is the student's both for an index out of
-// range and for a call of panic, and only the source line tells the two apart.
+// Go's stack traces omit the runtime's functions, so an index out of range and a call of panic both end in a function
+// of the student. Only the text of the source line tells them apart.
 func (p *Program) isOwnPanic(stack string) bool {
 	file, line := innermostFrame(stack)
 	sources := p.Sources()
@@ -27,8 +27,8 @@ func (p *Program) isOwnPanic(stack string) bool {
 		return callsPanic(sources[i].Data, line)
 	}
 
-	// The panic is outside the student's code. A third-party module, such as a logger or a deadlock detector, panics
-	// on the program's behalf. Unlike the standard library and the lab's packages, it has "@version" in its path.
+	// The panic is outside the student's code. It counts as deliberate if it comes from a third-party module, such as
+	// a logger or a deadlock detector. Only the files of such modules have "@version" in their paths.
 	return strings.Contains(file, "@")
 }
 

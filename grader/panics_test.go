@@ -8,6 +8,7 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
+// Whether a panic counts as deliberate depends on the innermost line of its stack trace, and not on its message.
 func TestOwnPanic(t *testing.T) {
 	const source = `package raft
 func f(log []int) {
@@ -19,6 +20,7 @@ func f(log []int) {
 }`
 	file := submission.SourceFile{Path: "raft.go", Module: "lab/raft/raft.go", Data: []byte(source)}
 	p := &Program{module: &build.Module{Sources: []submission.SourceFile{file}}}
+
 	for innermost, want := range map[string]bool{
 		"lab/raft/raft.go:3": false, "lab/raft/raft.go:4": true, "lab/raft/raft.go:5": true, "lab/raft/raft.go:6": true,
 		"lab/raft/raft.go:7": false, "time/tick.go:38": false, "lab/labrpc/labrpc.go:30": false,

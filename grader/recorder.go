@@ -24,7 +24,7 @@ type recorder struct {
 	messages    *timeline.Messages
 	lines       RPCLines
 	timeline    *timeline.Timeline
-	position    int // position of the first timeline event that is not collected yet
+	position    int // position in the timeline of the first event that collectEvents has not seen yet
 
 	servers int
 	running []sim.Server   // indexed by server; nil while the server is down
@@ -34,7 +34,8 @@ type recorder struct {
 	last    sim.Record // the simulator's most recent record
 	records int        // number of records so far
 
-	// After dumpStep steps, the goroutine stacks of dumpServer are stored in dump. A dumpStep of 0 turns this off.
+	// When the number of steps reaches dumpStep, the field `dump` receives the goroutine stacks of the server with the
+	// ID dumpServer. A dumpStep of 0 turns this off.
 	dumpStep, dumpServer int
 	dump                 string
 }
@@ -68,6 +69,7 @@ func (r *recorder) Watch(rec *sim.Record) {
 	switch rec.Kind {
 	case sim.RecSend:
 		what := i18n.Verbatim(rec.Name)
+		// In a RecSend, the field Term holds the kind of message.
 		if sim.MsgKind(rec.Term) == sim.MsgReply {
 			what = i18n.Sprintf("%s reply", "%s 的回复", rec.Name)
 		}
@@ -116,7 +118,7 @@ func (r *recorder) wrap(factory sim.Factory) sim.Factory {
 	}
 }
 
-// readState returns the state of a server; nil if it isn't running, or if it can't be inspected.
+// readState returns the variables of a server, or nil if the server isn't running or can't be inspected.
 func (r *recorder) readState(node int) []host.Field {
 	if s, ok := r.running[node].(host.Inspector); ok {
 		return s.State()
@@ -212,7 +214,8 @@ func (s *recordedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]s
 	return fx, next
 }
 
-// diffStates returns the variables whose values differ between two states of a server, in their order in after.
+// diffStates returns the variables whose values differ between two states of a server, in the order in which the later
+// state lists them.
 func diffStates(before, after []host.Field) []Change {
 	var out []Change
 	for i, f := range after {

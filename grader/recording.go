@@ -26,8 +26,8 @@ type Recording struct {
 	// spans lists the ranges of steps whose variables were read.
 	spans []span
 
-	// loadSpan repeats the run and appends a span that contains step n. It is nil if the variables of all steps were
-	// read at once.
+	// loadSpan repeats the run, reads the variables in the steps around step n, and appends that range to r.spans. It
+	// is nil if the variables of all steps were already read during the first run.
 	loadSpan func(n int)
 
 	// execTrace lists the statements that the run executed. It is nil until FindLines succeeds.
@@ -57,9 +57,11 @@ type Message struct {
 // A sentMessage is a Message with the range of steps during which it was in flight.
 type sentMessage struct {
 	Message
-	body     []byte // decoded into Detail on demand, because most messages are never shown
-	id       uint64
-	from, to int // in flight after n steps if from <= n < to; to is -1 if still in flight at the end
+	body []byte // decoded into Detail on demand, because most messages are never shown
+	id   uint64
+	// The message is in flight after n steps if from <= n < to. If it is still in flight when the run ends, `to` is
+	// -1.
+	from, to int
 }
 
 // InFlight returns the messages that are in flight after the first n steps.
@@ -100,7 +102,8 @@ func (r *Recording) spanOf(i int) span {
 	return r.spans[len(r.spans)-1]
 }
 
-// Apply takes the servers' variables before step i, and returns the variables after it. It doesn't modify state.
+// Apply takes the servers' variables before step i, and returns the variables after that step. It doesn't modify its
+// argument.
 func (r *Recording) Apply(state [][]host.Field, i int) [][]host.Field {
 	r.spanOf(i) // loads the step's Changes if necessary
 	s := &r.Steps[i]
@@ -138,7 +141,7 @@ type Step struct {
 	Changes []Change        `json:"changes,omitempty"`
 	Events  []TimelineEvent `json:"events,omitempty"` // events in the whole cluster until the next step
 
-	record  int // index of the record in the run's trace from which Changes apply
+	record  int // index in the run's trace of the event at which the step's Changes take effect
 	details stepDetails
 }
 
@@ -153,8 +156,8 @@ type Change struct {
 	Source string `json:"source,omitempty"`
 }
 
-// Record repeats a run, and records the servers' steps and variables starting at the virtual time from. Variables can
-// be read only from a WebAssembly module, so the steps of other programs have no Changes.
+// Record repeats a run, and records the servers' steps and variables. Steps before the given virtual time are omitted.
+// Variables can be read only from a WebAssembly module, so the steps of other programs have no Changes.
 func (p *Program) Record(ctx context.Context, r Run, from sim.Time) (*Recording, error) {
 	t, err := p.lab.test(r.Part, r.Test)
 	if err != nil {
@@ -167,8 +170,9 @@ func (p *Program) Record(ctx context.Context, r Run, from sim.Time) (*Recording,
 // because each reading of the variables copies the server's memory.
 const firstSpan = 200
 
-// RecordOnDemand is like Record for the whole run, but reads the variables lazily. A step has no Changes until State
-// or Apply is called for it or for a nearby step. Such a call may repeat the run, so the program must stay open.
+// RecordOnDemand is like Record for the whole run, but reads the variables lazily. The Changes of a step are filled in
+// when [Recording.State] or [Recording.Apply] is called for that step or a nearby step. Such a call may repeat the
+// run, so the program must stay open.
 func (p *Program) RecordOnDemand(ctx context.Context, run Run) (*Recording, error) {
 	t, err := p.lab.test(run.Part, run.Test)
 	if err != nil {
@@ -181,8 +185,8 @@ func (p *Program) RecordOnDemand(ctx context.Context, run Run) (*Recording, erro
 
 	r.spans = nil
 	r.loadSpan = func(i int) {
-		// Double the span with each load, up to 16 times the first size, because a search for a value walks through
-		// many steps.
+		// Each load repeats the run, and a search for a value in the debugger walks through many steps. To need fewer
+		// loads, double the span each time, up to 16 times its first size.
 		reach := firstSpan << min(len(r.spans), 4)
 		rec := &recorder{span: &span{from: max(0, i-reach), to: i + reach}}
 		r.repeat(ctx, rec)
@@ -213,8 +217,8 @@ func RecordReplay(ctx context.Context, p *Program, r *Reproducer) (*Recording, e
 	return p.record(ctx, t, r.Seed, &recorder{})
 }
 
-// FindLines repeats the run statement by statement. It adds the source line to each Change, where it can, and the
-// cause to the run's failure.
+// FindLines repeats the run statement by statement. Where possible, it adds to each Change the source line that made
+// it. If the run failed, it also looks for the cause.
 func (r *Recording) FindLines(ctx context.Context) {
 	r.program.findCauses(ctx, []*TestResult{r.Test}, nil)
 	if len(r.program.Sources()) == 0 {
@@ -246,13 +250,15 @@ func (r *Recording) addLines(i int) {
 	}
 }
 
-// Assignments returns the statements in Steps[i] that assign to the given field of the server, even if its value stays
-// the same. The most recent statement comes first. Before and After are empty. FindLines must be called first.
+// Assignments returns the statements in Steps[i] that assign to the given field of the server, even if the value stays
+// the same. The most recent statement comes first. Change.Before and Change.After are left empty. FindLines must be
+// called first.
 func (r *Recording) Assignments(i int, field string) []Change {
 	return r.findWrites(i, field, func(s *exectrace.Statement) bool { return s.SetsOwn(exectrace.Variable(field)) })
 }
 
-// findWrites returns a Change of field for each distinct statement in step i that satisfies sets, most recent first.
+// findWrites returns one Change for each distinct statement in step i that writes the given field, most recent first.
+// The predicate `sets` decides whether a statement writes the field.
 func (r *Recording) findWrites(i int, field string, sets func(*exectrace.Statement) bool) (list []Change) {
 	t := r.execTrace
 	step := &r.Steps[i]

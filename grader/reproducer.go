@@ -185,7 +185,8 @@ func (r *Reproducer) Program(ctx context.Context, cacheDir string) (*Program, er
 			return nil, err
 		}
 
-		// The course year is not saved, but only a checkout of the course can violate this property.
+		// The file doesn't record whether the code came from a checkout of MIT's course. Infer that from the property
+		// No Shared Variable, which is reported only for such checkouts.
 		p.inCourse = r.Property == string(check.NoSharedVariable)
 		return r.withLegacyBehavior(ctx, p), nil
 	}
@@ -213,8 +214,8 @@ func (r *Reproducer) resolveTest(p *Program) (*Program, *script.Test, error) {
 	return p.withLab(lab), t, err
 }
 
-// On prepares to repeat the failure on p. It returns a copy of p that uses the lab saved in r, and the run that
-// failed.
+// On prepares to repeat the failure on the program p. It returns a copy of p that uses the lab saved in r. It also
+// returns the test and seed that failed.
 func (r *Reproducer) On(p *Program) (*Program, Run, error) {
 	p, t, err := r.resolveTest(p)
 	if err != nil {

@@ -26,6 +26,7 @@ func exampleReproducer(t testing.TB) *Reproducer {
 		Module: hex.EncodeToString(sum[:]), Go: "go1.25", Sources: map[string]string{"m/raft.go": "raft/raft.go"},
 		wasm: wasm, code: []submission.SourceFile{{Path: "raft/raft.go", Data: []byte("package raft\n")}}, files: map[string][]byte{},
 	}
+
 	err := fs.WalkDir(labs.Raft(), ".", func(name string, e fs.DirEntry, err error) error {
 		if err == nil && strings.HasSuffix(name, ".star") {
 			d.files["lab/"+name], err = fs.ReadFile(labs.Raft(), name)
@@ -79,6 +80,7 @@ func checkRoundTrip(t *testing.T, d *Reproducer) {
 	if !bytes.Equal(encodeReproducer(t, again), once) {
 		t.Error("what was read is written otherwise the second time")
 	}
+
 	if _, err := d.Code(); err != nil && d.code == nil {
 		t.Errorf("no code, but %v", err)
 	}
@@ -94,10 +96,12 @@ func TestReproducerSurvivesItsFile(t *testing.T) {
 		t.Fatal(err)
 	}
 	checkRoundTrip(t, d)
+
 	lab, err := d.Lab()
 	if err != nil || lab.Name != "raft" {
 		t.Errorf("the lab is %v, %v", lab, err)
 	}
+
 	code, err := d.Code()
 	if err != nil {
 		t.Fatal(err)
@@ -108,6 +112,7 @@ func TestReproducerSurvivesItsFile(t *testing.T) {
 }
 
 func TestMalformedReproducerIsRejected(t *testing.T) {
+	// head returns the failure.json of the example, after applying a change to it.
 	head := func(change func(*Reproducer)) string {
 		d := exampleReproducer(t)
 		change(d)
@@ -117,8 +122,10 @@ func TestMalformedReproducerIsRejected(t *testing.T) {
 		}
 		return string(b)
 	}
+	// core turns the example into a scenario on the reference Raft, which needs neither server.wasm nor a lab.
 	core := func(d *Reproducer) { d.Kind, d.Test = "core", "" }
 	wasm := string(exampleReproducer(t).wasm)
+
 	for _, c := range []struct {
 		name string
 		b    []byte

@@ -2,6 +2,8 @@ package grader
 
 import "testing"
 
+// In a test script, c.requests lists the recent requests on a link, newest first. c.repeat must be able to send a
+// duplicate of exactly those requests.
 func TestRequestsListsWhatRepeatCanCopy(t *testing.T) {
 	out, err := runInlineTest(t.Context(), "", "", `c.expect(c.requests(0, 1) == [], "Agreement", "nothing was sent yet")
     l = c.wait_leader(); f = (l + 1) % 3; c.commit()
@@ -15,6 +17,7 @@ func TestRequestsListsWhatRepeatCanCopy(t *testing.T) {
 	if out.Failure != nil {
 		t.Error(out.Failure.Message)
 	}
+
 	if _, err := runInlineTest(t.Context(), "", "", "c.requests(0, 3)"); err == nil {
 		t.Error("a node that doesn't exist is accepted")
 	}

@@ -111,28 +111,29 @@ type Result struct {
 	// Parts lists the selected parts, in the lab's order.
 	Parts []PartResult `json:"parts"`
 
-	// Further lists the extra tests, which have no counterpart in the student's course, if the course file sets
-	// further = "advice". They are then worth no points and don't appear in Parts. Without that setting, Further is
-	// absent and the extra tests are in Parts.
+	// Further lists the extra tests, which have no counterpart in the student's course. It is present only if the
+	// instructor's course file sets further = "advice", which makes these tests worth no points. Without that setting,
+	// the extra tests are in Parts instead.
 	Further []TestResult `json:"further,omitzero"`
 
 	// Unread describes the student's RPCs and fields that the grader could not interpret, and the checks that it
-	// therefore turned off. This costs no points. It is absent if there are none, or if the lab gives no hints.
+	// therefore turned off. This costs no points. Unread is absent if everything was interpreted, or if the lab gives
+	// no hints.
 	Unread []i18n.Text `json:"unread,omitempty"`
 
 	// RacesUnchecked explains why the check for data races failed or stopped early. It is absent if the check finished
 	// or was not attempted.
 	RacesUnchecked i18n.Text `json:"racesUnchecked,omitzero"`
 
-	// Vet lists the findings of the static checks (grade vet), except for mistakes that the result already shows as a
-	// data race or a busy loop. It is absent if there are none, or if the lab gives no hints. The output of grade
-	// --json includes it only if Status is "passed".
+	// Vet lists the findings of the static checks ("grade vet"). It omits mistakes that the result already shows as a
+	// data race or a busy loop. Vet is absent if there are no findings, or if the lab gives no hints. The output of
+	// "grade --json" includes it only if Status is "passed".
 	Vet []VetFinding `json:"vet,omitempty"`
 
 	// Hash is the SHA-256 of the hashes of all runs, in order. Two gradings with the same Hash had identical runs.
 	Hash string `json:"hash"`
 
-	// Timing is the wall time that the grading took. It is zero in the results that grade batch stores.
+	// Timing is the wall time that the grading took. The command "grade batch" stores it as zero.
 	Timing Timing `json:"timing"`
 }
 
@@ -169,7 +170,8 @@ type PartResult struct {
 	// Name is raftlab's name for the part, such as "election".
 	Name string `json:"name"`
 
-	// Also lists the part's aliases from all course years, such as "3A" and "2A". It is absent if there are none.
+	// The field Also lists the part's aliases from all course years, such as "3A" and "2A". It is absent if there are
+	// none.
 	Also []string `json:"also,omitempty"`
 
 	// Course is the part's name in the student's course year, such as "2A" in 2020. It is absent if the part has no
@@ -233,13 +235,14 @@ type TestResult struct {
 	// test failed.
 	Failure *Failure `json:"failure,omitempty"`
 
-	// SameMistakeAs is set if this test passed only because another test already lost points for the same
-	// [LatentMistake], a bug that is unrelated to the subject of either test. It names the other test, as "part/test".
-	// Runs then lists the passing runs, in which the bug had no consequences. Otherwise it is absent.
+	// SameMistakeAs names an earlier test, as "part/test", that already lost points for the same [LatentMistake] as
+	// this test. So that one bug doesn't fail many tests, this test passes, and Runs lists the variants of its runs in
+	// which the bug had no consequences. SameMistakeAs is absent if no failure was waived.
 	SameMistakeAs string `json:"sameMistakeAs,omitempty"`
 
-	// Waived is the failure that doesn't count because of SameMistakeAs, and is absent if SameMistakeAs is absent. If
-	// a course gives no points for the other test, this test can fail with Waived instead.
+	// Waived is the failure that doesn't count, because the test named in SameMistakeAs already lost points for the
+	// same bug. If the instructor makes that test worth no points, Waived can become this test's failure. Waived is
+	// absent if SameMistakeAs is absent.
 	Waived *Failure `json:"waived,omitempty"`
 
 	// Races lists the data races in the test's first run, one per variable. They are advice. [FindRaces] checks only a
@@ -295,25 +298,25 @@ type RunResult struct {
 	// too long to search. It is absent if there are none.
 	Undecided []string `json:"undecided,omitempty"`
 
-	// BusyLoops lists the loops that spun without waiting, as "file:line". They fail only the tests that check for
-	// busy loops. It is absent if there are none.
+	// BusyLoops lists the loops that spun without waiting, as "file:line", and is absent if there are none. A busy
+	// loop fails only the tests that check for it.
 	BusyLoops []string `json:"busyLoops,omitempty"`
 
 	// Undeclared describes a mistake in the lab, not in the student's code: the test used a feature, such as restarts,
 	// that its part doesn't declare. It is absent if there was no such mistake.
 	Undeclared i18n.Text `json:"undeclared,omitzero"`
 
-	// WrongSteps lists the servers' actions that Raft forbids, only the first of each kind. By themselves they cost no
-	// points. It is absent if there are none.
+	// WrongSteps lists the servers' actions that Raft forbids, and is absent if there are none. It contains only the
+	// first action of each kind. By themselves, wrong steps cost no points.
 	WrongSteps []WrongStep `json:"wrongSteps,omitempty"`
 
 	// Harmless lists the violations that are only advice, at most one per property. It is absent if there are none, or
 	// if the run failed.
 	Harmless []HarmlessViolation `json:"harmless,omitempty"`
 
-	// Strike identifies the targeted fault that made this run fail. The test passed at first, but a server took a
-	// wrong step, so the grader repeated the run and injected a fault right after that step. All other fields describe
-	// the repetition. Strike is absent in ordinary runs.
+	// Strike identifies the targeted fault that made this run fail, and is absent in ordinary runs. If a run passes
+	// although a server took a step that Raft forbids, the grader repeats the run and injects a fault right after that
+	// step. If Strike is set, all other fields describe that repetition.
 	Strike *script.Strike `json:"strike,omitempty"`
 
 	// Excused names a property whose violation ended the run early, but doesn't count. Some tests pause goroutines for
@@ -321,8 +324,9 @@ type RunResult struct {
 	// without pauses. Excused is absent in all other runs.
 	Excused check.Property `json:"excused,omitempty"`
 
-	// NoHolds is true if this run is a repetition without goroutine pauses. The first attempt had a violation that the
-	// pauses might have caused, but the repetition failed too. NoHolds is absent in all other runs.
+	// NoHolds is true if this run is a repetition without goroutine pauses, and is absent otherwise. Some tests pause
+	// goroutines for seconds. If that might have caused a violation, the grader repeats the run without pauses, and
+	// reports the repetition if it fails too.
 	NoHolds bool `json:"noHolds,omitempty"`
 
 	// Causes points to the source lines behind the advice of a passing run: some of its WrongSteps, or code that
@@ -372,8 +376,9 @@ type Failure struct {
 	// Server is the ID of the node that violated the property, or -1 if no single node is responsible.
 	Server int `json:"server"`
 
-	// Servers is the number of servers, and is absent if the test has no clients. Node IDs from Servers up are
-	// clients, both in Server and in the events. For example, with 3 servers, node 3 is the first client.
+	// Servers is the number of servers, and is absent if the test has no clients. It is needed to interpret the node
+	// IDs in this Failure, because clients are numbered after the servers. For example, with 3 servers, node 3 is the
+	// first client.
 	Servers int `json:"servers,omitempty"`
 
 	// Message describes the violation.
@@ -401,8 +406,8 @@ type Failure struct {
 	Cause *Cause `json:"cause,omitempty"`
 
 	// Activity shows where the goroutines of the stuck servers and clients wait, and which code paths they take. It is
-	// absent unless the failure is a liveness violation or a deadlock, and also if the course hides lines. [Grade]
-	// finds only the servers' waits, and [FindCauses] adds the rest. A deadlock gets no code paths.
+	// present only for a liveness violation or a deadlock, and only if the instructor doesn't hide source lines.
+	// [Grade] finds where the servers wait, and [FindCauses] adds the rest. A deadlock gets no code paths.
 	Activity []Activity `json:"activity,omitempty"`
 
 	// Code is the first position in Stack that lies in the student's code, as "file:line". It is absent if there is
@@ -426,12 +431,13 @@ type Failure struct {
 	// grade command sets it for the failure that the student should fix first. It is absent in other failures.
 	State []StateRow `json:"state,omitempty"`
 
-	// Ended is true if the program on Server exited, for example with a panic. State then shows that server's
-	// variables from before its last event. Otherwise Ended is absent.
+	// Ended is true if the node named in Server exited, for example with a panic, and is absent otherwise. The field
+	// State then shows that server's variables from before its last event.
 	Ended bool `json:"ended,omitempty"`
 
-	// PointOfNoReturn is the time from which the failure was certain, as returned by [FindPointOfNoReturn]. It is
-	// absent unless grade ran with -v and found such a time for the failure that the student should fix first.
+	// PointOfNoReturn is the time from which the failure was certain, as returned by [FindPointOfNoReturn]. Only
+	// "grade -v" looks for this time, and only for the failure that the student should fix first. The field is absent
+	// if no time was found.
 	PointOfNoReturn *PointOfNoReturn `json:"pointOfNoReturn,omitempty"`
 
 	// Prints lists the last lines that the servers and clients printed, oldest first. It is absent if there are none.
@@ -554,8 +560,8 @@ func ParseSubmission(b []byte) (*Result, fs.FS, error) {
 	return &s.Result, files, nil
 }
 
-// Version returns the version of this grader: its module version, or else "devel-" and the commit that it was built
-// from, or else "devel".
+// Version returns the module version of this grader. A development build returns "devel-" followed by its commit, or
+// just "devel" if the commit is unknown.
 func Version() string {
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
@@ -572,8 +578,8 @@ func Version() string {
 	return "devel"
 }
 
-// WithoutLines returns a copy of t without the source lines of its causes and races, for a course that sets
-// hide_lines.
+// WithoutLines returns a copy of t without the source lines of its causes and races. It implements the setting
+// hide_lines, with which an instructor hides these lines from students.
 func (t *TestResult) WithoutLines() *TestResult {
 	out := *t
 	out.Runs = slices.Clone(t.Runs)

@@ -47,18 +47,19 @@ type Outcome struct {
 	Failure *Failure  `json:"failure,omitempty"`
 	Trace   *Trace    `json:"-"` // nil if the run was not recorded
 
-	// Work lists the features of Raft that a failed run saw in action, and the features that seem to be unwritten.
+	// Work shows how far the student's implementation has come: the features of Raft that worked in this run, and the
+	// features that seem to be unwritten. It is set only if the run failed.
 	Work diagnosis.Work `json:"work"`
 
-	// Deadlines maps the description of each condition that the test waited for to the shortest timeout that it
-	// allowed.
+	// Deadlines maps each kind of wait, such as "time until Start returns", to the shortest timeout that the test set
+	// for it.
 	Deadlines map[i18n.Text]sim.Time `json:"-"`
 
-	// Latent is set if the run failed for a mistake that had no consequences under the faults of the test itself.
+	// Latent is set if the run failed only for a mistake that did no damage in the test as written.
 	Latent *LatentMistake `json:"latent,omitempty"`
 
-	// strict is the value of runOptions.strict in this run. needsStrict is set if the run went on after its violation,
-	// so that a strict repetition would end earlier.
+	// A strict run stops as soon as a server breaks a rule of Raft. The field `strict` tells whether this run was
+	// strict. needsStrict is set if this run continued past its violation, so a strict repetition would end earlier.
 	strict, needsStrict bool
 
 	rollback       bool            // the violation is a snapshot that rolled the service back
@@ -67,7 +68,7 @@ type Outcome struct {
 	messageSchema  *schema.Schema  // the schema with which the test interpreted messages
 }
 
-// Repeat runs r exactly as in the outcome before, with the same targeted fault and goroutine pauses. That outcome may
+// Repeat runs r again, with the same targeted fault and goroutine pauses as in an earlier outcome. That outcome may
 // come from another Program, for example when a native build repeats a run from the sandbox.
 func (p *Program) Repeat(ctx context.Context, r Run, before *Outcome) (*Outcome, error) {
 	t, err := p.lab.test(r.Part, r.Test)
@@ -75,15 +76,16 @@ func (p *Program) Repeat(ctx context.Context, r Run, before *Outcome) (*Outcome,
 		return nil, err
 	}
 
-	// The message schema of a native program can't be learned. The test needs the earlier schema to inject its faults
-	// at the same points.
+	// Tests use the message schema (the meaning of the program's RPCs) to time their faults. The schema can't be
+	// learned from a native program, so reuse the schema of the earlier run.
 	if p.kind == "native" {
 		p = p.withSchema(before.messageSchema)
 	}
 	o := runOptions{record: true}.forRepeat(before)
 
-	// A native program has no source files that show whether a panic is deliberate. So excuse a panic only if the
-	// earlier run was excused.
+	// A deliberate panic, such as a watchdog's, doesn't fail a run with goroutine pauses. Recognizing such a panic
+	// needs the source files, which a native program lacks. So treat a panic as deliberate only if the earlier run's
+	// violation was excused.
 	if p.kind == "native" {
 		o.adjust = func(c *script.RunConfig) { c.OwnPanic = func(string) bool { return before.Run.Excused != "" } }
 	}
@@ -112,11 +114,15 @@ func (o runOptions) forRepeat(before *Outcome) runOptions {
 	return o
 }
 
-// run returns the outcome of a test with one seed. It may repeat a passing run in two ways: without goroutine pauses,
-// if a violation was excused because of them, and with a targeted fault at each wrong step. If a repetition fails, run
-// returns the outcome of that repetition.
+// run returns the outcome of a test with one seed. If the first simulation passes, it may be repeated in two ways:
+//
+//   - without goroutine pauses, if it had a violation that the pauses might have caused
+//   - with a targeted fault, if a server took a step that Raft forbids
+//
+// If a repetition fails, its outcome is returned instead.
 func (p *Program) run(ctx context.Context, t *script.Test, seed uint64, o runOptions) (*Outcome, error) {
-	// A recorder can follow only one simulation. So first find the one that decides the outcome, and then record it.
+	// A recorder can follow only one simulation. So first find out which simulation decides the outcome, and then
+	// repeat it with the recorder.
 	if o.recorder != nil {
 		first, err := p.run(ctx, t, seed, runOptions{fuel: o.fuel})
 		if err != nil {
@@ -133,7 +139,8 @@ func (p *Program) run(ctx context.Context, t *script.Test, seed uint64, o runOpt
 		return p.markLatentRollback(ctx, t, seed, o, out)
 	}
 
-	// A scenario file is not repeated without pauses, because they are part of the failure that it reproduces.
+	// A scenario file is not repeated without pauses, because the pauses are part of the failure that the file
+	// reproduces.
 	if out.Run.Excused != "" && t.Scenario == nil {
 		o.noPauses = true
 		unpaused, err := p.runToFailure(ctx, t, seed, o)
@@ -264,8 +271,8 @@ func (o runOptions) adjustConfig(c script.RunConfig) script.RunConfig {
 	return c
 }
 
-// runTest adds the program's own settings, such as its message schema, to c and runs the test. Always use it instead
-// of p.lab.Run: tests time their faults with the schema, so the run could differ without it.
+// runTest adds the program's own settings, such as its message schema, to c and runs the test. Always use runTest
+// instead of p.lab.Run. Tests use the schema to time their faults, so a run without the schema could differ.
 func (p *Program) runTest(t *script.Test, c script.RunConfig) *script.Outcome {
 	c.LeaderTerm = p.leaderTerm
 	// MIT's tests tolerate a snapshot that rolls the service back, so their counterparts here must too.
@@ -295,7 +302,7 @@ func (p *Program) leaderTerm(method string, body []byte) (uint64, bool) {
 func (p *Program) tryTargetedFaults(
 	ctx context.Context, t *script.Test, seed uint64, faults []script.Strike, record bool,
 ) (*Outcome, error) {
-	// Students may work on the first parts while their persistence is unfinished.
+	// Inject restarts only in parts that require persistence, which students don't have yet in the first parts.
 	mayRestart := t.Part.UsesDisk() && !p.isAbsent(t.Part)
 	fuel := Spec{}.runFuel(t)
 	for _, s := range faults {
@@ -314,9 +321,9 @@ func (p *Program) tryTargetedFaults(
 	return nil, nil
 }
 
-// confirmsWrongStep reports whether a targeted fault led to a safety violation or a panic. Timeouts and exceeded
-// budgets don't count, because the test's limits were not made for the longer run. A fault that needs the code of a
-// later part doesn't count either.
+// confirmsWrongStep reports whether an injected targeted fault led to a safety violation or a panic. Timeouts and
+// exceeded budgets don't count, because the test's limits don't allow for the additional fault. The outcome also
+// doesn't count if the fault relied on a feature that students write in a later part, such as persistence.
 func (o *Outcome) confirmsWrongStep() bool {
 	fair := o.Run.Strike != nil && o.Run.Undeclared == i18n.Text{}
 	return fair && (o.Failure.Kind == check.Safety || o.Failure.Property == string(check.NoPanic))

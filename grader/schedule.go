@@ -13,8 +13,8 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// runAll executes the runs of pl whose entries in outcomes are nil, and stores their outcomes there. An entry may stay
-// nil if the verdict doesn't need that run. An error in such a run is ignored, because with fewer workers the run
+// runAll executes each run pl.runs[i] for which outcomes[i] is nil, and stores its outcome there. An entry may stay
+// nil if the verdict doesn't need the run. An error in an unneeded run is ignored, because with fewer workers the run
 // might never have started.
 func (p *Program) runAll(ctx context.Context, pl *plan, outcomes []*Outcome, o Options) error {
 	s := newSchedule(pl, outcomes, o)
@@ -70,8 +70,8 @@ func newSchedule(pl *plan, outcomes []*Outcome, o Options) *schedule {
 	}
 }
 
-// begin marks the nth run in s.order as started, and returns it. The schedule calls stop as soon as the run is not
-// needed, possibly before begin returns.
+// begin marks the run s.order[n] as started, and returns that run. The schedule calls the function `stop` as soon as
+// the run is no longer needed, which may be immediately.
 func (s *schedule) begin(n int, stop func()) (run int) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -123,8 +123,8 @@ func (s *schedule) end(run int, out *Outcome, err error) {
 	s.options.progress(progress)
 }
 
-// testsUntilError returns the number of tests up to and including the first test that has no verdict because of an
-// error. Without such a test, it returns the number of all tests.
+// testsUntilError finds the first test that can't get a verdict because one of its runs returned an error. It returns
+// that test's index plus one, or the number of all tests if there is no such test.
 func (s *schedule) testsUntilError() int {
 	for i, t := range s.plan.tests {
 		if _, ended := s.lastRun[i]; !ended {
@@ -159,8 +159,8 @@ func (s *schedule) noteFailure(run int, out *Outcome) *TestResult {
 	}
 
 	if s.plan.spec.StopEarly && len(s.failed) == 0 {
-		// This is the first failure. Switch to the lab's order, in which testsToRun needs the outcomes to decide where
-		// to stop.
+		// This is the grading's first failure, so it may stop early. To decide where, testsToRun needs the outcomes of
+		// the first tests. So start the remaining runs in the lab's order.
 		slices.Sort(s.order[s.begun:])
 	}
 	s.failed[test] = true
@@ -170,9 +170,9 @@ func (s *schedule) noteFailure(run int, out *Outcome) *TestResult {
 	return res
 }
 
-// Spec.StopEarly ends a failing grading when its runaway runs together exceed these numbers of loop iterations. A
-// runaway run is one that uses more than a quarter of its fuel limit. For comparison, a whole grading of our own
-// solution takes about half of the first number for Raft, and a third of the second for a service.
+// A runaway run is a run that uses more than a quarter of its fuel (loop iteration) limit. Spec.StopEarly ends a
+// failing grading when the total fuel of its runaway runs exceeds these limits. For comparison, a whole grading of our
+// own solution uses about half of raftRunawayLimit for Raft, and a third of serviceRunawayLimit for a service.
 const (
 	raftRunawayLimit    = 320_000_000
 	serviceRunawayLimit = 960_000_000
@@ -216,9 +216,9 @@ func (pl *plan) testsToRun(outcomes []*Outcome) int {
 	return len(pl.tests)
 }
 
-// decisiveOutcomes returns the outcomes that determine a test's verdict: its runs in order, up to a failure that skips
-// the rest. complete is false if a needed outcome is still missing. Outcomes after such a failure are ignored, because
-// their presence depends on the number of workers.
+// decisiveOutcomes returns the outcomes that determine a test's verdict, in the order of their seeds, and reports
+// whether all of them are available yet. The list ends at a failure that makes the test's remaining runs unnecessary.
+// Later outcomes are ignored, because whether they exist depends on the number of workers.
 func (pl *plan) decisiveOutcomes(test int, outcomes []*Outcome) (decisive []*Outcome, complete bool) {
 	t := pl.tests[test]
 	own := outcomes[t.first : t.first+t.seeds]
@@ -233,8 +233,8 @@ func (pl *plan) decisiveOutcomes(test int, outcomes []*Outcome) (decisive []*Out
 	return own, true
 }
 
-// inParallel calls do(0) to do(n-1), with at most workers calls at a time. After do(i) fails, it starts no call with a
-// higher index. It returns the error with the lowest index, which doesn't depend on the number of workers.
+// inParallel calls do(0) to do(n-1), using the given number of workers. After do(i) fails, it starts no call with a
+// higher index. It returns the error with the lowest index, so the result doesn't depend on the number of workers.
 func inParallel(workers, n int, do func(i int) error) error {
 	var (
 		mu     sync.Mutex

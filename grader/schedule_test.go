@@ -12,8 +12,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// referenceWithFuel returns the reference Raft, changed so that every run reports work as its used fuel. In the tests
-// named in broken, its servers do nothing, so those tests fail.
+// referenceWithFuel returns a variant of the reference Raft whose runs all claim to have used `work` loop iterations
+// (fuel). In the tests listed in `broken`, the servers do nothing, so those tests fail.
 func referenceWithFuel(lab *Lab, work int64, broken ...string) *Program {
 	p := Reference(lab)
 	start := p.start
@@ -27,6 +27,8 @@ func referenceWithFuel(lab *Lab, work int64, broken ...string) *Program {
 	return p
 }
 
+// Up to the test at which it stops, a grading with StopEarly has the same verdicts as a complete grading. It skips all
+// later tests, and doesn't depend on the number of workers.
 func TestStopEarlyKeepsTheFirstTestsOfAWholeGrading(t *testing.T) {
 	lab, err := OpenLab("raft")
 	if err != nil {
@@ -50,6 +52,7 @@ func TestStopEarlyKeepsTheFirstTestsOfAWholeGrading(t *testing.T) {
 		for range random.IntN(3) {
 			broken = append(broken, tests[random.IntN(len(tests))].Name)
 		}
+
 		p := referenceWithFuel(lab, work, broken...)
 		whole := grade(p, false, 2)
 		short := grade(p, true, 1)
@@ -81,6 +84,7 @@ func TestStopEarlyKeepsTheFirstTestsOfAWholeGrading(t *testing.T) {
 			}
 		}
 	}
+
 	if stopped == 0 {
 		t.Error("no grading has stopped early")
 	}
@@ -91,11 +95,13 @@ func TestNormalWorkNeverStopsEarly(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	spec := Spec{Parts: []string{"election"}, StopEarly: true}
 	res, err := Grade(t.Context(), referenceWithFuel(lab, spec.groupFuel()/4, "initial"), spec, Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, test := range res.Parts[0].Tests[1:] {
 		if test.Status != Passed {
 			t.Errorf("%s is %s", test.Name, test.Status)

@@ -16,7 +16,7 @@ type FailureRates struct {
 	Seed   uint64 `json:"seed"`             // first seed
 	Seeds  int    `json:"seeds"`            // number of seeds that every test completed
 
-	// Next is the seed to continue with.
+	// Next is the first seed that is not counted here. A later Soak can continue from it.
 	Next uint64 `json:"next"`
 
 	Tests []FailureRate `json:"tests"`
@@ -40,9 +40,9 @@ type FailureRate struct {
 	First      *Failure       `json:"failure,omitempty"`    // failure of Seeds[0], or nil
 }
 
-// Soak runs each selected test with s.Seeds seeds, at least one, and returns the failure rates. It starts all tests
-// with one seed before it moves to the next seed. If ctx is done, it returns the rates over the completed seeds
-// together with ctx's error. Other errors are the same as for [Grade].
+// Soak runs each selected test with s.Seeds seeds (at least one), and returns the failure rates. It starts all tests
+// with the first seed, then all tests with the second seed, and so on. If ctx is done, it returns the rates over the
+// completed seeds together with ctx's error. Other errors are the same as for [Grade].
 func Soak(ctx context.Context, p *Program, s Spec, o Options) (*FailureRates, error) {
 	s.Seeds = max(s.Seeds, 1)
 	pl, err := p.plan(s)
@@ -125,7 +125,7 @@ func Wilson(k, n int) (low, high float64) {
 		return 0, 1
 	}
 
-	const z = 1.959963984540054
+	const z = 1.959963984540054 // the 97.5th percentile of the standard normal distribution
 	p := float64(k) / float64(n)
 	m := float64(n)
 	centre := p + z*z/(2*m)

@@ -33,9 +33,9 @@ type Spec struct {
 	// is 0 and the failing run took at least 8 s of virtual time or ran out of fuel.
 	FailFast bool
 
-	// StopEarly saves time with very wasteful programs. It skips the remaining tests once a test has failed and a few
-	// runs have together used much more fuel than a whole grading of a correct server. The points of a Result with
-	// Skipped tests must not be used as a grade.
+	// StopEarly saves time with very wasteful programs. It skips the remaining tests once two conditions hold: a test
+	// has failed, and a few runs have together used much more fuel than all runs of a correct server would. If tests
+	// were skipped, the Result's points must not be used as a grade.
 	StopEarly bool
 }
 
@@ -107,8 +107,8 @@ func (s Spec) matchesReplacedTest(t *script.Test, aliases []string) bool {
 	})
 }
 
-// matchesOldName reports whether s.Match explicitly asks for old, the "part/test" name of a former test. The pattern
-// must spell out the test's name, so "election/" doesn't count.
+// matchesOldName reports whether s.Match explicitly asks for a test that was replaced. The argument is that test's
+// former name, as "part/test". The pattern must spell out the test's name, so "election/" doesn't count.
 func (s Spec) matchesOldName(old string) bool {
 	_, name, _ := strings.Cut(old, "/")
 	return s.Match.MatchString(old) && strings.Contains(s.Match.String(), name)
@@ -119,12 +119,12 @@ func (s Spec) matchesOwnName(t *script.Test) bool {
 	return s.Match == nil || s.Match.MatchString(t.Part.Name+"/"+t.Name)
 }
 
-// slowFailure is the virtual duration from which a failing run skips the test's remaining runs. Such a run mostly
-// waited for a timeout, and the others would probably wait just as long.
+// If a failing run lasted at least slowFailure in virtual time, the test's remaining runs are skipped by default. The
+// run mostly waited for a timeout, and the remaining runs would probably wait just as long.
 const slowFailure = 8 * sim.Second
 
-// skipsRest reports whether the test's runs after o need not be executed. They are still needed after a
-// [LatentMistake], because the verdict may waive that failure.
+// skipsRest reports whether the outcome o makes the remaining runs of its test unnecessary. A failure for a
+// [LatentMistake] does not, because the verdict may still waive that failure.
 func (s Spec) skipsRest(o *Outcome) bool { return o.Latent == nil && s.endsTest(o) }
 
 // endsTest reports whether o is a failure after which the test's result lists no more runs.

@@ -29,11 +29,13 @@ func plannedTestsIn(t *testing.T, files fs.FS, edition submission.Edition, s Spe
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	p := NewProgram(lab, edition, func(Run) sim.Factory { return nil })
 	pl, err := p.plan(s)
 	if err != nil {
 		t.Fatalf("%+v: %v", s, err)
 	}
+
 	for _, test := range pl.tests {
 		names = append(names, test.Part.Name+"/"+test.Name)
 	}
@@ -49,6 +51,7 @@ func TestMatchTakesCourseNames(t *testing.T) {
 		names, _ := plannedTests(t, submission.Edition{}, Spec{Parts: []string{name}, Seeds: 1})
 		return names
 	}
+
 	for _, c := range []struct {
 		run  string
 		want []string
@@ -70,7 +73,8 @@ func TestMatchTakesCourseNames(t *testing.T) {
 	}
 }
 
-// A part has the same tests under each of its names, and the course's names cover all parts.
+// Selecting the parts one by one runs every test exactly once, both by raftlab's names and by MIT's names, such as
+// "3A".
 func TestCourseNamesRunEveryTestOnce(t *testing.T) {
 	want, _ := plannedTests(t, submission.Edition{}, Spec{})
 	for _, edition := range []submission.Edition{{}, {Name: "6.5840-2024", Number: "3"}} {
@@ -87,6 +91,8 @@ func TestCourseNamesRunEveryTestOnce(t *testing.T) {
 	}
 }
 
+// The test two_candidates moved from the part "election" to "persistence". Its former name still selects it, but a
+// pattern for the whole part "election" does not.
 func TestMovedTestKeepsItsName(t *testing.T) {
 	for _, c := range []struct {
 		parts, match string
@@ -108,6 +114,7 @@ func TestMovedTestKeepsItsName(t *testing.T) {
 		}
 	}
 
+	// A custom lab can still drop the test by its former name, whether or not the lab includes the test's new part.
 	for _, parts := range []string{`"raft/election.star"`, `"raft/election.star", "raft/persistence.star"`} {
 		lab := fstest.MapFS{"lab.star": {Data: []byte(`lab(name = "own", parts = [` + parts + `], drop = ["election/two_candidates"])`)}}
 		if names, _ := plannedTestsIn(t, lab, submission.Edition{}, Spec{}); strings.Contains(fmt.Sprint(names), "two_candidates") {
@@ -144,8 +151,8 @@ test(lambda c: None, name = "two_of_three", after = "persistence")`)},
 	}
 }
 
-// The name of a test that was removed selects the one that replaces it. A pattern that only happens to
-// match the old name doesn't.
+// The test persistence/copies replaces the removed test election/voter_restarts, so the old name selects it. A broader
+// pattern that only happens to match the old name doesn't.
 func TestOldNamesLeadToReplacements(t *testing.T) {
 	for _, c := range []struct {
 		match string

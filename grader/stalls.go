@@ -27,8 +27,8 @@ type Activity = activity.Activity
 // paths.
 const pathLines = 25
 
-// addWaits adds an Activity to f for each stuck node. The servers' waits come from dumps, which maps a server's ID to
-// the stacks of its goroutines.
+// addWaits adds an Activity to f for each stuck node. For a server, the Activity lists the lines at which its
+// goroutines are blocked. The map `dumps` holds the goroutine stacks, by server ID.
 func (p *Program) addWaits(f *Failure, stuck timeline.Stuck, dumps map[int]string) {
 	sources := p.Sources()
 	if p.lab.Service.Model != "" && f.Property == string(check.ClientProgress) {
@@ -58,8 +58,8 @@ func (t *tracer) addPaths(f *Failure, test *script.Test, trace *exectrace.Trace)
 		return
 	}
 
-	// Copies of the failure share this slice, for example a copy that is explained while other tests are still
-	// running.
+	// Clone the slice before changing it, because other copies of the Failure share it. For example, a copy may be
+	// explained while other tests are still running.
 	f.Activity = slices.Clone(f.Activity)
 	if !t.service {
 		f.focusOnCause(trace)
@@ -89,9 +89,13 @@ func (t *tracer) addPaths(f *Failure, test *script.Test, trace *exectrace.Trace)
 	}
 }
 
-// rankedPaths returns the paths of q.Node, the most useful first: one path through each line of the cause c (which may
-// be nil), then the paths that involve q.Peer, and then the rest. relevant is the number of leading paths that are
-// worth showing without the others. It is 0 if there is no peer.
+// rankedPaths returns the code paths that the goroutines of q.Node took, the most useful first:
+//
+//  1. one path through each source line of the cause c, which may be nil
+//  2. the paths that involve q.Peer
+//  3. all other paths
+//
+// The second result is the number of paths to show if there is no room for all. It is 0 if q has no peer.
 func rankedPaths(trace *exectrace.Trace, q activity.Query, c *Cause) (paths []activity.Path, relevant int) {
 	withPeer, others := activity.Paths(trace, q)
 	rest := slices.Concat(withPeer, others)
@@ -109,8 +113,8 @@ func rankedPaths(trace *exectrace.Trace, q activity.Query, c *Cause) (paths []ac
 	return append(paths, rest...), relevant
 }
 
-// focusOnCause makes f.Activity[0] describe the server that the cause of the stall identifies as stuck. Before the
-// cause was known, that server was only a guess.
+// focusOnCause switches f.Activity[0] to the server that is stuck according to f.Cause. The Activity was created
+// before the cause was known, so its server was only a guess.
 func (f *Failure) focusOnCause(trace *exectrace.Trace) {
 	if f.Cause == nil || !diagnosis.IsStall(f.Cause) {
 		return
@@ -119,15 +123,15 @@ func (f *Failure) focusOnCause(trace *exectrace.Trace) {
 	node, peer := diagnosis.Stuck(f.Cause)
 	if node != a.Node {
 		if trace.Stacks[node] == "" {
-			// The waits of the new server are unknown, so stay with the guessed server.
+			// There are no goroutine stacks for the server that the cause names, so keep the guessed server.
 			return
 		}
 		a.Waits = nil
 	}
 	a.Node, a.Peer = node, peer
 
-	// Show the activity since the cause, unless the cause lies at the very end of the run. Such a cause describes
-	// something that failed to happen, so the time before it matters.
+	// Show the activity from the time of the cause on. The exception is a cause at the very end of the run: it
+	// describes something that failed to happen, so the activity before it matters.
 	if f.Cause.Time < max(a.Since, f.Time-sim.Second) {
 		a.Since = f.Cause.Time
 	}
@@ -137,9 +141,9 @@ func (p *Program) pathQuery(test *script.Test, a *Activity, to sim.Time) activit
 	return activity.Query{Node: a.Node, Peer: a.Peer, From: a.Since, To: to, Servers: test.Servers, Decode: p.messages().Values}
 }
 
-// traceStuckNodes repeats a stall or a deadlock that the first execution trace did not explain, and traces only the
-// stuck nodes. This cheaper trace can reach the end of a long run with many servers. It also records a service's
-// fields, where the first trace records only its maps.
+// traceStuckNodes repeats a stalled or deadlocked run that the first execution trace did not explain. This time it
+// traces only the stuck nodes, which is cheap enough to reach the end of a long run with many servers. For a service,
+// it also records the fields, whereas the first trace records only the maps.
 func (t *tracer) traceStuckNodes(ctx context.Context, result *TestResult) {
 	f := result.Failure
 	run := result.failingRun()
@@ -170,8 +174,8 @@ func (t *tracer) needsSecondTrace(f *Failure) bool {
 		return false
 	}
 	if f.isDeadlock() {
-		// Only a trace shows when the lock was taken. A cause with the same time as the failure came from stacks
-		// alone.
+		// A cause that was found in the stacks alone has the time of the failure. An execution trace can improve on
+		// it, by showing when the lock was taken.
 		return f.Cause == nil || f.Cause.Time == f.Time
 	}
 
@@ -179,9 +183,9 @@ func (t *tracer) needsSecondTrace(f *Failure) bool {
 	return f.Cause == nil && (t.service || !hasPaths)
 }
 
-// Activity repeats the run, and returns all code paths that a server or client took in the interval [from, to], and
-// the lines at which it waits at the end. FindLines must be called first. If the run can't be traced that far, a is
-// nil, and end is the latest time that can be reached.
+// Activity repeats the run, and describes what a server or client did in the interval [from, to]: all code paths that
+// it took, and the lines at which it waits at the end. FindLines must be called first. If the run can't be traced that
+// far, Activity returns nil and the latest time that can be traced.
 func (r *Recording) Activity(node int, from, to sim.Time) (a *Activity, end sim.Time) {
 	if r.nodeTrace == nil {
 		return nil, 0
@@ -196,8 +200,8 @@ func (r *Recording) Activity(node int, from, to sim.Time) (a *Activity, end sim.
 
 	a = &Activity{Node: node, Peer: -1, Since: from, Waits: activity.FinalWaits(trace, node)}
 	var cause *Cause
-	// Rank the paths by their relevance to the failure, except for a single step (from == to), whose paths stay in
-	// order.
+	// Rank the paths by their relevance to the failure. If the interval is a single step (from == to), keep the paths
+	// in their original order instead.
 	if f := r.Test.Failure; f != nil && from < to {
 		cause = f.Cause
 		for _, stuck := range f.Activity {

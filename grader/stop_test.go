@@ -26,6 +26,7 @@ func TestPointlessRunIsStopped(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	synctest.Test(t, func(t *testing.T) {
 		begun := make(chan struct{})
 		p := Reference(lab)
@@ -37,6 +38,7 @@ func TestPointlessRunIsStopped(t *testing.T) {
 			<-begun
 			return func(int, int, uint64) sim.Server { return silentServer{} }, func() int64 { return 0 }
 		}
+
 		r, err := Grade(t.Context(), p, Spec{Match: regexp.MustCompile("^election/initial$"), Seeds: 2, FailFast: true}, Options{Workers: 2})
 		if err != nil {
 			t.Fatal(err)
@@ -75,6 +77,7 @@ func TestErrorOfPointlessRunDoesNotCount(t *testing.T) {
 				time.Sleep(time.Second) // let the second run finish first
 				return func(int, int, uint64) sim.Server { return silentServer{} }, func() int64 { return 0 }
 			}
+
 			r, err := Grade(t.Context(), p, Spec{Seeds: 2, FailFast: failFast}, Options{Workers: 2})
 			if failFast && (err != nil || r.Status != Failed) {
 				t.Errorf("got the error %v, expected the failure of the first run", err)
@@ -86,6 +89,7 @@ func TestErrorOfPointlessRunDoesNotCount(t *testing.T) {
 	}
 }
 
+// An error in the script of test "a" must cancel the run of test "b", which would otherwise block forever.
 func TestErrorStopsLaterTests(t *testing.T) {
 	lab := labWith(t, "def a(c):\n    fail('a mistake')\ndef b(c):\n    pass\ntest(a)\ntest(b)\n")
 	synctest.Test(t, func(t *testing.T) {
@@ -97,6 +101,7 @@ func TestErrorStopsLaterTests(t *testing.T) {
 			}
 			return start(ctx, r, limit)
 		}
+
 		if _, err := Grade(t.Context(), p, Spec{Seeds: 1}, Options{Workers: 2}); err == nil || !strings.Contains(err.Error(), "a mistake") {
 			t.Errorf("got the error %v, expected the mistake in the first test", err)
 		}

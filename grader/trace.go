@@ -37,9 +37,8 @@ func (t *Trace) Encode() ([]byte, error) {
 // maxTraceNodes limits the number of servers, and of clients, in a trace file, which is untrusted input.
 const maxTraceNodes = 100
 
-// ReadTrace returns the verdict on a recorded run, with its explanation, without running
-// anything. The lab is nil unless it is a built-in one; its tests may have changed since
-// the trace was written.
+// ReadTrace returns the verdict on a recorded run, with its explanation, without running anything. It also returns the
+// run's lab if that lab is built in, and otherwise nil. The lab's tests may have changed since the trace was written.
 func ReadTrace(t *sim.Trace) (*TestResult, *Lab, error) {
 	h := t.Header
 	if h.Servers < 0 || h.Clients < 0 || h.Servers > maxTraceNodes || h.Clients > maxTraceNodes {
@@ -119,7 +118,8 @@ func ReadTrace(t *sim.Trace) (*TestResult, *Lab, error) {
 // maxDiagnosedServers is the number of servers that fit into the bit masks of package diagnosis.
 const maxDiagnosedServers = 64
 
-// findCauseInTrace returns the cause of f that the records alone show, or nil. The cause has no source lines.
+// findCauseInTrace looks for the cause of f using only the simulator's events, and returns nil if it finds none. The
+// cause has no source lines.
 func findCauseInTrace(t *sim.Trace, f *Failure) *Cause {
 	rec := exectrace.NewRecorder(exectrace.Parse(nil), t.Header.Servers, f.Time, causesCost)
 	for i := range t.Records {
@@ -180,7 +180,7 @@ type behaviorHash struct {
 
 func newBehaviorHash() *behaviorHash { return &behaviorHash{sum: sha256.New()} }
 
-// Watch adds a record.
+// Watch implements sim.Watcher. It adds sent messages and applied commands to the hash.
 func (b *behaviorHash) Watch(r *sim.Record) {
 	if r.Kind != sim.RecSend && r.Kind != sim.RecApply {
 		return

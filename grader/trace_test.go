@@ -9,12 +9,14 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
+// traceOf writes a trace file with the given header and simulator events, and returns the decoded file.
 func traceOf(t *testing.T, h sim.Header, records ...sim.Record) *sim.Trace {
 	t.Helper()
 	rec := sim.NewRecorder(true)
 	for i := range records {
 		rec.Watch(&records[i])
 	}
+
 	var b bytes.Buffer
 	if err := rec.WriteTrace(&b, h); err != nil {
 		t.Fatal(err)
@@ -34,6 +36,7 @@ func TestATraceTellsWhatBrokeInIt(t *testing.T) {
 		Lab: "raft", Test: "election/two_candidates", Seed: 4, Servers: 3,
 		Failure: map[string]string{"en": "two leaders in term 2"}, Lines: map[string]string{"election.star:12": "c.wait_leader()"},
 	}, boot, line, broken)
+
 	got, lab, err := ReadTrace(tr)
 	if err != nil {
 		t.Fatal(err)
@@ -56,6 +59,7 @@ func TestATraceTellsWhatBrokeInIt(t *testing.T) {
 	if err != nil || len(got.Failure.Steps) != 2 || got.Failure.Steps[1].What.En != `server 1 applies "7" at index 3` {
 		t.Errorf("the explanation is %+v, %v", got.Failure, err)
 	}
+
 	if _, _, err := ReadTrace(traceOf(t, sim.Header{Servers: 1 << 40})); err == nil {
 		t.Error("a trace of a trillion servers is read")
 	}
@@ -81,9 +85,11 @@ func TestATraceCarriesTheHistory(t *testing.T) {
 	if err != nil || !slices.Equal(got.Failure.History, lines) {
 		t.Errorf("expected %v, found %+v, %v", lines, got.Failure, err)
 	}
+
 	if encodeHistory(&Failure{}) != nil || encodeHistory(nil) != nil {
 		t.Error("a failure without a history has one in its trace")
 	}
+
 	for _, s := range []string{"", "{", `{"id":1}`, `[1]`, `[{"id":-1}]`, `[{"id":1},{"id":1}]`} {
 		h.Extra = map[string]string{historyField: s}
 		got, _, err := ReadTrace(traceOf(t, h, broken))

@@ -1,8 +1,11 @@
 package grader
 
 // This file carries out FindCauses. For each failure and each piece of advice, it records an execution trace (each
-// executed statement and each change of a variable) and passes it to package diagnosis. The diagnosis needs the roles
-// of the student's variables, for example which one is the current term. They are inferred from the first traces.
+// executed statement and each change of a variable) and passes the trace to package diagnosis. The diagnosis needs the
+// roles of the student's variables, for example which variable is the current term. The roles are inferred from the
+// first traces.
+//
+// Tracing is limited by its cost, a measure of work that is the same on every machine.
 
 import (
 	"context"
@@ -29,7 +32,8 @@ type traceJob struct {
 	analyze func(*exectrace.Trace) // examines the trace and stores the findings
 }
 
-// findCauses adds causes to the failures of the failed tests, and then to the advised runs.
+// findCauses looks for the source lines that caused the failures of tests, and then for the lines that caused advice
+// in passing runs.
 func (p *Program) findCauses(ctx context.Context, failed []*TestResult, advised []advisedRun) {
 	if len(p.Sources()) == 0 {
 		return
@@ -38,8 +42,8 @@ func (p *Program) findCauses(ctx context.Context, failed []*TestResult, advised 
 	newTracer := p.newTracer
 	needsTrace := p.needsRaftTrace
 
-	// There is time to instrument the module only once. So the first failure that needs a trace decides whether the
-	// traces include Raft, or only the service on top of it.
+	// Instrumenting the module is slow, so it is done only once. The first failure that needs a trace decides whether
+	// all traces include Raft, or only the service on top of Raft.
 	first := slices.IndexFunc(failed, func(t *TestResult) bool { return p.needsRaftTrace(t) || p.needsServiceTrace(t) })
 	inService := first >= 0 && !p.needsRaftTrace(failed[first])
 	if inService {
@@ -78,7 +82,8 @@ func (p *Program) findCauses(ctx context.Context, failed []*TestResult, advised 
 }
 
 // runJobs records the execution traces of all jobs, and then analyzes them. It skips a job whose cost limit is too
-// small. The first call that records any traces of Raft also infers the roles of the variables.
+// small. Before the tracer's first analysis of Raft code, runJobs infers which variables hold the term, the log and so
+// on.
 func (t *tracer) runJobs(ctx context.Context, jobs ...traceJob) {
 	var tracedJobs []traceJob
 	var traces []*exectrace.Trace
@@ -125,7 +130,7 @@ func (t *tracer) inferRoles(ctx context.Context, first traceJob, traces []*exect
 	return known
 }
 
-// failureJobs returns a job for each failed test, in the order in which the jobs draw on the shared cost limit.
+// failureJobs returns a job for each failed test. The order matters, because all jobs share one cost limit.
 func (t *tracer) failureJobs(failed []*TestResult) (jobs []traceJob) {
 	symptoms := 0
 	if !t.service {

@@ -50,10 +50,11 @@ type tracer struct {
 	code    *exectrace.Code
 	service bool         // the probes are in the service and its clients, and not in Raft
 	cost    int          // total cost of all runs so far
-	roles   *roles.Roles // identifies the term, the log and so on; nil before the first job, and for a service
+	roles   *roles.Roles // which variables hold the term, the log, etc.; nil until inferred, and for a service
 }
 
-// fuelPerCost is the number of loop iterations (fuel) that take as long as one unit of cost.
+// fuelPerCost converts loop iterations (fuel) to the unit of tracing cost. This many iterations take about as long as
+// one probe.
 const fuelPerCost = 40
 
 // newTracer returns a tracer for all of the student's code. Adding the probes can fail, for example with an unknown Go
@@ -85,8 +86,8 @@ type traceExtent struct {
 	stacks bool     // whether to collect the goroutines' stacks at the end
 }
 
-// record runs a test with probes and a new seed, up to the time until or the cost limit. Its results are the same as
-// for recordRun.
+// record is like recordRun, but starts a new run with the given seed. It stops at the given virtual time or cost
+// limit, whichever comes first.
 func (t *tracer) record(
 	ctx context.Context, test *script.Test, seed uint64, until sim.Time, limit int,
 ) (*exectrace.Trace, *sim.Recorder) {
@@ -108,8 +109,8 @@ func (t *tracer) recordRun(
 	rec.Stacks = e.stacks
 
 	factory, fuel := t.probed.FactoryWithFuel(ctx, Spec{}.runFuel(test))
-	// Fuel counts toward the cost only in an unrestricted trace. Otherwise, the work of untraced nodes could end the
-	// trace early.
+	// The servers' computation (fuel) counts toward the cost only if all nodes are traced. Otherwise, the work of
+	// untraced nodes could end the trace early.
 	if e.only == nil {
 		rec.Maps = t.service
 		rec.OtherCost = func() int { return int(fuel() / fuelPerCost) }
@@ -130,8 +131,8 @@ func (t *tracer) repeat(ctx context.Context, test *script.Test, run *RunResult, 
 		return trace
 	}
 
-	// The hashes also differ if the traced run merely stopped at another point. So run the program without probes for
-	// the same number of records, and compare again.
+	// A different hash may only mean that the traced run stopped at another point than the original. So run the
+	// program without probes for the same number of simulator events, and compare again.
 	want := sim.NewRecorder(false)
 	factory, fuel := t.program.start(ctx, Run{test.Part.Name, test.Name, run.Seed}, Spec{}.runFuel(test))
 	t.program.watch(ctx, test, run, factory, want.Watch, func() bool { return want.Records() >= records.Records() })
@@ -140,8 +141,8 @@ func (t *tracer) repeat(ctx context.Context, test *script.Test, run *RunResult, 
 		return nil
 	}
 
-	// The repetition has the default fuel limit. If the original run had a higher limit, a trace of selected nodes can
-	// run out of fuel before e.until. Mark it as truncated.
+	// The traced run has the default fuel limit. If the original run had a higher limit, the traced run can run out of
+	// fuel before the time e.until. Setting Full marks its trace as truncated.
 	if e.only != nil && trace.End < e.until {
 		trace.Full = true
 		clear(trace.Stacks)
@@ -149,8 +150,8 @@ func (t *tracer) repeat(ctx context.Context, test *script.Test, run *RunResult, 
 	return trace
 }
 
-// watch repeats a run and passes each of the simulator's records to see, until enough returns true. It also calls
-// enough between records, because a server can compute for a long time without producing a record.
+// watch repeats a run and passes each simulator event to the callback `see`, until the callback `enough` returns true.
+// It also calls `enough` between events, because a server can compute for a long time without producing an event.
 func (p *Program) watch(
 	ctx context.Context, t *script.Test, run *RunResult, factory sim.Factory, see func(*sim.Record), enough func() bool,
 ) {

@@ -12,11 +12,13 @@ import (
 
 // blameUnshared returns the violation to report for v, which is usually v itself.
 //
-// MIT's tests run all clients in one process, so a solution may take unique IDs from a package variable. Here, each
-// node has its own copy of every package variable other than a simple counter, so such IDs would collide. If a service
-// with such a variable gives a wrong answer, the answer doesn't prove a bug. blameUnshared then returns a violation
-// that names the variable. The test still fails, but a course's cap on the points after a safety violation doesn't
-// apply.
+// MIT's tests run all clients in one process, so a solution may take unique IDs from a package variable. In the
+// simulator, each node has its own copy of the package variables, except for simple counters. The IDs would therefore
+// collide, and even a correct service could give a wrong answer.
+//
+// So if v is a wrong answer and the code has an unshared variable, blameUnshared returns a violation that names the
+// variable. The test still fails. But the failure is no longer a safety violation, for which an instructor may cap the
+// total points.
 func (p *Program) blameUnshared(v *check.Violation) *check.Violation {
 	if !p.inCourse || len(v.History) == 0 || check.KindOf(v.Property) != check.Safety {
 		return v

@@ -22,14 +22,18 @@ type Variables struct {
 	// Values lists each distinct value once, formatted as text. Values[0] is "", which stands for no value.
 	Values []string `json:"values"`
 
-	// Memory lists the changes of the variables, and Disk lists their values in each save. Both are in the order of
-	// the run's trace.
+	// Memory lists the changes of the variables in memory. Disk lists the values that the servers persisted. Both are
+	// in chronological order.
 	Memory []VariableChange `json:"memory"`
 	Disk   []VariableChange `json:"disk"`
 }
 
-// A VariableChange is a new value of a variable. Its elements are the index of the trace record from which the value
-// applies, the server's ID, an index into Variables.Fields, and an index into Variables.Values.
+// A VariableChange is a new value of a variable. Its elements are, in order:
+//
+//   - the index in the run's trace of the event at which the value takes effect
+//   - the server's ID
+//   - the variable's index in Variables.Fields
+//   - the value's index in Variables.Values
 type VariableChange [4]int
 
 // A stringTable assigns consecutive indexes to distinct strings.
@@ -113,7 +117,7 @@ type StateRow struct {
 	Relevant bool `json:"relevant,omitempty"`
 }
 
-// recentWindow is the period before a failure in which its causes are usually visible.
+// recentWindow is how far before a failure the variables are examined. The cause usually lies within this period.
 const recentWindow = sim.Second
 
 // expensiveRun is a number of loop iterations that no run of a correct server is expected to reach.
@@ -180,8 +184,8 @@ func (r *Recording) FailureState(f *Failure) []StateRow {
 // maxRelevant is the number of rows that fit into a short report.
 const maxRelevant = 6
 
-// serviceBonus is added to the score of a service's maps and changing variables, to rank them above most of Raft's
-// variables.
+// serviceBonus ranks a service's variables above most of Raft's. markRelevant adds it to the score of a service's
+// maps, and of its other variables that already show some sign of relevance.
 const serviceBonus = 12
 
 // markRelevant scores the rows and sets Relevant in the best few. A variable scores high if its name relates to the
@@ -207,8 +211,8 @@ func markRelevant(rows []StateRow, f *Failure) {
 			score++
 		}
 
-		// Ignore the server's own ID (usually called me) and channels that are empty on all servers. votedFor must not
-		// be mistaken for the ID when every server voted for itself.
+		// Ignore the variable with the server's own ID (usually rf.me), and channels that are empty on all servers. If
+		// every server voted for itself, votedFor looks like the ID, so check the name too.
 		me := areServerIDs(row.Values) && !strings.Contains(strings.ToLower(row.Field), "vote")
 		isEmptyChannel := !differs(row.Values) && strings.HasPrefix(slices.Max(row.Values), "holds 0")
 		if me || isEmptyChannel {

@@ -2,8 +2,8 @@ package check
 
 import "math/bits"
 
-// causality detects commits without a majority. It computes an upper bound on each server's knowledge about the copies
-// of each uncommitted command.
+// The type causality detects commits without a majority. For each uncommitted command, it tracks how many copies of the
+// command each server can at most know of.
 //
 // It does not decode messages, but assumes that each message carries everything that its sender knows. For example,
 // Start(x) is called on S0. After any message from S0 to S1, S1 may have x, and may know of two copies. S0 can know of
@@ -17,8 +17,8 @@ type causality struct {
 	groupSize int              // number of servers in this Raft group
 	cmds      []trackedCommand // oldest first
 
-	// messages maps a message ID to the sender's knowledge when it sent the message. The first element is the value of
-	// base at that time. The others are reached[sender] for each command that was in cmds.
+	// messages maps a message ID to the sender's knowledge when it sent the message. Element 0 is the value that the
+	// field `base` had then. Element i+1 is the value that cmds[i].reached[sender] had then.
 	messages map[uint64][]uint64
 	// base is the number of commands that were removed from the front of cmds.
 	base uint64
@@ -27,8 +27,9 @@ type causality struct {
 	commitBound uint64
 	// gaveUp means that maxMessages was exceeded, so commitBound is no longer reliable.
 	gaveUp bool
-	// followerBounds is the highest index that each follower may have committed before its leader did. For example, a
-	// follower in a cluster of three knows of a majority as soon as it receives an entry: the leader and itself.
+	// followerBounds maps each follower to the highest index that it may have committed before its leader did. For
+	// example, a follower in a cluster of three knows of a majority as soon as it receives an entry: the leader and
+	// itself.
 	followerBounds map[follower]uint64
 }
 
@@ -41,7 +42,7 @@ type follower struct {
 // A trackedCommand is a command that was passed to Start.
 type trackedCommand struct {
 	cmd string
-	// reached[s] is the set of servers that may have the command as far as server s can know, as a bit mask.
+	// reached[s] is a bit mask of servers. Bit i is set if server s could have learned that server i has the command.
 	reached   []uint64
 	results   []startResult // one for each call of Start that accepted the command
 	committed bool
@@ -53,14 +54,14 @@ type startResult struct {
 	term, index uint64
 }
 
-// maxTracked limits the number of tracked commands. Above it, the oldest is dropped.
+// maxTracked limits the number of tracked commands. At the limit, a new command replaces the oldest.
 const maxTracked = 64
 
 // maxMessages limits the number of messages that are kept.
 const maxMessages = 1 << 16
 
-// start begins to track a command that was passed to Start on a server. outstanding is true if an entry from an
-// earlier Start of the same command may still be applied.
+// start begins to track a command that was passed to Start on the server with the ID `at`. The flag `outstanding` is
+// true if an entry from an earlier Start of the same command may still be applied.
 func (x *causality) start(cmd string, at int, outstanding bool) {
 	for i := range x.cmds {
 		if t := &x.cmds[i]; t.cmd == cmd {
@@ -119,7 +120,8 @@ func (x *causality) send(from int, id uint64) {
 	x.messages[id] = knowledge
 }
 
-// receive adds the knowledge in a message to the receiver's knowledge. It reports whether the message carried any.
+// receive adds the sender's knowledge in a message to the knowledge of the receiving server. It reports whether the
+// message carried any knowledge.
 func (x *causality) receive(at int, id uint64) bool {
 	knowledge := x.messages[id]
 	if knowledge == nil {
@@ -141,8 +143,8 @@ func (x *causality) addStartResult(cmd string, p startResult) {
 	for i := range x.cmds {
 		if x.cmds[i].cmd == cmd {
 			x.cmds[i].results = append(x.cmds[i].results, p)
-			// Start may return late, when the servers are already in a newer term. Assume that they gained their
-			// current knowledge during the entry's term.
+			// Start may return late, when the servers are already in a newer term. To avoid a false positive, assume
+			// that the servers learned of all copies while they were still in the entry's term.
 			for at := range x.n {
 				x.updateBoundsForEntry(&x.cmds[i], p, at, p.term)
 			}
@@ -171,8 +173,9 @@ func (x *causality) updateBounds(at int, term uint64) {
 	}
 }
 
-// updateBoundsForEntry raises a bound to the entry p if a server in the given term may commit it. The server must know
-// of copies on a majority, or on all servers if the entry is from an earlier term.
+// updateBoundsForEntry checks whether the server `at`, which is in the given term, may commit the entry at p.index. If
+// so, it raises commitBound or the server's element of followerBounds to that index. The server must know of copies on
+// a majority, or on all servers if the entry is from an earlier term.
 func (x *causality) updateBoundsForEntry(t *trackedCommand, p startResult, at int, term uint64) {
 	copies := bits.OnesCount64(t.reached[at])
 	safe := copies > x.groupSize/2 && p.term >= term
@@ -185,11 +188,14 @@ func (x *causality) updateBoundsForEntry(t *trackedCommand, p startResult, at in
 	}
 }
 
-// maxCommitIndex returns the highest index that a server can know to be committed.
+// maxCommitIndex returns the highest index that the server `at` can know to be committed.
 //
-// A commit in followerBounds counts for the server that made it. It also counts for every follower, because the
-// committing server may be their leader by now. For another leader, it counts only if the committing server led a
-// later term, and so could announce the commit.
+// That is at least commitBound. In addition, some follower F may have committed a higher index before its leader did.
+// The server can know of F's commit in three cases:
+//
+//   - The server is F.
+//   - The server is not a leader, so F may be its leader by now.
+//   - F led a later term, and so could announce the commit.
 func (x *causality) maxCommitIndex(at int, servers []server) uint64 {
 	last := x.commitBound
 	for f, index := range x.followerBounds {

@@ -8,7 +8,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A scenario feeds handwritten records to a Checker. At the start, server 0 leads term 1.
+// A scenario feeds handwritten simulator events to a Checker. At the start, server 0 leads term 1. An event that omits
+// Node or Peer refers to server 0.
 type scenario struct {
 	*Checker
 	id uint64
@@ -17,11 +18,12 @@ type scenario struct {
 func newScenario(servers int) *scenario {
 	s := &scenario{Checker: New(servers, Settings{}, nil)}
 	s.servers[0] = server{term: 1, leader: true, observed: true}
-	s.hidden.anySave = true
+	s.hidden.anySave = true // the commit rule is checked only for programs that save their state
 	return s
 }
 
-// callStart calls Start on server 0. The returned function makes that call return the given index.
+// callStart begins a call of Start on server 0, and returns a function that completes the call. For example,
+// s.callStart("x")(1) is a call of Start("x") that returns index 1.
 func (s *scenario) callStart(cmd string) func(index uint64) {
 	s.id++
 	id := s.id
@@ -127,8 +129,8 @@ func TestSameCommandNeedsMajorityAgain(t *testing.T) {
 	}
 }
 
-// All four servers may have the entry, but the leader received only one reply. The message must describe the leader's
-// knowledge, and must not claim that only two copies exist.
+// All four servers may have the entry, but the leader received only one reply. The text of the violation must say that
+// the leader knows of two copies, and not that only two copies exist.
 func TestMessageSaysWhatTheServerKnows(t *testing.T) {
 	s := newScenario(4)
 	s.callStart("x")(1)
@@ -138,6 +140,7 @@ func TestMessageSaysWhatTheServerKnows(t *testing.T) {
 		s.Watch(&sim.Record{Kind: sim.RecSend, Peer: peer, ID: s.id})
 		s.Watch(&sim.Record{Kind: sim.RecReceive, Node: peer, ID: s.id})
 	}
+
 	s.apply("x", 1)
 	if v := s.Violation(); v == nil || !strings.HasSuffix(v.Message.En, "it can know of at most 2 of 4 servers that have it") {
 		t.Errorf("the violation is %+v", v)

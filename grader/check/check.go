@@ -13,6 +13,10 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
+// This file contains the Checker, which receives each event of the simulator as a sim.Record. A step is a server's
+// handling of one event. An incarnation lasts from a server's boot to its next crash. The service is the state
+// machine that reads the server's applyCh.
+
 // Settings configure a Checker. Zero values mean the default.
 type Settings struct {
 	// TicksPerSecond limits how often a server's timers fire. A server above the limit is polling with sleeps that are
@@ -23,14 +27,15 @@ type Settings struct {
 	// Strict ends the run as soon as a server breaks a rule of Raft, for example by leading without enough votes. By
 	// default the run continues, because the consequences make a clearer report.
 	Strict bool
-	// Pause is an upper bound on the short pauses that the simulation inserts between a server's statements. For
-	// example, a correct server saves a new term within this time after setting it. Default: 50 ms.
+	// Pause is an upper bound on the short delays that the simulation inserts between a server's statements. For
+	// example, the checks assume that a correct server saves a new term within this time after setting it. Default: 50
+	// ms.
 	Pause sim.Time
 	// LeaderTerm decodes an RPC request and returns its term, or 0 if the term is unknown. ok reports whether only the
 	// leader of that term may send the request: true for AppendEntries, false for RequestVote. LeaderTerm is nil if
 	// messages cannot be decoded.
 	LeaderTerm func(method string, body []byte) (term uint64, ok bool)
-	// NoUsurper reports a broken rule when a second server acts as leader in a term.
+	// NoUsurper makes it a violation if a server sends a leader's RPC in a term that another server leads.
 	NoUsurper bool
 	// AllowRollback makes it a harmless violation to deliver a snapshot that is older than the service's state. The
 	// server must then apply the entries after the snapshot again, in order. AllowRollback has no effect if Harmless
@@ -59,7 +64,7 @@ type Checker struct {
 	starts        map[string]*commandHistory // by encoded command
 	assigned      map[logPosition]string     // the command for which Start returned this term and index
 	pendingStarts map[uint64]pendingStart    // by request ID
-	placeholder   []byte                     // the command that isPlaceholder accepts as the program's no-op
+	placeholder   []byte                     // the command that this program uses for no-op entries, or nil
 	lastAssigned  uint64                     // highest index that Start has returned
 
 	busy         []*Violation // busy loops so far, which count only if the test reports them
@@ -68,7 +73,7 @@ type Checker struct {
 	votes        voteTracker
 	first        *Violation    // the violation that ends the run, or nil
 	hidden       hiddenEntries // turns checkCommit off if leaders may append entries without a Start
-	brokenRule   *Violation    // the first violation passed to breakRule, or nil
+	brokenRule   *Violation    // the first violation that waits for its consequences to show, or nil
 	onFirst      func(*Violation)
 }
 
@@ -109,7 +114,7 @@ type server struct {
 
 	term             uint64
 	leader           bool
-	observed         bool     // term and leader are known for this incarnation
+	observed         bool     // GetState has reported the term and role since the last boot
 	highestTerm      uint64   // highest term that the server reported in this incarnation
 	termSince        sim.Time // when the server reached its term
 	mustRestore      uint64   // highest term that the server revealed to others, and so must restore after a crash
@@ -118,7 +123,7 @@ type server struct {
 	applied          uint64   // last index in the service's state, from an entry or a snapshot
 	lastAppliedEntry uint64   // last index applied in this incarnation, not counting snapshots
 	snapshotIndex    uint64   // last index covered by the saved snapshot
-	wrappedIndex     uint64   // replaces snapshotIndex if Raft wraps the service's snapshot in other data
+	wrappedIndex     uint64   // used instead of snapshotIndex if Raft adds its own data to the service's snapshot
 	applyPaused      bool     // the test keeps the service from reading applyCh
 	longPauses       bool     // the test may pause goroutines for longer than Settings.Pause
 	ticks            int      // timer events since tickStart
@@ -153,8 +158,8 @@ func New(n int, set Settings, onFirst func(*Violation)) *Checker {
 	return c
 }
 
-// newChecker returns a Checker for one group with size servers. The servers keep their cluster-wide IDs, which range
-// from 0 to n-1.
+// newChecker returns a Checker for one Raft group of the given size. The servers keep their cluster-wide IDs, which
+// range from 0 to n-1.
 func newChecker(n, size int, set Settings, onFirst func(*Violation)) *Checker {
 	return &Checker{
 		n:             n,
@@ -190,8 +195,9 @@ func (c *Checker) Report(v *Violation) {
 // fault.
 func (c *Checker) Withdraw() { c.first = nil }
 
-// BrokenRule returns the earliest violation that was deferred to wait for its consequences, such as becoming leader
-// without enough votes. It returns nil if there is none, or if another violation was reported.
+// BrokenRule returns the earliest violation of a rule of Raft that did not end the run, such as becoming leader
+// without enough votes. The run continues after such a violation so that its consequences can show. BrokenRule returns
+// nil if no rule was broken, or if another violation was reported.
 func (c *Checker) BrokenRule() *Violation {
 	if c.first != nil {
 		return nil
@@ -261,8 +267,9 @@ func (c *Checker) SnapshotIndex(n int) uint64 {
 // Committed().
 func (c *Checker) Digest(index uint64) wire.Digest { return c.log[index-1].digest }
 
-// Watch checks a record.
+// Watch implements sim.Watcher. It checks one event of the simulator.
 func (c *Checker) Watch(r *sim.Record) {
+	// For a busy loop, r.Name is the RPC method that the loop calls, if any.
 	if r.Kind == sim.RecBusy && r.Name != "" {
 		c.reportPolling(r)
 		return
@@ -310,7 +317,7 @@ func (c *Checker) Watch(r *sim.Record) {
 			snapshotIndex: s.snapshotIndex,
 			wrappedIndex:  s.wrappedIndex,
 			applied:       s.snapshotIndex,
-			restarted:     r.ID > 1,
+			restarted:     r.ID > 1, // r.ID counts the server's boots
 		}
 		c.votes.boot(r.Node)
 		c.hidden.boot(r.Node)
@@ -318,6 +325,7 @@ func (c *Checker) Watch(r *sim.Record) {
 		before := s.snapshotIndex
 		s.snapshotIndex = 0
 		s.wrappedIndex = 0
+		// r.More is the saved snapshot. In the Raft lab, a snapshot is a digest of the applied commands.
 		if d, err := wire.ParseDigest(r.More); err == nil {
 			s.snapshotIndex = d.Index
 		} else if d, ok := wire.FindDigest(r.More); ok && c.toleratesHarmless() {
@@ -339,6 +347,7 @@ func (c *Checker) Watch(r *sim.Record) {
 		if c.sameGroupOrClient(r.Node, r.Peer) {
 			c.causal.send(r.Node, r.ID)
 			c.votes.send(r.Node, r.Peer, r.ID)
+			// In a RecSend, the field Term holds the kind of message.
 			if r.Peer < c.n && sim.MsgKind(r.Term) == sim.MsgCall {
 				q := sentCall{id: r.ID, method: r.Name, body: r.Data}
 				c.votes.call(r.Node, q)
@@ -403,7 +412,8 @@ func (c *Checker) checkTickRate(r *sim.Record, s *server) {
 }
 
 // checkCallRate counts an RPC, and reports a server that sends too many within a second. This violation always ends
-// the run, because the servers' fuel does not limit the simulator's own work for a flood of messages.
+// the run. Otherwise a flood of messages could keep the simulator busy, because only the servers' own computation is
+// limited.
 func (c *Checker) checkCallRate(r *sim.Record, s *server) {
 	if r.T-s.callStart >= sim.Second {
 		s.callStart = r.T
@@ -429,11 +439,13 @@ func (c *Checker) checkCallRate(r *sim.Record, s *server) {
 	}
 }
 
-// checkSecondLeader detects a leader's RPC, such as AppendEntries, whose term has a different server as its leader.
+// checkSecondLeader detects a server that sends a leader's RPC, such as AppendEntries, in a term that another server
+// leads.
 func (c *Checker) checkSecondLeader(r *sim.Record, s *server) {
-	// GetState answers only at the end of a step, so s.leader may be stale: an old leader may have adopted a newer
-	// term during this step. Labs without NoUsurper ignore this case, so that replaying their saved failures still
-	// reports the same RPC.
+	// A leader's RPCs normally need no check. But GetState answers only at the end of a step, so s.leader may be
+	// stale: an old leader may have adopted a newer term during this step. So its RPCs are checked if a newer term
+	// exists. Labs that don't set NoUsurper skip this, so that their saved failures still report the same RPC when
+	// they are replayed.
 	mayBeDeposed := c.settings.NoUsurper && s.term < c.maxTerm
 	if (s.leader && !mayBeDeposed) || c.secondLeader != nil || c.settings.LeaderTerm == nil {
 		return
@@ -479,9 +491,9 @@ func (c *Checker) checkStatus(r *sim.Record, s *server) {
 	if !s.observed || st.Term != s.term {
 		s.termSince = r.T
 	}
-	// GetState may briefly report a lower term, such as 0 when it gives up waiting. If it reports 11, 0 and 11, the
-	// server is still in the election of term 11, and its earlier vote requests still count. So only a term above
-	// highestTerm is new.
+	// A student's GetState may briefly report a lower term, such as 0 when it gives up waiting. If it reports the
+	// terms 11, 0 and 11, the server is still in the election of term 11, and its earlier vote requests still count.
+	// So only a term above highestTerm begins a new election.
 	c.votes.observe(r.Node, s.observed && st.Term > s.highestTerm)
 	s.highestTerm = max(s.highestTerm, st.Term)
 
@@ -593,8 +605,8 @@ func (c *Checker) checkStartResult(r *sim.Record, s *server) {
 	}
 	c.maxTerm = max(c.maxTerm, r.Term)
 
-	// If GetState also claims leadership of this term, there really are two leaders, which recordLeader reports.
-	// Otherwise, only the result of Start is wrong.
+	// Check whether Start claimed a term that another server leads. If GetState makes the same claim, there really are
+	// two leaders, which recordLeader reports below. Otherwise, only the result of Start is wrong.
 	if l, ok := c.leaders[r.Term]; ok && l != r.Node && !(s.leader && s.term == r.Term) {
 		v := c.violate(r, StartContract, l, i18n.Sprintf(
 			"Start(%s) on server %d returned isLeader = true for term %d, but the leader of that term is server %d",
@@ -741,12 +753,13 @@ func (c *Checker) checkApply(r *sim.Record, s *server) {
 func (c *Checker) updateCommitBound(n int) { c.causal.updateBounds(n, c.servers[n].term) }
 
 // checkCommit checks the commit rule of §5.4.2 for an entry that is applied for the first time. Some leader must have
-// replicated this entry, or a later one, to a majority during the term in which that entry was created. A follower may
-// learn of this majority before the leader does.
+// replicated an entry of its own term to a majority, at this index or a later one. A follower may learn of that
+// majority before the leader does.
 func (c *Checker) checkCommit(r *sim.Record, cmdText string) {
 	bound := c.causal.maxCommitIndex(r.Node, c.servers)
 	if len(c.pendingStarts) > 0 {
-		// The indexes of the pending calls of Start are unknown. Assume that they are the next ones, and committed.
+		// The indexes of the pending calls of Start are unknown. To avoid a false positive, assume that the calls got
+		// the next free indexes, and that those are committed.
 		bound = max(bound, c.lastAssigned+uint64(len(c.pendingStarts)))
 	}
 	if r.Index <= bound || c.causal.gaveUp || c.hidden.mayExist() {
@@ -868,8 +881,8 @@ func (c *Checker) reportFault(r *sim.Record) {
 	c.Report(v)
 }
 
-// faultMessage describes the fault in r. reason is the first line of the fault's data. If hasCause is set, cause is
-// the explanation that causeOf found for that line.
+// faultMessage describes why a node's program ended. `reason` is the first line of r.Data. If hasCause is set, that
+// line is a known error code, and `cause` is its explanation.
 func faultMessage(r *sim.Record, node i18n.Text, reason string, cause i18n.Text, hasCause bool) i18n.Text {
 	switch r.Name {
 	case sim.FaultStack:

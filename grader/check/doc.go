@@ -31,7 +31,7 @@
 // TestSlowServersAreSafeInRandomScenarios looks for false positives, using correct servers with slow locks and equal
 // commands.
 //
-// The check of the commit rule in §5.4.2 of the Raft paper uses the same inference. No planted bug depends on this
-// check, so its violations count as harmless, and only mark a place for targeted fault injection. It is turned off if
-// a leader may have appended an entry that the Checker cannot see (hiddenentries.go).
+// The check of the commit rule in §5.4.2 of the Raft paper uses the same inference. The tests find all planted bugs
+// without this check. So its violations count as harmless, and only mark a point at which to inject a targeted fault.
+// The check is turned off if a leader may have appended an entry that the Checker cannot see (hiddenentries.go).
 package check

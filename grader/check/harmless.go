@@ -26,7 +26,8 @@ func (c *Checker) reportHarmless(r *sim.Record, p Property, message i18n.Text) *
 	return v
 }
 
-// reportPolling reports a loop that sends RPCs without a pause. The kit detects such a loop and slows it down.
+// reportPolling reports a loop that sends RPCs without a pause. The lab's support code inside the server detects such
+// a loop and slows it down.
 func (c *Checker) reportPolling(r *sim.Record) {
 	v := c.reportHarmless(r, RPCBudget, i18n.Sprintf(
 		"%v calls %s again and again without a pause, so grade slowed these calls down",
@@ -54,9 +55,8 @@ func (c *Checker) checkFlags(r *sim.Record) {
 	}
 }
 
-// tolerateResumedTerm handles a server that restarts and resumes leading a term that it won before the crash. If that
-// is the case and the settings allow it, the method reports a harmless violation and returns true. The server then
-// needs no new votes.
+// tolerateResumedTerm checks whether a restarted server resumes leading a term that it won before its crash. If so,
+// and if harmless violations are tolerated, it reports one and returns true. The server then needs no new votes.
 func (c *Checker) tolerateResumedTerm(r *sim.Record, s *server) bool {
 	if !c.toleratesHarmless() || s.term == 0 || s.term != s.ledBefore {
 		return false
@@ -70,9 +70,9 @@ func (c *Checker) tolerateResumedTerm(r *sim.Record, s *server) bool {
 	return true
 }
 
-// tolerateEmptyEntry handles an applied command that was never passed to Start. If it is acceptable as a new leader's
-// no-op entry (§8), the method reports a harmless violation and returns true. It is not acceptable at an index that
-// Start returned in the latest term, because then a real command was lost.
+// tolerateEmptyEntry handles an applied command that was never passed to Start. If the command can be a new leader's
+// no-op entry (§8), the method reports a harmless violation and returns true. It returns false if Start assigned the
+// same index in the latest term, because then a real command was lost.
 func (c *Checker) tolerateEmptyEntry(r *sim.Record) bool {
 	_, promised := c.assigned[logPosition{c.maxTerm, r.Index}]
 	if !c.toleratesHarmless() || promised || !c.isPlaceholder(r.Data) {
@@ -87,9 +87,9 @@ func (c *Checker) tolerateEmptyEntry(r *sim.Record) bool {
 	return true
 }
 
-// isPlaceholder reports whether a service could recognize command as a no-op and skip it. That is true for nil, for a
-// type that tests never propose, and for one fixed value, such as "no-op". The first ordinary value passed to
-// isPlaceholder becomes that fixed value.
+// isPlaceholder reports whether a service could recognize a command as a no-op and skip it. That is true for nil, and
+// for any type that tests never pass to Start. A program may also use one fixed int or string, such as "no-op".
+// isPlaceholder accepts the first such value that it sees, and rejects all others.
 func (c *Checker) isPlaceholder(command []byte) bool {
 	if _, err := wire.ParseCommand(command); err != nil {
 		return true
@@ -100,8 +100,8 @@ func (c *Checker) isPlaceholder(command []byte) bool {
 	return bytes.Equal(c.placeholder, command)
 }
 
-// truncate limits the length of a text from a student's program. Every passing run stores its advice, so the messages
-// must stay small.
+// truncate limits the length of a text from a student's program. The text becomes part of a harmless violation, which
+// the results may store for every passing run.
 func truncate(text string) string {
 	const most = 80
 	if len(text) <= most {

@@ -10,8 +10,9 @@ import (
 // hiddenEntries detects leaders that append log entries without a call of Start.
 //
 // Some implementations begin each term with a no-op entry, and hide it from the service. Committing that entry also
-// commits the entries of earlier terms, which checkCommit would mistake for a violation. A hidden entry shows only as
-// an unexplained save: a change of a leader's saved state that neither a Start nor a snapshot accounts for.
+// commits the entries of earlier terms. Checker.checkCommit would mistake that for a violation of the commit rule
+// (§5.4.2). The only sign of a hidden entry is an "unexplained save": the leader's saved state changes without a call
+// of Start or a new snapshot.
 type hiddenEntries struct {
 	servers []saveHistory
 	found   bool // there is evidence of a hidden entry
@@ -21,23 +22,24 @@ type hiddenEntries struct {
 // A saveHistory matches one server's saves with its calls of Start.
 type saveHistory struct {
 	state             []byte // the most recently saved state
-	unsavedStarts     int    // calls of Start that no save was matched with yet
-	unexplainedInStep bool   // there was an unexplained save in the current step
+	unsavedStarts     int    // number of Start calls whose entries are not saved yet
+	unexplainedInStep bool   // in the current step, the saved state changed without a Start or a snapshot
 
 	lastCall             *sentCall // the server's latest RPC request, or nil
-	unexplainedSinceCall bool      // there was an unexplained save since lastCall
+	unexplainedSinceCall bool      // since that request, the saved state changed without a Start or a snapshot
 }
 
-// mayExist reports whether a leader may have appended a hidden entry. If the program does not persist its state yet,
-// that cannot be ruled out.
+// mayExist reports whether a leader may have appended an entry without a call of Start. Such entries show only in the
+// saved state, so the result is also true for a program that never saves.
 func (o *hiddenEntries) mayExist() bool { return o.found || !o.anySave }
 
 // boot resets the history of server n, except for its saved state.
 func (o *hiddenEntries) boot(n int) { o.servers[n] = saveHistory{state: o.servers[n].state} }
 
-// beginStep is called when a server receives an event. leads is true if the server was leader at the end of its
-// previous step. Only then does an unexplained save in that step count, because a leader that stepped down had a new
-// term to save.
+// beginStep is called when a server receives an event, and evaluates the server's previous step. If the saved state
+// changed in that step without a Start or a snapshot, the server may have appended a hidden entry. That counts only if
+// the server ended the step as leader (the parameter `leads`), because a leader that stepped down had a new term to
+// save.
 func (o *hiddenEntries) beginStep(r *sim.Record, leads bool) {
 	s := &o.servers[r.Node]
 	o.found = o.found || (s.unexplainedInStep && leads)
@@ -66,8 +68,9 @@ func (o *hiddenEntries) call(n int, q sentCall, termOf func(sentCall) uint64) {
 	s.unexplainedSinceCall = false
 }
 
-// save records a save, and decides whether it is unexplained. snapshot is true if the save contains a new snapshot,
-// which explains the change because it shortens the log.
+// save records that a server saved its state. It marks the save as unexplained if the state changed, and neither a
+// call of Start nor a new snapshot accounts for the change. The parameter `snapshot` is true if the save contains a
+// new snapshot.
 func (o *hiddenEntries) save(r *sim.Record, snapshot bool) {
 	s := &o.servers[r.Node]
 	switch {

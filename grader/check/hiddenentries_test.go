@@ -6,7 +6,10 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// If a leader saves a longer log without a call of Start, it must have appended a hidden entry.
+// If a leader saves a longer log without a call of Start, it must have appended a hidden entry, such as a no-op.
+//
+// The boolean argument of beginStep tells whether the server is leader. That of the method save tells whether there is
+// a new snapshot.
 func TestOwnEntriesAreNoticed(t *testing.T) {
 	for _, c := range []struct {
 		name string
@@ -66,7 +69,7 @@ func TestOwnEntriesShowBetweenCalls(t *testing.T) {
 		{"the calls can't be read", 0, 0, true},
 	} {
 		o := &hiddenEntries{servers: make([]saveHistory, 1)}
-		termOf := func(q sentCall) uint64 { return q.id }
+		termOf := func(q sentCall) uint64 { return q.id } // in this test, a request's ID doubles as its term
 		o.call(0, sentCall{id: c.before}, termOf)
 		o.save(&sim.Record{Data: []byte("more")}, false)
 		o.call(0, sentCall{id: c.after}, termOf)

@@ -151,8 +151,8 @@ func (v *Violation) Error() string {
 	return fmt.Sprintf("%s: %s", v.Property, v.Message)
 }
 
-// NodeName returns the name of node n in reports, such as "server 1" or "client 0". Clients are
-// the nodes after the servers. servers may be 0 if the cluster has no clients.
+// NodeName returns the name of node n in reports, such as "server 1" or "client 0". Clients are numbered after the
+// servers. The number of servers may be given as 0 if the cluster has no clients.
 func NodeName(n, servers int) i18n.Text {
 	if servers > 0 && n >= servers {
 		return i18n.Sprintf("client %d", "客户端 %d", n-servers)

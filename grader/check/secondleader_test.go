@@ -11,9 +11,9 @@ import (
 func TestOldLeaderSendsInNewTerm(t *testing.T) {
 	for _, x := range []struct {
 		name      string
-		noUsurper bool
+		noUsurper bool // whether the check for a second leader is on
 		term      byte // the term in server 0's request
-		want      bool
+		want      bool // whether a violation is expected
 	}{
 		{"in the new term", true, 2, true},
 		{"in its own term", true, 1, false},

@@ -3,22 +3,23 @@ package check
 // A voteTracker computes an upper bound on the votes of a candidate. A vote needs a round trip: the voter receives a
 // message that the candidate sent in its current term, and the candidate then receives a later message from the voter.
 //
-// The tracker learns about new terms from GetState, whose answers can be late. Suppose that GetState answers 7, 8 and
-// 9. Term 9 may have begun before the answer 8 arrived. It cannot have begun before the answer 7, because calls of
-// GetState don't overlap. So an RPC between the answers 7 and 8 counts for term 9, unless its request contains an
-// earlier term.
+// The tracker learns about new terms from GetState, whose answers can be late. Suppose that GetState returns the terms
+// 7, 8 and 9. Term 9 may have begun before GetState returned 8. It cannot have begun before GetState returned 7,
+// because the calls don't overlap. So an RPC that was sent between the answers 7 and 8 counts for term 9, unless the
+// request itself contains an earlier term.
 //
 // Message IDs increase over time, so the tracker uses them as timestamps.
 type voteTracker struct {
 	n      int    // number of servers
 	lastID uint64 // ID of the latest message between servers
 
-	// received[a][b] is the ID of the latest message from b that a received.
+	// received[i][j] is the ID of the latest message that server i received from server j.
 	received [][]uint64
-	// acked[a][b] is the ID of the latest message from a to b that completed a round trip: b received it, and a then
-	// received a later message from b.
+	// acked[i][j] is the ID of the latest message from server i to server j that completed a round trip: j received
+	// it, and i then received a later message from j.
 	acked [][]uint64
-	// implicitAcks[id] is the value of received[sender][receiver] at the time when message id was sent.
+	// implicitAcks is indexed by message ID. Each message implicitly acknowledges the latest message that its sender
+	// had received from its receiver. The element is the ID of that acknowledged message.
 	implicitAcks []uint64
 
 	servers []campaign
@@ -26,7 +27,7 @@ type voteTracker struct {
 
 // A campaign tracks which of a server's messages may belong to its current term.
 type campaign struct {
-	lastChange       uint64 // voteTracker.lastID when the server last reported a new term or role
+	lastChange       uint64 // ID of the cluster's latest message when this server last reported a new term or role
 	changeBeforeStep uint64 // the value of lastChange when the server's current step began
 
 	// termStart is a message ID. All messages after it may belong to the current term.
@@ -105,7 +106,7 @@ func (v *voteTracker) observe(at int, newTerm bool) {
 }
 
 // maxVotes returns the highest number of votes that a candidate can have in its current term, including its own vote.
-// older reports whether an RPC is known to belong to an earlier term.
+// The function `older` reports whether an RPC is known to belong to an earlier term.
 func (v *voteTracker) maxVotes(candidate int, older func(sentCall) bool) int {
 	s := &v.servers[candidate]
 	since := s.termStart

@@ -70,8 +70,8 @@ type server struct {
 	oneWay bool
 
 	service       Service // nil if Options.Service is nil
-	snapshotEvery uint64  // take a snapshot at each multiple of this index; 0 means never
-	compacted     bool    // the service took a snapshot whose effects are not yet translated
+	snapshotEvery uint64  // take a snapshot at each log index that is a multiple of this number; 0 means never
+	compacted     bool    // the service just took a snapshot, so the Raft core has more output
 
 	lastCall     uint64 // ID of the last RPC that this server sent
 	lastReadID   uint64
@@ -158,8 +158,8 @@ func (s *server) boot(now time.Duration, b *sim.BootInfo) error {
 	return nil
 }
 
-// handleRequest executes a request. It returns the extended fx and the answer. The answer is nil for an accepted read,
-// which translateEffects answers once the core completes it.
+// handleRequest executes a request of the test, such as "start". It returns the extended fx and the answer. The answer
+// is nil for a read that the Raft core accepted. translateEffects answers that read later, when the core completes it.
 func (s *server) handleRequest(now time.Duration, r *sim.Request, fx []sim.Effect) ([]sim.Effect, *sim.Effect) {
 	answer := &sim.Effect{Kind: sim.Respond, ID: r.ID}
 	var err error
@@ -221,8 +221,8 @@ func parseMembers(text string) (voters, learners []raft.ID, err error) {
 	return voters, learners, nil
 }
 
-// translateEffects converts the core's pending output into effects, with disk writes first. respond, if not nil, is
-// the answer to a request, and is added after the disk writes.
+// translateEffects converts the Raft core's pending output into the simulator's effects, with disk writes first. The
+// parameter `respond` is the answer to a request, or nil. It is added after the disk writes.
 func (s *server) translateEffects(fx []sim.Effect, respond *sim.Effect) []sim.Effect {
 	for {
 		out := s.core.Effects()
@@ -259,8 +259,8 @@ func (s *server) translateEffects(fx []sim.Effect, respond *sim.Effect) []sim.Ef
 	}
 }
 
-// persist adds the disk write for out. It appends to the write-ahead log, or replaces the whole saved state if there
-// is a new snapshot.
+// persist adds the disk write that the Raft core's output requires. The write appends to the write-ahead log, or
+// replaces the whole saved state if there is a new snapshot.
 func (s *server) persist(fx []sim.Effect, out *raft.Effects) []sim.Effect {
 	if !out.Durable() {
 		return fx
@@ -367,7 +367,8 @@ func (s *server) apply(fx []sim.Effect, e sim.Effect) []sim.Effect {
 	return append(fx, e)
 }
 
-// reserveArena returns the arena, after replacing it with a new buffer if it lacks room for a typical message.
+// reserveArena returns s.arena, the buffer for encoded data. It first starts a new buffer if the current one lacks
+// room for a typical message.
 func (s *server) reserveArena() []byte {
 	const usual, size = 128, 16 << 10
 	if cap(s.arena)-len(s.arena) < usual {
@@ -376,8 +377,8 @@ func (s *server) reserveArena() []byte {
 	return s.arena
 }
 
-// sliceArena returns the bytes of the arena that start at the offset from. The offset stays valid even if append moved
-// the arena to a larger array.
+// sliceArena returns the bytes of s.arena from the given offset to its end. Callers remember an offset and not a
+// slice, because append may move the buffer.
 func (s *server) sliceArena(from int) []byte {
 	return s.arena[from:len(s.arena):len(s.arena)]
 }

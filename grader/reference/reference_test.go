@@ -50,7 +50,8 @@ func waitForLeader(t *testing.T, c *sim.Cluster) int {
 	return -1
 }
 
-// ask sends a request and returns its answer, which must be immediate.
+// ask sends the request op, with the arguments index and data, to server n. It returns the answer, which must be
+// immediate. The answer's Flag is true if the request succeeded.
 func ask(t *testing.T, c *sim.Cluster, n int, op string, index uint64, data string) sim.Effect {
 	t.Helper()
 	var got *sim.Effect
@@ -183,6 +184,7 @@ func TestServiceTakesSnapshots(t *testing.T) {
 
 func TestReadsTransfersAndMembershipChanges(t *testing.T) {
 	o := reference.Options{OneWay: true}
+	// Raft IDs start at 1, so servers 0 to 2 are the voters, and server 3 is not a member yet.
 	o.Config.Members.Voters = append(o.Config.Members.Voters, 1, 2, 3)
 	c, _, _ := newCluster(t, sim.Config{Servers: 4, Seed: 8}, o)
 	l := waitForLeader(t, c)
@@ -196,6 +198,7 @@ func TestReadsTransfersAndMembershipChanges(t *testing.T) {
 		t.Errorf("read: %+v", read)
 	}
 
+	// A "members" request lists the voters, optionally followed by a semicolon and the learners.
 	if r := ask(t, c, l, "members", 0, "0,1,2,x"); r.Flag {
 		t.Error("members took a name that is no number")
 	}

@@ -55,8 +55,8 @@ func (r *runner) callAssertion(m method, a call) (starlark.Value, error) {
 // isAdviceOnly reports whether the running thread executes an assertion whose failure is only advice.
 func (r *runner) isAdviceOnly() bool { return r.running != nil && r.running.adviceOnly }
 
-// advise stores v as advice. It ignores v if there is already advice for the same property, if a long pause may have
-// caused v, or if the run already failed.
+// advise stores v as advice, which costs no points. It ignores v if there is already advice for the same property, if
+// the test may have caused v by pausing goroutines, or if the run already failed.
 func (r *runner) advise(v *check.Violation) {
 	known := slices.ContainsFunc(r.outcome.Harmless, func(o *check.Violation) bool { return o.Property == v.Property })
 	if !known && !r.pauses.mayCause(v) && r.checker.Violation() == nil {
@@ -65,8 +65,8 @@ func (r *runner) advise(v *check.Violation) {
 	}
 }
 
-// hasRelaxedLimits reports whether exceeding MIT's limits for time and log size is only advice. This applies to tests
-// that do not mirror an MIT test.
+// hasRelaxedLimits reports whether the test may exceed MIT's limits for time and log size without failing. The student
+// then gets only advice. The limits are never relaxed in a test that mirrors an MIT test, or in a scenario file.
 func (r *runner) hasRelaxedLimits() bool {
 	return r.test.OnlyHarm && r.test.CourseTest == "" && r.test.Scenario == nil
 }
@@ -81,8 +81,8 @@ type deadline struct {
 // unset marks a duration argument that the test omitted.
 const unset duration = -1
 
-// chooseDeadline returns the time limits for a call. within is the limit that the test passed, or unset. courseLimit
-// is the limit that MIT's tests use.
+// chooseDeadline returns the time limits for a call of a cluster method. `within` is the limit that the test passed,
+// or the constant `unset`. courseLimit is the limit that MIT's tests use.
 func (r *runner) chooseDeadline(within duration, courseLimit sim.Time) deadline {
 	switch {
 	case within != unset:
@@ -93,9 +93,10 @@ func (r *runner) chooseDeadline(within duration, courseLimit sim.Time) deadline 
 	return deadline{soft: courseLimit, hard: courseLimit}
 }
 
-// enforceDeadline calls try, and reports a violation unless it succeeds within d. try must give up at the time until,
-// and report whether it succeeded. It may be called several times. missed returns the violation for a timeout after
-// the given duration.
+// enforceDeadline attempts an operation, and reports a violation unless it succeeds within d.
+//
+// The function `try` makes one attempt, gives up at the given virtual time, and reports whether it succeeded. It may
+// be called several times. The function `missed` returns the violation for a timeout after the given duration.
 func (r *runner) enforceDeadline(
 	d deadline, try func(until sim.Time) (bool, error), missed func(sim.Time) *check.Violation,
 ) error {
@@ -126,8 +127,8 @@ func (r *runner) enforceDeadlineUnpaused(
 	return r.violate(missed(d.hard))
 }
 
-// resumeServices undoes c.pause_apply on all servers, so that a server that only waits for its applyCh to be read does
-// not count as stuck.
+// resumeServices makes all services read applyCh again, undoing c.pause_apply. Otherwise a server that is merely
+// blocked on applyCh would count as stuck.
 func (r *runner) resumeServices() {
 	for n := range r.cluster.Servers() {
 		if r.checker.Unread(n) {

@@ -1,11 +1,12 @@
 package script
 
-// This file implements c.catch_up, which checks that lagging followers catch up without a new command.
+// This file implements the Starlark method c.catch_up, which checks that lagging followers catch up without a new
+// command.
 //
 // Some leaders repair a follower's log only when they get a new command. This "lazy repair" is a single mistake, and
-// only the test agreement/lossy_link should fail for it. But submitting a command right away would hide other bugs
-// that leave a follower stuck. So c.catch_up tolerates a lagging follower only after an experiment shows that the
-// program always repairs lazily.
+// only the test agreement/lossy_link should fail for it. c.catch_up could avoid failing by always submitting a
+// command, but that would hide other bugs that leave a follower stuck. So it tolerates a lagging follower only after
+// an experiment shows that the program always repairs lazily.
 
 import (
 	"fmt"
@@ -26,8 +27,9 @@ const catchUpTimeout = 20 * sim.Second
 // only on new commands. Exceeding it does not fail the test.
 const briefCatchUpWait = 500 * sim.Millisecond
 
-// mCatchUp waits until every reachable server applies all entries that the leader applied. To detect lazy repair, it
-// may commit commands and isolate a follower, so the log's length and the leader can change during the call.
+// mCatchUp waits until every reachable server applies all entries that the leader applied. If a follower stays behind,
+// mCatchUp may commit commands and isolate a follower to find out why. So the log's length and the leader can change
+// during the call.
 func (r *runner) mCatchUp(a call) (starlark.Value, error) {
 	within := duration(catchUpTimeout)
 	if err := a.unpack("within?", &within); err != nil {
@@ -42,7 +44,7 @@ func (r *runner) mCatchUp(a call) (starlark.Value, error) {
 type targetIndex func(leader int) uint64
 
 // requireCatchUp waits until every reachable server applies the target index. It reports a violation on timeout,
-// unless lazy repair is the only reason.
+// unless the program's only flaw is that it needs a new command to repair a follower's log.
 func (r *runner) requireCatchUp(within sim.Time, index targetIndex) error {
 	r.noteTimeLimit(forCatchUp, duration(within))
 	wait := r.catchUp
@@ -62,7 +64,8 @@ func (r *runner) requireCatchUp(within sim.Time, index targetIndex) error {
 	v.Time = r.cluster.Now()
 	v = r.findDeadlock(v)
 	if v.Property == check.Recovery {
-		// There is no deadlock. The lag is tolerated if a new command ends it and the program always repairs lazily.
+		// There is no deadlock. Tolerate the lag if the followers catch up after a new command, and an experiment
+		// confirms that the program always needs a new command for that.
 		repaired, err := r.commitNewCommand()
 		if err == nil && repaired && !r.lazyRepair {
 			r.lazyRepair, err = r.repairsLazily(leader)
@@ -84,7 +87,8 @@ func (r *runner) catchUp(within sim.Time, index targetIndex) (leader int, err er
 	return leader, err
 }
 
-// catchUpBriefly is like catchUp, but after briefCatchUpWait it waits only for a leader.
+// catchUpBriefly is like catchUp, but gives the followers only briefCatchUpWait to catch up. The full time limit
+// applies only to the election of a leader.
 func (r *runner) catchUpBriefly(within sim.Time, index targetIndex) (leader int, err error) {
 	end := r.cluster.Now() + within
 	leader, err = r.catchUp(min(briefCatchUpWait, within), index)
@@ -97,7 +101,8 @@ func (r *runner) catchUpBriefly(within sim.Time, index targetIndex) (leader int,
 
 // commitNewCommand gives the leader a new command, and reports whether all reachable servers apply it.
 func (r *runner) commitNewCommand() (bool, error) {
-	// The time makes the text unique. A scenario that repeats this run generates the same text.
+	// The command is the current virtual time. That makes it unique, and a scenario file that repeats this run
+	// generates the same command.
 	cmd, err := r.encodeCommand(starlark.String(fmt.Sprintf("%d:", r.cluster.Now()/sim.Microsecond)))
 	if err != nil {
 		return false, err
@@ -140,7 +145,7 @@ func (r *runner) repairsLazily(leader int) (bool, error) {
 		return false, err
 	}
 
-	// An RPC that was sent while the follower was isolated can take 7 s to fail.
+	// Wait for 8 s, because an RPC that was sent while the follower was isolated can take 7 s to fail.
 	leader, err = r.catchUp(8*sim.Second, r.checker.KnownCommitted)
 	if err != nil || leader < 0 || !slices.Contains(r.serversBehind(r.checker.KnownCommitted(leader)), follower) {
 		return false, err
@@ -176,7 +181,8 @@ func (r *runner) catchUpViolation(leader int, within sim.Time, target targetInde
 		Found: i18n.Sprintf("%v; %v", "%v；%v", r.describeApplied(), r.describeServers(r.reachable())),
 	}
 
-	// With lazy repair, the missed time limit is the one for the new command, so the message names that limit.
+	// A program that repairs logs only on new commands was given a new command, and missed the time limit for that
+	// command. So the message names commitTimeout instead.
 	if r.lazyRepair {
 		v.Message = i18n.Sprintf(
 			"server %d has not caught up, although it can reach server %d, the leader, which has applied index %d",

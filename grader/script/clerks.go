@@ -14,7 +14,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// clerkYear returns the first course year that the lab's adapter is written for, or 0 if the adapter sets no year.
+// clerkYear returns the course year of the lab's adapter, the code that connects the student's clerk to the simulator.
+// If the adapter serves several years, this is the first of them. The result is 0 if the adapter sets no year.
 func (r *runner) clerkYear() (int, error) {
 	features, err := r.askClerkFeatures()
 	newest := 0
@@ -33,8 +34,8 @@ func (r *runner) mNewClerk(a call) (starlark.Value, error) {
 		return nil, err
 	}
 
-	// The client first creates an idle clerk for each other client. This keeps IDs unique if the student's code
-	// numbers its clerks with a package variable, of which each client has a separate copy.
+	// The student's code may number its clerks with a package variable, of which each client has a separate copy. To
+	// keep these numbers unique, the client first skips Clients-1 of them by creating idle clerks.
 	return starlark.None, r.changeClerk(client, "new clerk", uint64(r.test.Clients-1), within)
 }
 

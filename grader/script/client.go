@@ -35,8 +35,8 @@ func (r *runner) describeExpectedAnswer(op string) i18n.Text {
 		"只要能联系到多数派，就应得到回答")
 }
 
-// invoke sends o to its client, waits for the result, stores it in o, and checks it. texts are the operation's
-// arguments. If within is 0, the time limit is clientTimeout.
+// invoke makes a client execute the operation o, with the given texts as arguments. It waits for the result, stores
+// the result in o, and checks it. `within` is the time limit, or 0 for clientTimeout.
 func (r *runner) invoke(o *history.Operation, within duration, texts ...string) error {
 	n, err := r.clientNode(o.Client)
 	if err != nil {
@@ -175,7 +175,7 @@ func (a *call) clientOptions() (client int, wait bool, within duration, err erro
 	return client, wait, within, nil
 }
 
-// executeInOrder waits until the client's earlier operations are complete, and then calls execute.
+// executeInOrder waits until the client's earlier operations are complete, and then calls the function `execute`.
 func (r *runner) executeInOrder(
 	client int, q *operationQueue, ready func() bool, within duration, execute func() (starlark.Value, error),
 ) (starlark.Value, error) {
@@ -233,7 +233,8 @@ func (r *runner) clientNode(i int) (node int, err error) {
 	return n, err
 }
 
-// readAnswer copies a client's answer into the operation.
+// readAnswer copies a client's answer into the operation. The answer is a list of texts: an error code such as "OK",
+// followed by the results.
 func readAnswer(o *history.Operation, e *sim.Effect) error {
 	results, err := wire.ParseTexts(e.Data)
 	if err != nil || len(results) == 0 {
@@ -319,7 +320,8 @@ func (r *runner) mTestAndSet(a call) (starlark.Value, error) {
 	case err != nil:
 		return nil, err
 	case !features["testandset"] && r.test.Scenario != nil:
-		// Random scenarios are generated without knowing which operations the clerks support.
+		// Skip the operation, because random scenarios are generated without knowing which operations the clerks
+		// support.
 		return starlark.None, nil
 	case !features["testandset"]:
 		return nil, errors.New("test_and_set: the lab's clerks have no such operation")
@@ -383,7 +385,8 @@ func (r *runner) mAcquire(a call) (starlark.Value, error) {
 
 	h := clientLock{o.Client, o.Key}
 	if r.test.Scenario != nil && r.heldLocks[h] {
-		// The client already holds the lock. This happens when shrinking a scenario removes the release.
+		// Skip the call, because the client already holds the lock. This happens if the call of c.release was removed
+		// to shorten the scenario.
 		return starlark.None, nil
 	}
 
@@ -408,7 +411,8 @@ func (r *runner) mRelease(a call) (starlark.Value, error) {
 
 	h := clientLock{o.Client, o.Key}
 	if r.test.Scenario != nil && !r.heldLocks[h] {
-		// The client does not hold the lock. This happens when shrinking a scenario removes the acquire.
+		// Skip the call, because the client does not hold the lock. This happens if the call of c.acquire was removed
+		// to shorten the scenario.
 		return starlark.None, nil
 	}
 	delete(r.heldLocks, h)

@@ -1,7 +1,8 @@
 package script
 
-// This file defines the cluster object that a Starlark test receives as its argument c. Each of its methods is
-// implemented by a method of runner with the prefix m: for example, mWaitUntil implements c.wait_until.
+// This file defines the cluster object that a Starlark test receives as its argument c. Each Starlark method is
+// implemented by a Go method of the type runner, whose name starts with "m". For example, mWaitUntil implements
+// c.wait_until.
 
 import (
 	"errors"
@@ -48,7 +49,8 @@ func (a call) unpack(pairs ...any) error {
 // A method is the Go implementation of a cluster method.
 type method func(r *runner, a call) (starlark.Value, error)
 
-// methods are the cluster's methods. docs/lab-authors/reference.md describes them.
+// methods maps the name of each Starlark method of the cluster to its implementation. docs/lab-authors/reference.md
+// describes them.
 var methods = map[string]method{
 	// time and threads
 	"sleep":      (*runner).mSleep,
@@ -159,7 +161,7 @@ func (c *clusterValue) AttrNames() []string {
 }
 
 // Attr implements starlark.HasAttrs. It wraps each method with the work that all calls share, such as tracking the
-// test's position and recording the call.
+// current line of the test script and recording the call.
 func (c *clusterValue) Attr(name string) (starlark.Value, error) {
 	r := c.r
 	switch name {
@@ -262,7 +264,7 @@ func (r *runner) parseServers(v starlark.Value, fallback []int) ([]int, error) {
 	return parseNodes(v, r.checkServer)
 }
 
-// parseNodes converts a node ID or a list of node IDs, and validates each ID with check.
+// parseNodes converts a node ID or a list of node IDs, and validates each ID with the given function.
 func parseNodes(v starlark.Value, check func(int) error) ([]int, error) {
 	if n, err := starlark.AsInt32(v); err == nil {
 		return []int{n}, check(n)
@@ -294,8 +296,8 @@ func intList(ns []int) starlark.Value {
 	return starlark.NewList(l)
 }
 
-// reachable returns the servers that are up and connected in both directions to a majority,
-// including themselves. One of them can become leader.
+// reachable returns the servers that could become leader: each is up, and is connected in both directions to a
+// majority that includes itself.
 func (r *runner) reachable() []int {
 	var out []int
 	n := r.cluster.Servers()
@@ -334,8 +336,9 @@ func (r *runner) mSleep(a call) (starlark.Value, error) {
 	return starlark.None, err
 }
 
-// mUntil implements c.until. It waits until all events up to and including time t are processed. With the argument
-// steps, it can return between two events of time t, as soon as totalSteps reaches that number.
+// mUntil implements c.until. It waits until all events up to and including time t are processed. With the optional
+// argument `steps`, it can return between two events of time t, as soon as the nodes have handled that many events in
+// total.
 func (r *runner) mUntil(a call) (starlark.Value, error) {
 	var t duration
 	steps := uint64(math.MaxUint64)
@@ -343,8 +346,8 @@ func (r *runner) mUntil(a call) (starlark.Value, error) {
 		return nil, err
 	}
 
-	// Passing t to wait would resume the thread after the first event at time t, although more may follow. The empty
-	// event only ensures that the clock reaches t.
+	// Using t as the deadline of r.wait would resume the thread after the first event at time t, although more may
+	// follow. So wait without a deadline, and schedule an empty event to ensure that the clock reaches t.
 	r.cluster.At(sim.Time(t), func() {})
 	_, err := r.wait(sim.Never, func() bool {
 		next := r.cluster.Next()

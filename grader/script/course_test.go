@@ -24,6 +24,7 @@ func TestCourseTableIsComplete(t *testing.T) {
 	like := 0
 	for _, p := range lab.Parts {
 		for _, x := range p.Tests {
+			// The table omits the last letter of CourseTest, which names the part, as in "TestBackupB".
 			n := len(x.CourseTest) - 1
 			if n < 0 {
 				continue
@@ -41,7 +42,8 @@ func TestCourseTableIsComplete(t *testing.T) {
 	}
 }
 
-// In the service labs, each test that mirrors MIT tests must have a table row that lists all their names.
+// In the labs with a service, a test can mirror an MIT test with several names, and its row
+// in docs/students/mit-tests.md must list all of them.
 func TestCourseTablesOfServicesAreComplete(t *testing.T) {
 	page, err := os.ReadFile("../../docs/students/mit-tests.md")
 	if err != nil {

@@ -5,8 +5,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// These texts are the keys of Outcome.Deadlines. The handouts' tables of time limits are generated from them, so that
-// the tables always match the tests.
+// These texts describe the kinds of time limits that tests set, and are the keys of Outcome.Deadlines. The tables of
+// time limits in the labs' handouts are generated from that map, so that they always match the tests.
 var (
 	forTest      = i18n.New("time for a whole test", "整个测试的时间")
 	forLeader    = i18n.New("time until a connected majority has a leader", "互相连通的多数派选出领导者的时间")
@@ -17,8 +17,8 @@ var (
 	forOperation = i18n.New("time for an operation of a client", "客户端完成一次操作的时间")
 )
 
-// noteTimeLimit adds a time limit to Outcome.Deadlines, unless missing it is only advice. It does not enforce the
-// limit.
+// noteTimeLimit adds a time limit to Outcome.Deadlines, but does not enforce it. A limit that can't fail the test is
+// left out.
 func (r *runner) noteTimeLimit(what i18n.Text, limit duration) {
 	if r.isAdviceOnly() {
 		return

@@ -52,8 +52,8 @@ func (ld *loader) predeclared() starlark.StringDict {
 	return d
 }
 
-// extend inherits settings from the built-in lab with the given name. If name is "", only a lab that declares no
-// packages inherits, and it does so from the default lab.
+// extend makes the lab inherit settings from the built-in lab with the given name. The name "" stands for the default
+// lab, but is ignored if the lab declares its own packages.
 func (ld *loader) extend(name string) error {
 	l := ld.lab
 	if err := l.Service.validate(); err != nil {
@@ -96,7 +96,7 @@ func (ld *loader) declareLab(
 	var title textValue
 	var parts, packages, drop, first, races starlark.Value
 	var points *starlark.Dict
-	extends, service := "", "" // service is the old name of the argument extends
+	extends, service := "", "" // "service" is the old name of the argument "extends"
 	l := ld.lab
 	if err := starlark.UnpackArgs(b.Name(), args, kw, "name", &l.Name, "parts", &parts, "title?", &title,
 		"hints?", &l.Hints, "max_log?", &l.MaxLog, "packages?", &packages, "model?", &l.Service.Model,
@@ -218,7 +218,7 @@ func (ld *loader) declareTest(
 	th *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
 ) (starlark.Value, error) {
 	t := &Test{Servers: 3, Seeds: 2, TimeLimit: 300 * sim.Second, Link: sim.Reliable}
-	t.Config.Preempt = -1
+	t.Config.Preempt = -1 // derive the level of preemption from the seed
 	t.workPerFollower = ld.lab.workPerFollower
 	t.OnlyHarm = ld.lab.OnlyHarm
 
@@ -305,7 +305,8 @@ func (ld *loader) declareTest(
 	return starlark.None, ld.part.add(t)
 }
 
-// validate checks the settings that test(...) and scenario(...) have in common. model is the lab's Service.Model.
+// validate checks the settings that test(...) and scenario(...) have in common. The argument is the lab's
+// Service.Model, which is "" in a lab without clients.
 func (t *Test) validate(model string) error {
 	every := t.Config.SnapshotEvery
 	maxState := t.Config.MaxRaftState
@@ -362,8 +363,8 @@ func pointsByName(d *starlark.Dict) (map[string]float64, error) {
 	return points, nil
 }
 
-// stringList converts a Starlark list of strings. It returns nil for None or an omitted argument. what is the
-// argument's name, for error messages.
+// stringList converts a Starlark list of strings. It returns nil for None or an omitted argument. The parameter `what`
+// names the argument in error messages.
 func stringList(what string, v starlark.Value) ([]string, error) {
 	if v == nil || v == starlark.None {
 		return nil, nil

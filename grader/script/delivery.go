@@ -65,7 +65,8 @@ func (all *messageWaiters) Watch(r *sim.Record) {
 	}
 }
 
-// mWaitMessages waits for the next step that sends messages between two sets of nodes, and returns them.
+// mWaitMessages waits until a message is sent between two sets of nodes. It returns all such messages that the sender
+// produced while it handled the same event.
 func (r *runner) mWaitMessages(a call) (starlark.Value, error) {
 	var one, other starlark.Value
 	var within duration
@@ -104,8 +105,9 @@ func (k *messageKind) Unpack(v starlark.Value) error {
 	return nil
 }
 
-// eachLink calls f for each link from a server in the call's first argument to a server in its second argument. more
-// lists further arguments to unpack, as pairs of name and pointer.
+// eachLink unpacks the Starlark arguments "source" and "target", each a server or a list of servers. It calls f for
+// each link from a source to a target. The parameter `more` lists additional arguments to unpack, as pairs of name and
+// pointer.
 func (r *runner) eachLink(a call, f func(from, to int), more ...any) error {
 	var source, target starlark.Value
 	if err := a.unpack(append([]any{"source", &source, "target", &target}, more...)...); err != nil {
@@ -138,7 +140,7 @@ func (r *runner) mUnblock(a call) (starlark.Value, error) {
 	return starlark.None, r.eachLink(a, r.cluster.Unblock)
 }
 
-// mDeliver delivers one blocked message on each of the given links, and returns whether there was any.
+// mDeliver delivers one blocked message on each of the given links, and returns whether it delivered any.
 func (r *runner) mDeliver(a call) (starlark.Value, error) {
 	var kind messageKind
 	var newest, found bool
@@ -148,8 +150,8 @@ func (r *runner) mDeliver(a call) (starlark.Value, error) {
 	return starlark.Bool(found), err
 }
 
-// mRepeat delivers a duplicate of an earlier request on each of the given links, and returns whether there was any.
-// back = 0 selects the latest request.
+// mRepeat delivers a duplicate of an earlier request on each of the given links, and returns whether it delivered any.
+// The argument `back` selects the request: 0 is the latest, 1 is the one before, and so on.
 func (r *runner) mRepeat(a call) (starlark.Value, error) {
 	var back uint
 	var found bool
@@ -181,6 +183,7 @@ const maxSentRequests = 32
 
 // Watch implements sim.Watcher.
 func (s sentRequests) Watch(r *sim.Record) {
+	// In a RecSend, the field Term holds the kind of message.
 	if r.Kind != sim.RecSend || sim.MsgKind(r.Term) == sim.MsgReply {
 		return
 	}

@@ -59,9 +59,9 @@
 // never span an election or a heartbeat interval. Goroutines are not paused inside critical sections, which would stop
 // the whole server. Each source line is paused about equally often, so that polling loops do not get all the pauses.
 //
-// A correct server can be arbitrarily slow during the pauses, so a time limit counts only while they are suspended.
-// Such a run ends with a phase without new commands, because a command would wake an applier goroutine that missed its
-// signal, and hide that bug.
+// A correct server can be arbitrarily slow during the pauses, so a time limit counts only while the pauses are switched
+// off. A run with pauses ends with a phase without new commands. If the goroutine that applies entries has missed its
+// wake-up signal, a new command would wake it and hide that bug.
 //
 // Tests that mirror an MIT test get neither targeted faults nor long pauses.
 //

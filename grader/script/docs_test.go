@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// docs/lab-authors/reference.md must mention every attribute of the cluster object, and none that does not exist.
+// docs/lab-authors/reference.md must mention exactly the attributes that the cluster object has.
 func TestReferenceDescribesEveryMethod(t *testing.T) {
 	page, err := os.ReadFile("../../docs/lab-authors/reference.md")
 	if err != nil {

@@ -1,7 +1,8 @@
 package script
 
 // This file implements the cluster methods that inject and end faults: crashes, partitions and delayed messages. The
-// Go method mCrashOn implements c.crash_on in Starlark, and so on. As an end of a link, -1 stands for all nodes.
+// Go method mCrashOn implements c.crash_on in Starlark, and so on. In calls such as r.cluster.Cut(n, -1), the node ID
+// -1 stands for all nodes.
 
 import (
 	"fmt"
@@ -59,9 +60,9 @@ func (r *runner) mHold(a call) (starlark.Value, error) {
 	return starlark.None, nil
 }
 
-// mCalm ends all faults for the given servers, by default for all servers. Afterwards these servers are up, are
-// connected to each other and to the clients, and have their applyCh read again. The remaining servers are cut off
-// from all other servers. All crash points and message delays are removed.
+// mCalm ends all faults for the given servers, by default for all servers. Afterwards these servers are up and
+// connected to each other and to the clients, and their services read applyCh again. Each remaining server is cut off
+// from all other servers. All planned crashes (c.crash_on) and message delays are removed.
 func (r *runner) mCalm(a call) (starlark.Value, error) {
 	var v starlark.Value
 	if err := a.unpack("servers?", &v); err != nil {
@@ -217,7 +218,7 @@ func (r *runner) mCrashOn(a call) (starlark.Value, error) {
 	return starlark.None, nil
 }
 
-// mDisarm removes a server's crash point.
+// mDisarm cancels the crash that c.crash_on planned for a server.
 func (r *runner) mDisarm(a call) (starlark.Value, error) {
 	n, err := r.unpackServer(a)
 	if err == nil {
@@ -380,9 +381,9 @@ func (r *runner) sendRequest(a call, op request.Op) (starlark.Value, error) {
 	return starlark.None, err
 }
 
-// mSnapshot makes a server's service take a snapshot at its last applied index minus the argument back. If the
-// server's snapshot already covers that index, nothing happens. late = True takes the snapshot anyway, like a service
-// that has not yet learned of the newer one.
+// mSnapshot makes a server's service take a snapshot that ends `back` entries before the last applied index. If the
+// server already has a snapshot that covers this index, nothing happens. With late = True, the service takes the
+// snapshot anyway, as if it had not yet learned of the server's newer snapshot.
 func (r *runner) mSnapshot(a call) (starlark.Value, error) {
 	var n, back int
 	var late bool

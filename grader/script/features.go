@@ -1,7 +1,7 @@
 package script
 
-// This file checks that a test needs only code that students have written when they reach its part. For example, a
-// test of log replication must not restart a server, because persistence comes later. The check happens at run time,
+// This file checks that a test doesn't rely on code that students write only in a later part of the lab. For example,
+// a test of log replication must not restart a server, because persistence comes later. The check happens at run time,
 // because a method such as c.calm restarts a server only if one is down.
 
 import (

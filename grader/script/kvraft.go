@@ -1,8 +1,8 @@
 package script
 
-// This file handles the differences between the key/value services of the MIT course years, whose clerks support
-// different operations. It also implements c.submit and c.machine, which test MIT's package rsm (replicated state
-// machine) without any clerk.
+// This file handles the differences between the key/value services of the MIT course years, whose clerks (client
+// libraries) support different operations. It also implements the Starlark methods c.submit and c.machine, which test
+// MIT's package rsm (replicated state machine) without any clerk.
 
 import (
 	"errors"
@@ -21,8 +21,8 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// clerkStartLimit is the time limit for a client's first answer. It exceeds the kit's own limit for MakeClerk, so that
-// a blocked MakeClerk is reported by the kit, which adds a stack trace.
+// clerkStartLimit is the time limit for a client's first answer. The lab's support code inside the client has a
+// shorter limit for MakeClerk. So that code reports a blocked MakeClerk first, and can add a stack trace.
 const clerkStartLimit = 11 * sim.Second
 
 // askClerkFeatures returns the set of features of the lab's clerks. It asks client 0 once and caches the answer. The
@@ -63,7 +63,8 @@ func (r *runner) askClerkFeatures() (map[string]bool, error) {
 	return r.clerkFeatures, nil
 }
 
-// clerkCall executes a key/value operation like invoke, but adapts the checks to the features of the lab's clerks.
+// clerkCall executes a key/value operation with r.invoke, and adapts the checks of the result to the features of the
+// lab's clerks.
 func (r *runner) clerkCall(o *history.Operation, within duration, texts ...string) error {
 	features, err := r.askClerkFeatures()
 	if err != nil {
@@ -129,11 +130,12 @@ func (r *runner) appendByVersion(o *history.Operation, within duration) error {
 	}
 }
 
-// stateKey is the key for operations of c.submit. The history treats the whole state machine as a single key.
+// stateKey is the key of all operations of c.submit. The linearizability check treats the whole state machine as a
+// single key.
 const stateKey = "state"
 
-// mSubmit implements c.submit, which calls the rsm's Submit on a server. The operation writes the argument text, or
-// reads if text is empty. The result is None if the server is down or crashes.
+// mSubmit implements c.submit, which calls the rsm's Submit on a server. The operation writes the argument `text`, or
+// is a read if that argument is empty. The result is None if the server is down or crashes.
 func (r *runner) mSubmit(a call) (starlark.Value, error) {
 	o := &history.Operation{Op: "append", Key: stateKey, Direct: true}
 	within := duration(clientTimeout)
@@ -161,7 +163,8 @@ func (r *runner) mSubmit(a call) (starlark.Value, error) {
 		if o.Op == "get" && o.Err == "OK" && o.GotVersion == 0 {
 			o.Err = "ErrNoKey"
 		}
-		// An immediate answer arrives before the operation is in the history. In that case, Return is set below.
+		// If the server answers immediately, this callback runs before the operation is added to r.history. In that
+		// case, o.Return is set below instead.
 		if inHistory {
 			o.Return = r.cluster.Now()
 		}

@@ -42,10 +42,12 @@ type Lab struct {
 	MaxLog int
 	// NoUsurper makes every test fail if a second server acts as leader in a term.
 	NoUsurper bool
-	// OnlyHarm makes a test fail only for a safety or liveness violation, for a missing feature that the handout
-	// demands, or where the MIT test of the same name fails. Other violations are advice and cost no points.
+	// OnlyHarm restricts the reasons for which a test can fail to these three: a safety or liveness violation, a
+	// missing feature that the handout demands, and behavior that the MIT test of the same name rejects. Other
+	// violations are advice and cost no points.
 	OnlyHarm bool
-	// StrikeFile is the file that declares the lab's targeted faults, or "" if the lab has none.
+	// StrikeFile is the file that declares the lab's targeted faults, or "" if the lab has none. A targeted fault is
+	// injected right after a server takes a step that Raft forbids.
 	StrikeFile string
 	// First lists the tests that run before the others, as "part/test". The order does not affect verdicts.
 	First []string
@@ -53,7 +55,7 @@ type Lab struct {
 	Races []string
 
 	sources         map[string][]string // lines of each loaded file, by file name
-	workPerFollower bool                // the work limit grows with the size of a group
+	workPerFollower bool                // the limit on computation grows with the size of a Raft group
 	targetedFaults  []*targetedFault
 	periods         []period // the parts for each range of years; nil if all years have the same tests
 }
@@ -62,7 +64,8 @@ type Lab struct {
 // a lab without clients.
 type Service struct {
 	Lab string // name of the lab that defines the service
-	// Model is one of history.Models and defines which answers to clients are correct.
+	// Model defines which answers to clients are correct. It is one of history.Models, such as "kv", or "" in a lab
+	// that tests only Raft.
 	Model string
 	// CourseNetwork makes the network behave as in MIT's tests of services: calls to an unreachable server fail
 	// quickly, and no message arrives twice. Clients written for the MIT course rely on that.
@@ -107,8 +110,8 @@ type Test struct {
 	Clients int      // number of clients; their node IDs start at Servers
 	Seeds   int      // number of runs, with seeds 1, 2, ...
 	Link    sim.Link // initial delays and loss rates of the network
-	// Config holds the servers' settings. If its Preempt is -1, the method ServerConfig derives the level from the
-	// seed.
+	// Config holds the servers' settings. If Config.Preempt is -1, [Test.ServerConfig] derives the level of goroutine
+	// preemption from the seed.
 	Config ServerConfig
 	// TimeLimit limits the virtual time of a run.
 	TimeLimit sim.Time
@@ -123,8 +126,9 @@ type Test struct {
 	// MovedFrom is the part whose file declares the test, if the argument counts_in moved the test to another part.
 	// Otherwise it is nil. The test can be selected under the name of either part.
 	MovedFrom *Part
-	// RequiresPart names a later part whose code this test needs. The test is skipped if a student selects only the
-	// test's own part by its MIT name, such as "3A". Only labs of earlier releases set this field.
+	// RequiresPart names a later part whose code this test needs. If a student selects parts by their MIT names, such
+	// as "3A", the test is skipped unless that later part is selected too. Only labs of earlier releases set this
+	// field.
 	RequiresPart string
 	// Replaces lists the names of removed tests that now select this test, such as "election/late_votes".
 	Replaces []string
@@ -136,14 +140,14 @@ type Test struct {
 	OnlyHarm bool
 
 	years           yearRange
-	pauseEvery      int  // runs whose seed is a multiple of this get long pauses; 0 means never
+	pauseEvery      int  // goroutines get long pauses if the seed is a multiple of this number; 0 means never
 	skipMaxLog      bool // the test is exempt from Lab.MaxLog
 	fn              *starlark.Function
 	workPerFollower bool // copy of Lab.workPerFollower
 }
 
-// Names returns the test's full names, as "part/test". The first uses Part. A moved test has a second name, which uses
-// MovedFrom.
+// Names returns the test's full names, as "part/test". The first name has the test's current part. If the test was
+// moved, a second name has the part t.MovedFrom.
 func (t *Test) Names() []string {
 	names := []string{t.Part.Name + "/" + t.Name}
 	if t.MovedFrom != nil {
@@ -197,8 +201,8 @@ func (e *Error) Error() string { return fmt.Sprintf("lab: %s: %s", e.Pos, e.Msg)
 // TestBackup3B.
 func (t *Test) CourseNames() []string { return t.CourseNamesIn("") }
 
-// CourseNamesIn is like CourseNames, but omits the suffixes that Part.Editions restricts to other course years. If
-// edition is "", it omits nothing.
+// CourseNamesIn is like CourseNames, but for one course year, such as "6.5840-2024". It omits a name if Part.Editions
+// says that its suffix, such as "4A", belongs to other years. For the year "", it omits nothing.
 func (t *Test) CourseNamesIn(edition string) []string {
 	if t.CourseTest == "" {
 		return nil
@@ -230,6 +234,6 @@ func (t *Test) CourseNamesIn(edition string) []string {
 		return nil
 	}
 
-	// Until 2023, the tests of the sharded service had no part in their names.
+	// Also return the names without a suffix, which MIT's tests of the sharded service had until 2023.
 	return append(names, strings.Fields(t.CourseTest)...)
 }

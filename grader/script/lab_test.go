@@ -34,7 +34,8 @@ func TestBuiltInLabsAreValid(t *testing.T) {
 			}
 
 			want := 100.0
-			// The sum includes the parts of all course years, but no single year has all parts of shardkv.
+			// The sum includes the parts of all course years. For shardkv it exceeds 100, because its parts differ
+			// between years.
 			if name == "shardkv" {
 				want = 140
 			}
@@ -45,7 +46,8 @@ func TestBuiltInLabsAreValid(t *testing.T) {
 	}
 }
 
-// Every mistake in a lab is reported with its position.
+// Every mistake in a lab is reported with its source position. Each case has a name, the contents of lab.star and
+// p.star, and the expected position and message.
 func TestLabErrors(t *testing.T) {
 	const head = "part(\"p\", points = 10)\ndef t(c):\n    pass\n"
 	const strike = head + "test(t)\ndef hit(c, step): pass\n"
@@ -105,7 +107,8 @@ func TestLabErrors(t *testing.T) {
 	}
 }
 
-// A lab that extends a built-in lab must still load if it names a test that a later release removed.
+// A lab that extends a built-in lab must still load if it names a test that a later release removed. Here, late_votes
+// and stale_votes were replaced by votes_of_old_terms, which receives the points assigned to them.
 func TestRemovedTestsKeepTheirNames(t *testing.T) {
 	load := func(more string) *script.Test {
 		files := fstest.MapFS{"lab.star": {Data: []byte(`lab(name = "own", parts = ["raft/election.star"]` + more + `)`)}}

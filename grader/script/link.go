@@ -46,7 +46,7 @@ func (n *number) Unpack(v starlark.Value) error {
 func makeLink(
 	_ *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
 ) (starlark.Value, error) {
-	// The argument base is read first, because it provides the defaults for the other arguments.
+	// Read the argument "base" first, because it provides the defaults for the other arguments.
 	base := linkValue{sim.Reliable}
 	for _, p := range kw {
 		if p[0] == starlark.String("base") {

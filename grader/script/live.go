@@ -13,8 +13,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// mainFunction returns the function for the main thread of a run. That is the test's function if live is nil, and
-// otherwise a loop that evaluates the expressions that live returns.
+// mainFunction returns the function for the main thread of a run. Normally that is the test's function. If the
+// callback `live` is not nil, it is a loop that gets Starlark expressions from the callback and evaluates them.
 func (r *runner) mainFunction(seed uint64, live func() (string, bool)) starlark.Callable {
 	if live == nil {
 		if r.test.hasPauses(seed) {

@@ -49,8 +49,10 @@ func loadDeclaration(fsys fs.FS, named func(string) (fs.FS, bool)) (*loader, err
 	return ld, nil
 }
 
-// Load loads and validates the lab in fsys. named looks up the folder of a built-in lab that this lab extends or loads
-// files from. For "", it must return the default lab. Mistakes in the lab are returned as *Error.
+// Load loads and validates the lab in fsys. Mistakes in the lab are returned as *Error.
+//
+// A lab may extend built-in labs or load their files. The function `named` returns the folder of a built-in lab by its
+// name. For "", it must return the default lab.
 func Load(fsys fs.FS, named func(string) (fs.FS, bool)) (*Lab, error) {
 	ld, err := loadDeclaration(fsys, named)
 	if err != nil {
@@ -117,14 +119,14 @@ type move struct {
 	to   string
 }
 
-// moveTests adds each test with the argument counts_in to the part that it names.
+// moveTests adds each test that was declared with counts_in = "part" to that part.
 func (ld *loader) moveTests() error {
 	for _, m := range ld.moves {
 		t := m.test
 		i := slices.IndexFunc(ld.lab.Parts, func(p *Part) bool { return p.Name == m.to })
 		if i < 0 {
-			// A lab may load only some files of another lab, and so lack the target part. The test is then left out.
-			// In the lab's own files, a missing part is a mistake.
+			// The target part doesn't exist. That is a mistake if the test is in one of the lab's own files. But a lab
+			// may load only some parts of another lab, so a test from another lab's file is just left out.
 			if file, _, _ := strings.Cut(t.Pos, ":"); ld.labOfFile[file] == "" {
 				return &Error{t.Pos, fmt.Sprintf("counts_in: the lab has no part %q. Add the part, or remove the test", m.to)}
 			}
@@ -204,10 +206,11 @@ func (ld *loader) assignPoints() error {
 
 func (ld *loader) isDropped(name string) bool { return slices.Contains(ld.drop, name) }
 
-// applyOverrides applies lab(drop = ..., points = ...) to the tests of p. existing contains the full names of the
-// tests of all course years.
+// applyOverrides applies lab(drop = ..., points = ...) to the tests of p. The set `existing` contains the full names
+// of the tests of all course years.
 func (ld *loader) applyOverrides(p *Part, existing map[string]bool) {
-	// A test that replaces a test of another course year inherits the overrides for that test.
+	// namesOf returns the names under which an override applies to t. They include the tests that t replaces, if those
+	// still exist in other course years.
 	namesOf := func(t *Test) []string {
 		removed := func(name string) bool { return !existing[name] }
 		return append(t.Names(), slices.DeleteFunc(slices.Clone(t.Replaces), removed)...)
@@ -348,8 +351,9 @@ func (ld *loader) run(file string, src []byte) (starlark.StringDict, error) {
 		Name:  file,
 		Print: func(*starlark.Thread, string) {},
 		Load: func(_ *starlark.Thread, m string) (starlark.StringDict, error) {
-			// Built-in labs keep no Starlark files in subfolders. If one of them loads a path with a slash, the path
-			// refers to another lab.
+			// If a file of a built-in lab loads a path with a slash, the path already starts with the name of a lab,
+			// because built-in labs keep no Starlark files in subfolders. Other paths are relative to the file's own
+			// lab.
 			if strings.Contains(m, "/") && ld.labOfFile[file] != "" {
 				return ld.load(m)
 			}

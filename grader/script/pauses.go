@@ -1,8 +1,8 @@
 package script
 
-// This file controls long pauses, which expose concurrency bugs. After c.hold_goroutines(), the servers pause some of
-// their goroutines for up to several seconds. The kit inside each server chooses the goroutines, and this file only
-// switches the pauses on and off.
+// This file controls long pauses, which expose concurrency bugs. After a test calls c.hold_goroutines(), the servers
+// pause some of their goroutines for up to several seconds. The lab's support code inside each server chooses the
+// goroutines, and this file only switches the pauses on and off. Names such as NoHolds call a pause a "hold".
 //
 // A correct server can be arbitrarily slow during pauses. So when a wait times out, the pauses are suspended and the
 // wait is repeated. Only the second timeout fails the test.
@@ -18,14 +18,15 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// pausedTimeout is the longest time that enforceDeadline waits before it suspends the pauses.
+// pausedTimeout is the longest time that enforceDeadline waits for an operation while goroutines are being paused. It
+// then tries again without pauses.
 const pausedTimeout = 2 * sim.Second
 
 // pauseState is the state of a run's long pauses.
 type pauseState struct {
 	disabled         bool     // requests for pauses are ignored; set by RunConfig.NoHolds or extendTimeLimit
 	requested        bool     // the test switched pauses on
-	betweenBursts    bool     // scheduleBursts switched pauses off until the next burst
+	betweenBursts    bool     // scheduleBursts switched pauses off for about a second
 	suspensions      int      // number of threads that are inside withoutPauses
 	lastActive       sim.Time // time at which active() last became false, or 0
 	anyPaused        bool     // at least one goroutine was paused in this run
@@ -34,7 +35,8 @@ type pauseState struct {
 	ownPanic func(stack string) bool // copy of RunConfig.OwnPanic; may be nil
 }
 
-// active reports whether pauses are requested and not suspended. It is also true between two bursts.
+// active reports whether the test asked for pauses, and no thread has suspended them with withoutPauses. It stays true
+// during the short breaks that scheduleBursts inserts.
 func (s pauseState) active() bool { return s.requested && s.suspensions == 0 }
 
 // activeSince reports whether pauses were active at any time after t.
@@ -46,8 +48,8 @@ func (s pauseState) isPausingNow() bool { return s.active() && !s.betweenBursts 
 // mayCause reports whether this run's pauses could cause v even in a correct server.
 func (s pauseState) mayCause(v *check.Violation) bool {
 	p := v.Property
-	// Two kinds of violations can occur after the pauses end: work accumulates over the whole run, and a watchdog in
-	// the program may notice a pause late.
+	// Pauses can cause two kinds of violations even after they end. The limit on computation applies to the whole run,
+	// and a watchdog in the program may notice a pause late.
 	if p == check.Work || s.isSelfAbort(v) {
 		return s.anyPaused
 	}
@@ -110,8 +112,8 @@ func (r *runner) mHoldGoroutines(a call) (starlark.Value, error) {
 		return nil, err
 	}
 
-	// A paused handler can send its reply long after computing it. The observer would compare that reply with the
-	// server's current state, and report a false positive.
+	// Stop the observer, which checks each reply against the server's current state. A paused handler can send its
+	// reply long after computing it, so the observer would report false positives.
 	if on {
 		r.observer.Stop()
 	}
@@ -122,7 +124,8 @@ func (r *runner) mHoldGoroutines(a call) (starlark.Value, error) {
 	return starlark.None, nil
 }
 
-// updatePauses applies change to the pause state, and notifies the servers if they must start or stop pausing.
+// updatePauses modifies r.pauses with the given function, and notifies the servers if they must start or stop pausing
+// goroutines.
 func (r *runner) updatePauses(change func(*pauseState)) {
 	before := r.pauses
 	change(&r.pauses)
@@ -146,7 +149,8 @@ func (r *runner) sendPauseState(server int) {
 	r.cluster.Request(server, string(op), 0, nil, nil)
 }
 
-// withoutPauses suspends the pauses while it calls wait, so that a timeout in wait is the program's fault.
+// withoutPauses calls the given function while no goroutines are paused. If the function times out, the program is
+// therefore to blame.
 func (r *runner) withoutPauses(wait func() error) error {
 	if !r.pauses.requested {
 		return wait()
@@ -164,8 +168,8 @@ func (r *runner) withoutPauses(wait func() error) error {
 	return err
 }
 
-// await waits until done returns true. On timeout it calls overdue, which reports the violation. If pauses may have
-// caused the timeout, it first suspends them and repeats the wait.
+// await waits until the condition `done` holds. On timeout it calls the function `overdue`, which reports the
+// violation. If goroutine pauses may have caused the timeout, await first repeats the wait without pauses.
 func (r *runner) await(within sim.Time, done func() bool, overdue func() error) error {
 	begin := r.cluster.Now()
 	ok, err := r.wait(begin+within, done)
@@ -230,7 +234,8 @@ func (r *runner) mQuiet(a call) (starlark.Value, error) {
 	}
 
 	r.recordInner("c.calm()")
-	// A service reads applyCh itself, so the test cannot see which entries are applied and skips that check.
+	// In a lab with a service, the student's code reads applyCh itself. The test then cannot see which entries are
+	// applied, so it doesn't wait for the servers to catch up.
 	if _, err := r.mCalm(a); err != nil || r.lab.Service.Model != "" {
 		return starlark.None, err
 	}
@@ -238,8 +243,10 @@ func (r *runner) mQuiet(a call) (starlark.Value, error) {
 }
 
 // minCommitIndex returns an index that the leader must know to be committed, even if its applier goroutine is stuck.
-// This is the highest index that any server applied, if that entry is from the leader's term. For an older entry, the
-// leader may need a new command to learn of the commit (§5.4.2), so the result is the leader's own applied index.
+//
+// Consider the last entry that any server applied. If that entry is from the leader's term, the result is its index.
+// If it is older, the leader may need a new command to learn of the commit (§5.4.2), so the result is the leader's own
+// applied index.
 func (r *runner) minCommitIndex(leader int) uint64 {
 	last := r.checker.Committed()
 	if r.acceptedStarts[startResult{index: last, term: r.cluster.Status(leader).Term, leader: true}] {

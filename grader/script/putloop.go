@@ -1,9 +1,9 @@
 package script
 
 // This file detects clients that retry a Put forever. In a key/value service with versions, tests read a key's version
-// with Get and then Put with that version, until the Put succeeds. If the student's clerk or server is still a stub,
-// the Put never succeeds. Without RPCs no virtual time passes either, so no timeout would end the loop before the run
-// reaches its work limit.
+// with Get and then Put with that version, until the Put succeeds. If the student's client or server is still a stub,
+// the Put never succeeds. If the stub sends no RPCs, no virtual time passes either, so the loop never times out. It
+// would end only at the run's limit on computation.
 
 import (
 	"github.com/raftlab/raftlab/grader/check"
@@ -29,7 +29,7 @@ type putLoop struct {
 }
 
 // add processes a completed operation, and returns a violation if its client is in an endless loop. A correct service
-// cannot trigger this: it refuses a Put only if the version changed, and returns ErrMaybe only after an RPC.
+// is never reported, because it refuses a Put only if the version changed, and returns ErrMaybe only after an RPC.
 func (loops *putLoops) add(o *history.Operation) *check.Violation {
 	if *loops == nil {
 		*loops = putLoops{}

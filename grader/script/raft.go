@@ -64,7 +64,8 @@ func (r *runner) start(n int, cmd []byte) (*startResult, error) {
 	r.noteFeatureUse(featureLog)
 
 	limit := deadline{soft: startTimeout, hard: startTimeout}
-	// MIT's tests do not limit the duration of Start, so a slow Start is only advice.
+	// MIT's tests do not limit the duration of Start, so a slow Start only gets advice. The test fails only if Start
+	// seems to be stuck for good.
 	if r.test.OnlyHarm {
 		limit.hard = stallTimeout
 	}
@@ -83,13 +84,14 @@ func (r *runner) start(n int, cmd []byte) (*startResult, error) {
 	err := r.enforceDeadline(limit, func(until sim.Time) (bool, error) {
 		return r.wait(until, func() bool { return got != nil || gone() })
 	}, func(after sim.Time) *check.Violation {
-		// The call was recorded above with wait = False. To reproduce this failure, the scenario needs a call that
-		// waits.
+		// The recorded calls become a scenario file that must reproduce this failure. The call recorded above has wait
+		// = False and can't time out, so also record a call that waits.
 		if r.recorder != nil && after == limit.hard {
 			r.recorder.Line(begin, fmt.Sprintf("c.start(%d, %s)", n, r.decodeCommand(cmd)))
 		}
 		v := r.blockedStartViolation(n, cmd, after)
-		// A missed soft limit becomes advice. The dump lets the report point at the line that holds the lock.
+		// If only the soft limit was missed, v becomes advice. Add a goroutine dump, so that the advice can point at
+		// the line that holds the lock.
 		if after < limit.hard {
 			v.Stack = r.dumpGoroutines()[n]
 		}
@@ -175,8 +177,8 @@ func formatCommitCall(command starlark.Value, servers int, within sim.Time, retr
 	return fmt.Sprintf("c.commit(%s, servers = %d%s)", command, servers, more)
 }
 
-// mCommit passes a command to the leader until a leader has accepted it and enough servers have
-// applied it. It returns the command's index.
+// mCommit submits a command, and retries until a leader has accepted it and enough servers have applied it. It returns
+// the command's index.
 func (r *runner) mCommit(a call) (starlark.Value, error) {
 	var v starlark.Value
 	var servers starlark.Value
@@ -205,7 +207,8 @@ func (r *runner) mCommit(a call) (starlark.Value, error) {
 	}
 
 	limit := r.chooseDeadline(within, commitTimeout)
-	// Without retries there must be a single attempt, because each attempt submits the command again.
+	// enforceDeadline may make several attempts, each of which submits the command again. With retry = False, allow
+	// only one attempt.
 	if !retry {
 		limit.soft = limit.hard
 		limit.noRetry = true
@@ -234,7 +237,7 @@ type commitCall struct {
 }
 
 // commitBefore submits the command to leaders until enough servers apply it. It reports whether they did so before the
-// time end.
+// given virtual time.
 func (r *runner) commitBefore(c *commitCall, end sim.Time) (bool, error) {
 	for r.cluster.Now() < end {
 		done, err := r.tryCommit(c, end)
@@ -346,8 +349,8 @@ func (r *runner) describeApplied() i18n.Text {
 	return i18n.Sprintf("last applied index %s", "最后应用的索引 %s", strings.Join(parts, ", "))
 }
 
-// mWaitApplied waits until servers apply an index. The argument servers is either a count or a list of server IDs. The
-// default is all reachable servers.
+// mWaitApplied waits until servers apply an index. The Starlark argument "servers" is either a count or a list of
+// server IDs. The default is all reachable servers.
 func (r *runner) mWaitApplied(a call) (starlark.Value, error) {
 	var index int
 	var servers starlark.Value

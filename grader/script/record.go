@@ -14,8 +14,9 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// notRecorded lists the cluster methods whose calls are not recorded automatically. Most of them do not affect the
-// cluster, or check values that the test computed. start, commit and hold_goroutines record themselves.
+// notRecorded lists the cluster methods whose calls are not recorded automatically. Most of them either have no effect
+// on the cluster, or only check values that the test computed. c.start, c.commit and c.hold_goroutines are listed
+// because they record themselves.
 var notRecorded = map[string]bool{
 	"sleep": true, "until": true, "spawn": true, "wait_until": true, "rand": true, "chance": true, "pick": true,
 	"shuffle": true, "wait_risk": true, "wait_messages": true, "hold_goroutines": true, "requests": true,
@@ -26,7 +27,7 @@ var notRecorded = map[string]bool{
 	"heap_size": true,
 }
 
-// costMethods lists the cluster methods whose results are stored as readings.
+// costMethods lists the cluster methods that measure a cost. Their results are stored in runner.readings.
 var costMethods = map[string]bool{"rpcs": true, "bytes": true, "state_size": true}
 
 // A reading is the result of one call that measures a cost, such as c.bytes().
@@ -36,9 +37,9 @@ type reading struct {
 	value int64
 }
 
-// recordBudget records a failed call of c.budget. The scenario must measure the cost again, but c.budget receives only
-// a number and not the expression that produced it. So recordBudget searches the readings for an expression with the
-// same value, in one of these forms:
+// recordBudget records a failed call of c.budget for a scenario file. The scenario must measure the cost again, but
+// c.budget receives only a number and not the expression that produced it. So recordBudget uses the test's earlier
+// measurements (r.readings) to build an expression with the same value, in one of these forms:
 //
 //	c.rpcs()
 //	c.rpcs() - before

@@ -22,7 +22,7 @@ var renamedServices = map[string]Service{
 	"kvraft": {Lab: "kvraft", Model: "kv", CourseNetwork: true},
 }
 
-// renamedArguments maps a Starlark function and the old name of an argument to the replacement to suggest.
+// renamedArguments[function][argument] is the replacement to suggest for an outdated argument of a Starlark function.
 var renamedArguments = map[string]map[string]string{
 	"lab":      {"service": "extends"},
 	"test":     {"rsm": `component = "rsm"`},
@@ -79,8 +79,8 @@ func (l *Lab) Renamed() []i18n.Text {
 	return hints
 }
 
-// visitCalls calls visit for each call expression in the lab's files, in source order. at is the position of the
-// expression, such as "mine.star:12".
+// visitCalls passes each call expression in the lab's files to a callback, in source order. The callback also receives
+// the source position, such as "mine.star:12".
 func (l *Lab) visitCalls(visit func(at string, call *syntax.CallExpr)) {
 	for _, name := range slices.Sorted(maps.Keys(l.sources)) {
 		file, err := dialect.Parse(name, strings.Join(l.sources[name], "\n"), 0)

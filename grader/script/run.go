@@ -2,6 +2,9 @@ package script
 
 // This file runs one test with one seed. It sets up the simulation, alternates between the test's threads and the
 // simulator's events, and collects the outcome.
+//
+// A wrong step is an action of a server that Raft forbids, such as granting a vote without saving it. A targeted fault
+// (Strike) is injected right after a wrong step to provoke a violation. Advice is a remark that costs no points.
 
 import (
 	"cmp"
@@ -29,23 +32,23 @@ import (
 type RunConfig struct {
 	Seed    uint64
 	Factory sim.Factory
-	// Watch lists additional watchers. They receive every record before the property checks do.
+	// Watch lists additional watchers. They receive every simulator event before the property checks do.
 	Watch []sim.Watcher
 	// Cancelled, if not nil, is called before each event of the simulation. It returns true to cancel the run.
 	Cancelled func() bool
 	// Reseed, if not nil, changes the seed during the run.
 	Reseed *Reseed
-	// Strike, if not nil, is a targeted fault to inject. The test stops at the chosen wrong step, and a fault function
-	// of the lab takes over.
+	// Strike, if not nil, is a targeted fault to inject. It selects a step of a server that Raft forbids. The test
+	// stops at that step, and one of the lab's Starlark functions injects the fault.
 	Strike *Strike
 	// NoHolds disables the long pauses of goroutines, even if the test asks for them.
 	NoHolds bool
 	// AllowRollback lets a server apply a snapshot that is older than the state of its service. It takes effect only
 	// if Test.OnlyHarm is set.
 	AllowRollback bool
-	// OwnPanic reports whether the panic with this stack trace was raised by the student's code, and not by Go's
-	// runtime or standard library. Such a panic does not fail a run with long pauses, because it may come from a
-	// watchdog that mistook a pause for a deadlock. If OwnPanic is nil, every panic fails the run.
+	// OwnPanic reports whether the student's code raised the panic with this stack trace on purpose. A deliberate
+	// panic does not fail a run in which goroutines were paused, because a watchdog may have mistaken a pause for a
+	// deadlock. If OwnPanic is nil, every panic fails the run.
 	OwnPanic func(stack string) bool
 	// Recorder, if not nil, records the test's calls of cluster methods.
 	Recorder CallRecorder
@@ -77,12 +80,14 @@ type CallRecorder interface {
 
 // A resumeRecorder is a CallRecorder that is also notified when a thread of the test resumes.
 type resumeRecorder interface {
-	// Resume receives the current time and the total number of steps that the nodes have taken. midway is true if more
-	// events are scheduled for the same time, so that the time alone does not identify this point of the run.
+	// Resume receives the current time and the total number of events that the nodes have handled. The flag `midway`
+	// is true if more events are scheduled for the same time. The time alone then does not identify this point of the
+	// run.
 	Resume(at sim.Time, steps uint64, midway bool)
 }
 
-// Reseed gives the network, the timers and the test's random choices another seed at time At.
+// A Reseed changes the seed in the middle of a run, at the given virtual time. The new seed applies to the network,
+// the timers and the test's random choices.
 type Reseed struct {
 	At   sim.Time
 	Seed uint64
@@ -102,10 +107,11 @@ type Measurement struct {
 // Outcome is the result of a run. The run passed if Violation and Err are nil.
 type Outcome struct {
 	Violation *check.Violation
-	// Earlier is true if Violation is a broken rule of Raft that had no consequences, so the run continued past it.
-	// Repeating the run with RunConfig.Strict stops it at the violation.
+	// Earlier is true if the run continued past Violation. That happens if a server breaks a rule of Raft and no
+	// consequences follow. A repetition with RunConfig.Strict stops at the violation.
 	Earlier bool
-	// WrongSteps lists the servers' steps that Raft forbids, only the first of each kind. A run can pass despite them.
+	// WrongSteps lists the servers' steps that Raft forbids. It contains only the first step of each kind. A run can
+	// pass despite wrong steps.
 	WrongSteps []observer.WrongStep
 	// Harmless lists the violations that are only advice because of Lab.OnlyHarm. Repeated violations of a property
 	// are omitted.
@@ -122,9 +128,9 @@ type Outcome struct {
 
 	// Err is a mistake in the lab (*Error) or in the grader, not in the student's code.
 	Err error
-	// Line is the last position that the test reached, such as "election.star:12". Source is the text of that line.
+	// Line is the last line of the test script that ran, such as "election.star:12". Source is the text of that line.
 	Line, Source string
-	// Lines maps each position at which the test called a cluster method to the text of that line.
+	// Lines holds the text of each script line that called a cluster method, keyed by "file:line".
 	Lines map[string]string
 
 	Virtual sim.Time      // duration of the run in virtual time
@@ -161,8 +167,8 @@ type thread struct {
 	starlarkThread *starlark.Thread
 	ready          func() bool // reports whether the thread can continue; nil if it does not wait
 
-	// The runner calls next to resume the thread and stop to abort it. The thread calls yield to suspend itself. All
-	// three come from iter.Pull.
+	// The runner calls next() to resume the thread, and stop() to abort it. The thread calls yield() to suspend
+	// itself. All three functions come from iter.Pull.
 	next  func() (struct{}, bool)
 	stop  func()
 	yield func(struct{}) bool
@@ -194,7 +200,7 @@ type runner struct {
 	threads []*thread
 	running *thread // nil while no thread runs
 	outcome *Outcome
-	line    string // the test's current position, such as "election.star:12"
+	line    string // current line of the test script, such as "election.star:12"
 
 	lastCommand int64        // counter from which unique commands are generated
 	isolated    map[int]bool // servers isolated by the test
@@ -247,9 +253,9 @@ func (t *Test) WorkLimit(base int64) int64 {
 	return groups * base
 }
 
-// seedRounds is the number of hashes between a run's seed and its cluster's seed. It makes
-// guessing seeds more expensive: trying all 53-bit seeds, which are the integers that JSON can
-// represent, takes 2^64 hashes. A run takes less than a millisecond longer.
+// seedRounds is the number of times that ClusterSeed hashes a run's seed again. The repetition makes it expensive to
+// guess the seed: JSON can represent 2^53 seeds, and trying them all takes 2^64 hashes. It adds less than a
+// millisecond to a run.
 const seedRounds = 1 << 11
 
 // ClusterSeed derives the simulator's seed from the seed of a run and the test's name, so different tests get
@@ -287,7 +293,7 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 	r := &runner{
 		lab:            l,
 		test:           t,
-		rng:            sim.NewRNG(seed, 3),
+		rng:            sim.NewRNG(seed, 3), // stream 3 of the seed is for the test's random choices
 		reference:      o.Reference,
 		timeLimit:      t.TimeLimit,
 		outcome:        &Outcome{Lines: map[string]string{}, Deadlines: map[i18n.Text]sim.Time{}},
@@ -334,6 +340,7 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 		ServerConfig: config, TimerRaces: config.Preempt > 0, Together: config.Preempt > 2,
 	}
 	if l.Service.CourseNetwork {
+		// As in MIT's tests of services, a call to an unreachable server fails within 100 ms.
 		cfg.CutNotice = [2]sim.Time{sim.Millisecond, 100 * sim.Millisecond}
 	}
 
@@ -341,8 +348,8 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 	r.cluster.AddWatcher(r.requests)
 	r.cluster.AddWatcher(&r.messageWaiters)
 	r.cluster.AddWatcher(pauseWatcher{r})
-	// The observer needs to see the calls of Start. A service makes these calls inside the server, where they are
-	// invisible.
+	// The observer detects steps that Raft forbids, and needs to see the calls of Start for that. It is off in labs
+	// with a service, which calls Start inside the server, where the simulator can't see it.
 	if l.Service.Model == "" && t.Groups() == 1 {
 		r.cluster.AddWatcher(r.observer)
 	}
@@ -368,7 +375,7 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 	main := r.spawn(t.Name, r.mainFunction(o.Seed, o.Live), starlark.Tuple{&clusterValue{r}}, nil)
 	r.loop(main, o.Cancelled)
 
-	// If the lab limits the size of the log, a test that passed so far is followed by c.short_log.
+	// If the lab limits the size of the log and the test has passed so far, check that size by calling c.short_log.
 	if l.MaxLog > 0 && !t.skipMaxLog && r.checker.Violation() == nil && r.outcome.Err == nil && !r.faultPlan.due {
 		r.emitLine(t.Pos)
 		shortLog, _ := (&clusterValue{r}).Attr("short_log")
@@ -394,7 +401,7 @@ func (r *runner) stopThreads() {
 // hasEnded reports whether the test's threads must stop, because of a violation or because a targeted fault is due.
 func (r *runner) hasEnded() bool { return r.endedByViolation() || r.faultPlan.due }
 
-// loop alternates between the test's threads and the simulation until main or the run has ended.
+// loop alternates between the test's threads and the simulation, until the main thread returns or the run ends.
 func (r *runner) loop(main *thread, cancelled func() bool) {
 	for {
 		if r.hasEnded() || r.outcome.Err != nil || main.done {
@@ -482,7 +489,7 @@ func (r *runner) resume(th *thread) {
 	}
 }
 
-// spawn creates a thread that calls fn. The thread starts when loop picks it.
+// spawn creates a thread that calls fn. The thread starts when r.loop schedules it.
 func (r *runner) spawn(name string, fn starlark.Callable, args starlark.Tuple, kw []starlark.Tuple) *thread {
 	th := &thread{name: name}
 	th.starlarkThread = &starlark.Thread{Name: name, Print: func(_ *starlark.Thread, msg string) {
@@ -500,8 +507,8 @@ func (r *runner) spawn(name string, fn starlark.Callable, args starlark.Tuple, k
 	return th
 }
 
-// wait suspends the running thread until cond returns true or the virtual clock reaches until. It returns the last
-// result of cond. If it returns an error, the run is over and the thread must end.
+// wait suspends the running thread until cond returns true or the virtual clock reaches the given deadline. It returns
+// the last result of cond. An error means that the run is over and the thread must end.
 func (r *runner) wait(until sim.Time, cond func() bool) (bool, error) {
 	th := r.running
 	if cond() {
@@ -519,7 +526,7 @@ func (r *runner) wait(until sim.Time, cond func() bool) (bool, error) {
 	return cond(), nil
 }
 
-// setLine updates the test's current position from the innermost Starlark frame of st.
+// setLine updates the current line of the test script from the innermost Starlark frame of st.
 func (r *runner) setLine(st *starlark.Thread) {
 	for i := 1; i < st.CallStackDepth(); i++ {
 		p := st.CallFrame(i).Pos
@@ -530,7 +537,8 @@ func (r *runner) setLine(st *starlark.Thread) {
 	}
 }
 
-// emitLine sets the test's current position, such as "election.star:12", and adds it to the trace if it changed.
+// emitLine sets the current line of the test script, such as "election.star:12". If the line changed, it is added to
+// the run's trace.
 func (r *runner) emitLine(line string) {
 	if line != r.line {
 		r.line = line
@@ -591,8 +599,8 @@ func (r *runner) dumpGoroutines() map[int]string {
 
 // finish checks the clients' history and fills in the outcome.
 func (r *runner) finish() {
-	// If a long pause may have caused the violation, it is withdrawn. The checks below still apply to the run up to
-	// that point.
+	// Withdraw the violation if the test may have caused it by pausing a goroutine. The checks below still examine
+	// everything that happened before the violation.
 	if r.pauses.violationIgnored {
 		v := r.checker.Violation()
 		r.outcome.Excused = v

@@ -67,7 +67,7 @@ func (ld *loader) declareScenario(
 		return nil, err
 	}
 
-	// Files of earlier releases set service instead of lab, model and course_network.
+	// Files of earlier releases have the single argument "service" instead of "lab", "model" and "course_network".
 	if service != "" {
 		var ok bool
 		ld.lab.Service, ok = renamedServices[service]

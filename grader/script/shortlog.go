@@ -23,6 +23,7 @@ func (r *runner) mShortLog(a call) (starlark.Value, error) {
 	if err := a.unpack("limit", &limit); err != nil {
 		return nil, err
 	}
+	// If neither setting asks for snapshots, the log may have any size.
 	if r.test.Config.SnapshotEvery+r.test.Config.MaxRaftState == 0 {
 		return starlark.None, r.checkNoSnapshots()
 	}
@@ -34,7 +35,8 @@ func (r *runner) mShortLog(a call) (starlark.Value, error) {
 
 	size := limit
 	if r.lab.Service.Model != "" {
-		// A service gets several writes of about maxraftstate bytes, its threshold for taking a snapshot.
+		// This lab has a service, which takes a snapshot when Raft's state reaches maxraftstate bytes. As in MIT's
+		// tests, the limit is usually eight times maxraftstate, so each write is large enough to trigger a snapshot.
 		size = limit / 8
 	}
 	for written := 0; written < limit; written += size {
@@ -43,6 +45,7 @@ func (r *runner) mShortLog(a call) (starlark.Value, error) {
 		}
 	}
 
+	// Make small writes until every server has shortened its log.
 	for k := 0; k < shortLogWrites && r.maxStateSize() > limit; k++ {
 		if err := r.growLog(0); err != nil {
 			return nil, err
@@ -54,8 +57,8 @@ func (r *runner) mShortLog(a call) (starlark.Value, error) {
 	}
 
 	for n := 0; n < r.cluster.Servers(); n++ {
-		// An oversized log can be mere advice only if the server has a snapshot. Otherwise a program without snapshots
-		// would pass the snapshot tests.
+		// In tests that mirror no MIT test, an oversized log may be only advice, which costs no points. But the server
+		// must have a snapshot, or else a program that never takes snapshots would pass.
 		advice := r.hasRelaxedLimits() && limit == r.lab.MaxLog && len(r.cluster.Disk(n).Snapshot) > 0
 		_, err := r.mBudget(call{name: a.name, args: starlark.Tuple{
 			starlark.String(check.LogSize), textValue{i18n.Sprintf(
@@ -70,7 +73,8 @@ func (r *runner) mShortLog(a call) (starlark.Value, error) {
 	return starlark.None, nil
 }
 
-// checkNoSnapshots checks that a service without a size limit has not taken snapshots.
+// checkNoSnapshots checks that a service took no snapshots in a test that sets no maxraftstate. It does nothing in a
+// lab that tests only Raft.
 func (r *runner) checkNoSnapshots() error {
 	for n := 0; r.lab.Service.Model != "" && n < r.cluster.Servers(); n++ {
 		if size := len(r.cluster.Disk(n).Snapshot); size > 0 {
@@ -91,16 +95,17 @@ func (r *runner) checkNoSnapshots() error {
 	return nil
 }
 
-// growLog adds at least size bytes to every server's log.
+// growLog adds at least the given number of bytes to every server's log.
 func (r *runner) growLog(size int) error {
-	// The time makes the text unique. A scenario that repeats this run generates the same text.
+	// The text starts with the current virtual time. That makes it unique, and a scenario file that repeats this run
+	// generates the same text.
 	text := fmt.Sprintf("%d:%s", r.cluster.Now()/sim.Microsecond, strings.Repeat(".", size))
 	switch {
-	case r.lab.Service.Model == "":
+	case r.lab.Service.Model == "": // the lab tests only Raft, so call Start
 		_, err := r.mCommit(call{name: "commit",
 			args: starlark.Tuple{starlark.String(text), starlark.MakeInt(r.cluster.Servers())}})
 		return err
-	case r.test.Config.Component != "":
+	case r.test.Config.Component != "": // the test runs package rsm without clients, so call Submit
 		leader, err := r.mWaitLeader(call{name: "wait_leader"})
 		if err == nil {
 			_, err = r.mSubmit(call{name: "submit", args: starlark.Tuple{leader, starlark.String(text)}})
@@ -108,6 +113,7 @@ func (r *runner) growLog(size int) error {
 		return err
 	}
 
+	// The lab has a service with clients, so write through client 0. Put needs the key's current version.
 	get := &history.Operation{Op: "get", Key: "log"}
 	r.recordInner(`c.get(0, "log", wait = False)`)
 	if err := r.clerkCall(get, 0, get.Key); err != nil {
@@ -119,7 +125,8 @@ func (r *runner) growLog(size int) error {
 	return r.clerkCall(put, 0, put.Key, put.Value)
 }
 
-// recordInner records an internal action of the running cluster method as a line of Starlark, if the run is recorded.
+// recordInner records an action that a cluster method takes internally, as a line of Starlark for a scenario file. It
+// does nothing if the run is not being recorded.
 func (r *runner) recordInner(line string) {
 	if r.recorder != nil {
 		r.recorder.Line(r.cluster.Now(), line)

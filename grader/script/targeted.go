@@ -1,7 +1,7 @@
 package script
 
 // This file implements targeted fault injection. A "wrong step" is a step of a server that Raft forbids, such as
-// granting a vote without saving it. It often has no consequences unless a fault follows at once.
+// granting a vote without saving it. It often has no consequences unless a fault follows immediately.
 //
 // A normal run collects its wrong steps and proposes faults in Outcome.Strikes. The grader then repeats the run with
 // one of them as RunConfig.Strike. The repeated run stops the test at that wrong step, and calls a Starlark function
@@ -18,8 +18,8 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/protocol/observer"
 )
 
-// A Strike is a targeted fault: it selects a wrong step of a run, and the fault function to call there. Up to that
-// step, the run is identical to the run without the fault.
+// A Strike is a targeted fault. It selects one of a run's wrong steps (steps that Raft forbids), and the Starlark
+// function that injects a fault there. Up to that step, the run is identical to the run without the fault.
 type Strike struct {
 	Step int    `json:"step"` // position among the run's wrong steps, starting at 1
 	Name string `json:"name"` // name of the lab's Starlark function
@@ -36,8 +36,8 @@ type targetedFault struct {
 	test    string   // if not "", the fault applies only to tests with this name
 }
 
-// These kinds of wrong steps are detected by package check instead of package observer. They become targets only if
-// Test.OnlyHarm is set, because otherwise they end the run.
+// These kinds of wrong steps are detected by package check instead of package observer. A fault can target them only
+// if Test.OnlyHarm is set, because otherwise they already fail the run.
 const (
 	termBack    observer.Rule = "term-back"    // a server's term was not saved, or it decreased
 	earlyCommit observer.Rule = "early-commit" // a server committed an entry without a known majority
@@ -46,7 +46,8 @@ const (
 // targetRules lists all kinds of wrong steps that a fault can target.
 var targetRules = slices.Concat(observer.Rules, []observer.Rule{termBack, earlyCommit})
 
-// addFaultTarget registers v, a violation that is only advice, as a wrong step if a fault could exploit it.
+// addFaultTarget takes a violation that did not fail the run. If a fault could turn it into real damage,
+// addFaultTarget registers it as a wrong step, at which a later run can inject that fault.
 func (r *runner) addFaultTarget(v *check.Violation) {
 	step := observer.WrongStep{Time: v.Time, Server: v.Server, What: v.Message}
 	switch v.Property {
@@ -125,15 +126,15 @@ func (l *Lab) findTargetedFault(name string) *targetedFault {
 type faultPlan struct {
 	targets []observer.Target // the wrong steps so far, in order
 	fault   *targetedFault    // the fault to inject, or nil in a normal run
-	due     bool              // the fault must be injected now, at the last element of targets
+	due     bool              // the fault must be injected now, at the most recent wrong step
 	begun   bool              // the fault function was started
 }
 
 // maxTargets limits the number of stored wrong steps, to bound the memory for a program that takes them constantly.
 const maxTargets = 4096
 
-// watchWrongSteps starts collecting the run's wrong steps. If plan is not nil, its fault becomes due at step number
-// plan.Step, and the collection stops.
+// watchWrongSteps starts collecting the steps of the run that Raft forbids. If a targeted fault is given, the
+// collection stops at wrong step number plan.Step, and the fault is marked as due.
 func (r *runner) watchWrongSteps(plan *Strike) error {
 	s := &r.faultPlan
 	if plan != nil {
@@ -178,13 +179,14 @@ var effectOf = map[observer.Rule]string{
 	earlyCommit:            "apply",
 }
 
-// recordCrash records the crash at t as an ordinary cluster call, because scenario files have no targeted faults.
+// recordCrash records the crash at the wrong step t for a scenario file. It uses an ordinary cluster method, because
+// scenario files have no targeted faults.
 func (r *runner) recordCrash(t observer.Target) {
 	if effect := effectOf[t.Rule]; effect == "" {
 		// This kind of wrong step is detected only when the step is over, so a plain crash is equivalent.
 		r.recordInner(fmt.Sprintf("c.crash(%d)", t.Server))
 	} else if r.recorder != nil {
-		// The crash point is set 1 ns earlier, so that it interrupts the same step.
+		// Call c.crash_on 1 ns before the wrong step, so that the crash interrupts that step.
 		r.recorder.Line(t.Time-1, fmt.Sprintf("c.crash_on(%d, %q)", t.Server, effect))
 	}
 }
@@ -213,8 +215,9 @@ func (r *runner) injectTargetedFault(cancelled func() bool) {
 // stepsPerRule is the maximum number of wrong steps of one kind for which a run proposes faults.
 const stepsPerRule = 6
 
-// listTargetedFaults returns the faults to try at this run's wrong steps. Steps after which a majority of the servers
-// lacks an entry come first. If there are too many steps of one kind, it picks an evenly spaced sample.
+// listTargetedFaults returns the faults to try at this run's wrong steps. It starts with the most dangerous steps,
+// which leave an entry missing from a majority of the servers. If there are too many steps of one kind, it picks an
+// evenly spaced sample.
 func (r *runner) listTargetedFaults() (list []Strike) {
 	countByRule := map[observer.Rule]int{}
 	for _, endangers := range []bool{true, false} {

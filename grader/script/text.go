@@ -39,7 +39,7 @@ func (t *textValue) Unpack(v starlark.Value) error {
 	return nil
 }
 
-// orDefault returns the text of t, or plain if t is empty.
+// orDefault returns the text of t, or the given string if t is empty.
 func (t textValue) orDefault(plain string) i18n.Text {
 	if t.IsZero() {
 		return i18n.Verbatim(plain)

@@ -1,7 +1,7 @@
 package script
 
-// This file implements the cluster methods that measure costs, such as c.rpcs (mRPCs), and the methods with which a
-// test fails itself, such as c.budget (mBudget) and c.expect (mExpect).
+// This file implements two groups of the cluster's Starlark methods: measurements of costs, such as c.rpcs (mRPCs),
+// and assertions, such as c.budget (mBudget) and c.expect (mExpect).
 
 import (
 	"fmt"
@@ -151,8 +151,8 @@ func (m Measurement) Violation(p check.Property) *check.Violation {
 func formatRounded(f float64) string { return strconv.FormatFloat(math.Round(f*10)/10, 'f', -1, 64) }
 
 // measurementPeriod returns the duration that the test's latest measurement covers. For example, if the test called
-// c.rpcs() 2 s ago and again now, the period is 2 s. Without an earlier call, it is the whole run so far. It is 0 if
-// the test read no cost at the current time.
+// c.rpcs() 2 s ago and again now, the period is 2 s. Without an earlier call, the period is the whole run so far. It
+// is 0 if the test measured nothing at the current virtual time.
 func (r *runner) measurementPeriod() sim.Time {
 	now := r.cluster.Now()
 	n := len(r.readings) - 1

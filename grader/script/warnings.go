@@ -8,8 +8,8 @@ import (
 	"go.starlark.net/syntax"
 )
 
-// A Warning points at a duration in a lab's file that has no unit. For example, c.sleep(10) sleeps for 10 ns, and the
-// author probably meant 10 * ms.
+// A Warning points at a duration that a lab's author wrote without a unit. For example, c.sleep(10) sleeps for 10 ns,
+// and the author probably meant 10 * ms.
 type Warning struct {
 	Pos  string // position, such as "mine.star:12"
 	Time string // the number as it is written in the file

@@ -1,8 +1,8 @@
 package script
 
-// This file handles tests that exist only in some years of the course. For example, the sharded service was redesigned
-// in 2025, and its part "shards" has had different tests since. A part has the same points in every year, so a test's
-// share depends on the year.
+// This file handles tests that exist only in some years of MIT's course. For example, the sharded service was
+// redesigned in 2025, so the part "shards" has different tests from that year on. A part has the same points in every
+// year, so a test's share of the points depends on the year.
 
 import (
 	"fmt"
@@ -11,7 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/newyear"
 )
 
-// A yearRange holds the arguments since and until of a test. Both are inclusive, and 0 means no limit.
+// A yearRange holds the years in test(since = ..., until = ...). Both are inclusive, and 0 means no limit.
 type yearRange struct{ since, until int }
 
 func (r yearRange) contains(year int) bool {
@@ -81,7 +81,7 @@ func splitIntoPeriods(parts []*Part) []period {
 	return periods
 }
 
-// copyForYear returns copies of the parts that contain only the tests of one year. It omits parts without such tests.
+// copyForYear copies the parts, keeping only the tests of one year. It omits parts that have no test in that year.
 func copyForYear(parts []*Part, year int) []*Part {
 	var copies []*Part
 	for _, p := range parts {

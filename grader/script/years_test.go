@@ -10,6 +10,8 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
+// A part's 12 points are divided among the tests that exist in the chosen course year (edition). Each case has extra
+// arguments for lab(), a year, and the expected points of each test.
 func TestTestsOfAYearShareThePoints(t *testing.T) {
 	const part = `
 part("p", points = 12)
