@@ -29,7 +29,8 @@ type (
 	SimilarPair = similar.SimilarPair
 )
 
-// The verdicts. Only Graded has a result, and only Ungraded is not the student's fault.
+// The verdicts. Only a submission with the verdict Graded has test results. Ungraded means that the grading failed, so
+// the student has no grade yet. All other verdicts reject the submission.
 const (
 	Graded     Verdict = verdict.Graded
 	Nothing    Verdict = verdict.Nothing
@@ -44,7 +45,7 @@ const (
 	Ungraded   Verdict = verdict.Ungraded
 )
 
-// Limits on a submission. A larger one is not graded.
+// The size limits for a submission. A submission that exceeds one of them is not graded.
 const (
 	MaxEntries  = intake.MaxEntries  // files and folders
 	MaxUnpacked = intake.MaxUnpacked // bytes in an archive after unpacking
@@ -55,7 +56,7 @@ const (
 // the submission is at fault. Any other error is a failure of the machine.
 func ReadSubmission(name string) (*Files, error) { return intake.ReadSubmission(name) }
 
-// ReadCommit reads a commit of an untrusted Git repository. If sub is not "", it reads only that folder.
+// ReadCommit reads a commit of an untrusted Git repository. sub is the folder to read, or "" for the whole commit.
 func ReadCommit(ctx context.Context, repo, commit, sub string) (*Files, error) {
 	return intake.ReadCommit(ctx, repo, commit, sub)
 }

@@ -19,13 +19,15 @@ import (
 
 var benchCommands = flag.String("commands", "", "compare these grade commands on a large folder: OLD,NEW")
 
-// TestBenchFolder compares two grade executables on a class of 3,000 students with 2,000 stored results. The first
-// executable creates the results folder, and each then repeats the batch on a separate copy. The stored results are
-// copies of one real grading of the part election.
+// TestBenchFolder compares the time and memory that two builds of grade need for a class of 3,000 students with 2,000
+// stored results. The first build creates the results folder "0", which is copied to "1" for the second build. Each
+// build then repeats the batch in its folder. All stored results are copies of one real grading of the part
+// "election".
 func TestBenchFolder(t *testing.T) {
 	if *benchCommands == "" {
 		t.Skip("needs -commands")
 	}
+
 	commands := strings.Split(*benchCommands, ",")
 	dir := t.TempDir()
 	run := func(command, out string, args ...string) ResourceUsage {
@@ -61,7 +63,8 @@ func TestBenchFolder(t *testing.T) {
 	}
 }
 
-// largeClass writes the download, the grade book and the records.
+// largeClass writes a Canvas grade book with 3,000 students into dir. For 2,000 of them, it also writes a submission,
+// and a result that is copied from the results folder "sample".
 func largeClass(t *testing.T, dir string) {
 	sample := ReadStore(filepath.Join(dir, "sample"))
 	m, err := sample.Manifest()
@@ -69,6 +72,7 @@ func largeClass(t *testing.T, dir string) {
 		t.Fatal(err)
 	}
 	r := sample.Record(m.Entries[0].Key)
+
 	book := []byte("Student,ID,Section,Raft (1)\nPoints Possible,,,100\n")
 	for i := range 3000 {
 		book = fmt.Appendf(book, "\"Lee, N%d\",%d,A,\n", i, i+1)

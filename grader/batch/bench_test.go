@@ -31,6 +31,7 @@ func writeVariants(t testing.TB, dir string, n int) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for i := range n {
 		files := fs.FS(correct)
 		if i%2 == 1 {
@@ -49,9 +50,9 @@ func writeVariants(t testing.TB, dir string, n int) {
 	}
 }
 
-// A progressSample records the resources that a batch had used after Done gradings.
+// A progressSample records the resources that a batch had used up to a certain point.
 type progressSample struct {
-	Done   int
+	Done   int     // the number of finished gradings
 	CPU    float64 // seconds of processor time of all processes
 	Wall   float64 // seconds
 	Memory int64   // the peak memory of this process, in bytes
@@ -62,7 +63,7 @@ var (
 	benchMinutes = flag.Float64("minutes", 600, "stop the measurement after `N` minutes")
 )
 
-// TestBenchBatch implements make bench-batch. It runs all tests with the default seeds on 200 submissions.
+// TestBenchBatch implements "make bench-batch". It runs all tests with the default seeds on 200 submissions.
 func TestBenchBatch(t *testing.T) {
 	dir := *benchDir
 	if dir == "" {
@@ -81,6 +82,7 @@ func TestBenchBatch(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	o := options(t, class.Students, filepath.Join(dir, "results"))
 	o.Course = &Course{}
 	o.Workers = cores
@@ -144,6 +146,7 @@ func TestBenchBatch(t *testing.T) {
 		return
 	}
 
+	// The cost of a grading must not depend on how many came before, so the halves may differ by at most 30%.
 	all, _ := at(n)
 	half, _ := at(n / 2)
 	fmt.Printf("\n%.1f submissions a minute on %d cores\n", cores*60*n/all.CPU, cores)
@@ -179,6 +182,7 @@ func reportCosts(t *testing.T, s *Store) {
 	if len(cpu) == 0 {
 		return
 	}
+
 	slices.Sort(cpu)
 	slices.Sort(memory)
 	fmt.Printf("\nof a grading    least  median  most\nprocessor time  %.1f s  %.1f s  %.1f s\nlargest process %d MiB  %d MiB  %d MiB (limit %d MiB)\nverdicts %v\n",

@@ -35,16 +35,18 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// Course is the course file, grade.toml. docs/instructors/course-file.md explains its settings.
+// Course contains the settings of the instructor's course file, grade.toml. docs/instructors/course-file.md explains
+// them.
 type Course struct {
 	Title string `toml:"title"`
-	// Assignment names the column in a grade book with several assignments.
+	// Assignment names the column that receives the grades, if an exported grade book has several assignments.
 	Assignment string   `toml:"assignment"`
 	Lab        string   `toml:"lab"`   // a built-in lab, or a lab's folder relative to the course file
 	Parts      []string `toml:"parts"` // the parts to grade; empty means all
-	// Profile is the course year of all submissions. If it is "", it is detected.
+	// Profile is the year of MIT's course that all submissions are based on, such as "6.5840-2024". If it is "", the
+	// year is detected from each submission.
 	Profile string      `toml:"edition"`
-	Raft    grader.Raft `toml:"raft"` // the Raft under a service; "" means the student's
+	Raft    grader.Raft `toml:"raft"` // the Raft that a service such as kv runs on; "" means the student's
 	// Modules are the modules that students may import, as path@version. They must be in
 	// the module cache of each machine that grades.
 	Modules []string `toml:"modules"`
@@ -52,9 +54,11 @@ type Course struct {
 	// default, it is the lab's skeleton.
 	Given string `toml:"given"`
 	Due   Time   `toml:"-"` // the deadline; zero if there is none
-	// When is Due as written in the file: a TOML date-time with a time zone, or a string.
+	// When is the deadline as written in the file: a TOML date-time with a time zone, or a string. It is parsed into
+	// the field Due.
 	When any `toml:"due"`
-	// Deadlines maps part names to their deadlines, in the same format as When. Due applies to all other parts.
+	// Deadlines maps part names to their deadlines, in the same format as the field When. Parts that aren't listed use
+	// the field Due.
 	Deadlines map[string]any `toml:"deadlines"`
 	// TimeZone, such as "America/New_York", applies to all times without an offset.
 	TimeZone string `toml:"time_zone"`
@@ -73,15 +77,16 @@ type Course struct {
 	// email address.
 	Students map[string]*StudentRules `toml:"students"`
 
-	// ReplaceGrades lets an upload replace grades that are already in the LMS's grade book. The course file can't set
-	// it, because the file would carry a one-time decision into all later commands.
+	// ReplaceGrades lets an upload replace grades that are already in the learning management system (LMS). It is a
+	// one-time decision, so it can't be set in the course file, which also applies to all later commands.
 	ReplaceGrades bool `toml:"-"`
 	// ReplaceOnly allows replacing the grades of the named students, who also get a separate upload file. "all" means
 	// everyone. Unlike ReplaceGrades, it also replaces grades that were edited in the LMS after an upload.
 	ReplaceOnly []string `toml:"-"`
 
-	// Confirm names the students whose lowered grades and listed assumptions the instructor accepts, so that Report no
-	// longer lists them. "all" means everyone.
+	// Confirm names the students whose warnings the instructor has checked and accepts. The warnings are about lowered
+	// grades, and about assumptions that were made for unclear input. [Report] then stops repeating them. "all" means
+	// everyone.
 	Confirm []string `toml:"-"`
 
 	// Renamed contains a hint for each outdated setting name or value in the file.
@@ -89,10 +94,10 @@ type Course struct {
 
 	rawSettings coursefile.Settings  // the settings as written, to distinguish 0 from a missing setting
 	zone        *time.Location       // nil without a TimeZone
-	deadlines   map[string]time.Time // Deadlines, parsed; empty if all parts have Due
+	deadlines   map[string]time.Time // the field Deadlines, parsed; empty if all parts share one deadline
 	file        *ledger.Course       // the file's path and text; nil unless ReadCourse read it
 	stored      *ledger.Course       // the results folder's copy of the file; nil unless the course was read from it
-	givenFiles  *Files               // the results folder's copy of the code in Given, or nil
+	givenFiles  *Files               // the results folder's copy of the code that students started from, or nil
 }
 
 // bestAttempt is the value of Course.Attempts that lets the best attempt count instead of the last.
@@ -117,9 +122,9 @@ type SeedRules struct {
 // minSecretLength is the minimum length of a text from which a seed is derived. A shorter text is easy to guess.
 const minSecretLength = 16
 
-// FirstSeed returns the first seed of each test, from the file or from the environment
-// variable, which getenv looks up. A number is the seed itself. Any other text is hashed to 53
-// bits, which every JSON parser reads exactly.
+// FirstSeed returns the first seed of each test. The seed comes from r.First, or from the environment variable
+// r.FirstEnv, which is read with getenv. A number in the variable is used as it is. Any other text is hashed to 53
+// bits, because some JSON parsers round larger integers.
 func (r *SeedRules) FirstSeed(getenv func(string) string) (uint64, error) {
 	if r.FirstEnv == "" {
 		return max(1, r.First), nil
@@ -174,13 +179,13 @@ func (r LateRules) dayBasedSetting() string {
 type FeedbackRules struct {
 	Lang  string `toml:"lang"`  // "en" or "zh"
 	Hints *int   `toml:"hints"` // the number of hint levels that students see; nil means 1
-	// Hidden lists parts and tests that students see only after the deadline. * matches
-	// any text. Their points count immediately.
+	// Hidden lists parts and tests that students see only after the deadline. A name may contain the wildcard *. The
+	// points of hidden tests count even before the deadline.
 	Hidden []string `toml:"hidden"`
 	// HideSeeds hides seeds, and everything that reveals them, until the deadline. Without
 	// a deadline, they stay hidden.
 	HideSeeds bool `toml:"hide_seeds"`
-	// HideLines withholds the source lines of a failure's cause, also after the deadline.
+	// HideLines withholds the source lines that caused a failure, even after the deadline.
 	HideLines bool `toml:"hide_lines"`
 }
 
@@ -251,8 +256,8 @@ func ReadCourse(name string) (*Course, error) {
 	return c, err
 }
 
-// ParseCourse parses a course file. name is for messages. Unknown settings are errors, because
-// a misspelled deadline must not mean no deadline.
+// ParseCourse parses the contents b of a course file. The file's name is used in messages and to resolve relative
+// paths. Unknown settings are errors, because a misspelled deadline would otherwise be ignored silently.
 func ParseCourse(name string, b []byte) (*Course, error) {
 	text, _, err := table.Text(b)
 	if err != nil {
@@ -272,11 +277,12 @@ func ParseCourse(name string, b []byte) (*Course, error) {
 	c := file.Course
 	c.rawSettings, err = coursefile.Decode(norm.NFC.String(text))
 	if err != nil {
-		c.rawSettings, _ = coursefile.Decode(text) // two keys differ only in how they encode an accent
+		// Unicode normalization merged two keys that differ only in how they encode an accent. Use the original text.
+		c.rawSettings, _ = coursefile.Decode(text)
 	}
 	for _, x := range []*float64{&c.Late.PerDay, &c.Limits.Work} {
-		// Treat NaN as unset instead of rejecting it, because stored course files must still open. checkSettings warns
-		// about it.
+		// Treat NaN as unset instead of rejecting it, because stored course files must still open. The method
+		// review.checkSettings warns about the NaN later.
 		if math.IsNaN(*x) {
 			*x = 0
 		}
@@ -344,7 +350,7 @@ func courseError(name string, err error) error {
 	return &CourseError{File: name, Msg: i18n.Verbatim(strings.TrimPrefix(err.Error(), "toml: "))}
 }
 
-// siblingKeys returns the settings that exist in the same table as key.
+// siblingKeys lists the valid settings of the TOML table that contains key. key is a path such as {"late", "grace"}.
 func siblingKeys(key []string) string {
 	tables := map[string]string{
 		"": "title, assignment, lab, parts, edition, raft, modules, given, folder, due, time_zone, attempts, groups, " +
@@ -555,6 +561,7 @@ func (c *Course) Validate(name string, lab *grader.Lab) error {
 		return err
 	}
 
+	// A lab without a service model has no service on top of Raft, so it tests Raft itself.
 	if c.Raft.IsReference() && lab.Service.Model == "" {
 		return &CourseError{File: name, Key: "raft", Msg: i18n.Sprintf(
 			"the lab %s grades the Raft itself. Only labs that build on Raft, such as kv, can use the reference Raft",

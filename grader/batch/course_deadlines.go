@@ -46,8 +46,8 @@ func (c *Course) readTimes(key string, all map[string]any) (map[string]time.Time
 	return times, nil
 }
 
-// readTime parses a TOML date-time or a string. The value needs a UTC offset unless the course sets time_zone. nil
-// yields the zero time.
+// readTime parses a TOML date-time or a string. The value needs a UTC offset unless the course file sets time_zone. A
+// nil value yields the zero time.
 func (c *Course) readTime(when any) (time.Time, error) {
 	if t, ok := when.(time.Time); ok || when == nil {
 		return t, nil
@@ -97,11 +97,12 @@ func (c *Course) hasDeadline() bool { return !c.Due.IsZero() || len(c.deadlines)
 
 func (c *Course) hasLatePenalty() bool { return c.Late.PerDay != 0 || c.Late.MaxDays != 0 }
 
-// needsTimes reports whether submission times can affect grades. With per-part deadlines they can even without a late
-// penalty, because they decide which attempt counts for a part.
+// needsTimes reports whether submission times can affect grades. If parts have separate deadlines, the times matter
+// even without a late penalty, because they decide which attempt counts for a part.
 func (c *Course) needsTimes() bool { return c.hasLatePenalty() || len(c.deadlines) > 0 }
 
-// timeForPart looks up a part in times, by its name and then by its aliases. It returns zero if the part is missing.
+// timeForPart looks up p in a map from part names to times, first by its name and then by its aliases. It returns the
+// zero time if the part is missing.
 func timeForPart(times map[string]time.Time, p *script.Part) time.Time {
 	for _, name := range append([]string{p.Name}, slices.Sorted(maps.Keys(times))...) {
 		if t, ok := times[name]; ok && p.HasName(name) {
@@ -125,7 +126,7 @@ func laterTime(a, b time.Time) time.Time {
 
 // utcOffset returns the offset of t in seconds east of UTC.
 func utcOffset(t time.Time) int {
-	_, seconds := t.Zone() // t.Location would not do, because it can be this machine's time zone
+	_, seconds := t.Zone() // t.Location is unsuitable, because it can be this machine's time zone
 	return seconds
 }
 
@@ -135,8 +136,8 @@ func differByDST(a, b time.Time) bool {
 }
 
 // resolveTime converts a timestamp from an input file to a time. A timestamp without a zone is read in the course's
-// time zone. If the course sets none, it gets the UTC offset of the nearest deadline or extension. If there is no
-// deadline either, it is read as UTC, and ok is false.
+// time zone. If the course has no time zone, the timestamp gets the UTC offset of the nearest deadline or extension.
+// If there is no deadline either, the timestamp is read as UTC, and ok is false.
 func (c *Course) resolveTime(s ledger.Stamp, extensions ...time.Time) (t time.Time, ok bool) {
 	t, err := time.ParseInLocation(table.Local, s.Local, cmp.Or(c.zone, time.UTC))
 	if err != nil {
@@ -147,7 +148,8 @@ func (c *Course) resolveTime(s ledger.Stamp, extensions ...time.Time) (t time.Ti
 		return t, c.zone != nil
 	}
 
-	// An extension's offset is used only if it suggests that the clocks changed after the first deadline.
+	// Consider an extension only if its UTC offset differs by one hour from the first deadline's. That suggests that
+	// daylight saving time began or ended in between.
 	all := c.allDeadlines()
 	for _, x := range extensions {
 		if differByDST(x, all[0]) {
@@ -174,8 +176,8 @@ func (c *Course) latePolicy() policy.Late {
 	}
 }
 
-// hidesTestsAt reports whether hidden tests are still withheld from students at the time now. They are withheld until
-// the last deadline or extension in the class has passed, plus the free late days.
+// hidesTestsAt reports whether hidden tests are still withheld from students at the given time. They are withheld
+// until the last deadline or extension in the class has passed, plus the free late days.
 func (c *Course) hidesTestsAt(now time.Time, extensions ...time.Time) bool {
 	all := append(c.allDeadlines(), extensions...)
 	for _, s := range c.Students {

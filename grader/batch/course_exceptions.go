@@ -22,12 +22,13 @@ type TestRules struct {
 	FullMarks []string `toml:"full_marks"` // tests whose points every graded submission gets
 	// EnforceAdvice lists tests that fail if they produce advice, which is a remark that normally costs no points.
 	EnforceAdvice []string `toml:"enforce_advice"`
-	// Further controls the extra tests, which have no counterpart in MIT's lab of the course year. With "advice", they
-	// cost no points. The default is "count".
+	// Further controls the extra tests, which have no counterpart in MIT's lab for the year in Course.Profile. With
+	// the value "advice", they cost no points. With "count", the default, they count like all other tests.
 	Further string `toml:"further"`
 }
 
-// StudentRules are the exceptions for one student.
+// StudentRules are the exceptions that the instructor makes for one student, in the table [students.NAME] of the
+// course file.
 type StudentRules struct {
 	When      any            `toml:"due"`       // an extension, in the format of Course.When
 	Points    *float64       `toml:"points"`    // replaces the final points
@@ -36,24 +37,27 @@ type StudentRules struct {
 	Deadlines map[string]any `toml:"deadlines"` // extensions for single parts
 	Attempt   string         `toml:"attempt"`   // the ID of the attempt that counts for all parts
 
-	// The next three fields correct single attempts. attempts.csv lists the attempt IDs.
+	// The next three fields correct single attempts. An attempt is the code that was handed in at one time. The file
+	// attempts.csv in the results folder lists the attempt IDs.
 	Attempts  map[string]string   `toml:"attempts"`  // the ID of the attempt that counts, by part
-	Submitted map[string]any      `toml:"submitted"` // submission times by attempt ID, in the format of When
+	Submitted map[string]any      `toml:"submitted"` // submission times by attempt ID, in the format of Course.When
 	Team      map[string][]string `toml:"team"`      // all team members, by attempt ID
 	// SameAs names another account of the student, whose attempts are joined with this account's.
 	SameAs string `toml:"same_as"`
 
-	submitted map[string]time.Time // Submitted, parsed
-	due       time.Time            // When, parsed; zero without an extension
-	deadlines map[string]time.Time // Deadlines, parsed
+	submitted map[string]time.Time // the field Submitted, parsed
+	due       time.Time            // the field When, parsed; zero without an extension
+	deadlines map[string]time.Time // the field Deadlines, parsed
 }
 
-// readExceptions parses the extensions, and rejects exceptions without a reason.
+// readExceptions parses the times in the students' exceptions, and rejects exceptions that are invalid or give no
+// reason.
 func (c *Course) readExceptions() error {
+	// Normalize the students' names, because macOS writes accents as separate characters.
 	for _, id := range slices.Sorted(maps.Keys(c.Students)) {
 		s := c.Students[id]
 		delete(c.Students, id)
-		c.Students[table.Clean(id)] = s // macOS writes accents as separate characters
+		c.Students[table.Clean(id)] = s
 	}
 
 	for _, id := range slices.Sorted(maps.Keys(c.Students)) {
@@ -105,14 +109,14 @@ func (c *Course) readExceptions() error {
 
 // matchesTest reports whether one of the patterns matches a test or its part.
 //
-// Patterns that were written for earlier releases keep working. A test that moved from part a to part b still matches
-// "a/name", but not "a" or "a/*". A test that replaced another one matches the old test's full name, without
+// Patterns that were written for earlier releases keep working. A test that moved out of the part "old" still matches
+// "old/name", but not "old" or "old/*". A test that replaced an older test matches the older test's full name, without
 // wildcards.
 func matchesTest(patterns []string, t *script.Test) bool {
 	return slices.ContainsFunc(patterns, func(pattern string) bool {
 		names := t.Names()
 		if strings.HasSuffix(pattern, "/*") {
-			names = names[:1]
+			names = names[:1] // only the test's current name
 		}
 		if slices.Contains(t.Replaces, pattern) {
 			return true
@@ -161,8 +165,8 @@ func (f *folder) findExceptions() {
 	f.applyCorrections()
 }
 
-// addSettingError adds an error about the setting key to f.Questions, which makes the command fail. It does nothing if
-// err is nil.
+// addSettingError records err as a mistake in the setting with the given key. It appends to f.Questions, the list of
+// problems that make the command fail. It does nothing if err is nil.
 func (f *folder) addSettingError(key string, err error) {
 	if err != nil {
 		f.Questions = append(f.Questions, (&CourseError{Key: key, Msg: i18n.Message(err)}).Message())

@@ -12,6 +12,8 @@ import (
 )
 
 // The example exceptions in the instructors' guide work, and they appear in the grade, the feedback and grades.csv.
+// The example drops the test figure8, gives full marks for agreement/backup, extends Ada's deadline, and sets Bob's
+// points to 80.
 func TestExceptionsInGuide(t *testing.T) {
 	guide, err := os.ReadFile("../../docs/instructors/course-file.md")
 	if err != nil {
@@ -80,12 +82,14 @@ func TestExceptionsInGuide(t *testing.T) {
 		t.Errorf("%d\n%s", full, csv)
 	}
 
+	// An exception for a student who isn't in the class is noticed.
 	c.Students["eve"] = &StudentRules{}
 	b.folder = folderOf(c, ada.Entry, bob.Entry)
 	if !slices.Contains(b.folder.unknownNames, "eve") {
 		t.Error(b.folder.unknownNames)
 	}
 
+	// Invalid exceptions are rejected.
 	for text, want := range map[string]string{
 		"[students.ada]\npoints = 3\n":                              "grade.toml:1: students.ada: an exception needs a reason",
 		"[students.ada]\ndue = 2026-10-08T23:59:00\nreason = \"x\"": "time zone",
@@ -101,6 +105,9 @@ func TestExceptionsInGuide(t *testing.T) {
 	}
 }
 
+// A course file may name tests that no longer exist. Its settings then apply to the tests that replaced them. Here,
+// "two_of_three" and "copies" replaced the two dropped tests, and "votes_of_old_terms" replaced both tests with
+// points.
 func TestCourseKnowsReplacedTests(t *testing.T) {
 	lab, err := OpenLab("")
 	if err != nil {
@@ -114,6 +121,7 @@ points = {"election/stale_votes" = 3, "election/late_votes" = 4}`))
 	if err := c.Validate("grade.toml", lab); err != nil {
 		t.Fatal(err)
 	}
+
 	points := make(map[string]float64)
 	for _, x := range c.score(lab, Entry{}, &Record{}).Tests {
 		points[x.Name] = x.Max

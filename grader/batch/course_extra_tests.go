@@ -10,9 +10,11 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// This file handles extra tests, which have no counterpart in MIT's lab. With tests.further = "advice" in the course
-// file, they are advisory: students see their failures but lose no points. The course file must then set the course
-// year, which determines the extra tests. Detecting the year would let a submission choose which tests cost points.
+// This file handles extra tests, which have no counterpart in MIT's lab. If the instructor's course file sets
+// tests.further = "advice", they are advisory: students see their failures but lose no points.
+//
+// MIT's tests differ from year to year, so the course file must then also set the year. If the year were detected from
+// the submission, students could choose which tests cost points.
 
 // The values of TestRules.Further.
 const (
@@ -20,13 +22,14 @@ const (
 	extraAdvice = "advice"
 )
 
-// isAdvisory reports whether t is an extra test that costs no points in this course.
+// isAdvisory reports whether t costs no points because MIT's lab lacks it and the course file sets tests.further =
+// "advice".
 func (c *Course) isAdvisory(lab *grader.Lab, t *script.Test) bool {
 	return c.Tests.Further == extraAdvice && !lab.InCourse(t, c.Profile)
 }
 
-// labPoints returns the points that the lab gives a test. The points of a part's advisory tests are distributed
-// proportionally among its other tests, so that the part keeps its total.
+// labPoints returns the points that the lab gives a test. If some tests of the part are advisory and so have no
+// points, the remaining tests are scaled up, so that the part keeps its total.
 func (c *Course) labPoints(lab *grader.Lab, t *script.Test) float64 {
 	all, counted := 0.0, 0.0
 	for _, other := range t.Part.Tests {
@@ -41,8 +44,8 @@ func (c *Course) labPoints(lab *grader.Lab, t *script.Test) float64 {
 	return t.Points * all / counted
 }
 
-// validateExtraTests returns an error if all tests of the lab are advisory, or if the setting "parts" or "points"
-// names a part or test that is entirely advisory.
+// validateExtraTests checks a course file that counts only MIT's tests. It returns an error if no test of the lab
+// would count, or if the setting "parts" or "points" names a part or test that would not count at all.
 func (c *Course) validateExtraTests(file string, lab *grader.Lab) error {
 	if c.Tests.Further != extraAdvice {
 		return nil
@@ -66,7 +69,8 @@ func (c *Course) validateExtraTests(file string, lab *grader.Lab) error {
 		for _, name := range list.names {
 			worthNothing := list.key == "points" && c.Points[name] == 0
 			if worthNothing || slices.ContainsFunc(counted, func(t *script.Test) bool {
-				// Accept a part whose only MIT test was replaced by a test in another part.
+				// The part may have had an MIT test that t, in another part, has since replaced. The setting "parts"
+				// may still name that part.
 				inPart := func(old string) bool { return strings.HasPrefix(old, name+"/") }
 				if list.key == "parts" && slices.ContainsFunc(t.Replaces, inPart) {
 					return true
@@ -90,8 +94,8 @@ func (c *Course) validateExtraTests(file string, lab *grader.Lab) error {
 	return nil
 }
 
-// visibleExtraTests returns the results of the advisory tests that ran. If hideTests is set, it omits the hidden
-// tests. It returns nil only if extra tests cost points in this course.
+// visibleExtraTests returns the results of the extra tests that ran but cost no points. If hideTests is set, it omits
+// the hidden tests. It returns nil only if the course file counts extra tests like all others.
 func (g *Grade) visibleExtraTests(hideTests bool) []grader.TestResult {
 	if g.extraTests == nil {
 		return nil

@@ -20,8 +20,13 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// adviceCourse returns a course whose extra tests cost no points. top and rest are the TOML before and after that
-// setting.
+// This file tests the setting tests.further of the instructor's course file. The setting controls the extra tests,
+// which have no counterpart in MIT's lab for the chosen year. With the value "advice", students see the failures of
+// these tests but lose no points. In the names below, a "further test" is an extra test, and "the course's tests" are
+// MIT's.
+
+// adviceCourse parses and validates a course file in which extra tests cost no points. The parameters `top` and `rest`
+// are the TOML text before and after that setting.
 func adviceCourse(t *testing.T, top, rest string) (*Course, *grader.Lab, error) {
 	t.Helper()
 	c, err := ParseCourse("grade.toml", []byte(top+"\n[tests]\nfurther = \"advice\"\n"+rest))
@@ -35,8 +40,8 @@ func adviceCourse(t *testing.T, top, rest string) (*Course, *grader.Lab, error) 
 	return c, lab, c.Validate("grade.toml", lab)
 }
 
-// resultFailing returns a result in which the named tests violate safety and all others pass. Like the results of
-// earlier releases, it leaves InCourse unset.
+// resultFailing returns a result in which the named tests violate safety and all others pass. As in the results of
+// earlier releases, no test is marked as one of MIT's (TestResult.InCourse is nil).
 func resultFailing(lab *grader.Lab, failing ...string) *grader.Result {
 	res := &grader.Result{}
 	for _, p := range lab.Parts {
@@ -56,15 +61,22 @@ func resultFailing(lab *grader.Lab, failing ...string) *grader.Result {
 	return res
 }
 
+// Lines for a course file that choose the year of MIT's lab.
 const (
 	of2020 = `edition = "6.824-2020"`
 	of2024 = `edition = "6.5840-2024"`
 )
 
+// Only MIT's tests cost points, and they share all points of their part. The expected values follow from these facts:
+//
+//   - The Raft lab has 100 points, of which the part "election" has 20.
+//   - In 2024, MIT has three election tests. In 2020, it has two, because election/many is missing.
+//   - In 2020, MIT's Raft lab and its lab "kvraft" both lack parts that are worth 20 points.
+//   - agreement/half is an extra test in both years.
 func TestOnlyTheCoursesTestsCostPoints(t *testing.T) {
 	for _, c := range []struct {
 		name, top, rest, failing string
-		points, most             float64
+		points, most             float64 // the expected points and maximum
 		status                   grader.Status
 	}{
 		{"a further test", of2024, "", "agreement/half", 100, 100, grader.Passed},
@@ -97,6 +109,7 @@ func TestFurtherTestsCountByDefault(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, text := range []string{of2024, of2024 + "\n[tests]\nfurther = \"count\""} {
 		c, err := ParseCourse("grade.toml", []byte(text))
 		if err != nil {
@@ -109,6 +122,8 @@ func TestFurtherTestsCountByDefault(t *testing.T) {
 	}
 }
 
+// Until the deadline, hidden tests and seeds stay out of every feedback format, even for extra tests that cost no
+// points. Both failing tests are extra tests, and 4711 is the seed of their failures.
 func TestAdviceKeepsSecrets(t *testing.T) {
 	course, lab, err := adviceCourse(t, of2024+"\ndue = 2026-10-01T23:59:00Z",
 		"[feedback]\nhide_seeds = true\nhidden = [\"election/duels\"]")
@@ -117,6 +132,7 @@ func TestAdviceKeepsSecrets(t *testing.T) {
 	}
 	g := course.score(lab, Entry{}, &Record{Verdict: Graded, Result: resultFailing(lab, "agreement/half", "election/duels")})
 	tally := regexp.MustCompile(`Your course's tests: 28 of 28\. Extra tests: \d+ of \d+\.`)
+
 	for _, secret := range []bool{true, false} {
 		now := course.Due.Add(time.Hour)
 		if secret {
@@ -130,6 +146,7 @@ func TestAdviceKeepsSecrets(t *testing.T) {
 		if err := export.WriteGradescope(&gradescope, g.sheet("", v)); err != nil {
 			t.Fatal(err)
 		}
+
 		for _, text := range []string{string(g.feedbackText(v)), markdown.String(), gradescope.String()} {
 			if !tally.MatchString(text) || !strings.Contains(text, "agreement/half") ||
 				strings.Contains(text, "election/duels") == secret || strings.Contains(text, "4711") == secret {
@@ -152,16 +169,20 @@ func TestMistakesWithFurtherTests(t *testing.T) {
 			t.Errorf("expected an error with %q, found %v", c.want, err)
 		}
 	}
+
 	const want = `grade.toml:2: tests.further: expected one of count, advice, found "drop"`
 	if _, err := ParseCourse("grade.toml", []byte("[tests]\nfurther = \"drop\"")); err == nil || err.Error() != want {
 		t.Errorf("expected the error %q, found %v", want, err)
 	}
+
 	const noString = "grade.toml:2: tests.further: expected one of count, advice, in quotation marks"
 	if _, err := ParseCourse("grade.toml", []byte("[tests]\nfurther = true")); err == nil || err.Error() != noString {
 		t.Errorf("expected the error %q, found %v", noString, err)
 	}
 }
 
+// A grading keeps the trace of only one failure for the HTML replay. It prefers the failure of an MIT test to the
+// failure of an extra test, even if the report would otherwise explain the extra test first.
 func TestKeptTraceIsOfTheCoursesTest(t *testing.T) {
 	tier.Long(t)
 	lab, err := OpenLab("")
@@ -173,6 +194,7 @@ func TestKeptTraceIsOfTheCoursesTest(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer program.Close()
+
 	res, err := grader.Grade(t.Context(), program, grader.Spec{Match: regexp.MustCompile("^persistence/two_candidates$"), Seeds: 1}, grader.Options{})
 	if err != nil {
 		t.Fatal(err)
@@ -183,6 +205,8 @@ func TestKeptTraceIsOfTheCoursesTest(t *testing.T) {
 		t.Fatal(err)
 	}
 	res.Parts = append(res.Parts, more.Parts...)
+
+	// `first` is the failing test that a report explains first, and `second` is the other one.
 	first := report.FixFirst(res)
 	second := &res.Parts[0].Tests[0]
 	if first == second {
@@ -191,6 +215,8 @@ func TestKeptTraceIsOfTheCoursesTest(t *testing.T) {
 	if first == nil || second.Failure == nil {
 		t.Fatal("the planted bug was not found")
 	}
+
+	// `first` is always marked as an extra test. `second` is an MIT test in one round, and an extra test in the next.
 	for _, inCourse := range []bool{true, false} {
 		first.InCourse, second.InCourse = new(false), &inCourse
 		first.Failure.State, second.Failure.State = nil, nil
@@ -198,11 +224,13 @@ func TestKeptTraceIsOfTheCoursesTest(t *testing.T) {
 		if inCourse {
 			want = second
 		}
+
 		var r Reply
 		o := explain.Options{Variables: true, Batch: &explain.Batch{Keep: r.keepTrace}}
 		if err := explain.Failures(t.Context(), program, res, o); err != nil {
 			t.Fatal(err)
 		}
+
 		if r.Trace == nil || r.TraceSeed != want.Failure.Seed {
 			t.Errorf("in the course: %v: kept the trace of seed %d, expected %d", inCourse, r.TraceSeed, want.Failure.Seed)
 		}

@@ -9,8 +9,8 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// A setting that affects how the tests run changes the key of the record. A setting that affects only points or
-// feedback does not.
+// Results are stored under a key, and a new key means a new grading. A setting that affects how the tests run must
+// change the key. A setting that affects only points or feedback must not.
 func TestWhatTheCourseFileChanges(t *testing.T) {
 	lab, err := OpenLab("")
 	if err != nil {
@@ -28,6 +28,7 @@ func TestWhatTheCourseFileChanges(t *testing.T) {
 		}
 		return s.Key("x")
 	}
+
 	t.Setenv("COURSE_SEED", "4711")
 	base := key("")
 	seen := map[string]string{base: ""}
@@ -41,6 +42,7 @@ func TestWhatTheCourseFileChanges(t *testing.T) {
 		}
 		seen[k] = text
 	}
+
 	const due = "due = 2026-10-01T00:00:00Z\n"
 	for _, text := range []string{
 		`title = "x"`, `lab = "raft"`, `raft = "submitted"`, due, "[points]\nelection = 3", due + "[late]\ngrace = \"1h\"\nper_day = 10\nmax_days = 2",
@@ -50,6 +52,7 @@ func TestWhatTheCourseFileChanges(t *testing.T) {
 			t.Errorf("%q has another key", text)
 		}
 	}
+
 	if key("parts = [\"3A\"]") != key("parts = [\"election\"]") {
 		t.Error("a part's two names have two keys")
 	}
@@ -99,7 +102,8 @@ func TestWhatStudentsMaySee(t *testing.T) {
 	due := time.Date(2026, 10, 1, 0, 0, 0, 0, time.UTC)
 	head := fmt.Sprintf("due = %s\n", due.Format(time.RFC3339))
 	for _, x := range []struct {
-		text          string
+		text string
+		// The expected views before and after the deadline, as {lang, hints, hideTests, showSeeds}.
 		before, after view
 	}{
 		{head, view{"en", 1, true, true}, view{"en", 1, false, true}},
@@ -119,6 +123,7 @@ func TestWhatStudentsMaySee(t *testing.T) {
 			t.Errorf("%q after: %+v", x.text, got)
 		}
 	}
+
 	c := &Course{Feedback: FeedbackRules{Hidden: []string{"persistence", "election/two_*"}}}
 	for name, want := range map[[2]string]bool{
 		{"persistence", "x"}: true, {"election", "two_candidates"}: true, {"election", "initial"}: false, {"agreement", "two_x"}: false,

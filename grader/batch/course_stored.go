@@ -37,8 +37,8 @@ func (s *Store) Course() (*Course, error) {
 	return &Course{}, nil
 }
 
-// relocateCourse returns c with an updated Source if the course file moved along with the results folder. Otherwise it
-// returns c unchanged.
+// relocateCourse returns a copy of c with the course file's new path, if that file moved along with the results
+// folder. Otherwise it returns c unchanged.
 func (s *Store) relocateCourse(log ledger.Log, c *ledger.Course) *ledger.Course {
 	entry := log[slices.IndexFunc(log, func(f *ledger.Entry) bool { return f.Course == c })]
 	moved := *c
@@ -49,8 +49,8 @@ func (s *Store) relocateCourse(log ledger.Log, c *ledger.Course) *ledger.Course 
 	return &moved
 }
 
-// storedCourse parses a stored course file. The folders that its settings "lab" and "given" name need not exist any
-// more, because the results folder contains copies of them.
+// storedCourse parses a stored course file. The settings "lab" and "given" may name folders that no longer exist. That
+// is no error, because the results folder contains copies of both.
 func (s *Store) storedCourse(stored *ledger.Course) (*Course, error) {
 	c, err := ParseCourse(stored.Source, []byte(stored.Text))
 	if err != nil {
@@ -60,7 +60,7 @@ func (s *Store) storedCourse(stored *ledger.Course) (*Course, error) {
 	c.Renamed = nil
 
 	if _, err := os.Stat(c.Lab); err != nil && !slices.Contains(labs.Names, c.Lab) && c.Lab != "" {
-		c.Lab = s.dir
+		c.Lab = s.dir // OpenLab accepts a results folder, and opens the lab that is stored there
 	}
 	if stored.Given != "" {
 		c.givenFiles, err = s.Submission(stored.Given)
@@ -78,8 +78,9 @@ func (c *Course) wasEdited() bool {
 	return statErr == nil && (err != nil || now.file.Text != c.stored.Text)
 }
 
-// newCourseVersion returns the value for a ledger entry that makes c the folder's course file, and stores the code in
-// c.Given. It returns nil if c does not come from ReadCourse, or if the folder already uses the same contents.
+// newCourseVersion converts c to the form in which a ledger entry stores a course file. It also copies the students'
+// starting code, the folder c.Given, into the results folder. It returns nil if c does not come from ReadCourse, or if
+// the results folder already uses the same contents.
 func (s *Store) newCourseVersion(log ledger.Log, c *Course) (*ledger.Course, error) {
 	if c.file == nil {
 		return nil, nil
@@ -87,7 +88,7 @@ func (s *Store) newCourseVersion(log ledger.Log, c *Course) (*ledger.Course, err
 
 	version := *c.file
 	if c.Given != "" {
-		if given, err := ReadSubmission(c.Given); err == nil { // givenCode reports errors
+		if given, err := ReadSubmission(c.Given); err == nil { // Course.givenCode reports the error
 			version.Given = given.Hash()
 			if err := s.PutSubmission(version.Given, given.Zip()); err != nil {
 				return nil, err
@@ -111,7 +112,8 @@ func absolutePath(name string) string {
 	return name
 }
 
-// courseOrEmpty is like Course, but returns an empty course instead of an error. It must not be used to write grades.
+// courseOrEmpty is like Store.Course, but returns an empty course instead of an error. The result may lack the real
+// deadlines and points, so it must not be used to write grades.
 func (s *Store) courseOrEmpty() *Course {
 	c, err := s.Course()
 	if err != nil {

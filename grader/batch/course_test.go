@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
+// Each case is a course file and the beginning of the expected error, or "" if the file is valid.
 func TestCourseFile(t *testing.T) {
 	for _, c := range []struct{ text, want string }{
 		{"", ""},
@@ -80,6 +81,7 @@ func FuzzParseCourse(f *testing.F) {
 	})
 }
 
+// Each case is a roster and a part of the expected error, or "" if the roster is valid.
 func TestRoster(t *testing.T) {
 	for _, c := range []struct{ text, want string }{
 		{"student,path\nann,a\nbob,b.zip\n", ""},
@@ -115,6 +117,7 @@ func TestFindStudents(t *testing.T) {
 		os.MkdirAll(filepath.Dir(p), 0o777)
 		os.WriteFile(p, nil, 0o666)
 	}
+
 	class, err := FindStudents([]string{dir})
 	if err != nil {
 		t.Fatal(err)
@@ -123,6 +126,7 @@ func TestFindStudents(t *testing.T) {
 	if len(all) != 3 || len(class.Unused) != 1 || all[0].ID != "ann" || all[1].ID != "bob" || all[2].ID != "cy" {
 		t.Errorf("%v", all)
 	}
+
 	if _, err = FindStudents([]string{filepath.Join(dir, "ann")}); err == nil || !strings.Contains(err.Error(), "it is a submission") {
 		t.Errorf("a submission instead of a folder of them: %v", err)
 	}
@@ -141,7 +145,7 @@ func TestSafeID(t *testing.T) {
 	}
 }
 
-// The course's points and late policy are applied to an existing record.
+// The course's points and late policy are applied to a stored result. "3A" is an alias of the part "election".
 func TestPointsAndLateness(t *testing.T) {
 	lab, err := OpenLab("")
 	if err != nil {
@@ -152,6 +156,7 @@ func TestPointsAndLateness(t *testing.T) {
 	if err := c.Validate("x.toml", lab); err != nil {
 		t.Fatal(err)
 	}
+
 	if err := (&Course{Points: map[string]float64{"elektion": 1}}).Validate("x.toml", lab); err == nil {
 		t.Error("points of a part that is not there were taken")
 	}
@@ -160,6 +165,7 @@ func TestPointsAndLateness(t *testing.T) {
 			t.Errorf("hidden %q: %v", pattern, err)
 		}
 	}
+
 	res := &grader.Result{}
 	for _, p := range lab.Parts {
 		pr := grader.PartResult{Name: p.Name}
@@ -169,10 +175,11 @@ func TestPointsAndLateness(t *testing.T) {
 		res.Parts = append(res.Parts, pr)
 	}
 	r := &Record{Verdict: Graded, Result: res}
+
 	for _, k := range []struct {
 		late time.Duration
 		days int
-		left float64
+		left float64 // the fraction of the points that remains after the penalty
 	}{{-time.Hour, 0, 1}, {30 * time.Minute, 0, 1}, {61 * time.Minute, 1, 0.75}, {25 * time.Hour, 1, 0.75}, {26 * time.Hour, 2, 0.5}, {74 * time.Hour, 4, 0}} {
 		g := gradeOf(c, lab, Entry{Student: Student{Submitted: due.Add(k.late)}}, r)
 		election := 0.0

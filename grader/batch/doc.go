@@ -25,17 +25,18 @@
 // file. Commands can therefore be repeated, interrupted and started at the same time. A later entry can withdraw an
 // earlier input, so undoing a mistake needs no code that reverses its effects.
 //
-// The file highest.json is not derived, because it remembers earlier grades, uploads and confirmations. It changes no
-// points, but it decides which warnings appear and which grades in the LMS an upload may replace.
+// The file highest.json is not derived from the ledger. It remembers earlier grades, earlier uploads, and the warnings
+// that the instructor confirmed. It changes no points, but it decides which warnings appear and which grades in the
+// LMS an upload may replace.
 //
 // A record depends on the submission and on the settings that affect how the tests run (a [Spec]). Identical
 // submissions are therefore graded once. Points, deadlines and feedback settings such as hide_lines are applied to
 // the stored records, so changing them needs no regrade.
 //
-// Input files often leave something open, such as which attempt a time belongs to. Report lists every assumption that
-// a grade rests on, because a wrong assumption would otherwise change the grade silently. The instructor can confirm
-// an assumption only after a command has shown it. A suspicious setting such as max_days = 0 causes a warning instead
-// of an error, because course files that are already stored must still open.
+// Input files often leave something open, such as which attempt a time belongs to. [Report] lists every assumption
+// that a grade rests on, because a wrong assumption would otherwise change the grade silently. The instructor can
+// confirm an assumption only after a command has shown it. A suspicious setting such as max_days = 0 causes a warning
+// instead of an error, because course files that are already stored must still open.
 //
 // # Files
 //
@@ -44,7 +45,7 @@
 //	course.go                 defines, parses and validates the settings
 //	course_deadlines.go       handles deadlines and time zones
 //	course_exceptions.go      handles exceptions for single tests and students
-//	course_extra_tests.go     turns the tests that MIT's course lacks into advice
+//	course_extra_tests.go     can make the tests that MIT's lab lacks cost no points
 //	course_renamed.go         accepts the former names of settings
 //	course_stored.go          keeps a copy of the course file in the results folder
 //
@@ -59,7 +60,7 @@
 // Running the tests:
 //
 //	run.go                    plans and performs the gradings
-//	run_settings.go           decides between the folder's tests and settings and new ones
+//	run_settings.go           chooses the tests and settings for new gradings
 //	run_add_input.go          stores the submissions and builds the command's ledger entry
 //	run_announce.go           tells the instructor how each file was interpreted
 //	run_process.go            grades one submission in a child process
@@ -83,7 +84,7 @@
 // Computing the grades:
 //
 //	grade_book.go             collects the grades of the class
-//	grade_points.go           gives one attempt's tests the course's points
+//	grade_points.go           converts one attempt's test results to the course's points
 //	grade_course_years.go     leaves out the parts that a course year lacks
 //	grade_latent.go           charges only once for a mistake that shows up in many tests
 //	grade_corrections.go      applies the instructor's corrections to single attempts

@@ -27,8 +27,9 @@ import (
 )
 
 // Erase removes a student's names, table rows, exceptions, code and results from every file of the folder. It first
-// calls ask with a warning, and continues only if ask returns true. Code that also counts for teammates is kept. Erase
-// fails if another student's grade would change. It also deletes the class-wide reports, so call Report next.
+// passes a warning to the callback `ask`, and continues only if the answer is true. Code that also counts for
+// teammates is kept. Erase fails if another student's grade would change. It also deletes the class-wide reports, so
+// call [Report] next.
 func (s *Store) Erase(name string, lab *grader.Lab, ask func(warning i18n.Text) bool) error {
 	s, unlock, err := s.Lock(context.Background(), nil)
 	if err != nil {
@@ -68,15 +69,15 @@ func (s *Store) Erase(name string, lab *grader.Lab, ask func(warning i18n.Text) 
 	return now.save()
 }
 
-// An eraser rewrites the ledger of a folder without one student.
+// An eraser removes one student from the ledger of a results folder.
 type eraser struct {
 	*folder
-	fullRoster    *roster.Roster  // also covers the input files that were withdrawn or corrected
+	fullRoster    *roster.Roster  // a roster built from all input files, even withdrawn or corrected ones
 	student       *roster.Student // from the folder's roster if possible, otherwise from fullRoster
 	personKeys    map[string]bool // the Person.Key of every mention of the student
 	names         *redactor
 	teamAttempts  []*roster.Attempt // the attempts that the student submitted for a team
-	soloGroupKeys map[string]bool   // the groupKey of each attempt by a group with no other member
+	soloGroupKeys map[string]bool   // the groupKey of each attempt by a group whose only member is the student
 }
 
 func newEraser(f *folder, name string) (*eraser, error) {
@@ -109,13 +110,15 @@ func newEraser(f *folder, name string) (*eraser, error) {
 
 	for _, a := range e.student.Attempts {
 		forTeam := a.Author() == e.student && !a.MemberCopy && len(a.Team) > 1
-		// If the student appears only in withdrawn files, the attempt doesn't count, and no teammate has to take it
-		// over.
+		// The attempts of a student who appears only in withdrawn files don't count, so they need not be transferred
+		// to a teammate.
 		if forTeam && f.StudentOf(&e.student.Ref) == e.student {
 			e.teamAttempts = append(e.teamAttempts, a)
 		}
 	}
 
+	// An attempt without an author was submitted under a group's name. It is erased unless it also counts for another
+	// student.
 	for _, a := range attempts {
 		if a.Author() == nil && len(a.Team) == 1 {
 			e.soloGroupKeys[groupKey(a.Attempt)] = true
@@ -157,14 +160,14 @@ func (e *eraser) find(name string) (*roster.Student, error) {
 // groupKey returns a key that is equal for attempts with the same code and the same group name.
 func groupKey(a *ledger.Attempt) string { return table.Fold(a.ID) + "\x00" + a.Submission }
 
-// owns reports whether an attempt was submitted under the student's name, or by a group with no other member.
+// owns reports whether an attempt was submitted under the erased student's name, or by a group with no other member.
 func (e *eraser) owns(a ledger.Attempt) bool {
 	return e.isStudent(&a.Person) || e.soloGroupKeys[groupKey(&a)]
 }
 
 func (e *eraser) isStudent(p *ledger.Person) bool { return e.personKeys[p.Key()] }
 
-// namesStudent reports whether name, a string such as an ID or an email address, refers to the student.
+// namesStudent reports whether a value from a file, such as an ID or an email address, refers to the erased student.
 func (e *eraser) namesStudent(name any) bool {
 	text, _ := name.(string)
 	s, _ := e.Find(text)
@@ -181,8 +184,8 @@ func (e *eraser) erasedFolder() (*folder, error) {
 		return nil, err
 	}
 
-	// Erasing "Bob" could turn another student's ID "Bob 517" into "Bob". Exceptions and file names refer to IDs, so
-	// pin every ID that would change.
+	// Students with the same name get IDs such as "Bob" and "Bob 517". Erasing the first could shorten the second ID
+	// to "Bob". Exceptions and file names refer to IDs, so record in the ledger every ID that would otherwise change.
 	namesakes := make(map[string]ledger.Person)
 	for _, s := range e.Students {
 		if after := now.StudentOf(&s.Ref); s != e.student && after != nil && after.ID != s.ID {
@@ -195,7 +198,8 @@ func (e *eraser) erasedFolder() (*folder, error) {
 	return e.rewrite(ledger.Entry{Namesakes: namesakes})
 }
 
-// rewrite removes the student from a copy of each ledger entry, appends next, and returns the resulting folder.
+// rewrite removes the student from a copy of each ledger entry, appends the entry `next`, and returns the resulting
+// folder.
 func (e *eraser) rewrite(next ledger.Entry) (*folder, error) {
 	index := 0
 	gone := e.ownSubmissions()
@@ -260,8 +264,8 @@ func (e *eraser) ownSubmissions() map[string]bool {
 	return own
 }
 
-// removeFromInput removes the student from the input of f, which is the ledger entry at index. A teammate becomes the
-// author of each attempt that the student submitted for a team.
+// removeFromInput removes the student from the input of the ledger entry f, which has the given index in the ledger. A
+// teammate becomes the author of each attempt that the student submitted for a team.
 func (e *eraser) removeFromInput(f *ledger.Entry, index int) {
 	in := f.Input.Without(e.isStudent)
 	in.Attempts = slices.DeleteFunc(in.Attempts, e.owns)
@@ -323,8 +327,8 @@ func (e *eraser) redactCourse(text string) (string, error) {
 	return string(data), err
 }
 
-// checkOtherGrades returns an error if erasing the student would change another grade or add a student. now is the
-// folder after the erasure.
+// checkOtherGrades returns an error if erasing the student would change another grade or add a student. The parameter
+// `now` is the folder after the erasure.
 func (e *eraser) checkOtherGrades(now *folder, lab *grader.Lab) error {
 	for _, s := range enrolledStudents(now.Roster) {
 		if before := e.StudentOf(&s.Ref); before == nil || before.Removed {
@@ -370,8 +374,9 @@ func (e *eraser) warning() i18n.Text {
 	return text
 }
 
-// removePastGrades removes the student from highest.json and from the grade books that the next Report compares with.
-// The grade books keep only the fields of pastGrade, because their notes and paths can mention the student.
+// removePastGrades removes the student from the files that remember earlier grades: highest.json, grades.json and
+// grades.previous.json. The last two are also reduced to the fields of the type pastGrade, because their notes and
+// paths can mention the student.
 func (e *eraser) removePastGrades() error {
 	s := e.store
 	states, err := s.readReviewStates()
@@ -392,8 +397,8 @@ func (e *eraser) removePastGrades() error {
 	return err
 }
 
-// removeFiles deletes the submissions and records that the ledger of f no longer refers to, the student's feedback,
-// and all class-wide reports.
+// removeFiles deletes the student's feedback and all class-wide reports. It also deletes the submissions and results
+// that the ledger of f no longer refers to.
 func (s *Store) removeFiles(f *folder, student string) (err error) {
 	s.removeTempFiles(0)
 	needed := referencedHashes(f.log, f.spec)

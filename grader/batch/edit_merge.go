@@ -23,11 +23,11 @@ import (
 )
 
 // Merge adds the attempts, tables and records of other results folders to s, and returns the number of new records.
-// The folders can come from different versions of grade, but must have the same tests and settings. Grading is
-// deterministic, so it is an error if two final records with the same key differ.
+// The folders can come from different versions of the grader, but must have the same tests and settings. Grading is
+// deterministic, so it is an error if two completed gradings with the same key have different records.
 //
-// s keeps its course file and its list of removed students. Only an empty folder adopts them from the other folders,
-// as far as these agree. Differences are reported to the function that was passed to Lock.
+// s keeps its course file and its list of removed students. If s is empty, it adopts both from the other folders, as
+// far as those folders agree. Remaining differences are reported to the callback that was passed to [Store.Lock].
 func Merge(s *Store, dirs []string) (int, error) {
 	s, unlock, err := s.Lock(context.Background(), nil)
 	if err != nil {
@@ -127,8 +127,9 @@ func removedEverywhere(merged *roster.Roster, folders []*folder) (all []ledger.P
 	return all
 }
 
-// announceMerge lists the files that were merged from other, and the removals, withdrawals and settings in which the
-// two folders still differ. ours is the result of withdrawnFiles for f.
+// announceMerge tells the instructor which files were merged from the other folder. It also lists the removed
+// students, withdrawn files and settings in which the two folders still differ. The parameter `ours` is
+// withdrawnFiles(f.log).
 func (f *folder) announceMerge(other *folder, ours map[string]bool) {
 	announce := func(en, zh string, names []string) {
 		if names != nil {
@@ -165,7 +166,8 @@ func (f *folder) announceMerge(other *folder, ours map[string]bool) {
 	announce("has withdrawn files that count here", "撤回了一些文件，这里仍然使用", withdrawn[true])
 	announce("uses files that stay withdrawn here", "使用了一些文件，这里仍然是已撤回", withdrawn[false])
 
-	// If the merge left several course files, Store.Course asks the instructor to choose one instead.
+	// If the merge left several course files, don't list their differences. Store.Course will ask the instructor to
+	// choose one of the files.
 	if courses, _ := f.log.Courses(); len(courses) < 2 {
 		announce("has other settings in its course file, which don't apply here", "的课程文件里有不同的设置，在这里不生效",
 			differingKeys("", f.course.rawSettings, other.course.rawSettings))
@@ -200,8 +202,8 @@ func differingKeys(prefix string, a, b map[string]any) (keys []string) {
 	return keys
 }
 
-// copyFiles copies the labs of another results folder, and the files whose hashes or keys are in wanted. It returns
-// the number of records that it copied.
+// copyFiles copies files from another results folder: all labs, and each other file whose hash or key is in the set
+// `wanted`. It returns the number of records that it copied.
 func (s *Store) copyFiles(from *Store, wanted map[string]bool) (int, error) {
 	n := 0
 	// Copy the records last, so that a record exists only if the files that belong to it do.
@@ -233,7 +235,8 @@ func (s *Store) copyFiles(from *Store, wanted map[string]bool) (int, error) {
 					continue // a damaged record counts as missing
 				}
 				if ours := s.Record(key); ours != nil && ours.Verdict.Final() {
-					// A student's unreadable attempts share one key, although the reasons may differ.
+					// All unreadable attempts of a student share one key. The two records may therefore describe
+					// different uploads, with different reasons for the rejection.
 					mayDiffer := ours.Verdict == Unreadable || ours.Verdict == TooBig
 					if theirs.Verdict.Final() && !mayDiffer && !bytes.Equal(ours.JSON(), theirs.JSON()) {
 						return n, i18n.Errorf(

@@ -18,7 +18,7 @@ const erasedMarker = "(erased)"
 
 // A redactor finds the names of one student in free text, and removes them from paths.
 type redactor struct {
-	*regexp.Regexp        // matches any of the names; groups 1 and 2 are the characters before and after it
+	*regexp.Regexp        // matches any of the names; groups 1 and 2 capture the adjacent characters
 	resultsDir     string // the absolute path of the results folder
 }
 
@@ -26,12 +26,13 @@ func newRedactor(id string, persons []ledger.Person, results string) *redactor {
 	var names []string
 	for _, p := range persons {
 		names = append(append(names, p.ID, p.Name, p.Email), p.Names...)
-		if p.Number != "" { // Canvas and Moodle name files like this
+		if p.Number != "" { // Canvas and Moodle put the user number after the name in file names
 			names = append(names, p.ID+"_"+p.Number, p.ID+"_late_"+p.Number)
 		}
 	}
 	names = slices.DeleteFunc(append(names, id), func(name string) bool { return name == "" })
 
+	// Try the longest names first, so that "bob_813" is replaced as a whole and not only "bob".
 	slices.SortFunc(names, func(a, b string) int { return len(b) - len(a) })
 	for i, name := range names {
 		names[i] = regexp.QuoteMeta(name)
@@ -40,9 +41,11 @@ func newRedactor(id string, persons []ledger.Person, results string) *redactor {
 	return &redactor{Regexp: regexp.MustCompile(pattern), resultsDir: absolutePath(results)}
 }
 
-// redactPath replaces the student's names in path with erasedMarker, with two exceptions. It keeps the leading
-// directories that path shares with the results folder. It also keeps author, the ID of the file's author, who may
-// have a similar name: erasing "Bob" must not change "Bob Lee".
+// redactPath replaces the erased student's names in a path with erasedMarker. Two things are kept:
+//
+//   - The leading directories that the path shares with the results folder.
+//   - The string `author`, which is the ID of the student who submitted the file. That student may have a similar
+//     name, and erasing "Bob" must not change "Bob Lee".
 func (r *redactor) redactPath(path, author string) string {
 	at := 0
 	for i := 0; i < min(len(path), len(r.resultsDir)) && path[i] == r.resultsDir[i]; i++ {
@@ -53,6 +56,7 @@ func (r *redactor) redactPath(path, author string) string {
 
 	out := path[:at]
 	for m := r.FindStringSubmatchIndex(path[at:]); m != nil; m = r.FindStringSubmatchIndex(path[at:]) {
+		// The name lies between the end of group 1 and the start of group 2.
 		start := at + m[3]
 		end := at + m[4]
 		replacement := erasedMarker
@@ -67,9 +71,9 @@ func (r *redactor) redactPath(path, author string) string {
 	return out + path[at:]
 }
 
-// redactSources maps the path of each input file and merged folder in log to its redacted form. Distinct paths stay
-// distinct, because the ledger treats a roster with the same path as a correction of the earlier roster. gone reports
-// whether an attempt is being erased.
+// redactSources maps the path of each input file and merged folder in the ledger to its redacted form. Distinct paths
+// stay distinct, because the ledger treats a roster with the same path as a correction of the earlier roster. The
+// callback `gone` reports whether an attempt is being erased.
 func (r *redactor) redactSources(log ledger.Log, gone func(ledger.Attempt) bool) map[string]string {
 	var paths []string
 	authors := make(map[string]string)

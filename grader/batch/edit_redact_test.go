@@ -7,6 +7,8 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 )
 
+// The erased student is smithbob, with the user number 813 and the login "bob". In each case, `own` is the ID of the
+// student who submitted the file, who may have the same name or a similar one.
 func TestRedactedPaths(t *testing.T) {
 	home := filepath.Join(t.TempDir(), "bob")
 	r := newRedactor("smithbob", []ledger.Person{{ID: "smithbob", Number: "813", Names: []string{"bob"}}}, filepath.Join(home, "results"))

@@ -10,9 +10,9 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Remove removes the named students from class and from the results of earlier batches, and returns their IDs. The
-// names are written as in grades.csv. If others is set, it also removes everyone who isn't in class. The students'
-// attempts stay in the folder, and a student returns when a later batch names them.
+// Remove removes the named students from the given class and from the results of earlier batches, and returns their
+// IDs. The names are written as in grades.csv. If `others` is true, it also removes everyone who isn't in the given
+// class. The students' attempts stay in the folder, and a student is enrolled again when a later batch names them.
 //
 // Options.Remove does the same as part of a batch.
 func (s *Store) Remove(class *Class, names []string, others bool) ([]string, error) {
@@ -52,8 +52,8 @@ func (s *Store) Remove(class *Class, names []string, others bool) ([]string, err
 	return ids, f.save()
 }
 
-// studentsToRemove returns the named students. If onlyThese is set, it adds the students who are missing from the last
-// input. It fails if a name is unknown or if no student would remain.
+// studentsToRemove returns the named students. If onlyThese is set, it adds the students who are missing from the
+// input files of the last command. It fails if a name is unknown or if no student would remain.
 func studentsToRemove(r *roster.Roster, names []string, onlyThese bool) (gone []*roster.Student, err error) {
 	named := make(map[*roster.Student]bool)
 	for _, name := range names {

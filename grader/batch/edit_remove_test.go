@@ -23,6 +23,7 @@ func TestRemove(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	// grade removes students, runs a batch, and returns the IDs in the results.
 	grade := func(names []string, others bool, args ...string) []string {
 		t.Helper()
@@ -44,6 +45,7 @@ func TestRemove(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		var all []string
 		for _, g := range b.Students {
 			all = append(all, g.ID)
@@ -53,9 +55,11 @@ func TestRemove(t *testing.T) {
 		}
 		return all
 	}
+
+	// The cases run in order in the same results folder.
 	for _, c := range []struct {
-		names  []string
-		others bool
+		names  []string // the students to remove
+		others bool     // whether to also remove everyone who is missing from the input files
 		args   []string
 		want   []string
 	}{
@@ -74,6 +78,7 @@ func TestRemove(t *testing.T) {
 	if left, err := os.ReadDir(filepath.Join(out, "students")); err != nil || len(left) != 2 {
 		t.Errorf("folders with feedback: %v, %v", left, err)
 	}
+
 	class, err := FindStudents([]string{subs})
 	if err != nil {
 		t.Fatal(err)
@@ -83,7 +88,8 @@ func TestRemove(t *testing.T) {
 	}
 }
 
-// A student who is graded again gets the new grade in the old grade book, and nobody else's grade changes.
+// A student submits again, and the instructor passes no new export of the Canvas grade book. The upload file reuses
+// the earlier export, and changes only that student's grade.
 func TestGradeBookOfEarlierBatch(t *testing.T) {
 	dir := t.TempDir()
 	out := t.TempDir()
@@ -93,6 +99,7 @@ func TestGradeBookOfEarlierBatch(t *testing.T) {
 	writeFile(t, filepath.Join(subs, "smithbob_813_9035_lab.zip"), submissionZip(t, "package raft // bug\n"))
 	writeFile(t, again, submissionZip(t, "package raft\n"))
 	writeFile(t, book, []byte("Student,ID,Section,Raft lab (77)\nPoints Possible,,,50\n\"Smith, Bob\",813,A,\n\"Li, Chen\",814,A,EX\n"))
+
 	gradeClass(t, &Course{}, out, subs, book)
 	got := gradeClass(t, &Course{}, out, again)
 	want := `lichen: Li, Chen, nothing to grade, 0 points
@@ -130,6 +137,7 @@ func TestGroupSubmitsAgain(t *testing.T) {
 		writeFile(t, list, []byte("name,group\nAda Lovelace,group1\nChen Li,group1\nBob Smith,group2\n"))
 		book := filepath.Join(dir, "gradebook.csv")
 		writeFile(t, book, []byte("Student,ID,Section,Raft lab (77)\nPoints Possible,,,50\n\"Lovelace, Ada\",812,A,\n\"Li, Chen\",814,A,\n\"Smith, Bob\",813,A,\n"))
+
 		gradeClass(t, &Course{}, out, first, list, book)
 		for _, args := range [][]string{{again}, {again, book}, {book}} {
 			got := gradeClass(t, &Course{}, out, args...)

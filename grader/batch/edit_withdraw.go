@@ -1,7 +1,8 @@
 package batch
 
-// This file implements --withdraw, which takes back an input file of an earlier command. Nothing is deleted: a new
-// entry in the folder's ledger marks the file, and grades are derived as if it had never been passed.
+// This file implements --withdraw, which takes back an input file of an earlier command. Nothing is deleted. A new
+// entry in the results folder's ledger (its log of inputs) marks the file, and grades are computed as if the file had
+// never been passed.
 
 import (
 	"path/filepath"
@@ -40,9 +41,9 @@ func (b *batchRun) findWithdrawals(knownPath func(string) string) (list []ledger
 	return list, nil
 }
 
-// findInputFiles returns the files that one argument of --withdraw refers to. name is an ID from inputs.csv, a merged
-// folder, a path, or the end of a path. path is name as an absolute path. It is an error if a path matches several
-// versions of a file that are not withdrawn yet.
+// findInputFiles returns the files that one argument of --withdraw refers to. The argument `name` is an ID from
+// inputs.csv, a merged folder, a path, or the end of a path. `path` is the same argument as an absolute path. It is an
+// error if a path matches several versions of a file that are not withdrawn yet.
 func findInputFiles(all []*ledger.Given, name, path string) ([]*ledger.Given, error) {
 	where := func(fits func(*ledger.Given) bool) []*ledger.Given {
 		return slices.DeleteFunc(slices.Clone(all), func(g *ledger.Given) bool { return !fits(g) })

@@ -31,21 +31,23 @@ type GradeBook struct {
 	Class   *Class   `json:"-"` // describes the input files; nil if unknown
 	// Notes are messages about things that the instructor should check.
 	Notes []i18n.Text `json:"notes,omitempty"`
-	// Unresolved is the subset of Notes about grades that may be wrong. Every Report repeats them until the instructor
-	// fixes the cause or confirms the grade.
+	// Unresolved is the subset of Notes about grades that may be wrong. Every call of [Report] repeats these notes
+	// until the instructor fixes the cause or confirms the grade.
 	Unresolved []i18n.Text `json:"unresolved,omitempty"`
-	// Repeated lists the one-time notes in Notes that the previous Report already included.
+	// Repeated is the subset of Notes that the instructor needs to read only once, and has already seen in the
+	// previous grade book.
 	Repeated []i18n.Text `json:"-"`
 	// Uploads are the files with grades for learning management systems.
 	Uploads []*Upload `json:"uploads,omitempty"`
 	// Files lists the files that Report wrote, sorted and relative to the results folder. A * stands for each
 	// student's ID, as in "students/*/feedback.txt".
 	Files []string `json:"-"`
-	// Changes lists the grades that changed since the previous Report. It is nil for a folder's first Report.
+	// Changes lists the grades that changed since the previous call of [Report]. It is nil after the first call for a
+	// folder.
 	Changes []Change `json:"-"`
 
 	folder  *folder                   // nil in a grade book that was read from JSON
-	labOf   func(*Record) *grader.Lab // returns a record's lab, without the parts that its course year lacks
+	labOf   func(*Record) *grader.Lab // returns a record's lab, without the parts that MIT's lab lacks that year
 	similar []Similar                 // groups of suspected copies; set by Report
 }
 
@@ -113,7 +115,7 @@ func (f *folder) gradeBook(lab *grader.Lab) *GradeBook {
 }
 
 // score returns the points that one attempt earns in the tests, before caps and penalties. It returns nil if the
-// attempt is not graded yet. a is nil for a student who submitted nothing.
+// attempt is not graded yet. Pass a nil attempt for a student who submitted nothing.
 func (b *GradeBook) score(s *roster.Student, a *roster.Attempt) *Grade {
 	e, r := b.folder.entry(s, a)
 	if r == nil {
@@ -125,7 +127,7 @@ func (b *GradeBook) score(s *roster.Student, a *roster.Attempt) *Grade {
 }
 
 // labFinder returns a function that looks up the version of the lab that a record was graded with. That version may be
-// older than given, the current lab.
+// older than the current lab, which is the parameter `given`.
 func (s *Store) labFinder(m *Manifest, given *grader.Lab) func(r *Record) *grader.Lab {
 	known := map[string]*grader.Lab{given.Hash: given}
 	return func(r *Record) *grader.Lab {
@@ -144,16 +146,16 @@ func (s *Store) labFinder(m *Manifest, given *grader.Lab) func(r *Record) *grade
 // JSON returns the grade book as JSON.
 func (b *GradeBook) JSON() []byte { return indentedJSON(b) }
 
-// writeJSON writes the same bytes as JSON, but encodes one student at a time to save memory.
+// writeJSON writes the same bytes as b.JSON returns, but encodes one student at a time to save memory.
 func (b *GradeBook) writeJSON(w io.Writer) error {
 	frame := *b
 	frame.Students = slices.Clone(b.Students)
 	clear(frame.Students)
-	return writeInPieces(w, &frame, 2, b.Students)
+	return writeInPieces(w, &frame, 2, b.Students) // the students are nested two levels deep
 }
 
-// CSV returns the grade book for spreadsheets, with a row for each student and a column for
-// each part. Untrusted text never becomes a formula.
+// CSV returns the grade book for spreadsheets, with a row for each student and a column for each part. Untrusted text
+// is escaped, so that a spreadsheet does not evaluate it as a formula.
 func (b *GradeBook) CSV() []byte {
 	var parts []string
 	if len(b.Students) > 0 {

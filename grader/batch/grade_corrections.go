@@ -38,7 +38,8 @@ func (f *folder) applyCorrections() {
 	var corrected []*roster.Attempt
 	f.forEachException(func(s *roster.Student, r *StudentRules, key string) {
 		if r.SameAs != "" {
-			// An unknown name in same_as causes only a note, because the other account may appear in a later download.
+			// same_as names a second account of the student. An unknown name causes only a warning, because that
+			// account may appear in a later download.
 			if other, err := f.Find(r.SameAs); other != s {
 				f.addSettingError(key+".same_as", err)
 				f.unknownNames = append(f.unknownNames, r.SameAs)
@@ -105,8 +106,8 @@ func (f *folder) forEachException(visit func(s *roster.Student, r *StudentRules,
 	}
 }
 
-// findAttempt returns the student's attempt with the given label. If there is none, it records an error about the
-// setting key and returns nil.
+// findAttempt returns the student's attempt with the given label. If there is none, it records an error and returns
+// nil. key names the setting that contains the label, for the error message.
 func (f *folder) findAttempt(s *roster.Student, label, key string) *roster.Attempt {
 	a := s.Attempt(label)
 	if a == nil {
@@ -128,7 +129,7 @@ func (f *folder) findTeam(names []string, key string) (team []*roster.Student) {
 	return team
 }
 
-// chooseAttemptForPart makes a the attempt that counts for a part, for all members of its team.
+// chooseAttemptForPart makes the given attempt count for a part, for all members of the attempt's team.
 func (f *folder) chooseAttemptForPart(part string, a *roster.Attempt, key string) {
 	for _, m := range a.Team {
 		theirs := a
@@ -144,13 +145,14 @@ func (f *folder) chooseAttemptForPart(part string, a *roster.Attempt, key string
 	}
 }
 
-// chosenAttempt returns the attempt that the setting "attempt" chooses for s, or nil. The student's own setting takes
-// precedence over a teammate's.
+// chosenAttempt returns the attempt that the instructor chose for s with the setting "attempt", or nil. A setting
+// under the student's own name takes precedence over one under a teammate's name.
 func (f *folder) chosenAttempt(s *roster.Student) *roster.Attempt {
 	return cmp.Or(f.ownChoice(s), f.teammateChoice(s, func(*roster.Student) bool { return true }))
 }
 
-// ownChoice returns the attempt that the student's own setting "attempt" names, or nil.
+// ownChoice returns the attempt that the instructor chose with the setting "attempt" under the student's own name, or
+// nil.
 func (f *folder) ownChoice(s *roster.Student) *roster.Attempt {
 	if r := f.exceptions[s]; r != nil && r.Attempt != "" {
 		return s.Attempt(r.Attempt)
@@ -158,8 +160,8 @@ func (f *folder) ownChoice(s *roster.Student) *roster.Attempt {
 	return nil
 }
 
-// teammateChoice returns an attempt of s that the setting "attempt" of one of its team members names, or nil. It
-// ignores the members for whom counts returns false.
+// teammateChoice returns an attempt of s that the instructor chose under the name of any member of the attempt's team,
+// or nil. It considers only the members that the callback `counts` accepts.
 func (f *folder) teammateChoice(s *roster.Student, counts func(*roster.Student) bool) *roster.Attempt {
 	for _, a := range s.Attempts {
 		for _, m := range a.Team {
@@ -173,8 +175,9 @@ func (f *folder) teammateChoice(s *roster.Student, counts func(*roster.Student) 
 	return nil
 }
 
-// choiceCoversAllParts reports whether chosen, the result of chosenAttempt, counts for every part. It does not if a
-// single part has a separate choice. A teammate's choice may also miss parts that s did in another team.
+// choiceCoversAllParts reports whether the result of chosenAttempt counts for every part of the student's grade. The
+// answer is no if the instructor also chose an attempt for a single part. With per-part deadlines, it is also no if
+// the choice was made under a teammate's name and s has attempts with another team.
 func (f *folder) choiceCoversAllParts(s *roster.Student, chosen *roster.Attempt) bool {
 	otherTeam := func(a *roster.Attempt) bool { return joinIDs(a.Team) != joinIDs(chosen.Team) }
 	if f.partChoices[s] != nil {

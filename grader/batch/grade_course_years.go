@@ -11,13 +11,14 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// This file handles the differences between the years of MIT's course, which the setting "edition" names. The lab of
-// some years lacks a part: for example, 2020 has no snapshots. If the course file sets the year, such a part is worth
-// no points. If the year is only detected from a submission, the part still counts, so that nobody can skip it by
-// submitting a checkout of another year.
+// This file handles the differences between the years of MIT's course. In some years, MIT's lab lacks a part: for
+// example, 2020 has no snapshots. If the instructor chooses the year with the setting "edition", the missing part is
+// worth no points. If the year is only detected from a submission, the part still counts. Otherwise a student could
+// skip the part by building on MIT's code of another year.
 
-// absentParts returns the names of the parts that are worth no points, keyed by the course year that the course file
-// set. If all detected years are the same and that year lacks a part, it adds a note that suggests setting the year.
+// absentParts maps each year that the instructor chose to the parts that MIT's lab lacks in that year. These parts are
+// worth no points. Years that were only detected from submissions are not in the result. If all submissions have the
+// same detected year and that year lacks a part, absentParts adds a note that suggests choosing the year.
 func (b *GradeBook) absentParts(records map[string]*Record) map[string][]string {
 	configured := make(map[string][]string)
 	detected := make(map[string][]string)

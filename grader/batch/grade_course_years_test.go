@@ -7,7 +7,8 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// The lab of 2020 has no snapshots. That lowers the maximum only if the instructor has chosen the year.
+// MIT's lab of 2020 lacks the part "compaction". Its 20 points are left out of the maximum only if the instructor
+// chose the year. If the year was only detected, the instructor gets a note instead.
 func TestPartsThatAYearLacks(t *testing.T) {
 	lab, err := OpenLab("")
 	if err != nil {
@@ -16,6 +17,7 @@ func TestPartsThatAYearLacks(t *testing.T) {
 	res := &grader.Result{Edition: "6.824-2020", Parts: []grader.PartResult{
 		{Name: "election", Status: grader.Passed}, {Name: "compaction", Status: grader.Absent},
 	}}
+
 	for _, c := range []struct {
 		chosen string
 		most   float64

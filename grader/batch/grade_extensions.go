@@ -13,9 +13,9 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// movesDeadline reports whether an extension that names no part applies to the deadline due. Such an extension moves
-// the last deadline before until. With deadlines on 1 and 15 October, an extension until the 18th moves only the
-// second.
+// movesDeadline reports whether an extension that ends at `until` applies to the deadline `due`. It is for extensions
+// that name no part, which move only the last deadline before their end. For example, with deadlines on 1 and 15
+// October, an extension until 18 October moves only the deadline of 15 October.
 func (c *Course) movesDeadline(due, until time.Time) bool {
 	return !due.IsZero() && until.After(due) &&
 		!slices.ContainsFunc(c.allDeadlines(), func(t time.Time) bool { return t.After(due) && t.Before(until) })
@@ -27,7 +27,8 @@ func (f *folder) teamDeadline(team []*roster.Student, p *script.Part) (latest ti
 	for _, s := range team {
 		set := f.personalDeadline(s, p)
 		latest = laterTime(latest, cmp.Or(set, regular))
-		// A personal deadline at or before the regular deadline cancels the student's extensions from tables.
+		// The instructor can cancel a student's extensions from rosters and grade books, by setting a personal
+		// deadline at or before the regular deadline.
 		if set.IsZero() || set.After(regular) {
 			for _, g := range f.course.tableExtensions(s, regular) {
 				latest = laterTime(latest, g.until)
@@ -50,7 +51,8 @@ func (f *folder) personalDeadline(s *roster.Student, p *script.Part) (due time.T
 	return cmp.Or(timeForPart(r.deadlines, p), due)
 }
 
-// A tableExtension is the extension that one table gives a student for one deadline.
+// A tableExtension is the extension that one table (a roster or an exported grade book) gives a student for one
+// deadline.
 type tableExtension struct {
 	until       time.Time
 	inTable     bool // the latest version of the table still contains the extension
@@ -59,9 +61,9 @@ type tableExtension struct {
 
 // tableExtensions returns a student's extensions for a regular deadline, at most one from each table.
 //
-// A table such as Moodle's grading worksheet shows only the student's current extension. With per-part deadlines, an
-// extension therefore stays valid when a later version of the table replaces it with an extension for a later part. It
-// also stays valid if its cell becomes empty after the student submitted again.
+// A table such as Moodle's grading worksheet has only one cell for the student's extension, which is reused for each
+// part. With per-part deadlines, an extension therefore stays valid after it disappears from the table in two cases:
+// an extension for a later part replaced it, or the cell was cleared after the student submitted again.
 func (c *Course) tableExtensions(s *roster.Student, regular time.Time) []tableExtension {
 	all := make(map[string]tableExtension) // by table
 	for _, e := range s.Extensions {
@@ -73,7 +75,7 @@ func (c *Course) tableExtensions(s *roster.Student, regular time.Time) []tableEx
 				clear(all)
 			}
 			all[e.From] = tableExtension{until: t, inTable: true}
-		case !all[e.From].inTable: // the table has no extension for this deadline to cancel
+		case !all[e.From].inTable: // this table currently grants nothing for this deadline, so there is nothing to cancel
 		case len(c.deadlines) == 0 || takenBack:
 			delete(all, e.From)
 		default:
@@ -88,8 +90,8 @@ func (c *Course) tableExtensions(s *roster.Student, regular time.Time) []tableEx
 	return list
 }
 
-// extensionFor returns the latest time in e that moves the regular deadline. If no time does, it returns the latest
-// time in e, or zero if e is empty.
+// extensionFor chooses among the end times that e lists for a student. It returns the latest time that moves the given
+// regular deadline. If none moves it, the result is the latest of all times, or zero if e is empty.
 func (c *Course) extensionFor(e roster.Extension, regular time.Time) time.Time {
 	var fitting, longest time.Time
 	for _, stamp := range e.All {
@@ -102,15 +104,16 @@ func (c *Course) extensionFor(e roster.Extension, regular time.Time) time.Time {
 	return cmp.Or(fitting, longest)
 }
 
-// hasClearedExtension reports whether an extension is no longer in its table, but still counts for a part.
+// hasClearedExtension reports whether the student has an extension for p that still counts, although its cell is empty
+// in a later version of the roster or grade book.
 func (f *folder) hasClearedExtension(g *Grade, p *script.Part) bool {
 	all := f.course.tableExtensions(g.student, f.course.deadline(p))
 	return slices.ContainsFunc(all, func(x tableExtension) bool { return x.cellCleared }) &&
 		f.personalDeadline(g.student, p).IsZero()
 }
 
-// missesExtension reports whether one of the student's attempts is late for p, but would be on time with a teammate's
-// extension. That extension does not apply because the two did p in different teams.
+// missesExtension reports whether one of the student's attempts is late for the part p, but would be on time with a
+// teammate's extension. That extension does not apply, because the two students were in different teams for that part.
 func (f *folder) missesExtension(g *Grade, p *script.Part) bool {
 	return slices.ContainsFunc(g.student.Attempts, func(a *roster.Attempt) bool {
 		if len(a.Team) < 2 || !f.personalDeadline(g.student, p).IsZero() {
@@ -121,9 +124,9 @@ func (f *folder) missesExtension(g *Grade, p *script.Part) bool {
 	})
 }
 
-// missesEarlierDeadline reports whether the student has an extension for a later part, and would gain points if it
-// also covered the part q. It returns false if the course file sets a team member's deadline for either part by name,
-// because the instructor's intent is then clear.
+// missesEarlierDeadline reports whether the student has an extension for a part that is due after q, and would gain
+// points if the extension covered q too. It returns false if the course file explicitly sets a team member's deadline
+// for one of the two parts, because the instructor's intent is then clear.
 func (b *GradeBook) missesEarlierDeadline(g *Grade, q *script.Part) bool {
 	f := b.folder
 	c := b.folder.course

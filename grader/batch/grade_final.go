@@ -21,7 +21,7 @@ type deadlineGroup struct {
 	parts           []string        // part names in the lab's order; never empty
 	regularDeadline time.Time       // the deadline without extensions; zero without a deadline
 	deadlines       []time.Time     // the deadline for each attempt, with the extensions of its team
-	chosenAttempt   *roster.Attempt // the instructor's choice, or nil
+	chosenAttempt   *roster.Attempt // the attempt that the instructor chose to count, or nil
 }
 
 // deadlineGroups groups the graded parts that have the same deadlines and the same chosen attempt.
@@ -50,15 +50,16 @@ func (f *folder) deadlineGroups(s *roster.Student, attempts []*Grade) (all []dea
 	return all
 }
 
-// finalGrade returns a student's grade. attempts contains the test points of each attempt that can count, from oldest
-// to newest. finalGrade applies the safety caps and the late penalty, chooses among the attempts, and then applies the
-// student's personal exceptions.
+// finalGrade returns a student's grade. The slice `attempts` contains the test points of each attempt that can count,
+// from oldest to newest. finalGrade applies the safety caps and the late penalty, chooses among the attempts, and then
+// applies the student's personal exceptions.
 func (f *folder) finalGrade(s *roster.Student, attempts []*Grade) *Grade {
 	c := f.course
 	last := attempts[len(attempts)-1]
 
-	// If the grader could not tell which code to grade, a retry won't help. Such an attempt must not leave the student
-	// ungraded when there is a later attempt, or when the instructor set the points.
+	// Unrecognized means that the grader could not tell which of the submitted code to grade, so a retry won't help.
+	// Don't leave the student ungraded for that reason if there is a later attempt, or if the instructor set the
+	// points.
 	attempts = slices.DeleteFunc(attempts, func(a *Grade) bool { return a.record.Unrecognized && a != last })
 	if r := f.exceptions[s]; last.record.Unrecognized && r != nil && r.Points != nil {
 		last.Verdict = Nothing
@@ -93,7 +94,8 @@ func (f *folder) finalGrade(s *roster.Student, attempts []*Grade) *Grade {
 	for i, choice := range choices {
 		c.addGroupPoints(g, groups[i], choice, attempts[choice.Attempt], len(groups) > 1)
 	}
-	// With a single group, attemptOptions already capped the total, before the late penalty.
+	// Cap the total only if there are several deadline groups. With a single group, attemptOptions already capped it,
+	// before the late penalty.
 	if final, step := c.cappedTotal(g.Tests, g.Final, g.Max); len(groups) > 1 {
 		g.Final = final
 		g.Steps = append(g.Steps, step...)
@@ -111,8 +113,8 @@ func (f *folder) finalGrade(s *roster.Student, attempts []*Grade) *Grade {
 	return g
 }
 
-// attemptOptions returns the attempts that can count for a group, with their capped points and their late days. If
-// isOnlyGroup is set, the cap on the total applies too.
+// attemptOptions returns the attempts that can count for a group of parts, with their capped points and their late
+// days. If isOnlyGroup is set, the cap on the total applies too.
 func (c *Course) attemptOptions(group deadlineGroup, attempts []*Grade, isOnlyGroup bool) (all []policy.Option) {
 	for k, a := range attempts {
 		points, _ := c.cappedPoints(a.Tests, group.parts)
@@ -132,7 +134,7 @@ func (c *Course) attemptOptions(group deadlineGroup, attempts []*Grade, isOnlyGr
 	return all
 }
 
-// chooseAttempts returns the attempt that counts for each group, so that the total is as high as possible.
+// chooseAttempts returns the attempt that counts for each group of parts, so that the total is as high as possible.
 //
 // A safety violation in one group can cap the total of all groups. The function therefore compares two selections: the
 // best among all attempts, and the best among the attempts without a violation.
@@ -168,8 +170,9 @@ func (c *Course) chooseAttempts(groups []deadlineGroup, attempts []*Grade) []pol
 	return best
 }
 
-// combineAttempts returns a copy of the latest chosen attempt, in which each group's tests come from the attempt
-// chosen for that group. Final is 0 in the result, and addGroupPoints adds to it.
+// combineAttempts merges the chosen attempts into one Grade. The tests of each group of parts come from the attempt
+// that was chosen for the group. The remaining fields come from the latest chosen attempt. The field Final starts at
+// 0, and addGroupPoints adds to it.
 func combineAttempts(attempts []*Grade, groups []deadlineGroup, choices []policy.Choice) *Grade {
 	var g Grade
 	for k, a := range attempts {
@@ -200,8 +203,9 @@ func combineAttempts(attempts []*Grade, groups []deadlineGroup, choices []policy
 	return &g
 }
 
-// addGroupPoints adds the points of one group to g.Final and explains them in g.Steps. a is the chosen attempt.
-// several is set if there are other groups, in which case the explanations name the group's parts.
+// addGroupPoints adds the points of one group of parts to g.Final, and explains them in g.Steps. The parameter `a` is
+// the chosen attempt. If `several` is true, there are other groups too, so each explanation names the parts that it is
+// about.
 func (c *Course) addGroupPoints(g *Grade, group deadlineGroup, choice policy.Choice, a *Grade, several bool) {
 	g.Final = round(g.Final + choice.Final)
 	g.LateDays = g.LateDays + choice.Days
@@ -224,7 +228,8 @@ func (c *Course) addGroupPoints(g *Grade, group deadlineGroup, choice policy.Cho
 		points, _ := new(Course).cappedPoints(a.Tests, group.parts) // an empty course has no caps
 		text := i18n.Sprintf("attempt %d counts, with %s points", "第 %d 次提交计分，得 %s 分",
 			slices.Index(all, a.attempt)+1, twoDecimals(points))
-		// The folder may lack some of the student's uploads, so the number alone may not identify the attempt.
+		// The results folder may lack some of the student's uploads, so the student may number the attempts
+		// differently. Add the time to identify the attempt.
 		if !several && !a.Submitted.IsZero() {
 			text = text.Add(i18n.Sprintf(" (submitted %s)", "（提交于 %s）", c.formatTime(a.Submitted)))
 		}

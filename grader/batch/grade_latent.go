@@ -8,14 +8,15 @@ import (
 // chargeLatentMistakes makes sure that a latent mistake still costs points under the course's settings.
 //
 // A latent mistake ([grader.LatentMistake]) is a bug that can show up in many unrelated tests, such as saving a
-// snapshot in two writes. The grader fails the first of these tests and waives the failure in the others. If the first
-// test costs no points in this course, for example because it is dropped, the next test that does cost points fails
-// instead.
+// snapshot in two writes. The grader fails the first of these tests and waives the failure in the others. But the
+// first test may cost no points, for example because the course file drops it. In that case, this function fails the
+// next affected test that does cost points.
 //
-// results is keyed by "part/test". The function replaces entries with changed copies, so the stored results are not
-// modified.
+// The map `results` is keyed by "part/test". Its entries are replaced with changed copies, so the stored results are
+// not modified.
 func (c *Course) chargeLatentMistakes(lab *grader.Lab, results map[string]*grader.TestResult) {
-	// chargedTests maps the name in SameMistakeAs to the test that loses the points in this course.
+	// chargedTests maps the name of the test that the grader failed for a mistake (TestResult.SameMistakeAs) to the
+	// test that loses the points under the course's settings.
 	chargedTests := make(map[string]*script.Test)
 	for _, p := range lab.Parts {
 		for _, t := range p.Tests {
@@ -44,7 +45,8 @@ func (c *Course) chargeLatentMistakes(lab *grader.Lab, results map[string]*grade
 				changed.SameMistakeAs = ""
 				changed.Waived = nil
 			case charged == nil || matchesTest(c.Feedback.Hidden, charged):
-				// No test lost points for the mistake, or that test is hidden, so the feedback must not refer to it.
+				// Either no test has lost points for the mistake, or the test that did is hidden. The feedback must
+				// not point the student to another test then.
 				changed.SameMistakeAs = ""
 				changed.Waived = nil
 			default:

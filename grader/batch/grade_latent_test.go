@@ -8,7 +8,9 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// In each case, the grader failed p/a for a mistake, and waived the same mistake in p/b and p/c.
+// A mistake that shows up in several tests costs points only once. In each case, the grader failed the test p/a for
+// the mistake, and waived the failures of p/b and p/c. If the course file makes p/a free, a later test must fail
+// instead.
 func TestACourseChargesALatentMistakeOnce(t *testing.T) {
 	lab, err := grader.ReadLab(fstest.MapFS{
 		"lab.star": {Data: []byte(`lab(name = "l", parts = ["p.star"])`)},
@@ -17,6 +19,7 @@ func TestACourseChargesALatentMistakeOnce(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, c := range []struct {
 		name   string
 		course Course

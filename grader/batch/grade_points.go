@@ -29,10 +29,10 @@ type Grade struct {
 	// Steps are the lines of the calculation from Points to Final, such as "2 days late: 80 → 64". Students see them.
 	Steps []i18n.Text `json:"steps,omitempty"`
 
-	deductedDays int         // LateDays if lateness alone explains the difference from Points to Final, else 0
+	deductedDays int         // equals LateDays if lateness is the only deduction, and is 0 otherwise
 	penalized    bool        // whether lateness cost points
-	teamFinal    float64     // Final before personal exceptions
-	teamSteps    int         // the length of Steps before personal exceptions
+	teamFinal    float64     // the value of Final before the student's setting "points" or "adjust"
+	teamSteps    int         // the length of Steps before that setting
 	deadlines    []time.Time // the student's deadlines, with extensions
 
 	// extraTests contains the tests that cost no points because MIT's lab lacks them. It is nil unless the course file
@@ -45,15 +45,16 @@ type Grade struct {
 	attempt         *roster.Attempt // the attempt that Entry describes; nil if nothing was submitted
 	countedParts    []countedPart   // one for each graded part; nil if the verdict is Ungraded
 	rejectedAttempt *Grade          // the last attempt, if it could not be tested and an earlier one counts
-	partsNotDue     []string        // the parts that the feedback omits for now; set by Report
+	partsNotDue     []string        // the parts that aren't due yet, which the feedback omits; set by Report
 
-	record     *Record     // the stored result of attempt; nil after dropRecords
-	lab        *grader.Lab // the version of the lab that record was graded with
+	record     *Record     // the attempt's stored result; nil after dropRecords
+	lab        *grader.Lab // the version of the lab that the attempt was graded with
 	replayPage string      // the path of feedback.html, relative to the results folder, or ""
-	replayTest string      // the test whose failing run was kept for that page, as "part/test"
+	replayTest string      // the test whose failing run was kept for feedback.html, as "part/test"
 	// interviewPage is the path of the page with questions for an oral exam, or "".
 	interviewPage string
-	// previousFinal is Final before the last command that changed any grade, or nil if the student had no grade.
+	// previousFinal is the student's earlier final grade, or nil if there was none. It dates from before the last
+	// command that changed anyone's grade.
 	previousFinal *float64
 }
 
@@ -102,7 +103,7 @@ type TestGrade struct {
 	FullMarks bool `json:"fullMarks,omitempty"`
 
 	result *grader.TestResult // nil if the test did not run, or if FullMarks is set
-	record *Record            // the record that result comes from
+	record *Record            // the stored grading that contains this test's result
 }
 
 // score converts the test results in a record to the course's points. It applies no caps or penalties.
@@ -179,9 +180,9 @@ func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 // round rounds points to four decimals, which removes the floating-point error of adding fractions.
 func round(f float64) float64 { return math.Round(f*1e4) / 1e4 }
 
-// pointsOf returns the maximum points of each test in p. If the course file sets the points of the part, its tests
-// share them in proportion to their unscaled points. If it uses an alias that covers several parts, such as "3C", the
-// tests of all graded parts with that alias share them.
+// pointsOf returns the maximum points of each test in p. If the course file sets the points of the part, the part's
+// tests share them in proportion to unscaledPoints. The course file may also set the points of an alias that covers
+// several parts, such as "3C". The tests of all graded parts with that alias then share the points.
 func (c *Course) pointsOf(lab *grader.Lab, p *script.Part) []float64 {
 	key := c.pointsKey(p)
 	sum := 0.0
@@ -215,9 +216,13 @@ func (c *Course) pointsKey(p *script.Part) string {
 	return ""
 }
 
-// unscaledPoints returns a test's points before they are scaled to the total of its part. In order of precedence, they
-// are the course file's points for the test, the sum of its points for older tests that t replaces, or the lab's
-// points. Dropped and advisory tests have none.
+// unscaledPoints returns a test's points before they are scaled to the total of its part. The first of these rules
+// that applies decides:
+//
+//  1. A test that is dropped or only gives advice has no points.
+//  2. If the course file sets points for t, they count.
+//  3. If the course file sets points for older tests that t replaces, their sum counts.
+//  4. Otherwise the lab's points count.
 func (c *Course) unscaledPoints(lab *grader.Lab, t *script.Test) float64 {
 	if matchesTest(c.Tests.Drop, t) || c.isAdvisory(lab, t) {
 		return 0

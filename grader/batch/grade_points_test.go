@@ -8,13 +8,17 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 )
 
+// A course file may use MIT's names for parts, and the former names of tests. Each case maps a course file to the
+// expected maximum. The lab has 100 points. 3A is "election" (20 points), and 3C covers "persistence" (20) and
+// "partition" (15). The test old_logs has moved from "election" to "agreement".
 func TestPointsFollowNamesOfPartsAndTests(t *testing.T) {
 	lab, err := OpenLab("")
 	if err != nil {
 		t.Fatal(err)
 	}
-	agreement := lab.Parts[1] // contains old_logs; all its tests have equal points
+	agreement := lab.Parts[1] // all tests of this part have equal points
 	oldLogs := agreement.Points / float64(len(agreement.Tests))
+
 	for course, want := range map[string]float64{
 		`parts = ["3A"]`:                                     20,
 		`parts = ["3C"]`:                                     35,
@@ -47,7 +51,7 @@ func gradeOf(c *Course, lab *grader.Lab, e Entry, r *Record) *Grade {
 }
 
 func folderOf(c *Course, entries ...Entry) *folder {
-	// derive can fail only if the ledger contains results.
+	// Store.derive can fail only if the ledger contains results, and this ledger has none.
 	f, _ := new(Store).derive(ledger.Log{{Input: inputFromEntries(entries, &Class{})}}, c)
 	return f
 }

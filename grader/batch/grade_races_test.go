@@ -40,6 +40,8 @@ func labForRaces(t *testing.T) *grader.Lab {
 	return lab
 }
 
+// enforceAll is a course file that fails every test with advice. Advice, such as a data race, normally costs no
+// points.
 const enforceAll = `tests.enforce_advice = ["*"]`
 
 func TestEnforcedRaceTriggersNoCap(t *testing.T) {
@@ -49,6 +51,7 @@ func TestEnforcedRaceTriggersNoCap(t *testing.T) {
 	if plain.Points >= plain.Max {
 		t.Fatal("the race costs no points")
 	}
+
 	for _, limit := range []string{"safety.part_cap = 50", "safety.total_cap = 50"} {
 		if got := applyCourseFile(t, enforceAll+"\n"+limit, lab, res).Points; got != plain.Points {
 			t.Errorf("%s: expected %g points, found %g", limit, plain.Points, got)
@@ -56,6 +59,9 @@ func TestEnforcedRaceTriggersNoCap(t *testing.T) {
 	}
 }
 
+// A full grading looks for data races in the tests that lab.Races lists. In a part without a listed test, it checks
+// the first test, such as election/initial. A race in any other test must cost no points, because finding it depends
+// on which tests ran.
 func TestRacesCountOnlyWhereAFullGradingLooks(t *testing.T) {
 	lab := labForRaces(t)
 	for _, c := range []struct {
@@ -75,6 +81,8 @@ func TestRacesCountOnlyWhereAFullGradingLooks(t *testing.T) {
 	}
 }
 
+// Students see the findings of "grade vet" only if all tests pass. A failing test that the course file drops doesn't
+// count against that.
 func TestFindingsOfVetFollowTheShownStatus(t *testing.T) {
 	lab := labForRaces(t)
 	res := resultFailing(lab, "election/duels")

@@ -12,14 +12,15 @@ import (
 // for all parts. Suppose that Ada did part A alone, and then joins Bob for part B. Their joint attempt also earns
 // points for A, but Bob's extension for A must not apply to Ada.
 
-// isAttemptFor reports whether an attempt was probably submitted for the part p, because no other deadline is closer
-// to its submission time.
+// isAttemptFor reports whether an attempt was probably submitted for the part p. That is assumed if p has the deadline
+// that is closest to the submission time.
 func (c *Course) isAttemptFor(a *roster.Attempt, p *script.Part) bool {
 	at, _ := c.resolveTime(a.When())
 	return c.isClosestDeadline(at, p)
 }
 
-// isClosestDeadline reports whether no deadline is closer to at than the deadline of p. It is true if at is zero.
+// isClosestDeadline reports whether p has the deadline that is closest to the given time. It also returns true for a
+// tie, and for the zero time.
 func (c *Course) isClosestDeadline(at time.Time, p *script.Part) bool {
 	distance := at.Sub(c.deadline(p)).Abs()
 	isCloser := func(t time.Time) bool { return at.Sub(t).Abs() < distance }
@@ -42,8 +43,9 @@ func (c *Course) areTeammatesFor(s, mate *roster.Student, p *script.Part) bool {
 	return !apart
 }
 
-// attemptDeadline returns the deadline that applies to s for the part p in the attempt a. It includes the extensions
-// of the teammates who did p with s. If a is nil, it uses the student's current team.
+// attemptDeadline returns the student's deadline for the part p in the given attempt. The deadline includes the
+// extensions of the teammates who worked on p with the student. If the attempt is nil, the student's current team is
+// used.
 func (f *folder) attemptDeadline(s *roster.Student, a *roster.Attempt, p *script.Part) time.Time {
 	if a == nil {
 		return f.teamDeadline(s.Mates, p)

@@ -17,6 +17,7 @@ import (
 // archiveAttacks returns the hostile submissions that are generated in Go instead of read from testdata: malformed
 // archives, symbolic links, bad file names and oversized folders.
 func archiveAttacks() []attack {
+	// correct returns the files of the correct server, followed by the given files.
 	correct := func(t *testing.T, more ...member) []member {
 		dir := t.TempDir()
 		writeServer(t, dir)
@@ -35,6 +36,8 @@ func archiveAttacks() []attack {
 		return append(all, more...)
 	}
 
+	// archive returns an attack that is submitted as an archive. v is the expected verdict, and `says` is a regular
+	// expression for the grader's explanation.
 	archive := func(name, title string, v Verdict, says string, make func(t *testing.T) []byte) attack {
 		id, _, _ := strings.Cut(name, ".")
 		a := attack{name: id, title: title, verdicts: []Verdict{v}, wantMessage: regexp.MustCompile("(?i)" + says)}
@@ -45,6 +48,8 @@ func archiveAttacks() []attack {
 		return a
 	}
 
+	// folder returns an attack that is submitted as a folder. The callback `fill` modifies a copy of the correct
+	// server.
 	folder := func(name, title string, v Verdict, says string, fill func(t *testing.T, dir string)) attack {
 		a := archive(name, title, v, says, nil)
 		a.write = func(t *testing.T, submissions string) {
@@ -94,6 +99,7 @@ func archiveAttacks() []attack {
 		}),
 		archive("zip-count-lies.zip", "a zip whose directory says sixty-five thousand entries", Unreadable, "not a zip", func(t *testing.T) []byte {
 			b := zipped(t, correct(t)...)
+			// Overwrite the two entry counts in the record that ends a zip file.
 			binary.LittleEndian.PutUint16(b[len(b)-12:], 65534)
 			binary.LittleEndian.PutUint16(b[len(b)-14:], 65534)
 			return b

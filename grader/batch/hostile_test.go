@@ -42,15 +42,18 @@ type attack struct {
 //	says: a regular expression for the explanation (optional)
 //	hook: the function of the correct server into which a call of attack(rf) is inserted
 //
-// The archive's files are added to the correct server, except that "1/file", "1/old" and "1/new" describe an edit as
-// in package corpus. The files are templates with the delimiters ⟪ and ⟫. The template functions "repeat N TEXT" and
-// "lines N FORMAT" generate large sources.
+// The archive's files are added to the correct server. They are templates with the delimiters ⟪ and ⟫, in which the
+// functions "repeat N TEXT" and "lines N FORMAT" generate large sources.
+//
+// Three files such as "1/file", "1/old" and "1/new" describe an edit instead. They contain the name of a file of the
+// correct server, a text in it, and the replacement.
 func readAttack(t *testing.T, file string) attack {
 	t.Helper()
 	raw, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	archive := txtar.Parse(raw)
 	a := attack{name: strings.TrimSuffix(filepath.Base(file), ".txtar")}
 	hook := ""
@@ -76,6 +79,7 @@ func readAttack(t *testing.T, file string) attack {
 			t.Fatalf("%s: unknown line %q", file, line)
 		}
 	}
+
 	if a.title == "" || len(a.verdicts) == 0 || slices.Contains(a.verdicts, Graded) != (a.points != "") {
 		t.Fatalf("%s: expected an attack, a verdict, and points just if it may be graded", file)
 	}
@@ -99,6 +103,7 @@ func readAttack(t *testing.T, file string) attack {
 		if hook != "" {
 			bug.Edits = append(bug.Edits, hookInto(t, dir, hook))
 		}
+
 		fixed, err := bug.Apply(os.DirFS(dir))
 		if err != nil {
 			t.Fatal(err)
@@ -114,8 +119,8 @@ func readAttack(t *testing.T, file string) attack {
 	return a
 }
 
-// hookInto returns an edit that inserts a call of attack(rf) into the correct server. function is a method of Raft, or
-// Make.
+// hookInto returns an edit that inserts a call of attack(rf) into the named function of the correct server. The
+// function must be Make or a method of Raft.
 func hookInto(t *testing.T, dir, function string) corpus.Edit {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(dir, "raft", "*.go"))
@@ -126,6 +131,7 @@ func hookInto(t *testing.T, dir, function string) corpus.Edit {
 	if function == "Make" {
 		opening = regexp.MustCompile(`(?m)^\trf\.readPersist\(\)\n`)
 	}
+
 	for _, file := range files {
 		b, err := os.ReadFile(file)
 		if err != nil {
@@ -153,7 +159,8 @@ func expand(t *testing.T, b []byte) []byte {
 	t.Helper()
 	tmpl, err := template.New("").Delims("⟪", "⟫").Funcs(template.FuncMap{
 		"repeat": func(n int, s string) string { return strings.Repeat(s, n) },
-		// lines generates n lines. In format, %[1]d is the line's index from 0, and %[2]d its number from 1.
+		// "lines" generates n lines. In the format string, %[1]d counts the lines from 0, and %[2]d counts them from
+		// 1.
 		"lines": func(n int, format string) string {
 			var b strings.Builder
 			for i := range n {
@@ -167,6 +174,7 @@ func expand(t *testing.T, b []byte) []byte {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var out bytes.Buffer
 	if err := tmpl.Execute(&out, nil); err != nil {
 		t.Fatal(err)
@@ -179,8 +187,8 @@ func hostileCourse() *Course {
 	return &Course{Limits: LimitRules{Work: 4000, CPU: Duration{*cpuLimitFlag}, Time: Duration{10 * time.Minute}, Memory: "1GiB"}}
 }
 
-// The verdicts should come from the deterministic limit on loop iterations (fuel), not from the CPU limit. The default
-// therefore leaves room for a slow machine, on which the longest runs take about 40 s.
+// Runaway submissions should be stopped by the deterministic limit on loop iterations, not by this CPU limit. The
+// flag's default is therefore twice the 40 s that the longest runs take on a slow machine.
 var cpuLimitFlag = flag.Duration("cpulimit", 80*time.Second, "stop a hostile submission after this much CPU `time`")
 
 var attacksFlag = flag.String("attacks", "", "grade only the hostile submissions whose names match this `regexp`, and show what happens")
@@ -220,6 +228,7 @@ func TestHostile(t *testing.T) {
 	}
 	slices.SortFunc(attacks, func(a, b attack) int { return strings.Compare(a.name, b.name) })
 
+	// Grade three honest submissions twice: alone, and among the attacks.
 	honest := func(dir string) {
 		writeServer(t, filepath.Join(dir, "honest-correct"))
 		writeServer(t, filepath.Join(dir, "honest-typo"), "func Make(", "func make(")
@@ -251,6 +260,7 @@ func TestHostile(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		if _, err := Run(t.Context(), o); err != nil {
 			t.Fatal(err)
 		}
@@ -278,6 +288,7 @@ func TestHostile(t *testing.T) {
 		}
 	}
 
+	// Check each attack's outcome and resource usage, and log them as a table.
 	lim := m.Spec.Limits
 	var table strings.Builder
 	w := tabwriter.NewWriter(&table, 0, 0, 2, ' ', 0)
@@ -296,10 +307,12 @@ func TestHostile(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
+
 		verdict, said := a.checkRecord(t, r)
 		if err := judge(a.row(r), a.wantResult()); err != nil {
 			t.Errorf("%s: %v", a.name, err)
 		}
+
 		fmt.Fprintf(w, "%s: %s\t%s\t%.1f\t%d\t\n", a.name, a.title, verdict, cost.CPU, cost.Memory>>20)
 		total.CPU += cost.CPU
 		total.Wall += cost.Wall
@@ -314,6 +327,7 @@ func TestHostile(t *testing.T) {
 			t.Logf("%s: %.1500q", a.name, said)
 		}
 	}
+
 	w.Flush()
 	t.Logf("%d attacks:\n%s\nin all %.0f s of processor time; the largest process %d MiB", len(attacks), &table, total.CPU, total.Memory>>20)
 }
@@ -338,7 +352,7 @@ func (a *attack) wantResult() verdicts.Result {
 }
 
 // row converts the attack's record to a row of verdicts.txt. If the verdict depends on the machine, the row lists all
-// allowed verdicts, so that it is the same everywhere.
+// allowed verdicts, so that the row is the same on every machine.
 func (a *attack) row(r *Record) verdicts.Row {
 	row := verdicts.Row{Program: "hostile/" + a.name}
 	switch res := r.Result; {

@@ -145,6 +145,7 @@ func TestCommitOfAHostileRepository(t *testing.T) {
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip(err)
 	}
+	// fresh creates a repository with one commit. It returns the folder, and a function that runs git there.
 	fresh := func(t *testing.T) (dir string, git func(args ...string) string) {
 		dir = t.TempDir()
 		git = func(args ...string) string {
@@ -176,6 +177,7 @@ func TestCommitOfAHostileRepository(t *testing.T) {
 		} {
 			git("config", key, run)
 		}
+
 		f, err := ReadCommit(t.Context(), dir, "HEAD", "")
 		if err != nil {
 			t.Fatal(err)
@@ -208,6 +210,7 @@ func TestCommitOfAHostileRepository(t *testing.T) {
 		}
 	})
 
+	// Each case makes the repository in dir refer to another student's repository, in the folder `victim`.
 	for name, lead := range map[string]func(t *testing.T, dir, victim string){
 		".git": func(t *testing.T, dir, victim string) {
 			os.RemoveAll(filepath.Join(dir, ".git"))
@@ -277,9 +280,10 @@ func TestUnfitArchives(t *testing.T) {
 		bomb = append(bomb, member{name: fmt.Sprintf("b%d.bin", i), body: zeros})
 	}
 	var code []member
-	for i := range 33 {
+	for i := range 33 { // 33 MiB of Go files in total
 		code = append(code, member{name: fmt.Sprintf("c%d.go", i), body: zeros})
 	}
+
 	ok := member{"raft/raft.go", "package raft\n", 0}
 	for _, c := range []struct {
 		name    string
@@ -318,7 +322,7 @@ func TestUnfitArchives(t *testing.T) {
 	if !errors.As(err, &u) || u.Verdict != TooBig || !strings.Contains(u.Reason.En, "unpacks to more") {
 		t.Errorf("a bomb as tar.gz: %v", err)
 	}
-	var bombs []member // each is small enough, but not all of them together
+	var bombs []member // each of these archives is within the limit, but their sum is not
 	for i := range 3 {
 		bombs = append(bombs, member{fmt.Sprintf("%d.tar.gz", i), string(tarred(t, bomb[:len(bomb)/2]...)), 0})
 	}
@@ -330,6 +334,7 @@ func TestUnfitArchives(t *testing.T) {
 	if _, err := Unpack("zip", zipped(t, append(bomb, ok)...)); err != nil {
 		t.Errorf("a zip with large files that no build reads: %v", err)
 	}
+
 	for _, b := range []string{"", "hello", "PK\x03\x04", "\x1f\x8b\x08"} {
 		for _, kind := range []string{"zip", "tar", "tar.gz"} {
 			if f, err := Unpack(kind, []byte(b)); err == nil && len(intake.Names(f)) > 0 {
@@ -361,8 +366,8 @@ func FuzzUnpack(f *testing.F) {
 	})
 }
 
-// An archive above the size limit gets the verdict TooBig, even inside the download of a class. It is not read to the
-// end, and the truncated data must not be reported as a damaged archive.
+// An archive above the size limit gets the verdict TooBig, even inside the download of a class. Reading stops at the
+// limit, and the truncated data must not be mistaken for a damaged archive.
 func TestLargeArchiveInADownload(t *testing.T) {
 	dir := t.TempDir()
 	name := filepath.Join(dir, "smithbob_813_9035_lab.zip")
@@ -372,6 +377,7 @@ func TestLargeArchiveInADownload(t *testing.T) {
 	if err := os.Truncate(name, MaxArchive+17); err != nil {
 		t.Fatal(err)
 	}
+
 	_, alone := ReadSubmission(name)
 	_, inClass := intake.ReadFiles(dir, []lms.File{{Path: "smithbob_813_9035_lab.zip", Name: "lab.zip"}})
 	for _, err := range []error{alone, inClass} {
@@ -402,6 +408,9 @@ func TestBackslashesSeparateFolders(t *testing.T) {
 	}
 }
 
+// An upload is first unreadable, and is later passed again as a readable file. The attempt keeps its ID, so the time
+// that the course file sets for this ID still applies. The code "++++" passes all tests of the fake grader, and one
+// late day costs 10 of the 100 points.
 func TestRereadAttemptKeepsItsID(t *testing.T) {
 	const upload = "ana_LATE_801_9001_lab.zip"
 	a := workspace{T: t, dir: t.TempDir()}

@@ -33,7 +33,8 @@ func (s *Student) row() ledger.Row {
 		MoreExtensions: s.moreExtensions, OtherTeam: s.otherTeam, Commits: s.commits}
 }
 
-// studentOf returns the exported form of a student, with the location and time of the attempt a, which may be nil.
+// studentOf returns the exported form of a student. If the attempt is not nil, the result includes its path and
+// submission time.
 func studentOf(s *roster.Student, a *roster.Attempt) Student {
 	out := Student{ID: s.ID, Name: s.Name, Email: s.Email, Group: s.Team,
 		System: s.System, Number: s.Number, Names: s.Names}
@@ -139,9 +140,10 @@ func inputFromEntries(entries []Entry, c *Class) *ledger.Input {
 	return in
 }
 
-// input converts the class to a new ledger input. The attempts have no hashes yet, because their code is still unread.
+// input converts the class to the form in which the ledger stores a command's input. The attempts have no hashes yet,
+// because their code has not been read.
 func (c *Class) input() *ledger.Input {
-	// If the caller built or edited Students, that list replaces the contents of the files.
+	// If the caller built or edited c.Students, use that list instead of the data that FindStudents read.
 	if c.originalStudents == nil || !reflect.DeepEqual(c.Students, c.originalStudents) {
 		entries := make([]Entry, len(c.Students))
 		for i, s := range c.Students {

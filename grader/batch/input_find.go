@@ -33,12 +33,12 @@ type Class struct {
 	// Notes are messages about things that the instructor should check in the files.
 	Notes []i18n.Text `json:"notes,omitempty"`
 
-	// attempts and tables are the contents of the files before they are matched to students. Run uses them instead of
-	// Students, because the results folder may know more about who is who.
+	// The next two fields contain the data from the input files, before it is matched to students. [Run] uses them
+	// instead of the field Students, because earlier input in the results folder may help with the matching.
 	attempts []ledger.Attempt
 	tables   []ledger.Table
-	// originalStudents is a copy of Students as FindStudents returned it. If the caller has changed Students since,
-	// Run uses Students and ignores attempts and tables.
+	// originalStudents is a copy of the field Students as FindStudents returned it. If the caller has changed that
+	// field since, [Run] uses the changed list and ignores the two fields above.
 	originalStudents []Student
 	// removed lists the students that Store.Remove took out of the class.
 	removed []ledger.Person
@@ -48,9 +48,14 @@ type Class struct {
 // be read, but are listed so that the error can explain how to convert them.
 var tableSuffixes = []string{".csv", ".tsv", ".txt", ".tab", ".xlsx", ".xls", ".ods"}
 
-// FindStudents reads downloads from learning management systems, folders with a folder or an archive for each student,
-// exported grade books, and rosters (see ReadRoster). The result includes every student in a grade book or a roster,
-// even without a submission.
+// FindStudents reads the files and folders in args. Each is one of the following:
+//
+//   - a download from a learning management system
+//   - a folder that contains a folder or an archive for each student
+//   - the archive of a single student
+//   - an exported grade book, or a roster (see [ReadRoster])
+//
+// The result includes every student in a grade book or a roster, even without a submission.
 func FindStudents(args []string) (*Class, error) {
 	c := &Class{Systems: make(map[lms.System]int)}
 	downloads := areDownloads(args)
@@ -138,9 +143,9 @@ func (c *Class) addFolder(dir string) error {
 	return nil
 }
 
-// areDownloads reports whether the archives in args may be treated as downloads of a whole class. It ignores archives
-// that an LMS named after a student. If any other archive does not look like a download, all archives count as single
-// submissions. This keeps a student from adding submissions for others with an archive that imitates a download.
+// areDownloads reports whether the archives in args may be treated as downloads of a whole class. That requires all of
+// them to look like downloads, apart from archives that an LMS named after a student. Otherwise each archive counts as
+// one submission. This keeps a student from adding submissions for others with an archive that imitates a download.
 func areDownloads(args []string) bool {
 	return !slices.ContainsFunc(args, func(name string) bool {
 		if intake.ArchiveKind(name) == "" || lms.Single(filepath.Base(name)).System != lms.Plain {
@@ -156,8 +161,8 @@ func areDownloads(args []string) bool {
 	})
 }
 
-// addArchive adds an archive as one student's submission. If download is set and the archive looks like the download
-// of a class, it adds the submissions inside instead.
+// addArchive adds an archive as one student's submission. If the parameter `download` is true and the archive looks
+// like the download of a class, it adds the submissions inside instead.
 func (c *Class) addArchive(name string, download bool) error {
 	s := lms.Single(filepath.Base(name))
 	if z, err := intake.OpenZip(name); err == nil {
@@ -193,7 +198,8 @@ func (c *Class) addArchive(name string, download bool) error {
 	return nil
 }
 
-// addDownload adds the submissions in a download. from is the path of its folder or archive.
+// addDownload adds the submissions in a download. The parameter `from` is the path of the download's folder or
+// archive.
 func (c *Class) addDownload(d *lms.Download, from string) {
 	// The files of a student's earlier submissions become attempts too, so don't report them as unused.
 	earlier := make(map[string]bool)
@@ -231,7 +237,8 @@ func (c *Class) addDownload(d *lms.Download, from string) {
 			st.Files = nil
 		}
 
-		// Gradescope lists a team's submission once for each member, so its groups are teams.
+		// Gradescope lists a shared submission once for each member. Its groups are therefore teams, not sections of
+		// the class.
 		if s.System == lms.Gradescope {
 			people.Grouping = ledger.Teams
 		}
@@ -297,6 +304,7 @@ func (c *Class) addTable(name string) error {
 // addRoster adds the students who were parsed from the roster t. source is the roster's absolute path.
 func (c *Class) addRoster(t *table.Table, all []Student, source string) {
 	list := ledger.Table{Source: source, List: true}
+	// Of the columns that exist, the last one in this list wins.
 	for _, key := range []string{"email", "number", "login", "student"} {
 		if t.Column(key) >= 0 {
 			list.KeyColumn = key

@@ -20,13 +20,15 @@ func submissionZip(t testing.TB, code string) []byte {
 	return zipped(t, member{"lab/go.mod", "module x\n", 0}, member{"lab/raft/raft.go", code, 0})
 }
 
-// describeSubmissions returns a line for each student in args, with the submitted file names or the rejection.
+// describeSubmissions reads the input files in args, and returns a line for each student. The line lists the submitted
+// files, or gives the reason why the submission was rejected.
 func describeSubmissions(t *testing.T, args ...string) string {
 	t.Helper()
 	class, err := FindStudents(args)
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var lines []string
 	for _, s := range class.Students {
 		f, err := s.read(t.Context())
@@ -118,6 +120,7 @@ func TestNamesakes(t *testing.T) {
 	}
 	book := filepath.Join(dir, "book.csv")
 	writeFile(t, book, []byte("Student,ID,Section\n\"Lee, Wei\",1,A\n\"Lee, Wei\",2,A\n"))
+
 	class, err := FindStudents([]string{filepath.Join(dir, "all"), book})
 	if err != nil {
 		t.Fatal(err)
@@ -125,6 +128,8 @@ func TestNamesakes(t *testing.T) {
 	if s := class.Students; len(s) != 2 || s[0].ID != "leewei 1" || s[0].Name != "Lee, Wei" || s[1].ID != "leewei 2" {
 		t.Errorf("%+v", s)
 	}
+
+	// A file without a user number could belong to either student, so it counts as a third student.
 	class, err = FindStudents([]string{filepath.Join(dir, "plain"), book})
 	if err != nil || len(class.Students) != 3 {
 		t.Errorf("%v, %+v", err, class)
@@ -149,8 +154,8 @@ func (rejectingExecutor) Grade(_ context.Context, keys []string, job func(string
 	return nil
 }
 
-// 200 submissions, named in the styles of all supported systems, yield 200 rows. Grading one student again changes
-// only that row.
+// A class of 200 students yields 200 rows in grades.csv, with file names in the styles of several learning management
+// systems. Grading one student again changes only that student's row.
 func TestEveryStudentHasARow(t *testing.T) {
 	dir := t.TempDir()
 	out := t.TempDir()
@@ -201,6 +206,7 @@ func TestEveryStudentHasARow(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	a := strings.Split(string(before), "\n")
 	b := strings.Split(string(after), "\n")
 	if len(a) != len(b) {

@@ -78,7 +78,7 @@ var tableForms = map[string]func(string) string{
 
 var (
 	decimal    = regexp.MustCompile(`(\d)\.(\d)`)
-	cellNumber = regexp.MustCompile(`(?m)(^|,)8(1\d),`)
+	cellNumber = regexp.MustCompile(`(?m)(^|,)8(1\d),`) // a cell with a student number, such as 812
 )
 
 func eachLine(s string, f func(string) string) string {
@@ -89,8 +89,10 @@ func eachLine(s string, f func(string) string) string {
 	return strings.Join(lines, "\n") + "\n"
 }
 
-// A grade book, a worksheet, a roster and a course file parse to the same value in every encoding and dialect.
+// Canvas's grade book, Moodle's grading worksheet, a roster and a course file each parse to the same value in every
+// encoding and CSV dialect.
 func TestForms(t *testing.T) {
+	// upload parses a grade book, fills in grades, and returns the resulting upload file for the comparison.
 	upload := func(b []byte) (any, error) {
 		g, _, err := lms.ReadTable(b)
 		if err != nil || g == nil {
@@ -104,8 +106,9 @@ func TestForms(t *testing.T) {
 		if err != nil {
 			return nil, err
 		}
-		return strings.ToLower(string(u.CSV)), nil // "header in capitals" changes the assignment's name
+		return strings.ToLower(string(u.CSV)), nil // the dialect "header in capitals" changes the assignment's name
 	}
+
 	for _, c := range []struct {
 		name, text string
 		read       func([]byte) (any, error)
@@ -147,6 +150,7 @@ func TestEncodings(t *testing.T) {
 	if err != nil || all[0].Name != "李明" || all[1].Name != "王喆" {
 		t.Errorf("%v, %v", all, err)
 	}
+
 	for name, code := range map[string]*charmap.Charmap{
 		"Michał": charmap.Windows1250, "Иван Петров": charmap.Windows1251, "Γιώργος": charmap.Windows1253, "Ömer Çağrı Şahin": charmap.Windows1254,
 	} {

@@ -14,9 +14,10 @@ import (
 )
 
 // This file handles submissions that are Git clones. A student can push after submitting, so the checked-out files may
-// not be the submitted code. If a roster names the submitted commits, they are graded instead. Git's commit dates are
-// also compared with the submission times. Students can forge these dates, so a mismatch causes a note for the
-// instructor but never changes a grade.
+// not be the submitted code. If a roster names the submitted commits, those commits are graded instead.
+//
+// Git's commit dates are also compared with the submission times. Students can forge commit dates, so a mismatch
+// causes a note for the instructor but never changes a grade.
 
 // readClones replaces each clone in in.Attempts with its submitted commits, and adds Git's dates. The caller must
 // already have read the checked-out files. log is the ledger before this input.
@@ -43,12 +44,13 @@ func namesCommits(t ledger.Table) bool {
 	return slices.ContainsFunc(t.Rows, func(r ledger.Row) bool { return r.Commits != nil })
 }
 
-// readClone returns the attempts for the given commits of the clone a. If a is not a clone or contains none of the
-// commits, the result is a alone.
+// readClone takes an attempt that may be a Git clone, and returns the attempts for the given commits in it. If the
+// attempt is not a clone, or contains none of the commits, it is the only element of the result.
 func (b *batchRun) readClone(ctx context.Context, a ledger.Attempt, commits []string) ([]ledger.Attempt, error) {
 	repo := a.Path
 	if len(a.Files) > 0 {
-		// Only Classroom's downloads contain clones. A file that was uploaded to another LMS can't change afterwards.
+		// The attempt is part of a class's download. Only downloads from GitHub Classroom are treated as clones. A
+		// file that was uploaded to another system can't change afterwards, so it is the submitted code.
 		if a.System != lms.Classroom {
 			return []ledger.Attempt{a}, nil
 		}
@@ -71,7 +73,8 @@ func (b *batchRun) readClone(ctx context.Context, a ledger.Attempt, commits []st
 	return all, err
 }
 
-// readCommits returns an attempt for each commit that changes the code. commits is sorted from oldest to newest.
+// readCommits returns an attempt for each commit that changes the code. The commits must be sorted from oldest to
+// newest.
 func (b *batchRun) readCommits(ctx context.Context, repo string, clone ledger.Attempt,
 	commits []string) ([]ledger.Attempt, error) {
 	var all []ledger.Attempt
@@ -127,9 +130,9 @@ func (r *review) checkClones() {
 		}))
 }
 
-// compareLateDays returns a function that lists the attempts for which applies is true. It calls applies for each part
-// that an attempt counts for, with two numbers of late days: byTable according to the submission time, and byGit
-// according to the commit date.
+// compareLateDays returns a function that lists the attempts that satisfy the predicate `applies`. The predicate is
+// called for each part that an attempt counts for, with two numbers of late days: byTable according to the submission
+// time, and byGit according to the commit date.
 func (r *review) compareLateDays(applies func(a *roster.Attempt, byTable, byGit int) bool) subjectFunc {
 	c := r.folder.course
 	return countedAttemptsWhere(func(g *Grade, a *roster.Attempt) bool {

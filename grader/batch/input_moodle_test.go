@@ -12,16 +12,19 @@ import (
 	"time"
 )
 
-// mockMoodle is an assignment in an English Moodle. It follows these files of https://github.com/moodle/moodle:
+// mockMoodle imitates the files that Moodle, a learning management system, exports for an assignment in English. It
+// follows these files of https://github.com/moodle/moodle:
 //
-//   - mod/assign/gradingtable.php, at commit 0ade5ccf: the worksheet. Overrides add three columns of dates, which
-//     show the assignment's dates for everyone else, and nothing for a date that an override doesn't set. An
-//     extension is part of the status, and takes precedence. Students without exactly one group are in the
-//     default group, unless the assignment requires a group.
-//   - mod/assign/classes/downloader.php: the download has one folder for each student or group. Its name has
-//     their number, except for the default group.
-//   - mod/assign/locallib.php, in releases without that class: each member of a group has a copy of its files.
-//   - mod/assign/lang/en/assign.php: the names of columns and groups.
+//   - mod/assign/gradingtable.php, at commit 0ade5ccf, defines the grading worksheet, a CSV file with a row for each
+//     student. If any student has an override (personal dates), the worksheet gets three columns of dates. They show
+//     the assignment's dates for students without an override, and are empty for a date that an override doesn't set.
+//     An extension appears in the column Status, and takes precedence over an override. A student who is in no group
+//     or in several is put into the default group, unless the assignment requires a group.
+//   - mod/assign/classes/downloader.php defines the download, which has one folder for each student or group. The
+//     folder's name includes the number of the student or group, except for the default group.
+//   - mod/assign/locallib.php defines the download in releases without downloader.php. There, each member of a group
+//     has a copy of the group's files.
+//   - mod/assign/lang/en/assign.php contains the names of columns and groups.
 type mockMoodle struct {
 	due                  time.Time
 	groups, requireGroup bool
@@ -34,9 +37,9 @@ type moodleUser struct {
 	name      string
 	groups    []string
 	submitted time.Time // zero unless this user uploaded the files
-	code      string    // a word for passingExecutor, such as "bug"
+	code      string    // a word in the submitted code; "bug" makes the fake grader deduct points
 
-	override  *time.Time // the user's own due date; nil without an override, zero if it sets only other dates
+	override  *time.Time // the user's own due date; nil without an override, zero if the override sets no due date
 	extension time.Time
 }
 
@@ -86,6 +89,7 @@ func (m *mockMoodle) worksheet(t *testing.T) []byte {
 		}
 		rows = append(rows, append(start, end...))
 	}
+
 	row([]string{"Identifier", "Full name", "Status"}, []string{"Allow submissions from", "Due date", "Cut-off date"}, "Group",
 		"Grade", "Maximum grade", "Grade can be changed", "Last modified (submission)", "Last modified (grade)")
 	for i, u := range m.users {
@@ -101,6 +105,7 @@ func (m *mockMoodle) worksheet(t *testing.T) []byte {
 		row([]string{fmt.Sprint("Participant ", 501+i), u.name, status + " -  - "}, []string{"", moodleDate(*cmp.Or(u.override, &m.due)), ""},
 			group, "", "100.00", "Yes", cmp.Or(moodleDate(at), "-"), "-")
 	}
+
 	b := bytes.NewBufferString("\ufeff")
 	if err := csv.NewWriter(b).WriteAll(rows); err != nil {
 		t.Fatal(err)
@@ -123,7 +128,7 @@ func (m *mockMoodle) download(t *testing.T, dir string) {
 		case author.name != u.name:
 			continue
 		case len(u.groups) == 1:
-			prefix = fmt.Sprintf("%s_%d", group, 502+i) // a group's number can also be a participant's
+			prefix = fmt.Sprintf("%s_%d", group, 502+i) // a group and a student can have the same number
 		default:
 			prefix = group
 		}
@@ -135,7 +140,9 @@ func (m *mockMoodle) download(t *testing.T, dir string) {
 	}
 }
 
-// expect grades the assignment and compares the grades in the upload with want. The output must contain each of notes.
+// expect grades the assignment with a late penalty of 20% per day, and with `deadlines` appended to the course file.
+// It compares the grades in the upload file with `want`, such as "Ana=100 Ben=40". The output must also contain all
+// the given notes.
 func (m *mockMoodle) expect(t *testing.T, deadlines, want string, notes ...string) {
 	t.Helper()
 	dir := t.TempDir()
@@ -147,10 +154,12 @@ func (m *mockMoodle) expect(t *testing.T, deadlines, want string, notes ...strin
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	out := gradeClass(t, course, t.TempDir(), download, worksheet)
 	var got []string
 	for line := range strings.Lines(out) {
 		if cells := strings.Split(line, ","); strings.HasPrefix(line, "Participant ") {
+			// The grade is two columns before "Grade can be changed", which is always "Yes".
 			got = append(got, cells[1]+"="+cells[slices.Index(cells, "Yes")-2])
 		}
 	}
@@ -172,6 +181,7 @@ func TestMoodleOverrides(t *testing.T) {
 	}
 	extended := user("Ana", new(evening(5)))
 	extended.extension = evening(3)
+
 	for name, c := range map[string]struct {
 		users      []moodleUser
 		want, note string
@@ -195,8 +205,8 @@ func TestMoodleOverrides(t *testing.T) {
 	}
 }
 
-// Moodle has one due date, which may be that of a later part. One student's override must not move
-// everyone's deadline to it.
+// A Moodle assignment has only one due date, which may be later than the deadline in the course file. As soon as one
+// student has an override, the worksheet shows that date for all other students. It must not count as their extension.
 func TestMoodleDueDateIsNoExtension(t *testing.T) {
 	m := &mockMoodle{due: evening(15), users: []moodleUser{
 		{name: "Ana", submitted: evening(4), override: new(evening(16))},
@@ -231,6 +241,7 @@ func TestStudentsWhoCannotSubmitInMoodleAreNoTeam(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var groups []string
 	for _, p := range class.Books[0].People() {
 		groups = append(groups, p.Group)

@@ -27,8 +27,8 @@ type Student struct {
 	Email string `json:"email,omitempty"`
 	// Submitted is the time of the submission, or zero if it is unknown.
 	Submitted time.Time `json:"submitted,omitzero"`
-	// LocalTime replaces Submitted if the input gives the time without a zone. It has the layout table.Local, and is
-	// read in the time zone of the deadline.
+	// LocalTime is set instead of Submitted if the input gives the time without a zone. It has the layout table.Local,
+	// and is read in the time zone of the deadline.
 	LocalTime string `json:"localTime,omitempty"`
 	// Group is the name of the group that shares the submission.
 	Group string `json:"group,omitempty"`
@@ -51,12 +51,12 @@ type Student struct {
 	// Extension is the end of an extension, or zero.
 	Extension time.Time `json:"extension,omitzero"`
 
-	localExtension string // replaces Extension if the roster gives the time without a zone
+	localExtension string // set instead of Extension if the roster gives the time without a zone
 
 	// These fields collect data from all roster rows of the student.
 	commits        []ledger.Commit // the submitted commits, from rows without a path
 	moreExtensions []ledger.Stamp  // the extensions after the first
-	otherTeam      string          // a second team, which is reported but not used
+	otherTeam      string          // a different team in a later row, which causes a warning but is not used
 }
 
 func nothingSubmitted() *Rejection {
@@ -78,9 +78,9 @@ func (s *Student) read(ctx context.Context) (*Files, error) {
 	return ReadSubmission(s.Path)
 }
 
-// ReadRoster reads a roster, which is a table with a row for each student. It has the column student and, optionally,
-// path, name, email, group, commit, folder and submitted. [lms.ClassList] defines the other accepted column names.
-// Paths are relative to dir.
+// ReadRoster reads a roster, which is a table with a row for each student. It has the column "student" and,
+// optionally, "path", "name", "email", "group", "commit", "folder" and "submitted". [lms.ClassList] defines the other
+// accepted column names. Paths are relative to dir.
 func ReadRoster(r io.Reader, dir string) ([]Student, error) {
 	b, err := io.ReadAll(io.LimitReader(r, table.MaxSize+1))
 	if err != nil {
@@ -100,7 +100,8 @@ func studentsInRoster(t *table.Table, dir string) ([]Student, error) {
 	}
 
 	var all []Student
-	// A student can have a row for each section or attempt. seen maps {person, path, commit} to an index in all.
+	// A student can have several rows, one for each section or attempt. To merge repeated rows, map each {person,
+	// path, commit} to its index in the result.
 	seen := make(map[[3]string]int)
 	var rows rosterRows
 	for _, r := range t.Rows {
@@ -111,7 +112,8 @@ func studentsInRoster(t *table.Table, dir string) ([]Student, error) {
 
 		p := s.person()
 		key := [3]string{p.Key(), s.Path, s.Commit}
-		// A commit without a path refers to a repository in a download. All such rows of a student are merged.
+		// A commit without a path refers to the student's repository in a download. Leave the commit out of the key,
+		// so that all of the student's commits are collected in one Student.
 		if s.Path == "" && s.Commit != "" {
 			s.commits = []ledger.Commit{{Name: s.Commit, Submitted: s.stamp()}}
 			key = [3]string{p.Key()}
@@ -132,7 +134,8 @@ func studentsInRoster(t *table.Table, dir string) ([]Student, error) {
 			return nil, i18n.Errorf("line %d: %s has times with and without a time zone. Write them in the same way",
 				"第 %d 行：%s 的时间有的带时区，有的不带。请统一写法", r.Line, s.ID)
 		case s.LocalTime > all[i].LocalTime || s.Submitted.After(all[i].Submitted):
-			// The available code is that of the last attempt, so keep the latest time.
+			// The rows give several times for one submission. The code is from the last attempt, so keep the latest
+			// time.
 			all[i].Submitted = s.Submitted
 			all[i].LocalTime = s.LocalTime
 		}
@@ -140,8 +143,8 @@ func studentsInRoster(t *table.Table, dir string) ([]Student, error) {
 	return all, rows.report(t)
 }
 
-// mixesZones reports whether a's time lacks a zone and b's has one. Such times can't be compared here, because the
-// course's time zone is not known yet.
+// mixesZones reports whether the first submission time lacks a time zone and the second has one. The two can't be
+// compared here, because the course's time zone is not known yet.
 func mixesZones(a, b *Student) bool { return a.LocalTime != "" && !b.Submitted.IsZero() }
 
 // checkColumnSpelling returns an error if a header looks like a misspelling of a missing column. For example, ignoring
@@ -160,7 +163,8 @@ func checkColumnSpelling(t *table.Table) error {
 	return nil
 }
 
-// differByTypo reports whether a becomes b by adding a letter, removing a letter, or swapping two adjacent letters.
+// differByTypo reports whether two strings differ by exactly one added or missing letter, or by one swap of adjacent
+// letters.
 func differByTypo(a, b string) bool {
 	if a == b {
 		return false

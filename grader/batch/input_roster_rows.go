@@ -46,8 +46,8 @@ func (l *rosterRows) add(s *Student, line int) {
 	}
 }
 
-// mergeRow merges s, a later row of the same student, into first. All commits and extensions are kept, but only the
-// first team and folder.
+// mergeRow merges s, a later row of a student, into the student's first row. It keeps all commits and extensions. If
+// the rows disagree about the team or the folder, the first row wins.
 func (l *rosterRows) mergeRow(first, s *Student, line int) {
 	first.commits = append(first.commits, s.commits...)
 	if first.Group == "" {
@@ -73,8 +73,8 @@ func (l *rosterRows) mergeRow(first, s *Student, line int) {
 	}
 }
 
-// report adds the warnings to t.Notes. It returns an error if several students have a team such as "none", because
-// students who work alone would then share their submissions.
+// report adds the warnings to t.Notes. It returns an error if several students have a team name such as "none". They
+// probably work alone, but would be graded as one team.
 func (l *rosterRows) report(t *table.Table) error {
 	for _, name := range maybeNoTeam {
 		if lines := l.teamLines[name]; len(lines) > 1 {
@@ -87,7 +87,7 @@ func (l *rosterRows) report(t *table.Table) error {
 	t.Note(l.skippedLines, i18n.New("not used, because it names no student or has a staff role", "没有写学生，或角色是教职人员，没有使用"))
 	t.Note(l.conflictLines, i18n.New("an earlier row gives the student another team or folder, and that row counts",
 		"前面已有一行给这名学生写了不同的小组或文件夹，以那一行为准"))
-	// A spreadsheet's lookup formula turns an empty cell into 0.
+	// The team "0" may mean no team, because a spreadsheet's lookup formula turns an empty cell into 0.
 	if lines := l.teamLines["0"]; len(lines) > 1 {
 		t.Note(lines, i18n.New(`"0" counts as the name of a team. If it means no team, empty these cells`,
 			`"0" 被当作小组的名称。如果它表示没有小组，请清空这些单元格`))

@@ -10,7 +10,8 @@ import (
 	"github.com/xuri/excelize/v2"
 )
 
-// gradeWithTable grades a correct submission by ana and a buggy one by ben, together with the given table.
+// gradeWithTable grades two submissions together with a roster that has the given file name and contents. Ana's
+// submission earns 100 points, and Ben's earns 96.28. It returns the grades and notes as text.
 func gradeWithTable(t *testing.T, name string, list []byte) string {
 	t.Helper()
 	dir := t.TempDir()
@@ -20,6 +21,8 @@ func gradeWithTable(t *testing.T, name string, list []byte) string {
 	return gradeClass(t, &Course{}, t.TempDir(), filepath.Join(dir, "week1"), filepath.Join(dir, name))
 }
 
+// Placeholders such as "-" count as empty cells. Two students with the same placeholder must not become one person or
+// one team.
 func TestPlaceholdersJoinNoStudents(t *testing.T) {
 	for _, column := range []string{"team", "email", "student id", "username", "path", "commit"} {
 		for _, none := range []string{"-", "—", "#N/A", "n/a", "?"} {
@@ -33,6 +36,7 @@ func TestPlaceholdersJoinNoStudents(t *testing.T) {
 			}
 		}
 	}
+
 	for _, none := range []string{"-", "#N/A", "No team"} {
 		got := gradeWithTable(t, "list.csv", []byte("student,team\nana,"+none+"\nben,"+none+"\n"))
 		if !strings.HasPrefix(got, "ana: , graded, 100 points\nben: , graded, 96.28 points\n") {
@@ -53,6 +57,7 @@ func TestDotsArePaths(t *testing.T) {
 	}
 }
 
+// In an Excel file, a team's name may be in a merged cell that spans the rows of its members.
 func TestMergedTeamCountsForAllMembers(t *testing.T) {
 	f := excelize.NewFile()
 	var b bytes.Buffer
@@ -63,12 +68,15 @@ func TestMergedTeamCountsForAllMembers(t *testing.T) {
 	); err != nil {
 		t.Fatal(err)
 	}
+
 	got := gradeWithTable(t, "teams.xlsx", b.Bytes())
 	if !strings.Contains(got, "cyd: , graded, 100 points\ndev: , graded, 96.28 points\n") {
 		t.Error(got)
 	}
 }
 
+// The instructor is told about every row, column or cell that is ignored. Each case maps a table to the expected notes
+// or error.
 func TestTablesNameWhatIsNotUsed(t *testing.T) {
 	const (
 		canvas = "Student,ID,Section,Raft lab (77),Homework (78),Final Score"

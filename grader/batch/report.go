@@ -18,9 +18,9 @@ import (
 	"github.com/raftlab/raftlab/grader/report/export"
 )
 
-// Report writes the grade book, the feedback and the given formats into the results folder. It runs no tests. now
-// determines which tests and seeds are still hidden from students. If c comes from ReadCourse, the folder stores it
-// for later commands.
+// Report writes the grade book, the feedback and the given formats into the results folder. It runs no tests. The time
+// `now` determines which tests and seeds are still hidden from students. If c comes from ReadCourse, the folder stores
+// the course file for later commands.
 func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []export.Format) (*GradeBook, error) {
 	s, unlock, err := s.Lock(context.Background(), nil)
 	if err != nil {
@@ -77,7 +77,8 @@ func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []expor
 	}
 	b.noteCopies(past)
 
-	// Write grades.json last. If this command is interrupted, the next one then still lists the changed grades.
+	// Changed grades are found by comparing with grades.json, so write that file last. If this command is interrupted,
+	// the next command then still lists the changes.
 	b.listFile("grades.json")
 	return b, disk.Create(filepath.Join(s.dir, "grades.json"), b.writeJSON)
 }
@@ -115,8 +116,8 @@ func (s *Store) writeFiles(b *GradeBook, lab *grader.Lab, v view, formats []expo
 	return s.export(b, v, formats)
 }
 
-// removeOutdated deletes the per-student files that this Report did not produce, such as the feedback of removed
-// students. current contains the paths to keep, in lowercase.
+// removeOutdated deletes the per-student files that this call of Report did not produce, such as the feedback of
+// removed students. The set `current` contains the paths to keep, in lowercase.
 func (s *Store) removeOutdated(current map[string]bool) error {
 	for _, pattern := range []string{"students/*/feedback.txt", "gradescope/*.json", "interviews/*.html"} {
 		names, _ := fs.Glob(os.DirFS(s.dir), pattern) // the pattern is valid
@@ -133,9 +134,9 @@ func (s *Store) removeOutdated(current map[string]bool) error {
 	return nil
 }
 
-// recordChanges sets b.Changes and each grade's previousFinal. If any grade changed, it first saves the old
-// grades.json as grades.previous.json. Otherwise it reads previousFinal from that file, so that repeating a command
-// doesn't erase the comparison.
+// recordChanges sets b.Changes and each grade's previousFinal. If any grade changed, it saves the old grades.json as
+// grades.previous.json. If none changed, it reads the previous grades from grades.previous.json, so that the reports
+// still show the last changes after a command is repeated.
 func (s *Store) recordChanges(b *GradeBook, past *pastBook) error {
 	b.Changes = b.changesSince(past)
 	if len(b.Changes) == 0 {

@@ -23,7 +23,7 @@ type Change struct {
 	Student string  `json:"student"`
 	Before  float64 `json:"before"`
 	After   float64 `json:"after"`
-	// New means that the student had no grade before, and Gone that they have none now.
+	// New is set if the student had no grade before the command. Gone is set if the student has no grade afterwards.
 	New    bool      `json:"new,omitempty"`
 	Gone   bool      `json:"gone,omitempty"`
 	Reason i18n.Text `json:"reason,omitzero"`
@@ -33,8 +33,8 @@ type Change struct {
 type pastBook struct {
 	Students []pastGrade `json:"students"`
 
-	// notes and uploads are read from the file but never encoded. They can mention any student, so Store.Erase must
-	// not write them back.
+	// These two fields are read from the file, but are unexported so that they are never encoded. They can mention any
+	// student, so Store.Erase must not write them back.
 	notes   []i18n.Text
 	uploads []Upload
 }
@@ -87,7 +87,7 @@ func (s *Store) readPastBook(name string) *pastBook {
 	fields := map[json.Token]any{"notes": &b.notes, "uploads": &b.uploads}
 	// Consume the bracket that closes the students, and then decode the remaining fields.
 	for _, err := d.Token(); err == nil && d.More(); {
-		key, _ := d.Token() // after an error, Decode fails too
+		key, _ := d.Token() // if Token fails, Decode fails too and ends the loop
 		err = d.Decode(cmp.Or(fields[key], any(new(json.RawMessage))))
 	}
 	return b
@@ -137,7 +137,7 @@ func (b *GradeBook) changesSince(p *pastBook) (list []Change) {
 		delete(before, g.ID)
 	}
 
-	// The students who remain in before had a grade and have none now.
+	// The students who are left in the map had a grade before, and have none now.
 	for id, was := range before {
 		why := i18n.New("no longer in the results", "已不在结果中")
 		if slices.Contains(waiting, id) {
@@ -171,7 +171,8 @@ func (g *Grade) changeReason(was *pastGrade) i18n.Text {
 	return i18n.Join(append(why, steps...), semicolon)
 }
 
-// describeOrigin returns the path of an attempt, and its author if that is not s.
+// describeOrigin returns the path of an attempt. If a teammate of s or a group submitted the attempt, it adds their
+// name.
 func describeOrigin(s *roster.Student, a *roster.Attempt) i18n.Text {
 	source := a.Path
 	if a.Commits != nil {

@@ -49,9 +49,9 @@ func (c *Course) givenCode(lab *grader.Lab) ([]submission.SourceFile, error) {
 	return files, nil
 }
 
-// writeJPlag writes the students' code as JPlag expects it: a folder for each student in
-// jplag/submissions, and the given code in jplag/base. Tests and the course's framework are left
-// out, because they are the same for everyone.
+// writeJPlag writes the students' code as JPlag expects it: a folder for each student in jplag/submissions, and the
+// code that students started from in jplag/base. Tests and the lab's framework are left out, because they are the same
+// for everyone.
 func (s *Store) writeJPlag(grades []*Grade, given []submission.SourceFile) error {
 	dir := filepath.Join(s.dir, "jplag")
 	if err := os.RemoveAll(dir); err != nil {
@@ -73,7 +73,7 @@ func (s *Store) writeJPlag(grades []*Grade, given []submission.SourceFile) error
 
 	for _, g := range onePerTeam(grades) {
 		if len(g.record.Functions) == 0 {
-			continue // it did not compile, or there is nothing to compare
+			continue // the submission did not compile, or has no functions to compare
 		}
 		code, err := s.Submission(g.Submission)
 		if err != nil {
@@ -96,7 +96,8 @@ const maxShownPairs = 10
 
 // detectCopies sets b.similar, and writes similar.json and the code for JPlag.
 func (s *Store) detectCopies(b *GradeBook, c *Course, lab *grader.Lab) error {
-	// There is nothing to compare. This happens on Gradescope, which also lacks the folder with the given code.
+	// With a single student, there is nothing to compare. Return before reading the students' starting code, because
+	// Gradescope grades one student at a time and lacks that folder.
 	if len(b.Students) < 2 {
 		return nil
 	}
@@ -161,11 +162,12 @@ func (b *GradeBook) writeSimilar(w io.Writer) error {
 		groups = append(groups, group{g.Students, make([]any, len(g.Pairs))})
 		pairs = append(pairs, g.Pairs...)
 	}
+	// The pairs are nested four levels deep in the JSON.
 	return writeInPieces(w, map[string]any{"format": RecordFormat, "groups": groups}, 4, pairs)
 }
 
-// noteCopies adds a note that names the students with similar programs. Report calls it after writing the class
-// report, which has a whole section about them instead.
+// noteCopies adds a note that names the students with similar programs. It is called after report.html is written.
+// That file has a whole section about these students, and so doesn't need the note.
 func (b *GradeBook) noteCopies(past *pastBook) {
 	var groups []string
 	for _, group := range b.similar {

@@ -55,6 +55,7 @@ func TestSimilarFindsCopies(t *testing.T) {
 	for i, f := range copied {
 		copied[i].Data = []byte(disguise(string(f.Data)))
 	}
+
 	var grades []*Grade
 	for student, files := range map[string][]submission.SourceFile{
 		"ada": original, "bob": copied, "cy": sources(t, "../../raft"), "dora": nil, "emil": nil,
@@ -74,12 +75,14 @@ func TestSimilarFindsCopies(t *testing.T) {
 	if f := groups[0].Pairs[0].Functions; len(f) < 10 || f[0][0].Name != "AppendEntries" || f[0][1].Name != "AppendEntriesOf2" {
 		t.Errorf("functions: %+v", f)
 	}
+
 	if groups := findCopies(grades, similar.FunctionsOf(original)); len(groups) != 0 {
 		t.Errorf("given code: %+v", groups)
 	}
 }
 
-// If the folder in the setting "given" is missing, the batch fails before it grades anything.
+// The setting "given" names the folder with the students' starting code. If that folder is missing, the batch fails
+// before it grades anything.
 func TestGivenCodeIsMissing(t *testing.T) {
 	o := mockOptions(t, t.TempDir())
 	o.Class = &Class{Students: []Student{{ID: "ada"}, {ID: "bob"}}}
@@ -90,7 +93,7 @@ func TestGivenCodeIsMissing(t *testing.T) {
 	}
 }
 
-// A large class of copies is compared quickly, and is one group.
+// 5,000 copies of one program are reported as a single group.
 func TestSimilarInALargeClass(t *testing.T) {
 	functions := similar.FunctionsOf(sources(t, "../testdata/correct/raft"))
 	var grades []*Grade
@@ -98,12 +101,15 @@ func TestSimilarInALargeClass(t *testing.T) {
 		grades = append(grades, &Grade{Entry: Entry{Student: Student{ID: fmt.Sprintf("s%04d", i)}},
 			record: &Record{Functions: functions}})
 	}
+
 	if groups := findCopies(grades, nil); len(groups) != 1 || len(groups[0].Students) != 5000 {
 		t.Errorf("%d groups", len(groups))
 	}
 }
 
-// A copy also produces the same runs as the original, even with renamed RPCs and fields and other log messages.
+// A disguised copy produces the same test runs as the original, despite renamed RPCs and fields and other log
+// messages. Bob submits a disguised copy of Ada's code. Cy's copy has another election timeout, so its code matches
+// but its runs differ.
 func TestSimilarInABatch(t *testing.T) {
 	dir := t.TempDir()
 	out := t.TempDir()
@@ -122,6 +128,7 @@ func TestSimilarInABatch(t *testing.T) {
 		}
 		writeFile(t, name, []byte(disguise(string(src))))
 	}
+
 	class, err := FindStudents([]string{dir})
 	if err != nil {
 		t.Fatal(err)
@@ -134,6 +141,7 @@ func TestSimilarInABatch(t *testing.T) {
 	if _, err := Report(o.Store, o.Course, o.Lab, time.Now(), nil); err != nil {
 		t.Fatal(err)
 	}
+
 	var found struct{ Groups []Similar }
 	data, err := os.ReadFile(filepath.Join(out, "similar.json"))
 	if err != nil || json.Unmarshal(data, &found) != nil {
@@ -148,6 +156,7 @@ func TestSimilarInABatch(t *testing.T) {
 			t.Errorf("%v: %d of %d runs, %d of %d nodes", p.Students, p.Runs, p.RunsOf, p.Code, p.CodeOf)
 		}
 	}
+
 	for _, name := range []string{"jplag/submissions/ada/raft/raft.go", "jplag/submissions/bob/raft/raft.go",
 		"jplag/base/raft/raft.go", "interviews/ada.html"} {
 		if _, err := os.Stat(filepath.Join(out, name)); err != nil {

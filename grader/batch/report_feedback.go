@@ -43,8 +43,8 @@ func (s *Store) writeFeedback(g *Grade, v view, b *GradeBook) error {
 	return err
 }
 
-// displayName returns the student's name, or the ID if the name is unknown. The name is preferred because an ID never
-// changes, so it may contain a former name.
+// displayName returns the student's name, or the ID if the name is unknown. An ID never changes, so it may still
+// contain a name that the student no longer uses.
 func (g *Grade) displayName() string { return cmp.Or(roster.SafeID(g.Name), g.ID) }
 
 // onlyDueParts returns the grade without the tests of the parts that aren't due yet.
@@ -92,7 +92,7 @@ func (g *Grade) feedbackText(v view) []byte {
 	r := report.New(&b, o)
 	shown, hidden := g.visibleResult(v.hideTests)
 	r.Result(shown)
-	// The report of a passing result already lists the data races.
+	// List the data races only after a failure, because r.Result already lists them for a passing result.
 	if shown.Status == grader.Failed {
 		r.Races(shown.Races())
 	}
@@ -102,7 +102,7 @@ func (g *Grade) feedbackText(v view) []byte {
 			"%d tests are hidden until the deadline. Their points are already included.",
 			"有 %d 项测试在截止时间之后才显示，分数已计入。", hidden).In(v.lang) + "\n")
 	}
-	// The report of a failure already names the Go release, unless seeds are hidden.
+	// Name the Go release unless r.Result did so, which happens for a failure whose seed is shown.
 	if shown.Status != grader.Failed || o.HideSeeds {
 		b.WriteString("\n" + i18n.Sprintf("Graded with %s. Use the same Go release to reproduce a run.",
 			"评分使用的是 %s。要重现某次运行，请使用相同的 Go 版本。", g.record.Spec.Go).In(v.lang) + "\n")
@@ -139,7 +139,8 @@ func (g *Grade) explainNoResult(v view) []byte {
 		case g.Verdict == Nothing, g.record.Unrecognized:
 			kind = submission.Usage
 			problems = slices.Clone(problems)
-			// The stored advice addresses someone who runs grade. Replace it with advice on how to submit.
+			// The stored advice is written for someone who runs the command "grade". Replace it with advice on how to
+			// submit.
 			for i := range problems {
 				problems[i].Advice = i18n.New(
 					"Submit only the folder with your lab's code, as a folder, a zip or a tar.gz.",
@@ -156,8 +157,8 @@ func (g *Grade) explainNoResult(v view) []byte {
 	return b.Bytes()
 }
 
-// Apply returns a copy of res with the course's points, as the student may see it at the time now. It also returns the
-// number of tests that are still hidden.
+// Apply returns a copy of res with the course's points, as the student may see it at the given time. It also returns
+// the number of tests that are still hidden.
 func (c *Course) Apply(lab *grader.Lab, res *grader.Result, now time.Time) (*grader.Result, int) {
 	g := c.score(lab.ForEdition(res.Edition), Entry{}, &Record{Verdict: Graded, Result: res})
 	hideTests := c.hidesTestsAt(now)
@@ -202,15 +203,16 @@ func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 
 		for _, t := range p.Tests {
 			tg, counts := grades[t.Part+"/"+t.Name]
-			// tg comes from the attempt that counts for this part, which may not be the attempt of g.record.
+			// With per-part deadlines, tg may come from another attempt than g.record does. The test may not have run
+			// in that attempt.
 			ran := tg.result != nil || tg.FullMarks
 			if !counts || !ran {
 				continue
 			}
 
-			inCourse := t.InCourse // the result in tg may lack this field
+			inCourse := t.InCourse // whether MIT's lab has this test; tg.result may lack the field
 			if g.extraTests != nil {
-				inCourse = new(true) // the extra tests are in res.Further, so this is not one of them
+				inCourse = new(true) // the tests that MIT's lab lacks were moved to res.Further
 			}
 			if tg.FullMarks {
 				t.Status = grader.Passed
@@ -251,9 +253,9 @@ func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 	return &res, hidden
 }
 
-// writeReplayPage writes the page with the first failing run, and reports whether there is one. It
-// writes none if the trace was not kept, if the test is hidden, or if seeds are hidden, because
-// a trace reveals its seed.
+// writeReplayPage writes the HTML replay of the first failing run, and reports whether it wrote the page. There is no
+// page if the trace was not kept or the test is hidden. There is also none while seeds are hidden, because a trace
+// reveals its seed.
 func (s *Store) writeReplayPage(file string, g *Grade, v view) (bool, error) {
 	// Remove the previous page first, because its test may be hidden now.
 	if err := disk.Remove(file); err != nil {
@@ -291,5 +293,5 @@ func (s *Store) writeReplayPage(file string, g *Grade, v view) (bool, error) {
 	return false, nil
 }
 
-// twoDecimals formats points for students. The grade book is more precise.
+// twoDecimals formats points for messages and feedback. grades.csv and grades.json keep four decimals.
 func twoDecimals(f float64) string { return formatNumber(math.Round(f*100) / 100) }

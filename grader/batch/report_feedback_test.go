@@ -22,6 +22,7 @@ func TestFeedbackHidesUntilTheDeadline(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	o := options(t, class.Students, out)
 	o.Player = true
 	o.Course.Due.Time = time.Date(2026, 10, 1, 0, 0, 0, 0, time.UTC)
@@ -31,6 +32,7 @@ func TestFeedbackHidesUntilTheDeadline(t *testing.T) {
 	if _, err := Run(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, x := range []struct {
 		now   time.Time
 		shown bool
@@ -46,6 +48,7 @@ func TestFeedbackHidesUntilTheDeadline(t *testing.T) {
 		if strings.Contains(text, "two_candidates") != x.shown {
 			t.Errorf("at %v, want shown %v:\n%s", x.now, x.shown, text)
 		}
+		// The Chinese texts mean "out of 40" and "shown only after the deadline".
 		if !strings.Contains(text, "满分 40）\n") || strings.Contains(text, "截止时间之后才显示") == x.shown {
 			t.Errorf("at %v:\n%s", x.now, text)
 		}
@@ -66,10 +69,11 @@ func TestFeedbackOnLateSubmissions(t *testing.T) {
 	test := lab.Parts[0].Tests[0]
 	r := &Record{Verdict: Graded, Result: &grader.Result{Parts: []grader.PartResult{{Name: test.Part.Name, Tests: []grader.TestResult{
 		{Part: test.Part.Name, Name: test.Name, Status: grader.Passed, Points: test.Points, Max: test.Points}}}}}}
+
 	replaced := 3.0
 	for _, c := range []struct {
 		perDay float64
-		points *float64
+		points *float64 // the final points that the instructor sets, or nil
 		want   string
 	}{{0, nil, ""}, {50, nil, "before the deduction for 1 late day)"}, {50, &replaced, ""}} {
 		course := &Course{Due: Time{due}, Late: LateRules{PerDay: c.perDay}, Students: map[string]*StudentRules{"ann": {Points: c.points}}}

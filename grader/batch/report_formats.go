@@ -26,8 +26,8 @@ type view struct {
 	showSeeds bool
 }
 
-// studentView returns the view of students at the time now. extensions are deadlines from outside the course file,
-// which also delay the release of hidden tests.
+// studentView returns the view that students have at the given time. The caller passes the extensions from rosters and
+// grade books, because they also delay the release of hidden tests.
 func (c *Course) studentView(now time.Time, extensions ...time.Time) view {
 	v := view{lang: "en", hints: feedbackHints, hideTests: c.hidesTestsAt(now, extensions...)}
 	pastDeadline := c.hasDeadline() && !v.hideTests
@@ -104,7 +104,8 @@ func (g *Grade) sheet(title string, v view) *export.Sheet {
 }
 
 // studentFiles and classFiles give the path of each format in the results folder. A * stands for the student's ID.
-// Students may receive everything in students/ID, so the Gradescope file, which contains hidden tests, is elsewhere.
+// Students may receive everything in students/ID. The Gradescope file contains hidden tests, so it is kept outside
+// that folder.
 var (
 	studentFiles = map[export.Format]string{export.Markdown: "students/*/feedback.md",
 		export.Gradescope: "gradescope/*.json", export.Classroom: "students/*/classroom.json"}
@@ -113,7 +114,7 @@ var (
 )
 
 // export writes the grade book in the given formats. It removes the files of all other formats, because they may be
-// out of date. It releases the records to save memory, so it must run after all other code that reads them.
+// out of date. To save memory, it drops the test results from b, so it must run after all other code that reads them.
 func (s *Store) export(b *GradeBook, v view, formats []export.Format) error {
 	title := b.Course
 	if title == "" {
@@ -125,8 +126,8 @@ func (s *Store) export(b *GradeBook, v view, formats []export.Format) error {
 	for _, g := range b.Students {
 		all = append(all, g.sheet(title, v.forInstructor()))
 		seen := g.sheet(title, v)
-		// The Markdown feedback omits the parts that aren't due yet. The autograder formats keep them, because the
-		// student is working on them.
+		// The Markdown feedback omits the parts that aren't due yet. The formats for Gradescope and GitHub Classroom
+		// keep these parts, because the student is working on them.
 		due := seen
 		if g.partsNotDue != nil {
 			due = g.onlyDueParts().sheet(title, v)
@@ -183,8 +184,8 @@ func (b *GradeBook) classReportSheets(all []*export.Sheet) (sheets []*export.She
 	return sheets, names
 }
 
-// isOnTrack reports whether some parts aren't due yet and the student has at least half the points of the parts that
-// are due. The class report does not list such a student as needing help, despite a low total.
+// isOnTrack reports whether a low total is explained by parts that aren't due yet. The student must have at least half
+// the points of the parts that are due. The class report then does not list the student as needing help.
 func (g *Grade) isOnTrack() bool {
 	points, maxPoints := 0.0, 0.0
 	for _, t := range g.onlyDueParts().Tests {
@@ -202,7 +203,8 @@ func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title
 	for i, g := range b.Students {
 		onTrack[names[g.ID]] = g.isOnTrack()
 
-		// Only report.html shows these rows. summary.md may be published, so it has no private reasons.
+		// The reason for an exception is private. It is safe to add here, because only report.html shows these rows.
+		// summary.md, which may be published, does not.
 		if rules := b.folder.exceptions[g.student]; rules != nil {
 			row := &class.Students[i]
 			exception := i18n.Sprintf("exception: %s", "例外：%s", rules.Reason).In(v.lang)
@@ -256,8 +258,9 @@ func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title
 	return nil
 }
 
-// writeOrRemove writes a file of the results folder if want is set, and removes it otherwise. It also removes the file
-// if write returns export.ErrUngraded. The path is pattern, with student substituted for the *.
+// writeOrRemove writes a file of the results folder if `want` is true, and removes the file otherwise. It also removes
+// the file if the callback returns export.ErrUngraded. The file's path is the pattern with the student's ID
+// substituted for the *.
 func (s *Store) writeOrRemove(b *GradeBook, pattern, student string, want bool, write func(*bytes.Buffer) error) error {
 	name := filepath.Join(s.dir, filepath.FromSlash(strings.Replace(pattern, "*", student, 1)))
 	var data bytes.Buffer

@@ -10,6 +10,8 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 )
 
+// With the setting hide_lines, students see the description of a failure's cause, but not its source lines. The stored
+// result keeps the lines.
 func TestCourseWithholdsLines(t *testing.T) {
 	lab, err := OpenLab("")
 	if err != nil {
@@ -20,6 +22,7 @@ func TestCourseWithholdsLines(t *testing.T) {
 	res := &grader.Result{Parts: []grader.PartResult{{Name: part.Name, Tests: []grader.TestResult{
 		{Part: part.Name, Name: part.Tests[0].Name, Status: grader.Failed, Failure: &grader.Failure{Cause: found}},
 	}}}}
+
 	for file, want := range map[string]int{"": 1, "[feedback]\nhide_lines = true": 0} {
 		c, err := ParseCourse("course.toml", []byte(file))
 		if err != nil {
@@ -30,11 +33,14 @@ func TestCourseWithholdsLines(t *testing.T) {
 			t.Errorf("%q: the cause is %+v, want its step with %d lines", file, got, want)
 		}
 	}
+
 	if len(found.Lines) != 1 {
 		t.Error("the stored result lost its lines")
 	}
 }
 
+// Evidence that reveals a source line is removed. Current results list it in EvidenceWithLines, so its wording doesn't
+// matter. In the results of earlier releases, it is recognized by its text.
 func TestEvidenceWithLinesIsWithheldInAnyWording(t *testing.T) {
 	marked := i18n.Verbatim("a goroutine was paused at raft.go:7")
 	other := i18n.Verbatim("server 1 printed: x")
@@ -42,6 +48,7 @@ func TestEvidenceWithLinesIsWithheldInAnyWording(t *testing.T) {
 		i18n.Verbatim("grade vet, raft.go:7: the lock is never released"),
 		i18n.Verbatim("grade held a goroutine of server 1 at raft.go:7, from 0.958 s to 1.473 s."),
 	}
+
 	for _, f := range []*grader.Failure{
 		{Evidence: []i18n.Text{other, marked}, EvidenceWithLines: []i18n.Text{marked}},
 		{Evidence: append(stored, other)},

@@ -34,7 +34,7 @@ const (
 	minSteps     = 200
 	maxSteps     = 6000
 	runsTried    = 4 // the maximum number of candidate runs to repeat
-	minQuestions = 3 // an unfinished server does too little to reach this
+	minQuestions = 3 // a run with fewer questions is skipped, as happens with an unfinished server
 )
 
 // prepareInterview chooses a run that yields enough questions, or returns nil if it finds none. The choice depends on

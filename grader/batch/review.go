@@ -17,8 +17,8 @@ import (
 	"github.com/raftlab/raftlab/internal/coursefile"
 )
 
-// A review collects the unresolved notes of one Report. Each note appears after every command until the instructor
-// fixes its cause or accepts it with --confirm.
+// A review collects the unresolved notes during one call of Report. These notes warn that a grade may be wrong. Each
+// appears after every command, until the instructor fixes its cause or accepts it with --confirm.
 type review struct {
 	*GradeBook
 	storedStates, states map[string]reviewState // highest.json before and after this command, by student ID
@@ -28,7 +28,8 @@ type review struct {
 // wholeClass is the key in highest.json for notes that concern no single student, such as notes about settings.
 const wholeClass = ""
 
-// review runs all checks, fills b.Unresolved, and updates highest.json. past is the previous grade book, or nil.
+// review runs all checks, fills b.Unresolved, and updates highest.json, which stores the best grades and the
+// confirmations. The parameter `past` is the previous grade book, or nil.
 func (s *Store) review(b *GradeBook, uploads *uploader, lab *grader.Lab, past *pastBook, now time.Time) error {
 	old, err := s.readReviewStates()
 	if err != nil {
@@ -42,7 +43,7 @@ func (s *Store) review(b *GradeBook, uploads *uploader, lab *grader.Lab, past *p
 		confirmedIDs: make(map[string]bool),
 	}
 	for _, name := range b.folder.course.Confirm {
-		if student, _ := b.folder.Find(name); student != nil { // ambiguityError reported bad names
+		if student, _ := b.folder.Find(name); student != nil { // ambiguityError already rejected unknown names
 			r.confirmedIDs[student.ID] = true
 		}
 	}
@@ -66,7 +67,8 @@ func (r *review) confirms(id string) bool {
 }
 
 // updateConfirmation records that a note applies to a student, and reports whether the instructor confirmed it, now or
-// earlier. --confirm affects only notes that an earlier command showed, so nothing is confirmed unseen.
+// earlier. The subject names the files, attempts or parts that the note is about. The flag --confirm affects only
+// notes that an earlier command showed, so nothing is confirmed unseen.
 func (r *review) updateConfirmation(studentID, noteID, subject string) bool {
 	key := noteKey(noteID, subject)
 	state := r.states[studentID]
@@ -108,8 +110,9 @@ func (r *review) keepConfirmations(noteID string, subjectOf subjectFunc) {
 	}
 }
 
-// noteStudents adds an unresolved note that lists the students for whom subjectOf is not "". Unlike noteAssumption, it
-// ignores confirmations, so it suits problems that must be fixed, such as a missing submission time.
+// noteStudents adds an unresolved note that lists the students for whom subjectOf returns a nonempty text. Unlike
+// noteAssumption, it ignores confirmations, so it suits problems that must be fixed, such as a missing submission
+// time.
 func (r *review) noteStudents(message, remedy i18n.Text, subjectOf subjectFunc) {
 	var students []i18n.Text
 	for _, g := range r.Students {
@@ -118,8 +121,8 @@ func (r *review) noteStudents(message, remedy i18n.Text, subjectOf subjectFunc) 
 			continue
 		}
 
-		// If the subject is a list of attempt IDs, label it with "attempt". The label can't be part of the subject,
-		// because confirmations are stored under a hash of the subject.
+		// If the text is a list of attempt IDs, put the word "attempt" before it. subjectOf can't add that word
+		// itself, because stored confirmations are found by a hash of its result.
 		first, _, _ := strings.Cut(text, " ")
 		if g.student.Attempt(strings.TrimSuffix(first, ",")) != nil {
 			students = append(students, i18n.Sprintf("%s (attempt %s)", "%s（提交 %s）", formatStudents(g.student), text))
@@ -183,8 +186,8 @@ func (b *GradeBook) noteGrades(past *pastBook) {
 	}
 }
 
-// noteOnce adds a note that the instructor needs to read only once. If the previous grade book, which may be nil, had
-// the same note, it is also listed in b.Repeated.
+// noteOnce adds a note that the instructor needs to read only once. If the previous grade book had the same note, the
+// note is also listed in b.Repeated. The previous grade book may be nil.
 func (b *GradeBook) noteOnce(note i18n.Text, past *pastBook) {
 	b.Notes = append(b.Notes, note)
 	if past != nil && slices.Contains(past.notes, note) {

@@ -24,7 +24,7 @@ func rosterAssumption(guess roster.Assumption) subjectFunc {
 	return func(g *Grade) string { return g.student.Assumptions[guess] }
 }
 
-// attemptsWhere returns a subjectFunc that lists the student's attempts for which applies is true.
+// attemptsWhere returns a subjectFunc that lists the student's attempts that satisfy a predicate.
 func attemptsWhere(applies func(*Grade, *roster.Attempt) bool) subjectFunc {
 	return func(g *Grade) string {
 		var labels []string
@@ -49,7 +49,7 @@ func lastAttemptWhere(applies func(*Grade, *roster.Attempt) bool) subjectFunc {
 	})
 }
 
-// partsWhere returns a subjectFunc that lists the parts for which applies is true.
+// partsWhere returns a subjectFunc that lists the parts that satisfy a predicate.
 func partsWhere(applies func(*Grade, *script.Part) bool) subjectFunc {
 	return func(g *Grade) string {
 		var names []string
@@ -136,6 +136,8 @@ func (r *review) checkPeople() {
 		i18n.New("If the new team made it, pass the new roster together with the first download that has it",
 			"如果它是新小组完成的，请把新名单和最早包含它的下载文件一起给出"),
 		lastAttemptWhere(func(g *Grade, a *roster.Attempt) bool {
+			// The new team may have made the attempt in two cases: its roster came without a download (`alone`), or
+			// with submissions for the same part as the attempt.
 			since, alone := g.student.TeamSince()
 			samePart := func(p *script.Part) bool { return c.isAttemptFor(a, p) && c.isClosestDeadline(since, p) }
 			return g.student.OfFormerTeam(a) && (alone || slices.ContainsFunc(g.lab.Parts, samePart))
@@ -256,7 +258,8 @@ func (r *review) checkTimes() {
 		i18n.New("Pass the download together with a table that has the columns student and submitted. Or write a line such as submitted.ID = 2026-10-01T21:40:00Z under [students.NAME] in the course file, with the attempt's ID",
 			"请同时给出下载的文件和含有 student、submitted 两列的表格。也可以在课程文件的 [students.NAME] 下写一行，例如 submitted.ID = 2026-10-01T21:40:00Z，ID 是这次提交的编号"),
 		countedAttemptsWhere(func(g *Grade, a *roster.Attempt) bool {
-			// Canvas marks late files, which is enough if there is only one deadline.
+			// Canvas marks late files. With a single deadline, an unmarked file from Canvas is therefore on time, and
+			// needs no submission time.
 			mayBeLate := a.Late || a.System != lms.Canvas || len(c.deadlines) > 0
 			return a.When().IsZero() && mayBeLate && !f.setsPoints(g)
 		}))
@@ -294,8 +297,9 @@ func (r *review) checkTimes() {
 		}))
 }
 
-// checkSeparateTimes lists the attempts whose code and submission time came from different commands. It skips an
-// attempt if its download had no times and the next command supplied them, as the instructor was asked to do.
+// checkSeparateTimes lists the attempts whose code and submission time came from different commands. One case is
+// expected and not listed: a download had no times, the instructor was asked for them, and the next command supplied
+// them.
 func (r *review) checkSeparateTimes() {
 	const noteID = "time-apart"
 	apart := countedAttemptsWhere(func(_ *Grade, a *roster.Attempt) bool { return a.TimeApart })
@@ -309,7 +313,8 @@ func (r *review) checkSeparateTimes() {
 			if unasked(g) == "" {
 				return ""
 			}
-			return apart(g) // confirmations are stored under this subject
+			// List the expected attempts too, because stored confirmations are found by a hash of the full list.
+			return apart(g)
 		})
 }
 

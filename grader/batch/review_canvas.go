@@ -12,7 +12,8 @@ import (
 
 // This file finds grades that contradict the file names in a Canvas download. In a name such as
 // team7_LATE_812_9034_lab.zip, Canvas encodes the student or group (team7), a mark if the upload was late, and a user
-// ID (812). Grades follow the instructor's deadlines and rosters instead, so a mismatch suggests a mistake in them.
+// ID (812). Grades are computed from the instructor's deadlines and rosters, so a mismatch suggests a wrong deadline
+// or roster.
 
 // isNamedByCanvas reports whether Canvas chose the name of the attempt's file. It is false for an ordinary path in a
 // roster, even if that row has a Canvas user ID.
@@ -29,8 +30,8 @@ func (r *review) lateWithoutMark() subjectFunc {
 		return a != nil && !a.Late && a.TimeSource() != courseFileSource && isNamedByCanvas(a)
 	}
 
-	// latest maps the index of a ledger entry (one command) to the submission time of its latest unmarked file. The
-	// deadline in Canvas cannot have been earlier than that.
+	// For each command, find the latest submission time of a file without the LATE mark. The deadline in Canvas cannot
+	// have been earlier than that time. The map's key is the index of the command's ledger entry.
 	latest := make(map[int]time.Time)
 	attempted := make(map[string]bool) // the names of the parts that anyone made an attempt for
 	for _, g := range r.Students {
@@ -49,13 +50,15 @@ func (r *review) lateWithoutMark() subjectFunc {
 			return false
 		}
 
-		// Look at all candidates, because the late penalty may be the reason why another attempt counts.
+		// Look at every attempt that could count. An attempt may have lost to another one only because of its late
+		// penalty.
 		return slices.ContainsFunc(f.candidates(g.student), func(a *roster.Attempt) bool {
 			if !unmarked(a) {
 				return false
 			}
-			// A download for a later deadline is late for this part and correctly has no mark. But if nobody made an
-			// attempt for this part at all, its deadline is suspect, and the file is listed anyway.
+			// Skip a file that was downloaded for a later deadline: it is late for this part, but Canvas was right not
+			// to mark it. However, if nobody submitted near this part's deadline, the deadline may be wrong, so don't
+			// skip the file then.
 			forOtherPart := attempted[p.Name] && !c.isClosestDeadline(latest[a.EntryIndex()], p)
 			at, _ := c.resolveTime(a.When(), g.deadlines...)
 			if forOtherPart || c.latePolicy().Days(f.attemptDeadline(g.student, a, p), at) == 0 {
@@ -68,8 +71,8 @@ func (r *review) lateWithoutMark() subjectFunc {
 	})
 }
 
-// filesOfOtherGroup returns a function that lists a student's files whose name indicates another group than the team
-// that gets the points.
+// filesOfOtherGroup returns a function that lists a student's files if the group in Canvas's file name differs from
+// the team that gets the points.
 func (r *review) filesOfOtherGroup() subjectFunc {
 	byNumber := make(map[string]*roster.Student) // by Canvas user ID
 	sameNames := false                           // whether the rosters use the same team names as Canvas

@@ -23,11 +23,13 @@ type reviewState struct {
 	// Final is the student's best grade since the instructor last confirmed a lower one.
 	Final float64 `json:"final"`
 
-	// Parts contains the best points of each part, and is set only if the parts have separate deadlines. The total is
-	// not enough there: if part A drops from 20 to 0 in the week in which part B adds 25, the total still rises.
+	// Parts contains the best points of each part. It is set only if the parts have separate deadlines, because the
+	// total can then hide a loss: if part A drops from 20 to 0 in the week in which part B adds 25, the total still
+	// rises.
 	Parts map[string]partPoints `json:"parts,omitempty"`
 
-	// Notes maps the noteKey of each current assumption about the student to whether it is confirmed.
+	// Notes records whether the instructor confirmed each note that currently applies to the student. The keys come
+	// from the function noteKey.
 	Notes map[string]bool `json:"notes,omitempty"`
 
 	// Uploads contains the student's grades in the upload files that were written so far.
@@ -57,15 +59,15 @@ func (s *Store) writeReviewStates(all map[string]reviewState) error {
 	return disk.Write(s.reviewStatesFile(), append(data, '\n'))
 }
 
-// checkLoweredGrades reports each grade that is below the student's best, and updates the best grades. past is the
-// previous grade book, or nil.
+// checkLoweredGrades reports each grade that is below the student's best, and updates the best grades. The parameter
+// `past` is the previous grade book, or nil.
 func (r *review) checkLoweredGrades(past *pastBook) {
 	c := r.folder.course
 	before := past.gradesByID()
 	for _, s := range r.folder.Students {
 		switch p, ok := r.storedStates[s.ID]; {
 		case r.confirms(s.ID):
-			// The new grade becomes the best one, even if it is lower.
+			// Forget the stored best grade, so that the new grade replaces it even if it is lower.
 		case ok:
 			r.states[s.ID] = reviewState{Final: p.Final, Parts: p.Parts}
 		case before[s.ID] != nil:
@@ -95,9 +97,9 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 	}
 }
 
-// acceptRequestedReductions lowers the stored best grades by the points that the instructor took away on purpose in
-// this command: with a student's setting "points" or "adjust", or by accepting a regrade. These reductions then need
-// no confirmation. A grade that is lower for another reason is still reported.
+// acceptRequestedReductions prevents warnings about points that the instructor took away on purpose in this command,
+// either by accepting a regrade, or with a student's setting "points" or "adjust". It subtracts these points from the
+// stored best grades. A grade that is lower for another reason is still reported.
 func (b *batchRun) acceptRequestedReductions() error {
 	regraded := b.o.Regrade == AcceptRegrade
 	if b.old.spec == nil || (!regraded && b.entry.Course == nil) {
@@ -128,8 +130,8 @@ func (b *batchRun) acceptRequestedReductions() error {
 				}
 			}
 		case g.hasPersonalPoints():
-			// This case does not cover an exception that was deleted. The instructor may have passed the wrong course
-			// file, so that reduction is still reported.
+			// The student has the setting "points" or "adjust" now. If a grade falls because that setting was deleted,
+			// it is still reported, since the instructor may have passed the wrong course file.
 			deducted := (was.Final - was.teamFinal) - (g.Final - g.teamFinal)
 			p.Final = round(p.Final - max(0, deducted))
 		}
@@ -138,8 +140,8 @@ func (b *batchRun) acceptRequestedReductions() error {
 	return b.o.Store.writeReviewStates(states)
 }
 
-// updateBest returns the best grade after g, and a text such as "80 → 60" for each place where g is lower. If byPart
-// is set, it compares each part in addition to the total.
+// updateBest compares the new grade g with the student's best grade in p. It returns the updated best grade, and a
+// text such as "80 → 60" for each loss. If byPart is set, it compares each part in addition to the total.
 func (p reviewState) updateBest(g *Grade, byPart bool) (next reviewState, drops []i18n.Text) {
 	next.Final = max(p.Final, g.Final)
 	if g.Final < p.Final {
@@ -153,8 +155,8 @@ func (p reviewState) updateBest(g *Grade, byPart bool) (next reviewState, drops 
 	for _, part := range g.countedParts {
 		was := p.Parts[part.name]
 		now := part.points
-		// Free late days can move from one part to another. A part only counts as lowered if it is also lower without
-		// them.
+		// A part can lose points only because its free late days are now used for another part. Report it only if its
+		// points are also lower when free days are ignored.
 		if now.Final < was.Final && now.WithoutFreeDays < was.WithoutFreeDays {
 			drops = append(drops, formatChange(i18n.Verbatim(part.name), was.Final, now.Final))
 			now = was

@@ -53,7 +53,8 @@ func (r *review) checkSettings(lab *grader.Lab, now time.Time) {
 // folder keeps the Spec of its first batch, so these changes take effect only in a regrade.
 func (f *folder) unappliedSettings(lab *grader.Lab) []i18n.Text {
 	wanted, err := f.course.wantedSpec(lab, f.spec.Go, f.spec)
-	// A merge can run without the secret seed and without a course file. There are no settings to compare then.
+	// When folders are merged, the secret seed or the course file may be unavailable. Treat the settings as unchanged
+	// then.
 	if err != nil || f.course.rawSettings == nil {
 		wanted = *f.spec
 	}
@@ -81,7 +82,7 @@ func (c *Course) ineffectiveSettings(lab *grader.Lab, graded []*script.Part, now
 		}
 	}
 
-	// A points setting is effective if raising it by one changes the points of a test.
+	// An entry in the table [points] has an effect if raising it by one changes the points of a test.
 	for _, name := range slices.Sorted(maps.Keys(c.Points)) {
 		other := *c
 		other.Points = maps.Clone(c.Points)
@@ -104,7 +105,7 @@ func (c *Course) ineffectiveSettings(lab *grader.Lab, graded []*script.Part, now
 		keys = append(keys, "due")
 	}
 
-	// max_days has no effect if per_day takes all points before the last allowed day begins.
+	// The setting max_days has no effect if the daily penalty reaches 100% before the last allowed day begins.
 	if float64(c.Late.MaxDays-1)*c.Late.PerDay >= 100 {
 		keys = append(keys, "late.max_days")
 	}
@@ -129,8 +130,9 @@ func (c *Course) ineffectiveSettings(lab *grader.Lab, graded []*script.Part, now
 	return keys
 }
 
-// ineffectiveGroups returns the inputs that declare teams although no student was ever in a team. These are the
-// setting groups = "teams", or the rosters of teams that groups = "sections" overrides.
+// ineffectiveGroups returns the names of the inputs that ask for teams, if no student was ever in a team. If the
+// setting `groups` is "teams", the result names that setting. If it is "sections", the teams in rosters are ignored,
+// so the result names the rosters that list teams.
 func (f *folder) ineffectiveGroups() (keys []string) {
 	if f.course.Groups == "" || slices.ContainsFunc(f.Students, func(s *roster.Student) bool {
 		return s.Team != "" || slices.ContainsFunc(s.Attempts, func(a *roster.Attempt) bool { return len(a.Team) > 1 })
@@ -155,8 +157,9 @@ func (f *folder) ineffectiveExceptions(graded []*script.Part) []coursefile.Findi
 	c := f.course
 	var shortens, unused, free, empty []string
 
-	// extension adds key to one of the lists above, unless the extension really postpones a deadline of s. isFor
-	// selects the parts that the extension is meant for.
+	// This function checks one extension of s. It adds the key to one of the lists above if the extension has no
+	// effect, makes a deadline earlier, or is needless because lateness is free. isFor selects the parts that the
+	// extension is meant for.
 	extension := func(key string, s *roster.Student, until time.Time, isFor func(*script.Part) bool) {
 		i := slices.IndexFunc(graded, func(p *script.Part) bool {
 			// An extension that equals the regular deadline is useful if it cancels an extension from a roster or the

@@ -9,7 +9,8 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// classWithNotes grades a class with a note about a setting and a note about a student.
+// classWithNotes grades a class that causes two unresolved notes, which are warnings that the instructor can confirm.
+// One is about the suspiciously low part_cap, and one is about the unknown student Zed Nobody.
 func classWithNotes(t *testing.T) workspace {
 	a := workspace{T: t, dir: t.TempDir()}
 	writeFile(t, filepath.Join(a.dir, "x.zip"), submissionZip(t, "++++"))
@@ -23,7 +24,8 @@ func classWithNotes(t *testing.T) workspace {
 	return a
 }
 
-// Reword affects the whole process, so this test isn't parallel.
+// Confirmations must survive a change in the wording of the notes. The hook i18n.Reword simulates that change. It
+// affects the whole process, so this test isn't parallel.
 func TestRewordingKeepsConfirmations(t *testing.T) {
 	a := classWithNotes(t)
 	defer func() { i18n.Reword = nil }()
@@ -48,7 +50,7 @@ func TestConfirmationsOfEarlierReleasesCount(t *testing.T) {
 	}
 }
 
-// A note whose ID was changed would lose its confirmations.
+// Confirmations are stored by note ID, so every released ID must still appear in the source, exactly once.
 func TestReleasedNotesKeepTheirIDs(t *testing.T) {
 	source := readFile(t, "review_assumptions.go") + readFile(t, "review_settings.go") + readFile(t, "../../internal/coursefile/coursefile.go")
 	for id := range releasedNoteNames {
@@ -58,8 +60,9 @@ func TestReleasedNotesKeepTheirIDs(t *testing.T) {
 	}
 }
 
-// Earlier releases showed the note "time-apart" even if the instructor supplied the time on request. The note is no
-// longer shown in that case, but its stored confirmation must survive.
+// The note "time-apart" warns that the code and its submission time came from separate commands. It is no longer shown
+// if the instructor supplied the time on request. A confirmation that an earlier release stored for this case must
+// survive.
 func TestDroppedNoteKeepsItsConfirmation(t *testing.T) {
 	a := workspace{T: t, dir: t.TempDir()}
 	writeFile(t, filepath.Join(a.dir, "ana_LATE_801_9001_lab.zip"), submissionZip(t, "++++"))

@@ -34,8 +34,8 @@ type Options struct {
 	// Command is the program that calls Serve, with its arguments.
 	Command []string
 	Workers int // the number of parallel gradings; 0 means one per core
-	// Shard and Shards select a share of the work, such as 2 of 8. Shard counts from 1. If Shards is 0, Run grades
-	// everything.
+	// Shard and Shards select a share of the gradings, such as shard 2 of 8. Shard counts from 1. If Shards is 0, the
+	// batch grades everything.
 	Shard, Shards int
 	GoCache       string // the build cache with the compiled standard library; "" means Go's default
 	Player        bool   // whether to keep runs of each submission for the HTML replays
@@ -57,8 +57,9 @@ type Options struct {
 
 // An Executor grades submissions in processes that are not children of this one.
 type Executor interface {
-	// Grade grades the submission of each key. It calls job to create the Job for a key, and passes each reply to
-	// done, never concurrently. It returns when all keys are done, or after an error that no submission caused.
+	// Grade grades the submission of each key. The callback `job` creates the Job for a key. Each reply is passed to
+	// the callback `done`, never concurrently. Grade returns when all keys are done, or after an error that is not the
+	// fault of a submission.
 	Grade(ctx context.Context, keys []string, job func(key string) (*Job, error), done func(key string,
 		r *Reply) error) error
 }
@@ -87,9 +88,9 @@ type Summary struct {
 	Preview     bool            `json:"preview,omitempty"`   // whether Changes were only previewed, not applied
 }
 
-// Run adds the class to the results folder and grades the attempts that have no record yet. If it returns no error,
-// every submission of its shard has a record. A bad submission gets a verdict and never makes Run fail. If the input
-// is ambiguous, the error is an *InputError.
+// Run adds the class to the results folder and grades the attempts that have no stored result (Record) yet. If it
+// returns no error, every submission in the selected shard has a record. A bad submission gets a verdict and never
+// makes Run fail. If the input is ambiguous, the error is an *InputError.
 func Run(ctx context.Context, o Options) (*Summary, error) {
 	if o.Workers < 1 {
 		o.Workers = runtime.GOMAXPROCS(0)
@@ -111,7 +112,8 @@ func Run(ctx context.Context, o Options) (*Summary, error) {
 	if err := o.Course.Validate(o.CourseFile, b.lab); err != nil {
 		return nil, err
 	}
-	// Report needs the given code for copy detection. Fail now instead of after hours of grading.
+	// Copy detection will need the code that students started from. If that code can't be read, fail now instead of
+	// after hours of grading.
 	if len(o.Class.Students) > 1 {
 		if _, err := o.Course.givenCode(b.lab); err != nil {
 			return nil, err
@@ -153,21 +155,21 @@ func Run(ctx context.Context, o Options) (*Summary, error) {
 type batchRun struct {
 	o           *Options
 	lab         *grader.Lab // the lab for new gradings, which may be the folder's stored version
-	packedLab   []byte      // lab as a zip archive, for Job.Lab
+	packedLab   []byte      // the same lab as a zip archive, for Job.Lab
 	spec        Spec        // the Spec for new gradings
 	wantedSpec  Spec        // the Spec that a regrade would use
 	keepResults bool        // whether the folder keeps its existing results and settings
 
 	old, updated *folder               // the folder before and after this batch
 	entry        ledger.Entry          // the ledger entry that this batch adds
-	submissions  map[string]*Rejection // this batch's submissions by hash; nil for readable ones
+	submissions  map[string]*Rejection // this batch's submissions by hash; the value is nil if one is readable
 	byKey        map[string]*grading   // the gradings that this shard must do, by record key
 
-	mu           sync.Mutex // guards done, and the calls of Options.Progress during grading
+	mu           sync.Mutex // guards the field `done`, and the calls of Options.Progress during grading
 	begin        time.Time  // when grading started, for Progress.Left
-	done         int        // gradings finished, at most total
+	done         int        // gradings finished so far
 	total        int        // gradings that this shard has to do
-	reused       int        // gradings that already had a final record
+	reused       int        // gradings whose stored result is reused
 	keptStudents int        // students who are only in earlier batches
 }
 
@@ -191,8 +193,8 @@ func (b *batchRun) prepare(ctx context.Context) error {
 	return b.chooseSettings(version)
 }
 
-// Prepare returns the Go release on this machine. If grade is set, it also precompiles the packages that all gradings
-// share. command is the program that calls Serve, with its arguments.
+// Prepare returns the Go release on this machine. If the parameter `grade` is true, it also precompiles the packages
+// that all gradings share. `command` is the program that calls Serve, with its arguments.
 func Prepare(ctx context.Context, command []string, goCache string, grade bool) (goRelease string, err error) {
 	opt := build.Options{CacheDir: goCache, CacheServer: command}
 	version, err := build.Release(ctx, opt)
@@ -221,7 +223,8 @@ func NewSpec(c *Course, lab *grader.Lab, goRelease string) (Spec, error) {
 		return Spec{}, err
 	}
 
-	// Resolve aliases such as "3A" and use the lab's order, so that equivalent course files yield the same key.
+	// Resolve aliases such as "3A" and use the lab's order of parts, so that equivalent course files yield the same
+	// Spec.Key.
 	for _, p := range lab.Parts {
 		if slices.ContainsFunc(c.Parts, p.HasName) {
 			s.Parts = append(s.Parts, p.Name)
@@ -288,8 +291,8 @@ func (b *batchRun) plan() (todo []*grading, err error) {
 			g.key = kept.Key
 		}
 
-		// The first of a submission's keys takes precedence. A regrade lists a known key again to move it to the
-		// front.
+		// A submission can have several records, and the first in its list of keys counts. If a regrade returns to an
+		// older key, it adds that key again, which moves it to the front.
 		i := slices.Index(b.old.recordKeys[g.submission], g.key)
 		movesUp := i > 0 && results.Regrade
 		if i < 0 || movesUp {
@@ -298,7 +301,8 @@ func (b *batchRun) plan() (todo []*grading, err error) {
 
 		if !o.Store.hasSubmission(g.submission) {
 			rejection := b.submissions[g.submission]
-			// There is no code to grade again, so an earlier rejection carries over to the new key.
+			// The submission's code was never stored, so it can't be graded again. Copy its earlier rejection to the
+			// new key.
 			rejectedBefore := kept != nil && kept.Result == nil && kept.Key != g.key
 			if rejection == nil && rejectedBefore {
 				rejection = &Rejection{Verdict: kept.Verdict, Reason: kept.Reason, Advice: kept.Advice}
@@ -385,9 +389,9 @@ func (b *batchRun) grade(ctx context.Context, g *grading) (*Reply, error) {
 	return Attempt(ctx, b.o.Command, j)
 }
 
-// Attempt grades a job in a new process. command must start a program that calls Serve. If the failure of a grading
-// may be the machine's fault, Attempt retries once. It returns an error only if ctx ends, or because of a bug in this
-// program.
+// Attempt grades a job in a new process. The given command must start a program that calls Serve. If the grading fails
+// in a way that may be the machine's fault, it is retried once. The function returns an error only if ctx ends, or
+// because of a bug in this program.
 func Attempt(ctx context.Context, command []string, j *Job) (*Reply, error) {
 	for try := 1; ; try++ {
 		r, err := runInChild(ctx, command, j)

@@ -16,8 +16,8 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// addInput reads and stores the submissions, fills in b.entry, and derives b.updated from the ledger with that entry.
-// It does not save the entry.
+// addInput reads and stores the submissions, and fills in the command's ledger entry, b.entry. It sets b.updated to
+// the state that the folder will have with this entry, but does not save the entry.
 func (b *batchRun) addInput(ctx context.Context) error {
 	o := b.o
 	in := o.Class.input()
@@ -52,8 +52,8 @@ func (b *batchRun) addInput(ctx context.Context) error {
 		return err
 	}
 
-	// Build a trial roster with the input before deciding whether to store it. Options.Remove may name students who
-	// appear only in this input, and an input that changes nothing is not stored.
+	// Build a trial roster that includes the new input. It is needed to look up the names in Options.Remove, which may
+	// appear only in this input. It also shows whether the input changes anything, and so has to be stored.
 	trial := o.Course.buildRoster(append(log, &ledger.Entry{Input: in}))
 	gone, err := studentsToRemove(trial, o.Remove, o.OnlyThese)
 	if err = cmp.Or(trial.DuplicateErr, err); err != nil {
@@ -79,8 +79,8 @@ func (b *batchRun) addInput(ctx context.Context) error {
 		b.entry.Input = in
 		b.entry.OnlyThese = o.OnlyThese
 	} else if n := len(b.old.log); n > 0 {
-		// The command repeats an earlier input. Drop the removals that the last entry already made, so that an exact
-		// repetition adds no entry.
+		// The command repeats an earlier input. Leave out the students whom the last ledger entry already removed, so
+		// that an exact repetition adds no entry.
 		b.entry.Removed = slices.DeleteFunc(b.entry.Removed, func(p ledger.Person) bool {
 			return hasPerson(b.old.log[n-1].Removed, p)
 		})
@@ -107,8 +107,8 @@ func hasPerson(all []ledger.Person, p ledger.Person) bool {
 	return slices.ContainsFunc(all, func(x ledger.Person) bool { return x.Key() == p.Key() })
 }
 
-// checkInput returns an error if the input is ambiguous or the grades could not be uploaded. It runs before the
-// grading, which can take hours.
+// checkInput returns an error if the input is ambiguous, or if it would be impossible to upload the grades. It runs
+// before the grading, which can take hours.
 func (b *batchRun) checkInput() error {
 	if err := b.updated.ambiguityError(); err != nil {
 		return err
@@ -150,8 +150,8 @@ func (b *batchRun) readAttempt(ctx context.Context, a *ledger.Attempt) error {
 // the results folder. Otherwise it adds a rejection to b.submissions.
 func (b *batchRun) storeAttempt(a *ledger.Attempt, files *Files, err error) error {
 	if err == nil {
-		// An earlier upload of this student could not be opened. Remember its hash, because this may be a readable
-		// copy of the same upload.
+		// If an earlier upload of this student could not be opened, these files may be a readable copy of it. Remember
+		// the earlier hash, so that the two can be recognized as one attempt.
 		if hash := rejectionHash(a.ID, Unreadable); b.old.recordKeys[hash] != nil {
 			a.Unreadable = hash
 		}
@@ -180,7 +180,7 @@ func (b *batchRun) storeAttempt(a *ledger.Attempt, files *Files, err error) erro
 }
 
 // announceSupersededAttempts lists the students whose code in this command can't count, because another attempt takes
-// precedence. passed maps student IDs to the hashes of this command's submissions.
+// precedence. The argument maps student IDs to the hashes of this command's submissions.
 func (b *batchRun) announceSupersededAttempts(passed map[string][]string) {
 	var names []string
 	for _, s := range enrolledStudents(b.updated.Roster) {
@@ -199,8 +199,8 @@ func (b *batchRun) announceSupersededAttempts(passed map[string][]string) {
 	}
 }
 
-// announceNewTeams lists the students who gain or lose a teammate in an attempt that the folder already had. old and
-// now are the folder before and after the command.
+// announceNewTeams lists the students who gain or lose a teammate in an attempt that the folder already had. The
+// parameters `old` and `now` are the folder before and after the command.
 func announceNewTeams(old, now *folder, notify func(i18n.Text)) {
 	before := make(map[string]string)
 	for _, s := range old.Students {

@@ -1,6 +1,6 @@
 package batch
 
-// This file tells the instructor how each input file was interpreted, so that a mix-up is visible at once:
+// This file tells the instructor how each input file was interpreted, so that a mix-up is noticed immediately:
 //
 //	week3.zip: 118 submissions from Canvas; 2 without Go code
 //	teams.csv: teams of week3.zip
@@ -22,8 +22,8 @@ var (
 	semicolon = i18n.New("; ", "；")
 )
 
-// announceFiles sends one message for each input file. overruled lists the paths of the tables that were passed before
-// and that a later table overrules.
+// announceFiles sends one message for each input file. The list `overruled` contains the paths of repeated tables that
+// don't take effect, because a newer table has overridden them since they were first passed.
 func (b *batchRun) announceFiles(in *ledger.Input, overruled []string) {
 	announce := func(path string, what ...i18n.Text) {
 		b.notify(i18n.Sprintf("%s: %s", "%s：%s", filepath.Base(path), i18n.Join(what, semicolon)))
@@ -62,7 +62,8 @@ func (b *batchRun) announceFiles(in *ledger.Input, overruled []string) {
 	}
 }
 
-// describeContents returns phrases that summarize a file. downloads names the files with code in the same command.
+// describeContents returns phrases that summarize a file. The list `downloads` names the files of the same command
+// that contain code.
 func (b *batchRun) describeContents(f *ledger.File, downloads []string) (what []i18n.Text) {
 	if f.Attempts != nil {
 		text := i18n.Sprintf("%d submissions", "%d 份提交", len(f.Attempts))

@@ -18,8 +18,8 @@ import (
 // maxLab limits the size of a lab that is sent with a job, in bytes.
 const maxLab = 16 << 20
 
-// OpenLab opens a lab. name is the name of a built-in lab, the folder of a lab, or a results folder, which stands for
-// the lab that it was graded with. "" means the Raft lab.
+// OpenLab opens a built-in lab by its name, or a custom lab by its folder. For a results folder, it opens the lab that
+// the results were graded with. "" means the Raft lab.
 func OpenLab(name string) (*grader.Lab, error) {
 	if _, ok := labs.Named(cmp.Or(name, labs.Names[0])); ok {
 		return grader.OpenLab(cmp.Or(name, labs.Names[0]))

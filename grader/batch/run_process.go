@@ -42,8 +42,9 @@ type Job struct {
 	interpretedTest string   // if set, only this "part/test" runs, in the WebAssembly interpreter
 }
 
-// A request is the message that carries a Job to the child process. Interpret is not part of the Job's JSON, so that a
-// job from a work queue can't set it: the result of that single test would be mistaken for a complete grading.
+// A request is the message that carries a Job to the child process. The field Interpret carries Job.interpretedTest,
+// which restricts the grading to one test. It is kept out of the Job's own JSON, so that a job from a work queue can't
+// set it. Otherwise the result of one test could be mistaken for a complete grading.
 type request struct {
 	*Job
 	Interpret string `json:"interpret,omitempty"`
@@ -53,8 +54,8 @@ type request struct {
 type Reply struct {
 	Record []byte        `json:"record"`
 	Usage  ResourceUsage `json:"cost"`
-	// Trace is the trace of the failing run to look at first. TraceTest and TraceSeed
-	// identify the run.
+	// Trace is the trace of the failing run that the student should look at first. TraceTest and TraceSeed identify
+	// the run.
 	Trace     []byte            `json:"trace,omitempty"`
 	TraceTest string            `json:"traceTest,omitempty"`
 	TraceSeed uint64            `json:"traceSeed,omitempty"`
@@ -162,8 +163,8 @@ func (j *Job) run(ctx context.Context) (*Reply, error) {
 	return reply, nil
 }
 
-// grade builds and tests the submission and explains its failures. It also stores the data for replays in reply, and
-// the functions for copy detection in rec.
+// grade builds and tests the submission and explains its failures. It also adds the data for the HTML replays to the
+// reply, and the student's functions to the record, for copy detection.
 func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *Reply, rec *Record) (*grader.Result, error) {
 	spec := grader.Spec{
 		Parts: j.Spec.Parts, Seed: j.Spec.Seed, Seeds: j.Spec.Seeds, Fuel: j.Spec.Limits.Work, FailFast: true,
@@ -208,8 +209,8 @@ func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *R
 	if err := grader.FindRaces(ctx, program, res, grader.Options{Workers: 1}); err != nil {
 		return nil, err
 	}
-	// Students see the findings of grade vet only if all tests pass. Store them after a failure too, because the
-	// course file may hide or drop the failing test.
+	// Students see the findings of "grade vet" only if all tests pass. Store the findings after a failure too, because
+	// the course file may hide or drop the failing test.
 	explain.AddFindings(lab, res, e.Vet)
 
 	if !j.Player {
@@ -262,7 +263,7 @@ func runInChild(ctx context.Context, command []string, j *Job) (*Reply, error) {
 	errs := &prefixWriter{max: 16 << 10}
 	cmd := exec.CommandContext(timed, command[0], command[1:]...)
 	cmd.Stdin = &in
-	cmd.Stdout = &limitedBuffer{buf: &out, left: maxFrame + 4}
+	cmd.Stdout = &limitedBuffer{buf: &out, left: maxFrame + 4} // 4 bytes for the frame's length
 	cmd.Stderr = errs
 	cmd.Dir = tmp
 	cmd.Env = confine.Environment(tmp, lim)
@@ -322,8 +323,8 @@ func failureReply(j *Job, v Verdict, reason i18n.Text) *Reply {
 	return &Reply{Record: rec.JSON()}
 }
 
-// A prefixWriter keeps the first max bytes that are written to it and discards the rest. That is enough for the
-// child's standard error, because a crashing program prints the reason first.
+// A prefixWriter keeps only the beginning of its input, up to `max` bytes. That is enough for the child's standard
+// error, because a crashing program prints the reason first.
 type prefixWriter struct {
 	buf bytes.Buffer // not embedded, because io.Copy would call its ReadFrom instead of Write
 	max int

@@ -26,7 +26,7 @@ const (
 	// PreviewRegrade grades everyone with the current tests and settings and lists the grades
 	// that would change. The old results stay in use.
 	PreviewRegrade Regrade = "preview"
-	// AcceptRegrade does the same and then uses the new results.
+	// AcceptRegrade is like PreviewRegrade, but replaces the old results with the new ones.
 	AcceptRegrade Regrade = "accept"
 )
 
@@ -50,7 +50,8 @@ func (b *batchRun) openResults() error {
 	}
 
 	b.lab = o.Lab
-	// If no submission has run yet, perhaps because of a mistake in the lab, there is nothing to keep.
+	// If no submission has run yet, perhaps because of a mistake in the lab, the tests and settings may still change
+	// without a regrade.
 	b.keepResults = o.Regrade == KeepResults && b.old.anyResult() != nil
 	if !b.keepResults || b.old.spec.Hash == o.Lab.Hash {
 		return nil
@@ -81,9 +82,11 @@ func (f *folder) anyResult() *grader.Result {
 	return nil
 }
 
-// wantedSpec is like NewSpec, but can reuse the secret seed from old, the folder's current Spec. old may be nil.
+// wantedSpec is like NewSpec, but can reuse the secret seed of the results folder. The parameter `old` is the folder's
+// current Spec, or nil.
 func (c Course) wantedSpec(lab *grader.Lab, goRelease string, old *Spec) (Spec, error) {
-	// The folder knows its seed, so a command that uses the stored course file doesn't need the secret again.
+	// The results folder has stored the seed, so a command that uses the stored course file doesn't need the
+	// environment variable again.
 	secretUnset := c.Seeds.FirstEnv != "" && os.Getenv(c.Seeds.FirstEnv) == ""
 	if c.stored != nil && old != nil && secretUnset {
 		c.Seeds.FirstEnv = ""
@@ -130,8 +133,8 @@ func (b *batchRun) chooseSettings(goRelease string) (err error) {
 	return nil
 }
 
-// announceKeptResults tells the instructor how many students keep a result from other settings or versions, and lists
-// the differences that a regrade would apply.
+// announceKeptResults tells the instructor how many students keep a result that was produced with earlier settings or
+// versions. It also lists what has changed since, which a regrade would apply.
 func (b *batchRun) announceKeptResults() {
 	if b.o.Tell == nil || !b.keepResults {
 		return
@@ -146,8 +149,8 @@ func (b *batchRun) announceKeptResults() {
 			continue
 		}
 		if again := b.o.Store.Record(b.wantedSpec.Key(e.Submission)); again != nil && again.Unrecognized {
-			// An earlier regrade could not find the lab in this submission, so another regrade would keep the result
-			// too.
+			// A regrade was already tried, and could not find the lab's code in this submission. Another regrade would
+			// change nothing, so don't suggest one.
 			continue
 		}
 
@@ -181,7 +184,8 @@ func (b *batchRun) announceKeptResults() {
 	}
 }
 
-// movedTests returns the tests that the folder's results count in an earlier part than the current lab does.
+// movedTests returns the tests that have moved to a later part of the lab since the folder's results were graded. It
+// names them by their former part, as "part/test".
 func (b *batchRun) movedTests() []string {
 	kept := b.old.anyResult()
 	var moved []string

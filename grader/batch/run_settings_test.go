@@ -13,13 +13,12 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// strictGrader is a fake Executor that returns each submission's earlier result, but with the last test failed. The
-// submission whose hash is ungraded gets the verdict Ungraded.
+// strictGrader is a fake Executor that returns each submission's earlier result, but with the last test failed.
 type strictGrader struct {
 	t        *testing.T
 	results  map[string]*Record // the earlier results, by submission hash
-	ungraded string
-	jobs     []*Job
+	ungraded string             // the hash of a submission that gets the verdict Ungraded instead
+	jobs     []*Job             // the jobs received so far
 }
 
 func (g *strictGrader) Grade(_ context.Context, keys []string, job func(string) (*Job, error), done func(string, *Reply) error) error {
@@ -67,7 +66,8 @@ func readFinalPoints(t *testing.T, o *Options) map[string]float64 {
 	return book.finalPoints()
 }
 
-// Grades change only when the instructor has seen the changes and accepts them.
+// A preview of a regrade lists the changed grades, but doesn't apply them. Accepting the regrade then applies them
+// without grading again.
 func TestRegrade(t *testing.T) {
 	store, course, lab := openRelease(t, "b13967f", "results-builtin", "builtin.toml")
 	g := &strictGrader{t: t, results: make(map[string]*Record)}
@@ -78,7 +78,8 @@ func TestRegrade(t *testing.T) {
 	for _, e := range m.Entries {
 		g.results[e.Submission] = store.Record(e.Key)
 	}
-	// Only Bob is named: everyone else is graded again from the stored submission.
+
+	// Pass only Bob's submission. The regrade must cover the other students too, using their stored submissions.
 	class := classOf(t, store)
 	class.Students = slices.DeleteFunc(class.Students, func(s Student) bool { return s.ID != "bob" })
 	o := Options{Class: class, Course: course, Lab: lab, Store: store, Executor: g, Regrade: PreviewRegrade}
@@ -120,6 +121,7 @@ func TestRegradeFails(t *testing.T) {
 			g.ungraded = e.Submission
 		}
 	}
+
 	o := Options{Class: class, Course: course, Lab: lab, Store: store, Executor: g, Regrade: AcceptRegrade}
 	before := readFinalPoints(t, &o)
 	s, err := Run(t.Context(), o)
@@ -151,7 +153,8 @@ func TestAllOfAClassGetTheSameTests(t *testing.T) {
 		}
 		return g.jobs
 	}
-	first := run(classOf(t, store).Students...) // Ann has a result
+
+	first := run(classOf(t, store).Students...) // Ann already has a result, so only one student is graded
 	if len(first) != 1 {
 		t.Fatalf("%d jobs", len(first))
 	}
@@ -166,6 +169,7 @@ func TestAllOfAClassGetTheSameTests(t *testing.T) {
 	}
 	course.Seeds.First = 7
 	told = nil
+
 	late := filepath.Join(dir, "dee")
 	if err := os.CopyFS(late, os.DirFS(filepath.Join(dir, "given"))); err != nil {
 		t.Fatal(err)
@@ -174,6 +178,7 @@ func TestAllOfAClassGetTheSameTests(t *testing.T) {
 	if len(jobs) != 1 {
 		t.Fatalf("%d jobs", len(jobs))
 	}
+	// 50 is the first seed in the original course file.
 	if j := jobs[0]; j.Spec.Hash != first[0].Spec.Hash || j.Spec.Seed != 50 || !bytes.Equal(j.Lab, first[0].Lab) {
 		t.Errorf("%+v, expected the tests and seeds of %+v", j.Spec, first[0].Spec)
 	}

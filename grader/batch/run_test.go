@@ -38,7 +38,7 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// shortCourse returns a course that grades quickly: only the part election, with one seed.
+// shortCourse returns a course that grades quickly: only the part "election", with one seed.
 func shortCourse() *Course {
 	return &Course{Parts: []string{"election"}, Seeds: SeedRules{Count: 1}}
 }
@@ -71,12 +71,14 @@ func mockOptions(t testing.TB, out string) Options {
 	return Options{Course: shortCourse(), Lab: lab, Store: store, Workers: 2}
 }
 
-// writeServer copies the correct server to dir. edits are pairs of old and new text to replace in raft.go.
+// writeServer copies the correct server to dir. The remaining arguments are pairs of an old and a new text, which are
+// replaced in raft.go.
 func writeServer(t testing.TB, dir string, edits ...string) {
 	t.Helper()
 	if err := os.CopyFS(dir, os.DirFS("../testdata/correct")); err != nil {
 		t.Fatal(err)
 	}
+
 	name := filepath.Join(dir, "raft", "raft.go")
 	b, err := os.ReadFile(name)
 	if err != nil {
@@ -147,9 +149,11 @@ func TestBatch(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	// Ann and Bob submitted the same code.
 	if s.Students != 9 || s.Distinct != 8 || s.Reused != 0 {
 		t.Errorf("%+v", s)
 	}
+
 	want := map[string]Verdict{
 		"ann": Graded, "bob": Graded, "cy": Refused, "di": NoBuild, "ed": Graded, "flo": Nothing, "gus": Unreadable, "hal": Nothing, "ida": Ungraded,
 	}
@@ -170,6 +174,7 @@ func TestBatch(t *testing.T) {
 	}
 	first := readRecords(t, out)
 
+	// Repeat the batch. It reuses the results of the five distinct submissions that could be read.
 	s, err = Run(t.Context(), o)
 	if err != nil || s.Graded != 0 || s.Reused != 5 {
 		t.Errorf("run again: %+v %v", s, err)
@@ -225,6 +230,7 @@ func TestBatch(t *testing.T) {
 	if err != nil || len(book.Missing) == 0 {
 		t.Errorf("without the third shard nothing is missing: %v", err)
 	}
+
 	if _, err := Merge(store, shards); err != nil {
 		t.Fatal(err)
 	}
@@ -248,6 +254,7 @@ func TestBatch(t *testing.T) {
 		if err != nil || !v.Same {
 			t.Errorf("verify: %+v %v", v, err)
 		}
+
 		r.Result.Parts[0].Tests[0].Runs[0].Hash = strings.Repeat("0", 64)
 		r.Result.Parts[0].Tests[1].Points = 99
 		v, err = Verify(t.Context(), o.Command, r, files, o.Lab, "")
@@ -283,6 +290,7 @@ func TestStoreSweepsOldLeftovers(t *testing.T) {
 	if err := os.Chtimes(old, long, long); err != nil {
 		t.Fatal(err)
 	}
+
 	if _, err := OpenStore(dir); err != nil {
 		t.Fatal(err)
 	}
@@ -305,7 +313,8 @@ func FuzzParseRecord(f *testing.F) {
 	})
 }
 
-// Package exec copies a process's output with io.Copy, which prefers ReadFrom to Write.
+// The limits on a child's output must hold with io.Copy, which package exec uses. io.Copy would bypass Write if the
+// writer had a ReadFrom method.
 func TestOutputOfChildIsLimited(t *testing.T) {
 	output := func() io.Reader { return io.LimitReader(bytes.NewReader(make([]byte, 100)), 100) }
 	errs := &prefixWriter{max: 10}
@@ -313,6 +322,7 @@ func TestOutputOfChildIsLimited(t *testing.T) {
 	if errs.buf.Len() != 10 {
 		t.Errorf("kept %d bytes, expected 10", errs.buf.Len())
 	}
+
 	if _, err := io.Copy(&limitedBuffer{new(bytes.Buffer), 10}, output()); err == nil {
 		t.Error("too much output was accepted")
 	}

@@ -14,8 +14,9 @@ import (
 	"testing"
 )
 
-// In a semester with changing teams, the grades match the model again as soon as each mistake is undone. In the model,
-// an attempt and its extension belong to the team that made the attempt.
+// The instructor passes wrong files during a semester in which the teams change. As soon as each mistake is undone,
+// the grades must match the reference model again. In the model, an attempt and its extension belong to the team that
+// made the attempt.
 func TestRandomMistakes(t *testing.T) { eachSeed(t, playMistakes) }
 
 func playMistakes(t *testing.T, r *rand.Rand) {
@@ -33,6 +34,7 @@ func playMistakes(t *testing.T, r *rand.Rand) {
 
 	run(s.start...)
 	var done []int
+	// In each week, files[0] is the download of the submissions, and files[1] is the table with their times.
 	for n, files := range s.commands {
 		switch mistake := r.IntN(4); {
 		case mistake == 0 && n > 0: // pass last week's table with this week's download
@@ -46,6 +48,7 @@ func playMistakes(t *testing.T, r *rand.Rand) {
 			writeFile(t, files[1], []byte(right))
 			files = files[1:2]
 		}
+
 		b := run(files...)
 		done = append(done, n)
 		if s.compare(b, done) != nil {
@@ -80,11 +83,12 @@ func readFile(t *testing.T, name string) string {
 	return string(b)
 }
 
+// isWorksheet reports whether a table is Moodle's grading worksheet rather than a roster.
 func isWorksheet(t *testing.T, name string) bool {
 	return strings.HasPrefix(readFile(t, name), "Identifier")
 }
 
-// gradeFiles returns the files with grades, attempts and uploads.
+// gradeFiles returns the contents of the CSV files with grades, attempts and uploads, by path.
 func gradeFiles(t *testing.T, out string) map[string]string {
 	all := make(map[string]string)
 	names, _ := filepath.Glob(filepath.Join(out, "*.csv")) // the pattern is valid
@@ -96,9 +100,9 @@ func gradeFiles(t *testing.T, out string) map[string]string {
 	return all
 }
 
-// Downloads and their tables are passed in separate commands, in any order. Each student must get the model's grade,
-// unless a note about submission times names the student or a teammate. Passing the files together then repairs all
-// grades.
+// The instructor passes the downloads and the tables with their submission times in separate commands, in any order.
+// Each student must get the reference model's grade, unless a warning about submission times names the student or a
+// teammate. Passing the files together afterwards must repair all grades.
 func TestFilesApart(t *testing.T) { eachSeed(t, playApart) }
 
 var aboutTimes = regexp.MustCompile(`Without a submission time|separate commands|matches no attempt|shows a newer attempt`)
@@ -136,7 +140,7 @@ func playApart(t *testing.T, r *rand.Rand) {
 	}
 
 	b := play(commands)
-	all := []int{0, 1, 2, 3, 4, 5}
+	all := []int{0, 1, 2, 3, 4, 5} // the indexes of all commands of the semester
 	unnamed := func(g *Grade) bool {
 		for _, note := range b.Notes {
 			for _, m := range g.student.Mates {

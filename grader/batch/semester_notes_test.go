@@ -14,21 +14,22 @@ import (
 	"testing"
 )
 
-// A workspace is an instructor's directory, with input files and the results folder "results". The semester is nil in
-// tests that write all files themselves.
+// A workspace is an instructor's directory, with input files and the results folder "results". The embedded semester
+// is nil in tests that write their input files by hand.
 type workspace struct {
 	*testing.T
 	*semester
 	dir string
 }
 
-// No input is ignored silently, following the remedy in a note resolves it, and the results folder can be moved.
+// TestRandomAudits checks three things: no input is ignored silently, a note disappears when the instructor follows
+// its advice, and the results folder can be moved.
 func TestRandomAudits(t *testing.T) {
 	eachSeed(t, func(t *testing.T, r *rand.Rand) {
 		s := newSemester(t, r, false)
 		a := workspace{t, s, filepath.Dir(s.start[0])}
 		a.run("grade.toml", "class0.csv")
-		a.run("0", "0.csv")
+		a.run("0", "0.csv") // the first download, and the table with its submission times
 		a.checkIneffectiveInputs(r)
 		a.checkRemedy(r)
 		a.checkMove()
@@ -37,6 +38,7 @@ func TestRandomAudits(t *testing.T) {
 
 func (a workspace) write(name, text string) { writeFile(a.T, filepath.Join(a.dir, name), []byte(text)) }
 
+// run imitates "grade batch" with a fake grader. File names are relative to the workspace.
 func (a workspace) run(args ...string) *GradeBook {
 	a.Helper()
 	args = slices.Clone(args)
@@ -57,7 +59,7 @@ func (a workspace) run(args ...string) *GradeBook {
 // grade.
 func (a workspace) checkIneffectiveInputs(r *rand.Rand) {
 	a.dir = a.TempDir()
-	writeFile(a.T, filepath.Join(a.dir, "x.zip"), submissionZip(a.T, "+!++"))
+	writeFile(a.T, filepath.Join(a.dir, "x.zip"), submissionZip(a.T, "+!++")) // the second of four tests violates safety
 	a.write("all.csv", "student,path,submitted\nana,x.zip,2026-10-12 13:00\nben,x.zip,2026-10-10 10:00")
 	base := "time_zone = 'UTC'\ndue = 2026-10-10T12:00:00\ntests.drop = ['b/two']\n" + []string{"", "late.per_day = 20\n"}[r.IntN(2)]
 	a.write("c.toml", base)
@@ -91,9 +93,9 @@ func (a workspace) checkIneffectiveInputs(r *rand.Rand) {
 func (a workspace) checkRemedy(r *rand.Rand) {
 	course := readFile(a.T, a.start[0])
 	mistakes := []struct {
-		file, wrong, right string
-		args, remedy       string
-		note               string
+		file, wrong, right string // a file's name, and its contents before and after the remedy
+		args, remedy       string // the arguments of the mistaken command, and of the command that fixes it
+		note               string // a regular expression for the expected note
 	}{
 		{"x.csv", "email,extended until\n9@example.org,2026-12-01 10:00", "email,extended until\n1@example.org,", "1 1.csv x.csv", "x.csv", "matches nobody.*9@example.org.*pass the roster again"},
 		{"x.csv", "email,submitted\n9@example.org,2026-12-01 10:00", "", "1 1.csv x.csv", "--withdraw=x.csv", "matches no attempt.*--withdraw"},
@@ -123,6 +125,7 @@ func (a workspace) checkMove() {
 	if err := os.CopyFS(moved.dir, os.DirFS(a.dir)); err != nil {
 		a.Fatal(err)
 	}
+
 	correct := func(a workspace) *GradeBook {
 		a.write("class0.csv", regexp.MustCompile(`,t\d,`).ReplaceAllString(readFile(a.T, a.start[1]), ",all,"))
 		return a.run("class0.csv")

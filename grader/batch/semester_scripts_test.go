@@ -40,7 +40,7 @@ func TestGuesses(t *testing.T) {
 	playHistories(t, "testdata/guesses.txtar")
 }
 
-// TestSources runs scripts with Git clones, emailed files, and grades that were edited in the LMS.
+// TestSources runs scripts with Git clones, emailed files, and grades that were edited by hand in Canvas or Moodle.
 func TestSources(t *testing.T) {
 	tier.Long(t)
 	playHistories(t, "testdata/sources.txtar")
@@ -76,11 +76,11 @@ func (p *historyRunner) path(name string) string { return filepath.Join(p.dir, n
 func (p *historyRunner) play(line string) {
 	left, right, _ := strings.Cut(line, ": ")
 	switch words := strings.Fields(left); words[0] {
-	case "$":
+	case "$": // run a command, and check its grades or its error
 		if got := p.run(words[1:]); got != right && !(strings.HasPrefix(right, "error: ") && strings.HasPrefix(got, "error: ") && strings.Contains(got, right[7:])) {
 			p.Fatalf("%s\ngot %s\n%s", line, got, p.output)
 		}
-	case "?", "!":
+	case "?", "!": // the output or a file must match a regular expression (?), or must not (!)
 		text := p.output
 		if len(words) > 1 {
 			text = p.read(words[1])
@@ -128,18 +128,22 @@ func (p *historyRunner) run(args []string) string {
 		} else if name == "--merge" || (name == "--withdraw" && !strings.HasPrefix(value, "#")) {
 			args[i] = name + "=" + p.path(value)
 		} else if name == "--withdraw" {
+			// --withdraw=#N stands for the ID in row N of inputs.csv.
 			n, _ := strconv.Atoi(value[1:])
 			args[i] = name + "=" + strings.Split(p.read("inputs.csv"), "\n")[n][:8]
 		}
 	}
+
 	b, err := runCommand(p.path(p.out), args...)
 	if err != nil {
 		return "error: " + err.Error()
 	}
+
 	var all []string
 	for _, g := range b.Students {
 		all = append(all, fmt.Sprint(g.ID, "=", g.Final))
 	}
+
 	var stored GradeBook
 	file := p.read("grades.json")
 	p.output = i18n.Join(b.Notes, i18n.Verbatim("\n")).En
@@ -182,8 +186,8 @@ func unpackAll(data []byte) (text string) {
 	return text
 }
 
-// push commits raft.go and a new Markdown file to a repository. args are the code for markExecutor (such as "++-+"),
-// the commit date and, optionally, a tag.
+// push commits raft.go and a new Markdown file to a repository. args[0] is the content of raft.go, such as "++-+",
+// from which the fake grader reads the test outcomes. args[1] is the commit date, and the optional args[2] is a tag.
 func (p *historyRunner) push(repo string, args []string) {
 	if _, err := exec.LookPath("git"); err != nil {
 		p.Skip("no git here")
@@ -215,7 +219,7 @@ func (p *historyRunner) pack(name, dir string) {
 	writeFile(p.T, name, b.Bytes())
 }
 
-// deleteEntries deletes the ledger files that contain text.
+// deleteEntries deletes the ledger files that contain the given text.
 func (p *historyRunner) deleteEntries(text string) {
 	for name, data := range snapshot(p.T, p.path(p.out+"/facts")) {
 		if bytes.Contains(data, []byte(text)) {
@@ -231,6 +235,7 @@ func (p *historyRunner) downgrade() {
 	if err := cmp.Or(err, os.RemoveAll(dir), os.Remove(p.path(p.out+"/highest.json"))); err != nil {
 		p.Fatal(err)
 	}
+
 	for _, f := range log {
 		f.Format = 1
 		f.After = nil
@@ -243,7 +248,7 @@ func (p *historyRunner) downgrade() {
 
 var codeOf = regexp.MustCompile(`<(.*?\.zip)>`)
 
-// expand replaces the abbreviations in text, and each <NAME.zip> with the attempt ID of that archive.
+// expand replaces the abbreviations in a text. It also replaces each <NAME.zip> with the attempt ID of that archive.
 func (p *historyRunner) expand(text string) string {
 	return codeOf.ReplaceAllStringFunc(abbreviations.Replace(text), func(name string) string {
 		files, err := ReadSubmission(p.path(strings.Trim(name, "<>")))
@@ -254,6 +259,7 @@ func (p *historyRunner) expand(text string) string {
 	})
 }
 
+// abbreviations expands the shorthand that lets a test write a whole course file or table on one line.
 var abbreviations = strings.NewReplacer(" | ", "\n", "@@", "2026-10-",
 	"LATE", "time_zone = 'UTC'\ndue = 2026-10-10T12:00:00\nlate.per_day = 10",
 	"PARTS", "time_zone = 'UTC'\ndeadlines = {a = 2026-10-01T12:00:00, b = 2026-10-15T12:00:00}\nlate.per_day = 20",

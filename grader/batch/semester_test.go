@@ -31,7 +31,7 @@ import (
 
 var semesters = flag.Int("semesters", 6, "play this many random semesters; with -short, only one")
 
-// tinyLab returns a lab with the parts a and b, each with two tests of 25 points.
+// tinyLab returns a lab with the parts "a" and "b", each with two tests of 25 points.
 func tinyLab() (*grader.Lab, error) {
 	files := fstest.MapFS{"lab.star": {Data: []byte(`lab(name = "raft", title = "Tiny", parts = ["a.star", "b.star"])`)}}
 	for _, part := range []string{"a", "b"} {
@@ -45,8 +45,8 @@ func tinyLab() (*grader.Lab, error) {
 }
 
 // markExecutor is a fake Executor for tinyLab. The first four characters of raft.go, such as "++-!", give the outcomes
-// of the four tests: + passes, - fails, and ! violates safety. Any other character is a build error. With the setting
-// folder = "elsewhere", the lab is not found in any submission.
+// of the four tests: + passes, - fails, and ! violates safety. Any other character is a build error. If the course
+// file sets folder = "elsewhere", the executor pretends that it can't find the lab's code in any submission.
 type markExecutor struct{}
 
 func (markExecutor) Grade(_ context.Context, keys []string, job func(string) (*Job, error), done func(string, *Reply) error) error {
@@ -59,6 +59,7 @@ func (markExecutor) Grade(_ context.Context, keys []string, job func(string) (*J
 		if err != nil {
 			return err
 		}
+
 		r := newRecord(&j.Spec, j.Submission)
 		r.Verdict = Graded
 		r.Result = &grader.Result{Parts: []grader.PartResult{{Name: "a"}, {Name: "b"}}}
@@ -95,9 +96,11 @@ func (markExecutor) Grade(_ context.Context, keys []string, job func(string) (*J
 	return nil
 }
 
-// runCommand imitates "grade batch --out out", using markExecutor. An argument that ends in .toml is the course file.
-// Flags have the form --name=value. --merge merges a folder, and --on sets the date and enables the Markdown reports.
-// The command's messages are prepended to the Notes of the result.
+// runCommand imitates "grade batch" with the fake grader markExecutor. The parameter `out` is the results folder. The
+// command's messages are prepended to the Notes of the result.
+//
+// An argument that ends in .toml is the course file. Flags have the form --name=value. The flag --merge merges another
+// results folder. The flag --on sets the current date, and enables the Markdown reports.
 func runCommand(out string, args ...string) (*GradeBook, error) {
 	store, err := OpenStore(out)
 	if err != nil {
@@ -165,8 +168,8 @@ func runCommand(out string, args ...string) (*GradeBook, error) {
 
 // The reference model identifies a student by an index, and a team by the index of its first member.
 type (
-	// A modelAttempt was submitted hour hours after the first deadline, and earns the points a and b in the two parts.
-	// half is 0 in the first half of the semester and 1 in the second.
+	// A modelAttempt is one submission. `hour` is its time, in hours after the first deadline. `a` and `b` are its
+	// points in the two parts. `half` is 0 in the first half of the semester, and 1 in the second.
 	modelAttempt struct{ student, hour, a, b, half int }
 	model        struct {
 		team     [2][]int // each student's team, in each half of the semester
@@ -182,8 +185,8 @@ func (m *model) isInTeamOf(student int, x modelAttempt) bool {
 	return m.team[x.half][student] == m.team[x.half][x.student]
 }
 
-// sharesExtension reports whether student worked with m.extended on the part whose deadline is due. An attempt belongs
-// to the part whose deadline is closest.
+// sharesExtension reports whether a student worked with m.extended, who has the extension, on the part with the given
+// deadline. An attempt belongs to the part whose deadline is closest.
 func (m *model) sharesExtension(student, due int, given []modelAttempt) bool {
 	middle := (m.due[0] + m.due[1]) / 2
 	apart := false
@@ -198,10 +201,13 @@ func (m *model) sharesExtension(student, due int, given []modelAttempt) bool {
 	return !apart
 }
 
-// grade returns a student's final points and number of attempts. given is in the order of submission.
+// grade returns a student's final points and number of attempts. The slice `given` contains the attempts of the whole
+// class, in the order of submission.
 func (m *model) grade(student int, given []modelAttempt) (final float64, attempts int) {
 	all := given
 	given = slices.DeleteFunc(slices.Clone(all), func(x modelAttempt) bool { return !m.isInTeamOf(student, x) })
+
+	// worth returns the points that count for one deadline. Each started late day costs 20%.
 	worth := func(due int, points func(modelAttempt) int) (most float64) {
 		for _, x := range given {
 			late := x.hour - due
@@ -216,13 +222,14 @@ func (m *model) grade(student int, given []modelAttempt) (final float64, attempt
 		}
 		return most
 	}
+
 	if m.due[0] == m.due[1] {
 		return worth(m.due[0], func(x modelAttempt) int { return x.a + x.b }), len(given)
 	}
 	return worth(m.due[0], func(x modelAttempt) int { return x.a }) + worth(m.due[1], func(x modelAttempt) int { return x.b }), len(given)
 }
 
-// A semester is a random class, with the files that its LMS would export.
+// A semester is a random class, with the files that Canvas or Moodle would export for it.
 type semester struct {
 	model
 	start    []string         // the paths of the course file and the roster
@@ -258,6 +265,8 @@ func newSemester(t *testing.T, r *rand.Rand, regroup bool) *semester {
 		course += "deadlines.a = " + at(0)
 	}
 
+	// list draws random teams, which apply from the given half of the semester on. It returns the path of their
+	// roster.
 	list := func(half int) string {
 		text := "student,name,email,team,section\n"
 		var team []int
@@ -273,6 +282,7 @@ func newSemester(t *testing.T, r *rand.Rand, regroup bool) *semester {
 	}
 	s.start = []string{file("grade.toml", course), list(0)}
 
+	// Generate six downloads. In each, two random students make a new attempt.
 	latest := make(map[int]modelAttempt)
 	hour := -40
 	for n := range 6 {
@@ -297,6 +307,7 @@ func newSemester(t *testing.T, r *rand.Rand, regroup bool) *semester {
 				path = fmt.Sprintf("%s_%d_assignsubmission_file/lab.zip", name(i), 100+i)
 				row = fmt.Sprintf("Participant %d,%s,%s,", 100+i, name(i), row)
 			}
+			// The code starts with "--", "-+" or "++" for each part, which earns 0, 25 or 50 points from markExecutor.
 			file(fmt.Sprint(n, "/", path), string(submissionZip(t, fmt.Sprint("--++"[x.a/25:][:2], "--++"[x.b/25:][:2], x))))
 			times += row + "," + at(x.hour) + "\n"
 		}
@@ -309,7 +320,8 @@ func newSemester(t *testing.T, r *rand.Rand, regroup bool) *semester {
 	return s
 }
 
-// compare compares a grade book with the model. done lists the indexes of the commands that have run.
+// compare compares a grade book with the reference model. The slice `done` lists the indexes of the commands that have
+// run.
 func (s *semester) compare(b *GradeBook, done []int) error {
 	return s.compareSome(b, done, func(*Grade) bool { return true })
 }
@@ -321,6 +333,7 @@ func (s *semester) compareSome(b *GradeBook, done []int, matters func(*Grade) bo
 	}
 	slices.SortFunc(given, func(x, y modelAttempt) int { return x.hour - y.hour })
 	given = slices.Compact(given)
+
 	if len(b.Students) != len(s.team[0]) {
 		return fmt.Errorf("%d students, expected %d", len(b.Students), len(s.team[0]))
 	}
@@ -333,8 +346,8 @@ func (s *semester) compareSome(b *GradeBook, done []int, matters func(*Grade) bo
 	return nil
 }
 
-// The grades match the model even if commands are reordered, repeated, concurrent, killed, or run in another folder
-// that is merged later. In the model, a grade depends only on the set of the team's attempts.
+// The grades match the reference model even if commands are reordered, repeated, concurrent, killed, or run in another
+// folder that is merged later. In the model, a grade depends only on the set of the team's attempts.
 func TestRandomSemesters(t *testing.T) { eachSeed(t, playSemester) }
 
 func eachSeed(t *testing.T, play func(*testing.T, *rand.Rand)) {
@@ -365,13 +378,14 @@ func playSemester(t *testing.T, r *rand.Rand) {
 	begin := time.Now()
 	b := must(runCommand(out, s.start...))
 	took := time.Since(begin)
+
 	var done []int
 	for range 8 {
 		n := r.IntN(len(s.commands))
 		other := r.IntN(len(s.commands))
 		before := b.finalPoints()
 		switch r.IntN(4) {
-		case 0:
+		case 0: // run one command, and check the changes that it reports
 			b = must(runCommand(out, s.commands[n]...))
 			for _, c := range b.Changes {
 				before[c.Student] = c.After
@@ -379,7 +393,7 @@ func playSemester(t *testing.T, r *rand.Rand) {
 			if !maps.Equal(before, b.finalPoints()) {
 				t.Errorf("the changes %v lead to %v, not to %v", b.Changes, before, b.finalPoints())
 			}
-		case 1:
+		case 1: // run two commands concurrently
 			var both errgroup.Group
 			for _, n := range []int{n, other} {
 				both.Go(func() error {
@@ -390,14 +404,14 @@ func playSemester(t *testing.T, r *rand.Rand) {
 			must(nil, both.Wait())
 			b = must(runCommand(out))
 			done = append(done, other)
-		case 2:
+		case 2: // kill a command at a random time
 			must(nil, runAndKill(time.Duration(r.Float64()*float64(took)), out, s.commands[n]))
 			b = must(runCommand(out))
 			// A killed command takes effect completely or not at all. If it had no effect, repeat it.
 			if s.compare(b, done) == nil {
 				b = must(runCommand(out, s.commands[n]...))
 			}
-		case 3:
+		case 3: // run a command in an assistant's folder, and merge that folder
 			assistant := t.TempDir()
 			must(runCommand(assistant, slices.Concat(s.start, s.commands[n])...))
 			_, err := Merge(ReadStore(out), []string{assistant})
@@ -429,7 +443,7 @@ func runAndKill(after time.Duration, out string, args []string) error {
 	return err
 }
 
-// snapshot returns all files in a folder.
+// snapshot returns the contents of all files below dir, by path.
 func snapshot(t *testing.T, dir string) map[string][]byte {
 	all := make(map[string][]byte)
 	if err := filepath.WalkDir(dir, func(name string, e os.DirEntry, err error) error {

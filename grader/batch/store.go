@@ -37,13 +37,15 @@ import (
 // Report derives all other files from these.
 type Store struct {
 	dir     string
-	records *sync.Map       // a cache of final records by key; nil in a Store that was opened but not locked
+	records *sync.Map       // caches records by key; nil in a Store that was opened but not locked
 	notify  func(i18n.Text) // receives messages for the instructor; set by Lock
 }
 
+// isKey reports whether a string is a SHA-256 in hex, as all record keys and hashes are.
 var isKey = regexp.MustCompile(`^[0-9a-f]{64}$`).MatchString
 
-// OpenStore creates or opens a results folder. It rejects a folder with other contents.
+// OpenStore creates or opens a results folder. It rejects an existing folder that is neither empty nor a results
+// folder.
 func OpenStore(dir string) (*Store, error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -70,7 +72,7 @@ func OpenStore(dir string) (*Store, error) {
 // ReadStore returns a results folder for reading. It changes nothing and checks nothing.
 func ReadStore(dir string) *Store { return &Store{dir: dir} }
 
-// removeTempFiles removes the temporary files that killed writers left behind. It keeps files younger than age,
+// removeTempFiles removes the temporary files that killed writers left behind. It keeps the files below the given age,
 // because another process may still be writing them.
 func (s *Store) removeTempFiles(age time.Duration) {
 	names, _ := filepath.Glob(filepath.Join(s.dir, "*", ".writing-*")) // the pattern is well formed
@@ -94,9 +96,9 @@ func indentedJSON(v any) []byte {
 	return append(b, '\n')
 }
 
-// writeInPieces writes a large value in the format of indentedJSON, without holding all of its JSON in memory. frame
-// is the value with nil placeholders for the large array elements, which must all be at the given nesting depth. The
-// items replace the placeholders in order.
+// writeInPieces writes a large value in the format of indentedJSON, without holding all of its JSON in memory. The
+// parameter `frame` is a copy of the value in which each large array element is replaced by nil. These placeholders
+// must all be at the given nesting depth. The items are encoded one at a time, and replace the placeholders in order.
 func writeInPieces[T any](out io.Writer, frame any, depth int, items []T) error {
 	w := bufio.NewWriter(out)
 	prefix := strings.Repeat("  ", depth)
@@ -158,7 +160,7 @@ func (s *Store) Record(key string) *Record {
 		return nil
 	}
 
-	// Cache only final records, because a retry replaces the others.
+	// Don't cache the record of a failed grading (verdict Ungraded), because a retry will replace it.
 	if s.records != nil && r.Verdict.Final() {
 		r.compact()
 		s.records.Store(key, r)
@@ -199,8 +201,8 @@ func (s *Store) Put(key string, r *Reply) error {
 	return disk.Write(s.path("records", key, ".json"), r.Record)
 }
 
-// A storedTrace is the content of traces/KEY.json: the failing run that the student should look at first, and the
-// interview.
+// A storedTrace is the content of traces/KEY.json: the failing run that the student should look at first, and the run
+// and questions for an oral exam.
 type storedTrace struct {
 	Test      string            `json:"test,omitempty"` // part/test; "" if no run failed
 	Seed      uint64            `json:"seed,omitempty"`
@@ -257,8 +259,8 @@ func (s *Store) putLab(hash string, packed []byte) error {
 	return disk.WriteOnce(s.path("labs", hash, ".zip"), packed)
 }
 
-// Lab returns the lab with the given Hash, which results in this folder were graded with. The first releases did not
-// store labs. For their folders, Lab finds only built-in labs, and returns fs.ErrNotExist for a custom lab.
+// Lab returns the stored version of a lab, by its hash. The first releases did not store labs in the results folder.
+// For folders from those releases, Lab finds only built-in labs, and returns fs.ErrNotExist for a custom lab.
 func (s *Store) Lab(hash string) (*grader.Lab, error) {
 	if !isKey(hash) {
 		return nil, fmt.Errorf("%q is not a lab hash", hash)

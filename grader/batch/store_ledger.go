@@ -37,9 +37,10 @@ func (e *InputError) Error() string { return e.Msg.En }
 // Message returns the error in both languages.
 func (e *InputError) Message() i18n.Text { return e.Msg }
 
-// Lock waits until no other command uses the folder, and returns a Store that is valid until unlock is called. Run,
-// Merge and Report lock the folder themselves, so Lock is only needed to make a sequence of them atomic. The lock is
-// released when the process exits. notify receives the messages of Lock and Merge, and may be nil.
+// Lock waits until no other command uses the folder, and returns a Store that is valid until unlock is called. [Run],
+// [Merge] and [Report] lock the folder themselves, so Lock is only needed to make a sequence of them atomic. The lock
+// is also released when the process exits. The callback `notify` receives the messages of Lock and Merge, and may be
+// nil.
 func (s *Store) Lock(ctx context.Context, notify func(i18n.Text)) (locked *Store, unlock func(), err error) {
 	if s.records != nil { // the caller already has the lock
 		return s, func() {}, nil
@@ -67,8 +68,8 @@ func (s *Store) Lock(ctx context.Context, notify func(i18n.Text)) (locked *Store
 
 func (s *Store) ledgerDir() string { return filepath.Join(s.dir, "facts") }
 
-// readLedger returns the folder's ledger. Early releases wrote only batch.json, so such a file is imported as an
-// additional entry.
+// readLedger returns the folder's ledger. Early releases had no ledger, and wrote only batch.json. If one of them
+// wrote that file, its contents are imported as an additional entry.
 func (s *Store) readLedger() (ledger.Log, error) {
 	log, err := ledger.Read(s.ledgerDir())
 	if err != nil {
@@ -92,10 +93,10 @@ func (s *Store) readLedger() (ledger.Log, error) {
 	return s.importManifest(log, m), nil
 }
 
-// hasDerivedManifest reports whether batch.json begins and ends as folder.save writes it, which means that it adds
-// nothing to the ledger. This check is much faster than parsing the file.
+// hasDerivedManifest reports whether batch.json was generated from the ledger, and so contains nothing to import. It
+// looks only at the first and last bytes, which is much faster than parsing the file.
 func (s *Store) hasDerivedManifest() bool {
-	b, _ := os.ReadFile(filepath.Join(s.dir, "batch.json")) // Manifest reports errors
+	b, _ := os.ReadFile(filepath.Join(s.dir, "batch.json")) // Store.Manifest reports the error
 	return bytes.HasPrefix(b, fmt.Appendf(nil, "{\n  \"format\": %d,", RecordFormat)) &&
 		bytes.HasSuffix(b, []byte("\"derived\": true\n}\n"))
 }
@@ -157,8 +158,8 @@ func (c *Course) buildRoster(log ledger.Log) *roster.Roster {
 	}})
 }
 
-// setLog replaces the ledger and updates f.recordKeys and f.spec. It does not rebuild the roster, so log must yield
-// the same students and attempts.
+// setLog replaces the ledger and updates f.recordKeys and f.spec. It does not rebuild the roster, so the new ledger
+// must yield the same students and attempts as the old one.
 func (f *folder) setLog(log ledger.Log) error {
 	spec, keys := log.Results()
 	f.log = log
@@ -175,8 +176,8 @@ func enrolledStudents(r *roster.Roster) []*roster.Student {
 	return slices.DeleteFunc(slices.Clone(r.Students), func(s *roster.Student) bool { return s.Removed })
 }
 
-// finalRecord returns the record that counts for a submission. It skips Ungraded records, and returns nil if there is
-// no other.
+// finalRecord returns the record that counts for a submission, or nil. Records of failed gradings (verdict Ungraded)
+// never count.
 func (f *folder) finalRecord(submission string) *Record {
 	for _, key := range f.recordKeys[submission] {
 		if r := f.store.Record(key); r != nil && r.Verdict.Final() {
@@ -186,8 +187,8 @@ func (f *folder) finalRecord(submission string) *Record {
 	return nil
 }
 
-// entry returns the manifest entry for a student's attempt, and its record, which is nil if the attempt is not graded
-// yet. a is nil for a student who submitted nothing.
+// entry returns the entry of batch.json and the record for a student's attempt. The record is nil if the attempt is
+// not graded yet. Pass a nil attempt for a student who submitted nothing.
 func (f *folder) entry(s *roster.Student, a *roster.Attempt) (Entry, *Record) {
 	e := Entry{Student: studentOf(s, a), Submission: rejectionHash(s.ID, Nothing)}
 	if a != nil {
@@ -199,7 +200,7 @@ func (f *folder) entry(s *roster.Student, a *roster.Attempt) (Entry, *Record) {
 	if r == nil && a == nil {
 		r = newRecord(f.spec, e.Submission).reject(nothingSubmitted())
 	}
-	// Without a final record, fall back to any stored record, such as that of a failed grading.
+	// If no grading was completed, fall back to the record of a failed grading.
 	for _, key := range append([]string{e.Key}, f.recordKeys[e.Submission]...) {
 		if r == nil {
 			r = f.store.Record(key)
@@ -226,8 +227,8 @@ func (f *folder) candidates(s *roster.Student) []*roster.Attempt {
 	return all[len(all)-1:]
 }
 
-// attemptsWithCode returns a student's attempts, without uploads that contain no Go code, such as a write-up. It keeps
-// such an upload if the instructor chose it for a part, or if no other attempt would remain.
+// attemptsWithCode returns a student's attempts that contain Go code. An upload without code, such as a write-up, is
+// included only if the instructor chose it for a part, or if no other attempt would remain.
 func (f *folder) attemptsWithCode(s *roster.Student) []*roster.Attempt {
 	if len(s.Attempts) < 2 {
 		return s.Attempts

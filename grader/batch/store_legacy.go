@@ -42,7 +42,8 @@ func releasedLab(hash string) *grader.Lab {
 			panic(err) // a test opens them all
 		}
 
-		// In this release, a lab did not name the lab that it extends. Today's lab serves as the base instead.
+		// The labs of release 2a099c0 don't name the lab that they extend. Hide the archive's other labs, so that the
+		// current built-in lab serves as the base.
 		alone := path.Base(name) == "2a099c0.zip"
 		for _, name := range labs.Names {
 			lab, err := grader.ReadLab(releasedFiles{all, name, alone})
@@ -54,11 +55,12 @@ func releasedLab(hash string) *grader.Lab {
 	return nil
 }
 
-// releasedFiles presents one lab of a release archive as a file system, in the layout of Lab.KeepFiles.
+// releasedFiles presents one lab of a release archive as a file system, in the layout of Lab.KeepFiles. The lab's own
+// files are at the root, and the labs that it may extend are under "extends/".
 type releasedFiles struct {
 	all       fs.FS  // the archive, with a folder for each lab
 	name      string // the lab's folder in the archive
-	noExtends bool   // hides "extends/", under which the archive's other labs appear
+	noExtends bool   // whether to hide the folder "extends/"
 }
 
 func (r releasedFiles) Open(name string) (fs.File, error) {
@@ -71,8 +73,8 @@ func (r releasedFiles) Open(name string) (fs.File, error) {
 	return r.all.Open(path.Join(r.name, name))
 }
 
-// labOfResults reconstructs the list of tests of a lab that the folder did not store. It uses the result with the most
-// tests among the records with that lab hash, and returns given if there is none.
+// labOfResults reconstructs the list of tests of a lab that the folder did not store. Among the results for that lab's
+// hash, it uses the one with the most tests. If there are no results, it returns the given lab.
 func (s *Store) labOfResults(m *Manifest, hash string, given *grader.Lab) *grader.Lab {
 	lab := given
 	most := -1
@@ -93,15 +95,16 @@ func (s *Store) labOfResults(m *Manifest, hash string, given *grader.Lab) *grade
 	return lab
 }
 
-// importManifest returns log with an entry for a batch.json that an earlier release wrote, unless the file was already
-// imported.
+// importManifest adds an entry to the ledger for a batch.json that an earlier release wrote, and returns the new
+// ledger. It adds nothing if the file was already imported.
 func (s *Store) importManifest(log ledger.Log, m *Manifest) ledger.Log {
 	f := m.ledgerEntry()
 	if slices.ContainsFunc(log, func(x *ledger.Entry) bool { return x.Imported == f.Imported }) {
 		return log
 	}
 
-	// If a ledger exists, the earlier release overwrote batch.json afterwards, so its results take precedence.
+	// If a ledger already exists, someone ran the earlier release on the folder afterwards. The results in batch.json
+	// are then the newest, and take precedence as in a regrade.
 	f.Results.Regrade = len(log) > 0
 	f.LostCourse = m.Spec.Seed > 1 || s.hadDeadlineOrException()
 	return log.Add(f, time.Time{})
@@ -130,8 +133,8 @@ func (s *Store) hadDeadlineOrException() bool {
 // hasReceivedTime reports whether the ledger knows when an input file was passed. An imported batch.json has no time.
 func hasReceivedTime(g *ledger.Given) bool { return g.Received.Year() > 1 }
 
-// wasNotRead reports whether the code at an entry's path couldn't be read, through no fault of the student. Earlier
-// releases recorded a wrong path as an empty submission.
+// wasNotRead reports whether the code at an entry's path couldn't be read, through no fault of the student. That
+// includes the verdict Nothing, which earlier releases recorded for a wrong path.
 func (e *Entry) wasNotRead() bool {
 	return e.Submission == rejectionHash(e.ID, Ungraded) || e.Submission == rejectionHash(e.ID, Nothing)
 }
@@ -141,7 +144,7 @@ func (e *Entry) wasNotRead() bool {
 func replacesOtherTables(e roster.Extension) bool { return e.Legacy }
 
 // upgrade converts a record of format 1 to the current format. It leaves the Spec unchanged, because the record's key
-// is a hash of it.
+// depends on the Spec.
 func (r *Record) upgrade() {
 	if r.Format != 1 {
 		return
@@ -160,12 +163,13 @@ func currentRaft(r grader.Raft) grader.Raft {
 	return r
 }
 
-// keepCanvasAuthors assigns each file of in to the student that an earlier release assigned it to.
+// keepCanvasAuthors makes sure that a file that is passed again stays with the student that an earlier release
+// assigned it to. It modifies the attempts of the new input.
 //
-// Releases up to d35a2f3d mistook more file names for Canvas's: they read ben_2026_10_01.zip as student "ben" with
-// user ID 2026. Passing that file again must not create a second student "ben_2026_10_01". However, if files with
-// different names share the supposed user ID, the old release may have merged several students, so its assignment is
-// dropped.
+// Releases up to d35a2f3d mistook some ordinary file names for names from Canvas. They read ben_2026_10_01.zip as
+// student "ben" with user ID 2026. Passing that file again must not create a second student "ben_2026_10_01". However,
+// cyd_2026_10_01.zip got the same user ID, which may have merged two students. If different names share a user ID, the
+// old assignment is therefore dropped.
 func keepCanvasAuthors(log ledger.Log, in *ledger.Input) {
 	authors := make(map[string]*ledger.Attempt) // by file name
 	firstName := make(map[string]string)
@@ -200,8 +204,9 @@ func keepCanvasAuthors(log ledger.Log, in *ledger.Input) {
 	}
 }
 
-// importUploads adds the uploads in a past grade book, which may be nil, to the students' upload histories. Releases
-// up to d35a2f3d kept no histories, so their last two grade books are the only evidence of the grades that they wrote.
+// importUploads adds the grades from the uploads of a past grade book to the students' upload histories. The grade
+// book may be nil. Releases up to d35a2f3d kept no histories, so the last two grade books are the only evidence of the
+// grades that were written for upload.
 func importUploads(histories map[string]uploadHistory, past *pastBook) {
 	if past == nil {
 		return
@@ -223,9 +228,9 @@ func importUploads(histories map[string]uploadHistory, past *pastBook) {
 	}
 }
 
-// releasedNoteNames maps note IDs to the names from which their keys in highest.json are computed. Earlier releases
-// had no note IDs and hashed the English text instead. The names are never shown, and must not change when a note is
-// reworded. A new note needs no entry.
+// releasedNoteNames keeps the confirmations of earlier releases valid. Those releases had no note IDs, and stored a
+// confirmation under a hash of the note's English text. The map gives that text for each note ID. The texts are never
+// shown, and must not change when a note is reworded. A new note needs no entry.
 var releasedNoteNames = map[string]string{
 	"stranger":                "A row fits nobody in the grade book or the downloads, so it counts as another student",
 	"dropout":                 "Not in the newest grade book, so the upload has their rows from an older one",

@@ -7,6 +7,9 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/lms"
 )
 
+// An earlier release mistook these file names for names from Canvas, and read a student (oldID) and a user number from
+// each. When the files are passed again, they would get the student newID. Ana's file keeps its old student. Eve's
+// does not, because a roster assigns it. Neither do Ben's and Cyd's, because they share the supposed user number.
 func TestFileOfAnEarlierReleaseStaysWithItsStudent(t *testing.T) {
 	files := []struct{ name, oldID, number, newID, want string }{
 		{"Ana_801_9001_lab.zip", "Ana", "801", "Ana_801_9001_lab", "Ana"},

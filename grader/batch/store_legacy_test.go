@@ -21,8 +21,8 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// releasedFolders lists results folders that earlier releases wrote, with their course files. Release 2a099c0 wrote
-// format 1, and b13967f and b0086f2 wrote format 2.
+// releasedFolders lists results folders that earlier releases wrote, with their course files. Releases are named by
+// their commit hashes. Release 2a099c0 wrote format 1, and b13967f and b0086f2 wrote format 2.
 var releasedFolders = []struct{ release, results, course string }{
 	{"2a099c0", "results", "small.toml"},
 	{"b13967f", "results-builtin", "builtin.toml"},
@@ -115,7 +115,8 @@ func classOf(t *testing.T, s *Store) *Class {
 	return c
 }
 
-// Results of former releases can be merged and continued, and no grade changes.
+// A results folder of an earlier release can be merged into a new folder, and can be used for another batch. Neither
+// changes a grade.
 func TestReleasedResults(t *testing.T) {
 	for _, r := range releasedFolders {
 		t.Run(r.release+"/"+r.results, func(t *testing.T) {
@@ -163,6 +164,7 @@ func TestReleasedResults(t *testing.T) {
 				t.Fatal(err)
 			}
 			equalGrades(t, "run again", book.CSV(), want)
+
 			if s := strings.Join(told, "\n"); !strings.Contains(s, fmt.Sprint("keep their results: ", students)) || !strings.Contains(s, "--regrade") {
 				t.Errorf("told %q", s)
 			}
@@ -175,13 +177,14 @@ func TestReleasedResults(t *testing.T) {
 	}
 }
 
-// Folders of former releases accept a late student, and keep the course file from then on.
+// A student can be added to a results folder of an earlier release. The folder stores the course file from then on.
 func TestReleasedResultsAcceptALateStudent(t *testing.T) {
 	for _, r := range releasedFolders {
 		store, course, tests := openRelease(t, r.release, r.results, r.course)
 		if _, err := store.Course(); err == nil && (course.hasDeadline() || course.Seeds.First > 1) {
 			t.Errorf("%v: the folder opens without its rules", r)
 		}
+
 		m, err := store.Manifest()
 		if err != nil {
 			t.Fatal(err)
@@ -193,6 +196,7 @@ func TestReleasedResultsAcceptALateStudent(t *testing.T) {
 		if _, err := Run(t.Context(), o); err != nil {
 			t.Fatal(err)
 		}
+
 		course, err = store.Course()
 		if err != nil {
 			t.Fatal(err)
@@ -225,12 +229,13 @@ func TestReleasedTests(t *testing.T) {
 			t.Errorf("%s: %s, expected %s", r.release, lab.Hash, m.LabHash)
 		}
 	}
+
 	if _, err := ReadStore(t.TempDir()).Lab(strings.Repeat("0", 64)); !errors.Is(err, fs.ErrNotExist) {
 		t.Error(err)
 	}
 }
 
-// A folder of a later format is refused, and stays as it is.
+// A results folder in a format that is newer than this release is rejected and left unchanged.
 func TestNewerResults(t *testing.T) {
 	dir := t.TempDir()
 	s, err := OpenStore(dir)
@@ -245,6 +250,7 @@ func TestNewerResults(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	_, ran := Run(t.Context(), Options{Class: &Class{Students: []Student{{ID: "ann"}}}, Lab: lab, Store: s, Executor: nothingToGrade{t}})
 	_, merged := Merge(s, []string{dir})
 	for _, err := range []error{ran, merged} {
@@ -257,8 +263,8 @@ func TestNewerResults(t *testing.T) {
 	}
 }
 
-// The ledger of release 47a1d1d5 has format 1. It yields the same grades as then, and supports erasing and
-// withdrawing.
+// The ledger (the log of inputs in facts/) of release 47a1d1d5 has format 1. It still yields its original grades, and
+// supports erasing a student and withdrawing a file.
 func TestFactsOfFormat1(t *testing.T) {
 	store, course, lab := openRelease(t, "47a1d1d5", "semester/results", "semester/grade.toml")
 	want := store.readPastBook("grades.json").gradesByID()
@@ -302,7 +308,7 @@ func TestFactsOfFormat1(t *testing.T) {
 		}
 	}
 
-	// Without his worksheet, Gil's second attempt has no time.
+	// Withdraw the worksheet that gives the time of Gil's second attempt. A note must then name Gil.
 	if b := run("w2.csv"); !strings.Contains(fmt.Sprint(b.Unresolved), "Gil") {
 		t.Error(b.Unresolved)
 	}

@@ -47,7 +47,8 @@ type Spec struct {
 	Lab    string   `json:"lab"`             // the lab's name
 	Hash   string   `json:"labHash"`         // the SHA-256 of the lab's tests
 	Parts  []string `json:"parts,omitempty"` // the parts to grade; empty means all
-	// Profile is the course year. If it is "", it is detected.
+	// Profile is the year of MIT's course, such as "6.5840-2024". If it is "", the year is detected from the
+	// submission.
 	Profile string `json:"profile,omitempty"`
 	// Raft is grader.ReferenceRaft if services run on the reference Raft, or "" if they run on the student's.
 	Raft grader.Raft `json:"raft,omitempty"`
@@ -90,8 +91,9 @@ func newRecord(spec *Spec, submission string) *Record {
 	return &Record{Format: RecordFormat, Key: spec.Key(submission), Submission: submission, Spec: *spec}
 }
 
-// rejectionHash returns a substitute for the hash of a submission that is missing or can't be read. It does not cover
-// the reason for the rejection, because a batch that sees the submission again overwrites its record.
+// rejectionHash returns a substitute for the hash of a submission that is missing or can't be read. The reason for the
+// rejection is not part of the hash. The stored reason stays current anyway, because each batch that sees the
+// submission overwrites the record.
 func rejectionHash(student string, v Verdict) string {
 	sum := sha256.Sum256(fmt.Appendf(nil, "raftlab unfit 1\n%s\n%s", v, student))
 	return hex.EncodeToString(sum[:])
@@ -169,8 +171,8 @@ func (r *Record) compact() {
 // maxRecord limits the size of a record, in bytes.
 const maxRecord = 64 << 20
 
-// ParseRecord parses a record and checks that its key matches its submission and Spec. It
-// converts a record of format 1.
+// ParseRecord parses a record and checks that its key matches its submission and Spec. It converts a record of format
+// 1 to the current format.
 func ParseRecord(b []byte) (*Record, error) {
 	if len(b) > maxRecord {
 		return nil, fmt.Errorf("expected a record of at most %d bytes, found %d", maxRecord, len(b))

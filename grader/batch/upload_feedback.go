@@ -40,8 +40,8 @@ func (g *Grade) feedbackAddress(system lms.System) (to feedbackAddress, ok bool)
 	s := g.student
 	if system == lms.Moodle {
 		for _, a := range slices.Backward(s.Attempts) {
-			// An attempt without an author belongs to a group. Moodle's default group has no number and can't be
-			// reached.
+			// An attempt without an author belongs to a group. Students without a group are in Moodle's default group,
+			// which has no number and so can't receive feedback.
 			if a.System == system && a.Author() == nil {
 				return feedbackAddress{name: a.ID, number: a.Number, team: a.ID}, a.Number != "" && s.StillIn(a)
 			}
@@ -81,8 +81,8 @@ func (s *Store) writeFeedbackArchive(b *GradeBook, v view, system lms.System) er
 	readers := make(map[feedbackAddress][]*Grade)
 	used := false // whether anyone submitted through this LMS
 	for _, g := range b.Students {
-		// Ungraded students get no feedback yet, unless the grader could not tell which of their code to grade. The
-		// student can fix that problem.
+		// Ungraded students get no feedback yet. The exception is a submission in which the grader could not tell
+		// which code to grade, because the student can fix that problem.
 		pending := g.Verdict == Ungraded && !g.record.Unrecognized
 		submitted := slices.ContainsFunc(g.student.Attempts, func(a *roster.Attempt) bool { return a.System == system })
 		elsewhere := !submitted && g.student.Numbers[system] == ""

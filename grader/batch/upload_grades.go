@@ -62,7 +62,7 @@ func (c *Class) CheckUpload(course *Course, lab *grader.Lab) (warning i18n.Text,
 	return checkUpload(course.buildRoster(ledger.Log{c.trialEntry()}), c.Books, course, lab)
 }
 
-// checkUpload implements CheckUpload. books are the grade books that this command adds.
+// checkUpload implements CheckUpload. The slice `books` contains only the grade books that this command adds.
 func checkUpload(r *roster.Roster, books []*lms.GradeBook, course *Course, lab *grader.Lab) (warning i18n.Text, err error) {
 	for _, book := range books {
 		if !slices.Contains(uploadSystems, book.System) {
@@ -88,8 +88,8 @@ func checkUpload(r *roster.Roster, books []*lms.GradeBook, course *Course, lab *
 // assignmentNames returns the names to look for in a grade book if the course file doesn't set "assignment".
 func (c *Course) assignmentNames(lab string) []string { return []string{c.Title, lab} }
 
-// namesColumn reports whether a column of Canvas, such as "Raft lab (77)", is certainly the course's assignment.
-// A name that only contains the lab's, such as "Raft paper questions (70)", is not enough.
+// namesColumn reports whether a column in Canvas's grade book, such as "Raft lab (77)", is certainly the assignment
+// that is being graded. It is not enough that the column mentions the lab's name, as "Raft paper questions (70)" does.
 func (c *Course) namesColumn(column, lab string) bool {
 	i := strings.LastIndexAny(column, "(（")
 	if i < 0 {
@@ -108,12 +108,12 @@ func (c *Course) namesColumn(column, lab string) bool {
 // An lmsBook is a grade book of an LMS whose rows are matched to students.
 type lmsBook struct {
 	*lms.GradeBook
-	students    []*roster.Student // parallel to People(); nil for a row that matches no student
+	students    []*roster.Student // the student for each element of People(); nil if the row matches nobody
 	inLastInput bool              // whether the most recent input contained this export
 	exportID    string            // a hash of the export; "" for a newly created grade book
 }
 
-// filter returns a copy of b with only the students for whom keep is true.
+// filter returns a copy of b with only the students who satisfy a predicate.
 func (b lmsBook) filter(keep func(*roster.Student) bool) lmsBook {
 	students := slices.DeleteFunc(slices.Clone(b.students), func(s *roster.Student) bool { return !keep(s) })
 	if len(students) > 0 && len(students) < len(b.students) {
@@ -147,12 +147,12 @@ func booksOf(r *roster.Roster, system lms.System) (all []lmsBook) {
 	return all
 }
 
-// findDropouts returns the students who are in an older export of the grade book but not in a newer one, with the LMS
-// of that export.
+// findDropouts returns the students who seem to have left the course, because they are in an older export of the grade
+// book but not in a newer one. It maps each student to the LMS of the older export.
 //
-// An export may cover only some sections of the class. A student therefore counts only if newer exports contain at
-// least half of the student's section. If the grade book has no sections, newer exports from merged folders are
-// ignored, because they may cover only one assistant's students.
+// An export may cover only some sections of the class. A missing student is therefore listed only if newer exports
+// contain at least half of the student's section. If the grade book has no sections, newer exports from merged folders
+// are ignored, because they may cover only one teaching assistant's students.
 func findDropouts(r *roster.Roster) map[*roster.Student]lms.System {
 	gone := make(map[*roster.Student]lms.System)
 	seen := make(map[*roster.Student]*roster.Book) // the newest export that contains each student
@@ -184,7 +184,8 @@ func findDropouts(r *roster.Roster) map[*roster.Student]lms.System {
 	return gone
 }
 
-// sectionsOf maps the LMS IDs in a grade book to the students' sections. It returns nil if there is no such column.
+// sectionsOf maps the user IDs in a grade book to the students' sections. It returns nil if the column "ID" or
+// "Section" is missing.
 func sectionsOf(b *lms.GradeBook) map[string]string {
 	id := slices.Index(b.Rows[0], "ID")
 	section := slices.Index(b.Rows[0], "Section")
@@ -202,7 +203,8 @@ func sectionsOf(b *lms.GradeBook) map[string]string {
 }
 
 // findUnmatched returns the IDs of the students who submitted but are in no exported grade book. It also returns an
-// error if such a student may be in a grade book under another name, because that row would get 0 points.
+// error if one of them may be listed in a grade book under another name. The row with that name has no submission, so
+// the student would wrongly get 0 points.
 func findUnmatched(r *roster.Roster) (names []string, err error) {
 	found := make(map[*roster.Student]bool)
 	exported := make(map[lms.System]bool)
@@ -236,8 +238,8 @@ func findUnmatched(r *roster.Roster) (names []string, err error) {
 		i := slices.IndexFunc(withoutSubmission, func(p person) bool {
 			numbered := s.Numbers[p.system] != "" && p.Numbers[p.system] != ""
 			sameName := func(name string) bool { return roster.SameName(name, p.Name) }
-			// Different LMS IDs prove that these are two people only if the grade book matches at least one
-			// submission.
+			// Different user IDs normally mean different people. But if no submission matches the grade book at all,
+			// the IDs may not be comparable.
 			toldApart := numbered && len(found) > 0
 			return !toldApart || sameName(s.Name) || sameName(s.ID)
 		})
@@ -262,15 +264,16 @@ type uploader struct {
 	replaceAll bool                     // whether Course.ReplaceOnly contains "all"
 
 	histories map[string]uploadHistory // by student ID
-	// edited and overwritten describe the grades that someone may have entered in the LMS by hand. The upload keeps
-	// the grades in edited ("85 ≠ 80"), and replaces the grades in overwritten ("85 → 80").
+	// These two maps describe the grades that someone may have entered in the LMS by hand. The upload keeps the grades
+	// in `edited` ("85 ≠ 80"), and replaces the grades in `overwritten` ("85 → 80").
 	edited, overwritten map[*roster.Student]string
-	// assumedColumns lists the Canvas assignments that receive grades although their names are no exact match.
+	// assumedColumns lists the Canvas assignments that receive the grades, although their names only partly match the
+	// expected name.
 	assumedColumns []string
 }
 
 // writeUploads writes the upload files for Canvas and Moodle, sets b.Uploads, and deletes outdated upload files. It
-// returns the uploader, whose findings review.checkUploads reports.
+// returns the uploader, so that review.checkUploads can report the problems that were found.
 func (s *Store) writeUploads(b *GradeBook, past *pastBook, v view, now time.Time) (*uploader, error) {
 	histories, err := s.uploadHistories(b.folder, past)
 	if err != nil {
@@ -286,7 +289,7 @@ func (s *Store) writeUploads(b *GradeBook, past *pastBook, v view, now time.Time
 		u.grades[g.student] = g
 	}
 	for _, name := range b.folder.course.ReplaceOnly {
-		student, _ := b.folder.Find(name) // ambiguityError allowed only students and "all"
+		student, _ := b.folder.Find(name) // unknown names were already rejected, so nil means "all"
 		if student == nil {
 			u.replaceAll = true
 		} else {
@@ -322,8 +325,8 @@ func (s *Store) writeUploads(b *GradeBook, past *pastBook, v view, now time.Time
 
 var isUpload = regexp.MustCompile(`^grades-(canvas|moodle)(-selected)?(-book\d+)?\.csv$`).MatchString
 
-// addUploads adds the files for one LMS to u.Uploads. If matchErr, the error of findUnmatched, is not nil, it adds a
-// note instead.
+// addUploads adds the files for one LMS to u.Uploads. matchErr is the error of findUnmatched. If it is not nil, the
+// instructor gets a note instead of the files.
 func (u *uploader) addUploads(system lms.System, matchErr error) {
 	c := u.folder.course
 	stem := "grades-" + strings.ToLower(string(system))
@@ -375,8 +378,8 @@ func (u *uploader) addUploads(system lms.System, matchErr error) {
 		}
 		all = addUpload(all, file, stem)
 
-		// The students in Course.ReplaceOnly also get a separate file. fill is not expected to fail for them, because
-		// it just succeeded for all rows.
+		// The students in Course.ReplaceOnly also get a separate file. u.fill is not expected to fail for their rows,
+		// because it just succeeded for all rows.
 		b = b.filter(func(s *roster.Student) bool { return u.selected[s] })
 		if len(b.students) > 0 {
 			if file, err := u.fill(b, unknownGroups); err == nil {
@@ -394,8 +397,8 @@ func (u *uploader) addUploads(system lms.System, matchErr error) {
 	u.Uploads = slices.Concat(u.Uploads, all, selected)
 }
 
-// addUpload merges the rows of u into a file in all that has the same header, or else appends u as a new file. stem is
-// the file's name without the extension.
+// addUpload adds u to a list of upload files. If a file in the list has the same header, the rows of u are merged into
+// that file. Otherwise u becomes a new file, with a name that starts with the given stem.
 func addUpload(all []*Upload, u *Upload, stem string) []*Upload {
 	for _, x := range all {
 		head := uploadHead.Find(x.CSV)
@@ -416,8 +419,8 @@ func addUpload(all []*Upload, u *Upload, stem string) []*Upload {
 // uploadHead matches the header rows of an upload file.
 var uploadHead = regexp.MustCompile(`^.*\n(Points Possible,.*\n)?`)
 
-// fill returns the grade book b with the new grades. If unknownGroups is set, students without a file get no grade,
-// because they may have submitted with a group.
+// fill enters the new grades into the grade book b, and returns the resulting upload file. If unknownGroups is set,
+// students without a submission get no grade, because they may have submitted with a group.
 func (u *uploader) fill(b lmsBook, unknownGroups bool) (*Upload, error) {
 	c := u.folder.course
 	grades := make([]*lms.Grade, len(b.students))
@@ -439,7 +442,8 @@ func (u *uploader) fill(b lmsBook, unknownGroups bool) (*Upload, error) {
 		}
 	}
 
-	// The first pass finds the grades that differ from those in the grade book.
+	// Build the upload twice. The first pass finds the existing grades that differ from the new ones, so that the loop
+	// can decide which of them to replace.
 	out, err := b.Upload(c.Assignment, c.assignmentNames(u.Lab), grades, false)
 	if err != nil {
 		return nil, err
@@ -467,8 +471,9 @@ func (u *uploader) fill(b lmsBook, unknownGroups bool) (*Upload, error) {
 	return file, nil
 }
 
-// decideReplacement reports whether the upload replaces the existing grade of a student whom Course.ReplaceOnly
-// doesn't name. If the grade may have been entered by hand, it adds the student to u.edited or u.overwritten.
+// decideReplacement reports whether the upload replaces a student's existing grade in the LMS. It is called only for
+// students who are not in Course.ReplaceOnly. If the grade may have been entered by hand, it adds the student to
+// u.edited or u.overwritten.
 func (u *uploader) decideReplacement(b lmsBook, s *roster.Student, change lms.Change) bool {
 	replace := u.folder.course.ReplaceGrades
 	switch from := u.histories[s.ID].provenance(b, change.Old); {
@@ -481,8 +486,9 @@ func (u *uploader) decideReplacement(b lmsBook, s *roster.Student, change lms.Ch
 	return replace
 }
 
-// addToHistories records the grades in file in the students' upload histories. It reports whether an earlier command
-// filled the same export with different grades. The instructor probably uploaded them, so the export is out of date.
+// addToHistories adds the grades of an upload file to the students' upload histories. It reports whether an earlier
+// command filled the same exported grade book with different grades. The instructor probably uploaded those grades, so
+// the export is out of date.
 func (u *uploader) addToHistories(b lmsBook, file *Upload) (refilled bool) {
 	filled := slices.ContainsFunc(file.Students, func(s StudentChange) bool {
 		return slices.ContainsFunc(u.histories[s.ID][b.System], func(w writtenGrade) bool { return w.Export == b.exportID })
@@ -494,8 +500,9 @@ func (u *uploader) addToHistories(b lmsBook, file *Upload) (refilled bool) {
 	return refilled
 }
 
-// noteGroups adds a note and returns true if files from Canvas seem to be named after groups whose members no roster
-// lists, and some students have no file. These students may have submitted with a group.
+// noteGroups detects groups in Canvas whose members are unknown. It looks for two signs together: a file is named
+// differently from its student, who is in no known team, and some students have no file. Those students may have
+// submitted with a group. If both signs are present, noteGroups adds a note and returns true.
 func (u *uploader) noteGroups(books []lmsBook) bool {
 	example := ""
 	var without []string
@@ -530,8 +537,8 @@ func (g *Grade) hasOtherFileName() bool {
 	return identified && !roster.Resembles(g.attempt.ID, g.Name)
 }
 
-// notePoints adds a note if the assignment's maximum in the LMS is unknown or differs from the lab's, and another if
-// the upload will create a new assignment.
+// notePoints adds a note if the assignment's maximum points in the LMS are unknown, or differ from the lab's maximum.
+// It also adds a note if the upload will create a new assignment.
 func (b *GradeBook) notePoints(u *Upload, exported bool) {
 	switch {
 	case len(b.Students) == 0:

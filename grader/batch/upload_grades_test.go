@@ -64,7 +64,8 @@ func (p passingExecutor) Grade(_ context.Context, keys []string, job func(string
 	return nil
 }
 
-// feedbackComment matches a comment in a worksheet. Only the first line, the student's name, is checked.
+// feedbackComment matches the feedback in a cell of Moodle's grading worksheet. Group 1 is the first line, with the
+// student's name. The tests compare only that line.
 var feedbackComment = regexp.MustCompile(`(<pre.*?<br>).*?</pre>`)
 
 // gradeClass runs a batch with passingExecutor. It returns a text with the grades, the notes, and each upload file
@@ -129,6 +130,7 @@ func TestUploadCases(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			dir, want := t.TempDir(), ""
 			course := &Course{ReplaceGrades: strings.Contains(string(a.Comment), "--replace-grades")}
 			args := []string{filepath.Join(dir, "submissions")}

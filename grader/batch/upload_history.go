@@ -12,13 +12,14 @@ import (
 )
 
 // This file protects grades that the instructor entered by hand in the learning management system (LMS). The results
-// folder remembers the grades that it wrote into upload files. If a later export of the LMS's grade book shows another
-// value, someone probably edited it. The folder can't know which of its files were really uploaded.
+// folder remembers the grades that were written into upload files. If a later export of the LMS's grade book shows
+// another value, someone probably edited the grade. This is not certain, because the instructor may not have uploaded
+// every file.
 
 // A writtenGrade is a grade in a file for upload.
 type writtenGrade struct {
 	Points float64 `json:"points"` // scaled to the assignment's maximum in the LMS
-	// Export identifies the exported grade book that was filled in. It is "" if there was none.
+	// Export is a hash of the exported grade book that the upload file was based on, or "" if there was no export.
 	Export string `json:"export,omitempty"`
 }
 
@@ -29,12 +30,17 @@ type uploadHistory map[lms.System][]writtenGrade
 type provenance int
 
 const (
-	fromUpload  provenance = iota // it equals the last grade written before the export, or a later one
-	editedInLMS                   // an earlier export was filled in, but this grade was never written
-	uncertain                     // it may predate all uploads, or it equals an outdated upload
+	// fromUpload means that the grade equals the last one that was written for upload before the export, or a later
+	// one.
+	fromUpload provenance = iota
+	// editedInLMS means that an upload was written for an earlier export, but no upload contained this grade.
+	editedInLMS
+	// uncertain means that the grade may be older than all uploads, or that it equals an outdated upload.
+	uncertain
 )
 
-// provenance determines the origin of cell, which is the student's grade in the export b.
+// provenance determines the likely origin of the student's grade in the exported grade book b. The parameter `cell` is
+// the text of that grade.
 func (h uploadHistory) provenance(b lmsBook, cell string) provenance {
 	all := h[b.System]
 	matches := func(w writtenGrade) bool { return cellEquals(b.System, cell, w.Points) }
@@ -49,7 +55,8 @@ func (h uploadHistory) provenance(b lmsBook, cell string) provenance {
 	return uncertain
 }
 
-// lastBefore returns the index of the last grade that was written into an export other than b, or 0 if there is none.
+// lastBefore returns the index in h[b.System] of the last grade that was written for an export other than b. It
+// returns 0 if there is none.
 func (h uploadHistory) lastBefore(b lmsBook) int {
 	for i, w := range slices.Backward(h[b.System]) {
 		if w.Export != b.exportID {
@@ -63,8 +70,8 @@ func (h uploadHistory) lastBefore(b lmsBook) int {
 func (h uploadHistory) add(b lmsBook, change lms.Change) (differs bool) {
 	all := h[b.System]
 	if i := h.lastBefore(b); i > 0 && cellEquals(b.System, change.Old, all[i].Points) {
-		// The export shows that this grade was uploaded, so forget the older grades. If one of them reappears later,
-		// such as a 0, someone entered it by hand.
+		// The export contains the grade all[i], so that grade was uploaded. Forget the older grades. If an older value
+		// such as 0 reappears later, someone entered it by hand.
 		all = all[i:]
 	}
 
@@ -83,7 +90,8 @@ func (h uploadHistory) add(b lmsBook, change lms.Change) (differs bool) {
 func cellEquals(system lms.System, cell string, points float64) bool {
 	value, ok := table.Number(cell)
 	decimals := 2
-	// In Moodle, each course chooses the number of decimals. Digits are never grouped, so a comma is a decimal point.
+	// In Moodle, each course chooses the number of decimals. Moodle writes no thousands separators, so a comma is a
+	// decimal point.
 	if system == lms.Moodle {
 		cell = strings.Replace(cell, ",", ".", 1)
 		_, fraction, _ := strings.Cut(cell, ".")
@@ -97,8 +105,8 @@ func cellEquals(system lms.System, cell string, points float64) bool {
 	return ok && math.Round(value*scale) == math.Round(points*scale)
 }
 
-// uploadHistories returns a non-nil history for each student of the folder, by ID. past is the previous grade book, or
-// nil.
+// uploadHistories returns a non-nil history for each student of the folder, by ID. The parameter `past` is the
+// previous grade book, or nil.
 func (s *Store) uploadHistories(f *folder, past *pastBook) (map[string]uploadHistory, error) {
 	states, err := s.readReviewStates()
 	if err != nil {

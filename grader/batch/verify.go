@@ -21,18 +21,19 @@ import (
 type Verification struct {
 	Same        bool     `json:"same"`
 	Differences []string `json:"differences,omitempty"`
-	// Was and Is are the combined hashes of all traces in the stored result and in the new result.
+	// These are the combined hashes of all traces: Was for the stored result, and Is for the new result.
 	Was string `json:"was,omitempty"`
 	Is  string `json:"is,omitempty"`
-	// Other lists changes of the grader, the Go release or the lab. If there are any, a
-	// difference may be harmless.
+	// Other lists the changes of the grader, the Go release or the lab since the stored result. These changes can
+	// cause harmless entries in Differences.
 	Other []string `json:"other,omitempty"`
 	// Left is the number of tests that ran now but are missing from the stored result.
 	Left int `json:"left,omitempty"`
-	// Interpreted contains the outcome of each failing run after a call of Interpret. It does not affect Same.
+	// Interpreted contains the outcome of each failing run in the WebAssembly interpreter. The method Interpret sets
+	// it. It does not affect the field Same.
 	Interpreted []InterpretedRun `json:"interpreted,omitzero"`
 
-	// lab is set when verifying the output of grade --json, to which a course file may have been applied. It is nil
+	// lab is set when verifying the output of "grade --json", to which a course file may have been applied. It is nil
 	// when verifying a Record, which always has the lab's exact points.
 	lab *grader.Lab
 }
@@ -85,7 +86,7 @@ func Verify(ctx context.Context, command []string, r *Record, files *Files, lab 
 	return v, nil
 }
 
-// VerifyResult is like Verify, but checks the output of grade --json.
+// VerifyResult is like Verify, but checks the output of "grade --json".
 func VerifyResult(ctx context.Context, program *grader.Program, was *grader.Result) (*Verification, error) {
 	spec := grader.Spec{Seed: was.Seed, Seeds: was.Seeds}
 	for _, p := range was.Parts {
@@ -163,7 +164,8 @@ func (v *Verification) compareValue(what string, was, is any) {
 	}
 }
 
-// comparePoints is like compareValue, but tolerates the rounding of grade --course. A Record must match exactly.
+// comparePoints is like compareValue, but tolerates the rounding in the output of "grade --course". The points of a
+// Record must match exactly.
 func (v *Verification) comparePoints(what string, was, is float64) {
 	if v.lab == nil || round(was) != round(is) {
 		v.compareValue(what, was, is)
@@ -196,8 +198,8 @@ func decodeJSON(b []byte) (f any) {
 	return f
 }
 
-// compareJSON records a difference for each field in which two decoded JSON values differ. path is the position of the
-// values, such as ".result.parts[0]".
+// compareJSON records a difference for each field in which two decoded JSON values differ. The path locates the values
+// in the whole document, as in ".result.parts[0]".
 func (v *Verification) compareJSON(path string, was, is any) {
 	if a, ok := was.(map[string]any); ok {
 		if b, ok := is.(map[string]any); ok {
@@ -239,8 +241,9 @@ func formatShort(x any) string {
 	return s
 }
 
-// compareResult compares the module, the seeds, each test and the totals of the stored result was with the new result
-// all. Tests that the stored result lacks are only counted in v.Left, because grade --run skips tests.
+// compareResult compares the stored result `was` with the new result `all`: the WebAssembly module, the seeds, each
+// test and the totals. A test that is missing from the stored result is no difference, because "grade --run" skips
+// tests. It is only counted in v.Left.
 func (v *Verification) compareResult(was, all *grader.Result) {
 	v.compareValue("module", was.Module, all.Module)
 	v.compareValue("first seed", was.Seed, all.Seed)
@@ -296,7 +299,7 @@ func (v *Verification) compareResult(was, all *grader.Result) {
 	}
 	v.compareValue("hash of all traces", was.Hash, is.Hash)
 
-	// grade --course rounds each part before adding them up, so accept that total too.
+	// "grade --course" rounds the points of each part before adding them up, so accept that total too.
 	var points, most float64
 	for _, p := range is.Parts {
 		points = round(points + round(p.Points))
@@ -311,8 +314,9 @@ func (v *Verification) compareResult(was, all *grader.Result) {
 	v.compareValue("status", was.Status, is.Status)
 }
 
-// compareExtraTests compares the extra tests of a result that was graded with tests.further = "advice". It returns the
-// new result with that setting applied, so that the remaining points are comparable.
+// compareExtraTests handles a stored result that was graded with tests.further = "advice". That setting lists the
+// tests that MIT's lab lacks separately, without points. The function compares these tests, and returns the new result
+// with the same setting applied, so that the remaining points are comparable.
 func (v *Verification) compareExtraTests(was, is *grader.Result) *grader.Result {
 	course := &Course{Profile: was.Edition, Tests: TestRules{Further: extraAdvice}}
 	is, _ = course.Apply(v.lab, is, time.Time{})

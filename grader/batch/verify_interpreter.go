@@ -112,7 +112,8 @@ func (was failingRun) interpret(ctx context.Context, command []string, j Job) In
 	case is == nil:
 		return undecided(i18n.New("the lab no longer has this test", "实验里已经没有这项测试"))
 	case is.Hash != was.trace && rec.Result.Module != was.module:
-		// A different module can explain the different trace, so it is no evidence of a bug in wazero.
+		// The submission now compiles to a different module, which can explain the different trace. The difference is
+		// therefore no evidence of a bug in wazero.
 		return undecided(i18n.New(
 			"the code now compiles to a different module; grade it again first",
 			"这份代码现在编译出的模块与当时不同；请先重新评分"))
@@ -133,8 +134,8 @@ func findRun(res *grader.Result, r grader.Run) *grader.RunResult {
 // gradeInterpreted runs one test, named as "part/test", in the interpreter. The child process calls it.
 func gradeInterpreted(ctx context.Context, lab *grader.Lab, src submission.Source, o build.Options, spec grader.Spec,
 	test string) (*grader.Result, error) {
-	// Avoid grader.Build here. It would also run its check of the Go release in the interpreter, and that check
-	// recurses too deeply.
+	// Avoid grader.Build here. It would also run its self-test of the Go release in the interpreter, and that test
+	// exceeds the interpreter's limit on nested calls.
 	src.Lab = lab.Submission()
 	module, err := build.Build(ctx, src, o)
 	if err != nil {

@@ -10,14 +10,15 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// An interpreterCase is a record with one run of election/initial, and the other arguments of Interpret.
+// An interpreterCase contains the arguments for Verification.Interpret. The record has a single run, of the test
+// election/initial.
 type interpreterCase struct {
 	record *Record
 	files  *Files
 	lab    *grader.Lab
 }
 
-// newAppeal grades the correct server with an additional file that contains code.
+// newAppeal adds the given code to the correct server, and grades one run. The code should make that run fail.
 func newAppeal(t *testing.T, code string) interpreterCase {
 	t.Helper()
 	dir := filepath.Join(t.TempDir(), "server")
@@ -27,6 +28,7 @@ func newAppeal(t *testing.T, code string) interpreterCase {
 	if err := os.WriteFile(filepath.Join(dir, "raft", "more.go"), []byte("package raft\n"+code), 0o666); err != nil {
 		t.Fatal(err)
 	}
+
 	files, err := ReadSubmission(dir)
 	if err != nil {
 		t.Fatal(err)
@@ -46,6 +48,7 @@ func (a interpreterCase) interpret(t *testing.T) InterpretedRun {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	v := &Verification{}
 	if err := v.Interpret(t.Context(), []string{self, "serve-one-grading"}, a.record, a.files, a.lab, ""); err != nil {
 		t.Fatal(err)
@@ -63,7 +66,8 @@ func (a interpreterCase) wantUndecided(t *testing.T, reason string) {
 	}
 }
 
-// This also shows that the process uses the interpreter: compiled code would fail as in the record.
+// Endless recursion exceeds the interpreter's limit on nested calls, so the run gets no verdict. This also proves that
+// the child process uses the interpreter, because compiled code would just repeat the stored failure.
 func TestInterpreterGivesNoVerdictOnDeepRecursion(t *testing.T) {
 	newAppeal(t, "func deep(n int) int { return deep(n+1) + n }\nvar _ = deep(0)").wantUndecided(t, "only 2,000 nested calls")
 }
@@ -73,16 +77,19 @@ func TestInterpreterComparesTraces(t *testing.T) {
 	if got := a.interpret(t); !got.Agrees || got.Status != grader.Failed {
 		t.Errorf("the same failure: %+v", got)
 	}
+
 	a.record.Result.Parts[0].Tests[0].Runs[0].Hash = "another"
 	if got := a.interpret(t); got.Agrees || got.Status != grader.Failed {
 		t.Errorf("another trace: %+v", got)
 	}
+
 	a.record.Result.Module = "another"
 	a.wantUndecided(t, "a different module")
 }
 
 func TestInterpreterHasTheLimitsOfTheBatch(t *testing.T) {
-	// The servers loop until they reach the run's work limit, which takes the interpreter minutes.
+	// The servers spin until they reach the run's limit on loop iterations. That would take the interpreter minutes,
+	// so the CPU limit must stop it first.
 	a := newAppeal(t, `import "time"
 var sum int
 func init() {

@@ -26,6 +26,7 @@ func gradeExampleBug(t *testing.T) *Record {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	course := shortCourse()
 	course.Parts = []string{"persistence"}
 	spec, err := NewSpec(course, lab, release)
@@ -78,11 +79,13 @@ func TestTamperedResultsAreFound(t *testing.T) {
 		t.Fatal("the planted bug was not found")
 	}
 	bad := func(r *Record) *grader.TestResult { return &r.Result.Parts[0].Tests[failed] }
+
 	v := &Verification{}
 	v.compareRecords(cloneRecord(t, r), cloneRecord(t, r))
 	if len(v.Differences) > 0 {
 		t.Fatalf("untouched: %q", v.Differences)
 	}
+
 	for _, c := range []struct {
 		name  string
 		alter func(r *Record)
@@ -137,6 +140,7 @@ func TestARecordsKeyCoversWhatDecides(t *testing.T) {
 	if _, err := ParseRecord(r.JSON()); err != nil {
 		t.Fatal(err)
 	}
+
 	var paths []string
 	var walk func(path string, x any, set func(any))
 	bytesOf := func() map[string]any {
@@ -147,6 +151,9 @@ func TestARecordsKeyCoversWhatDecides(t *testing.T) {
 		return m
 	}
 	top := bytesOf()
+
+	// walk alters each scalar within the JSON value x in turn, and checks that the record is rejected. The callback
+	// `set` replaces x in the decoded record.
 	walk = func(path string, x any, set func(any)) {
 		if m, ok := x.(map[string]any); ok {
 			for k := range m {
@@ -154,6 +161,7 @@ func TestARecordsKeyCoversWhatDecides(t *testing.T) {
 			}
 			return
 		}
+
 		paths = append(paths, path)
 		if n, ok := x.(float64); ok {
 			set(n + 1)
@@ -169,6 +177,7 @@ func TestARecordsKeyCoversWhatDecides(t *testing.T) {
 		}
 		set(x)
 	}
+
 	walk("spec", top["spec"], func(any) {})
 	walk("submission", top["submission"], func(v any) { top["submission"] = v })
 	if len(paths) < 10 {
@@ -176,7 +185,7 @@ func TestARecordsKeyCoversWhatDecides(t *testing.T) {
 	}
 }
 
-// The output of grade --json may contain only some of the tests. Verification compares these tests and their totals.
+// The output of "grade --json" may contain only some of the tests. Verification compares these tests and their totals.
 func TestVerifyPartOfAResult(t *testing.T) {
 	files := os.DirFS("../testdata/correct")
 	lab, err := OpenLab("")
@@ -186,11 +195,14 @@ func TestVerifyPartOfAResult(t *testing.T) {
 	all := grade(t, lab, files, grader.Spec{Parts: []string{"election"}, Seeds: 1})
 	first := all.Parts[0].Tests[0].Name
 	some := all.Only(func(t *grader.TestResult) bool { return t.Name == first })
+
 	v := &Verification{}
 	v.compareResult(some, all)
 	if len(v.Differences) > 0 || v.Left != len(all.Parts[0].Tests)-1 || some.Points == all.Points || some.Hash == all.Hash {
 		t.Errorf("%+v", v)
 	}
+
+	// Claiming the points of the missing tests is detected.
 	some.Points = all.Points
 	v.compareResult(some, all)
 	if len(v.Differences) != 1 {
@@ -198,6 +210,7 @@ func TestVerifyPartOfAResult(t *testing.T) {
 	}
 }
 
+// Applying a course file rounds points to four decimals. Verification accepts that, but detects a change of 0.001.
 func TestVerifyAllowsForACoursesRounding(t *testing.T) {
 	lab, err := OpenLab("")
 	if err != nil {
@@ -213,6 +226,7 @@ func TestVerifyAllowsForACoursesRounding(t *testing.T) {
 		if len(v.Differences) > 0 {
 			t.Fatalf("%d tests of each part: %q", n, v.Differences)
 		}
+
 		was.Points += 0.001
 		was.Parts[0].Points += 0.001
 		v.compareResult(was, is)
