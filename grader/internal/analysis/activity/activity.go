@@ -5,6 +5,10 @@
 // Paths come from the execution trace (package exectrace). The compiler merges and reorders small statements, so that
 // trace can't prove that a statement never ran, that a condition was true, or that a goroutine is blocked. A [Path]
 // therefore makes none of these claims, and blocked goroutines are found in stack dumps instead.
+//
+// Waiting for a lock doesn't end a path. Each statement of a loop appears once, with the values of its first
+// execution. A path shows the values of the RPC request's fields. Once Make has returned, it also shows the numbers
+// and booleans in the server's struct. It shows no values for local variables, or for the server's maps and strings.
 package activity
 
 import (
@@ -23,7 +27,7 @@ type Activity struct {
 	Node int `json:"node"`
 	// Peer is the other node involved in the stall, such as a follower that never catches up, or -1.
 	Peer int `json:"peer"`
-	// Since is the time from which the paths are counted.
+	// Since is the start of the period in which Path.Count counts executions.
 	Since sim.Time `json:"since"`
 	Paths []Path   `json:"paths,omitempty"`
 	// MorePaths is the number of paths that were left out for lack of room.
@@ -33,10 +37,11 @@ type Activity struct {
 }
 
 // A Path is a sequence of statements that a goroutine executes between two blocking operations, such as one iteration
-// of a ticker loop. The same path can run many times. The time, messages and values are from its last execution.
+// of a ticker loop. The same path can run many times. The time, messages and values in a Path are those of the last
+// execution.
 type Path struct {
-	// Count is the number of executions. It is 0 for the last path of a goroutine that was blocked for the whole
-	// period.
+	// Count is the number of executions during the stall. It is 0 if the goroutine took this path before the stall,
+	// and has been blocked ever since.
 	Count int      `json:"count"`
 	Time  sim.Time `json:"time"`
 	// Title names the function in which the path begins, and the message that it handles, if any.
@@ -55,11 +60,11 @@ type SourceLine struct {
 	Values string `json:"values,omitempty"`
 }
 
-// A Wait is a line at which one or more goroutines are blocked. For a background goroutine that exited, it is the go
-// statement that started it.
+// A Wait is a source line at which one or more goroutines are blocked. A Wait can also report that a background
+// goroutine has exited. The line is then the go statement that started the goroutine.
 type Wait struct {
 	Count int `json:"count"` // number of blocked goroutines; 0 for an exited goroutine
-	// Function is the outermost of the student's functions in these goroutines.
+	// Function is the outermost function of the student's code on the goroutines' stacks.
 	Function string     `json:"function"`
 	At       SourceLine `json:"at"`
 	// State is a phrase such as "sends on a nil channel".

@@ -8,6 +8,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 )
 
+// source is the student's code in these tests. The stack dumps below refer to its line numbers.
 const source = `package raft
 func (rf *Raft) loop() {
 	rf.mu.Lock()
@@ -35,6 +36,8 @@ func parse() *exectrace.Code {
 	return exectrace.Parse([]exectrace.File{{Path: "raft.go", Compiled: "lab/raft.go", Data: []byte(source)}})
 }
 
+// Goroutines 1 and 2 are blocked at the same line, so they become one Wait. Goroutine 4 runs none of the student's
+// code, so it is omitted.
 func TestWaitsFoldStacks(t *testing.T) {
 	const rings = "ring()\n\tlab/raft.go:8 +0x1\nloop()\n\tlab/raft.go:4\n\n"
 	const dump = "goroutine 1 [chan send]:\n" + rings + "goroutine 2 [chan send, 2 minutes]:\n" + rings +
@@ -45,6 +48,7 @@ func TestWaitsFoldStacks(t *testing.T) {
 	for _, w := range Waits(parse(), dump) {
 		got = append(got, fmt.Sprintf("%d %s %s %s", w.Count, w.Function, w.At.Place(), w.State.En))
 	}
+
 	want := []string{"1 loop raft.go:3 is in this statement", "2 loop raft.go:8 waits to send on a channel"}
 	if !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
@@ -68,9 +72,12 @@ func TestConstantsNameOnlyTheirFields(t *testing.T) {
 	}
 }
 
+// The lab's RPC package can delay a request by sleeping inside Call. The report must not claim that the student's code
+// sleeps.
 func TestDelayedCallWaitsForItsReturn(t *testing.T) {
 	const clerk = "package kv\nfunc get() {\n\tserver.Call()\n}"
 	code := exectrace.Parse([]exectrace.File{{Path: "client.go", Compiled: "lab/client.go", Data: []byte(clerk)}})
+
 	waits := Waits(code, "goroutine 1 [sleep]:\nget()\n\tlab/client.go:3\n")
 	if len(waits) != 1 || waits[0].State.En != "waits for Call to return" {
 		t.Errorf("got %+v", waits)

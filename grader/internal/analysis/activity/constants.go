@@ -32,8 +32,8 @@ func (c constants) nameOf(field, value string) string {
 	return value
 }
 
-// findConstants scans assignments, comparisons and switch statements. A field that is used with one constant is linked
-// to that constant's whole enumeration.
+// findConstants finds the constants that each field is used with in assignments, comparisons and switch statements.
+// One constant brings in its whole enumeration: rf.role = leader also links follower and candidate to the field role.
 func findConstants(code *exectrace.Code) constants {
 	enums := findEnums(code)
 	found := constants{}

@@ -24,9 +24,11 @@ type Query struct {
 	Peer int // paths that exchange messages with this node are returned separately; -1 for none
 	// From and To delimit the period of interest. An execution counts if it overlaps the period.
 	From, To sim.Time
-	// Detailed adds assignments to local variables, and calls of the student's own functions. It also shows long strings.
+	// Detailed makes paths also show assignments to local variables, calls of the student's own functions, and long
+	// strings in messages.
 	Detailed bool
-	// Idle adds the last path of each goroutine that has been waiting since before From.
+	// Idle makes the result include goroutines that have been blocked since before the period, each with the last path
+	// that it took.
 	Idle bool
 
 	Servers int // number of servers; node IDs from Servers up are clients
@@ -47,8 +49,8 @@ type reader struct {
 type group struct {
 	count int
 	last  *segment
-	// at is the position of the first displayed statement of the last segment. The segment may begin earlier and then
-	// wait for a lock.
+	// The trace position of the first statement that the report shows of the last segment. The segment itself may have
+	// begun earlier, and then waited for a lock.
 	at int
 
 	// The nodes that the counted segments received messages from and sent messages to.
@@ -80,8 +82,8 @@ func (g *group) varyingPeers() (peers []int) {
 	return slices.Compact(peers)
 }
 
-// Paths returns the paths that exchange messages with the query's Peer, and all others. In both lists, the most
-// frequent path comes first.
+// Paths returns the paths of q.Node in two lists: the paths that exchange messages with q.Peer, and all other paths.
+// In both lists, the most frequent path comes first.
 func Paths(t *exectrace.Trace, q Query) (withPeer, others []Path) {
 	r := &reader{
 		Trace: t, Query: q, importance: rateStatements(t.Code), constants: findConstants(t.Code), boots: bootsOf(t, q.Node),
@@ -97,7 +99,7 @@ func Paths(t *exectrace.Trace, q Query) (withPeer, others []Path) {
 	return withPeer, others
 }
 
-// groupSegments groups the segments that the query selects by their path. The largest group comes first.
+// groupSegments selects the segments that match the query, and groups them by path. The largest group comes first.
 func (r *reader) groupSegments() (groups []*group) {
 	from := r.Since(r.From)
 	to := r.Since(r.To + 1)
@@ -133,16 +135,15 @@ func (r *reader) groupSegments() (groups []*group) {
 	return groups
 }
 
-// stillWaits reports whether seg is the last segment of a goroutine that still exists at the end of the trace, and
-// ends in a statement that can block.
+// stillWaits reports whether the goroutine of seg is still blocked at the end of seg when the trace ends.
 func (r *reader) stillWaits(seg *segment) bool {
 	last := r.Statement(seg.positions[len(seg.positions)-1])
 	blocks := mayWait(r.Code, last) || last.Call("Lock", "RLock") != nil
 	return seg.isLast && blocks && !r.Exited[seg.goroutine] && seg.positions[0] > r.lastBoot(len(r.Marks))
 }
 
-// shownPositions returns the positions of the segment's statements whose importance is at least minLevel. A statement
-// in a loop is included only once.
+// shownPositions returns the trace positions of the statements in seg that have an importance of at least minLevel. A
+// statement in a loop is included only once.
 func (r *reader) shownPositions(seg *segment, minLevel importance) (positions []int) {
 	seen := map[*exectrace.Statement]bool{}
 	for i, at := range seg.positions {
@@ -170,9 +171,9 @@ func (r *reader) pathKey(seg *segment, shown []int) string {
 	return b.String()
 }
 
-// outcomeKey returns a message's part of a path key: the method and, for a reply, its bool fields and Err. A caller
-// often evaluates the same conditions after a success and after a rejection, so the statements alone would merge both
-// into one path.
+// outcomeKey summarizes a message for pathKey: the RPC method and, for a reply, the values of the bool fields and of
+// Err. These values keep successes and rejections in separate paths, even if the student's code runs the same
+// statements after both.
 func (r *reader) outcomeKey(message *sim.Record) string {
 	if message == nil {
 		return "-"
@@ -226,11 +227,12 @@ func (r *reader) buildPath(g *group) Path {
 	return p
 }
 
-// mergedWrites returns the field assignments that directly follow the assignment at a position but are missing from
-// the trace. The compiler merges neighboring stores, as in reply.Value = ""; reply.Err = ErrNoKey, and keeps only the
-// line of the first.
+// mergedWrites takes the trace position of an assignment. It returns the field assignments that come next in the
+// source but are missing from the trace. They are missing because the compiler merges neighboring stores, as in
+// `reply.Value = ""; reply.Err = ErrNoKey`, and keeps only the line number of the first store.
 func (r *reader) mergedWrites(seg *segment, at int) (writes []*exectrace.Statement) {
-	// A write can panic, so only a later statement or message proves that the following writes ran.
+	// The first assignment could have panicked. The following assignments certainly ran only if the goroutine went on
+	// to another basic block or sent a message.
 	goesOn := seg.sentMessage != nil ||
 		slices.ContainsFunc(seg.positions, func(later int) bool { return later > at && !r.Marks[later].InBlock })
 	if !goesOn || !isPlainWrite(r.Statement(at)) {
@@ -246,9 +248,9 @@ func (r *reader) mergedWrites(seg *segment, at int) (writes []*exectrace.Stateme
 	return writes
 }
 
-// functionName returns the name of the segment's outermost function, which is the first function that no statement of
-// the segment calls. The first statement doesn't identify it, because the statements of an inlined helper can precede
-// those of its caller.
+// functionName returns the name of the segment's outermost function: the first function that runs in the segment
+// without being called from it. Taking the function of the first statement would be wrong, because the trace can list
+// the statements of an inlined helper before those of its caller.
 func (r *reader) functionName(seg *segment) string {
 	called := map[string]bool{}
 	for _, at := range seg.positions {

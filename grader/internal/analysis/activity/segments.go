@@ -1,8 +1,11 @@
 package activity
 
-// This file cuts a node's execution trace into segments, and links each segment to the messages that it handles and
-// sends. The trace lists all statements of a basic block when the block begins, so it can list statements that didn't
-// run at that point. Several functions here remove those.
+// This file cuts a node's execution trace into segments. A segment is the work of one goroutine between two blocking
+// operations, together with the messages that the goroutine handles and sends. A trace position (usually named "at")
+// is an index into Trace.Marks.
+//
+// The trace lists all statements of a basic block as soon as the block begins, so it can list statements too early, or
+// statements that never ran. Several functions here remove such statements.
 
 import (
 	"go/ast"
@@ -18,11 +21,11 @@ type segment struct {
 	goroutine int32
 	positions []int                // the trace positions of the statements
 	isFirst   bool                 // the goroutine's first segment
-	isLast    bool                 // the goroutine's last segment, unless that finishes a handler
+	isLast    bool                 // the goroutine's last segment; false if the segment finishes handling a request
 	waitedAt  *exectrace.Statement // the last statement of the goroutine's previous segment, or nil
 
 	request      *sim.Record // the RPC request being handled; nil if there is none or it is never answered
-	resumed      bool        // an earlier segment began to handle request
+	resumed      bool        // the handler of this request already began in an earlier segment
 	returnedCall *sim.Record // the outgoing call whose return begins the segment, or nil
 	reply        *sim.Record // the reply to returnedCall; nil if the call failed
 	sentMessage  *sim.Record // the call or reply that ends the segment, or nil
@@ -34,6 +37,7 @@ func (seg *segment) involves(node int) bool {
 		(seg.sentMessage != nil && seg.sentMessage.Peer == node)
 }
 
+// isReply reports whether a RecSend record is for a reply. Such records store the kind of message in the field Term.
 func isReply(send *sim.Record) bool { return sim.MsgKind(send.Term) == sim.MsgReply }
 
 // A splitter divides the statements of one node into segments.
@@ -41,10 +45,10 @@ type splitter struct {
 	*exectrace.Trace
 	segments []*segment
 	open     map[int32]*segment // the current segment of each goroutine
-	// sinceReply lists each goroutine's segments since its last reply. They belong to at most one request, whereas the
-	// goroutine is reused for many.
+	// sinceReply lists the segments that each goroutine has run since it last sent a reply. A goroutine is reused for
+	// many RPC requests, and only these segments belong to its current request.
 	sinceReply map[int32][]*segment
-	running    int32                          // the goroutine of the last statement in this step, or 0
+	running    int32                          // the goroutine that is running; 0 if the node is idle
 	previous   map[frame]*exectrace.Statement // the statement that ran last in each frame
 
 	messages   map[uint64]*sim.Record // by ID
@@ -52,7 +56,7 @@ type splitter struct {
 	isObserver map[int32]bool         // the goroutines in which the grader calls GetState
 }
 
-// A frame is a function in a goroutine.
+// A frame identifies one function running in one goroutine.
 type frame struct {
 	goroutine int32
 	function  *ast.FuncDecl
@@ -89,9 +93,9 @@ func splitIntoSegments(t *exectrace.Trace, node int) []*segment {
 	return slices.DeleteFunc(s.segments, func(seg *segment) bool { return s.isObserver[seg.goroutine] })
 }
 
-// precedesRunningLoop reports whether the statement at a position is located just before a loop that is already
-// running. inside is the statement that ran last in the same function. The trace can wrongly repeat the statements
-// before a loop in each iteration.
+// precedesRunningLoop reports whether the statement at a trace position is written just above a loop that is already
+// running. The trace can wrongly repeat such a statement in each iteration. The parameter `inside` is the statement
+// that ran last in the same function.
 func (s *splitter) precedesRunningLoop(at int, inside *exectrace.Statement) bool {
 	for next := at + 1; inside != nil && next < len(s.Marks) && s.Marks[next].InBlock; next++ {
 		loop := s.Statement(next)
@@ -103,7 +107,7 @@ func (s *splitter) precedesRunningLoop(at int, inside *exectrace.Statement) bool
 	return false
 }
 
-// add appends the statement at a position to the goroutine's current segment.
+// add appends the statement at a trace position to the goroutine's current segment.
 func (s *splitter) add(goroutine int32, at int) {
 	f := frame{goroutine, s.Statement(at).Function}
 	if s.precedesRunningLoop(at, s.previous[f]) {
@@ -137,12 +141,13 @@ func (s *splitter) begin(goroutine int32) *segment {
 	return seg
 }
 
-// switchTo records that goroutine runs next; 0 means that the node is idle. If the previous goroutine stopped at a
-// blocking statement, its segment ends there.
+// switchTo records that the given goroutine runs next; 0 means that the node is idle. If the previous goroutine
+// stopped at a blocking statement, its segment ends there.
 func (s *splitter) switchTo(goroutine int32) {
 	if seg := s.open[s.running]; seg != nil && goroutine != s.running {
 		wait := s.lastWait(seg)
-		// The simulation can pause a goroutine inside Call. That segment ends only when the request is sent.
+		// The simulator can pause a goroutine inside an RPC's Call, before the request is sent. So a segment that
+		// stops in Call stays open until handleSend ends it.
 		if wait >= 0 && s.Statement(seg.positions[wait]).Call("Call") == nil {
 			seg.positions = seg.positions[:wait+1]
 			s.begin(s.running)
@@ -152,8 +157,8 @@ func (s *splitter) switchTo(goroutine int32) {
 }
 
 // lastWait returns the index in seg.positions of the statement in which the goroutine may be blocked, or -1. This need
-// not be the last statement, because the trace lists simple statements after a blocking one, such as continue, before
-// they run.
+// not be the last index. If a simple statement such as "continue" follows the blocking statement, the trace lists both
+// before the goroutine blocks.
 func (s *splitter) lastWait(seg *segment) int {
 	for i, at := range slices.Backward(seg.positions) {
 		statement := s.Statement(at)
@@ -210,12 +215,12 @@ func (s *splitter) handleSend(rec *sim.Record, goroutine int32) {
 	delete(s.sinceReply, goroutine)
 }
 
-// trimAfterCall returns seg.positions without the statements that can run only after the segment's Call returns. If
-// such statements compile to no instructions, the trace lists them too early: in the block of the Call, or of an
-// inlined function that leads to it.
+// trimAfterCall takes a segment that ends by sending an RPC request. It returns seg.positions without the statements
+// that can run only after the RPC's Call returns. If such statements compile to no instructions, the trace lists them
+// too early: in the basic block that calls Call, or that calls an inlined wrapper of Call.
 func (s *splitter) trimAfterCall(seg *segment) (kept []int) {
-	calling := map[string]bool{"Call": true} // the functions that wait for the reply
-	var call *exectrace.Statement            // the call of such a function in the current block, or nil
+	calling := map[string]bool{"Call": true} // Call and its wrappers, which all wait for the reply
+	var call *exectrace.Statement            // the current block's statement that calls one of them, or nil
 	for i, at := range seg.positions {
 		statement := s.Statement(at)
 		if !s.Marks[at].InBlock {

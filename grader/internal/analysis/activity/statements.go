@@ -39,8 +39,8 @@ func isPlainWrite(s *exectrace.Statement) bool {
 	return is[*ast.AssignStmt](s) && writesField(s) && s.Calls == nil && !usesChannel(s)
 }
 
-// mayWait reports whether a statement can block and so end a path. Waiting for a lock doesn't count, because that
-// would split otherwise equal paths at random places.
+// mayWait reports whether a statement can block, and so can be the last statement of a Path. Waiting for a lock
+// doesn't count. Lock blocks only sometimes, so it would split otherwise equal paths at random places.
 func mayWait(code *exectrace.Code, s *exectrace.Statement) bool {
 	if loop, ok := s.Node.(*ast.RangeStmt); ok {
 		_, isChannel := code.Channels[lastName(loop.X)]
@@ -90,8 +90,8 @@ func rateStatements(code *exectrace.Code) map[*exectrace.Statement]importance {
 	for _, s := range code.Statements {
 		levels[s] = importanceOf(code, s, declared)
 
-		// Promote an assignment that copies server state into a variable that is then tested. For example, "if
-		// !serves" means little without "serves := kv.owns[shard]".
+		// An assignment becomes major if it copies server state into a variable that a condition uses. For example,
+		// "if !serves" means little without "serves := kv.owns[shard]".
 		feedsCondition := slices.ContainsFunc(s.Names, func(name string) bool {
 			return tested[localName{s.Function, name}] && s.Assigns(name) != nil
 		})
@@ -124,8 +124,9 @@ func importanceOf(code *exectrace.Code, s *exectrace.Statement, declared map[str
 		}
 		return major
 	case *ast.AssignStmt, *ast.IncDecStmt, *ast.ReturnStmt:
-		// Hide a conditional statement without calls, because the trace can list it although it didn't run. The
-		// compiler may compute a small branch such as "if ok { n++ }" before its condition, and it merges returns.
+		// A statement inside a branch stays hidden unless it makes a call, because the trace can list the statement
+		// although it didn't run. The compiler may compute a small branch such as "if ok { n++ }" before the
+		// condition, and may merge several returns into one.
 		conditional := s.Parent != nil && s.Parent.Tests && !is[*ast.ForStmt](s.Parent)
 		if !conditional || s.Calls != nil {
 			return minor

@@ -1,8 +1,8 @@
 package activity
 
 // This file finds the values that a report shows next to a statement, such as "args.Term=2 rf.term: 1→2". The
-// execution trace contains the fields of the server and of its messages, but no local variables. Uncertain values
-// are omitted.
+// execution trace contains the fields of the server and of its messages, but no local variables. Uncertain values are
+// omitted. A trace position (usually named "at") is an index into Trace.Marks.
 
 import (
 	"go/ast"
@@ -15,7 +15,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// formatValues returns the operands of the statement at a position, and the changes that it makes.
+// formatValues describes the fields that the statement at a trace position reads or changes, with their values.
 func (r *reader) formatValues(seg *segment, at int) string {
 	var texts []string
 	r.Statement(at).Inspect(func(n ast.Node) {
@@ -55,8 +55,8 @@ func (r *reader) formatRequestField(seg *segment, e *ast.SelectorExpr, at int) s
 	return ""
 }
 
-// overwrites reports whether s may change a field of a handler's request. Outside the handler, the request can have
-// any name, so every assignment to a field of that name counts.
+// overwrites reports whether s may change a field of an RPC handler's request, such as args.Term. Other functions may
+// know the request by another name, so in them any assignment to a field named Term counts.
 func overwrites(s *exectrace.Statement, field *ast.SelectorExpr, handler *ast.FuncDecl) bool {
 	if s.Assigns(exectrace.Name(field)) == nil {
 		return s.Assigns(exectrace.Name(field.X)) != nil
@@ -115,8 +115,8 @@ func (r *reader) formatServerField(e *ast.SelectorExpr, at int) string {
 	case old != now:
 		return name + ": " + old + "→" + now
 	case s.Sets(v) != nil:
-		// The assignment may take effect only in a later block. Showing the old value would make it look like the
-		// result.
+		// The statement assigns to the field, but the new value may appear only in a later basic block. Show nothing,
+		// because a reader would take the old value for the result of the assignment.
 		return ""
 	}
 	return name + "=" + old
@@ -135,9 +135,9 @@ func (r *reader) selects(selector string, v exectrace.Variable) bool {
 	return name == selector || (promoted == selector && !declares(name) && !declares(selector))
 }
 
-// valuesAround returns the value of v before and after the statement at a position. Variables are read only between
-// basic blocks, so a change must be attributed to one of the block's statements. certain is false if that isn't
-// possible.
+// valuesAround returns the value of v before and after the statement at a trace position. Variables are read only
+// between basic blocks, so a change must be attributed to one of the block's statements. The result `certain` is false
+// if that isn't possible.
 func (r *reader) valuesAround(v exectrace.Variable, at int) (before, after exectrace.Version, certain bool) {
 	first, last := at, at
 	for r.Marks[first].InBlock {
@@ -172,7 +172,7 @@ func (r *reader) valuesAround(v exectrace.Variable, at int) (before, after exect
 	return before, after, true
 }
 
-// lastBoot returns the position of the node's last start or restart before at, or 0.
+// lastBoot returns the trace position of the node's last start or restart before the given position, or 0.
 func (r *reader) lastBoot(at int) int {
 	i, _ := slices.BinarySearch(r.boots, at)
 	if i == 0 {

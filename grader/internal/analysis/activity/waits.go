@@ -69,9 +69,9 @@ func framesOf(code *exectrace.Code, stack string) (frames []*exectrace.Statement
 	return frames
 }
 
-// describeState turns a goroutine's state in a stack dump, such as "chan send", into a phrase. The lab's support code
-// (the kit) also sleeps and uses channels, for example to pause a goroutine. So these states are reported only if the
-// student's statement s performs such an operation.
+// describeState turns a goroutine's state in a stack dump, such as "chan send", into a phrase. s is the student's
+// innermost statement on the stack. The lab's support code (the kit) also sleeps and uses channels, for example to
+// pause a goroutine. So a sleep or a channel operation is reported only if s itself performs it.
 func describeState(state string, s *exectrace.Statement) i18n.Text {
 	onChannel := usesChannel(s) || is[*ast.RangeStmt](s)
 	switch {
@@ -107,15 +107,16 @@ func FinalWaits(t *exectrace.Trace, node int) []Wait {
 	return waits[:min(len(waits), maxWaits)]
 }
 
-// findEndedGoroutines returns a Wait for each go statement in the server's constructor whose goroutines all exited.
-// Goroutines that are started elsewhere are ignored, because it is normal for them to exit.
+// findEndedGoroutines looks at the go statements that the server's constructor ran. It returns a Wait for a go
+// statement if all goroutines started there have exited. Goroutines that are started later are ignored, because it is
+// normal for them to exit.
 func findEndedGoroutines(t *exectrace.Trace, node int) (waits []Wait) {
 	boot := slices.Max(append(bootsOf(t, node), 0))
 	var constructor int32 // the first goroutine that runs a go statement
 	var starts []*exectrace.Statement
 
-	// ran is the set of statements that the other goroutines executed. alive is true for a statement if one of the
-	// goroutines that executed it still exists.
+	// ran[s] is true if a goroutine other than the constructor's executed the statement s. alive[s] is true if at
+	// least one such goroutine still exists.
 	ran := map[*exectrace.Statement]bool{}
 	alive := map[*exectrace.Statement]bool{}
 	for at := boot; at < len(t.Marks); at++ {
@@ -136,8 +137,8 @@ func findEndedGoroutines(t *exectrace.Trace, node int) (waits []Wait) {
 		}
 	}
 
-	// The constructor's goroutine exits after startup. A goroutine that still exists was running an RPC handler or a
-	// client's operation instead.
+	// The constructor's goroutine exits after startup. If the goroutine found above still exists, it was mistaken for
+	// the constructor's: it really ran an RPC handler or a client's operation.
 	if !t.Exited[constructor] {
 		return nil
 	}

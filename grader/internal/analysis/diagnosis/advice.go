@@ -31,7 +31,8 @@ func Locate(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, step obser
 	return c
 }
 
-// blameStep replays the trace until its end, and returns the lineFinder for the given wrong step, or nil.
+// blameStep replays the whole trace, and returns a function that finds the source lines of the given wrong step, or
+// nil.
 func (r *replay) blameStep(step observer.WrongStep) (lines lineFinder) {
 	r.observer.OnWrongStep = func(seen observer.WrongStep, index int64) {
 		n := len(r.findings)
@@ -42,23 +43,24 @@ func (r *replay) blameStep(step observer.WrongStep) (lines lineFinder) {
 	}
 	r.play()
 
-	// TimerKept means that a server granted a vote without resetting its election timer. The observer needs the whole
-	// run to detect that, but this trace ends at the vote.
+	// TimerKept means that a server granted a vote without resetting its election timer. The observer can detect that
+	// only later in the run, but this trace ends at the vote. So the replay found nothing, and the vote must be looked
+	// up directly.
 	if step.Rule == observer.TimerKept {
 		return r.blameGrant(step.Server, step.Time)
 	}
 	return lines
 }
 
-// blameFor returns the lineFinder for a wrong step, or nil. added lists the findings that the rules reported for the
-// step, and earlier lists all findings before them.
+// blameFor returns a function that finds the source lines of a wrong step, or nil. The list `added` holds the findings
+// that the rules reported for this step, and `earlier` holds all previous findings.
 func (r *replay) blameFor(step observer.WrongStep, earlier, added []*finding) lineFinder {
 	if len(added) > 0 {
 		return added[0].lines
 	}
 
-	// A rule ignores the observer's step if the server's variables give a more precise finding. Use the server's most
-	// recent finding about the same mistake.
+	// No rule reported the step. That happens if a rule already detected the same mistake, more precisely, from the
+	// server's variables. Use the server's most recent finding about that mistake.
 	for _, f := range slices.Backward(earlier) {
 		commitsEarly := step.Rule == observer.AppliedEarly && (f.rule == leaderCommit || f.rule == followerCommit)
 		if f.server == step.Server && r.age(f.at) <= longestPause && (commitsEarly || f.rule.name == string(step.Rule)) {

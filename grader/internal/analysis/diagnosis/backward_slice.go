@@ -21,8 +21,8 @@ import (
 // allElements is passed instead of an element index to select the whole variable.
 const allElements = -1
 
-// findChange returns the position of the last change of v, or of one element of v, up to the given position. A restart
-// that restores the same value is not a change. The result is -1 if the trace has no value for v.
+// findChange returns the trace position of the last change of v, or of one element of v, up to the given position. A
+// restart that restores the same value is not a change. The result is -1 if the trace has no value for v.
 func (r *replay) findChange(server int, v variable, element, at int) int {
 	h := r.Versions(server, v, at)
 	for n := len(h); n > 1; n-- {
@@ -39,8 +39,8 @@ func (r *replay) findChange(server int, v variable, element, at int) int {
 	return h[0].At
 }
 
-// findWrite returns the position of the statement that last changed v, or one element of v, up to the given position.
-// A restart that restores the same value is not a change.
+// findWrite returns the trace position of the statement that last changed v, or one element of v, up to the given
+// position. A restart that restores the same value is not a change.
 func (r *replay) findWrite(server int, v variable, element, at int) int {
 	if changed := r.findChange(server, v, element, at); changed >= 0 {
 		return r.findWriteOfChange(v, changed)
@@ -48,7 +48,7 @@ func (r *replay) findWrite(server int, v variable, element, at int) int {
 	return r.Last(server, 0, at, r.setting(v))
 }
 
-// findWriteOfChange returns the position of the statement that caused a recorded change of v. The trace records
+// findWriteOfChange returns the trace position of the statement that caused a recorded change of v. The trace records
 // changes and statements separately, so they have to be matched.
 func (r *replay) findWriteOfChange(v variable, changed int) int {
 	before := r.Version(int(r.Marks[changed].Server), v, changed-1).At
@@ -57,7 +57,8 @@ func (r *replay) findWriteOfChange(v variable, changed int) int {
 		return w
 	}
 
-	// The assignment is usually just before the change, unless it writes through a pointer or to a copy of the state.
+	// The assignment is usually at most maxDistance trace positions before the change. An assignment to a copy of the
+	// state may be further back, because the server stores the copy later.
 	const maxDistance = 24
 	toCopy := r.stateStruct != "" && w > before
 	if w >= 0 && (changed-w <= maxDistance || toCopy) {
@@ -79,8 +80,8 @@ func (r *replay) findWriteOfChange(v variable, changed int) int {
 	return r.findInGoroutine(changed, anything)
 }
 
-// showAssignment returns the lines for the assignment to v at position w: the source of the value, the assignment
-// itself, its callers, and the condition that guards it.
+// showAssignment returns the lines for the assignment to v at trace position w: the source of the value, the
+// assignment itself, its callers, and the condition that guards it.
 func (r *replay) showAssignment(v variable, w int) []Line {
 	if w < 0 {
 		return nil
@@ -132,8 +133,8 @@ func (r *replay) showSources(at int, value ast.Expr) (lines []Line) {
 	return lines
 }
 
-// findSource follows a value back by one statement. It takes the first operand of value that can be traced, and
-// returns the position and the expression that computed that operand.
+// findSource follows an expression back by one statement. It picks the first operand whose origin is in the trace, and
+// returns the trace position and the expression that computed that operand.
 func (r *replay) findSource(at int, value ast.Expr) (int, ast.Expr) {
 	var parts []ast.Expr
 	switch v := value.(type) {
@@ -172,7 +173,8 @@ func (r *replay) findReplyWrite(at int, field string) int {
 	return r.Last(c.To, c.Arrived, c.Answered, r.settingField(field))
 }
 
-// lastReply returns the RPC whose reply the goroutine at the given position received last, or nil.
+// lastReply takes the goroutine that runs at a trace position, and returns its most recent RPC that got a reply, or
+// nil.
 func (r *replay) lastReply(at int) *schema.Call {
 	for i := at; i > r.bootOf(at); i-- {
 		rec := r.Record(i)
@@ -186,8 +188,8 @@ func (r *replay) lastReply(at int) *schema.Call {
 	return nil
 }
 
-// findDefinition returns the position and the expression that gave a local variable its value. For a parameter, that
-// is the argument in the caller.
+// findDefinition returns the trace position and the expression that gave a local variable its value. For a parameter,
+// that is the argument in the caller.
 func (r *replay) findDefinition(at int, name string) (int, ast.Expr) {
 	s := r.Statement(at)
 	found := r.findPreceding(at, func(d *statement) bool {
@@ -205,8 +207,8 @@ func (r *replay) findDefinition(at int, name string) (int, ast.Expr) {
 	return found, r.Statement(found).Assigns(name)
 }
 
-// findResult returns the position and the first result of the return statement that ended method call c. It skips
-// trivial methods such as lastIndex, which consist of a single return without a comparison.
+// findResult returns the trace position and the first result of the return statement that ended method call c. It
+// skips trivial methods such as lastIndex, which consist of a single return without a comparison.
 func (r *replay) findResult(at int, c *ast.CallExpr) (int, ast.Expr) {
 	returns := func(s *statement) bool {
 		n, ok := s.Node.(*ast.ReturnStmt)
@@ -239,8 +241,9 @@ func parameters(f *ast.FuncDecl) (names []string) {
 	return names
 }
 
-// showTests returns the conditions that a server evaluated between two positions and that depend on one of the given
-// fields, the latest first. It follows the fields through local variables and parameters.
+// showTests returns the conditions that depend on any of the given fields, the latest first. It considers the
+// conditions that the server evaluated at the trace positions [from, to], and follows the fields through local
+// variables and parameters.
 func (r *replay) showTests(server, from, to int, fields ...string) []Line {
 	type local struct {
 		function string
@@ -328,8 +331,8 @@ func (r *replay) settingField(field string) filter {
 	return func(s *statement) bool { return r.fieldValue(s, field) != nil }
 }
 
-// showField returns the line that last set a field of a message before the given position, and the lines that computed
-// the value.
+// showField returns the line that last set a field of a message before the given trace position, and the lines that
+// computed the value.
 func (r *replay) showField(at int, field string) []Line {
 	w := r.findPreceding(at, r.settingField(field))
 	if w < 0 {
@@ -342,8 +345,8 @@ func (r *replay) showField(at int, field string) []Line {
 // showRequestField is like showField for a field of request c.
 func (r *replay) showRequestField(c *call, field string) []Line {
 	senderSets := func(name string) bool { return r.findInAncestors(c.Sent, r.settingField(name)) >= 0 }
-	// The sending goroutine or one of its ancestors built the request, but did not set the field. An assignment in any
-	// other goroutine belongs to a different request.
+	// Show nothing if the sending goroutine or one of its ancestors built the request without setting the field.
+	// showField could find an assignment in another goroutine, but that would belong to a different request.
 	if senderSets(c.request.Term.Name()) && !senderSets(field) {
 		return nil
 	}
@@ -351,7 +354,7 @@ func (r *replay) showRequestField(c *call, field string) []Line {
 }
 
 // showFieldAndSend returns the lines that set a field of request c, followed by the line that sent the request. If the
-// field was never set, it shows where the request was built without it.
+// field was never set, the lines show where the request was built without the field.
 func (r *replay) showFieldAndSend(c *call, field string) []Line {
 	lines := r.showRequestField(c, field)
 	if built, omits := r.omitsField(c, field); omits {
@@ -361,16 +364,16 @@ func (r *replay) showFieldAndSend(c *call, field string) []Line {
 	return append(lines, r.show(roleSends, r.findSend(c))...)
 }
 
-// omitsField returns the position of the statement that built request c, and reports whether field was left unset. An
-// assignment long before that statement doesn't count, because it belongs to an earlier request.
+// omitsField returns the trace position of the statement that built request c, and reports whether the given field was
+// left unset. An assignment long before that statement doesn't count, because it belongs to an earlier request.
 func (r *replay) omitsField(c *call, field string) (built int, omits bool) {
 	built = r.findPreceding(c.Sent, func(s *statement) bool { return r.buildsMessage(s, c.request.Term.Name(), field) })
 	set := r.findPreceding(c.Sent, r.settingField(field))
 	return built, built >= 0 && (set < 0 || r.afterPause(set) <= built)
 }
 
-// buildsMessage reports whether s sets the field named key, and contains a literal of a struct type that declares the
-// given field.
+// buildsMessage reports whether s builds a certain kind of message. s must contain a literal of a struct type that
+// declares `field`, and must set the field named by `key`, such as Term.
 func (r *replay) buildsMessage(s *statement, key, field string) (builds bool) {
 	s.Inspect(func(n ast.Node) {
 		if literal, ok := n.(*ast.CompositeLit); ok {
@@ -383,8 +386,8 @@ func (r *replay) buildsMessage(s *statement, key, field string) (builds bool) {
 	return builds
 }
 
-// showConstants returns the declarations of the package-level constants and variables that lines use, such as a
-// timeout. It skips enumerations.
+// showConstants returns the declarations of the package-level constants and variables, such as a timeout, that appear
+// in the given lines. It skips enumerations.
 func (r *replay) showConstants(lines []Line) (found []Line) {
 	for _, l := range lines {
 		s := r.At(l.File, l.Line)

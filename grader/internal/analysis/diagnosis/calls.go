@@ -2,8 +2,8 @@ package diagnosis
 
 import "github.com/raftlab/raftlab/grader/internal/protocol/schema"
 
-// A call is one delivery of a Raft RPC, together with its reply. The rules see only calls whose kind and term package
-// schema could determine.
+// A call is one delivery of a Raft RPC, together with its reply. The rules see a call only if package schema could
+// determine its kind and its term.
 type call struct {
 	*schema.Call
 	request *schema.Request
@@ -21,13 +21,15 @@ func (c *call) asksForVote() bool { return c.request.Kind.AsksForVotes() }
 func (c *call) isVote() bool      { return c.request.Kind == schema.Vote }
 func (c *call) isAppend() bool    { return c.request.Kind == schema.Append }
 
-// namesEntry reports whether the request's index and logTerm are both known.
+// namesEntry reports whether the request identifies a log entry, that is, whether c.index() and c.logTerm() are both
+// known.
 func (c *call) namesEntry() bool { return c.request.NamesEntry() }
 
-// These methods return a field of the request, or 0 if the field is unknown. index and logTerm identify the
-// candidate's last entry in RequestVote, the previous entry in AppendEntries, and the last included entry in
-// InstallSnapshot. end is the last index that the request covers. A rule must check namesEntry before it relies on
-// index or logTerm.
+// These methods return a field of the request, or 0 if the field is unknown. end() is the last log index that the
+// request covers.
+//
+// index() and logTerm() identify the candidate's last entry in RequestVote, the previous entry in AppendEntries, and
+// the last included entry in InstallSnapshot. A rule must check namesEntry before it relies on these two.
 func (c *call) term() int64    { return c.request.Term.Or(0) }
 func (c *call) index() int64   { return c.request.Index.Or(0) }
 func (c *call) logTerm() int64 { return c.request.LogTerm.Or(0) }

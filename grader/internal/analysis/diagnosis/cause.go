@@ -45,11 +45,11 @@ type Cause struct {
 	Lines []Line `json:"lines,omitempty"`
 	// Stack is the stack trace of the goroutine that holds the lock in a deadlock, if it is known.
 	Stack string `json:"stack,omitempty"`
-	// Prints are the last lines that the server had printed at the end of the step.
+	// Prints are the last lines that the server printed up to the time of the cause.
 	Prints []string `json:"prints,omitempty"`
 	// Others lists occurrences of the same mistake in other functions during the same run.
 	Others []Cause `json:"others,omitempty"`
-	// Variable is the first of the server's fields that Lines set or read, such as matchIndex. It may be empty.
+	// Variable names a field of the server that the source lines set or read, such as matchIndex. It may be empty.
 	Variable string `json:"variable,omitempty"`
 
 	hint i18n.Text  // if not empty, replaces the rule's hint
@@ -93,7 +93,7 @@ func (c *Cause) setKind(kind string) {
 	c.Title = titles[kind]
 }
 
-// IsWrongStep reports whether a cause is a forbidden step that is linked to its failure.
+// IsWrongStep reports whether c is a step that Raft forbids, and the run links that step to the failure.
 func IsWrongStep(c *Cause) bool { return c.Kind == kindWrong || isWrongStepWithoutKind(c) }
 
 // IsStall reports whether a cause is a place where the run gets stuck.
@@ -164,8 +164,8 @@ type Symptom struct {
 	Server   int // the server that violated the property, or -1 if there is no particular one
 }
 
-// Find returns the cause of failure s in the execution trace of a Raft cluster, or nil if no rule explains it. known
-// identifies the program's variables, and v describes its messages.
+// Find returns the cause of failure s in the execution trace of a Raft cluster, or nil if no rule explains the
+// failure. The parameter `known` identifies the program's Raft variables, and v describes the program's messages.
 func Find(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, s Symptom) *Cause {
 	r := newReplay(t, known, v, replayRules)
 	r.play()
@@ -221,7 +221,7 @@ func (r *replay) variableIn(c *Cause) (read string) {
 	return read
 }
 
-// FindLinked is like Find, but returns nil instead of a step that may be unrelated.
+// FindLinked is like Find, but returns nil instead of a cause that may be unrelated to the failure.
 func FindLinked(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, s Symptom) *Cause {
 	if c := Find(t, known, v, s); c != nil && c.Kind != kindUnrelated {
 		return c
@@ -239,16 +239,17 @@ func (r *replay) causeOf(f *finding, kind string, lines []Line) *Cause {
 	return c
 }
 
-// Explains reports whether Find has rules for a violated property. service is true if Raft runs under a service. Find
-// cannot see the commands in that case, so it explains only failures that concern terms and votes.
+// Explains reports whether Find has rules for a violated property. Pass true for `service` if Raft runs under a
+// service, such as a key/value store. Find cannot see the commands in that case, so it explains only failures that
+// concern terms and votes.
 func Explains(broken check.Property, service bool) bool {
 	topics := topicsOf(broken, true)
 	needsCommands := slices.ContainsFunc(topics, func(t topic) bool { return t&^(terms|votes) != 0 })
 	return topics != nil && !(service && needsCommands)
 }
 
-// Observed returns the first wrong step from package observer that can explain a violated safety property, or nil.
-// restarted is true if any server restarted in the run.
+// Observed takes the forbidden steps that package observer detected in a run. It returns a cause for the first step
+// that can explain a violated safety property, or nil. Pass true for `restarted` if any server restarted in the run.
 //
 // Observed needs no execution trace. As a result, the cause has no source lines and is marked as possibly unrelated.
 func Observed(steps []observer.WrongStep, broken check.Property, restarted bool) *Cause {

@@ -68,11 +68,11 @@ func topicsOf(broken check.Property, hasLeader bool) []topic {
 // time that the lab's tests wait for a leader.
 const stallWindow = 5 * sim.Second
 
-// isLongAgo reports whether a position is too far from the end of the run to explain a lack of progress.
+// isLongAgo reports whether a trace position is too far from the end of the run to explain a lack of progress.
 func (r *replay) isLongAgo(at int) bool { return r.End-r.Time(at) > stallWindow }
 
-// choose returns the finding that best explains a failure, or nil. sure is false if the finding is a wrong step that
-// nothing in the run links to the failure.
+// choose returns the finding that best explains a failure, or nil. The result `sure` is false if the finding is a
+// forbidden step, but nothing in the run links it to the failure.
 func (r *replay) choose(s Symptom) (f *finding, sure bool) {
 	slices.SortStableFunc(r.findings, func(a, b *finding) int { return cmp.Compare(a.at, b.at) })
 	found := slices.DeleteFunc(slices.Clone(r.findings), r.isHarmless)
@@ -93,8 +93,8 @@ func (r *replay) isHarmless(f *finding) bool {
 	return f.rule.isStall() && r.isLongAgo(f.at)
 }
 
-// isLinked reports whether the run connects finding f with the failure s. all lists the findings in chronological
-// order.
+// isLinked reports whether the run connects finding f with the failure s. The parameter `all` lists the run's findings
+// in chronological order.
 func (r *replay) isLinked(f *finding, s Symptom, all []*finding) bool {
 	switch {
 	case f.rule.isStall():
@@ -116,7 +116,7 @@ func (r *replay) isLinked(f *finding, s Symptom, all []*finding) bool {
 	return false
 }
 
-// hasTwoLeaders reports whether more than one server claimed to lead term or won its election.
+// hasTwoLeaders reports whether more than one server claimed to be leader, or won the election, in the given term.
 func (r *replay) hasTwoLeaders(term int64) bool {
 	leaders := 0
 	for _, s := range r.servers {
@@ -127,8 +127,9 @@ func (r *replay) hasTwoLeaders(term int64) bool {
 	return leaders > 1
 }
 
-// bestFinding tries the topics in order, and returns a finding for the first topic that has any, or nil. Within a
-// topic, the earliest wrong step wins. Among stalls, the order of the stalls list in rule.go decides.
+// bestFinding tries the topics (categories of mistakes) in order, and returns a finding of the first topic that has
+// any, or nil. Within a topic, the earliest forbidden step wins. If there are only stalls, the rule that comes first
+// in the list `stalls` wins.
 func bestFinding(found []*finding, topics []topic) *finding {
 	for _, t := range topics {
 		var best *finding

@@ -1,8 +1,8 @@
 package diagnosis
 
 // This file maintains a model of the Raft cluster while an execution trace is replayed: each server's state, its votes
-// and acknowledgments, and the leader of each term. The rules read the model but never change it. A position is an
-// index into the execution trace.
+// and acknowledgments, and the leader of each term. The rules read the model but never change it. A trace position is
+// an index into the execution trace.
 
 import (
 	"math/bits"
@@ -15,10 +15,10 @@ import (
 // A leadership describes the leader of one term.
 type leadership struct {
 	leader      int
-	since       int             // the position at which the server was first seen as leader
+	since       int             // the trace position at which the server was first seen as leader
 	log         map[int64]int64 // the leader's log, as a map from index to term
 	confirmed   []int64         // by follower ID: the highest index whose acknowledgment reached the leader
-	confirmedAt []int           // by follower ID: the position at which that acknowledgment arrived
+	confirmedAt []int           // by follower ID: the trace position at which that acknowledgment arrived
 	commit      int64           // the leader's highest commit index
 }
 
@@ -39,8 +39,8 @@ type server struct {
 	state
 	incarnation
 
-	// votes maps a term to the vote requests that the server granted. Its vote for itself is represented by its own
-	// first request of the term.
+	// votes maps a term to the vote requests that the server granted. A vote for itself is represented by the first
+	// vote request that the server sent in that term.
 	votes map[int64][]*call
 
 	// These three maps describe the server's own candidacies. Each maps a term to a bit mask of server IDs.
@@ -50,24 +50,25 @@ type server struct {
 
 	claimedTerms  map[int64]bool // the terms in which GetState reported the server as leader
 	actedTerms    map[int64]bool // the terms in which the server sent AppendEntries or InstallSnapshot
-	highestAck    *call          // the accepted request with the highest last index in the latest term, or nil
-	saves         []int          // the positions of all saves, in ascending order
-	crashes       []int          // the positions of all crashes, in ascending order
+	highestAck    *call          // the accepted request that reaches furthest into the log in the latest term, or nil
+	saves         []int          // the trace positions of all saves, in ascending order
+	crashes       []int          // the trace positions of all crashes, in ascending order
 	snapshotIndex int64          // the last index that the saved snapshot covers
-	sentTerm      int64          // the highest term that the server both reached and revealed in a message
+	sentTerm      int64          // the highest term that the server sent in a message, capped at its real term
 	reportedTerm  int64          // the term that GetState last returned
 }
 
 // An incarnation is the part of a server's model that is reset when the server crashes.
 type incarnation struct {
-	// pausedGoroutines lists the goroutines that the simulator paused for a long time, and that sent nothing since.
+	// pausedGoroutines lists the goroutines that the simulator paused for a long time. A goroutine stays in the list
+	// until it sends its next message or result.
 	pausedGoroutines []int32
 
 	running     bool
 	initialized bool // whether Make has returned
 	gotMessage  bool // whether any message has arrived
-	boot        int  // the position at which the server started
-	// timeoutStart is the position at which the server last had a reason to reset its election timer, such as a
+	boot        int  // the trace position at which the server started
+	// timeoutStart is the trace position at which the server last had a reason to reset its election timer, such as a
 	// heartbeat or a granted vote.
 	timeoutStart int
 
@@ -75,13 +76,13 @@ type incarnation struct {
 	writer int32
 	// midChange is set if the writer's last statement took a lock or saved the state, so more writes may follow.
 	midChange bool
-	// writerRanAt is the position of the writer's last statement.
+	// writerRanAt is the trace position of the writer's last statement.
 	writerRanAt int
 
 	links       []link // by peer ID
 	lastRequest *call  // the last request that arrived
 	heartbeat   *call  // the last answered request from the current leader
-	lastRefused *call  // the last refused request that was no reason to reset the election timer
+	lastRefused *call  // the last refused request, not counting those from the current leader
 	oldVote     *call  // the last vote that arrived after the server had moved on to a later term
 	lastVote    *call  // the last vote request that got a reply
 	winningVote *call  // the last vote that completed a majority
@@ -89,9 +90,9 @@ type incarnation struct {
 	servicePaused bool  // whether the test has stopped reading applyCh
 	applied       int64 // the last index sent on applyCh; initially the index of the saved snapshot
 	command       int64 // the command in the last message on applyCh
-	appliedAt     int   // the position of the last message on applyCh, or -1
-	// commitNotices lists the sent or accepted requests that prove that the server knew of a new commit index. It is
-	// sorted by that index.
+	appliedAt     int   // the trace position of the last message on applyCh, or -1
+	// commitNotices shows which commit indexes the server knew about. It lists each request that the server sent or
+	// accepted with a higher commit index than before, in ascending order.
 	commitNotices []*call
 }
 
@@ -115,28 +116,29 @@ const (
 	numSetbacks
 )
 
-// isNthSetback reports whether the latest reply is exactly the nth setback of the given kind.
+// isNthSetback reports whether the latest reply brought no progress for the given reason, and is exactly the nth such
+// reply.
 func (l *link) isNthSetback(kind setback, n int) bool {
 	return l.lastSetback == kind && l.count[kind] == n
 }
 
-// countVoters returns the number of servers in the bit mask voters, always including the candidate itself.
+// countVoters returns the number of servers in a bit mask of voters. The candidate always counts as a voter.
 func countVoters(voters uint64, candidate *server) int {
 	return bits.OnesCount64(voters | 1<<candidate.id)
 }
 
-// isElected reports whether s certainly received a majority of the votes in term.
+// isElected reports whether s certainly received a majority of the votes in the given term.
 func (r *replay) isElected(s *server, term int64) bool {
 	return 2*countVoters(s.certainVoters[term], s) > r.Servers
 }
 
-// isUnelected reports whether s certainly lacks a majority of the votes in term. If the votes are unclear, both
-// isElected and isUnelected return false.
+// isUnelected reports whether s certainly lacks a majority of the votes in the given term. If the votes are unclear,
+// both isElected and isUnelected return false.
 func (r *replay) isUnelected(s *server, term int64) bool {
 	return 2*countVoters(s.possibleVoters[term], s) <= r.Servers && !r.unreadableVotes
 }
 
-// votedTwice reports whether s voted for two different candidates in term.
+// votedTwice reports whether s voted for two different candidates in the given term.
 func (s *server) votedTwice(term int64) bool {
 	return slices.ContainsFunc(s.votes[term], func(c *call) bool { return c.From != s.votes[term][0].From })
 }
@@ -169,7 +171,7 @@ func (r *replay) countVote(s *server, c *call) {
 	}
 }
 
-// leadershipOf returns the leadership of term if s is that term's leader, and nil otherwise.
+// leadershipOf returns the data about a term's leader if that leader is s, and nil otherwise.
 func (r *replay) leadershipOf(s *server, term int64) *leadership {
 	if o := r.leaderships[term]; o != nil && o.leader == s.id {
 		return o
@@ -200,7 +202,7 @@ func (r *replay) updateLeadership(s *server, now state) {
 }
 
 // recordFinalEntries handles a leader that appends entries and steps down in the same critical section.
-// updateLeadership misses such entries, because the new state is not a leader's.
+// updateLeadership misses these entries, because the server is no longer leader when the critical section ends.
 func (r *replay) recordFinalEntries(s *server, old state) {
 	o := r.leadershipOf(s, old.term)
 	if o == nil || !old.leads || !r.logsKnown(s, old) {
@@ -237,8 +239,8 @@ func (r *replay) newCommit(s *server, old state) (i int64, ok bool) {
 	return i, s.log.Known && r.Role != "" && i > min(old.commit, old.log.Last())
 }
 
-// commitsAsFollower reports whether s, which just committed entry i, did so as a follower and before any leader is
-// known to have committed the entry.
+// commitsAsFollower is called after s committed entry i. It reports whether s did so as a follower, although no leader
+// is known to have committed the entry.
 func (r *replay) commitsAsFollower(s *server, old state, i int64) bool {
 	follows := !s.leads && r.leadershipOf(s, s.term) == nil
 	// A leader may commit an entry and step down in the same critical section.
@@ -293,7 +295,7 @@ func (s *server) recordAck(c *call) {
 	}
 }
 
-// ackedIndex returns the highest index that s acknowledged to the leader of term, or 0.
+// ackedIndex returns the highest index that s acknowledged to the leader of the given term, or 0.
 func (s *server) ackedIndex(term int64) int64 {
 	if p := s.highestAck; p != nil && p.term() == term {
 		return p.end()
@@ -363,8 +365,8 @@ func (s *server) crashesBeforeSave(at int) bool {
 	return crash < len(s.crashes) && (save == len(s.saves) || s.crashes[crash] < s.saves[save])
 }
 
-// hasMajority reports whether s and the servers that satisfy ok together form a majority. If s is nil, only ok decides
-// which servers count.
+// hasMajority reports whether ok returns true for a majority of the servers. The server s, if not nil, always counts
+// toward the majority.
 func (r *replay) hasMajority(s *server, ok func(peer *server) bool) bool {
 	n := 0
 	for _, peer := range r.servers {

@@ -8,8 +8,8 @@
 // A wrong explanation misleads students, so in doubt the package gives none. A message states only confirmed facts:
 // package schema confirms the meaning of the fields in RPCs, and package roles confirms the meaning of variables. The
 // choice of source lines is a heuristic, so a line's label only describes what the line does. We don't rank lines by
-// coverage or list possible causes, because that rarely points at the bug. Neither does the last write to a variable
-// in a condition, because that variable is usually the term.
+// coverage or list possible causes, because that rarely points at the bug. For the same reason, we don't show the last
+// write to each variable that a condition reads: that variable is usually just the term.
 //
 // # Unwritten code
 //
@@ -26,14 +26,15 @@
 // list the features in the order in which students should write them. The first missing feature becomes the cause,
 // together with the functions to edit and a single hint, "Write this next".
 //
-// The tests in package acceptance check that no finished program gets such a cause. Their removedFeatures lists the
-// exceptions, which are planted bugs that delete a whole feature.
+// The tests in package acceptance check that no finished program gets such a cause. The variable removedFeatures in
+// that package lists the exceptions, which are planted bugs that delete a whole feature.
 //
 // # Failures of Raft
 //
-// [Find] needs an execution trace, which the grader records by repeating the failed run with probes. The trace lists
-// the executed statements, the changes of variables, and the simulator's records. A position is an index into that
-// list, and -1 means "none". Variables named at, from and to hold positions. Find works in three phases:
+// [Find] needs an execution trace, which the grader records by repeating the failed run with instrumented code. The
+// trace lists the executed statements, the changes of variables, and the simulator's records. A trace position is an
+// index into that list, and -1 means "none". Variables named `at`, `from` and `to` hold trace positions. Find works in
+// three phases:
 //
 //  1. A replay walks through the trace (replay.go), maintains a model of the cluster (cluster.go), and passes each
 //     event to the rules (rules_*.go). A rule that detects its mistake reports a finding.
@@ -53,8 +54,8 @@
 // ErrVersion, a clerk that returned ErrWrongLeader, or a Submit that missed a change of leader. [FailedRun.FitHints]
 // replaces the default hints where they don't fit the run, as in a test of package rsm, which has no clerk.
 //
-// Other failures need an execution trace. They appear in the results that clients get, so the probes are in the
-// service, the clerks and the locks, but not in Raft. Instead of variables, the trace records each change in the
+// Other failures need an execution trace. These failures appear in the results that clients get, so the trace covers
+// the service, the clerks and the lock clients, but not Raft. Instead of variables, it records each change in the
 // service's maps. [FindInService] returns the first of the following causes that it finds:
 //
 //  1. Raft is stuck: every server that a waiting client reaches calls Start, and receives nothing from Raft for 3
@@ -65,8 +66,9 @@
 //     for Raft. A correct service may do that too, so only the operations in the failure are examined.
 //  4. Otherwise, the cause consists only of the lines that produced the wrong result, or at which the client waits.
 //
-// Wrong shard assignments and exceeded budgets get no lines, and other failures of a sharded service rarely do. If the
-// first failure of a grading needs a trace of Raft, as a deadlock does, the grader records no trace of the service.
+// Wrong shard assignments and exceeded budgets get no source lines, and other failures of a sharded service rarely get
+// any. If a program's first failure needs a trace of Raft, as a deadlock does, the grader records no trace of the
+// service.
 //
 // # Adding a rule
 //
@@ -77,7 +79,7 @@
 //     explain. cluster.go describes the known state of each server, and hints.go contains the hints. The condition may
 //     use only confirmed facts. An unidentified variable reads as 0, so check r.Vote != "" before you compare s.vote
 //     with a server ID.
-//  2. Add the rule to a list in rule.go: to wrongSteps if Raft or the lab forbids the behavior, or to stalls if a
+//  2. Add the rule to a list in rule.go: to `wrongSteps` if Raft or the lab forbids the behavior, or to `stalls` if a
 //     correct server may show it for a while. If several stalls fit the same topic, the earliest in the list wins.
 //  3. Add a case to ruleCases in rules_test.go, with and without the mistake. script_test.go defines the actions that
 //     a case can use. Run this package's tests.

@@ -22,7 +22,8 @@ type (
 	operation = timeline.Operation
 )
 
-// A Setting describes a failed run.
+// A Setting holds the inputs of NewFailedRun: the failure, the run's events, the student's files and the test's
+// configuration.
 type Setting struct {
 	Violation *check.Violation
 	Timeline  *timeline.Timeline
@@ -41,8 +42,8 @@ type FailedRun struct {
 	*timeline.Summary
 	code *callgraph.Graph
 
-	// The declarations in each of the student's packages. A field is nil if the program has no such package. raft is
-	// also nil if the service runs on the reference Raft.
+	// The declarations in each of the student's packages. A field is nil if the program has no such package. The field
+	// `raft` is also nil if the service runs on the grader's reference Raft.
 	raft, rsm, lock, controller decls
 	clerk                       decls // the package with the clerk that the test or the lock calls
 	group                       decls // package shardgrp, which exists since 2025
@@ -82,10 +83,11 @@ func (r *FailedRun) hasWrongAnswer() bool {
 	return r.violates(check.Linearizability, check.ExactlyOnce, check.LostUpdate, check.StaleRead)
 }
 
-// testsRSM reports whether the test calls Submit itself, so that there is no clerk and no handler.
+// testsRSM reports whether the test calls Submit in package rsm (replicated state machine) directly, without a client
+// or an RPC handler.
 func (r *FailedRun) testsRSM() bool { return r.rsm != nil && r.Clients == 0 }
 
-// hasErrMaybe reports whether the clerk's Put may return ErrMaybe, as in the course since 2025.
+// hasErrMaybe reports whether the clerk's Put may return ErrMaybe, as in MIT's labs since 2025.
 func (r *FailedRun) hasErrMaybe() bool { return r.code.Package("rsm", "kvsrv") != nil }
 
 // operationsNamed returns the operations with one of these names.
@@ -99,7 +101,7 @@ func (r *FailedRun) operationsNamed(names ...string) (list []*operation) {
 }
 
 // failedOperation returns the client operation at which the run failed, or nil. If the violation names no operation,
-// it is the last operation that returned at the time of the violation.
+// the result is the last operation that returned at the time of the violation.
 func (r *FailedRun) failedOperation() *operation {
 	v := r.Violation
 	for _, o := range slices.Backward(r.Operations) {
@@ -128,7 +130,8 @@ func (r *FailedRun) movesData() bool {
 	})
 }
 
-// hasRoute reports whether the run sent a request whose method, source and destination satisfy ok.
+// hasRoute reports whether the run sent an RPC for which ok returns true. A Route holds the RPC's method, and the
+// sending and receiving groups.
 func (r *FailedRun) hasRoute(ok func(timeline.Route) bool) bool {
 	return slices.ContainsFunc(r.Routes, ok)
 }
@@ -175,7 +178,7 @@ func (r *FailedRun) calledHandlers(pkg decls) decls {
 	return pkg.Where(func(d *decl) bool { return d.IsHandler() && requested[d.Receiver+"."+d.Name] })
 }
 
-// showNode returns the source line of syntax node n in function d, labeled with role.
+// showNode returns the source line of syntax node n in function d. The parameter `role` is the line's label.
 func (r *FailedRun) showNode(d *decl, n ast.Node, role i18n.Text) Line {
 	file, line, text := r.code.Line(n)
 	return Line{

@@ -8,8 +8,8 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/timeline"
 )
 
-// Hints returns the hints for a failure, the most specific first. general lists the default hints for the violated
-// property. c may be nil.
+// Hints returns the hints for a failure, the most specific first. The parameter `general` lists the default hints for
+// the violated property. c may be nil.
 func Hints(general []i18n.Text, x *timeline.Explanation, c *Cause) []i18n.Text {
 	switch {
 	case c != nil && HasHint(c):
@@ -24,11 +24,12 @@ func Hints(general []i18n.Text, x *timeline.Explanation, c *Cause) []i18n.Text {
 	return slices.Clone(general)
 }
 
-// HasHint reports whether the report should show the hint of the cause's rule. It never does for a wrong step that may
-// be unrelated to the failure.
+// HasHint reports whether the report should show the hint of the diagnosis rule that found c. It returns false if c
+// may be unrelated to the failure.
 func HasHint(c *Cause) bool { return c.Kind != kindUnrelated && !ruleNamed(c.Rule).hint.IsZero() }
 
-// A hint states a rule of Raft or of the lab, and never a fact about the run.
+// The hints of the diagnosis rules. Each explains a requirement of Raft or of the lab, and claims nothing about the
+// run.
 var (
 	hintTerms = i18n.New(
 		"A server that sees a higher term, in a request or a reply, takes it and becomes a follower. It refuses "+

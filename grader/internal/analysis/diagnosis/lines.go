@@ -3,9 +3,10 @@ package diagnosis
 // This file contains the building blocks for finding the source lines of a cause: filters for statements, searches
 // through the execution trace, and the conversion of the results to lines.
 //
-// A position is an index into the trace. Methods named findX return a position, or -1 if they find nothing. Methods
-// named showX return source lines for the report. Most methods accept -1 and then return nothing, so calls can be
-// chained without checks.
+// A trace position is an index into the execution trace, not a place in the source. Parameters named `at`, `from` and
+// `to` hold trace positions. Methods named findX return a trace position, or -1 if they find nothing. Methods named
+// showX return source lines for the report. Most methods accept -1 and then return nothing, so calls can be chained
+// without checks.
 
 import (
 	"go/ast"
@@ -46,7 +47,7 @@ func anything(*statement) bool { return true }
 
 func isSave(s *statement) bool { return s.Call("Save", "SaveRaftState", "SaveStateAndSnapshot") != nil }
 
-// is reports whether s is a statement of type T, such as *ast.IfStmt.
+// is[T] reports whether s is a statement of type T, such as *ast.IfStmt.
 func is[T ast.Stmt](s *statement) bool {
 	_, ok := s.Node.(T)
 	return ok
@@ -61,8 +62,8 @@ func isWait(s *statement) bool {
 	return s.Call("Wait", "Sleep") != nil
 }
 
-// isIncrement reports whether s computes a variable's new value from its old value, as in x++, x += 1 or x = x + 1.
-// name has the format of exectrace.Name.
+// isIncrement reports whether s computes the named variable's new value from its old value, as in x++, x += 1 or x = x
+// + 1. The name of a field begins with a dot, as in ".term".
 func isIncrement(s *statement, name string) bool {
 	value := s.Assigns(name)
 	if value == nil {
@@ -111,8 +112,8 @@ func nameOf(v variable) string {
 	return v.Field()
 }
 
-// show returns the source lines of the statements at the given positions, labeled with role. It skips positions
-// without a statement, including -1.
+// show returns the source lines of the statements at the given trace positions, with `role` as their label. It skips
+// positions without a statement, including -1.
 func (r *replay) show(role i18n.Text, positions ...int) (lines []Line) {
 	for _, at := range positions {
 		if s := r.Statement(at); s != nil {
@@ -122,7 +123,7 @@ func (r *replay) show(role i18n.Text, positions ...int) (lines []Line) {
 	return lines
 }
 
-// showLast returns the lines at the given positions, each labeled as the last recorded line of a goroutine.
+// showLast returns the lines at the given trace positions, each labeled as the last recorded line of a goroutine.
 func (r *replay) showLast(positions ...int) (lines []Line) {
 	for _, at := range positions {
 		// If a blocking statement is followed by continue or break, the trace lists both before the goroutine blocks.
@@ -162,8 +163,8 @@ func (r *replay) showCall(at int) []Line {
 	return r.show(i18n.Text{}, at)
 }
 
-// showWrite returns the lines at the given positions. Assignments to v are labeled as such, and other statements are
-// labeled as in showAction.
+// showWrite returns the source lines at the given trace positions. An assignment to v gets the label "sets v", and
+// other statements are labeled as in showAction.
 func (r *replay) showWrite(v variable, positions ...int) (lines []Line) {
 	for _, at := range positions {
 		if at >= 0 && r.setting(v)(r.Statement(at)) {
@@ -175,8 +176,8 @@ func (r *replay) showWrite(v variable, positions ...int) (lines []Line) {
 	return lines
 }
 
-// showPart is like show for a single position, but returns the source line that contains part. That matters for a
-// statement that spans several lines.
+// showPart returns one source line of the statement at a trace position. A statement can span several lines, and the
+// source position `part` selects one of them.
 func (r *replay) showPart(role i18n.Text, at int, part token.Pos) Line {
 	file, line := r.Position(part)
 	l := lineOf(r.Code, file, line, role)
@@ -208,8 +209,8 @@ func firstLines(n int, lines []Line) []Line {
 	return slices.Clip(c.Lines[:min(n, len(c.Lines))])
 }
 
-// bootOf returns the start of the server incarnation that contains the given position: the position of that server's
-// previous crash, or 0 if it has not crashed.
+// bootOf takes the trace position of an event on a server. It returns the position of that server's last crash before
+// the event, or 0 if the server had not crashed yet.
 func (r *replay) bootOf(at int) (boot int) {
 	for _, crash := range r.servers[r.Marks[at].Server].crashes {
 		if crash < at {
@@ -219,8 +220,8 @@ func (r *replay) bootOf(at int) (boot int) {
 	return boot
 }
 
-// findOnServer searches backward from the given position for a statement that satisfies ok. It considers only the same
-// server, and stops at that server's previous crash.
+// findOnServer searches backward from a trace position for a statement that matches the filter. It considers only the
+// server that runs at that position, and stops at the server's previous crash.
 func (r *replay) findOnServer(at int, ok filter) int {
 	if at < 0 {
 		return -1
@@ -228,7 +229,7 @@ func (r *replay) findOnServer(at int, ok filter) int {
 	return r.Last(int(r.Marks[at].Server), r.bootOf(at), at-1, ok)
 }
 
-// findInGoroutine is like findOnServer, but considers only the goroutine that runs at the given position.
+// findInGoroutine is like findOnServer, but considers only the goroutine that runs at the given trace position.
 func (r *replay) findInGoroutine(at int, ok filter) int {
 	found := r.findOnServer(at, ok)
 	for found >= 0 && r.Marks[found].Goroutine != r.Marks[at].Goroutine {
@@ -237,7 +238,8 @@ func (r *replay) findInGoroutine(at int, ok filter) int {
 	return found
 }
 
-// findPreceding is like findInAncestors, but falls back to all goroutines of the server.
+// findPreceding searches backward from a trace position for a statement that matches the filter. It tries the running
+// goroutine and its ancestors first, and then all goroutines of the server.
 func (r *replay) findPreceding(at int, ok filter) int {
 	if found := r.findInAncestors(at, ok); found >= 0 {
 		return found
@@ -245,8 +247,9 @@ func (r *replay) findPreceding(at int, ok filter) int {
 	return r.findOnServer(at, ok)
 }
 
-// findInAncestors is like findInGoroutine, but continues in the goroutine's parent and grandparent, starting at their
-// go statements.
+// findInAncestors searches backward from a trace position for a statement that matches the filter. It searches the
+// running goroutine first. It then continues from the go statement in the goroutine's parent, and then in its
+// grandparent.
 func (r *replay) findInAncestors(at int, ok filter) int {
 	for from, depth := at, 0; from >= 0 && depth < 3; from, depth = r.findGoStatement(from), depth+1 {
 		if depth > 0 && ok(r.Statement(from)) {
@@ -259,7 +262,8 @@ func (r *replay) findInAncestors(at int, ok filter) int {
 	return -1
 }
 
-// findGoStatement returns the position of the go statement that started the goroutine at the given position.
+// findGoStatement takes the goroutine that runs at a trace position, and returns the position of the go statement that
+// started it.
 func (r *replay) findGoStatement(at int) int {
 	if at < 0 {
 		return -1
@@ -273,8 +277,8 @@ func (r *replay) findGoStatement(at int) int {
 		found = r.findOnServer(found, func(g *statement) bool {
 			return is[*ast.GoStmt](g) && (g == s || g == s.Parent || g.Call(s.Function.Name.Name) != nil)
 		})
-		// A go statement can also appear as the first statement of a sibling goroutine that it started. Only in the
-		// real parent is it preceded by other statements.
+		// The trace can also list a go statement as the first statement of each goroutine that it starts. Skip those
+		// entries. In the real parent goroutine, other statements come before the go statement.
 		if r.findInGoroutine(found, anything) >= 0 {
 			return found
 		}
@@ -282,8 +286,8 @@ func (r *replay) findGoStatement(at int) int {
 	return -1
 }
 
-// findLatest returns the position of a goroutine's last statement, up to and including the position until. The
-// goroutine is identified by member, which is any of its positions.
+// findLatest takes the goroutine that runs at the trace position `member`. It returns the position of that goroutine's
+// last statement at or before the position `until`.
 func (r *replay) findLatest(member, until int) int {
 	for at := until; member >= 0 && at >= 0; at-- {
 		if m := r.Marks[at]; m.Kind == exectrace.Ran && m.Goroutine == r.Marks[member].Goroutine {
@@ -293,7 +297,8 @@ func (r *replay) findLatest(member, until int) int {
 	return -1
 }
 
-// findCaller returns the position of the call to the function that runs at the given position.
+// findCaller takes the function that runs at a trace position, and returns the position of the statement that called
+// it.
 func (r *replay) findCaller(at int) int {
 	s := r.Statement(at)
 	if s == nil {
@@ -304,8 +309,8 @@ func (r *replay) findCaller(at int) int {
 	})
 }
 
-// skipHelpers moves a position from a small helper, such as becomeFollower, to the helper's caller, because the caller
-// made the decision. It goes up at most two levels.
+// skipHelpers moves a trace position from a small helper, such as becomeFollower, to the helper's caller, because the
+// caller made the decision. It goes up at most two levels.
 func (r *replay) skipHelpers(at int) int {
 	for range 2 {
 		if s := r.Statement(at); s == nil || !inSmallHelper(s) || r.findCaller(at) < 0 {
@@ -316,7 +321,7 @@ func (r *replay) skipHelpers(at int) int {
 	return at
 }
 
-// inSmallHelper reports whether a statement runs without a condition in a short function without loops.
+// inSmallHelper reports whether s is a top-level statement of a short function that has no loops.
 func inSmallHelper(s *statement) bool {
 	const maxStatements = 5 // the size of a typical becomeFollower
 	body := s.Function.Body.List
@@ -341,9 +346,9 @@ func isLoop(s ast.Stmt) bool {
 	return false
 }
 
-// findGuard returns the position of the innermost condition that encloses a statement. If there is none, it returns
-// the last earlier condition in the same function, such as that of an early return. Failing that, it tries the
-// callers.
+// findGuard returns the trace position of the condition that allowed a statement to run. That is the innermost
+// condition that encloses the statement. If there is none, it is the last earlier condition in the same function, such
+// as the condition of an early return. Failing that, findGuard tries up to two levels of callers.
 func (r *replay) findGuard(at int) int {
 	for range 3 {
 		s := r.Statement(at)
@@ -366,9 +371,10 @@ func (r *replay) findGuard(at int) int {
 	return -1
 }
 
-// findBlockingTest looks for the condition that kept a server from reaching a target statement. It returns the last
-// condition, executed between from and to, that precedes a target statement in the same function. If there is none, it
-// repeats the search with the calls of those functions as the targets.
+// findBlockingTest looks for the condition that kept a server from reaching a target statement. It searches the trace
+// positions [from, to] backward for a condition that is written above a target statement in the same function. If
+// there is none, it repeats the search for up to two levels of callers: the new targets are the calls of the functions
+// that contain a target.
 func (r *replay) findBlockingTest(server, from, to int, target filter) int {
 	for range 3 {
 		end := map[*ast.FuncDecl]token.Pos{}
@@ -391,9 +397,9 @@ func (r *replay) findBlockingTest(server, from, to int, target filter) int {
 	return -1
 }
 
-// showSkippedIf returns the if statement around a target statement, if the handler of c went past the if without
-// entering it. It relies on the statements after the if, because the trace can lack a condition that was
-// short-circuited.
+// showSkippedIf returns an "if" statement that contains a target statement, provided that the handler of RPC c skipped
+// its body. The trace can lack a condition that was short-circuited. So the evidence is that the handler ran a
+// statement after the "if", and none inside it.
 func (r *replay) showSkippedIf(c *call, target filter) []Line {
 	ran := func(ok filter) bool { return r.Last(c.To, c.Arrived, c.Answered, ok) >= 0 }
 	for _, t := range r.Statements {
@@ -412,8 +418,9 @@ func (r *replay) showSkippedIf(c *call, target filter) []Line {
 	return nil
 }
 
-// showDecision returns the line of a condition, and the lines that computed its operands. If the condition ended a
-// search loop without a match, the last if statement in the loop's body comes first.
+// showDecision returns the line of the condition at a trace position, and the lines that computed its operands. The
+// condition may be the header of a search loop that ended without a match. Then the last "if" that ran in the loop's
+// body is shown first.
 func (r *replay) showDecision(at int) []Line {
 	if s := r.Statement(at); s != nil {
 		last := r.findInGoroutine(at, func(c *statement) bool { return c != s && c.Function == s.Function })
@@ -437,19 +444,20 @@ func (r *replay) showReply(c *call) []Line {
 	return r.showDecision(r.findBlockingTest(c.To, c.Arrived, c.Answered, r.settingField(yes)))
 }
 
-// findSend returns the position of the statement that sent request c, skipping helpers such as sendRequestVote.
+// findSend returns the index in the execution trace of the statement that sent request c. If that statement is in a
+// small helper such as sendRequestVote, it returns the call of the helper instead.
 func (r *replay) findSend(c *call) int {
 	return r.skipHelpers(r.findInGoroutine(c.Sent, calling("Call")))
 }
 
-// replyHandlingEnd returns the position at which the sender of c finished handling the reply. It allows for a few
-// milliseconds in which the simulator may pause the goroutine.
+// replyHandlingEnd returns the trace position at which the sender of c finished handling the reply. It allows for a
+// few milliseconds in which the simulator may pause the goroutine.
 func (r *replay) replyHandlingEnd(c *call) int {
 	const pauses = 10 * sim.Millisecond
 	return max(r.StepEnd(c.Returned), r.findLatest(c.Sent, r.Since(r.Time(c.Returned)+pauses)-1))
 }
 
-// firstLineUses reports whether lines[0] exists and mentions field.
+// firstLineUses reports whether lines[0] exists and mentions the given field.
 func (r *replay) firstLineUses(lines []Line, field string) bool {
 	if len(lines) == 0 {
 		return false
@@ -458,7 +466,8 @@ func (r *replay) firstLineUses(lines []Line, field string) bool {
 	return s != nil && s.Uses(field)
 }
 
-// findNext searches forward from a position for the first statement on node that satisfies ok.
+// findNext searches forward from a trace position for the first statement that runs on the given node and matches the
+// filter.
 func (r *replay) findNext(node, from int, ok filter) int {
 	for at := from; at < len(r.Marks); at++ {
 		if s := r.Statement(at); s != nil && int(r.Marks[at].Server) == node && ok(s) {

@@ -1,7 +1,11 @@
 package diagnosis
 
 // This file finds the source lines for mistakes that involve Make, Start and applyCh, by searching the execution
-// trace. A position is an index into that trace, and -1 means "none". lines.go defines the basic searches.
+// trace.
+//
+// A trace position is an index into that trace, and -1 means "none". Methods named findX return a trace position, and
+// methods named showX return source lines for the report. Methods named blameX return a lineFinder, a function that
+// finds the lines later. lines.go defines the basic searches.
 
 import (
 	"go/ast"
@@ -26,8 +30,8 @@ func (r *replay) isApply(s *statement) bool {
 	return (is[*ast.SendStmt](s) || is[*ast.SelectStmt](s)) && r.sendToService(s) != nil
 }
 
-// showApply returns the lines of the sends on applyCh at the given positions. For a send in a small helper, it returns
-// the helper's caller.
+// showApply returns the lines of the sends on applyCh at the given trace positions. For a send in a small helper, it
+// returns the helper's caller.
 func (r *replay) showApply(positions ...int) (lines []Line) {
 	for _, at := range positions {
 		if outer := r.skipHelpers(at); outer != at {
@@ -39,8 +43,8 @@ func (r *replay) showApply(positions ...int) (lines []Line) {
 	return lines
 }
 
-// showApplyOrder returns the lines that explain why a message on applyCh is out of order. at is the position of that
-// message, and previousAt is the position of the previous message, or -1.
+// showApplyOrder returns the lines that explain why a message on applyCh is out of order. It takes the trace positions
+// of the previous message (-1 if there is none) and of the wrong message.
 func (r *replay) showApplyOrder(s *server, previousAt, at int) []Line {
 	sends := r.findOnServer(at, r.isApply)
 	v := r.Named.Applied
@@ -74,13 +78,13 @@ func (r *replay) showApplyOrder(s *server, previousAt, at int) []Line {
 	return slices.Concat(lines, r.showApply(sends), r.showField(at, "CommandIndex"))
 }
 
-// showStuckCall returns the lines that show how far a blocked call of Make or Start got. called is the position of the
-// call.
+// showStuckCall returns the lines that show how far a blocked call of Make or Start got. The parameter `called` is the
+// trace position at which the call began.
 func (r *replay) showStuckCall(s *server, function string, called int) []Line {
 	last := r.Last(s.id, called, r.now, inFunction(function))
 
-	// Also show a goroutine that is blocked in a channel send or an RPC. It may hold the lock, or it may be the event
-	// loop that the call waits for.
+	// Also show a goroutine that is blocked in a channel send or an RPC. That goroutine may hold the lock, or may be
+	// an event loop that Make or Start is waiting for.
 	holder := r.Last(s.id, s.boot, r.now, func(st *statement) bool {
 		return is[*ast.SendStmt](st) || st.Call("Call") != nil
 	})
@@ -104,9 +108,9 @@ func (r *replay) blameStartResult(c *start) lineFinder {
 	}
 }
 
-// blameEarlyApply returns a lineFinder for an entry that s applied too early. Normally it shows the lines from
-// committed, which explain the commit. If the server had not even committed the entry, it shows the send on applyCh
-// and the condition that guards it.
+// blameEarlyApply returns a lineFinder for an entry that s applied too early. Normally the commit was wrong, and the
+// parameter `committed` supplies the lines. If the server had not even committed the entry, the lines are the send on
+// applyCh and the condition that guards the send.
 func (r *replay) blameEarlyApply(s *server, index int64, committed lineFinder) lineFinder {
 	at := r.now
 	v := r.Named.Commit

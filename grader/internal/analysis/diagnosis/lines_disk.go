@@ -1,7 +1,11 @@
 package diagnosis
 
 // This file finds the source lines for mistakes in saving and restoring state and snapshots, by searching the
-// execution trace. A position is an index into that trace, and -1 means "none". lines.go defines the basic searches.
+// execution trace.
+//
+// A trace position is an index into that trace, and -1 means "none". Methods named findX return a trace position, and
+// methods named showX return source lines for the report. Methods named blameX return a lineFinder, a function that
+// finds the lines later. lines.go defines the basic searches.
 
 import (
 	"slices"
@@ -10,7 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// showUnsaved returns the lines that explain why the last change of v is not on disk at the given position.
+// showUnsaved returns the lines that explain why the last change of v is not on disk at the given trace position.
 func (r *replay) showUnsaved(s *server, v variable, at int) []Line {
 	w := r.findWrite(s.id, v, allElements, at)
 	lines := slices.Concat(r.showWrite(v, r.skipHelpers(w), w), r.showCall(r.findCaller(r.skipHelpers(w))))
@@ -21,15 +25,15 @@ func (r *replay) showUnsaved(s *server, v variable, at int) []Line {
 		return append(r.showEncode(v, s.saves[n-1]), lines...)
 	}
 
-	// The server may save later in the same step, which is too late.
+	// If the server saves only later in the same step, also show that save, which comes too late.
 	if late := r.Last(s.id, w, r.StepEnd(at), isSave); w >= 0 && late >= 0 {
 		return slices.Concat(firstLines(1, lines), r.show(roleSaves, r.findCaller(late)), lines)
 	}
 	return lines
 }
 
-// showEncode returns the line that encoded v for the save at the given position. If no call of Encode mentions v, it
-// returns the last call of Encode.
+// showEncode returns the line that encoded v for the save at the given trace position. If no call of Encode mentions
+// v, it returns the last call of Encode.
 func (r *replay) showEncode(v variable, at int) []Line {
 	w := r.findInGoroutine(at, func(s *statement) bool { return s.Call("Encode") != nil && s.Uses(nameOf(v)) })
 	if w < 0 {
@@ -39,7 +43,7 @@ func (r *replay) showEncode(v variable, at int) []Line {
 }
 
 // showRestore returns the lines that restored v, or should have restored it, in the last restart before the given
-// position.
+// trace position.
 func (r *replay) showRestore(s *server, v variable, at int) []Line {
 	reads := r.Last(s.id, r.bootOf(at), at, calling("Decode"))
 	if reads < 0 {
@@ -58,15 +62,15 @@ func (r *replay) showRestore(s *server, v variable, at int) []Line {
 	return append(r.show(roleReads, reads), r.show(i18n.New("restoring ends here", "恢复到这里结束"), last)...)
 }
 
-// showSnapshotSave returns the lines that explain why the save at the given position has a snapshot that doesn't fit
-// its log.
+// showSnapshotSave returns the lines that explain why a server saved a snapshot and a log that don't fit together. It
+// takes the trace position of the save.
 func (r *replay) showSnapshotSave(s *server, at int) []Line {
 	w := r.findInGoroutine(at, isSave)
 	return slices.Concat(r.show(roleSaves, w), firstLines(1, r.showSnapshotUpdate(s, at)), r.showCall(r.findCaller(w)))
 }
 
 // showSnapshotUpdate returns the line at which s last stored a snapshot or moved the start of its log. That is where
-// the server had to keep the snapshot's data.
+// the server should have stored the snapshot's data.
 func (r *replay) showSnapshotUpdate(s *server, at int) []Line {
 	w := r.Last(s.id, r.bootOf(at), at, func(st *statement) bool {
 		persister := strings.HasPrefix(st.Function.Name.Name, "Save")
@@ -88,8 +92,8 @@ func (r *replay) showSnapshotUpdate(s *server, at int) []Line {
 		r.showAction(r.skipHelpers(w))...)
 }
 
-// showSnapshotTerm returns the lines at which a server recorded the term of its snapshot's last entry. want is the
-// correct term. Programs keep that term in a separate variable, in the log's first element, or in both.
+// showSnapshotTerm returns the lines at which a server recorded the term of its snapshot's last entry. Programs keep
+// that term in a separate variable, in the log's first element, or in both. The parameter `want` is the correct term.
 func (r *replay) showSnapshotTerm(server, at int, want int64) []Line {
 	v := r.Named.SnapshotTerm
 	log := r.Named.Log
@@ -103,8 +107,8 @@ func (r *replay) showSnapshotTerm(server, at int, want int64) []Line {
 	return r.showAssignment(log, r.findWrite(server, log, allElements, moved+len(r.Variables)))
 }
 
-// findLastAssignment returns the position of the last assignment to v, even if it did not change the value. If that
-// assignment only restored v after a restart, it returns the last assignment before the restart.
+// findLastAssignment returns the trace position of the last assignment to v, even if it did not change the value. If
+// that assignment only restored v after a restart, it returns the last assignment before the restart.
 func (r *replay) findLastAssignment(server int, v variable, at int) int {
 	w := r.Last(server, 0, at, r.setting(v))
 	made := r.Version(server, v, at).At
@@ -114,8 +118,8 @@ func (r *replay) findLastAssignment(server int, v variable, at int) int {
 	return w
 }
 
-// showWrongRestore looks for a persistent variable that s restored with a different value than it had at its last
-// save. If the variable still has the wrong value at the given position, it returns the line that restored it.
+// showWrongRestore looks for a persistent variable whose value after a restart of s differs from its value at the last
+// save. If the variable is still wrong at the given trace position, the result is the line that restored the variable.
 func (r *replay) showWrongRestore(s *server, at int) []Line {
 	for _, crash := range slices.Backward(s.crashes) {
 		n, _ := slices.BinarySearch(s.saves, crash)

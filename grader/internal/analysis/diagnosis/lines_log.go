@@ -1,15 +1,18 @@
 package diagnosis
 
-// This file finds the source lines for mistakes in log replication, by searching the execution trace. A position is an
-// index into that trace, and -1 means "none". lines.go defines the basic searches.
+// This file finds the source lines for mistakes in log replication, by searching the execution trace.
+//
+// A trace position is an index into that trace, and -1 means "none". Methods named findX return a trace position, and
+// methods named showX return source lines for the report. Methods named blameX return a lineFinder, a function that
+// finds the lines later. lines.go defines the basic searches.
 
 import (
 	"go/ast"
 	"slices"
 )
 
-// firstLogChange returns the position of the first change to the log of s in the range (from, to]. If the log did not
-// change, it returns the end of the range.
+// firstLogChange returns the trace position of the first change to the log of s in the range (from, to]. If the log
+// did not change, it returns the end of the range.
 func (r *replay) firstLogChange(s *server, from, to int) int {
 	if h := r.Versions(s.id, r.Named.Log, to)[len(r.Versions(s.id, r.Named.Log, from)):]; len(h) > 0 {
 		return h[0].At
@@ -38,8 +41,8 @@ func (r *replay) blameLogChange(s *server, old state) lineFinder {
 	}
 }
 
-// blameLogTerm returns a lineFinder for a wrong entry term, such as prevLogTerm, in request c. want is the correct
-// term, and inSnapshot is true if the entry is the last one in the sender's snapshot.
+// blameLogTerm returns a lineFinder for a wrong entry term, such as prevLogTerm, in request c. The parameter `want` is
+// the correct term, and inSnapshot is true if the entry is the last one in the sender's snapshot.
 func (r *replay) blameLogTerm(c *call, want int64, inSnapshot bool) lineFinder {
 	return func() []Line {
 		lines := r.showFieldAndSend(c, c.request.LogTerm.Name())
@@ -60,7 +63,7 @@ func (r *replay) blameMatchIndex(s *server, peer int, c *call) lineFinder {
 	return func() []Line { return append(firstLines(2, wrote()), r.show(roleSends, r.findSend(c))...) }
 }
 
-// showLeaderSetup returns the lines at which s became leader and initialized nextIndex, between two positions.
+// showLeaderSetup returns the lines at which s became leader and initialized nextIndex, between two trace positions.
 func (r *replay) showLeaderSetup(s *server, from, to int) []Line {
 	w := r.findWrite(s.id, r.Role, allElements, to)
 	next := r.Last(s.id, from, r.StepEnd(to), func(st *statement) bool {
@@ -91,7 +94,8 @@ func (r *replay) blameNextIndex(c *call) lineFinder {
 		}
 		lines = append(r.showIgnoredCopy(c.From, c.Returned, end, r.setting(next)), lines...)
 
-		// Also show where the follower set a field for fast backup, such as ConflictIndex.
+		// Also show where the follower set a reply field that tells the leader how far to back up, such as
+		// ConflictIndex.
 		var hints []Line
 		for _, hint := range c.Reply().Others {
 			w := r.Last(c.To, c.Arrived, c.Answered, r.settingField(hint.Name))
@@ -104,7 +108,7 @@ func (r *replay) blameNextIndex(c *call) lineFinder {
 }
 
 // handlesOwnReply reports whether the goroutine that sent c also processes the reply: it evaluates a condition and
-// hands nothing to another goroutine. last is the position of the goroutine's last statement to consider.
+// hands nothing to another goroutine. Only statements up to the trace position `last` count.
 func (r *replay) handlesOwnReply(c *call, last int) bool {
 	ran := func(ok filter) bool { return ok(r.Statement(last)) || r.findInGoroutine(last, ok) > c.Returned }
 	return last > c.Returned && ran(isBranch) && !ran(is[*ast.SendStmt]) && !ran(is[*ast.SelectStmt]) &&

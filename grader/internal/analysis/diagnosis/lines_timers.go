@@ -1,7 +1,10 @@
 package diagnosis
 
-// This file finds the source lines for mistakes with timeouts and heartbeats, by searching the execution trace. A
-// position is an index into that trace, and -1 means "none". lines.go defines the basic searches.
+// This file finds the source lines for mistakes with timeouts and heartbeats, by searching the execution trace.
+//
+// A trace position is an index into that trace, and -1 means "none". Methods named findX return a trace position, and
+// methods named showX return source lines for the report. Methods named blameX return a lineFinder, a function that
+// finds the lines later. lines.go defines the basic searches.
 
 import (
 	"go/ast"
@@ -23,7 +26,7 @@ func setsTimer(s *statement) bool {
 		slices.ContainsFunc(s.Calls, func(c *ast.CallExpr) bool { return timerFunction.MatchString(exectrace.Callee(c)) })
 }
 
-// findTimerReset returns the position of the last statement between from and to that resets a timer. For a helper such
+// findTimerReset searches the trace positions [from, to] for the last statement that resets a timer. For a helper such
 // as resetElectionTimer, it returns the call instead of a statement inside the helper.
 func (r *replay) findTimerReset(server, from, to int) int {
 	return r.Last(server, from, to, func(s *statement) bool {
@@ -54,7 +57,7 @@ func (r *replay) showBlockingCall(c *call) []Line {
 		r.show(roleStarts, r.findGoStatement(c.Sent)))
 }
 
-// blameTimerReset returns a lineFinder for the timer reset at the given position, and for its caller.
+// blameTimerReset returns a lineFinder for the timer reset at the given trace position, and for its caller.
 func (r *replay) blameTimerReset(at int) lineFinder {
 	return func() []Line { return append(r.show(roleTimer, at), r.showCall(r.findCaller(at))...) }
 }
@@ -78,8 +81,8 @@ func (r *replay) blameEarlyTimeout(heartbeat, c *call) lineFinder {
 	}
 }
 
-// blameSilence returns a lineFinder for the place where leader s is stuck instead of sending heartbeats. c is its last
-// request to the neglected peer, or nil. since is the position at which the silence began.
+// blameSilence returns a lineFinder for the place where leader s is stuck instead of sending heartbeats to a follower.
+// c is the leader's last request to that follower, or nil. The silence began at the trace position `since`.
 func (r *replay) blameSilence(s *server, c *call, since int) lineFinder {
 	at := r.now
 	hasSent := c != nil && !c.asksForVote() && c.term() == s.term
@@ -90,7 +93,8 @@ func (r *replay) blameSilence(s *server, c *call, since int) lineFinder {
 				r.showLast(r.findLatest(w, at)))
 		}
 
-		// Find the last statement of the heartbeat loop. If the sending goroutine has no loop, its parent does.
+		// Find the last statement that the heartbeat loop ran. If the goroutine that sent c ran no loop, assume that
+		// the loop is in its parent goroutine.
 		last := r.findLatest(c.Sent, at)
 		if started := r.findGoStatement(c.Sent); started >= 0 && r.findInGoroutine(c.Sent, is[*ast.ForStmt]) < 0 {
 			last = r.findLatest(started, at)

@@ -1,14 +1,17 @@
 package diagnosis
 
-// This file finds the source lines for mistakes with terms and votes, by searching the execution trace. A position is
-// an index into that trace, and -1 means "none". lines.go defines the basic searches.
+// This file finds the source lines for mistakes with terms and votes, by searching the execution trace.
+//
+// A trace position is an index into that trace, and -1 means "none". Methods named findX return a trace position, and
+// methods named showX return source lines for the report. Methods named blameX return a lineFinder, a function that
+// finds the lines later. lines.go defines the basic searches.
 
 import (
 	"slices"
 )
 
-// showPromotion returns the lines that explain why s calls itself leader. vote is its last vote request that got a
-// reply, or nil.
+// showPromotion returns the lines that explain why s calls itself leader. The parameter `vote` is the server's last
+// vote request that got a reply, or nil.
 func (r *replay) showPromotion(s *server, vote *call, at int) []Line {
 	w := r.findWrite(s.id, r.Named.Role, allElements, at)
 	sets := r.showWrite(r.Named.Role, w)
@@ -19,8 +22,8 @@ func (r *replay) showPromotion(s *server, vote *call, at int) []Line {
 	return slices.Concat(r.show(roleCondition, r.findGuard(w)), sets, r.show(roleSends, r.findSend(vote)))
 }
 
-// showReplyChecks returns the checks of the role, the success flag and the term that the sender of c ran on the reply,
-// up to the given position. They are the checks that failed to reject a stale reply.
+// showReplyChecks returns the conditions that failed to reject a stale reply to c. They are the caller's checks of its
+// role, the success flag and the term, from the reply's arrival up to the given trace position.
 func (r *replay) showReplyChecks(c *call, to int) []Line {
 	tests := func(field string) []Line { return firstLines(1, r.showTests(c.From, c.Returned, to, field)) }
 	return slices.Concat(tests(nameOf(r.Named.Role)), tests(c.Reply().AnswerName), tests(c.request.Term.Name()),
@@ -52,22 +55,23 @@ func (r *replay) blameTermComparison(c *call) lineFinder {
 	}
 }
 
-// findTermUse returns the position of the last statement in the handler of c that uses the server's current term.
+// findTermUse returns the trace position of the last statement in the handler of c that uses the server's current
+// term.
 func (r *replay) findTermUse(c *call) int {
 	return r.Last(c.To, c.Arrived, c.Answered, func(st *statement) bool {
 		return inFunction(c.Method)(st) && st.Uses(nameOf(r.Term))
 	})
 }
 
-// blameRequestTerm returns a lineFinder for the code that set the term of request c. reply is the last RPC that the
-// same peer answered, or nil.
+// blameRequestTerm returns a lineFinder for the code that set the term of request c. The parameter `reply` is the last
+// RPC that the receiver of c answered, or nil.
 func (r *replay) blameRequestTerm(c, reply *call) lineFinder {
 	return func() []Line {
 		term := c.request.Term.Name()
 		lines := firstLines(1, r.showFieldAndSend(c, term))
 		built := r.findPreceding(c.Sent, r.settingField(term))
 		if reply != nil && reply.Returned < built && built <= r.replyHandlingEnd(reply) {
-			// The request was built while that reply was being handled, as in an immediate retry.
+			// The request was built while the previous reply was being handled, as in an immediate retry.
 			return slices.Concat(lines, r.showCall(r.findCaller(built)),
 				firstLines(1, r.showTests(c.From, reply.Returned, built, nameOf(r.Named.Term))))
 		}

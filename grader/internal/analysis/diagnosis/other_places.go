@@ -10,7 +10,7 @@ const (
 	maxExamined = 40 // the maximum number of findings to examine, because each needs a search through the trace
 )
 
-// findOthers returns occurrences of the mistake of cause c in other functions. f is the finding that c was made from.
+// findOthers looks for other functions that make the mistake described by c. f is the finding that c was made from.
 func (r *replay) findOthers(c *Cause, f *finding) (others []Cause) {
 	if c.Lines == nil {
 		return nil
@@ -30,7 +30,7 @@ func (r *replay) findOthers(c *Cause, f *finding) (others []Cause) {
 	return others
 }
 
-// isSameMistake reports whether a finding shows the same mistake as another one.
+// isSameMistake reports whether two findings show the same mistake.
 func (f *finding) isSameMistake(first *finding) bool {
 	sameSentence := f.rule.canRecur && f.rule == first.rule && f.format == first.format
 	return f.rule == first.latentRule || (sameSentence && (f.isHarmless == nil || !f.isHarmless()))

@@ -10,10 +10,12 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
 )
 
-// BadIndex explains an "index out of range" panic. stop is the cause that Stopped derived from the stack trace.
+// BadIndex explains an "index out of range" panic. The parameter `stop` is the cause that the function Stopped derived
+// from the stack trace.
 //
 // If the server damaged its log earlier and panics while reading the log, BadIndex returns the damaging step.
-// Otherwise it returns a copy of stop with an extra line, which set the variable behind the bad index.
+// Otherwise it returns a copy of `stop` with one more source line: the assignment that probably produced the bad
+// index.
 func BadIndex(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, stop *Cause) *Cause {
 	r := newReplay(t, known, v, wrongSteps)
 	r.play()

@@ -1,7 +1,8 @@
 package diagnosis
 
-// This file walks through an execution trace, updates the model of the cluster (cluster.go), and calls the rules at
-// each event. A position is an index into the trace's list of marks.
+// This file walks through an execution trace, updates the model of the cluster (cluster.go), and calls the diagnosis
+// rules at each event. The trace is a list of marks: executed statements, changes of variables, and the simulator's
+// records. A trace position is an index into that list.
 
 import (
 	"slices"
@@ -50,8 +51,8 @@ type replay struct {
 
 	// unreadable is set once a message could not be interpreted. Such a message may have acknowledged entries.
 	unreadable bool
-	// unreadableVotes is set if an unreadable message may also have carried a vote, because its RPC is not known to
-	// be AppendEntries or InstallSnapshot.
+	// unreadableVotes is set once a message that could not be interpreted may have carried a vote. That is possible
+	// for any RPC other than AppendEntries and InstallSnapshot.
 	unreadableVotes bool
 }
 
@@ -65,8 +66,8 @@ type save struct {
 	snapshot []byte
 }
 
-// A claim is a result of GetState in which a server calls itself leader of term. previousTerm is the term that
-// GetState returned the time before.
+// A claim is a result of GetState in which a server calls itself leader. previousTerm is the term from the server's
+// previous result of GetState.
 type claim struct{ term, previousTerm int64 }
 
 // An applyMsg is a message that Raft sent to its service on applyCh.
@@ -154,8 +155,8 @@ func (r *replay) handleStatement(s *server, st *statement, goroutine int32) {
 	}
 }
 
-// finishChange updates s.state with the pending writes up to the given position, and passes the change to the rules.
-// It does nothing if the writing goroutine may still be in the middle of its critical section.
+// finishChange updates s.state with the pending writes up to the given trace position, and passes the change to the
+// rules. It does nothing if the writing goroutine may still be in the middle of its critical section.
 func (r *replay) finishChange(s *server, at int) {
 	midway := s.midChange && r.age(s.writerRanAt) < longestPause
 	if s.writer == 0 || midway {
@@ -191,8 +192,8 @@ func (r *replay) finishChange(s *server, at int) {
 
 // handleRecord processes one of the simulator's records for server s.
 func (r *replay) handleRecord(s *server, rec *sim.Record) {
-	// Saves and notes can occur in the middle of a change. Any other record from the writing goroutine ends the
-	// change.
+	// A save or a note can occur in the middle of a critical section. Any other record from the goroutine that is
+	// changing the variables, such as a sent message, means that its change is complete.
 	if rec.Kind != sim.RecSave && rec.Kind != sim.RecNote {
 		s.midChange = s.midChange && r.Marks[r.now].Goroutine != s.writer
 		r.finishChange(s, r.now)
@@ -332,7 +333,8 @@ func (r *replay) handleRequestSent(s *server, c *call) {
 		}
 		r.checkCall(s, c, func(x *rule) condition[*call] { return x.onLeaderRequest })
 	case !c.isVote() || late:
-		// A pre-vote or a request for another term shows that the timer fired, but it doesn't start a candidacy.
+		// A pre-vote, or a request for a term other than the server's current one, shows that the election timer
+		// fired. But it doesn't start a candidacy.
 		s.timeoutStart = r.now
 	case s.firstVoteRequest(c.term()) == nil:
 		s.votes[c.term()] = append(s.votes[c.term()], c)
@@ -378,7 +380,8 @@ func (r *replay) handleReplySent(s *server, c *call) {
 			s.recordAck(c)
 		}
 	case c.asksForVote() && c.Accepted(), !c.asksForVote() && r.Term == "":
-		// The reply may be a real vote, or the request may come from the current leader. Both justify a timer reset.
+		// The server granted what may be a real vote, or it answered what may be the current leader. Either would
+		// justify resetting its election timer.
 		s.timeoutStart = r.now
 	case c.Refused():
 		s.lastRefused = c
@@ -426,8 +429,8 @@ func (r *replay) stateAt(server, at int) state {
 	}
 }
 
-// holdsDuringCall reports whether the receiver's log satisfied ok the whole time from the arrival of request c to the
-// reply.
+// holdsDuringCall reports whether ok returns true for every state of the receiver's log from the arrival of request c
+// until the reply.
 func (r *replay) holdsDuringCall(c *call, ok func(roles.Log) bool) bool {
 	wrote := func(at int) bool { return at <= c.Answered && r.Marks[at].Kind == exectrace.Wrote }
 	for at := c.Arrived; at <= c.Answered; at++ {
@@ -449,6 +452,7 @@ func (r *replay) age(at int) int {
 	return int((now - r.Time(at)) / sim.Millisecond)
 }
 
-// afterPause returns the first trace position that is at least longestPause later than the given one, or len(r.Marks)
-// if the trace ends earlier. By then, a server has finished any work that an ordinary pause delayed.
+// afterPause returns the first trace position that is at least longestPause milliseconds after the given position, or
+// len(r.Marks) if the trace ends earlier. By then, a server has finished any work that the simulator delayed by
+// briefly pausing a goroutine.
 func (r *replay) afterPause(at int) int { return r.Since(r.Time(at) + longestPause*sim.Millisecond) }

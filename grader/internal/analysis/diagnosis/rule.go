@@ -1,7 +1,7 @@
 package diagnosis
 
 // This file defines rules and findings. A replay passes each event of an execution trace to the rules, and a rule that
-// detects its mistake reports a finding. A position is an index into the execution trace.
+// detects its mistake reports a finding. A trace position is an index into the execution trace.
 
 import (
 	"slices"
@@ -17,12 +17,12 @@ type rule struct {
 	hint      i18n.Text
 	vetChecks []string // the checks of grade vet that look for the same mistake in the source
 
-	// minCount is the number of findings that the rule needs before it can be chosen as the cause. A correct server
-	// can trigger some rules once, for example because two messages cross.
+	// minCount is the number of times that the rule must detect its mistake in a run before it can be chosen as the
+	// cause. A correct server can trigger some rules once, for example because two messages cross in the network.
 	minCount int
 	// needsRestart is set if the mistake can violate a property only after a server restarts.
 	needsRestart bool
-	// needsSecondLeader is set if the mistake matters only when two servers become leader in its term.
+	// needsSecondLeader is set if the mistake matters only when it leads to two leaders in one term.
 	needsSecondLeader bool
 	// canRecur is set if a program can contain the mistake in several places, because every RPC handler or caller must
 	// avoid it separately.
@@ -52,7 +52,8 @@ type rule struct {
 // the replay's model of the cluster.
 type condition[T any] func(r ruleContext, s *server, event T)
 
-// checkRules passes an event on server s to all rules. hook selects a rule's condition for that kind of event.
+// checkRules passes an event on server s to all rules. The function `hook` picks the rule's field for that kind of
+// event, such as onSave.
 func checkRules[T any](r *replay, s *server, event T, hook func(*rule) condition[T]) {
 	for _, rule := range r.rules {
 		if evaluate := hook(rule); evaluate != nil && !r.skipRules {
@@ -61,8 +62,8 @@ func checkRules[T any](r *replay, s *server, event T, hook func(*rule) condition
 	}
 }
 
-// wrongSteps lists the rules for behavior that Raft or the lab forbids. If two of them report the same position, the
-// earlier rule in the list wins.
+// wrongSteps lists the rules for behavior that Raft or the lab forbids. If two of them report the same trace position,
+// the earlier rule in the list wins.
 var wrongSteps = []*rule{
 	termFalls, termLost, voteLost, oldRequest, notElected, oldVote, notLeader, oldSnapshot, entryDropped, noMatch,
 	wrongEntry, logGap, uncommitted, wrongSnapshot, entryLost, wrongRequest, matchTooHigh, oldReply, leaderCommit,
@@ -70,8 +71,8 @@ var wrongSteps = []*rule{
 	wrongCommand, startResult, termUnsaved,
 }
 
-// stalls lists the rules for behavior that a correct server may show for a while, so they can explain only a lack of
-// progress. The order matters: each mistake can cause the mistakes that follow it in the list.
+// The list `stalls` holds the rules for behavior that a correct server may show for a while. These rules can explain
+// only a lack of progress. The order matters: each mistake can cause the mistakes that follow it in the list.
 var stalls = []*rule{
 	noReturn, termIgnored, votesIgnored, voteRefused, notAsked, leaderRefused, noElection, timerRestarted, splitVotes,
 	commitIgnored, notApplied, notCommitted, sameRequest, notSent, leaderStands, silentLeader, earlyElection, stepsDown,
@@ -101,35 +102,38 @@ type finding struct {
 	at      int   // the position of the mistake in the execution trace
 	term    int64 // the server's term, or 0 if it is unknown
 	message i18n.Text
-	format  string // the English format string of message, or "" if package observer wrote the message
+	format  string // the message's English format string, or "" if package observer wrote the message
 	lines   lineFinder
 
-	// isHarmless is called after the replay, and reports whether the mistake had no lasting effect. If it is nil, a
-	// wrong step always counts, and a stall counts only near the end of the run.
+	// isHarmless is called after the replay, and reports whether the mistake had no lasting effect. If the function is
+	// nil, a step that Raft forbids is never harmless, and a stall is harmless unless it occurs near the end of the
+	// run.
 	isHarmless func() bool
 	// latentRule, if not nil, detects the same mistake in places where it caused no damage. For example, the latent
 	// rule for a term that was lost in a crash is termUnsaved.
 	latentRule *rule
 	// hint, if not empty, replaces the rule's hint.
 	hint i18n.Text
-	// link is set only for a stall that involves two servers.
+	// link names the two servers if the finding is about a lack of progress between them. Otherwise it is nil.
 	link *stuckLink
 }
 
 // A stuckLink is a pair of servers that exchange messages but make no progress.
 type stuckLink struct{ server, peer int }
 
-// withLink records that server makes no progress with peer, and returns f.
+// withLink records the two servers between which no progress is made, and returns f.
 func (f *finding) withLink(server, peer int) *finding {
 	f.link = &stuckLink{server, peer}
 	return f
 }
 
-// never is the isHarmless function for a finding that always counts, even if it occurred long before the failure.
+// The function never is an isHarmless function. It marks a finding as harmful even if it occurred long before the
+// failure.
 func never() bool { return false }
 
-// A lineFinder returns the source lines that are responsible for a finding. It runs after the replay, when the fields
-// of a server hold their final values. Earlier values must be copied when the lineFinder is created.
+// A lineFinder returns the source lines that are responsible for a finding. It runs after the replay, when each server
+// struct holds the state at the end of the run. So code that creates a lineFinder must copy any server fields that the
+// lineFinder needs.
 type lineFinder func() []Line
 
 // A ruleContext gives a rule access to the replay, and attributes the reported findings to that rule.
@@ -141,8 +145,8 @@ type ruleContext struct {
 // maxFindings limits the number of findings per run, to bound memory use.
 const maxFindings = 20_000
 
-// report adds a finding about server s at position at, and returns the finding. en and zh are the English and Chinese
-// format strings of its message. They are formatted with the server's ID, followed by args.
+// report adds a finding about server s at the given trace position, and returns the finding. en and zh are the English
+// and Chinese format strings of the message. Their first argument is the server's ID, and args holds the rest.
 func (r ruleContext) report(s *server, at int, lines lineFinder, en, zh string, args ...any) *finding {
 	if len(r.findings) >= maxFindings {
 		return new(finding)
@@ -152,7 +156,7 @@ func (r ruleContext) report(s *server, at int, lines lineFinder, en, zh string, 
 	return f
 }
 
-// reportText is like report, but takes a message that is already formatted.
+// reportText is like the method report, but takes a message that is already formatted.
 func (r ruleContext) reportText(s *server, at int, lines lineFinder, what i18n.Text) *finding {
 	f := &finding{
 		rule: r.rule, topics: r.rule.topics, server: s.id, at: at, term: max(s.term, s.reportedTerm),

@@ -1,7 +1,10 @@
 package diagnosis
 
-// This file contains the diagnosis rules about Raft's interface to its service: Make, Start and applyCh. rule.go
-// explains the fields of a rule.
+// This file contains the diagnosis rules about Raft's interface to its service: Make, Start and applyCh.
+//
+// A rule detects one kind of mistake while an execution trace is replayed. Each of its onX functions is called for one
+// kind of event on a server s, and calls r.report to add a finding. A finding is dropped if its isHarmless function
+// returns true after the replay. rule.go explains the other fields.
 
 import (
 	"slices"
@@ -19,7 +22,7 @@ var noReturn = &rule{
 				"在服务器 %d 上，%s 过了 %d ms 仍未返回。", function, r.age(called)).isHarmless = never
 		}
 
-		// A trace without statements doesn't show when Make returns.
+		// A trace without statements doesn't show when Make returns, so Make isn't reported for such a trace.
 		if !s.initialized && len(r.Statements) > 0 && r.age(s.boot) > longWait {
 			reportBlocked("Make", s.boot)
 		}
@@ -58,8 +61,9 @@ var startResult = &rule{
 	},
 }
 
-// uncommitted supplies the source lines for an entry that is applied too early. It reports every failed apply without
-// checking anything. That is safe, because its topic is used only for violations of check.CommitWithoutMajority.
+// The rule uncommitted supplies the source lines for an entry that is applied too early. It reports any message on
+// applyCh that violates a property, without further checks. That is safe, because this rule can be chosen only if the
+// violated property is check.CommitWithoutMajority.
 var uncommitted = &rule{
 	name: "uncommitted", topics: committing, hint: hintCommit,
 	onFailedApply: func(r ruleContext, s *server, m applyMsg) {
@@ -123,9 +127,9 @@ var wrongCommand = &rule{
 	},
 }
 
-// findUnapplied looks for a committed entry that s has known about for at least longWait, but has not applied. It
-// returns the first request that carried the commit index, and the trace position at which s sent or accepted that
-// request. c is nil if there is no such entry.
+// findUnapplied looks for an entry that s hasn't applied, although s has known for at least longWait milliseconds that
+// the entry is committed. It returns the first request that marked the entry as committed, and the trace position at
+// which s sent or accepted that request. c is nil if there is no such entry.
 func (r *replay) findUnapplied(s *server) (c *call, at int) {
 	i := slices.IndexFunc(s.commitNotices, func(c *call) bool { return committedBy(c) > s.applied })
 	if i < 0 || !r.SameIndexes || s.servicePaused {
@@ -140,7 +144,7 @@ func (r *replay) findUnapplied(s *server) (c *call, at int) {
 	return c, at
 }
 
-// ignoresCommit reports whether a follower's commit index is still behind a request that it has accepted.
+// ignoresCommit reports whether follower s has a lower commit index than it should have after accepting request c.
 func (r *replay) ignoresCommit(s *server, c *call) bool {
 	return c.To == s.id && r.Commit != "" && s.commit < committedBy(c)
 }

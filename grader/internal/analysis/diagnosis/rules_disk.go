@@ -1,7 +1,10 @@
 package diagnosis
 
-// This file contains the diagnosis rules about persistence, restarts and snapshots. rule.go explains the fields of a
-// rule.
+// This file contains the diagnosis rules about persistence, restarts and snapshots.
+//
+// A rule detects one kind of mistake while an execution trace is replayed. Each of its onX functions is called for one
+// kind of event on a server s, and calls r.report to add a finding. A finding is dropped if its isHarmless function
+// returns true after the replay. rule.go explains the other fields.
 
 import (
 	"slices"
@@ -13,10 +16,12 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// reportLoss reports that s lost the value of variable v in a crash. what describes the value, such as "term 3".
+// reportLoss reports that s lost the value of variable v in a crash. The parameter `what` describes the value, such as
+// "term 3".
 //
-// wasSaved is true if the server already had the value at its last save, so the mistake is in encoding or decoding it.
-// Otherwise a save is missing, and confirmed, if not nil, is the RPC in which the server acknowledged the value.
+// wasSaved is true if the server already had the value at its last save, so the mistake is in encoding or decoding.
+// Otherwise a save is missing. In that case, `confirmed` is the RPC in which the server acknowledged the value, or
+// nil.
 func (r ruleContext) reportLoss(s *server, c crash, v variable, what i18n.Text, wasSaved bool, confirmed *call) *finding {
 	at := s.at
 	if wasSaved {
@@ -50,8 +55,8 @@ var termLost = &rule{
 }
 
 // termUnsaved detects a server that sends a message before saving its term. That matters only if a crash follows, so
-// the rule has no topics and is never chosen as a cause. It finds the other places with a missing save when termLost
-// is the cause.
+// this rule is never chosen as a cause. When termLost is the cause, this rule finds the other places that forget to
+// save.
 var termUnsaved = &rule{
 	name: "term-unsaved", hint: hintSave,
 	onTermSent: func(r ruleContext, s *server, term int64) {
@@ -86,13 +91,14 @@ var voteLost = &rule{
 	},
 }
 
-// A loss identifies the highest committed or acknowledged entry of a server, which is missing after a restart.
+// A loss is a log entry that a server lacks after a restart. It is the last entry that the server had committed or
+// acknowledged.
 type loss struct {
 	index, term int64
 	snapshot    bool // whether the server also lost the index of its snapshot
 }
 
-// findLoss returns the entry that s lost in crash c, or nil if it lost none that the cluster relies on.
+// findLoss returns an entry that s lost in crash c although the cluster relies on it, or nil.
 func (r *replay) findLoss(s *server, c crash) *loss {
 	old := c.old
 	saved := c.saved
@@ -103,15 +109,15 @@ func (r *replay) findLoss(s *server, c crash) *loss {
 	}
 
 	i := old.commit
-	// Acknowledged entries must survive too, unless the server saved a later term, whose leader may have replaced
-	// them.
+	// Acknowledged entries must survive too. The exception is a server that saved a later term, because that term's
+	// leader may have replaced the entries.
 	if p != nil && saved.term <= old.term && !p.Reply().Qualified {
 		i = max(i, s.ackedIndex(old.term))
 	}
 	i = min(i, old.log.Last())
 	term := r.termAt(old.log, i)
 
-	// A follower may lose a committed entry that it has never confirmed, as long as a majority keeps it.
+	// A follower may lose a committed entry that it never acknowledged, as long as a majority still has the entry.
 	confirmed := i > old.commit || (p != nil && p.end() >= i)
 	keptElsewhere := r.hasMajority(nil, func(peer *server) bool { return !peer.log.Lacks(i, term) })
 	if !s.log.Lacks(i, term) || (keptElsewhere && !confirmed) {

@@ -1,10 +1,11 @@
 package diagnosis
 
-// This file explains panics, deadlocks, and fields that labgob cannot encode. Its rules have no conditions for a
-// replay. Instead, the grader calls the exported functions with a stack trace, a warning or a dump.
+// This file explains panics, deadlocks, and fields that labgob cannot encode. Unlike the other diagnosis rules, these
+// are not checked while an execution trace is replayed. Instead, the grader calls the exported functions with a stack
+// trace, a warning or a dump.
 //
 // A dump starts with the held locks, such as "Mutex held for 5 us by raft.f at raft.go:3". The stack traces of the
-// goroutines follow, separated by blank lines. A position is an index into the execution trace.
+// goroutines follow, separated by blank lines. A trace position is an index into the execution trace.
 
 import (
 	"go/ast"
@@ -98,8 +99,8 @@ func SendsWithLock(code *exectrace.Code, dump string, server int, time sim.Time)
 	return c
 }
 
-// Deadlock explains a deadlock by the last actions of the goroutine that holds the first lock in dump. It returns nil
-// if that goroutine cannot be found in the execution trace.
+// Deadlock explains a deadlock by showing the last actions of the goroutine that holds the first lock listed in the
+// dump. It returns nil if that goroutine cannot be found in the execution trace.
 func Deadlock(t *exectrace.Trace, dump string, server int) *Cause {
 	locks, _, _ := strings.Cut(dump, "\n\n")
 	held := stackLines(t.Code, locks, i18n.Text{}, server, 0)
@@ -158,8 +159,8 @@ func Deadlock(t *exectrace.Trace, dump string, server int) *Cause {
 	return c
 }
 
-// holderRole returns the label for the last line that a lock's holder reached. The label claims that the holder waits
-// there only if the holder's stack trace proves it. stack may be empty.
+// holderRole returns the label for the last line reached by the goroutine that holds a lock. The label claims that the
+// goroutine waits there only if its stack trace proves it. The stack trace may be empty.
 func holderRole(code *exectrace.Code, stack string, reached Line) i18n.Text {
 	waits := activity.Waits(code, stack)
 	if len(waits) == 1 && waits[0].At.Place() == reached.Place() {
@@ -168,8 +169,8 @@ func holderRole(code *exectrace.Code, stack string, reached Line) i18n.Text {
 	return roleHolder
 }
 
-// holderStack returns the stack trace of the goroutine that holds the first lock in dump, which it recognizes by the
-// line that the holder reached. It returns "" unless exactly one goroutine matches.
+// holderStack returns the stack trace of the goroutine that holds the first lock listed in the dump. It recognizes the
+// goroutine by the last line that the goroutine reached. It returns "" unless exactly one goroutine matches.
 func holderStack(dump string, reached Line) string {
 	locks, goroutines, _ := strings.Cut(dump, "\n\n")
 	lacks := func(text string) func(string) bool {
@@ -192,9 +193,9 @@ func holderStack(dump string, reached Line) string {
 	return found[0]
 }
 
-// findDeferredUnlock detects a loop body that calls Lock and defers Unlock, and so blocks in its second iteration.
-// lockedAt is the position of the successful Lock, and last is the position of the goroutine's last statement. It
-// returns the position of the defer statement, or -1.
+// findDeferredUnlock detects a loop body that calls Lock and defers Unlock, and so blocks in its second iteration. It
+// takes the trace positions of the successful Lock and of the goroutine's last statement. It returns the position of
+// the defer statement, or -1.
 func (r *replay) findDeferredUnlock(lockedAt, last int) int {
 	lock := r.Statement(lockedAt)
 	deferred := r.findInGoroutine(last, func(s *statement) bool {
@@ -209,8 +210,8 @@ func (r *replay) findDeferredUnlock(lockedAt, last int) int {
 	return deferred
 }
 
-// findReturnWithLock returns the position at which the function that took a lock returned without releasing it, or -1.
-// lockedAt is the position of the Lock, and last is the position of the goroutine's last statement.
+// findReturnWithLock detects a function that took a lock and returned without unlocking. It takes the trace positions
+// of the Lock and of the goroutine's last statement. It returns the position of the return statement, or -1.
 func (r *replay) findReturnWithLock(lockedAt, last int) int {
 	lock := r.Statement(lockedAt)
 	returnedAt := -1

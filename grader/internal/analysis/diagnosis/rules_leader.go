@@ -1,7 +1,10 @@
 package diagnosis
 
-// This file contains the diagnosis rules about a leader's requests, its matchIndex, and commits. rule.go explains the
-// fields of a rule.
+// This file contains the diagnosis rules about a leader's requests, its matchIndex, and commits.
+//
+// A rule detects one kind of mistake while an execution trace is replayed. Each of its onX functions is called for one
+// kind of event on a server s, and calls r.report to add a finding. A finding is dropped if its isHarmless function
+// returns true after the replay. rule.go explains the other fields.
 
 import (
 	"slices"
@@ -26,8 +29,8 @@ var wrongRequest = &rule{
 				"服务器 %d 请求投票时 %s 为 %d，但它的最后一个条目 %d 属于任期 %d。", field.Name(), c.logTerm(), last, term)
 			f.topics |= leaderless
 			f.isHarmless = func() bool {
-				// A lastLogTerm that is too high matters only if it wins the election. One that is too low matters
-				// only if the run ends without a leader.
+				// A lastLogTerm that is too high matters only if the candidate wins the election. A lastLogTerm that
+				// is too low matters only if the run ends without a leader.
 				if c.logTerm() > term {
 					return r.harmlessIfUnelected(c)()
 				}
@@ -114,7 +117,7 @@ type miscount struct {
 	isHarmless func() bool
 }
 
-// findMiscounts returns the miscounts that leader s introduced since the old state.
+// findMiscounts returns the values in matchIndex that have become too high on leader s since the old state.
 func (r *replay) findMiscounts(s *server, old state) (found []miscount) {
 	o := r.leadershipOf(s, s.term)
 	if o == nil || !s.leads || r.unreadable {
@@ -148,7 +151,8 @@ func (r *replay) findMiscounts(s *server, old state) (found []miscount) {
 	return found
 }
 
-// matchTooHigh detects a matchIndex that exceeds what the follower acknowledged, unless a stale reply caused it.
+// matchTooHigh detects a matchIndex that exceeds what the follower acknowledged. The rule oldReply covers the case in
+// which a stale reply is to blame.
 var matchTooHigh = &rule{
 	name: "match-too-high", topics: logs, hint: hintMatchIndex, vetChecks: []string{"replyreuse"}, canRecur: true,
 	onChange: func(r ruleContext, s *server, old state) {
@@ -218,7 +222,7 @@ var leaderCommit = &rule{
 		term := s.log.Term(i)
 		at := r.Version(s.id, r.Commit, s.at).At
 		wrote := r.blameWrite(s, r.Commit, allElements)
-		// An old entry is safe if all servers have it (§5.4.2).
+		// Committing an entry of an earlier term is safe if all servers have the entry (§5.4.2).
 		atRisk := term != s.term && slices.ContainsFunc(r.servers, func(p *server) bool { return p.log.Lacks(i, term) })
 		ownConfirmed := r.hasMajority(s, func(peer *server) bool { return o.log[o.confirmed[peer.id]] == s.term })
 
@@ -294,8 +298,8 @@ var appliedEarly = &rule{
 	name: string(observer.AppliedEarly), topics: logs, hint: hintCommit,
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
 		if s.log.Known && r.Commit != "" && r.Role != "" {
-			// The variables are known, so leaderCommit or entryLost gives a more precise finding. Those rules can
-			// distinguish a counting error from a missing save.
+			// The program's variables are identified, so the rule leaderCommit or entryLost gives a more precise
+			// finding. Those rules can distinguish a counting error from a missing save.
 			return
 		}
 

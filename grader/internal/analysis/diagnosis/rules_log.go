@@ -1,7 +1,11 @@
 package diagnosis
 
 // This file contains the diagnosis rules about changes to a server's log, and about a follower's replies to
-// AppendEntries. rule.go explains the fields of a rule.
+// AppendEntries.
+//
+// A rule detects one kind of mistake while an execution trace is replayed. Each of its onX functions is called for one
+// kind of event on a server s, and calls r.report to add a finding. A finding is dropped if its isHarmless function
+// returns true after the replay. rule.go explains the other fields.
 
 import (
 	"slices"
@@ -12,7 +16,8 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
 )
 
-// entryDropped detects a server that removes an entry that matches the leader's log and that the cluster relies on.
+// entryDropped detects a server that removes an entry although the entry matches the leader's log. That is a mistake
+// if the server is the leader, or has committed or acknowledged the entry.
 var entryDropped = &rule{
 	name: string(observer.EntryDropped), topics: logs, hint: hintKeepEntries,
 	onChange: func(r ruleContext, s *server, old state) {
@@ -40,7 +45,7 @@ var entryDropped = &rule{
 	},
 }
 
-// wrongEntry detects a log that contains an entry that it shouldn't, or lacks an entry that the server acknowledges.
+// wrongEntry detects a server that stores a wrong entry in its log, or acknowledges an entry without storing it.
 var wrongEntry = &rule{
 	name: "wrong-entry", topics: logs, hint: hintStore,
 	onChange: func(r ruleContext, s *server, old state) {
@@ -86,8 +91,8 @@ var wrongEntry = &rule{
 	},
 }
 
-// checkNewEntry examines the new entry at index i in the log of s. It adds a finding and returns true if a leader gave
-// the entry a wrong term, or if the leader of the entry's term never had it at that index.
+// checkNewEntry examines the new entry at index i in the log of s. It adds a finding and returns true in two cases: s
+// is the leader and gave the entry a wrong term, or the leader of the entry's term had no such entry at that index.
 func (r ruleContext) checkNewEntry(s *server, old state, i int64) bool {
 	term := s.log.Term(i)
 	o := r.leaderships[term]
@@ -162,7 +167,7 @@ var noMatch = &rule{
 		regains := r.harmlessIfRegained(s, c.index(), c.logTerm())
 		r.report(s, c.Arrived, func() []Line {
 			tests := func(n schema.Number) []Line { return r.showTests(s.id, c.Arrived, c.Answered, n.Name()) }
-			// A handler may leave the comparison to a helper.
+			// Also show the lines that decided the reply, because a handler may leave the comparison to a helper.
 			return slices.Concat(firstLines(2, tests(q.LogTerm)), firstLines(1, r.showReply(c)),
 				firstLines(1, tests(q.Index)), r.showReply(c))
 		}, "Server %d accepts server %d's %s, although it lacks the previous entry, number %d of term %d.",

@@ -1,7 +1,10 @@
 package diagnosis
 
 // This file contains the diagnosis rules about a leader that makes no progress in replicating or committing entries.
-// rule.go explains the fields of a rule.
+//
+// A rule detects one kind of mistake while an execution trace is replayed. Each of its onX functions is called for one
+// kind of event on a server s, and calls r.report to add a finding. A finding is dropped if its isHarmless function
+// returns true after the replay. rule.go explains the other fields.
 
 import (
 	"slices"
@@ -14,7 +17,7 @@ import (
 const (
 	manyRepeats    = 6
 	manyHeartbeats = 12 // more than a second, at the lab's limit of ten per second
-	manyStepsBack  = 12 // more than the number of terms in the diverging logs of any test
+	manyStepsBack  = 12 // more steps than a leader that skips whole terms needs in any test
 )
 
 // harmlessIfProgress returns an isHarmless function for a stall between leader s and the receiver of c. The stall is
@@ -103,15 +106,16 @@ var sentAgain = &rule{
 	},
 }
 
-// notCommitted detects a leader that doesn't commit an entry of its own term that a majority acknowledged.
+// notCommitted detects a leader that doesn't commit an entry of its current term, although a majority acknowledged the
+// entry.
 var notCommitted = &rule{
 	name: "not-committed", topics: stuck, hint: hintCommit,
 	onTestCall: func(r ruleContext, s *server, _ struct{}) { r.reportUncommitted(s, longWait) },
 	onEnd:      func(r ruleContext, s *server, _ struct{}) { r.reportUncommitted(s, longestPause) },
 }
 
-// reportUncommitted reports a finding if s is a leader that has not committed an entry that a majority acknowledged at
-// least minAge milliseconds ago.
+// reportUncommitted reports a finding if s is a leader and still hasn't committed an entry minAge milliseconds after a
+// majority acknowledged it.
 func (r ruleContext) reportUncommitted(s *server, minAge int) {
 	o := r.leadershipOf(s, s.term)
 	v := r.Named.Commit
@@ -121,7 +125,8 @@ func (r ruleContext) reportUncommitted(s *server, minAge int) {
 	now := r.now
 	commit := r.Number(s.id, v, r.now)
 
-	// A late commit explains a failure only if the run fails soon after it.
+	// The leader may commit later in the run. The delay then explains the failure only if that commit is close to the
+	// end of the run.
 	later := r.Versions(s.id, v, len(r.Marks))[len(r.Versions(s.id, v, now)):]
 	advance := slices.IndexFunc(later, func(version exectrace.Version) bool { return version.Element(0) > commit })
 	if advance >= 0 && r.isLongAgo(later[advance].At) {

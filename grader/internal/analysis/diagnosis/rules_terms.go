@@ -1,7 +1,10 @@
 package diagnosis
 
 // This file contains the diagnosis rules about terms, and about servers that act as leader without being elected.
-// rule.go explains the fields of a rule.
+//
+// A rule detects one kind of mistake while an execution trace is replayed. Each of its onX functions is called for one
+// kind of event on a server s, and calls r.report to add a finding. A finding is dropped if its isHarmless function
+// returns true after the replay. rule.go explains the other fields.
 
 import "slices"
 
@@ -85,7 +88,7 @@ var termIgnored = &rule{
 				"服务器 %d 处于任期 %d，它对 %s 的回复里却写着任期 %d。", r.Number(s.id, r.Term, c.Arrived), c.Method, c.Reply().Term.Or(0))
 		}
 	},
-	// Check the peer's previous reply instead of the new one, because the server has had time to process it.
+	// The server hasn't processed the new reply yet, so check its reaction to the same peer's previous reply.
 	onReplyReceived: func(r ruleContext, s *server, next *call) {
 		c := s.links[next.To].lastReturned
 		if c == nil || r.Term == "" || r.age(c.Returned) <= longestPause {
@@ -101,7 +104,7 @@ var termIgnored = &rule{
 	},
 }
 
-// A claimKind classifies how a server came to call itself leader. All kinds except legitimate are mistakes.
+// A claimKind classifies how a server came to call itself leader. All kinds except the first are mistakes.
 type claimKind int
 
 const (
@@ -177,8 +180,8 @@ var notLeader = &rule{
 	name: "not-leader", topics: votes, hint: hintStillLeader, canRecur: true,
 	onLeaderRequest: func(r ruleContext, s *server, c *call) {
 		if r.isUnelected(s, c.term()) {
-			// If GetState also calls the server leader, this finding is dropped, because notElected explains it
-			// better.
+			// If GetState also reports the server as leader, this finding is dropped, because the rule notElected
+			// explains the mistake better.
 			r.report(s, r.now, r.blameRequestTerm(c, s.links[c.To].lastReturned),
 				"Server %d sends %s with term %d, although it has not won the election of that term.",
 				"服务器 %d 发出了任期为 %[3]d 的 %[2]s，但它并没有赢得该任期的选举。", c.Method, c.term(),

@@ -11,7 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// either returns wrong if isWrong is set, and right otherwise.
+// either returns its second argument if isWrong is true, and its third argument otherwise.
 func either[T any](isWrong bool, wrong, right T) T {
 	if isWrong {
 		return wrong
@@ -19,9 +19,22 @@ func either[T any](isWrong bool, wrong, right T) T {
 	return right
 }
 
-// ruleCases lists a scenario for each rule, built from the actions in script_test.go. Every scenario starts after
-// server 0 has won term 1 with the vote of server 2, and is played twice. With wrong set, the rule must report the
-// given message. Without it, the rule must report nothing.
+// ruleCases lists scenarios for the diagnosis rules. Every scenario has three servers, and starts after server 0 has
+// won term 1 with the vote of server 2. It is played twice. If `wrong` is true, a server makes the mistake, and the
+// rule must report the given message. Otherwise the rule must report nothing.
+//
+// script_test.go defines the actions. The most common ones are:
+//
+//	s.set(server, change)                    changes a server's variables
+//	s.send(from, to, args)                   sends a request without delivering it
+//	s.call(from, to, args, change, success)  runs a whole RPC, whose handler makes the change
+//	s.becomeCandidate(server, term)          starts an election, and returns the RequestVote arguments
+//	s.elect(candidate, voter, term)          runs a successful election
+//	s.start(server, 0)                       appends a command to the server's log
+//	s.replicate(leader, follower)            copies the leader's log to the follower
+//	s.commit(server, index)                  sets the commit index
+//	s.agree()                                commits and applies one more entry on all servers
+//	s.wait(ms)                               lets time pass
 var ruleCases = []struct {
 	rule *rule
 	says string
@@ -135,7 +148,8 @@ var ruleCases = []struct {
 	}},
 	{leaderStands, "Server 0 leads term 1, and a majority answers it. But it starts an election.", func(s *script, wrong bool) {
 		s.replicate(0, 2)
-		// Only the request proves an election. A leader that steps down and keeps its vote has the same variables.
+		// Only a vote request proves that the leader started an election. Its variables would look the same if it had
+		// merely stepped down and kept its old votedFor.
 		args := s.becomeCandidate(0, 2)
 		if wrong {
 			s.send(0, 1, args)
@@ -148,7 +162,7 @@ var ruleCases = []struct {
 		s.wait(400)
 		s.send(1, 2, s.becomeCandidate(1, 3))
 	}},
-	// The first request leaves before the term is written.
+	// A vote request counts even if the candidate sends it before the trace shows the new term.
 	{notAsked, "Server 1 asks server 2 for its vote in term 2, but it doesn't ask server 0 before the term ends.", func(s *script, wrong bool) {
 		s.send(1, either(wrong, 2, 0), voteArgs{Term: 2})
 		s.send(1, 2, s.becomeCandidate(1, 2))
@@ -158,7 +172,7 @@ var ruleCases = []struct {
 	{splitVotes, "Servers 2 and 1 have both been candidates in term 2. They start the next election 5 ms apart.", func(s *script, wrong bool) {
 		s.campaignTwice(either(wrong, 1, 100), true)
 	}},
-	// Rivals that can't reach each other take no votes from each other.
+	// Candidates that can't reach each other don't split the vote, even if they time out together.
 	{splitVotes, "Servers 2 and 1 have both been candidates in term 2. They start the next election 5 ms apart.", func(s *script, wrong bool) {
 		s.campaignTwice(1, wrong)
 	}},
@@ -236,7 +250,7 @@ var ruleCases = []struct {
 			s.replicate(0, either(wrong, 2, 1))
 			s.call(0, 2, appendArgs{Term: 1, PrevLogIndex: 1, PrevLogTerm: 1}, nil, false)
 		}},
-	// A leader may refuse its own request.
+	// A leader that refuses an AppendEntries from itself is not reported.
 	{leaderRefused, "Server 2 refuses the AppendEntries of its leader, server 0, although their logs agree up to index 1, where the request begins.",
 		func(s *script, wrong bool) {
 			s.start(0, 0)
@@ -283,7 +297,9 @@ var ruleCases = []struct {
 	{followerCommit, "Server 1, a follower, commits its entry 1 of term 1, which no leader has committed. Its last request has LeaderCommit 0, and reaches up to entry 1.",
 		func(s *script, wrong bool) {
 			s.start(0, 0)
-			if wrong { // an entry of the current term is safe on two of three servers
+			// Committing an entry of the current term is safe once two of the three servers have it. So the mistake
+			// needs a new term.
+			if wrong {
 				s.elect(0, 2, 2)
 			}
 			s.replicate(0, 1)
@@ -381,8 +397,8 @@ func afterElection(play func(*script)) *script {
 	return s
 }
 
-// reportedMessages replays a run, and returns the messages of the findings that are not harmless. It considers only
-// the given rule, or all rules if that is nil.
+// reportedMessages replays a run, and returns the messages of the harmful findings. It considers only the given rule,
+// or all rules if the argument is nil.
 func reportedMessages(r *replay, of *rule) (said []string) {
 	r.play()
 	for _, f := range r.findings {
@@ -419,6 +435,7 @@ func TestEveryRuleHasACase(t *testing.T) {
 	for _, c := range ruleCases {
 		tested = append(tested, c.rule)
 	}
+
 	for _, r := range replayRules {
 		if !slices.Contains(tested, r) || (r.hint.IsZero() && !r.isStall()) {
 			t.Errorf("the rule %s needs a hint, and a case in ruleCases", r.name)
@@ -436,6 +453,8 @@ func TestCorrectRunConfirmsAllRolesAndBreaksNoRule(t *testing.T) {
 	}
 }
 
+// If none of the program's variables are identified, the rules can use only the simulator's records. They miss the
+// decreasing term of server 2, but still detect that server 0 applies an entry too early.
 func TestWithoutRolesOnlyRecordsCount(t *testing.T) {
 	s := afterElection(func(s *script) {
 		s.set(2, func(v *variables) { v.term = 0 })
@@ -443,6 +462,7 @@ func TestWithoutRolesOnlyRecordsCount(t *testing.T) {
 		s.commit(0, 1)
 		s.apply(0, 1, commandAt(1, 1))
 	})
+
 	unknown := new(roles.Roles)
 	r := newReplay(s.Trace(), unknown, nil, replayRules)
 	if said := reportedMessages(r, nil); len(said) != 1 || r.findings[0].rule != appliedEarly {
@@ -460,6 +480,7 @@ func TestFastElectionAfterRestartIsNoWrongStep(t *testing.T) {
 		s.frozen = true
 		s.elect(1, 2, 2)
 	})
+
 	if said := reportedMessages(newReplay(s.Trace(), scriptRoles(), nil, replayRules), notElected); said != nil {
 		t.Errorf("got %q", said)
 	}
@@ -471,6 +492,7 @@ func TestTitleSaysWhetherAStepIsLinkedToTheFailure(t *testing.T) {
 		s.call(1, 2, s.becomeCandidate(1, 2), votesFor(1, 2), true)
 		s.handle(s.send(0, 2, s.becomeCandidate(0, 2)), votesFor(0, 2), true) // the reply is lost
 	}
+
 	for name, c := range map[string]struct {
 		play    func(*script)
 		symptom Symptom
@@ -506,12 +528,14 @@ func TestDamagedRunsCauseNoPanic(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
 	for _, c := range ruleCases {
 		whole := afterElection(func(s *script) { c.play(s, true) }).Trace()
+		// Each damaged copy of the trace lacks about a tenth of the records, and has wrong fields in some others.
 		for range 20 {
 			rec := exectrace.NewRecorder(exectrace.Parse(nil), 3, sim.Never, 1_000_000)
 			for at := range whole.Marks {
 				if whole.Record(at) == nil || random.IntN(10) == 0 {
 					continue
 				}
+
 				r := *whole.Record(at)
 				switch random.IntN(30) {
 				case 0:
@@ -525,6 +549,7 @@ func TestDamagedRunsCauseNoPanic(t *testing.T) {
 				}
 				rec.Watch(&r)
 			}
+
 			for _, p := range []check.Property{check.ElectionSafety, check.StateMachineSafety, check.Agreement} {
 				Find(rec.Trace(), roles.Infer([]*exectrace.Trace{rec.Trace()}, nil), nil, Symptom{p, 0})
 			}

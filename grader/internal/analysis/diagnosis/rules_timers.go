@@ -1,7 +1,10 @@
 package diagnosis
 
-// This file contains the diagnosis rules about election timeouts and heartbeats. rule.go explains the fields of a
-// rule.
+// This file contains the diagnosis rules about election timeouts and heartbeats.
+//
+// A rule detects one kind of mistake while an execution trace is replayed. Each of its onX functions is called for one
+// kind of event on a server s, and calls r.report to add a finding. A finding is dropped if its isHarmless function
+// returns true after the replay. rule.go explains the other fields.
 
 import "slices"
 
@@ -23,7 +26,7 @@ var timerRestarted = &rule{
 			return
 		}
 
-		// A leader that steps down needs a new timer.
+		// Don't report a leader that steps down, because it has to start its election timer.
 		if reset := r.findTimerReset(s.id, c.Arrived, c.Answered); reset >= 0 && !b.before.leads {
 			r.report(s, r.now, r.blameTimerReset(reset),
 				"Server %d refuses server %d, whose log is older, but it restarts its own timer.",
@@ -69,7 +72,8 @@ var leaderStands = &rule{
 	},
 }
 
-// hasRecentQuorum reports whether leader s got replies in term from a majority within the shortest election timeout.
+// hasRecentQuorum reports whether a majority replied to leader s in the given term during the last shortestTimeout
+// milliseconds.
 func (r *replay) hasRecentQuorum(s *server, term int64) bool {
 	return r.hasMajority(s, func(peer *server) bool {
 		c := s.links[peer.id].lastReturned
@@ -77,7 +81,7 @@ func (r *replay) hasRecentQuorum(s *server, term int64) bool {
 	})
 }
 
-// failedCampaign returns the first vote request that s sent in term, if that term has no leader. It returns nil if the
+// failedCampaign returns the first vote request that s sent in a term without a leader. It returns nil if the given
 // term has a leader, or if s sent no such request since its last restart.
 func (r *replay) failedCampaign(s *server, term int64) *call {
 	firstRequest := s.firstVoteRequest(term)
@@ -91,8 +95,8 @@ func (r *replay) failedCampaign(s *server, term int64) *call {
 // election timeout has passed. It returns -1 if there is none.
 func (r *replay) findUnaskedPeer(s *server, firstRequest *call) int {
 	for peer, l := range s.links {
-		// Compare the terms too. A request can be sent before the trace shows the new term, and then it precedes
-		// firstRequest.
+		// Compare the terms too. A candidate can send a request before the trace shows its new term. That request
+		// belongs to the same election, although it precedes firstRequest.
 		called := l.lastSent != nil && (l.lastSent.Sent >= firstRequest.Sent || l.lastSent.term() >= firstRequest.term())
 		if peer != s.id && !called && r.age(firstRequest.Sent) > shortestTimeout {
 			return peer
@@ -138,9 +142,9 @@ var splitVotes = &rule{
 			return
 		}
 
-		// Blame the timeouts only if a majority had already voted. A candidate that is partitioned, or refused for
-		// another reason, would lose even without a rival. The exception is a run that loses all messages, which can
-		// only be testing the timers.
+		// Blame the timeouts only if a majority had already voted when the candidate asked. A candidate that is
+		// partitioned, or refused for another reason, would lose even without a rival. The exception is a run in which
+		// no reply ever arrives, because such a test can only be about the timers.
 		spent := s.decidedVoters[own.term()]
 		onlyTimers := !r.anyReply()
 		if !onlyTimers && 2*countVoters(spent, s) <= r.Servers {
@@ -177,7 +181,8 @@ var silentLeader = &rule{
 	},
 }
 
-// reportSilence reports a finding if s is a leader that has sent nothing to peer for at least limit milliseconds.
+// reportSilence reports a finding if s is a leader and has sent nothing to the given peer for at least `limit`
+// milliseconds.
 func (r ruleContext) reportSilence(s *server, peer, limit int) {
 	o := r.leadershipOf(s, s.term)
 	leads := o != nil && s.running && s.leads

@@ -1,7 +1,12 @@
 package diagnosis
 
-// This file contains the diagnosis rules about granting, saving and counting votes. rule.go explains the fields of a
-// rule. The onWrongStep conditions take a mistake that package observer already detected, and add its source lines.
+// This file contains the diagnosis rules about granting, saving and counting votes.
+//
+// A rule detects one kind of mistake while an execution trace is replayed. Each of its onX functions is called for one
+// kind of event on a server s, and calls r.report to add a finding. A finding is dropped if its isHarmless function
+// returns true after the replay. rule.go explains the other fields.
+//
+// The onWrongStep functions take a mistake that package observer already detected, and add its source lines.
 
 import (
 	"slices"
@@ -173,8 +178,8 @@ var secondVote = &rule{
 
 		switch {
 		case cleared >= 0 && r.Vote == "":
-			// v was identified only by its name. That is enough to choose lines, but not to claim in the message that
-			// the vote was cleared.
+			// The votedFor variable was only guessed from its name. That is enough to choose lines, but not to claim
+			// in the message that the vote was cleared.
 			f.lines = func() []Line { return append(r.showChange(s.id, v, cleared), r.showChange(s.id, v, to)...) }
 		case cleared >= 0:
 			f.rule = voteForgotten
@@ -193,9 +198,9 @@ var secondVote = &rule{
 	},
 }
 
-// trackVote follows the votedFor variable of s between two trace positions, starting at a granted vote. recorded
-// reports whether the server stored that vote in the variable. cleared is the position at which the server then reset
-// the variable to a negative value without restarting, or -1.
+// trackVote follows the votedFor variable of s between two trace positions, starting at a granted vote. The first
+// result reports whether the server stored that vote in the variable. The second result is the position at which the
+// server then cleared the vote, or -1. Clearing means storing a negative value; a restart doesn't count.
 func (r *replay) trackVote(s *server, vote *call, from, to int) (recorded bool, cleared int) {
 	isVote := func(h version) bool { return h.Element(0) == int64(vote.From) }
 	history := r.Versions(s.id, r.Named.Vote, to)

@@ -14,8 +14,9 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// A script builds the execution trace of three Raft servers without running any program. Each record takes a
-// millisecond. Tests specify a log entry by its term alone, and commandAt derives the entry's command.
+// A script builds the execution trace of three Raft servers without running any program. Each record advances the
+// virtual time by a millisecond. Tests specify a log entry by its term alone, and commandAt derives the entry's
+// command.
 type script struct {
 	*exectrace.Recorder
 	now  sim.Time
@@ -27,8 +28,8 @@ type script struct {
 	frozen  bool                              // if set, records take no time
 }
 
-// variables holds a server's state from Figure 2 of the Raft paper. log lists the terms of the entries after index
-// base.
+// The type variables holds a server's state from Figure 2 of the Raft paper. `base` is the last index in the snapshot,
+// and `log` lists the terms of the entries after that index.
 type variables struct {
 	term, vote, role, commit, base int64
 	log                            []int64
@@ -59,7 +60,7 @@ type (
 
 func commandAt(index, term int64) int { return int(1000*term + index) }
 
-// entries returns consecutive log entries with the given terms, starting at index.
+// entries returns consecutive log entries with the given terms, starting at the given index.
 func entries(index int64, terms ...int64) (list []entry) {
 	for i, term := range terms {
 		list = append(list, entry{term, commandAt(index+int64(i), term)})
@@ -132,6 +133,7 @@ func (s *script) setAndSave(n int, change func(*variables)) {
 func (s *script) save(n int, snapshot []byte) {
 	v := s.vars[n]
 	s.disk[n] = variables{term: v.term, vote: v.vote, base: v.base, commit: v.base, log: v.log}
+
 	var state []byte
 	for _, part := range []any{v.term, v.vote, entries(v.base+1, v.log...)} {
 		state = append(state, encode(part)...)
@@ -147,7 +149,7 @@ func encode(v any) []byte {
 	return data
 }
 
-// boot starts a server from its saved state. mistake, if not nil, modifies the restored variables.
+// boot starts a server from its saved state. The function `mistake`, if not nil, modifies the restored variables.
 func (s *script) boot(n int, mistake func(*variables)) {
 	s.add(sim.Record{Kind: sim.RecBoot, Node: n})
 	s.written[n] = nil
@@ -202,8 +204,8 @@ func (s *script) deliver(m sim.Record) {
 	s.add(sim.Record{Kind: sim.RecReceive, Node: m.Peer, Peer: m.Node, ID: m.ID})
 }
 
-// handle delivers request q, and returns the reply, which is sent but not yet delivered. Before replying, the receiver
-// applies and saves change, unless it is nil.
+// handle delivers request q, and returns the reply, which is sent but not yet delivered. If `change` is not nil, the
+// receiver applies it to its variables and saves them before replying. `yes` is the reply's success flag.
 func (s *script) handle(q sim.Record, change func(*variables), yes bool) sim.Record {
 	s.deliver(q)
 	if change != nil {
@@ -223,15 +225,17 @@ func (s *script) reply(q sim.Record, a answer) sim.Record {
 	return rec
 }
 
-// call sends a request, lets the receiver handle it, and delivers the reply.
+// call sends a request, lets the receiver handle it, and delivers the reply. The last two parameters are those of the
+// method handle.
 func (s *script) call(from, to int, args any, change func(*variables), yes bool) {
 	s.deliver(s.handle(s.send(from, to, args), change, yes))
 }
 
-// becomeCandidate makes a server a candidate, and returns its request.
+// becomeCandidate makes a server a candidate, and returns the arguments for its RequestVote.
 func (s *script) becomeCandidate(n int, term int64) voteArgs {
 	s.setAndSave(n, func(v *variables) { v.term, v.vote, v.role = term, int64(n), candidate })
 	s.reportStatus(n)
+
 	args := voteArgs{Term: term, LastLogIndex: s.vars[n].base + int64(len(s.vars[n].log))}
 	if log := s.vars[n].log; len(log) > 0 {
 		args.LastLogTerm = log[len(log)-1]
@@ -239,7 +243,8 @@ func (s *script) becomeCandidate(n int, term int64) voteArgs {
 	return args
 }
 
-// votesFor returns a change that makes a server a follower in term, with a vote for server n (-1 for no vote).
+// votesFor returns a change that makes a server a follower in the given term, with a vote for server n (-1 for no
+// vote).
 func votesFor(n int, term int64) func(*variables) {
 	return func(v *variables) { v.term, v.vote, v.role = term, int64(n), follower }
 }
@@ -254,8 +259,9 @@ func (s *script) elect(n, voter int, term int64) {
 	s.becomeLeader(n)
 }
 
-// campaignTwice makes servers 1 and 2 candidates in term 2, and again in term 3. apart is the delay between the two
-// servers in milliseconds. If connected is set, they refuse each other's requests. Server 0 receives nothing.
+// campaignTwice makes servers 1 and 2 candidates in term 2, and again in term 3. Server 2 starts about `apart`
+// milliseconds after server 1. If `connected` is true, they receive and refuse each other's requests. Server 0
+// receives nothing.
 func (s *script) campaignTwice(apart int, connected bool) {
 	for term := int64(2); term <= 3; term++ {
 		var toRival []sim.Record
@@ -285,7 +291,8 @@ func (s *script) callStart(n int) (id uint64, index int64) {
 	return s.ids, index
 }
 
-// start makes a server accept a command. Start returns the correct index plus off.
+// start makes a server accept a command. The parameter `off` is added to the index that Raft's Start returns, so 0
+// gives the correct result.
 func (s *script) start(n int, off int64) {
 	id, index := s.callStart(n)
 	s.setAndSave(n, func(v *variables) { v.log = append(v.log[:len(v.log):len(v.log)], v.term) })
@@ -295,13 +302,14 @@ func (s *script) start(n int, off int64) {
 	})
 }
 
-// replicate sends a follower the leader's whole log, and counts its confirmation.
+// replicate sends a follower the whole log of leader n, and updates the leader's matchIndex after the reply.
 func (s *script) replicate(n, to int) {
 	l := s.vars[n]
 	args := appendArgs{Term: l.term, PrevLogIndex: l.base, LeaderCommit: l.commit, Entries: entries(l.base+1, l.log...)}
 	if l.base > 0 {
 		args.PrevLogTerm = 1
 	}
+
 	s.call(n, to, args, func(v *variables) {
 		if v.term < l.term {
 			v.term, v.vote = l.term, -1
@@ -311,6 +319,7 @@ func (s *script) replicate(n, to int) {
 		v.log = l.log
 		v.commit = l.commit
 	}, true)
+
 	s.set(n, func(v *variables) { v.match[to] = l.base + int64(len(l.log)) })
 }
 
@@ -328,6 +337,7 @@ func (s *script) agree() {
 	s.commit(0, index)
 	s.replicate(0, 1)
 	s.replicate(0, 2)
+
 	for n := range 3 {
 		s.apply(n, index, commandAt(index, 1))
 	}
@@ -346,10 +356,12 @@ func correctRun() *exectrace.Trace {
 	s.elect(0, 2, 1)
 	s.agree()
 	s.agree()
+
 	for n := range 3 {
 		s.compact(n, 1)
 	}
 	s.agree()
+
 	s.restart(2, nil)
 	s.setAndSave(0, votesFor(-1, 2))
 	s.wait(400)
@@ -358,7 +370,7 @@ func correctRun() *exectrace.Trace {
 	return s.Trace()
 }
 
-// scriptRoles returns the roles of a script's variables, as inferred from correct runs.
+// scriptRoles infers from two correct runs which of a script's variables hold the term, the vote, the log and so on.
 func scriptRoles() *roles.Roles {
 	return roles.Infer([]*exectrace.Trace{correctRun(), correctRun()}, nil)
 }

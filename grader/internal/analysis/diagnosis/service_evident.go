@@ -1,8 +1,8 @@
 package diagnosis
 
 // This file detects mistakes that are evident from a service's operations and RPCs alone, without an execution trace.
-// They are in the clerk (the service's client library), or in Submit (the method of package rsm that passes an
-// operation to Raft and waits for the result). A try is one RPC of an operation.
+// These mistakes are in the clerk (the service's client library), or in Submit (the method of package rsm that passes
+// an operation to Raft and waits for the result). A try is one RPC of an operation.
 
 import (
 	"go/ast"
@@ -80,8 +80,8 @@ func (r *FailedRun) findMissingMaybe(x *timeline.Explanation) *Cause {
 		c.What = i18n.Sprintf("Client %d sends a Put more than once. It takes effect, but the clerk returns ErrVersion instead of ErrMaybe.",
 			"客户端 %d 把一个 Put 发送了不止一次。它已经生效，clerk 却返回 ErrVersion 而不是 ErrMaybe。", o.Node-r.Servers)
 
-		// In a sharded service, an outer clerk calls one inner clerk per group. The inner clerk can be at fault only
-		// if all retries went to its group, because it doesn't know about the others.
+		// In a sharded service, an outer clerk calls one inner clerk per group. An inner clerk doesn't know about
+		// requests to other groups, so it can be at fault only if all retries went to the same group.
 		since := o.Tries[slices.Index(o.Tries, earlier[done]):]
 		if !slices.ContainsFunc(since, func(t *timeline.Try) bool { return t.Group != last.Group }) {
 			c.addLines(r.showReturns(r.group, o))
@@ -92,7 +92,7 @@ func (r *FailedRun) findMissingMaybe(x *timeline.Explanation) *Cause {
 	return nil
 }
 
-// mayBeFailedKey reports whether the wrong result may concern the given key.
+// mayBeFailedKey reports whether the wrong result that failed the run may concern the given key.
 func (r *FailedRun) mayBeFailedKey(key string) bool {
 	history := r.Violation.History
 	if len(history) == 0 {

@@ -1,8 +1,8 @@
 package diagnosis
 
 // This file chooses the hints for a service's failure when the default hints don't fit. A lab's hints.json has only
-// one list per property. But the lab's design differs between course years, and some tests have no faults or no clerk
-// (the service's client library).
+// one list of hints per property, which can't suit every run: the design of MIT's labs differs from year to year, and
+// some tests have no faults or no clerk (the service's client library).
 
 import (
 	"regexp"
@@ -88,7 +88,7 @@ func (r *FailedRun) rsmHints() []i18n.Text {
 // lockHints returns the hint for a lock client that is stuck after the reply to its successful Put was lost, or nil.
 func (r *FailedRun) lockHints() []i18n.Text {
 	lostPut := func(o *operation) bool {
-		// The last request may still be in flight.
+		// Skip the last request, because its reply may still be in flight instead of lost.
 		return slices.ContainsFunc(o.Tries[:max(0, len(o.Tries)-1)], func(t *timeline.Try) bool {
 			return !t.Heard && t.Method == "KVServer.Put" && t.Err() == "OK"
 		})
@@ -110,7 +110,7 @@ func (r *FailedRun) shardHints() []i18n.Text {
 	switch {
 	case !stalled && !r.hasWrongAnswer() && !r.violates(check.ShardAssignment):
 		return nil
-	case o != nil && o.Name == "Leader": // the course's tests of 2026 ask the clerk for a group's leader
+	case o != nil && o.Name == "Leader": // MIT's tests of 2026 ask the clerk for a group's leader
 		return []i18n.Text{hintKnownLeader}
 	case r.asksOneServer():
 		return []i18n.Text{hintNextServer}
@@ -158,7 +158,7 @@ func (r *FailedRun) gaveUpChange() bool {
 }
 
 // hasConcurrentChanges reports whether a controller began a configuration change while another controller's change was
-// still running. A change that a crash or a partition ended for good doesn't count.
+// still running. A change doesn't count as running if a crash or a partition interrupted it and it never returned.
 func (r *FailedRun) hasConcurrentChanges() bool {
 	changes := r.configChanges()
 	for i, o := range changes {

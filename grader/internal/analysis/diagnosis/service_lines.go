@@ -1,8 +1,8 @@
 package diagnosis
 
 // This file finds the source lines for mistakes in a service or its clerk (client library), by searching the execution
-// trace. A position is an index into that trace, and -1 means "none". A try is one RPC of a client operation, and an
-// exectrace.Change is a write to one of the service's maps.
+// trace. A trace position is an index into that trace, and -1 means "none". A try is one RPC of a client operation,
+// and an exectrace.Change is a write to one of the service's maps.
 
 import (
 	"go/ast"
@@ -25,8 +25,9 @@ var (
 	roleHandler     = i18n.New("the last recorded line of a handler that hasn't replied", "尚未回复的处理函数最后被记录的一行")
 )
 
-// findInOperation returns the position of the client's last statement during operation o that satisfies ok. For
-// Acquire and Release, it considers only that method itself, and not the clerk that it calls.
+// findInOperation returns the trace position of the last statement that matches the filter and that the client ran
+// during operation o. For a lock's Acquire and Release, it considers only statements in that method, and not in the
+// key/value clerk that the method calls.
 func (r *serviceRun) findInOperation(o *clientOp, ok filter) int {
 	end := o.end
 	if end < 0 {
@@ -51,8 +52,8 @@ func (r *serviceRun) showEarlyReturn(o *clientOp) []Line {
 		r.show(roleSends, r.findInGoroutine(sent, calling("Call"))))
 }
 
-// showFieldOrigin returns the lines that set a field of the request that was sent at the given position. If the value
-// comes from a field of the clerk, such as ck.seq, the last write to that field comes first.
+// showFieldOrigin returns the lines that set a field of the request that was sent at the given trace position. If the
+// value comes from a field of the clerk, such as ck.seq, the last write to that field comes first.
 func (r *serviceRun) showFieldOrigin(sent int, field string) []Line {
 	w := r.findPreceding(sent, r.settingField(field))
 	if w < 0 {
@@ -66,8 +67,8 @@ func (r *serviceRun) showFieldOrigin(sent int, field string) []Line {
 	return r.showField(sent, field)
 }
 
-// showMapRestore returns the lines that encoded the map named field into a snapshot, and that restored the snapshot. c
-// is a change that the restore made.
+// showMapRestore returns the lines that encoded the named map into a snapshot, and the lines that restored the
+// snapshot. c is a map change caused by restoring the snapshot.
 func (r *serviceRun) showMapRestore(c exectrace.Change, field string) []Line {
 	encoded := -1
 	encodesField := func(s *statement) bool {
@@ -83,8 +84,8 @@ func (r *serviceRun) showMapRestore(c exectrace.Change, field string) []Line {
 		r.show(roleEncodes, encoded), r.show(roleDecodes, r.findSnapshotDecode(c)))
 }
 
-// showDuplicate returns the lines that explain why a server did not recognize operation o as a duplicate. again is the
-// change that applied the operation for the second time.
+// showDuplicate returns the lines that explain why a server did not recognize operation o as a duplicate. The
+// parameter `again` is the map change that applied the operation for the second time.
 func (r *serviceRun) showDuplicate(o *clientOp, again exectrace.Change) []Line {
 	// The clerk may have used a different ID or sequence number in a retry.
 	var renumbered []Line
@@ -104,7 +105,8 @@ func (r *serviceRun) showDuplicate(o *clientOp, again exectrace.Change) []Line {
 }
 
 // showLostTableEntry returns the lines at which a server lost the entry for operation o in its duplicate table, by
-// deleting it or by restoring a snapshot. again is the change that applied o for the second time.
+// deleting the entry or by restoring a snapshot. The parameter `again` is the map change that applied o for the second
+// time.
 func (r *serviceRun) showLostTableEntry(o *clientOp, again exectrace.Change) []Line {
 	adds := func(c exectrace.Change) bool {
 		return c.Field() == again.Field() && c.Key == again.Key && strings.Contains(c.New.Text, o.value) &&
@@ -138,8 +140,8 @@ func (r *serviceRun) showLostTableEntry(o *clientOp, again exectrace.Change) []L
 	return nil
 }
 
-// showDivergence returns the lines of change c, which conflicts with another server's value, and the lines that last
-// handled a snapshot before it.
+// showDivergence takes a map change c that conflicts with another server's value. It returns the line that made the
+// change, and the lines at which the server had last handled a snapshot.
 func (r *serviceRun) showDivergence(c exectrace.Change) []Line {
 	w := r.findMapWrite(c)
 	snapshot := r.findOnServer(w, func(s *statement) bool {
@@ -153,8 +155,8 @@ func (r *serviceRun) showDivergence(c exectrace.Change) []Line {
 		r.show(roleCondition, r.findGuard(w)))
 }
 
-// mayBeCachedReply reports whether c is a retry that the server may have answered with a stored result. The sign of
-// that is a handler whose last write only copies a value, without a call or a composite literal.
+// mayBeCachedReply reports whether c is a retry that the server may have answered with a stored result. It assumes so
+// if the handler's last assignment only copies a value, without a call or a composite literal.
 func (r *serviceRun) mayBeCachedReply(o *clientOp, c *try) bool {
 	w := r.Statement(r.findInGoroutine(c.answered, (*statement).Stores))
 	if w == nil || c == o.tries[0] {
@@ -211,7 +213,8 @@ func (r *serviceRun) showAnswerSource(o *clientOp, c *try) []Line {
 		}
 	}
 
-	// Recognize the functions that apply operations: they write to the data map, or set Err if that map is unknown.
+	// Find the functions that apply operations. They are recognized by a write to the map that holds the clients'
+	// data. If that map is unknown, they are recognized by setting Err.
 	applyFunctions := map[*ast.FuncDecl]bool{}
 	for _, s := range r.Statements {
 		setsResult := s.Uses("Err")
@@ -323,17 +326,18 @@ func (r *serviceRun) showNextDelivery(c *try) []Line {
 	return nil
 }
 
-// findOperationStart returns the position of the first statement of operation o, or -1.
+// findOperationStart returns the trace position of the first statement of operation o, or -1.
 func (r *serviceRun) findOperationStart(o *clientOp) int {
 	return r.findNext(o.node, o.begin, inFunction(o.name))
 }
 
-// findHandler returns the position of the first statement in the handler of c, or -1.
+// findHandler returns the trace position of the first statement in the handler of c, or -1.
 func (r *serviceRun) findHandler(c *try) int {
 	return r.findNext(c.Peer, c.arrived, inHandlerOf(c.Record))
 }
 
-// showConstructor returns the signature of the function that calls raft.Make after the restart at position boot.
+// showConstructor returns the signature of the function that calls raft.Make after the restart at the given trace
+// position.
 func (r *serviceRun) showConstructor(server, boot int) []Line {
 	at := r.findNext(server, boot, calling("Make"))
 	if at < 0 {

@@ -1,8 +1,8 @@
 package diagnosis
 
 // This file contains the diagnosis rules for a service, such as a key/value store, and its clerk (client library).
-// Each rule examines the whole run (service_run.go), and returns its first finding or nil. A position is an index into
-// the execution trace, and r.suspects lists the client operations that are involved in the failure.
+// Each rule examines the whole run (service_run.go), and returns its first finding or nil. A trace position is an
+// index into the execution trace, and r.suspects lists the client operations that are involved in the failure.
 
 import (
 	"slices"
@@ -18,8 +18,8 @@ import (
 // serviceWrongSteps lists the rules for behavior that never occurs in a correct service.
 var serviceWrongSteps = []*rule{noReply, notRestored, wrongRestore, appliedTwice, valuesDiffer}
 
-// serviceRules lists all rules for services, in the order in which they are tried. A correct service may trigger the
-// rules after serviceWrongSteps, so they examine only the operations that are involved in the failure.
+// serviceRules lists all rules for services, in the order in which they are tried. A correct service could also
+// trigger the rules from sameNumbers on, so those rules examine only the operations that are involved in the failure.
 var serviceRules = slices.Concat([]*rule{raftSilent}, serviceWrongSteps,
 	[]*rule{sameNumbers, notStarted, notAwaited, lockTaken, answerSource, clientWaits})
 
@@ -29,7 +29,7 @@ type serviceContext struct {
 	rule *rule
 }
 
-// newFinding returns a finding at the given position, with a message and the concatenation of lines.
+// newFinding returns a finding at the given trace position. It joins the given lists of source lines into one.
 func (r serviceContext) newFinding(at int, what i18n.Text, lines ...[]Line) *finding {
 	return &finding{
 		rule: r.rule, server: int(r.Marks[at].Server), at: at, message: what,
@@ -201,8 +201,8 @@ var appliedTwice = &rule{
 	},
 }
 
-// valuesDiffer detects replicas that diverge. If clients only append to a key, then of any two values of that key, one
-// must be a prefix of the other.
+// valuesDiffer detects replicas that diverge. If clients only append to a key, every shorter value of that key must be
+// a prefix of every longer value.
 var valuesDiffer = &rule{
 	name: "values-differ",
 	hint: i18n.New(
@@ -217,8 +217,8 @@ var valuesDiffer = &rule{
 				appends[c.Key] = r.distinctAppends(c.Key)
 			}
 
-			// c.New.Text is the longest string in the map entry. That may not be the value, but for example the name
-			// of the writer.
+			// c.New.Text is the longest string in the map entry. Check that it really is the key's whole value. It
+			// could be another field, such as the writer's name, or just one piece of the value.
 			isValue := slices.ContainsFunc(appends[c.Key], func(o *clientOp) bool {
 				return strings.HasSuffix(c.New.Text, o.value)
 			})
@@ -260,7 +260,8 @@ var sameNumbers = &rule{
 			"ID, and each operation a new number.",
 		"客户端 ID 和序号都相同的两个请求，会被服务器当作同一个操作。每个客户端要有自己的 ID，每个操作要有新的序号。"),
 	checkService: func(r serviceContext) *finding {
-		// In a sharded service, the two integers may be a shard number and a configuration number instead.
+		// Skip sharded services. There, a request's two integers may be a shard number and a configuration number
+		// instead of a client ID and a sequence number.
 		if r.symptom.Groups > 1 {
 			return nil
 		}
@@ -332,10 +333,11 @@ var notAwaited = &rule{
 	},
 }
 
-// The remaining rules supply only source lines, because the failure's own message already describes the problem. They
-// skip sharded services. There, a result usually goes wrong when a shard moves, far from the lines that handle the
-// request.
+// The remaining rules supply only source lines, because the failure's own message already describes the problem.
+// answerSource and clientWaits skip sharded services. In those, a result usually goes wrong when a shard moves, far
+// from the lines that handle the request.
 
+// lockTaken shows the lines that let the Acquire in a failure succeed.
 var lockTaken = &rule{
 	name: "lock-taken",
 	checkService: func(r serviceContext) *finding {
@@ -346,6 +348,7 @@ var lockTaken = &rule{
 	},
 }
 
+// answerSource shows the lines with which a server computed the wrong result.
 var answerSource = &rule{
 	name: "answer-source",
 	checkService: func(r serviceContext) *finding {
@@ -357,6 +360,7 @@ var answerSource = &rule{
 	},
 }
 
+// clientWaits shows the lines at which a stuck client and its server are waiting.
 var clientWaits = &rule{
 	name: "client-waits",
 	checkService: func(r serviceContext) *finding {

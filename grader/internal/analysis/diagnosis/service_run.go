@@ -1,8 +1,8 @@
 package diagnosis
 
 // This file reconstructs the client operations and their RPCs from the execution trace of a service, such as a
-// key/value store. The rules in service_rules.go examine the result. A position is an index into the trace, and -1
-// means "none". A clerk is the service's client library.
+// key/value store. The rules in service_rules.go examine the result. A trace position is an index into the trace, and
+// -1 means "none". A clerk is the service's client library.
 
 import (
 	"bytes"
@@ -75,7 +75,7 @@ type serviceRun struct {
 	// suspects lists the operations that are involved in the failure, the most recently returned first.
 	suspects []*clientOp
 	changes  []exectrace.Change // all writes to the service's maps, in chronological order
-	// firstSnapshot is the first position at which any server saves a snapshot, or -1.
+	// firstSnapshot is the first trace position at which any server saves a snapshot, or -1.
 	firstSnapshot int
 }
 
@@ -93,8 +93,8 @@ type clientOp struct {
 // A try is one RPC of an operation.
 type try struct {
 	*sim.Record // the request
-	// The positions at which the request was sent and arrived, and at which the reply was sent and arrived. Each is -1
-	// if the event never happened.
+	// The trace positions at which the request was sent and arrived, and at which the reply was sent and arrived. Each
+	// is -1 if the event never happened.
 	sent, arrived, answered, returned int
 }
 
@@ -174,8 +174,8 @@ func (r *serviceRun) isSuspect(o *clientOp) bool {
 		return false
 	}
 	if r.symptom.History == nil {
-		// The test itself rejected a result. Such a failure has no history, and ends the run as soon as the operation
-		// returns.
+		// The test itself rejected a result, so the failure lists no operations. Such a failure ends the run
+		// immediately, so look for an operation that returned at the very end.
 		return !r.Full && r.Time(o.end) == r.End
 	}
 	return slices.ContainsFunc(r.symptom.History, func(h check.Operation) bool {
@@ -185,7 +185,7 @@ func (r *serviceRun) isSuspect(o *clientOp) bool {
 
 func (o *clientOp) isLockOp() bool { return o.name == "Acquire" || o.name == "Release" }
 
-// answeredTry returns the try whose reply was the last to arrive before the operation returned, or nil.
+// answeredTry returns the RPC whose reply was the last to arrive before the operation returned, or nil.
 func (o *clientOp) answeredTry() (last *try) {
 	for _, c := range o.tries {
 		inTime := 0 <= c.returned && c.returned < o.end
@@ -210,9 +210,9 @@ func (r *serviceRun) stuckOperation() *clientOp {
 	return r.operations[i]
 }
 
-// distinctAppends returns the Appends to key, provided that each can be recognized in the stored value. It returns nil
-// if their texts are too short or not unique, or if another operation writes the key. A single Put before all Appends
-// is allowed.
+// distinctAppends returns the Appends to a key, provided that each can be recognized in the stored value. It returns
+// nil if the appended texts are too short or not unique, or if another operation writes the key. A single Put before
+// all Appends is allowed.
 func (r *serviceRun) distinctAppends(key string) (list []*clientOp) {
 	var put *clientOp
 	for _, o := range r.operations {
@@ -258,7 +258,7 @@ func (r *serviceRun) valueChanges() (list []exectrace.Change) {
 	return list
 }
 
-// findMapWrite returns the position of the statement that made change c, or -1.
+// findMapWrite returns the trace position of the statement that made change c, or -1.
 func (r *serviceRun) findMapWrite(c exectrace.Change) int {
 	sets := func(s *statement) bool { return s.Assigns("."+c.Field()) != nil }
 	if c.Boot {
@@ -273,8 +273,8 @@ func (r *serviceRun) findMapWrite(c exectrace.Change) int {
 	return r.findOnServer(c.At, (*statement).Stores)
 }
 
-// findSnapshotDecode checks whether change c comes from restoring a snapshot. It returns the position of the Decode
-// call, or -1. A write to a single key doesn't count, because a service may also use Decode for its commands.
+// findSnapshotDecode checks whether change c comes from restoring a snapshot. It returns the trace position of the
+// Decode call, or -1. A write to a single key doesn't count, because a service may also use Decode for its commands.
 func (r *serviceRun) findSnapshotDecode(c exectrace.Change) int {
 	w := r.findMapWrite(c)
 	if w < 0 || r.firstSnapshot < 0 || c.At < r.firstSnapshot {
@@ -318,8 +318,8 @@ func (r *serviceRun) isApplyReceive(s *statement) (found bool) {
 	return found
 }
 
-// findIdleApplier checks whether a server's service was blocked on applyCh during the whole range of positions. It
-// returns the position of the blocked receive, or -1.
+// findIdleApplier checks whether a server's service was blocked receiving from applyCh throughout the trace positions
+// [from, to]. It returns the position of the receive, or -1.
 func (r *serviceRun) findIdleApplier(server, from, to int) int {
 	waits := r.Last(server, 0, to, r.isApplyReceive)
 	waitsThroughout := 0 <= waits && waits <= from && r.findLatest(waits, to) == waits
@@ -330,7 +330,8 @@ func (r *serviceRun) findIdleApplier(server, from, to int) int {
 	return waits
 }
 
-// findStart returns the position of the server's last call of Start between the arrival of c and its reply, or -1.
+// findStart returns the trace position of the server's last call of Start between the arrival of c and its reply, or
+// -1.
 func (r *serviceRun) findStart(c *try) int {
 	return r.Last(c.Peer, c.arrived, c.answered, calling("Start"))
 }
@@ -349,9 +350,11 @@ func (r *serviceRun) wasAccepted(c *try) bool {
 // usesRaft reports whether the service calls Start anywhere.
 func (r *serviceRun) usesRaft() bool { return slices.ContainsFunc(r.Statements, calling("Start")) }
 
-// skipsSnapshot reports whether a service that restarted at position boot processes its first command without having
-// read a snapshot. The service need not read the snapshot at startup: some Raft implementations deliver it on applyCh,
-// and in the labs up to 2020 even as a command.
+// skipsSnapshot reports whether a restarted service processes its first command without having read a snapshot. The
+// parameter `boot` is the trace position of the restart.
+//
+// Checking only the startup code would not be enough, because some Raft implementations deliver the snapshot on
+// applyCh. In the labs up to 2020, the snapshot may even arrive as a command.
 func (r *serviceRun) skipsSnapshot(server, boot int) bool {
 	command := r.findNext(server, boot, func(s *statement) bool { return s.Uses("Command") })
 	if command < 0 {

@@ -32,9 +32,9 @@ func (r *replay) returnsCopy(f *ast.FuncDecl) bool {
 	})
 }
 
-// showIgnoredCopy returns the last call between two trace positions that discards a returned copy of the state. Only
-// functions that can reach a target statement count. The compiler may have removed the target as dead code, so the
-// target need not appear in the trace.
+// showIgnoredCopy returns the last call between two trace positions that discards a returned copy of the state. The
+// called function must be able to reach a target statement. That is checked in the source instead of the trace,
+// because the compiler may have removed the target as dead code.
 func (r *replay) showIgnoredCopy(server, from, to int, target filter) []Line {
 	leads := r.functionsReaching(target)
 	copies := map[string]bool{}
@@ -72,8 +72,8 @@ func ignoredCall(s *statement) string {
 	return ""
 }
 
-// stateTypeOf returns the type name of the server's nested struct at path, such as "state.". It picks the smallest
-// struct type that declares all variables below that path, and returns "" if there is none.
+// stateTypeOf returns the type name of the struct at a field path in the server, such as "state.". It picks the
+// smallest struct type that declares all variables below that path, and returns "" if there is none.
 func stateTypeOf(t *exectrace.Trace, path string) (found string) {
 	for _, name := range slices.Sorted(maps.Keys(t.Structs)) {
 		lacks := func(v variable) bool {

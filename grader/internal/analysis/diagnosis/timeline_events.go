@@ -1,8 +1,8 @@
 package diagnosis
 
-// This file annotates the timeline of a failure report from an execution trace. An event such as "S1 replies to S2"
-// gets the source line behind it, and the variables that it changed, such as "S1.votedFor -1→2". A position is an
-// index into the trace.
+// This file uses an execution trace to annotate the timeline of a failure report. An event such as "S1 replies to S2"
+// gets the source line behind it, and the variables that it changed, such as "S1.votedFor -1→2". A trace position is
+// an index into the execution trace.
 
 import (
 	"bytes"
@@ -34,7 +34,7 @@ func AddCode(t *exectrace.Trace, steps []timeline.TimelineEvent) []timeline.Time
 	return steps
 }
 
-// addCode annotates one event, whose record is at the given position.
+// addCode annotates one event, whose record is at the given trace position.
 func (r *replay) addCode(step *timeline.TimelineEvent, at int) {
 	rec := r.Record(at)
 	code := -1
@@ -91,11 +91,11 @@ func (r *replay) findReply(call *sim.Record) int {
 	})
 }
 
-// findHandlerStart returns the position of the first statement of the handler for a request. It returns -1 if several
-// handlers of the same method start in that step, because they cannot be told apart.
+// findHandlerStart returns the trace position at which the handler of a request begins. It returns -1 if the server
+// starts several handlers of the same method in one step, because they cannot be told apart.
 func (r *replay) findHandlerStart(call *sim.Record, arrived int) int {
-	// The trace can lack a function's very first statements. So identify the start of the handler by the first
-	// statement that the trace shows for its first call in the run.
+	// The trace can lack a function's very first statements, so the source doesn't tell how a call of the handler
+	// begins in the trace. Take the statement with which the handler's first call in the run begins.
 	first := r.Statement(r.findNext(call.Peer, 0, inHandlerOf(call)))
 	found := -1
 	for at, end := arrived, r.StepEnd(arrived); at <= end; at++ {
@@ -110,8 +110,8 @@ func (r *replay) findHandlerStart(call *sim.Record, arrived int) int {
 	return found
 }
 
-// findArgsLiteral returns the position of the struct literal that built the arguments of a sent request, or -1. It
-// searches the sending goroutine and then its parent.
+// findArgsLiteral returns the trace position of the struct literal that built the arguments of a sent request, or -1.
+// It searches the sending goroutine and then its parent.
 func (r *replay) findArgsLiteral(sent int) int {
 	i := slices.IndexFunc(r.Statements, inHandlerOf(r.Record(sent)))
 	if i < 0 || r.Statements[i].Function.Type.Params.NumFields() != 2 {
@@ -159,8 +159,8 @@ func (r *replay) placeOf(at int) string {
 	return ""
 }
 
-// findHandlerEnd returns the position of the handler's last statement that returns or writes to a non-local variable,
-// or -1.
+// findHandlerEnd returns the trace position of the handler's last statement that returns or writes to a non-local
+// variable, or -1.
 func (r *replay) findHandlerEnd(began, replied int) int {
 	inHandler := inHandlerOf(r.Record(replied))
 	at := r.findInGoroutine(replied, func(s *statement) bool {
@@ -172,8 +172,8 @@ func (r *replay) findHandlerEnd(began, replied int) int {
 	return at
 }
 
-// formatChanges describes the variables that one goroutine changed between the positions from and to, as in
-// "S1.votedFor -1→2". The goroutine is identified by member, which is any of its positions.
+// formatChanges describes the variables that one goroutine changed at the trace positions [from, to], as in
+// "S1.votedFor -1→2". It is the goroutine that runs at the position `member`.
 func (r *replay) formatChanges(member, from, to int) (texts []string) {
 	const maxChanges = 4
 	server := int(r.Marks[member].Server)

@@ -29,14 +29,14 @@ type missingFeature struct {
 	showsRestart bool
 }
 
-// A featureCheck looks for one missing feature. It returns nil, or a missingFeature without functions, if the feature
-// is present or the run did not need it.
+// A featureCheck looks for one missing feature. If the feature is present or the run did not need it, the result is
+// nil or has an empty list of functions to edit.
 type featureCheck func(*FailedRun) *missingFeature
 
 var unwritten = &rule{name: "unwritten"}
 
-// Unwritten returns a cause for the first feature that the run needs and the program lacks, or nil. If it finds one,
-// it also replaces the advice in x, which addresses only a consequence of the missing code.
+// Unwritten returns a cause for the first feature that the run needs and the program lacks, or nil. If a feature is
+// missing, Unwritten also replaces x.Advice, because the old hints address only a symptom of the missing code.
 func (r *FailedRun) Unwritten(x *timeline.Explanation) *Cause {
 	g := r.firstMissingFeature()
 	if g == nil {
@@ -73,7 +73,7 @@ func (r *FailedRun) firstMissingFeature() *missingFeature {
 		finders = serviceFeatureChecks
 	}
 
-	// A test may wait for a leader before any client has called the service.
+	// A run can need Raft before any client has called the service, because a test may first wait for a leader.
 	awaitsLeader := r.Violation.Property == check.LeaderElected
 	needsRaft := !r.Service || awaitsLeader || r.testsRSM() || len(r.replicatedServices()) > 0
 	if r.raft != nil && r.Servers > 1 && needsRaft {
@@ -110,7 +110,7 @@ func notReaching(functions decls, names ...string) decls {
 	})
 }
 
-// findOperationStart returns the first list that isn't empty.
+// firstOf returns the first list that isn't nil.
 func firstOf(lists ...decls) decls {
 	for _, list := range lists {
 		if list != nil {

@@ -1,8 +1,11 @@
 package diagnosis
 
 // This file detects the features of Raft that a student has not written yet. Each lacksX function checks that the
-// failed run needed a feature, and that the source contains no code for it. A result without functions to edit means
-// that nothing is missing. A stub is a function that does no work, as in the lab's skeleton.
+// failed run needed a feature, and that the source contains no code for it. Nothing is missing if the result is nil or
+// lists no functions to edit.
+//
+// The checks query the call graph of the source: Live returns the code that can run, Reach adds all direct and
+// indirect callees, Mentions looks for identifiers, and Stubs returns the functions that do no work yet.
 
 import (
 	"go/ast"
@@ -37,8 +40,8 @@ func (r *FailedRun) deadCode() decls { return r.raft.Without(r.raft.Live()) }
 
 func (r *FailedRun) isVote(method string) bool { return r.Schema.KindOf(method).AsksForVotes() }
 
-// rpcsIn looks for RPC names such as "Raft.RequestVote" in code. It reports whether it found an RPC that asks for
-// votes, and whether it found any other Raft RPC.
+// rpcsIn looks for RPC names such as "Raft.RequestVote" in the given code. It reports whether it found an RPC that
+// asks for votes, and whether it found any other Raft RPC.
 func (r *FailedRun) rpcsIn(code decls) (votes, others bool) {
 	for _, l := range callgraph.Nodes[*ast.BasicLit](code) {
 		switch {
@@ -65,7 +68,8 @@ func lacksElections(r *FailedRun) *missingFeature {
 		return nil
 	}
 
-	// Some students write the heartbeats first, while the function that asks for votes is still unused.
+	// Sending some RPC doesn't prove that elections are written. Some students write the heartbeats first, while the
+	// function that asks for votes is still unused.
 	asks, _ := r.rpcsIn(r.backgroundCode())
 	unused, _ := r.rpcsIn(r.deadCode())
 	if r.backgroundCode().Mentions("Call") && (asks || !unused) {
@@ -109,9 +113,9 @@ func lacksGetState(r *FailedRun) *missingFeature {
 	}
 }
 
-// fieldsOf returns the names of the fields in a handler's request (parameter 0) or reply (parameter 1) whose types
-// satisfy ok. known is false if the fields cannot be listed, for example because the type is declared in another
-// package.
+// fieldsOf lists the fields of an RPC handler's request (parameter 0) or reply (parameter 1). It includes a field if
+// ok returns true for the field's type. The second result is false if the fields cannot be listed, for example because
+// the struct is declared in another package.
 func (r *FailedRun) fieldsOf(handler *decl, parameter int, ok func(ast.Expr) bool) (names []string, known bool) {
 	params := handler.Func.Type.Params.List
 	message := r.code.Struct(handler.Package, callgraph.Name(params[min(parameter, len(params)-1)].Type))
@@ -295,7 +299,7 @@ func lacksReplication(r *FailedRun) *missingFeature {
 	}
 }
 
-// changesField reports whether code can change a field, other than by assigning a literal such as 0.
+// changesField reports whether the given code can change a field, other than by assigning a literal such as 0.
 func changesField(code decls, field string) bool {
 	isField := func(e ast.Expr) bool { return callgraph.Name(e) == field }
 	return callgraph.Has(code, func(n ast.Node) bool {

@@ -1,8 +1,11 @@
 package diagnosis
 
 // This file detects the features of a service, such as a key/value store, that a student has not written yet. Each
-// lacksX function checks that the failed run needed a feature, and that the source contains no code for it. A result
-// without functions to edit means that nothing is missing.
+// lacksX function checks that the failed run needed a feature, and that the source contains no code for it. Nothing is
+// missing if the result is nil or lists no functions to edit.
+//
+// The checks query the call graph of the source: Live returns the code that can run, Reach adds all direct and
+// indirect callees, Mentions looks for identifiers, and Stubs returns the functions that do no work yet.
 //
 // The terms come from MIT's labs, and years refer to versions of that course. A clerk is a service's client library,
 // kvsrv is the key/value server without Raft, and rsm is the layer between a service and Raft.
@@ -73,8 +76,8 @@ var (
 		"clerk 的每个方法用 Call 把请求发给一台服务器。如果没有回复，或者那台服务器不是领导者，就换下一台。最后返回回复里的结果。")
 )
 
-// lacksClerkRPC detects a clerk in pkg that cannot send an RPC in one of the needed methods. So that the student can
-// write them together, the result lists every method in all that sends no RPC.
+// lacksClerkRPC detects a clerk in pkg that sends no RPC in one of the methods listed in `needed`. The result names
+// every such method from the longer list `all`, so that the student can write them together.
 func lacksClerkRPC(pkg decls, needed, all []string) *missingFeature {
 	silent := notReaching(pkg.Of("Clerk").Named(all...), "Call")
 	if silent.Named(needed...) == nil {
@@ -86,7 +89,7 @@ func lacksClerkRPC(pkg decls, needed, all []string) *missingFeature {
 		message: i18n.Sprintf("The clerk of package %s sends no RPC yet in %s.", "%s 包的 clerk 在 %s 中还不发送 RPC。",
 			pkg[0].Package, namesOf(silent)),
 	}
-	// In the labs up to 2024, Put and Append only call PutAppend, so the code belongs there.
+	// In the labs up to 2024, Put and Append only call PutAppend, so the missing code belongs in PutAppend.
 	if helper := silent.Reach().Of("Clerk").Named("PutAppend"); helper != nil {
 		g.functions = slices.Concat(silent.Named("Get"), helper)
 	}
@@ -111,8 +114,8 @@ func namesOf(functions decls) (list i18n.Text) {
 	return list
 }
 
-// unsentOperations returns the subset of names whose operations were called, but never sent a request to a group
-// numbered minGroup or higher.
+// unsentOperations filters a list of operation names, such as "Get". It keeps a name if the test called that
+// operation, but no call sent an RPC to a group numbered minGroup or higher.
 func (r *FailedRun) unsentOperations(names []string, minGroup int) []string {
 	sends := func(o *operation) bool {
 		return slices.ContainsFunc(o.Tries, func(t *timeline.Try) bool { return t.Group >= minGroup })
@@ -181,8 +184,8 @@ func (r *FailedRun) handlerAdvice(pkg decls) i18n.Text {
 		"处理函数把操作交给 Raft 的 Start；如果本服务器不是领导者，就拒绝。它等到该操作从 applyCh 出来，再回复其结果。")
 }
 
-// lacksRetries detects a clerk of kvsrv that doesn't resend lost requests. The first part of that lab needs no
-// retries, and students write the lock before they add them.
+// lacksRetries detects a clerk of kvsrv that doesn't resend lost requests. Retries count as a separate feature,
+// because the lab asks for them only after the basic server and the lock.
 func lacksRetries(r *FailedRun) *missingFeature {
 	lost := map[string]bool{}
 	for _, o := range r.Operations {
@@ -354,7 +357,8 @@ func lacksDoOp(r *FailedRun) *missingFeature {
 
 var requestType = regexp.MustCompile(`^\w+Args$`)
 
-// submittedType returns the type of a handler's request if the handler passes it to Submit as it is, or else "".
+// submittedType returns the type name of a handler's request if the handler passes the request unchanged to Submit.
+// Otherwise it returns "".
 func submittedType(handler *decl) string {
 	request := handler.Func.Type.Params.List[0]
 	submits := request.Names != nil && callgraph.Has(decls{handler}, func(c *ast.CallExpr) bool {
@@ -366,7 +370,7 @@ func submittedType(handler *decl) string {
 	return callgraph.Name(request.Type)
 }
 
-// snapshotter returns the package that has to take snapshots in this run, or nil. A controller takes none.
+// snapshotter returns the package that has to take snapshots in this run, or nil. That is never the shard controller.
 func (r *FailedRun) snapshotter() decls {
 	if !r.Snapshots {
 		return nil
@@ -443,8 +447,8 @@ func lacksSnapshotMessage(r *FailedRun) *missingFeature {
 		return nil
 	}
 
-	// Snapshot is the name of a field of ApplyMsg, and also of two methods. The service reads the field only if it
-	// uses the name more often than it calls it.
+	// Check whether the service reads the field ApplyMsg.Snapshot. Two methods have the same name, so look for a use
+	// of the name that isn't a call.
 	uses := slices.DeleteFunc(callgraph.Nodes[*ast.SelectorExpr](pkg.Live()), func(s *ast.SelectorExpr) bool {
 		return s.Sel.Name != "Snapshot"
 	})

@@ -1,11 +1,15 @@
 package diagnosis
 
 // This file detects the features of a sharded service that a student has not written yet. Each lacksX function checks
-// that the failed run needed a feature, and that the source contains no code for it. A result without functions to
-// edit means that nothing is missing.
+// that the failed run needed a feature, and that the source contains no code for it. Nothing is missing if the result
+// is nil or lists no functions to edit.
+//
+// The checks query the call graph of the source: Live returns the code that can run, Reach adds all direct and
+// indirect callees, Mentions looks for identifiers, and Stubs returns the functions that do no work yet.
 //
 // MIT's lab has two designs. Since 2025 (r.group != nil), the controller is a client that moves the shards itself. Up
-// to 2024, the controller is a replicated service, and the replica groups move the shards.
+// to 2024, the controller is a replicated service, and the replica groups move the shards. In both, group 0 stores the
+// configurations, and the replica groups are numbered from 1.
 
 import (
 	"regexp"
@@ -63,7 +67,7 @@ var adviceChange = i18n.New("for each shard whose group changes, ChangeConfigTo 
 	"new group, and deletes it at the old one. Then it stores the new configuration, so that Query returns it.",
 	"对每个要换组的分片，ChangeConfigTo 先在旧组冻结它，把数据安装到新组，再从旧组删除。最后保存新配置，让 Query 能返回它。")
 
-// askedGroups reports whether a controller has sent a matching request to a group.
+// askedGroups reports whether the controller sent a replica group an RPC whose method matches the pattern.
 func (r *FailedRun) askedGroups(method *regexp.Regexp) bool {
 	return slices.ContainsFunc(r.configChanges(), func(o *operation) bool {
 		return slices.ContainsFunc(o.Tries, func(t *timeline.Try) bool {
@@ -143,7 +147,7 @@ func lacksMovePhase(r *FailedRun) *missingFeature {
 }
 
 // groupServer returns the reachable functions of a replica group's server, excluding the clerk in the same package. It
-// returns nil unless clients used keys of a sharded service.
+// returns nil if the service isn't sharded, or if no client read or wrote a key.
 func (r *FailedRun) groupServer() decls {
 	if r.controller == nil || r.operationsNamed(keyOperations...) == nil {
 		return nil

@@ -1,7 +1,7 @@
 package diagnosis
 
 // This file finds the goroutine that should have acted but is blocked, for example an election loop that waits on a
-// channel forever. A position is an index into the execution trace.
+// channel forever. A trace position is an index into the execution trace.
 
 import (
 	"go/ast"
@@ -37,10 +37,11 @@ func (r *replay) functionsReaching(target filter) map[string]bool {
 	return leads
 }
 
-// findWait returns the position at which a goroutine is blocked in a function that could reach a target statement, or
-// -1. Only the stack traces at the end of the run prove that a goroutine is blocked. The goroutine must have blocked
-// between from and to, for longer than the simulator's pauses, and not in an RPC. If several goroutines qualify, the
-// newest wins.
+// findWait looks for a goroutine that is blocked in a function that could reach a target statement. It returns the
+// trace position of the blocking statement, or -1. If several goroutines qualify, it picks the newest.
+//
+// The stack traces at the end of the run must prove that the goroutine is blocked. The wait must begin within the
+// positions [from, to], and last longer than the simulator's short pauses. Waiting for an RPC doesn't count.
 func (r *replay) findWait(server, from, to int, target filter) int {
 	functions := r.functionsReaching(target)
 	found := -1
@@ -57,9 +58,9 @@ func (r *replay) findWait(server, from, to int, target filter) int {
 	return found
 }
 
-// showWait returns the line at which a goroutine is blocked. If it waits on a field of the server, such as a channel,
-// the last other use of that field follows. Otherwise, the constants in the line follow, such as the duration of a
-// sleep.
+// showWait returns the line at which a goroutine is blocked, followed by related lines. For a wait on a field of the
+// server, such as a channel, it adds the last other use of that field. Otherwise, it adds the declarations of the
+// constants in the line, such as the duration of a sleep.
 func (r *replay) showWait(at int) []Line {
 	s := r.Statement(at)
 	if s == nil {
@@ -79,7 +80,7 @@ func (r *replay) showWait(at int) []Line {
 	return append(lines, r.show(i18n.Sprintf("the last other use of %s", "%s 在别处的最后一次使用", field), last)...)
 }
 
-// isServerField reports whether a statement uses a name as a field of its function's receiver.
+// isServerField reports whether s accesses the named field on its method's receiver, as in rf.applyCh.
 func isServerField(s *statement, name string) (found bool) {
 	receiver := s.Function.Recv
 	if receiver == nil || len(receiver.List[0].Names) == 0 {

@@ -1,7 +1,8 @@
 package exectrace
 
-// This file parses the student's source code and maps the basic blocks of the compiled module to statements. A probe
-// reports only the number of a block, so this mapping is needed to tell which statements ran.
+// This file parses the student's source code and maps the basic blocks of the compiled module to statements. While the
+// code runs, a probe (an inserted call to the host) reports only the number of each block, so this mapping is needed
+// to tell which statements ran.
 
 import (
 	"go/ast"
@@ -38,8 +39,8 @@ type Code struct {
 
 	// byLine maps a source line to its first statement. Each line is stored under both File.Path and File.Compiled.
 	byLine map[instrument.Line]*Statement
-	// oneLiners maps the first line of a function to the function's first statement, if that is on the same line, as
-	// in func() { x++ }.
+	// oneLiners holds the statements that share a line with the opening brace of their function, as x++ does in func()
+	// { x++ }.
 	oneLiners map[instrument.Line]*Statement
 
 	// blocks lists the statements of each basic block, by block number.
@@ -102,9 +103,9 @@ func (c *Code) addFields(t *ast.TypeSpec) {
 	}
 }
 
-// findDeclaringStruct returns the name of the server's struct type, given the variables found in its memory. It picks
-// the type that declares the most of their top-level fields. It returns "" if there is a tie, or if no type declares
-// more than half. An exact match can't be required, because Structs omits embedded fields.
+// findDeclaringStruct returns the name of the server's struct type. It takes the top-level fields found in the
+// server's memory, and picks the struct in the source that declares the most of them. It returns "" if there is a tie,
+// or if no struct declares more than half. An exact match can't be required, because c.Structs omits embedded fields.
 func (c *Code) findDeclaringStruct(cells []*cell) (best string) {
 	fields := map[string]bool{}
 	for _, cell := range cells {
@@ -139,7 +140,7 @@ func (c *Code) addChannels(fields *ast.FieldList) {
 	}
 }
 
-// Position returns the path and the line of a position.
+// Position returns the file path and the line number of a source position.
 func (c *Code) Position(pos token.Pos) (path string, line int) {
 	p := c.fset.PositionFor(pos, false)
 	return p.Filename, p.Line
@@ -158,9 +159,9 @@ func (c *Code) At(path string, line int) *Statement {
 	return c.byLine[instrument.Line{File: path, Line: line}]
 }
 
-// Breakpoint returns the line at which a debugger should stop for s. A debugger can't stop at a case or an else, so
-// these get the line of the enclosing switch or if. The result is 0 if s is a return that makes up its function's
-// whole body.
+// Breakpoint returns the line at which a debugger should stop for s. A debugger can't stop at a "case" or an "else",
+// so these get the line of the enclosing "switch" or "if". The result is 0 if s is a return statement and its function
+// contains nothing else.
 func (c *Code) Breakpoint(s *Statement) int {
 	_, returns := s.Node.(*ast.ReturnStmt)
 	if returns && s.Parent == nil && len(s.Function.Body.List) == 1 {
@@ -224,7 +225,7 @@ func (sc scope) add(n ast.Stmt) *Statement {
 	s.Tests = s.Tests && !s.InPrinter()
 	sc.Statements = append(sc.Statements, s)
 
-	// Map each line that the statement covers to it, unless an earlier statement is on that line.
+	// Register s for each line that it covers, unless an earlier statement is on that line.
 	claim := func(n ast.Node) {
 		if path, line := sc.Position(n.Pos()); sc.At(path, line) == nil {
 			sc.byLine[instrument.Line{File: path, Line: line}] = s
@@ -255,8 +256,8 @@ func (c *Code) SetBlocks(blocks []instrument.Block) {
 		statement *Statement
 	}
 
-	// The first line of a function literal is shared with a statement of the enclosing function. byLine would return
-	// that outer statement.
+	// find returns the statement on line l of block b. The first line of a function literal also holds a statement of
+	// the enclosing function. c.byLine would return that outer statement, so use c.oneLiners for first lines.
 	find := func(b instrument.Block, l instrument.Line) *Statement {
 		if l == b.Head {
 			return c.oneLiners[l]
@@ -264,7 +265,8 @@ func (c *Code) SetBlocks(blocks []instrument.Block) {
 		return c.byLine[l]
 	}
 
-	// Find the statements that appear in Go's line table. The others are attached to a listed neighbor below.
+	// Find the statements that Go's line table lists. The next loop puts each unlisted statement into the block of a
+	// listed neighbor.
 	listed := map[inFunction]bool{}
 	for _, b := range blocks {
 		for _, l := range b.Lines {
@@ -284,8 +286,8 @@ func (c *Code) SetBlocks(blocks []instrument.Block) {
 				continue
 			}
 
-			// A statement can span several blocks. Its preceding neighbors run only once, so they belong only to the
-			// first of these blocks.
+			// The statement s can span several blocks. The unlisted statements before s run only once, so add them
+			// only to the first of these blocks.
 			statements := s.withNeighbors(unlisted)
 			if previous[s.Function] == (inFunction{b.Function, s}) {
 				statements = statements[slices.Index(statements, s):]
@@ -325,9 +327,9 @@ func (c *Code) runsInParent(block int, s *Statement) bool {
 	return start != nil && s.Function == start.Function && s.Parent == start.Parent
 }
 
-// withNeighbors returns s and the adjacent statements that run together with it but are unlisted, that is, missing
-// from Go's line table. The table has no line for a plain assignment in the middle of a block, and it can attribute a
-// condition to the line that computes its operand.
+// withNeighbors returns s and the adjacent statements that run together with s but are missing from Go's line table
+// ("unlisted"). For example, the table omits a plain assignment in the middle of a basic block. It can also omit a
+// condition, by attributing it to the line that computes the condition's operand.
 func (s *Statement) withNeighbors(unlisted func(*Statement) bool) (list []*Statement) {
 	first, last := s, s
 	for unlisted(first.prev) && !first.prev.hasBody {
@@ -337,9 +339,10 @@ func (s *Statement) withNeighbors(unlisted func(*Statement) bool) (list []*State
 		last = last.next
 	}
 
-	// Leave out the statements after s in two cases. If a listed statement follows them, they are attached to that
-	// one. And if they end in a compound statement such as an if, while s is a call or a receive, s may block before
-	// they run.
+	// Leave out the unlisted statements after s in two cases:
+	//   - A listed statement follows them. They count as neighbors of that statement instead.
+	//   - s is a call or a receive, and the last of them is a compound statement such as "if". s may block before they
+	//     run.
 	_, mayWait := s.Node.(*ast.ExprStmt)
 	belongToNext := !last.hasBody && last.next != nil
 	if belongToNext || (last.hasBody && mayWait) {

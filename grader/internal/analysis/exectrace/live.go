@@ -29,8 +29,8 @@ type Live struct {
 	cells   []*cell  // one for each field of the slice's elements
 }
 
-// Live starts tracing s, whose module must contain probes. list names the slice that [Live.Elements] reads, such as
-// "log", or is "" for none.
+// Live starts tracing s, whose WebAssembly module must contain probes. The parameter `list` names the slice that
+// [Live.Elements] reads, such as "log", or is "" for none.
 func (c *Code) Live(s sim.Server, list Variable) *Live {
 	l := &Live{Server: s, code: c, list: list, lastRan: make([]int, len(c.Statements)), isObserver: map[uint32]bool{}}
 	s.(host.Probed).SetProbe(l.probe)
@@ -46,8 +46,8 @@ func (l *Live) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect,
 	return l.Server.Step(now, ev, fx)
 }
 
-// Setter returns the last statement of the latest step that assigned to v, or nil. The caller must know that v changed
-// in that step.
+// Setter returns the last statement that assigned to v during the latest step, or nil. Call it only if v changed in
+// that step.
 func (l *Live) Setter(v Variable) (last *Statement) {
 	for _, s := range l.Ran {
 		if s.Sets(v) != nil && (last == nil || l.lastRan[s.number] > l.lastRan[last.number]) {
@@ -55,8 +55,8 @@ func (l *Live) Setter(v Variable) (last *Statement) {
 		}
 	}
 
-	// Go's line table can omit the last assignment of an inlined function. If no assignment was found, look directly
-	// after the statements that ran.
+	// Go's line table can omit the last assignment of an inlined function, which is then missing from l.Ran. So if no
+	// assignment was found, try the source statement that follows each statement in l.Ran.
 	for _, s := range l.Ran {
 		if last == nil && s.next != nil && s.next.Sets(v) != nil {
 			return s.next

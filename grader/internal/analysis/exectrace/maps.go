@@ -3,7 +3,8 @@ package exectrace
 // This file traces the contents of a key/value service's maps. After each statement that may store something, it reads
 // all maps from the server's memory and records the keys whose values changed.
 //
-// As in memory.go, a parameter t of type uint64 is the address of a type descriptor, and at is the address of a value.
+// It interprets the type descriptors that the Go compiler stores in the module. Parameters of type uint64 are named as
+// in memory.go: `t` is the address of a type descriptor, and `at` is the address of a value.
 
 import (
 	"go/ast"
@@ -40,17 +41,17 @@ type Content struct {
 	All  string // all strings and numbers in the value, concatenated for comparisons
 }
 
-// A Change records that a Slot got a new value. When a server starts or restarts, each of its slots changes from the
-// zero Content.
+// A Change records that a key in a map got a new value. When a server starts or restarts, each key that it begins with
+// gets a Change in which Old is the zero Content.
 type Change struct {
 	Slot
-	Server, At int // At is a position in the Trace
+	Server, At int // At is an index into Trace.Marks
 	Old, New   Content
 	Boot       bool // the value was written by the function that starts the server
 }
 
-// changeIndex is a pseudo-variable that gives each Change a position in the trace. Its values are indexes into
-// Trace.changes.
+// changeIndex is a pseudo-variable. Each Change is recorded as a write to it, which gives the Change a position in the
+// trace. The written value is an index into Trace.changes.
 const changeIndex Variable = "[]"
 
 // Changes returns the changes to the maps of all servers, in execution order. It is empty unless Recorder.Maps was
@@ -112,7 +113,8 @@ func (s *tracedServer) watchMaps(m memory, number int, sp uint32) {
 	blocks := s.r.trace.blocks
 	b := number - instrument.ProbeBlock
 	if 0 <= b && b < len(blocks) && slices.ContainsFunc(blocks[b], (*Statement).Stores) {
-		// A map assignment spans two blocks: a runtime call finds the slot, and the next block fills it.
+		// Read the maps at the next two probes, because a map assignment spans two basic blocks: a runtime call finds
+		// the slot, and the next block fills it.
 		w.readsLeft = 2
 	}
 }
@@ -154,7 +156,7 @@ func (s *tracedServer) readMaps(m memory, boot bool) {
 	s.maps.slots = r.slots
 }
 
-// Byte offsets and flags from Go's packages internal/abi and internal/runtime/maps. memory.go has the others.
+// Byte offsets and flags from Go's packages internal/abi and internal/runtime/maps. There are more in memory.go.
 const (
 	arrayLength  = 64 // in an array type: the length
 	mapGroupSpan = 80 // in a map type: the group size, followed by the slot size, the element offset and the flags
@@ -253,7 +255,8 @@ func (r *mapReader) readFields(t, at uint64, path string, depth int, v *contentB
 	}
 }
 
-// readList reads n elements. It joins their texts, because a service may keep a value in pieces.
+// readList reads the n elements of a slice or array. It concatenates their strings, because a service may store the
+// value of one key as a list of pieces.
 func (r *mapReader) readList(t, at, n uint64, path string, depth int, v *contentBuilder) {
 	var joined strings.Builder
 	for i := uint64(0); i < n && r.work <= maxMapWork; i++ {

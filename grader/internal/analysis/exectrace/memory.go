@@ -3,8 +3,9 @@ package exectrace
 // This file reads a server's variables from its WebAssembly memory. It works like package reflect, but from outside
 // the program: it interprets the type descriptors that the Go compiler stores in the module.
 //
-// When a server starts, findCells walks its struct and creates a cell for each variable. After that, cell.update
-// rereads the variable cheaply. Throughout the file, t is the address of a type descriptor.
+// When a server starts, findCells walks the server's struct and creates a cell for each variable. The cell remembers
+// the variable's location, so that cell.update can reread it cheaply. Throughout the file, t is the address of a type
+// descriptor.
 
 import (
 	"bytes"
@@ -31,10 +32,10 @@ const (
 	typeList     = 56 // in a type: a struct's fields, an interface's methods, or a map's element type
 	fieldSize    = 24 // size of a field descriptor, which holds a name, a type and an offset
 	mapGroup     = 16 // in a map: the pointer to its data; the next word is 0 if the data is a single group
-	mapGroupSize = 8  // number of slots in a group
+	mapGroupSize = 8  // number of entries in a group, the unit in which a map stores its data
 )
 
-// Limits for the variables of a server.
+// Limits for reading a server: the number of variables, the nesting depth of their types, and the size of a value.
 const (
 	maxCells     = 100
 	maxDepth     = 7
@@ -214,9 +215,9 @@ func (m memory) textChecksum(at uint64) int64 {
 	return Checksum(m.readBytes(m.word(at), min(checksumBytes, m.word(at+wordSize))))
 }
 
-// update rereads the variable. It reports whether the value changed. cost is the count of newly stored numbers.
+// update rereads the variable. It reports whether the value changed, and how many numbers it had to store.
 func (c *cell) update(m memory, server uint64) (changed bool, cost int) {
-	// The new value consists of the first keep numbers of the old value, followed by tail.
+	// The new value will be c.value[:keep] followed by the numbers in tail.
 	var buffer [mapGroupSize]int64
 	keep, tail := 0, buffer[:0]
 	switch {
@@ -254,9 +255,9 @@ func (c *cell) update(m memory, server uint64) (changed bool, cost int) {
 	return true, len(tail)
 }
 
-// readSmallMap reads a map[int]int that is keyed by server ID into values, and returns values. Such a map fits into a
-// single group, which consists of one control byte per slot and then the slots. The result is nil if the map is empty
-// or larger.
+// readSmallMap reads a map[int]int that is keyed by server ID. It stores each entry in values[key], and returns the
+// slice. Go keeps so small a map in a single group: eight control bytes followed by eight key/value slots. The result
+// is nil if the map is empty or has outgrown one group.
 func (m memory) readSmallMap(at uint64, values []int64) []int64 {
 	if m.word(at) == 0 || m.word(at+mapGroup+wordSize) != 0 {
 		return nil

@@ -10,12 +10,14 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A Recorder builds the Trace of one run. It merges two sources: the simulator's records, which it gets as a
-// sim.Watcher, and the probes of the servers, which it gets through Wrap.
+// A Recorder builds the Trace of one run from two sources. The method Watch receives the simulator's records. The
+// servers created through the method Wrap report their probes. A probe is a call to the host that was inserted into
+// the compiled code, for example before each basic block.
 type Recorder struct {
 	// OtherCost, if not nil, returns the cost of running the servers so far. It is included in Cost.
 	OtherCost func() int
-	// Maps selects tracing a service's maps instead of its Variables. Trace.Changes returns the result.
+	// Maps makes the Recorder trace the contents of a key/value service's maps instead of the server's Variables.
+	// Trace.Changes returns the result.
 	Maps bool
 	// Only, if not nil, restricts the trace to the listed nodes and the messages sent to them.
 	Only []int
@@ -31,10 +33,12 @@ type Recorder struct {
 	ended           bool
 	running         map[int]sim.Server // the servers that are up, by node ID
 
-	// pending holds the marks of the current step that are not in the trace yet. A server runs a whole step before the
-	// simulator carries out the step's effects, such as sends and saves, and a crash can come between two effects. So
-	// each effect has a placeholder of kind Recorded here, and the marks before it move to the trace only when the
-	// effect's record arrives.
+	// pending holds the marks of the current step that are not in the trace yet.
+	//
+	// A server runs a whole step first, and then the simulator carries out the step's effects, such as sends and
+	// saves. A crash between two effects cancels the rest of the step. So each effect has a placeholder of kind
+	// Recorded in this list. The marks before a placeholder move to the trace only when the simulator reports that the
+	// effect happened.
 	pending         []Mark
 	writes          []write // the values for the pending marks of kind Wrote
 	lastGoroutineID int32
@@ -51,8 +55,8 @@ const (
 	bytesPerCost = 32 // the number of stored bytes that cost 1
 )
 
-// NewRecorder returns a Recorder that stops at the first violation, after the virtual time until, or when its Cost
-// exceeds limit.
+// NewRecorder returns a Recorder that stops at the first violation, when the virtual time passes `until`, or when its
+// Cost exceeds `limit`.
 func NewRecorder(code *Code, servers int, until sim.Time, limit int) *Recorder {
 	t := Trace{
 		Code: code, Servers: servers, Stacks: map[int]string{}, Exited: map[int32]bool{}, ServerTypes: map[int]string{},
@@ -70,7 +74,7 @@ func (r *Recorder) Full() bool { return r.trace.Full }
 // Trace returns the execution trace. Call it after the run.
 func (r *Recorder) Trace() *Trace { return &r.trace }
 
-// Wrap returns a factory whose servers report to r. The module behind factory must contain probes.
+// Wrap returns a factory whose servers report to r. The given factory must use a WebAssembly module with probes.
 func (r *Recorder) Wrap(factory sim.Factory) sim.Factory {
 	return func(node, incarnation int, seed uint64) sim.Server {
 		s := &tracedServer{Server: factory(node, incarnation, seed), r: r, node: node, goroutines: map[uint32]int32{}}
@@ -162,8 +166,8 @@ func (r *Recorder) spend(cost int) {
 	}
 }
 
-// flush moves pending marks to the trace, up to the placeholder of the next effect. It returns the ID of the goroutine
-// that caused that effect, or 0 if no effect is pending.
+// flush moves marks from r.pending to the trace, up to the placeholder of the next effect (such as a send or a save).
+// It returns the ID of the goroutine that caused that effect, or 0 if no effect is pending.
 func (r *Recorder) flush() (goroutine int32) {
 	t := &r.trace
 	for i, m := range r.pending {
@@ -190,8 +194,8 @@ type tracedServer struct {
 	r    *Recorder
 	node int
 
-	address    uint64 // address of the server struct
-	cells      []*cell
+	address    uint64  // address of the server struct
+	cells      []*cell // the location and latest value of each traced variable
 	maps       mapWatcher
 	goroutines map[uint32]int32 // maps the address of a goroutine to its ID
 	goroutine  int32            // ID of the goroutine that hit the last probe
@@ -230,14 +234,15 @@ func (s *tracedServer) markBlock(block int) {
 	}
 }
 
-// probe handles one probe. number identifies the probe, goroutine is the address of the running goroutine, and sp is
-// its stack pointer.
+// probe is called whenever the server's code reaches a probe. The parameters are the server's memory, the probe's
+// number, the address of the running goroutine, and that goroutine's stack pointer.
 func (s *tracedServer) probe(from host.Memory, number int, goroutine, sp uint32) {
 	if !s.isTraced() {
 		return
 	}
 
-	// Look for changes before updating s.goroutine, because the previous block made them.
+	// Look for changed variables before updating s.goroutine. Any change was made by the previous basic block, and
+	// must be attributed to the goroutine that ran that block.
 	m := memory{from}
 	r := s.r
 	if r.Maps {
@@ -268,8 +273,8 @@ func (s *tracedServer) probe(from host.Memory, number int, goroutine, sp uint32)
 	}
 }
 
-// findCells locates the server's variables and records their initial values. at is the address of an interface value
-// that holds the server.
+// findCells locates the server's variables and records their initial values. The parameter `at` is the address of an
+// interface value that holds the server.
 func (s *tracedServer) findCells(m memory, at uint64) {
 	address, cells := m.findCells(at)
 	name := s.r.trace.findDeclaringStruct(cells)
@@ -304,7 +309,7 @@ func (s *tracedServer) readCells(m memory) {
 			s.markWrite(c)
 			s.r.spend(1 + numbers*wordSize/bytesPerCost)
 		}
-		s.r.cost += len(c.raw) >> 13 // the cost of comparing a slice with its old bytes
+		s.r.cost += len(c.raw) >> 13 // comparing a slice with its old bytes costs 1 per 8 KiB
 	}
 }
 

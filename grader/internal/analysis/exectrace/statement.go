@@ -40,7 +40,7 @@ var (
 	storeFuncName = regexp.MustCompile(`^(Store|Add|Swap|CompareAndSwap)(U?[iI]nt\d+)?$|^(Decode|copy|delete|clear)$`)
 )
 
-// newStatement returns the Statement for n, and the statements in its body.
+// newStatement returns the Statement for n, and the syntax of the statements in n's body.
 func newStatement(n ast.Stmt) (s *Statement, inner []ast.Stmt) {
 	s = &Statement{Node: n, hasBody: true}
 	switch n := n.(type) {
@@ -114,6 +114,7 @@ func (s *Statement) analyzeNode(n ast.Node) {
 	case *ast.IncDecStmt:
 		assign(n.X, n.X)
 	case *ast.BinaryExpr:
+		// This matches the comparison operators, && and ||.
 		s.Tests = s.Tests || n.Op.Precedence() <= token.EQL.Precedence()
 	case *ast.BasicLit:
 		// A call with a format string is assumed to be debugging output.
@@ -243,8 +244,9 @@ func (s *Statement) Sets(v Variable) ast.Expr {
 	return nil
 }
 
-// SetsOwn is a stricter form of Sets. It reports whether the statement assigns to the last field in v's path. In a
-// method, the target must also mention the receiver, so reply.Term = rf.Term doesn't count.
+// SetsOwn reports whether the statement assigns to the server's own variable v. It is stricter than Sets: only the
+// last field in v's path counts, and in a method the left side must mention the receiver. So reply.Term = rf.Term
+// doesn't count.
 func (s *Statement) SetsOwn(v Variable) bool {
 	return slices.ContainsFunc(s.assignments, func(a assignment) bool {
 		if a.name != "."+v.Field() {

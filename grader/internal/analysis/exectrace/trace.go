@@ -9,8 +9,9 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A Trace is the execution trace of one run. Marks lists everything that happened, in order. The methods identify a
-// point in the run by its position, which is an index into Marks. The position -1 means "none".
+// A Trace is the execution trace of one run. The field Marks lists everything that happened, in order. The methods
+// identify a point in the run by its trace position (usually named "at"), which is an index into Marks. The position
+// -1 means "none".
 type Trace struct {
 	*Code
 	Servers   int
@@ -20,7 +21,8 @@ type Trace struct {
 	End       sim.Time
 	Full      bool // recording hit its cost limit, so the run continued after End
 
-	// Stacks maps each node that is up at End to its goroutine dump. It is empty unless Recorder.Stacks was set.
+	// Stacks holds a goroutine dump for each node that is running when the trace ends. It is empty unless
+	// Recorder.Stacks was set.
 	Stacks map[int]string
 	// Exited is the set of IDs of the goroutines that have ended.
 	Exited map[int32]bool
@@ -43,8 +45,8 @@ type Mark struct {
 
 	// InBlock is set if the statement is in the same basic block as the previous mark.
 	InBlock bool
-	// RunsInParent is set for a spurious mark. The blocks of "go func() { ... }()" also list the go statement and its
-	// neighbors, although the parent goroutine runs those.
+	// RunsInParent is set if this goroutine didn't really run the statement. The basic blocks of the literal in "go
+	// func() { ... }()" wrongly list the go statement and its neighbors, which run in the parent goroutine.
 	RunsInParent bool
 
 	Goroutine int32 // an ID that is unique within the run
@@ -59,12 +61,12 @@ const (
 	Ran      Kind = iota // a statement is about to run
 	Wrote                // a variable changed
 	Recorded             // the simulator emitted a record, for example for a message or a save
-	Idle                 // the server finished a step
+	Idle                 // the server finished handling an event
 )
 
 type record struct {
 	sim.Record
-	at     int // position of its mark
+	at     int // index of the record's entry in Trace.Marks
 	number int // index among all records of the run, including those that the Trace omits
 }
 
@@ -93,13 +95,14 @@ type variableKey struct {
 	name   Variable
 }
 
-// A Version is the value that a variable has from position At until its next change.
+// A Version is one of the successive values of a variable. It is valid from the trace position At until the variable's
+// next change.
 type Version struct {
 	At    int
 	Value []int64
 }
 
-// Element returns the number at an index, or 0.
+// Element returns v.Value[i], or 0 if i is out of range.
 func (v Version) Element(i int) int64 {
 	if i < 0 || i >= len(v.Value) {
 		return 0
@@ -107,14 +110,14 @@ func (v Version) Element(i int) int64 {
 	return v.Value[i]
 }
 
-// Versions returns the successive values of a variable up to and including a position. Variables are first read when
-// the server's constructor (Make) returns, so changes during startup are not included.
+// Versions returns the successive values of a variable up to and including a trace position. Variables are first read
+// when the server's constructor (Make) returns, so changes during startup are not included.
 func (t *Trace) Versions(server int, v Variable, at int) []Version {
 	h := t.history[variableKey{server, v}]
 	return h[:sort.Search(len(h), func(i int) bool { return h[i].At > at })]
 }
 
-// Version returns the value of a variable at a position. If the variable has no value yet, the result's At is -1.
+// Version returns the value of a variable at a trace position. If the variable has no value yet, Version.At is -1.
 func (t *Trace) Version(server int, v Variable, at int) Version {
 	if h := t.Versions(server, v, at); len(h) > 0 {
 		return h[len(h)-1]
@@ -127,7 +130,7 @@ func (t *Trace) Number(server int, v Variable, at int) int64 {
 	return t.Version(server, v, at).Element(0)
 }
 
-// Statement returns the statement at a position, or nil.
+// Statement returns the statement at a trace position, or nil if the mark there isn't a statement.
 func (t *Trace) Statement(at int) *Statement {
 	if at < 0 || t.Marks[at].Kind != Ran {
 		return nil
@@ -135,7 +138,7 @@ func (t *Trace) Statement(at int) *Statement {
 	return t.Statements[t.Marks[at].index]
 }
 
-// Record returns the record at a position, or nil.
+// Record returns the simulator's record at a trace position, or nil if the mark there isn't a record.
 func (t *Trace) Record(at int) *sim.Record {
 	if at < 0 || t.Marks[at].Kind != Recorded {
 		return nil
@@ -143,13 +146,13 @@ func (t *Trace) Record(at int) *sim.Record {
 	return &t.records[t.Marks[at].index].Record
 }
 
-// ViolatedAfter reports whether a property was violated immediately after the record at a position.
+// ViolatedAfter reports whether a property was violated immediately after the record at a trace position.
 func (t *Trace) ViolatedAfter(at int) bool {
 	last := t.records[len(t.records)-1]
 	return t.violated && last.at == at && last.T == t.End
 }
 
-// Time returns the virtual time of a position.
+// Time returns the virtual time of a trace position.
 func (t *Trace) Time(at int) sim.Time {
 	if n := sort.Search(len(t.records), func(i int) bool { return t.records[i].at > at }); n > 0 {
 		return t.records[n-1].T
@@ -157,7 +160,7 @@ func (t *Trace) Time(at int) sim.Time {
 	return 0
 }
 
-// Since returns the first position at or after a time, or len(t.Marks) if there is none.
+// Since returns the first trace position at or after a virtual time, or len(t.Marks) if there is none.
 func (t *Trace) Since(time sim.Time) int {
 	if n := sort.Search(len(t.records), func(i int) bool { return t.records[i].T >= time }); n < len(t.records) {
 		return t.records[n].at
@@ -165,8 +168,8 @@ func (t *Trace) Since(time sim.Time) int {
 	return len(t.Marks)
 }
 
-// PositionAtOrAfter returns the position of the run's record with the given number. If t omits that record, it returns the position
-// of the next record, or len(t.Marks) if there is none.
+// PositionAtOrAfter converts a record's index among all records of the run to a trace position. If t omits that
+// record, it returns the position of the next record that t contains, or len(t.Marks) if there is none.
 func (t *Trace) PositionAtOrAfter(number int) int {
 	if n := sort.Search(len(t.records), func(i int) bool { return t.records[i].number >= number }); n < len(t.records) {
 		return t.records[n].at
@@ -174,7 +177,8 @@ func (t *Trace) PositionAtOrAfter(number int) int {
 	return len(t.Marks)
 }
 
-// PositionOfRecord returns the position of the run's record with the given number, or -1 if t omits that record.
+// PositionOfRecord converts a record's index among all records of the run to a trace position. It returns -1 if t
+// omits that record.
 func (t *Trace) PositionOfRecord(number int) int {
 	if at := t.PositionAtOrAfter(number); at < len(t.Marks) && t.records[t.Marks[at].index].number == number {
 		return at
@@ -182,7 +186,8 @@ func (t *Trace) PositionOfRecord(number int) int {
 	return -1
 }
 
-// First returns the position of the first record at or after from that satisfies ok, or -1.
+// First returns the trace position of the first record for which ok returns true, or -1. The search starts at the
+// position `from`.
 func (t *Trace) First(from int, ok func(rec *sim.Record, at int) bool) int {
 	for i := range t.records {
 		if r := &t.records[i]; r.at >= from && ok(&r.Record, r.at) {
@@ -250,7 +255,8 @@ func (t *Trace) Difference(v Variable, a, b Version) (name, before, after string
 	return "", "", ""
 }
 
-// StepEnd returns the last position of the step that a position is in.
+// StepEnd returns the trace position at which the server finishes the step (its handling of one event) that is in
+// progress at the given position.
 func (t *Trace) StepEnd(at int) int {
 	for at >= 0 && at < len(t.Marks)-1 && t.Marks[at].Kind != Idle {
 		at++
@@ -258,7 +264,8 @@ func (t *Trace) StepEnd(at int) int {
 	return at
 }
 
-// Last returns the position of the last statement in the range [from, to] that ran on server and satisfies ok, or -1.
+// Last searches the trace positions [from, to] backward for a statement that ran on the given server and for which ok
+// returns true. It returns the statement's trace position, or -1.
 func (t *Trace) Last(server, from, to int, ok func(*Statement) bool) int {
 	for at := min(to, len(t.Marks)-1); at >= max(from, 0); at-- {
 		if m := t.Marks[at]; m.Kind == Ran && int(m.Server) == server && ok(t.Statements[m.index]) {

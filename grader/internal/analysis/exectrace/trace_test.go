@@ -25,7 +25,10 @@ func (rf *Raft) f() {
 
 func parseSource() *Code { return Parse([]File{{"raft.go", "lab/raft.go", []byte(source)}}) }
 
+// Go's line table omits some statements, here those on lines 3, 6 and 7 of the source above. Each must be added to the
+// basic block of a neighboring statement.
 func TestBlocksGetTheStatementsThatGoDoesNotList(t *testing.T) {
+	// block returns a basic block that lists one line. head is the first line of the block's function.
 	block := func(head, line int) instrument.Block {
 		at := func(n int) instrument.Line { return instrument.Line{File: "lab/raft.go", Line: n} }
 		return instrument.Block{Function: head, Head: at(head), Lines: []instrument.Line{at(line)}}
@@ -52,6 +55,8 @@ func TestBlocksGetTheStatementsThatGoDoesNotList(t *testing.T) {
 	}
 }
 
+// The server's step has two effects (the marks of kind Recorded), and the server crashes after the first. The
+// statement between the two effects must not appear in the trace.
 func TestCrashCutsOffTheRestOfAStep(t *testing.T) {
 	r := NewRecorder(parseSource(), 1, sim.Never, 1000)
 	r.pending = []Mark{{Kind: Ran}, {Kind: Recorded, Goroutine: 7}, {Kind: Ran}, {Kind: Recorded}, {Kind: Idle}}
@@ -107,6 +112,7 @@ func TestAnyMemoryCanBeRead(t *testing.T) {
 	}
 }
 
+// Traces omit statements that only print ("noise"). A call that prints and then ends the program must be kept.
 func TestACallThatEndsTheProgramIsNoNoise(t *testing.T) {
 	for call, noise := range map[string]bool{
 		`log.Printf("%d", n)`:         true,

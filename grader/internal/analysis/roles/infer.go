@@ -10,10 +10,12 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// The minimum percentage of samples with which a variable must agree for its role to be confirmed. None is 100,
-// because the program has a bug, and because a variable can change between building a message and sending it. The more
-// often that happens, the lower the threshold. All are above 50, so that two variables that mostly differ can't both
-// be confirmed.
+// A sample is a value that a server revealed, such as the term that GetState returned. A variable is confirmed as the
+// term, the vote and so on if it agrees with at least the following percentage of the samples.
+//
+// No threshold is 100, because the program has a bug, and because a variable can change between building a message and
+// sending it. The more often a correct program disagrees, the lower the threshold. All are above 50, so that two
+// variables that mostly differ can't both be confirmed.
 const (
 	minRoleAgreement   = 98 // GetState reads the role under the lock
 	minTermAgreement   = 95 // also read under the lock, but losing the term is a common bug
@@ -23,8 +25,8 @@ const (
 	minMatchAgreement  = 60 // a correct leader ignores late replies
 )
 
-// Infer determines the roles of a program's variables by comparing their values with the servers' visible behavior in
-// the given runs.
+// Infer determines which of a program's variables hold Raft's term, vote, log and so on. It compares their values with
+// the servers' visible behavior in the given runs.
 func Infer(traces []*exectrace.Trace, messageSchema *schema.Schema) *Roles {
 	var all variables
 	var seen samples
@@ -48,7 +50,7 @@ func Infer(traces []*exectrace.Trace, messageSchema *schema.Schema) *Roles {
 	r.Match, n.Match = all.lists(matchNames.likely...).confirm(minMatchAgreement, seen.matches)
 	r.inferRole(all.numbers(roleNames.likely...), seen.roles)
 
-	// The remaining roles have no samples, so they come from the log's layout or from names alone.
+	// There are no samples for the remaining variables, so identify them by the log's layout or by their names alone.
 	n.Applied = all.numbers(appliedNames.likely...).first()
 	n.Next = all.lists(nextNames.likely...).first()
 	n.Snapshot = all.numbers(snapshotNames.likely...).first()
@@ -82,13 +84,13 @@ func (r *Roles) inferRole(candidates variables, roles []sample) {
 	}
 }
 
-// variables is a list of candidates for a role.
+// variables lists the candidates for one part of Raft's state, such as the term.
 type variables []variable
 
 // numbers returns the scalar variables whose paths match any of the patterns. Matches of earlier patterns come first.
 func (all variables) numbers(patterns ...string) variables { return all.matchNames(false, patterns) }
 
-// lists is like numbers, but returns variables in slices and maps.
+// lists is like the method numbers, but returns variables in slices and maps.
 func (all variables) lists(patterns ...string) variables { return all.matchNames(true, patterns) }
 
 func (all variables) matchNames(lists bool, patterns []string) (found variables) {
@@ -110,8 +112,8 @@ func (all variables) first() variable {
 	return all[0]
 }
 
-// confirm finds the first variable that agrees with any one of the sample lists, and returns it as both results. If
-// there is none, confirmed is "" and named is the first candidate.
+// confirm finds the first variable that agrees with any one of the sample lists, and returns it as both results. If no
+// variable agrees, it returns "" and the first candidate.
 func (all variables) confirm(percent int, lists ...[]sample) (confirmed, named variable) {
 	for _, v := range all {
 		for _, list := range lists {
@@ -123,8 +125,8 @@ func (all variables) confirm(percent int, lists ...[]sample) (confirmed, named v
 	return "", all.first()
 }
 
-// agree reports whether holds is true for at least the given percentage of the samples, and for samples of at least
-// two runs.
+// agree reports whether the predicate is true for at least the given percentage of the samples. The samples for which
+// it is true must also come from at least two different runs.
 func agree(list []sample, percent int, holds func(sample) bool) bool {
 	n := 0
 	runs := map[*exectrace.Trace]bool{}

@@ -9,9 +9,11 @@ import (
 // Infer is also covered by the tests of package diagnosis, which infer all roles from handwritten execution traces.
 
 func TestOneRunConfirmsNoRole(t *testing.T) {
+	// a and b are samples from two different runs.
 	a := sample{Trace: new(exectrace.Trace)}
 	b := sample{Trace: new(exectrace.Trace)}
 	holds := func(s sample) bool { return s.value == 0 }
+
 	if agree([]sample{a, a, a}, 90, holds) ||
 		!agree([]sample{a, b}, 90, holds) ||
 		agree([]sample{a, b, {value: 1}}, 90, holds) {

@@ -23,10 +23,10 @@ type Log struct {
 // Last returns the index of the last entry.
 func (l Log) Last() int64 { return l.Base + int64(len(l.Terms)) }
 
-// Has reports whether an index is in the log, and not in its snapshot.
+// Has reports whether the log contains an entry with index i. Entries that a snapshot has replaced don't count.
 func (l Log) Has(i int64) bool { return l.Base < i && i <= l.Last() }
 
-// Term returns the term of an entry, or 0 if l doesn't have it.
+// Term returns the term of the entry with index i, or 0 if the log doesn't contain that entry.
 func (l Log) Term(i int64) int64 {
 	if !l.Has(i) {
 		return 0
@@ -53,20 +53,21 @@ func (l Log) Lacks(i, term int64) bool {
 // A Layout describes how a program stores its log in a slice. The log index of the slice's first element is the value
 // of Base plus an offset of 0 or 1.
 type Layout struct {
-	// Base is a number such as "lastIncludedIndex", or a field such as "log[].Index", which is read from the first
-	// element. If Base is "", its value is 0.
+	// Base is the variable that tells where the log begins. It is a number such as "lastIncludedIndex", or a field of
+	// the first entry such as "log[].Index". If the program has no such variable, Base is "" and reads as 0.
 	Base            variable
 	terms, commands variable // such as "log[].Term" and "log[].Command"
 
 	// offsets[false] is the offset while Base has its initial value, and offsets[true] is the offset after a snapshot
-	// changed Base. A key is present only if messages confirmed its offset.
+	// changed Base. An offset is in the map only if the log indexes in the program's messages confirmed it.
 	offsets     map[bool]int64
 	initialBase int64 // the value of Base in a new server
 	placeholder bool  // a new server's slice begins with a dummy entry
 }
 
-// inferLayout finds the slice that contains the commands that leaders send, and the variable that converts its slice
-// indexes to log indexes. termField is the name of an entry's term field in messages, or "" if unknown.
+// inferLayout finds the log, which is the slice that contains the commands that leaders sent. It also finds the
+// variable that converts slice indexes to log indexes. termField is the name of an entry's term field in messages, or
+// "" if unknown.
 func inferLayout(all variables, sent []entrySample, termField string) (best Layout) {
 	patterns := EntryTermNames.likely
 	if termField != "" {
@@ -81,7 +82,8 @@ func inferLayout(all variables, sent []entrySample, termField string) (best Layo
 		for _, commands := range all.lists(element) {
 			firsts := firstIndexes(commands, sent)
 			if 2*len(firsts) <= len(sent) {
-				continue // the command field must contain more than half of the sent commands
+				// This field lacks at least half of the sent commands, so it isn't the command field.
+				continue
 			}
 
 			for _, base := range bases {
@@ -137,8 +139,8 @@ func fitOffsets(l Layout, firsts []sample) (Layout, bool) {
 	return l, ok || len(groups[false]) == 0
 }
 
-// Read returns a server's log at a position of the trace. The caller sets compacted if the server may have discarded
-// entries for a snapshot.
+// Read returns a server's log at a trace position. Pass true for `compacted` if the server may have discarded entries
+// for a snapshot.
 func (l *Layout) Read(t *exectrace.Trace, server, at int, compacted bool) Log {
 	terms := t.Version(server, l.terms, at).Value
 	commands := t.Version(server, l.commands, at).Value

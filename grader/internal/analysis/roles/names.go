@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// Names describes the names that students usually give to the variable with one role, such as commitIndex.
+// Names describes the names that students usually give to one of Raft's variables, such as commitIndex.
 type Names struct {
-	// sure matches names that identify the role without any other evidence.
+	// sure matches names that identify the variable without any other evidence.
 	sure *regexp.Regexp
 	// likely lists looser patterns, best first. Infer uses them to choose candidates.
 	likely []string
@@ -17,7 +17,7 @@ func newNames(sure string, likely ...string) Names {
 	return Names{regexp.MustCompile(`(?i)(^|\.)(` + sure + `)$`), likely}
 }
 
-// Match reports whether the path of a variable, such as "state.votedFor", leaves no doubt about its role.
+// Match reports whether a field path, such as "state.votedFor", clearly names the variable that n describes.
 func (n Names) Match(path string) bool { return n.sure.MatchString(path) }
 
 // Patterns for the variable that holds the index at which a compacted log begins, such as lastIncludedIndex.
@@ -26,7 +26,7 @@ const (
 	baseName  = `base$|offset$|index0|^x$|first$|start$|included?$`
 )
 
-// The names for the roles that the website's live cluster displays.
+// The usual names of the variables that the website displays while it runs a learner's code.
 var (
 	LogNames        = newNames(`logs?|(log_?)?entries`, `(log|entries).*term`)
 	EntryTermNames  = newNames(`\w*term\w*`, `log.*\[\].*term`, `\[\].*term`)

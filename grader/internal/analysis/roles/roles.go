@@ -27,28 +27,29 @@ type Roles struct {
 	// The confirmed variables for currentTerm, votedFor, the role (leader or not), commitIndex and matchIndex. Each is
 	// "" if no variable agrees with the runs.
 	Term, Vote, Role, Commit, Match variable
-	Leader                          int64 // the value that Role has on a leader
+	Leader                          int64 // the value of the variable named by Role while the server is the leader
 	Layout                          Layout
 	// SameIndexes is set if log indexes in messages equal the indexes that Start returns.
 	SameIndexes bool
 
-	// Named holds the confirmed variable for each role or, failing that, the variable with the most likely name. Use
-	// these only to find relevant source lines, never as evidence of a bug.
+	// Named holds a best guess for each part of Raft's state: the confirmed variable if there is one, or else the
+	// variable with the most likely name. Use these guesses only to find relevant source lines, never as evidence of a
+	// bug.
 	Named struct{ Term, Vote, Role, Commit, Applied, Match, Next, Log, Base, Snapshot, SnapshotTerm variable }
 
-	anyAccepted bool // Start accepted a command, so the runs can reveal the log
+	anyAccepted bool // Start accepted a command, so the runs contain log entries
 	logKnown    bool // Layout is confirmed, including after snapshots if the runs take any
 }
 
-// Complete reports whether so many roles are confirmed that tracing more runs is unlikely to help.
+// Complete reports whether enough variables are identified that tracing more runs is unlikely to help.
 func (r *Roles) Complete() bool {
 	elections := r.Term != "" && r.Role != ""
 	replication := r.logKnown && r.Commit != "" && r.Match != ""
 	return elections && (replication || !r.anyAccepted)
 }
 
-// StateStruct returns the path of a struct within the server that holds both the term and the log, such as
-// "state.". It returns "" if there is none.
+// StateStruct is for servers that keep both the term and the log in a nested struct. It returns the field path of that
+// struct, such as "state.", or "" if there is none.
 func (r *Roles) StateStruct() string {
 	term := string(r.Named.Term)
 	for i := strings.LastIndexByte(term, '.'); i > 0; i = strings.LastIndexByte(term[:i], '.') {
@@ -65,7 +66,8 @@ func (r *Roles) Persistent(v variable) bool {
 	return slices.Contains([]variable{n.Term, n.Vote, n.Log, n.Base, n.Snapshot, n.SnapshotTerm}, v)
 }
 
-// DescribeUnconfirmed returns a sentence for each unconfirmed role. It tells the student which checks were skipped as a result.
+// DescribeUnconfirmed returns a sentence for each part of Raft's state whose variable wasn't identified. The sentence
+// tells the student which checks were skipped as a result.
 func (r *Roles) DescribeUnconfirmed() (notes []i18n.Text) {
 	add := func(missing bool, en, zh string) {
 		if missing {

@@ -12,7 +12,7 @@ import (
 // A sample is a value that a server revealed at one point of a run, such as the term that GetState returned.
 type sample struct {
 	*exectrace.Trace
-	server, at int // at is a position in the Trace
+	server, at int // `at` is an index into Trace.Marks
 	index      int // the element to compare in a list such as matchIndex; otherwise 0
 	value      int64
 }
@@ -32,7 +32,7 @@ type samples struct {
 	votes         []sample // the candidates that were granted a vote
 	leaderCommits []sample // the commit indexes in AppendEntries requests
 	applied       []sample // the indexes delivered on applyCh
-	matches       []sample // the last indexes of successful AppendEntries requests
+	matches       []sample // the index of the last entry of each successful AppendEntries request
 	entries       []entrySample
 
 	// The numbers of entries whose index in a message equals, or differs from, the index that Start returned.

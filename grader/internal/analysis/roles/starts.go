@@ -18,8 +18,8 @@ type Start struct {
 	key schema.Command
 }
 
-// Starts collects the calls of Start in a run. They link a command in a message to the same command in a server's
-// variables.
+// Starts collects the calls of Raft's Start method in a run. Messages and execution traces represent a command
+// differently. A call has both forms, so it links a command in a message to the same command in a server's variables.
 type Starts struct {
 	All []*Start
 
@@ -32,8 +32,8 @@ func NewStarts() *Starts {
 	return &Starts{byID: map[uint64]*Start{}, accepted: map[schema.Command]*Start{}}
 }
 
-// Watch processes the next record of the run, which is at position at. If the record is the return of a Start that
-// accepted its command, Watch returns that call. Otherwise it returns nil.
+// Watch processes the next record of the run, given with its trace position. If the record shows that a call of Start
+// returned and accepted its command, Watch returns that call. Otherwise it returns nil.
 func (all *Starts) Watch(rec *sim.Record, at int) *Start {
 	if rec.Kind == sim.RecRequest && request.Start.Is(rec.Name) {
 		all.byID[rec.ID] = &Start{

@@ -22,18 +22,18 @@ import (
 // ShardStep describes the location of every shard of a sharded key/value service. It is valid from one record of a run
 // until the next ShardStep.
 //
-// No record states the locations, and students choose their own names for RPCs and fields. But the course defines the
+// No record states the locations, and students choose their own names for RPCs and fields. But MIT's lab defines the
 // format of a configuration, and the rest is inferred from messages:
 //
 //   - A group that receives a configuration stops serving the shards that it lost. It starts serving previously
 //     unassigned shards when it next contacts the controller.
 //   - A message with a shard's data moves the shard from the sender's group to the receiver's.
-//   - A group that answers a client's operation serves the key's shard. A group whose leader rejects the operation
-//     doesn't.
+//   - If a group answers a client's operation, the group serves the key's shard. If the group's leader rejects the
+//     operation, the group doesn't serve that shard.
 type ShardStep struct {
-	At     int `json:"at"`     // number of the record
+	At     int `json:"at"`     // index of the record from which this ShardStep is valid
 	Config int `json:"config"` // number of the newest configuration that the controller has sent
-	// Groups lists the group to which that configuration assigns each shard, or 0 for an unassigned shard.
+	// Groups holds, for each shard, the group that owns it in the newest configuration, or 0 if it is unassigned.
 	Groups []int `json:"groups"`
 	// Serving lists the groups that actually serve each shard. There is normally one, but there can be none or two
 	// during a move or because of a bug.
@@ -47,7 +47,7 @@ const firstGroup = 100
 // clientGroup is the group number used for clients.
 const clientGroup = -1
 
-// shardConfig is a configuration whose group IDs were converted by groupNumber.
+// shardConfig is a configuration: an assignment of shards to groups. The groups are numbered from firstGroup.
 type shardConfig struct {
 	num       int
 	groups    []int // the owner of each shard
@@ -125,7 +125,7 @@ func (s *shardTracker) groupOf(node int) int {
 	return firstGroup - 1 + node/s.groupSize
 }
 
-// watch processes the record with the number at.
+// watch processes one record. Here and below, the parameter `at` is the record's index in the trace.
 func (s *shardTracker) watch(at int, r *sim.Record) {
 	switch r.Kind {
 	case sim.RecObserve:
@@ -142,8 +142,8 @@ func (s *shardTracker) watch(at int, r *sim.Record) {
 			s.handleReceive(at, r, m)
 		}
 	case sim.RecInvoke:
-		// The key is the first argument of an operation such as Get("k"). Operations named "ask" are defined by the
-		// lab and have no key.
+		// The key is the first argument of an operation such as Get("k"). Operations named "ask" are custom operations
+		// of the lab, and have no key.
 		delete(s.requests, r.Peer)
 		if _, args, ok := strings.Cut(string(r.Data), "("); ok && r.Name != "ask" {
 			if quoted, err := strconv.QuotedPrefix(args); err == nil {
@@ -170,7 +170,8 @@ func (s *shardTracker) handleSend(at int, r *sim.Record) {
 	m := &shardMessage{shardContent: s.decode(r.Data), sent: at, call: s.sent[r.Call]}
 	s.sent[r.ID] = m
 
-	// A group that contacts the controller again is assumed to have applied its previous configuration.
+	// A group that contacts the controller (group 0) again is assumed to have applied the configuration that it last
+	// received.
 	if s.groupOf(r.Peer) == 0 {
 		for _, shard := range s.pendingShards[from] {
 			s.setServing(at, from, shard, true)
@@ -231,7 +232,8 @@ func (s *shardTracker) addConfig(at int, c *shardConfig) {
 		s.serving = make([][]int, len(c.groups))
 	}
 
-	// Since 2025, groups don't fetch configurations, so previously unassigned shards count as served at once.
+	// In the labs since 2025, groups don't fetch configurations. So a previously unassigned shard counts as served as
+	// soon as the controller announces its owner.
 	if c.since2025 {
 		for shard, group := range c.groups {
 			if s.previousOwner(c, shard) == 0 {
@@ -288,7 +290,7 @@ func (s *shardTracker) resolveReply(at int, request *shardRequest, served bool) 
 	}
 }
 
-// shardOf returns a key's shard, by the course's rules.
+// shardOf returns a key's shard, computed as in MIT's lab.
 func (c *shardConfig) shardOf(key string) int {
 	if c.since2025 {
 		h := fnv.New32a()
@@ -317,7 +319,7 @@ func (s *shardTracker) setServing(at, group, shard int, serves bool) {
 	s.dirty = true
 }
 
-// emitIfChanged appends a ShardStep if the configuration or the serving groups differ from the last one.
+// emitIfChanged appends a ShardStep if the configuration or the serving groups have changed since the last ShardStep.
 func (s *shardTracker) emitIfChanged(at int) {
 	if !s.dirty || s.newest == nil {
 		return
@@ -341,7 +343,7 @@ func (s *shardTracker) emitIfChanged(at int) {
 	s.steps = append(s.steps, ShardStep{At: at, Config: s.newest.num, Groups: s.newest.groups, Serving: serving})
 }
 
-// hasLeader reports whether a group has a leader. Without one, it serves nothing.
+// hasLeader reports whether a group has a leader. A group without a leader serves no shards.
 func (s *shardTracker) hasLeader(group int) bool {
 	for server, leads := range s.isLeader {
 		if leads && s.groupOf(server) == group {

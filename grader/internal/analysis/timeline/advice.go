@@ -1,7 +1,8 @@
 package timeline
 
-// This file contains the hints that Explain chooses based on the events of a run. A list replaces the general hints
-// for the violated property. A single text is shown before them.
+// This file contains the hints that Explain chooses based on the events of a run. A variable that holds a list of
+// texts replaces the general hints for the violated property. A variable that holds a single text is shown before the
+// general hints.
 
 import "github.com/raftlab/raftlab/grader/i18n"
 

@@ -1,7 +1,7 @@
 package timeline
 
 // This file reconstructs elections from the messages of a run, so that an explanation can show how a server became
-// leader. A position is an index into the run's events.
+// leader. An event is identified by its index in explainer.events.
 
 import (
 	"slices"
@@ -14,17 +14,17 @@ import (
 type campaign struct {
 	server       int
 	term         uint64
-	askedAt      int            // position of its first request for a vote in this term, or -1
-	wonAt        int            // position of the first event that shows it as leader
-	votes        []*schema.Call // replies that it got before it became leader, one for each voter
-	earlierVotes []*schema.Call // votes for earlier terms that it got during this election
+	askedAt      int            // event index of the server's first RequestVote in this term, or -1
+	wonAt        int            // index of the first event that shows the server as leader
+	votes        []*schema.Call // RequestVotes whose replies arrived before the win, one for each voter
+	earlierVotes []*schema.Call // votes for earlier terms that arrived during this election
 }
 
 // eachCall calls f up to four times per RPC: when the request is sent, when it arrives, when the reply is sent, and
 // when the reply arrives.
 func eachCall(events []event, messageSchema *schema.Schema, f func(at int, c *schema.Call)) {
 	calls := schema.NewCalls(messageSchema)
-	// Skip position 0, which means "not yet" in a schema.Call.
+	// Skip event 0, because schema.Call uses the index 0 to mean "hasn't happened yet".
 	for at := 1; at < len(events); at++ {
 		e := &events[at]
 		rec := sim.Record{
@@ -36,8 +36,8 @@ func eachCall(events []event, messageSchema *schema.Schema, f func(at int, c *sc
 	}
 }
 
-// findCampaign returns a server's election in a term, or nil if no event before position end
-// shows it as leader of that term.
+// findCampaign returns the election that a server won in a term, or nil if x.events[:end] doesn't show the server as
+// leader of that term.
 func (x *explainer) findCampaign(server int, term uint64, end int) *campaign {
 	c := &campaign{server: server, term: term, askedAt: -1}
 	c.wonAt = slices.IndexFunc(x.events[:end], func(e event) bool {

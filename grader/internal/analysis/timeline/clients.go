@@ -1,7 +1,7 @@
 package timeline
 
 // This file explains the failures of a service by showing its clients' operations, such as Get and Put, and the RPCs
-// that they made. A position is an index into the run's events.
+// that they made. An event is identified by its index in explainer.events.
 
 import (
 	"regexp"
@@ -15,7 +15,7 @@ import (
 // findStalledOperation chooses the operation to show for a stall. It prefers the pending operation that the violation
 // names, then the oldest pending operation. If none is pending, it returns the last operation.
 func (x *explainer) findStalledOperation(ops []operation) operation {
-	crashed := map[int]int{} // the position of each node's last crash
+	crashed := map[int]int{} // the event index of each node's last crash
 	for i := range x.events {
 		if e := &x.events[i]; e.kind == sim.RecCrash {
 			crashed[e.node] = i
@@ -58,8 +58,8 @@ func (x *explainer) addOperation(o operation) {
 // firstQuoted matches the key in an operation such as Get("a").
 var firstQuoted = regexp.MustCompile(`"[^"]*"`)
 
-// explainHistory explains a wrong result of a service. It shows the servers' replies to the operations in the
-// violation, and the moves of their key between groups.
+// explainHistory explains a wrong result of a service. It shows the servers' replies to the operations that the
+// violation lists. For a sharded service, it also shows how the operations' key moved between groups.
 func (x *explainer) explainHistory() {
 	ops := slices.DeleteFunc(x.operations(), func(o operation) bool {
 		id := x.events[o.invoked].id
@@ -77,7 +77,7 @@ func (x *explainer) explainHistory() {
 			toController := x.GroupSize > 0 && x.groupOf(call.peer) == 0
 			return c.arrived < 0 || toController || call.node < x.servers
 		})
-		// If a request reached a leader, omit the requests to other servers, which only rejected them.
+		// If any request reached a leader, omit the requests to other servers. Their replies are only rejections.
 		if slices.ContainsFunc(tries, x.reachesLeader) {
 			tries = slices.DeleteFunc(tries, func(c exchange) bool { return !x.reachesLeader(c) })
 		}
@@ -95,7 +95,7 @@ func (x *explainer) explainHistory() {
 	}
 }
 
-// addMoves shows the last messages at or after position from that carried a key into or out of a replica group.
+// addMoves shows the last messages in x.events[from:] that carried the given key into or out of a replica group.
 func (x *explainer) addMoves(key string, from int) {
 	const maxMoves = 2
 	var moves []int
@@ -114,7 +114,8 @@ func (x *explainer) addMoves(key string, from int) {
 			continue
 		}
 
-		// Keep only the last of consecutive messages on one route, because the earlier ones may have been rejected.
+		// If consecutive messages have the same sending and receiving groups, keep only the last message. The earlier
+		// ones may have been rejected.
 		if groups == route {
 			moves = moves[:len(moves)-1]
 		}
@@ -129,8 +130,8 @@ func (x *explainer) addMoves(key string, from int) {
 	}
 }
 
-// operation holds the positions of a client operation's call and return. returned is -1 if it has
-// not returned.
+// An operation is a client's call of a service, such as a Get. It holds the event indexes of the call and of the
+// return. The second index is -1 if the operation hasn't returned.
 type operation struct{ invoked, returned int }
 
 func (x *explainer) operations() []operation {

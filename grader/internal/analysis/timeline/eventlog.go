@@ -1,7 +1,7 @@
 package timeline
 
-// This file builds the event log, which is the table of the last events before a violation. A position is an index
-// into the run's events.
+// This file builds the event log, which is the table of the last events before a violation. An event is identified by
+// its position, which is its index in Timeline.events.
 
 import (
 	"slices"
@@ -23,8 +23,8 @@ type TimelineEvent struct {
 	// Violation marks the event that violated the property.
 	Violation bool `json:"violation,omitempty"`
 
-	// Record is the number of the event's record in the trace, or 0 if it isn't set. The search for the failure's
-	// cause uses it to fill in the fields below.
+	// Record is the number of the event's record in the trace, or 0 if it isn't set. When the grader searches for the
+	// failure's cause, it uses this number to fill in Code, Built and Changes.
 	Record int `json:"record,omitempty"`
 	// Code is the source location of the event. For a request, it is the line that made the call. For a reply, it is
 	// the handler's last return or write. For a request that is never answered, it is the last line that the handler
@@ -32,8 +32,8 @@ type TimelineEvent struct {
 	Code string `json:"code,omitempty"`
 	// Built is the line that constructed the arguments of a call.
 	Built string `json:"built,omitempty"`
-	// Changes lists the changed variables with their old and new values. For a reply, it covers both the handler's
-	// server and the caller.
+	// Changes lists the changed variables with their old and new values. For a reply, it includes the changes on both
+	// the replying server and the caller.
 	Changes string `json:"changes,omitempty"`
 }
 
@@ -43,7 +43,7 @@ const (
 	logMessages = 7  // additional rows for the latest messages
 )
 
-// row is a TimelineEvent with the position of its event.
+// row is a TimelineEvent together with the event's index, by which rows are sorted.
 type row struct {
 	TimelineEvent
 	position int
@@ -97,8 +97,8 @@ func (tl *Timeline) Log(v *check.Violation, m *Messages) []TimelineEvent {
 		"违反 %s", v.Property), Violation: true})
 }
 
-// Since returns the log rows from position on, including all messages and saves. To read the log incrementally, pass 0
-// in the first call and next in each following call.
+// Since returns the rows of the event log from the given event on, including all messages and saves. To read the log
+// incrementally, pass 0 in the first call, and then the result `next` of the previous call.
 func (tl *Timeline) Since(position int, m *Messages) (rows []TimelineEvent, next int) {
 	for i := max(0, position-tl.dropped); i < len(tl.events); i++ {
 		e := &tl.events[i]
@@ -114,13 +114,13 @@ func (tl *Timeline) Since(position int, m *Messages) (rows []TimelineEvent, next
 	return rows, tl.dropped + len(tl.events)
 }
 
-// lastBoot returns the position of a server's last restart, or -1.
+// lastBoot returns the event index of a server's last restart, or -1.
 func lastBoot(events []event, server int) int {
 	return findLast(events, func(e *event) bool { return e.node == server && e.kind == sim.RecBoot && e.incarnation > 1 })
 }
 
-// unreadSince returns the position at which a server's service stopped reading applyCh, or -1 if it is currently
-// reading.
+// unreadSince returns the index of the event in which a server's service stopped reading applyCh, or -1 if the service
+// is currently reading.
 func unreadSince(events []event, server int) int {
 	at := findLast(events, func(e *event) bool {
 		if e.node != server {
@@ -135,7 +135,8 @@ func unreadSince(events []event, server int) int {
 	return at
 }
 
-// isLogged reports whether the event gets a row in the log. Messages are chosen separately.
+// isLogged reports whether the event gets a row in the event log. It returns false for messages, which callers select
+// separately.
 func (e *event) isLogged() bool {
 	switch e.kind {
 	case sim.RecBoot:
@@ -153,9 +154,9 @@ func (e *event) isLogged() bool {
 	return false
 }
 
-// mergeRows creates the log rows for the events at the given positions. Links that were cut or restored at the same
-// time share a row, and so do consecutive commands that a server applied at the same time. If the last event applies a
-// command, it gets a separate row, because it may be the event that violated the property.
+// mergeRows creates the rows of the event log for the events with the given indexes. Links that were cut or restored
+// at the same time share a row, and so do consecutive commands that a server applied at the same time. A command
+// applied in the very last event gets a separate row, because that event may have violated the property.
 func (tl *Timeline) mergeRows(events []event, at []int) []row {
 	var rows []row
 	applied := 0 // commands in the last row
@@ -190,7 +191,8 @@ func (tl *Timeline) formatLink(e *event) string {
 	return check.ShortName(e.node, tl.servers) + "→" + check.ShortName(e.peer, tl.servers)
 }
 
-// logRow returns the log row for an event. It does not name the server, which has its own column.
+// logRow returns an event's row in the event log. The row's text doesn't name the server, because the server has a
+// separate column.
 func (tl *Timeline) logRow(e *event) TimelineEvent {
 	r := TimelineEvent{Time: e.t, Server: e.node, Peer: -1}
 	switch e.kind {

@@ -1,8 +1,8 @@
 package timeline
 
-// This file shows the RPCs of a period, such as a stall, without judging them. A period can contain thousands of
-// calls, so similar calls are grouped, and the explanation shows an example from each group. A position is an index
-// into the run's events.
+// This file shows the RPCs of a period, such as a stall (a period without progress), and draws no conclusions from
+// them. A period can contain thousands of calls, so similar calls are grouped, and the explanation shows an example
+// from each group. An event is identified by its index in explainer.events.
 
 import (
 	"cmp"
@@ -17,14 +17,15 @@ import (
 // screenRows is the number of explanation rows that fit on one screen together with the rest of a report.
 const screenRows = 8
 
-// An exchange is one RPC. It holds the positions at which the request was sent, the request arrived, and the reply was
-// sent. A position is -1 if that event didn't happen.
+// An exchange is one RPC. It holds the indexes of three events: the request was sent, the request arrived, and the
+// reply was sent. An index is -1 if that event didn't happen.
 type exchange struct{ sent, arrived, replied int }
 
 func (c exchange) end() int { return max(c.sent, c.arrived, c.replied) }
 
-// exchanges returns the RPCs that were sent at the positions [from, to) and satisfy ok. It omits RPCs whose outcome is
-// still open: requests in flight, and unanswered requests that arrived less than a second before the violation.
+// exchanges returns the RPCs that were sent in x.events[from:to] and for which ok returns true. It omits RPCs whose
+// outcome is still open: requests in flight, and unanswered requests that arrived less than a second before the
+// violation.
 func (x *explainer) exchanges(from, to int, ok func(call *event) bool) (list []exchange) {
 	byID := map[uint64]int{}
 	for i := from; i < len(x.events); i++ {
@@ -67,8 +68,8 @@ var nonZero = regexp.MustCompile(`[1-9]\d*|\[[^\]]+\]`)
 // of calls.
 const maxGrouped = 400
 
-// groupSimilar groups exchanges into patterns, in the order of their first occurrence. Of a very long list, it uses
-// only the beginning and the end.
+// groupSimilar groups RPCs into patterns, in the order of their first occurrence. If the list is very long, it skips
+// the middle.
 func (x *explainer) groupSimilar(list []exchange) (patterns []*pattern) {
 	if len(list) > maxGrouped {
 		list = slices.Concat(list[:maxGrouped/2], list[len(list)-maxGrouped/2:])
@@ -118,9 +119,9 @@ func (tl *Timeline) groupOf(node int) int {
 	return node / cmp.Or(tl.GroupSize, tl.servers)
 }
 
-// addTypicalExchanges shows the first exchange of each pattern in list, until the screen is full. It prefers client
-// requests that reach a leader, and then the patterns that occurred most recently. If room is left, it also shows the
-// last exchange of each pattern, so that the reader sees how the numbers changed.
+// addTypicalExchanges groups similar RPCs, and shows the first RPC of each group until the screen is full. It prefers
+// client requests that reach a leader, and then the groups that occurred most recently. If room is left, it also shows
+// the last RPC of each group, so that the reader sees how the numbers changed.
 func (x *explainer) addTypicalExchanges(list []exchange) {
 	// Omit lost requests, unless all requests were lost.
 	arrived := slices.DeleteFunc(slices.Clone(list), func(c exchange) bool { return c.arrived < 0 })
@@ -167,8 +168,8 @@ func (x *explainer) addOutcome(c exchange) {
 	}
 }
 
-// addRepeats appends "similar calls: N more" to the last row of the pattern's first exchange. uncounted means that
-// some exchanges were skipped, so that N is a lower bound.
+// addRepeats appends "similar calls: N more" to the last row that shows the RPC p.first. Pass true for `uncounted` if
+// groupSimilar skipped some RPCs, so that N is only a lower bound.
 func (x *explainer) addRepeats(p *pattern, uncounted bool) {
 	i := slices.IndexFunc(x.rows, func(r row) bool { return r.position == p.first.end() })
 	last := &x.rows[i]
@@ -214,8 +215,8 @@ func (x *explainer) explainStall() {
 	x.addServerCalls(server, from)
 }
 
-// addServerCalls shows the RPCs to and from a server, starting at position from. If server is -1, it shows the RPCs of
-// all nodes.
+// addServerCalls shows the RPCs in x.events[from:] that a server sent or received. If the server is -1, it shows the
+// RPCs of all nodes.
 func (x *explainer) addServerCalls(server, from int) {
 	involvesServer := func(e *event) bool { return server < 0 || e.node == server || e.peer == server }
 	list := x.exchanges(from, len(x.events), involvesServer)
@@ -228,7 +229,8 @@ func (x *explainer) addServerCalls(server, from int) {
 // addSilence shows the last request of the run. If no request was sent in the last second, it adds a row that points
 // this out.
 func (x *explainer) addSilence() {
-	// If x.events covers only one group, other groups may have sent RPCs, so silence can't be claimed.
+	// x.events may be restricted to the violating server's Raft group. In that case, don't claim that no RPC was sent,
+	// because other groups may have sent some.
 	oneGroup := x.GroupSize > 0 && x.violation.Server >= 0
 	if at := findLast(x.events, (*event).isCall); at >= 0 {
 		x.addSend(at)
@@ -241,11 +243,15 @@ func (x *explainer) addSilence() {
 	}
 }
 
-// findUnappliedCommand looks for a command that the latest leader accepted but that isn't applied everywhere.
+// findUnappliedCommand looks for a command that the latest leader accepted but that isn't applied everywhere. It
+// examines the period x.events[from:], and returns -1, -1 if there is no such command.
 //
-// behind is the follower with the lowest applied index among those that heard from the leader since position from, or
-// -1. start is the position of the first Start since from whose command that follower or the leader didn't apply. If
-// there was no Start since from, the last earlier one is considered. Both results are -1 if there is no such command.
+// The result `behind` is the follower that has applied the fewest entries, or -1. Only followers that heard from the
+// leader during the period count.
+//
+// The result `start` is the event index of a call of Start. It is the period's first call whose command the leader or
+// that follower hasn't applied. If Start accepted no command during the period, the last earlier command is checked
+// instead.
 func (x *explainer) findUnappliedCommand(from int) (start, behind int) {
 	accepts := func(e *event) bool { return e.kind == sim.RecRespond && e.leads }
 	start = findLast(x.events, accepts)

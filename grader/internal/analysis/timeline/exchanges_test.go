@@ -11,6 +11,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
+// Five similar RPCs are shown as the first one, a count and the last one. An unanswered request is shown separately,
+// and a request that is still in flight is omitted.
 func TestAStallFoldsItsCalls(t *testing.T) {
 	r := newRun(t, 3, 0)
 	for term := 1; term <= 5; term++ {

@@ -1,8 +1,8 @@
 package timeline
 
 // This file selects the events that explain a violation. Explain calls a different method for each kind of violation,
-// and that method adds one row to the explanation for each relevant event. A position is an index into the run's
-// events, and -1 means "none".
+// and that method adds one row to the explanation for each relevant event. An event is identified by its position,
+// which is its index in explainer.events. The index -1 means "none".
 
 import (
 	"fmt"
@@ -20,14 +20,14 @@ import (
 type Explanation struct {
 	// Steps lists the events that led to the violation, in order.
 	Steps []TimelineEvent
-	// Conclusion is a sentence that states the mistake that these events prove. It may be empty.
+	// Conclusion is a sentence that names the mistake, if the events prove one. Otherwise it is empty.
 	Conclusion i18n.Text
-	// Method is the RPC to which the conclusion refers, or empty. Caller is true if it refers to
-	// the code that makes the call, and false for the handler.
+	// Method is the RPC that the conclusion is about, or "". Caller is true if the mistake is in the code that makes
+	// the call, and false if it is in the handler.
 	Method string
 	Caller bool
-	// Advice replaces the property's hints, unless it is nil. An empty list means that no hint
-	// fits.
+	// Advice, if not nil, replaces the general hints for the violated property. An empty, non-nil list means that no
+	// hint fits.
 	Advice []i18n.Text
 	// First is a hint about a labgob warning. It is shown before the property's hints, and may be empty.
 	First i18n.Text
@@ -77,7 +77,8 @@ func (tl *Timeline) Explain(v *check.Violation, m *Messages, messageSchema *sche
 	if len(x.rows) == 0 && kind != check.Fault { // a crash of the program is explained by its stack trace
 		x.addRecentCalls()
 	}
-	// If persistence is missing entirely, specific hints would only address its consequences.
+	// If persistence is missing entirely, keep the property's general hints. The more specific hints would only
+	// address symptoms of the missing persistence.
 	if x.restartedWithoutState() {
 		x.out.Advice = nil
 		x.out.First = i18n.Text{}
@@ -119,8 +120,8 @@ func (x *explainer) addRecentCalls() {
 	x.addServerCalls(x.violation.Server, x.startOfLast(sim.Second))
 }
 
-// keepGroupOf returns the events with those of other Raft groups than server's blanked out. They are not removed, so
-// that all positions stay valid.
+// keepGroupOf returns the events with only the given server's Raft group left in. Events on the servers of other
+// groups are replaced by empty events, so that all indexes stay valid.
 func (tl *Timeline) keepGroupOf(server int, events []event) []event {
 	if tl.GroupSize == 0 || server < 0 || server >= tl.servers {
 		return events
@@ -145,8 +146,8 @@ type explainer struct {
 	out       *Explanation
 }
 
-// addRow adds a row for the event at a position, unless the event already has one. en and zh are the English and
-// Chinese format strings.
+// addRow adds a row for x.events[at] to the explanation, unless that event already has a row. en and zh are the
+// English and Chinese format strings.
 func (x *explainer) addRow(at int, en, zh string, args ...any) {
 	e := &x.events[at]
 	if !slices.ContainsFunc(x.rows, func(r row) bool { return r.position == at }) {
@@ -186,7 +187,7 @@ func (x *explainer) messageText(e *event) string {
 	return ""
 }
 
-// sendPosition returns the position at which a message was sent, or -1.
+// sendPosition returns the index of the event that sent a message, or -1.
 func (x *explainer) sendPosition(id uint64) int {
 	if at, ok := x.sends[id]; ok && at >= x.dropped && at-x.dropped < len(x.events) {
 		return at - x.dropped
@@ -194,7 +195,7 @@ func (x *explainer) sendPosition(id uint64) int {
 	return -1
 }
 
-// lastOf returns the position of the last event of these kinds on the violating server, or -1.
+// lastOf returns the index of the violating server's last event of one of the given kinds, or -1.
 func (x *explainer) lastOf(kinds ...sim.RecordKind) int {
 	return findLast(x.events, func(e *event) bool { return e.node == x.violation.Server && slices.Contains(kinds, e.kind) })
 }
@@ -226,7 +227,7 @@ func (x *explainer) collectEvidence() {
 	}
 }
 
-// addCrashes adds a server's crashes and restarts between two positions. It reports whether there
+// addCrashes adds a server's crashes and restarts in x.events[from:to] to the explanation. It reports whether there
 // were any crashes.
 func (x *explainer) addCrashes(server, from, to int) bool {
 	found := false
@@ -244,7 +245,7 @@ func (x *explainer) addCrashes(server, from, to int) bool {
 	return found
 }
 
-// addSend adds the message that was sent at position i.
+// addSend adds a row for the message that x.events[i] sent.
 func (x *explainer) addSend(i int) {
 	e := &x.events[i]
 	if x.isHidden(e) {
@@ -258,7 +259,7 @@ func (x *explainer) addSend(i int) {
 		zh = "%v 回复%v 的 %s%s"
 	}
 
-	// A dropped message doesn't count as lost if a duplicate of it arrived.
+	// e.flag means that the network dropped the message. The message doesn't count as lost if a duplicate arrived.
 	arrives := func(r event) bool { return r.kind == sim.RecReceive && r.id == e.id }
 	if e.flag && !slices.ContainsFunc(x.events[i:], arrives) {
 		en = en + ", which gets lost"
@@ -267,7 +268,7 @@ func (x *explainer) addSend(i int) {
 	x.addRow(i, en, zh, x.node(e.node), x.node(e.peer), e.name, x.messageText(e))
 }
 
-// oldMessage is the minimum age at which a row mentions the age of a message.
+// If a message is at least this old when it arrives, its row in the explanation mentions the age.
 const oldMessage = 100 * sim.Millisecond
 
 // addTrigger adds a row for the message that the node was handling when event i happened. It adds nothing unless the
@@ -307,7 +308,7 @@ func (x *explainer) addTrigger(i int) {
 	}
 }
 
-// addApply adds the command or snapshot that was applied at position i.
+// addApply adds a row for the command or snapshot that x.events[i] applied.
 func (x *explainer) addApply(i int) {
 	e := &x.events[i]
 	if e.kind == sim.RecApplySnapshot {
@@ -317,8 +318,8 @@ func (x *explainer) addApply(i int) {
 	x.addRow(i, "%v applies %s at index %d", "%v 在索引 %[3]d 应用 %[2]s", x.node(e.node), formatCommand(e.data), int64(e.index))
 }
 
-// addAccepted adds a row for the last call of Start before position end that assigned index to cmd. It returns the
-// position of that call's return, or -1.
+// addAccepted searches x.events[:end] for the last call of Start that accepted cmd with the given log index, and adds
+// a row for that call. It returns the call's index in x.events, or -1.
 func (x *explainer) addAccepted(cmd []byte, index uint64, end int) int {
 	i := findLast(x.events[:end], func(e *event) bool {
 		return e.kind == sim.RecRespond && e.leads && e.index == index && string(e.data) == string(cmd)
@@ -359,8 +360,8 @@ func (x *explainer) explainLostEntry() {
 }
 
 // addElectionWithoutEntry shows the election of a leader that lacked an applied entry, and which of its voters had
-// applied that entry. firstStart is the position at which Start accepted the lost entry. secondStart is the position
-// at which the new leader accepted another command for the same index.
+// applied that entry. The parameters are the event indexes of two calls of Start for the same log index. In
+// firstStart, the old leader accepted the lost entry. In secondStart, the new leader accepted another command.
 func (x *explainer) addElectionWithoutEntry(secondStart, firstStart int) {
 	lead := &x.events[secondStart]
 	c := x.findCampaign(lead.node, lead.term, secondStart+1)
@@ -383,8 +384,8 @@ func (x *explainer) addElectionWithoutEntry(secondStart, firstStart int) {
 	}
 }
 
-// findApply returns the last position before end at which server applied a command, or -1. start is the position at
-// which Start accepted the command.
+// findApply looks for the command that Start accepted in x.events[start]. It returns the index of the last event in
+// x.events[:end] in which the given server applied that command, or -1.
 func (x *explainer) findApply(server, start, end int) int {
 	cmd := &x.events[start]
 	return findLast(x.events[:end], func(e *event) bool {
@@ -481,8 +482,9 @@ var (
 // usedVariableWarning matches labgob's warning about a field that already held a value.
 var usedVariableWarning = regexp.MustCompile(`non-default variable/field (\w+) may not work`)
 
-// keptOldValue reports whether w warns about decoding into a non-zero field, and the node then received a reply that
-// omitted this field. Only in that case does the stale value survive. Values other than struct fields are always sent.
+// keptOldValue reports whether a labgob warning had a real effect. w must warn about decoding into a struct field that
+// already held a value. The old value survives only if the node then received a reply that omitted the field, as
+// labgob does with zero fields. Values other than struct fields are never omitted.
 func (x *explainer) keptOldValue(w Print) bool {
 	m := usedVariableWarning.FindStringSubmatch(w.Text)
 	return m != nil && slices.ContainsFunc(x.events, func(e event) bool {

@@ -22,7 +22,7 @@ func newRun(t *testing.T, servers, clients int) *runBuilder {
 	return &runBuilder{t: t, tl: New(servers, clients)}
 }
 
-// at sets the time of the following records.
+// The method at sets the virtual time of the following records, in milliseconds.
 func (r *runBuilder) at(ms int) *runBuilder {
 	r.now = sim.Time(ms) * sim.Millisecond
 	return r
@@ -33,7 +33,8 @@ func (r *runBuilder) record(rec sim.Record) {
 	r.tl.Watch(&rec)
 }
 
-// send sends a message and returns its ID. For a reply, call is the ID of the request.
+// send sends a message and returns its ID. The parameter `call` is 0 for a request. For a reply, it is the ID of the
+// request.
 func (r *runBuilder) send(from, to int, method string, call uint64, fields any) uint64 {
 	body, err := labgob.Marshal(fields)
 	if err != nil {
@@ -43,6 +44,7 @@ func (r *runBuilder) send(from, to int, method string, call uint64, fields any) 
 	if call != 0 {
 		kind = sim.MsgReply
 	}
+
 	r.lastID++
 	r.record(sim.Record{
 		Kind: sim.RecSend, Node: from, Peer: to, ID: r.lastID, Call: call,
@@ -86,7 +88,7 @@ func (r *runBuilder) requestVote(candidate, voter, term int) uint64 {
 	return id
 }
 
-// grant makes the voter grant the request, and returns the ID of the reply.
+// grant delivers the RequestVote with the ID `ask`, makes the voter grant it, and returns the ID of the reply.
 func (r *runBuilder) grant(voter, candidate int, ask uint64, term int) uint64 {
 	r.receive(voter, ask)
 	return r.send(voter, candidate, "Raft.RequestVote", ask, requestVoteReply{term, true})
@@ -99,8 +101,9 @@ func stepsOf(x *Explanation) (steps []string) {
 	return steps
 }
 
+// Server 2 votes for server 0, crashes, and votes for server 1 in the same term.
 func TestStepsShowBothElections(t *testing.T) {
-	for _, servers := range []int{3, 6} { // a second group changes nothing
+	for _, servers := range []int{3, 6} { // six servers form two Raft groups, which must not change the result
 		r := newRun(t, servers, 0)
 		r.tl.GroupSize = 3
 		for candidate := range 2 {
@@ -121,6 +124,8 @@ func TestStepsShowBothElections(t *testing.T) {
 	}
 }
 
+// Server 2 receives two messages in one step and applies a command. Either message may be the trigger, so the
+// explanation must mention neither.
 func TestStepWithTwoMessagesCitesNeither(t *testing.T) {
 	r := newRun(t, 3, 0)
 	a := r.requestVote(0, 2, 1)
@@ -128,6 +133,7 @@ func TestStepWithTwoMessagesCitesNeither(t *testing.T) {
 	r.at(1).receive(2, a)
 	r.receive(2, b)
 	r.apply(2, 5, "a")
+
 	if got := stepsOf(r.tl.Explain(r.violate(check.ApplyOrder, 2, -1), nil, nil)); len(got) != 1 {
 		t.Errorf("got %q, want only the command", got)
 	}
@@ -138,20 +144,22 @@ func TestEveryCallGoesToOnePeer(t *testing.T) {
 	for i := range 6 {
 		r.at(i/2).send(0, 2, "Raft.RequestVote", 0, requestVote{Term: i / 2})
 	}
+
 	got := r.tl.Explain(r.at(5000).violate(check.LeaderElected, -1, -1), NewMessages(nil), nil).Conclusion.En
 	if want := "So server 0 sent all its 6 calls of Raft.RequestVote to server 2, and none to the others."; got != want {
 		t.Errorf("concluded %q, want %q", got, want)
 	}
 }
 
-// The log omits events after the violation, even within the same step. It always includes the violating server's last
-// restart.
+// The event log omits events after the violation, even within the same step. It always includes the violating server's
+// last restart.
 func TestLogEndsWithViolation(t *testing.T) {
 	r := newRun(t, 3, 0)
 	r.at(1).record(sim.Record{Kind: sim.RecBoot, Node: 1, ID: 2})
 	for i := range 30 {
 		r.at(2+i).observe(0, uint64(i+1), map[bool]sim.Role{true: sim.Leader, false: sim.Follower}[i == 8])
 	}
+
 	call := r.at(50).send(0, 1, "Raft.AppendEntries", 0, appendEntries{Term: 9})
 	r.at(51).receive(1, call)
 	r.apply(1, 5, "e")
@@ -193,6 +201,7 @@ func TestPrintsKeepsLastLines(t *testing.T) {
 	print := func(node int, text string) {
 		r.record(sim.Record{Kind: sim.RecPrint, Node: node, Data: []byte(text)})
 	}
+
 	r.at(1)
 	print(0, "one li")
 	r.at(2)
@@ -232,16 +241,18 @@ func TestTimelineKeepsEndOfLongRun(t *testing.T) {
 		r.apply(0, uint64(i+1), "a")
 	}
 	r.apply(1, 7, "z")
+
 	v := r.violate(check.ApplyOrder, 1, -1)
 	if log := r.tl.Log(v, nil); len(log) < 2 || log[len(log)-2].What.En != `applies "z" at index 7` {
 		t.Errorf("the log is %+v, want it to end with the last apply", log)
 	}
 }
 
-// The log shows that a service stopped reading applyCh, no matter how long ago that happened.
+// The event log shows that a service stopped reading applyCh, no matter how long ago that happened.
 func TestLogShowsUnreadChannel(t *testing.T) {
 	r := newRun(t, 3, 0)
 	control := func(op string) { r.record(sim.Record{Kind: sim.RecRequest, Node: 2, Name: op}) }
+
 	r.at(1)
 	control("resume") // has no effect, because the service is already reading
 	r.at(2)
@@ -249,6 +260,7 @@ func TestLogShowsUnreadChannel(t *testing.T) {
 	for i := range 30 {
 		r.at(3+i).observe(0, uint64(i+1), sim.Follower)
 	}
+
 	v := r.violate(check.Agreement, -1, -1)
 	if log := r.tl.Log(v, nil); log[0].What.En != "its service stops reading applyCh" || log[0].Server != 2 {
 		t.Errorf("the log begins with %+v", log[0])
@@ -258,6 +270,7 @@ func TestLogShowsUnreadChannel(t *testing.T) {
 	for i := range 30 {
 		r.at(40+i).observe(0, uint64(i+40), sim.Follower)
 	}
+
 	r.tl.violatedAt = -1
 	v = r.violate(check.Agreement, -1, -1)
 	if log := r.tl.Log(v, nil); log[0].Server == 2 {

@@ -7,10 +7,11 @@ import (
 )
 
 // Messages decodes a program's RPC messages for display. It doesn't interpret them; package schema does that. A nil
-// *Messages decodes nothing. It is used for the reference Raft, which has a different encoding.
+// *Messages is valid and decodes nothing. Callers pass nil for the grader's reference Raft, which has a different
+// encoding.
 type Messages struct{ types *payload.Types }
 
-// NewMessages returns a decoder for the messages of a module with these types.
+// NewMessages returns a decoder for a program's messages, given the descriptions of the program's types.
 func NewMessages(types *payload.Types) *Messages { return &Messages{types: types} }
 
 // Limits for the fields of a message, in characters.
@@ -56,7 +57,7 @@ func (m *Messages) Fields(body []byte) string {
 	return ""
 }
 
-// omits reports whether a message has a field that was not sent because it is zero.
+// omits reports whether the encoder left the named field out of a message because the field's value is zero.
 func (m *Messages) omits(e *event, name string) bool {
 	v := m.decode(e)
 	return v != nil && slices.ContainsFunc(v.Fields, func(f payload.Field) bool {

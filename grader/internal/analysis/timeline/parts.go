@@ -5,7 +5,8 @@ import "github.com/raftlab/raftlab/grader/sim"
 // Parts is a bit set of Raft's features. It helps to tell how much of Raft an unfinished program implements.
 type Parts uint8
 
-// The features, in the order in which students write them, and the evidence that Seen requires for each.
+// Raft's features, in the order in which students write them. Each comment names the event from which Timeline.Seen
+// concludes that the feature exists.
 const (
 	Elections   Parts = 1 << iota // a server sent a request
 	Voting                        // a server became leader
@@ -17,7 +18,8 @@ const (
 // Seen returns the features of Raft that the program used during the run.
 func (tl *Timeline) Seen() (seen Parts) {
 	if tl.dropped > 0 {
-		// The evidence may have been among the dropped events, so assume that it was.
+		// Old events were dropped to save memory. They may have shown these features, so assume that the features
+		// exist.
 		seen = Elections | Voting | Commands
 	}
 

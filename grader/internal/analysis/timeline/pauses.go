@@ -30,7 +30,7 @@ const (
 
 // watchPauses tracks the beginning and the end of pauses. It reports whether r begins a pause.
 func (tl *Timeline) watchPauses(r *sim.Record) bool {
-	// A crash or a request from the test ends all pauses of a server early.
+	// All pauses on a server end early if the server crashes, or if the test asks to end them (EndHolds).
 	if r.Kind == sim.RecCrash || (r.Kind == sim.RecRequest && request.EndHolds.Is(r.Name)) {
 		for i := range tl.pauses {
 			if p := &tl.pauses[i]; p.server == r.Node {
@@ -50,8 +50,9 @@ func (tl *Timeline) watchPauses(r *sim.Record) bool {
 	return true
 }
 
-// DescribePauses returns a sentence for each of the last pauses before a violation. Pauses on the violating server come first.
-// place must return the location in a stack that belongs to the student's code, or "" if there is none.
+// DescribePauses returns a sentence for each of the last goroutine pauses before a violation. Pauses on the violating
+// server come first. The callback `place` takes a paused goroutine's stack, and returns the location in the student's
+// code, or "" if there is none.
 func (tl *Timeline) DescribePauses(v *check.Violation, place func(stack string) string) (list []i18n.Text) {
 	// Rank a finished pause by its end and an ongoing pause by its beginning. A goroutine that just resumed is a more
 	// likely cause than one that is still paused.

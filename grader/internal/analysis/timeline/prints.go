@@ -40,11 +40,11 @@ func (n *node) addOutput(t sim.Time, data []byte) {
 	}
 }
 
-// Prints returns the last lines that each node printed up to time t, in the order of time. A line
-// has the time at which it started.
+// Prints returns the last lines that each node printed up to time t. The lines are sorted by the time at which their
+// first byte was printed.
 //
-// stack is the stack trace of a crash on the given server. It is left out, because reports show
-// it elsewhere.
+// If a server's program crashed, pass that server and its stack trace. The stack trace is then left out of the result,
+// because reports show it elsewhere.
 func (tl *Timeline) Prints(t sim.Time, server int, stack string) []Print {
 	var all []Print
 	for i := range tl.nodes {
@@ -66,7 +66,7 @@ func (tl *Timeline) Prints(t sim.Time, server int, stack string) []Print {
 // lines returns the lines that a node printed up to a time.
 func (n *node) lines(server int, until sim.Time) []Print {
 	var out []Print
-	open := false // the last line has no end yet
+	open := false // the last line has no newline yet
 	for _, p := range n.prints {
 		if p.t > until {
 			break
@@ -85,9 +85,9 @@ func (n *node) lines(server int, until sim.Time) []Print {
 // maxWarnings limits the number of labgob warnings that are kept.
 const maxWarnings = 5
 
-// Warnings returns labgob's warnings up to time t, about fields that are never sent and replies
-// that are decoded into used variables. It returns each warning once, for the first server that
-// printed it.
+// Warnings returns the warnings that the labgob encoder printed up to time t. labgob warns about lower-case fields,
+// which it never sends, and about decoding into a variable that already holds a value. Each warning is returned once,
+// with the first server that printed it.
 func (tl *Timeline) Warnings(t sim.Time) []Print {
 	return slices.DeleteFunc(slices.Clone(tl.warnings), func(p Print) bool { return p.Time > t })
 }
@@ -109,8 +109,8 @@ func (tl *Timeline) watchPrint(r *sim.Record) {
 	}
 }
 
-// recordWarning stores line if it is a new labgob warning and there is room for it. It reports whether the line is now
-// among the stored warnings.
+// recordWarning stores a line of output if the line is a new labgob warning and fewer than maxWarnings are stored. It
+// reports whether the line is now among the stored warnings.
 func (tl *Timeline) recordWarning(t sim.Time, server int, line []byte) bool {
 	if !bytes.HasPrefix(line, []byte("labgob ")) {
 		return false

@@ -23,8 +23,9 @@ type Stuck struct {
 // retries. A longer period would include activity from before the stall.
 const stallWindow = 2 * sim.Second
 
-// stuckOperation returns the client of a stalled operation and the server that should serve it. It picks the last
-// server that the client reached, preferring replica groups to the shard controller, and leaders to followers.
+// stuckOperation returns the client of a stalled operation and the server that should serve the operation. The server
+// is the last one that the client reached, with replica groups preferred to the shard controller, and leaders to
+// followers.
 func (x *explainer) stuckOperation(o operation) Stuck {
 	invoke := &x.events[o.invoked]
 	stuck := Stuck{Server: -1, Client: invoke.node, Peer: invoke.node, Since: max(invoke.t, x.violation.Time-stallWindow)}
@@ -63,7 +64,8 @@ func (x *explainer) finalLeader(group int) (leader *int) {
 	return leader
 }
 
-// prefer returns the exchanges that satisfy ok, or the whole list if none does. It may modify list.
+// prefer returns the exchanges for which ok returns true, or the whole list if none matches. It may modify
+// its argument.
 func prefer(list []exchange, ok func(exchange) bool) []exchange {
 	if !slices.ContainsFunc(list, ok) {
 		return list
@@ -71,11 +73,11 @@ func prefer(list []exchange, ok func(exchange) bool) []exchange {
 	return slices.DeleteFunc(list, func(c exchange) bool { return !ok(c) })
 }
 
-// stuckServer chooses the server to examine for a stall that began at the event with index from.
+// stuckServer chooses the server to examine for a stall that began at x.events[from].
 //
-// If a command was never applied, leader is the server that accepted it and behind is the lagging follower. The leader
-// is chosen then, because its activity includes the follower's replies. If leader is -1, the choice is the violation's
-// server, or else the last server that sent a request.
+// If a command was never applied, `leader` is the server that accepted the command, and `behind` is the lagging
+// follower. stuckServer then chooses the leader, because the leader's activity also shows the follower's replies. If
+// `leader` is -1, it chooses the server that the violation names, or else the last server that sent a request.
 func (x *explainer) stuckServer(leader, behind, from int) Stuck {
 	stuck := Stuck{Client: -1, Peer: behind}
 	if len(x.events) > 0 {

@@ -24,8 +24,8 @@ type Summary struct {
 	// Compacted is set if a server saved a snapshot, or if its saved state shrank to less than half, which suggests
 	// that it trimmed its log.
 	Compacted bool
-	// LeftBehind is set if a server needs a snapshot to catch up: it received no message between the time a leader
-	// accepted an entry and the time the leader compacted that entry, and it still hasn't applied the entry.
+	// LeftBehind is set if a server needs a snapshot to catch up. That is the case if a leader accepted and compacted
+	// an entry while the server received no messages, and the server still hasn't applied the entry.
 	LeftBehind bool
 	// Restart is the last restart of a server, or nil.
 	Restart *TimelineEvent
@@ -191,8 +191,8 @@ func (o *Operation) finish(e *event, at int) {
 
 // isAnyServerLeftBehind computes Summary.LeftBehind.
 func (tl *Timeline) isAnyServerLeftBehind(events []event) bool {
-	accepted := map[uint64]int{}             // by log index: the last position at which Start returned that index
-	heard := make([]int, len(tl.nodes))      // by node: the position of the last message that it received
+	accepted := map[uint64]int{}             // by log index: the last event in which Start returned that index
+	heard := make([]int, len(tl.nodes))      // by node: the last event in which it received a message
 	isolated := make([]bool, len(tl.nodes))  // by node: whether it ever crashed or lost a link
 	applied := make([]uint64, len(tl.nodes)) // by node: the last applied index
 	missed := make([]uint64, len(tl.nodes))  // by node: a compacted index that it still lacks, or 0
@@ -223,8 +223,8 @@ func (tl *Timeline) isAnyServerLeftBehind(events []event) bool {
 	return slices.Max(missed) > 0
 }
 
-// Follow returns the events that show an operation from a Summary: its invocation, and the request and reply of each
-// of the given tries.
+// Follow returns the events that show an operation from a Summary: the operation's invocation, and the request and
+// reply of each of the given RPCs.
 func (tl *Timeline) Follow(v *check.Violation, m *Messages, o *Operation, tries ...*Try) []TimelineEvent {
 	x := &explainer{Timeline: tl, events: tl.events[:tl.endOf(v.Time)], violation: v, messages: m}
 	x.addInvoke(o.positions)

@@ -10,6 +10,13 @@
 //
 // Within the package, an event is identified by its position, which is its index in the Timeline's list of events. The
 // position -1 means "none".
+//
+// # Adding a hint
+//
+// General hints are in the lab's hints.json, under the name of the violated property. Hints under a key "PART/TEST"
+// come first when that test fails by exceeding a limit. Hints that depend on the events of a run are in advice.go;
+// start reading at [Timeline.Explain]. Each statement that an explanation makes about a run also needs a check in
+// grader/internal/acceptance/statements_test.go.
 package timeline
 
 import (
@@ -21,24 +28,24 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// Timeline records what happens in a run. Explanations, the event log and the list of prints are
-// made from it. It is a sim.Watcher.
+// Timeline is a sim.Watcher that keeps the events of a run. It is the source of a report's explanation, event log and
+// printed output.
 type Timeline struct {
 	// GroupSize is the number of servers in each Raft group, or 0 if all servers form one group.
 	GroupSize int
 	// OnReference is set if the student's service runs on the grader's reference Raft instead of the student's.
 	OnReference bool
 
-	servers int // number of servers; node IDs from servers up are clients
+	servers int // number of servers; the clients' node IDs start at this number
 	nodes   []node
 	events  []event
 	records int // number of records seen so far
-	// dropped is the number of events that were removed to save memory. The positions in sends
-	// count from the start of the run, so they include dropped events.
+	// dropped is the number of old events that were removed to save memory. The fields sends and violatedAt count
+	// events from the start of the run, so subtract this number to index tl.events.
 	dropped int
 	sends   map[uint64]int    // by message ID: the position at which it was sent
 	starts  map[uint64][]byte // by request ID: the command passed to Start
-	// violatedAt is the position of the first violation, or -1.
+	// violatedAt is the number of events before the first violation, or -1 if there was no violation.
 	violatedAt int
 	printed    uint64 // total bytes of output from all nodes
 	pauses     []pause
@@ -56,7 +63,7 @@ type node struct {
 	leads       bool
 	incarnation int
 	prints      []outputChunk
-	printed     int    // bytes in prints
+	printed     int    // total size of the chunks above, in bytes
 	stateSize   int    // size of the last saved state, in bytes
 	snapshot    []byte // the last saved snapshot
 }
@@ -71,7 +78,8 @@ type event struct {
 	record      int // number of the record in the trace
 	id, call    uint64
 
-	// For RecObserve, index is the term in which the node was leader until this event, or 0 if it wasn't leader.
+	// These fields are copied from the record. The exception is RecObserve: `term` is the node's new term, and `index`
+	// is its previous term if it was leader until now, or else 0.
 	index, term uint64
 	name        string
 	data        []byte
@@ -254,8 +262,8 @@ func (tl *Timeline) Ended(server int) bool {
 }
 
 // endOf returns the number of events that precede a violation at time t. The timeline can contain later events for two
-// reasons: the violating step runs to its end, and after a liveness violation the cluster keeps running so that the
-// grader can find the stuck goroutines.
+// reasons. A server finishes the step in which it violates a property. And after a liveness violation, the cluster
+// keeps running so that the grader can find the stuck goroutines.
 func (tl *Timeline) endOf(t sim.Time) int {
 	end := len(tl.events)
 	if at := tl.violatedAt - tl.dropped; tl.violatedAt >= 0 && at >= 0 {
@@ -267,8 +275,8 @@ func (tl *Timeline) endOf(t sim.Time) int {
 	return end
 }
 
-// stepStart returns the position of the input that the node was handling when event i happened, such as a message or a
-// timer. It returns -1 if there is none.
+// stepStart finds the input, such as a message or a timer, that the node was handling when events[i] happened. It
+// returns the index of the input's event, or -1 if there is none.
 func stepStart(events []event, i int) int {
 	for k := i; k >= 0 && events[k].t == events[i].t; k-- {
 		if e := &events[k]; e.node == events[i].node {
@@ -281,7 +289,7 @@ func stepStart(events []event, i int) int {
 	return -1
 }
 
-// findLast returns the position of the last event for which ok returns true, or -1.
+// findLast returns the index of the last event for which ok returns true, or -1.
 func findLast(events []event, ok func(*event) bool) int {
 	for i := len(events) - 1; i >= 0; i-- {
 		if ok(&events[i]) {

@@ -16,7 +16,7 @@ import (
 // slowWindow is the period before the violation in which checkSlowOperations examines operations.
 const slowWindow = 5 * sim.Second
 
-// startOfLast returns the position of the first event within d before the violation.
+// startOfLast returns the index of the first event that happened at most d before the violation.
 func (x *explainer) startOfLast(d sim.Time) int {
 	from, _ := slices.BinarySearchFunc(x.events, x.violation.Time-d, func(e event, t sim.Time) int {
 		return cmp.Compare(e.t, t)
@@ -36,8 +36,8 @@ func (x *explainer) concludeFromTraffic() {
 	x.checkSinglePeer()
 }
 
-// checkSinglePeer looks for a server that calls the same peer several times at once and never calls
-// the others. This happens if all its goroutines use the same loop variable.
+// checkSinglePeer looks for a server that makes several simultaneous calls to one peer and never calls the other
+// peers. This happens if the server's goroutines share one loop variable.
 func (x *explainer) checkSinglePeer() {
 	type callKey struct {
 		node   int
@@ -148,8 +148,10 @@ func (x *explainer) checkSlowOperations() {
 		x.out.Advice = adviceSlow
 	}
 
-	// total sums the durations of n operations. idle sums the time from the arrival of each request until the server's
-	// next outgoing call. timers counts how many of these calls were triggered by a timer.
+	// The loop computes these values for the n operations that it examines:
+	//   - total: the sum of their durations
+	//   - idle: the sum of the delays between a request's arrival and the server's next outgoing call
+	//   - timers: the number of these outgoing calls that a timer triggered
 	var total, idle sim.Time
 	n := 0
 	timers := 0
@@ -205,8 +207,8 @@ func (x *explainer) checkSlowOperations() {
 		formatMillis(total/sim.Time(n)), formatMillis(idle/sim.Time(n)), x.node(server))
 }
 
-// explainTrafficBudget shows the sender, receiver and method with the most calls or bytes. It considers the period
-// that the test measured or, by default, the last second.
+// explainTrafficBudget shows the combination of sender, receiver and RPC method that has the most calls or bytes. It
+// considers the period that the test measured or, by default, the last second.
 func (x *explainer) explainTrafficBudget() {
 	period := min(cmp.Or(x.violation.Period, sim.Second), x.violation.Time)
 	type route struct {
