@@ -4,9 +4,9 @@ package build
 //
 // The go command can get its cached packages from a helper process (GOCACHEPROG, since Go 1.24). With
 // Options.CacheServer, that helper is ServeCache, which stores nothing. Separate builds fill the cache from trusted
-// sources only: the standard library, the kit (the support code that the grader adds to each server), and the modules
-// that the course allows. So a submission can't influence how another one is compiled, and all of its compiler output
-// is deleted after the build.
+// sources only: the standard library, the kit (the support code that the grader adds to each server), and the Go
+// modules that the instructor allows. The compiled packages of a submission are deleted after its build, so they can't
+// influence the build of another submission.
 
 import (
 	"bufio"
@@ -72,8 +72,9 @@ func (tc *toolchain) cacheServerEnv(tmp string) []string {
 	}
 }
 
-// findReusable returns the packages of t that neither contain nor import the student's code, so that builds of other
-// submissions can reuse them. files lists the files that are needed to compile these packages, including go.mod.
+// findReusable finds the packages of t that neither contain nor import the student's code. Builds of other submissions
+// can reuse these packages. The results are the files that are needed to compile the packages, including go.mod, and
+// the packages' import paths.
 func findReusable(t *submission.Tree, goVersion string) (files, importPaths []string) {
 	packages, err := t.Packages(goVersion)
 	if err != nil {
@@ -109,8 +110,8 @@ func findReusable(t *submission.Tree, goVersion string) (files, importPaths []st
 	return append(files, "go.mod"), importPaths
 }
 
-// compileKit compiles the packages of t that are independent of the student's code into the shared cache, unless they
-// are already there. This is only an optimization, so errors are ignored.
+// compileKit fills the shared cache with the packages of t that are independent of the student's code, unless they are
+// already cached. This is only an optimization, so errors are ignored.
 func (tc *toolchain) compileKit(ctx context.Context, t *submission.Tree, tmp string) {
 	kit, packages := findReusable(t, tc.version)
 	mark := tc.kitMarker(t, kit)
@@ -139,7 +140,8 @@ func (tc *toolchain) compileKit(ctx context.Context, t *submission.Tree, tmp str
 	}
 }
 
-// kitMarker returns the path of the marker file that records that the given files of t were compiled into the cache.
+// kitMarker returns the path of a marker file for the given files of t. compileKit creates the marker after it
+// compiles these files into the cache.
 func (tc *toolchain) kitMarker(t *submission.Tree, files []string) string {
 	h := sha256.New()
 	for _, name := range files {
@@ -260,7 +262,7 @@ func lookUpEntry(dir string, action []byte) (e cacheEntry, ok bool) {
 }
 
 // withDiskLimit returns a context that is canceled with the cause errDisk when the files in dir grow by more than max
-// bytes. A goroutine polls their size until the caller calls stop.
+// bytes. A goroutine polls the size of the files until the returned stop function is called.
 func withDiskLimit(ctx context.Context, dir string, max int64) (_ context.Context, stop func()) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	max += sizeOf(dir)

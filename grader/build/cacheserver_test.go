@@ -34,6 +34,7 @@ func TestBuildWritesIntoNoCache(t *testing.T) {
 	if err := Warm(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}
+
 	apart, err := Build(t.Context(), src, o)
 	if err != nil {
 		t.Fatal(err)
@@ -42,6 +43,7 @@ func TestBuildWritesIntoNoCache(t *testing.T) {
 		t.Fatal("the module lacks the sentence, so this test could find nothing")
 	}
 
+	// No file in the cache may contain the string from the student's code.
 	tc, err := findGo(t.Context(), &o)
 	if err != nil {
 		t.Fatal(err)
@@ -62,6 +64,7 @@ func TestBuildWritesIntoNoCache(t *testing.T) {
 		t.Errorf("%d files in the cache, %v", files, err)
 	}
 
+	// Build again with Go's ordinary cache, and compare the modules.
 	o.CacheServer = nil
 	if err := Warm(t.Context(), o); err != nil {
 		t.Fatal(err)
@@ -76,12 +79,15 @@ func TestBuildWritesIntoNoCache(t *testing.T) {
 func TestServeCache(t *testing.T) {
 	dir := t.TempDir()
 	t.Setenv(cacheVariable, dir)
+
+	// Create one entry in the format of Go's build cache: an index file that points to a file with 5 bytes of data.
 	action := strings.Repeat("ab", 32)
 	output := strings.Repeat("cd", 32)
 	write(t, filepath.Join(dir, "ab", action+"-a"), []byte("v1 "+action+" "+output+"                    5  1700000000000000000\n"))
 	write(t, filepath.Join(dir, "cd", output+"-d"), []byte("hello"))
 
-	// JSON encodes action IDs in base64. The first ID belongs to the entry above, and the second is all zeros.
+	// JSON encodes action IDs in base64. The first constant is the ID of the entry above, and the second is all zeros.
+	// The ID in request 3 is malformed: it decodes to "../".
 	const there, other = "q6urq6urq6urq6urq6urq6urq6urq6urq6urq6urq6s=", "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA="
 	ask := `{"ID":1,"Command":"get","ActionID":"` + there + `"}
 {"ID":2,"Command":"get","ActionID":"` + other + `"}
@@ -89,6 +95,7 @@ func TestServeCache(t *testing.T) {
 {"ID":4,"Command":"put","ActionID":"` + other + `","OutputID":"` + other + `"}
 {"ID":5,"Command":"close"}
 `
+
 	var out bytes.Buffer
 	if err := ServeCache(strings.NewReader(ask), &out); err != nil {
 		t.Fatal(err)
@@ -110,6 +117,7 @@ func TestServeCache(t *testing.T) {
 		got = append(got, a)
 	}
 
+	// got[0] is the server's greeting, and got[i] answers request i.
 	if len(got) != 6 || strings.Join(got[0].KnownCommands, " ") != "get close" {
 		t.Fatalf("%+v", got)
 	}
@@ -137,6 +145,7 @@ func TestLimitsOfCompiling(t *testing.T) {
 	for range cap(slow) {
 		slow = append(slow, "x = x*x + 1/(x|1) ^ x>>3")
 	}
+
 	for _, c := range []struct {
 		name, code string
 		lim        Limits
@@ -154,6 +163,7 @@ func TestLimitsOfCompiling(t *testing.T) {
 				Files:  labFiles(t, map[string]string{"raft/more.go": "package raft\n\n" + c.code}),
 				Limits: submission.Limits{SourceSize: 64 << 20, FileSize: 64 << 20},
 			}
+
 			_, err := Build(t.Context(), src, o)
 			if kind, text := kindOf(t, err); kind != c.kind || !strings.Contains(text, c.says) {
 				t.Errorf("%s: %s", kind, text)
@@ -162,12 +172,13 @@ func TestLimitsOfCompiling(t *testing.T) {
 	}
 }
 
-// withDiskLimit cancels its context when the folder grows by more than the limit, and stop then returns.
+// withDiskLimit cancels the context when the folder grows by more than the limit.
 func TestBounded(t *testing.T) {
 	dir := t.TempDir()
 	write(t, filepath.Join(dir, "before"), make([]byte, 100))
 	ctx, stop := withDiskLimit(t.Context(), dir, 50)
 	defer stop()
+
 	write(t, filepath.Join(dir, "sub", "more"), make([]byte, 51))
 	<-ctx.Done()
 	if !errors.Is(context.Cause(ctx), errDisk) {

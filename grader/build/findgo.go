@@ -29,8 +29,8 @@ var installAdvice = i18n.New(
 var errOld = errors.New("the Go release is too old")
 
 // findGo returns the first installed Go that can build modules for the grader. It skips releases that are too old, so
-// students can keep their course's old Go in PATH. If no installation is usable, findGo returns the error of the first
-// one.
+// students whose class prescribes an old Go can keep it in PATH. If no installation is usable, findGo returns the
+// error of the first installation that it tried.
 func findGo(ctx context.Context, o *Options) (*toolchain, error) {
 	commands := []string{o.GoCmd}
 	tried := o.GoCmd

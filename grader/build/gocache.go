@@ -20,8 +20,8 @@ import (
 // errDamaged is the cause of the error for a build that read a damaged package from the cache.
 var errDamaged = errors.New("a package in Go's build cache is damaged")
 
-// compile compiles t to a module, and retries if Go's build cache turns out to be damaged or unusable. record is
-// Options.Record.
+// compile compiles t to a WebAssembly module, and retries if Go's build cache turns out to be damaged or unusable. The
+// parameter record is the value of Options.Record.
 func (tc *toolchain) compile(ctx context.Context, t *submission.Tree, record bool) ([]byte, error) {
 	wasm, err := tc.compileOnce(ctx, t, record)
 
@@ -50,11 +50,11 @@ func (tc *toolchain) compile(ctx context.Context, t *submission.Tree, record boo
 	return wasm, err
 }
 
-// close deletes the temporary cache, if compile created one.
+// close deletes the temporary build cache, if tc.compile created one.
 func (tc *toolchain) close() { os.RemoveAll(*tc.tempCache) }
 
 // removeDamaged verifies the cached packages that a build read, deletes the damaged ones, and reports whether there
-// were any. work contains the temporary files that go build -work left behind.
+// were any. The argument is the folder with the temporary files that "go build -work" left behind.
 func (tc *toolchain) removeDamaged(work string) (found bool) {
 	// Each importcfg file has lines of the form "packagefile fmt=CACHE/XX/HASH-d", where HASH is the SHA-256 of the
 	// cached file's contents.
@@ -77,8 +77,8 @@ func (tc *toolchain) removeDamaged(work string) (found bool) {
 		}
 	}
 
-	// A build with the read-only cache can't restore the deleted packages. Delete the marker files too, so that the
-	// next build fills the cache again first.
+	// A build with the read-only cache can't restore the deleted packages. So also delete the marker files, which
+	// record that the cache is filled. The next build then fills the cache again before it starts.
 	if found {
 		marks, _ := os.ReadDir(tc.markerDir)
 		for _, m := range marks {

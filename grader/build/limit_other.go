@@ -7,8 +7,8 @@ import (
 	"strconv"
 )
 
-// withLimits returns the command unchanged, because this system has no ulimit. Only the soft limit GOMEMLIMIT, which
-// toolchain.run sets, restrains the compilers' memory.
+// withLimits returns the command unchanged, because this system has no ulimit. The only limit on the compilers' memory
+// is then the soft limit GOMEMLIMIT, which toolchain.run sets.
 func withLimits(_ Limits, cmd string, args []string) (string, []string) { return cmd, args }
 
 // dieWithParent arranges for c and its child processes to be killed when c's context ends. By default, Windows would

@@ -31,12 +31,13 @@ func withLimits(lim Limits, cmd string, args []string) (string, []string) {
 		return cmd, args
 	}
 
-	// ulimit counts memory in KiB, and file sizes in blocks of 512 or 1024 bytes. If this process already has a lower
+	// Disable core dumps (-c), and limit the processor time in seconds (-t). If this process already has a lower
 	// limit, ulimit can't raise it, and the lower limit stays.
 	limits := fmt.Sprintf("'-c 0' '-t %d'", int64(lim.CPU/time.Second))
 
-	// Limit writable memory (-d) instead of address space, because the Go runtime reserves 750 MB of address space at
-	// startup without using it. macOS supports neither kind of memory limit.
+	// Limit writable memory (-d, in KiB) instead of address space, because the Go runtime reserves 750 MB of address
+	// space at startup without using it. macOS supports neither kind of memory limit. Also limit each file (-f) to
+	// eight times the largest allowed module. That limit is in blocks of 512 bytes, or 1024 in some shells.
 	if runtime.GOOS == "linux" {
 		limits += fmt.Sprintf(" '-d %d' '-f %d'", lim.Memory>>10, 8*lim.ModuleSize>>9)
 	}

@@ -37,8 +37,8 @@ func TestMain(m *testing.M) {
 	os.Exit(m.Run())
 }
 
-// endlessGoScript is a fake go command that starts a "compiler" that runs forever. All its processes keep the FIFO
-// $0.fifo open, so a reader of the FIFO gets EOF only when the last of them exits.
+// endlessGoScript is a fake go command, which starts a "compiler" that never exits. All of the script's processes keep
+// the FIFO $0.fifo open, so a reader of the FIFO gets EOF only when the last process exits.
 const endlessGoScript = `#!/bin/sh
 exec 9>"$0.fifo"
 sh -c 'echo compiling >&9; while :; do sleep 1; done' &
@@ -51,6 +51,7 @@ func TestCompilersEndWithTheirParent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	dir := t.TempDir()
 	fake := filepath.Join(dir, "go")
 	if err := os.WriteFile(fake, []byte(endlessGoScript), 0o777); err != nil {
@@ -81,6 +82,7 @@ func TestCompilersEndWithTheirParent(t *testing.T) {
 			t.Fatal(err)
 		}
 		parent.Wait()
+
 		// ReadAll returns only after all processes that hold the FIFO open have exited.
 		if rest, err := io.ReadAll(in); err != nil || len(rest) > 0 {
 			t.Errorf("%s: %q %v", c.name, rest, err)
@@ -96,6 +98,7 @@ func TestLimitedIsTransparent(t *testing.T) {
 	if err := os.WriteFile(fake, []byte("#!/bin/sh\nprintf '<%s>' \"$@\"\necho oops >&2\nexit 7\n"), 0o777); err != nil {
 		t.Fatal(err)
 	}
+
 	var o Options
 	o.setDefaults()
 	tc := &toolchain{cmd: fake, cache: dir, limits: o.Limits}

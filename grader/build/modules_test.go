@@ -24,8 +24,8 @@ func moduleCache(t *testing.T, files map[string]string) string {
 	return dir
 }
 
-// loggers contains the files of fake third-party modules. example.org/log has the typical obstacles of a logging
-// library: cgo, assembly, an HTTP handler, and a dependency on another module.
+// loggers contains the files of fake third-party modules. Like a typical logging library, example.org/log has parts
+// that are hard to build for the sandbox: cgo, assembly, an HTTP handler, and a dependency on another module.
 var loggers = map[string]string{
 	"example.org/log@v1.2.0/go.mod": "module example.org/log\n\ngo 1.21\n\nrequire example.org/text v1.1.0\n",
 	"example.org/log@v1.2.0/log.go": `package log
@@ -82,9 +82,9 @@ func TestModuleCache(t *testing.T) {
 	cache := moduleCache(t, loggers)
 	for _, c := range []struct {
 		name, goMod, code string
-		modules           []string
-		kind              submission.Kind
-		says              string
+		modules           []string        // the modules that the instructor allows; nil allows all
+		kind              submission.Kind // the kind of the expected error, or "" if the build must succeed
+		says              string          // a part of the expected error message
 	}{
 		{name: "an old go.mod names direct modules only", goMod: "module example.com/lab\n\ngo 1.16\n" + requireLog, code: usesLog},
 		{name: "the highest version that is asked for", goMod: "module example.com/lab\n\ngo 1.16\n" + requireLog + "require example.org/text v1.0.0\n", code: usesLog},
@@ -118,6 +118,7 @@ func TestModuleCache(t *testing.T) {
 				}
 				return
 			}
+
 			if err == nil {
 				t.Fatal("it was built")
 			}
@@ -128,7 +129,7 @@ func TestModuleCache(t *testing.T) {
 	}
 }
 
-// The third-party modules that a course allows are compiled once, and not again for each submission.
+// The third-party modules that an instructor allows are compiled once, and not again for each submission.
 func TestCourseModulesAreCached(t *testing.T) {
 	o := cacheServerOptions(t)
 	src := submission.Source{
@@ -139,6 +140,7 @@ func TestCourseModulesAreCached(t *testing.T) {
 	if _, err := Build(t.Context(), src, o); err != nil {
 		t.Fatal(err)
 	}
+
 	tc, err := findGo(t.Context(), &o)
 	if err != nil {
 		t.Fatal(err)
@@ -148,6 +150,7 @@ func TestCourseModulesAreCached(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	files, packages := findReusable(tree, tc.version)
 	if !slices.Contains(packages, "example.org/log") || !slices.Contains(packages, "example.com/lab/raftlabkit/guest") || slices.Contains(packages, "example.com/lab/raft") {
 		t.Errorf("reusable are %q", packages)

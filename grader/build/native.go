@@ -34,7 +34,7 @@ type Native struct {
 // Close deletes the executable and its temporary folder.
 func (n *Native) Close() error { return os.RemoveAll(n.dir) }
 
-// newNative creates the temporary folder for an executable named program. It doesn't compile anything.
+// newNative creates the temporary folder for an executable with the given name. It doesn't compile anything.
 func newNative(t *submission.Tree, program string) (*Native, error) {
 	dir, err := os.MkdirTemp("", "raftlab-"+program+"-")
 	if err != nil {
@@ -66,8 +66,8 @@ func (tc *toolchain) nativeBuild(
 		}
 	}
 
-	// Package guest declares functions whose bodies are in the runtime. The compiler allows a function without a body
-	// only if its package has an assembly file.
+	// The grader's package guest declares functions whose bodies are in Go's runtime. The compiler allows a function
+	// without a body only if the package has an assembly file, so add an empty one.
 	empty := filepath.Join(src, submission.KitFolder, "guest", "empty.s")
 	if err := writeFile(empty, []byte("// The bodies are in package runtime.\n")); err != nil {
 		return "", writeError(err)
@@ -142,9 +142,9 @@ func (tc *toolchain) writeOverlay(dir string, ps []goruntime.Patch) (string, err
 	return list, nil
 }
 
-// announcePatchedBuild reports the phase of a build with a patched standard library to o.Progress: StageBuild if that
-// library is cached, and StageDebugLibrary if not. kind names the set of patches, "debug" or "record". Call done after
-// the build to record that the library is cached.
+// announcePatchedBuild tells o.Progress that a build with a patched standard library begins. The reported phase is
+// StageBuild if that library is cached, and StageDebugLibrary if not. The parameter kind names the set of patches,
+// "debug" or "record". Call the returned function after the build, to record that the library is now cached.
 func (tc *toolchain) announcePatchedBuild(kind string, o *Options) (done func()) {
 	mark := filepath.Join(tc.markerDir, strings.ReplaceAll(tc.version, " ", "-")+"."+kind)
 	if tc.hasMarker(mark) {

@@ -14,13 +14,14 @@ import (
 
 var goFlag = flag.String("go", "", "also check the Go releases in these `FOLDERS`, separated by commas")
 
-// The patches for Go's runtime apply to the installed release. A release that is too old or can't be patched gives an
-// error that names the release.
+// The grader's patches for Go's runtime apply cleanly to the installed Go release. If a release is too old or can't be
+// patched, the error names that release.
 func TestPatchesFitTheRelease(t *testing.T) {
 	root, release, err := FindGo(t.Context(), Options{})
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	all := goruntime.Debug()
 	for _, dir := range append(strings.FieldsFunc(*goFlag, func(r rune) bool { return r == ',' }), root) {
 		tc := &toolchain{cmd: filepath.Join(dir, "bin", "go"), version: release}
@@ -29,6 +30,7 @@ func TestPatchesFitTheRelease(t *testing.T) {
 		}
 	}
 
+	// Create a fake Go installation whose runtime2.go lacks the code that the patches expect.
 	unknown := t.TempDir()
 	if err := os.CopyFS(filepath.Join(unknown, "src", "os"), os.DirFS(filepath.Join(root, "src", "os"))); err != nil {
 		t.Fatal(err)
@@ -36,10 +38,12 @@ func TestPatchesFitTheRelease(t *testing.T) {
 	if err := writeFile(filepath.Join(unknown, "src", "runtime", "runtime2.go"), []byte("package runtime\n")); err != nil {
 		t.Fatal(err)
 	}
+
 	old := &toolchain{version: "go1.24.13"}
 	if err := old.checkDebugSupport(); err == nil || !strings.Contains(err.Error(), "go1.24.13 is too old") {
 		t.Errorf("want the release in the message, got %v", err)
 	}
+
 	tc := &toolchain{cmd: filepath.Join(unknown, "bin", "go"), version: "go1.99"}
 	_, err = tc.writeOverlay(t.TempDir(), all)
 	var e *submission.Error

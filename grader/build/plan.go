@@ -1,7 +1,8 @@
 package build
 
 // This file plans a build for the website, which can run Go's compiler and linker but not the go command. The plan
-// reproduces the go command's flags and build information, so that both ways give an identical module.
+// reproduces the go command's flags and build information, so that the website builds exactly the same WebAssembly
+// module as the go command.
 
 import (
 	"crypto/sha256"
@@ -24,8 +25,8 @@ import (
 type Library struct {
 	// Go is the release, such as "go1.26.1".
 	Go string `json:"go"`
-	// Debug maps a minor version N to the default GODEBUG settings, such as "a=0,b=1", that the go command links into
-	// a program whose go.mod has the line "go 1.N".
+	// Debug holds the default GODEBUG settings that the go command links into a program, such as "a=0,b=1". They
+	// depend on the line "go 1.N" in the program's go.mod, so the key is N.
 	Debug map[int]string `json:"debug"`
 }
 
@@ -42,7 +43,7 @@ type Command struct {
 	// earlier commands or from the standard library. The linker also needs all dependencies of the listed standard
 	// packages.
 	Imports []string `json:"imports"`
-	// Package is the import path of the result, which is written to Out.
+	// Package is the import path of the package that the command builds. Out is the path of the output file.
 	Package string `json:"package"`
 	Out     string `json:"out"`
 	// Key is the SHA-256 of all inputs of the command, in hex. The result can be cached under this key.
@@ -84,7 +85,7 @@ type planner struct {
 	t        *submission.Tree
 	lib      *Library
 	packages map[string]*submission.Package
-	visited  map[string]bool // the packages that visit entered, for detecting import cycles
+	visited  map[string]bool // the packages whose planning has begun, for detecting import cycles
 	commands []Command
 	keys     map[string]string // the Command.Key of each package that is already planned
 	std      map[string]bool   // imported packages of the standard library
@@ -188,7 +189,7 @@ const (
 )
 
 // finish generates c's importcfg file, computes c.Key, and appends c to the plan. The importcfg file tells the tool
-// where each imported package is. more is additional text for the end of that file.
+// where each imported package is. The last argument is additional text for the end of that file.
 func (p *planner) finish(c *Command, imports []string, more string) {
 	var cfg strings.Builder
 	for _, imp := range imports {

@@ -28,11 +28,11 @@ var cCompilerAdvice = i18n.New(
 // Race compiles a student's folder to a native executable with Go's race detector. The executable runs with all rights
 // of the user, so use Race only for trusted code.
 //
-// The error is a *submission.Error. Its kind is Toolchain if Go doesn't work on this machine, and Detector if Go works
-// but the race detector doesn't.
+// A non-nil error is a *submission.Error. Its kind is Toolchain if Go doesn't work on this machine, and Detector if Go
+// works but the race detector doesn't.
 //
-// The grade command doesn't use Race. It finds races in the sandbox instead, because Go's detector needs a C compiler
-// and the user's rights, and its runs can't be repeated.
+// The grade command doesn't use Race, but has its own race detector in the sandbox. Go's detector needs a C compiler,
+// runs the student's code with the user's rights, and can't repeat a run.
 func Race(ctx context.Context, src submission.Source, o Options) (*Native, error) {
 	o.setDefaults()
 	tc, err := findGo(ctx, &o)
@@ -132,9 +132,10 @@ var noDetector = regexp.MustCompile(
 func (tc *toolchain) raceBuild(ctx context.Context, t *submission.Tree, n *Native) error {
 	flags := []string{"-race", "-trimpath", "-tags=raftlabrace"}
 
-	// Turn the detector off in the grader's support packages, except for its replacement of package sync. That package
-	// contains a copy of the generic code behind sync.Map, which the linker may choose. If that copy weren't
-	// instrumented, the detector would miss the synchronization by its atomic operations.
+	// Turn the detector off in the grader's support packages. The grader's version of package sync is missing from
+	// this list on purpose. It contains a copy of the generic code behind sync.Map, and the linker may use that copy
+	// for the whole program. Without instrumentation, the detector would miss that the copy's atomic operations
+	// synchronize goroutines.
 	for _, p := range []string{"guest", "sched", "wire", "rand"} {
 		flags = append(flags, "-gcflags="+n.Kit+p+"=-race=false")
 	}
@@ -143,7 +144,8 @@ func (tc *toolchain) raceBuild(ctx context.Context, t *submission.Tree, n *Nativ
 	var known *submission.Error
 	switch {
 	case errors.As(err, &known) && known.Kind == submission.Toolchain:
-		// The patches don't apply to this Go release, but the release can still build WebAssembly modules.
+		// The grader's patches for the standard library don't apply to this Go release. The release can still build
+		// WebAssembly modules, so report only the race detector as unusable.
 		known.Kind = submission.Detector
 		return known
 	case err == nil || known != nil:

@@ -25,6 +25,7 @@ func TestADetectorThatCannotBeginIsTold(t *testing.T) {
 		if err := os.WriteFile(path, []byte("#!/bin/sh\n"+c.script+"\n"), 0o777); err != nil {
 			t.Fatal(err)
 		}
+
 		err := (&Native{Path: path, dir: filepath.Dir(path)}).checkDetectorStarts(t.Context())
 		var e *submission.Error
 		switch {

@@ -20,14 +20,15 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// labFiles returns the student's folder that is stored in ../submission/testdata/lab.txt. The files in more are added
-// to it, and replace files with the same name. labFiles marks the test as a long test.
+// labFiles returns the student's folder that is stored in ../submission/testdata/lab.txt. The parameter more holds the
+// contents of files to add or replace, by path. labFiles marks the test as a long test.
 func labFiles(t testing.TB, more map[string]string) fstest.MapFS {
 	tier.Long(t)
 	archive, err := txtar.ParseFile("../submission/testdata/lab.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	files := make(fstest.MapFS)
 	for _, f := range archive.Files {
 		files[f.Name] = &fstest.MapFile{Data: f.Data, Mode: 0o444}
@@ -38,7 +39,7 @@ func labFiles(t testing.TB, more map[string]string) fstest.MapFS {
 	return files
 }
 
-// kindOf returns the Kind of a *submission.Error, and its text.
+// kindOf returns the kind and the text of err, which must be a *submission.Error.
 func kindOf(t *testing.T, err error) (submission.Kind, string) {
 	t.Helper()
 	var e *submission.Error
@@ -48,8 +49,8 @@ func kindOf(t *testing.T, err error) (submission.Kind, string) {
 	return e.Kind, e.Error()
 }
 
-// The same sources give the same module, regardless of the paths of the student's folder and the temporary folder, and
-// of other builds that run at the same time.
+// The same sources always give the same module. The path of the student's folder, the path of the temporary folder,
+// and concurrent builds make no difference.
 func TestReproducible(t *testing.T) {
 	files := labFiles(t, nil)
 	ctx := context.Background()
@@ -101,6 +102,7 @@ func TestReproducible(t *testing.T) {
 	t.Logf("%d bytes; check %v, go build %v", len(m.Wasm), last.Timing.Check, last.Timing.Build)
 }
 
+// Once a first build has filled the cache, Build reports only the phases StageCheck and StageBuild.
 func TestStages(t *testing.T) {
 	var stages []Stage
 	src := submission.Source{Lab: selfTestLab(), Files: labFiles(t, nil)}
@@ -108,6 +110,7 @@ func TestStages(t *testing.T) {
 	if _, err := Build(context.Background(), src, o); err != nil {
 		t.Fatal(err)
 	}
+
 	stages = nil
 	if _, err := Build(context.Background(), src, o); err != nil {
 		t.Fatal(err)
@@ -127,6 +130,7 @@ func TestColdCache(t *testing.T) {
 			cancel()
 		}
 	}})
+
 	if got := fmt.Sprint(stages); got != "[check standard library]" {
 		t.Errorf("stages %s", got)
 	}
@@ -135,16 +139,19 @@ func TestColdCache(t *testing.T) {
 	}
 }
 
+// A build that takes too long or produces too much fails with an error of the right kind.
 func TestLimits(t *testing.T) {
 	if err := Warm(context.Background(), Options{}); err != nil {
 		t.Fatal(err)
 	}
+
 	big := strings.Builder{}
 	big.WriteString("package raft\n\nvar Big = [...]int{")
 	for i := range 100_000 {
 		fmt.Fprintf(&big, "%d,", i)
 	}
 	big.WriteString("}\n")
+
 	for _, test := range []struct {
 		name, file string
 		limits     Limits
@@ -162,6 +169,7 @@ func TestLimits(t *testing.T) {
 			if test.file != "" {
 				src.Files = labFiles(t, map[string]string{"raft/more.go": test.file})
 			}
+
 			begin := time.Now()
 			_, err := Build(context.Background(), src, o)
 			if kind, text := kindOf(t, err); kind != test.kind || !strings.Contains(text, test.text) {
@@ -181,12 +189,17 @@ func TestNoGo(t *testing.T) {
 	}
 }
 
+// The grader prefers the release that GOTOOLCHAIN names, then PATH, and then GOROOT. It skips releases that are too
+// old.
 func TestWhichGoIsUsed(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("the stand-in for go is a shell script")
 	}
+
 	modules := t.TempDir()
 	t.Setenv("GOMODCACHE", modules)
+
+	// root installs a fake Go release in the module cache, and returns its GOROOT.
 	root := func(release string) string {
 		dir := filepath.Join(modules, "golang.org", "toolchain@v0.0.1-"+release+"."+runtime.GOOS+"-"+runtime.GOARCH)
 		write(t, dir+"/bin/go", fmt.Appendf(nil, "#!/bin/sh\necho '{\"GOVERSION\":%q}'\n", release))
@@ -195,9 +208,11 @@ func TestWhichGoIsUsed(t *testing.T) {
 		}
 		return dir
 	}
+
 	old, usable := root("go1.22.1")+"/bin", root("go1.30.1")+"/bin"
 	t.Setenv("GOROOT", root("go1.31.1"))
 	root("go1.32.1")
+
 	for _, c := range []struct{ path, toolchain, want string }{
 		{usable, "auto", "go1.30.1"},
 		{old + ":" + usable, "", "go1.30.1"},
@@ -218,6 +233,7 @@ func TestOldOrBrokenGo(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("the stand-in for go is a shell script")
 	}
+
 	for _, test := range []struct{ script, text string }{
 		{`echo '{"GOVERSION":"go1.23.4","GOROOT":"/nowhere"}'`, "go1.23.4 at "},
 		{`echo '{"GOVERSION":"","GOROOT":""}'`, "is too old"},
@@ -229,6 +245,7 @@ func TestOldOrBrokenGo(t *testing.T) {
 		if err := os.Chmod(cmd, 0o777); err != nil {
 			t.Fatal(err)
 		}
+
 		_, err := Build(context.Background(), submission.Source{Lab: selfTestLab()}, Options{GoCmd: cmd})
 		if kind, text := kindOf(t, err); kind != submission.Toolchain || !strings.Contains(text, test.text) {
 			t.Errorf("expected %q, found %s: %s", test.text, kind, text)

@@ -22,12 +22,14 @@ func TestModulesAreKept(t *testing.T) {
 		}
 		return m
 	}
+
 	first := build()
 	files, err := filepath.Glob(filepath.Join(o.ModuleDir, "*"))
 	if err != nil || len(files) != 1 {
 		t.Fatalf("expected one kept module, found %v, %v", files, err)
 	}
 
+	// A second build uses the cached file, and doesn't replace it.
 	before, err := os.Stat(files[0])
 	if err != nil {
 		t.Fatal(err)
@@ -39,6 +41,7 @@ func TestModulesAreKept(t *testing.T) {
 		t.Error("unchanged code was compiled again")
 	}
 
+	// After one bit of the cached file is flipped, the module must be compiled again.
 	b, err := os.ReadFile(files[0])
 	if err != nil {
 		t.Fatal(err)
@@ -51,12 +54,13 @@ func TestModulesAreKept(t *testing.T) {
 		t.Error("a damaged module was used")
 	}
 
-	// A cache from an earlier release of raftlab may contain a module that was truncated on a full disk, but has a
-	// valid checksum.
+	// An earlier release of raftlab may have cached a module that the linker truncated on a full disk. That file has a
+	// valid checksum, but must not be used.
 	Keep(files[0], first.Wasm[:len(first.Wasm)/2])
 	if again := build(); !bytes.Equal(again.Wasm, first.Wasm) {
 		t.Error("half a module was used")
 	}
+
 	for n := range first.Wasm {
 		if isComplete(first.Wasm[:n]) {
 			t.Fatalf("%d of %d bytes count as a whole module", n, len(first.Wasm))

@@ -25,7 +25,7 @@ type Item struct {
 	Doc  string `json:"doc,omitempty"`
 	// Rank orders the candidates, highest first. For example, local variables rank above package-level names.
 	Rank int `json:"rank,omitempty"`
-	// Import is the edit that adds the import that the candidate needs, or nil if no import is missing.
+	// Import is the edit that imports the candidate's package, or nil if no import is missing.
 	Import *Edit `json:"import,omitempty"`
 }
 
@@ -41,8 +41,8 @@ const (
 // cursorMarker is an identifier that Complete inserts at the cursor, so that unfinished code such as "rf." parses.
 const cursorMarker = "_hole_"
 
-// Complete returns the completion candidates for a cursor at the byte offset at in the named file. The chosen
-// candidate replaces the text between the offset from and the cursor.
+// Complete returns the completion candidates for a cursor in the named file. The parameter `at` is the cursor's byte
+// offset. The chosen candidate replaces the bytes [from, at).
 func (w *Workspace) Complete(texts Files, name string, at int) (from int, items []Item) {
 	text := texts[name]
 	at = min(max(at, 0), len(text))
@@ -84,7 +84,8 @@ func (w *Workspace) Complete(texts Files, name string, at int) (from int, items 
 		c.addNamesInScope(id, parents)
 	}
 
-	// Offsets after the cursor include the marker. Convert them back to offsets in the caller's text.
+	// The edits were computed on the text with cursorMarker, which shifted everything after the cursor. Convert their
+	// offsets back to offsets in the caller's text.
 	for i := range c.items {
 		if e := c.items[i].Import; e != nil && e.From > at {
 			e.From = e.From - len(cursorMarker)
@@ -97,7 +98,8 @@ func (w *Workspace) Complete(texts Files, name string, at int) (from int, items 
 // keywordPrefix matches an unindented line that may be the start of a declaration's keyword, such as "fu".
 var keywordPrefix = regexp.MustCompile(`^[a-z]*$`)
 
-// A completion collects the candidates for one cursor position. file and pkg contain the cursor.
+// A completion collects the candidates for one cursor position. Its fields file and pkg are the file and the package
+// in which the cursor is.
 type completion struct {
 	folder *folder
 	file   *file
@@ -144,8 +146,8 @@ func (c *completion) add(o types.Object, rank int) {
 	c.items = append(c.items, i)
 }
 
-// addMembers adds the names that can follow operand and a dot: the exported names of a package, or the fields and
-// methods of a value.
+// addMembers adds the names that can follow the given operand and a dot: the exported names of a package, or the
+// fields and methods of a value.
 func (c *completion) addMembers(operand ast.Expr) {
 	if id, ok := operand.(*ast.Ident); ok {
 		switch o := c.pkg.info.Uses[id].(type) {
@@ -168,7 +170,8 @@ func (c *completion) addMembers(operand ast.Expr) {
 		return
 	}
 
-	// visible accepts each name only once, so that a field hides an embedded field of the same name.
+	// The function visible accepts each name only once, so that an outer field hides a field of the same name in an
+	// embedded struct.
 	seen := make(map[string]bool)
 	visible := func(o types.Object) bool {
 		ok := !seen[o.Name()] && o.Name() != "_" && (o.Exported() || o.Pkg() == c.pkg.types)
@@ -187,7 +190,7 @@ func (c *completion) addMembers(operand ast.Expr) {
 	}
 }
 
-// addExported adds the exported names of p. importEdit imports p, and is nil if the file already does.
+// addExported adds the exported names of p. importEdit is the edit that imports p, or nil if p is already imported.
 func (c *completion) addExported(p *types.Package, importEdit *Edit) {
 	for _, name := range p.Scope().Names() {
 		if o := p.Scope().Lookup(name); o.Exported() {
@@ -274,7 +277,8 @@ func (c *completion) addNamesInScope(id *ast.Ident, parents []ast.Node) {
 	}
 }
 
-// addLiteralFields adds the fields that are not yet set if id is in the place of a struct literal's key.
+// addLiteralFields handles an identifier that could be a key in a struct literal, as in Args{Term: 1, id}. It adds the
+// fields that the literal doesn't set yet.
 func (c *completion) addLiteralFields(id *ast.Ident, parents []ast.Node) {
 	if kv, ok := parents[0].(*ast.KeyValueExpr); ok && kv.Key == id {
 		parents = parents[1:]
@@ -337,7 +341,7 @@ func (c *completion) addImportPaths() {
 	paths := slices.Clone(c.folder.Importable)
 	if _, module := c.folder.findModule(path.Dir(c.file.name)); module != "" {
 		for _, dir := range slices.Sorted(maps.Keys(c.folder.dirs)) {
-			if dir[0] != '/' && dir != path.Dir(c.file.name) {
+			if dir[0] != '/' && dir != path.Dir(c.file.name) { // a leading slash marks a package of Workspace.Stubs
 				paths = append(paths, c.folder.importPath(dir))
 			}
 		}
@@ -359,8 +363,8 @@ func packageName(imp string) string {
 	return strings.TrimRight(name, "0123456789")
 }
 
-// packagesNamed returns the import paths of the allowed standard packages and the student's packages that are called
-// name.
+// packagesNamed returns the import paths of the packages with the given name. It searches the allowed standard
+// packages and the student's packages.
 func (f *folder) packagesNamed(name string) []string {
 	var found []string
 	for _, imp := range f.Importable {

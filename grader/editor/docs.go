@@ -8,8 +8,9 @@ import (
 	"strings"
 )
 
-// AddDocs stores in docs the first paragraph of the comment on each declaration in f. The key is prefix followed by
-// the declared name, such as "Raft" for a type, or "Raft.Start" for one of its methods or fields.
+// AddDocs adds an entry to the map docs for each commented declaration in f. The value is the first paragraph of the
+// comment. The key is the given prefix followed by the declared name, such as "Raft" for a type, or "Raft.Start" for a
+// method or field.
 func AddDocs(docs map[string]string, prefix string, f *ast.File) {
 	add := func(name string, comments ...*ast.CommentGroup) {
 		for _, c := range comments {

@@ -45,7 +45,7 @@ func (s source) Import(name string) (*types.Package, error) {
 	return new(types.Config).Check(name, fset, []*ast.File{f}, nil)
 }
 
-// skeleton returns the starter files of the Raft lab.
+// skeleton returns the files that a student gets at the start of the Raft lab.
 func skeleton(t testing.TB) editor.Files {
 	t.Helper()
 	fsys, err := labs.Skeleton(labs.Raft())
@@ -72,6 +72,7 @@ func read(t testing.TB, fsys fs.FS) editor.Files {
 	return files
 }
 
+// server is the beginning of raft/raft.go in most tests. Each test case appends its own code.
 const server = `package raft
 
 import (
@@ -98,8 +99,8 @@ func (rf *Raft) Vote(args *VoteArgs, reply *VoteReply) {}
 
 `
 
-// folder returns the lab's starter files, with server + src as raft/raft.go. It removes the cursor mark ‸ from that
-// file, and also returns the mark's offset.
+// folder returns the files of the Raft lab's skeleton, in which raft/raft.go consists of the constant server followed
+// by src. It removes the cursor mark ‸ from that file, and also returns the mark's offset.
 func folder(t testing.TB, src string) (editor.Files, int) {
 	t.Helper()
 	files := skeleton(t)
@@ -141,6 +142,7 @@ func TestComplete(t *testing.T) {
 			for _, i := range items {
 				names = append(names, i.Name)
 			}
+
 			want := strings.Fields(c.want)
 			got := slices.Clone(names[:min(len(names), len(want))])
 			slices.Sort(want)
@@ -157,6 +159,7 @@ func TestComplete(t *testing.T) {
 	}
 }
 
+// A completion from a package that is not imported yet comes with an edit, which adds the import in sorted order.
 func TestCompleteImports(t *testing.T) {
 	files, at := folder(t, "func f() { rand.‸ }")
 	_, items := workspace().Complete(files, "raft/raft.go", at)
@@ -167,6 +170,8 @@ func TestCompleteImports(t *testing.T) {
 }
 
 func TestHoverAndDefinition(t *testing.T) {
+	// Each case has the source, the expected declaration and start of the doc comment in the tooltip, and the expected
+	// line of the definition.
 	for _, c := range []struct{ src, code, doc, def string }{
 		{"func f(rf *Raft) { rf.persist‸er.Save(nil, nil) }", "field persister *tester.Persister", "the disk", "raft/raft.go:14"},
 		{"func f(rf *Raft) { rf.Vo‸te(nil, nil) }", "func (*Raft).Vote(args *VoteArgs, reply *VoteReply)", "Vote answers a candidate.", "raft/raft.go:23"},
@@ -184,6 +189,7 @@ func TestHoverAndDefinition(t *testing.T) {
 		if (c.code != "" && h.Code != c.code) || !strings.HasPrefix(h.Doc, c.doc) {
 			t.Errorf("%s: want %q, %q, got %q, %q", c.src, c.code, c.doc, h.Code, h.Doc)
 		}
+
 		def := ""
 		if p := w.Definition(files, "raft/raft.go", at); p != nil {
 			def = fmt.Sprintf("%s:%d", p.File, p.Line)
@@ -195,6 +201,8 @@ func TestHoverAndDefinition(t *testing.T) {
 }
 
 func TestRename(t *testing.T) {
+	// Each case renames the identifier at the cursor, and expects either the edited source or a part of the error
+	// message.
 	for _, c := range []struct{ name, src, to, want, problem string }{
 		{"a field, in all files", "func f(rf *Raft) { rf.te‸rm = rf.term + 1 }", "epoch", "func f(rf *Raft) { rf.epoch = rf.epoch + 1 }", ""},
 		{"an RPC, also where it is called by name", "func f(rf *Raft) { rf.peers[0].Call(\"Raft.Vote\", 1, 2); rf.Vote‸(nil, nil) }", "Ask",
@@ -213,6 +221,7 @@ func TestRename(t *testing.T) {
 			if !strings.Contains(problem.En, c.problem) || (problem.En == "") != (c.problem == "") {
 				t.Errorf("want the problem %q, got %q", c.problem, problem.En)
 			}
+
 			got := editor.Apply(files, edits)["raft/raft.go"]
 			if c.want != "" && !strings.HasSuffix(got, c.want) {
 				t.Errorf("want %s, got\n%s", c.want, got)
@@ -223,6 +232,8 @@ func TestRename(t *testing.T) {
 
 func TestFixes(t *testing.T) {
 	const head = "package raft\n\n"
+
+	// Each case has a file before and after its only quick fix. An empty result means that no fix may be offered.
 	for _, c := range []struct{ name, src, want string }{
 		{"unused import", "import \"sync\"\n\nfunc f() {}\n", "\nfunc f() {}\n"},
 		{"unused import among others", "import (\n\t\"sync\"\n\t\"time\"\n)\n\nvar _ time.Duration\n", "import (\n\t\"time\"\n)\n\nvar _ time.Duration\n"},
@@ -243,6 +254,7 @@ func TestFixes(t *testing.T) {
 			delete(files, "raft/raft.go")
 			delete(files, "raft/raft_test.go")
 			files["raft/x.go"] = head + c.src
+
 			fixes := workspace().Fixes(files)
 			if c.want == "" && len(fixes) == 0 {
 				return
@@ -276,6 +288,7 @@ func TestEveryPosition(t *testing.T) {
 	if !testing.Short() {
 		step, w.Library = 101, importer.Default()
 	}
+
 	for name, text := range files {
 		for at := 0; at <= len(text); at += step {
 			runAllQueries(w, files, name, at)
@@ -288,6 +301,7 @@ func TestEveryPosition(t *testing.T) {
 	}
 }
 
+// FuzzPositions checks that no query panics, whatever the text and the cursor's offset are.
 func FuzzPositions(f *testing.F) {
 	files, at := folder(f, "func f(rf *Raft) { rf.‸ }")
 	f.Add(files["raft/raft.go"], at)

@@ -21,8 +21,8 @@ type Hover struct {
 	Doc  string `json:"doc,omitempty"`
 }
 
-// Hover describes the identifier at the byte offset at in the named file. It returns nil if there is no identifier, or
-// if the identifier is undefined.
+// Hover describes the identifier at the given byte offset in the named file. It returns nil if there is no identifier,
+// or if the identifier is undefined.
 func (w *Workspace) Hover(texts Files, name string, at int) *Hover {
 	f := w.open(texts)
 	x, p, ok := f.file(name)
@@ -79,15 +79,15 @@ type Place struct {
 	Line int    `json:"line"`
 }
 
-// Definition returns the line that declares the identifier at the byte offset at in the named file. It returns nil if
-// the declaration is not in the student's files.
+// Definition looks up the identifier at the given byte offset in the named file, and returns the line that declares
+// it. The result is nil if the declaration is not in the student's files.
 func (w *Workspace) Definition(texts Files, name string, at int) *Place {
 	f := w.open(texts)
 	_, _, _, decl := f.resolveAt(name, at)
 	return f.place(decl)
 }
 
-// resolveAt returns the named file, its package, the identifier at the byte offset at, and the position of that
+// resolveAt returns the named file, its package, the identifier at the given byte offset, and the position of that
 // identifier's declaration. Results that don't exist are nil or token.NoPos.
 func (f *folder) resolveAt(name string, at int) (*file, *pkg, *ast.Ident, token.Pos) {
 	x, p, ok := f.file(name)
@@ -110,11 +110,11 @@ func (f *folder) place(pos token.Pos) *Place {
 	return &Place{tok.Name(), tok.PositionFor(pos, false).Line}
 }
 
-// declarationPos returns the position of id's declaration, or token.NoPos if that is neither in the student's files
-// nor in Workspace.Stubs. parents are the nodes that enclose id, innermost first.
+// declarationPos returns the position of id's declaration. The result is token.NoPos if the declaration is outside of
+// the student's files and Workspace.Stubs. parents are the nodes that enclose id, innermost first.
 //
-// Callers compare these positions instead of objects, because go/types creates a separate object for the variable of a
-// type switch in each case.
+// Callers compare these positions to decide whether two identifiers mean the same thing. Comparing objects would fail
+// for the variable of a type switch, for which go/types creates a separate object in each case clause.
 func (f *folder) declarationPos(p *pkg, id *ast.Ident, parents []ast.Node) token.Pos {
 	if o := p.info.ObjectOf(id); o != nil {
 		if f.findPackage(o.Pkg()) == nil {
@@ -132,8 +132,8 @@ func (f *folder) declarationPos(p *pkg, id *ast.Ident, parents []ast.Node) token
 	return token.NoPos
 }
 
-// findPackage returns the package of the student or of Workspace.Stubs whose type information is t. It returns nil for
-// a package of the standard library.
+// findPackage returns the loaded package that corresponds to t. Only the student's packages and Workspace.Stubs are
+// loaded, so the result is nil for a package of the standard library.
 func (f *folder) findPackage(t *types.Package) *pkg {
 	for _, p := range f.loaded {
 		if p != nil && p.types == t {
@@ -143,8 +143,9 @@ func (f *folder) findPackage(t *types.Package) *pkg {
 	return nil
 }
 
-// findLeaf returns the node of type T, an identifier or a literal, that contains the byte offset at or ends there. It
-// also returns the enclosing nodes, innermost first. Both results are nil if there is no such node.
+// findLeaf returns the node of type T that contains the given byte offset or ends there. T is the type of an
+// identifier or a literal. findLeaf also returns the enclosing nodes, innermost first. Both results are nil if there
+// is no such node.
 func findLeaf[T interface {
 	comparable
 	ast.Node

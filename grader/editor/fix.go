@@ -174,8 +174,8 @@ func isBlank(e ast.Expr) bool {
 	return ok && id.Name == "_"
 }
 
-// isPure reports whether e is safe to delete: it contains no call or receive, and no index, slice, * or type assertion
-// expression, which could panic.
+// isPure reports whether e is safe to delete. Calls and receives are unsafe, because they may have side effects.
+// Indexing, slicing, dereferences and type assertions are unsafe, because they may panic.
 func isPure(e ast.Expr) bool {
 	pure := true
 	ast.Inspect(e, func(n ast.Node) bool {

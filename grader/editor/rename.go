@@ -11,12 +11,12 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Rename returns the edits that rename an identifier in all of the student's files. The identifier is at the byte
-// offset at in the named file, and to is its new name. If the rename is invalid, Rename returns no edits, and problem
-// explains the reason to the user.
+// Rename returns the edits that rename an identifier in all of the student's files. The identifier is at the given
+// byte offset in the named file, and the last argument is its new name. If the rename is invalid, Rename returns no
+// edits, and an explanation for the user.
 //
-// Rename validates the edits by applying them to a copy and checking its types. That catches shadowing and broken
-// interfaces without a special case for each.
+// Rename validates the edits by applying them to a copy of the files, and type-checking that copy. That catches
+// shadowing and broken interfaces without a special case for each.
 func (w *Workspace) Rename(texts Files, name string, at int, to string) (edits []Edit, problem i18n.Text) {
 	if !isName(to) {
 		return nil, i18n.Sprintf(
@@ -58,8 +58,8 @@ func (w *Workspace) Rename(texts Files, name string, at int, to string) (edits [
 			old, to, after[max(0, slices.IndexFunc(after, isNew))])
 	}
 
-	// The declaration must keep its number of uses. Otherwise, the new name shadows another one or is shadowed. To
-	// find the identifier in the edited file, shift its offset by the edits that precede it.
+	// The renamed declaration must have as many uses as before. A different number means that it now shadows another
+	// declaration, or is shadowed. To find the identifier in the edited file, shift its offset by the preceding edits.
 	for _, e := range edits {
 		if e.File == name && e.From < x.offset(id.Pos()) {
 			start += len(e.Text) - (e.To - e.From)
@@ -108,7 +108,8 @@ func (f *folder) findUses(decl token.Pos) []Edit {
 	return uses
 }
 
-// replaceLiterals returns the edits that replace each literal old with new. Both are source text, including quotes.
+// replaceLiterals returns the edits that replace every occurrence of one literal with another. Both arguments are
+// source text, including quotes.
 func (f *folder) replaceLiterals(old, new string) []Edit {
 	var edits []Edit
 	for _, p := range f.loadAll() {

@@ -8,9 +8,9 @@ import (
 	"strings"
 )
 
-// repair overwrites the lines of a Go file that cause syntax errors with spaces, so all byte offsets stay the same.
-// Without that, Go's parser would often skip the functions after an error, and the editor couldn't find them. Each
-// top-level declaration is repaired separately.
+// repair returns the text of a Go file with the lines that cause syntax errors blanked out. Go's parser often skips
+// the functions after an error, so the editor couldn't find them otherwise. The lines are overwritten with spaces,
+// which keeps all byte offsets the same. Each top-level declaration is repaired separately.
 func repair(text string) string {
 	lines := strings.SplitAfter(text, "\n")
 	start := 0
@@ -66,7 +66,7 @@ func repairDeclaration(lines []string) {
 }
 
 // syntaxErrors parses a part of a file, adding a package clause if necessary. It returns the number of errors, and the
-// index in lines of the first error.
+// zero-based index of the line with the first error.
 func syntaxErrors(lines []string) (count, line int) {
 	text := strings.Join(lines, "")
 	if !strings.HasPrefix(strings.TrimSpace(text), "package ") && !strings.Contains(text, "\npackage ") {

@@ -44,7 +44,8 @@ type Edit struct {
 	Text string `json:"text"`
 }
 
-// A file is a parsed Go file. If text has syntax errors, ast was parsed from a copy with the faulty lines blanked.
+// A file is a parsed Go file. If the text has syntax errors, the syntax tree comes from a copy with the faulty lines
+// blanked.
 type file struct {
 	name, text string
 	ast        *ast.File
@@ -76,7 +77,8 @@ type pkg struct {
 // A folder holds the state of one query: the Workspace, and the current text of the files.
 type folder struct {
 	*Workspace
-	// texts contains the student's files and the stubs. Only the paths of stubs start with "/".
+	// texts contains the student's files and Workspace.Stubs. The paths of the stubs get the prefix "/", which
+	// distinguishes them from the student's files.
 	texts Files
 	// dirs maps each directory to the paths of its Go files.
 	dirs map[string][]string
@@ -85,7 +87,7 @@ type folder struct {
 	loaded map[string]*pkg
 }
 
-// open starts a query about texts. Files are parsed and type-checked later, on demand.
+// open starts a query about the given files. They are parsed and type-checked later, on demand.
 func (w *Workspace) open(texts Files) *folder {
 	if w.fset == nil {
 		w.fset = token.NewFileSet()
@@ -256,8 +258,8 @@ func (f *folder) importPackage(imp, dir string) *types.Package {
 	return nil
 }
 
-// findImportDir returns the directory, among the student's files or the stubs, that the import path imp refers to from
-// dir. It returns "" if there is none.
+// findImportDir resolves the import path imp for a file in dir. It returns the imported directory among the student's
+// files or Workspace.Stubs, or "" if there is none.
 func (f *folder) findImportDir(imp, dir string) string {
 	root, module := f.findModule(dir)
 	candidates := []string{imp, "src/" + imp} // the layout of GOPATH, for code without a go.mod
@@ -267,7 +269,7 @@ func (f *folder) findImportDir(imp, dir string) string {
 		candidates = []string{path.Join(dir, imp)}
 	}
 
-	// Fall back on the stubs. Trailing digits are dropped, because the course has directories such as tester1.
+	// Fall back on Workspace.Stubs. Drop trailing digits, so that MIT's directory tester1 matches the stub tester.
 	candidates = append(candidates, "/"+strings.TrimRight(path.Base(imp), "0123456789"))
 	for _, d := range candidates {
 		if len(f.dirs[d]) > 0 {

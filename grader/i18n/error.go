@@ -2,8 +2,9 @@ package i18n
 
 import "errors"
 
-// Errorf returns an error with a message in both languages, formatted like [Sprintf]. An argument that is an error is
-// inserted in the language of each format. The result wraps the last such argument.
+// Errorf returns an error with a message in both languages, formatted like [Sprintf]. If an argument is an error, its
+// English message goes into the English text, and its Chinese message into the Chinese text. The result wraps the last
+// error among the arguments.
 func Errorf(en, zh string, args ...any) error {
 	e := &textError{}
 	texts := make([]any, len(args))

@@ -23,12 +23,14 @@ import (
 // A message is a pair of English and Chinese format strings, with its source position.
 type message struct{ pos, en, zh string }
 
-// findMessages scans the repository, except for tests. It returns all messages, and all regular expressions that
-// contain at least two words.
+// findMessages scans the repository, except for tests, and returns all messages. It also returns the regular
+// expressions that contain two consecutive words, and so might match English text. Each expression maps to its source
+// position.
 func findMessages(t *testing.T) (all []message, patterns map[string]string) {
 	t.Helper()
 	patterns = make(map[string]string)
 	found := func(pos any, en, zh string) { all = append(all, message{fmt.Sprint(pos), en, zh}) }
+
 	err := fs.WalkDir(os.DirFS("../.."), ".", func(name string, e fs.DirEntry, err error) error {
 		if err != nil {
 			return err
@@ -50,6 +52,7 @@ func findMessages(t *testing.T) (all []message, patterns map[string]string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	if len(all) < 400 || len(patterns) == 0 {
 		t.Fatalf("found only %d messages and %d patterns: the search is broken", len(all), len(patterns))
 	}
@@ -86,14 +89,16 @@ func TestNoPatternMatchesOurMessages(t *testing.T) {
 	}
 }
 
-// goTexts calls found for each function call in a Go file that has an English argument followed by a Chinese one. It
-// also adds the file's regular expressions with at least two words to patterns.
+// goTexts passes each message in a Go file to the callback found. A message is an English argument of a function call,
+// followed by a Chinese argument. goTexts also adds a regular expression to the map patterns if the expression
+// contains two consecutive words.
 func goTexts(name string, found func(pos any, en, zh string), patterns map[string]string) error {
 	fset := token.NewFileSet()
 	f, err := parser.ParseFile(fset, filepath.Join("../..", name), nil, parser.SkipObjectResolution)
 	if err != nil {
 		return err
 	}
+
 	var text func(e ast.Expr) string
 	text = func(e ast.Expr) string {
 		if sum, ok := e.(*ast.BinaryExpr); ok && sum.Op == token.ADD { // string literals joined with +
@@ -106,16 +111,19 @@ func goTexts(name string, found func(pos any, en, zh string), patterns map[strin
 		s, _ := strconv.Unquote(lit.Value)
 		return s
 	}
+
 	ast.Inspect(f, func(n ast.Node) bool {
 		call, ok := n.(*ast.CallExpr)
 		if !ok {
 			return true
 		}
+
 		if sel, ok := call.Fun.(*ast.SelectorExpr); ok && strings.HasSuffix(sel.Sel.Name, "Compile") && len(call.Args) == 1 {
 			if pattern := text(call.Args[0]); twoWords.MatchString(pattern) {
 				patterns[pattern] = fset.Position(call.Pos()).String()
 			}
 		}
+
 		for i := range len(call.Args) - 1 {
 			en := text(call.Args[i])
 			zh := text(call.Args[i+1])
@@ -134,12 +142,13 @@ func goTexts(name string, found func(pos any, en, zh string), patterns map[strin
 	return nil
 }
 
-// starTexts calls found for each call of text(en, zh, ...) in a Starlark file.
+// starTexts passes each message in a Starlark file to the callback found. A message is a call text(en, zh, ...).
 func starTexts(name string, found func(pos any, en, zh string)) error {
 	f, err := new(syntax.FileOptions).Parse(filepath.Join("../..", name), nil, 0)
 	if err != nil {
 		return err
 	}
+
 	syntax.Walk(f, func(n syntax.Node) bool {
 		call, ok := n.(*syntax.CallExpr)
 		if !ok {
@@ -161,9 +170,11 @@ var twoWords = regexp.MustCompile("[a-z]{2,} [a-z]{2,}")
 
 var letters = regexp.MustCompile("[a-z]")
 
+// verb matches a formatting verb such as %d or %[2]s. It captures the argument's index, if any, and the letter.
 var verb = regexp.MustCompile(`%(?:\[(\d+)\])?[-+ #0]*[\d.]*([a-zA-Z%])`)
 
-// arguments lists the arguments that a format uses, each with its verb, such as "1d".
+// arguments returns the index and the verb of each argument that a format uses, sorted. For example, "%d of %s" gives
+// "1d" and "2s".
 func arguments(format string) []string {
 	var out []string
 	n := 0

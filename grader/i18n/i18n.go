@@ -19,8 +19,8 @@ type Text struct {
 	Zh string `json:"zh"`
 }
 
-// UnmarshalJSON accepts an object with both languages, or a plain string. Results in the older JSON format 1 contain
-// plain strings.
+// UnmarshalJSON accepts an object with both languages, or a plain string. Plain strings occur in old grading results,
+// which were stored in version 1 of the JSON format.
 func (t *Text) UnmarshalJSON(b []byte) error {
 	if len(b) > 0 && b[0] == '"' {
 		var s string
@@ -48,14 +48,14 @@ func New(en, zh string) Text {
 // compiler's output or what a student's program printed.
 func Verbatim(s string) Text { return Text{s, s} }
 
-// Sprintf formats the English and the Chinese text like [fmt.Sprintf]. An argument of type Text is inserted in the
-// language of each format.
+// Sprintf formats the English and the Chinese text like [fmt.Sprintf]. If an argument is a Text, its English version
+// goes into the English text, and its Chinese version into the Chinese text.
 func Sprintf(en, zh string, args ...any) Text {
 	return New(fmt.Sprintf(en, localizeArgs("en", args)...), fmt.Sprintf(zh, localizeArgs("zh", args)...))
 }
 
-// Renamed returns the hint "old is now current" for a user who wrote an outdated name. at is the position of that
-// name, such as "grade.toml:2", or "" if it has none.
+// Renamed returns the hint "OLD is now CURRENT" for a user who wrote an outdated name. The first argument is the place
+// where the user wrote the name, such as "grade.toml:2", or "" if the name is not in a file.
 func Renamed(at, old, current string) Text {
 	hint := Sprintf("%s is now %s", "%s 现在写作 %s", old, current)
 	if at == "" {

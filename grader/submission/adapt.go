@@ -5,11 +5,11 @@ package submission
 type adaptedCode struct {
 	*checker
 
-	// raftPersister describes the Persister in the student's package raft, where the course declares it through 2024.
-	// It is nil in later years, or if the student's package lacks the type.
+	// raftPersister describes the type Persister in the student's package raft, where MIT's course declared it through
+	// 2024. raftPersister is nil in later years, or if the student's package lacks the type.
 	raftPersister *persisterInfo
-	// applyFields maps each standard field of ApplyMsg to a Go expression that reads it from the student's message m,
-	// such as "CommandIndex" to "m.Index". It is nil for course years after 2024.
+	// applyFields maps each standard field of ApplyMsg to the Go expression that reads the field from a variable m of
+	// the student's ApplyMsg type, as in "CommandIndex": "m.Index". The map is nil for course years after 2024.
 	applyFields map[string]string
 	// testerPersister is the student's Persister in package tester, or nil if the kit's Persister is used.
 	testerPersister *testerPersister

@@ -1,13 +1,17 @@
 package submission
 
-// This file handles a lab's adapters. An adapter is the source of package main. It passes the student's constructors
-// to the kit, which is the runtime that connects a server to the simulator. A lab can have several adapters, because
-// the API of MIT's course differs between years.
+// This file defines Lab, and handles a lab's adapters. An adapter is the source of package main. It passes the
+// student's constructors to the kit, which is the runtime that connects a server to the simulator. A lab can have
+// several adapters, because the API of MIT's course differs between years.
 //
 // The adapter's doc comment lists the declarations that the student must write, for example:
 //
 //	package kvraft
 //	func MakeClerk(clnt *tester.Clnt, servers []string) kvtest.IKVClerk
+//
+// The methods of type layout use this list to find the student's packages. A layout records the structure and the
+// course year of a student's folder, and its field edition is the summary that callers get. Lab.Fit and Lab.Begun use
+// the same list to guess which lab a folder belongs to.
 
 import (
 	"fmt"
@@ -33,14 +37,14 @@ type Lab struct {
 	// Files is the lab's folder. It contains the adapters, one of which becomes package main of the compiled module.
 	// The file adapter/YEAR.go.txt applies from that course year on, and adapter/main.go.txt applies to all years.
 	Files fs.FS
-	// Given, if not nil, holds files that the lab supplies, in one folder per package. They are added to the student's
-	// packages, and replace files of the same name. A go.mod in Given is used if the submission has none. File names
-	// may have the additional suffix .txt.
+	// Given, if not nil, holds files that the lab supplies, in one folder per package. These files are added to the
+	// student's packages, and replace the student's files of the same name. A go.mod in Given is used if the
+	// submission has none. File names may have the additional suffix .txt.
 	Given fs.FS
 }
 
-// raftPackage is the name of the student's Raft package. Its API is built into the grader, because it differs between
-// course years in many ways. The APIs of all other packages are described by the labs' adapters.
+// raftPackage is the name of the student's Raft package. The grader has a built-in description of this package's API,
+// which differs between course years in many ways. The labs' adapters describe the APIs of all other packages.
 const raftPackage = "raft"
 
 // HasRaft reports whether raft is one of the lab's packages.
@@ -69,8 +73,8 @@ type adapter struct {
 	packages []labPackage // dir and importPath are not set
 }
 
-// adapters returns the lab's adapters, keyed by the first course year to which each applies. The key of
-// adapter/main.go.txt is 1.
+// adapters returns the lab's adapters, keyed by the first course year to which each applies. adapter/main.go.txt gets
+// the year 1, so that it applies to all years.
 func (l Lab) adapters() (map[int]*adapter, error) {
 	all := make(map[int]*adapter)
 	if l.Files == nil {
@@ -115,6 +119,9 @@ func parseAdapter(name string, src []byte) (*adapter, error) {
 		if !code {
 			continue
 		}
+
+		// Drop a trailing condition, such as "// if shardctrler uses a group of kvraft instead of kvsrv". findPackages
+		// evaluates these conditions.
 		line, _, _ = strings.Cut(line, " // if ")
 		if pkg, ok := strings.CutPrefix(line, "package "); ok {
 			a.packages = append(a.packages, labPackage{name: pkg})
@@ -135,6 +142,7 @@ func parseAdapter(name string, src []byte) (*adapter, error) {
 	return a, nil
 }
 
+// add records that the lab requires the function fn. For a method, the lab requires the receiver type too.
 func (p *labPackage) add(fn *ast.FuncDecl, signature string) {
 	f := function{name: fn.Name.Name, signature: signature}
 	if fn.Recv != nil {
@@ -146,8 +154,8 @@ func (p *labPackage) add(fn *ast.FuncDecl, signature string) {
 	p.functions = append(p.functions, f)
 }
 
-// declaresLabAPI reports whether file declares a function or type that the lab requires, or a method of such a type.
-// Such a file is part of the student's solution, and not of the course's test harness.
+// declaresLabAPI reports whether a file declares a function that the lab requires, a required type, or a method of a
+// required type. If so, the file is part of the student's solution, and not of MIT's test harness.
 func (p *labPackage) declaresLabAPI(file *ast.File) bool {
 	for _, d := range file.Decls {
 		switch d := d.(type) {
@@ -171,8 +179,8 @@ func (p *labPackage) declaresLabAPI(file *ast.File) bool {
 	return false
 }
 
-// findAdapter sets l.adapter to the newest adapter that applies to l.year. It adds the functions that only other
-// years' adapters require to l.edition.Lacks.
+// findAdapter sets l.adapter to the newest adapter that applies to the submission's course year. If the adapters of
+// other years require additional functions, findAdapter lists their names in l.edition.Lacks.
 func (l *layout) findAdapter() error {
 	all, err := l.lab.adapters()
 	if err != nil {
@@ -232,8 +240,9 @@ func (l *layout) findPackages(f *folder) error {
 		}
 	}
 
-	// Some packages are required only for certain designs. For example, kvraft is required only if the student's
-	// shardctrler stores its data in a kvraft group instead of a single kvsrv server.
+	// Some packages are required only for certain designs. The adapter marks their lines with a condition such as "//
+	// if shardctrler uses a group of kvraft instead of kvsrv". Keep these lines only if the student's shardctrler
+	// stores its data in a replicated kvraft group. n holds the three package names in the condition.
 	src := keepIf(l.adapter.src, ifGroup, func(n []string) bool {
 		client, replicated, single := n[0], n[1], n[2]
 		return l.packageImports(f, client, replicated) && !l.packageImports(f, client, single) &&
@@ -269,7 +278,8 @@ func (l *layout) findPackages(f *folder) error {
 }
 
 // findPackage returns the folder of the named package, or "". It first looks in and next to the folders that are
-// already known, trying both NAME1 and NAME. Then it looks two levels below the module's root, as in kvraft1/rsm.
+// already known. Since 2025, MIT's folder names end in 1, so package kvraft may be in kvraft1 or in kvraft. Then
+// findPackage looks two levels below the module's root, as in kvraft1/rsm.
 func (l *layout) findPackage(f *folder, name string) string {
 	near := []string{f.base, path.Dir(f.base), path.Dir(l.main.dir), l.root}
 	for _, p := range l.packages {
@@ -297,6 +307,9 @@ func (l *layout) findPackage(f *folder, name string) string {
 // addMain adds package main to the tree: the adapter, the table of RPC handlers, and generated init functions.
 func (t *Tree) addMain() error {
 	t.Main = KitFolder + "/main"
+
+	// Drop the adapter's conditional lines that don't apply to this submission. For a line that ends in "// if
+	// declared", n holds a package name and a type name. For "// if PACKAGE has variables", n holds the package name.
 	src := keepIf(t.code.layout.adapter.src, ifDeclared, func(n []string) bool {
 		return t.code.declaresType(n[0], n[1])
 	})
@@ -331,11 +344,12 @@ func init() { main() }
 	return nil
 }
 
-// handlersFile generates the file that registers the RPC handlers with guest.Handlers. It lists every method in the
-// student's module that looks like a handler, because a server may embed the type that declares the method.
+// handlersFile generates the file that registers the RPC handlers with the kit's function guest.Handlers. The file
+// lists every method in the student's module that looks like a handler, whatever its receiver type, because a server
+// may embed that type.
 //
-// For exported types in the lab's packages, the generated code uses a type assertion instead of MethodByName. Each
-// lookup by name would cost about 5% of a server's startup.
+// For exported types in the lab's packages, the generated code finds the method with a type assertion instead of
+// reflection. Each call of MethodByName would cost about 5% of a server's startup.
 func (t *Tree) handlersFile() []byte {
 	c := t.code
 	owners := make(map[string][]string) // maps a method name to its receiver types, such as "raft.Raft"
@@ -408,13 +422,13 @@ var packageInSignature = regexp.MustCompile(`\b([a-z]\w*)\.[A-Z]`)
 // BestFit is the highest result of Fit.
 const BestFit = 3
 
-// Fit rates how well the package in the folder dir matches the lab. Callers use it to choose between labs that require
-// packages of the same name. The result is:
+// Fit rates how well the package in the folder dir matches the lab. Callers use the rating to choose between labs that
+// require packages of the same name. The result is:
 //
-//   - 0 if the package is raft, or is not one of the lab's packages;
-//   - 1 if it is one of the lab's packages, but not the first;
-//   - 2 if it is the lab's first package;
-//   - BestFit if it is the first package, and also imports every package that its required signatures mention.
+//   - 0 if the package is raft, or is not in l.Packages;
+//   - 1 if the package is in l.Packages, but is not the first;
+//   - 2 if the package is l.Packages[0];
+//   - BestFit if, in addition, it imports every package that appears in the signatures of its required functions.
 func (l Lab) Fit(dir string) int {
 	fit := 0
 	l.inspectFolder(dir, func(f *folder) bool {
@@ -453,11 +467,13 @@ func (l Lab) Fit(dir string) int {
 }
 
 // Begun reports whether the student has started this lab in the folder dir. That is the case if a subfolder contains
-// the lab's first package, with the functions that the tests call. The other packages may be missing.
+// the package l.Packages[0], with the functions that the tests call. The lab's other packages may be missing.
 //
-// Two labs can require functions of the same name with different types, so the package must also import one of the
-// packages that the required signatures mention. Begun is meant for raftlab's own folder structure and not for
-// checkouts of MIT's course, so it uses the newest adapter.
+// Two labs can require functions of the same name with different types. To tell these labs apart, Begun also expects
+// an import of at least one package that appears in the required signatures.
+//
+// Begun is meant for raftlab's own folder structure and not for checkouts of MIT's course, so it takes the signatures
+// from the newest adapter.
 func (l Lab) Begun(dir string) bool {
 	return l.inspectFolder(dir, func(f *folder) bool {
 		name := l.Packages[0]
@@ -500,9 +516,11 @@ func (l Lab) Begun(dir string) bool {
 // contains the folders of all labs, even if the student has not started them.
 func inCourseCheckout(f *folder, imports []string) bool {
 	if e := (evidence{imports: imports}); e.findImport("tester")+e.findImport("kvapi")+e.findImport("kvtest") != "" {
-		return false // raftlab's own skeletons import the packages under these names
+		return false // raftlab's own skeletons import these names, while MIT's code imports tester1 and kvtest1
 	}
 
+	// Look for package raft, and detect its course year. courseYears[0] stands for raftlab's own lab, so any other
+	// year means a checkout of MIT's course.
 	return slices.ContainsFunc(usualDirs(raftPackage), func(dir string) bool {
 		l := layout{
 			lab:  Lab{Packages: []string{raftPackage}},
@@ -517,7 +535,7 @@ func inCourseCheckout(f *folder, imports []string) bool {
 	})
 }
 
-// inspectFolder opens dir and returns the result of check, or false if dir cannot be opened.
+// inspectFolder opens dir and returns the result of calling check on it, or false if dir cannot be opened.
 func (l Lab) inspectFolder(dir string, check func(*folder) bool) bool {
 	src := Source{Dir: dir, Lab: l}
 	src.setDefaults()

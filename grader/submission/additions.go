@@ -1,8 +1,9 @@
 package submission
 
-// This file preserves the helpers that students add to the course's packages labgob, labrpc and tester, such as a
-// method of ClientEnd that retries a call. The grader replaces these packages with the versions in labs/kit ("the
-// kit"). The helpers that the server uses are extracted from the student's files and compiled into the kit's package.
+// This file preserves the helpers that students add to MIT's packages labgob, labrpc and tester, such as a method of
+// ClientEnd that retries a call. The grader replaces these packages with the versions in labs/kit ("the kit"), which
+// lack the helpers. So the helpers that the server uses are extracted from the student's files, and are compiled as a
+// part of the kit's packages.
 
 import (
 	"go/ast"
@@ -13,9 +14,11 @@ import (
 	"strings"
 )
 
-// findAdditions returns copies of the student's files in labgob, labrpc and tester that contain only the added helpers
-// that the server uses. If disk is not nil, the declarations in its file are excluded, because that file is compiled
-// as a whole.
+// findAdditions returns reduced copies of the student's files in labgob, labrpc and tester. The copies contain only
+// the helpers that the student added and that the server uses.
+//
+// The parameter disk is the student's own Persister, or nil. The Persister's file is compiled as a whole, so the
+// copies leave out that file's declarations.
 func (c *checker) findAdditions(disk *testerPersister) []*file {
 	var found []*file
 	for _, name := range []string{"labgob", "labrpc", "tester"} {
@@ -54,8 +57,8 @@ func (c *checker) findAdditions(disk *testerPersister) []*file {
 }
 
 // namesAddedToTester returns the set of names that the student added to package tester, such as DPrintf. A name counts
-// as added if the kit does not declare it, and its file imports only allowed standard packages. None of the course's
-// original declarations meets both conditions.
+// as added if the kit lacks the name, and the file that declares it imports only allowed standard packages. None of
+// MIT's original declarations meets both conditions.
 func (c *checker) namesAddedToTester(importPath string) map[string]bool {
 	if c.testerAdditions != nil {
 		return c.testerAdditions
@@ -85,8 +88,9 @@ func (c *checker) namesAddedToTester(importPath string) map[string]bool {
 	return c.testerAdditions
 }
 
-// extractAdditions returns copies of p's files, reduced to the declarations that the server needs and that the kit's
-// replacement for p lacks. The keys of kit are the names that the replacement declares.
+// extractAdditions returns reduced copies of the files of p, a package that the kit replaces. A declaration stays if
+// the server needs it and the kit lacks it. The map named kit has a key for each name that the kit's version of p
+// declares.
 func (c *checker) extractAdditions(p *pkg, kit map[string]string) []*file {
 	declared := make(map[string]*helper)         // functions, types, variables and constants, by name
 	methods := make(map[string][]*helper)        // methods of types that the kit lacks, by receiver type
@@ -147,12 +151,12 @@ func (c *checker) extractAdditions(p *pkg, kit map[string]string) []*file {
 	return parts
 }
 
-// dropCourseMethods removes the course's original methods from the map, leaving the methods that the student added to
-// the kit's types.
+// dropCourseMethods removes MIT's original methods from the map named methods, leaving only the methods that the
+// student added to the kit's types. The map is keyed by method name.
 //
-// Checking which method names the server uses is not enough, because a name such as Call appears in every server.
-// Instead, a method is removed if it uses a member of its receiver that would not exist in the build. The course's
-// methods access fields that the kit's types lack, while a student's helper only calls other methods.
+// Checking which method names the server uses is not enough, because a name such as Call appears in every server. But
+// MIT's methods access fields that the kit's types lack, while a student's helper only calls other methods. So a
+// method is removed if it uses a field or method of its receiver that would not exist in the build.
 func dropCourseMethods(methods map[string][]*helper, kit map[string]string) {
 	for changed := true; changed; {
 		changed = false

@@ -16,12 +16,12 @@ type brace struct {
 	opens  bool
 	// startsLine is set if the brace is the first token on its line.
 	startsLine bool
-	// indent is the indentation of the brace's line, in columns. statementIndent is the indentation of the line on
-	// which its statement begins. They differ after a condition that spans several lines.
+	// indent is the indentation of the brace's line, in columns. statementIndent is the indentation of the first line
+	// of the brace's statement. The two differ, for example, for the { after a condition that spans several lines.
 	indent, statementIndent int
 }
 
-// linesUpWith reports whether a } is indented as if it belonged to a given {.
+// linesUpWith reports whether the closing brace b is indented as if it belonged to the given opening brace.
 func (b brace) linesUpWith(opening brace) bool {
 	if !b.startsLine && b.statementIndent == opening.statementIndent {
 		return true // a literal may end on a continuation line
@@ -78,7 +78,8 @@ func extraOpening(braces []brace) brace {
 		// If a } lines up with an outer block, the inner block was left open. If it lines up with no block at all, it
 		// is just badly indented.
 		endsOuterBlock := !b.linesUpWith(partner) && slices.ContainsFunc(open, b.linesUpWith)
-		// In code without indentation, an inner block lines up with the } that was meant to end the function.
+		// If a function's body is not indented, the function's last } lines up with an unclosed inner block too.
+		// Assume that this } was meant to end the function, so the inner block was left open.
 		endsFunction := b == braces[len(braces)-1] && b.indent == 0
 		if b.startsLine && (endsOuterBlock || endsFunction) {
 			return partner
@@ -90,8 +91,10 @@ func extraOpening(braces []brace) brace {
 // extraClosing returns the } that is most likely superfluous. braces must contain more } than {.
 func extraClosing(braces []brace) brace {
 	var open []brace
-	// After an extra }, each enclosing block is closed by a } that does not line up with it. suspect is the first } in
-	// the current series of such mismatches.
+
+	// An extra } ends a block too early. Each enclosing block is then paired with a } that was meant for a deeper
+	// block, and so is indented too far. The variable suspect points to the first } in the current series of these
+	// mismatches. suspectDepth is the number of blocks that were still open after the latest mismatch.
 	var suspect *brace
 	suspectDepth := 0
 
@@ -128,8 +131,8 @@ func extraClosing(braces []brace) brace {
 	return *suspect
 }
 
-// bracesByDeclaration returns a file's braces, in groups that begin at each top-level declaration of a function
-// or a type. It returns nil after a lexical error, because an unterminated string may hide a brace.
+// bracesByDeclaration returns a file's braces in groups. A new group begins at each top-level declaration of a
+// function or a type. The result is nil after a lexical error, because an unterminated string may hide a brace.
 func bracesByDeclaration(src []byte) [][]brace {
 	file := token.NewFileSet().AddFile("", -1, len(src))
 	var s scanner.Scanner

@@ -49,6 +49,7 @@ func TestSyntaxProblemNamesTheUnmatchedBrace(t *testing.T) {
 	}
 }
 
+// FuzzUnmatchedBrace checks that unmatchedBrace never panics, and that any offset it returns points at a brace.
 func FuzzUnmatchedBrace(f *testing.F) {
 	f.Add([]byte("func f() {\n\tfor {\n}\nfunc g() {}"))
 	f.Add([]byte("} {{ `\n` /*\n*/ }}\n"))

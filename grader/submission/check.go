@@ -39,13 +39,13 @@ type pkg struct {
 	files      []*file      // the files to compile, without files that have syntax errors
 	imports    []importEdge // packages outside the standard library, in order of appearance
 	module     *Module      // nil if the package belongs to the student's module
-	via        importEdge   // if module is set, the student's import that leads to this package
+	via        importEdge   // for a package of another module, the student's import that leads to it
 }
 
-// importEdge is an import of one package by another, and its position.
+// An importEdge is an import of one package by another, with the source position of the import.
 type importEdge struct {
 	to string  // import path
-	at Problem // only the position is set
+	at Problem // only File, Line and Col are set
 }
 
 // A checker loads the student's packages and their dependencies, and collects the problems in them.
@@ -55,8 +55,8 @@ type checker struct {
 	modules   *moduleResolver
 	locations map[string]location // packages of other modules, by import path; zero if the lookup failed
 
-	// omittedNames explains why a name from another module is undefined. Its keys have the forms "package.Name"
-	// and "folder.Name".
+	// omittedNames holds the names that are undefined because the grader omitted a file of another module. Each value
+	// explains this to the student. The keys have the forms "package.Name" and "folder.Name".
 	omittedNames map[string]i18n.Text
 
 	compileErrors problems // syntax errors, missing packages, import cycles and similar mistakes
@@ -66,12 +66,13 @@ type checker struct {
 	pkgs     []*pkg            // the loaded packages, starting with layout.main
 	kitPaths map[string]string // import paths of kit packages by name, such as "tester": "6.5840/tester1"
 
-	harnessNames    map[string]string    // maps each name in the course's skipped test harness to its file's path
+	// MIT's test harness consists of files such as config.go, which share a package with the server but are skipped.
+	harnessNames    map[string]string    // maps each name that the harness declares to its file's path
 	harnessReasons  map[string]i18n.Text // why each harness file was skipped, by path
 	testerAdditions map[string]bool      // cached result of namesAddedToTester
 	harnessFiles    []*file              // the skipped harness files in the package layout.main
 
-	kvtest, rpc string // import paths of the course's packages with these names; "" if not imported
+	kvtest, rpc string // import paths of MIT's packages kvtest and rpc; "" if not imported
 	skipped     []Skipped
 
 	fileCount      int   // number of the student's Go files read so far, for Limits.Files
@@ -110,7 +111,8 @@ func check(f *folder, l *layout, src *Source) (*checker, error) {
 		queue = append(queue, &pkg{dir: p.dir, importPath: p.importPath})
 	}
 	if l.onReference {
-		// The grader's reference Raft replaces the first package, so that package is listed without any files.
+		// The grader's reference Raft replaces the first package in the queue, which is raft. Add that package to
+		// c.pkgs without loading its files.
 		c.skipRaft()
 		c.pkgs = queue[:1:1]
 		queue = queue[1:]
@@ -143,8 +145,8 @@ func check(f *folder, l *layout, src *Source) (*checker, error) {
 	return c, c.err()
 }
 
-// err returns the collected problems of one kind, or nil if there are none. Refusals take precedence over problems of
-// the machine, and compile errors come last.
+// err returns the collected problems as an error, or nil if there are none. An error has only one kind, so err uses
+// the first of these lists that is not empty: c.refusals, c.machineErrors and c.compileErrors.
 func (c *checker) err() error {
 	for _, err := range []error{c.refusals.err(Refused), c.machineErrors.err(Toolchain), c.compileErrors.err(Compile)} {
 		if err != nil {
@@ -249,7 +251,8 @@ func (c *checker) load(p *pkg) bool {
 		p.files = append(p.files, file)
 	}
 
-	// If the tests call no function of a package, it is treated as the course's code and not as part of the solution.
+	// Drop the files of MIT's test harness. If the tests call functions of this package, pass the package's required
+	// API, so that the files that implement this API are kept.
 	labIndex := slices.IndexFunc(c.layout.packages, func(l labPackage) bool {
 		return l.dir == p.dir && len(l.functions) > 0
 	})
@@ -301,8 +304,9 @@ func (c *checker) checkCopies(p *pkg) {
 	}
 }
 
-// checkStackLimit refuses uses of debug.SetMaxStack. The grader's stack limit is lower than the limit of every
-// WebAssembly engine that it runs on, so that deep recursion fails in the same way in a terminal and in a browser.
+// checkStackLimit refuses uses of debug.SetMaxStack, which would override the grader's stack limit. The grader keeps
+// that limit below the limit of every WebAssembly engine, so that deep recursion fails in the same way in a terminal
+// and in a browser.
 func (c *checker) checkStackLimit(f *file) {
 	if !slices.ContainsFunc(f.ast.Imports, func(s *ast.ImportSpec) bool {
 		return s.Path.Value == `"runtime/debug"` || s.Path.Value == "`runtime/debug`"

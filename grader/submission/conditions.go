@@ -22,13 +22,14 @@ var (
 	// condition also works in the adapter's doc comment, which lists the required packages.
 	ifGroup = regexp.MustCompile(`(?m)^.*// if (\w+) uses a group of (\w+) instead of (\w+)\n`)
 
-	// ifVariables matches a condition such as "// if lock has variables". The line is kept if package lock, or a
-	// student's package that it depends on, declares a package variable.
+	// ifVariables matches a condition such as "// if lock has variables". The line is kept if there is a package
+	// variable in package lock, or in one of its dependencies within the student's module.
 	ifVariables = regexp.MustCompile(`(?m)^.*// if (\w+) has variables\n`)
 )
 
-// keepIf calls holds for each line of src that matches condition, passing the captured names. If holds returns false,
-// the line is replaced with an empty comment.
+// keepIf returns src without the conditional lines whose condition is false. For each line that matches the pattern,
+// keepIf passes the captured names to the function holds. If the result is false, the line is replaced with an empty
+// comment.
 func keepIf(src []byte, condition *regexp.Regexp, holds func(names []string) bool) []byte {
 	return condition.ReplaceAllFunc(src, func(line []byte) []byte {
 		if holds(condition.FindStringSubmatch(string(line))[1:]) {
@@ -38,8 +39,8 @@ func keepIf(src []byte, condition *regexp.Regexp, holds func(names []string) boo
 	})
 }
 
-// packageImports reports whether one of the student's packages imports another. from and to are package names, such as
-// "shardctrler" and "kvraft".
+// packageImports reports whether one of the student's packages imports another. The parameters from and to name the
+// importing and the imported package, such as "shardctrler" and "kvraft".
 func (l *layout) packageImports(f *folder, from, to string) bool {
 	dir := l.findPackage(f, from)
 	return dir != "" && slices.ContainsFunc(importsOf(f.list(dir)), func(imp string) bool {
@@ -47,8 +48,8 @@ func (l *layout) packageImports(f *folder, from, to string) bool {
 	})
 }
 
-// namesOneServer reports whether the named package calls tester.ServerName, and always passes the server index 0. Such
-// code expects a single server, because it could not find the leader of a replicated group.
+// namesOneServer reports whether the named package calls tester.ServerName, and always passes the server index 0. A
+// client that knows only server 0 could not find the leader of a replicated group, so it must expect a single server.
 func (l *layout) namesOneServer(f *folder, pkgName string) bool {
 	first, others := false, false
 	for _, s := range f.list(l.findPackage(f, pkgName)).sources {

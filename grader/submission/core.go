@@ -26,12 +26,13 @@ import (
 // coreRPCs are the methods of coreraft.Raft that other servers call.
 var coreRPCs = []string{"AppendEntries", "InstallSnapshot", "RequestVote"}
 
-// coreBuildLine is prepended to each file of the reference Raft, so that its language version does not depend on the
-// student's go.mod.
+// coreBuildLine is prepended to each file of the reference Raft, so that the file's Go language version does not
+// depend on the student's go.mod.
 const coreBuildLine = "//go:build go1.22\n\n"
 
-// findOnReference sets l.main.dir to the folder of package raft, which need not exist. It returns the import paths
-// from which the module and the course year are inferred.
+// findOnReference replaces findMain if the service runs on the reference Raft. It sets l.main.dir to the folder of
+// package raft, which need not exist. It returns the import paths from which the caller infers the module and the
+// course year.
 func (l *layout) findOnReference(f *folder) (imports []string, err error) {
 	own := l.lab.servicePackages()
 	if !l.lab.HasRaft() || len(own) == 0 {
@@ -78,6 +79,8 @@ var coreClassic string
 // addReferenceRaft adds the reference Raft, its wrapper coreraft and the generated package raft to the tree.
 func (t *Tree) addReferenceRaft() error {
 	c := t.code
+
+	// add copies the files of a file system to a subfolder of KitFolder, and prepends the text start to each file.
 	add := func(from fs.FS, under, start string) error {
 		return fs.WalkDir(from, ".", func(p string, e fs.DirEntry, err error) error {
 			if err != nil || e.IsDir() || strings.HasSuffix(p, "_test.go") {
@@ -149,12 +152,12 @@ func (t *Tree) referenceAdvice(reason string) i18n.Text {
 }
 
 // restoreRaftNames replaces the reference Raft's internal names in a compiler message with the names that the student
-// knows, such as coreraft.Raft with raft.Raft.
+// knows. For example, coreraft.Raft becomes raft.Raft.
 func (t *Tree) restoreRaftNames(msg string) string {
 	if !t.code.layout.onReference {
 		return msg
 	}
-	// The module contains two packages named raft, so the compiler qualifies their names with the import path.
+	// The module contains two packages named raft, so the compiler writes "6.5840/raft1".Make instead of raft.Make.
 	msg = strings.ReplaceAll(msg, strconv.Quote(t.Edition.Import)+".", "raft.")
 	return strings.ReplaceAll(msg, "coreraft.Raft", "raft.Raft")
 }

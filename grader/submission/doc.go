@@ -22,7 +22,7 @@
 //
 // # Phases
 //
-// Prepare has five phases, which are in these files:
+// Prepare has five phases. This table lists the files of each phase, without the suffix .go:
 //
 //	read       folder, given
 //	recognize  layout, search, years, gomod, workspace, adapter, conditions
@@ -80,8 +80,8 @@
 //
 // Through 2024, package raft declares Persister and ApplyMsg itself, and a generated file in that package connects
 // them to the grader. The student's persister.go is compiled, and a call of any method that writes its fields counts
-// as one save. If the student renamed CommandIndex or SnapshotIndex, the grader uses the int field whose name starts
-// with Command or Snapshot and that is not the term.
+// as one save. If the student renamed ApplyMsg's field CommandIndex, the grader uses an int field whose name starts
+// with Command, other than CommandTerm. SnapshotIndex is found in the same way.
 //
 // Since 2021, Raft has a method Snapshot. As in the course, it is called from the goroutine that reads applyCh. In
 // 2021 and 2022, the service calls CondInstallSnapshot before it installs a snapshot, if the checkout's config.go does
@@ -118,13 +118,18 @@
 // module cache. Few modules were written for WebAssembly without an operating system, so Prepare adapts its copy of
 // them:
 //
-//   - If only the files for other systems declare a name that is needed, the package's files for js or linux are
-//     compiled (logrus, fatih/color, google/logger).
+//   - If a package's files for WebAssembly lack a name that is needed, the package's files for js or linux are
+//     compiled instead (logrus, fatih/color, google/logger).
 //   - A file that imports a forbidden package is omitted (zap's HTTP handler).
 //   - A single file that is embedded as a string or as bytes becomes a literal, which counts toward the size limit
 //     (protobuf).
 //   - The directive go:nosplit is removed (glog).
 //   - The mutexes of go-deadlock are replaced by the mutexes of sync.
+//
+// Other modules must follow the same rules as the student's code, but may also import net, syscall, go/token and
+// log/syslog, which give no access to the machine from inside the sandbox. If Source.Modules lists the allowed
+// modules, as it does in batch grading, the vendor folder is ignored. Otherwise, a student could put changed code
+// there under the name of an allowed module.
 //
 // If a module still does not compile, the error names the student's import that leads to it.
 //

@@ -23,14 +23,13 @@ const (
 	TooSlow Kind = "too slow"
 	// Toolchain means that Go is missing on this machine, too old, or broken.
 	Toolchain Kind = "toolchain"
-	// Detector means that Go works, but its race detector doesn't work with this release or on this machine.
+	// Detector means that Go works, but its race detector can't be used with this Go release or on this machine.
 	Detector Kind = "detector"
 	// Internal means a bug in the grader, or a problem with this machine.
 	Internal Kind = "internal"
 )
 
-// Student reports whether the submitted code is the cause, and not the chosen folder or
-// the machine.
+// Student reports whether the submitted code caused the failure, as opposed to the choice of folder or the machine.
 func (k Kind) Student() bool { return k == Refused || k == Compile || k == TooSlow }
 
 // Problem is one mistake, with advice on how to fix it.
@@ -83,7 +82,7 @@ type Error struct {
 	Cause error `json:"-"`
 }
 
-// Error returns one line for each problem, followed by its advice.
+// Error lists the problems in English. Each problem starts on a new line, and its advice is indented below it.
 func (e *Error) Error() string {
 	var b strings.Builder
 	for i, p := range e.Problems {

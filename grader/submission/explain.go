@@ -30,7 +30,7 @@ var (
 const TooMany = "too many errors"
 
 // Explain converts a failed build of the tree into an *Error with positions in the student's files. goVersion is the
-// Go release that ran, output is the text that it printed, and cause is the error that it returned.
+// Go release of the build. The parameters output and cause are the go command's output and error.
 func (t *Tree) Explain(goVersion, output string, cause error) *Error {
 	ps := &problems{max: t.code.folder.limits.Problems}
 	var otherLines []string  // lines without a position in the student's files
@@ -131,7 +131,7 @@ func buildFailure(goVersion string, lines []string, cause error) *Error {
 }
 
 // restoreNames replaces the grader's substitute packages in a compiler message with the packages that the student
-// imported, such as "6.5840/raftlabkit/sync" with "sync".
+// imported. For example, "6.5840/raftlabkit/sync" becomes "sync".
 func (t *Tree) restoreNames(msg string) string {
 	if sync := t.code.kitPath("sync"); strings.Contains(msg, sync) {
 		msg = strings.ReplaceAll(msg, strconv.Quote(sync)+".", "sync.")

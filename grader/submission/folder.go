@@ -18,18 +18,18 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// folder reads the student's files. It never reads anything outside of fsys, and never
-// follows a symbolic link.
+// A folder gives access to the student's files. It never reads anything outside of fsys, and never follows a symbolic
+// link.
 type folder struct {
 	fsys         fs.FS
 	base         string        // the folder that the student passed, as a path in fsys
-	searchDir    string        // the folder to search for packages, or "" to search base
+	searchDir    string        // the folder to search for packages; "" means the same as base
 	root         *os.Root      // the folder on disk that backs fsys; nil if fsys is Source.Files
-	dir          string        // absolute path of root
+	dir          string        // absolute path of that folder on disk
 	buildContext build.Context // selects the files that go compiles for the sandbox
 	goVersion    string
 	limits       Limits
-	dirs         map[string]*dir // cached results of list, including nil results, by path in fsys
+	dirs         map[string]*dir // cached results of the method list, including nil results, by path in fsys
 }
 
 // A dir is the listing of one folder, with its entries grouped by their role in the build.
@@ -44,7 +44,7 @@ type dir struct {
 	subdirs    []string      // names of folders to search
 	hasGoMod   bool
 	entries    int  // number of entries of any kind, which counts toward the limit searchEntries
-	truncated  bool // sources is incomplete, because the folder exceeds Limits.Files
+	truncated  bool // the list of sources is incomplete, because the folder exceeds Limits.Files
 }
 
 // source is an unparsed .go file.
@@ -117,7 +117,7 @@ func unreadableError(name string, err error) *Error {
 		"请检查文件夹的权限。"))
 }
 
-// open makes abs the root of fsys. base is the path from there to the student's folder.
+// open points f.fsys at the folder with the absolute path abs. base is the path from abs to the student's folder.
 func (f *folder) open(abs, base string) error {
 	root, err := os.OpenRoot(abs)
 	if err != nil {
@@ -272,7 +272,8 @@ func (f *folder) addSource(d *dir, name string) {
 	} else {
 		ctx := f.buildContext
 		ctx.OpenFile = func(string) (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(s.src)), nil }
-		// MatchFile fails on a syntax error. Such a file is kept, so that the parser reports the error later.
+		// MatchFile fails if the file has a syntax error. Keep the file then, so that the parser reports the error
+		// later.
 		if ok, err := ctx.MatchFile(d.path, name); err == nil && !ok {
 			ctx.GOOS = "linux"
 			ctx.GOARCH = "amd64"

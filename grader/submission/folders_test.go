@@ -57,6 +57,8 @@ func TestFolders(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
+			// A test that calls t.Setenv can't run in parallel.
 			if !bytes.Contains(archive.Comment, []byte(".env ")) {
 				t.Parallel()
 			}
@@ -94,7 +96,8 @@ func labNamed(t testing.TB, name string) submission.Lab {
 	return submission.Lab{Packages: lab.Packages, Files: lab.Adapters}
 }
 
-// moduleCacheDir returns the folder in which the grade command caches compiled modules. It marks t as a long test.
+// moduleCacheDir returns the folder in which the grade command caches compiled WebAssembly modules. It marks t as a
+// long test.
 func moduleCacheDir(t *testing.T) string {
 	t.Helper()
 	tier.Long(t)
@@ -105,8 +108,8 @@ func moduleCacheDir(t *testing.T) string {
 	return filepath.Join(dir, "raftlab", "modules")
 }
 
-// runCase extracts the archive, follows its setup instructions, and returns the result of preparing or building it as
-// text.
+// runCase extracts the archive to a temporary folder, and follows the archive's setup instructions. It then prepares
+// or builds that folder, and returns the outcome as text.
 func runCase(t *testing.T, archive *txtar.Archive) string {
 	root := t.TempDir()
 	for line := range strings.Lines(string(archive.Comment)) {
@@ -132,6 +135,7 @@ func runCase(t *testing.T, archive *txtar.Archive) string {
 		if len(word) > 1 {
 			file = filepath.Join(root, filepath.FromSlash(word[1]))
 		}
+
 		switch word[0] {
 		case ".with":
 		case ".dir":
@@ -204,8 +208,8 @@ func runCase(t *testing.T, archive *txtar.Archive) string {
 	return got
 }
 
-// describeOutcome prepares a submission, and compiles it unless compile is nil. It returns the error or a summary of
-// the tree as text.
+// describeOutcome prepares a submission, and also builds it if the build options are not nil. It returns the error or
+// a summary of the tree as text.
 func describeOutcome(src submission.Source, compile *build.Options) string {
 	var b strings.Builder
 	tree, err := submission.Prepare(src)

@@ -1,8 +1,8 @@
 package submission
 
-// This file supports courses whose Raft API differs from MIT's. Such a course describes its API in an adapter, which
-// is the lab's package main. It can also supply files in Lab.Given, which replace the support code that it hands out
-// to students.
+// This file supports instructors whose Raft API differs from MIT's. The instructor describes the API in an adapter,
+// which is the lab's package main. The instructor can also put files into Lab.Given. For grading, these files replace
+// the support code that was handed out to the students.
 
 import (
 	"bytes"
@@ -16,10 +16,10 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// customRaftAPI returns the description of package raft if the lab defines a custom API for it. It returns nil if the
-// lab has several adapters, or if its adapter uses the built-in support for MIT's API.
+// customRaftAPI returns the description of package raft if the lab defines its own Raft API. The result is nil if the
+// lab has several adapters, or if the lab's only adapter uses the grader's built-in support for MIT's API.
 func (l Lab) customRaftAPI() *labPackage {
-	all, _ := l.adapters() // recognize reports the error
+	all, _ := l.adapters() // the function recognize reports this error
 	for _, a := range all {
 		if len(all) > 1 || bytes.Contains(a.src, []byte("raft.Raftlab")) || bytes.Contains(a.src, []byte("kit/raftapi")) {
 			break
@@ -31,8 +31,8 @@ func (l Lab) customRaftAPI() *labPackage {
 	return nil
 }
 
-// constructor returns the name of the function that creates a Raft server, usually "Make". The search uses it to
-// distinguish the student's solution from other packages named raft.
+// constructor returns the name of the function that creates a Raft server, usually "Make". If a submission has several
+// packages named raft, the package that declares this function is taken to be the student's solution.
 func (l Lab) constructor() string {
 	if p := l.customRaftAPI(); p != nil {
 		if i := slices.IndexFunc(p.functions, func(f function) bool { return f.receiver == "" }); i >= 0 {
@@ -42,8 +42,9 @@ func (l Lab) constructor() string {
 	return "Make"
 }
 
-// addGiven adds the files of Lab.Given to f's listings, as if the student had submitted them. Their packages become
-// siblings of l.main, or its subfolders if l.main is the root of the module.
+// addGiven adds the files of Lab.Given to f's folder listings, as if the student had submitted them. The given
+// packages are placed next to the folder of l.main, which is usually package raft. If that folder is the root of the
+// module, they are placed inside it.
 func (l *layout) addGiven(f *folder) error {
 	if l.lab.Given == nil {
 		return nil

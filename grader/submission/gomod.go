@@ -14,17 +14,17 @@ type goMod struct {
 	module string
 	goLine string // the version in the go directive, such as "1.22", or ""
 	line   int    // line number of the go directive
-	// requires maps modules to versions, and replaced maps modules to their
-	// replacements.
+	// Both maps are keyed by module path. requires holds the required version. replaced holds the right side of a
+	// replace directive, such as "../log" or "example.org/fork v0.3.0".
 	requires, replaced map[string]string
 	uses               []string // the folders in the use directives of a go.work
 }
 
-// parseGoMod parses a go.mod or go.work file, and skips directives that don't affect a graded build. For a go.work, it
-// fills m but also reports the missing module line.
+// parseGoMod parses a go.mod or go.work file, and skips directives that don't affect a graded build. A go.work has no
+// module line, so it always causes a Problem, but m is valid nevertheless.
 //
-// It does not use golang.org/x/mod/modfile, which is too strict: that package rejects a byte order mark, its Parse
-// rejects the directives of later Go releases, and its ParseLax skips replace.
+// golang.org/x/mod/modfile would not work here: it rejects a byte order mark, modfile.Parse rejects the directives of
+// later Go releases, and modfile.ParseLax skips replace directives.
 func parseGoMod(src []byte) (m goMod, bad *Problem) {
 	m.requires = make(map[string]string)
 	m.replaced = make(map[string]string)
@@ -113,7 +113,7 @@ func unquote(word string) string {
 	return word
 }
 
-// validImport reports whether go accepts p as the import path of a package in a module.
+// validImport reports whether the go command accepts p as the import path of a package in a module.
 func validImport(p string) bool {
 	if p == "" || len(p) > 200 || p[0] == '-' {
 		return false
@@ -132,7 +132,8 @@ func validImport(p string) bool {
 	return true
 }
 
-// GoMinor returns N for a version such as go1.N.3 or "devel go1.N-abc", or 0.
+// GoMinor returns the minor number of a Go release, such as 26 for "go1.26.3" or "devel go1.26-abc". It returns 0 if v
+// names no release.
 func GoMinor(v string) int {
 	i := strings.Index(v, "go1.")
 	if i < 0 {

@@ -20,19 +20,21 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// dropHarness removes the files of the course's test harness from p. A file belongs to the harness if it imports
-// testing, uses a test-only name of package tester, or uses a name from another harness file. A file that declares
-// part of the lab's required API is always kept.
+// dropHarness removes the files of MIT's test harness from p. A file belongs to the harness if it imports package
+// testing, uses a test-only name of package tester, or uses a name from another harness file.
 //
-// labPkg describes that API. It is nil if the tests don't call p, for example because p belongs to another lab.
+// labPkg describes the API that the lab requires of p. A file that declares a part of this API is always kept. labPkg
+// is nil if the tests don't call p, for example because p belongs to another lab.
 func (c *checker) dropHarness(p *pkg, labPkg *labPackage) {
 	reason := make(map[*file]i18n.Text)
-	// Names from other packages must not match identifiers in p, so set them aside until this function returns.
+
+	// c.harnessNames holds the names from the harnesses of earlier packages. These names must not match identifiers in
+	// p, so set them aside until this function returns.
 	earlierNames := c.harnessNames
 	c.harnessNames = make(map[string]string)
 	defer func() { maps.Copy(c.harnessNames, earlierNames) }()
 
-	// Skipping a file removes its names, which can make another file part of the harness.
+	// A file that uses a name from a harness file belongs to the harness too, so repeat until no new file is found.
 	for changed := true; changed; {
 		changed = false
 		for _, f := range p.files {
@@ -49,6 +51,7 @@ func (c *checker) dropHarness(p *pkg, labPkg *labPackage) {
 				}
 			}
 		}
+
 		// A name stays available if a file outside the harness declares it too.
 		for _, f := range p.files {
 			if reason[f].IsZero() {
@@ -87,15 +90,16 @@ func (c *checker) dropHarness(p *pkg, labPkg *labPackage) {
 		c.skipped = c.skipped[:skipped]
 	}
 	if labPkg == nil && len(dropped) > 0 {
-		// Also record the qualified names, which appear in the compiler's errors about other packages.
+		// If another package uses a dropped name, the compiler's error has the form "undefined: package.Name". Record
+		// the names in that form too, so that the error can be explained.
 		for name, from := range maps.Clone(c.harnessNames) {
 			c.harnessNames[dropped[0].ast.Name.Name+"."+name] = from
 		}
 	}
 }
 
-// testAndLinuxFiles parses the _test.go files and the Linux-only files of p. They are not part of this build, but go
-// test compiles them on Linux, so the server may depend on their declarations.
+// testAndLinuxFiles parses the _test.go files and the Linux-only files of p. These files are not part of the grader's
+// build. But "go test" on Linux compiles them, so the student's server may depend on their declarations.
 func (c *checker) testAndLinuxFiles(p *pkg) []*file {
 	var files []*file
 	d := c.folder.list(p.dir)
@@ -116,7 +120,7 @@ func (c *checker) testAndLinuxFiles(p *pkg) []*file {
 	return files
 }
 
-// harnessReason returns the reason why f belongs to the course's test harness, or the zero Text if it doesn't.
+// harnessReason returns the reason why f belongs to MIT's test harness, or the zero Text if f is not a harness file.
 func (c *checker) harnessReason(f *file) i18n.Text {
 	if why := c.findTestOnlyUse(f); !why.IsZero() {
 		return why
@@ -129,7 +133,7 @@ func (c *checker) harnessReason(f *file) i18n.Text {
 	return i18n.Text{}
 }
 
-// findTestOnlyUse looks for an import of testing, or a use of a test-only name of package tester. It returns a
+// findTestOnlyUse looks for an import of package testing, or a use of a test-only name of package tester. It returns a
 // description such as "it imports testing", or the zero Text if f has neither.
 func (c *checker) findTestOnlyUse(f *file) i18n.Text {
 	var tester, testerPath string
@@ -159,8 +163,8 @@ func (c *checker) findTestOnlyUse(f *file) i18n.Text {
 	return why
 }
 
-// isForServers reports whether servers or clerks may use a name of package tester. Only
-// tests use the other names.
+// isForServers reports whether the student's servers or clients may use the given name of package tester. All other
+// names of that package are only for tests.
 func (c *checker) isForServers(name string) bool {
 	forServices := []string{"Clnt", "Tgid", "GRP0", "IService", "ServerName"}
 	if len(c.layout.lab.servicePackages()) > 0 && slices.Contains(forServices, name) {
@@ -199,8 +203,8 @@ func newHelper(f *file, d ast.Decl) *helper {
 	return h
 }
 
-// keepHelpers adds declarations from the skipped files back to p if the remaining files use them, directly or
-// indirectly. If keepExported is set, it also adds all exported declarations, because other packages may use them.
+// keepHelpers adds a declaration from the skipped files back to p if p's remaining files use it, directly or
+// indirectly. If keepExported is set, all exported declarations are added too, because other packages may use them.
 // Declarations that depend on test-only code are never added.
 func (c *checker) keepHelpers(p *pkg, skipped []*file, keepExported bool) {
 	declared := make(map[string]*helper)  // by name
@@ -243,7 +247,8 @@ func (c *checker) keepHelpers(p *pkg, skipped []*file, keepExported bool) {
 		}
 	}
 	for owner, all := range methods {
-		// If a compiled file declares the receiver type, the loop above did not reach its methods.
+		// The loop above keeps methods only together with a receiver type from a skipped file. Also keep the methods
+		// whose receiver type is in a compiled file, because other packages may call them.
 		if keepExported && declared[owner] == nil {
 			for _, m := range all {
 				keep(m)
@@ -251,7 +256,7 @@ func (c *checker) keepHelpers(p *pkg, skipped []*file, keepExported bool) {
 		}
 	}
 
-	// Add a copy of each skipped file that contains only the kept declarations, in their original order.
+	// Add a reduced copy of each skipped file to p. The copy contains only the kept declarations.
 	for _, f := range skipped {
 		var decls []ast.Decl
 		var names []string
@@ -293,9 +298,12 @@ func (c *checker) keepHelpers(p *pkg, skipped []*file, keepExported bool) {
 // helperClosure returns h and all helpers that h needs, directly or indirectly. ok is false if any of them depends on
 // test-only code.
 //
-// The three maps hold the candidates. declared is keyed by name, and methods by receiver type. kitTypeMethods, which
-// may be nil, is keyed by method name. It holds the methods that the student added to types that the grader replaces,
-// such as labrpc.ClientEnd.
+// The three maps hold the helpers that h could need:
+//
+//   - declared: functions, types, variables and constants, by name.
+//   - methods: methods, by receiver type.
+//   - kitTypeMethods: the student's extra methods on types that the grader replaces, such as labrpc.ClientEnd, by
+//     method name. This map may be nil.
 func (c *checker) helperClosure(
 	h *helper, declared map[string]*helper, methods, kitTypeMethods map[string][]*helper,
 ) (all []*helper, ok bool) {

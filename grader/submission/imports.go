@@ -19,7 +19,7 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 	replace := func(path string) { f.replaceImport(spec, path) }
 	imp, err := strconv.Unquote(spec.Path.Value)
 	if err != nil || imp == "" {
-		return // the compiler reports it
+		return // the compiler reports the malformed path
 	}
 
 	module := c.layout.edition.Module
@@ -41,8 +41,8 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 			"请使用完整的导入路径：%s", module+"/"+path.Base(imp))
 	}
 
-	// The grader generates a replacement for the course's package kvtest. It needs the paths of kvtest and rpc for
-	// that.
+	// Remember the import paths of MIT's packages kvtest and rpc. addKVTest needs both to generate a replacement for
+	// kvtest.
 	switch last := path.Base(imp); {
 	case own && (last == "kvtest" || last == "kvtest1"):
 		c.kvtest = imp
@@ -53,7 +53,8 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 
 	switch kit := framework[path.Base(imp)]; {
 	case kit != "":
-		// The first import of a kit package determines its path, and all later imports are redirected to that path.
+		// Files may import the same kit package under different paths, such as tester and tester1. The first import
+		// determines the path, and all later imports are redirected to it.
 		want := c.kitPaths[kit]
 		if want == "" {
 			want = imp
@@ -76,7 +77,7 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 			"Use only labrpc, labgob, raftapi and tester.",
 			"请只使用 labrpc、labgob、raftapi 和 tester。")))
 	case imp == "sync":
-		// The kit's sync yields to other goroutines at points that depend on the run's seed.
+		// Use the kit's package sync, which yields to other goroutines at points that depend on the run's seed.
 		replace(c.kitPath("sync"))
 	case f.seedsRand(spec, imp):
 		replace(c.kitPath("rand"))
@@ -95,7 +96,8 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 }
 
 // seedsRand reports whether spec imports math/rand and f uses rand.Seed. imp is the path in spec. Servers with the
-// same seed would choose the same election timeouts, so such a file gets a Seed that differs between servers.
+// same seed would choose the same election timeouts. So the caller redirects the import to the kit's package rand,
+// which gives each server different numbers.
 func (f *file) seedsRand(spec *ast.ImportSpec, imp string) bool {
 	return imp == "math/rand" && f.mentions(spec, "rand", "Seed")
 }
@@ -128,8 +130,8 @@ func (c *checker) resolveGopathImport(p *pkg, imp string, std bool) string {
 	return c.layout.edition.Module + "/" + relativeTo(c.layout.root, dir)
 }
 
-// importClause returns the text that replaces the path in spec. This is the new path in quotes, preceded by the name
-// sync if spec is a plain import of sync.
+// importClause returns the text that replaces the path in spec, which is the new path in quotes. A plain import of
+// "sync" also gets an explicit name, as in: sync "6.5840/raftlabkit/sync".
 func importClause(spec *ast.ImportSpec, path string) string {
 	if old, _ := strconv.Unquote(spec.Path.Value); old == "sync" && spec.Name == nil {
 		return "sync " + strconv.Quote(path)
@@ -145,7 +147,7 @@ func (c *checker) checkStudentImport(p *pkg, f *file, spec *ast.ImportSpec, imp 
 	}
 
 	dir := c.packageDir(imp)
-	// A package from Lab.Given has a listing, even if it has no folder on disk.
+	// A package that the lab supplies (Lab.Given) may have no folder on disk, but c.folder.list still finds it.
 	if ok, link := c.folder.isDir(dir); !ok && c.folder.list(dir) == nil {
 		reason := i18n.Sprintf("package %s not found: there is no folder %s", "找不到包 %s：没有文件夹 %s", imp, c.folder.displayPath(dir))
 		advice := i18n.Sprintf("Check the import path. The module is %s.", "请检查导入路径。模块是 %s。", c.layout.edition.Module)

@@ -55,7 +55,7 @@ func (t *Tree) addKit() error {
 		}
 
 		to := strings.TrimPrefix(t.code.kitPath(name), t.Module+"/") + "/" + rest
-		// The student's versions of the Persister and of raftapi can take precedence over the kit's.
+		// Skip the kit's Persister or the kit's raftapi if the student's own version is compiled instead.
 		if own != nil && to == own.file.path {
 			t.Files[to] = own.file.rewritten()
 			t.Files[path.Dir(to)+"/raftlab_generated.go"] = own.source()
@@ -81,8 +81,8 @@ func (t *Tree) addKit() error {
 
 	l := t.code.layout
 	if l.year.plainGob {
-		// Code from this course year registers its types with encoding/gob, but the kit encodes RPCs with labgob.
-		// checkImport redirected the import to this wrapper around labgob.
+		// Code from this course year registers its types with encoding/gob, but the kit encodes RPCs with labgob. So
+		// checkImport redirected the imports of encoding/gob to a wrapper around labgob. Add that wrapper.
 		t.Files[KitFolder+"/gob/gob.go"] = []byte(strings.Replace(gobText, "LABGOB", t.code.kitPath("labgob"), 1))
 	}
 	switch {
@@ -94,9 +94,9 @@ func (t *Tree) addKit() error {
 	return nil
 }
 
-// rewriteKitImports rewrites the imports of one of the grader's files so that it compiles in the student's module.
-// Imports of kit packages get their paths in that module. Short imports of the student's packages in a lab's adapter,
-// such as "kvraft", get their full paths.
+// rewriteKitImports rewrites the imports of one of the grader's files, so that the file compiles in the student's
+// module. Imports of kit packages get their paths in that module. A lab's adapter (its package main) imports the
+// student's packages by short names such as "kvraft", which are expanded to full paths.
 func (t *Tree) rewriteKitImports(name string, src []byte) ([]byte, error) {
 	fset := token.NewFileSet()
 	file, err := parser.ParseFile(fset, name, src, parser.ImportsOnly)
@@ -143,8 +143,8 @@ func (c *checker) kitPath(name string) string {
 	return c.layout.edition.Module + "/" + KitFolder + "/" + name
 }
 
-// kitNames returns the declarations of the named kit package, with keys such as "Raft" and "Raft.Start". The values
-// are the types of struct fields and interface methods, and "" otherwise.
+// kitNames returns the declarations of the named kit package, with keys such as "Raft" and "Raft.Start". For a struct
+// field or an interface method, the value is its type. For all other declarations, the value is "".
 func (c *checker) kitNames(name string) map[string]string {
 	names := make(map[string]string)
 	files, _ := fs.Glob(kit.FS, name+"/*.go") // the pattern is well-formed
@@ -156,8 +156,8 @@ func (c *checker) kitNames(name string) map[string]string {
 	return names
 }
 
-// adaptRaftAPI returns a file of the kit's package raftapi, with Kill removed from the interface Raft if the course
-// year has no such method.
+// adaptRaftAPI adapts a file of the kit's package raftapi to the course year. If the year has no method Kill, the
+// method is removed from the interface Raft.
 func (c *checker) adaptRaftAPI(name string, src []byte) ([]byte, error) {
 	fset := token.NewFileSet()
 	file, err := parser.ParseFile(fset, name, src, parser.SkipObjectResolution)

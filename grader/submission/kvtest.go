@@ -6,9 +6,10 @@ import (
 	"strings"
 )
 
-// addKVTest generates a replacement for kvtest, the course's test package for key/value services, if the student
-// imports it. The replacement contains only the declarations that clerks (clients) and locks need. It refers to types
-// in the student's package rpc, so it can't be a fixed package in labs/kit.
+// addKVTest generates a replacement for kvtest, MIT's test package for key/value services, if the student imports that
+// package. The replacement contains only the declarations that the student's clerk (client) and distributed lock need.
+// These declarations refer to types in the student's package rpc, so they can't be in a fixed package like the
+// grader's other replacements in labs/kit.
 func (t *Tree) addKVTest() {
 	c := t.code
 	if c.kvtest == "" {

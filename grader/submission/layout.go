@@ -22,8 +22,8 @@ type Edition struct {
 	// without Raft, both refer to the lab's first package.
 	Dir    string `json:"dir"`
 	Import string `json:"import"`
-	// Number is the number of the Raft lab in that year: "2" for the parts 2A to 2D,
-	// "3" for 3A to 3D, or "" outside of the course.
+	// Number is the number of the Raft lab in the course year: "2" for the parts 2A to 2D, or "3" for 3A to 3D. It is
+	// "" for raftlab's own lab.
 	Number string `json:"number,omitempty"`
 	// Lacks lists the functions that the lab requires in other years but not in this one, such as "Snapshot" in 2020.
 	// It includes "Persister" if servers have no persistent storage.
@@ -36,7 +36,7 @@ type Edition struct {
 	Why i18n.Text `json:"why"`
 }
 
-// String returns the name and the reason.
+// String returns the name of the course year, followed by the explanation of how it was detected.
 func (p *Edition) String() string { return p.Name + ": " + p.Why.En }
 
 // A layout records the location of the lab's packages in the student's folder, their module and their course year.
@@ -60,7 +60,7 @@ type layout struct {
 // usesStudentRaft reports whether the servers run the student's Raft.
 func (l *layout) usesStudentRaft() bool { return l.lab.HasRaft() && !l.onReference }
 
-// recognize finds the lab's packages and their module, and the year of the lab.
+// recognize finds the lab's packages in the student's folder, and detects their module and their course year.
 func recognize(f *folder, src *Source) (*layout, error) {
 	l := &layout{lab: src.Lab, onReference: src.OnReference, confined: src.Confine, main: labPackage{name: raftPackage}}
 	if _, err := l.lab.adapters(); err != nil {
@@ -104,8 +104,9 @@ func recognize(f *folder, src *Source) (*layout, error) {
 	if rel := relativeTo(l.root, l.main.dir); rel != "." {
 		p.Import += "/" + rel
 	}
-	// Generated code must be able to import the package. Give it a different path if its path is invalid, is "main",
-	// or collides with a standard package, as in a module named "sort".
+
+	// Generated code must be able to import the package. That fails if the import path is invalid, is "main", or
+	// collides with a standard package, as in a module named "sort". Choose a different path in these cases.
 	if ok, _, _ := Allowed(p.Import); ok || p.Import == "main" || !validImport(p.Import) {
 		p.Import = p.Module + "/" + l.main.name
 	}
@@ -120,14 +121,15 @@ func recognize(f *folder, src *Source) (*layout, error) {
 	return l, l.findPackages(f)
 }
 
-// findMain sets l.main.dir, and returns the import paths that the package in that folder uses.
+// findMain searches for the package l.main, usually raft, and stores its folder in l.main.dir. It returns the paths
+// that the package imports.
 func (l *layout) findMain(f *folder) (imports []string, err error) {
 	l.main.dir, err = findMain(f, l.main.name, l.lab, l.confined)
 	return importsOf(f.list(l.main.dir)), err
 }
 
-// findModule sets the module's root, path and language version from the go.mod of l.main. If there is no go.mod, it
-// infers them.
+// findModule sets the root, the path and the Go language version of the student's module. It reads them from the
+// nearest go.mod in or above l.main.dir, and guesses them if there is no go.mod.
 func (l *layout) findModule(f *folder, src *Source, imports []string) error {
 	for at := l.main.dir; ; at = path.Dir(at) {
 		if d := f.list(at); d != nil && d.hasGoMod {
@@ -154,7 +156,7 @@ func (l *layout) findModule(f *folder, src *Source, imports []string) error {
 	case l.main.dir == f.base || !slices.Contains(usualDirs(l.main.name), path.Base(l.main.dir)):
 		l.root = l.main.dir
 	}
-	l.goLine = "1.22" // the version that the course used in 2025
+	l.goLine = "1.22" // the version that MIT's course used in 2025
 	l.edition.Module = "lab"
 	for _, p := range imports {
 		if framework[path.Base(p)] != "" && path.Dir(p) != "." && validImport(path.Dir(p)) {
@@ -165,9 +167,9 @@ func (l *layout) findModule(f *folder, src *Source, imports []string) error {
 	return nil
 }
 
-// findModuleAbove looks for a go.mod above the student's folder, and reports whether it adopted one. It ignores the
-// go.mod unless the student's code imports a package of that module, because the file may belong to an unrelated
-// project. On success, it reopens f at the module's root.
+// findModuleAbove looks for a go.mod above the student's folder. That go.mod may belong to an unrelated project, so it
+// counts only if the student's code imports a package of its module. In that case, findModuleAbove reopens f at the
+// module's root and returns true.
 func (l *layout) findModuleAbove(f *folder, imports []string) (bool, error) {
 	base := filepath.Join(f.dir, filepath.FromSlash(f.base))
 	raft := relativeTo(f.base, l.main.dir)
@@ -228,7 +230,7 @@ func (l *layout) findSrcAbove(f *folder, imports []string) {
 	}
 }
 
-// useModule reads the go.mod in the folder root, and makes it the student's module.
+// useModule reads the go.mod in the given folder, and records that folder as the root of the student's module.
 func (l *layout) useModule(f *folder, root string) error {
 	p := path.Join(root, "go.mod")
 	src, err := f.readFile(p, 1<<16)
@@ -264,7 +266,7 @@ func (l *layout) useModule(f *folder, root string) error {
 	return nil
 }
 
-// relativeTo returns p relative to its ancestor root. Both are paths in an fs.FS.
+// relativeTo returns the path p relative to root, which must be p or an ancestor of p. Both are paths in an fs.FS.
 func relativeTo(root, p string) string {
 	if root == "." || root == p {
 		if root == p {
@@ -296,7 +298,7 @@ func (f *folder) findCheckoutRoot(lab Lab, confined bool) error {
 		return nil
 	}
 
-	// Search the ancestors on disk, and reopen f at the one that contains the Raft folder.
+	// Search the ancestors on disk, and reopen f at the first ancestor that has a subfolder raft or raft1.
 	for at, up := filepath.Dir(f.dir), 0; up < 3; at, up = filepath.Dir(at), up+1 {
 		for _, p := range usualDirs(raftPackage)[:2] {
 			if fi, err := os.Lstat(filepath.Join(at, p)); err != nil || !fi.IsDir() {

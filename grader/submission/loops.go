@@ -1,12 +1,12 @@
 package submission
 
 // This file makes busy-waiting loops work in the simulator. Virtual time stands still while a server computes, and
-// WebAssembly cannot preempt a goroutine. A loop that polls a variable would therefore spin until the run fails,
-// although it only wastes CPU time in MIT's tests.
+// WebAssembly cannot preempt a goroutine. A loop that polls a variable would therefore spin until the run fails. In
+// MIT's tests, the same loop only wastes CPU time.
 //
-// Each loop that may be endless gets a call of Loop.Turn from labs/kit/sched, which sleeps after a few thousand
-// iterations. Other loops, such as loops over indexes, are unchanged. If one of them never ends, the sandbox's limit
-// on computation (fuel) stops the server.
+// Each loop that may be endless gets a call of Loop.Turn from labs/kit/sched. That method sleeps after a few thousand
+// iterations, which lets virtual time pass. Counting loops, such as loops over indexes, are unchanged. If a counting
+// loop never ends, the sandbox's limit on computation (fuel) stops the server.
 
 import (
 	"fmt"
@@ -54,8 +54,8 @@ func (f *file) instrumentLoops(path string, n int) {
 	f.edits = append(f.edits, edit{from: len(f.src), to: len(f.src), text: decl})
 }
 
-// removeTurns removes the calls that instrumentLoops inserted, so that static analysis sees the loops as the student
-// wrote them.
+// removeTurns removes the calls of Loop.Turn that instrumentLoops inserted, so that static analysis sees the loops as
+// the student wrote them.
 func removeTurns(f *ast.File) {
 	added := func(s ast.Stmt) bool {
 		e, ok := s.(*ast.ExprStmt)

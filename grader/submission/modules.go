@@ -69,7 +69,8 @@ func newModuleResolver(f *folder, l *layout, src *Source) *moduleResolver {
 		m.readVendor(string(list))
 	}
 
-	// With a go.work, the student's go.mod need not repeat the requirements of the workspace's other modules.
+	// Add the requirements of the other modules in the student's repository. With a go.work, the student's go.mod need
+	// not repeat them.
 	for mod := range m.local {
 		for p, version := range m.goMod(mod, "").requires {
 			if semver.Compare(version, m.versions[p]) > 0 {
@@ -201,8 +202,8 @@ type location struct {
 	module *Module
 }
 
-// find returns the location of a package in another module. direct is true if the importer is the student's code, and
-// false if it is another dependency.
+// find returns the location of a package in another module. The parameter direct is true if the student's code imports
+// the package, and false if another dependency does.
 func (m *moduleResolver) find(importPath string, direct bool) (location, *Error) {
 	notFound := func(k Kind, reason, advice i18n.Text) (location, *Error) {
 		return location{}, fail(k, nil, reason, advice)
@@ -331,7 +332,8 @@ func isStandard(importPath string) bool {
 // loadDependency reads and checks the files of a package in another module. It returns false if a limit on the number
 // or total size of files is exceeded.
 func (c *checker) loadDependency(p *pkg, at location) bool {
-	// The student can't edit a dependency, so collect its problems separately and replace their advice.
+	// The usual advice is to change the code, but the student can't edit a dependency. So collect the dependency's
+	// problems separately, and replace their advice.
 	earlier := c.refusals
 	c.refusals = problems{max: c.folder.limits.Problems}
 	withinLimits := c.readDependency(p, at)
@@ -374,12 +376,13 @@ func (p *pkg) dependencyAdvice() i18n.Text {
 		p.module, p.via.at.File, p.via.at.Line, p.via.to)
 }
 
-// otherFilesFactor is multiplied by Limits.Files to get the maximum number of files in other modules. This limit is
-// higher because libraries have many small files. Their size still counts toward Limits.SourceSize.
+// otherFilesFactor is multiplied by Limits.Files to get the maximum number of files in other modules. Libraries get a
+// higher limit than the student's code, because they have many small files. The size of these files still counts
+// toward Limits.SourceSize.
 const otherFilesFactor = 3
 
-// readDependency reads, ports and checks the files of p, but does not resolve their imports. It returns false if a
-// limit on the number or total size of files is exceeded.
+// readDependency reads the files of p, ports them to the sandbox and checks them, but does not resolve their imports.
+// It returns false if a limit on the number or total size of files is exceeded.
 func (c *checker) readDependency(p *pkg, at location) bool {
 	d := c.listDependency(p, at)
 	if d == nil {
@@ -418,7 +421,7 @@ func (c *checker) readDependency(p *pkg, at location) bool {
 				"超出其他模块共 %d 个 Go 文件的上限", most)})
 			return false
 		case i >= c.folder.limits.Files:
-			// The listing of a single folder stops at this limit, so files may be missing.
+			// folder.list stops reading a folder at this limit, so the package may be incomplete and can't be used.
 			c.refusals.add(Problem{File: f.displayPath, Reason: i18n.Sprintf(
 				"is over the limit of %d Go files",
 				"超出 %d 个 Go 文件的上限", c.folder.limits.Files)})
@@ -450,8 +453,8 @@ func (c *checker) readDependency(p *pkg, at location) bool {
 }
 
 // omitIfUnavailable reports whether a dependency's file must be omitted because it imports a standard package that
-// graded servers can't use. Such a file, for example a logger's HTTP handler, is usually not needed. In case it is,
-// its declarations are recorded in c.omittedNames to explain the compiler's "undefined" errors.
+// graded servers can't use. An example is a logger's HTTP handler. The server rarely needs the omitted file. If it
+// does, the compiler reports undefined names, so an explanation for each name is recorded in c.omittedNames.
 func (c *checker) omitIfUnavailable(f *file) bool {
 	imp := unavailableImport(f.ast, "")
 	if imp == "" {
@@ -469,8 +472,8 @@ func (c *checker) omitIfUnavailable(f *file) bool {
 	return true
 }
 
-// unavailableImport returns the path of the first standard package that f imports although dependencies may not use
-// it, or "". An import whose path equals except is ignored.
+// unavailableImport returns the first standard package among f's imports that dependencies may not use, or "". The
+// parameter except is an import path to ignore.
 func unavailableImport(f *ast.File, except string) string {
 	for _, spec := range f.Imports {
 		imp, _ := strconv.Unquote(spec.Path.Value)
@@ -483,8 +486,8 @@ func unavailableImport(f *ast.File, except string) string {
 	return ""
 }
 
-// matchesBuild reports whether the build constraints of a non-Go source file, such as an assembly file, include it in
-// this build. It also returns true if the file cannot be read.
+// matchesBuild reports whether a non-Go source file, such as an assembly file, belongs to the WebAssembly build
+// according to its build constraints. The result is also true if the file cannot be read.
 func (f *folder) matchesBuild(dir, name string) bool {
 	ctx := f.buildContext
 	ctx.OpenFile = func(string) (io.ReadCloser, error) {

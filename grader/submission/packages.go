@@ -22,8 +22,9 @@ type Package struct {
 	Imports []string // sorted import paths, except "unsafe"
 	// Module is the module that the package belongs to, or nil for the student's module.
 	Module *Module
-	// Submitted is set if the student wrote or chose any of the package's code. The compiled form of such a package
-	// must not be reused for other submissions.
+	// Submitted is set if the package depends on the student's choices: it contains the student's code, is package
+	// main, or belongs to a module that the student picked. Its compiled form must then not be reused for other
+	// submissions.
 	Submitted bool
 }
 

@@ -1,12 +1,12 @@
 package submission
 
-// This file connects a Raft from the course years through 2024 ("classic") to the simulator. In these years, package
-// raft itself declares ApplyMsg and the Persister, which stands for the server's disk.
+// This file connects the student's Raft to the simulator for the years of MIT's course through 2024 ("classic" years).
+// In these years, package raft itself declares ApplyMsg and the Persister, which stands for the server's disk.
 //
 // Students change the Persister, for example by adding a method or renaming Save. The grader therefore compiles the
-// student's version, and inserts a deferred call into each method that writes its fields. The call passes the Raft
-// state and the snapshot to the simulated disk. A generated file in package raft ("the glue") declares the called
-// function, and also starts the server.
+// student's version, and inserts "defer raftlabSaved(ps)" into each method that writes the Persister's fields.
+// raftlabSaved passes the Raft state and the snapshot to the simulated disk. A generated file in package raft ("the
+// glue") declares raftlabSaved, and also starts the server.
 
 import (
 	_ "embed" // for the generated file
@@ -31,8 +31,8 @@ const (
 	saveHook      = "raftlabSaved" // the generated function that reports a save to the simulator
 )
 
-// findRaftPersister finds the Persister in the student's package raft, and makes it report its saves. It returns nil
-// if there is no such type, in which case classicGlue generates one.
+// findRaftPersister finds the type Persister in the student's package raft, and instruments it to report each save to
+// the simulator. The result is nil if the package has no Persister. classicGlue then generates one.
 func (c *checker) findRaftPersister() *persisterInfo {
 	d := c.instrumentPersister(c.pkgs[0].files)
 	if d != nil && d.state != "" && d.state != d.snapshot {
@@ -41,8 +41,9 @@ func (c *checker) findRaftPersister() *persisterInfo {
 	return d
 }
 
-// instrumentPersister finds the type Persister in files, identifies its data fields, and makes its methods report
-// their saves. It returns nil if there is no such type.
+// instrumentPersister finds the type Persister in the given files, and identifies the fields that hold the Raft state
+// and the snapshot. It edits the Persister's methods to report each save to the simulator. The result is nil if the
+// files declare no Persister.
 func (c *checker) instrumentPersister(files []*file) *persisterInfo {
 	var (
 		decl        *ast.TypeSpec
@@ -110,8 +111,9 @@ func byteFields(t *ast.TypeSpec) map[string]bool {
 	return fields
 }
 
-// findDataField returns the first member of fields that the method fn accesses. If fn is nil or accesses none, it
-// returns the first of the fallback names that is in fields, or "".
+// findDataField returns the name of the field that a getter such as ReadRaftState reads. The set named fields holds
+// the candidates, and the first candidate that fn accesses wins. If fn is nil or accesses no candidate, the result is
+// the first of the given names that is a candidate, or "".
 func findDataField(fn *ast.FuncDecl, fields map[string]bool, names ...string) string {
 	found := ""
 	if self := pointerReceiverName(fn); self != "" {
@@ -264,8 +266,8 @@ func calledMethods(fn *ast.FuncDecl) []string {
 	return names
 }
 
-// rejectDirectWrites reports code outside of the Persister's methods that writes to its
-// fields, because the grader wouldn't notice such a save.
+// rejectDirectWrites reports code that assigns the Persister's state or snapshot outside of the Persister's methods.
+// Only the methods are instrumented, so the grader would miss that save.
 func (c *checker) rejectDirectWrites(d *persisterInfo) {
 	persisterNames := make(map[string]bool) // names of parameters and fields of type *Persister
 	walk := func(f *file, visit func(n ast.Node, owner string)) {
@@ -333,7 +335,8 @@ func (d *persisterInfo) isDataField(field string) bool {
 //go:embed glue/classic.txt
 var classicText string
 
-// persisterText declares a Persister with the methods of all years. It is used if the student's package lacks one.
+// persisterText is the source of a Persister with the methods of all course years. It is used if the student's package
+// raft declares no Persister.
 //
 //go:embed glue/persister.txt
 var persisterText string
@@ -343,9 +346,11 @@ var persisterText string
 //go:embed glue/server.txt
 var serverText string
 
-// glueSnippets returns three pieces of Go code for the templates. create is an expression that makes a Persister.
-// snapshot is an expression for the snapshot field of the Persister ps, or "nil" if there is no such field. restore is
-// a statement that sets this field to the expression passed as from.
+// glueSnippets returns three pieces of Go code for the templates of the generated files:
+//
+//   - create: an expression that makes a Persister.
+//   - snapshot: the Persister's snapshot field, such as "ps.snapshot", or "nil" if the Persister has none.
+//   - restore: a statement that sets the snapshot field. The argument is the value to assign, such as "env.Snapshot".
 func (d *persisterInfo) glueSnippets(from string) (create, snapshot, restore string) {
 	create = "new(Persister)"
 	snapshot = "nil"
@@ -365,6 +370,7 @@ func (c *adaptedCode) classicGlue(g courseYear) []byte {
 	d := c.raftPersister
 	server := serverText
 	if g.noSnapshots {
+		// Cut off the method Snapshot, which is the last declaration in the template.
 		server, _, _ = strings.Cut(server, "// Snapshot")
 	}
 	text += server
@@ -407,8 +413,8 @@ func (c *adaptedCode) classicGlue(g courseYear) []byte {
 	).Replace(text))
 }
 
-// mapApplyFields maps each standard field of ApplyMsg to a Go expression that reads it from the student's message m.
-// The names can differ: for example, "CommandIndex" maps to "m.CommandIdx" if the student renamed the field.
+// mapApplyFields maps each standard field of ApplyMsg to the Go expression that reads the field from a variable m of
+// the student's ApplyMsg type. For example, "CommandIndex" maps to "m.CommandIdx" if the student renamed the field.
 func (c *checker) mapApplyFields() map[string]string {
 	var st *ast.StructType
 	var at *file
@@ -446,7 +452,8 @@ func (c *checker) mapApplyFields() map[string]string {
 			continue
 		}
 
-		// The field is missing. If it is an index, accept another int field with the same prefix, except the term.
+		// The field is missing. CommandIndex and SnapshotIndex may have been renamed, so accept another int field with
+		// the same prefix, such as SnapshotIdx, but not CommandTerm or SnapshotTerm.
 		prefix, isIndex := strings.CutSuffix(want, "Index")
 		for _, n := range names {
 			looksLikeIndex := fieldTypes[n] == "int" && strings.HasPrefix(n, prefix) && n != prefix+"Term"
@@ -465,9 +472,9 @@ func (c *checker) mapApplyFields() map[string]string {
 	return fields
 }
 
-// usesCondInstall reports whether the grader must call Raft's CondInstallSnapshot before it installs a snapshot. This
-// is the case if the method exists and the course's test harness in the submission calls it. If the harness is
-// missing, the course year decides.
+// usesCondInstall reports whether the grader must call Raft's CondInstallSnapshot before installing a snapshot. The
+// grader does so if the method exists and the submitted copy of MIT's test harness (config.go) calls it. If the
+// submission lacks the harness, the course year decides.
 func (c *checker) usesCondInstall(g courseYear) bool {
 	const name = "CondInstallSnapshot"
 	if fn, _ := c.pkgs[0].findFunc("Raft", name); fn == nil {

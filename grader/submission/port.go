@@ -21,17 +21,17 @@ import (
 	"strings"
 )
 
-// otherSystems lists the GOOS values to try for a package that doesn't support wasip1. js comes first, because code
-// for a browser needs the least from the operating system.
+// otherSystems lists the GOOS values to try for a package that doesn't support GOOS=wasip1. "js" comes first, because
+// code for a browser needs the least from the operating system.
 var otherSystems = []string{"js", "linux"}
 
-// listDependency lists the files of a package in another module, or returns nil if its folder can't be read. If the
-// files for wasip1 leave names undefined, it lists the files for the system in otherSystems that declares the most of
-// these names.
+// listDependency lists the files of a package in another module, or returns nil if the package's folder can't be read.
+// It normally selects the files for GOOS=wasip1. If these files lack names that are needed, it tries each GOOS in
+// otherSystems, and picks the GOOS whose files declare the most missing names.
 func (c *checker) listDependency(p *pkg, at location) *dir {
 	best := at.f.list(at.dir)
-	// x/sys is never ported, because it consists of system calls, and those of other systems don't work in the
-	// sandbox.
+	// If no file was skipped, another GOOS can't help. Neither can it for golang.org/x/sys, because the system calls
+	// of other operating systems don't work in the sandbox.
 	if best == nil || len(best.skipped) == 0 || at.module.Path == "golang.org/x/sys" {
 		return best
 	}
@@ -52,8 +52,10 @@ func (c *checker) listDependency(p *pkg, at location) *dir {
 	return best
 }
 
-// scanNames returns the names that the usable files in d declare. It also returns the undeclared names that these
-// files or the importers of p use. To bound the work, it returns nil maps after too many bytes were scanned.
+// scanNames returns two sets of names for the package p, whose files are listed in d. The first set holds the declared
+// names. The second holds the missing names, which p or its importers use, but which no file declares. Files with
+// syntax errors or forbidden imports are ignored. To bound the work, both sets are nil once too many bytes were
+// scanned.
 func (c *checker) scanNames(p *pkg, d *dir) (declared, missing map[string]bool) {
 	if d == nil {
 		return nil, nil
@@ -90,8 +92,8 @@ func (c *checker) scanNames(p *pkg, d *dir) (declared, missing map[string]bool) 
 	return declared, missing
 }
 
-// selections returns the selector expressions x.Name in f for which f does not declare x, so that x is usually a
-// package. For example, result["flag"]["Parse"] is true if f uses flag.Parse.
+// selections returns the names that f uses from each package. For example, result["flag"]["Parse"] is true if f uses
+// flag.Parse. Without type information, the x in x.Name is taken to be a package unless f declares x.
 func (f *file) selections() map[string]map[string]bool {
 	if f.selectionCache == nil {
 		f.selectionCache = make(map[string]map[string]bool)
@@ -111,7 +113,7 @@ func (f *file) selections() map[string]map[string]bool {
 }
 
 // portableName returns a file name without an implicit build constraint. For example, term_linux.go becomes
-// term_linux_raftlab.go. Native builds can then compile the same files as the sandbox.
+// term_linux_raftlab.go. The go command then compiles the file on any platform, for the sandbox and for native builds.
 func portableName(name string) string {
 	none := build.Context{OpenFile: func(string) (io.ReadCloser, error) {
 		return io.NopCloser(strings.NewReader("package p")), nil
@@ -122,8 +124,8 @@ func portableName(name string) string {
 	return strings.Replace(name, ".", "_raftlab.", 1)
 }
 
-// port rewrites a file of another module and parses it again. Lines keep their numbers.
-// f.ast is nil afterwards if the result has a syntax error.
+// port rewrites a file of another module for the sandbox, and parses the file again. Lines keep their numbers. f.ast
+// is nil afterwards if the result has a syntax error.
 func (c *checker) port(f *file, at location) {
 	edits := slices.Concat(f.dropDirectives(), c.inlineEmbedded(f, at))
 	if at.module.Path == deadlockModule {
@@ -161,9 +163,9 @@ func (f *file) dropDirectives() []edit {
 	return edits
 }
 
-// inlineEmbedded returns edits that replace //go:embed directives on strings and byte slices with literals, so that
-// the compiler reads only Go files. The literals count toward Limits.SourceSize. It returns nil if f embeds anything
-// else.
+// inlineEmbedded returns edits that turn each //go:embed of a string or byte slice into a literal with the embedded
+// file's contents. The compiler then needs only Go files. The literals count toward Limits.SourceSize. The result is
+// nil if f embeds anything else.
 func (c *checker) inlineEmbedded(f *file, at location) []edit {
 	i := slices.IndexFunc(f.ast.Imports, func(s *ast.ImportSpec) bool {
 		return s.Path.Value == `"embed"` && importName(s) == "_"
@@ -217,13 +219,13 @@ func (c *checker) inlineEmbedded(f *file, at location) []edit {
 	return edits
 }
 
-// deadlockModule is a module whose mutexes detect deadlocks. In WebAssembly, they print a stack trace for each Lock,
-// which exhausts the computation that a test run is allowed. The grader detects deadlocks itself, so it replaces them
-// with plain mutexes.
+// deadlockModule is a module whose mutexes detect deadlocks. In WebAssembly, these mutexes print a stack trace for
+// each Lock, which exceeds a run's limit on computation. The grader has its own deadlock detection, so it uses plain
+// mutexes instead.
 const deadlockModule = "github.com/sasha-s/go-deadlock"
 
-// usePlainMutexes returns edits that rename the package's own Mutex and RWMutex, and declare the original names as
-// aliases of sync.Mutex and sync.RWMutex.
+// usePlainMutexes returns the edits for a file of deadlockModule. The edits rename the module's types Mutex and
+// RWMutex, and declare the original names as aliases of sync.Mutex and sync.RWMutex.
 func (f *file) usePlainMutexes() []edit {
 	var edits []edit
 	var visit func(ast.Node) bool

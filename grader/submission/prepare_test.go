@@ -15,13 +15,14 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// labFiles returns the minimal submission in testdata/lab.txt. more maps the paths of additional or replaced files to
-// their contents.
+// labFiles returns the minimal submission in testdata/lab.txt. The parameter more holds the contents of files to add
+// or replace, by path.
 func labFiles(t testing.TB, more map[string]string) fstest.MapFS {
 	archive, err := txtar.ParseFile("testdata/lab.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	files := make(fstest.MapFS)
 	for _, f := range archive.Files {
 		files[f.Name] = &fstest.MapFile{Data: f.Data, Mode: 0o444}
@@ -32,7 +33,7 @@ func labFiles(t testing.TB, more map[string]string) fstest.MapFS {
 	return files
 }
 
-// kindOf returns the Kind of a *submission.Error, and its text.
+// kindOf returns the kind and the text of err, which must be a *submission.Error.
 func kindOf(t *testing.T, err error) (submission.Kind, string) {
 	t.Helper()
 	var e *submission.Error
@@ -42,7 +43,8 @@ func kindOf(t *testing.T, err error) (submission.Kind, string) {
 	return e.Kind, e.Error()
 }
 
-// With Confine, a go.mod above the student's folder is ignored, even if the code imports packages of its module.
+// With Source.Confine, a go.mod above the student's folder is ignored, even if the code imports packages of that
+// module.
 func TestConfine(t *testing.T) {
 	root := t.TempDir()
 	if err := os.CopyFS(root, labFiles(t, nil)); err != nil {
@@ -68,7 +70,7 @@ func TestConfine(t *testing.T) {
 	}
 }
 
-// A go.mod above the student's folder is ignored if the code imports no package of its module.
+// A go.mod above the student's folder is ignored if the code imports no package of that module.
 func TestStrangersGoMod(t *testing.T) {
 	root := t.TempDir()
 	if err := os.CopyFS(filepath.Join(root, "hand-in"), labFiles(t, nil)); err != nil {

@@ -11,8 +11,8 @@ import (
 	"strings"
 )
 
-// usesStudentAPI reports whether the student's raftapi is compiled instead of the kit's. This is the case if it
-// declares all names of the kit's version, and either adds a name or changes a type.
+// usesStudentAPI reports whether the student's package raftapi is compiled instead of the kit's. For that, the
+// student's version must declare all names of the kit's version, and must either add a name or change a type.
 func (c *checker) usesStudentAPI(importPath string) bool {
 	implementsAPI := c.layout.usesStudentRaft() && !c.layout.year.classic
 	if !implementsAPI || !strings.HasPrefix(importPath, c.layout.edition.Module+"/") {
@@ -43,8 +43,8 @@ func (c *checker) usesStudentAPI(importPath string) bool {
 	return !same
 }
 
-// addNames adds the declarations of file to names, with keys such as "Raft", "Raft.Start" and "ApplyMsg.Command". The
-// value is the type of a struct field or interface method, and "" for all other declarations.
+// addNames adds a file's declarations to the given map, with keys such as "Raft", "Raft.Start" and "ApplyMsg.Command".
+// For a struct field or an interface method, the value is its type. For all other declarations, the value is "".
 func addNames(names map[string]string, file *ast.File) {
 	if file == nil {
 		return

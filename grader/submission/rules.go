@@ -9,7 +9,7 @@ import (
 )
 
 // Allowed reports whether submitted code may import a standard package. If not, it returns the reason and suggests an
-// alternative. The website's editor also calls it.
+// alternative. The standard packages of the website's toolchain are selected with Allowed too.
 func Allowed(path string) (ok bool, reason, advice i18n.Text) {
 	if allowedPackages[path] {
 		return true, i18n.Text{}, i18n.Text{}
@@ -59,12 +59,12 @@ var allowedPackages = wordSet(`
 	unicode/utf16 unicode/utf8
 `)
 
-// dependencyPackages holds the standard packages that other modules may import, although the student's code may not.
-// In the sandbox, they can reach neither the operating system nor a real network.
+// dependencyPackages holds the standard packages that third-party modules may import, although the student's code may
+// not. In the sandbox, these packages can reach neither the operating system nor a real network.
 var dependencyPackages = wordSet("net syscall")
 
-// optionalDependencyPackages holds the standard packages that other modules may import except on the website. The
-// website's toolchain lacks these packages, so it omits the files that import them.
+// optionalDependencyPackages holds more standard packages that only third-party modules may import. The website's
+// toolchain lacks these packages, so a build on the website omits the files that import them.
 var optionalDependencyPackages = wordSet("go/token log/syslog")
 
 // refusedPackages holds specific explanations for forbidden packages, by import path.
@@ -177,9 +177,11 @@ var refusedDirectives = map[string]i18n.Text{
 	"noescape":   i18n.New("it is only for assembly functions", "它只用于汇编函数"),
 }
 
+// allowedDirectives holds the names of the //go: directives that are known to be harmless.
 var allowedDirectives = wordSet("build generate noinline norace nocheckptr fix")
 
-// nonGoLanguages maps the extensions of the non-Go files that the go command would build to their languages.
+// nonGoLanguages maps file extensions to language names. It covers the source files, other than Go files, that the go
+// command would build.
 var nonGoLanguages = map[string]i18n.Text{
 	".s": assembly, ".S": assembly, ".sx": assembly,
 	".c": i18n.Verbatim("C"), ".m": i18n.Verbatim("Objective-C"),

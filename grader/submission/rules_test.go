@@ -31,13 +31,14 @@ func TestAllowedPackages(t *testing.T) {
 	}
 }
 
-// Every refusal has a reason and advice.
+// No package is both allowed and refused, and a refused import comes with a reason and advice.
 func TestRefusals(t *testing.T) {
 	for path := range refusedPackages {
 		if allowedPackages[path] {
 			t.Errorf("%s is both allowed and refused", path)
 		}
 	}
+
 	for _, path := range []string{"C", "net", "net/http", "syscall", "go/ast", "crypto/tls", "internal/abi", ""} {
 		if ok, reason, advice := Allowed(path); ok || reason.IsZero() || advice.IsZero() {
 			t.Errorf("%q: %v, %q, %q", path, ok, reason, advice)

@@ -1,7 +1,8 @@
 package submission
 
-// This file searches the student's folder for the lab's main package, which is usually package raft. Students submit
-// anything from a single package to a whole repository with several copies of it.
+// This file searches the student's folder for the lab's principal package, which is usually package raft. The code
+// calls it "main", but it is not Go's package main. Students submit anything from a single package to a whole
+// repository with several copies of that package.
 
 import (
 	"bytes"
@@ -29,8 +30,9 @@ const (
 	searchUp      = 4     // folder levels above the student's folder
 )
 
-// findMain returns the folder of the package with the given name. If there are several candidates, it prefers one that
-// declares the lab's constructor and belongs to a module. It fails if the choice remains ambiguous.
+// findMain returns the folder of the package with the given name. If there are several candidates, it prefers a folder
+// that declares the lab's constructor (usually Make) and belongs to a module. It fails if the choice remains
+// ambiguous.
 func findMain(f *folder, name string, lab Lab, confined bool) (string, error) {
 	base := f.searchRoot()
 	constructor := lab.constructor()
@@ -74,8 +76,9 @@ func findMain(f *folder, name string, lab Lab, confined bool) (string, error) {
 			})
 		})
 	}
-	// The course's repository has contained a second copy of a service package in a deeper folder, so the shallowest
-	// copy wins. This does not apply to package raft, whose copies belong to different assignments.
+
+	// Some versions of MIT's repository contain a second copy of a service package in a deeper folder, so the
+	// shallowest copy wins. Copies of package raft belong to different assignments, so their depth doesn't decide.
 	highest := func(p string) bool {
 		return name != raftPackage && strings.Count(p, "/") == strings.Count(found[0], "/")
 	}
@@ -130,8 +133,8 @@ func (f *folder) inModule(p string, confined bool) bool {
 	return false
 }
 
-// searchPackage searches recursively for the folders that contain the named package and for which complete returns
-// true.
+// searchPackage searches recursively for the folders that contain the named package. It keeps only the folders that
+// the function complete accepts.
 func searchPackage(f *folder, name string, complete func(dir string) bool) ([]string, error) {
 	found, all := f.findDirs(func(d *dir) bool { return hasPackage(d, name) && complete(d.path) })
 	if !all {
@@ -144,8 +147,8 @@ func searchPackage(f *folder, name string, complete func(dir string) bool) ([]st
 	return found, nil
 }
 
-// findDirs returns the matching folders in breadth-first order. all is false if the search stopped early because it
-// exceeded searchEntries.
+// findDirs returns the matching folders in breadth-first order. The second result is false if the search stopped early
+// at the limit searchEntries.
 func (f *folder) findDirs(match func(*dir) bool) (found []string, all bool) {
 	type at struct {
 		path  string
@@ -175,7 +178,8 @@ func (f *folder) findDirs(match func(*dir) bool) (found []string, all bool) {
 	return found, true
 }
 
-// narrowSearch limits the search for the lab's packages to Source.Folder.
+// narrowSearch limits the search for the lab's packages to the subfolder that Source.Folder names, such as
+// "assignment4". The subfolder may be at any depth, and the case of its name is ignored.
 func (f *folder) narrowSearch(folder string, packages []string) error {
 	folder = path.Clean("/" + strings.ReplaceAll(folder, `\`, "/"))
 	if folder == "/" {
@@ -194,8 +198,8 @@ func (f *folder) narrowSearch(folder string, packages []string) error {
 	})
 
 	oneIsHighest := len(found) > 1 && strings.Count(found[0], "/") < strings.Count(found[1], "/")
-	// If the folder is missing, the student may have submitted only its contents, which is fine. Go code in any other
-	// place may belong to a different assignment, and must not be graded.
+	// If the named folder is missing, the student may have submitted only its contents (isContent), which is fine. Go
+	// code in any other place may belong to a different assignment, and must not be graded.
 	codeElsewhere := hasCode && !isContent
 	switch {
 	case len(found) == 1 || oneIsHighest:
@@ -306,7 +310,7 @@ func (f *folder) hasAnyPackage(packages []string) bool {
 func hasPackage(d *dir, name string) bool {
 	return d != nil && slices.ContainsFunc(d.sources, func(s source) bool {
 		n, _ := s.packageClause()
-		// The course renamed raftkv after 2018, and shardmaster after 2020.
+		// MIT's course renamed raftkv to kvraft after 2018, and shardmaster to shardctrler after 2020.
 		formerName := (n == "raftkv" && name == "kvraft") || (n == "shardmaster" && name == "shardctrler")
 		return n == name || formerName
 	})

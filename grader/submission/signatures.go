@@ -84,8 +84,8 @@ func (g courseYear) calls(method string) bool {
 	return true
 }
 
-// checkRequiredFuncs returns an error if a function that the lab's tests call is missing. It leaves the signatures to
-// the compiler.
+// checkRequiredFuncs returns an error if the student's code lacks a function that the lab's tests call. It checks only
+// the names. The compiler checks the signatures later.
 func (c *adaptedCode) checkRequiredFuncs() error {
 	ps := problems{max: c.folder.limits.Problems}
 	for _, labPkg := range c.layout.packages {
@@ -201,22 +201,26 @@ var (
 	callPattern        = regexp.MustCompile(`(?:(\w+)\.)?(\w+)\(`)
 )
 
-// callsStudentCode reports whether file is one of the grader's files that call the student's functions.
+// callsStudentCode reports whether a path in the tree names one of the grader's files that call the student's
+// functions.
 func (t *Tree) callsStudentCode(file string) bool {
 	return file == t.Main+"/main.go" || file == t.gluePath() || file == KitFolder+"/guest/program.go"
 }
 
 // signatureError translates a compiler error in generated code into a problem in the student's code. The generated
-// code calls the student's functions as the course's tests do, so the usual cause is a wrong signature or a missing
-// method. The result is never nil.
+// code calls the student's functions as MIT's tests do, so the usual cause is a wrong signature or a missing method.
+// The result is never nil.
 func (t *Tree) signatureError(file string, line int, msg string) *Problem {
+	// Collect the functions that the message or the failing line mentions. In each match, element 1 is the qualifier,
+	// such as "raft", and element 2 is the function's name.
 	names := methodErrorPattern.FindAllStringSubmatch(msg, 1)
 	names = append(names, callErrorPattern.FindAllStringSubmatch(msg, 1)...)
 	if lines := strings.Split(string(t.Files[file]), "\n"); 0 < line && line <= len(lines) {
 		names = append(names, callPattern.FindAllStringSubmatch(lines[line-1], -1)...)
 	}
 
-	// unexplained is the fallback if all functions in names look correct. It points at the first of them.
+	// If all of the mentioned functions have the right signature, the error is reported at the first of them. The
+	// variable unexplained holds that fallback.
 	var unexplained *Problem
 	for _, name := range names {
 		qualified := slices.ContainsFunc(t.code.layout.packages, func(p labPackage) bool { return p.name == name[1] })
@@ -254,7 +258,7 @@ func (t *Tree) signatureError(file string, line int, msg string) *Problem {
 		return unexplained
 	}
 
-	// The error names none of the required functions, so report it at the first one, which is usually Make.
+	// The error names none of the required functions, so report it at the first required function, usually Make.
 	labPkg := t.code.layout.packages[0]
 	p := &Problem{Reason: t.formatCallError(labPkg, msg)}
 	if len(labPkg.functions) == 0 {
@@ -287,8 +291,8 @@ func (f function) matches(fn *ast.FuncDecl) bool {
 	return ok && formatSignature(want.Type) == formatSignature(fn.Type)
 }
 
-// formatSignature returns the types of a signature as a string for comparison, such as ";int,int,;bool,;" for func(a,
-// b int) bool.
+// formatSignature returns the types of a signature as a string for comparison. A semicolon ends each of the three
+// lists: type parameters, parameters and results. For example, func(a, b int) bool gives ";int,int,;bool,;".
 func formatSignature(fn *ast.FuncType) string {
 	var b strings.Builder
 	for _, list := range []*ast.FieldList{fn.TypeParams, fn.Params, fn.Results} {

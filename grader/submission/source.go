@@ -12,7 +12,7 @@ type Source struct {
 	// Dir is the student's folder. It may be the folder of package raft, the root of the module or the root of the
 	// repository. "" means the current folder.
 	Dir string
-	// Files, if not nil, holds the submission. Dir is then a path in it.
+	// Files, if not nil, holds the submission instead of the disk. Dir is then a path in Files.
 	Files fs.FS
 	// Folder, if not "", names the subfolder that contains the lab's packages, such as "assignment4". It may be at any
 	// depth below Dir. A Dir that directly contains the packages is accepted too.
@@ -31,9 +31,9 @@ type Source struct {
 	// package raft, if there is one, is not compiled.
 	OnReference bool
 
-	// Modules lists the other modules that the code may import, as path@version. They are read from the module cache.
-	// If Modules is nil, all modules are allowed. They are then read from the vendor folder or, without one, from the
-	// cache in the versions that go.mod requires.
+	// Modules lists the third-party modules that the code may import, as path@version. They are read from Go's module
+	// cache. If Modules is nil, all modules are allowed, and are read from the student's vendor folder. If there is no
+	// vendor folder, they are read from the module cache, in the versions that go.mod requires.
 	Modules []string
 	// ModCache is Go's module cache; "" is the default folder.
 	ModCache string
@@ -110,8 +110,8 @@ func Prepare(src Source) (*Tree, error) {
 	t, err := l.prepare(f, &src)
 	if e, ok := err.(*Error); ok {
 		e.Edition = &l.edition
-		// A package raft without the lab's constructor may be a correct solution for a different API. Marking it as
-		// unrecognized leaves it ungraded instead of giving it 0 points.
+		// A package raft without the lab's constructor (usually Make) may be a correct solution for a different API.
+		// Mark the submission as unrecognized, so that it stays ungraded instead of getting 0 points.
 		if !e.Unrecognized && l.usesStudentRaft() {
 			e.Unrecognized = lacksFunc(f.list(l.main.dir), l.lab.constructor())
 		}

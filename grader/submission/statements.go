@@ -7,13 +7,15 @@ import (
 	"strings"
 )
 
-// InsertBefore instruments the tree's copies of the student's files, for example with breakpoints. For each statement,
-// it calls code with the statement's position, such as "raft/raft.go:42", and inserts the result before the statement.
-// code returns "" to insert nothing. Each changed file also gets the declaration "import " + imports. Line numbers
-// stay the same.
+// InsertBefore instruments the tree's copies of the student's files, for example with breakpoints. The callback named
+// code receives the file and line of each statement, such as "raft/raft.go:42". It returns the Go source to insert
+// before that statement, or "". Line numbers stay the same.
 //
-// A for loop with an empty body gets the code inside its braces too. Functions that consist of a single return
-// statement, such as simple getters, are not instrumented.
+// The parameter imports is added to each changed file as an import declaration. It omits the keyword, as in `sched
+// "lab/raftlabkit/sched"`.
+//
+// If a for loop has an empty body, the source is inserted between its braces too. Functions that consist of a single
+// return statement, such as simple getters, are not instrumented.
 func (t *Tree) InsertBefore(imports string, code func(place string) string) {
 	for name, f := range t.parsedFiles {
 		if strings.HasPrefix(name, "vendor/") {

@@ -10,6 +10,8 @@ func TestColumns(t *testing.T) {
 	const line = `import "fmt"; import "sync"; var wx, wz int`
 	f := &file{src: []byte("package p\n\n" + line + "\n")}
 	at := strings.Index(string(f.src), `"sync"`)
+
+	// Replace the path "sync" in line 3. An edit consists of two offsets, a line, a column and the new text.
 	f.edits = []edit{{at, at + len(`"sync"`), 3, 1 + strings.Index(line, `"sync"`), `sync "m/raftlabkit/sync"`}}
 	copied := strings.Split(string(f.rewritten()), "\n")[2]
 
@@ -20,6 +22,7 @@ func TestColumns(t *testing.T) {
 			t.Errorf("%s: expected column %d, found %d", word, want, got)
 		}
 	}
+
 	if got, want := f.originalColumn(3, 5+strings.Index(copied, "sync \"")), 1+strings.Index(line, `"sync"`); got != want {
 		t.Errorf("inside the path: expected column %d, found %d", want, got)
 	}
@@ -28,6 +31,7 @@ func TestColumns(t *testing.T) {
 	}
 }
 
+// needsNewerGo compares the go line of a go.mod with the installed release, which may have an unusual name.
 func TestGoVersions(t *testing.T) {
 	for _, test := range []struct {
 		line, release string
@@ -50,7 +54,7 @@ func TestGoVersions(t *testing.T) {
 	}
 }
 
-// FuzzGoMod checks that if parseGoMod accepts a file, its module path and Go version are safe to copy into the
+// FuzzGoMod checks that the module path and the Go version from any accepted go.mod are safe to copy into the
 // generated go.mod without quoting.
 func FuzzGoMod(f *testing.F) {
 	f.Add("module 6.5840\n\ngo 1.22\n")

@@ -23,12 +23,12 @@ type file struct {
 	given       bool   // the file comes from Lab.Given, and not from the student
 	displayPath string // path for messages, relative to the student's folder
 	path        string // key in Tree.Files
-	src         []byte // the source of ast, without the edits
+	src         []byte // the text that was parsed, without the edits
 	ast         *ast.File
 	fset        *token.FileSet
-	edits       []edit // in any order, until the method rewritten sorts them by offset
+	edits       []edit // in any order, until file.rewritten sorts them by offset
 
-	selectionCache map[string]map[string]bool // cached result of the method selections
+	selectionCache map[string]map[string]bool // cached result of file.selections
 }
 
 // An edit replaces src[from:to] with text in the compiled copy of a file. The range must lie within one line.
@@ -55,8 +55,8 @@ func (f *file) replaceImport(spec *ast.ImportSpec, path string) {
 	})
 }
 
-// mentions reports whether f refers to name.member, such as rand.Seed. spec is the import of that package, which may
-// be an aliased import or a dot import.
+// mentions reports whether f refers to a member of an imported package, such as rand.Seed. name is the package's
+// default name. spec is the package's import, which may have an alias or be a dot import.
 func (f *file) mentions(spec *ast.ImportSpec, name, member string) bool {
 	if spec.Name != nil {
 		name = spec.Name.Name
@@ -121,8 +121,8 @@ func (f *file) isolateDecl(d ast.Decl) *file {
 	return &file{ast: &ast.File{Name: f.ast.Name, Decls: []ast.Decl{d}, Imports: imports}}
 }
 
-// blankAllExcept returns a copy of the source that keeps only the package clause, decls and the imports that they use.
-// All other text is replaced with spaces, so positions are unchanged.
+// blankAllExcept returns a copy of the source that keeps only the package clause, the given declarations, and the
+// imports that these declarations use. All other text is replaced with spaces, so lines and columns are unchanged.
 func (f *file) blankAllExcept(decls []ast.Decl) []byte {
 	out := bytes.Repeat([]byte{' '}, len(f.src))
 	for i, b := range f.src {
@@ -197,8 +197,8 @@ func splice(src []byte, edits []edit) []byte {
 	return append(out, src[at:]...)
 }
 
-// parse returns the syntax tree of src. If src has syntax errors, parse adds the first one to ps and returns nil.
-// shown is the file's path for messages.
+// parse returns the syntax tree of src. If src has syntax errors, parse adds the first error to ps and returns nil.
+// The parameter shown is the file's path for messages.
 func parse(fset *token.FileSet, shown string, src []byte, ps *problems) *ast.File {
 	if at := indexInvalidUTF8(src); at >= 0 {
 		from := "gbk"
@@ -319,8 +319,8 @@ func findFunc(file *ast.File, name string) *ast.FuncDecl {
 	return nil
 }
 
-// findTypeExpr returns the definition of the named type if it is a T, such as *ast.StructType. It returns nil if the
-// type is of another kind or if file does not declare it.
+// findTypeExpr returns the definition of the named type if that definition is a node of type T, such as
+// *ast.StructType. The result is nil if the type is of another kind, or is not declared in the file.
 func findTypeExpr[T ast.Expr](file *ast.File, name string) (none T) {
 	if file == nil {
 		return none
@@ -438,7 +438,7 @@ func (f *file) packageOf(name string) string {
 // unknownType is the placeholder for a type that cannot be identified without type checking.
 const unknownType = "?"
 
-// typesDiffer reports whether two lists of type names are certainly different. An entry of got that contains
+// typesDiffer reports whether two lists of type names are certainly different. In the first list, a name that contains
 // unknownType matches any type.
 func typesDiffer(got, want []string) bool {
 	if len(got) != len(want) {

@@ -1,10 +1,11 @@
 package submission
 
-// This file handles a student's changes to the Persister in course years since 2025. In these years, the Persister
-// belongs to package tester, which the grader normally replaces with the version in labs/kit ("the kit").
+// This file handles a student's changes to the Persister, which stands for the server's disk. Since 2025, MIT's course
+// declares the Persister in package tester, which the grader normally replaces with the version in labs/kit ("the
+// kit").
 //
-// The student's Persister is compiled instead if one of its functions was changed, or if the server calls an added
-// method. The code in persister.go then makes it report each save to the simulator.
+// The student's Persister is compiled instead if the student changed one of its functions, or if the server calls an
+// added method. instrumentPersister then edits the Persister to report each save to the simulator.
 
 import (
 	"cmp"
@@ -37,7 +38,7 @@ type testerPersister struct {
 }
 
 // findTesterPersister returns the student's Persister from package tester, or nil if the kit's Persister should be
-// used. If the student's version differs from the course's but cannot be used, it adds a note to Edition.Why.
+// used. If the student changed MIT's Persister in a way that the grader can't run, a note is added to Edition.Why.
 func (c *checker) findTesterPersister() *testerPersister {
 	imp := c.kitPaths["tester"]
 	if c.layout.year.classic || c.layout.onReference || !strings.HasPrefix(imp, c.layout.edition.Module+"/") {
@@ -49,8 +50,8 @@ func (c *checker) findTesterPersister() *testerPersister {
 		return nil
 	}
 
-	// elsewhere holds the names that the package's other files declare. Methods of Persister have keys such as
-	// ".Save".
+	// Find the file f that declares Persister. The set named elsewhere collects the names that the package's other
+	// files declare, with keys such as ".Save" for methods of Persister.
 	elsewhere := make(map[string]bool)
 	var f *file
 	for _, s := range d.sources {
@@ -87,8 +88,9 @@ func (c *checker) findTesterPersister() *testerPersister {
 	refused := c.refusals
 	own := c.adoptPersister(&pkg{dir: dir, importPath: imp, files: []*file{f}}, elsewhere)
 	rejected := len(c.compileErrors.list) > len(broken.list) || len(c.refusals.list) > len(refused.list)
-	// If the server needs this Persister, the student must fix its problems. Otherwise the kit's Persister can be used
-	// instead, and the problems must not fail the build.
+
+	// If the server needs the student's Persister, the student must fix any problems in it. Otherwise, the grader can
+	// fall back on the kit's Persister, so these problems must not fail the build.
 	usable := !rejected && !usesFiles(f)
 	if own != nil && (needed || usable) {
 		return own
@@ -115,7 +117,8 @@ func containsSelector(f *file, match func(*ast.SelectorExpr) bool) bool {
 	return false
 }
 
-// usesFiles reports whether f may keep data in files, which don't survive a crash in the sandbox.
+// usesFiles reports whether the code in f may store data in the file system. In the sandbox, that data would not
+// survive a crash.
 func usesFiles(f *file) bool {
 	harmless := []string{"Stdout", "Stderr", "Getenv", "Exit"}
 	return containsSelector(f, func(sel *ast.SelectorExpr) bool {
@@ -124,12 +127,16 @@ func usesFiles(f *file) bool {
 	})
 }
 
-// adoptPersister checks the only file of p, and makes its Persister report its saves. elsewhere holds the names that
-// the other files of the student's package tester declare.
+// adoptPersister checks the file that declares the student's Persister, which is p's only file, and instruments the
+// Persister to report each save. The set named elsewhere holds the names from the other files of the student's package
+// tester, which the kit replaces.
 //
-// It returns nil if the file cannot be compiled together with the kit, because it uses one of those names, imports
-// testing or another submitted package, or redeclares a name of the kit. It also returns nil if no method writes a
-// field.
+// The result is nil if the file can't be used, because it:
+//
+//   - uses a name from those other files;
+//   - redeclares a name of the kit;
+//   - has no method that writes a field of the Persister; or
+//   - imports package testing or another submitted package.
 func (c *checker) adoptPersister(p *pkg, elsewhere map[string]bool) *testerPersister {
 	f := p.files[0]
 	if slices.ContainsFunc(f.ast.Unresolved, func(id *ast.Ident) bool { return elsewhere[id.Name] }) ||
@@ -160,9 +167,9 @@ func (c *checker) adoptPersister(p *pkg, elsewhere map[string]bool) *testerPersi
 	return &testerPersister{c.instrumentPersister(p.files), f}
 }
 
-// courseBodyHashes maps each function in the course's original persister.go to a hash of its body: the first 8 bytes
-// of the SHA-256 of the result of joinTokens. No test checks these values, because this project contains none of the
-// course's code.
+// courseBodyHashes maps each function in MIT's original persister.go to a hash of the function's body. The hash is the
+// first 8 bytes of SHA-256(joinTokens(body)). No test checks these values, because this project contains none of MIT's
+// code.
 var courseBodyHashes = map[string]string{
 	"MakePersister": "c5b4049943407a90",
 	"clone":         "c7f2375e686ebfd6",
@@ -175,8 +182,8 @@ var courseBodyHashes = map[string]string{
 	"SnapshotSize":  "e27280c17244011a",
 }
 
-// differsFromCourse reports whether f changes the body of a function from the course's original persister.go. Stubs
-// that only panic don't count as changes.
+// differsFromCourse reports whether f changes the body of a function from MIT's original persister.go. Stubs that only
+// panic don't count as changes.
 func differsFromCourse(f *file) bool {
 	return slices.ContainsFunc(f.ast.Decls, func(d ast.Decl) bool {
 		fn, ok := d.(*ast.FuncDecl)
@@ -203,8 +210,9 @@ func joinTokens(src []byte) string {
 	return strings.Join(words, " ")
 }
 
-// callsExtraMethod reports whether the server calls a method of the student's Persister in f that the kit's Persister
-// lacks or declares with a different signature. Calls are matched by name only.
+// callsExtraMethod reports whether the server calls an extra method of the student's Persister, which f declares. A
+// method is extra if the kit's Persister lacks it, or has a different signature for it. Calls are matched by name
+// only.
 func (c *checker) callsExtraMethod(f *file) bool {
 	src, err := fs.ReadFile(kit.FS, "tester/persister.go")
 	if err != nil {
@@ -252,7 +260,7 @@ func persisterMethods(f *ast.File) map[string]*ast.FuncDecl {
 	return methods
 }
 
-// source returns the generated file for the student's Persister.
+// source returns the generated file that connects the student's Persister to the simulated disk.
 func (d *testerPersister) source() []byte {
 	create, snapshot, restore := d.glueSnippets("snapshot")
 	words := strings.NewReplacer("READSNAPSHOT", restore, "NEWDISK", create, "STATE", d.state, "SNAPSHOT", snapshot)

@@ -107,7 +107,8 @@ func (t *Tree) Hash() string {
 	return hex.EncodeToString(h.Sum(nil))
 }
 
-// gluePath returns the path of the generated file in package raft.
+// gluePath returns the path of the generated file in package raft, which connects a Raft from the course years through
+// 2024 to the simulator.
 func (t *Tree) gluePath() string {
 	dir := strings.TrimPrefix(strings.TrimPrefix(t.Edition.Import, t.Module), "/")
 	return path.Join(dir, "raftlab_generated.go")

@@ -78,7 +78,7 @@ type typeRun struct {
 	c        *TypeChecker
 	t        *Tree
 	packages map[string]*Package
-	started  map[string]bool // importing a package that is started but not done is an import cycle
+	started  map[string]bool // for detecting import cycles: the packages whose check has begun
 	done     map[string]*gotypes.Package
 	ps       problems
 	typed    []Typed // the student's packages, with dependencies before their importers
@@ -138,8 +138,8 @@ func (r *typeRun) check(importPath string) (*gotypes.Package, error) {
 		}
 		removeTurns(f)
 		if !editable && other == nil {
-			// This is one of the grader's packages. Its function bodies are ignored, so don't load the standard
-			// packages that only they use.
+			// This is one of the grader's packages, so its function bodies are not checked. Drop the standard imports
+			// that only the bodies use, to avoid loading them.
 			outline.DropImports(f, func(path string) bool { return r.packages[path] == nil })
 		}
 		files = append(files, f)
@@ -170,8 +170,9 @@ func (r *typeRun) check(importPath string) (*gotypes.Package, error) {
 	return pkg, nil
 }
 
-// importsUnchanged reports whether the imports of a cached package still resolve to the same type-checked packages.
-// Some of the grader's packages import the student's packages, which get new types in each check.
+// importsUnchanged reports whether the imports of a cached package still resolve to the same type-checked packages. If
+// not, the cached package is stale. That happens if one of the grader's packages imports a student's package, because
+// each check creates new types for the student's packages.
 func (r *typeRun) importsUnchanged(pkg *gotypes.Package) bool {
 	for _, used := range pkg.Imports() {
 		if now, err := r.Import(used.Path()); err != nil || now != used {
@@ -181,7 +182,7 @@ func (r *typeRun) importsUnchanged(pkg *gotypes.Package) bool {
 	return true
 }
 
-// recordError records a type error.
+// recordError adds a type error to r.ps, with its position translated to the student's files.
 func (r *typeRun) recordError(fset *token.FileSet, err error) {
 	var e gotypes.Error
 	if !errors.As(err, &e) {
@@ -208,8 +209,8 @@ func (r *typeRun) recordError(fset *token.FileSet, err error) {
 	}
 }
 
-// Original returns the position in the student's files for a position in the tree. ok
-// is false in generated code.
+// Original converts a position in the tree's edited copy of a file to the position in the student's original file. ok
+// is false for a position in generated code.
 func (t *Tree) Original(at token.Position) (file string, line, col int, ok bool) {
 	f := t.parsedFiles[at.Filename]
 	if f == nil {

@@ -33,6 +33,7 @@ func TestTypeChecker(t *testing.T) {
 	if got := check(nil); got != "" {
 		t.Errorf("a server in order: found\n%s", got)
 	}
+
 	for _, c := range []struct{ name, src, want string }{
 		{"a wrong return", "package raft\n\nfunc f() int {\n\treturn \"three\"\n}\n", `raft/x.go:4:9: cannot use "three"`},
 		{"an unused variable", "package raft\n\nfunc f() {\n\tx := 1\n}\n", "raft/x.go:4:2: declared and not used: x"},
@@ -48,8 +49,8 @@ func TestTypeChecker(t *testing.T) {
 	}
 }
 
-// In some labs, one of the grader's packages imports a student's package. Its cached types must be discarded when the
-// student's package is checked again.
+// In some labs, one of the grader's packages imports a student's package. The cached types of the grader's package
+// must be discarded when the student's package is checked again.
 func TestTypeCheckerAfterAChange(t *testing.T) {
 	tc := &submission.TypeChecker{GoVersion: runtime.Version(), Library: library}
 	var all txtar.Archive
@@ -73,6 +74,7 @@ func TestTypeCheckerAfterAChange(t *testing.T) {
 		if err := tc.Check(tree); err != nil {
 			t.Fatal(err)
 		}
+
 		last := &all.Files[len(all.Files)-1]
 		last.Data = append(last.Data, "\n// A change.\n"...)
 	}

@@ -1,7 +1,8 @@
 package submission
 
 // This file finds local modules, which are other modules in the student's repository. The student's code can import a
-// local module if go.mod replaces it with a folder, or if a go.work lists both modules.
+// local module if a replace directive in go.mod points to the module's folder, or if a go.work lists both the local
+// module and the student's module.
 
 import (
 	"os"
@@ -10,7 +11,7 @@ import (
 	"strings"
 )
 
-// findLocalModules fills l.localModules. Unless confined is set, it also looks above the student's folder.
+// findLocalModules fills l.localModules. If the parameter confined is false, it also looks above the student's folder.
 func (l *layout) findLocalModules(f *folder, confined bool) error {
 	if f.root != nil && !confined {
 		if err := l.moveRootUp(f, l.levelsAbove(f)); err != nil {
@@ -59,8 +60,9 @@ func isFolder(replacement string) bool {
 	return strings.HasPrefix(replacement, "./") || strings.HasPrefix(replacement, "../")
 }
 
-// levelsAbove returns the number of levels by which f's root must move up to include the nearest go.work and the
-// folders in go.mod's replace directives. The result is at most searchUp.
+// levelsAbove returns the number of folder levels by which f's root must move up, so that f can read the local
+// modules. The new root must contain the nearest go.work, and the folders that go.mod's replace directives name. The
+// result is at most searchUp.
 func (l *layout) levelsAbove(f *folder) int {
 	levels := 0
 	for _, to := range l.mod.replaced {

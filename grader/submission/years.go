@@ -24,14 +24,14 @@ type courseYear struct {
 	name    string
 	number  string // the Raft lab's number, such as "2" for the parts 2A to 2D; "" for raftlab's own lab
 	classic bool   // package raft declares ApplyMsg and Persister itself
-	// noSnapshots is set if the Raft lab has no snapshots. In these years, they were part of the key/value lab, and
-	// each student designed a different API for them. The course's tester then never calls Raft from the goroutine
-	// that reads applyCh.
+	// noSnapshots is set if the Raft lab has no snapshots. In these years, snapshots were part of the key/value lab,
+	// and each student designed a different API for them. MIT's tester then never calls Raft from the goroutine that
+	// reads applyCh.
 	noSnapshots bool
 	// redelivers is set if Raft may deliver commands again that a snapshot already covers.
 	redelivers bool
-	noKill     bool // the course runs each server as a process, and never calls Kill
-	needsKill  bool // the course's tests rely on Kill, because a server that ignores it can disturb them
+	noKill     bool // MIT's tester runs each server as a process, and never calls Kill
+	needsKill  bool // MIT's tests can be disturbed by a server that keeps running after Kill
 	noDisk     bool // Make takes no Persister
 	plainGob   bool // there is no labgob yet, so code registers its types with encoding/gob
 }
@@ -60,7 +60,7 @@ func Editions() []string {
 	return names
 }
 
-// oneProcess reports whether the course's tests run servers in the same process as clerks.
+// oneProcess reports whether MIT's tests of this year run the servers in the same process as the clients.
 func (e courseYear) oneProcess() bool { return e.number != "" && !e.noKill }
 
 // year returns the calendar year that is used to select the lab's adapter (adapter/YEAR.go.txt). All years without
@@ -103,8 +103,9 @@ func (e *evidence) fileOf(test string) string { return e.testFiles[slices.Index(
 
 var testName = regexp.MustCompile(`(?m)^func (Test\w+)\(`)
 
-// collectEvidence inspects the package l.main, whose import paths the caller passes in. In a lab without Raft, it also
-// inspects the lab's other packages.
+// collectEvidence gathers clues to the course year from the package l.main, which is usually raft. The parameter
+// imports lists the paths that this package imports. In a lab without Raft, the lab's other packages are inspected
+// too.
 func (l *layout) collectEvidence(f *folder, imports []string) *evidence {
 	d := f.list(l.main.dir)
 	sources := d.sources
@@ -277,10 +278,12 @@ func (l *layout) recognizeYear(f *folder, e *evidence) (name string, why i18n.Te
 	}
 
 	// Through 2024, package raft declares Persister and ApplyMsg ("classic"). A student may have moved the Persister
-	// to another package, so a local ApplyMsg is enough if the code imports none of the newer packages.
+	// to another package. So code also counts as classic if Make uses package raft's own ApplyMsg, and the code
+	// imports none of the packages that were introduced in 2025.
 	importsNewer := e.findImport("tester1") != "" || e.findImport("tester") != "" || e.findImport("raftapi") != ""
 	movedPersister := l.main.name == raftPackage && e.takesOwnApplyMsg && !importsNewer
-	// Package raftapi was introduced in 2025, so a type Persister is no sign of an older year in code that imports it.
+	// A type Persister in the package suggests an older year, unless the code imports raftapi, which exists only since
+	// 2025.
 	ownPersister := e.declaresPersister && e.findImport("raftapi") == ""
 	if classic := e.takesOwnPersister || movedPersister || ownPersister; !classic {
 		tester := e.findImport("tester1")
@@ -299,7 +302,8 @@ func (l *layout) recognizeYear(f *folder, e *evidence) (name string, why i18n.Te
 		return "raftlab", i18n.Text{}
 	}
 
-	// The code is from 2024 or earlier. The names of the course's tests distinguish most of these years.
+	// The code is from 2024 or earlier. The names of MIT's tests distinguish most of these years. For example, they
+	// end in 2A to 2D through 2023, and in 3A to 3D in 2024.
 	testReason := func(name string) i18n.Text {
 		return i18n.Sprintf("; %s has %s", "；%s 里有 %s", e.fileOf(name), name)
 	}
@@ -341,8 +345,8 @@ func (l *layout) recognizeYear(f *folder, e *evidence) (name string, why i18n.Te
 }
 
 // lacksKill reports whether the code follows the API of 2026, which dropped the method Kill, instead of the API of
-// 2025. It checks the interface raftapi.Raft if the submission contains it, and otherwise the server's code. api is
-// the import path of raftapi, or "".
+// 2025. If the submission contains the interface raftapi.Raft, that interface decides. Otherwise, the server's code
+// decides. The parameter api is the import path of raftapi, or "".
 func (l *layout) lacksKill(f *folder, e *evidence, api string) (why i18n.Text, lacks bool) {
 	dir := path.Join(l.root, strings.TrimPrefix(strings.TrimPrefix(api, l.edition.Module), "/"))
 	if d := f.list(dir); api != "" && d != nil {

@@ -43,7 +43,7 @@ func (l *Library) Import(importPath string) (*types.Package, error) {
 }
 
 // loader is the importer for a package's dependencies. It doesn't lock Library.mu, because the outer call of
-// Library.Import already holds it.
+// Library.Import already holds that mutex.
 type loader struct{ *Library }
 
 func (l loader) Import(importPath string) (*types.Package, error) { return l.load(importPath) }
@@ -88,7 +88,7 @@ func (l *Library) load(importPath string) (*types.Package, error) {
 	return p, nil
 }
 
-// parse parses the files of a package that belong to the build for wasip1.
+// parse parses the files of a package that belong to a WebAssembly build (GOOS=wasip1).
 func (l *Library) parse(fset *token.FileSet, importPath string) ([]*ast.File, error) {
 	dir := importPath
 	entries, err := fs.ReadDir(l.src, dir)

@@ -37,7 +37,7 @@ func Analyzers() []*analysis.Analyzer {
 
 // Finding is a probable mistake in the student's code, reported by one of the checks.
 type Finding struct {
-	Check   string    `json:"check"` // the name of the check and its package
+	Check   string    `json:"check"` // the check's name, such as "busyloop"
 	File    string    `json:"file"`  // relative to the student's folder
 	Line    int       `json:"line"`
 	Col     int       `json:"col"`
@@ -51,10 +51,12 @@ func (f Finding) In(lang string) string {
 	return fmt.Sprintf("%s:%d:%d: %s (%s)", f.File, f.Line, f.Col, f.Message.In(lang), f.Check)
 }
 
-// Check runs the checks on the student's packages in t, and returns the findings sorted by file and line. lib imports
-// the standard library of the Go release goVersion. If the code does not compile, the error is a *submission.Error.
+// Check runs the checks on the student's packages in t, and returns the findings sorted by file and line. lib is an
+// importer for the standard library of the Go release goVersion. If the code does not compile, the error is a
+// *submission.Error.
 //
-// A comment `// grade:ignore NAME` suppresses the findings of the named check on its own line and on the next line.
+// A comment `// grade:ignore NAME` suppresses the findings of the named check on the comment's line and on the next
+// line.
 func Check(t *submission.Tree, lib types.Importer, goVersion string) ([]Finding, error) {
 	c := &submission.TypeChecker{Library: lib, GoVersion: goVersion}
 	typed, err := c.Types(t)
@@ -87,7 +89,8 @@ func checkPackage(t *submission.Tree, p submission.Typed) ([]Finding, error) {
 	}
 
 	checks := Analyzers()
-	// Every package other than raft counts as a service, such as a key/value server. Services don't use terms.
+	// Every package other than raft counts as a service, such as a key/value server. Services don't use Raft's terms,
+	// so the check for stale terms is skipped for them.
 	isService := p.Pkg.Name() != "raft"
 	if isService {
 		checks = slices.DeleteFunc(checks, func(a *analysis.Analyzer) bool { return a == staleterm.Analyzer })
@@ -122,10 +125,12 @@ func checkPackage(t *submission.Tree, p submission.Typed) ([]Finding, error) {
 	return found, nil
 }
 
-// isAllowedInServices reports whether d describes a pattern that is a mistake in Raft, but is fine in a service. There
-// are two such patterns. A clerk (the service's client) makes one RPC at a time, so it may hold its lock during an
-// RPC. A server often holds its lock while it sends an operation's result on a channel from a map, and such channels
-// are usually buffered.
+// isAllowedInServices reports whether d describes a pattern that is a mistake in Raft, but is fine in a service such
+// as a key/value store. There are two of these patterns:
+//
+//   - Holding a lock during an RPC. A clerk (the service's client) may do so, because it makes one RPC at a time.
+//   - Holding a lock during a send on a channel of unknown capacity. Servers often keep the channels for their results
+//     in a map, and these channels are usually buffered.
 func isAllowedInServices(d analysis.Diagnostic) bool {
 	return d.Category == lockacross.RPC || d.Category == lockacross.UnknownChannel
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader/vet"
 )
 
+// correct is the folder of a correct solution of the Raft lab. The folder correct+"-kv" adds a key/value service.
 const correct = "../testdata/correct"
 
 // check runs the checks on a solution of the Raft lab.
@@ -41,7 +42,7 @@ func checkLab(t *testing.T, lib *vet.Library, version string, files fs.FS, name 
 	return vet.Check(tree, lib, version)
 }
 
-// library returns the standard library of the installed Go, and its version.
+// library returns the standard library and the version of the installed Go.
 func library(t *testing.T) (*vet.Library, string) {
 	t.Helper()
 	root, version, err := build.FindGo(t.Context(), build.Options{})
@@ -76,8 +77,9 @@ func TestCorrectServersHaveNoFindings(t *testing.T) {
 	}
 }
 
-// TestPlantedBugsAreFound tests that the right check finds each planted bug that is visible in the
-// code, and that there are no other findings.
+// TestPlantedBugsAreFound runs the checks on each planted bug, which is a small edit that breaks the correct solution.
+// The map want lists the bugs that static analysis can find, with the name of the check for each expected finding. All
+// other bugs must cause no findings.
 func TestPlantedBugsAreFound(t *testing.T) {
 	want := map[string]string{
 		"applier-spins":              "busyloop",
@@ -103,6 +105,7 @@ func TestPlantedBugsAreFound(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var bugs []corpus.Bug
 	for _, dir := range []string{"bugs", "bugs-kv"} {
 		some, err := corpus.Load(os.DirFS("../testdata/" + dir))
@@ -114,9 +117,11 @@ func TestPlantedBugsAreFound(t *testing.T) {
 
 	seen := 0
 	for i, b := range bugs {
+		// With -short, try only about a tenth of the bugs for which no finding is expected.
 		if testing.Short() && want[b.Name] == "" && i%10 != 0 {
 			continue
 		}
+
 		files, err := b.Apply(solution)
 		if err != nil {
 			t.Fatal(err)
@@ -125,6 +130,7 @@ func TestPlantedBugsAreFound(t *testing.T) {
 		if err != nil {
 			t.Errorf("%s: %v", b.Name, err)
 		}
+
 		var checks []string
 		for _, f := range found {
 			checks = append(checks, f.Check)
@@ -142,7 +148,7 @@ func TestPlantedBugsAreFound(t *testing.T) {
 	}
 }
 
-// editCorrectServer returns the files of the correct Raft, with old replaced by new in raft/replication.go.
+// editCorrectServer returns the files of the correct Raft, with one piece of text replaced in raft/replication.go.
 func editCorrectServer(t *testing.T, old, new string) fs.FS {
 	t.Helper()
 	b := corpus.Bug{Name: "edit", Edits: []corpus.Edit{{File: "raft/replication.go", Old: old, New: new}}}
@@ -165,12 +171,14 @@ func TestIgnoreCommentSuppressesOneCheck(t *testing.T) {
 	}
 }
 
+// A service on top of Raft is exempt from some checks, but not from all.
 func TestServicesHaveOtherRules(t *testing.T) {
 	lib, version := library(t)
 	solution, err := corpus.Solution(os.DirFS(correct), os.DirFS(correct+"-kv"))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, x := range []struct {
 		name, file, old, new string
 		check                string // the check that must report a finding, or "" if none may
@@ -203,6 +211,7 @@ func TestServicesHaveOtherRules(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			var checks []string
 			for _, f := range found {
 				checks = append(checks, f.Check)
@@ -236,6 +245,7 @@ func TestChecksAreExplainedInBothLanguages(t *testing.T) {
 			t.Errorf("%s is explained in Chinese as %q", a.Name, zh)
 		}
 	}
+
 	if vet.Explain("en", "nothing") != "" {
 		t.Error("a check that does not exist is explained")
 	}

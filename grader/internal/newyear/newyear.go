@@ -12,15 +12,15 @@ import (
 	"strings"
 )
 
-// Newest is the latest course year that the labs list in their aliases and in course.json. Change it only if a new
-// year renames a part or changes the tests, and then add that year to the labs' lists.
+// Newest is the latest course year that the labs mention by name, in their aliases and in their course.json files.
+// Change Newest only if MIT renames a part or changes the tests in a new year, and then add that year to the labs too.
 const Newest = "6.5840-2026"
 
-// Inherits reports whether a course year is later than Newest, and so inherits its parts and tests.
+// Inherits reports whether a course year is later than Newest, and so inherits the parts and tests of Newest.
 func Inherits(edition string) bool { return yearOf(edition) > yearOf(Newest) }
 
-// Listed reports whether a lab's list of course years covers edition. Each item covers itself. An item from the year
-// of Newest onward also covers all later years.
+// Listed reports whether a lab's list of course years covers the given year. The list covers each year that it
+// contains. If it contains Newest or a later year, it also covers all years after that one.
 func Listed(list []string, edition string) bool {
 	return slices.ContainsFunc(list, func(listed string) bool {
 		passesOn := yearOf(Newest) <= yearOf(listed) && yearOf(listed) < yearOf(edition)
@@ -38,8 +38,9 @@ func CallsKill(edition string) bool {
 	return edition != "raftlab" && yearOf(edition) < firstWithoutKill
 }
 
-// YearOfTests returns the calendar year that selects the tests for edition. It returns math.MaxInt for "raftlab",
-// which gets the newest tests. It returns 0 for any other name without a year, which gets the oldest tests.
+// YearOfTests returns the calendar year by which a lab selects its tests, such as 2025 for "6.5840-2025". For
+// "raftlab", it returns math.MaxInt, which selects the newest tests. For any other name without a year, it returns 0,
+// which selects the oldest tests.
 func YearOfTests(edition string) int {
 	if edition == "raftlab" {
 		return math.MaxInt

@@ -33,10 +33,10 @@ type checker struct {
 	pass         *analysis.Pass
 	calls        *rpc.Calls
 	waitingFuncs map[*types.Func]bool // the package's functions that may wait
-	// assignments maps each function to the variables that it assigns, directly or through the functions it calls.
+	// assignments holds, for each function, the variables that the function or its callees assign.
 	assignments map[*types.Func]variables
-	// nonBlockingOps contains the position of the <- of each case in a select with a default case. These sends and
-	// receives never wait.
+	// nonBlockingOps contains the sends and receives that never wait, because they are cases of a select with a
+	// default case. The key is the source position of the operator <-.
 	nonBlockingOps map[token.Pos]bool
 }
 
@@ -181,7 +181,8 @@ func (c *checker) callMayWait(call *ast.CallExpr) bool {
 	case path == "sync" || strings.HasSuffix(path, "/sync"):
 		return fn.Name() == "Wait"
 	default:
-		// A path with a dot is outside the standard library. Any function there may block, except for Killed.
+		// An import path with a dot is outside the standard library. Assume that any function of that package may
+		// block, unless the function is named Killed.
 		return strings.Contains(path, ".") && fn.Name() != "Killed"
 	}
 }

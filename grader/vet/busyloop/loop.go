@@ -53,8 +53,8 @@ func (c *checker) canEndItself(loop *ast.ForStmt) bool {
 	return changes
 }
 
-// exitConditions returns the variables in the loop's condition and in the conditions around each statement that leaves
-// the loop. always is true if one of these statements is unconditional.
+// exitConditions returns the variables that decide whether the loop ends. They appear in the loop's condition, or in a
+// condition that guards a return, goto or break. The second result is true if the loop has an unconditional exit.
 func (c *checker) exitConditions(loop *ast.ForStmt) (exits variables, always bool) {
 	exits = make(variables)
 	c.addVariables(exits, loop.Cond)
@@ -104,8 +104,9 @@ func hasBreakTarget(parents []ast.Node) bool {
 	return false
 }
 
-// addGuards adds to exits the variables that the if and switch statements in parents test. It reports whether any of
-// the parents runs its body conditionally.
+// addGuards collects the variables that guard a statement. parents are the nodes that enclose the statement. The
+// variables in their if conditions and switch tags are added to the set exits. addGuards reports whether any of the
+// parents runs its body conditionally.
 func (c *checker) addGuards(exits variables, parents []ast.Node) (guarded bool) {
 	for _, p := range parents {
 		switch p := p.(type) {
@@ -122,23 +123,23 @@ func (c *checker) addGuards(exits variables, parents []ast.Node) (guarded bool) 
 	return guarded
 }
 
-// A loop holds the state for searching one for statement for an iteration that never waits.
+// A loop is a for statement that is being searched for an iteration that never waits.
 type loop struct {
 	*checker
 	stmt *ast.ForStmt
-	// conditionVars contains the variables that the loop and the branches in its body test, except for variables
-	// declared in the body. An iteration that changes one of them makes progress, because the next iteration may take
-	// another path.
+	// conditionVars contains the variables that appear in the loop's condition, or in a condition inside the loop's
+	// body. Variables that are declared in the body are left out. An iteration that changes a variable in this set
+	// makes progress, because the next iteration may take another path.
 	conditionVars variables
-	// waitGuards contains the conditions with which the loop decides whether to wait. Such a condition tests a
-	// variable that the loop assigns, and its if statement has a branch that may wait:
+	// waitGuards contains the conditions with which the loop decides whether to wait, such as n == 0 here:
 	//
 	//	n := applyEntries()
 	//	if n == 0 {
 	//		time.Sleep(interval)
 	//	}
 	//
-	// The check assumes that an iteration that skips the wait did useful work.
+	// The condition must test a variable that the loop assigns, and a branch of the if statement must be able to wait.
+	// An iteration that skips this wait is assumed to have done useful work.
 	waitGuards map[ast.Node]bool
 }
 
@@ -243,9 +244,9 @@ func (l *loop) canSpin(g *cfg.CFG) bool {
 	return reachesHead(body)
 }
 
-// skipsEdge reports whether canSpin ignores the edge from b to next. It ignores the edge that leaves the loop. It also
-// ignores the edge that a switch on a value takes when no case matches, because a switch such as "switch rf.role"
-// usually covers all values.
+// skipsEdge reports whether canSpin should ignore the control-flow edge between two blocks. Two edges are ignored: the
+// exit from the loop, and the edge that a switch on a value takes when no case matches. A switch such as "switch
+// rf.role" usually covers all values, so that edge is never taken.
 func (l *loop) skipsEdge(b, next *cfg.Block) bool {
 	if next.Stmt == l.stmt && next.Kind == cfg.KindForDone {
 		return true

@@ -12,12 +12,12 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Report reports a finding at a position.
+// Report reports a probable mistake at a source position, with a message in both languages.
 func Report(pass *analysis.Pass, at token.Pos, message i18n.Text) {
 	pass.Report(New(at, message))
 }
 
-// New returns a diagnostic that carries both languages of message. [Text] extracts them again.
+// New returns a diagnostic that carries the message in both languages. [Text] extracts the message again.
 func New(at token.Pos, message i18n.Text) analysis.Diagnostic {
 	return analysis.Diagnostic{
 		Pos: at, Message: message.En,

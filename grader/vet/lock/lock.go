@@ -104,8 +104,11 @@ func (f *Func) receiver() (string, bool) {
 	return f.Decl.Recv.List[0].Names[0].Name, true
 }
 
-// addHelper records f as a helper if it is a method whose only lock operation is on a mutex of its receiver, as in
-// func (rf *Raft) lock() { rf.mu.Lock() }. A method with a defer statement doesn't qualify.
+// addHelper adds f to r.helpers if f is a method that locks or unlocks for its caller:
+//
+//	func (rf *Raft) lock() { rf.mu.Lock() }
+//
+// The method must contain exactly one Lock or Unlock, on a mutex of the receiver, and no defer statement.
 func (r *Result) addHelper(f *Func) {
 	recv, ok := f.receiver()
 	if !ok {
@@ -135,15 +138,16 @@ func (r *Result) addHelper(f *Func) {
 	}
 }
 
-// addUnlockingHelper records f as a helper if it is a method that releases its caller's lock: f expects a mutex of its
-// receiver to be held on entry, and leaves it unlocked at every return.
+// addUnlockingHelper adds f to r.helpers if f is a method that releases its caller's lock. That is the case if f
+// expects a mutex of the receiver to be held on entry, and the mutex is unlocked at every return.
 func (r *Result) addUnlockingHelper(f *Func) {
 	recv, ok := f.receiver()
 	if !ok || r.helpers[f.Obj].op != opNone {
 		return
 	}
 
-	// released is the selector, such as ".mu", of the mutex that all returns so far leave unlocked, or "".
+	// The variable released names the mutex that is unlocked at every return statement seen so far. It holds a
+	// selector such as ".mu", or "" if there is no such mutex.
 	released := ""
 	first := true
 	r.Walk(f, func(n ast.Node, s *State) {
@@ -182,7 +186,7 @@ func (r *Result) mutexOperation(call *ast.CallExpr) (string, operation) {
 	if fn == nil || !ok || fn.Pkg() == nil {
 		return "", opNone
 	}
-	// The grader replaces the student's package sync with its own version, whose path ends in /sync.
+	// The grader redirects the student's imports of sync to its own version, whose import path ends in /sync.
 	if path := fn.Pkg().Path(); path != "sync" && !strings.HasSuffix(path, "/sync") {
 		return "", opNone
 	}
@@ -218,8 +222,8 @@ func (r *Result) lockOperation(call *ast.CallExpr) (string, operation) {
 	return "", opNone
 }
 
-// HasMutex reports whether s has a field that is a mutex or points to one. The checks assume that goroutines share
-// such a struct.
+// HasMutex reports whether s has a field that is a mutex or a pointer to a mutex. The checks assume that a struct with
+// a mutex is shared between goroutines.
 func HasMutex(s *types.Struct) bool {
 	for i := range s.NumFields() {
 		t := s.Field(i).Type()

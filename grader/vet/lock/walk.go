@@ -14,7 +14,7 @@ import (
 )
 
 // State describes the mutexes at one point of a function. All its maps are keyed by the source text of the mutex, such
-// as "rf.mu". A State is valid only until the visitor that receives it returns.
+// as "rf.mu". [Result.Walk] reuses the State, so a visitor must not keep it after returning.
 type State struct {
 	Must Locks // held on every path
 	May  Locks // held on some path
@@ -43,8 +43,8 @@ func (s *State) clone() *State {
 	}
 }
 
-// merge combines s with t, the state on another path to the same point. Must becomes the intersection, and the other
-// sets become unions. merge reports whether s changed.
+// merge combines s with t, the state on another path to the same point. s.Must becomes the intersection of both
+// states' sets, and the other fields become unions. merge reports whether s changed.
 func (s *State) merge(t *State) (changed bool) {
 	for name := range s.Must {
 		if _, ok := t.Must[name]; !ok {
@@ -81,7 +81,7 @@ func (r *Result) Walk(f *Func, visit func(n ast.Node, s *State)) {
 		return
 	}
 
-	// First propagate the states until they no longer change, so that visit sees only final states.
+	// First propagate the states until they no longer change, so that the visitor sees only final states.
 	before[0] = newState()
 	work := []int32{0}
 	for len(work) > 0 {
@@ -108,8 +108,9 @@ func (r *Result) Walk(f *Func, visit func(n ast.Node, s *State)) {
 	}
 }
 
-// successor returns the i-th successor of b, but skips a block that only repeats or negates b's condition. The outcome
-// of that second test is already known. In this example, no path skips both bodies:
+// successor returns the i-th successor of b. If that block only repeats or negates b's condition, its outcome is
+// already known, so successor returns the block that follows from this outcome. That rules out impossible paths, such
+// as the path that skips both Unlock calls here:
 //
 //	if ok { mu.Unlock(); return }
 //	if !ok { mu.Unlock() }
@@ -131,7 +132,8 @@ func successor(b *cfg.Block, i int) *cfg.Block {
 		return next
 	}
 
-	// Succs[0] is the branch for a true condition. holds is the value of the condition without its negations.
+	// Succs[0] is the branch for a true condition. The variable holds is the value that the shared expression, such as
+	// ok, has on branch i.
 	if holds := (i == 0) == firstPositive; holds == secondPositive {
 		return next.Succs[0]
 	}
@@ -207,6 +209,7 @@ func (r *Result) walkBlock(b *cfg.Block, s *State, visit func(ast.Node, *State))
 	}
 }
 
+// walkDefer adds the mutexes that a defer statement unlocks to s.Deferred.
 func (r *Result) walkDefer(d *ast.DeferStmt, s *State) {
 	ast.Inspect(d.Call, func(n ast.Node) bool {
 		if call, ok := n.(*ast.CallExpr); ok {
@@ -229,7 +232,8 @@ func (r *Result) applyCall(call *ast.CallExpr, s *State) {
 			s.Reacquired[name] = true
 		}
 	case opUnlock:
-		// If the function didn't lock the mutex, or only locked it again, it is releasing its caller's lock.
+		// The function releases its caller's lock if it didn't lock the mutex itself, or if it had only reacquired the
+		// caller's lock.
 		if _, ok := s.May[name]; !ok || s.Reacquired[name] {
 			s.Released[name] = true
 		}

@@ -43,8 +43,8 @@ type checker struct {
 	// buffered and unbuffered contain the variables, fields and parameters that hold each kind of channel. A channel
 	// of unknown capacity is in neither set.
 	buffered, unbuffered map[types.Object]bool
-	// optionalSends contains the send and receive statements of each select with more than one case. Such a send is
-	// not reported, because the select can take another case.
+	// optionalSends contains the send and receive statements of each select with more than one case. The check doesn't
+	// report these sends, because the select can take another case instead of blocking.
 	optionalSends map[ast.Stmt]bool
 }
 
@@ -120,7 +120,8 @@ func (c *checker) findWaitingFuncs() {
 	}
 }
 
-// checkCall reports a call that waits for an RPC reply. held lists the locked mutexes for the message.
+// checkCall reports the call if it waits for an RPC reply. The parameter held names the locked mutexes, such as
+// "rf.mu".
 func (c *checker) checkCall(call *ast.CallExpr, held string) {
 	fn := c.callee(call)
 	if site, ok := c.calls.Sites[call]; ok && (site.Direct || c.waitingFuncs[fn]) {
@@ -134,7 +135,7 @@ func (c *checker) checkCall(call *ast.CallExpr, held string) {
 	}
 }
 
-// checkSend reports a send that may block. held lists the locked mutexes for the message.
+// checkSend reports the send if it may block. The parameter held names the locked mutexes, such as "rf.mu".
 func (c *checker) checkSend(send *ast.SendStmt, held string) {
 	ch := channelVariable(c.pass.TypesInfo, send.Chan)
 	if c.optionalSends[send] || c.buffered[ch] {
@@ -156,10 +157,12 @@ func (c *checker) report(n ast.Node, category string, message i18n.Text) {
 	c.pass.Report(d)
 }
 
+// formatLocks returns the names of the locks that are worth a report, separated by commas, or "" if there are none.
 func formatLocks(l lock.Locks) string {
 	var names []string
 	for name := range l {
-		// Skip the lock of a sync.Cond, such as cond.L. Often, only the goroutines that wait on the Cond use it.
+		// Skip the lock of a sync.Cond, such as cond.L. Often, only the goroutines that wait on the Cond use that
+		// lock, so holding it doesn't block the rest of the server.
 		if !strings.HasSuffix(name, ".L") {
 			names = append(names, name)
 		}
@@ -237,8 +240,8 @@ func findChannels(pass *analysis.Pass) (buffered, unbuffered map[types.Object]bo
 	return buffered, unbuffered
 }
 
-// findBufferedParameters adds a parameter to c.buffered if every call passes a buffered channel for it. Arguments that
-// are nil are ignored, and so is a recursive call that passes the parameter itself.
+// findBufferedParameters adds a function's parameter to c.buffered if every call passes a buffered channel as that
+// parameter. It ignores calls that pass nil, and recursive calls that pass the parameter itself.
 func (c *checker) findBufferedParameters() {
 	info := c.pass.TypesInfo
 

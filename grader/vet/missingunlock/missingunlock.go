@@ -30,8 +30,8 @@ func run(pass *analysis.Pass) (any, error) {
 				return
 			}
 
-			// A mutex may stay locked on purpose if the function never unlocks it, or if the caller held it on entry
-			// (Reacquired).
+			// Collect the mutexes that may stay locked by mistake. A mutex is assumed to stay locked on purpose if the
+			// function never unlocks it, or if the function only reacquired its caller's lock.
 			var held []string
 			for name := range s.May {
 				if f.Releases[name] && !s.Deferred[name] && !s.Reacquired[name] {
@@ -58,7 +58,7 @@ var killedName = regexp.MustCompile(`(?i)kill|dead|stopped|shutdown|closed`)
 // { return }". A killed server no longer needs its lock, so such a return is not a mistake.
 func isAfterKill(body *ast.BlockStmt, ret *ast.ReturnStmt) bool {
 	// The control-flow graph has an implicit return at the end of the body. If the last statement is a loop such as
-	// "for !rf.killed()", that return follows the shutdown.
+	// "for !rf.killed()", the implicit return is reached after the server was killed.
 	if n := len(body.List); n > 0 && ret.Pos() >= body.List[n-1].End() {
 		loop, ok := body.List[n-1].(*ast.ForStmt)
 		return ok && loop.Cond != nil && mentionsKilled(loop.Cond)

@@ -43,8 +43,8 @@ func run(pass *analysis.Pass) (any, error) {
 	return nil, nil
 }
 
-// check reports an RPC if all iterations of the innermost loop around it share its reply variable. parents are the
-// nodes that enclose call, outermost first.
+// check reports an RPC in a loop if all iterations share one reply variable. Only the innermost loop counts. parents
+// are the nodes that enclose the call, outermost first.
 func check(pass *analysis.Pass, call *ast.CallExpr, site rpc.Site, parents []ast.Node) {
 	reply := localVariable(pass, site.Reply)
 	if reply == nil {
@@ -168,8 +168,8 @@ func conjuncts(e ast.Expr) []ast.Expr {
 	return []ast.Expr{e}
 }
 
-// endsLoop reports whether the last statement of body is a return or an unlabeled break. If call is not nil, body must
-// also contain call, which the loop is then assumed to make only once.
+// endsLoop reports whether a block ends with a return or an unlabeled break. If a call is given, the block must also
+// contain that call. The loop is then assumed to make the call only once.
 func endsLoop(body *ast.BlockStmt, call *ast.CallExpr) bool {
 	if len(body.List) == 0 || (call != nil && (call.Pos() < body.Pos() || body.End() < call.End())) {
 		return false

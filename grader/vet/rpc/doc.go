@@ -1,8 +1,8 @@
 // Package rpc finds the RPCs in a student's package, with their arguments and replies. It serves raftlab's own checks
 // in package vet, and is not meant for use by other modules.
 //
-// A direct RPC is a call of the method Call of labrpc, the course's RPC library. A wrapper is a function that passes
-// two of its parameters to an RPC as the arguments and the reply:
+// A direct RPC calls the method ClientEnd.Call of labrpc, the RPC library of MIT's labs. A wrapper is a function that
+// passes two of its parameters to an RPC as the arguments and the reply:
 //
 //	func (rf *Raft) sendRequestVote(peer int, args *Args, reply *Reply) bool {
 //		return rf.peers[peer].Call("Raft.RequestVote", args, reply)

@@ -21,8 +21,8 @@ var Analyzer = &analysis.Analyzer{
 type Calls struct {
 	// Sites contains all RPCs, including calls of wrappers.
 	Sites map[*ast.CallExpr]Site
-	// Wrappers is the set of functions, such as sendRequestVote, that pass two of their parameters to an RPC as its
-	// arguments and reply.
+	// Wrappers is the set of functions, such as sendRequestVote, that make an RPC with the args and reply that they
+	// receive as parameters.
 	Wrappers map[*types.Func]bool
 }
 
@@ -133,8 +133,8 @@ func (c *Calls) findWrappers(pass *analysis.Pass, functions []function) {
 	}
 }
 
-// findForwardedParams returns the indexes of the two parameters that fd passes to an RPC as its arguments and reply.
-// ok is false if fd makes no such RPC.
+// findForwardedParams looks for an RPC in the function fd whose args and reply are both parameters of fd. It returns
+// the indexes of these two parameters. ok is false if fd makes no such RPC.
 func (c *Calls) findForwardedParams(pass *analysis.Pass, fd *ast.FuncDecl) (indexes [2]int, ok bool) {
 	params := make(map[types.Object]int)
 	n := 0
@@ -177,8 +177,9 @@ func (c *Calls) findForwardedParams(pass *analysis.Pass, fd *ast.FuncDecl) (inde
 	return indexes, ok
 }
 
-// InspectImmediate calls f for n and its descendants, but skips code that may run later or in another goroutine:
-// function literals, and go statements apart from the arguments of their calls.
+// InspectImmediate calls f for n and its descendants. It skips function literals and go statements, because their code
+// may run later or in another goroutine. The arguments in a go statement are evaluated immediately, so they are
+// visited.
 func InspectImmediate(n ast.Node, f func(ast.Node)) {
 	ast.Inspect(n, func(n ast.Node) bool {
 		switch n := n.(type) {

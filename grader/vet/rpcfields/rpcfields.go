@@ -49,8 +49,8 @@ func run(pass *analysis.Pass) (any, error) {
 	return nil, nil
 }
 
-// checkEncoding checks the argument of call if it calls Encode, Decode or Register of encoding/gob or of labgob, the
-// course's version of that package.
+// checkEncoding checks the argument of a call to Encode, Decode or Register. The called function must belong to
+// encoding/gob, or to labgob, which is MIT's version of that package.
 func (c *checker) checkEncoding(call *ast.CallExpr) {
 	fn, _ := typeutil.Callee(c.pass.TypesInfo, call).(*types.Func)
 	if fn == nil || fn.Pkg() == nil || len(call.Args) != 1 {
@@ -74,8 +74,8 @@ func (c *checker) checkValue(call *ast.CallExpr, value ast.Expr, use i18n.Text) 
 	}
 }
 
-// checkType reports the unexported fields of t and of the types that t contains. use is a phrase for the message, such
-// as "is sent".
+// checkType reports the unexported fields of t and of the types that t contains. The last argument is a phrase for the
+// message that describes what happens to the value, such as "is sent".
 func (c *checker) checkType(call *ast.CallExpr, t types.Type, use i18n.Text) {
 	if c.checked[t] {
 		return

@@ -25,8 +25,8 @@ var Analyzer = &analysis.Analyzer{
 type checker struct {
 	pass         *analysis.Pass
 	messageTypes map[*types.Struct]bool // structs that are arguments or replies of RPCs
-	// aliases maps local variables to the server's slice that they share memory with. For example, after "entries :=
-	// rf.log[next:]", it maps entries to the expression rf.log[next:].
+	// aliases holds the local variables that share memory with one of the server's slices. For example, after the
+	// statement "entries := rf.log[next:]", the variable entries maps to the expression rf.log[next:].
 	aliases map[types.Object]ast.Expr
 }
 
@@ -110,7 +110,8 @@ func (c *checker) findSharedSlice(e ast.Expr) ast.Expr {
 		return nil
 	}
 	if b, ok := slice.Elem().Underlying().(*types.Basic); ok && b.Kind() == types.Byte {
-		// A []byte is usually a snapshot, which servers replace as a whole and don't modify in place.
+		// A []byte is usually a snapshot. Servers replace a snapshot as a whole instead of modifying it, so sharing it
+		// is safe.
 		return nil
 	}
 

@@ -1,8 +1,11 @@
 package staleterm
 
-// This file recognizes the patterns that the check looks for after an RPC: comparisons of terms, fields of the
-// server's state, and changes that are safe in any term. A term is recognized by a name that contains "term". A
-// parameter called reply is always the variable that holds the RPC's reply, or nil if that is unknown.
+// The check staleterm reports code that changes the server's state after an RPC without first comparing terms. This
+// file recognizes the patterns involved: comparisons of terms, fields of the server's state, and changes that are safe
+// in any term. Any name that contains "term" is taken to be a Raft term.
+//
+// In all functions here, the parameter reply is the student's variable that holds the RPC's reply, or nil if that
+// variable is unknown.
 
 import (
 	"go/ast"
@@ -17,8 +20,8 @@ import (
 	"github.com/raftlab/raftlab/grader/vet/rpc"
 )
 
-// comparesTerms reports whether body, or a function that it calls, compares two terms. depth is the number of calls
-// that were already followed. Calls that pass the reply are not followed.
+// comparesTerms reports whether the code in body compares two terms, directly or in a function that it calls. depth is
+// the number of calls that were already followed. Calls that pass the reply as an argument are not followed.
 func (c *checker) comparesTerms(body ast.Node, reply types.Object, depth int) bool {
 	found := false
 	rpc.InspectImmediate(body, func(n ast.Node) {
@@ -39,8 +42,8 @@ func (c *checker) passesReply(call *ast.CallExpr, reply types.Object) bool {
 	return reply != nil && slices.ContainsFunc(call.Args, func(a ast.Expr) bool { return c.rootVariable(a) == reply })
 }
 
-// isTermComparison reports whether b compares two terms. A comparison with the reply's term does not
-// count, because it does not tell whether the server's term has changed.
+// isTermComparison reports whether b compares two terms, as in rf.currentTerm != args.Term. A comparison with the
+// reply's term does not count, because it can't show whether the server's own term changed during the RPC.
 func (c *checker) isTermComparison(b *ast.BinaryExpr, reply types.Object) bool {
 	switch b.Op {
 	case token.EQL, token.NEQ, token.LSS, token.GTR, token.LEQ, token.GEQ:
@@ -67,8 +70,9 @@ func (c *checker) isTerm(e ast.Expr, reply types.Object) bool {
 
 func isTermName(name string) bool { return strings.Contains(strings.ToLower(name), "term") }
 
-// needsNoTermCheck reports whether n appears to run only if the RPC failed or the reply has a newer term. For example,
-// a server must step down for a newer term no matter when it sent the request.
+// needsNoTermCheck reports whether n appears to run only if the RPC failed or the reply has a newer term. In these
+// cases, the server need not check that its term is unchanged. For example, it must step down for a newer term no
+// matter when it sent the request.
 func (s *search) needsNoTermCheck(n ast.Node) bool {
 	for i, p := range s.parents {
 		switch p := p.(type) {
@@ -125,8 +129,9 @@ func (c *checker) holdsUnlessNewerTerm(cond ast.Expr, reply types.Object) bool {
 	return false
 }
 
-// isReplyTerm reports whether e is an expression such as reply.Term. The reply variable itself counts too, because in
-// a call such as rf.stepDown(reply.Term), the search treats the callee's parameter as the reply.
+// isReplyTerm reports whether e is an expression such as reply.Term, or the reply variable itself. The variable itself
+// can be a term: when the search follows a call such as rf.stepDown(reply.Term), it treats the parameter of stepDown
+// as the reply variable.
 func (c *checker) isReplyTerm(e ast.Expr, reply types.Object) bool {
 	if reply == nil || c.rootVariable(e) != reply {
 		return false
@@ -154,8 +159,11 @@ func endsWithJump(b *ast.BlockStmt) bool {
 	return false
 }
 
-// isReachabilityFlag reports whether e is a boolean field that body also assigns when an RPC fails, as in "if !ok {
-// rf.alive[peer] = false }". Such a flag records whether a peer is reachable, which doesn't depend on the term.
+// isReachabilityFlag reports whether e is a boolean field that the given function body also assigns when an RPC fails:
+//
+//	if !ok { rf.alive[peer] = false }
+//
+// That field records whether a peer is reachable, so changing it is safe in any term.
 func (c *checker) isReachabilityFlag(body ast.Node, e ast.Expr) bool {
 	name := c.stateField(e)
 	if name == "" {
@@ -201,7 +209,7 @@ func (c *checker) testsForNoReply(cond ast.Expr) bool {
 }
 
 // stateField returns the source text of the server's field that e refers to, such as "rf.matchIndex" for
-// rf.matchIndex[i]. It returns "" if e is not such a field, or if the field may change in any term.
+// rf.matchIndex[i]. It returns "" if e is not a field of the server, or if changing the field is safe in any term.
 func (c *checker) stateField(e ast.Expr) string {
 	e = ast.Unparen(e)
 	if ix, ok := e.(*ast.IndexExpr); ok {
@@ -216,14 +224,14 @@ func (c *checker) stateField(e ast.Expr) string {
 		return ""
 	}
 
-	// Times and timers don't belong to a term.
+	// Changing a time or a timer is safe in any term.
 	t := v.Type().String()
 	if t == "time.Time" || t == "time.Duration" || strings.HasPrefix(t, "*time.") || strings.HasPrefix(t, "[]time.") {
 		return ""
 	}
 
-	// The server is recognized as a struct with a mutex. The Persister, which stores the server's state, is excluded,
-	// because saving the current state is correct in every term.
+	// The field must belong to the server, which is recognized as a struct with a mutex. The Persister has a mutex
+	// too, but is excluded, because saving the current state is correct in every term.
 	owner := rpc.Struct(c.pass.TypesInfo, sel.X)
 	if owner == nil || !lock.HasMutex(owner) ||
 		strings.HasSuffix(c.pass.TypesInfo.TypeOf(sel.X).String(), ".Persister") {

@@ -110,8 +110,8 @@ type search struct {
 	found       *change // the change at which the search stopped, or nil
 }
 
-// findChange returns the first change of the server's state in body after start. It returns nil if there is no change,
-// or if a comparison of terms precedes it.
+// findChange returns the first change of the server's state that follows the source position start in a function body.
+// The result is nil if there is no change, or if the code compares terms before the change.
 func (c *checker) findChange(body ast.Node, start token.Pos, reply types.Object, depth int) *change {
 	s := &search{checker: c, body: body, start: start, reply: reply, depth: depth}
 	ast.Inspect(body, s.visit)
@@ -153,8 +153,8 @@ func newChange(n ast.Node, field string) *change {
 }
 
 func (s *search) visitAssign(n *ast.AssignStmt) {
-	// The right side is evaluated first, so a comparison there precedes the change. Passing maxDepth keeps
-	// comparesTerms from following calls.
+	// The right side is evaluated first, so a comparison of terms there precedes the assignment. Passing maxDepth
+	// keeps comparesTerms from following calls.
 	for _, r := range n.Rhs {
 		if s.comparesTerms(r, s.reply, maxDepth) {
 			s.termChecked = true

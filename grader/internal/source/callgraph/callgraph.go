@@ -1,5 +1,5 @@
 // Package callgraph answers questions such as "can Submit ever call Start?" about a student's source code. The grader
-// uses it to tell code that is not written yet from code that a bug keeps from running.
+// uses the answers to distinguish missing code from code that exists, but didn't run because of a bug.
 //
 // [Parse] returns a [Graph] with a [Decl] for each function, constant and package variable. Queries filter and extend
 // a [Set] of declarations:
@@ -32,13 +32,13 @@ type Decl struct {
 	Func          *ast.FuncDecl // nil for a constant or variable
 
 	graph      *Graph
-	body       ast.Node // a function's body, or a value's initializer (its name if it has none)
+	body       ast.Node // a function's body, or a value's initializer; without an initializer, the value's name
 	isVariable bool
 	names      []string // the identifiers in body, sorted
 }
 
-// A Graph contains the declarations of a program. An edge leads from a declaration to each declaration whose name it
-// mentions.
+// A Graph contains the declarations of a program. An edge leads from declaration A to declaration B if A mentions B's
+// name.
 type Graph struct {
 	all     Set
 	byName  map[qualifiedName]Set
@@ -47,15 +47,15 @@ type Graph struct {
 	lines   map[string][]string // the source lines of each file, by path
 }
 
-// A qualifiedName is a declared name together with the name of its package (layer). In Graph.byName, all packages that
-// are not among the layers given to Parse share the layer "".
+// A qualifiedName is a declared name together with the name of its package, which is stored in the field layer. In
+// Graph.byName, that field is "" for all helper packages, that is, the packages that the lab doesn't prescribe.
 type qualifiedName struct{ layer, name string }
 
 // Parse builds the graph of a program. It skips files with syntax errors.
 //
-// layers lists the names of the packages that the lab prescribes, such as "raft" and "kv". No edge leads into a layer
-// from another package, because several layers declare the same names, such as Get and Put. All other packages are
-// helpers, which any code can reach.
+// The layers are the packages that the lab prescribes, such as "raft" and "kv". Several layers declare the same names,
+// such as Get and Put, which would create many false edges. So no edge leads into a layer from another package. All
+// other packages are helpers, which any code can reach.
 func Parse(files []File, layers []string) *Graph {
 	g := &Graph{
 		byName: map[qualifiedName]Set{}, structs: map[qualifiedName]*ast.StructType{},
@@ -139,7 +139,7 @@ func (g *Graph) Package(names ...string) Set {
 // Struct returns the struct type with this name in a package, or nil.
 func (g *Graph) Struct(pkg, name string) *ast.StructType { return g.structs[qualifiedName{pkg, name}] }
 
-// Line returns the file, the number and the text of the line on which n begins. The text is not indented.
+// Line returns the file, the number and the text of the line on which n begins. The text has its indentation removed.
 func (g *Graph) Line(n ast.Node) (path string, line int, text string) {
 	p := g.fset.PositionFor(n.Pos(), false)
 	return p.Filename, p.Line, strings.TrimSpace(g.lines[p.Filename][p.Line-1])
@@ -186,7 +186,7 @@ func (s Set) Where(ok func(*Decl) bool) (found Set) {
 	return found
 }
 
-// Without returns the declarations that are not in other.
+// Without returns the declarations of s that are not in the other set.
 func (s Set) Without(other Set) Set {
 	excluded := map[*Decl]bool{}
 	for _, d := range other {
@@ -237,8 +237,9 @@ func (s Set) Reach() Set {
 	return reached
 }
 
-// Live returns the declarations that can run, given a package s. These are the declarations that are reachable from
-// its exported functions and methods, its init functions and its variables.
+// Live returns the declarations that can ever run. s must hold the declarations of a whole package. The result
+// contains everything that is reachable from the package's exported functions and methods, init functions and
+// variables.
 func (s Set) Live() Set {
 	isRoot := func(d *Decl) bool {
 		return d.isVariable || d.Name == "init" || (d.Func != nil && ast.IsExported(d.Name))

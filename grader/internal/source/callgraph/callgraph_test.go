@@ -2,6 +2,8 @@ package callgraph
 
 import "testing"
 
+// parse builds the graph of the given files. Packages kv and lock are layers of the lab, so no edge leads into them
+// from another package.
 func parse(sources ...string) *Graph {
 	var files []File
 	for _, s := range sources {
@@ -37,7 +39,7 @@ func TestReach(t *testing.T) {
 func TestStubs(t *testing.T) {
 	for _, c := range []struct {
 		body        string
-		stub, unset bool
+		stub, unset bool // the expected results of IsStub and LeavesUnset(0)
 	}{
 		{"", true, false},
 		{"var ok bool; return ok", true, true},

@@ -1,6 +1,7 @@
 package callgraph
 
-// This file contains heuristics that recognize unfinished functions, such as the stubs in a lab's starter code.
+// This file contains heuristics that recognize unfinished functions, such as the stubs that students get at the start
+// of a lab.
 
 import (
 	"go/ast"
@@ -45,9 +46,12 @@ func (d *Decl) IsStub() bool {
 // Stubs returns the functions that do no work.
 func (s Set) Stubs() Set { return s.Where((*Decl).IsStub) }
 
-// LeavesUnset reports whether the function's result with index i is a placeholder. The function must have a single
-// return statement. That statement returns either false or an otherwise unused variable, as in "var term int; return
-// term".
+// LeavesUnset reports whether the function returns only a placeholder as its result with index i. That is the case if
+// the function has a single return statement, in which the result is either the constant false or an otherwise unused
+// variable:
+//
+//	var term int
+//	return term
 func (d *Decl) LeavesUnset(i int) bool {
 	returns := Nodes[*ast.ReturnStmt](Set{d})
 	if len(returns) != 1 || i >= len(returns[0].Results) {

@@ -1,6 +1,7 @@
-// Package globals finds the package variables of a student's service that change while it runs.
+// Package globals finds the package variables that change at run time in a student's service, such as a key/value
+// store.
 //
-// The course's tests run all clerks (the service's clients) in one process, and until 2025 also all servers. So some
+// MIT's tests run all clerks (the service's clients) in one process, and until 2025 also all servers. So some
 // solutions take unique IDs from a package variable. In the sandbox, each node has its own copy of that variable, so
 // all nodes would get the same IDs.
 //
@@ -43,9 +44,9 @@ type Variable struct {
 // String returns the variable as it is written in the code, such as "ids.next".
 func (v Variable) String() string { return strings.Join(append([]string{v.Name}, v.Fields...), ".") }
 
-// Find returns the counters, which the nodes should share, and the other changing variables that could be a source of
-// IDs. It skips package raft, which needs no IDs, and files with syntax errors. The order of the results is
-// deterministic.
+// Find returns two lists of package variables. The counters should be shared between the nodes. The unshared variables
+// also change and could be a source of IDs, but must stay private to each node. Find skips files with syntax errors,
+// and also package raft, which needs no IDs. The order of the results is deterministic.
 func Find(files []File) (counters, unshared []Variable) {
 	p := parse(files)
 	if !p.hasVariables() {
@@ -76,11 +77,11 @@ type finder struct {
 	counters, unshared []Variable
 }
 
-// maxDepth limits how far classify follows fields, because a struct can point to itself.
+// maxDepth limits how deep finder.classify descends into nested fields, because a struct can point to itself.
 const maxDepth = 3
 
-// classify appends found, the description of v, to f.counters or f.unshared if v qualifies for either list. If v is a
-// struct, classify examines its fields instead.
+// classify decides whether v is a counter, an unshared variable or neither. The second argument describes v, and is
+// appended to f.counters or f.unshared accordingly. If v is a struct, its fields are classified instead.
 func (f *finder) classify(v *types.Var, found Variable) {
 	u := f.uses[v]
 	t := cmp.Or(f.initialTypes[v], v.Type())
@@ -99,9 +100,8 @@ func (f *finder) classify(v *types.Var, found Variable) {
 
 // classifyFields classifies the fields of a variable whose type t is a struct or points to one.
 func (f *finder) classifyFields(u use, t types.Type, found Variable) {
-	// The uses of a field are recorded for all values of the struct type together. If the code only copies this
-	// variable, such as an empty configuration, then the variable is constant and the recorded changes belong to other
-	// values.
+	// f.uses has one entry per field, which covers all values of the struct type. So a recorded change of a field may
+	// belong to a different value. Skip this variable if the code only copies it, as in "c := emptyConfig".
 	_, isPointer := t.Underlying().(*types.Pointer)
 	mayChange := u&changedInside != 0 || (isPointer && u&read != 0)
 	if !mayChange || len(found.Fields) == maxDepth {
@@ -201,8 +201,8 @@ func (p *program) hasVariables() bool {
 	return false
 }
 
-// stubPackages contains source code that replaces two standard packages during the type check, by import path. It
-// declares only the types that can hold IDs, in a simplified form: atomic.Int64 becomes a plain integer.
+// stubPackages maps the import paths of two standard packages to source code that replaces them during the type check.
+// The code declares only the types that can hold IDs, in a simplified form: atomic.Int64 becomes a plain integer.
 var stubPackages = map[string]string{
 	"sync/atomic": "package atomic; type (Int32 int32; Int64 int64; Uint32 uint32; Uint64 uint64)",
 	"sync":        "package sync; type Map map[any]any",

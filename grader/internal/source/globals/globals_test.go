@@ -8,9 +8,11 @@ import (
 
 func names(list []Variable) string { return strings.Trim(fmt.Sprint(list), "[]") }
 
+// Each case has the code of a package, and the names that Find must return as counters and as unshared variables.
 func TestFind(t *testing.T) {
 	const imports = `package kv; import ("fmt"; "math/rand"; "os"; "sync"; "sync/atomic"; "time");`
 	for _, c := range []struct{ name, code, counters, unshared string }{
+		// The code only adds to these variables, so they are counters.
 		{"no variable", `func id() int { n := 0; n++; return n }`, "", ""},
 		{"increment", `var n int; func id() int { n++; return n }`, "n", ""},
 		{"sum", `var n, m = 0, 0; func id() int { n = n + 1; m += 2; return n + m }`, "m n", ""},
@@ -38,6 +40,7 @@ func TestFind(t *testing.T) {
 			func (g *gen) next() int { g.n++; return g.n }; func id() int { return g.next() }`, "g.n", "",
 		},
 
+		// These variables could be a source of IDs, but are not plain counters.
 		{"set on first use", `var n atomic.Int64; var once sync.Once; func id() int64 { once.Do(func() { n.Store(9) }); return n.Add(1) }`, "", "n"},
 		{"formatted", `var n int; func reset() { n = 0 }; func id() string { n++; return fmt.Sprintf("c%d", n) }`, "", "n"},
 		{"sync.Map", `var used sync.Map; func free(id int) bool { _, ok := used.LoadOrStore(id, true); return !ok }`, "", "used"},
@@ -52,6 +55,7 @@ func TestFind(t *testing.T) {
 			func id() int { if g == nil { g = &gen{} }; g.n++; return g.n }`, "", "g",
 		},
 
+		// These variables are no source of IDs, so Find ignores them.
 		{"table", `var names = map[int]string{1: "a"}; func name() string { return names[1] }`, "", ""},
 		{"seed from the clock", `var r = rand.New(rand.NewSource(time.Now().UnixNano()))`, "", ""},
 		{"first call", `var n int32; func first() bool { return atomic.AddInt32(&n, 1) == 1 }`, "", ""},
@@ -83,6 +87,7 @@ func TestFindLooksAtAllPackagesExceptRaft(t *testing.T) {
 		{"lab/rpc", "rpc/rpc.go", []byte("package rpc\nimport _ \"lab/kv\" // a cycle\nvar Next int")},
 		{"lab/rpc", "rpc/broken.go", []byte("package rpc\nvar = ")},
 	})
+
 	if len(counters) != 1 || unshared != nil ||
 		counters[0].Name != "Next" || counters[0].Path != "rpc/rpc.go" || counters[0].Line != 3 {
 		t.Errorf("got the counters %#v and the others %v, want only Next at rpc/rpc.go:3", counters, unshared)

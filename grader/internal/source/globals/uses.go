@@ -28,19 +28,20 @@ const (
 	// changedInside means that the variable's fields may change: the code assigns a field, calls a method, or takes
 	// the variable's address.
 	changedInside
-	// generator means that the variable is initialized with a closure that returns values, or with a random number
-	// generator that has a fixed seed.
+	// generator means that the variable may produce a sequence of values from hidden state. It is initialized with a
+	// closure that has a result, or with a random number generator that has a fixed seed.
 	generator
 )
 
 // A usage describes how the code uses its variables and fields.
 type usage struct {
 	uses map[*types.Var]use
-	// initialTypes maps each package variable of an interface type to the type of its initial value.
+	// initialTypes holds the concrete types of the initial values, for the package variables that have an interface
+	// type.
 	initialTypes map[*types.Var]types.Type
 }
 
-// A collector walks syntax trees, and records the uses of variables in its usage.
+// A collector walks syntax trees, and records the uses of variables in the embedded usage struct.
 type collector struct {
 	usage
 	info *types.Info
@@ -233,8 +234,8 @@ func (c *collector) visitUnary(e *ast.UnaryExpr) {
 		// A receive changes the contents of the channel.
 		c.mark(e.X, assigned)
 	case e.Op == token.AND && !c.nonReads[e]:
-		// Code that receives the address may do anything with it. Assume that an integer is incremented. A struct is
-		// classified by the uses of its fields.
+		// Code that receives the address may do anything with the variable. If the variable is an integer, assume that
+		// it is incremented. If it is a struct, assume that its fields may change.
 		c.mark(e.X, incremented)
 		c.markChangedInside(e.X)
 	}
@@ -258,7 +259,8 @@ func (c *collector) visitComparison(e *ast.BinaryExpr) {
 	c.mark(operand, compared)
 }
 
-// markChange records a change to target, such as ids.next or used[id]. adds is true if the change is an addition.
+// markChange records a change to the expression target, such as ids.next or used[id]. The parameter adds is true if
+// the change is an addition.
 func (c *collector) markChange(target ast.Expr, adds bool) {
 	c.nonReads[target] = true
 

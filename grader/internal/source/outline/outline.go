@@ -13,7 +13,7 @@ import (
 	"strings"
 )
 
-// visitNames calls visit with each identifier in n. If n is a function declaration, its body is skipped.
+// visitNames passes each identifier in n to the callback. If n is a function declaration, its body is skipped.
 func visitNames(n ast.Node, visit func(string)) {
 	if f, ok := n.(*ast.FuncDecl); ok {
 		n = &ast.FuncDecl{Recv: f.Recv, Name: f.Name, Type: f.Type}
@@ -90,7 +90,7 @@ func isImport(d ast.Decl) bool {
 	return ok && g.Tok == token.IMPORT
 }
 
-// DropImports removes the imports of the standard library that f doesn't use outside of function bodies.
+// DropImports removes each import of a standard package unless f uses the package outside of function bodies.
 func DropImports(f *ast.File, isStandard func(path string) bool) {
 	// A dot import is always kept, because its uses can't be recognized by name.
 	used := map[string]bool{".": true}

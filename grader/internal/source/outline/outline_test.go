@@ -24,8 +24,11 @@ func newError() t.Time
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	DropHidden([]*ast.File{f})
 	DropImports(f, func(path string) bool { return path != "lab/raft" })
+
+	// List the remaining imports and declarations. A method is listed under the name of its receiver type.
 	var left []string
 	for _, spec := range f.Decls[0].(*ast.GenDecl).Specs {
 		left = append(left, spec.(*ast.ImportSpec).Path.Value)
@@ -33,6 +36,7 @@ func newError() t.Time
 	for _, d := range f.Decls {
 		left = append(left, declaredNames(d)...)
 	}
+
 	const want = `"io" "math/rand/v2" "time" "lab/raft" first Second Err state Logger state newError`
 	if got := strings.Join(left, " "); got != want {
 		t.Errorf("got %s, want %s", got, want)

@@ -1,5 +1,5 @@
-// Package scan finds RPCs, assignments and persisted variables in the student's files, so that reports can show their
-// lines and names. It looks only at the syntax, without type information, and skips files that don't parse.
+// Package scan finds RPCs, assignments and persisted variables in the student's files, so that reports can refer to
+// them by line and by name. It looks only at the syntax, without type information, and skips files that don't parse.
 package scan
 
 import (
@@ -13,8 +13,8 @@ import (
 )
 
 // RPCLines maps RPC names to source lines such as "raft/raft.go:42". The key "Raft.RequestVote" gives the line of the
-// handler. The key "call Raft.RequestVote" gives the first call that has this name as a string argument. Every
-// exported method counts as a possible handler.
+// handler. The key "call Raft.RequestVote" gives the line of the first call with the argument "Raft.RequestVote".
+// Every exported method counts as a possible handler.
 func RPCLines(files []submission.SourceFile) map[string]string {
 	lines := map[string]string{}
 	note := func(key string, f submission.SourceFile, fset *token.FileSet, pos token.Pos) {

@@ -20,9 +20,9 @@ import (
 // snapshot of a service.
 type SavedFields map[int][]string
 
-// Named pairs the decoded values of one save with their variable names. If the server saved a single struct, Named
-// uses the struct's fields. It returns only integers and booleans, because only these are displayed in the same way as
-// the variables in memory.
+// Named pairs the values that were decoded from a server's saved state with their variable names. If the server saved
+// a single struct, Named uses the struct's fields. The result contains only integers and booleans, because a saved
+// value of any other type is displayed differently from the same value in memory.
 func (s SavedFields) Named(values []payload.Value) []payload.Field {
 	var fields []payload.Field
 	if names := s[len(values)]; names != nil {
@@ -56,8 +56,8 @@ func FindSavedFields(files []submission.SourceFile) SavedFields {
 			}
 			names := encodedFields(fn.Body, fn.Recv.List[0].Names[0].Name)
 			if old, ok := saved[len(names)]; ok && !slices.Equal(old, names) {
-				// Two methods save the same number of different variables. Their saves can't be told apart, so the
-				// names stay empty.
+				// Two methods save equally many variables, but not the same ones. Saved data is matched to a method
+				// only by the number of values, which is now ambiguous. So leave the names empty.
 				names = make([]string, len(names))
 			}
 			saved[len(names)] = names
