@@ -44,7 +44,7 @@ type SimilarPair struct {
 }
 
 // A pair is reported if it reaches both minCode and minShare, or if it reaches minRuns. The thresholds were calibrated
-// on public solutions (see docs/measurements.md).
+// on public solutions, which doesn't rule out false matches in other code.
 const (
 	minFunction = 40   // syntax nodes; smaller functions look the same in everyone's code
 	minCode     = 400  // syntax nodes in the matching functions
