@@ -85,8 +85,8 @@ func commonFolder(f *grader.Failure) string {
 	return folder
 }
 
-// writePath writes how often a code path ran, its statements, and the message that it sent. It removes the prefix
-// folder from file names.
+// writePath writes how often a code path ran, its statements, and the message that it sent. File names are shown
+// relative to the given folder.
 func (r *Report) writePath(p activity.Path, folder string) {
 	place := func(l activity.SourceLine) string { return sanitize(strings.TrimPrefix(l.Place(), folder)) }
 	r.writeLabeled(r.formatCount(p.Count), r.localize(p.Title))
@@ -147,8 +147,9 @@ func (r *Report) writeDebugCommand(t *grader.TestResult, pathsShown bool) {
 		return
 	}
 
-	// With piped input, the debugger starts at the end of the run, so it must first jump to the cause. A stall needs
-	// no jump, because its paths don't depend on the debugger's position.
+	// With piped input, the debugger starts at the end of the run, so it must first jump to the cause. A run that
+	// stopped making progress needs no jump, because the query "paths" then gives the same answer at any point of the
+	// run.
 	if !isStall(t.Failure) {
 		query = "'jump cause; " + query + "'"
 	}
@@ -162,8 +163,8 @@ func (r *Report) writeDebugCommand(t *grader.TestResult, pathsShown bool) {
 	r.printf("  %s %s%s%s\n", r.style.dim(label), r.style.command(echo), separator, r.style.command(debugger))
 }
 
-// debugCommand turns the command that repeats a run into the one that debugs it. It returns "" for a command such as
-// grade race, whose runs the debugger can't select.
+// debugCommand turns the command that repeats a run into the command that debugs the run. It returns "" for a command
+// such as "grade race", because the debugger can't select those runs.
 func debugCommand(replay string) string {
 	if file, ok := strings.CutPrefix(replay, "grade replay "); ok {
 		return "grade debug " + file
@@ -174,8 +175,8 @@ func debugCommand(replay string) string {
 	return ""
 }
 
-// fieldPath matches a name that is safe in a shell command. A cause's variable is read from the memory of the student's
-// program, or from a stored result, so it can be any text.
+// fieldPath matches a variable name that is safe in a shell command. Cause.Variable needs this check because it can be
+// any text: it comes from the memory of the student's program, or from a stored result.
 var fieldPath = regexp.MustCompile(`^[\pL\p{Nd}_.]+$`)
 
 // suggestQuery returns the debugger command that is most useful for f, such as "when S1.votedFor". It returns "" if
@@ -192,7 +193,7 @@ func suggestQuery(f *grader.Failure, pathsShown bool) string {
 	case hasLines(f) && fieldPath.MatchString(c.Variable):
 		return "when " + name(c.Server) + "." + c.Variable
 	case hasLines(f) && f.Servers > 0 && c.Server >= f.Servers:
-		// The cause is in a client. The debugger only stops at steps of servers, so the query must name the client.
+		// The cause is in a client. The debugger stops only in servers, so the query must name the client.
 		return "paths " + name(c.Server)
 	case hasLines(f), len(f.History) > 0:
 		return "paths"
@@ -200,24 +201,26 @@ func suggestQuery(f *grader.Failure, pathsShown bool) string {
 	return ""
 }
 
-// chooseNodeToInspect returns the node whose code paths the student should look at next after a stall. By default,
-// this is the first stuck node. pathsShown is true if the report already showed the paths in f.
+// chooseNodeToInspect returns the node that the student should inspect next when a run stopped making progress. By
+// default, this is the first stuck node. pathsShown is true if the report already showed the code paths in f.
 func chooseNodeToInspect(f *grader.Failure, pathsShown bool) int {
 	first := f.Activity[0]
 	last := f.Activity[len(f.Activity)-1]
 	switch {
 	case last.Node != first.Node && last.Node < f.Servers:
-		// The stuck server is a follower, and last describes its leader.
+		// The stuck server is a follower, and the last item of f.Activity describes its leader.
 		return last.Node
 	case !pathsShown || len(first.Paths) == 0:
 		return first.Node
 	case last.Node != first.Node:
-		// last describes a stuck client. Suggest it if the report had no room for its paths.
+		// The last item of f.Activity describes a stuck client. Suggest that client if the report had no room for the
+		// client's code paths.
 		if len(last.Paths) == 0 {
 			return last.Node
 		}
 	case hasLines(f) && slices.ContainsFunc(f.Cause.Lines, func(l diagnosis.Line) bool { return l.Server == first.Peer }):
-		// The student saw the stuck server's paths, and a line of the cause ran on its peer.
+		// The student already saw the stuck server's code paths. One of the source lines that caused the failure ran
+		// on that server's peer, so suggest the peer.
 		return first.Peer
 	}
 	return first.Node

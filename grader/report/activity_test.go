@@ -12,6 +12,9 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
+// These tests cover the report of a run that stops making progress. Such a report shows paths (the statements that a
+// stuck node executes), waits (the lines at which its goroutines are blocked), and a debugger command to try next.
+
 func TestSummaryHasPathsOnlyIfTheyFit(t *testing.T) {
 	for lines, fits := range map[int]bool{10: true, 50: false} {
 		res := sampleResult()
@@ -55,6 +58,7 @@ func TestNextCommandAsksForTheLeaderOfAFollower(t *testing.T) {
 	res := sampleResult()
 	f := report.FixFirst(res).Failure
 	f.Cause, f.Servers = nil, 9
+	// Server 6 is a stuck follower, node 9 is a client, and server 8 is the leader.
 	f.Activity = []grader.Activity{{Node: 6, Peer: 9}, {Node: 9, Peer: 6}, {Node: 8, Peer: -1}}
 
 	if out := renderUnwrapped(report.Options{}, res); !strings.Contains(out, "echo paths S8 |") {

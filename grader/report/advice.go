@@ -75,8 +75,8 @@ func allTests(res *grader.Result) []grader.TestResult {
 	return append(tests, res.Further...)
 }
 
-// Advice returns remarks about a passing test that cost no points. There is one for each limit that the test exceeded,
-// and one for each rule or property that the program broke without failing the test.
+// Advice returns remarks about a passing test. They cost no points. There is one remark for each limit that the test
+// exceeded, and one for each rule or property that the program broke without failing the test.
 func Advice(t *grader.TestResult, lang string) []string {
 	lines := newAdviser(lang, *t).advise(t)
 	if t.SameMistakeAs != "" {
@@ -92,7 +92,7 @@ type adviser struct {
 
 	// Both maps are keyed by the name of a rule or a property.
 	reported    map[string]bool // the mistake was already mentioned
-	hasLocation map[string]bool // a passing test has the source lines of the mistake
+	hasLocation map[string]bool // a passing test found the source lines of the mistake
 }
 
 func newAdviser(lang string, tests ...grader.TestResult) *adviser {
@@ -147,7 +147,7 @@ func (a *adviser) advise(t *grader.TestResult) (lines []string) {
 			}
 		}
 
-		// The causes of wrong steps were added above. The remaining causes describe wasted messages.
+		// addOnce skips the causes that the loop above already added. The remaining causes describe wasted messages.
 		for _, c := range run.Causes {
 			addOnce(c.Rule, c.What.In(a.lang)+m.formatSeeLine(c))
 		}

@@ -15,8 +15,8 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 )
 
-// writeCause writes the cause of f in full: its description, its source lines with their functions, and the server's
-// output up to that point.
+// writeCause writes the cause of f in full: the description, the source lines with their functions, and the server's
+// output up to the mistake.
 func (r *Report) writeCause(f *grader.Failure) {
 	if f.Cause == nil {
 		return
@@ -100,8 +100,8 @@ func (r *Report) FirstCause(t *grader.TestResult) {
 	r.printf("\n")
 }
 
-// writeSourceLine writes a source position and its code. It appends note as a // comment if that fits on the last
-// line. Otherwise, the note gets its own line if forceNote is set, and is dropped if not.
+// writeSourceLine writes a source position and its code. The note is appended as a // comment if it fits on the last
+// line. A note that doesn't fit gets a separate line if forceNote is set, and is dropped otherwise.
 func (r *Report) writeSourceLine(place, code, note string, forceNote bool) {
 	head := "    " + r.style.accent(place) + "  "
 	indent := strings.Repeat(" ", 6+width(place))
@@ -141,8 +141,8 @@ func (r *Report) writeCausePrints(f *grader.Failure) bool {
 	return true
 }
 
-// writeFollowingPanic takes tests with the same cause, and mentions the first test in which that cause was followed by
-// a panic at a different line. It does so only for a cause that breaks a rule of Raft.
+// writeFollowingPanic tells the student if a violation of Raft's rules was followed by a panic at another source line.
+// The given tests must all have the same cause. Only the first test with a panic of this kind is mentioned.
 func (r *Report) writeFollowingPanic(tests []*grader.TestResult) {
 	for _, t := range tests {
 		f := t.Failure
@@ -154,8 +154,8 @@ func (r *Report) writeFollowingPanic(tests []*grader.TestResult) {
 	}
 }
 
-// writeOtherCauses briefly describes the d.others groups of failures that follow the first group, and then writes the
-// number of remaining groups.
+// writeOtherCauses briefly describes the groups of failures after groups[0]. It shows d.others groups, and then the
+// number of omitted groups.
 func (r *Report) writeOtherCauses(groups [][]*grader.TestResult, d detail) {
 	if d.others == 0 {
 		return
@@ -191,7 +191,8 @@ func placeOrName(tests []*grader.TestResult) string {
 	return sanitize(cmp.Or(Place(tests[0].Failure), fullNames(tests)[0]))
 }
 
-// describeFailure returns the description of the cause of t's failure or, without one, the property and the message.
+// describeFailure returns a description of the cause of t's failure. If the analysis has no description, it returns
+// the violated property and the failure's message.
 func (r *Report) describeFailure(t *grader.TestResult) string {
 	f := t.Failure
 	if f.Cause != nil && !f.Cause.What.IsZero() {

@@ -9,8 +9,9 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 )
 
-// moveCausesBeforeFaults reorders groups in place, so that a panic or a deadlock comes after the failures in the same
-// lab part that may explain it. A failure due to unwritten code is not overtaken.
+// moveCausesBeforeFaults reorders the groups of failing tests in place. A failure that may explain a panic or a
+// deadlock in the same lab part moves ahead of that panic or deadlock. Nothing moves ahead of a failure that is due to
+// unwritten code.
 func moveCausesBeforeFaults(groups [][]*grader.TestResult) [][]*grader.TestResult {
 	for i := range groups {
 		if next := groups[i][0]; !next.Failure.Unfinished {
@@ -22,8 +23,9 @@ func moveCausesBeforeFaults(groups [][]*grader.TestResult) [][]*grader.TestResul
 	return groups
 }
 
-// outranks reports whether the student should fix f before fault, even though no evidence connects the two. Breaking a
-// rule of Raft can lead to a panic, and a safety violation is more serious than a deadlock.
+// outranks reports whether the student should fix f before the failure `fault`, such as a panic or a deadlock. It
+// needs no evidence that connects the two failures: breaking a rule of Raft can lead to a panic, and a safety
+// violation is more serious than a deadlock.
 func outranks(f, fault *grader.Failure) bool {
 	switch {
 	case fault.Kind != check.Fault || f.Kind == check.Fault:

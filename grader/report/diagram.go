@@ -59,7 +59,8 @@ func (r *Report) writeSpaceTimeDiagram(f *grader.Failure) {
 }
 
 // writeLaneHeadings writes the two header lines of the diagram: the words "server" and "client", and below them each
-// lane's node number. left is the column of the first lane. Nodes from servers up are clients, unless servers is 0.
+// lane's node number. The first lane is at the column `left`. A node is a client if its ID is at least `servers`. If
+// `servers` is 0, there are no clients.
 func (r *Report) writeLaneHeadings(left int, nodes []int, servers int) {
 	numbers := strings.Repeat(" ", left)
 	serverLanes := 0
@@ -87,8 +88,8 @@ func (r *Report) writeLaneHeadings(left int, nodes []int, servers int) {
 // maxIdleLanes is the largest number of nodes for which the diagram also draws the lanes that have no events.
 const maxIdleLanes = 8
 
-// assignLanes chooses the lanes of the diagram. It returns a copy of events in which Server and Peer are lane indexes,
-// and the node ID of each lane.
+// assignLanes chooses the lanes of the diagram. It returns a copy of the events in which the fields Server and Peer
+// are lane indexes. It also returns the node ID of each lane.
 func assignLanes(events []grader.TimelineEvent) (_ []grader.TimelineEvent, nodes []int) {
 	n := 1
 	for _, e := range events {

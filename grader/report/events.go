@@ -35,8 +35,9 @@ func (r *Report) withRelevantEvents(failure *grader.Failure) *grader.Failure {
 	return f
 }
 
-// repeatsMessage reports whether the only event of a timeline adds nothing to the failure's message. That is the case
-// if the event is the failing call without a source line or changes, or if it only states that no node did anything.
+// repeatsMessage reports whether a timeline with this single event would add nothing to the failure's message. There
+// are two such events: the statement that no node did anything, and the failing call itself if it comes without a
+// source line and without changed variables.
 func repeatsMessage(step grader.TimelineEvent) bool {
 	isBareEvent := step.Record > 0 && step.Code == "" && step.Changes == ""
 	return step.Server < 0 || isBareEvent

@@ -1,7 +1,7 @@
 package report
 
-// This file reports on extra tests, which are the tests that raftlab has but the student's MIT course does not. If the
-// instructor counts only the course's tests, the extra tests are in Result.Further and cost no points.
+// This file reports on extra tests, which are the tests that raftlab has but the MIT course does not. If the
+// instructor counts only MIT's tests, the extra tests are in Result.Further and cost no points.
 
 import (
 	"fmt"
@@ -12,8 +12,8 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// Tally returns two counts of passed tests as text: one for the tests that the student's course also has, and one for
-// the extra tests. It returns "" if the code is not a checkout of a course's repository, or if tests were skipped.
+// Tally returns two counts of passed tests as text: one for the tests that the MIT course also has, and one for
+// raftlab's extra tests. It returns "" if the code is not a checkout of MIT's repository, or if tests were skipped.
 func Tally(res *grader.Result, lang string) string {
 	if countTests(res.Parts...).skipped > 0 {
 		return ""
@@ -64,8 +64,8 @@ func groupExtraFailures(res *grader.Result) [][]*grader.TestResult {
 	return groupFailures(&grader.Result{Parts: []grader.PartResult{{Tests: res.Further}}})
 }
 
-// FurtherAdvice describes the failing extra tests in res.Further, with one line for each cause. A line has the names
-// of the tests, the failure and, unless o hides seeds, the command that repeats the run.
+// FurtherAdvice describes the failing extra tests in res.Further, with one line for each cause. A line contains the
+// names of the tests and the failure. Unless o.HideSeeds is set, it ends with the command that repeats the run.
 func FurtherAdvice(res *grader.Result, o Options) []string {
 	r := New(io.Discard, o)
 	var lines []string
@@ -89,7 +89,7 @@ func (r *Report) describeExtraFailure(tests []*grader.TestResult) string {
 	return sanitize(fmt.Sprintf(r.msg.extraLine, TestNames(fullNames(tests), r.opts.Lang), formatProperty(f), message))
 }
 
-// maxExtraFailures is the number of groups of failing extra tests that a report lists, unless it is verbose.
+// maxExtraFailures limits how many distinct failures of extra tests a report lists. A verbose report has no limit.
 const maxExtraFailures = 5
 
 // writeExtraFailures lists the failures of the extra tests that cost no points. It explains them in full if the report

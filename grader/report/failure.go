@@ -20,7 +20,7 @@ import (
 // The maximum number of lines of a stack trace or of program output, unless the report is verbose.
 const (
 	maxStackLines     = 14
-	maxFullStackLines = 60 // for panics and lock holders; only deep recursion exceeds it
+	maxFullStackLines = 60 // for the stack of a panic or of a goroutine that holds a lock; only deep recursion needs more
 	maxOutputLines    = 12
 )
 
@@ -98,8 +98,8 @@ func (r *Report) writeFailureHeading(t *grader.TestResult) {
 		r.style.dim(strings.Repeat(r.glyph.rule, max(2, fill))), style(tail), r.style.dim(strings.Repeat(r.glyph.rule, 2)))
 
 	if f.Property == string(check.NoSharedVariable) {
-		// This failure comes from a limitation of the sandbox, in which nodes don't share package variables. The usual
-		// text of its kind, about an exceeded limit, would mislead.
+		// This failure comes from a limitation of the sandbox: nodes don't share package variables. The usual
+		// explanation for f.Kind says that a limit was exceeded, which would mislead here.
 		meaning = r.msg.unprovenMeans
 	}
 	r.printf("  %s  %s\n", style(formatProperty(f)), r.style.dim("("+meaning+")"))
@@ -167,7 +167,7 @@ func (r *Report) writeTimelineSection(f *grader.Failure) {
 	}
 }
 
-// writeCode quotes the student's source code around the position f.Code.
+// writeCode quotes the student's source code around the line that f.Code names, such as "raft/raft.go:42".
 func (r *Report) writeCode(f *grader.Failure) {
 	if f.Code != "" {
 		r.writeSection(r.msg.yourCode, f.Code)
@@ -186,7 +186,7 @@ func (r *Report) writeOutput(f *grader.Failure, lines int) {
 // barWidth is the width of a history's time bars in columns.
 const barWidth = 24
 
-// writeHistory draws the client operations that show the failure, such as a set that is not linearizable. Each
+// writeHistory draws the client operations that show the failure, for example because they are not linearizable. Each
 // operation is a bar from its call to its return. The bar ends in an arrow if the operation never returned.
 func (r *Report) writeHistory(f *grader.Failure) {
 	r.printf("\n")
@@ -371,7 +371,7 @@ func (r *Report) writePair(label, s string, w int, style func(...any) string) {
 }
 
 // writeBlock quotes s behind a vertical bar, so that a program's output can't be mistaken for the report's own text.
-// Unless the report is verbose, it shows only the first n lines, or the last n if tail is set.
+// Unless the report is verbose, only n lines are shown: the last ones if `tail` is true, and otherwise the first ones.
 func (r *Report) writeBlock(s string, n int, tail bool) {
 	all := strings.Split(strings.TrimRight(sanitize(s), "\n"), "\n")
 	omitted := 0
@@ -460,7 +460,7 @@ func (r *Report) writeExcerpt(pos string) {
 	}
 }
 
-// writeHints writes the first Options.Hints hints of f. If there are more, it explains how to get the next one.
+// writeHints writes as many of f's hints as Options.Hints allows. If f has more, it explains how to get the next one.
 func (r *Report) writeHints(f *grader.Failure) {
 	n := min(max(r.opts.Hints, 0), len(f.Hints))
 	if len(f.Hints) == 0 {

@@ -12,8 +12,8 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 )
 
-// GroupFailures groups failing tests that have the same reason. The function about returns a test's lab part, its kind
-// of failure, and its reason (see [Reason]).
+// GroupFailures groups failing tests that have the same reason. The callback `about` returns a test's lab part, its
+// kind of failure, and its reason (see [Reason]).
 //
 // The groups are in the order in which to fix them. They are sorted by part, because later parts build on earlier
 // ones. Within a part, safety violations come first, because they often explain a panic or a timeout.
@@ -62,8 +62,9 @@ func failingTests(res *grader.Result) []*grader.TestResult {
 func groupFailures(res *grader.Result) [][]*grader.TestResult {
 	failing := failingTests(res)
 
-	// The analysis doesn't find source lines for every failure. A failure without lines joins the first failure with
-	// lines that has the same property or diagnosis rule. reasons maps the property or rule to that failure's reason.
+	// The analysis doesn't find the source lines of every failure. A failure without source lines joins the group of a
+	// similar failure that has them. Two failures are similar if they violate the same property or match the same
+	// diagnosis rule. The map below leads from a property or rule to the group of the first failure with source lines.
 	reasons := map[string]string{}
 	for _, t := range slices.Backward(failing) {
 		if Place(t.Failure) != t.Failure.Code {
@@ -76,17 +77,17 @@ func groupFailures(res *grader.Result) [][]*grader.TestResult {
 		return t.Part, t.Failure.Kind, cmp.Or(reasons[Reason(t.Failure)], Reason(t.Failure))
 	})
 
-	// A failure with a source position is the better starting point. Prefer it within each group, and among the groups
-	// of the first failing part.
+	// A failure with a source position is a better starting point for the student. Move such a failure to the front of
+	// each group. Then do the same with the groups of the first failing part.
 	hasPlace := func(t *grader.TestResult) bool { return Place(t.Failure) != "" }
 	for _, g := range groups {
 		if g[0].Failure.Unfinished {
-			// A failure due to unwritten code tells the student what to write, even without a position.
+			// A failure due to unwritten code tells the student what to write, even without a source position.
 			continue
 		}
 		moveToFront(g, hasPlace)
 		if g[0].Failure.Kind == check.Fault && hasWrongStep(g[0].Failure) {
-			// A safety violation shows the mistake more directly than a panic that follows from it.
+			// A safety violation shows the mistake more directly than a later panic does.
 			moveToFront(g, func(t *grader.TestResult) bool {
 				return hasPlace(t) && t.Part == g[0].Part && t.Failure.Kind == check.Safety
 			})
@@ -98,8 +99,9 @@ func groupFailures(res *grader.Result) [][]*grader.TestResult {
 	unfinished := func(g []*grader.TestResult) bool { return g[0].Failure.Unfinished && g[0].Part == groups[0][0].Part }
 	moveToFront(groups, unfinished)
 
-	// The shortest history of client operations is the easiest to understand. Sort by its length, but only among the
-	// leading tests of a group that are equally good by part and source position.
+	// A short history of client operations is easier to understand, so sort each group by the length of the history.
+	// To keep the preferences above, sort only the leading tests that match the first test in their lab part and in
+	// having a source position.
 	for _, g := range groups {
 		n := 1
 		for n < len(g) && g[n].Part == g[0].Part && hasPlace(g[n]) == hasPlace(g[0]) {
@@ -113,7 +115,7 @@ func groupFailures(res *grader.Result) [][]*grader.TestResult {
 	return moveCausesBeforeFaults(groups)
 }
 
-// moveToFront moves the first element that ok accepts to the front.
+// moveToFront finds the first element for which the function ok returns true, and moves it to the front of the list.
 func moveToFront[T any](list []T, ok func(T) bool) {
 	if i := slices.IndexFunc(list, ok); i > 0 {
 		first := list[i]
@@ -131,7 +133,8 @@ func Place(f *grader.Failure) string {
 	return f.Code
 }
 
-// Reason returns a text that is equal for failures with the same cause or, if that is unknown, the same symptom.
+// Reason returns a key for grouping failures. Failures with the same cause have the same key. If the cause is unknown,
+// the key is the violated property.
 func Reason(f *grader.Failure) string {
 	switch c := f.Cause; {
 	case c == nil:

@@ -63,7 +63,7 @@ type messages struct {
 
 	// The table of points and the verdict.
 	part, tests, points, total string
-	absent                     string // replaces the test count of a part that the course year lacks
+	absent                     string // replaces the test count of a part that this year's MIT lab doesn't have
 	skippedTests               string // args: number of skipped tests
 	allPassed, someFailed      string // args: points, maximum points
 	notGraded                  string
@@ -85,7 +85,7 @@ type messages struct {
 	nextSentence             string // args: a sentence to append to another
 	alsoSee                  string // args: source position, function, the line's role in the mistake
 	sameMistake              string // args: name of the test that lost points
-	sameMistakeCount         string // args: names of the tests that lost points, number of tests that kept theirs
+	sameMistakeCount         string // args: names of the tests that lost points, number of tests that kept their points
 	postponed                string // args: number of skipped tests, part
 	undecided                string // args: number of runs, description of the first run
 	busyLoop                 string // args: list of source positions

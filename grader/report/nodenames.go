@@ -10,7 +10,8 @@ import (
 // This file gives nodes consistent names in a report. The sentences in a result say "server 1" or "client 0", but some
 // other fields use the short names S1 and C0, like the debugger and the website. A report expands the short names.
 
-// nodeName returns a name such as "server 1" or "client 0". Nodes from servers up are clients, unless servers is 0.
+// nodeName returns a name such as "server 1" or "client 0". Node n is a client if n >= servers. If `servers` is 0,
+// there are no clients.
 func (r *Report) nodeName(n, servers int) string { return r.localize(check.NodeName(n, servers)) }
 
 // shortName matches a link between servers (S0→S1), a node with the first letter of a variable (S1.v), or a node (C0).
@@ -20,7 +21,8 @@ var shortName = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|\bS(\d+)→S(\d+)\b|\b([SC
 // expandNodeNames replaces short node names in a text that the grader wrote. For example, "S1.log" becomes "server 1's
 // log".
 func (r *Report) expandNodeNames(text string) string {
-	// owner is the node of the previous variable. A list of one server's variables names the server only once.
+	// owner is the node to which the previous variable belongs. If consecutive variables belong to the same node, only
+	// the first variable gets the node's name.
 	owner := ""
 	return shortName.ReplaceAllStringFunc(text, func(found string) string {
 		m := shortName.FindStringSubmatch(found)

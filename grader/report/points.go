@@ -75,7 +75,8 @@ func (r *Report) writeUnread(res *grader.Result, groups [][]*grader.TestResult) 
 	}
 }
 
-// writeRemarks writes the notes below the table of points, for example about skipped tests or mistakes in the lab.
+// writeRemarks writes the notes below the table of points, for example about skipped tests or about mistakes in the
+// lab's own definition.
 func (r *Report) writeRemarks(res *grader.Result) {
 	for _, mistake := range res.Undeclared() {
 		r.printf("\n")
@@ -157,7 +158,7 @@ func (r *Report) writePoints(res *grader.Result) {
 	r.writeTally(res)
 }
 
-// testCount holds numbers of tests. ran includes the passed tests, but not the skipped ones.
+// testCount counts tests by status. The field `ran` counts all tests that were not skipped.
 type testCount struct{ passed, ran, skipped int }
 
 func countTests(parts ...grader.PartResult) (c testCount) {
@@ -177,7 +178,7 @@ func countTests(parts ...grader.PartResult) (c testCount) {
 }
 
 // formatScore returns the "tests" and "points" cells of a row in the table of points. If tests were skipped, the
-// points are unknown, and their cell has the number of skipped tests instead.
+// points are unknown, so the second cell shows the number of skipped tests instead.
 func (r *Report) formatScore(c testCount, points, maxPoints float64) (string, string) {
 	tests := fmt.Sprintf("%d/%d", c.passed, c.ran)
 	if c.skipped == 0 {
@@ -372,8 +373,8 @@ func shortHash(hash string) string { return hash[:min(12, len(hash))] }
 
 func formatSeconds(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }
 
-// writeBudgets writes a table of each test's limits, such as the number of RPCs. For each limit, it shows the run that
-// used the largest fraction of it.
+// writeBudgets writes a table of each test's limits, such as the number of RPCs. A test has several runs, so the table
+// shows the run that used the largest fraction of each limit.
 func (r *Report) writeBudgets(res *grader.Result) {
 	r.printf("\n  %s\n", r.style.bold(r.msg.budgets))
 

@@ -16,12 +16,12 @@ import (
 type LiveProgress struct {
 	report  *Report
 	status  io.Writer
-	redraws bool // status is a terminal, and Stop was not called yet
+	redraws bool // the output is a terminal, and Stop was not called yet
 	begin   time.Time
 	stopped chan struct{} // closed by Stop
 	once    sync.Once
 
-	mu           sync.Mutex // guards redraws and the fields below
+	mu           sync.Mutex // guards the field `redraws` and the fields below
 	current      grader.Progress
 	phaseStart   time.Time // when the current phase (current.Stage) began
 	failed       int       // the number of tests that failed so far
@@ -32,8 +32,8 @@ type LiveProgress struct {
 	lastLog      time.Time // when the last line was logged, or when the phase began
 }
 
-// Start begins to show a grading's progress on status. If live is true, status must be a terminal, and the status line
-// is redrawn in place.
+// Start begins to show a grading's progress on the writer `status`. If `live` is true, the writer must be a terminal,
+// and the status line is redrawn in place.
 func (r *Report) Start(status io.Writer, live bool) *LiveProgress {
 	u := &LiveProgress{report: r, status: status, redraws: live, begin: time.Now(), stopped: make(chan struct{})}
 	u.phaseStart = u.begin

@@ -12,15 +12,16 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/racedetector"
 )
 
-// The maximum numbers of races, vet findings and items of an inline list that a report shows, unless it is verbose.
+// Unless a report is verbose, it shows at most this many data races, findings of vet, and items of a list within a
+// sentence.
 const (
 	shownRaces     = 3
 	shownFindings  = 3
 	shownListItems = 4
 )
 
-// Races describes the first few data races in list, and names the variables of the rest. A verbose report describes
-// all races, with their stacks.
+// Races describes the first few data races in the list. For the remaining races, it only names the variables. A
+// verbose report describes all races, with their stacks.
 func (r *Report) Races(list []grader.Race) {
 	shown := len(list)
 	if !r.opts.Verbose {
@@ -98,8 +99,9 @@ func (r *Report) joinFirstFew(texts []string) string {
 	return strings.Join(texts, comma)
 }
 
-// RaceNote names a result's data races in two lines, if [Report.Result] omits them. Result omits races from a failing
-// report that is not verbose, so that the caller can search for races while the student reads about the failure.
+// RaceNote writes two lines about the data races in res, unless [Report.Result] already shows them. Report.Result
+// omits the races if the grading failed and the report is not verbose. That lets the caller search for races while the
+// student reads about the failure.
 func (r *Report) RaceNote(res *grader.Result) {
 	list := res.Races()
 	if len(list) == 0 || r.showsRaces(res) {

@@ -5,11 +5,11 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// isStored reports whether res was stored by an instructor's batch grading. Such results have no timings.
+// isStored reports whether res was stored when an instructor graded a class. Such results have no timings.
 func isStored(res *grader.Result) bool { return res.Timing.Total == 0 }
 
-// writeGoRelease writes the Go release with which a batch graded a failing submission. The student needs the same
-// release to reproduce the failures on another machine.
+// writeGoRelease writes the Go release with which the instructor graded a failing submission. The student needs the
+// same release to reproduce the failures on another machine.
 func (r *Report) writeGoRelease(res *grader.Result) {
 	if isStored(res) && res.Go != "" && res.Status == grader.Failed && !r.opts.HideSeeds {
 		r.writeText("  ", r.localize(i18n.Sprintf(

@@ -35,8 +35,8 @@ type ReplayPage struct {
 	Test  *grader.TestResult
 	Run   *grader.RunResult
 	Trace []byte // the contents of the trace file
-	// Variables has the servers' variables during the run. Reading them requires running the program again, so it is
-	// nil if only the trace is available.
+	// Variables contains the servers' variables during the run. The field is nil if only the trace is available,
+	// because the program must run again to read its variables.
 	Variables *grader.Variables
 	// Again is the command that repeats the run. Hints is the number of hints to show.
 	Again string
@@ -45,11 +45,11 @@ type ReplayPage struct {
 	Questions []grader.Question
 }
 
-// decodedBudget is the total number of bytes of messages, saved state and commands that Decode decodes. The player
-// shows older data as raw bytes.
+// decodedBudget limits how many bytes of messages, saved state and commands are decoded for one trace. The newest data
+// is decoded first, and the player shows the rest as raw bytes.
 const decodedBudget = 6 << 20
 
-// shownElems is the maximum number of elements shown of a decoded slice or array. The last elements are kept.
+// shownElems limits the length of a decoded slice or array. If it is longer, only its last elements are shown.
 const shownElems = 40
 
 // WriteReplayPage writes the run as one HTML file that works offline. It contains the player, the
@@ -136,8 +136,8 @@ type runInfo struct {
 
 // Decoded holds the messages, saved state and commands of a student's servers, in readable form.
 type Decoded struct {
-	// Values holds the decoded values. At maps the index of a trace record to the indexes of its values in Values.
-	// Records with the same data share their values.
+	// Values holds the decoded values. The map At leads from the index of a trace record to the indexes of that
+	// record's values. Records with the same data share their values.
 	Values []any         `json:"values"`
 	At     map[int][]int `json:"at"`
 	// Shards lists the changes in the placement of shards. It is empty unless the run is of a sharded service.

@@ -39,8 +39,10 @@ func samplePage(t *testing.T) *ReplayPage {
 		}
 		return out
 	}
+
 	types := append([]byte(`{"methods":{"Raft.RequestVote":["report.vote","report.vote"]},"types":`), labgob.Describe(vote{}, logged{})...)
 	types = append(types, '}')
+
 	rec := sim.NewRecorder(true)
 	for _, r := range []sim.Record{
 		{Kind: sim.RecBoot, Node: 0, Peer: -1, ID: 1},
@@ -53,10 +55,12 @@ func samplePage(t *testing.T) *ReplayPage {
 	} {
 		rec.Watch(&r)
 	}
+
 	var b bytes.Buffer
 	if err := rec.WriteTrace(&b, sim.Header{Servers: 3, Module: "m", Types: types}); err != nil {
 		t.Fatal(err)
 	}
+
 	lab, err := grader.OpenLab("raft")
 	if err != nil {
 		t.Fatal(err)
@@ -102,14 +106,18 @@ func TestPictureHoldsTheTraceAndWhatItSays(t *testing.T) {
 	if err := WriteReplayPage(&b, p); err != nil {
 		t.Fatal(err)
 	}
+
 	page := b.String()
 	if got := unpackScript(t, page, "raftlab-trace"); !bytes.Equal(got, p.Trace) {
 		t.Errorf("the page's trace has %d bytes, the run's %d", len(got), len(p.Trace))
 	}
+
 	var a runInfo
 	if err := json.Unmarshal(unpackScript(t, page, "raftlab-run"), &a); err != nil {
 		t.Fatal(err)
 	}
+
+	// told returns the decoded values of one trace record as JSON.
 	told := func(at int) string {
 		var vs []any
 		for _, i := range a.At[at] {
@@ -118,6 +126,7 @@ func TestPictureHoldsTheTraceAndWhatItSays(t *testing.T) {
 		s, _ := json.Marshal(vs)
 		return string(s)
 	}
+	// The keys are indexes of the records in samplePage. Record 4 contains invalid data.
 	for at, want := range map[int]string{
 		2: `["3","0",{"e":[{"f":[["Term","0"],["Command","nil"]],"t":"report.logged"},{"f":[["Term","2"],["Command","\"x\u003c/script\u003e\""]],"t":"report.logged"}],"n":2}]`,
 		3: `[{"f":[["Term","3"],["CandidateId","0"]],"t":"report.vote"}]`,
@@ -128,6 +137,7 @@ func TestPictureHoldsTheTraceAndWhatItSays(t *testing.T) {
 			t.Errorf("record %d is shown as\n%s, want\n%s", at, got, want)
 		}
 	}
+
 	want := *p.Test.Failure
 	want.Hints = want.Hints[:1]
 	if !reflect.DeepEqual(a.Failure, &want) {

@@ -24,10 +24,11 @@ type Options struct {
 	State   bool // show all variables of the servers, not only the most relevant ones
 	Hints   int  // how many hints to show
 
-	// WholeParts means that every test of the graded parts was selected, so the report may call a passing part done.
+	// WholeParts means that the user selected whole parts of the lab, not individual tests. Only then may the report
+	// say that a passing part is done.
 	WholeParts bool
-	// First, if not nil, is a failing test that the student already saw during the grading. It must have the same
-	// cause as the test that [FixFirst] returns, and the short report explains it instead of that test.
+	// First, if not nil, is a failing test that the student already saw during the grading. The short report then
+	// explains this test instead of the test that [FixFirst] returns. Both tests must have the same cause.
 	First *grader.TestResult
 	// HideSeeds leaves out everything that would let a reader repeat the run: seeds,
 	// hashes, and the command.
@@ -51,8 +52,8 @@ type Report struct {
 	glyph glyphs
 }
 
-// WithCode returns a Report that quotes source code from files. If files is nil, it quotes
-// nothing.
+// WithCode returns a copy of the Report that quotes source code from the given files. With nil, the copy quotes no
+// code.
 func (r *Report) WithCode(files fs.FS) *Report {
 	clone := *r
 	clone.opts.Code = files
@@ -78,7 +79,7 @@ func New(w io.Writer, o Options) *Report {
 
 func (r *Report) printf(format string, args ...any) { fmt.Fprintf(r.w, format, args...) }
 
-// Text writes a paragraph, wrapped, with label before its first line.
+// Text writes a wrapped paragraph. The label goes before the first line.
 func (r *Report) Text(label, s string) {
 	for i, l := range wrap(sanitize(s), r.opts.Width-width(label)) {
 		if i > 0 {

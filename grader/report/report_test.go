@@ -35,6 +35,7 @@ func checkGolden(t *testing.T, name string, got []byte) {
 		}
 		return
 	}
+
 	want, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
@@ -62,6 +63,7 @@ func sampleResult() *grader.Result {
 		}
 		return t
 	}
+
 	const ms = sim.Millisecond
 	safety := &grader.Failure{
 		Kind: check.Safety, Property: "State Machine Safety", Section: "§5.4.3", Seed: 4, Time: 2384*ms + 12000, Server: 2,
@@ -89,6 +91,7 @@ func sampleResult() *grader.Result {
 		},
 		Replay: "grade --run agreement/rejoin --seed 4 --seeds 1",
 	}
+
 	liveness := &grader.Failure{Kind: check.Liveness, Property: "Leader Elected", Section: "§5.2", Seed: 4, Time: 5000 * ms, Server: -1,
 		Message: same("no leader within 5 s"), Replay: "grade --run election/initial --seed 4 --seeds 1"}
 	limit := &grader.Failure{Kind: check.Budget, Property: "RPC Budget", Seed: 4, Time: 900 * ms, Server: -1,
@@ -98,6 +101,7 @@ func sampleResult() *grader.Result {
 	counts := test("agreement", "counts", "RPCs are not wasted", "不浪费 RPC", limit)
 	counts.Runs[0].Budgets = []script.Measurement{{Name: same("RPCs for 10 commands"), Used: 38, Limit: 42, Unit: text("RPCs", "次 RPC")}, {Name: same("idle, 1 s"), Used: 12, Limit: 60, Unit: text("RPCs", "次 RPC")}}
 	counts.Runs[1].Budgets = []script.Measurement{{Name: same("RPCs for 10 commands"), Used: 97, Limit: 42, Unit: text("RPCs", "次 RPC")}}
+
 	return &grader.Result{
 		Format: grader.ResultFormat, Grader: "v1", Lab: "raft", LabHash: "0123456789abcdef", Program: "module", Go: "go1.26.1",
 		Module: "fedcba9876543210", Edition: "raftlab", EditionReason: same("the module has raftapi"), Seed: 3, Seeds: 2,
@@ -135,9 +139,11 @@ func TestReport(t *testing.T) {
 	passed.Points = 5
 	passed.Max = 5
 	passed.Parts = passed.Parts[:1]
+
 	lost := sampleResult()
 	lost.Status = grader.NotGraded
 	lost.Parts = lost.Parts[:1]
+
 	for _, c := range []struct {
 		name string
 		o    report.Options
@@ -196,6 +202,7 @@ func TestErrors(t *testing.T) {
 			if got := report.CauseOf(c.err); got != c.cause {
 				t.Errorf("cause %s, expected %s", got, c.cause)
 			}
+
 			var b bytes.Buffer
 			for _, lang := range []string{"en", "zh"} {
 				report.New(&b, report.Options{Lang: lang, Code: sampleCode}).Error(c.err)
@@ -218,6 +225,7 @@ func TestLiveLine(t *testing.T) {
 	run.Progress(grader.Progress{Stage: "test", Done: 2, Total: 12, Failed: &res.Parts[1].Tests[1]})
 	run.Interrupted()
 	run.Stop()
+
 	got := out.String()
 	for _, want := range []string{
 		"standard library", "compiling your code", "FAIL  ", "testing  2/12  1 failed", "Interrupted after 2 of 12 runs",
@@ -226,6 +234,7 @@ func TestLiveLine(t *testing.T) {
 			t.Errorf("expected %q in\n%q", want, got)
 		}
 	}
+
 	for _, line := range strings.Split(strings.TrimSpace(got), "\n") {
 		shown := line[strings.LastIndex(line, "\r\x1b[K")+1:]
 		if strings.Contains(shown, "testing") {

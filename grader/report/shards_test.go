@@ -12,7 +12,7 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/labgob"
 )
 
-// These are message types as a student might define them. The course prescribes only the field names of Config.
+// These are message types as a student might define them. The MIT course prescribes only the field names of Config.
 type (
 	Config struct {
 		Num    int
@@ -58,7 +58,8 @@ func (r *shardRun) becomeLeader(server int) {
 	r.add(sim.Record{Kind: sim.RecObserve, Node: server, Peer: -1, Status: &sim.Status{Term: 1, Role: sim.Leader}})
 }
 
-// send records a message and returns its ID. For a reply, call is the ID of the request. Otherwise it is 0.
+// send records a message and returns its ID. The parameter `call` is 0 for a request. For a reply, it is the ID of the
+// request.
 func (r *shardRun) send(from, to int, call uint64, v any) uint64 {
 	b, err := labgob.Marshal(v)
 	if err != nil {
@@ -88,7 +89,7 @@ func (r *shardRun) start() {
 	}
 }
 
-// get records the client's Get of a key at a server. served is false if the server refuses the request.
+// get records the client's Get of a key at a server. If `served` is false, the server refuses the request.
 func (r *shardRun) get(server int, key string, served bool) {
 	r.add(sim.Record{Kind: sim.RecInvoke, Node: -1, Peer: 9, Name: "get", Data: fmt.Appendf(nil, "Get(%q)", key)})
 	r.call(9, server, ask{"Get", key}, reply{served})
@@ -99,15 +100,16 @@ func (r *shardRun) get(server int, key string, served bool) {
 	}
 }
 
-// want checks the latest placement of the shards. The string has the configuration's number, and then each shard's
-// assigned group. If the groups that serve a shard differ from that group, they follow in brackets. For example, "2
-// 100 101[]" means that in configuration 2, shard 1 belongs to group 101 but is not served.
+// want compares the latest placement of the shards with a string such as "2 100 101[]". The first number identifies
+// the configuration. Then comes the assigned group of each shard. Brackets list the groups that actually serve the
+// shard, unless that is just the assigned group. In the example, shard 1 belongs to group 101, but no group serves it.
 func (r *shardRun) want(want string) {
 	r.t.Helper()
 	steps := Decode(&r.trace).Shards
 	if len(steps) == 0 {
 		r.t.Fatal("there are no steps")
 	}
+
 	last := steps[len(steps)-1]
 	words := []string{fmt.Sprint(last.Config)}
 	for shard, group := range last.Groups {
@@ -122,8 +124,10 @@ func (r *shardRun) want(want string) {
 	}
 }
 
+// shardGroups maps the program's own group IDs to server names. Decode shows group 7 as 100, and group 8 as 101.
 var shardGroups = map[int][]string{7: {"server-1-0"}, 8: {"server-2-0"}}
 
+// config returns configuration number num. The other arguments are the group IDs of the four shards.
 func config(num int, shards ...int) Config {
 	return Config{num, [4]int(shards), shardGroups}
 }
@@ -145,10 +149,12 @@ func TestShardsMove(t *testing.T) {
 	r.want("2 100 100 101[100] 101[100]")
 	r.call(3, 0, ask{}, second)
 	r.want("2 100 100 101[] 101[]")
+
 	r.call(6, 3, fetch{2}, piece{})
 	r.want("2 100 100 101[] 101[]") // group 101 doesn't have the data of its shards yet
 	r.call(6, 3, fetch{2}, piece{map[string]string{}})
 	r.want("2 100 100 101 101[]")
+
 	r.get(6, "c", false)
 	r.want("2 100 100 101 101[]")
 	r.get(6, "c", true)
@@ -162,6 +168,7 @@ func TestShardsServedByTwoGroups(t *testing.T) {
 	r.call(3, 0, ask{}, query{true, config(2, 7, 8, 7, 7)})
 	r.call(6, 3, fetch{1}, piece{map[string]string{"a": "1"}})
 	r.want("2 100 101 100 100")
+
 	r.get(3, "a", true)
 	r.want("2 100 101[100 101] 100 100")
 	r.get(3, "a", false)
@@ -180,7 +187,8 @@ func TestShardsAnswerFromBeforeTheMove(t *testing.T) {
 	r.want("2 100 101[] 100 100")
 }
 
-// A client's reads and writes must not be mistaken for the transfer of a shard, whatever their fields are called.
+// A client's reads and writes must not be mistaken for the transfer of a shard, even if the messages have fields named
+// Shard and State.
 func TestShardsStayWhenClientsUseThem(t *testing.T) {
 	r := newShardRun(t)
 	r.start()
@@ -199,12 +207,13 @@ func TestShardsOfGroupWithoutLeader(t *testing.T) {
 	r.want("1 100 100 100 100")
 }
 
-// In the course years since 2025, a client moves the shards and stores the configuration as JSON.
+// In MIT's labs since 2025, a client moves the shards and stores the configuration as JSON.
 func TestShardsMovedByClient(t *testing.T) {
 	r := newShardRun(t)
 	stored := func(num int, shards string) string {
 		return fmt.Sprintf(`{"Num":%d,"Shards":[%s],"Groups":{"1":["server-1-0"],"2":["server-2-0"]}}`, num, shards)
 	}
+
 	r.call(9, 0, ask{}, stored(1, "1,1,1,1"))
 	r.want("1 100 100 100 100")
 	r.call(9, 3, freeze{0, 2}, frozen{[]byte("data")})

@@ -21,26 +21,26 @@ const screenLines = 35
 // replace the timeline and the cause's source lines.
 const extraLinesForPaths = 20
 
-// raceNoteLines is the number of lines reserved for RaceNote. The summary is written before the search for data races
-// ends, so it can't know whether that note will follow.
+// raceNoteLines is the number of lines reserved for the note about data races (Report.RaceNote). They are always
+// reserved, because the summary is written before the search for data races ends.
 const raceNoteLines = 2
 
 // maxReducibleHints is the largest value of Options.Hints for which a summary may drop hints to save space. A student
 // who asks for more hints gets all that were asked for.
 const maxReducibleHints = 2
 
-// oneRPCEvents is the number of timeline events that show a request, one RPC and its reply.
+// oneRPCEvents is the number of timeline events that are needed to show a request to a server, one RPC and its reply.
 const oneRPCEvents = 3
 
-// twoRPCEvents is the number of timeline events that show a request and two RPCs with their replies. That is enough to
-// see how a run gets stuck.
+// twoRPCEvents is the number of timeline events that are needed to show a request to a server and two RPCs with their
+// replies. That is enough to see how a run gets stuck.
 const twoRPCEvents = 5
 
-// maxOtherCauses is the number of causes that a summary lists after the one that it explains.
+// maxOtherCauses is the number of additional causes that a summary lists after it explains the first cause.
 const maxOtherCauses = 3
 
 // detail selects the optional contents of a summary. The failure's message, the description of its cause, the command
-// that repeats it, and the points are always shown.
+// that repeats the run, and the points are always shown.
 type detail struct {
 	names        bool // list the tests that have the same cause
 	variables    bool // show the servers' variables
@@ -61,7 +61,7 @@ type detail struct {
 	lines  int // the number of the cause's source lines to show
 }
 
-// withRoomForPaths returns a copy of d without the sections that the code paths of stuck nodes replace.
+// withRoomForPaths returns a copy of d that omits some sections to make room for the code paths of stuck nodes.
 func (d detail) withRoomForPaths() detail {
 	d.events = 0
 	d.variables = false
@@ -80,15 +80,16 @@ func needsEvents(f *grader.Failure) bool {
 	return !f.Unfinished && (!hasLines(f) || f.Kind == check.Liveness || f.Kind == check.Fault || f.Servers > 0)
 }
 
-// needsPaths reports whether the summary of f should show the code paths of stuck nodes instead of the timeline. If a
-// test of Raft alone fails without a known cause, the grader can only guess which server is stuck, so the timeline is
-// more useful.
+// needsPaths reports whether the summary of f should show the code paths of stuck nodes instead of the timeline. The
+// timeline is more useful if the test has no clients (f.Servers == 0) and the cause is unknown, because the grader can
+// then only guess which server is stuck.
 func needsPaths(f *grader.Failure) bool {
 	return isStall(f) && hasPaths(f) && (f.Cause != nil || f.Servers > 0)
 }
 
 // needsDifference reports whether the summary of f should show the expected and the actual outcome. If the cause is
-// known, they only restate the symptom. Client operations and the numbers of an exceeded limit are still useful.
+// known, these outcomes only restate the symptom, so they are omitted. The exceptions are a history of client
+// operations and the numbers of an exceeded limit.
 func needsDifference(f *grader.Failure) bool {
 	hasReason := f.Unfinished || (hasLines(f) && !f.Cause.What.IsZero())
 	return !hasReason || len(f.History) > 0 || f.Kind == check.Budget
@@ -138,7 +139,8 @@ func listCuts(d *detail, f *grader.Failure) []func() {
 	}
 
 	if d.waits {
-		// The table of blocked goroutines is not worth losing the cause's source lines or the remaining events.
+		// Stop here. The cuts below remove the remaining events and source lines, which is too much to give up for the
+		// table of blocked goroutines.
 		return list
 	}
 	return append(list,
@@ -148,7 +150,7 @@ func listCuts(d *detail, f *grader.Failure) []func() {
 	)
 }
 
-// fullDetail returns a detail that shows every section that applies to f.
+// fullDetail returns the highest level of detail, with every section that applies to f.
 func (r *Report) fullDetail(f *grader.Failure) detail {
 	d := detail{
 		variables: true, advice: true, difference: true, prints: true, evidence: true, stack: true,
@@ -165,7 +167,7 @@ func (r *Report) fullDetail(f *grader.Failure) detail {
 // details until the report fits on a screen.
 //
 // Some sections are added afterwards and may exceed the screen: a stack trace, the blocked goroutines after a deadlock
-// or a wrong step, the debugger command, and the sections that the student requested with options.
+// or a violation of Raft's rules, the debugger command, and the sections that the student requested with options.
 func (r *Report) writeSummary(res *grader.Result, groups [][]*grader.TestResult) {
 	if !isStored(res) {
 		groups = groupsInFirstPart(res, groups)
@@ -203,7 +205,8 @@ func (r *Report) writeSummary(res *grader.Result, groups [][]*grader.TestResult)
 		d.paths = false
 		draft.shorten(res, groups, &d, listCuts(&d, f), screenLines)
 		if isStall(f) {
-			// Shorten again to make room for the blocked goroutines. listCuts gives up fewer details for them.
+			// Shorten again to make room for the table of blocked goroutines. With d.waits set, listCuts leaves out
+			// its most drastic cuts.
 			d.waits = true
 			draft.shorten(res, groups, &d, listCuts(&d, f), screenLines)
 		}
@@ -217,16 +220,16 @@ func (r *Report) writeSummary(res *grader.Result, groups [][]*grader.TestResult)
 		d.hints = r.opts.Hints
 	}
 	if isStored(res) {
-		// In feedback from an instructor's batch, every cause cost points, and the student can't request a verbose
-		// report. So list all causes.
+		// This is feedback from an instructor who graded the class. The student lost points for every cause and can't
+		// request a verbose report, so list all causes.
 		d.others = len(groups) - 1
 		d.names = true
 	}
 	r.writeSummaryAt(res, groups, d)
 }
 
-// shorten applies cuts to d in order until the summary fits into the given number of lines. It reports whether the
-// summary fits in the end.
+// shorten calls the functions in `cuts`, each of which removes some detail from d, until the summary fits into the
+// given number of lines. It reports whether the summary fits in the end.
 func (r *Report) shorten(res *grader.Result, groups [][]*grader.TestResult, d *detail, cuts []func(), lines int) bool {
 	fits := func() bool {
 		var b strings.Builder
@@ -245,8 +248,8 @@ func (r *Report) shorten(res *grader.Result, groups [][]*grader.TestResult, d *d
 	return fits()
 }
 
-// groupsInFirstPart returns the first group, and all other groups with a test in the lab's first failing part. Later
-// parts mostly fail as a consequence, or because the student hasn't begun them.
+// groupsInFirstPart keeps only the groups of failures that contain a test of the lab's first failing part. It always
+// keeps groups[0]. Later parts mostly fail as a consequence, or because the student hasn't begun them.
 func groupsInFirstPart(res *grader.Result, groups [][]*grader.TestResult) [][]*grader.TestResult {
 	part := failingTests(res)[0].Part
 	kept := [][]*grader.TestResult{groups[0]}

@@ -13,8 +13,8 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// withCauses returns a result with one part for each line number. Each part has one failing test, whose cause is at
-// that source line. The number 0 gives a failure without a cause.
+// withCauses returns a result with one lab part for each argument. Each part has one failing test, and the argument is
+// the source line of that failure's cause. The argument 0 gives a failure without a known cause.
 func withCauses(lines ...int) *grader.Result {
 	res := sampleResult()
 	part := res.Parts[1]
@@ -56,6 +56,7 @@ func TestDefaultReportFitsOnAScreen(t *testing.T) {
 		}
 	}
 	many := withCauses(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20)
+
 	for _, res := range []*grader.Result{sampleResult(), withCauses(0, 0), withCauses(1, 2, 3, 4, 5), inOnePart(many), inOnePart(long)} {
 		for _, lang := range []string{"en", "zh"} {
 			out := string(render(report.Options{Lang: lang, Hints: 2}, res))
@@ -83,11 +84,13 @@ func TestTextIsWrappedAndNotCut(t *testing.T) {
 	const condition = "if args.PrevLogIndex > rf.lastIndex() || rf.entry(args.PrevLogIndex).Term != args.PrevLogTerm {"
 	res := inOnePart(withCauses(1, 2, 3))
 	res.Parts[0].Tests[0].Failure.Cause.Lines[0].Text = condition
+
 	out := renderUnwrapped(report.Options{Hints: 2}, res)
 	sentence := strings.TrimSpace(strings.Repeat("It commits. ", 10))
 	if !strings.Contains(out, condition) || strings.Count(out, sentence) != 3 {
 		t.Errorf("want the whole condition and three whole sentences:\n%s", out)
 	}
+
 	for line := range strings.Lines(string(render(report.Options{Hints: 2}, res))) {
 		if len([]rune(line)) > 81 {
 			t.Errorf("wider than 80 columns: %s", line)
@@ -104,13 +107,15 @@ func TestMoreHintsHideNoCause(t *testing.T) {
 	}
 }
 
-// A wrong step moves ahead of a panic only if both are in the same lab part. It does not matter whether the run
-// that panicked also has the wrong step, because that step need not have caused the panic.
+// A test in which a server breaks a rule of Raft (a wrong step) is reported before a test that panics, but only if
+// both tests are in the same lab part. This holds even if the run that panicked broke the same rule, because the panic
+// may have another cause.
 func TestAWrongStepComesBeforeAPanicOfItsPart(t *testing.T) {
 	for part, stepFirst := range map[string]bool{"part0": false, "part1": true} {
 		res := withCauses(1, 2)
 		panicked := &res.Parts[0].Tests[0]
 		wrong := &res.Parts[1].Tests[0]
+
 		f := panicked.Failure
 		panicked.Part = part
 		panicked.Runs = []grader.RunResult{{Seed: f.Seed, WrongSteps: []grader.WrongStep{{Rule: "entry-dropped"}}}}
@@ -118,8 +123,10 @@ func TestAWrongStepComesBeforeAPanicOfItsPart(t *testing.T) {
 		f.Property = string(check.NoPanic)
 		f.Code = "raft/a.go:1"
 		f.Cause = &grader.Cause{Rule: "stopped", Lines: f.Cause.Lines}
+
 		wrong.Failure.Kind = check.Liveness
 		wrong.Failure.Cause.Rule = "entry-dropped"
+
 		if (report.FixFirst(res) == wrong) != stepFirst {
 			t.Errorf("a panic in %s: want the step first: %t", part, stepFirst)
 		}
@@ -132,6 +139,7 @@ func TestPanicWithTheSameCauseKeepsItsPlace(t *testing.T) {
 	f := res.Parts[0].Tests[0].Failure
 	f.Kind = check.Fault
 	f.Property = string(check.NoPanic)
+
 	out := renderUnwrapped(report.Options{}, res)
 	if report.FixFirst(res).Failure == f || !strings.Contains(out, "followed by a panic at raft/apply.go:3") {
 		t.Errorf("want the safety failure, and then the place of the panic:\n%s", out)
@@ -142,6 +150,7 @@ func TestStoppedGradingShowsNoTotals(t *testing.T) {
 	res := withCauses(7, 8)
 	res.Parts[0].Tests[0].InCourse = new(true)
 	res.Parts[1].Status, res.Parts[1].Tests = grader.Skipped, []grader.TestResult{{Status: grader.Skipped, InCourse: new(true)}}
+
 	out := string(render(report.Options{}, res))
 	if !strings.Contains(out, "FAILED  stopped after 1 of 2 tests") || strings.Contains(out, "Your course's tests") {
 		t.Errorf("want the number of tests that ran, and no count of the course's tests:\n%s", out)

@@ -71,8 +71,8 @@ func truncate(s string, n int) string {
 	return s
 }
 
-// wrap breaks s into lines of at most n columns, at spaces and wide runes. It keeps line
-// breaks.
+// wrap breaks s into lines of at most n columns. It breaks at spaces and next to wide runes, such as Chinese
+// characters. Existing line breaks are kept.
 func wrap(s string, n int) []string {
 	n = max(n, 10)
 	var lines []string
@@ -109,8 +109,8 @@ const maxTextWidth = 400
 // can have any length.
 func wrapTruncated(s string, n int) []string { return wrap(truncate(s, maxTextWidth), n) }
 
-// splitWords splits a line into the pieces that wrap keeps together: a word with its spaces, or a
-// wide rune with the punctuation after it.
+// splitWords splits a line into the pieces that stay together when the line is wrapped: a word with the spaces after
+// it, or a wide rune with its punctuation.
 func splitWords(s string) []string {
 	var out []string
 	start, space := 0, false
@@ -179,7 +179,7 @@ func formatNumber(f float64) string {
 	return strings.TrimSuffix(strings.TrimRight(s, "0"), ".")
 }
 
-// truncateMiddle shortens s to room columns by replacing its middle with "...".
+// truncateMiddle shortens s to the given number of columns by replacing its middle with "...".
 func truncateMiddle(s string, room int) string {
 	if width(s) <= room {
 		return s

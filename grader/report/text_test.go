@@ -84,6 +84,7 @@ func TestWrap(t *testing.T) {
 			t.Errorf("wrap(%q) = %q, expected %q", c.s, got, c.want)
 		}
 	}
+
 	// For random input, wrap produces no line that is too long, and drops only whitespace.
 	err := quick.Check(func(s string, n uint8) bool {
 		s = sanitize(s)

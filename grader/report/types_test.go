@@ -32,8 +32,8 @@ export type Plain =
   | { t?: string; m: [Plain, Plain][] };
 `
 
-// The website's TypeScript types for the JSON that Go sends are generated from the Go types. This test checks that
-// site/src/base/go.d.ts is up to date, and rewrites it with -update.
+// The website receives JSON from Go. Its TypeScript types for that JSON, in site/src/base/go.d.ts, are generated from
+// the Go types. This test checks that the file is up to date. With -update, it rewrites the file.
 func TestPageTypes(t *testing.T) {
 	w := typeWriter{
 		names: map[reflect.Type]string{
@@ -55,6 +55,7 @@ func TestPageTypes(t *testing.T) {
 		},
 		done: make(map[string]bool),
 	}
+
 	w.WriteString(typesHead)
 	for _, root := range []reflect.Type{
 		reflect.TypeFor[Decoded](), reflect.TypeFor[runInfo](), reflect.TypeFor[grader.Result](), reflect.TypeFor[grader.Run](), reflect.TypeFor[grader.Outcome](),
@@ -65,6 +66,7 @@ func TestPageTypes(t *testing.T) {
 	} {
 		w.typeOf(root)
 	}
+
 	const file = "../../site/src/base/go.d.ts"
 	if flag.Lookup("update").Value.String() == "true" {
 		if err := os.WriteFile(file, []byte(w.String()), 0o666); err != nil {

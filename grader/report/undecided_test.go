@@ -7,20 +7,22 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// If a passing run's history was too long to check for linearizability, the report mentions that in both languages.
-// Other reports don't.
+// A run can pass although its history of client operations was too long to check for linearizability. The report must
+// say so in both languages, and only if it happened.
 func TestUndecidedHistoriesAreTold(t *testing.T) {
 	result := func(keys ...string) *grader.Result {
 		return &grader.Result{Status: grader.Passed, Parts: []grader.PartResult{{Name: "service", Status: grader.Passed, Tests: []grader.TestResult{
 			{Name: "many", Part: "service", Status: grader.Passed, Runs: []grader.RunResult{{Seed: 1, Status: grader.Passed}, {Seed: 2, Status: grader.Passed, Undecided: keys}}},
 		}}}}
 	}
+
 	for lang, want := range map[string]string{"en": `Linearizability was not checked in 1 runs`, "zh": `有 1 次运行没有检查线性一致性`} {
 		var b strings.Builder
 		New(&b, Options{Lang: lang, Width: 200}).Result(result("k"))
 		if got := b.String(); !strings.Contains(got, want) || !strings.Contains(got, `service/many, seed 2: ["k"]`) {
 			t.Errorf("%s: expected %q with test, seed and key, found\n%s", lang, want, got)
 		}
+
 		b.Reset()
 		New(&b, Options{Lang: lang, Width: 200}).Result(result())
 		if got := b.String(); strings.Contains(got, want) {

@@ -16,7 +16,7 @@ import (
 	"github.com/raftlab/raftlab/wasm/cluster/session"
 )
 
-// current is the running cluster, or nil before the first call of create. There is only one at a time.
+// current is the running cluster, or nil before JavaScript first calls create(). There is only one cluster at a time.
 var current *session.Session
 
 func main() {
@@ -89,8 +89,8 @@ func act(args []js.Value) any {
 	return map[string]any{"line": line}
 }
 
-// advance(t, budget) runs until the virtual time t, or for about budget ms of real time. It
-// returns the virtual time in ns.
+// advance(t, budget) runs until the virtual time t, but for at most about `budget` milliseconds of real time. It
+// returns the virtual time that it reached, in ns.
 func advance(args []js.Value) any {
 	end := time.Now().Add(time.Duration(args[1].Float() * float64(time.Millisecond)))
 	current.Advance(sim.Time(args[0].Float()), func() bool { return time.Now().After(end) })

@@ -1,6 +1,6 @@
 // This is the entry point of the Cloudflare Worker that stores shared runs. Cloudflare serves the website's static
-// files itself, and sends the other requests here. Each request that reaches Go starts a new Go instance, so only
-// paths below /api/ and /s/ go there. The rest go to env.ASSETS, which responds with the 404 page.
+// files itself, and sends all other requests here. Each request that reaches the Go program starts a new instance of
+// it, so only paths below /api/ and /s/ are passed to Go. For other paths, env.ASSETS responds with the 404 page.
 import go from './worker.mjs';
 
 /** The number of body bytes passed to Go: MaxTrace in share/run.go, plus one so that Go detects an oversized run. */

@@ -105,8 +105,8 @@ func (l limiter) Allow(_ context.Context, key string) (bool, error) {
 	return v.Get("success").Bool(), nil
 }
 
-// await calls start and waits for the JavaScript promise that it returns. await returns an error if the promise is
-// rejected or if start throws.
+// await calls the given function, which returns a JavaScript promise, and waits for that promise. It returns an error
+// if the promise is rejected or if the function throws.
 func await(start func() js.Value) (value js.Value, err error) {
 	defer func() {
 		if p := recover(); p != nil {

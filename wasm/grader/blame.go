@@ -10,9 +10,9 @@ import (
 	"github.com/raftlab/raftlab/internal/blame"
 )
 
-// blameExercise implements the JavaScript function blame(question). After a failed check, it determines which of the
-// learner's exercises contains the mistake. The question includes the exercises, so this program needs to contain no
-// solutions. No module needs to be open.
+// blameExercise implements the JavaScript function blame(question). When the learner's code fails a check, it
+// determines which exercise contains the mistake. The argument includes the exercises, so their solutions need not be
+// built into this program. The function works without a previous call of open().
 func blameExercise(args []js.Value) (any, error) {
 	var q blame.Question
 	if err := json.Unmarshal([]byte(args[0].String()), &q); err != nil {

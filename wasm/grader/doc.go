@@ -14,17 +14,18 @@
 //
 // The website calls the API in this order:
 //
-//  1. library loads the type information of Go's standard library.
-//  2. check validates the learner's folder and type-checks it.
-//  3. plan returns the compiler and linker commands that build the folder. The go command can't do the build,
+//  1. library() loads the type information of Go's standard library.
+//  2. check() validates the learner's folder and type-checks it.
+//  3. plan() returns the compiler and linker commands that build the folder. The go command can't do the build,
 //     because a browser has no processes. Another web worker runs the commands with wasm/toolchain/toolchain.mjs.
-//  4. open loads the compiled module and lists the runs. A run is one test with one seed.
-//  5. run executes one run. Up to six web workers open the same module and divide the runs among themselves.
-//     Between its runs, the first web worker calls cause for the failure that is on the screen.
-//  6. result combines the outcomes of all runs into the verdict.
-//  7. On a lab page, one more web worker calls review to find the causes of all failures. It works on a copy of
-//     the verdict, so it changes no result and delays no grading.
+//  4. open() loads the compiled module and lists the runs. A run is one test with one seed.
+//  5. run() executes one run. Up to six web workers open the same module and divide the runs among themselves.
+//     Between its runs, the first web worker calls cause() to analyze the failure that is on the screen.
+//  6. result() combines the outcomes of all runs into the verdict.
+//  7. On a lab page, one more web worker calls review() to find the causes of all failures. That worker has a copy
+//     of the verdict, so it changes no result and delays no grading.
 //
-// A hunt searches random scenarios for a failure, and shrinks the scenario that fails. The website passes that
-// scenario to open, where it replaces the lab's tests. Showing and repeating the failure then needs no extra code.
+// hunt() searches random scenarios for a failure, and shrinks the scenario that fails. The website passes that
+// scenario to open(), which uses it instead of the lab's tests. The failure can then be shown and repeated like the
+// failure of a test.
 package main

@@ -18,8 +18,8 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// newWorkspace returns an editor workspace that knows the standard library and the files of all labs' skeletons. The
-// skeletons supply framework packages, such as labrpc, to folders that lack them.
+// newWorkspace returns an editor workspace that knows the standard library and the starter code (skeleton) of every
+// lab. If a learner's folder lacks a framework package such as labrpc, the editor takes it from the starter code.
 func newWorkspace(m *manifest, lib *importer) (*editor.Workspace, error) {
 	w := &editor.Workspace{Library: lib, Importable: slices.Sorted(maps.Keys(m.Export)), Stubs: make(editor.Files)}
 	for _, name := range labs.Names {
@@ -50,7 +50,7 @@ func (a *app) loadDocs(args []js.Value) (any, error) {
 }
 
 // queryEditor implements the JavaScript function ask(question). It runs one editor operation, such as completion, at a
-// position in the learner's files.
+// cursor position in the learner's files.
 func (a *app) queryEditor(args []js.Value) (any, error) {
 	var q struct {
 		Op    string       `json:"op"`

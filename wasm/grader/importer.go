@@ -13,7 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/build"
 )
 
-// manifest contains the fields that this program needs from manifest.json, which command wasm/toolchain writes.
+// manifest contains the fields of manifest.json that this program needs. That file is written by wasm/toolchain.
 type manifest struct {
 	build.Library
 	// Export maps an import path to the byte range of the package's export data in the file export.pack.

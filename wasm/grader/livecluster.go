@@ -21,16 +21,16 @@ import (
 
 // A liveRequest is one request to the live cluster.
 type liveRequest struct {
-	// Op selects the operation, and so the fields that are used:
+	// Op selects the operation. In this list, capitalized words are the other fields of the request:
 	//
 	//	interpret  use Answers to decide which of the learner's variables to draw
 	//	new        return an empty scenario for Servers and Seed
-	//	story      return the current scenario up to Until
-	//	scenario   return the current scenario up to Until, as a file for "grade replay"
-	//	follow     prepare for an action at time Until, within Budget
-	//	play       start the scenario in Story, and fast-forward to From
-	//	watch      start test run number Run, which ends at Until; read variables from time From on
-	//	advance    run up to Until, within Budget
+	//	story      return the current scenario up to the time Until
+	//	scenario   return the current scenario up to the time Until, as a file for "grade replay"
+	//	follow     prepare for an action at the time Until, taking at most Budget
+	//	play       start the scenario in Story, and fast-forward to the time From
+	//	watch      start the test run with the index Run; read variables between the times From and Until, then stop
+	//	advance    run up to the time Until, taking at most Budget
 	//	act        perform the action in Line
 	Op string
 
@@ -56,8 +56,8 @@ func (a *app) callLiveCluster(args []js.Value) (any, error) {
 	return a.liveHandler(c)
 }
 
-// openLiveCluster loads a module as a live cluster, and sets a.liveHandler and a.closeLive. These fields are closures
-// because the cluster's type is in an internal package that this package can't import.
+// openLiveCluster loads the learner's compiled program as a live cluster, and sets a.liveHandler and a.closeLive.
+// These fields are closures because the cluster's type is in an internal package that this package can't import.
 func (a *app) openLiveCluster(lab *grader.Lab, m *build.Module) (*grader.Program, error) {
 	program, s, err := grader.LoadStage(context.Background(), lab, m)
 	if err != nil {
@@ -82,7 +82,8 @@ func (a *app) openLiveCluster(lab *grader.Lab, m *build.Module) (*grader.Program
 		case "follow":
 			return toJSON(s.Follow(c.Until, withinBudget)), nil
 		case "play":
-			// This package can't name the scenario's type, so get a scenario without actions and decode into it.
+			// The scenario's type is in an internal package, so we can't declare a variable of that type. Instead, get
+			// a scenario without actions and decode into it.
 			story := s.Story(-1)
 			if err = json.Unmarshal(c.Story, &story); err == nil {
 				err = s.Play(story, c.From)
@@ -115,7 +116,7 @@ func (a *app) openLiveCluster(lab *grader.Lab, m *build.Module) (*grader.Program
 	return program, nil
 }
 
-// replay implements the JavaScript function replay(scenario). It runs a scenario file on the open module, as "grade
+// replay implements the JavaScript function replay(scenario). It runs a scenario file on the loaded program, as "grade
 // replay" does, and returns the failure or null.
 func (a *app) replay(args []js.Value) (any, error) {
 	if a.program == nil {

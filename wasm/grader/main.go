@@ -2,8 +2,9 @@
 
 package main
 
-// This file registers the JavaScript API, and implements the functions that check, build and grade a folder. doc.go
-// explains the order in which the website calls them.
+// This file registers the JavaScript API, and implements the functions that check, build and grade a learner's folder.
+// The website calls them in the order library(), check(), plan(), open(), run() and result(); doc.go has the details.
+// A module is the learner's program, compiled to WebAssembly.
 
 import (
 	"cmp"
@@ -37,13 +38,13 @@ type app struct {
 	types  submission.TypeChecker
 	editor *editor.Workspace
 
-	files map[string]string      // the folder last passed to prepare: file contents by path
+	files map[string]string      // the learner's folder from the last call of a.prepare: file contents by path
 	labs  map[string]*grader.Lab // the labs opened so far, by name
-	tree  *submission.Tree       // files, laid out for the build; nil if prepare rejected the folder
+	tree  *submission.Tree       // the same files, laid out for the build; nil if the folder was rejected
 
-	program  *grader.Program // the open module, or nil
-	spec     grader.Spec     // the tests and seeds that open selected
-	runs     []grader.Run    // the runs of spec; JavaScript refers to them by index
+	program  *grader.Program // the module that a.open loaded, or nil
+	spec     grader.Spec     // the selected tests and seeds
+	runs     []grader.Run    // one run per selected test and seed; JavaScript refers to them by index
 	progress trackers
 
 	// liveHandler executes requests to the live cluster, and closeLive releases the cluster. Both are nil unless the
@@ -80,7 +81,7 @@ func main() {
 	select {}
 }
 
-// jsFunc wraps f as a JavaScript function. If f fails or panics, that function returns the error as JSON.
+// jsFunc wraps f as a JavaScript function. If f fails or panics, the JavaScript function returns the error as JSON.
 func jsFunc(f func(args []js.Value) (any, error)) js.Func {
 	return js.FuncOf(func(_ js.Value, args []js.Value) (out any) {
 		defer func() {
@@ -155,8 +156,8 @@ func optionalString(args []js.Value, i int) string {
 	return args[i].String()
 }
 
-// describeLab implements the JavaScript function lab(name). It lists the lab's parts and tests for raftlab's own
-// skeleton, as opposed to those of an MIT course year.
+// describeLab implements the JavaScript function lab(name). It lists the lab's parts and tests. These vary between
+// years of the MIT course, and the list is the one for raftlab's own starter code.
 func (a *app) describeLab(args []js.Value) (any, error) {
 	lab, err := a.openLab(optionalString(args, 0))
 	if err != nil {
@@ -187,9 +188,10 @@ func (a *app) loadLibrary(args []js.Value) (any, error) {
 	}{m.Go}), nil
 }
 
-// prepare validates the learner's folder for a lab, and sets a.files and a.tree. files is a JSON object that maps
-// paths to file contents. raft selects the Raft implementation below a service such as the key/value store:
-// "reference" for raftlab's, or "" for the one in the folder.
+// prepare validates the learner's folder for a lab, and sets a.files and a.tree.
+//
+// The parameter `files` is a JSON object that maps paths to file contents. The parameter `raft` selects the Raft on
+// which a service such as the key/value store runs: "reference" for raftlab's Raft, or "" for the learner's.
 func (a *app) prepare(files, lab, raft string) error {
 	a.tree, a.files = nil, nil
 	if !grader.Raft(raft).Known() {
@@ -319,9 +321,10 @@ func (a *app) explain(args []js.Value) (any, error) {
 	return nil, build.Explain(a.tree, &a.lib, args[0].String())
 }
 
-// An openRequest is the first argument of open. It describes the module and selects the tests to run.
+// An openRequest is the first argument of the JavaScript function open(). It describes the compiled module and selects
+// the tests to run.
 type openRequest struct {
-	Hash  string            `json:"hash"`  // the module's hash; open ignores it
+	Hash  string            `json:"hash"`  // the module's hash; unused
 	Lab   string            `json:"lab"`   // the lab's name, or "" for the Raft lab
 	Raft  string            `json:"raft"`  // the Raft below a service: "reference", or "" for the learner's
 	Go    string            `json:"go"`    // the Go release that built the module
@@ -330,7 +333,8 @@ type openRequest struct {
 	Run   string            `json:"run"`   // a regular expression that selects tests
 	Seed  uint64            `json:"seed"`  // the first seed
 	Seeds int               `json:"seeds"` // the number of seeds per test
-	// Scenario is the text of a failing scenario that hunt found. If set, it replaces the lab's tests.
+	// Scenario is the text of a failing scenario from the JavaScript function hunt(). If set, it replaces the lab's
+	// tests.
 	Scenario string `json:"scenario"`
 	Stage    bool   `json:"stage"` // whether to open the module as a live cluster
 }
@@ -420,7 +424,7 @@ func (a *app) open(args []js.Value) (any, error) {
 
 var errNotOpen = errors.New("no module is open")
 
-// runAt returns the run at index i in the list that open returned.
+// runAt returns a.runs[i], or an error if no module is open or i is out of range.
 func (a *app) runAt(i int) (grader.Run, error) {
 	if a.program == nil {
 		return grader.Run{}, errNotOpen
@@ -454,8 +458,9 @@ func (a *app) run(args []js.Value) (any, error) {
 	return v, nil
 }
 
-// cause implements the JavaScript function cause(i, outcome). It analyzes the failure of run i, and returns the
-// failure with its cause if it finds one: the first step that Raft forbids, and the responsible source lines.
+// cause implements the JavaScript function cause(i, outcome). It analyzes the failure of run i and returns that
+// failure. If the analysis succeeds, the failure includes its cause: the first time that a server broke a rule of
+// Raft, and the responsible source lines.
 func (a *app) cause(args []js.Value) (any, error) {
 	r, err := a.runAt(args[0].Int())
 	if err != nil {
@@ -483,7 +488,7 @@ func (a *app) result(args []js.Value) (any, error) {
 	return toJSON(res), nil
 }
 
-// verdictOf computes the verdict from list, a JSON array of the outcomes of all runs.
+// verdictOf computes the verdict from a JSON array with the outcomes of all runs.
 func (a *app) verdictOf(list string) (*grader.Result, error) {
 	if a.program == nil {
 		return nil, errNotOpen
@@ -495,8 +500,8 @@ func (a *app) verdictOf(list string) (*grader.Result, error) {
 	return a.program.Verdict(a.spec, outcomes)
 }
 
-// hunt implements the JavaScript function hunt(i, shrinking). It runs random scenario number i. If the scenario fails,
-// hunt shrinks it, and reports progress by calling shrinking with the number of runs so far.
+// hunt implements the JavaScript function hunt(i, shrinking). It runs random scenario number i, and shrinks the
+// scenario if it fails. Meanwhile, the callback `shrinking` receives the number of runs so far.
 func (a *app) hunt(args []js.Value) (any, error) {
 	if a.program == nil {
 		return nil, errNotOpen

@@ -11,13 +11,14 @@ import (
 	"github.com/raftlab/raftlab/internal/progress"
 )
 
-// trackers remembers earlier gradings, so that review can report the learner's progress. The key is "LAB RAFT", so
-// gradings of a service on the learner's Raft are not compared with gradings on the reference Raft.
+// trackers remembers earlier gradings, so that app.review can report the learner's progress. The key consists of the
+// lab and the Raft implementation, as in "kv reference". So gradings of a service on the learner's Raft are never
+// compared with gradings on the reference Raft.
 type trackers map[string]*progress.Tracker
 
 // review implements the JavaScript function review(outcomes, lang). It returns the verdict with the causes of all
-// failures, and a summary of the changes since earlier reviews. The website shows this in addition to the verdict that
-// the function result returned.
+// failures, and a summary of the changes since earlier reviews. The website shows both in addition to the plain
+// verdict from result().
 func (a *app) review(args []js.Value) (any, error) {
 	res, err := a.verdictOf(args[0].String())
 	if err != nil {

@@ -21,7 +21,8 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// writeKit writes kit.pack. It plans a build of the Raft lab's skeleton, and runs the commands that compile the kit.
+// writeKit writes kit.pack, the precompiled packages of labs/kit. It plans a build of the Raft lab's starter code, and
+// runs only the commands that compile those packages.
 func (c *collector) writeKit() error {
 	lab, err := grader.OpenLab("")
 	if err != nil {
@@ -89,7 +90,7 @@ func (c *collector) newRunner(commands []build.Command) (*runner, error) {
 		r.planned[cmd.Package] = true
 	}
 
-	// The last command is the linker's. Any of its imports that no command builds is a standard package.
+	// The last command runs the linker. Its imports are either built by the earlier commands or are standard packages.
 	var std []string
 	for _, imp := range commands[len(commands)-1].Imports {
 		if !r.planned[imp] {
@@ -110,16 +111,16 @@ func (c *collector) newRunner(commands []build.Command) (*runner, error) {
 
 func (r *runner) close() { os.RemoveAll(r.root) }
 
-// run executes a command and returns the contents of its output file. All earlier commands that it depends on must
-// have run.
+// run executes the command c and returns the contents of its output file. The commands that build c's imports must
+// have run before.
 func (r *runner) run(c *build.Command) ([]byte, error) {
 	toRealPaths := strings.NewReplacer("/src/", r.root+"/src/", "/pkg/", r.root+"/pkg/", "/importcfg", r.root+"/importcfg",
 		"/module.wasm", r.root+"/module.wasm")
 
 	for name, data := range c.Files {
 		if name == "/importcfg" {
-			// The importcfg file tells the tool where each package's archive is. Keep the lines of the planned
-			// packages, and point to the installed archives for the standard library.
+			// The importcfg file tells the tool where each package's archive is. Keep the lines for the packages that
+			// our commands build. For the standard library, point to the installed archives instead.
 			var list strings.Builder
 			for line := range strings.Lines(string(data)) {
 				imp, _, _ := strings.Cut(strings.TrimPrefix(line, "packagefile "), "=")

@@ -16,13 +16,13 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// TestPlanMakesTheSameModule runs the commands that build.Commands plans for the browser with the installed compiler
-// and linker. The module must equal the output of go build, byte for byte.
+// The browser can't run "go build", so it runs the compiler and linker commands from build.Commands. This test runs
+// the same commands with the installed tools. The result must equal the output of "go build", byte for byte.
 func TestPlanMakesTheSameModule(t *testing.T) {
 	tier.Long(t)
 	c := collector{manifest: Manifest{Library: build.Library{Debug: map[int]string{}}}}
 
-	// old is a submission with a helper package, and with an old Go version in its go.mod.
+	// Build a submission that has a helper package, and an old Go version in its go.mod.
 	old := fstest.MapFS{"util/util.go": {Data: []byte("package util\n\nimport \"sort\"\n\nfunc Sorted(x []int) { sort.Ints(x) }\n")}}
 	skeleton, err := labs.Skeleton(labs.Raft())
 	if err != nil {
@@ -41,6 +41,7 @@ func TestPlanMakesTheSameModule(t *testing.T) {
 	if _, err := raft.Read(src); err != nil {
 		t.Fatal(err)
 	}
+
 	old["raft/raft.go"] = &fstest.MapFile{Data: src}
 	old["raft/more.go"] = &fstest.MapFile{Data: []byte("package raft\n\nimport \"raftlab.example/lab/util\"\n\nfunc more() { util.Sorted(nil) }\n\nvar _ = more\n")}
 	old["go.mod"] = &fstest.MapFile{Data: []byte("module raftlab.example/lab\n\ngo 1.17\n")}
@@ -74,6 +75,7 @@ func TestPlanMakesTheSameModule(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			if c.manifest.Go == "" {
 				c.manifest.Go = want.Go
 				if err := c.collectGODEBUG(); err != nil {
@@ -90,6 +92,7 @@ func TestPlanMakesTheSameModule(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
+
 			r, err := c.newRunner(commands)
 			if err != nil {
 				t.Fatal(err)

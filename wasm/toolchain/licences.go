@@ -11,8 +11,9 @@ import (
 	"strings"
 )
 
-// writeLicences writes licences.txt. It contains Go's licence and patent grant, followed by the third-party notices in
-// the source of the compiler, the linker and commonPackages. Each notice appears once, with the files that carry it.
+// writeLicences writes licences.txt. The file starts with Go's licence and patent grant. Then come the third-party
+// copyright notices from the source of the compiler, the linker and the packages in commonPackages. Each notice
+// appears once, with a list of the files that contain it.
 func (c *collector) writeLicences() error {
 	var out bytes.Buffer
 	fmt.Fprintf(&out, "The Go compiler, the Go linker and the Go standard library of %s, unmodified,\nas compiled to WebAssembly for this website. Their licences and notices follow.\n", c.manifest.Go)
@@ -77,7 +78,7 @@ func (c *collector) writeLicences() error {
 // thirdPartyNotices returns the comments in a source file that state a copyright other than the Go authors'.
 func thirdPartyNotices(src string) []string {
 	var found, block []string
-	// flush ends the current block of comment lines, and keeps the block if it is such a notice.
+	// flush ends the current block of comment lines, and keeps the block if it is a third-party copyright notice.
 	flush := func() {
 		text := strings.Join(block, "\n")
 		own := strings.Contains(text, "The Go Authors. All rights reserved.") && strings.Count(text, "opyright") == 1

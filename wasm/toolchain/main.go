@@ -36,8 +36,8 @@ type Manifest struct {
 	// Kit locates the precompiled archives of labs/kit. The map key is the Key of the build.Command that compiles the
 	// package.
 	Kit map[string]Place `json:"kit"`
-	// Key is a hash of the Go release, the allowed packages and the code that collects them. While it stays the same,
-	// the tools and the standard library are not collected again.
+	// Key is a hash of the Go release, the list of allowed standard packages, and the main source files of this
+	// command. As long as the hash stays the same, the compiler, the linker and the standard library are reused.
 	Key string `json:"key"`
 }
 
@@ -124,7 +124,7 @@ func collect(dir string) error {
 	return c.finish()
 }
 
-// These source files determine the collected files, so Manifest.Key includes their text.
+// A change in these source files can change the command's output, so the hash in Manifest.Key covers their text.
 var (
 	//go:embed main.go
 	mainSource string
@@ -132,7 +132,8 @@ var (
 	licencesSource string
 )
 
-// finish writes the files that are never reused: the compiled kit, the doc comments and the manifest.
+// finish writes the files that are rebuilt every time: the compiled packages of labs/kit, the doc comments and the
+// manifest.
 func (c *collector) finish() error {
 	if err := errors.Join(c.writeKit(), c.writeDocs()); err != nil {
 		return err
@@ -178,7 +179,7 @@ func (c *collector) runGoJSON(v any, dir string, args ...string) error {
 	return json.Unmarshal(out, v)
 }
 
-// write stores data in the file name+ext, and lists it in the manifest under name.
+// write stores data in a file with the given name and extension, and lists the file as c.manifest.Files[name].
 func (c *collector) write(name, ext string, data []byte) error {
 	file := name + ext
 	if err := os.WriteFile(filepath.Join(c.dir, file), data, 0o666); err != nil {

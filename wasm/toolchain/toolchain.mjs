@@ -32,7 +32,7 @@ export class Toolchain {
     this.pack = pack;
     /** The precompiled archives of labs/kit, by the key of the command that would compile them. */
     this.kit = new Map();
-    /** The outputs of the last two builds by command key, newest first. More would cost megabytes each. */
+    /** The outputs of the last two builds by command key, newest first. Each cached build takes megabytes. */
     this.recentBuilds = [new Map(), new Map()];
 
     const kit = pack('kit');
@@ -69,7 +69,7 @@ export class Toolchain {
       archives.set(c.package, out);
     });
 
-    // A repeat of the latest build must not evict the build before it.
+    // If this build only repeats the latest one, leave the cache alone, so that it keeps two different builds.
     if (!this.recentBuilds[0].has(commands.at(-1).key)) this.recentBuilds = [outputs, this.recentBuilds[0]];
     return out;
   }

@@ -83,7 +83,7 @@ export function run(module, { args, env = {}, files, outputMax = 1 << 20 }) {
       view = new DataView(buffer);
     }
   };
-  /** Reads a path of n bytes at address p, and resolves it relative to the folder fd. */
+  /** Reads a path of n bytes at address p, and resolves it relative to the folder with the descriptor fd. */
   const path = (fd, p, n) => clean(`${open[fd]?.path ?? ''}/${decoder.decode(u8.subarray(p, p + n))}`);
   const allocateFd = (entry) => {
     let fd = 4;

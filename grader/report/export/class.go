@@ -26,25 +26,25 @@ type Class struct {
 	Mistakes      []Mistake // sorted by the number of students, highest first
 	Tests         []Bar     // the number of students who passed each test
 	Students      []Row
-	Better, Worse []Row // students whose points changed since the last batch
+	Better, Worse []Row // students whose points changed since the class was last graded
 	Similar       []Similar
 	Notes         []string
 }
 
-// Bar is one bar of a chart. It represents N out of Of students.
+// Bar is one bar of a chart. Its length is the fraction N/Of, where both fields count students.
 type Bar struct {
 	Name, Title string
 	N, Of       int
 }
 
-// Percent returns N as a percentage of Of.
+// Percent returns b.N as a percentage of b.Of.
 func (b Bar) Percent() int { return b.N * 100 / max(b.Of, 1) }
 
 // Row is one student's entry in the class report.
 type Row struct {
 	Student, Name       string  // the student's ID and full name
 	Page, Interview     string  // relative links to the HTML replay and to the interview questions
-	Points, Max, Before float64 // Before is the student's points in the previous batch
+	Points, Max, Before float64 // Before is the student's points when the class was last graded
 	Verdict, Reason     string  // Reason explains the points in one line
 	Ungraded            bool    // the grader failed, so there are no points
 }
@@ -63,7 +63,8 @@ type Similar struct {
 	Evidence []string
 }
 
-// AddSimilar records that the students with the given IDs have similar programs. evidence describes the similarities.
+// AddSimilar records that the students with the given IDs have similar programs. Each item of evidence describes a
+// similarity.
 func (c *Class) AddSimilar(students, evidence []string) {
 	s := Similar{Evidence: evidence}
 	for _, r := range c.Students {
@@ -208,8 +209,8 @@ func (s *Sheet) explainPoints() string {
 	return strings.Join(all, "; ")
 }
 
-// firstProblem returns one line with the reason why there is no result, or with the first failing test. It returns ""
-// if nothing failed.
+// firstProblem returns one line that names the first failing test, or that explains why no tests ran. It returns "" if
+// nothing failed.
 func (s *Sheet) firstProblem() string {
 	if s.State != Graded {
 		firstLine, _, _ := strings.Cut(s.briefError(), "\n")

@@ -34,10 +34,12 @@ func sampleClass(lang string) []*Sheet {
 			fail(&b, "Log Matching")
 		}
 		s.Tests = []Test{a, b}
+
 		if i == 19 {
 			*s = Sheet{Student: "s19", Lang: lang, State: Rejected, Verdict: "nothing to grade", Max: 10,
 				Where: []Place{{Message: "nothing was submitted"}}}
 		}
+
 		before := 4.0
 		if i < 2 {
 			s.Before = &before
@@ -64,6 +66,7 @@ func TestClassReport(t *testing.T) {
 	if len(c.Tests) != 2 || c.Tests[0].N != 14 || c.Tests[0].Of != 19 {
 		t.Errorf("%+v", c.Tests)
 	}
+
 	var b bytes.Buffer
 	zh := ClassOf("Raft", sampleClass("zh"))
 	zh.AddSimilar([]string{"s01", "s02"}, []string{"s01, s02: <same>"})
@@ -83,6 +86,7 @@ func TestClassReportAfterSeveralDeadlines(t *testing.T) {
 	sheets[1].Final = 8
 	sheets[0].Student, sheets[4].Student = "Alves, Ana", "Brown, Ben"
 	sheets[0].Tests[0].Part, sheets[4].Tests[0].Part = "q", "q"
+
 	c := ClassOf("Raft", sheets)
 	if l := c.Lecture(); len(l) != 1 || len(l[0].Students) != 5 {
 		t.Errorf("want one topic for five students: %+v", l)

@@ -37,9 +37,9 @@ type (
 )
 
 // WriteClassroom50 writes a sheet as the result.json of Classroom 50. Classroom 50's runner passes the student and the
-// assignment in environment variables, which getenv looks up. committed is the time of the graded commit. If the
-// submission was not graded, WriteClassroom50 writes nothing and returns [ErrUngraded], so that the runner reports an
-// error.
+// assignment in environment variables, which the function getenv looks up. The parameter `committed` is the time of
+// the graded commit. If the submission was not graded, WriteClassroom50 writes nothing and returns [ErrUngraded], so
+// that the runner reports an error.
 //
 // Classroom 50 accepts only whole numbers as scores. Each test's maximum is rounded up or down so that the maximums
 // add up to the rounded total. A passing test gets its maximum, and the points of other tests are rounded down.

@@ -34,6 +34,7 @@ func checkClassroom50(s *Sheet) error {
 	if err != nil {
 		return err
 	}
+
 	var r struct {
 		Schema, Datetime string
 		Type             string `json:"assignment_type"`
@@ -50,6 +51,7 @@ func checkClassroom50(s *Sheet) error {
 	if err := json.Unmarshal(b.Bytes(), &r); err != nil { // also fails if a score is not an integer
 		return fmt.Errorf("classroom50: %w\n%.500s", err, b.String())
 	}
+
 	if r.Schema != "classroom50/result/v1" || r.Datetime != "2026-10-01T19:40:00Z" || r.Type != "individual" || r.Review != classroom50Env["COMMIT_URL"] {
 		return fmt.Errorf("classroom50: %.500s", b.String())
 	}
@@ -74,6 +76,7 @@ func TestClassroom50Scores(t *testing.T) {
 		}
 		s.Tests = append(s.Tests, x)
 	}
+
 	var b bytes.Buffer
 	if err := WriteClassroom50(&b, s, getClassroom50Env, time.Time{}); err != nil {
 		t.Fatal(err)
@@ -81,6 +84,7 @@ func TestClassroom50Scores(t *testing.T) {
 	if !regexp.MustCompile(`"score": 3,\s+"max-score": 5,\s+"tests"`).Match(b.Bytes()) {
 		t.Error(b.String())
 	}
+
 	err := WriteClassroom50(&b, s, func(string) string { return "" }, time.Time{})
 	if err == nil || !strings.Contains(err.Error(), "CLASSROOM is not set") {
 		t.Error(err)

@@ -1,7 +1,8 @@
 package export
 
-// This file fills sheets with hostile text and writes them in every format. Each check function parses one format like
-// the tool that consumes it, and compares the contents with the sheet.
+// This file tests every export format with sheets that contain hostile text. A Sheet holds the grading of one
+// submission. Each checkX function parses one format in the same way as the tool that consumes the format, and
+// compares the contents with the sheet.
 
 import (
 	"bytes"
@@ -133,10 +134,12 @@ func (c *checker) checkJUnit(sheets ...*Sheet) error {
 	if err := c.junit.check(b.Bytes(), "testsuites"); err != nil {
 		return fmt.Errorf("junit: %w\n%.2000s", err, b.String())
 	}
+
 	var got suites
 	if err := xml.Unmarshal(b.Bytes(), &got); err != nil {
 		return err
 	}
+
 	tests, failures, bad := 0, 0, 0
 	for _, x := range got.Suites {
 		if x.Tests != len(x.Cases) {
@@ -155,6 +158,7 @@ func (c *checker) checkJUnit(sheets ...*Sheet) error {
 	if tests != got.Tests || failures != got.Failures || bad != got.Errors {
 		return fmt.Errorf("junit: counts %d/%d/%d, found %d/%d/%d", got.Tests, got.Failures, got.Errors, tests, failures, bad)
 	}
+
 	want := 0
 	for _, s := range sheets {
 		want += len(s.Tests)
@@ -181,6 +185,7 @@ func checkGradescope(s *Sheet) error {
 	if err != nil {
 		return err
 	}
+
 	if !utf8.Valid(b.Bytes()) {
 		return errors.New("gradescope: not UTF-8")
 	}
@@ -188,6 +193,7 @@ func checkGradescope(s *Sheet) error {
 	if err := json.Unmarshal(b.Bytes(), &got); err != nil {
 		return fmt.Errorf("gradescope: %w", err)
 	}
+
 	rule := map[string]func(any) bool{
 		"score": isNumber, "execution_time": isNumber, "output": isText, "output_format": isOneOf("text", "html", "simple_format", "md", "ansi"),
 		"test_output_format": isOneOf("text", "html", "simple_format", "md", "ansi"), "test_name_format": isOneOf("text", "html", "simple_format", "md", "ansi"),
@@ -197,6 +203,7 @@ func checkGradescope(s *Sheet) error {
 	if err := checkFields(got, rule, "score"); err != nil {
 		return fmt.Errorf("gradescope: %w", err)
 	}
+
 	testRule := map[string]func(any) bool{
 		"score": isNumber, "max_score": isNumber, "status": isOneOf("passed", "failed"), "name": isText, "name_format": isOneOf("text"), "number": isText, "output": isText,
 		"output_format": isOneOf("text"), "tags": isList, "visibility": isOneOf("hidden", "after_due_date", "after_published", "visible"), "extra_data": isObject,
@@ -217,6 +224,7 @@ func checkGradescope(s *Sheet) error {
 			return fmt.Errorf("gradescope: test %d has a name of several lines", i)
 		}
 	}
+
 	if got["score"] != s.Final || len(b.String()) > 2<<20 {
 		return fmt.Errorf("gradescope: the score is %v, in %d bytes", got["score"], b.Len())
 	}
@@ -231,8 +239,8 @@ func isOneOf(words ...string) func(any) bool {
 	return func(v any) bool { s, ok := v.(string); return ok && slices.Contains(words, s) }
 }
 
-// checkFields checks that each field of the JSON object m has a validator in rule and passes it, and that all fields
-// in need are present.
+// checkFields checks the JSON object m. The map `rule` contains a validator for each allowed field, and `need` lists
+// the required fields.
 func checkFields(m map[string]any, rule map[string]func(any) bool, need ...string) error {
 	for k, v := range m {
 		if rule[k] == nil {
@@ -262,6 +270,7 @@ func checkClassroom(s *Sheet) error {
 	if err != nil {
 		return fmt.Errorf("classroom: %w", err)
 	}
+
 	var got map[string]any
 	if err := json.Unmarshal(b, &got); err != nil {
 		return fmt.Errorf("classroom: %w", err)
@@ -270,6 +279,7 @@ func checkClassroom(s *Sheet) error {
 		"version", "status", "max_score", "tests"); err != nil {
 		return fmt.Errorf("classroom: %w", err)
 	}
+
 	tests := got["tests"].([]any)
 	passed, sum := 0.0, 0.0
 	for _, x := range tests {
@@ -284,6 +294,7 @@ func checkClassroom(s *Sheet) error {
 		}
 		sum += m["score"].(float64)
 	}
+
 	if most := got["max_score"].(float64); sum != passed/float64(len(tests))*most || len(tests) != len(s.Tests) {
 		return fmt.Errorf("classroom: the sum is %v, the share %v of %v", sum, passed, most)
 	}
@@ -296,8 +307,8 @@ func checkClassroom(s *Sheet) error {
 	return nil
 }
 
-// checkAnnotations checks that each output line is one valid workflow command of GitHub Actions, that no level has
-// more than ten commands, and that the commands match the sheets. The syntax is defined by:
+// checkAnnotations checks that each output line is one valid workflow command of GitHub Actions, and that the commands
+// match the sheets. There must be at most ten errors, ten warnings and ten notices. The syntax is defined by:
 //
 //	https://docs.github.com/actions/reference/workflow-commands-for-github-actions
 //	https://github.com/actions/runner/blob/main/src/Runner.Common/ActionCommand.cs
@@ -306,6 +317,7 @@ func checkAnnotations(sheets ...*Sheet) error {
 	if err := WriteAnnotations(&b, "lab", sheets); err != nil {
 		return err
 	}
+
 	count := make(map[string]int)
 	for l := range strings.Lines(b.String()) {
 		c, ok := readCommand(strings.TrimSuffix(l, "\n"))
@@ -325,11 +337,13 @@ func checkAnnotations(sheets ...*Sheet) error {
 		}
 		count[c.name]++
 	}
+
 	for name, n := range count {
 		if n > maxAnnotations {
 			return fmt.Errorf("annotations: %d of %s", n, name)
 		}
 	}
+	// A graded sheet from sheetOf has two visible failures. The notice contains the score.
 	if s := sheets[0]; len(sheets) == 1 && s.Student == "" && s.State == Graded && (count["error"] != 2 || count["notice"] != 1) {
 		return fmt.Errorf("annotations: %v in\n%.2000s", count, b.String())
 	}
@@ -353,6 +367,7 @@ func readCommand(l string) (*command, bool) {
 	if !ok {
 		return nil, false
 	}
+
 	name, list, _ := strings.Cut(info, " ")
 	c := &command{name: name, props: map[string]string{}}
 	for _, p := range strings.Split(list, ",") {
@@ -365,6 +380,7 @@ func readCommand(l string) (*command, bool) {
 			return nil, false
 		}
 	}
+
 	for _, e := range [][2]string{{"%0D", "\r"}, {"%0A", "\n"}, {"%25", "%"}} {
 		data = strings.ReplaceAll(data, e[0], e[1])
 	}
@@ -399,12 +415,14 @@ func checkMarkdown(s *Sheet) error {
 	if err != nil {
 		return fmt.Errorf("markdown: %w\n%.3000s", err, b.String())
 	}
+
 	// Expect one heading each for the title, the first failure, and the list of other failures.
 	failures := s.failures()
 	want := 1 + min(2, len(failures))
 	if headings != want {
 		return fmt.Errorf("markdown: expected %d headings, found %d\n%.3000s", want, headings, b.String())
 	}
+
 	// Count the rows of three tables, including their header rows: the parts, the other failures, and s.Facts.
 	want = 1 + 2 + 1 + len(s.Facts)
 	if len(failures) > 1 {
@@ -413,12 +431,15 @@ func checkMarkdown(s *Sheet) error {
 	if s.State == Graded && rows != want {
 		return fmt.Errorf("markdown: expected %d rows, found %d\n%.3000s", want, rows, b.String())
 	}
+
 	if strings.Contains(b.String(), "hard/y") || strings.Contains(b.String(), "story") {
 		return errors.New("markdown: a hidden test is named")
 	}
 	return nil
 }
 
+// readMarkdown counts the headings and table rows in src. It returns an error for markup that could only come from
+// unescaped text, such as a link.
 func readMarkdown(src []byte) (headings, rows int, err error) {
 	if !utf8.Valid(src) {
 		return 0, 0, errors.New("not UTF-8")
@@ -468,6 +489,7 @@ func checkSummary(sheets ...*Sheet) error {
 		if b.Len() > room {
 			return fmt.Errorf("summary: %d bytes, there is room for %d", b.Len(), room)
 		}
+
 		_, rows, err := readMarkdown(b.Bytes())
 		if err != nil {
 			return fmt.Errorf("summary: %w\n%.3000s", err, b.String())
@@ -482,7 +504,8 @@ func checkSummary(sheets ...*Sheet) error {
 	return nil
 }
 
-// The summary of 5000 students exceeds GitHub's limit. It must contain the rows that fit, and a note about the rest.
+// The job summary for 5000 students would exceed GitHub's size limit. The summary must contain the rows that fit, and
+// a note about the rest.
 func TestSummaryIsBounded(t *testing.T) {
 	var sheets []*Sheet
 	for i := range 5000 {
@@ -490,6 +513,7 @@ func TestSummaryIsBounded(t *testing.T) {
 		s.Student = fmt.Sprintf("student%04d", i)
 		sheets = append(sheets, s)
 	}
+
 	var b bytes.Buffer
 	if err := WriteSummary(&b, ClassOf("course", sheets), sheets, MaxSummary); err != nil {
 		t.Fatal(err)
@@ -506,10 +530,12 @@ func TestBuildErrorsAreAnnotated(t *testing.T) {
 	if e != nil {
 		t.Fatal(e)
 	}
+
 	s := OfError(err, lab, report.Options{Lang: "en"})
 	if s.State != Rejected || s.Max != 100 || s.Final != 0 || len(s.Tests) < 50 {
 		t.Errorf("%+v", s)
 	}
+
 	var b bytes.Buffer
 	if err := WriteAnnotations(&b, "student", []*Sheet{s}); err != nil {
 		t.Fatal(err)
@@ -517,6 +543,7 @@ func TestBuildErrorsAreAnnotated(t *testing.T) {
 	if want := "::error file=student/raft/raft.go,line=7,col=3,title=does not build::undefined: x\n"; b.String() != want {
 		t.Errorf("got  %qwant %q", b.String(), want)
 	}
+
 	c := newChecker(t)
 	if err := c.checkJUnit(s); err != nil {
 		t.Error(err)
@@ -581,10 +608,12 @@ func TestMarkdownIsShort(t *testing.T) {
 			Message: message, Cause: "two leaders",
 			Story: "\n── a/" + name + " ──── safety ──\n\n  Election Safety, §5.2\n  two leaders in term 2: server 1, and now\n  server 2 says so\n"})
 	}
+
 	var b strings.Builder
 	if err := WriteMarkdown(&b, s); err != nil {
 		t.Fatal(err)
 	}
+
 	page := b.String()
 	if n := strings.Count(page, "\n"); n >= 100 {
 		t.Errorf("the page has %d lines", n)

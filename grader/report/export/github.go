@@ -12,7 +12,8 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// maxAnnotations is the number of annotations of each level that GitHub shows for one workflow step.
+// maxAnnotations is the number of annotations that GitHub shows for one workflow step. It applies separately to
+// errors, warnings and notices.
 const maxAnnotations = 10
 
 // WriteAnnotations writes workflow commands that make GitHub show problems next to the code. dir is the submission's
@@ -112,7 +113,7 @@ type annotation struct {
 	line, column int
 }
 
-// command returns the workflow command that creates a, such as "::error file=raft.go,line=7::message".
+// command returns the workflow command that creates the annotation, such as "::error file=raft.go,line=7::message".
 func (a *annotation) command() string {
 	var props []string
 	add := func(name, value string) {
@@ -140,10 +141,10 @@ var (
 func escapeData(s string) string     { return dataEscaper.Replace(s) }
 func escapeProperty(s string) string { return propertyEscaper.Replace(s) }
 
-// MaxSummary is the number of bytes that GitHub accepts as the summary of a step.
+// MaxSummary is the number of bytes that GitHub accepts as the job summary of one workflow step.
 const MaxSummary = 1 << 20
 
-// WriteSummary writes a job summary of at most room bytes. For a single sheet without a student ID, it writes that
+// WriteSummary writes a job summary of at most `room` bytes. For a single sheet without a student ID, it writes that
 // submission's feedback. Otherwise, it writes the class report c, followed by a row for each sheet.
 func WriteSummary(w io.Writer, c *Class, sheets []*Sheet, room int) error {
 	if len(sheets) == 1 && sheets[0].Student == "" {

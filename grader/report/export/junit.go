@@ -60,9 +60,8 @@ type (
 	}
 )
 
-// WriteJUnit writes sheets as JUnit XML. A sheet without a student gets a suite for each part.
-// Otherwise, each student is a suite. The file contains hidden tests, because it is for the
-// instructor.
+// WriteJUnit writes sheets as JUnit XML. A sheet with a student ID becomes one test suite. A sheet without a student
+// ID becomes one suite for each part of the lab. The file includes the hidden tests, because it is for the instructor.
 func WriteJUnit(w io.Writer, name string, sheets []*Sheet) error {
 	all := &suites{Name: safeLine(name)}
 	for _, s := range sheets {

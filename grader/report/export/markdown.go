@@ -17,7 +17,7 @@ const maxMarkdown = 4 << 20
 // GitLab. It counts hidden tests but doesn't name them.
 func WriteMarkdown(w io.Writer, s *Sheet) error { return s.writeMarkdown(w, maxMarkdown) }
 
-// writeMarkdown is like WriteMarkdown, but writes at most room bytes.
+// writeMarkdown is like WriteMarkdown, but writes at most `room` bytes.
 func (s *Sheet) writeMarkdown(w io.Writer, room int) error {
 	m := messagesIn(s.Lang)
 	p := &limitedPage{maxBytes: room, truncationNote: "\n" + m.tooLong + "\n"}
@@ -80,8 +80,8 @@ func (s *Sheet) writeMarkdown(w io.Writer, room int) error {
 	return p.write(w)
 }
 
-// formatFailure returns the explanation of t's failure as Markdown. It drops the title line of t.Story, because the
-// caller writes a heading. It adds t.Message only if t.Story doesn't contain it.
+// formatFailure returns the explanation of t's failure (t.Story) as Markdown. It drops the explanation's title line,
+// because the caller writes a heading. It adds t.Message unless the explanation already contains that message.
 func (t *Test) formatFailure() string {
 	story := strings.TrimLeft(t.Story, "\n")
 	if head, rest, _ := strings.Cut(story, "\n"); strings.Contains(head, " "+t.ID()+" ") {
@@ -98,7 +98,7 @@ func (t *Test) formatFailure() string {
 func (s *Sheet) writeParts(p *limitedPage, m *messages) {
 	type sum struct {
 		name            string
-		good, all, hide int
+		good, all, hide int // the numbers of passed visible tests, all visible tests, and hidden tests
 		points, max     float64
 	}
 	var parts []*sum
@@ -152,7 +152,7 @@ func testIDs(tests []*Test) []string {
 	return out
 }
 
-// tableRow returns a table row. Its cells are already Markdown.
+// tableRow returns a row of a Markdown table. The cells must already be escaped.
 func tableRow(cells ...string) string { return "| " + strings.Join(cells, " | ") + " |\n" }
 
 // escapeMarkdown returns s as a single line that Markdown renders literally, without formatting or automatic links.

@@ -19,7 +19,7 @@ type schema struct {
 }
 
 type element struct {
-	mixed    bool
+	mixed    bool // whether the element may contain text
 	children []child
 	attrs    map[string]attr
 }
@@ -60,6 +60,7 @@ func readSchema(t testing.TB) *schema {
 	if err := xml.Unmarshal(b, &root); err != nil {
 		t.Fatal(err)
 	}
+
 	s := &schema{
 		types:    map[string]*regexp.Regexp{"xs:string": regexp.MustCompile(`(?s)^.*$`), "xs:nonNegativeInteger": regexp.MustCompile(`^\+?[0-9]+$`)},
 		elements: make(map[string]*element),
@@ -74,6 +75,7 @@ func readSchema(t testing.TB) *schema {
 			t.Fatalf("junit.xsd: %s is not understood here", n.XMLName.Local)
 		}
 	}
+
 	if len(s.elements) < 8 {
 		t.Fatalf("junit.xsd: found only %d elements", len(s.elements))
 	}
@@ -126,6 +128,7 @@ func (s *schema) checkNode(n *node) error {
 	if e == nil {
 		return fmt.Errorf("there is no element %s", name)
 	}
+
 	seen := make(map[string]bool)
 	for _, a := range n.Attrs {
 		x, ok := e.attrs[a.Name.Local]
@@ -142,9 +145,11 @@ func (s *schema) checkNode(n *node) error {
 			return fmt.Errorf("%s lacks the attribute %s", name, a)
 		}
 	}
+
 	if !e.mixed && strings.TrimSpace(n.Text) != "" {
 		return fmt.Errorf("%s has text: %q", name, n.Text)
 	}
+
 	at := 0
 	for _, c := range e.children {
 		count := 0

@@ -63,13 +63,14 @@ const (
 
 // A Sheet holds the grading of one submission as plain values, from which every format is written.
 type Sheet struct {
-	Student string // the student's ID, or "" if a single folder was graded outside a batch
+	Student string // the student's ID, or "" if a single folder was graded instead of a class
 	Name    string // the student's full name, if known
 	Title   string // the name of the course or the lab
 	Lang    string // "en" or "zh"
 	State   State
 	Verdict string // a few words in the language Lang, such as "does not build"
-	// If State is not Graded, Why explains the reason, and Where lists any problems in the code.
+	// The next two fields are set unless State is Graded. The field Why explains why there are no test results, and
+	// the field Where lists any problems in the code.
 	Why   string
 	Where []Place
 
@@ -78,7 +79,8 @@ type Sheet struct {
 	Final    float64 // the points after late penalties and other adjustments
 	LateDays int     // the number of late days that cost points
 	Tests    []Test
-	// Tally is the text of [report.Tally]: the numbers of passed course tests and extra tests.
+	// Tally is the text of [report.Tally]: how many of the MIT course's tests passed, and how many of raftlab's extra
+	// tests.
 	Tally string
 	// Further describes the failures of extra tests that cost no points, as [report.FurtherAdvice] does. These tests
 	// are not in Tests.
@@ -90,10 +92,10 @@ type Sheet struct {
 	Facts  []Fact // the versions, hashes and seeds needed to repeat the grading
 
 	// These fields are for the class report, and links are relative to that report. Page links to an HTML replay of
-	// one of the student's runs, and Player is the ID of the test in that replay. Interview links to the questions for
-	// an examiner.
+	// one of the student's runs, and Player is the ID of the test in that replay. Interview links to questions that an
+	// examiner can ask the student.
 	Page, Player, Interview string
-	Before                  *float64 // the student's points in the previous batch, or nil
+	Before                  *float64 // the student's points when the class was last graded, or nil
 }
 
 // LateDeduction returns a text such as "80 before the deduction for 2 late days".
@@ -274,8 +276,8 @@ func parsePosition(pos string) (file string, line int) {
 	return file, line
 }
 
-// OfError returns the Sheet of a submission whose grading ended with err. The sheet lists all tests of lab as skipped,
-// so that it has the right maximum of points.
+// OfError returns the Sheet of a submission whose grading ended with err. All tests of the lab are listed as skipped,
+// so that the sheet still shows how many points were available.
 func OfError(err error, lab *grader.Lab, o report.Options) *Sheet {
 	m := messagesIn(o.Lang)
 	s := &Sheet{Title: lab.Name, Lang: o.Lang, State: Ungraded, Verdict: m.notGraded}

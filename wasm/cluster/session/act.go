@@ -17,8 +17,10 @@ import (
 )
 
 // Act executes an action at the current virtual time, and appends it to the script. It returns the line as stored,
-// with roles replaced by node names: "crash leader" may become "crash S2". In cut and heal, "all" means every server.
-// In partition, "rest" means all servers that aren't named.
+// with roles replaced by node names: "crash leader" may become "crash S2".
+//
+// In the actions "cut" and "heal", the name "all" means every server. In "partition", the name "rest" means all
+// servers that aren't named.
 func (s *Session) Act(line string) (string, error) {
 	if strings.ContainsAny(line, "\n\r") || len(s.script.Actions) >= maxActions {
 		return "", fmt.Errorf("action: expected a single line, and at most %d actions in a run", maxActions)
@@ -200,8 +202,8 @@ func (s *Session) partition(a *action.Action) error {
 		}
 	}
 
-	// If all servers were named, the group of "rest" may now be empty. An empty group would make the stored line
-	// invalid.
+	// If all servers were named, the group that contained "rest" may now be empty. Remove it, because an empty group
+	// would make the action's line in the script invalid.
 	a.Groups = slices.DeleteFunc(a.Groups, func(names []string) bool { return len(names) == 0 })
 	return nil
 }

@@ -16,8 +16,8 @@ import (
 // the part of linearizability that breaks when, for example, a deposed leader answers a read.
 const FreshReads check.Property = "Fresh Reads"
 
-// A readChecker checks FreshReads for the clients' puts and gets, and reports the first certain violation. If several
-// puts wrote the same value, a get of that value is stale only if all of them were overwritten.
+// A readChecker checks FreshReads for the clients' puts and gets, and reports the first get that is certainly stale.
+// If several puts wrote the same value, a get of that value is stale only if all of these puts were overwritten.
 type readChecker struct {
 	servers  int
 	running  map[uint64]op     // the operations in progress, by ID
@@ -35,8 +35,8 @@ type op struct {
 	put     *put // nil unless verb is "put"
 }
 
-// A put is a write of one key. visibleAt is the time by which it certainly took effect, because it returned or a get
-// returned its value. Until then, visibleAt is sim.Never.
+// A put is a write of one key. visibleAt is the earliest time by which the write is known to have taken effect: either
+// the put returned, or a get returned the written value. Until then, visibleAt is sim.Never.
 type put struct {
 	client             int
 	value              string
@@ -78,7 +78,7 @@ func (c *readChecker) Watch(r *sim.Record) {
 	}
 }
 
-// checkGet checks a get that returned value at time t.
+// checkGet checks the get operation o, which returned the given value at time t.
 func (c *readChecker) checkGet(o *op, value string, t sim.Time) {
 	// Find the puts that could have written the value. Every key starts out empty, which counts as a put before time
 	// 0.
@@ -98,7 +98,7 @@ func (c *readChecker) checkGet(o *op, value string, t sim.Time) {
 		later := c.findOverwrite(o, p)
 		if later == nil {
 			if len(sources) == 1 && p.client >= 0 {
-				// Only this put can have written the value, so it took effect by now.
+				// Only this put can have written the value, so the put must have taken effect by now.
 				p.visibleAt = min(p.visibleAt, t)
 			}
 			return
@@ -118,7 +118,8 @@ func (c *readChecker) checkGet(o *op, value string, t sim.Time) {
 		Name: string(FreshReads)})
 }
 
-// findOverwrite returns a put that certainly took effect after p and before the get o started, or nil.
+// findOverwrite returns a put that certainly overwrote the put p before the get operation o started. It returns nil if
+// there is none.
 func (c *readChecker) findOverwrite(o *op, p *put) *put {
 	for _, w := range c.puts[o.key] {
 		if p.visibleAt < w.invoked && w.visibleAt < o.invoked {
@@ -134,8 +135,8 @@ var workKeys = [...]string{"x", "y"}
 // workStream is the number of the sim.RNG stream from which the action "work" draws its operations.
 const workStream = 3
 
-// startWork executes the action "work": client c repeats random puts and gets, and waits for the duration every in
-// between. Each call cancels the client's previous loop, and a duration of 0 starts no new one.
+// startWork executes the action "work", which makes client c repeat random puts and gets. The parameter `every` is the
+// pause between two operations. Each call cancels the client's previous loop. If `every` is 0, no new loop starts.
 func (s *Session) startWork(c int, every sim.Time) {
 	s.workGeneration[c]++
 	if every > 0 {

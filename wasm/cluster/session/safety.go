@@ -30,9 +30,9 @@ type serverState struct {
 	term   uint64
 	commit uint64
 	log    []entry // log[0] has index 1; entries that a snapshot replaced are kept
-	// overwrittenIndex is the first index at which the server, while known as leader, replaced or deleted an entry in
-	// its current step, or 0. That is not yet a violation: a leader that steps down and truncates its log in one step
-	// reports the log change before its new role.
+	// overwrittenIndex is the first log index that a leader replaced or deleted while it handled its current event, or
+	// 0. That is not yet a violation, because the server may no longer be the leader. If one event makes it step down
+	// and truncate its log, it reports the log change before its new role.
 	overwrittenIndex uint64
 }
 
@@ -50,7 +50,7 @@ type ballot struct {
 type position struct{ index, term uint64 }
 
 // A loggedEntry is the first entry seen with a given index and term. By Log Matching, all entries with that index and
-// term must have the same data, and follow an entry of the same term.
+// term must agree on the data and on the term of the preceding entry.
 type loggedEntry struct {
 	node     int // the server that wrote the entry first
 	prevTerm uint64
@@ -80,7 +80,8 @@ func (c *safetyChecker) takeViolations() []sim.Record {
 	return violations
 }
 
-// report queues a violation of p by node, unless p was reported before. peer is the other server involved, or -1.
+// report queues a violation of the property p by the given node, unless p was reported before. peer is the other
+// server involved, or -1.
 func (c *safetyChecker) report(p check.Property, node, peer int, index, term uint64) {
 	if c.reported[p] {
 		return
@@ -101,7 +102,7 @@ func (c *safetyChecker) Watch(r *sim.Record) {
 	case sim.RecBoot:
 		*s = serverState{}
 	case sim.RecTick, sim.RecReceive, sim.RecRequest:
-		// A new event begins, so the server's previous step is complete.
+		// A new event begins, so the server has finished handling the previous event.
 		c.checkAppendOnly(r.Node, s)
 	case sim.RecLogWrite:
 		c.onLogWrite(r, s)
@@ -116,7 +117,8 @@ func (c *safetyChecker) Watch(r *sim.Record) {
 	}
 }
 
-// checkAppendOnly reports a violation if a leader overwrote its own entries in its last step and is still leader.
+// checkAppendOnly reports a violation if a leader overwrote its own entries while it handled its last event, and is
+// still leader.
 func (c *safetyChecker) checkAppendOnly(node int, s *serverState) {
 	if s.overwrittenIndex > 0 && s.role == sim.Leader {
 		c.report(check.LeaderAppendOnly, node, -1, s.overwrittenIndex, s.term)
@@ -154,9 +156,9 @@ func (c *safetyChecker) onLogWrite(r *sim.Record, s *serverState) {
 	}
 }
 
-// onLogCompact handles a snapshot up to r.Index. If the server's log contains the snapshot's last entry, the checker's
-// copy stays as it is. Otherwise the snapshot came from the leader or from disk, and the copy is rebuilt from the
-// committed entries.
+// onLogCompact updates s.log, the checker's copy of a server's log, for a snapshot up to r.Index. If s.log contains
+// the snapshot's last entry, nothing changes. Otherwise the snapshot came from the leader or from disk, and s.log is
+// rebuilt from the committed entries.
 func (c *safetyChecker) onLogCompact(r *sim.Record, s *serverState) {
 	n := int(r.Index)
 	if n <= len(s.log) && s.log[n-1].term == r.Term {

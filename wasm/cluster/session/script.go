@@ -39,9 +39,10 @@ type Script struct {
 	Set              [][]string // the initial settings, such as {"electionMs", "150", "300"}
 	Load             []Load
 	Actions          []Action
-	Until            sim.Time // the end of the run; 0 ends it after the last action
-	// FromZero numbers the servers from S0, like rf.me in a student's code. The default is S1, because links of
-	// earlier releases use those names in their actions, and in messages that their hash covers.
+	Until            sim.Time // the time at which the run ends; 0 means after the last action
+	// FromZero numbers the servers from S0, like rf.me in a student's code. By default they start at S1, so that runs
+	// shared by earlier releases stay valid. In those runs, the names appear in the actions, and in messages that
+	// affect the run's hash.
 	FromZero bool
 }
 
@@ -57,7 +58,7 @@ func (s *Script) nameOf(n int) string {
 	}
 }
 
-// Load is an operation that a client repeats. Every is the pause between two operations.
+// Load is an operation that a client repeats. The field Every is the pause between two operations.
 type Load struct {
 	Client string
 	Op     string
@@ -65,7 +66,7 @@ type Load struct {
 	Every  sim.Time
 }
 
-// Action is an action at a virtual time.
+// Action is an action of a script, such as a crash, with the virtual time at which it happens.
 type Action struct {
 	At   sim.Time
 	Line string // for example "crash S1"
@@ -79,8 +80,8 @@ const (
 	maxUntil   = 24 * 3600 * sim.Second
 )
 
-// ParseScript parses and validates a script. The website, command replay and the Cloudflare Worker that stores shared
-// runs all use it.
+// ParseScript parses and validates a script. It is used by the website, by wasm/cluster/replay, and by the Cloudflare
+// Worker that stores shared runs.
 func ParseScript(text string) (*Script, error) {
 	lines := strings.Split(strings.TrimRight(text, "\n"), "\n")
 	if lines[0] != scriptHead {
@@ -164,7 +165,8 @@ func (s *Script) parseLine(line string) error {
 	return nil
 }
 
-// parseNumber stores the integer in text in *to. It returns an error unless the integer is in [lo, hi].
+// parseNumber parses the text as an integer and stores the result in *to. It returns an error unless the integer is in
+// [lo, hi].
 func parseNumber(text string, lo, hi int, to *int) error {
 	n, err := strconv.Atoi(text)
 	if err != nil || n < lo || n > hi {

@@ -23,7 +23,7 @@ type Session struct {
 	link     sim.Link      // the latency of all links, and the loss rate of links between servers
 
 	hasher *sim.Recorder // hashes the run
-	recent *sim.Recorder // keeps the records since the last Take
+	recent *sim.Recorder // keeps the records since the last call of Take
 	safety *safetyChecker
 	reads  *readChecker
 
@@ -35,8 +35,8 @@ type Session struct {
 }
 
 // New creates the cluster of a script, and runs it up to script.Until or the last action, whichever is later. It
-// returns an error if that takes more than maxReplaySteps, because a shared link must not keep a browser busy for
-// minutes.
+// returns an error if that takes more than maxReplaySteps events, because a shared link must not keep a browser busy
+// for minutes.
 func New(script *Script) (*Session, error) {
 	s := &Session{
 		script: &Script{Kind: script.Kind, Servers: script.Servers, Clients: script.Clients,
@@ -91,12 +91,12 @@ func New(script *Script) (*Session, error) {
 	return s, nil
 }
 
-// maxReplaySteps limits the number of simulation steps in New. That many steps take about ten seconds in a browser,
-// and cover hours of virtual time.
+// maxReplaySteps limits the number of events that the function New simulates. That many events take about ten seconds
+// in a browser, and cover hours of virtual time.
 const maxReplaySteps = 3_000_000
 
-// replay runs the cluster up to virtual time t, and deducts the steps from *stepsLeft. If the steps run out, it closes
-// the session and returns an error.
+// replay runs the cluster up to virtual time t, and deducts the number of simulated events from *stepsLeft. If
+// *stepsLeft is used up, replay closes the session and returns an error.
 func (s *Session) replay(t sim.Time, stepsLeft *int, script *Script) error {
 	exhausted := false
 	s.Advance(t, func() bool {
@@ -118,9 +118,9 @@ func (s *Session) replay(t sim.Time, stepsLeft *int, script *Script) error {
 		time.Duration(end).Round(time.Second), maxReplaySteps, time.Duration(at).Round(time.Second))
 }
 
-// hashFilter forwards the records that a run's hash covers: all except the notes that display a server's key/value
-// store. These notes follow from the other records. Links shared by early releases contain hashes without them, and
-// must stay valid.
+// hashFilter forwards the records that count toward a run's hash. It drops only the notes that display a server's
+// key/value store, which add no information to the other records. Early releases computed the hash without these
+// notes, and their shared links must stay valid.
 type hashFilter struct{ *sim.Recorder }
 
 func (h hashFilter) Watch(r *sim.Record) {
@@ -129,8 +129,8 @@ func (h hashFilter) Watch(r *sim.Record) {
 	}
 }
 
-// recentWatcher forwards records to Session.recent. The cluster can't use that recorder directly, because Take
-// replaces it.
+// recentWatcher forwards records to the recorder Session.recent. The cluster can't hold that recorder directly,
+// because each call of Session.Take replaces the recorder.
 type recentWatcher struct{ s *Session }
 
 func (w recentWatcher) Watch(r *sim.Record) { w.s.recent.Watch(r) }
@@ -138,7 +138,7 @@ func (w recentWatcher) Watch(r *sim.Record) { w.s.recent.Watch(r) }
 // Close releases the cluster.
 func (s *Session) Close() { s.cluster.Close() }
 
-// trackServers wraps factory so that s.servers contains each node for as long as it runs.
+// trackServers wraps a factory so that s.servers always contains the nodes that are currently running.
 func (s *Session) trackServers(factory sim.Factory) sim.Factory {
 	return func(node, life int, seed uint64) sim.Server {
 		s.servers[node] = factory(node, life, seed)
@@ -157,7 +157,7 @@ func (r trackedServer) Close() {
 	r.Server.Close()
 }
 
-// States returns the state of each server. The element of a server that is down is nil.
+// States returns the state of each server, with nil for a server that is down.
 func (s *Session) States() []*toys.State {
 	states := make([]*toys.State, s.script.Servers)
 	for i := range states {
@@ -182,12 +182,14 @@ func (s *Session) Script() string {
 // Hash returns the hash of the run so far.
 func (s *Session) Hash() string { return s.hasher.Hash().String() }
 
-// stopCheckInterval is the number of simulation steps between two calls of the stop function in Advance.
+// stopCheckInterval is the number of events after which Advance checks whether it should stop early.
 const stopCheckInterval = 64
 
-// Advance runs the cluster up to and including virtual time t. If stop is not nil, Advance calls it periodically, and
-// returns early when it returns true. Advance always handles all events that are due at Now, so that a replay puts the
-// next action at the same position among the events.
+// Advance runs the cluster up to and including virtual time t. If the callback `stop` is not nil, Advance calls it
+// periodically, and returns early once the callback returns true.
+//
+// Advance never stops between two events with the same time. A script stores only the time of an action, so a replay
+// could not place an action between those events.
 func (s *Session) Advance(t sim.Time, stop func() bool) {
 	for n := 1; s.cluster.Next() <= t; n++ {
 		s.cluster.Step()
@@ -270,7 +272,7 @@ func (s *Session) startLoad(l Load) error {
 }
 
 // invoke starts a client operation, and returns false if the client is down or busy. firstServer is the server to
-// contact first, or -1 to let the client choose. If done is not nil, it is called when the operation returns.
+// contact first, or -1 to let the client choose. The optional callback `done` is called when the operation returns.
 func (s *Session) invoke(client int, op, arg string, firstServer int, done func()) bool {
 	if s.busy[client] || !s.cluster.Up(client) {
 		return false
@@ -290,8 +292,8 @@ func (s *Session) invoke(client int, op, arg string, firstServer int, done func(
 	return true
 }
 
-// Trace returns the run as a trace file whose hash equals Hash. It must be called before the first Take, which
-// discards records.
+// Trace returns the run as a trace file. The trace's hash equals s.Hash(). Trace must be called before any call of
+// Take, because Take discards records.
 func (s *Session) Trace() []byte {
 	var b bytes.Buffer
 	head := sim.Header{Engine: Engine, Lab: s.script.Kind, Seed: s.script.Seed, Servers: s.script.Servers,
@@ -303,7 +305,8 @@ func (s *Session) Trace() []byte {
 		}
 	}
 
-	// A recorder keeps its records encoded. Decode them, and record again only those that the hash covers.
+	// A recorder stores its records in encoded form. Decode them, and copy the records that count toward the hash into
+	// a new recorder.
 	write(s.recent)
 	all, err := sim.DecodeTrace(b.Bytes())
 	if err != nil {

@@ -10,6 +10,14 @@ import (
 	"github.com/raftlab/raftlab/wasm/cluster/session"
 )
 
+// These tests drive a simulated cluster with scripts and actions. The less obvious actions are:
+//
+//	propose leader 3 a      send three commands to the leader
+//	client C1 put - x 1     client C1 puts x = 1; instead of "-", a server can be named to contact first
+//	work C1 20              client C1 runs random operations with pauses of 20 ms; 0 stops them
+//	partition S1,C1/rest    separate S1 and C1 from the other servers
+//	restart down1           restart the first server that is down
+
 const fiveServers = `raftlab-cluster 1
 kind raft
 servers 5
@@ -103,6 +111,7 @@ func TestTakeGivesEveryRecordOnce(t *testing.T) {
 	whole := run(t, fiveServers)
 	parts := run(t, fiveServers)
 	whole.Advance(3*sim.Second, nil)
+
 	n := 0
 	for parts.Now() < 3*sim.Second {
 		parts.Advance(parts.Now()+100*sim.Millisecond, nil)
@@ -110,6 +119,7 @@ func TestTakeGivesEveryRecordOnce(t *testing.T) {
 			n += len(b)
 		}
 	}
+
 	if whole.Hash() != parts.Hash() {
 		t.Error("taking records changed the run")
 	}
@@ -127,6 +137,7 @@ func TestFixedTimeoutsSplitTheVote(t *testing.T) {
 	if _, err := s.Act("crash leader"); err != session.ErrNobody {
 		t.Errorf("after 10 s: %v, expected no leader", err)
 	}
+
 	act(t, s, "set randomTimeouts true")
 	s.Advance(s.Now()+5*sim.Second, nil)
 	if _, err := s.Act("crash leader"); err != nil {
@@ -134,11 +145,12 @@ func TestFixedTimeoutsSplitTheVote(t *testing.T) {
 	}
 }
 
-// Without persistence a majority that restarts forgets what was committed.
+// Without persistence, restarted servers forget the committed entries, which violates a safety property.
 func TestWithoutPersistenceAPropertyBreaks(t *testing.T) {
 	s := run(t, strings.Replace(fiveServers, "clients 1", "clients 0\nset persistence false", 1))
 	s.Advance(2*sim.Second, nil)
 	act(t, s, "propose leader 2 a")
+
 	for n := 1; n <= 5; n++ {
 		act(t, s, fmt.Sprintf("crash S%d", n))
 	}
@@ -146,6 +158,7 @@ func TestWithoutPersistenceAPropertyBreaks(t *testing.T) {
 		act(t, s, fmt.Sprintf("restart S%d", n))
 	}
 	s.Advance(s.Now()+2*sim.Second, nil)
+
 	act(t, s, "propose leader 1 b")
 	if p := firstViolation(t, s); p == "" {
 		t.Error("nothing broke")
@@ -188,8 +201,8 @@ seed 7
 set checkQuorum false
 `
 
-// A lock replicated with Raft on three servers has at most one holder, and stays available to the majority during a
-// partition or a crash. The two-server lock in TestLock can't do both.
+// A lock that is replicated with Raft on three servers has at most one holder. It also stays available to the majority
+// during a partition or a crash. The two-server lock in TestLock offers only one of these guarantees at a time.
 func TestLockOnThreeServers(t *testing.T) {
 	s := run(t, threeServers)
 	s.Advance(2*sim.Second, nil)
@@ -228,6 +241,7 @@ func TestReadsOfAnOldLeader(t *testing.T) {
 		s.Advance(s.Now()+3*sim.Second, nil)
 		act(t, s, "client C1 get oldLeader x")
 		s.Advance(s.Now()+3*sim.Second, nil)
+
 		if got := clientResults(t, s); got != c.want {
 			t.Errorf("%s: got %s, want %s", c.reads, got, c.want)
 		}
@@ -265,6 +279,7 @@ func TestReadIndexWritesNothing(t *testing.T) {
 	if len(entries) != 1 {
 		t.Errorf("entries %v, want one", entries)
 	}
+	// The six gets all return the empty string.
 	if got, want := clientResults(t, s), "[     ]"; got != want {
 		t.Errorf("returns %q, want %q", got, want)
 	}
@@ -307,6 +322,8 @@ func TestClientsAtWork(t *testing.T) {
 	}
 }
 
+// A follower that missed a put returns a stale value if any server may answer reads. The session must report that, and
+// must report nothing if reads go through the log.
 func TestFreshReadsIsSure(t *testing.T) {
 	for _, c := range []struct{ reads, want string }{
 		{"log", ""}, {"any", string(session.FreshReads)},
@@ -322,6 +339,7 @@ func TestFreshReadsIsSure(t *testing.T) {
 	}
 }
 
+// During a partition, a lock service on two servers is either unavailable or unsafe, depending on its policy.
 func TestLock(t *testing.T) {
 	for policy, want := range map[string]string{
 		"waitForBoth": "[granted refused released]",                 // during the partition, neither client gets the lock
@@ -338,6 +356,8 @@ func TestLock(t *testing.T) {
 	}
 }
 
+// A cluster of kind "decider" depends on one special server, S1, such as the master of GFS. MapReduce and GFS must
+// stop while that server is down. In VMware FT, the backup must take over when the primary crashes.
 func TestDecider(t *testing.T) {
 	for _, variant := range []struct{ name, op, result string }{
 		{"mapreduce", "job", "done"}, {"gfs", "read", "data"}, {"vmft", "request", "ok"},
@@ -346,6 +366,7 @@ func TestDecider(t *testing.T) {
 			"\nload C1 " + variant.op + " 100 1\n"
 		s := run(t, text)
 		s.Advance(3*sim.Second, nil)
+
 		count := func() int {
 			return strings.Count(clientResults(t, s), variant.result)
 		}
@@ -379,7 +400,7 @@ func TestDecider(t *testing.T) {
 	}
 }
 
-// fromZero changes the servers' names, also inside messages, and nothing else.
+// The script line "fromZero" numbers the servers from S0 instead of S1, also inside messages. Nothing else may change.
 func TestFromZeroOnlyRenames(t *testing.T) {
 	lower := strings.NewReplacer("S1", "S0", "S2", "S1", "S3", "S2")
 	records := func(script string) string {
@@ -477,7 +498,7 @@ func TestBadScripts(t *testing.T) {
 	}
 }
 
-// However an action was written, the line that Act stores in the script must parse again and reproduce the run.
+// Act stores each action in the script in a normalized form. That form must parse again and reproduce the run.
 func TestDoneActionsAreTakenAgain(t *testing.T) {
 	s := run(t, fiveServers)
 	s.Advance(2*sim.Second, nil)
@@ -502,8 +523,8 @@ func TestDoneActionsAreTakenAgain(t *testing.T) {
 	}
 }
 
-// A script that covers a day of virtual time exceeds the step limit, and the error states how far the run got. A
-// script that covers an hour still runs.
+// A script that covers a day of virtual time exceeds the limit on simulated events, and the error states how far the
+// run got. A script that covers an hour still runs.
 func TestLongScriptIsRefused(t *testing.T) {
 	script, err := session.ParseScript(fiveServers + "until 86400000000000\n")
 	if err != nil {
@@ -515,6 +536,7 @@ func TestLongScriptIsRefused(t *testing.T) {
 		t.Errorf("%v", err)
 	}
 	t.Log(err)
+
 	if s := run(t, fiveServers+"until 3600000000000\n"); s.Now() != 3600*sim.Second {
 		t.Errorf("an hour ended at %v", s.Now())
 	}

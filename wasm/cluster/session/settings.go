@@ -54,7 +54,7 @@ func (s *Session) executeSet(a action.Action) error {
 	return nil
 }
 
-// settingWords returns the name and the values of a set action.
+// settingWords returns the name and the values of the setting in a "set" action.
 func settingWords(a action.Action) []string { return append([]string{a.Name}, a.Args...) }
 
 // voters returns the number of voting servers that the settings ask for. The membership change may still be pending.
@@ -65,8 +65,8 @@ func (s *Session) voters() int {
 	return s.settings.Members
 }
 
-// applyLinks exempts the clients' links from message loss, because only links between servers lose messages. If all is
-// true, it first applies s.link to every link.
+// applyLinks configures the network so that only links between servers lose messages. If the parameter `all` is true,
+// it first applies s.link to every link. In any case, it then turns off message loss on the clients' links.
 func (s *Session) applyLinks(all bool) {
 	clean := s.link
 	clean.Loss = 0
@@ -95,8 +95,8 @@ func (s *Session) validateSettings() error {
 	return nil
 }
 
-// changeSetting parses a setting into s.settings or s.link. words contains the setting's name, followed by its values.
-// After an error, the setting may have an invalid value.
+// changeSetting parses a setting, such as {"electionMs", "150", "300"}, into s.settings or s.link. After an error, the
+// setting may have an invalid value.
 func (s *Session) changeSetting(words []string) error {
 	if len(words) < 2 {
 		return action.ErrTooFewWords
@@ -107,7 +107,7 @@ func (s *Session) changeSetting(words []string) error {
 			return 0, action.ErrTooFewWords
 		}
 		// Lessons use an election timeout of one day, so that only the action "timeOut" starts elections. That value
-		// exceeds the limit of ParseMillis.
+		// needs a special case, because action.ParseMillis rejects it as too large.
 		if words[0] == "electionMs" && words[i] == "86400000" {
 			return 24 * time.Hour, nil
 		}

@@ -57,7 +57,7 @@ func (s *Script) validate() error {
 	return nil
 }
 
-// parseAction parses a line, and returns an error if it can never work in this script's cluster.
+// parseAction parses one action. It returns an error if the action can never work in this script's cluster.
 func (s *Script) parseAction(line string) (action.Action, error) {
 	a, err := action.Parse(line)
 	if err != nil {

@@ -13,8 +13,8 @@ import (
 	"github.com/raftlab/raftlab/wasm/edge/share"
 )
 
-// Each file in testdata/released contains the key-value store of an earlier release. Its runs must still download, and
-// their short links must still redirect.
+// Each file in testdata/released is a dump of the key-value store of an earlier release. The stored runs must still
+// download, and their short links must still redirect.
 func TestRunsOfEarlierReleasesOpen(t *testing.T) {
 	files, err := filepath.Glob("testdata/released/*.json")
 	if err != nil || len(files) == 0 {

@@ -21,14 +21,14 @@ import (
 type Kind byte
 
 const (
-	// Script is the script of a live cluster, after three lines that identify the run:
+	// Script is a run that is stored as the script that reproduces it. Three header lines precede the script:
 	//
 	//	raftlab-run 1
 	//	engine E
 	//	hash SHA-256, in hex
 	//	(the script, see wasm/cluster/session/script.go)
 	Script Kind = 'r'
-	// Trace is a trace as described in docs/trace.md.
+	// Trace is a run that is stored as a file of recorded events, as described in docs/trace.md.
 	Trace Kind = 't'
 )
 
@@ -55,8 +55,8 @@ type Run struct {
 	Body []byte
 }
 
-// ID returns the letter of the run's kind and the first 120 bits of the SHA-256 of its body, in
-// URL-safe base64.
+// ID returns the run's identifier in links: the letter of r.Kind, followed by the first 120 bits of the SHA-256 hash
+// of r.Body in URL-safe base64.
 func (r Run) ID() string {
 	sum := sha256.Sum256(r.Body)
 	return string(r.Kind) + base64.RawURLEncoding.EncodeToString(sum[:15])

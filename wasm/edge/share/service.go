@@ -291,7 +291,7 @@ func (s *Service) handleShortLink(w http.ResponseWriter, r *http.Request, id str
 	w.WriteHeader(http.StatusFound)
 }
 
-// writeError writes an error response. code identifies the error for programs, and text explains it to people.
+// writeError writes an error response. The code identifies the error for programs, and the text explains it to people.
 func writeError(w http.ResponseWriter, status int, code, text string) {
 	writeJSON(w, status, map[string]string{"error": text, "code": code})
 }

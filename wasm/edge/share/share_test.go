@@ -66,7 +66,7 @@ func FuzzDecode(f *testing.F) {
 // store is an in-memory share.Store. Like Workers KV, it can cache that a key was missing.
 type store struct {
 	values  map[string][]byte
-	missing map[string]bool // keys that a Get didn't find, and that stay invisible; nil disables this cache
+	missing map[string]bool // keys that Get once missed, and keeps missing even after a Put; nil disables this cache
 	err     error           // if set, Put fails with this error
 }
 
@@ -87,7 +87,8 @@ func (s store) Put(_ context.Context, key string, v []byte, _ time.Duration) err
 	return s.err
 }
 
-// fakeLimiter is a share.Limiter that always returns ok and err. It panics if err is errPanic.
+// fakeLimiter is a share.Limiter that always returns the values of its two fields. It panics instead if the error is
+// errPanic.
 type fakeLimiter struct {
 	ok  bool
 	err error
@@ -147,13 +148,17 @@ func TestWhenThePlatformFails(t *testing.T) {
 	}
 }
 
+// A new link must work immediately. The store caches failed lookups, so an upload must not look up the run before
+// storing it.
 func TestANewLinkWorksAtOnce(t *testing.T) {
 	s := &share.Service{Store: store{values: map[string][]byte{}, missing: map[string]bool{}},
 		Writes: fakeLimiter{ok: true}, Reads: fakeLimiter{ok: true}, Lifetime: time.Hour, Now: time.Now, Log: t.Logf}
+
 	r := httptest.NewRequest(http.MethodPost, "/api/runs", strings.NewReader(goodRun))
 	r.Header.Set("Content-Type", share.ScriptType)
 	w := httptest.NewRecorder()
 	s.ServeHTTP(w, r)
+
 	var made struct{ Link string }
 	if err := json.Unmarshal(w.Body.Bytes(), &made); err != nil || made.Link == "" {
 		t.Fatalf("%d %s: %v", w.Code, w.Body, err)

@@ -14,7 +14,7 @@ import (
 // can be converted into scenarios and shrunk. It implements script.CallRecorder.
 type CallLog struct {
 	Service    script.Service // the service of the test's lab
-	lines      []recordedLine // sorted by time; includes the lines that a call causes internally
+	lines      []recordedLine // sorted by time; one call, such as c.commit, can add several lines
 	calls      []recordedCall // in the order in which the calls began
 	inCall     bool           // the last call has not returned yet
 	concurrent bool           // the test ran several threads, or its calls overlapped
@@ -47,12 +47,13 @@ func (l *CallLog) End(at sim.Time) {
 
 // Line records a line of Starlark that took effect at the given time, which may lie in the past.
 //
-// A call of Start is first recorded with "wait = False". If the server's Start then never returns, the same line
-// arrives again without that argument, and replaces the first version.
+// A call of c.start is first recorded with "wait = False". If the server's Start method then never returns, Line is
+// called again without that argument, and the new line replaces the first version.
 func (l *CallLog) Line(at sim.Time, line string) {
 	noWait := recordedLine{at, strings.TrimSuffix(line, ")") + ", wait = False)"}
 
-	// The first line during a call is the call itself.
+	// The first line that is recorded during a call is the text of the call itself. A line from outside the current
+	// call means that the calls cannot be replayed as a simple sequence.
 	if k := len(l.calls) - 1; !l.inCall || at < l.calls[k].at {
 		l.concurrent = true
 	} else if c := &l.calls[k]; c.line == "" || c.line == noWait.line {
@@ -73,10 +74,12 @@ func (l *CallLog) Line(at sim.Time, line string) {
 // Scenarios returns up to three scenarios that may reproduce the violation v of the recorded run, the most promising
 // one first:
 //
-//   - The recorded faults and commands at their recorded times, without the test's waits.
-//   - The same, but ending with the test's last wait, such as c.wait_leader(), which may be what failed. For a
-//     liveness violation, this scenario comes first.
-//   - All calls of the test in sequence, including the waits. This one still fails if the exact timing matters.
+//   - The recorded faults and commands at their recorded times. Calls that wait, such as c.wait_leader(), are left
+//     out.
+//   - The same, but ending with the last call that waits, because that call may be what failed. For a liveness
+//     violation, this scenario comes first.
+//   - All calls of the test in sequence, including the calls that wait. This scenario also reproduces failures that
+//     depend on the exact timing.
 func (l *CallLog) Scenarios(t *script.Test, seed uint64, v *check.Violation) []*Scenario {
 	candidates := []*Scenario{l.timedScenario(t, seed, v, false)}
 	if wait := l.timedScenario(t, seed, v, true); wait != nil {
@@ -99,8 +102,9 @@ func (l *CallLog) emptyScenario(t *script.Test, seed uint64) *Scenario {
 	}
 }
 
-// exactScenario returns a scenario that repeats the test call by call, including its waits. It returns nil if calls
-// overlapped. It also returns nil for a service, because the waits for client operations are not recorded.
+// exactScenario returns a scenario that repeats the test call by call, including the calls that wait. It returns nil
+// if calls overlapped. It also returns nil for a service such as a key/value store, because the CallLog does not
+// record when the test waits for a client.
 func (l *CallLog) exactScenario(t *script.Test, seed uint64, v *check.Violation) *Scenario {
 	if l.concurrent || l.Service.Model != "" {
 		return nil
@@ -128,9 +132,10 @@ func (l *CallLog) exactScenario(t *script.Test, seed uint64, v *check.Violation)
 	return sc
 }
 
-// timedScenario returns a scenario with the recorded faults and commands at their absolute times. If wait is false,
-// the scenario ends just after the violation v. If wait is true, it ends with the test's last wait, and the result is
-// nil if the test never waited.
+// timedScenario returns a scenario with the recorded faults and commands at their absolute times.
+//
+// If the parameter `wait` is false, the scenario ends just after the violation v. Otherwise it ends with the test's
+// last waiting call, such as c.wait_leader(), and the result is nil if the test made no waiting call.
 func (l *CallLog) timedScenario(t *script.Test, seed uint64, v *check.Violation, wait bool) *Scenario {
 	sc := l.emptyScenario(t, seed)
 
@@ -146,7 +151,7 @@ func (l *CallLog) timedScenario(t *script.Test, seed uint64, v *check.Violation,
 			sc.Actions = append(sc.Actions, e.action())
 		}
 		if i == last {
-			// The remaining lines were recorded during the wait, which will cause them again.
+			// The waiting call produced the remaining lines itself, and will do so again when the scenario runs.
 			return sc
 		}
 	}
@@ -163,7 +168,8 @@ func (l *CallLog) timedScenario(t *script.Test, seed uint64, v *check.Violation,
 func (e recordedLine) action() Action {
 	a := Action{At: e.at, Op: Start, NoWait: true}
 	if n, _ := fmt.Sscanf(e.line, "c.start(%d, %d", &a.A.N, &a.Value); n < 2 {
-		// The command may be a string such as "7:abc". Its leading number can later replace it.
+		// The command may be a string such as "7:abc". Keep its leading number too, so that the Shrinker can replace
+		// the string by that number.
 		fmt.Sscanf(e.line, "c.start(%d, %q", &a.A.N, &a.Text)
 		fmt.Sscanf(a.Text, "%d:", &a.Value)
 	}

@@ -29,9 +29,10 @@ func recordFailure(t *testing.T, f sim.Factory, body string) (*script.Outcome, [
 	return out, log.Scenarios(test, 0, out.Violation)
 }
 
-// When a test exceeds a budget, the recorded scenario must measure the value again instead of containing the measured
-// number. Otherwise it could not be shrunk.
+// A test can exceed a budget, such as a limit on the number of RPCs. The recorded scenario must then contain the
+// expression that measures the value, not the measured number. With a constant number, it could not be shrunk.
 func TestRecordedBudgetIncludesItsMeasurement(t *testing.T) {
+	// body is the Starlark code of a test, and line is text that the recorded scenario must contain.
 	for name, x := range map[string]struct{ body, line string }{
 		"a reading": {`
 c.sleep(1 * s)
@@ -88,7 +89,7 @@ c.budget("RPC Budget", "RPCs", 5.5, 2, "RPCs")`)
 	}
 }
 
-// newSilentServer returns a server whose Start never returns.
+// newSilentServer returns a server whose Start method never returns. life is the number of the server's incarnation.
 func newSilentServer(node, life int, seed uint64) sim.Server {
 	s := referenceServers()(node, life, seed)
 	if life == 0 {
@@ -116,7 +117,7 @@ c.sleep(1 * s)
 c.start(0, 41, wait = False)
 c.start(0, 42)`)
 
-	// The last candidate contains the whole run. An earlier one ends at c.wait_leader.
+	// The last candidate contains the whole run, unlike the candidate that ends at c.wait_leader.
 	sc := candidates[len(candidates)-1]
 	s := sc.Script("", "")
 	if !strings.Contains(s, "c.start(0, 42)\n") || !strings.Contains(s, "c.start(0, 41, wait = False)\n") ||
@@ -135,7 +136,7 @@ func ExampleCallLog() {
 	log.Line(3, "c.crash(1)")
 	log.Line(5, "c.start(0, 7, wait = False)")
 	log.Line(9, "c.restart(1)")
-	log.Line(5, "c.start(0, 7)") // Start did not return, so this line replaces the earlier one
+	log.Line(5, "c.start(0, 7)") // replaces the line with "wait = False", as when Start never returns
 	log.Line(4, "before = c.rpcs()")
 	for _, l := range log.lines {
 		fmt.Println(l.at, l.line)

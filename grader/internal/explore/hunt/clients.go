@@ -8,7 +8,7 @@ import (
 )
 
 // This file generates the parts of a random scenario that are specific to a service, such as a key/value store or a
-// lock service. Clients send the commands there, and in the end every client must get its answers.
+// lock service. With a service, the commands come from clients, and every client must get its answers in the end.
 
 // minLogLimit is the lowest maxraftstate that a random scenario gives to a service, in bytes. A log entry takes about
 // 40 bytes.
@@ -18,11 +18,11 @@ const minLogLimit = 800
 func (g *generator) useService() {
 	g.scenario.Clients = 1 + g.intN(4)
 	if g.scenario.Service.CourseNetwork {
-		g.scenario.Net.Dup = 0
+		g.scenario.Net.Dup = 0 // the network of MIT's service tests never duplicates a message
 	}
 
-	// A service takes snapshots by the size of its log, not by the number of commands. So g.snapshotEvery becomes a
-	// rough estimate. A command takes about a hundred bytes of the log.
+	// A service takes a snapshot when its log reaches a size in bytes, not after a number of commands. The fault
+	// patterns still need a number of commands, so g.snapshotEvery is roughly estimated from that size.
 	if g.snapshotEvery > 0 {
 		g.scenario.SnapshotEvery = 0
 		g.scenario.MaxRaftState = pick(g, minLogLimit, 1500, 3000)
@@ -50,7 +50,7 @@ func (g *generator) clientCall(client int) {
 
 	switch k := g.intN(10); {
 	case history.HasLocks(g.scenario.Service.Model):
-		// The run skips a release by a client that does not have the lock.
+		// Any order is fine, because the run skips a release if the client does not hold the lock.
 		a.What = pick(g, "acquire", "release")
 	case k < 5:
 		a.What = "append"
@@ -87,8 +87,8 @@ func lostReplies(g *generator) {
 	g.shortPause()
 }
 
-// restartAfterLostReplies lets the servers apply an operation without the client learning about
-// it, and restarts all of them.
+// restartAfterLostReplies lets the servers apply a client's operation but drops their replies. It then restarts all
+// servers, so that the client's retry arrives after the restart.
 func restartAfterLostReplies(g *generator) {
 	client := NodeRef{N: g.intN(g.scenario.Clients)}
 	for i := range g.scenario.Servers {
@@ -148,7 +148,7 @@ func (g *generator) addServiceAssertions() {
 			Count: 3 * minLogLimit / 40})
 		g.clientResult(0, "get", `"b"`, within)
 		g.wait(sim.Second)
-		// Like the lab's tests, allow twice the limit, plus one or two entries.
+		// Allow twice MaxRaftState, as the lab's tests do, plus some room for one or two more entries.
 		g.add(Action{Op: ShortLog, Value: 2*g.scenario.MaxRaftState + 500})
 	}
 }
@@ -174,7 +174,8 @@ func (g *generator) addLockAssertions(within sim.Time) {
 	}
 }
 
-// clientResult asserts that the client's operation what(args) returns within the time limit.
+// clientResult asserts that a client's operation returns within the time limit. `what` names the operation, such as
+// "get", and args contains its arguments as Starlark.
 func (g *generator) clientResult(client int, what, args string, within sim.Time) {
 	g.add(Action{Op: ClientResult, A: NodeRef{N: client}, What: what, Text: args, By: within})
 }

@@ -7,9 +7,11 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Generate returns the random scenario for a seed. Each scenario uses only a few kinds of faults, because with all of
-// them at once, servers rarely make progress. If service is not zero, its clients send the commands. If snapshots is
-// false, the servers take no snapshots.
+// Generate returns the random scenario for a seed. Each scenario uses only a few kinds of faults, because servers
+// rarely make progress under all kinds together.
+//
+// The parameter `service` describes a service on top of Raft, whose clients then send the commands. For plain Raft, it
+// is zero and its Model is "". If `snapshots` is false, the servers take no snapshots.
 func Generate(seed uint64, service script.Service, snapshots bool) *Scenario {
 	g := &generator{rng: sim.NewRNG(seed, 77)}
 	g.scenario = &Scenario{
@@ -154,17 +156,17 @@ func (g *generator) shortPause() {
 // waitForElection waits for a random time in which an election may take place.
 func (g *generator) waitForElection() { g.wait(g.millisBetween(300, 1500)) }
 
-// delay is delayBy with a random duration.
+// delay calls delayBy with a random duration.
 func (g *generator) delay(a, b NodeRef, k string, n int) {
 	g.delayBy(a, b, k, n, g.millisBetween(50, 900))
 }
 
-// delayBy delays n messages from a to b. kind is "call", "reply" or "any".
+// delayBy delays n messages from server a to server b. kind is "call", "reply" or "any".
 func (g *generator) delayBy(a, b NodeRef, kind string, n int, by sim.Time) {
 	g.add(Action{Op: DelayNext, A: a, B: b, What: kind, Count: n, Skip: g.intN(2), By: by})
 }
 
-// add appends an action, preceded by the pause that calls of wait accumulated.
+// add appends an action. The time that g.wait accumulated since the previous action becomes the action's pause.
 func (g *generator) add(a Action) {
 	a.Pause = a.Pause + g.pause
 	g.pause = 0
@@ -174,7 +176,7 @@ func (g *generator) add(a Action) {
 	g.scenario.Actions = append(g.scenario.Actions, a)
 }
 
-// start sends n new commands to the server at. With a service, it starts n operations on random clients instead.
+// start sends n new commands to the given server. With a service, it starts n operations on random clients instead.
 func (g *generator) start(at NodeRef, n int) {
 	if g.scenario.Service.Model != "" {
 		for range n {
@@ -186,7 +188,7 @@ func (g *generator) start(at NodeRef, n int) {
 	g.lastValue += n
 }
 
-// crashOn arranges for server a to crash at one of its next saves, replies, sends or applies.
+// crashOn arranges for the given server to crash soon, when it saves, replies, sends or applies something.
 func (g *generator) crashOn(a NodeRef) {
 	g.add(Action{Op: CrashOn, A: a, What: pick(g, "save", "save", "reply", "reply", "send", "apply"),
 		Before: g.rng.Chance(0.4), Skip: g.intN(4)})
@@ -328,8 +330,8 @@ func allRestart(g *generator) {
 }
 
 // competingCandidates tries to create two candidates in the same term that cannot hear each other. The old leader
-// restarts and becomes the voter that both can reach. It may get one request late, reply late, or crash while it votes
-// and restart immediately.
+// restarts and becomes the voter that both can reach. The voter may get one request late, reply late, or crash while
+// it votes and restart immediately.
 func competingCandidates(g *generator) {
 	voter, a, b := leader, leaderPlus(1), leaderPlus(2)
 	g.addForLink(Cut, a, b)
@@ -379,7 +381,7 @@ func staleReply(g *generator) {
 	g.start(l, 3+g.intN(8))
 	g.wait(g.millisBetween(50, 300))
 
-	// Let another leader overwrite the entries of l.
+	// Let a new leader overwrite the entries of the old leader l.
 	g.addFor(Isolate, l)
 	if g.rng.Chance(0.7) {
 		g.addFor(Isolate, f)
@@ -402,7 +404,8 @@ func staleReply(g *generator) {
 		g.wait(g.millisBetween(300, 800))
 	}
 
-	// Give l new entries that f cannot receive, so that only the stale reply seems to confirm them.
+	// Give the old leader l new entries that the follower f cannot receive. Only f's stale reply will then seem to
+	// confirm these entries.
 	g.addForLink(Cut, l, f)
 	if g.rng.Chance(0.6) {
 		g.addForLink(Cut, l, rest)
@@ -438,7 +441,7 @@ func returningLeader(g *generator) {
 	g.add(Action{Op: HealAll})
 }
 
-// oneWay lets a server only send or only receive messages.
+// oneWay cuts a server's links in one direction, so that it can only send or only receive messages.
 func oneWay(g *generator) {
 	a := pick(g, leader, g.anyServer())
 	mute := g.rng.Chance(0.5)
@@ -458,7 +461,7 @@ func oneWay(g *generator) {
 	g.add(Action{Op: HealAll})
 }
 
-// crashAfterReply crashes a follower right after it has accepted an entry, and then the leader.
+// crashAfterReply crashes a follower right after it accepts an entry, and then crashes the leader too.
 func crashAfterReply(g *generator) {
 	f := g.follower()
 	for i := 1; i < g.scenario.Servers; i++ {
@@ -499,9 +502,9 @@ func slowFollower(g *generator) {
 	g.revive(leader)
 }
 
-// lostVote tries to make a server forget its vote. Candidates a and b cannot hear each other, and b's vote request is
-// delayed, so a can win. Then a restarts, which leads to a new term. The voter crashes while it saves that term and
-// restarts, with b's request for the old term possibly still in flight.
+// lostVote tries to make a server forget its vote. Two candidates cannot hear each other, and the vote request of the
+// second is delayed, so that the first can win. The winner then restarts, which leads to a new term. The voter crashes
+// while it saves the new term. When the voter restarts, the delayed request for the old term may still be in flight.
 func lostVote(g *generator) {
 	voter, a, b := leader, leaderPlus(1), leaderPlus(2)
 	g.addForLink(Cut, a, b)
@@ -548,8 +551,9 @@ func crashWhileVoting(g *generator) {
 	g.add(Action{Op: HealAll})
 }
 
-// staleCandidates leaves a bare majority in which only one server has the latest log, and asserts that this majority
-// elects a leader. The servers with stale logs cannot win, and must not keep that server from winning.
+// staleCandidates leaves a bare majority in which only one server has an up-to-date log, and asserts that this
+// majority elects a leader. The servers with stale logs cannot win, and must not keep the up-to-date server from
+// winning.
 func staleCandidates(g *generator) {
 	n := g.scenario.Servers
 	stale := n / 2
@@ -574,8 +578,8 @@ func staleCandidates(g *generator) {
 	g.waitForElection()
 }
 
-// snapshotRace lets a server that needs a snapshot return over a slow link, so that snapshots and
-// entries arrive late, twice and out of order.
+// snapshotRace isolates a follower until it needs a snapshot. The follower then rejoins over a slow link, so that
+// snapshots and entries arrive late, twice and out of order.
 func snapshotRace(g *generator) {
 	f := g.follower()
 	g.addFor(Isolate, f)
@@ -634,12 +638,13 @@ func (g *generator) endScenario() {
 		return
 	}
 
+	// The commands above 9000 are arbitrary numbers that differ from all earlier commands.
 	g.add(Action{Op: Commit, Value: 9002, By: 10 * sim.Second})
 	g.wait(2500 * sim.Millisecond) // wait for delayed messages
 	g.add(Action{Op: Commit, Value: 9003, By: 10 * sim.Second})
 	g.add(Action{Op: Stable, By: 1 * sim.Second})
-	g.add(Action{Op: IdleTraffic, Value: 30 * (n - 1)})
+	g.add(Action{Op: IdleTraffic, Value: 30 * (n - 1)}) // 30 RPCs per follower and second
 	if g.scenario.SnapshotEvery > 0 {
-		g.add(Action{Op: ShortLog, Value: 2000})
+		g.add(Action{Op: ShortLog, Value: 2000}) // bytes
 	}
 }

@@ -31,7 +31,7 @@ func referenceServers() sim.Factory {
 	})
 }
 
-// unmetered adapts f for Shrinker.Servers, and reports that the servers used no fuel.
+// unmetered adapts f for Shrinker.Servers, and reports that the servers used no fuel (CPU work).
 func unmetered(f func() sim.Factory) func() (sim.Factory, func() uint64) {
 	return func() (sim.Factory, func() uint64) { return f(), func() uint64 { return 0 } }
 }
@@ -132,8 +132,8 @@ func TestResultDoesNotDependOnWorkers(t *testing.T) {
 	}
 }
 
-// The fuel limit stops shrinking even in the middle of a batch of parallel runs, with the same result for any number
-// of workers.
+// The limit on fuel (CPU work) stops the Shrinker even in the middle of a batch of parallel runs. The result must be
+// the same for any number of workers.
 func TestShrinkingStopsAtFuelLimit(t *testing.T) {
 	found, err := Search(t.Context(), Options{Factory: withoutDisk, Seed: 1, Scenarios: 200, Workers: 1})
 	if err != nil || found.Found == nil {
@@ -146,6 +146,7 @@ func TestShrinkingStopsAtFuelLimit(t *testing.T) {
 			Servers: func() (sim.Factory, func() uint64) {
 				return withoutDisk(), func() uint64 { return maxFuel / 10 }
 			}}
+		// Each run uses a tenth of the limit, so at most ten runs follow the first one, whose fuel is not counted.
 		small, runs, err := sh.Shrink(t.Context(), found.Found.Scenario)
 		if err != nil || runs > 11 {
 			t.Errorf("%d workers: %d runs, expected 11 at most: %v", workers, runs, err)
@@ -210,8 +211,8 @@ func (s *events) Watch(r *sim.Record) {
 	}
 }
 
-// The lab's tests react to events at the moment when a message arrives. Repeating the recorded
-// actions at these times must give exactly the same run.
+// The lab's tests often act at the very moment when a message arrives. A scenario that repeats the recorded actions at
+// their recorded times must still give exactly the same run.
 func TestRecordedLabTestsGiveTheSameRun(t *testing.T) {
 	lab, err := script.Load(labs.Raft(), labs.Named)
 	if err != nil {
@@ -224,6 +225,7 @@ func TestRecordedLabTestsGiveTheSameRun(t *testing.T) {
 			if x.Clients > 0 {
 				continue
 			}
+
 			n++
 			var log CallLog
 			var want events
@@ -232,12 +234,14 @@ func TestRecordedLabTestsGiveTheSameRun(t *testing.T) {
 				t.Fatalf("%s/%s: the core fails: %v %v", p.Name, x.Name, out.Err, out.Violation)
 			}
 
+			// The run passed, so invent a violation that tells the CallLog where the scenarios end.
 			end := &check.Violation{Property: check.ElectionSafety, Time: out.Virtual}
 			scenarios := map[string]*Scenario{"moment by moment": log.Scenarios(x, 1, end)[0]}
 			if sc := log.exactScenario(x, 1, end); sc != nil {
 				scenarios["call by call"] = sc
 				exact++
 			}
+
 			for how, sc := range scenarios {
 				var got events
 				again := sc.Run(t.Context(), referenceServers(), &got)
@@ -262,7 +266,7 @@ func TestRecordedLabTestsGiveTheSameRun(t *testing.T) {
 	}
 }
 
-// Consecutive appends of a client become one action with unique texts.
+// Consecutive appends of a client are merged into one action, which still appends a different value each time.
 func TestAppendsAreMerged(t *testing.T) {
 	ask := func(client int, what, text string) Action {
 		return Action{Op: ClientCall, A: NodeRef{N: client}, What: what, Text: text}

@@ -22,7 +22,7 @@ type Scenario struct {
 	script.ServerConfig
 	Service  script.Service // the service on top of Raft; zero for plain Raft
 	Clients  int            // number of clients of the service
-	OnlyHarm bool           // some violations are only advice; copied from script.Lab.OnlyHarm
+	OnlyHarm bool           // report some violations only as advice, without failing; see script.Lab.OnlyHarm
 	Actions  []Action
 }
 
@@ -37,8 +37,8 @@ type Action struct {
 	Group  []NodeRef // for Partition, EndFaults and assertions; nil for all servers
 	Link   sim.Link  // for Network
 	What   string    // crash point ("save"), kind of message ("reply") or client operation ("append")
-	Before bool      // crash before the effect instead of after it
-	InStep bool      // crash only between two effects (saves, sends, ...) of the same event
+	Before bool      // for CrashOn: crash just before the crash point instead of just after it
+	InStep bool      // for CrashOn: crash only between two effects (saves, sends, ...) of one event
 	By     sim.Time  // a delay, a time limit, or the pause after each of Count commands
 	Skip   int       // for CrashOn and DelayNext: the number of matching effects or messages to let pass first
 	Count  int       // the number of commands, client operations or delayed messages; 0 counts as 1
@@ -48,12 +48,12 @@ type Action struct {
 	Text   string    // a line of Starlark, the arguments of a client operation, or a string command
 }
 
-// Op is the type of an Action. Most types are methods of the cluster, which
-// docs/lab-authors/reference.md describes.
+// Op is the type of an Action. Most types correspond to a Starlark method of the cluster, such as c.crash. These
+// methods are described in docs/lab-authors/reference.md.
 type Op string
 
-// The first group contains the faults and commands. The second contains mainly the assertions, which can follow
-// EndFaults.
+// In the comments below, A, B, By, Count, Group, Value and What are fields of the Action. The faults and commands come
+// first. The second block contains mainly the assertions, which are allowed only after EndFaults.
 const (
 	FindLeader    Op = "look" // look up the leader for later actions; use A if there is none
 	Crash         Op = "crash"
@@ -121,8 +121,8 @@ func (n NodeRef) String() string {
 	return fmt.Sprintf("(l + %d) %% c.servers", n.N)
 }
 
-// Script returns the scenario as a Starlark scenario file. The lines of head become a comment at the top. breaks is
-// the property that the scenario is known to violate, or "".
+// Script returns the scenario as a Starlark scenario file. The text `head` becomes a comment at the top. The parameter
+// `breaks` is the property that the scenario is known to violate, or "".
 func (sc *Scenario) Script(head string, breaks check.Property) string {
 	var b strings.Builder
 	for line := range strings.Lines(strings.TrimSpace(head)) {
@@ -317,7 +317,8 @@ func (a *Action) startLine() string {
 
 	if a.Count > 1 {
 		pause := ""
-		// By is set only together with NoWait. Then c.start returns None, so "or" always evaluates the sleep.
+		// a.By is set only together with a.NoWait, which makes c.start return None. So the "or" always goes on to the
+		// sleep.
 		if a.By > 0 {
 			pause = fmt.Sprintf(" or c.sleep(%s)", script.DurationText(a.By))
 		}

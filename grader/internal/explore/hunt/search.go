@@ -25,8 +25,7 @@ type Options struct {
 	Scenarios int
 	Time      time.Duration
 	Workers   int // number of parallel runs, at least 1
-	// NoSnapshots prevents the service from taking snapshots, for servers that do not support
-	// them.
+	// NoSnapshots turns snapshots off in all scenarios. Set it for servers that do not implement snapshots.
 	NoSnapshots bool
 	Service     script.Service // the service on top of Raft; zero for plain Raft
 	// Progress, if not nil, is called after each scenario with the number of finished scenarios. It is never called
@@ -37,7 +36,7 @@ type Options struct {
 // Found is a scenario with a violation.
 type Found struct {
 	Scenario  *Scenario
-	Index     int // index in the search, starting at 0, or -1 if it comes from a test
+	Index     int // index of the scenario in the search, from 0; -1 for a scenario made from a test
 	Violation *check.Violation
 }
 
@@ -51,9 +50,8 @@ type SearchResult struct {
 // ScenarioSeed returns the seed of scenario number index in the search with the given seed.
 func ScenarioSeed(seed uint64, index int) uint64 { return sim.NewRNG(seed, uint64(index)).Uint64() }
 
-// Search runs random scenarios until a property is violated. Scenarios depend only on their
-// seeds, so the time only affects how many of them run. If several fail, Search returns the one
-// with the lowest index.
+// Search runs random scenarios until a property is violated. Each scenario depends only on its seed, so the time limit
+// affects only how many scenarios run. If several fail, Search returns the one with the lowest index.
 func Search(ctx context.Context, o Options) (*SearchResult, error) {
 	var (
 		mu    sync.Mutex // guards next and s

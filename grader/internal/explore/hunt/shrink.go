@@ -32,8 +32,9 @@ type Shrinker struct {
 	// Correct, if not nil, returns a factory for correct servers. A scenario in which they fail
 	// is invalid and therefore rejected.
 	Correct func() sim.Factory
-	// OwnPanic is passed on to script.RunConfig, which uses it to recognize panics from a program's own watchdog. That
-	// keeps a real panic from shrinking to a scenario in which only the watchdog panics.
+	// OwnPanic is passed on to script.RunConfig. It recognizes a panic that the student's program raises on purpose,
+	// as a watchdog does after a timeout. Without it, a scenario with a real panic could shrink to one that merely
+	// triggers the watchdog.
 	OwnPanic func(stack string) bool
 	// Progress, if not nil, is called whenever a simpler failing scenario is found.
 	Progress func(actions, runs int)
@@ -56,9 +57,9 @@ func (w *work) add(o work) {
 // ErrOtherViolation means that the scenario does not violate the expected property.
 var ErrOtherViolation = errors.New("the scenario does not violate this property")
 
-// Shrink returns the smallest failing scenario that it finds, and the number of runs it took. Neither depends on
-// Workers. It returns an error if ctx ends. If sc itself does not violate the property, it returns sc and
-// ErrOtherViolation.
+// Shrink returns the smallest failing scenario that it finds, and the number of runs it took. The results do not
+// depend on s.Workers. Shrink returns an error if ctx ends. If sc itself does not violate s.Property, Shrink returns
+// sc and ErrOtherViolation.
 func (s *Shrinker) Shrink(ctx context.Context, sc *Scenario) (*Scenario, int, error) {
 	s.ctx = ctx
 	s.best = sc
@@ -118,8 +119,8 @@ func (s *Shrinker) isPastDeadline() bool { return !s.Deadline.IsZero() && time.N
 
 func (w *work) reachedLimit() bool { return w.steps >= maxSteps || w.fuel >= maxFuel }
 
-// try runs the candidates in parallel, and stores the first one in the list that still violates the property in
-// s.best. It returns the index of that candidate, or -1. The number of workers does not affect the result.
+// try runs the candidates in parallel. The first candidate in the list that still violates the property becomes
+// s.best. try returns the index of that candidate, or -1. The number of workers does not affect the result.
 func (s *Shrinker) try(candidates []*Scenario) int {
 	candidates = candidates[:max(min(len(candidates), s.Runs-s.runs), 0)]
 	var (
@@ -128,7 +129,7 @@ func (s *Shrinker) try(candidates []*Scenario) int {
 		next  int
 		found = -1
 		costs = make([]work, len(candidates))
-		total = s.work // s.work plus the runs of this call that finished
+		total = s.work // s.work plus the cost of the candidates that finished so far
 	)
 
 	g.SetLimit(max(s.Workers, 1))
@@ -183,8 +184,8 @@ func (s *Shrinker) try(candidates []*Scenario) int {
 	return found
 }
 
-// fails reports whether sc violates the property although correct servers do not, and returns the
-// cost of the runs.
+// fails reports whether the servers under test violate s.Property in sc while correct servers pass sc. It also returns
+// the cost of the runs.
 func (s *Shrinker) fails(sc *Scenario) (bool, work, error) {
 	var cost work
 	run := func(servers sim.Factory) (check.Property, error) {
@@ -218,8 +219,8 @@ func (s *Shrinker) fails(sc *Scenario) (bool, work, error) {
 	return true, cost, nil
 }
 
-// seedsPerCandidate is the number of seeds with which a smaller scenario is tried. Removing an
-// action changes the random numbers for the others.
+// seedsPerCandidate is the number of seeds with which a smaller scenario is tried. Removing an action shifts all later
+// random numbers, so the failure may disappear by chance with the original seed.
 const seedsPerCandidate = 3
 
 // withOtherSeeds returns sc followed by copies with different seeds, or nil if sc is invalid.
@@ -236,7 +237,7 @@ func withOtherSeeds(sc *Scenario) []*Scenario {
 	return candidates
 }
 
-// truncate tries to remove all actions after the one that was running when out's violation occurred.
+// truncate tries to remove the actions that come after the violation. out is the outcome of running s.best.
 func (s *Shrinker) truncate(out *script.Outcome) {
 	at, paused := s.best.actionAt(out.Line)
 	if at < 0 {
@@ -284,8 +285,8 @@ func (s *Shrinker) removeActions() {
 		}
 	}
 
-	// The loop above skips the fixed tail of the scenario. Client operations can be removed there too, because the
-	// other assertions don't depend on them.
+	// The loop above skips the final assertions (see fixedTailStart). The client operations among them can still be
+	// removed, because the other assertions don't depend on these operations.
 	for i := len(s.best.Actions) - 1; i >= s.best.fixedTailStart() && s.hasBudget(); i-- {
 		if op := s.best.Actions[i].Op; op == ClientCall || op == ClientResult {
 			s.try(withOtherSeeds(s.best.without(i, i+1)))
@@ -343,8 +344,10 @@ func (s *Shrinker) simplifySettings() {
 const minStateLimit = 100
 
 // snapshotSooner halves the interval between snapshots in sc, so that fewer commands are needed to reach a snapshot.
-// It reports whether it changed sc. For a service, it does so only if the failure is a safety violation or a fault
-// such as a panic, because even a correct service may be slow if it takes many snapshots.
+// It reports whether it changed sc.
+//
+// Even a correct service may be slow if it takes many snapshots. So the interval of a service changes only if the
+// failure is a safety violation or a fault such as a panic.
 func (s *Shrinker) snapshotSooner(sc *Scenario) bool {
 	every := &sc.SnapshotEvery
 	least := 1
@@ -407,8 +410,8 @@ func (s *Shrinker) simplifyCommands() {
 	}
 }
 
-// mergeAll tries to merge every series of consecutive commands to the same server or client into one action, all in a
-// single candidate. It reports whether a merged scenario still fails.
+// mergeAll tries a scenario in which every series of commands is merged into one action. A series consists of
+// consecutive commands to the same server or client. mergeAll reports whether the merged scenario still fails.
 func (s *Shrinker) mergeAll() bool {
 	all := func(spaced bool) []*Scenario {
 		sc := s.best
@@ -454,8 +457,8 @@ func (sc *Scenario) endOfSeries(i int) int {
 	return end
 }
 
-// merged returns a scenario in which one action replaces the commands in Actions[i:j]. If spaced is true, the new
-// action spreads the commands evenly over their original duration. Otherwise it sends them all at once.
+// merged returns a scenario in which one action replaces the commands in Actions[i:j]. If `spaced` is true, the new
+// action spreads the commands evenly over their original duration. Otherwise it sends them without pauses.
 func (sc *Scenario) merged(i, j int, spaced bool) *Scenario {
 	if j == i+1 {
 		return sc
@@ -486,7 +489,8 @@ func (sc *Scenario) merged(i, j int, spaced bool) *Scenario {
 	a.By = 0
 	if spaced {
 		a.By = duration / sim.Time(added) / sim.Millisecond * sim.Millisecond
-		// sc.without added the removed pauses to the next action, but now the merged action takes that time.
+		// The call of sc.without above added the pauses of the removed actions to the next action. The merged action
+		// now spends that time itself, so subtract it again.
 		if i+1 < len(o.Actions) && a.At == 0 {
 			next := &o.Actions[i+1]
 			next.Pause = max(next.Pause-a.By*sim.Time(a.Count), 0)
@@ -499,7 +503,7 @@ func (sc *Scenario) merged(i, j int, spaced bool) *Scenario {
 // both cases, it captures `"a", "<7`.
 var appendArgs = regexp.MustCompile(`^("[^"]*", "<[^>%]*?)(?:\.%d>" % i|>")$`)
 
-// canMergeInto reports whether a can join the series of commands that begins with first.
+// canMergeInto reports whether the action can join the series of commands that begins with the action `first`.
 func (a *Action) canMergeInto(first Action) bool {
 	if a.Op == ClientCall && first.Op == ClientCall {
 		return a.A == first.A && a.What == "append" && first.What == "append" && appendArgs.MatchString(a.Text) &&
@@ -604,8 +608,8 @@ func (sc *Scenario) clone() *Scenario {
 	return &o
 }
 
-// without returns a copy without Actions[i:j]. Their pauses are added to the next action, so that later actions keep
-// their times.
+// without returns a copy of the scenario that lacks Actions[i:j]. The pauses of these actions are added to the next
+// action, so that later actions keep their times.
 func (sc *Scenario) without(i, j int) *Scenario {
 	o := sc.clone()
 	pause := sim.Time(0)
@@ -619,8 +623,8 @@ func (sc *Scenario) without(i, j int) *Scenario {
 	return o
 }
 
-// withFixedLeader returns a copy without the FindLeader at action i. It replaces references to
-// that leader as if server v had been found.
+// withFixedLeader returns a copy of the scenario that lacks the FindLeader action at index i. The actions that used
+// its result get fixed server numbers, as if server v were the leader.
 func (sc *Scenario) withFixedLeader(i, v int) *Scenario {
 	o := sc.without(i, i+1)
 	resolve := func(x NodeRef) NodeRef {
@@ -641,8 +645,8 @@ func (sc *Scenario) withFixedLeader(i, v int) *Scenario {
 	return o
 }
 
-// limitClients reduces the number of clients to n. The remaining ones take over the operations.
-// It reports whether that changes anything.
+// limitClients reduces the number of clients to n, and reports whether it changed the scenario. The remaining clients
+// take over the operations of the removed clients.
 func (sc *Scenario) limitClients(n int) bool {
 	if sc.Clients <= n {
 		return false
@@ -694,9 +698,11 @@ func (sc *Scenario) limitServers(n int) bool {
 	return true
 }
 
-// fixedTailStart returns the index at which the fixed tail of the scenario starts, or len(sc.Actions) if there is
-// none. The tail starts at the EndFaults that precedes the last assertion about costs or a stable leader. These
-// assertions hold only some time after the last fault, so the Shrinker must not shorten the tail.
+// fixedTailStart returns the index of the first action of the scenario's fixed tail, which the Shrinker must not
+// shorten. It returns len(sc.Actions) if there is no fixed tail.
+//
+// The assertions Stable, IdleTraffic and ShortLog hold only after the cluster had time to recover from the faults. So
+// the fixed tail starts at the EndFaults action before the last of these assertions.
 func (sc *Scenario) fixedTailStart() int {
 	needsTail := false
 	for i := len(sc.Actions) - 1; i >= 0; i-- {
@@ -744,7 +750,7 @@ func (sc *Scenario) valid() bool {
 	return true
 }
 
-// firstBodyLine is the line number of the first action in the output of Script, if head is empty.
+// firstBodyLine is the line number of the first action in a file that Scenario.Script prints without a head comment.
 const firstBodyLine = 3
 
 // actionAt returns the index of the action at a position in the scenario file, such as "scenario.star:12", or -1.

@@ -16,14 +16,14 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// Host gives a Stage access to the student's compiled program and to its lab.
+// Host gives a live cluster (Stage) access to the student's compiled program and to the lab.
 type Host struct {
 	Lab     *script.Lab
 	Sources []submission.SourceFile
-	Code    *exectrace.Code // the parsed source, which maps the program's probes to statements
+	Code    *exectrace.Code // the parsed source, used to find the statements that a server executed
 	Types   json.RawMessage // the program's RPC and disk types, for sim.Header.Types
-	// Run runs a test once, in the same way as for grading. It first calls adjust, which may change the configuration
-	// of the run.
+	// Run runs a test once, in the same way as for grading. Before the run, it calls the function `adjust`, which may
+	// change the configuration.
 	Run func(ctx context.Context, t *script.Test, seed uint64, adjust func(*script.RunConfig)) error
 	// Place returns the innermost line of the student's code in a stack trace, as file:line.
 	Place func(stack string) string
@@ -39,8 +39,9 @@ type Stage struct {
 	layout   *layout
 	scenario Story
 	// head is the run that produces the events. It is ahead of the time that the learner sees, and a simulation cannot
-	// go back. So standby, a second run of the same scenario, waits at or before that time. When the learner acts,
-	// standby becomes head, and nothing has to run again from the start. Either may be nil.
+	// go back. So standby, a second run of the same scenario, never passes the time that the learner sees. When the
+	// learner acts, the standby run replaces the head run, and nothing has to run again from the start. Either may be
+	// nil.
 	head, standby *run
 }
 
@@ -65,24 +66,26 @@ func closeRun(r **run) {
 }
 
 // Interpret decides which of the program's variables hold the log, the vote and so on, and returns the decisions. It
-// ends the current runs. answers maps a Meaning's name to the option that the learner chose, or to "" if the learner
-// says that there is no such variable.
+// ends the current runs.
+//
+// The map `answers` contains the learner's own choices by Meaning.Name, such as "vote": "votedFor". The value "" means
+// that the program has no variable for that purpose.
 func (s *Stage) Interpret(answers map[string]string) []Meaning {
 	s.Close()
 	s.layout = s.source.inferLayout(answers)
 	return s.layout.meanings
 }
 
-// NewStory returns a scenario without actions for the lab's service. Its network is slow enough for several messages
-// to be in flight at once.
+// NewStory returns an empty scenario for the lab. The scenario's network is slow enough for several messages to be in
+// flight at the same time.
 func (s *Stage) NewStory(servers int, seed uint64) Story {
 	sc := hunt.Scenario{
 		Seed: seed, Servers: servers, Service: s.host.Lab.Service,
 		Net: sim.Link{Min: 4 * sim.Millisecond, Max: 8 * sim.Millisecond},
 	}
 
-	// A lab with clients gets two of them. If its tests use a single server or replica groups, their number of servers
-	// overrides the argument.
+	// If the lab's tests have clients, the scenario gets two clients. If these tests use a single server or replica
+	// groups, the scenario takes its number of servers from them and ignores the parameter `servers`.
 	if t := s.findTest(func(t *script.Test) bool { return t.Clients > 0 && t.Config.Component == "" }); t != nil {
 		sc.Clients = 2
 		sc.GroupSize = t.Config.GroupSize
@@ -102,8 +105,8 @@ func (s *Stage) findTest(match func(*script.Test) bool) *script.Test {
 	return nil
 }
 
-// Play starts a scenario, and runs it without recording until just before the time from. It continues the standby run
-// if possible, and otherwise starts from the beginning.
+// Play starts a scenario and fast-forwards it, so that Take reports only the events at or after the time `from`. It
+// continues the standby run if possible, and otherwise starts from the beginning.
 func (s *Stage) Play(story Story, from sim.Time) error {
 	closeRun(&s.head)
 	if s.standby != nil && story.Setup == s.scenario.Setup && s.standby.canContinueTo(from-1, story.Gestures) {
@@ -125,8 +128,8 @@ func (s *Stage) Play(story Story, from sim.Time) error {
 	return err
 }
 
-// Watch starts a run of one of the lab's tests, which will stop at the time end. The servers' variables are not read
-// before the time from.
+// Watch starts a run of one of the lab's tests. The run will stop at the time `end`. The servers' variables are not
+// read before the time `from`.
 func (s *Stage) Watch(part, test string, seed uint64, from, end sim.Time) error {
 	s.Close()
 	t := s.findTest(func(t *script.Test) bool { return t.Part.Name == part && t.Name == test })
@@ -145,7 +148,8 @@ func (s *Stage) Watch(part, test string, seed uint64, from, end sim.Time) error 
 	return nil
 }
 
-// Story returns the current run as a scenario, with the actions of the learner or the test up to the time until.
+// Story returns the current run as a scenario. The scenario contains the actions that the learner or the test
+// performed up to the given time.
 func (s *Stage) Story(until sim.Time) Story {
 	all := s.scenario.Gestures
 	if s.head != nil && s.head.calls != nil {
@@ -161,7 +165,7 @@ func (s *Stage) Story(until sim.Time) Story {
 
 var errNoScenario = errors.New("the live cluster is not running a scenario")
 
-// Advance continues the current run up to time t, or until more returns false.
+// Advance continues the current run up to time t. It stops early if the callback `more` returns false.
 func (s *Stage) Advance(t sim.Time, more func() bool) error {
 	if s.head == nil {
 		return errNoScenario
@@ -170,7 +174,8 @@ func (s *Stage) Advance(t sim.Time, more func() bool) error {
 }
 
 // Follow advances the standby run to time t, so that an action at that time can take effect without delay. It stops
-// early if more returns false, and reports whether no work remains. While a test runs, it does nothing.
+// early if the callback `more` returns false, and reports whether it is finished. Follow does nothing if the current
+// run is a test instead of a scenario.
 func (s *Stage) Follow(t sim.Time, more func() bool) bool {
 	if s.head == nil || s.head.calls != nil {
 		return true
@@ -216,7 +221,7 @@ func (s *Stage) Act(line string) (string, error) {
 	return line, nil
 }
 
-// Footage contains the events of the live cluster since the previous call of Take.
+// Footage contains the events of the live cluster since the previous call of Stage.Take.
 type Footage struct {
 	Now       sim.Time `json:"now"`
 	Ended     bool     `json:"ended"`
@@ -232,7 +237,7 @@ type Footage struct {
 	Trace sim.Trace `json:"-"`
 }
 
-// Take returns the events since its previous call. It must follow a successful Play or Watch.
+// Take returns the events since its previous call. Call it only after Play or Watch succeeded.
 func (s *Stage) Take() Footage {
 	r, c := s.head, s.head.reader
 	f := Footage{

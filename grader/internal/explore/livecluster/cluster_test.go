@@ -41,9 +41,10 @@ func check(err error) {
 
 func always() bool { return true }
 
-// loadCluster compiles a server, and returns it with its live cluster and its source files. name is a folder in
-// testdata, or "designs/NAME" for the correct server with the edits in that txtar file. replace contains further
-// edits, as pairs of old and new text.
+// loadCluster compiles a Raft server, and returns the program, its live cluster and its source files.
+//
+// The name is either a folder in testdata, or "designs/NAME", which applies the edits in designs/NAME.txtar to the
+// correct server. The remaining arguments are more edits, as pairs of old and new text.
 func loadCluster(t *testing.T, name string, replace ...string) (*grader.Program, *livecluster.Stage, fstest.MapFS) {
 	tier.Long(t)
 	var edits []txtar.File
@@ -58,8 +59,8 @@ func loadCluster(t *testing.T, name string, replace ...string) (*grader.Program,
 		files[f] = &fstest.MapFile{Data: must(fs.ReadFile(dir, f))}
 	}
 
-	// An edit consists of three sections: the file name, the old text and the new text. A single section at the end is
-	// a new file.
+	// An edit consists of three txtar sections: the file name, the old text and the new text. A single section at the
+	// end is a new file.
 	for e := range slices.Chunk(edits, 3) {
 		if len(e) == 1 {
 			files[e[0].Name] = &fstest.MapFile{Data: e[0].Data}
@@ -99,7 +100,7 @@ func eventfulScenario(s *livecluster.Stage) livecluster.Story {
 	return story
 }
 
-// play runs a scenario and returns its events between two times.
+// play runs a scenario and returns its events between the times `from` and `until`.
 func play(s *livecluster.Stage, story livecluster.Story, from, until sim.Time) livecluster.Footage {
 	check(s.Play(story, from))
 	check(s.Advance(until, always))
@@ -126,7 +127,8 @@ func (d *drawnServer) apply(r sim.Record) {
 	}
 }
 
-// logText formats the log like the printed value of the server's log variable, starting after the dummy entry.
+// logText formats the log like the printed value of the server's log variable, starting after the dummy entry. In that
+// format, the middle of a long log is omitted.
 func (d *drawnServer) logText() string {
 	var text string
 	for i, e := range d.log {
@@ -148,6 +150,7 @@ func TestPictureMatchesVariablesAtEveryStep(t *testing.T) {
 		t.Run(design, func(t *testing.T) {
 			t.Parallel()
 			p, s, _ := loadCluster(t, "designs/"+design)
+
 			term := "currentTerm"
 			vote := "votedFor"
 			commit := "commitIndex"
@@ -173,8 +176,8 @@ func TestPictureMatchesVariablesAtEveryStep(t *testing.T) {
 			var servers [3]drawnServer
 			state := rec.State(0)
 			for i, step := range rec.Steps {
-				// Apply the records of one step: the event that caused it (a kind up to RecRequest), and all records
-				// before the next such event.
+				// Apply the records of one step. They start with the event that the server handled, and end before the
+				// next event. The record kinds up to sim.RecRequest are events.
 				for causes := 0; !step.Down && len(records) > 0; records = records[1:] {
 					if r := records[0]; r.Kind <= sim.RecRequest {
 						causes++
@@ -184,6 +187,7 @@ func TestPictureMatchesVariablesAtEveryStep(t *testing.T) {
 					}
 					servers[records[0].Node].apply(records[0])
 				}
+
 				state = rec.Apply(state, i)
 				if step.Down {
 					continue
@@ -201,6 +205,7 @@ func TestPictureMatchesVariablesAtEveryStep(t *testing.T) {
 					t.Fatalf("step %d: the stage has %sthe variables are %s", i, got, want)
 				}
 			}
+
 			if servers[0].base == 0 || servers[0].Term < 2 {
 				t.Errorf("the story had no snapshot or no second election: %+v", servers[0])
 			}
@@ -217,7 +222,8 @@ func TestOtherLayoutsShowEntriesAtTheirIndex(t *testing.T) {
 	}
 }
 
-// checkEntries checks that each drawn log entry has a term, and contains the command that is applied at its index.
+// checkEntries rebuilds the servers' logs from the records in f. It checks that each entry has a term, and contains
+// the command that the server applies at that index.
 func checkEntries(t *testing.T, f livecluster.Footage) {
 	var servers [3]drawnServer
 	longest := 0
@@ -263,13 +269,14 @@ func TestEndlessLoopStopsOnlyItsServer(t *testing.T) {
 			stopped = append(stopped, r.Node)
 		}
 	}
+
 	slices.Sort(stopped)
 	if !slices.Equal(stopped, []int{0, 1, 2}) || len(sends(events(f.Trace.Records, 4*sim.Second))) == 0 {
 		t.Errorf("servers %v have stopped; want 0 to 2, and the others to go on", stopped)
 	}
 }
 
-// events returns the records of the nodes' own activity at or after the time from.
+// events returns the records of the servers' and clients' activity at or after the given time.
 func events(records []sim.Record, from sim.Time) []sim.Record {
 	return slices.DeleteFunc(slices.Clone(records), func(r sim.Record) bool {
 		return r.T < from || r.Kind >= sim.RecLine || r.Node < 0
@@ -302,6 +309,7 @@ func TestStories(t *testing.T) {
 			!strings.Contains(line(vote.Line), "rf.votedFor = args.CandidateID") {
 			t.Errorf("got %+v", step)
 		}
+
 		for file, lines := range step.Ran {
 			for _, n := range lines {
 				if text := line(&livecluster.Span{File: file, From: n}); (strings.TrimSpace(text) == "return" && file == step.Handler.File) ||
@@ -332,6 +340,7 @@ func TestStories(t *testing.T) {
 				t.Errorf("%q was accepted", bad)
 			}
 		}
+
 		must(s.Act(fmt.Sprint("dropMessage ", sent.ID)))
 		if got := play(s, s.Story(end), sent.T, sent.T).Trace.Records; got[len(got)-1].Kind != sim.RecDrop || got[len(got)-1].ID != sent.ID {
 			t.Errorf("the story ends with %+v", got[len(got)-1])
@@ -346,6 +355,7 @@ func TestStories(t *testing.T) {
 			{At: first.T, Line: fmt.Sprintf("c.until(%s, steps = 0)", script.DurationText(first.T))},
 			{At: first.T, Line: fmt.Sprintf("c.crash(%d)", first.Node)},
 		}
+
 		// The message that arrives at first.T is already in flight when c.until begins to wait.
 		got := play(s, story, first.T, first.T).Trace.Records
 		if len(got) == 0 || got[0].Kind != sim.RecCrash || got[0].T != first.T || slices.ContainsFunc(got, isReceive) {
@@ -360,6 +370,7 @@ func TestStories(t *testing.T) {
 			want := s.Take().Trace.Records
 			until := want[len(want)-1].T - 1
 			want = slices.DeleteFunc(want, func(r sim.Record) bool { return r.T > until })
+
 			taken := s.Story(until)
 			taken.ReadFrom = sim.Never
 			got := sends(play(s, taken, 0, until).Trace.Records)
@@ -379,8 +390,8 @@ func sends(records []sim.Record) []sim.Record {
 	return slices.DeleteFunc(records, func(r sim.Record) bool { return r.Kind != sim.RecSend })
 }
 
-// If a test fails only with a targeted fault (Run.Strike), the live cluster injects the same fault and shows the same
-// violation.
+// Some tests fail only with a targeted fault (Run.Strike), which the grader injects to expose a suspected bug. The
+// live cluster must inject the same fault and show the same violation.
 func TestWatchFollowsAStrike(t *testing.T) {
 	p, s, _ := loadCluster(t, "correct", "entries[i:]...)\n\t\t\trf.persist()", "entries[i:]...)")
 	out := must(p.Run(t.Context(), grader.Run{Part: "persistence", Test: "confirmed", Seed: 1}))

@@ -20,7 +20,8 @@ type Meaning struct {
 	// Options lists the variables with a suitable type. For "candidate", an option is a variable with a value, such as
 	// "state = Candidate".
 	Options []string `json:"options"`
-	// Open means that the learner should be asked, because neither the names nor an answer decide among the options.
+	// Open means that the learner should be asked to choose an option, because the variable names are not conclusive
+	// and the learner has not answered yet.
 	Open bool `json:"open"`
 }
 
@@ -32,14 +33,15 @@ type layout struct {
 	log, vote, commit, snapshot, timer string
 	currentTerm                        string
 
-	// role is the name of the role variable, and candidate is its printed value while the server is a candidate.
+	// role is the name of the variable that holds the server's role. candidate is the printed value of that variable
+	// while the server is a candidate.
 	role, candidate string
 	roleNames       map[string]string // the names of the role constants, by printed value
 
-	// entryFields is the number of fields in the struct of a log entry. The other three are the positions of the term,
-	// the index and the command in that struct, or -1.
+	// entryFields is the number of fields in the struct of a log entry. termPos, indexPos and commandPos are the field
+	// numbers of the term, the index and the command in that struct, or -1 for a missing field.
 	entryFields, termPos, indexPos, commandPos int
-	termField, commandField                    string // field names in that struct
+	termField, commandField                    string // the names of a log entry's term and command fields
 }
 
 // usualNames maps a Meaning's name to the conventional variable names that identify it, such as votedFor for "vote".
@@ -48,9 +50,9 @@ var usualNames = map[string]roles.Names{
 	"snapshot": roles.BaseNames, "candidate": roles.CandidateNames, "timer": roles.TimerNames,
 }
 
-// choose picks the option for the Meaning with the given name, and adds that Meaning to l.meanings. It prefers the
-// learner's answer, then the only option with a conventional name, and then the only fallback. It returns "" if none
-// of these exists.
+// choose picks the variable for one Meaning, such as "vote", and adds that Meaning to l.meanings. The learner's answer
+// has priority. Otherwise, if exactly one option has a conventional name, that option is picked. Otherwise, if there
+// is exactly one fallback, the fallback is picked. In all other cases, choose returns "".
 func (l *layout) choose(name string, options []string, answers map[string]string, fallback ...string) string {
 	if len(options) == 0 {
 		return ""
@@ -67,14 +69,16 @@ func (l *layout) choose(name string, options []string, answers map[string]string
 	case len(fallback) == 1:
 		m.Chosen = fallback[0]
 	default:
-		// The answer "" means that the program has no such variable. Any other answer is outdated here.
+		// The answer "" means that the program has no variable for this purpose. Any other answer names a variable
+		// that is no longer an option, so the learner is asked again.
 		m.Open = !answered || answer != ""
 	}
 	l.meanings = append(l.meanings, m)
 	return m.Chosen
 }
 
-// inferLayout returns the layout of the server's struct. answers contains the learner's choices by Meaning name.
+// inferLayout returns the layout of the server's struct. The map `answers` contains the variables that the learner
+// chose, by Meaning.Name.
 func (s *source) inferLayout(answers map[string]string) *layout {
 	l := &layout{meanings: []Meaning{}, roleNames: map[string]string{}}
 	var lists, numbers, times, states, terms []string
@@ -101,8 +105,8 @@ func (s *source) inferLayout(answers map[string]string) *layout {
 		l.currentTerm = terms[0]
 	}
 
-	// number chooses among the integer variables. It leaves out those whose names indicate another meaning: for
-	// example, commitIndex is not offered as the vote.
+	// The function `number` chooses among the integer variables. It leaves out a variable whose name indicates another
+	// purpose: for example, commitIndex is not offered as the vote.
 	number := func(name string) string {
 		return l.choose(name, slices.DeleteFunc(slices.Clone(numbers), func(n string) bool {
 			return slices.ContainsFunc([]string{"vote", "commit", "snapshot"}, func(other string) bool {

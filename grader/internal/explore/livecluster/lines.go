@@ -17,7 +17,7 @@ type Span struct {
 	To   int    `json:"to"`
 }
 
-// spanAt parses "file:line" into a span of one line. It returns nil if place has another form.
+// spanAt parses "file:line" into a span of one line. It returns nil for text in any other form.
 func spanAt(place string) *Span {
 	i := strings.LastIndexByte(place, ':')
 	line, err := strconv.Atoi(place[i+1:])
@@ -33,7 +33,7 @@ func (s *Stage) span(from, to token.Pos) *Span {
 	return &Span{File: file, From: first, To: last}
 }
 
-// lineOf returns the first line of a statement, or nil if at is nil.
+// lineOf returns the first line of a statement, or nil for a nil statement.
 func (s *Stage) lineOf(at *exectrace.Statement) *Span {
 	if at == nil {
 		return nil
@@ -52,8 +52,9 @@ func (s *Stage) stepOf(ev *sim.Event, ran []*exectrace.Statement) *ServerStep {
 		step.Ran[file] = append(step.Ran[file], line)
 	}
 
-	// The first executed statement identifies the handler. But a reply first passes through short wrappers such as
-	// sendRequestVote, which only return it, so these are skipped.
+	// The function with the first executed statement counts as the handler. But a reply first passes through wrappers
+	// such as sendRequestVote, which only return the reply. So for a reply, skip the top-level statements of functions
+	// that have at most two statements.
 	isReply := ev.Kind == sim.CallFailed || (ev.Kind == sim.Receive && ev.Msg.Kind == sim.MsgReply)
 	i := slices.IndexFunc(ran, func(at *exectrace.Statement) bool {
 		return !isReply || at.Parent != nil || len(at.Function.Body.List) > 2

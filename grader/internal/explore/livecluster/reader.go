@@ -37,9 +37,9 @@ type Assignment struct {
 	Line *Span `json:"line,omitempty"`
 }
 
-// A stateReader observes one run. While it is recording, it keeps the simulator's records and reads the variables
-// after every step. Before that, it tracks just enough state that its later output does not depend on when the
-// recording starts.
+// A stateReader observes one run. After startRecording, it keeps the simulator's records and reads a server's
+// variables after every event. Until then, it only tracks some state, such as the messages in flight, so that its
+// output does not depend on when the recording starts.
 type stateReader struct {
 	cluster   *Stage
 	recording bool
@@ -57,12 +57,12 @@ type stateReader struct {
 // serverState is the stateReader's knowledge about one server.
 type serverState struct {
 	program          host.Inspector  // reads the variables; nil while the server is down
-	live             *exectrace.Live // reports the statements of the latest step
+	live             *exectrace.Live // reports the statements that ran for the latest event
 	status           sim.Status      // the term and role from GetState, and the last applied index
 	fields           []host.Field    // the variables as they were last read
 	view             serverView      // the state that the records so far describe
 	lastStepTime     sim.Time
-	placeholderKnown bool // hasPlaceholder was determined in this incarnation
+	placeholderKnown bool // whether hasPlaceholder was already determined since the server last started
 
 	// The following fields keep their values when the server restarts.
 	hasPlaceholder bool // the initial log contained a dummy entry for index 0
@@ -83,8 +83,8 @@ func newStateReader(s *Stage, servers int) *stateReader {
 	}
 }
 
-// startRecording starts to keep records. The servers' current state becomes the baseline for later changes. It gets no
-// records, because the website already has that state.
+// startRecording starts to keep records. The servers' current state becomes the baseline for later changes. No records
+// are generated for the baseline, because the website already knows it.
 func (c *stateReader) startRecording() {
 	c.recording = true
 	for n := range c.servers {
@@ -111,7 +111,8 @@ func (c *stateReader) findInFlight(id uint64) (from, to, k int) {
 	return from, to, k
 }
 
-// addCopies adds n, which may be negative, to the number of copies of a message. It forgets a message without copies.
+// addCopies adds n, which may be negative, to the number of copies of a message that are in flight. When that number
+// reaches 0, the message is removed from c.messages.
 func (c *stateReader) addCopies(id uint64, n int) {
 	if i := slices.IndexFunc(c.messages, func(f inFlightMessage) bool { return f.id == id }); i >= 0 {
 		c.messages[i].copies += n
@@ -163,7 +164,7 @@ func (c *stateReader) Watch(r *sim.Record) {
 	}
 }
 
-// wrap returns a factory whose servers report their steps to c. Clients are not observed.
+// wrap returns a factory whose servers update the stateReader after each event. Clients are not observed.
 func (c *stateReader) wrap(factory sim.Factory) sim.Factory {
 	return func(node, incarnation int, seed uint64) sim.Server {
 		s := factory(node, incarnation, seed)
@@ -197,7 +198,7 @@ func (f *observedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]s
 		c.commands.addStarted(ev.Req.Data)
 	}
 
-	// If the log is not empty right after the very first start, its entry must be a dummy for index 0.
+	// If the log is not empty right after the server's very first start, it must contain a dummy entry for index 0.
 	if f.incarnation == 1 && s.program != nil && !s.placeholderKnown {
 		fields := s.program.State() // nil until Make has returned
 		s.hasPlaceholder = c.cluster.layout.hasEntries(fields)
@@ -259,15 +260,16 @@ func (c *stateReader) recordStep(now sim.Time, node int, ev *sim.Event) {
 		return
 	}
 
-	// The step is attached to the last record, which must belong to this server and have no step yet. If there is no
-	// such record, as after a hidden request for goroutine stacks, a tick record is added for it.
+	// The ServerStep is stored under the index of the last record. That record must belong to this server and must not
+	// have a ServerStep yet. If the last record is unsuitable, for example after a hidden request for goroutine
+	// stacks, add a tick record to carry the ServerStep.
 	if n := len(c.records) - 1; n < 0 || c.records[n].Node != node || c.steps[n] != nil {
 		c.records = append(c.records, sim.Record{T: now, Kind: sim.RecTick, Flag: true, Node: node, Peer: -1})
 	}
 	c.steps[len(c.records)-1] = step
 }
 
-// changesSince returns the records that turn the view old into p.
+// changesSince returns the records that describe the changes from an older view to p.
 func (p serverView) changesSince(old serverView) (records []sim.Record) {
 	same := 0 // the length of the common prefix of both logs
 	if p.base != old.base {

@@ -28,8 +28,9 @@ type run struct {
 	close  func()
 }
 
-// start creates a paused run. If calls is not nil, the test's function drives the cluster, and calls records its
-// actions. Otherwise t provides only the configuration, and the actions are passed to runTo.
+// start creates a paused run. If the parameter `calls` is not nil, the test t drives the cluster, and the test's
+// actions are recorded in `calls`. Otherwise t provides only the configuration, and the caller passes the actions to
+// runTo.
 func (s *Stage) start(t *script.Test, seed uint64, calls *callLog) *run {
 	r := &run{test: t, reader: newStateReader(s, t.Servers), now: -1, end: t.TimeLimit, calls: calls}
 	ctx, cancel := context.WithCancel(context.Background())
@@ -48,8 +49,8 @@ func (s *Stage) start(t *script.Test, seed uint64, calls *callLog) *run {
 	return r
 }
 
-// configure connects the simulation to r. The simulation will call pause whenever it reaches the requested point.
-// pause blocks until the run is resumed, and returns false if the run is closed instead.
+// configure connects the simulation to r. The simulation will call the function `pause` whenever it has advanced as
+// far as runTo asked. That function blocks until the run is resumed, and returns false if the run is closed instead.
 func (r *run) configure(c *script.RunConfig, pause func() bool) {
 	c.Factory = r.reader.wrap(c.Factory)
 
@@ -64,7 +65,7 @@ func (r *run) configure(c *script.RunConfig, pause func() bool) {
 		return
 	}
 
-	// A scenario pauses when it runs out of lines.
+	// A scenario pauses when it has executed all Starlark lines in r.lines.
 	c.Watch = []sim.Watcher{r.reader}
 	c.Strict = true
 	c.Live = func() (line string, ok bool) {
@@ -95,8 +96,8 @@ func (r *run) execute(lines ...string) error {
 	return nil
 }
 
-// runTo advances the run to time t, and performs the actions that become due. gestures lists all actions of the
-// scenario, so it must begin with r.done. It is ignored if a test drives the run.
+// runTo advances the run to time t, and performs the actions that become due. The list `gestures` contains all actions
+// of the scenario, so it must begin with r.done. The list is ignored if a test drives the run.
 func (r *run) runTo(t sim.Time, gestures []Gesture) error {
 	t = min(t, r.end)
 	if t < max(r.now, 0) {
@@ -127,10 +128,10 @@ func (r *run) runTo(t sim.Time, gestures []Gesture) error {
 	return r.execute(untilLine(t))
 }
 
-// timeSlice is the virtual time that runWhile simulates between two calls of more.
+// timeSlice is the virtual time that runWhile simulates before it checks whether to stop.
 const timeSlice = 10 * sim.Millisecond
 
-// runWhile is runTo, but stops early once more returns false.
+// runWhile is like runTo, but stops early once the callback `more` returns false.
 func (r *run) runWhile(more func() bool, t sim.Time, gestures []Gesture) error {
 	for {
 		err := r.runTo(min(t, r.now+timeSlice), gestures)
@@ -140,8 +141,8 @@ func (r *run) runWhile(more func() bool, t sim.Time, gestures []Gesture) error {
 	}
 }
 
-// canContinueTo reports whether continuing r gives the same result as a new run with the given actions up to time t.
-// That requires that r is not past t, and that it neither missed an action nor performed a different one.
+// canContinueTo reports whether continuing r up to time t gives the same result as a new run with the given actions.
+// For that, r must not be past t, and its actions so far must match the given actions, with none missed.
 func (r *run) canContinueTo(t sim.Time, gestures []Gesture) bool {
 	n := len(r.done)
 	return r.err == nil && r.now <= t && n <= len(gestures) && slices.Equal(r.done, gestures[:n]) &&

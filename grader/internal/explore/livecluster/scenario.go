@@ -54,7 +54,7 @@ func (s Story) test() (*script.Test, error) {
 	return t, err
 }
 
-// Scenario returns a scenario file for "grade replay" that runs s up to the time until.
+// Scenario returns a scenario file for "grade replay" that runs s up to the given time.
 func (s Story) Scenario(until sim.Time) (string, error) {
 	t, err := s.test()
 	if err != nil {
@@ -82,16 +82,17 @@ func (s Story) Scenario(until sim.Time) (string, error) {
 
 func untilLine(t sim.Time) string { return "c.until(" + script.DurationText(t) + ")" }
 
-// nextLines returns the Starlark lines that wait for the time of the action g and then perform it. earlier contains
-// the scenario's actions before g.
+// nextLines returns the Starlark lines that wait for the time of the action g and then perform g. The list `earlier`
+// contains the scenario's actions before g.
 func nextLines(earlier []Gesture, g Gesture, t *script.Test) ([]string, error) {
 	lines, err := translate(g.Line, t)
 	if g.isUntil() {
 		return lines, err
 	}
 
-	// A Starlark call must not wait if it follows c.until or c.gather at the same time. Waiting would move past the
-	// exact point at which c.until stopped, or end the batch of events that c.gather collects for a server.
+	// Leave out the waiting line if g is a Starlark call that follows a c.until or c.gather with the same time.
+	// Waiting would move past the exact point at which c.until stopped, or end the batch of events that c.gather
+	// collects for a server.
 	for _, e := range slices.Backward(earlier) {
 		if e.At != g.At || !strings.HasPrefix(g.Line, "c.") {
 			break
@@ -103,7 +104,7 @@ func nextLines(earlier []Gesture, g Gesture, t *script.Test) ([]string, error) {
 	return append([]string{untilLine(g.At)}, lines...), err
 }
 
-// translate returns the Starlark lines that perform an action. gesture is the action's Line.
+// translate returns the Starlark lines that perform an action such as "crash S1".
 func translate(gesture string, t *script.Test) ([]string, error) {
 	if strings.HasPrefix(gesture, "c.") {
 		return []string{gesture}, nil
@@ -271,8 +272,8 @@ func (tr *translation) clientOperation(a action.Action) {
 // scenario. It implements script.CallRecorder.
 type callLog struct {
 	gestures []Gesture
-	// pendingUntil is the c.until action that stops at the point at which the test now runs. Line adds it before the
-	// test's next action. It is zero if the time alone identifies that point.
+	// pendingUntil is a c.until action that would stop a scenario exactly where the test is now. The method Line
+	// inserts it before the test's next action. It is zero if the time of that action is exact enough.
 	pendingUntil Gesture
 	lastUntil    Gesture // the last c.until that was added to gestures
 }
@@ -285,15 +286,16 @@ var faultMethods = []string{"crash", "restart", "crash_on", "disarm", "hold", "i
 func (l *callLog) Begin(sim.Time, string) {}
 func (l *callLog) End(sim.Time)           {}
 
-// Resume is called whenever a thread of the test continues. midway means that more events with the same time follow.
-// Then only steps, the number of events that all nodes handled so far, identifies the point.
+// Resume is called whenever a thread of the test continues. If `midway` is true, more events with the same time
+// follow, so the time alone does not identify this point of the run. The point is then identified by `steps`, the
+// number of events that all nodes handled so far.
 func (l *callLog) Resume(at sim.Time, steps uint64, midway bool) {
 	switch {
 	case midway:
 		l.pendingUntil = Gesture{at, fmt.Sprintf("c.until(%s, steps = %d)", script.DurationText(at), steps)}
 	case l.lastUntil.isUntil() && l.lastUntil.At == at:
-		// An earlier action stopped between the events of this time, so the remaining events must be awaited
-		// explicitly.
+		// An earlier c.until stopped between two events with this same time. Another c.until is needed to let the
+		// remaining events happen.
 		l.pendingUntil = Gesture{at, untilLine(at)}
 	default:
 		l.pendingUntil = Gesture{}

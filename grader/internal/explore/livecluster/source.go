@@ -124,7 +124,8 @@ func (s *source) visit(n ast.Node) bool {
 	return true
 }
 
-// recordAssignment adds value to s.assigned if it is a constant string or a named integer constant.
+// recordAssignment notes in s.assigned that the code assigns a value to a field. It ignores all values except constant
+// strings and named integer constants.
 func (s *source) recordAssignment(field *ast.Ident, value ast.Expr) {
 	c := s.info.Types[value].Value
 	v := s.info.Uses[field]

@@ -19,7 +19,7 @@ import (
 type serverView struct {
 	status sim.Status
 	base   uint64 // log[0] has the index base+1
-	// In log, an entry that could not be read has term 0.
+	// log contains the entries after the snapshot. An entry that could not be read has term 0.
 	log []sim.LogEntry
 }
 
@@ -27,8 +27,9 @@ type serverView struct {
 type knownCommands struct {
 	// applied maps a log index to the printed value of the command that was applied there.
 	applied map[uint64]string
-	// started contains the display text of the commands that were passed to Start. The key is the number that probes
-	// report for a command: the value of an integer, or the checksum of a string.
+	// started contains the display text of the commands that were passed to Start. The key is the value of an integer
+	// command, or the checksum of a string command. The probes that read the log from the program's memory report only
+	// these numbers.
 	started map[int64][]byte
 }
 
@@ -113,8 +114,8 @@ func (l *layout) buildLog(s *serverState, known knownCommands) (base uint64, log
 
 	first := l.entryField(entries[0], l.commandPos)
 	applied := known.applied
-	// A program that starts with a dummy entry may drop it with its first snapshot. That is evident if the first
-	// entry contains the command of index base+1, and not the command of index base.
+	// A program whose log starts with a dummy entry may drop the dummy when it takes its first snapshot. In that case,
+	// the first entry contains the command of index base+1 instead of the command of index base.
 	startsAfterBase := base != 0 && first != "" && first == applied[base+1] && first != applied[base]
 	placeholder := s.hasPlaceholder && !startsAfterBase
 
@@ -130,8 +131,8 @@ func (l *layout) buildLog(s *serverState, known knownCommands) (base uint64, log
 		}
 	}
 
-	// The printed value omits the middle of a long log. For these entries, use the terms and the command numbers that
-	// probes read from the program's memory.
+	// The printed value omits the middle of a long log. For the omitted entries, use the values that probes read from
+	// the program's memory: the term, and a number that identifies the command.
 	terms := s.live.Elements(l.termField)
 	numbers := s.live.Elements(l.commandField)
 	log = make([]sim.LogEntry, len(entries))
@@ -174,7 +175,7 @@ func (l *layout) entryField(entry string, i int) string {
 	return ""
 }
 
-// shownLast is the number of elements that the kit prints after "...N more..." in a long slice.
+// shownLast is the number of elements that follow "...N more..." in the printed value of a long slice.
 const shownLast = 6
 
 // parseList returns the elements of a printed slice, with "" for each omitted element. It returns nil if the text is
@@ -200,11 +201,11 @@ func parseList(list string) []string {
 	return items
 }
 
-// units are the words that the kit writes after a number, as in "13 bytes".
+// units are the words that can follow a number in a printed value, as in "13 bytes".
 var units = []string{"s", "bytes", "more..."}
 
-// splitBracketed splits a printed slice or struct into its top-level values. whole reports whether the closing bracket
-// was found. If the text is cut off, the incomplete last value is dropped.
+// splitBracketed splits a printed slice or struct into its top-level values. The result `whole` reports whether the
+// closing bracket was found. If the text is cut off, the incomplete last value is dropped.
 func splitBracketed(text string) (items []string, whole bool) {
 	depth, begin := 0, 1
 	add := func(end int) {

@@ -52,7 +52,7 @@ func FuzzElements(f *testing.F) {
 	})
 }
 
-// Whatever a learner types as an action, it is either rejected or yields a scenario file that loads.
+// Any text that a learner types as an action is either rejected or yields a valid scenario file.
 func FuzzGesture(f *testing.F) {
 	for _, line := range []string{"propose S0 2 \"é\\\n", "partition S0/S1,S2", "delay S0 S1 #1 50", "crash S1 before save"} {
 		f.Add(line)
