@@ -1,8 +1,8 @@
 package corpus_test
 
 // This file checks the benchmark set in testdata/ruler: 40 planted mistakes that measure how many bugs the grader
-// finds. Half "a" is used to improve the grader, and half "b" is held out. Each mistake comes with a proof, which is
-// an ordinary Go test that exposes the mistake without the grader.
+// finds. The set has two halves. The folder "a" is used to improve the grader, and the folder "b" only to evaluate it.
+// Each mistake comes with a "proof", an ordinary Go test that exposes the mistake without the grader.
 
 import (
 	"bytes"
@@ -23,12 +23,13 @@ import (
 
 const benchmarkDir = "../testdata/ruler/"
 
-// Each mistake must fail its proof, and the correct server must pass all proofs. This shows that no mistake is
-// equivalent to the correct code.
+// Each planted mistake must fail the Go test that was written to expose it (its "proof"), and the correct server must
+// pass all of these tests. This shows that every mistake is a real bug.
 func TestRulerProofs(t *testing.T) {
 	tier.Long(t)
 	halves := loadBenchmark(t)
 	server := os.DirFS(benchmarkDir + "server")
+
 	var proofs []string
 	for half, mistakes := range halves {
 		for _, m := range mistakes {
@@ -46,6 +47,7 @@ func TestRulerProofs(t *testing.T) {
 			})
 		}
 	}
+
 	t.Run("correct", func(t *testing.T) {
 		t.Parallel()
 		if out, err := runProofs(t, server, append(proofs, benchmarkDir+"proof/server_test.go")...); err != nil {
@@ -54,7 +56,8 @@ func TestRulerProofs(t *testing.T) {
 	})
 }
 
-// The split into halves must depend only on the names of the mistakes: half "a" gets the names with the lower hashes.
+// The benchmark set must be split into its two halves by the hashes of the mistakes' names. The 20 mistakes with the
+// lowest hashes belong in the folder "a".
 func TestRulerHalves(t *testing.T) {
 	hash := func(m corpus.Bug) string { return fmt.Sprintf("%x", sha256.Sum256([]byte(m.Name))) }
 	halves := loadBenchmark(t)
@@ -62,6 +65,7 @@ func TestRulerHalves(t *testing.T) {
 	if len(a) != 20 || len(b) != 20 {
 		t.Errorf("the halves have %d and %d mistakes, want 20 and 20", len(a), len(b))
 	}
+
 	byHash := func(x, y corpus.Bug) int { return strings.Compare(hash(x), hash(y)) }
 	if last, first := slices.MaxFunc(a, byHash), slices.MinFunc(b, byHash); hash(last) > hash(first) {
 		t.Errorf("%s must be in half b, or %s in half a", last.Name, first.Name)
@@ -81,8 +85,8 @@ func loadBenchmark(t *testing.T) map[string][]corpus.Bug {
 	return halves
 }
 
-// runProofs runs the test files in proofs on a server. It returns their output, and an error if a test fails. A
-// compile error ends the calling test, because it means that the benchmark set itself is broken.
+// runProofs compiles the given Go test files together with a server, and runs the tests. It returns their output, and
+// an error if a test fails. A compile error is fatal, because it means that the benchmark set itself is broken.
 func runProofs(t *testing.T, server fs.FS, proofs ...string) (string, error) {
 	t.Helper()
 	dir := t.TempDir()
@@ -91,12 +95,14 @@ func runProofs(t *testing.T, server fs.FS, proofs ...string) (string, error) {
 			t.Fatal(err)
 		}
 	}
+
 	// testing/synctest needs a newer Go version than the go.mod of MIT's 2025 course declares.
 	if err := os.WriteFile(filepath.Join(dir, "src", "go.mod"), []byte("module 6.5840\n\ngo 1.25\n"), 0o666); err != nil {
 		t.Fatal(err)
 	}
 	raft := filepath.Join(dir, "src", "raft1")
 	useLocks(t, raft)
+
 	for _, from := range append(proofs, benchmarkDir+"proof/cluster_test.go") {
 		data, err := os.ReadFile(from)
 		if err != nil {
@@ -106,12 +112,14 @@ func runProofs(t *testing.T, server fs.FS, proofs ...string) (string, error) {
 			t.Fatal(err)
 		}
 	}
+
 	compile := exec.Command("go", "test", "-c", "-trimpath", "-vet=off", "-o", "proof.test", ".")
 	compile.Dir = raft
 	compile.Env = append(os.Environ(), "GOWORK=off", "GOFLAGS=")
 	if out, err := compile.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
+
 	run := exec.Command(filepath.Join(raft, "proof.test"), "-test.timeout=5m")
 	out, err := run.CombinedOutput()
 	if failed := new(exec.ExitError); err != nil && !errors.As(err, &failed) {
@@ -120,14 +128,15 @@ func runProofs(t *testing.T, server fs.FS, proofs ...string) (string, error) {
 	return string(out), err
 }
 
-// useLocks replaces package sync in a server's files with the benchmark's package locks. Its mutex lets the virtual
-// time of testing/synctest advance while a goroutine waits for the lock.
+// useLocks makes the Go files in dir import "6.5840/locks" instead of "sync". Unlike sync.Mutex, the replacement lets
+// the virtual time of testing/synctest advance while a goroutine waits for a lock.
 func useLocks(t *testing.T, dir string) {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(dir, "*.go"))
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, file := range files {
 		code, err := os.ReadFile(file)
 		if err != nil {

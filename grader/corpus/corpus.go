@@ -55,11 +55,11 @@ var labParts = func() map[string]func() ([]string, error) {
 type Bug struct {
 	Name   string // the file name without ".txtar"
 	Title  string // a short description of the mistake
-	Breaks string // its consequence, in one sentence
+	Breaks string // the consequence of the mistake, in one sentence
 	Lab    string // the built-in lab whose tests must find the bug
 	Part   string // the first part of the lab whose tests should fail
 	Area   string // "election", "replication", "commit", ...
-	Source string // the origin, such as the number of a known kind of mistake, or "own" if we invented it
+	Source string // the number of a known kind of mistake in testdata/bug-kinds.md, or "own" if we invented the bug
 	// Properties lists the properties that the bug can violate. The grader must report one of them.
 	Properties []check.Property
 	Edits      []Edit

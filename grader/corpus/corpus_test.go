@@ -29,7 +29,8 @@ func load(t *testing.T) ([]corpus.Bug, fs.FS) {
 	return bugs, os.DirFS("../testdata/correct")
 }
 
-// The correct solution, its variants and each planted bug must compile against the packages of the lab's skeleton.
+// The correct solution, its variants and each planted bug must compile against the framework packages that students
+// receive, such as labrpc.
 func TestEveryBugCompiles(t *testing.T) {
 	bugs, correct := load(t)
 	c := newChecker(t)
@@ -37,6 +38,7 @@ func TestEveryBugCompiles(t *testing.T) {
 	for _, name := range []string{"seeded", "polling", "actor"} {
 		t.Run(name, func(t *testing.T) { c.check(t, os.DirFS("../testdata/variants/"+name)) })
 	}
+
 	for _, b := range bugs {
 		t.Run(b.Name, func(t *testing.T) {
 			files, err := b.Apply(correct)
@@ -55,6 +57,7 @@ func TestEveryBugOfAServiceCompiles(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	c := newChecker(t)
 	c.framework[module+"/raft"] = c.pkg(t, os.DirFS("../testdata/correct"), "raft")
 	lock, _ := labs.Named("lock")
@@ -63,6 +66,7 @@ func TestEveryBugOfAServiceCompiles(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.framework[module+"/kvapi"] = c.pkg(t, skeleton, "kvapi")
+
 	correct := os.DirFS("../testdata/correct-kv")
 	count := map[string]int{}
 	for _, b := range bugs {
@@ -76,6 +80,7 @@ func TestEveryBugOfAServiceCompiles(t *testing.T) {
 			c.pkg(t, files, "lock")
 		})
 	}
+
 	for _, lab := range []string{"kv", "lock"} {
 		files, _ := labs.Named(lab)
 		tests, err := script.Load(files, labs.Named)
@@ -97,6 +102,7 @@ func TestEveryPartHasBugs(t *testing.T) {
 	for _, b := range bugs {
 		count[b.Part]++
 	}
+
 	for _, part := range corpus.Parts {
 		if count[part] < 4 {
 			t.Errorf("%d bugs in part %s, expected 4 or more", count[part], part)
@@ -108,11 +114,11 @@ func TestEveryPartHasBugs(t *testing.T) {
 	t.Log(len(bugs), count)
 }
 
-// A Markdown table lists 58 known kinds of Raft mistakes. Each row must name exactly the planted bugs of its kind, or
-// explain why the kind can't be planted.
+// The table in testdata/bug-kinds.md lists 58 known kinds of Raft mistakes. Each row must name exactly the planted
+// bugs of its kind, or explain why the kind can't be planted.
 func TestEveryKindIsPlanted(t *testing.T) {
 	bugs, _ := load(t)
-	of := map[string][]string{}
+	of := map[string][]string{} // the names of the planted bugs, by the number of their kind
 	for _, b := range bugs {
 		of[b.Source] = append(of[b.Source], b.Name)
 	}
@@ -120,6 +126,7 @@ func TestEveryKindIsPlanted(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	kinds, planted := 0, 0
 	for _, row := range regexp.MustCompile(`(?m)^\| (\d+) \|.*\| (.*) \|$`).FindAllStringSubmatch(string(page), -1) {
 		kinds++
@@ -131,6 +138,7 @@ func TestEveryKindIsPlanted(t *testing.T) {
 			names = append(names, "`"+name+"`")
 		}
 		delete(of, row[1])
+
 		switch want := strings.Join(names, ", "); {
 		case len(names) > 0 && row[2] != want:
 			t.Errorf("kind %d: bug-kinds.md names %s, the corpus has %s", kinds, row[2], want)
@@ -140,6 +148,7 @@ func TestEveryKindIsPlanted(t *testing.T) {
 			planted++
 		}
 	}
+
 	if kinds != 58 || planted < 50 {
 		t.Errorf("%d of %d kinds are planted, expected 50 of 58", planted, kinds)
 	}
@@ -169,6 +178,7 @@ new
 	if _, err := corpus.Parse("x", []byte(good)); err != nil {
 		t.Fatal(err)
 	}
+
 	for _, tc := range []struct{ old, new, want string }{
 		{"title: a\n", "", `expected a line "title: ..."`},
 		{"part: election", "part: 3A", "expected part to be one of"},
@@ -221,7 +231,7 @@ func fsOf(t *testing.T, name, data string) fs.FS {
 type checker struct {
 	fset      *token.FileSet
 	standard  types.Importer
-	framework map[string]*types.Package
+	framework map[string]*types.Package // the lab's packages, by import path
 }
 
 func newChecker(t *testing.T) *checker {
@@ -256,12 +266,14 @@ func (c *checker) check(t *testing.T, files fs.FS) {
 	}
 }
 
+// pkg type-checks the package in the folder dir, without its test files. Any error fails the test.
 func (c *checker) pkg(t *testing.T, files fs.FS, dir string) *types.Package {
 	t.Helper()
 	names, err := fs.Glob(files, dir+"/*.go")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var parsed []*ast.File
 	for _, name := range names {
 		data, err := fs.ReadFile(files, name)
@@ -277,6 +289,7 @@ func (c *checker) pkg(t *testing.T, files fs.FS, dir string) *types.Package {
 		}
 		parsed = append(parsed, f)
 	}
+
 	conf := types.Config{Importer: c, Error: func(err error) { t.Error(err) }}
 	p, _ := conf.Check(module+"/"+dir, c.fset, parsed, nil)
 	return p

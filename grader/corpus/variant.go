@@ -16,9 +16,12 @@ var privateNames = regexp.MustCompile(`\b(lastIndex|entry|persist|resetElectionT
 // maxElectionTimeout matches the line that sets the solution's longest election timeout.
 var maxElectionTimeout = regexp.MustCompile(`(electionTimeoutMax = )800( \* time\.Millisecond)`)
 
-// Variant returns the n-th variant of the correct Raft solution, which may contain a planted bug. Variants imitate the
-// submissions of many different students. Each has n appended to its private names, and a maximum election timeout
-// that is n%200 ms longer, which changes both its compiled module and its runs. Variant 0 is the unchanged solution.
+// Variant returns the n-th variant of a Raft solution. files must be the correct solution, with or without a planted
+// bug.
+//
+// Variants imitate the submissions of many different students. The number n is appended to the private identifiers,
+// and the maximum election timeout grows by n%200 ms. This changes both the compiled module and its runs. Variant 0 is
+// the unchanged solution.
 func Variant(files fs.FS, n int) (fs.FS, error) {
 	out := make(fstest.MapFS)
 	err := fs.WalkDir(files, ".", func(name string, d fs.DirEntry, err error) error {

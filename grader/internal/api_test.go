@@ -73,8 +73,8 @@ func listExported(t *testing.T) []string {
 		}
 	}
 
-	// A released type may have moved into an internal package and left an alias behind. Also list each line with the
-	// alias's name, so that the released lines still match.
+	// A released type may have moved into an internal package and left an alias behind. api.txt still has the type's
+	// public name, so add a copy of each line that uses the alias instead of the internal name.
 	aliases := strings.NewReplacer(moved...)
 	for _, line := range lines {
 		lines = append(lines, aliases.Replace(line))

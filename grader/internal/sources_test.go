@@ -56,11 +56,13 @@ func parseSources(t *testing.T) (all []source) {
 	return all
 }
 
-// Package request defines the operations that a lab's test can ask of a server. A switch or a map literal that
-// mentions one of these constants must mention all of them, so that a new operation can't be overlooked.
+// The package grader/internal/protocol/request has a constant for each operation that a lab's test can ask of a
+// server. A switch or a map literal that mentions one of these constants must mention all of them, so that a new
+// operation can't be overlooked.
 func TestEachReaderKnowsEachRequest(t *testing.T) {
 	var requests []string
-	// readers maps the position of each switch or composite literal to its case expressions or keys.
+	// readers maps the source position of each switch to its case expressions, and the source position of each
+	// composite literal to its keys.
 	readers := map[string][]string{}
 	for _, src := range parseSources(t) {
 		note := func(reader ast.Node, e ast.Expr) {
@@ -105,6 +107,7 @@ func TestEachReaderKnowsEachRequest(t *testing.T) {
 	}
 }
 
+// An expression that mixes && and || must use parentheses, as in (a && b) || c.
 func TestMixedConditionsHaveParentheses(t *testing.T) {
 	isAnd := func(e ast.Expr) bool {
 		b, ok := e.(*ast.BinaryExpr)

@@ -4,7 +4,7 @@
 // Its operators imitate the mistakes of students:
 //
 //	drop        delete a statement
-//	swap        swap a save with the statement before or after it
+//	swap        swap a call that persists state with the statement before or after it
 //	hold-lock   keep a lock during a statement that ran without it
 //	forget      delete one operand of && or ||
 //	boundary    confuse < with <=, or > with >=
@@ -40,7 +40,7 @@ type Mutant struct {
 	Operator string // the kind of mistake, such as "drop"
 	File     string
 	Line     int
-	Old, New string // the changed text
+	Old, New string // the source text before and after the change
 	from, to int    // the byte offsets of Old in the file
 }
 
@@ -124,7 +124,7 @@ func (m *mutator) text(n ast.Node) string { return string(m.src[m.offset(n.Pos()
 
 func (m *mutator) offset(p token.Pos) int { return m.file.Offset(p) }
 
-// replace adds a mutant that replaces the source between from and to with text.
+// replace adds a mutant in which the given text replaces the source range [from, to).
 func (m *mutator) replace(operator string, from, to token.Pos, text string) {
 	old := string(m.src[m.offset(from):m.offset(to)])
 	key := m.name + "\n" + m.fn.Name.Name + "\n" + operator + "\n" + old + "\n" + text
@@ -165,7 +165,8 @@ func (m *mutator) mutateFunction() {
 	})
 }
 
-// mutateStatements adds mutants that drop a statement, save too early or too late, or hold a lock too long.
+// mutateStatements adds mutants that drop a statement, persist the state too early or too late, or hold a lock too
+// long.
 func (m *mutator) mutateStatements(list []ast.Stmt) {
 	for i, s := range list {
 		if isDroppable(s) {
@@ -180,14 +181,14 @@ func (m *mutator) mutateStatements(list []ast.Stmt) {
 			m.replace("swap", prev.Pos(), s.End(), m.text(s)+"\n"+m.text(prev))
 		}
 
-		// In the sequence Unlock, s, Lock, remove the Unlock and the Lock.
+		// If s is between an Unlock and a Lock, remove both calls, so that s runs with the lock held.
 		if i+1 < len(list) && callsMethod(prev, "Unlock") && callsMethod(list[i+1], "Lock") {
 			m.replace("hold-lock", prev.Pos(), list[i+1].End(), m.text(s))
 		}
 	}
 }
 
-// isDroppable reports whether deleting the statement gives a useful mutant, which usually still compiles.
+// isDroppable reports whether deleting the statement gives a useful mutant that is likely to compile.
 func isDroppable(s ast.Stmt) bool {
 	switch s := s.(type) {
 	case *ast.ExprStmt:
@@ -305,9 +306,11 @@ func (m *mutator) mutateCopy(call *ast.CallExpr) {
 	m.replace("share", call.Pos(), call.End(), m.text(call.Args[1]))
 }
 
-// findArgumentSources maps the fields of RPC arguments to the variables that they were copied from. For args :=
-// Args{Term: rf.term}, it maps "args.Term" to "rf.term". Students often use rf.term when they handle the reply,
-// although it may have changed during the call. The result is nil if the function makes no RPC.
+// findArgumentSources maps the fields of RPC arguments to the variables that they were copied from. It returns nil if
+// the function makes no RPC.
+//
+// For `args := Args{Term: rf.term}`, it maps "args.Term" to "rf.term". Students often use rf.term when they handle the
+// reply, although rf.term may have changed during the call.
 func (m *mutator) findArgumentSources() map[string]string {
 	if !bytes.Contains(m.src[m.offset(m.fn.Pos()):m.offset(m.fn.End())], []byte(".Call(")) {
 		return nil

@@ -33,6 +33,7 @@ func TestMutantsMimicStudents(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var text strings.Builder
 	ids := map[string]bool{}
 	for _, m := range all {
@@ -41,6 +42,7 @@ func TestMutantsMimicStudents(t *testing.T) {
 		}
 		ids[m.ID] = true
 		text.WriteString(m.String() + "\n")
+
 		changed, err := m.Apply(files)
 		if err != nil {
 			t.Fatal(err)
@@ -49,6 +51,7 @@ func TestMutantsMimicStudents(t *testing.T) {
 			t.Errorf("%v changes nothing: %v", m, err)
 		}
 	}
+
 	for _, want := range []string{
 		"drop         raft/raft.go:14  rf.persist()  →  (nothing)",
 		"forget       raft/raft.go:9  !ok || args.Term != rf.term  →  !ok",

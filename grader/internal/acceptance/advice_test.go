@@ -1,7 +1,8 @@
 package acceptance
 
-// This file tests the search for causes beyond a run's first failure: the source lines of advice (a remark that costs
-// no points), and other places with the same mistake. It also measures the cost of the search.
+// This file tests two features of grader.FindCauses. It finds the source line behind advice (a remark that costs no
+// points), and it finds other places in the code with the same mistake as a failure. The file also measures the CPU
+// time of that search.
 
 import (
 	"fmt"
@@ -17,12 +18,14 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// judgeAdvice returns the Line and the Rule of the verdicts.Row for a planted bug that passes with advice. It also
-// checks the explanation of the advice against the run's trace.
+// judgeAdvice examines a planted bug that gets only advice, a remark that costs no points. It checks the explanation
+// of the advice against the run's trace. It returns the reported source line and the diagnosis rule, for the bug's row
+// in the table of verdicts.
 func (f fixture) judgeAdvice(t *testing.T, p *grader.Program, passed *grader.TestResult) (line, rule string) {
 	findCauses(t, p, *passed)
 
 	for _, run := range passed.Runs {
+		// Harmless lists the violated properties that cost no points.
 		if len(run.Harmless) > 0 && run.Harmless[0].Cause != nil {
 			violation := run.Harmless[0]
 			if violation.Cause.What.IsZero() {
@@ -37,6 +40,7 @@ func (f fixture) judgeAdvice(t *testing.T, p *grader.Program, passed *grader.Tes
 			return f.findLineNearBug(t, violation.Cause), violation.Cause.Rule
 		}
 
+		// This advice has no time of violation, so pretend that the run failed at its end.
 		if run.Causes != nil {
 			whole := *passed
 			whole.Failure = &grader.Failure{Seed: run.Seed, Time: run.Virtual}
@@ -47,6 +51,7 @@ func (f fixture) judgeAdvice(t *testing.T, p *grader.Program, passed *grader.Tes
 	return "", ""
 }
 
+// Advice must point at a source line, and searching for that line must change nothing else in the result.
 func TestAdviceNamesItsLine(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ program, test, want string }{
@@ -66,6 +71,7 @@ func TestAdviceNamesItsLine(t *testing.T) {
 			if text := strings.Join(strings.Fields(shown.String()), " "); !regexp.MustCompile(c.want).MatchString(text) {
 				t.Errorf("want %q:\n%s", c.want, &shown)
 			}
+
 			*passed = *passed.WithoutLines()
 			if string(res.JSON()) != before || res.Status != grader.Passed {
 				t.Error("the search has changed more than the lines")
@@ -74,6 +80,7 @@ func TestAdviceNamesItsLine(t *testing.T) {
 	}
 }
 
+// This server forgets to save its term in two places. The report must name both.
 func TestCauseNamesOtherPlaces(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: writeCase(t, "term-unsaved-twice"), Lab: strictLab}.mustBuild(t)
@@ -101,8 +108,9 @@ func TestCauseNamesOtherPlaces(t *testing.T) {
 	}
 }
 
-// TestCostOfCauses prints, for each fixture, the CPU time that grader.FindCauses takes after a full grading. No cache
-// is used, so the time includes compiling the instrumented module that records the executed lines.
+// TestCostOfCauses grades each test program in full, and prints the CPU time that grader.FindCauses then takes.
+// FindCauses compiles an instrumented copy of the program to record the executed lines. No cache is used, so the time
+// includes that compilation.
 func TestCostOfCauses(t *testing.T) {
 	soakOnly(t)
 	for _, f := range selectByFlags(t, fixtures(t), func(f fixture) string { return f.name }) {

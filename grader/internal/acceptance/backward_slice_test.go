@@ -9,8 +9,8 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// In each of these programs, the symptom appears far from the faulty line. The diagnosis must follow the execution
-// trace backward to that line.
+// In each of these programs, the symptom appears far from the faulty line. The diagnosis must find that line by going
+// backward through the execution trace, the list of executed statements.
 func TestTrailLeadsToTheMistake(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -46,7 +46,7 @@ func TestTrailLeadsToTheMistake(t *testing.T) {
 				t.Errorf("want %q, got %+v", c.line, cause.Lines)
 			}
 
-			// checkCauses can read a vote only if the reply's field is a bool.
+			// checkCauses expects VoteGranted to be a bool, so skip the program that declares it as a number.
 			if c.program != "vote-is-a-number" {
 				checkCauses(t, p, failed, cause)
 			}

@@ -110,8 +110,8 @@ func BenchmarkFirstFailure(b *testing.B) {
 	b.ReportMetric(0, "ns/op")
 }
 
-// gradeTime returns the CPU time in seconds to build and grade a fixture. As in batch grading, no machine code is
-// cached. TestWriteBenchPrograms must first write the fixture to the folder $BENCH_PROGRAMS.
+// gradeTime returns the CPU time in seconds to build and grade the named test program. As in batch grading, no machine
+// code is cached. TestWriteBenchPrograms must first write the program to the folder $BENCH_PROGRAMS.
 func gradeTime(b *testing.B, labName, fixture string, want grader.Status) float64 {
 	programs := os.Getenv("BENCH_PROGRAMS")
 	if programs == "" {

@@ -1,8 +1,8 @@
 package acceptance
 
 // This file measures how well the Raft lab finds bugs that it was not designed for. The benchmark set in
-// testdata/ruler contains typical mistakes of students. Its folder b is held out: the authors of the lab's tests must
-// not read it.
+// testdata/ruler contains typical mistakes of students. The bugs in testdata/ruler/b are held out for this evaluation:
+// the authors of the lab's tests must not read them.
 
 import (
 	"os"
@@ -11,12 +11,12 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// A default grading must notice at least heldOutFound of the held-out bugs. At least heldOutFail must fail a test, and
-// the others may get only advice.
+// heldOutFound is the minimum number of bugs in testdata/ruler/b that must fail a test or get advice (a remark that
+// costs no points). heldOutFail is the minimum number that must fail a test.
 const heldOutFound, heldOutFail = 18, 16
 
-// TestRulerScore counts the held-out bugs that a default grading finds. They have no rows in the table of verdicts,
-// and this test doesn't print their names, so that nobody tunes the lab for them.
+// TestRulerScore counts the bugs in testdata/ruler/b that the grader finds with its default settings. Nobody should
+// tune the lab for these bugs, so this test doesn't print their names, and testdata/verdicts.txt doesn't list them.
 func TestRulerScore(t *testing.T) {
 	t.Parallel()
 	mistakes := bugsIn(t, "ruler/b")
@@ -33,6 +33,7 @@ func TestRulerScore(t *testing.T) {
 		for _, part := range p.Lab().Parts {
 			res := mustGrade(t, p, grader.Spec{Parts: []string{part.Name}, FailFast: true})
 			for _, test := range res.Parts[0].Tests {
+				// EnforceAdvice turns advice into a failure, so both count here.
 				noticed = noticed || p.Lab().EnforceAdvice(&test).Failure != nil
 			}
 			if res.Status == grader.Failed {

@@ -55,8 +55,8 @@ func uncreatableDir(t *testing.T) string {
 	return filepath.Join(file, "cache")
 }
 
-// The test damages all cached files at once. Otherwise, a hit in an intact file could keep the grader from reading the
-// damaged one.
+// Each round of this test damages every file in the cache. If one file stayed intact, a cache hit in that file could
+// keep the grader from reading the damaged files.
 func TestCacheNeverChangesResult(t *testing.T) {
 	t.Parallel()
 	o := build.Options{ModuleDir: t.TempDir()}
@@ -67,6 +67,7 @@ func TestCacheNeverChangesResult(t *testing.T) {
 	}
 
 	damages := []func(string) error{zeroBlock, func(file string) error { return os.Truncate(file, 0) }, os.Remove}
+
 	if hashWithCaches(t, build.Options{ModuleDir: uncreatableDir(t)}) != want {
 		t.Error("a cache that can't be written changed the result")
 	}
@@ -87,8 +88,8 @@ func TestCacheNeverChangesResult(t *testing.T) {
 	}
 }
 
-// The test changes a string in the compiled runtime inside Go's build cache. The linker accepts such a package, so the
-// grader must detect the damage itself.
+// This test damages Go's build cache by changing a string in the compiled package runtime. The linker doesn't notice
+// the change, so the grader must detect it.
 func TestGoCacheNeverChangesModule(t *testing.T) {
 	tier.Long(t)
 	t.Parallel()

@@ -33,7 +33,8 @@ func writeCase(t *testing.T, name string) string {
 	first, _, _ := strings.Cut(string(archive.Comment), "\n")
 	dir := writeBase(t, strings.TrimPrefix(first, "base "))
 
-	// Write the added files, and keep the sections of the edits, whose names start with a digit.
+	// Archive sections with names like "1/old" describe edits, and are kept for the next loop. Every other section is
+	// a new file, and is written now.
 	edits := slices.DeleteFunc(archive.Files, func(f txtar.File) bool {
 		file := filepath.Join(dir, filepath.FromSlash(f.Name))
 		if f.Name[0] <= '9' {
@@ -67,7 +68,8 @@ func writeCase(t *testing.T, name string) string {
 	return dir
 }
 
-// writeBase writes one of the correct solutions listed at writeCase, and returns its folder.
+// writeBase writes a correct solution into a temporary folder, and returns the folder. base names the solution, such
+// as "correct" or "kvraft2024". The comment on writeCase lists the names.
 func writeBase(t *testing.T, base string) string {
 	t.Helper()
 	if base == "lab" {
@@ -107,7 +109,7 @@ func writeBase(t *testing.T, base string) string {
 	return y.writeSolution(t)
 }
 
-// The lines that each case replaces must still exist in its base solution.
+// Each file in testdata/cases replaces lines of a correct solution. Those lines must still exist in the solution.
 func TestCasesApply(t *testing.T) {
 	files, err := filepath.Glob("testdata/cases/*.txtar")
 	if err != nil || len(files) == 0 {

@@ -24,8 +24,8 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// findCauses runs grader.FindCauses on some test results. The caller sees the causes in its own results, because a
-// copy of a TestResult shares the Failure and the Runs.
+// findCauses runs grader.FindCauses on the given test results. Although they are passed by value, the caller sees the
+// causes, because they are stored through the pointer Failure and the slice Runs.
 func findCauses(t *testing.T, p *grader.Program, tests ...grader.TestResult) {
 	t.Helper()
 	if err := grader.FindCauses(t.Context(), p, &grader.Result{Parts: []grader.PartResult{{Tests: tests}}}); err != nil {
@@ -87,6 +87,8 @@ func TestReportsNameTheWrongStep(t *testing.T) {
 	}
 }
 
+// A correct key/value service runs on a Raft that stops making progress. The report must blame Raft, and must not
+// point at any source line.
 func TestAStuckRaftIsNotBlamedOnTheService(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: writeCase(t, "raft-refuses-below-snapshot"), Lab: labNamed(t, "kvraft").Files()}.mustBuild(t)
@@ -94,6 +96,7 @@ func TestAStuckRaftIsNotBlamedOnTheService(t *testing.T) {
 	if failed == nil {
 		t.Fatal("the test passed")
 	}
+
 	findCauses(t, p, *failed)
 	if c := failed.Failure.Cause; c == nil || c.Rule != "raft-silent" || c.Lines != nil {
 		t.Fatalf("want the rule raft-silent without lines, got %+v", c)
@@ -101,8 +104,8 @@ func TestAStuckRaftIsNotBlamedOnTheService(t *testing.T) {
 	checkCauses(t, p, failed, failed.Failure.Cause)
 }
 
-// programNamed returns the files of the fixture with this name, such as "bugs/vote-not-saved". If there is no such
-// fixture, the name refers to a file in testdata/cases.
+// programNamed returns the files of a test program. name is either a row of testdata/verdicts.txt, such as
+// "bugs/vote-not-saved", or the name of a file in testdata/cases without its extension.
 func programNamed(t *testing.T, name string) fs.FS {
 	all := fixtures(t)
 	if i := slices.IndexFunc(all, func(f fixture) bool { return f.name == name }); i >= 0 {
@@ -111,8 +114,8 @@ func programNamed(t *testing.T, name string) fs.FS {
 	return os.DirFS(writeCase(t, name))
 }
 
-// checkNoCause checks that the diagnosis finds nothing wrong in a correct program. It marks the passed tests as safety
-// failures, which modifies the slice, and then searches for their causes. Unfinished programs are skipped.
+// checkNoCause checks that the diagnosis finds nothing wrong in a correct program. To start the diagnosis, it pretends
+// that each of the given tests violated a safety property. It modifies the slice, and skips unfinished programs.
 func (f fixture) checkNoCause(t *testing.T, p *grader.Program, passed []grader.TestResult) {
 	if f.missingParts != nil {
 		return
@@ -126,8 +129,8 @@ func (f fixture) checkNoCause(t *testing.T, p *grader.Program, passed []grader.T
 			Property: string(check.StateMachineSafety), Seed: x.Runs[0].Seed, Time: x.Runs[0].Virtual,
 		}
 		if f.lab != "raft" {
-			// This dummy history matches no real operation. The search can therefore report only wrong steps, and
-			// can't fall back to the lines that produced an operation's result.
+			// If FindCauses sees no mistake in a service, it falls back to the lines that produced the result of the
+			// failing client operation. A dummy history that matches no real operation prevents this fallback.
 			passed[i].Failure.Property = string(check.Linearizability)
 			passed[i].Failure.History = []check.Operation{{}}
 		}
@@ -139,7 +142,8 @@ func (f fixture) checkNoCause(t *testing.T, p *grader.Program, passed []grader.T
 			t.Errorf("%s/%s seed %d at %d: %s", x.Part, x.Name, x.Failure.Seed, c.Time, c.What)
 		}
 		for _, reason := range x.Failure.Unread {
-			// This message means that there is no execution trace, so the absence of a cause would prove nothing.
+			// This message means that the grader couldn't record the executed lines. Finding no cause would then prove
+			// nothing.
 			if strings.Contains(reason.En, "line by line") {
 				t.Errorf("%s/%s seed %d: %s", x.Part, x.Name, x.Failure.Seed, reason)
 			}
@@ -172,8 +176,9 @@ func (n *tally) print(of string) {
 	}
 }
 
-// findLine searches for the cause of a planted bug's failure, counts the outcome, and returns the Line of the bug's
-// verdicts.Row. It returns "" without searching if the failure doesn't count for the statistics.
+// findLine searches for the cause of a planted bug's failure, and counts whether the cause names the right source
+// line. It returns the value for verdicts.Row.Line. If the statistics don't cover the failure, for example because it
+// is a panic, findLine returns "" without searching.
 func (l *lineStats) findLine(t *testing.T, f fixture, p *grader.Program, failed *grader.TestResult) string {
 	if f.base == nil || f.onReference || failed == nil || failed.Failure == nil {
 		return ""
@@ -200,8 +205,8 @@ func (l *lineStats) findLine(t *testing.T, f fixture, p *grader.Program, failed 
 	return line
 }
 
-// findLineNearBug returns the position ("file:line") of the first of the cause's lines that is close to the planted
-// bug, or "elsewhere" if none is.
+// findLineNearBug looks through the source lines that a cause names, and returns the first line near the planted bug,
+// as "file:line". It returns "elsewhere" if no line is near the bug.
 func (f fixture) findLineNearBug(t *testing.T, cause *grader.Cause) string {
 	for _, other := range cause.Others {
 		t.Logf("also at %s: %s", other.Lines[0].Place(), other.What)

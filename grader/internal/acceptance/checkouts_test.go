@@ -14,7 +14,7 @@ import (
 	"golang.org/x/tools/txtar"
 )
 
-// writeServices2025 writes a checkout of 2025 in which all labs are correct.
+// writeServices2025 writes correct solutions of MIT's 2025 labs into a temporary folder, and returns the folder.
 func writeServices2025(t *testing.T) string {
 	t.Helper()
 	lock, err := txtar.ParseFile("testdata/kvsrv/lock.txtar")
@@ -33,7 +33,8 @@ func writeServices2025(t *testing.T) string {
 	return dir
 }
 
-// withReplaced returns a copy of files in which the first occurrence of from in the named file is replaced by to.
+// withReplaced returns a copy of files with one change: in the named file, the text `to` replaces the first occurrence
+// of the text `from`.
 func withReplaced(t *testing.T, files fs.FS, name, from, to string) fs.FS {
 	t.Helper()
 	out := overlay(t, files)
@@ -69,9 +70,9 @@ func TestUnusualServicesPass(t *testing.T) {
 	}
 }
 
-// The shard controller stores its configurations either in the replicated service kvraft or in the single server
-// kvsrv. This controller uses a kvraft clerk that knows only one server. Such a clerk can't search for a leader, so
-// the grader must give it kvsrv.
+// A student's shard controller may store its configurations in the replicated service (kvraft) or in the single server
+// (kvsrv). The controller in this test uses a kvraft clerk, but gives it only one server. The clerk then can't search
+// for a leader, so the grader must run kvsrv as the store.
 func TestControllerWithOneServerKeepsKVSrv(t *testing.T) {
 	t.Parallel()
 	files := withReplaced(t, os.DirFS(writeCase(t, "shards-on-kvraft")), "src/shardkv1/shardctrler/shardctrler.go",
@@ -82,6 +83,7 @@ func TestControllerWithOneServerKeepsKVSrv(t *testing.T) {
 	}))
 }
 
+// A lock may take its handles' IDs from a package-level counter instead of choosing random IDs.
 func TestLeasesNumberedByCounter(t *testing.T) {
 	t.Parallel()
 	files := withReplaced(t, correctKV(t), "lock/lock.go", "fmt.Sprint(rand.Int63())}\n}",
@@ -99,13 +101,15 @@ def third(c):
     c.get(2, "number")
 test(third, servers = 6, group_size = 3, clients = 3)`)},
 	}
-	// Client i first creates i unused clerks to imitate the clients before it, and all clients share the counter. The
-	// three real clerks therefore get the numbers 1, 3 and 6. Get("number") panics with the clerk's number.
+
+	// The program numbers its clerks with a counter that all clients share. To imitate the clients before it, client i
+	// creates i unused clerks and then its real clerk. The real clerks therefore get the numbers 1, 3 and 6.
+	// Get("number") reveals a clerk's number by panicking with it.
 	checkFailsWith(t, setup{Dir: writeCase(t, "shards-clerk-counter"), Lab: lab}, "clerk 6")
 }
 
-// The lab tolerates an extra write only if a leader refused a request, which may still have taken effect. This server
-// applies its first entry twice without such a refusal.
+// A request that a leader refuses may still take effect, so the lab tolerates an extra write after a refusal. This
+// server applies its first entry twice although no request was refused, so it must fail.
 func TestWriteAppliedTwiceFails(t *testing.T) {
 	const apply = "value := rsm.sm.DoOp(op.Req)"
 	files := withReplaced(t, correctShards2025(t), "src/kvraft1/rsm/rsm.go", apply,
@@ -114,8 +118,8 @@ func TestWriteAppliedTwiceFails(t *testing.T) {
 		"Submit returned a wrong count")
 }
 
-// A MakeClerk that takes two seconds is allowed. If it takes too long, the student's test fails, and the lab itself
-// reports no error.
+// MakeClerk may take two seconds. If it takes much longer, the result must be a failure of the student's code, not an
+// error in the lab's script.
 func TestSlowClerkIsNoLabError(t *testing.T) {
 	t.Parallel()
 	const head = "func MakeClerk(clnt *tester.Clnt, server string) kvtest.IKVClerk {"
@@ -135,19 +139,21 @@ func TestSlowClerkIsNoLabError(t *testing.T) {
 	checkFailsWith(t, withDelay("time.Sleep(time.Hour)"), "10s")
 }
 
-// A server that saves lastApplied and continues from there after a restart fails here, although MIT's tests of 2020
-// accept it. docs/students/mit-labs.md lists this difference.
+// This server saves lastApplied, and continues from that index after a restart. raftlab fails it, although MIT's tests
+// of 2020 accept it. docs/students/mit-labs.md lists this difference.
 func TestSavedAppliedIndexFails(t *testing.T) {
 	checkFailsWith(t, setup{Dir: writeCase(t, "saves-applied"), Match: regexp.MustCompile("^persistence/all_restart$")}, "right after index 0")
 }
 
+// The grader calls the student's functions from glue code in the lab (the adapter). If the adapter doesn't compile,
+// the error must name the function with the wrong signature, and must not blame the student for the lab's mistake.
 func TestSignatureErrorNamesTheRightFunction(t *testing.T) {
 	t.Parallel()
 	shards := labNamed(t, "shardkv").Files()
 	lock := labNamed(t, "kvlock").Files()
 	for name, x := range map[string]struct {
 		setup
-		want, not string
+		want, not string // substrings that the error must and must not contain
 	}{
 		"two calls in a line": {
 			setup{Dir: writeCase(t, "shards-one-more-parameter"), Lab: shards},

@@ -1,7 +1,7 @@
 package acceptance
 
-// This file tests the bug clinic (labs/clinic). Each of its cases shows a learner a failing run of a buggy server, and
-// offers several fixes to choose from.
+// This file tests the bug clinic (labs/clinic), a set of debugging puzzles called cases. Each case shows a learner a
+// failing run of a buggy server, and offers several fixes to choose from.
 
 import (
 	"bytes"
@@ -18,8 +18,8 @@ import (
 	"github.com/raftlab/raftlab/labs/clinic"
 )
 
-// Each case must violate the property that it names, and the explanation must contain the case's clue. With -update,
-// this test also records the runs that the website shows.
+// The buggy server of each clinic case must violate the expected property, and the failure's explanation must contain
+// an event that matches Case.Clue. With -update, this test also records the runs that the website shows.
 func TestClinicRuns(t *testing.T) {
 	t.Parallel()
 	for _, c := range clinicCases(t) {

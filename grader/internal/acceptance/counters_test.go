@@ -13,7 +13,8 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 )
 
-// The clerks of this service take their IDs from the counter long after MakeClerk returns.
+// The clerks of this service take their IDs from a package-level counter, but only long after MakeClerk returns. The
+// nodes must still share the counter at that time.
 func TestCountersAreSharedWheneverTheyAreUsed(t *testing.T) {
 	t.Parallel()
 	if _, res := gradeTest(t, fromCase("group-clerk-counter"), "shardkv", "shards/concurrent"); res.Failure != nil {
@@ -21,8 +22,8 @@ func TestCountersAreSharedWheneverTheyAreUsed(t *testing.T) {
 	}
 }
 
-// The grader can't share a slice between nodes. The failure must name the variable, and must not count as a safety
-// violation.
+// This service numbers its clerks by the length of a package-level slice, which the grader can't share between nodes.
+// The resulting failure must name the variable, and must not count as a safety violation.
 func TestAVariableThatIsNotSharedIsNamed(t *testing.T) {
 	t.Parallel()
 	registry := fromCase("group-clerk-counter").with(
@@ -36,8 +37,8 @@ func TestAVariableThatIsNotSharedIsNamed(t *testing.T) {
 	}
 }
 
-// Up to 2025, MIT's tests run all servers in one process, so a counter is shared and survives a server's crash. Since
-// 2026, each server has its own process.
+// Up to 2025, MIT's tests run all servers in one process, so a package-level counter is shared and survives a server's
+// crash. Since 2026, each server has its own process. The grader must imitate both behaviors.
 func TestServersShareCountersUntil2025(t *testing.T) {
 	t.Parallel()
 	lab := fstest.MapFS{
@@ -51,6 +52,7 @@ test(restart, component = "rsm", seeds = 1)`)},
 	}
 
 	for year, wantShared := range map[string]bool{"2025": true, "2026": false} {
+		// Three servers start, and one restarts. Only a shared counter reaches 4 and triggers the panic.
 		counting := checkout("kvraft"+year).with(
 			`rsm\.serial = time.*`, "$0\n\tif starts.n++; starts.n > 3 {\n\t\tpanic(\"the fourth start\")\n\t}",
 			`(?m)^func MakeRSM`, "var starts struct{ n int16 }\n\n$0")

@@ -32,8 +32,8 @@ func TestDescendantsOfMIT(t *testing.T) {
 	for _, c := range []struct {
 		name, lab string
 		files     source
-		// match selects the tests to run. edition is the expected course year, and absent lists the parts of the lab
-		// that this year doesn't have.
+		// match is a regular expression for the tests to run. edition is the course year that the grader must detect.
+		// absent lists the parts of the lab that don't exist in that year.
 		match, edition, absent string
 	}{
 		{"ApplyMsg of 2016", "raft", checkout("y2020").with(asIn2016...), "/basic$", "6.824-2016", "compaction"},
@@ -71,6 +71,8 @@ func TestDescendantsOfMIT(t *testing.T) {
 	}
 }
 
+// The grader must find the student's Raft in various folder layouts. If it doesn't recognize the layout, it must leave
+// the submission ungraded instead of giving 0 points.
 func TestLayouts(t *testing.T) {
 	const unrecognized, zero = "not graded", "0 points"
 	mit, _ := os.ReadFile("testdata/variants/beginner/raft/raft.go")
@@ -79,8 +81,9 @@ func TestLayouts(t *testing.T) {
 	for _, c := range []struct {
 		lab  fs.FS  // nil for the Raft lab
 		code []byte // the contents of each raft.go
-		// dirs lists the folders that contain a raft.go, and folder is the value of submission.Source.Folder. want is
-		// the folder that the grader should choose, or one of the two constants above.
+		// dirs lists the folders that contain a raft.go.
+		// folder is the subfolder that the grader is told to look in (submission.Source.Folder).
+		// want is the folder that the grader should choose, or one of the two constants above.
 		dirs, folder, want string
 	}{
 		{nil, mit, "a3/src/raft a4/src/raft", "", unrecognized},

@@ -1,7 +1,7 @@
 package acceptance
 
-// This file tests which deviations from the handout cost points, and which get only advice. The lab setting only_harm
-// makes this distinction. "Harm" means a violation of safety or liveness.
+// This file tests which deviations from a lab's handout cost points, and which get only advice, a remark in the
+// report. A lab enables this distinction with the setting `only_harm`. "Harm" means a violation of safety or liveness.
 
 import (
 	"io/fs"
@@ -40,7 +40,7 @@ func TestPointsGoOnlyForHarm(t *testing.T) {
 				compaction/held`,
 		},
 		{
-			// MIT's tests miss this bug, so only raftlab's extra tests may fail.
+			// MIT's tests miss this bug, so it may fail only tests that have no counterpart at MIT.
 			name:  "bugs/install-ignored-by-longer-log",
 			fails: "compaction/diverged compaction/replaced_log compaction/first_message compaction/held",
 		},
@@ -73,8 +73,9 @@ func TestPointsGoOnlyForHarm(t *testing.T) {
 	}
 }
 
-// checkAdvice checks that some line of advice in res matches want. If a course enforces the advice, the test must lose
-// its points without counting as a safety violation. If a course hides source lines, the advice must not show any.
+// checkAdvice checks that some line of advice in res matches the given expression. It also checks two options that
+// instructors have. If advice is enforced, the test must lose its points without counting as a safety violation. If
+// source lines are hidden, the advice must not show any.
 func checkAdvice(t *testing.T, lab *grader.Lab, res *grader.Result, want *regexp.Regexp) {
 	for _, part := range res.Parts {
 		for _, test := range part.Tests {
@@ -98,16 +99,16 @@ func checkAdvice(t *testing.T, lab *grader.Lab, res *grader.Result, want *regexp
 	t.Errorf("no advice matches %s", want)
 }
 
-// strictLab runs tests of the Raft lab without the setting only_harm, so a broken rule of Raft fails a test even if it
-// has no consequences.
+// strictLab has tests of the Raft lab, but not its setting `only_harm`. Breaking a rule of Raft therefore fails a test
+// even if safety and liveness are unaffected.
 var strictLab = fstest.MapFS{"lab.star": {Data: []byte(`lab(name = "strict", parts = [
 	"raft/election.star", "raft/agreement.star", "raft/persistence.star", "raft/compaction.star",
 ])`)}}
 
 // labThatFails returns a lab in which the named program from testdata/cases fails, so that there is a failure to
-// explain. It returns nil, which means the Raft lab, if that lab is strict enough.
+// explain. For most programs it returns nil, which selects the ordinary Raft lab.
 func labThatFails(name string) fs.FS {
-	// With the tests that the callers select, these programs don't fail in the Raft lab.
+	// In the ordinary Raft lab, these programs pass tests that the callers need them to fail.
 	harmless := []string{
 		"follower-keeps-term", "heartbeat-timer-used-up", "held-lock-and-cut-log", "only-start-sends-entries",
 		"own-names-timer", "restarts-as-leader", "term-unsaved-and-unsent",
@@ -118,7 +119,8 @@ func labThatFails(name string) fs.FS {
 	return nil
 }
 
-// In a lab without only_harm, such as a lab stored by an earlier release, a broken rule of Raft still fails the test.
+// Labs stored by earlier releases lack the setting `only_harm`. In those labs, breaking a rule of Raft must still fail
+// the test, even if safety and liveness are unaffected.
 func TestOtherLabsFailWithoutHarm(t *testing.T) {
 	t.Parallel()
 	o := setup{Dir: writeCase(t, "term-saved-later"), Lab: strictLab, Match: regexp.MustCompile("learned_term")}
@@ -127,8 +129,8 @@ func TestOtherLabsFailWithoutHarm(t *testing.T) {
 	}
 }
 
-// With only_harm, the simulator slows down a clerk that retries without waiting. In other labs, such a clerk exceeds
-// the RPC budget.
+// This clerk retries without waiting. A lab with the setting `only_harm` would slow the clerk down. The lab below
+// lacks that setting, so the clerk must exceed the limit on RPCs.
 func TestOtherLabsDoNotSlowPolling(t *testing.T) {
 	t.Parallel()
 	lab := fstest.MapFS{"lab.star": {Data: []byte(`lab(name = "own", extends = "kv", parts = ["kv/faults.star"])`)}}
@@ -149,8 +151,8 @@ func TestSubmitMustReturnAfterKill(t *testing.T) {
 	}
 }
 
-// This server panics if it can't get its lock within a second, and agreement/held pauses goroutines for longer than
-// that.
+// This server panics if it can't get its lock within a second. The lab's test agreement/held pauses goroutines for
+// longer than that, so the grader itself provokes the panic, and must not deduct points for it.
 func TestAWatchdogThatNoticesAHoldCostsNoPoints(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: writeCase(t, "lock-with-watchdog")}.mustBuild(t)

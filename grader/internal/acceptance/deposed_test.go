@@ -12,7 +12,7 @@ func TestLeaderMayChangeAfterLastCommand(t *testing.T) {
 	t.Parallel()
 	for _, x := range []struct {
 		program, lab, test string
-		first              uint64
+		first              uint64 // the first of 30 consecutive seeds
 	}{
 		{"correct/kvraft-2026", "kvraft", "rsm/lossy", 280},
 		{"bugs/vote-resets-no-timer", "raft", "agreement/concurrent", 240},

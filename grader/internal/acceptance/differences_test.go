@@ -20,8 +20,8 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// The table in the guide gives the number of tests that each difference fails. The table in the reference gives their
-// names.
+// Both of these documents have a table of the server behaviors that raftlab and MIT judge differently. For each
+// behavior, the guide gives the number of failing tests, and the reference gives the names of those tests.
 const (
 	differencesGuide     = "../docs/students/mit-labs.md"
 	differencesReference = "../docs/students/mit-tests.md"
@@ -33,7 +33,8 @@ type example struct {
 	lab  string // "" is the Raft lab
 }
 
-// examples maps the first cell of each table row to a program with that difference.
+// examples maps each behavior, as worded in the first column of the documents' tables, to a program with that
+// behavior.
 var examples = map[string]example{
 	"never takes a snapshot":                                             {name: "snapshot-not-written"},
 	"elects a new leader after each election timeout":                    {name: "leader-times-out-often"},
@@ -44,7 +45,8 @@ var examples = map[string]example{
 	"leads in term 0, because it starts `currentTerm` at -1":             {name: "starts-before-term-zero"},
 }
 
-// Each row of the table of differences has an example, which fails exactly the tests that the row names.
+// For each documented difference from MIT's tests, the example program must fail exactly the tests that the
+// documentation names.
 func TestDifferencesInGuide(t *testing.T) {
 	t.Parallel()
 	guide := readDifferences(t, differencesGuide, 4)
@@ -57,8 +59,9 @@ func TestDifferencesInGuide(t *testing.T) {
 	}
 }
 
-// check grades the example, and compares the failing tests with the two tables. number is the count from the guide.
-// cell is the list from the reference, in the form "TESTS" or "TESTS except TESTS".
+// check grades the example, and compares its failing tests with the documentation. The parameter `number` is the
+// documented number of failing tests. The parameter `cell` lists their names, in the form "TESTS" or "TESTS except
+// TESTS".
 func (x example) check(t *testing.T, number, cell string) {
 	lab := labNamed(t, x.lab)
 	failing, passing, _ := strings.Cut(cell, " except ")
@@ -116,8 +119,8 @@ func (x example) files(t *testing.T) fs.FS {
 	return nil
 }
 
-// readDifferences parses the table of differences in a Markdown file, and maps the first cell of each row to all of
-// the row's cells. The rows must correspond exactly to the keys of examples.
+// readDifferences parses the table of differences in a Markdown file. It returns the cells of each row, keyed by the
+// row's first cell. These keys must equal the keys of the map `examples`.
 func readDifferences(t *testing.T, name string, columns int) map[string][]string {
 	file, err := filepath.Abs(name) // relative to the folder grader, which TestMain makes the working directory
 	if err != nil {

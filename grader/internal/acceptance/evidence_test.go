@@ -20,8 +20,8 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		program, lab, tests string
-		// The report must match the regular expression has, and must not match lacks. Its white space is collapsed
-		// first.
+		// Regular expressions that the report must match (has) and must not match (lacks). White space in the report
+		// is collapsed to single spaces first.
 		has, lacks string
 	}{
 		{"restart-changes-term", "raft", "^compaction/",
@@ -61,6 +61,7 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 				t.Fatalf("want %s and not %s:\n%s", c.has, c.lacks, &shown)
 			}
 
+			// If an instructor hides source lines, the events in the explanation must not reveal any.
 			for _, step := range report.FixFirst(res).WithoutLines().Failure.Steps {
 				if strings.Contains(fmt.Sprintf("%+v", step), ".go:") {
 					t.Errorf("a course that withholds lines shows %+v", step)

@@ -11,8 +11,8 @@ import (
 	"github.com/raftlab/raftlab/grader/corpus"
 )
 
-// The README grades testdata/example-bug. That folder must equal the correct server with the planted bug
-// vote-not-saved. The flag -update regenerates it.
+// An example in the README grades the folder testdata/example-bug. The folder must contain the correct server with the
+// planted bug "vote-not-saved". The flag -update regenerates the folder.
 func TestExampleBugIsFresh(t *testing.T) {
 	bugs := bugsIn(t, "bugs")
 	i := slices.IndexFunc(bugs, func(b corpus.Bug) bool { return b.Name == "vote-not-saved" })

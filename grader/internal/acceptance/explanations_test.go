@@ -18,7 +18,7 @@ func TestExplanationsOfCases(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name, lab, run string
-		strict         bool // use strictLab
+		strict         bool // use strictLab, which fails even violations that are normally only advice
 		seed           uint64
 		message        string   // a substring of the failure's message
 		conclusion     string   // the exact conclusion, or "" for none
@@ -110,7 +110,7 @@ func TestExplanationsOfCases(t *testing.T) {
 	}
 }
 
-// checkLastEvents checks that the texts of the last len(want) events start with the strings in want.
+// checkLastEvents checks that the list of events ends as expected. want has a text prefix for each of the last events.
 func checkLastEvents(t *testing.T, name string, events []grader.TimelineEvent, want []string) {
 	t.Helper()
 	if len(events) < len(want) {
@@ -133,7 +133,8 @@ func failureOf(t *testing.T, o setup) *grader.Failure {
 	return res.Parts[0].Tests[0].Failure
 }
 
-// The point of no return is the time in a run at which the failure became certain.
+// FindPointOfNoReturn searches for the time in a run at which the failure became certain. That time must not be later
+// than the failure.
 func TestPointOfNoReturn(t *testing.T) {
 	t.Parallel()
 	o := setup{Dir: writeCase(t, "leader-id-zero"), Match: regexp.MustCompile("^election/reelection$"), Seed: 1, Seeds: 1}

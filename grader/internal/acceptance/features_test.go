@@ -20,8 +20,8 @@ type feature struct {
 	lab, part string
 	bug       string // the name of a planted bug that removes the feature
 	what      string // a description, such as "a server votes once per term"
-	// verdict is the expected result for the bug. It is Advice if the missing feature only wastes time or resources,
-	// and Fails otherwise.
+	// verdict is the expected result for the bug. It is verdicts.Advice (no points lost) if the lack of the feature
+	// only wastes time or resources, and verdicts.Fails otherwise.
 	verdict verdicts.Result
 }
 
@@ -53,8 +53,8 @@ func readFeatures(t *testing.T) (list []feature) {
 	return list
 }
 
-// A program without a required feature must be caught in the part that requires the feature. This test only reads the
-// table of verdicts. TestVerdicts checks that the table is true.
+// If a part of a lab requires a feature, that part's tests must catch a program without the feature. This test grades
+// nothing: it looks up the results in testdata/verdicts.txt, which TestVerdicts verifies.
 func TestEachMissingFeatureFailsItsPart(t *testing.T) {
 	table := verdicts.Open(t, verdictsFile, false)
 	labOf := map[string]string{}

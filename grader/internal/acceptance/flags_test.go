@@ -13,7 +13,8 @@ import (
 	"github.com/raftlab/raftlab/grader/corpus"
 )
 
-// By default, the tests cover every planted bug, course year and test. These flags select more or fewer of them.
+// These flags make the tests do more or less work, or rewrite their expected results. By default, the tests cover
+// every planted bug and course year.
 var (
 	seedsFlag = flag.Int("seeds", 0, "run each test of the correct servers with `N` seeds; 0 means the test's own number")
 	shareFlag = flag.String("share", "1/1", "run only this share of the programs, such as 2/4")
@@ -22,8 +23,8 @@ var (
 	soakFlag  = flag.Bool("soak", false, "also run the searches that take minutes")
 )
 
-// cacheDir returns the cache folder of the grade command. The tests keep their compiled modules there, so that they
-// can reuse them across tests and across invocations of go test.
+// cacheDir returns the cache folder of the grade command. Compiled programs are stored there, so that other tests and
+// later invocations of go test can reuse them.
 func cacheDir(t testing.TB) string {
 	t.Helper()
 	dir, err := os.UserCacheDir()
@@ -33,8 +34,9 @@ func cacheDir(t testing.TB) string {
 	return filepath.Join(dir, "raftlab")
 }
 
-// seedsOf returns the first seed and the number of seeds for grading a correct server. The number is the value of
-// -seeds if that is set, 1 with -short, and standard otherwise. Zero means each test's own default.
+// seedsOf returns the first seed and the number of seeds for grading a correct server. The number is normally the
+// argument, where 0 means the default of each of the lab's tests. The flag -short reduces the number to 1, and the
+// flag -seeds overrides both.
 func seedsOf(standard int) (first uint64, n int) {
 	if testing.Short() {
 		standard = 1
@@ -49,8 +51,8 @@ func soakOnly(t *testing.T) {
 	}
 }
 
-// selectByFlags returns the elements of all that -bugs and -share select, and may modify all. "-share 2/4" takes every
-// fourth element, starting with the second, so that all shares take about equally long.
+// selectByFlags filters a list by the flags -bugs and -share, and may modify the input slice. "-share 2/4" takes every
+// fourth element, starting with the second, so that the four shares take about equally long.
 func selectByFlags[T any](t *testing.T, all []T, name func(T) string) (list []T) {
 	t.Helper()
 	if *bugsFlag != "" {

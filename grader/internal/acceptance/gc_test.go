@@ -7,9 +7,9 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// Go may switch goroutines at any allocation that starts or assists a garbage collection. The kit, which is the
-// framework compiled into each student's server, must keep its state consistent across such a switch. Otherwise, a
-// correct server would be blamed for a panic or for changing the framework.
+// The kit is raftlab's framework code, which is compiled into each student's server. Go may switch goroutines inside
+// the kit at any allocation that starts or assists a garbage collection. If that corrupted the kit's state, a correct
+// server would be blamed for a panic or for changing the framework.
 func TestKitSurvivesGarbageCollections(t *testing.T) {
 	t.Parallel()
 	lab := fstest.MapFS{

@@ -57,8 +57,8 @@ func TestCorePassesEveryTest(t *testing.T) {
 	}
 }
 
-// Each simulated server has its own clock. Servers that seed math/rand from time.Now therefore get different timeouts
-// and elect a leader. So do servers that check their timeout only every 10 ms.
+// Each simulated server has its own clock. Servers that seed math/rand from time.Now therefore get different timeouts,
+// and must be able to elect a leader. Servers that check their timeout only every 10 ms must elect a leader too.
 func TestEveryClockElects(t *testing.T) {
 	t.Parallel()
 	first, seeds := seedsOf(250)
@@ -82,7 +82,8 @@ func TestEveryClockElects(t *testing.T) {
 // hashedTests selects the lab's tests that TestSameHashAnywhere runs.
 const hashedTests = "election/(restarts|bad_network)|persistence/crash_points|compaction/late_snapshots"
 
-// hashedServers maps each value of -hash to the folder of a server. The empty folder means the reference Raft.
+// hashedServers maps each value of the flag -hash to the folder of a server. An empty string means raftlab's reference
+// Raft.
 var hashedServers = map[string]string{"core": "", "module": "testdata/correct"}
 
 var hashFlag = flag.String("hash", "", "print the hash of a run of `core|module` (TestSameHashAnywhere starts itself with it)")
@@ -179,6 +180,7 @@ func TestPartsAndRun(t *testing.T) {
 	if len(r.Parts) != 1 || len(r.Parts[0].Tests) != 1 || r.Parts[0].Tests[0].Name != "basic" {
 		t.Errorf("asked for 3B/basic, got %+v", r.Parts)
 	}
+
 	for _, o := range []setup{{Parts: []string{"nonsense"}}, {Match: regexp.MustCompile("nonsense")}} {
 		if _, err := tryGrade(t, o); !errors.Is(err, grader.ErrNoTests) {
 			t.Errorf("%+v: %v, expected ErrNoTests", o, err)
@@ -186,8 +188,8 @@ func TestPartsAndRun(t *testing.T) {
 	}
 }
 
-// In a custom lab, c.fail is a failure of the graded server, but a mistake in the script is an error of the lab. The
-// grader must distinguish the two.
+// When a custom lab's script calls c.fail, the graded server fails the test. When the script itself has a bug, the
+// grader must return an error instead of blaming the server.
 func TestOwnLab(t *testing.T) {
 	t.Parallel()
 	lab := func(body string) fstest.MapFS {
@@ -243,6 +245,7 @@ func TestFirstFailureEndsATest(t *testing.T) {
 			t.Errorf("%d workers: %d of %d runs done, and %d left out", workers, len(b.Runs), len(a.Runs), b.SkippedRuns)
 		}
 
+		// Apart from the skipped runs, the results must be equal.
 		b.Runs = a.Runs
 		b.SkippedRuns = 0
 		if d := cmp.Diff(want.Parts, got.Parts); d != "" {
@@ -259,6 +262,7 @@ func TestCancelled(t *testing.T) {
 			cancel()
 		}
 	}}
+
 	_, err := grader.Grade(ctx, setup{}.mustBuild(t), grader.Spec{Seeds: 10000}, o)
 	if !errors.Is(err, context.Canceled) {
 		t.Errorf("cancelled: %v", err)

@@ -76,7 +76,8 @@ func TestHandoutsStateEveryLimit(t *testing.T) {
 	}
 }
 
-// checkLimits checks that the file page contains table. With -update, it first replaces the file's old table.
+// checkLimits checks that the handout at the path `page` contains the given Markdown table. With -update, it first
+// replaces the handout's old table.
 func checkLimits(t *testing.T, page, table string) {
 	text, err := os.ReadFile(page)
 	if err == nil && *update {
@@ -91,8 +92,8 @@ func checkLimits(t *testing.T, page, table string) {
 	}
 }
 
-// limitsOf runs each test once, and returns the time limits and budgets that the runs applied, followed by the fixed
-// limits of the sandbox.
+// limitsOf runs each test once, and returns the limits on time and resources that the tests checked, followed by the
+// fixed limits of the sandbox.
 func limitsOf(t *testing.T, p *grader.Program) []limit {
 	runs, err := p.Runs(grader.Spec{Seeds: 1})
 	if err != nil {
@@ -126,7 +127,8 @@ func limitsOf(t *testing.T, p *grader.Program) []limit {
 	})
 }
 
-// addLimit records in list that the run's test applies the limit l. Equal limits share one element.
+// addLimit adds the limit l to the list, unless an equal limit is already there. In both cases, it adds the run's test
+// to the tests that have this limit.
 func addLimit(list []limit, l limit, run grader.Run) []limit {
 	i := slices.IndexFunc(list, func(o limit) bool { return o.name == l.name && o.value == l.value && o.advice == l.advice })
 	if i < 0 {

@@ -22,18 +22,19 @@ import (
 )
 
 const (
-	// huntCPU is the time within which a hunt must find a bug. It is CPU time, so other load on the machine doesn't
-	// affect the test.
+	// huntCPU is the time within which a hunt (a search with random scenarios) must find a bug. It is CPU time, so
+	// other load on the machine doesn't affect the test.
 	huntCPU = time.Minute
-	// huntScenarios limits the length of a hunt. One core needs more than huntCPU for this many scenarios.
+	// huntScenarios is the maximum number of scenarios in a hunt. Running all of them takes longer than huntCPU.
 	huntScenarios = 1500
 )
 
-// defaultHuntBugs lists the bugs that TestHuntFinds uses unless -bugs is set. They show only if particular servers win
-// particular elections.
+// defaultHuntBugs lists the bugs that TestHuntFinds uses unless -bugs is set. These bugs cause a failure only if
+// particular servers win particular elections.
 var defaultHuntBugs = strings.Fields("old-append-reply-counted old-votes-counted timer-reset-by-any-candidate")
 
-// A hunt must find each selected Raft bug within huntCPU, and must report one of the bug's expected properties.
+// "grade hunt" must find each selected Raft bug within the time huntCPU. The violated property must be one that the
+// bug's file lists.
 func TestHuntFinds(t *testing.T) {
 	soakOnly(t)
 	bugs := bugsIn(t, "bugs")
@@ -44,19 +45,19 @@ func TestHuntFinds(t *testing.T) {
 	huntBugs(t, bugs, os.DirFS("testdata/correct"), len(bugs))
 }
 
-// A hunt must find 90% of the bugs planted in the key/value service and the lock. It can't find all of them, because
-// hunts don't check budgets, such as the number of RPCs.
+// "grade hunt" must find 90% of the bugs planted in the key/value service and the lock. It can't find all of them,
+// because it doesn't check resource limits, such as the number of RPCs.
 func TestHuntFindsInServices(t *testing.T) {
 	soakOnly(t)
 	bugs := bugsIn(t, "bugs-kv")
 	bugs = selectBugs(t, bugs)
-	enough := (9*len(bugs) + 9) / 10
+	enough := (9*len(bugs) + 9) / 10 // 90%, rounded up
 	huntBugs(t, bugs, correctKV(t), enough)
 }
 
-// huntBugs plants each bug in the correct solution, and runs a hunt on it. At least minFound bugs must be found within
-// huntCPU, and 90% of those must shrink to a short script. A failure with a property that the bug doesn't list is an
-// error.
+// huntBugs plants each bug in the correct solution, and searches for a failing random scenario. At least minFound bugs
+// must be found, each within the time huntCPU. 90% of the failing scenarios must shrink to a short script. The
+// violated property must always be in Bug.Properties.
 func huntBugs(t *testing.T, bugs []corpus.Bug, correct fs.FS, minFound int) {
 	found, short := 0, 0
 	for _, b := range bugs {
@@ -123,8 +124,8 @@ func huntBugs(t *testing.T, bugs []corpus.Bug, correct fs.FS, minFound int) {
 	}
 }
 
-// The website runs a hunt one scenario at a time. It must get the same scenarios as a single long hunt, which this
-// test checks by comparing the total virtual time.
+// The website calls grader.Hunt for one scenario at a time. These calls must run the same scenarios as a single long
+// call. The test checks this by comparing the total virtual time.
 func TestHuntInSteps(t *testing.T) {
 	p := grader.Reference(labNamed(t, ""))
 	search := func(h grader.HuntSpec) *grader.HuntResult {
@@ -147,7 +148,7 @@ func TestHuntInSteps(t *testing.T) {
 
 var scenariosFlag = flag.Int("scenarios", 20, "try `N` random scenarios on each correct server")
 
-// A hunt finds nothing in correct servers.
+// "grade hunt" must find no failing scenario for correct servers.
 func TestHuntIsSilent(t *testing.T) {
 	t.Parallel()
 	type server struct {
@@ -185,8 +186,8 @@ func TestHuntIsSilent(t *testing.T) {
 	}
 }
 
-// The failures of testdata/example-bug depend on the exact time at which a message arrives. They must still shrink to
-// a short script.
+// The failures of testdata/example-bug depend on the exact time at which a message arrives. grader.Shrink must still
+// reduce each failing run to a short script.
 func TestFailuresOfTheExampleBugShrink(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: "testdata/example-bug"}.mustBuild(t)

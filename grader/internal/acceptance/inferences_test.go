@@ -14,11 +14,12 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Two safety checks infer from the paths of messages what a server can know: which servers may have voted for it, and
-// which servers may store its entry. This file looks for false positives of those checks, with correct servers that
-// are very slow or that get the same command several times.
+// Two of the grader's safety checks draw conclusions from the flow of messages. One infers which servers may have
+// voted for a leader, and the other infers which servers may store a log entry. This file looks for false positives of
+// both checks, with correct servers that are very slow or that get the same command several times.
 
-// In these runs, GetState reports a term only after the server already sent requests for the next term.
+// This server is correct, but GetState has to wait for its lock. In these runs, GetState reports a term only after the
+// server already sent requests for the next term. The runs must still pass.
 func TestLateGetStateIsNoFalseAlarm(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: ".", Files: os.DirFS(writeCase(t, "sleeps-with-lock"))}.mustBuild(t)
@@ -50,8 +51,9 @@ func runScenario(t *testing.T, p *grader.Program, scenario string) *grader.Failu
 	return out.Failure
 }
 
-// The scenario submits the command 7 twice, lets the first entry commit, and submits 7 a third time. Then the second
-// entry commits. The checks must not confuse it with the third entry, which no follower has confirmed yet.
+// The scenario creates three log entries with the same command, 7. The second entry commits just after the leader
+// appends the third, which no follower has confirmed yet. The grader must not mistake this for a commit of the third
+// entry.
 func TestSameCommandAgainIsNoFalseAlarm(t *testing.T) {
 	t.Parallel()
 	const scenario = `
@@ -77,8 +79,8 @@ scenario(run, seed = 1, servers = 3, preempt = 0)
 	}
 }
 
-// slowDesign returns a correct Raft with an extra goroutine that holds the lock nearly all the time. If late is true,
-// Start and GetState also sometimes sleep for up to 400 ms after they release the lock.
+// slowDesign returns the named correct Raft with an extra goroutine that holds the lock nearly all the time. If the
+// parameter `late` is true, Start and GetState also sometimes sleep for up to 400 ms after they release the lock.
 func slowDesign(name string, late bool) source {
 	s := design(name).with(
 		`(?m)^const nobody .*$`, "$0\nfunc nap(ms int) { time.Sleep(time.Duration(1+rand.Intn(ms)) * time.Millisecond) }",
@@ -89,8 +91,9 @@ func slowDesign(name string, late bool) source {
 	return s
 }
 
-// The second leader commits the first leader's command by appending a no-op entry. Its GetState is slow, so the grader
-// learns only later that this server is the leader.
+// A leader crashes before it can commit a command. The next leader commits the command by appending a no-op entry.
+// GetState is slow, so the grader sees the commit before it knows about the new leader. It must not report a
+// violation.
 func TestSlowNoOpIsNoFalseAlarm(t *testing.T) {
 	t.Parallel()
 	const scenario = `
@@ -131,7 +134,8 @@ func withEqualCommands(seed uint64) string {
 	return sc.Script("", "")
 }
 
-// Use the flags -scenarios and -first to try more or different scenarios.
+// Slow but correct servers must violate no safety property in random scenarios. Use the flags -scenarios and -first to
+// try more or different scenarios.
 func TestSlowServersAreSafeInRandomScenarios(t *testing.T) {
 	t.Parallel()
 	for name, files := range map[string]source{

@@ -13,8 +13,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Different numbers must choose different questions. The answer about a refused vote must mention the request, the
-// server's variables, the reply and the source line.
+// ChooseQuestions must choose different questions for different seeds. The model answer about a refused vote must
+// mention the request, the server's variables, the reply and the source line.
 func TestInterview(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: "testdata/correct"}.mustBuild(t)
@@ -42,7 +42,7 @@ func TestInterview(t *testing.T) {
 	}
 }
 
-// Interviews also work for servers with bugs.
+// The grader must also be able to generate interview questions about servers with bugs.
 func TestInterviewsOfWrongServers(t *testing.T) {
 	t.Parallel()
 	for _, b := range bugsIn(t, "bugs")[:20] {

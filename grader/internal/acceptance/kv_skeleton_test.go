@@ -19,7 +19,7 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// overlaySkeleton returns the skeleton of a lab with the given folders copied over it.
+// overlaySkeleton returns a lab's starter code (its skeleton), with the given folders copied over it.
 func overlaySkeleton(t *testing.T, lab fs.FS, folders ...fs.FS) fs.FS {
 	t.Helper()
 	skeleton, err := labs.Skeleton(lab)
@@ -49,8 +49,8 @@ func overlay(t *testing.T, folders ...fs.FS) fstest.MapFS {
 	return out
 }
 
-// A skeleton gets no points, and its first failure tells a beginner what to write next: first Raft, then the service,
-// then the lock.
+// A lab's starter code gets no points, and its first failure tells a beginner what to write next: first Raft, then the
+// service, then the lock.
 func TestSkeletonsOfServices(t *testing.T) {
 	t.Parallel()
 	raft := os.DirFS("testdata/correct")
@@ -76,8 +76,8 @@ func TestSkeletonsOfServices(t *testing.T) {
 		"\treturn nil\n", "\ttext, _, _ := sck.Get(\"config\")\n\treturn shardcfg.FromString(text)\n",
 	).Replace(string(skeleton)))}}
 
-	// passing lists the tests that two of the programs below already pass. Like MIT's tests, they need only the
-	// controller's storage, or only one replica group.
+	// Two of the unfinished programs below already pass some tests, which this map lists by program name. As at MIT,
+	// these tests need only the controller's storage, or only one replica group.
 	passing := map[string][]string{
 		"shards without groups":  {"shards/init_query"},
 		"shards that don't move": {"shards/init_query", "shards/one_group", "fencing/rivals", "fencing/rivals_unreliable"},
@@ -138,7 +138,7 @@ func TestSkeletonsOfServices(t *testing.T) {
 	}
 }
 
-// The grader recognizes from the files of a skeleton which labs the student is working on.
+// The grader must recognize from the files of the starter code which labs the student is working on.
 func TestSkeletonTellsItsLabs(t *testing.T) {
 	for lab, want := range map[string]string{
 		"raft": "raft", "kv": "raft kv", "lock": "raft kv lock", "kvlock": "raft kvlock", "shardkv": "raft kvlock shardkv",
@@ -160,8 +160,8 @@ func TestSkeletonTellsItsLabs(t *testing.T) {
 	}
 }
 
-// inSkeletonLayout reads archives in testdata that contain solutions of MIT's labs, and converts their paths and
-// imports to the layout of raftlab's skeletons. The returned function selects folders or files of the result by name.
+// inSkeletonLayout reads solutions of MIT's labs from archives in testdata, and converts their paths and imports to
+// the layout of raftlab's starter code. It returns a function that selects converted folders or files by name.
 func inSkeletonLayout(t *testing.T, archives ...string) func(names ...string) fs.FS {
 	t.Helper()
 	folders := strings.NewReplacer(
@@ -207,7 +207,7 @@ func inSkeletonLayout(t *testing.T, archives ...string) func(names ...string) fs
 	}
 }
 
-// Correct solutions of MIT's labs also pass in the layout of raftlab's skeletons.
+// Correct solutions of MIT's labs must also pass in the folder layout of raftlab's starter code.
 func TestLabsOfCourseInOwnLayout(t *testing.T) {
 	t.Parallel()
 	course := inSkeletonLayout(t, "kvsrv/2025", "kvsrv/lock", "kvraft/2025", "shardkv/2025")

@@ -18,8 +18,8 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// withService returns a checkout of the named course year, with a correct Raft and the files of
-// testdata/kvraft/SERVICE.txtar.
+// withService returns a copy of MIT's repository for the course year `name`, such as "2024". The copy gets a correct
+// Raft and the files of testdata/kvraft/SERVICE.txtar.
 func withService(t *testing.T, name, service string) *year {
 	t.Helper()
 	y := readYear(t, name)
@@ -31,15 +31,18 @@ func withService(t *testing.T, name, service string) *year {
 	for _, f := range archive.Files {
 		y.files[f.Name] = f.Data
 		if name == "2022" {
+			// In 2022, MIT's Go module was still called 6.824.
 			y.files[f.Name] = []byte(strings.ReplaceAll(string(f.Data), `"6.5840/`, `"6.824/`))
 		}
 	}
 	return y
 }
 
-// kvraftYear returns a checkout of a course year with a correct Raft and a correct key/value service.
+// kvraftYear returns a copy of MIT's repository for the given year, with a correct Raft and a correct key/value
+// service.
 func kvraftYear(t *testing.T, year string) *year {
 	t.Helper()
+	// testdata has services for 2024 and 2025. The other years are derived from these two.
 	y := withService(t, year, map[string]string{"2022": "2024", "2024": "2024", "2025": "2025", "2026": "2025"}[year])
 	if year == "2022" {
 		// In 2022, the service calls CondInstallSnapshot before it installs a snapshot.
@@ -96,7 +99,7 @@ func TestCourseServicePasses(t *testing.T) {
 	}
 }
 
-// A courseBug is a bug planted in the correct key/value service of a course year.
+// A courseBug is a bug planted in the correct solution of MIT's lab kvraft, in the version of one course year.
 type courseBug struct {
 	year, name string
 	edits      []string         // triples of a file name, an old text and a new text
@@ -213,7 +216,7 @@ var courseBugs = []courseBug{
 	}, "service", []check.Property{"Client Progress"}},
 }
 
-// An untouched skeleton of the service gets no points. Each failure states the expected behavior in English and
+// The unchanged starter code of the service gets no points. Each failure states the expected behavior in English and
 // Chinese.
 func TestFreshCourseServiceGetsNothing(t *testing.T) {
 	t.Parallel()
@@ -308,7 +311,8 @@ test(at_once, clients = 2)
 	}
 }
 
-// A failure doesn't show the whole history of operations, but only the two that contradict each other.
+// A failure must not show the whole history of client operations, but only the two operations that contradict each
+// other.
 func TestHistoryIsShort(t *testing.T) {
 	t.Parallel()
 	f := failureOf(t, setup{

@@ -12,9 +12,9 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// A latent mistake breaks a rule of Raft, but has no consequences under a test's own faults. For example, a server
-// saves a snapshot in two writes, which matters only if the grader injects a crash between them. Such a mistake
-// appears in many tests, but must cost points only once.
+// A latent mistake breaks a rule of Raft, but the crashes and network faults in a test's script don't expose it. For
+// example, a server saves a snapshot in two writes, which matters only if the grader injects an extra crash between
+// them. The grader can expose the mistake in many tests, but must deduct points only once.
 func TestALatentMistakeCostsOnce(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"snapshot-saves-twice", "snapshot-rolls-back"} {
@@ -40,8 +40,8 @@ func TestALatentMistakeCostsOnce(t *testing.T) {
 				t.Errorf("%s has %g points and the advice %q, after %s", spared.Name, spared.Points, advice, spared.SameMistakeAs)
 			}
 
-			// If a course excludes the failing tests from grading, the mistake must still cost points, and again only
-			// once.
+			// If an instructor excludes the failing tests from grading, the mistake must still cost points, and again
+			// only once.
 			var course batch.Course
 			for _, x := range tests {
 				if x.Status == grader.Failed {
@@ -53,8 +53,8 @@ func TestALatentMistakeCostsOnce(t *testing.T) {
 				t.Errorf("without the failing tests, it gets %g of %g points", counted.Points, counted.Max)
 			}
 
-			// The test that kept its points fails when it runs alone. An instructor must be able to verify that result
-			// too.
+			// The test that kept its points must fail when it runs alone, because no other test loses points for the
+			// mistake then. batch.VerifyResult must reproduce that result.
 			alone := mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^compaction/" + spared.Name + "$")})
 			verified, err := batch.VerifyResult(t.Context(), p, alone)
 			if err != nil {

@@ -28,8 +28,8 @@ func withModules(t *testing.T) fstest.MapFS {
 	return overlay(t, os.DirFS("testdata/correct"), files)
 }
 
-// addModuleFiles adds new packages with n empty files each to the vendored module example.com/note, and makes the
-// module import them.
+// addModuleFiles adds the given number of packages to the vendored module example.com/note, and makes the module
+// import them. Each new package has n empty files.
 func addModuleFiles(files fstest.MapFS, packages, n int) {
 	list := files["vendor/modules.txt"]
 	for p := range packages {
@@ -49,6 +49,7 @@ func TestModulesArePorted(t *testing.T) {
 	checkAllPass(t, grade(t, setup{Dir: ".", Files: files, Match: regexp.MustCompile("^election/initial$"), Seeds: 1}))
 }
 
+// If a vendored module can't be used, the error must give the reason and the student's line that imports the module.
 func TestModuleProblemNamesTheImport(t *testing.T) {
 	t.Parallel()
 	const note = "vendor/example.com/note/"

@@ -30,9 +30,9 @@ var (
 	mutantHunt  = flag.Int("mutanthunt", 0, "search survivors in `N` random scenarios too")
 )
 
-// TestMutants does mutation testing. It derives programs with one small automatic change (mutants) from correct ones,
-// and counts how many of them a default grading detects. It also lists the undetected mutants. Each of these either
-// reveals a weakness of the lab, or behaves like the original and belongs in testdata/mutants.txt.
+// TestMutants does mutation testing. A mutant is a correct program with one small automatic change. The test counts
+// the mutants that the grader detects with its default settings, and lists the survivors. A survivor either reveals a
+// weakness of the lab, or behaves like the original and should be added to testdata/mutants.txt.
 func TestMutants(t *testing.T) {
 	if *mutantsFlag == 0 && *mutantFlag == "" {
 		t.Skip("a measurement: make mutants")
@@ -110,8 +110,8 @@ func TestMutants(t *testing.T) {
 	t.Logf("all programs: %d of %d mutants found (%.1f %%)", all.killed, total, 100*float64(all.killed)/float64(max(1, total)))
 }
 
-// sampleMutants returns the mutants named by -mutant, or else a sample of the size -mutants. Sorting by a hash of the
-// ID spreads the sample over the source, and makes it repeatable.
+// sampleMutants returns the mutants to test. The flag -mutant selects them by ID. Without it, the flag -mutants gives
+// the size of a sample. Sorting by a hash of the ID makes the sample repeatable, and spreads it over the source.
 func sampleMutants(t *testing.T, files fs.FS, dir string) []*mutate.Mutant {
 	t.Helper()
 	tree, err := submission.Prepare(submission.Source{Lab: labNamed(t, "").Submission(), Dir: dir})
@@ -126,7 +126,7 @@ func sampleMutants(t *testing.T, files fs.FS, dir string) []*mutate.Mutant {
 		return slices.DeleteFunc(all, func(m *mutate.Mutant) bool { return !strings.Contains(*mutantFlag, m.ID) })
 	}
 
-	// Drop the mutants in files that the grader doesn't compile, such as the framework files in an MIT checkout.
+	// Drop the mutants in files that the grader doesn't compile, such as MIT's framework files.
 	all = slices.DeleteFunc(all, func(m *mutate.Mutant) bool {
 		return !slices.ContainsFunc(tree.Sources, func(f submission.SourceFile) bool { return f.Path == m.File })
 	})
@@ -143,10 +143,10 @@ func sampleMutants(t *testing.T, files fs.FS, dir string) []*mutate.Mutant {
 }
 
 // gradeMutant grades a mutant until a test fails, and returns a description of that failure, or "" if the mutant
-// survives. It ignores the tests in failing, which the original program fails too.
+// survives. The parameter `failing` is the set of tests to ignore, because the original program fails them too.
 //
-// To compute that set, pass the original program and a nil map. gradeMutant then runs all tests, and returns the
-// failing ones, keyed by "part/test".
+// To compute that set, pass the original program and a nil map. gradeMutant then runs all tests, and its second result
+// contains the failing tests as "part/test".
 func gradeMutant(t *testing.T, files fs.FS, failing map[string]bool) (string, map[string]bool, error) {
 	t.Helper()
 	s := setup{Dir: ".", Files: files, FailFast: true}

@@ -9,7 +9,7 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// A report must present the most important cause first, and must fit into 35 lines without truncating any.
+// A report must present the most important cause first. It must fit into 35 lines, and no line may be truncated.
 func TestReportsPutCausesInOrder(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {

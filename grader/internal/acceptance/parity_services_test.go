@@ -11,12 +11,12 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
 )
 
-// A counterpartBug is a bug that one of MIT's tests finds. The fields part and test name the counterpart of that test,
-// which must find the bug too.
+// A counterpartBug is a bug that one of MIT's tests finds. The raftlab test that imitates MIT's test must find the bug
+// too.
 type counterpartBug struct {
 	lab, name  string
 	files      source
-	part, test string
+	part, test string // the raftlab test that must fail
 	property   check.Property
 }
 
@@ -50,8 +50,8 @@ func loggingKeys(kvsrv source) source {
 		`kv\.data\[args\.Key\] = entry`, "kv.log = append(kv.log, args.Key); $0")
 }
 
-// serviceParityPrograms returns fixtures close to the limits of MIT's tests: unusual services that must pass, and the
-// counterpartBugs, which must fail.
+// serviceParityPrograms returns test programs on both sides of what MIT's tests accept: unusual services that must
+// pass, and buggy services that must fail.
 func serviceParityPrograms() []fixture {
 	recentValues := source(correctLock2026).with(
 		`\tdata map\[string\]entry\n`, "${0}recent [150]string\n",

@@ -16,7 +16,8 @@ func TestPassedRunsAreNotRepeated(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 
-	// grade returns the result as JSON. known is the expected number of cache hits.
+	// This function grades two tests, and returns the result as JSON. Its last argument is the expected number of
+	// cache hits.
 	grade := func(p *grader.Program, seeds, known int) []byte {
 		t.Helper()
 		spec := grader.Spec{Match: regexp.MustCompile("^election/(initial|two_candidates)$"), Seeds: seeds}
@@ -37,6 +38,7 @@ func TestPassedRunsAreNotRepeated(t *testing.T) {
 		}
 	}
 
+	// The buggy server passes one of the two tests, so only one run is cached.
 	bug := setup{Dir: "testdata/example-bug"}.mustBuild(t)
 	first := grade(bug, 1, 0)
 	same(grade(bug, 1, 1), first)
@@ -46,6 +48,7 @@ func TestPassedRunsAreNotRepeated(t *testing.T) {
 	second := grade(correct, 2, 2)
 	same(grade(correct, 1, 2), first)
 
+	// Change one byte in each cache file.
 	files, err := filepath.Glob(filepath.Join(dir, "*.json"))
 	if err != nil || len(files) != 2 {
 		t.Fatalf("found %q, %v; want a file for each program", files, err)

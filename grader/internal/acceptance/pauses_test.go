@@ -21,7 +21,8 @@ func TestReportNamesTheHeldLine(t *testing.T) {
 		t.Fatal("the test passes")
 	}
 
-	// The applier misses its signal between the Unlock in line 13 and the Lock in line 10.
+	// The buggy applier goroutine misses a signal that arrives after its Unlock (apply.go, line 13) and before its
+	// next Lock (line 10). The report may name either line.
 	want := regexp.MustCompile(fmt.Sprintf(`paused a goroutine of server %d at raft/apply.go:1[03],`, failed.Failure.Server))
 	if got := fmt.Sprint(failed.Failure.Evidence); !want.MatchString(got) {
 		t.Errorf("expected %s, found %s", want, got)

@@ -17,12 +17,12 @@ import (
 	"github.com/raftlab/raftlab/internal/derived"
 )
 
-// A fixture is a program with a row in the table of verdicts.
+// A fixture is a test program whose expected result is a row in the table of verdicts, testdata/verdicts.txt.
 type fixture struct {
 	name  string // the name of the row, such as "bugs/vote-not-saved"
 	lab   string
 	files source
-	// onReference runs a service on the reference Raft.
+	// onReference makes a service run on raftlab's reference Raft instead of the program's own Raft.
 	onReference bool
 
 	bug *corpus.Bug // the planted bug, or nil for a correct or unfinished program
@@ -34,8 +34,8 @@ type fixture struct {
 	// missingParts lists the parts of the lab that an unfinished program doesn't implement. The program must pass all
 	// parts before the first missing one.
 	missingParts []string
-	// passesAnyway lists the tests in missingParts, as "part/test", that pass without the missing code, as their MIT
-	// originals do.
+	// passesAnyway lists the tests, as "part/test", that may pass although their part isn't implemented. MIT's
+	// versions of these tests don't need the missing code either.
 	passesAnyway []string
 }
 
@@ -48,8 +48,8 @@ func folder(dir string) source {
 	return func(*testing.T) fs.FS { return os.DirFS("testdata/" + dir) }
 }
 
-// checkout returns a correct solution in a copy of MIT's repository. base is a name for writeBase, such as "y2024" or
-// "kvraft2025".
+// checkout returns a correct solution in a copy of MIT's repository. base names the solution, such as "y2024" for the
+// Raft of 2024, or "kvraft2025" for the key/value service of 2025.
 func checkout(base string) source {
 	return func(t *testing.T) fs.FS { return os.DirFS(writeBase(t, base)) }
 }
@@ -75,8 +75,8 @@ func etcd(t *testing.T) fs.FS {
 	return os.DirFS(cmd.Dir)
 }
 
-// with returns the program with text replaced in all its files. The arguments are pairs of a regular expression, which
-// must match somewhere, and a replacement, in which $0 is the matched text.
+// with returns a copy of the program with text replaced in all files. The arguments alternate between a regular
+// expression and its replacement. Each expression must match somewhere. In a replacement, $0 is the matched text.
 func (s source) with(pairs ...string) source {
 	return func(t *testing.T) fs.FS {
 		files := overlay(t, s(t))
@@ -95,18 +95,18 @@ func (s source) with(pairs ...string) source {
 	}
 }
 
-// stub makes a method return the given results immediately, as if it were not written yet. method is a regular
-// expression for the receiver type and the name, such as `Raft\) Start`.
+// stub makes a method return the given results immediately, as if it were not written yet. The first argument is a
+// regular expression for the receiver type and the method name, such as `Raft\) Start`.
 func (s source) stub(method, results string) source {
 	return s.with(`(?m)^func \(\w+ \*`+method+`\(.*\{$`, "$0\n\treturn "+results)
 }
 
-// fixtures returns all programs in the table of verdicts, except for the hostile submissions, which package batch
-// tests.
+// fixtures returns all programs in the table of verdicts, except for the rows "hostile/...". Those are tested in
+// package batch.
 func fixtures(t *testing.T) []fixture {
 	list := slices.Concat(correctPrograms(t), unfinishedRafts(), unfinishedServices(), plantedBugs(t), serviceParityPrograms())
 
-	// Some services get a second row, for which they run on the reference Raft.
+	// Some services are graded a second time, on raftlab's reference Raft. That grading has its own row in the table.
 	for _, f := range list {
 		correctKVRaft := f.lab == "kvraft" && strings.HasPrefix(f.name, "correct/")
 		if f.missingParts == nil && (f.lab == "kv" || f.lab == "lock" || correctKVRaft) {
@@ -186,8 +186,8 @@ func unfinishedRafts() (list []fixture) {
 	return list
 }
 
-// unfinishedFixture returns a fixture for a program that doesn't implement the parts in lacks. name must start with
-// the name of the lab, as in "raft-actor".
+// unfinishedFixture returns a fixture for an unfinished program. The last arguments are the parts of the lab that the
+// program doesn't implement. The name must start with the lab's name, as in "raft-actor".
 func unfinishedFixture(name string, files source, lacks ...string) fixture {
 	lab, _, _ := strings.Cut(name, "-")
 	return fixture{name: "stages/" + name + "-before-" + lacks[0], lab: lab, files: files, missingParts: lacks}
@@ -253,10 +253,11 @@ func design(name string) source {
 	return func(t *testing.T) fs.FS { return os.DirFS(writeCase(t, "../designs/"+name)) }
 }
 
-// bugsOf returns the planted bugs of a set. Except for "bugs-in/saved-commit", each set is a folder of testdata.
+// bugsOf returns the planted bugs in the folder testdata/SET. The set "bugs-in/saved-commit" has no folder, and reuses
+// bugs from testdata/bugs.
 func bugsOf(t *testing.T, set string) []corpus.Bug {
-	// The grader can't apply its check of §5.4.2 of the Raft paper to a server that saves commitIndex. This set shows
-	// that other checks still find wrong commits in that design.
+	// The grader normally checks the commit rule in §5.4.2 of the Raft paper, but it can't do so for a server that
+	// saves commitIndex. These bugs show that other checks still find that server's wrong commits.
 	if set == "bugs-in/saved-commit" {
 		return []corpus.Bug{
 			bugNamed(t, "commit-quorum-too-small"), bugNamed(t, "commit-without-followers"),
@@ -291,7 +292,7 @@ func plantedBugs(t *testing.T) (list []fixture) {
 	for _, set := range sets {
 		for _, b := range bugsOf(t, set.dir) {
 			base := set.base
-			// The folder shardkv1 exists since 2025, so a bug that edits it needs the solution of that year.
+			// MIT introduced the folder shardkv1 in 2025, so a bug that edits this folder needs the solution of 2025.
 			if strings.HasPrefix(b.Edits[0].File, "src/shardkv1/") {
 				base = correctShards2025
 			}
@@ -305,8 +306,8 @@ func plantedBugs(t *testing.T) (list []fixture) {
 
 			expected := b.Properties
 			if strings.HasPrefix(set.dir, "ruler/") {
-				// The bugs of the benchmark set were written without knowledge of the lab's tests.
-				// Any part may find them, with any property.
+				// The folder "ruler" contains benchmark bugs, which were written without knowledge of the lab's tests.
+				// A failure therefore counts in any part of the lab, and with any violated property.
 				b.Part = ""
 				b.Properties = nil
 			}

@@ -23,8 +23,8 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// defaultRaces returns a result with the data races that a default grading would report. To save time, it pretends
-// that all runs passed, and only searches for races.
+// defaultRaces returns a result with the data races that the grader reports with its default settings. To save time,
+// it skips the grading itself by pretending that all runs passed.
 func defaultRaces(t *testing.T, p *grader.Program, workers int) *grader.Result {
 	runs, err := p.Runs(grader.Spec{Seed: *firstFlag})
 	if err != nil {
@@ -96,8 +96,8 @@ func (r plantedRace) build(t *testing.T) *grader.Program {
 	return setup{Dir: ".", Files: files, Lab: labNamed(t, r.header["lab"]).Files()}.mustBuild(t)
 }
 
-// matches reports whether a detected race has the planted race's variable and source lines. An access whose line is
-// only approximate (Near) doesn't match.
+// matches reports whether a detected race has the planted race's variable and source lines. The lines must be exact,
+// so an access with the flag Near (an approximate line) doesn't match.
 func (r plantedRace) matches(found grader.Race) bool {
 	for i, key := range []string{"first", "second"} {
 		a := found.Accesses[i]
@@ -126,7 +126,8 @@ func TestPlantedRacesAreFoundAtTheirLines(t *testing.T) {
 	}
 }
 
-// These servers set a flag in Kill without synchronization. That is no race in a lab whose tests never call Kill.
+// These servers set a flag in Kill without synchronization. The race detector must not report this if the lab's tests
+// never call Kill.
 func TestKillHasNoRaceInLabsThatNeverCallIt(t *testing.T) {
 	tier.Long(t)
 	plainFlag := []string{
@@ -145,6 +146,8 @@ func TestKillHasNoRaceInLabsThatNeverCallIt(t *testing.T) {
 	}
 }
 
+// A panic or an endless loop in Kill must not make the check for races fail, stop early (RaceRun.Cut), or report a
+// race.
 func TestTroubleAfterKillIsNotReported(t *testing.T) {
 	tier.Long(t)
 	for _, trouble := range []string{`panic("killed")`, "for { rf.dead.Store(true) }"} {
@@ -155,7 +158,8 @@ func TestTroubleAfterKillIsNotReported(t *testing.T) {
 	}
 }
 
-// The labs of 2025 require closing applyCh after Kill. These are the usual ways to do that without a race.
+// MIT's labs of 2025 require closing applyCh after Kill. The race detector must accept the usual correct ways to do
+// that.
 func TestOrderlyShutdownHasNoRace(t *testing.T) {
 	tier.Long(t)
 	for name, edits := range map[string][]string{
@@ -234,7 +238,7 @@ func TestValidProgramsHaveNoRaces(t *testing.T) {
 	for _, year := range []string{"2020", "2021", "2022", "2023", "2024", "2025", "2026"} {
 		valid = append(valid, fixture{name: "years/" + year, files: func(t *testing.T) fs.FS {
 			y := readYear(t, year)
-			y.gradedDir = "." // an fs.FS can't reach its parent folder, so start at the root
+			y.gradedDir = "." // use the repository's root, because an fs.FS can't reach its parent folder
 			return os.DirFS(y.writeSolution(t))
 		}})
 	}
@@ -247,8 +251,8 @@ func TestValidProgramsHaveNoRaces(t *testing.T) {
 			p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Files(), OnReference: f.onReference}.mustBuild(t)
 			res := defaultRaces(t, p, 1)
 
-			// In a part that it doesn't implement, a server may retry a log repair until the run is cut off. An
-			// incomplete check is acceptable then.
+			// In a part of the lab that it doesn't implement, a server may keep retrying a log repair until the race
+			// detector gives up on the run. An incomplete check is therefore acceptable for unfinished programs.
 			mayBeIncomplete := len(f.missingParts) > 0 && strings.Contains(res.RacesUnchecked.En, "stopped early")
 			if found := res.Races(); found != nil || (!res.RacesUnchecked.IsZero() && !mayBeIncomplete) {
 				t.Errorf("%+v %s", found, res.RacesUnchecked)

@@ -17,11 +17,11 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
 )
 
-// Each planted safety bug is graded firstSeeds times, each time starting from a different seed. At least minRate of
-// these gradings must fail.
+// Each planted safety bug is graded 10 times (firstSeeds), each time starting from a different seed. At least 9 of
+// these gradings (minRate) must find the bug.
 const minRate, firstSeeds = 9, 10
 
-// rateExceptions maps the bugs that may stay below minRate to the reason.
+// rateExceptions lists the bugs that may be found less often than minRate requires. Each value gives the reason.
 var rateExceptions = map[string]string{
 	"bugs-in/plain/same-candidate-unchecked+prevote": "the pre-vote compares the logs first",
 	"bugs-beginner/install-not-saved":                "the leader sends the lost snapshot again",
@@ -35,7 +35,8 @@ func TestRates(t *testing.T) {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
 			p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Files()}.mustBuild(t)
-			// Unlike the lab's list of tests, Runs omits the parts that the program's course year doesn't have.
+			// Get the test names from p.Runs instead of the lab, because p.Runs omits the parts that don't exist in
+			// the program's course year.
 			runs, err := p.Runs(grader.Spec{Seeds: 1})
 			if err != nil {
 				t.Fatal(err)
@@ -45,8 +46,8 @@ func TestRates(t *testing.T) {
 				tests = append(tests, run.Part+"/"+run.Test)
 			}
 
-			// prefer moves the tests with a prefix to the front. Trying the most promising tests first saves time, and
-			// doesn't affect the rate.
+			// prefer moves the tests whose names start with the prefix to the front. Trying the most promising tests
+			// first saves time, and doesn't affect the rate.
 			prefer := func(prefix string) {
 				other := func(name string) bool { return !strings.HasPrefix(name, prefix) }
 				first := slices.DeleteFunc(slices.Clone(tests), other)
@@ -58,7 +59,7 @@ func TestRates(t *testing.T) {
 			}
 
 			rate := 0
-			finders := map[string]int{}
+			finders := map[string]int{} // how often each test was the first to find the bug
 			for k := range uint64(firstSeeds) {
 				i := slices.IndexFunc(tests, func(name string) bool {
 					s := grader.Spec{Match: regexp.MustCompile("^" + name + "$"), Seed: *firstFlag + 100*k, FailFast: true}
@@ -88,8 +89,8 @@ func TestRates(t *testing.T) {
 // withPreVote is appended to the name of a bug when it is planted in the server with PreVote.
 const withPreVote = "+prevote"
 
-// safetyBugs returns the planted bugs that can violate a safety property, except for data races. A bug for
-// testdata/correct is also planted in the design with PreVote, if its edits apply there.
+// safetyBugs returns the planted bugs that can violate a safety property, except for data races. Bugs written for
+// testdata/correct are returned a second time, planted in the server with PreVote, if their edits apply there.
 func safetyBugs(t *testing.T, table *verdicts.Table) (list []fixture) {
 	unsafe := func(p check.Property) bool { return check.KindOf(p) == check.Safety }
 	preVote := design("prevote")(t)

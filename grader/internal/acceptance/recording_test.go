@@ -1,7 +1,7 @@
 package acceptance
 
-// This file tests recordings. A recording is a repeated run in which the grader reads the servers' variables after
-// each step.
+// This file tests recordings. To make a recording, the grader repeats a run, and reads a server's variables each time
+// the server has handled an event (a step).
 
 import (
 	"os"
@@ -14,8 +14,9 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/acceptance/verdicts"
 )
 
-// Reading the variables must not change a run, whether the server is correct or buggy. For a buggy server, the test
-// records the run that finds the bug. With -soak, it records all tests of the bug's part up to the first failure.
+// Recording the servers' variables must not change a run, whether the server is correct or buggy. For a buggy server,
+// this test records only the run that exposes the bug. With -soak, it records the runs of the whole lab part that
+// should find the bug, up to the first failure.
 func TestRecordingChangesNoRun(t *testing.T) {
 	t.Parallel()
 	bugs := bugsIn(t, "bugs")
@@ -110,8 +111,8 @@ func TestVariablesCompareMemoryWithTheDisk(t *testing.T) {
 		t.Fatalf("the fields are %q, expected votedFor among them", v.Fields)
 	}
 
-	// last returns a server's value of votedFor after the given record of the trace. The four elements of a
-	// VariableChange are the record, the server, the field and the index of the new value.
+	// This function returns a server's value of votedFor after the trace record with the given index. A VariableChange
+	// is an array of four indexes: {record, server, field, new value}.
 	last := func(changes []grader.VariableChange, server, record int) (value string) {
 		for _, c := range changes {
 			if c[0] <= record && c[1] == server && c[2] == field {

@@ -74,7 +74,8 @@ func TestTheCoreReplacesTheFoldersRaft(t *testing.T) {
 	}
 }
 
-// editedService returns the correct key/value service without a Raft, with old replaced by new in kv/server.go.
+// editedService returns the correct key/value service without a Raft. In kv/server.go, the text `new` replaces the
+// text `old`.
 func editedService(t *testing.T, old, new string) fs.FS {
 	t.Helper()
 	files := withoutFolder(t, correctKV(t), "raft")

@@ -26,7 +26,7 @@ func (s source) renamed(style rename.Style) source {
 	}
 }
 
-// raftFixtures returns the programs of the Raft lab that the flags select.
+// raftFixtures returns the programs that belong to the Raft lab and are selected by the flags -bugs and -share.
 func raftFixtures(t *testing.T, all []fixture) []fixture {
 	all = slices.DeleteFunc(all, func(f fixture) bool { return f.lab != "raft" })
 	return selectByFlags(t, all, func(f fixture) string { return f.name })
@@ -45,8 +45,8 @@ func TestOneRenamedDesignIsNotAccused(t *testing.T) {
 	gradeRenamed(t, fixture{name: "designs/prevote", lab: "raft", files: design("prevote")})
 }
 
-// gradeRenamed renames each correct program in each style, and checks that it still gets the score listed in the table
-// of verdicts.
+// gradeRenamed gives each correct program meaningless and then misleading names for its RPCs and messages. The program
+// must still get the score listed in testdata/verdicts.txt.
 func gradeRenamed(t *testing.T, programs ...fixture) {
 	tier.Long(t)
 	table := verdicts.Open(t, verdictsFile, false)
@@ -66,8 +66,8 @@ func gradeRenamed(t *testing.T, programs ...fixture) {
 	}
 }
 
-// score returns the points of each part for a passing row, and the names of the failing tests for a failing row. It
-// omits seeds and advice, which may differ because the length of names affects the size of messages.
+// score returns the parts of a row that renaming must not change: the points if the program passes, or else the names
+// of the failing tests. Seeds and advice may change, because the length of names affects the size of messages.
 func score(row verdicts.Row) []string {
 	if row.Result == verdicts.Fails {
 		return regexp.MustCompile(`\w+/\w+`).FindAllString(row.Detail, -1)
@@ -76,8 +76,8 @@ func score(row verdicts.Row) []string {
 	return strings.Fields(points)
 }
 
-// The diagnosis of a bug should depend on the server's behavior, and not on its names. Bugs that get no cause even
-// with their original names don't count.
+// The diagnosis of a bug should depend on the server's behavior, and not on its identifiers. Among the bugs for which
+// the grader finds a cause, 80% must get the same cause after renaming.
 func TestRenamedBugsKeepTheirCauses(t *testing.T) {
 	soakOnly(t)
 	const wantPercent = 80

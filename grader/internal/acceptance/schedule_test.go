@@ -6,9 +6,12 @@ import (
 	"testing"
 )
 
-// A server that works only with a lucky schedule of goroutines must fail. The three servers assume, respectively, that
-// goroutines run in the order of their go statements, that a later command makes up for a missed wake-up, and that no
-// message arrives before a new goroutine starts to run.
+// A server that works only with a lucky schedule of goroutines must fail. Each of these servers makes one wrong
+// assumption:
+//
+//   - apply-without-order: goroutines run in the order of their go statements.
+//   - cond-without-loop: a later command makes up for a missed wake-up.
+//   - late-candidate: no message arrives before a new goroutine starts to run.
 func TestServersThatRelyOnTheScheduleFail(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ name, test, property string }{
@@ -30,7 +33,8 @@ func TestServersThatRelyOnTheScheduleFail(t *testing.T) {
 }
 
 // clerkCounterEdits changes the key/value service of 2025 and later: clerks take their IDs from a package-level
-// counter, and servers use these IDs to detect duplicate requests. The list is an argument for year.edit.
+// counter, and servers use these IDs to detect duplicate requests. Each edit is three strings: a file name, an old
+// text and a new text.
 var clerkCounterEdits = []string{
 	"src/kvsrv1/rpc/rpc.go", "\t\tVersion Tversion\n\t}\n\tPutReply",
 	"\t\tVersion Tversion\n\t\tClient  int64\n\t\tSerial  Tversion\n\t}\n\tPutReply",
@@ -92,8 +96,8 @@ func TestClerksNumberedByAPackageVariablePass(t *testing.T) {
 	}
 }
 
-// edit replaces text in the checkout's files. edits consists of triples of a file name, an old text and a new text.
-// Each old text must occur exactly once in its file.
+// edit replaces text in y.files. Each edit is three strings: a file name, an old text and a new text. The old text
+// must occur exactly once in the file.
 func (y *year) edit(t *testing.T, edits []string) {
 	t.Helper()
 	for i := 0; i < len(edits); i += 3 {

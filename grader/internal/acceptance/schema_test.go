@@ -19,14 +19,16 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// A runWithSchema is a run together with the message schema that was learned for its program.
+// A runWithSchema is a run together with its program's message schema, that is, the meanings of the RPCs and fields
+// that the grader inferred.
 type runWithSchema struct {
 	*grader.Outcome
 	records []sim.Record
 	schema  *schema.Schema
 }
 
-// observedRun learns the schema of a program, and executes a run with elections, lost messages and snapshots.
+// observedRun infers the meanings of a program's messages (its schema), and executes a run with elections, lost
+// messages and snapshots.
 func observedRun(t *testing.T, files source) (w runWithSchema) {
 	p := setup{Dir: ".", Files: files(t)}.mustBuild(t).WithServers(func(f sim.Factory) sim.Factory {
 		w.schema = schema.Learn(f)
@@ -50,8 +52,9 @@ func observedRun(t *testing.T, files source) (w runWithSchema) {
 	return w
 }
 
-// describeCalls returns one line for each answered RPC, with the values as the schema v interprets them. The lines
-// contain no names from the program. A nil schema interprets fields by their usual names.
+// describeCalls returns one line for each answered RPC, with the term, the index and other values that the schema v
+// finds in the messages. The lines contain no identifiers, so they are comparable between renamed programs. If v is
+// nil, fields are recognized by their usual names.
 func (w runWithSchema) describeCalls(v *schema.Schema) (lines []string) {
 	calls := schema.NewCalls(v)
 	for i := range w.records {
@@ -66,8 +69,8 @@ func (w runWithSchema) describeCalls(v *schema.Schema) (lines []string) {
 	return lines
 }
 
-// The correct server uses the names from the Raft paper, so interpreting its messages by name gives the expected
-// values without any experiment. The learned schemas of its renamed copies must give the same values.
+// The correct server uses the names from the Raft paper, so its messages can be decoded by name. In renamed copies of
+// the server, the grader must find the meanings of the fields by experiments. Both ways must give the same values.
 func TestExperimentsFindWhatTheUsualNamesSay(t *testing.T) {
 	want := observedRun(t, folder("correct")).describeCalls(nil)
 	for _, kind := range []schema.Kind{schema.Vote, schema.Append, schema.Snapshot} {
@@ -93,7 +96,7 @@ func TestGapsNameWhatCannotBeRead(t *testing.T) {
 	for _, x := range []struct {
 		name  string
 		files source
-		gaps  []string
+		gaps  []string // a substring of each expected limitation
 	}{
 		{"a poll", design("poll-in-own-term"), nil},
 		{"two bools", design("reply-has-ok"), nil},
@@ -127,8 +130,9 @@ func TestGapsNameWhatCannotBeRead(t *testing.T) {
 	}
 }
 
-// Earlier releases interpreted messages only by their names, so they injected different faults into a server with
-// unusual names. A failure saved by such a release must still replay with the same hash.
+// Earlier releases of raftlab recognized messages only by their names. For a server with unusual names, they therefore
+// injected different faults than today's grader does. A failure that an earlier release saved must still replay with
+// the same hash.
 func TestFailureOfAnEarlierReleaseReplaysByNames(t *testing.T) {
 	files := source(func(t *testing.T) fs.FS { return programNamed(t, "bugs/append-answered-before-saved") })
 	p := setup{Dir: ".", Files: files.renamed(rename.Meaningless)(t)}.mustBuild(t)
@@ -141,7 +145,8 @@ func TestFailureOfAnEarlierReleaseReplaysByNames(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	// NewProgram learns no schema, so its run is like the run of an earlier release.
+	// Imitate an earlier release by running the same servers through NewProgram, which doesn't infer the meanings of
+	// messages.
 	run := grader.Run{Part: failed.Part, Test: failed.Name, Seed: r.Seed}
 	var servers sim.Factory
 	captureFactory := func(f sim.Factory) sim.Factory {

@@ -23,15 +23,17 @@ var (
 
 // A selection restricts TestVerdicts to some planted bugs, and to some runs of the programs without bugs.
 //
-// A selected bug is graded as usual, so -update can rewrite its row. The row of a program without bugs depends on all
-// runs, so a selection can check that row but never rewrite it.
+// A selected bug is graded as usual, so -update can rewrite its row in the table of verdicts. For a program without
+// bugs, the row summarizes all runs. The selected runs can be checked against that row, but aren't enough to rewrite
+// it.
 type selection struct {
 	tests    map[string][]string // the selected tests as "part/test", by lab
 	allTests map[string]bool     // the set of all existing tests, as "lab/part/test"
 	quick    bool                // use only a sample of the bugs, and one seed for the other programs
 }
 
-// newSelection selects the tests whose names match pattern. It returns nil if neither argument restricts anything.
+// newSelection selects the tests whose names match the pattern. If the pattern is empty and quick is false, it returns
+// nil, which means no restriction.
 func newSelection(t *testing.T, pattern string, quick bool) *selection {
 	if pattern == "" && !quick {
 		return nil
@@ -59,8 +61,8 @@ func newSelection(t *testing.T, pattern string, quick bool) *selection {
 	return n
 }
 
-// programs returns the fixtures to grade. A planted bug is included if its row names a selected test. A program
-// without bugs is included if its lab has a selected test.
+// programs returns the programs to grade. A planted bug is included if, according to the table, a selected test finds
+// it. A program without bugs is included if its lab has a selected test.
 func (n *selection) programs(all []fixture, table *verdicts.Table) []fixture {
 	labOf := make(map[string]string)
 	var rows []verdicts.Row
@@ -79,8 +81,8 @@ func (n *selection) programs(all []fixture, table *verdicts.Table) []fixture {
 	return slices.DeleteFunc(slices.Clone(all), func(f fixture) bool {
 		row := table.Row(f.name)
 		part, test, _, found := row.Run()
-		// If a bug has no row yet, or its row names a test that no longer exists, any selected test might find the
-		// bug.
+		// If a bug has no row yet, or its row names a deleted test, it is unknown which test finds the bug. Keep the
+		// bug if any test of its lab is selected.
 		needsSearch := row.Program == "" || (found && !n.allTests[f.lab+"/"+part+"/"+test])
 		if f.bug == nil || needsSearch {
 			return n.tests[f.lab] == nil
@@ -93,8 +95,8 @@ func (n *selection) programs(all []fixture, table *verdicts.Table) []fixture {
 func (n *selection) spec(f fixture, all []verdicts.Run) (grader.Spec, bool) {
 	var names []string
 	for _, run := range all {
-		// Stop at the first part that the program doesn't implement. With only one seed, the program could pass more
-		// tests there than its row allows.
+		// With -quick, stop at the first part of the lab that the program doesn't implement. With only one seed, tests
+		// of that part could pass by luck, and earn more points than the table of verdicts allows.
 		if n.quick && slices.Contains(f.missingParts, run.Part) {
 			break
 		}
@@ -111,9 +113,11 @@ func (n *selection) spec(f fixture, all []verdicts.Run) (grader.Spec, bool) {
 	return spec, len(names) > 0
 }
 
-// check grades the selected runs of a program without bugs, and compares the outcome with the program's row. exact is
-// false if the seeds or the Go release differ from the table's. Then the only error is a failure of a program that
-// should pass.
+// check grades the selected runs of a program without bugs, and compares the outcome with the program's row in the
+// table of verdicts.
+//
+// The parameter `exact` is false if the table was generated with other seeds or another Go release. In that case, the
+// only requirement is that a program listed as passing fails no test.
 func (n *selection) check(t *testing.T, f fixture, p *grader.Program, row verdicts.Row, exact bool) {
 	all := runsOf(t, p, wholeSpec())
 	spec, ok := n.spec(f, all)

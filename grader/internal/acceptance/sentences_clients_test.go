@@ -1,8 +1,11 @@
 package acceptance
 
-// This file verifies the sentences in which reports describe mistakes of a key/value service or its clients. Each list
-// entry has a diagnosis rule, a sentence with placeholders, and a function that checks the sentence against the run.
-// sentences_test.go explains the mechanism.
+// This file verifies the sentences in which reports describe mistakes of a key/value service or its clients.
+//
+// Each list entry has the name of a diagnosis rule, a sentence pattern, and a function that checks the sentence
+// against the failed run. In a pattern, # stands for a number, and upper-case words such as NAME stand for text. The
+// function receives these values in order. Its first argument, the claim c, provides the run and the server and time
+// that the sentence is about. The methods c.require... reject the sentence if the run lacks the required fact.
 
 import (
 	"bytes"
@@ -30,7 +33,7 @@ func (r *failedRun) clientCalls() (calls []*clientCall) {
 			continue
 		}
 		texts, _ := wire.ParseTexts(e.Data)
-		texts = append(texts, "", "")
+		texts = append(texts, "", "") // pad, because an operation may have no key or no value
 		o := &clientCall{client: e.Node - r.servers, name: e.Name, key: texts[0], value: texts[1], begin: e}
 		o.end = findFirst(r.events[e.position:], func(x *runEvent) bool { return x.Kind == sim.RecRespond && x.ID == e.ID })
 		o.requests = filter(r.requests(e.Node), func(m *rpcMessage) bool { return o.spans(m.runEvent) })
@@ -44,8 +47,9 @@ func (o *clientCall) spans(e *runEvent) bool {
 	return o.begin.position < e.position && (o.end == nil || e.position < o.end.position)
 }
 
-// requireOperation returns the client's first matching operation with the given name, or with any name if name is
-// empty. what describes the condition for the error message.
+// requireOperation returns the client's first operation that has the given name and satisfies the function match. An
+// empty name matches any operation. If there is none, the claim is rejected, and the string `what` describes the
+// condition in the error message.
 func (c *claim) requireOperation(client int, name, what string, match func(*clientCall) bool) *clientCall {
 	o := findFirst(c.clientCalls(), func(o *clientCall) bool {
 		return o.client == client && (name == "" || o.name == strings.ToLower(name)) && match(o)
@@ -54,7 +58,8 @@ func (c *claim) requireOperation(client int, name, what string, match func(*clie
 	return o
 }
 
-// requireReplyToClient returns the reply that the claim's server sends to the client's operation at the claim's time.
+// requireReplyToClient requires that c.server replies at c.time to an RPC of the client's named operation, such as
+// "Get". It returns the reply.
 func (c *claim) requireReplyToClient(client int, name string) (reply *rpcMessage) {
 	c.requireOperation(client, name, "gets a reply at that time", func(o *clientCall) bool {
 		reply = findFirst(c.messages, func(m *rpcMessage) bool {
@@ -76,21 +81,22 @@ func (c *claim) readsOf(key string, from sim.Time) (values []string) {
 	return values
 }
 
-// requireDataField requires field to be "data", the name of the key/value map in our test services.
+// requireDataField requires that the given field name is "data", the name of the key/value map in our test services.
 func (c *claim) requireDataField(field string) {
 	c.require(strings.EqualFold(field, "data"), "%s holds the values", field)
 }
 
-// requireReturn returns the client's operation that ends with the error err at the claim's time.
+// requireReturn requires that the client's named operation ends at c.time with the error err. It returns the
+// operation.
 func (c *claim) requireReturn(client int, name, err string) *clientCall {
 	return c.requireOperation(client, name, "returns "+err+" at that time", func(o *clientCall) bool {
 		return o.end != nil && o.end.T == c.time && bytes.Contains(o.end.Data, []byte(err))
 	})
 }
 
-// requireDeposedSubmit requires that Submit is called on the claim's server while it is the leader, and that the
-// server later loses its leadership. match must accept the event in which Submit returns, which is nil if it never
-// does.
+// requireDeposedSubmit requires that Submit is called on c.server while that server is the leader, and that the server
+// later loses its leadership. The function match must also accept the event in which Submit returns. If Submit never
+// returns, that event is nil.
 func (c *claim) requireDeposedSubmit(match func(end *runEvent) bool) {
 	states := c.eventsOf(c.server, sim.RecObserve)
 	c.require(slices.ContainsFunc(c.eventsOf(c.server, sim.RecRequest), func(call *runEvent) bool {
@@ -104,7 +110,8 @@ func (c *claim) requireDeposedSubmit(match func(end *runEvent) bool) {
 	}), "the server stops leading during such a Submit")
 }
 
-// evidentSentences describe the causes that the grader finds in the first run, without an execution trace.
+// evidentSentences describe the causes that are evident from the failing run alone. The grader finds them without
+// repeating the run to record the executed lines.
 var evidentSentences = []causeSentence{
 	{"missing-maybe", "Client # sends a Put more than once. It takes effect, but the clerk returns ErrVersion instead of ErrMaybe.",
 		func(c *claim, client int) {
@@ -129,10 +136,12 @@ var evidentSentences = []causeSentence{
 	}},
 }
 
-// clientSentences describe the causes in a service for which the grader needs an execution trace.
+// clientSentences describe the mistakes in a service that the grader finds only by repeating the run and recording the
+// executed lines.
 var clientSentences = []causeSentence{
 	{"not-restored", "Server # restarts with a saved snapshot, but its service goes on without restoring it, and so loses that state.",
 		func(c *claim, server int) {
+			// The ID of a boot event counts the server's starts, and the field More of a save event is the snapshot.
 			boot := c.requireEvent(sim.RecBoot, "restarts", func(e *runEvent) bool { return e.ID > 1 })
 			saved := findLast(c.eventsOf(server, sim.RecSave), func(e *runEvent) bool { return e.position < boot.position })
 			c.require(saved != nil && len(saved.More) > 0, "it has saved a snapshot")
@@ -207,7 +216,8 @@ var clientSentences = []causeSentence{
 	{"not-started", "Server # answers this request of client #'s NAME without calling Start.",
 		func(c *claim, _, client int, name string) {
 			reply := c.requireReplyToClient(client, name)
-			// The record kinds below RecSend are the inputs of a server, such as a message or a timer.
+			// If the server replies directly after it receives the request, it must not save anything in between.
+			// Record kinds less than RecSend are a server's inputs, such as a message or a timer.
 			before := findLast(c.events[:reply.position], func(e *runEvent) bool {
 				return e.Node == c.server && (e.Kind < sim.RecSend || e.Kind == sim.RecSave)
 			})

@@ -1,8 +1,11 @@
 package acceptance
 
-// This file verifies the sentences in which reports describe mistakes with persistence. Each list entry has a
-// diagnosis rule, a sentence with placeholders, and a function that checks the sentence against the run.
-// sentences_test.go explains the mechanism.
+// This file verifies the sentences in which reports describe mistakes with persistence.
+//
+// Each list entry has the name of a diagnosis rule, a sentence pattern, and a function that checks the sentence
+// against the failed run. In a pattern, # stands for a number, and upper-case words such as NAME stand for text. The
+// function receives these values in order. Its first argument, the claim c, provides the run and the server and time
+// that the sentence is about. The methods c.require... reject the sentence if the run lacks the required fact.
 
 import (
 	"slices"
@@ -26,7 +29,8 @@ var diskSentences = []causeSentence{
 	{"term-unsaved", "Server # sends a message in term #, but it has not saved that term.", func(c *claim, server, term int) {
 		m := findFirst(c.messages, func(m *rpcMessage) bool { return m.Node == server && m.T == c.time })
 		c.require(m != nil, "the server sends a message at that time")
-		// A server can enter a term and leave it in one step. Then only its messages show that term.
+		// A server can enter a term and leave it again while it handles a single event. Its recorded variables then
+		// never show that term, so look at its messages too.
 		inTerm := slices.ContainsFunc(c.states(server, c.time-1, c.time), func(s *serverState) bool { return s.term == term })
 		named := slices.ContainsFunc(c.messages, func(m *rpcMessage) bool {
 			return m.Node == server && m.T == c.time && m.term() == term
@@ -123,14 +127,15 @@ var diskSentences = []causeSentence{
 	{"wrong-snapshot", "Server # sends DATA as the snapshot up to index #. It restarted at SECONDS s.",
 		func(c *claim, server int, data string, index int, restart string) {
 			c.requireWrongSnapshotSent(data, index)
+			// The ID of a boot event counts the server's starts, so ID > 1 means a restart.
 			c.require(slices.ContainsFunc(c.eventsOf(server, sim.RecBoot), func(e *runEvent) bool {
 				return e.ID > 1 && e.T <= c.time && secondsText(e.T) == restart
 			}), "it has restarted then")
 		}},
 }
 
-// requireSave requires a matching save by the claim's server at the claim's time. It returns the contents of the disk
-// before and after that save.
+// requireSave requires that c.server saves its state at c.time. The function match must accept the contents of the
+// disk before and after the save. requireSave returns both.
 func (c *claim) requireSave(match func(old, now *serverState) bool) (old, now *serverState) {
 	c.requireEvent(sim.RecSave, "saves that", func(e *runEvent) bool {
 		old = c.disk(c.server, e.position)
@@ -160,8 +165,8 @@ func hasSnapshot(index int) stateCheck {
 	return func(s, _ *serverState) bool { return s.base == index }
 }
 
-// requireLostInCrash requires that kept is true for the claim's server before the crash, and false after the restart.
-// It returns the state before the crash.
+// requireLostInCrash requires that c.server has a value before the given crash, and lacks it after the restart. The
+// function `kept` tests for the value. The result is the server's state before the crash.
 func (c *claim) requireLostInCrash(kept stateCheck, crash *runEvent) *serverState {
 	boot := findFirst(c.eventsOf(c.server, sim.RecBoot), func(e *runEvent) bool { return e.position > crash.position })
 	c.require(boot != nil, "it restarts after the crash")
@@ -176,8 +181,8 @@ func (c *claim) requireLostInCrash(kept stateCheck, crash *runEvent) *serverStat
 	return before
 }
 
-// requireNotRestored requires that the claim's server just restarted without a value that it had in memory at its last
-// save.
+// requireNotRestored requires that c.server just restarted and lost a value, although the value was in memory when the
+// server last saved its state. The function `kept` tests for the value.
 func (c *claim) requireNotRestored(kept stateCheck) {
 	boot := c.requireRestart()
 	crash := findLast(c.eventsOf(c.server, sim.RecCrash), func(e *runEvent) bool { return e.position < boot.position })
@@ -188,8 +193,9 @@ func (c *claim) requireNotRestored(kept stateCheck) {
 		"it had that when it last saved")
 }
 
-// requireNotSaved requires that the claim's server has a value in memory at the claim's time, doesn't save it, and
-// loses it in a crash. seconds is the time of the crash as the sentence prints it.
+// requireNotSaved requires that c.server has a value in memory at c.time, doesn't save it, and loses it in a crash.
+// The function `kept` tests for the value. The last argument is the time of the crash as the report prints it, such as
+// "1.250".
 func (c *claim) requireNotSaved(kept stateCheck, seconds string) {
 	crashes := filter(c.eventsOf(c.server, sim.RecCrash), func(e *runEvent) bool { return e.T >= c.time })
 	c.require(crashes != nil, "it crashes")
@@ -208,7 +214,8 @@ func (c *claim) requireWrongSnapshotSent(data string, index int) {
 	})
 }
 
-// isWrongSnapshot reports whether words describes data correctly, and data is not the snapshot up to index.
+// isWrongSnapshot reports whether data differs from a snapshot up to the given index in the way that a report says.
+// The first argument is the report's description, such as "empty data".
 func isWrongSnapshot(words string, data []byte, index int) bool {
 	return describesSnapshot(words, data) && snapshotIndex(data) != index
 }

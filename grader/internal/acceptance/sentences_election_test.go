@@ -1,8 +1,11 @@
 package acceptance
 
-// This file verifies the sentences in which reports describe mistakes in elections. Each list entry has a diagnosis
-// rule, a sentence with placeholders, and a function that checks the sentence against the run. sentences_test.go
-// explains the mechanism.
+// This file verifies the sentences in which reports describe mistakes in elections.
+//
+// Each list entry has the name of a diagnosis rule, a sentence pattern, and a function that checks the sentence
+// against the failed run. In a pattern, # stands for a number, and upper-case words such as NAME stand for text. The
+// function receives these values in order. Its first argument, the claim c, provides the run and the server and time
+// that the sentence is about. The methods c.require... reject the sentence if the run lacks the required fact.
 
 import (
 	"slices"
@@ -168,8 +171,8 @@ func (c *claim) requireLeaderStatus(term int) *runEvent {
 	return c.requireEvent(sim.RecObserve, "says that it leads", func(e *runEvent) bool { return e.leads(term) })
 }
 
-// requireRestart requires that the claim's server restarted at most maxDelay before the claim's time. It returns the
-// boot event.
+// requireRestart requires that c.server restarted shortly (at most maxDelay) before c.time. It returns the boot event,
+// whose ID counts the server's starts.
 func (c *claim) requireRestart() *runEvent {
 	boot := findLast(c.eventsOf(c.server, sim.RecBoot), func(e *runEvent) bool { return e.T <= c.time })
 	c.require(boot != nil && boot.ID > 1 && boot.T >= c.time-maxDelay, "the server has just restarted")
@@ -211,6 +214,7 @@ func (c *claim) requireTimerReset(reply *rpcMessage) {
 func (c *claim) shortestTimeout() sim.Time {
 	shortest := c.end
 	for _, m := range c.messages {
+		// Consider only the first RequestVote of each election.
 		if m.request != nil || !m.isVoteRPC() || c.findVote(m.Node, m.Node, m.term()) != m {
 			continue
 		}
@@ -224,8 +228,8 @@ func (c *claim) shortestTimeout() sim.Time {
 	return shortest
 }
 
-// requireNeedlessRefusal requires that the claim's server refuses a vote that it should grant. It returns the states
-// of the candidate and of the server.
+// requireNeedlessRefusal requires that c.server refuses a vote that it should grant. It returns the states of the
+// candidate and of c.server.
 func (c *claim) requireNeedlessRefusal(candidate, term int) (theirs, own *serverState) {
 	reply := c.requireVoteReply(candidate, false)
 	c.require(reply.request.term() == term && c.currentState().term <= term, "the request is for that term, and isn't outdated")

@@ -1,8 +1,11 @@
 package acceptance
 
-// This file verifies the sentences in which reports describe mistakes with the log. Each list entry has a diagnosis
-// rule, a sentence with placeholders, and a function that checks the sentence against the run. sentences_test.go
-// explains the mechanism.
+// This file verifies the sentences in which reports describe mistakes with the log.
+//
+// Each list entry has the name of a diagnosis rule, a sentence pattern, and a function that checks the sentence
+// against the failed run. In a pattern, # stands for a number, and upper-case words such as NAME stand for text. The
+// function receives these values in order. Its first argument, the claim c, provides the run and the server and time
+// that the sentence is about. The methods c.require... reject the sentence if the run lacks the required fact.
 
 import (
 	"slices"
@@ -74,6 +77,7 @@ var logSentences = []causeSentence{
 	{"follower-commit", commitsAlone + " Its last request has NAME #, and reaches up to entry #.",
 		func(c *claim, server, index, term int, field string, commit, last int) {
 			c.requireCommitWithoutLeader(index, term)
+
 			requests := filter(c.messages, func(m *rpcMessage) bool { return m.Peer == server && m.request == nil })
 			var request *rpcMessage
 			for _, e := range filter(c.eventsOf(server, sim.RecReceive), func(e *runEvent) bool { return e.T <= c.time }) {
@@ -143,7 +147,7 @@ var logSentences = []causeSentence{
 		}},
 }
 
-// requireNewEntry requires that the claim's server adds an entry with this index and term to its log. It returns the
+// requireNewEntry requires that c.server adds an entry with this index and term to its log. It returns the server's
 // new state.
 func (c *claim) requireNewEntry(index, term int) *serverState {
 	_, now := c.requireChange("adds that entry", func(old, now *serverState) bool {
@@ -152,7 +156,8 @@ func (c *claim) requireNewEntry(index, term int) *serverState {
 	return now
 }
 
-// requireCommit requires that the claim's server advances its commit index to index. It returns the new state.
+// requireCommit requires that c.server advances its commit index to the given index. It returns the server's new
+// state.
 func (c *claim) requireCommit(index int) *serverState {
 	_, now := c.requireChange("commits that entry", func(old, now *serverState) bool {
 		return min(old.commit, old.last()) < index && min(now.commit, now.last()) == index
@@ -166,12 +171,13 @@ func (c *claim) requireCommitWithoutLeader(index, term int) {
 	c.require(!c.committedByLeader(index, term, c.time), "no leader has committed the entry")
 }
 
-// requireLeaderHas requires that the leader of term has the entry e at index. If that term had no leader, it examines
-// the most recent earlier leader.
+// requireLeaderHas requires that the leader of the given term has the entry e at the given index. If that term had no
+// leader, the most recent earlier leader must have the entry.
 func (c *claim) requireLeaderHas(term, index int, e serverEntry) {
 	for ; term > 0; term-- {
 		if leader := c.lastLeaderState(term, c.time); leader != nil {
-			// The leader runs the same buggy code, so it may have dropped its own entry too. That is not a conflict.
+			// The leader runs the same buggy code as the follower, so it may have dropped an entry that it created
+			// itself. The follower's entry still doesn't conflict with the leader's log, so accept this case.
 			droppedItsOwn := e.term == term && c.termOf(leader, index) == 0
 			c.require(c.termOf(leader, index) == e.term || droppedItsOwn, "the leader of term %d has the entry", term)
 			return
@@ -180,8 +186,8 @@ func (c *claim) requireLeaderHas(term, index int, e serverEntry) {
 	c.require(false, "there is a leader")
 }
 
-// requireEntryAsLeader requires that the claim's server was the leader of the term own, and that its entry at index
-// then had the given term.
+// requireEntryAsLeader requires that c.server was the leader of the term `own`, and that its log at that time had an
+// entry with the given index and term.
 func (c *claim) requireEntryAsLeader(own, index, term int) {
 	leader := c.lastLeaderState(own, c.time)
 	c.require(leader != nil && c.hasWon(c.server, own, c.time), "it has led term %d", own)
@@ -193,8 +199,9 @@ func (c *claim) requireNoMajorityHas(index, term int) {
 	c.require(term != 0 && !c.isMajority(holders), "no majority has the entry: %d servers do", holders)
 }
 
-// requireMatchUpdate requires that the claim's server, as leader, sets a follower's matchIndex to index. It returns
-// the leader's term. Some sentences name the follower twice, so same must equal follower.
+// requireMatchUpdate requires that c.server, as leader, sets a follower's matchIndex to the given index. It returns
+// the leader's term. Some sentences of a report name the follower twice. The parameter `same` is the second mention,
+// and must equal the first.
 func (c *claim) requireMatchUpdate(follower, same, index int) (term int) {
 	_, now := c.requireChange("records that", func(old, now *serverState) bool {
 		known := old.leads && old.matchOf(follower) == index
@@ -204,8 +211,8 @@ func (c *claim) requireMatchUpdate(follower, same, index int) (term int) {
 	return now.term
 }
 
-// requireConfirmedUpTo requires that the highest index that the follower acknowledged to the claim's server in this
-// term equals confirmed, and that confirmed < before.
+// requireConfirmedUpTo finds the highest log index that the follower acknowledged to c.server in the given term. That
+// index must equal the parameter `confirmed`, and be less than the parameter `before`.
 func (c *claim) requireConfirmedUpTo(follower, term, confirmed, before int) {
 	found := c.confirmedIndex(c.server, follower, term, c.time)
 	c.require(found == confirmed && confirmed < before, "the follower has confirmed only that: it has confirmed %d", found)

@@ -16,19 +16,19 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// A failedRun is the trace of a run up to its failure. Unlike the grader, it doesn't have to infer the meaning of
-// messages and variables, because it knows the names that our test programs use.
+// A failedRun is the trace of a run up to its failure. Its methods recognize messages and variables by the names that
+// our test programs use, so they don't depend on the grader's inference of meanings.
 type failedRun struct {
 	servers  int        // the number of servers; node IDs from this number up are clients
 	end      sim.Time   // the time of the failure
 	stack    string     // the held locks and stack traces in the failure
-	dumps    []sim.Time // the times at which the test requested stack traces, even after end
+	dumps    []sim.Time // the times of all requests for stack traces, including those after the failure
 	types    *payload.Types
 	events   []*runEvent
 	messages []*rpcMessage
 
-	// readStates repeats the run. It returns the variables of all servers just before from, and after each step up to
-	// the time to.
+	// readStates repeats the run, and returns the variables of all servers for a time interval. The result has each
+	// server's state just before the interval, and its state after each event that it handles within the interval.
 	readStates func(cachedFrom, cachedTo sim.Time) []*serverState
 	// cachedStates is the result of readStates for the interval from cachedFrom to cachedTo.
 	cachedStates         []*serverState
@@ -73,7 +73,8 @@ func newFailedRun(trace *sim.Trace, end sim.Time, stack string) (*failedRun, err
 			if values, _ := types.Values(e.Data); len(values) == 1 {
 				m.fields = values[0].Fields
 			}
-			// In a RecSend record, Term contains the kind of the message.
+			// A RecSend record uses its field Term to distinguish requests from replies. For a reply, Call is the ID
+			// of the request.
 			if sim.MsgKind(e.Term) == sim.MsgReply {
 				m.request = byID[e.Call]
 			}
@@ -114,8 +115,8 @@ func findFirst[T any](all []*T, match func(*T) bool) *T {
 	return nil
 }
 
-// field returns the value of the message's first field that has one of the names. If there is none, the value's Kind
-// is empty.
+// field returns the value of a message field that may have any of the given names. If there is no such field, it
+// returns the zero Value, whose Kind is empty.
 func (m *rpcMessage) field(names ...string) payload.Value {
 	for _, f := range m.fields {
 		if slices.Contains(names, f.Name) {
@@ -150,7 +151,8 @@ func (m *rpcMessage) index() int {
 	return m.number("PrevLogIndex", "PrevIndex", "LastLogIndex", "LastIndex", "LastIncludedIndex")
 }
 
-// logTerm returns the term that a request gives for the entry at m.index().
+// logTerm returns the term of the log entry that a request refers to: PrevLogTerm in AppendEntries, LastLogTerm in
+// RequestVote, and LastIncludedTerm in InstallSnapshot.
 func (m *rpcMessage) logTerm() int {
 	return m.number("PrevLogTerm", "PrevTerm", "LastLogTerm", "LastTerm", "LastIncludedTerm")
 }
@@ -174,7 +176,7 @@ func (m *rpcMessage) accepts() bool {
 
 func (m *rpcMessage) arrivedBy(t sim.Time) bool { return len(m.arrivals) > 0 && m.arrivals[0] <= t }
 
-// requestArrival returns the time at which the request for the reply m first arrived.
+// requestArrival must be called on a reply. It returns the time at which the corresponding request first arrived.
 func (m *rpcMessage) requestArrival() sim.Time { return m.request.arrivals[0] }
 
 func (m *rpcMessage) snapshot() []byte {
@@ -188,7 +190,8 @@ func snapshotIndex(data []byte) int {
 	return int(digest.Index)
 }
 
-// describesSnapshot reports whether words, the value of a sentence's placeholder DATA, describes data correctly.
+// describesSnapshot reports whether a phrase from a report, such as "empty data", describes the snapshot data
+// correctly.
 func describesSnapshot(words string, data []byte) bool {
 	digest, err := wire.ParseDigest(data)
 	switch {
@@ -254,8 +257,8 @@ func (r *failedRun) hasWon(candidate, term int, by sim.Time) bool {
 	return r.isMajority(r.votesOf(candidate, term, by))
 }
 
-// findVote returns the first message in which voter votes for candidate in a term, or nil. A candidate's RequestVote
-// counts as its vote for itself.
+// findVote returns the first message in which the voter votes for the candidate in a term, or nil. A candidate's
+// RequestVote counts as its vote for itself.
 func (r *failedRun) findVote(voter, candidate, term int) *rpcMessage {
 	return findFirst(r.messages, func(m *rpcMessage) bool {
 		if m.Node != voter || !m.isVoteRPC() {
@@ -268,8 +271,8 @@ func (r *failedRun) findVote(voter, candidate, term int) *rpcMessage {
 	})
 }
 
-// confirmations returns the follower's positive replies to the leader's requests of a term. Only replies that reached
-// the leader up to the given time count.
+// confirmations returns the follower's successful replies to the AppendEntries and InstallSnapshot requests that the
+// leader sent in a term. Only replies that reached the leader up to the given time count.
 func (r *failedRun) confirmations(leader, follower, term int, by sim.Time) []*rpcMessage {
 	return filter(r.replies(leader, by), func(m *rpcMessage) bool {
 		return m.Node == follower && m.request.fromLeader() && m.request.term() == term && m.accepts()
@@ -285,8 +288,8 @@ func (r *failedRun) confirmedIndex(leader, follower, term int, by sim.Time) (ind
 	return index
 }
 
-// mayCommit reports whether Raft allows the leader to commit index at the given time. A majority must have
-// acknowledged an entry of the leader's own term at or after index (§5.4.2 of the Raft paper).
+// mayCommit reports whether Raft allows the leader to commit a log index at the given time. A majority must have
+// acknowledged an entry of the leader's own term, at that index or a later one (§5.4.2 of the Raft paper).
 func (r *failedRun) mayCommit(leader, term, index int, by sim.Time) bool {
 	ownEntry := func(m *rpcMessage) bool {
 		l := m.request.log()
@@ -297,7 +300,8 @@ func (r *failedRun) mayCommit(leader, term, index int, by sim.Time) bool {
 	}))
 }
 
-// startOf returns the call of Start that belongs to a RecRespond event, or nil if the event answers another request.
+// startOf takes the event in which a call returns, and finds the event in which the call began. It returns nil if the
+// called method was not Start.
 func (r *failedRun) startOf(answer *runEvent) *runEvent {
 	return findFirst(r.eventsOf(answer.Node, sim.RecRequest), func(e *runEvent) bool {
 		return e.ID == answer.ID && e.Name == "start"
@@ -308,6 +312,7 @@ func (r *failedRun) startOf(answer *runEvent) *runEvent {
 // the same index.
 func (r *failedRun) startedEntries(index int) (entries []serverEntry) {
 	for _, e := range r.events {
+		// In the result of Start, Flag is isLeader.
 		if e.Kind != sim.RecRespond || int(e.Index) != index || !e.Flag {
 			continue
 		}
@@ -318,7 +323,7 @@ func (r *failedRun) startedEntries(index int) (entries []serverEntry) {
 	return entries
 }
 
-// appliedEntry returns the first entry that any server applied at index, or the zero entry if it is unknown.
+// appliedEntry returns the first entry that any server applied at the given index, or the zero entry if it is unknown.
 func (r *failedRun) appliedEntry(index int) serverEntry {
 	apply := findFirst(r.events, func(e *runEvent) bool { return e.Kind == sim.RecApply && int(e.Index) == index })
 	for _, e := range r.startedEntries(index) {
@@ -329,8 +334,8 @@ func (r *failedRun) appliedEntry(index int) serverEntry {
 	return serverEntry{}
 }
 
-// serviceIndex returns the last index that a server delivered to its service before the given position in the trace. A
-// restart resets it to the index of the saved snapshot.
+// serviceIndex returns the last log index that a server delivered to its service before the event r.events[position].
+// After a restart, the service begins at the index of the saved snapshot.
 func (r *failedRun) serviceIndex(server, position int) (index int) {
 	for _, e := range r.events[:position] {
 		switch {

@@ -1,8 +1,11 @@
 package acceptance
 
 // This file verifies the sentences in which reports describe mistakes at the interface between Raft and its service.
-// Each list entry has a diagnosis rule, a sentence with placeholders, and a function that checks the sentence against
-// the run. sentences_test.go explains the mechanism.
+//
+// Each list entry has the name of a diagnosis rule, a sentence pattern, and a function that checks the sentence
+// against the failed run. In a pattern, # stands for a number, and upper-case words such as NAME stand for text. The
+// function receives these values in order. Its first argument, the claim c, provides the run and the server and time
+// that the sentence is about. The methods c.require... reject the sentence if the run lacks the required fact.
 
 import (
 	"regexp"
@@ -17,8 +20,8 @@ import (
 // serviceSentences describe mistakes with Start and applyCh, and Go mistakes such as a missing Unlock.
 var serviceSentences = []causeSentence{
 	{"not-leader", "Server # accepts a command in term #, although it has not won that election.", func(c *claim, server, term int) {
-		// The server's term may change while Start runs. In that case, the term of the new entry counts instead of the
-		// returned term.
+		// The server's term may change while Start runs. The sentence may therefore name either the term that Start
+		// returned or the term of the new log entry.
 		call := c.requireEvent(sim.RecRequest, "accepts a command in that term", func(e *runEvent) bool {
 			answer := c.answerTo(e)
 			if e.Name != "start" || answer == nil || !answer.Flag {
@@ -61,7 +64,8 @@ var serviceSentences = []causeSentence{
 	}},
 	{"wrong-command", "Server # hands its service a command for index # that differs from the one in its log.", func(c *claim, server, index int) {
 		command := commandIn(c.requireApply(index))
-		// A snapshot may remove the entry from the log in the same step, so also look at the state before the step.
+		// A snapshot may remove the entry from the log at the instant at which it is applied, so also look at the
+		// server's previous state.
 		s := findLast(c.states(server, c.time-1, c.time), func(s *serverState) bool { return s.at(index).term != 0 })
 		c.require(s != nil && s.at(index).command != command, "its log has another command there")
 	}},
@@ -78,6 +82,7 @@ var serviceSentences = []causeSentence{
 	}},
 
 	{"lock-kept", "On server #, NAME returns without releasing its lock.", func(c *claim, _ int, function string) {
+		// c.stack lists the held locks, then a blank line, then the stack traces of the goroutines.
 		locks, goroutines, _ := strings.Cut(c.stack, "\n\n")
 		held := regexp.MustCompile(`held for (\d+) us by (\S+\.` + function + `) at (\S+:\d+)`).FindStringSubmatch(locks)
 		c.require(held != nil, "the function has taken a lock that is still held")
@@ -85,7 +90,8 @@ var serviceSentences = []causeSentence{
 		c.require(slices.ContainsFunc(c.dumps, func(t sim.Time) bool { return int((t-c.time)/sim.Microsecond) == age }),
 			"it takes the lock at that time")
 
-		// The function must not be on any stack, except in other calls that are waiting at the same Lock.
+		// The call that took the lock must have returned. The function may still appear in a stack trace, but only if
+		// another call of it is waiting at the same Lock statement.
 		frames := regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(held[2]) + `\(.*\n\t(\S+:\d+)`)
 		for _, frame := range frames.FindAllStringSubmatch(goroutines, -1) {
 			c.require(frame[1] == held[3], "the function has returned: it is at %s", frame[1])
@@ -108,13 +114,14 @@ var serviceSentences = []causeSentence{
 		}},
 }
 
-// answerTo returns the event in which a call from the test, such as Start, returns. It returns nil if the call never
-// returns.
+// answerTo takes the event in which the lab's test calls a method such as Start, and returns the event in which that
+// method returns. The result is nil if the method never returns.
 func (c *claim) answerTo(call *runEvent) *runEvent {
 	return findFirst(c.eventsOf(call.Node, sim.RecRespond), func(e *runEvent) bool { return e.ID == call.ID })
 }
 
-// requireAcceptedCommand requires that a matching call of Start returns successfully at the claim's time.
+// requireAcceptedCommand requires that Start returns isLeader = true (the event's Flag) on c.server at c.time. The
+// function match must accept the events of the call and of its return.
 func (c *claim) requireAcceptedCommand(match func(call, answer *runEvent) bool) {
 	c.requireEvent(sim.RecRespond, "returns that from Start", func(e *runEvent) bool {
 		return e.Flag && c.startOf(e) != nil && match(c.startOf(e), e)

@@ -1,8 +1,11 @@
 package acceptance
 
-// This file verifies the sentences in which reports describe why a cluster makes no progress. Each list entry has a
-// diagnosis rule, a sentence with placeholders, and a function that checks the sentence against the run.
-// sentences_test.go explains the mechanism.
+// This file verifies the sentences in which reports describe why a cluster makes no progress.
+//
+// Each list entry has the name of a diagnosis rule, a sentence pattern, and a function that checks the sentence
+// against the failed run. In a pattern, # stands for a number, and upper-case words such as NAME stand for text. The
+// function receives these values in order. Its first argument, the claim c, provides the run and the server and time
+// that the sentence is about. The methods c.require... reject the sentence if the run lacks the required fact.
 
 import (
 	"bytes"
@@ -11,7 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// minRepeats is the number of repetitions that justifies words such as "again and again" in a sentence.
+// minRepeats is how often something must happen before a report may say that it happens "again and again".
 const minRepeats = 4
 
 // stallSentences describe the causes of liveness failures.
@@ -104,8 +107,8 @@ var stallSentences = []causeSentence{
 			since = max(since, lastSent.T)
 		}
 
-		// A claim about the end of a run carries the time of the last step of any server. The silence then lasts
-		// beyond the claim's time, until the run ends.
+		// If no server does anything after c.time, the sentence describes the end of the run, so measure the leader's
+		// silence up to c.end. Record kinds less than RecCrash are the inputs and outputs of servers.
 		until := c.time
 		if findLast(c.events, func(e *runEvent) bool { return e.T > c.time && e.Kind < sim.RecCrash }) == nil {
 			until = c.end
@@ -154,7 +157,8 @@ var stallSentences = []causeSentence{
 				return m.method == method && m.request.hasValue(field, index)
 			})
 			c.require(len(replies) >= minRepeats, "it repeats the request: there are %d replies", len(replies))
-			// The follower may have accepted such a request before the repeats began.
+			// Check only the last replies, because the follower may have accepted a request with the same index
+			// earlier.
 			c.require(!slices.ContainsFunc(replies[len(replies)-minRepeats:], (*rpcMessage).accepts),
 				"the follower refuses it each time")
 		}},
@@ -215,20 +219,19 @@ var stallSentences = []causeSentence{
 		}},
 }
 
-// requireUpSince requires that the claim's server runs without a crash from time t to the end of the run.
+// requireUpSince requires that c.server runs without a crash from time t to the end of the run.
 func (c *claim) requireUpSince(t sim.Time) {
 	then := c.incarnation(c.server, t)
 	c.require(then > 0 && then == c.incarnation(c.server, c.end), "the server is up all that time")
 }
 
-// requireElection requires that the claim's server starts an election at the claim's time, and returns the election's
-// term.
+// requireElection requires that c.server starts an election at c.time, and returns the election's term.
 func (c *claim) requireElection() (term int) {
 	return c.requireRequest(func(m *rpcMessage) bool { return m == c.findVote(c.server, c.server, m.term()) }).term()
 }
 
-// requireNoElection requires that the claim's server is up and starts no election during the last ms milliseconds of
-// the run. It returns the start of that interval.
+// requireNoElection requires that c.server is up and starts no election at the end of the run, for the given number of
+// milliseconds. It returns the start of that interval.
 func (c *claim) requireNoElection(ms int) (since sim.Time) {
 	since = c.end - sim.Time(ms)*sim.Millisecond
 	c.requireUpSince(since)
@@ -240,8 +243,9 @@ func (c *claim) requireNoElection(ms int) (since sim.Time) {
 	return since
 }
 
-// repliesInTerm requires that a reply from the follower reaches the claim's server at the claim's time. It returns all
-// of the follower's replies so far to AppendEntries and InstallSnapshot requests of the same term.
+// repliesInTerm requires that a reply from the follower reaches c.server at c.time, and looks up the term of the
+// answered request. It returns all replies that the follower has delivered so far for that term's AppendEntries and
+// InstallSnapshot requests.
 func (c *claim) repliesInTerm(follower int) []*rpcMessage {
 	term := c.requireReplyArrival(func(m *rpcMessage) bool { return m.Node == follower }).request.term()
 	return filter(c.replies(c.server, c.time), func(m *rpcMessage) bool {

@@ -23,8 +23,8 @@ type serverEntry struct {
 	command string // the command as text, truncated by shortCommand
 }
 
-// shortCommand truncates the text of a command to 40 bytes. Messages and variables abbreviate long commands
-// differently, so only the beginnings are comparable.
+// shortCommand truncates the text of a command to 40 bytes. A long command is abbreviated differently in a decoded
+// message and in a printed variable, so only the beginnings are comparable.
 func shortCommand(text string) string { return text[:min(len(text), 40)] }
 
 func commandIn(e *runEvent) string { return shortCommand(wire.CommandText(e.Data)) }
@@ -45,8 +45,8 @@ func (l serverLog) at(index int) serverEntry {
 	return l.entries[index-l.base-1]
 }
 
-// lacks reports whether the log certainly doesn't contain the entry with this index and term. It returns false if the
-// entry at index is compacted or unknown.
+// lacks reports whether the entry with this index and term is known to be missing: the log is too short, or has a
+// different term there. For a compacted or unknown entry, the result is false.
 func (l serverLog) lacks(index, term int) bool {
 	found := l.at(index)
 	return index > l.last() || (found != (serverEntry{}) && found.term != term)
@@ -64,7 +64,7 @@ func decodedEntries(list payload.Value) (entries []serverEntry) {
 	return entries
 }
 
-// A serverState is the Raft state of a server, either on its disk or in its memory after a step.
+// A serverState is the Raft state of a server at one time, either on its disk or in its memory.
 type serverState struct {
 	time       sim.Time
 	term, vote int
@@ -80,7 +80,7 @@ type serverState struct {
 	variables           map[string]string // the printed value of each variable, by name
 }
 
-// disk returns the last state that a server saved before the given position in the trace.
+// disk returns the last state that a server saved before the event r.events[position].
 func (r *failedRun) disk(server, position int) *serverState {
 	save := findLast(r.events[:position], func(e *runEvent) bool { return e.Node == server && e.Kind == sim.RecSave })
 	if save == nil {
@@ -111,13 +111,13 @@ func (r *failedRun) diskAt(server int, t sim.Time) *serverState {
 	return r.disk(server, position)
 }
 
-// lacksOnDisk reports whether the saved state s contains the entry e neither in its log nor in its snapshot.
+// lacksOnDisk reports whether the entry e is missing from both the log and the snapshot of the saved state s.
 func (s *serverState) lacksOnDisk(index int, e serverEntry) bool {
 	return index > snapshotIndex(s.snapshot) && !s.hasCommand(e.command)
 }
 
-// A stateReader captures the servers' variables during a repeated run. Reading variables is slower than executing a
-// step, so it reads them only between the times from and to.
+// A stateReader captures the servers' variables while a run is repeated. Reading variables is slow, so it happens only
+// in the time interval [from, to].
 type stateReader struct {
 	*failedRun
 	from, to sim.Time
@@ -126,13 +126,15 @@ type stateReader struct {
 	captured []*serverState
 }
 
-// A watchedServer wraps a simulated server, and passes its variables to a stateReader after each step.
+// A watchedServer wraps a simulated server. Each time the server has handled an event, the wrapper passes the server's
+// variables to a stateReader.
 type watchedServer struct {
 	sim.Server
 	reader            *stateReader
 	node, incarnation int
 }
 
+// wrap returns a factory that wraps each new server in a watchedServer. Clients aren't wrapped.
 func (o *stateReader) wrap(factory sim.Factory) sim.Factory {
 	return func(node, incarnation int, seed uint64) sim.Server {
 		s := factory(node, incarnation, seed)
@@ -152,7 +154,8 @@ func (s *watchedServer) Close() {
 func (s *watchedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	o := s.reader
 	if now >= o.from && o.captured == nil {
-		// This is the first step in the interval. Capture the state that each server had before it.
+		// The run just entered the interval to be read. Capture the initial state of every server before this event is
+		// handled.
 		o.captured = []*serverState{}
 		for _, other := range o.running {
 			other.captureState(o.from - 1)
@@ -168,8 +171,8 @@ func (s *watchedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]si
 	return fx, next
 }
 
-// captureState adds the server's current variables to the reader. It adds nothing before Make returns, because the
-// variables can't be read yet.
+// captureState appends the server's current variables to s.reader.captured. Until the server's Make returns, its
+// variables can't be read, and nothing is appended.
 func (s *watchedServer) captureState(t sim.Time) {
 	variables := map[string]string{}
 	for _, f := range s.Server.(host.Inspector).State() {
@@ -183,7 +186,7 @@ func (s *watchedServer) captureState(t sim.Time) {
 	}
 }
 
-// loadStates makes cachedStates cover the interval between from and to. It repeats the run if necessary.
+// loadStates makes cachedStates cover the time interval [from, to]. It repeats the run if necessary.
 func (r *failedRun) loadStates(from, to sim.Time) {
 	if r.cachedStates != nil && r.cachedFrom <= from && to <= r.cachedTo {
 		return
@@ -206,7 +209,7 @@ func (r *failedRun) loadStates(from, to sim.Time) {
 	}
 }
 
-// text returns the value of the first variable with one of the names.
+// text returns the printed value of a variable that may have any of the given names, or "" if there is none.
 func (s *serverState) text(names ...string) string {
 	for _, name := range names {
 		if value, ok := s.variables[name]; ok {
@@ -223,7 +226,8 @@ func (s *serverState) number(names ...string) int {
 
 var (
 	listedNumber = regexp.MustCompile(`(-?\d+)`)
-	// listedPeer matches one element of the variable peers, and captures its match index.
+	// Some test servers store matchIndex in a slice of structs named "peers". listedPeer matches one printed element
+	// of that slice, and captures its second field, the match index.
 	listedPeer = regexp.MustCompile(`\{-?\d+ (-?\d+) |nil`)
 	// listedEntry matches a printed log entry, such as "{2 100}", or the marker for omitted entries, such as "...5
 	// more".
@@ -255,8 +259,8 @@ func (s *serverState) matchOf(follower int) int {
 	return s.match[follower]
 }
 
-// parseLog fills in s.entries from the printed log. A long log is printed without its middle. The omitted entries are
-// copied from old, which is the server's previous log, or else from the disk.
+// parseLog fills in s.entries from the printed value of the server's log. The middle of a long log isn't printed.
+// Those entries are copied from the server's previous log (the parameter `old`) or from its saved log.
 func (s *serverState) parseLog(old serverLog, disk func() serverLog) {
 	text := s.text("log", "log.slots", "log.Entries")
 	if strings.HasSuffix(text, "...") {
@@ -285,8 +289,8 @@ func (s *serverState) parseLog(old serverLog, disk func() serverLog) {
 	}
 }
 
-// fillFrom copies unknown entries of l from another log, wherever both logs agree on the following entry. By Raft's
-// Log Matching property, they then agree on the earlier entries too.
+// fillFrom fills in unknown entries of l from another log. It copies the entry at index i only if both logs have the
+// same entry at i+1. By Raft's Log Matching property, the logs then agree at i too.
 func (l serverLog) fillFrom(other serverLog) {
 	for index := l.last() - 1; index > l.base; index-- {
 		next := l.at(index + 1)
@@ -296,8 +300,8 @@ func (l serverLog) fillFrom(other serverLog) {
 	}
 }
 
-// states returns the in-memory states of a server between the times from and to, in order. It includes the state that
-// was current at from. It returns nil if the server was down all that time.
+// states returns the in-memory states of a server during the time interval [from, to], in order. The list begins with
+// the state that the server had at the start of the interval. It is nil if the server was down all that time.
 func (r *failedRun) states(server int, from, to sim.Time) []*serverState {
 	r.loadStates(from, to)
 	all := filter(r.cachedStates, func(s *serverState) bool { return s.server == server && s.time <= to })
@@ -317,8 +321,8 @@ func (r *failedRun) state(server int, t sim.Time) *serverState {
 	return r.diskAt(server, t)
 }
 
-// termOf returns the term of the entry at index in the log or the snapshot of s, or 0 if the entry is missing or
-// unknown.
+// termOf returns the term of the entry with the given index in the state s, even if the entry was compacted into a
+// snapshot. It returns 0 if the entry is missing or unknown.
 func (r *failedRun) termOf(s *serverState, index int) int {
 	if index <= s.base {
 		return r.appliedEntry(index).term
@@ -326,13 +330,13 @@ func (r *failedRun) termOf(s *serverState, index int) int {
 	return s.at(index).term
 }
 
-// isOlder reports whether the log of a is less up to date than the log of b (§5.4.1 of the Raft paper).
+// isOlder reports whether a's log is less up to date than b's log (§5.4.1 of the Raft paper).
 func (r *failedRun) isOlder(a, b *serverState) bool {
 	return cmp.Or(cmp.Compare(r.termOf(a, a.last()), r.termOf(b, b.last())), cmp.Compare(a.last(), b.last())) < 0
 }
 
-// lastLeaderState returns the latest state, up to the given time, in which the elected leader of a term was still its
-// leader. It returns nil if there is no such state.
+// lastLeaderState finds the server that won the election of a term, and returns that server's last state as the term's
+// leader. It ignores everything after the time `by`, and returns nil if there is no such state.
 func (r *failedRun) lastLeaderState(term int, by sim.Time) *serverState {
 	for server := range r.servers {
 		if !r.hasWon(server, term, by) {
@@ -359,14 +363,15 @@ func (r *failedRun) endsLeadership(e *runEvent, term int) bool {
 	}
 	elected := r.leaderStatus(e.Node, term)
 	if elected == nil {
-		// The server may have lost its leadership before GetState could report it.
+		// GetState never reported this server as the leader, but the server may have led briefly. Count its votes
+		// instead.
 		return r.hasWon(e.Node, term, e.T)
 	}
 	return elected.position < e.position
 }
 
-// countReplicas returns the number of servers that may store an entry at time t. A server counts unless it certainly
-// lacks the entry.
+// countReplicas returns an upper bound on the number of servers that store an entry at time t. It includes servers
+// whose entry at that index is compacted or unknown.
 func (r *failedRun) countReplicas(index, term int, t sim.Time) int {
 	return r.countServers(func(server int) bool { return !r.state(server, t).lacks(index, term) })
 }

@@ -40,8 +40,8 @@ type causeSentence struct {
 var causeSentences = slices.Concat(electionSentences, logSentences, diskSentences, serviceSentences, stallSentences,
 	clientSentences, evidentSentences)
 
-// rulesWithoutSentence lists the diagnosis rules that need no pattern. Most of them only point at source lines. The
-// rule "unwritten" describes the code instead of the run, and unwritten_test.go checks it.
+// rulesWithoutSentence lists the diagnosis rules that need no entry in causeSentences. Most of them only point at
+// source lines. The rule "unwritten" describes the code instead of the run, and unwritten_test.go checks it.
 var rulesWithoutSentence = []string{"stopped", "deadlock", "lock-taken", "answer-source", "client-waits", "unwritten"}
 
 // sentencePatterns returns a regular expression for each element of causeSentences, with one group per placeholder.
@@ -56,8 +56,8 @@ var sentencePatterns = sync.OnceValue(func() (patterns []*regexp.Regexp) {
 
 // A claim is a sentence from a report, which states what a server did at a certain time of a run.
 //
-// Its methods named requireX abort the verification unless the run confirms X. They refer to the claim's server and
-// time, unless their arguments name others.
+// The methods whose names start with "require" look for a fact in the run, and reject the claim by panicking if the
+// fact is missing. By default, they look at what c.server does at c.time.
 type claim struct {
 	*failedRun
 	rule   string
@@ -69,7 +69,7 @@ type claim struct {
 // A claimError is the panic value with which require aborts the verification of a claim.
 type claimError struct{ error }
 
-// require aborts the verification unless shown is true. The formatted text describes the required fact.
+// require rejects the claim by panicking if the condition is false. The formatted text describes the required fact.
 func (c *claim) require(shown bool, format string, args ...any) {
 	if !shown {
 		panic(claimError{fmt.Errorf("the run doesn't show that "+format, args...)})
@@ -135,9 +135,11 @@ func (c claim) withWrongNumbers(by int) (claims []claim) {
 // hugeOffset is larger than any index, term or number of milliseconds in a run.
 const hugeOffset = 1_000_000
 
-// checkCauses verifies the given causes of a failure, and all wrong steps reported for the run. To show that no check
-// ignores a number, it also requires each sentence to be rejected if hugeOffset is added to one of its numbers. Nil
-// causes are skipped.
+// checkCauses verifies the sentences of the given causes against the failing run, and skips nil causes. It also
+// verifies the run's reported "wrong steps", the actions that Raft forbids.
+//
+// To show that the verification ignores no number, checkCauses then adds hugeOffset to each number in turn. The
+// falsified sentence must be rejected.
 func checkCauses(t *testing.T, p *grader.Program, failed *grader.TestResult, causes ...*grader.Cause) {
 	t.Helper()
 	for _, c := range claimsOf(t, p, failed, causes...) {
@@ -153,8 +155,8 @@ func checkCauses(t *testing.T, p *grader.Program, failed *grader.TestResult, cau
 	}
 }
 
-// claimsOf returns the claims made by the causes and by the run's wrong steps. It returns nil if no cause has a
-// sentence.
+// claimsOf returns a claim for the sentence of each cause, and for each forbidden action in the run's WrongSteps. It
+// returns nil if no cause has a sentence.
 func claimsOf(t *testing.T, p *grader.Program, failed *grader.TestResult, causes ...*grader.Cause) (claims []claim) {
 	t.Helper()
 	causes = filter(causes, func(c *grader.Cause) bool { return c != nil && !slices.Contains(rulesWithoutSentence, c.Rule) })
@@ -197,7 +199,7 @@ func repeatFailure(t *testing.T, p *grader.Program, failed *grader.TestResult) (
 		ctx, stop := context.WithCancel(t.Context())
 		defer stop()
 		o := &stateReader{failedRun: run, from: from, to: to, stop: stop, running: map[int]*watchedServer{}}
-		// The reader cancels the run when it has read enough, so an error after the cancellation is expected.
+		// The stateReader cancels the run at the end of its time interval, so ignore errors after a cancellation.
 		if _, err := p.WithServers(o.wrap).Repeat(ctx, which, out); ctx.Err() == nil {
 			must(err)
 		}
@@ -213,22 +215,22 @@ const maxDelay = 50 * sim.Millisecond
 func wholeMilliseconds(d sim.Time) int { return int(d / sim.Millisecond) }
 func secondsText(t sim.Time) string    { return fmt.Sprintf("%.3f", float64(t)/float64(sim.Second)) }
 
-// requireEvent returns the last matching event of the given kind on the claim's server at the claim's time. what
-// describes the event for the error message.
+// requireEvent requires a matching event of the given kind on c.server at c.time, and returns the last such event. The
+// string `what` describes the event for the error message.
 func (c *claim) requireEvent(kind sim.RecordKind, what string, match func(*runEvent) bool) *runEvent {
 	e := findLast(c.eventsOf(c.server, kind), func(e *runEvent) bool { return e.T == c.time && match(e) })
 	c.require(e != nil, "the server %s at that time", what)
 	return e
 }
 
-// requireRequest returns a matching request that the claim's server sends at the claim's time.
+// requireRequest requires that c.server sends a matching request at c.time, and returns the request.
 func (c *claim) requireRequest(match func(*rpcMessage) bool) *rpcMessage {
 	m := findFirst(c.requests(c.server), func(m *rpcMessage) bool { return m.T == c.time && match(m) })
 	c.require(m != nil, "the server sends that request at that time")
 	return m
 }
 
-// requireReply returns a matching reply that the claim's server sends at the claim's time.
+// requireReply requires that c.server sends a matching reply at c.time, and returns the reply.
 func (c *claim) requireReply(match func(*rpcMessage) bool) *rpcMessage {
 	m := findFirst(c.messages, func(m *rpcMessage) bool {
 		return m.Node == c.server && m.request != nil && m.T == c.time && match(m)
@@ -237,7 +239,7 @@ func (c *claim) requireReply(match func(*rpcMessage) bool) *rpcMessage {
 	return m
 }
 
-// requireReplyArrival returns a matching reply that reaches the claim's server at the claim's time.
+// requireReplyArrival requires that a matching reply reaches c.server at c.time, and returns the reply.
 func (c *claim) requireReplyArrival(match func(*rpcMessage) bool) *rpcMessage {
 	m := findFirst(c.replies(c.server, c.time), func(m *rpcMessage) bool {
 		return slices.Contains(m.arrivals, c.time) && match(m)
@@ -246,11 +248,11 @@ func (c *claim) requireReplyArrival(match func(*rpcMessage) bool) *rpcMessage {
 	return m
 }
 
-// currentState returns the state of the claim's server at the claim's time.
+// currentState returns the state of c.server at c.time.
 func (c *claim) currentState() *serverState { return c.state(c.server, c.time) }
 
-// requireChange returns a matching pair of states of the claim's server: one from up to maxDelay before the claim's
-// time, and one from up to maxDelay after it.
+// requireChange requires that the state of c.server changes around c.time in a way that the function match accepts. It
+// returns the states before and after the change. Both are within maxDelay of c.time.
 func (c *claim) requireChange(what string, match func(old, now *serverState) bool) (old, now *serverState) {
 	for _, now := range c.states(c.server, c.time, c.time+maxDelay) {
 		for _, old := range slices.Backward(c.states(c.server, c.time-maxDelay, c.time-1)) {
@@ -263,8 +265,8 @@ func (c *claim) requireChange(what string, match func(old, now *serverState) boo
 	return nil, nil
 }
 
-// requireStateInHandler returns a matching state that the sender of a reply had between receiving the request and
-// replying.
+// requireStateInHandler looks at the states that a server had between receiving a request and sending the given reply.
+// It requires that one of them matches, and returns that state.
 func (c *claim) requireStateInHandler(reply *rpcMessage, what string, match func(*serverState) bool) *serverState {
 	s := findFirst(c.states(reply.Node, reply.requestArrival()-1, reply.T), match)
 	c.require(s != nil, "the server %s when it handles the request", what)
@@ -286,6 +288,7 @@ func ruleSources(t *testing.T) (text string) {
 	return text
 }
 
+// causeSentences must cover every diagnosis rule and every sentence in the grader's source code.
 func TestEveryRuleHasPatterns(t *testing.T) {
 	source := ruleSources(t)
 	defined := map[string]bool{}
@@ -324,8 +327,8 @@ func TestEveryRuleHasPatterns(t *testing.T) {
 	}
 }
 
-// The checks must reject a true claim after a small change: a number that is off by one, a different time, extra text,
-// or a different rule.
+// A true sentence about a cause must be rejected after any small falsification: a number that is off by one, a
+// different time, extra text, or a different diagnosis rule.
 func TestFalseSentencesAreRejected(t *testing.T) {
 	t.Parallel()
 	table := verdicts.Open(t, verdictsFile, false)
@@ -360,7 +363,8 @@ func TestFalseSentencesAreRejected(t *testing.T) {
 	}
 }
 
-// These programs trigger sentences that no planted bug in the table of verdicts triggers.
+// TestVerdicts verifies the sentences in the reports on planted bugs. These programs cover sentences that appear in
+// none of those reports.
 func TestSentencesOfCases(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ name, test, rule, words string }{

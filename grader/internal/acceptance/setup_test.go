@@ -21,7 +21,8 @@ import (
 // A setup describes one grading: the program, the lab, and the tests to run. The zero value grades raftlab's reference
 // Raft with the whole Raft lab.
 type setup struct {
-	// Dir and Files locate the submission, as in submission.Source. If both are unset, the reference Raft is graded.
+	// Dir is the submission's folder. If Files is set, the submission is read from Files instead of the disk. If both
+	// are unset, the reference Raft is graded.
 	Dir   string
 	Files fs.FS
 	Lab   fs.FS // the files of the lab, or nil for the Raft lab
@@ -80,8 +81,8 @@ func (s setup) build(t testing.TB) (*grader.Program, error) {
 		open := p
 		t.Cleanup(func() {
 			open.Close()
-			// Package testing keeps this closure until all parallel subtests end. Clearing the variable lets the
-			// compiled module be collected earlier.
+			// The testing package keeps this closure until all parallel subtests end. Clearing the variable lets the
+			// garbage collector free the compiled program earlier.
 			open = nil
 		})
 	}

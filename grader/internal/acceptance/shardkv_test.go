@@ -1,7 +1,7 @@
 package acceptance
 
 // This file contains the programs and tests for shardkv, MIT's lab in which several Raft groups serve a sharded
-// key/value store. A checkout is a copy of the course's repository.
+// key/value store.
 
 import (
 	"io/fs"
@@ -16,14 +16,14 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// correctShards returns a checkout of 2024 with a correct sharded service.
+// correctShards returns a copy of MIT's 2024 repository with a correct sharded service.
 func correctShards(t *testing.T) fs.FS {
 	t.Helper()
 	return os.DirFS(withService(t, "2024", "../shardkv/2024").writeSolution(t))
 }
 
-// correctShards2025 returns a checkout of 2025 with a correct sharded service. Since that year, the controller is a
-// client that moves the shards between the groups.
+// correctShards2025 returns a copy of MIT's 2025 repository with a correct sharded service. Since that year, the
+// controller is a client that moves the shards between the groups.
 func correctShards2025(t *testing.T) fs.FS {
 	t.Helper()
 	return withShards2025(t, kvraftYear(t, "2025"))
@@ -56,7 +56,8 @@ func retiringController(t *testing.T) fs.FS {
 		"sck.retired = sck.retired || sck.Query().Num+1 != next.Num || $1 == rpc.ErrVersion\n\tif !sck.retired {")(t)
 }
 
-// withShards2025 adds the key/value server and the sharded service to a checkout.
+// withShards2025 adds the key/value server and the sharded service of 2025 to y, a copy of MIT's repository. It
+// returns all files.
 func withShards2025(t *testing.T, y *year) fs.FS {
 	t.Helper()
 	for _, part := range []struct{ file, folder string }{{"kvsrv", "src/"}, {"shardkv", ""}} {
@@ -73,7 +74,7 @@ func withShards2025(t *testing.T, y *year) fs.FS {
 	return os.DirFS(y.writeSolution(t))
 }
 
-// These programs must get the same verdict in the named tests as they get from MIT's own tester. The table of verdicts
+// In the named tests, raftlab must give these programs the same verdict as MIT's own tester. testdata/verdicts.txt
 // can't express that, because it lists only one failing test for each bug.
 func TestShardedServicesGetTheCoursesVerdict(t *testing.T) {
 	t.Parallel()

@@ -1,8 +1,8 @@
 package acceptance
 
-// This file tests how reports and "grade debug" explain a stall, that is, a run that stops making progress. They show
-// paths, which are the sequences of source lines that a server keeps executing, and waits, which are the lines at
-// which its goroutines are blocked.
+// This file tests how reports and "grade debug" explain a stall, that is, a run that stops making progress. The
+// explanation shows paths and waits. A path is a sequence of source lines that a server keeps executing, and is
+// printed with a count, such as "12×". A wait is a line at which a goroutine is blocked.
 
 import (
 	"regexp"
@@ -31,7 +31,7 @@ func TestStallsShowPathsAndWaits(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		program, lab, test string
-		want               []string
+		want               []string // regular expressions for the report; a leading "!" means that it must not match
 	}{
 		{"nil-channel-stops-timer", "raft", "election/initial", []string{
 			`1× clock raft/raft.go:174 sends on a nil channel`, `rf.role=follower`, `!random number|sets a timer|has ended`,
@@ -104,7 +104,8 @@ func TestDebuggerExaminesAStall(t *testing.T) {
 	checkText(t, first, `similar calls`, `snapshot.go:74`, `S2 gets the reply to Raft.InstallSnapshot`,
 		`LeaderCommit:\d`, `!dump|…`)
 	checkText(t, do("paths"), `^1× sendSnapshot`, `!ticker`)
-	// The two forbidden patterns are statements that the raw execution trace lists although they didn't run.
+	// The raw execution trace lists two statements that didn't actually run. The patterns with "!" check that the
+	// debugger doesn't show them.
 	checkText(t, do("paths S2 all"), `rf.unsent: true→false`, `earlier: applier`, `Where server 2 waits`,
 		`!continue`, `!if !ok { \S+ rf.unsent = false`)
 	checkText(t, do("paths S2 0s all"), `go rf.ticker`, `rf.role: candidate→leader`)
@@ -130,6 +131,8 @@ func TestJumpTakesTheTimeOfTheCause(t *testing.T) {
 	}
 }
 
+// The debugger's command "when" must also find an assignment that leaves the value unchanged. This leader overwrites a
+// nextIndex of 0 with 0.
 func TestWhenFindsAnEqualAssignment(t *testing.T) {
 	t.Parallel()
 	_, do := openDebugger(t, "next-index-stays-zero", "raft", "agreement", "basic")
@@ -137,7 +140,7 @@ func TestWhenFindsAnEqualAssignment(t *testing.T) {
 		`assigns to nextIndex, which was \[0 0 0\] raft/election.go:105`, `this value since #2\b`)
 	checkText(t, do("when S0.nextIndex"), `^#2 \S+ s S0 starts`)
 
-	// The variables can't be read until Make returns, and must not appear as 0.
+	// The server's variables can't be read until Make returns. The debugger must not show them as 0 before that.
 	checkText(t, do("paths"), `rf.readPersist`, `!rf.\w+=0 .*go rf.ticker`)
 }
 
@@ -151,7 +154,8 @@ func TestPathsOfHeartbeats(t *testing.T) {
 	t.Parallel()
 	_, do := openDebugger(t, "sends-through-helpers", "raft", "election", "initial")
 	paths := do("paths S0 0s all") + do("paths S1 0s all") + do("paths S2 0s all")
-	// "prev :=" runs in the parent goroutine, so it must not appear in the path of the goroutine that sends.
+	// The statement "prev := ..." runs in the parent goroutine, so it must not be listed for the goroutine that sends
+	// the RPC. Each listed path starts with a count such as "3×", so [^×]* keeps a match within one path.
 	checkText(t, paths, `prev :=`, `!prev :=[^×]* sends AppendEntries`)
 	checkText(t, paths, `answered := [^×]* sends AppendEntries`, `!(if|return) answered[^×]* sends AppendEntries`)
 	checkText(t, paths, `go func\(to int\)`, `!reply to AppendEntries[^×]* go func`)
@@ -175,7 +179,8 @@ func TestDeadlockShowsWaits(t *testing.T) {
 		`waits at the end .* applier kv/server.go:\d+ waits for a lock`, `!latest values`)
 }
 
-// In this run, an execution trace of all servers reaches its size limit before the run ends.
+// The debugger must open at the deadlock even in this long run. A record of the lines that all servers execute would
+// reach its size limit before the run ends.
 func TestDebuggerOpensAtTheLockOfAShardedService(t *testing.T) {
 	t.Parallel()
 	first, _ := openDebugger(t, "shards-lock-twice", "shardkv", "shards", "join_leave")

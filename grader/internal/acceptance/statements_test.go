@@ -80,7 +80,8 @@ func checkStatements(t *testing.T, p *grader.Program, failed *grader.TestResult)
 
 	switch {
 	case f.Unfinished:
-		// The conclusion describes the source code instead of the run. checkUnwritten covers this case.
+		// The conclusion says that a feature isn't written yet, which the trace can't confirm. The method
+		// checkUnwritten checks these conclusions.
 	case f.Cause != nil && slices.ContainsFunc(evidentSentences, func(s causeSentence) bool { return s.rule == f.Cause.Rule }):
 		checkCauses(t, p, failed, f.Cause)
 	case !f.Conclusion.IsZero():
@@ -96,12 +97,19 @@ func checkStatements(t *testing.T, p *grader.Program, failed *grader.TestResult)
 	return wrong
 }
 
-// eventRemarks splits the text of an event into four groups: a key whose shard moves, the statement itself, a remark
-// that the message is lost, and the number of similar calls. Only the statement is always present.
+// eventRemarks splits the text of an event into four groups. All but the second are optional.
+//
+//  1. A key whose shard moves.
+//  2. The statement itself.
+//  3. A remark that the message is lost.
+//  4. The number of similar calls.
 var eventRemarks = regexp.MustCompile(`(?s)^(?:the key "(.*?)" leaves or enters a group: )?(.*?)(, which gets lost)?(?:; similar calls: (?:at least )?(\d+) more)?$`)
 
-// confirmsRemarks reports whether the optional groups of eventRemarks are true for the message in a record. The
-// message must contain key, must never arrive if lost is set, and must have at least the given number of repeats.
+// confirmsRemarks reports whether an explanation's remarks on the message in c.records[record] are true:
+//
+//   - The message must contain the given key.
+//   - If the parameter `lost` is true, the message must never arrive.
+//   - The run must have at least `repeats` similar messages. This is a decimal number, or "" for none.
 func (c *traceChecker) confirmsRemarks(record int, key string, lost bool, repeats string) bool {
 	m := c.findSend(c.records[record].ID)
 	alike := 0
@@ -184,6 +192,8 @@ func (c *traceChecker) hasValue(r *sim.Record, field string, value any) bool {
 	return c.field(r, field).Text == fmt.Sprint(value)
 }
 
+// isCall reports whether r sends a request whose RPC name contains the given string. A RecSend record uses its field
+// Term to distinguish requests from replies.
 func isCall(r *sim.Record, method string) bool {
 	return r.Kind == sim.RecSend && sim.MsgKind(r.Term) == sim.MsgCall && strings.Contains(r.Name, method)
 }
@@ -193,7 +203,7 @@ func isReply(r *sim.Record, method string) bool {
 }
 
 // showsLeader reports whether a record is a result of GetState or Start in which the server claims to be the leader of
-// term.
+// the given term.
 func showsLeader(r *sim.Record, term int) bool {
 	return (r.Kind == sim.RecObserve && r.Status.Role == sim.Leader && r.Status.Term == uint64(term)) ||
 		(r.Kind == sim.RecRespond && r.Flag && r.Term == uint64(term))
@@ -227,8 +237,8 @@ func (c *traceChecker) duration(i int) sim.Time {
 	return sim.Time(d) * map[string]sim.Time{"s": sim.Second, "ms": sim.Millisecond}[unit]
 }
 
-// matchesMessage reports whether a message matches the placeholder M. c.words[method] is the name of the RPC, and the
-// next word is either empty or the message's fields in parentheses.
+// matchesMessage reports whether the current statement describes the message r correctly. c.words[method] must be the
+// name of the RPC. c.words[method+1] must be empty, or list the message's fields in parentheses.
 func (c *traceChecker) matchesMessage(r *sim.Record, method int) bool {
 	if r.Name != c.words[method] {
 		return false
@@ -262,8 +272,8 @@ func newStatement(pattern string, isTrue func(c *traceChecker) bool) statement {
 	return statement{regexp.MustCompile("^" + p + "$"), isTrue}
 }
 
-// recordExists returns a check that the statement's first node has a matching record of the given kind at the
-// statement's time.
+// recordExists returns a check for a statement that starts with a node, such as "server 1 crashes". The trace must
+// have a matching record of the given kind for that node, at the statement's time.
 func recordExists(kind sim.RecordKind, match func(c *traceChecker, r *sim.Record) bool) func(c *traceChecker) bool {
 	return func(c *traceChecker) bool {
 		return c.hasRecord(kind, c.number(0), func(r *sim.Record) bool { return c.isNow(r) && match(c, r) })
@@ -272,7 +282,8 @@ func recordExists(kind sim.RecordKind, match func(c *traceChecker, r *sim.Record
 
 func anyRecord(*traceChecker, *sim.Record) bool { return true }
 
-// statements lists all known statements. The first matching pattern is used.
+// statements lists all sentences that an explanation may contain. The first matching pattern is used. In the check
+// functions, c.number(i) and c.words[i] are the values of the pattern's placeholders, counted from 0.
 var statements = []statement{
 	// Events that lead up to the failure.
 	newStatement("N crashes", recordExists(sim.RecCrash, anyRecord)),
@@ -371,8 +382,8 @@ var statements = []statement{
 		return n == c.number(1) && c.servers-1 == c.number(2) && 2*(n+1) <= c.servers
 	}),
 
-	// Conclusions about logs. These checks don't decode the saved state. The tests of package observer cover that
-	// part.
+	// Conclusions about logs. These checks don't verify the contents of the saved state, which the tests of package
+	// observer cover.
 	newStatement("Server # has saved entry # of term #, but it votes for N, whose log is older.", func(c *traceChecker) bool {
 		return confirmsSavedEntry(c) && c.hasRecord(sim.RecSend, c.number(0), func(r *sim.Record) bool {
 			return r.Peer == c.number(3) && isReply(r, "Vote")
@@ -416,6 +427,7 @@ var statements = []statement{
 	}),
 	newStatement("The run passed with the test's own faults. But N took a wrong step at ANY s, so grade repeated the run and injected targeted faults at that point.",
 		func(c *traceChecker) bool {
+			// The script strike.star injects the faults, so its first executed line gives the time.
 			i := slices.IndexFunc(c.records, func(r sim.Record) bool {
 				return r.Kind == sim.RecLine && strings.Contains(r.Name, "strike.star:")
 			})

@@ -16,8 +16,13 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// quietTests is a Starlark file with tests that lead buggy servers to take wrong steps, but inject no fault that would
-// turn those steps into violations.
+// quietTests is a Starlark file with tests that make buggy servers break a rule of Raft. The tests are "quiet": they
+// inject no fault that would turn the mistake into a safety or liveness violation. They load these helpers:
+//
+//   - next_scene ends all faults, and returns the servers with the leader first.
+//   - hide holds back all messages to and from some servers.
+//   - propose calls Start with a new command.
+//   - offer is like propose, but also waits for a follower's reply.
 const quietTests = `
 load("raft/aim.star", "hide", "next_scene", "offer", "propose")
 
@@ -92,8 +97,9 @@ test(commits, name = "walk", seeds = 3, preempt = 0)
 test(commits, name = "mirrored", like = "TestBasicAgreeB", seeds = 3, preempt = 0)
 `
 
-// quietLab returns a lab with quietTests and the persistence tests of the Raft lab. uses is the Starlark list of
-// features that quietTests may rely on. settings contains additional arguments for the Starlark function lab.
+// quietLab returns a lab with quietTests and the persistence tests of the Raft lab. Both arguments are Starlark code.
+// The first lists the Raft features that quietTests may rely on, such as ["log"]. The second contains additional
+// arguments for the call of lab().
 func quietLab(uses, settings string) fs.FS {
 	return fstest.MapFS{
 		"lab.star":   {Data: []byte(`lab(name = "quiet", parts = ["quiet.star", "raft/persistence.star"], ` + settings + `)`)},
@@ -115,6 +121,7 @@ func gradeQuietTest(t *testing.T, program, test string, lab fs.FS) (*grader.Prog
 	return p, &res.Parts[0].Tests[0]
 }
 
+// Each kind of targeted fault ("strike") must turn a planted bug into a failure with a true explanation.
 func TestEachStrikeShowsHarm(t *testing.T) {
 	t.Parallel()
 	for _, x := range []struct{ program, test, strike string }{
@@ -141,10 +148,11 @@ func TestEachStrikeShowsHarm(t *testing.T) {
 	}
 }
 
-// The grader injects no targeted fault, and a wrong step gets only advice, in these cases:
+// When a server breaks a rule of Raft, the grader normally injects a targeted fault to provoke a failure. In these
+// cases it must not do so, and the test must pass:
 //
 //   - The lab defines no targeted faults, like the labs that earlier releases stored.
-//   - The fault needs a restart, but the part doesn't require persistence yet.
+//   - The fault needs a restart, but this part of the lab doesn't require persistence yet.
 //   - The test imitates one of MIT's tests.
 //   - The fault is restricted to other tests.
 func TestStrikesNeedTheLabAndTheDisk(t *testing.T) {
@@ -168,7 +176,8 @@ func TestStrikesNeedTheLabAndTheDisk(t *testing.T) {
 	}
 }
 
-// Every way to reproduce a failure must inject the same targeted fault again.
+// If the grader provoked a failure with a targeted fault ("strike"), every way to reproduce the failure must inject
+// the same fault again.
 func TestStrikesAreRepeated(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()

@@ -2,9 +2,10 @@ package acceptance
 
 // This file tests which violations the grader tolerates.
 //
-// Some tests of the labs pause goroutines for seconds (the API calls a pause a "hold"). A pause can upset a correct
-// server, for example by triggering its own watchdog. The grader tolerates such a violation if the same seed passes
-// without pauses, and records it in RunResult.Excused. Real bugs must still fail.
+// Some tests of the labs pause goroutines for seconds (the API calls a pause a "hold"). A pause can make a correct
+// server fail, for example if the server has a watchdog that panics when a lock is held too long. The grader tolerates
+// this violation if the same seed passes without pauses, and records it in RunResult.Excused. Real bugs must still
+// fail.
 
 import (
 	"io/fs"
@@ -33,8 +34,8 @@ func fromCase(name string) source {
 
 func TestHoldsExcuseNoRealBug(t *testing.T) {
 	t.Parallel()
-	// This server's watchdog calls panic only after a long pause, which is tolerated. The edit replaces that call with
-	// a runtime error, which is not.
+	// This server's watchdog calls panic when the grader pauses a goroutine for long. The grader tolerates that
+	// deliberate panic. The edit replaces it with an index out of range, which must fail the test.
 	indexOutOfRange := fromCase("lock-with-watchdog").with(`panic\(.*\)`, "_ = []int{}[time.Now().Year()]")
 	for _, c := range []struct {
 		name      string
@@ -56,7 +57,8 @@ func TestHoldsExcuseNoRealBug(t *testing.T) {
 	}
 }
 
-// The student's own panic is tolerated even if its message looks like an error of the Go runtime.
+// The grader tolerates a deliberate panic that its own pausing of goroutines provoked. It must do so even if the
+// panic's message looks like an error of the Go runtime.
 func TestAWatchdogsWordsDoNotMatter(t *testing.T) {
 	t.Parallel()
 	files := fromCase("lock-with-watchdog").with(`panic\(.*\)`, `panic("runtime error: sync: stuck")`)
@@ -67,6 +69,7 @@ func TestAWatchdogsWordsDoNotMatter(t *testing.T) {
 	}
 }
 
+// This server panics whether or not the grader pauses its goroutines, so the panic must fail the test.
 func TestAPanicThatNeedsNoHoldFails(t *testing.T) {
 	t.Parallel()
 	p, res := gradeTest(t, fromCase("snapshot-panics"), "", "compaction/held")
@@ -75,7 +78,8 @@ func TestAPanicThatNeedsNoHoldFails(t *testing.T) {
 		t.Fatalf("want a run that fails without pauses, got %+v", res.Runs)
 	}
 
-	// Record and Repeat must reproduce the failing run, so they must leave out the pauses too.
+	// The failure comes from a run without paused goroutines. Record and Repeat must reproduce that run, so they must
+	// leave out the pauses too.
 	which := grader.Run{Part: res.Part, Test: res.Name, Seed: res.Runs[i].Seed}
 	recording, err := p.Record(t.Context(), which, 0)
 	if err != nil {

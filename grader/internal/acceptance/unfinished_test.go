@@ -1,7 +1,7 @@
 package acceptance
 
 // If a feature isn't written yet, the report says "Write this next" instead of describing a bug. This file checks that
-// code which exists is not mistaken for unwritten code. unwritten_test.go tests the opposite direction.
+// existing code never gets that hint. unwritten_test.go checks that missing code does.
 
 import (
 	"os"
@@ -14,7 +14,8 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// These servers contain the code for a feature, but a bug keeps it from having any effect.
+// These servers contain the code for a feature, but a bug keeps the code from having any effect. The hint must
+// describe a bug, and not a missing feature.
 func TestCodeWithoutEffectIsNotUnwritten(t *testing.T) {
 	t.Parallel()
 	edit := func(file, old, new string) corpus.Edit { return corpus.Edit{File: "raft/" + file, Old: old, New: new} }
@@ -76,8 +77,8 @@ func TestLostMessagesAreNoMissingCode(t *testing.T) {
 	}
 }
 
-// This server saves its state only if its log has entries. It never saves in a run without commands, although the code
-// for saving exists.
+// This server saves its state only if its log has entries, so it never saves in a run without commands. The report
+// must not conclude that the code for saving is missing.
 func TestCodeThatARunMissesIsNotUnwritten(t *testing.T) {
 	t.Parallel()
 	const save = "	rf.persister.Save(w.Bytes(), rf.snapshot)\n"

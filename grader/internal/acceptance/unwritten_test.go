@@ -20,8 +20,8 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// withBody replaces the body of a method, such as "Clerk.Get", in the folder with the given base name. The old method
-// stays in the file under the name _, so that its imports are still used.
+// withBody replaces the body of a method, such as "Clerk.Get". The first argument is the last element of the package's
+// path. The old method stays in the file under the name _, so that no import becomes unused.
 func (s source) withBody(folder, method, body string) source {
 	receiver, name, _ := strings.Cut(method, ".")
 	head := regexp.MustCompile(`(?m)^(func \(\w+ \*` + receiver + `\) )` + name + `(\(.*? \{)`)
@@ -49,7 +49,7 @@ func skeleton(lab string) source {
 	}
 }
 
-// freshRaft returns an MIT checkout in which the student hasn't written any code yet.
+// freshRaft returns a copy of MIT's repository in which the student hasn't written any code yet.
 func freshRaft(year string) source {
 	return func(t *testing.T) fs.FS {
 		archive, err := txtar.ParseFile("testdata/fresh/" + year + ".txtar")
@@ -64,7 +64,8 @@ func freshRaft(year string) source {
 	}
 }
 
-// freshService returns an MIT checkout with a correct Raft, in which the key/value service isn't written yet.
+// freshService returns a copy of MIT's repository with a correct Raft, in which the key/value service isn't written
+// yet.
 func freshService(year string) source {
 	return func(t *testing.T) fs.FS { return os.DirFS(withService(t, year, "fresh-"+year).writeSolution(t)) }
 }
@@ -77,7 +78,8 @@ func fromProgram(program string) source {
 type diagnosisCase struct {
 	name string
 	run  string // "LAB PART/TEST", or "LAB PART/TEST reference" to use the reference Raft
-	// function must contain one of the cause's source lines. If it is empty, the lines aren't checked.
+	// function is the name of a function that the report must point at. If it is empty, the reported source lines
+	// aren't checked.
 	function string
 	// wantText is a regular expression for the failure's message, conclusion and first hint, joined by spaces.
 	wantText string
@@ -264,8 +266,9 @@ func TestNextStepInShards(t *testing.T) {
 	const moves = "shardkv shards/join_leave reference"
 	shards := source(correctShards2025)
 	old := source(correctShards)
-	// As in MIT's skeleton, this group clerk has a separate method for the first phase of a shard move. The method
-	// sends no RPC yet.
+
+	// As in MIT's starter code, the clerk of a replica group gets a method FreezeShard for the first phase of a shard
+	// move. The method sends no RPC yet.
 	steps := shards.with(`// Move moves a shard`, "func (ck *Clerk) FreezeShard() bool { return true }\n\n$0",
 		`if !shardgrp\.Move\(`, "if !shardgrp.MakeClerk(nil, nil).FreezeShard() && !shardgrp.Move(")
 	checkNextSteps(t, []diagnosisCase{

@@ -30,8 +30,8 @@ var (
 	firstFlag  = flag.Uint64("first", 1, "start with this `seed`, and compare only the kind of each verdict")
 )
 
-// tableGo is the version prefix of the Go release with which the table was generated. With another release, the same
-// seed gives a different run.
+// tableGo is the version prefix of the Go release with which testdata/verdicts.txt was generated. With another
+// release, the same seed gives a different run.
 const tableGo = "go1.26."
 
 const verdictsFile = "testdata/verdicts.txt"
@@ -61,8 +61,8 @@ func TestVerdicts(t *testing.T) {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
 			defer func() {
-				// go test reports failures only after all subtests end, and "make soak" may stop the process before
-				// that.
+				// Print the failure immediately. "go test" reports failures only after all subtests end, and "make
+				// soak" may stop the process before that.
 				if t.Failed() {
 					fmt.Println("--- FAIL:", t.Name())
 				}
@@ -80,6 +80,7 @@ func TestVerdicts(t *testing.T) {
 				got = f.gradeCorrect(t, p)
 				ideal = verdicts.Passes
 			} else {
+				// To save time, first try the single run that found the bug when the table was generated.
 				var found *grader.TestResult
 				if exact && !*searchFlag {
 					found = repeatRowRun(t, p, table.Row(f.name))
@@ -131,8 +132,8 @@ func TestEveryProgramHasOneRow(t *testing.T) {
 	}
 }
 
-// mustGrade grades a program, and fails the test on an error. It also fails the test if a part of the lab relies on a
-// feature that the part doesn't declare, such as persistence.
+// mustGrade grades a program, and fails the Go test on an error. It also checks the lab itself: each part must declare
+// the Raft features that its tests rely on, such as persistence.
 func mustGrade(t *testing.T, p *grader.Program, s grader.Spec) *grader.Result {
 	t.Helper()
 	r, err := grader.Grade(t.Context(), p, s, grader.Options{})
@@ -145,7 +146,8 @@ func mustGrade(t *testing.T, p *grader.Program, s grader.Spec) *grader.Result {
 	return r
 }
 
-// wholeSpec returns the Spec for a full grading, from which the row of a program without bugs is computed.
+// wholeSpec returns the Spec for a full grading. The table of verdicts lists the result of this grading for each
+// program without bugs.
 func wholeSpec() grader.Spec {
 	return grader.Spec{Seed: *firstFlag, Seeds: *seedsFlag, FailFast: true}
 }
@@ -166,7 +168,7 @@ func (f fixture) gradeCorrect(t *testing.T, p *grader.Program) verdicts.Row {
 	return f.gradeRuns(t, p, wholeSpec()).Row(f.name, runsOf(t, p, wholeSpec()))
 }
 
-// hasWritten reports whether the program has the code for a part and for all parts before it.
+// hasWritten reports whether the program implements the given part of the lab and all earlier parts.
 func (f fixture) hasWritten(lab *grader.Lab, part string) bool {
 	for _, earlier := range lab.Parts {
 		if slices.Contains(f.missingParts, earlier.Name) {
@@ -190,8 +192,8 @@ func (f fixture) gradeRuns(t *testing.T, p *grader.Program, s grader.Spec) verdi
 		}
 		got.Points[part.Name] = part.Points
 
-		// In a full grading, a part that isn't implemented may earn at most a tenth of its points, unless all points
-		// come from the tests in passesAnyway.
+		// A part of the lab that isn't implemented should earn at most a tenth of its points. If it earns more in a
+		// full grading, every passing test must be a known exception (f.passesAnyway).
 		if s.Match == nil && slices.Contains(f.missingParts, part.Name) && part.Points > part.Max/10 {
 			for _, x := range part.Tests {
 				if x.Failure == nil && !slices.Contains(f.passesAnyway, x.Part+"/"+x.Name) {
@@ -231,8 +233,9 @@ func (f fixture) gradeRuns(t *testing.T, p *grader.Program, s grader.Spec) verdi
 	return got
 }
 
-// repeatRowRun executes the single run that a bug's row names, and returns the test's result. It returns nil if the
-// run no longer detects the bug, or if a default grading doesn't include the run.
+// repeatRowRun executes the single run that finds a bug according to its row in the table of verdicts, and returns the
+// test's result. It returns nil if the run no longer detects the bug, or if the lab no longer has that test and seed
+// by default.
 func repeatRowRun(t *testing.T, p *grader.Program, row verdicts.Row) *grader.TestResult {
 	part, test, seed, ok := row.Run()
 	runs, err := p.Runs(grader.Spec{})
@@ -252,8 +255,8 @@ func repeatRowRun(t *testing.T, p *grader.Program, row verdicts.Row) *grader.Tes
 	return failed
 }
 
-// search grades a planted bug. It returns the first failing test, or else the first test with advice, or nil. If the
-// bug names a part of the lab, only that part is graded, because students run one part at a time.
+// search grades a planted bug, and returns the first failing test. If no test fails, it returns the first test with
+// advice, or nil. If Bug.Part is set, only that part of the lab is graded, because students run one part at a time.
 func (f fixture) search(t *testing.T, p *grader.Program) (advice *grader.TestResult) {
 	for _, part := range p.Lab().Parts {
 		if f.bug.Part != "" && f.bug.Part != part.Name {
@@ -275,6 +278,7 @@ func (f fixture) search(t *testing.T, p *grader.Program) (advice *grader.TestRes
 // findFailureAndAdvice grades a program, and returns the first failing test and the first passing test with advice.
 // Either may be nil. It also checks the explanation of every failure against the run's trace.
 func findFailureAndAdvice(t *testing.T, p *grader.Program, s grader.Spec) (failed, advised *grader.TestResult) {
+	// Go backward, so that the earliest tests are assigned last.
 	for _, part := range slices.Backward(mustGrade(t, p, s).Parts) {
 		for _, x := range slices.Backward(part.Tests) {
 			if x.Failure != nil {
@@ -304,7 +308,8 @@ var removedFeatures = map[string]string{
 	"bugs-beginner/no-heartbeats":         "sends no heartbeats",
 }
 
-// checkUnwritten checks that the report on finished code doesn't claim that a feature is unwritten. result may be nil.
+// checkUnwritten checks that the report on finished code doesn't claim that a feature is unwritten. It does nothing if
+// the result is nil.
 func (f fixture) checkUnwritten(t *testing.T, result *grader.TestResult) {
 	if result == nil || result.Failure == nil || !result.Failure.Unfinished {
 		return
@@ -316,8 +321,8 @@ func (f fixture) checkUnwritten(t *testing.T, result *grader.TestResult) {
 	}
 }
 
-// judgeBug returns the row for a planted bug, without Line and Rule. found is the test that detected the bug, or nil.
-// The violated property must be one of those that the bug lists.
+// judgeBug returns the table row for a planted bug, without the fields Line and Rule. The parameter `found` is the
+// test that detected the bug, or nil. If the bug lists expected properties, the violated property must be one of them.
 func (f fixture) judgeBug(t *testing.T, p *grader.Program, found *grader.TestResult) verdicts.Row {
 	row := verdicts.Row{Program: f.name, Result: verdicts.Missed}
 	if found == nil {
@@ -326,7 +331,8 @@ func (f fixture) judgeBug(t *testing.T, p *grader.Program, found *grader.TestRes
 
 	row.Result = verdicts.Fails
 	if p.Lab().EnforceAdvice(found).Failure == nil {
-		// No property was violated. The advice only mentions an action that Raft forbids.
+		// The test would pass even if advice cost points, so no property was violated. The report only mentions an
+		// action that Raft forbids (a "wrong step").
 		run := found.Runs[slices.IndexFunc(found.Runs, func(r grader.RunResult) bool { return r.WrongSteps != nil })]
 		row.Result = verdicts.Advice
 		row.Detail = verdicts.Caught(found.Part, found.Name, run.Seed, "wrong step")
@@ -345,8 +351,9 @@ func (f fixture) judgeBug(t *testing.T, p *grader.Program, found *grader.TestRes
 	return row
 }
 
-// judgeCause returns the Line and the Rule for the row of a planted bug. It checks two causes against the run's trace:
-// the preliminary cause from the first run, and the cause that grader.FindCauses finds.
+// judgeCause returns the reported source line and the diagnosis rule for a planted bug's table row. It also checks two
+// causes against the run's trace: the preliminary cause that the grading itself reported, and the cause that
+// grader.FindCauses finds afterward.
 func (f fixture) judgeCause(t *testing.T, p *grader.Program, found *grader.TestResult, lines *lineStats) (line, rule string) {
 	if found == nil {
 		return "", ""
@@ -369,10 +376,12 @@ func (f fixture) judgeCause(t *testing.T, p *grader.Program, found *grader.TestR
 	return line, cause.Rule
 }
 
-// shrinkStats counts the failures that were shrunk because of -shrink, and how many of them became a short scenario.
+// shrinkStats contains statistics for the flag -shrink, which reduces each failing run to a small scenario. It counts
+// the failures, and how many of the resulting scenarios are short.
 type shrinkStats struct{ failures, short atomic.Int64 }
 
-// newShrinkStats returns statistics that fail the test at its end unless 90% of the scenarios are short.
+// newShrinkStats returns empty statistics. When the test ends, at least 90% of the counted failures must have shrunk
+// to a short scenario.
 func newShrinkStats(t *testing.T) *shrinkStats {
 	s := new(shrinkStats)
 	t.Cleanup(func() {
@@ -385,7 +394,7 @@ func newShrinkStats(t *testing.T) *shrinkStats {
 	return s
 }
 
-// add shrinks the failure in found, and counts the outcome. It does nothing without -shrink.
+// add shrinks the failing run of the given test, and counts the outcome. It does nothing without the flag -shrink.
 func (s *shrinkStats) add(t *testing.T, p *grader.Program, found *grader.TestResult) {
 	if !*shrinkFlag || found == nil || found.Failure == nil {
 		return
@@ -399,7 +408,8 @@ func (s *shrinkStats) add(t *testing.T, p *grader.Program, found *grader.TestRes
 	scenario, err := grader.Shrink(t.Context(), p, r, grader.Options{})
 	switch {
 	case errors.Is(err, grader.ErrNoScript):
-		// The failure depends on a measurement by the lab's test, so no scenario can reproduce it.
+		// The failure comes from a measurement in the test's script, so replaying only the faults and requests can't
+		// reproduce it. It counts as not short.
 	case err != nil:
 		t.Fatal(err)
 	case scenario.Actions <= hunt.ShortScenario:

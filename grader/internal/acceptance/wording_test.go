@@ -10,7 +10,7 @@ import (
 )
 
 // Rewording a message must not change the hash of any run. These servers trigger messages from the property checks,
-// the labs' tests, the kit and the sandbox. i18n.Reword is global, so this test isn't parallel.
+// the labs' tests, the framework packages and the sandbox. i18n.Reword is global, so this test isn't parallel.
 func TestRewordingChangesNoHash(t *testing.T) {
 	for _, c := range []struct {
 		name string

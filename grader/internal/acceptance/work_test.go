@@ -19,8 +19,8 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// A run that exceeds its fuel fails, and the failure names the line that was executing. Each test gets the same result
-// as when it runs alone, with any number of workers.
+// A run that exceeds its limit on computation (fuel) fails, and the failure names the line that was executing. A
+// test's result must not depend on the other tests that run, or on the number of workers.
 func TestWorkIsLimited(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: "testdata/correct"}.mustBuild(t)
@@ -34,7 +34,7 @@ func TestWorkIsLimited(t *testing.T) {
 	}
 	used := func(r grader.TestResult) int64 { return int64(r.Runs[0].Fuel) }
 
-	// Choose a limit halfway between the needs of the two tests.
+	// Choose a limit halfway between the needs of the two tests. Spec.Fuel is ten times the limit for one run.
 	baseline := run("basic|concurrent", 0, 2)
 	fuel := 10 * (used(baseline[0]) + used(baseline[1])) / 2
 	together := run("basic|concurrent", fuel, 1)
@@ -59,8 +59,8 @@ func TestWorkIsLimited(t *testing.T) {
 	}
 }
 
-// A group of five servers may use twice as much fuel as a group of three. It gets advice if it exceeds the limit for
-// three.
+// A group of five servers may compute twice as much as a group of three. Between the two limits, the group gets advice
+// but loses no points.
 func TestLargeGroupsMayWorkMore(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: "testdata/correct"}.mustBuild(t)
@@ -73,18 +73,20 @@ func TestLargeGroupsMayWorkMore(t *testing.T) {
 	if r := run(used * 11 / 10); r.Failure != nil || len(r.Advice()) > 0 {
 		t.Errorf("within the usual limit: expected a plain pass, found %+v and %+v", r.Failure, r.Advice())
 	}
+
 	r := run(used * 6 / 10)
 	if advice := r.Advice(); r.Failure != nil || len(advice) != 1 || advice[0].Advice != check.Work {
 		t.Errorf("above the usual limit: expected advice about work, found %+v and %+v", r.Failure, advice)
 	}
+
 	figure := fmt.Sprintf("at most %g million", float64(2*(used/5*2))/1e6)
 	if f := run(used / 5 * 2).Failure; f == nil || f.Property != string(check.Work) || !strings.Contains(f.Expected.En, figure) {
 		t.Errorf("above twice the usual limit: expected a failure that says %q, found %+v", figure, f)
 	}
 }
 
-// These seven servers poll every millisecond, and format a string each time. The waste gets advice but costs no
-// points.
+// The lab's test starts seven servers. In this program, each polls every millisecond, and formats a string each time.
+// The report must remark on the waste without deducting points.
 func TestWastefulPollingIsAdvice(t *testing.T) {
 	t.Parallel()
 	r := grade(t, setup{
@@ -97,7 +99,7 @@ func TestWastefulPollingIsAdvice(t *testing.T) {
 	}
 }
 
-// withLoop returns the correct server with an extra goroutine that keeps executing the statements in loop.
+// withLoop returns the correct server with an extra goroutine that executes the given statements in a loop.
 func withLoop(t *testing.T, loop string) fstest.MapFS {
 	files := overlay(t, os.DirFS("testdata/correct"))
 	code := string(files["raft/raft.go"].Data)
@@ -117,11 +119,12 @@ func (rf *Raft) loop() {
 	return files
 }
 
-// If a run exceeds its fuel, the grader skips the test's remaining seeds.
+// If a run exceeds its limit on computation (fuel), the grader skips the test's remaining seeds.
 func TestExpensiveServersEndSoon(t *testing.T) {
 	t.Parallel()
-	// This server saves 4 MiB for each change. It uses 32 calls, because with a single large buffer it would run out
-	// of memory before it runs out of fuel.
+
+	// This server saves 4 MiB for each change, in 32 calls of Save with 128 KiB each. With a single large buffer, it
+	// would reach the memory limit before the limit on computation.
 	saves := overlay(t, os.DirFS("testdata/correct"))
 	persist := saves["raft/persist.go"]
 	persist.Data = []byte(strings.Replace(string(persist.Data), "\trf.persister.Save(w.Bytes(), rf.snapshot)",
@@ -159,8 +162,8 @@ func TestExpensiveServersEndSoon(t *testing.T) {
 	}
 }
 
-// A busy loop gets advice in election/heartbeats, which checks for such loops. All other tests pass, and their runs
-// record the loop's line.
+// A busy loop costs no points. The lab's test election/heartbeats remarks on the loop in its report. The other tests
+// only record the loop's source line in RunResult.BusyLoops.
 func TestBusyLoopIsAdvice(t *testing.T) {
 	t.Parallel()
 	o := setup{Dir: writeCase(t, "looks-without-a-pause")}

@@ -22,7 +22,8 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// A year describes a checkout of one course year. testdata/years/README.md explains the file format.
+// A year describes a checkout, that is, a student's copy of MIT's repository for one course year. It is read from an
+// archive in testdata/years, whose README explains the format.
 type year struct {
 	profile   string            // the course year that the grader must detect, such as "6.5840-2025"
 	raftDir   string            // the folder of package raft
@@ -79,8 +80,8 @@ func readYear(t *testing.T, name string) *year {
 	return y
 }
 
-// writeSolution adds the correct Raft to y.files, writes the checkout into a temporary folder, and returns the folder
-// to grade.
+// writeSolution adds the correct Raft to y.files, writes all files into a temporary folder, and returns the folder to
+// grade.
 func (y *year) writeSolution(t *testing.T) string {
 	t.Helper()
 	solution, err := corpus.Bug{Name: "year", Edits: y.edits}.Apply(os.DirFS("testdata/correct"))
@@ -92,7 +93,8 @@ func (y *year) writeSolution(t *testing.T) string {
 		t.Fatal(names, err)
 	}
 
-	// The checkout's other files get only the replacements of import paths, which start with a quote.
+	// In the files that don't come from the correct Raft, replace only import paths. Those are the replacements whose
+	// old text starts with a quotation mark.
 	for name, data := range y.files {
 		text := string(data)
 		for i := 0; i < len(y.replace); i += 2 {
@@ -131,7 +133,7 @@ func (y *year) writeFiles(t *testing.T) string {
 	dir := t.TempDir()
 	for name, data := range y.files {
 		if len(data) == 0 {
-			continue // an empty section deletes a file inherited from the base year
+			continue // a year's archive uses an empty file to delete a file that it inherits from another year
 		}
 		to := filepath.Join(dir, filepath.FromSlash(name))
 		if err := os.MkdirAll(filepath.Dir(to), 0o777); err != nil {
@@ -144,7 +146,7 @@ func (y *year) writeFiles(t *testing.T) string {
 	return filepath.Join(dir, filepath.FromSlash(y.gradedDir))
 }
 
-// The correct Raft passes in the checkout of every course year, and the grader detects the year.
+// The correct Raft must pass in every year's version of MIT's repository, and the grader must detect the year.
 func TestEveryYear(t *testing.T) {
 	t.Parallel()
 	files, err := filepath.Glob("testdata/years/*.txtar")
@@ -171,7 +173,7 @@ func TestEveryYear(t *testing.T) {
 				if (p.Status == grader.Absent) != absent || (absent && p.Max+p.Points != 0) {
 					t.Errorf("part %s is %s with %g points of %g", p.Name, p.Status, p.Points, p.Max)
 				}
-				// The course has no part about partitions.
+				// Each part must have MIT's label, such as "3A". Only the part "partition" has no counterpart at MIT.
 				if !absent && p.Name != "partition" && !strings.HasPrefix(p.Course, number) {
 					t.Errorf("part %s is called %q in the course, expected %sX", p.Name, p.Course, number)
 				}
@@ -181,7 +183,7 @@ func TestEveryYear(t *testing.T) {
 	}
 }
 
-// An untouched skeleton gets no points. Each failure tells the student where to begin, in English and Chinese.
+// MIT's unchanged starter code gets no points. Each failure tells the student where to begin, in English and Chinese.
 func TestFreshSkeletonGetsNothing(t *testing.T) {
 	t.Parallel()
 	for name, profile := range map[string]string{"2025": "6.5840-2025", "2021": "6.824-2021"} {
@@ -236,8 +238,8 @@ func TestFreshSkeletonGetsNothing(t *testing.T) {
 	}
 }
 
-// The grader detects the same course year whether it is given the checkout's root, its folder src, or the folder of
-// package raft.
+// The grader must detect the same course year whether it is given the root of MIT's repository, the folder src, or the
+// folder of package raft.
 func TestEveryYearFromEveryFolder(t *testing.T) {
 	files, err := filepath.Glob("testdata/years/*.txtar")
 	if err != nil || len(files) < 7 {
@@ -266,14 +268,15 @@ func TestEveryYearFromEveryFolder(t *testing.T) {
 	}
 }
 
-// The grader compiles methods that a student added to MIT's framework packages. It must not mistake MIT's own methods
-// for such additions, even if the student's code calls methods with the same names.
+// The grader replaces MIT's framework packages, but keeps methods that a student added to them. It must not mistake
+// MIT's original methods for a student's additions, even if the student's code calls methods with the same names.
 func TestCourseCodeIsNoAddition(t *testing.T) {
 	for _, name := range []string{"2020", "2021", "2022", "2023", "2024", "2025", "2026"} {
 		t.Run(name, func(t *testing.T) {
 			y := readYear(t, name)
 			y.gradedDir = "."
 
+			// Generate a student's file that mentions every method of the framework packages.
 			method := regexp.MustCompile(`(?m)^func \(\w+ \*?\w+\) (\w+)`)
 			var code strings.Builder
 			code.WriteString("package raft\n\nfunc selects(x any) {\n")
@@ -296,7 +299,8 @@ func TestCourseCodeIsNoAddition(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, s := range tree.Sources {
-				// In 2026.txtar, the student has changed the Persister.
+				// No file of MIT's framework may be compiled. The exception is persister.go, which has a student's
+				// changes in testdata/years/2026.txtar.
 				switch path.Base(path.Dir(s.Path)) {
 				case "labrpc", "labgob", "tester1":
 					if path.Base(s.Path) != "persister.go" {
@@ -308,11 +312,11 @@ func TestCourseCodeIsNoAddition(t *testing.T) {
 	}
 }
 
-// Servers that call rand.Seed with a constant must still get different election timeouts. They do in MIT's tests,
-// where all servers share one random number generator.
+// In MIT's tests, all servers share one random number generator, so they get different election timeouts even if each
+// calls rand.Seed with the same constant. That must work in raftlab too.
 func TestConstantSeedIsNoLockstep(t *testing.T) {
 	t.Parallel()
-	y := readYear(t, "2025") // its go.mod says go 1.22, where rand.Seed still has an effect
+	y := readYear(t, "2025") // this year's go.mod says go 1.22, where rand.Seed still has an effect
 	y.replace = append(y.replace, "rf.resetElectionTimer()\n\n\tgo rf.ticker()",
 		"rand.Seed(1)\n\trf.resetElectionTimer()\n\n\tgo rf.ticker()")
 	_, seeds := seedsOf(10)

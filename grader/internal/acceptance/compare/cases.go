@@ -1,7 +1,7 @@
 package compare
 
-// This file contains the frame that all generated programs share. A generated program consists of cases. A case is a
-// small function that computes with two integers, and produces one line of output.
+// This file contains the boilerplate that all generated programs share. A generated program consists of cases. A case
+// is a small function that computes with two integers, and produces one line of output.
 
 import (
 	"fmt"
@@ -13,9 +13,9 @@ var Integers = []string{"int", "int8", "int16", "int32", "int64", "uint", "uint8
 
 var comparisons = []string{"<", "<=", ">", ">=", "==", "!="}
 
-// casesSource is the fixed part of a generated program. It calls each case with many pairs of arguments, and prints a
-// hash of the values that the case passes to the function see. All panics have the same hash, because Go doesn't
-// specify which of two panics in one expression happens first.
+// casesSource is the fixed part of a generated program. It calls each generated function (case) with many pairs of
+// arguments. A case reports its results by calling see(v), and the program prints a hash of these results. All panics
+// have the same hash, because Go doesn't specify which of two panics in one expression happens first.
 const casesSource = `package cases
 
 import (
@@ -82,8 +82,9 @@ func Main() {
 }
 `
 
-// newProgram returns a program with one case for each function body. A body can use the parameters a and b, of type
-// int64. To save time, only every stride-th pair of arguments is tried.
+// newProgram returns a program with one function for each of the given bodies. A body can use the parameters a and b,
+// of type int64. A stride above 1 saves time by skipping inputs: with stride 2, the program tries every second pair of
+// arguments.
 func newProgram(name string, stride int, bodies []string) Program {
 	var functions, names strings.Builder
 	for i, body := range bodies {

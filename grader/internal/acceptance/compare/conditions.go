@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// terms lists operations that a compiler may fuse with a following comparison. WIDE is a placeholder for a large
+// terms lists expressions that a compiler may fuse with a following comparison. WIDE is a placeholder for a large
 // constant that depends on the integer type. The other constants fit into every type.
 var terms = []string{
 	"x&y", "x|y", "x^y", "x&^y", "x-y", "x&(1<<uint(y&7))", "x&WIDE", "x&(WIDE-16)", "x+WIDE",
@@ -21,8 +21,9 @@ var branches = []string{
 	"if x != 123 && %s || y == 77 { hash++ }; see(0)",
 }
 
-// Conditions returns a program that compares terms of an integer type with a limit: every term, with
-// every operator, in every kind of branch. The limit is "0", "y" or "WIDE", a large constant.
+// Conditions returns a program that evaluates conditions such as x&y > 0 for the given integer type. It combines every
+// expression in the list `terms` with every comparison operator and every kind of branch. limit is the right side of
+// the comparison: "0", "y", or "WIDE" for a large constant.
 func Conditions(integer, limit string) Program {
 	wide := map[int]string{8: "0x40", 16: "0x4000", 32: "0x10000", 64: "0x40000000"}[width(integer)]
 	var bodies []string

@@ -15,7 +15,7 @@
 // [Run] return the output of each program.
 //
 // The tests run the programs on wazero's compiler (original or patched, depending on the Go workspace) and on the
-// browser's engine in Node. Each runs with and without probes, the instrumentation that records executed code.
+// browser's engine in Node. Each program runs with and without the instrumentation that records executed code.
 // Generated programs also run on wazero's interpreter, which is too slow for Go's test programs. All engines must use
 // the same amount of fuel, the sandbox's measure of computation.
 //

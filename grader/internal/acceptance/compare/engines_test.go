@@ -18,7 +18,7 @@ import (
 // An engine is one way to execute a WebAssembly module.
 type engine struct {
 	name   string
-	probes bool // run the module that WithProbes returns
+	probes bool // whether to instrument the module so that it records the executed code
 	// run executes the first n programs in the module.
 	run func(wasm []byte, n int) ([]Outcome, error)
 }
@@ -27,8 +27,8 @@ const interpreter = "wazero's interpreter"
 
 // engines returns every way in which raftlab runs a module. The first engine is the one used for grading.
 func engines(t *testing.T) []engine {
-	// With a shared cache, the patched wazero reuses compiled functions of the previous module, as it does after a
-	// student's edit.
+	// raftlab's patched version of wazero can reuse the machine code of unchanged functions after a student's edit.
+	// All modules share one cache here, so that this reuse is tested too.
 	cache := t.TempDir()
 	compiled := func(wasm []byte, n int) ([]Outcome, error) { return Run(t.Context(), wasm, n, cache) }
 	interpreted := func(wasm []byte, n int) ([]Outcome, error) {
@@ -44,8 +44,8 @@ func engines(t *testing.T) []engine {
 		engine{"Node with probes", true, node})
 }
 
-// wazeroName returns the name of the wazero variant in this test binary. The patched variant is selected by a Go
-// workspace.
+// wazeroName returns a label for the version of wazero in this test binary. Building with raftlab's go.work file
+// replaces the original wazero with a patched copy.
 func wazeroName() string {
 	if strings.HasSuffix(os.Getenv("GOWORK"), "go.work") {
 		return "patched wazero"
@@ -110,9 +110,9 @@ func source(t *testing.T, programs ...Program) submission.Source {
 	return submission.Source{Dir: ".", Files: Submission(programs), Lab: lab.Submission()}
 }
 
-// runEverywhere builds the programs like a student's server, runs them on each engine, and passes each outcome to
-// check. It also checks that all engines use the same amount of fuel, because running out of fuel fails a student's
-// test.
+// runEverywhere builds the programs like a student's server, runs them on each engine, and calls the function check
+// with each outcome. All engines must also count the same amount of computation (fuel), because running out of fuel
+// fails a student's test.
 func runEverywhere(t *testing.T, engines []engine, programs []Program, check func(e engine, program int, got Outcome)) {
 	m, err := build.Build(t.Context(), source(t, programs...), build.Options{})
 	if err != nil {
@@ -123,7 +123,8 @@ func runEverywhere(t *testing.T, engines []engine, programs []Program, check fun
 		t.Fatal(err)
 	}
 
-	// first contains the outcomes of the first engine with probes (true) and of the first without (false).
+	// Fuel is compared only between engines that run the same module. first[true] has the baseline outcomes for the
+	// instrumented module, and first[false] for the plain module.
 	first := map[bool][]Outcome{}
 	for _, e := range engines {
 		wasm := m.Wasm

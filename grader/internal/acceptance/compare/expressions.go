@@ -6,8 +6,11 @@ import (
 )
 
 // This file generates random Go expressions as source text. They have no side effects except for panics, because Go
-// doesn't fully specify the order of evaluation. Each contains a variable, because the compiler rejects constant
-// expressions that overflow.
+// doesn't fully specify the order of evaluation. Each expression contains a variable, because the compiler rejects
+// constant expressions that overflow.
+//
+// The generated code can use a slice s, a map m, and two helper functions: same(v) returns v but isn't inlined, and
+// pick(cond, v, w) returns v if cond is true, and w otherwise.
 
 // operand returns a variable, field or element, converted to the type t.
 func (g *generator) operand(t string) string {
@@ -86,8 +89,8 @@ func (g *generator) bitFunction(sub func(t string) string) string {
 	return fmt.Sprintf("bits.%s%s(%s)", name, bits, sub("uint"+bits))
 }
 
-// The following methods only rarely generate a divisor, shift count or index that can panic, because a panic skips the
-// rest of the generated function.
+// A panic skips the rest of a generated function. The following methods therefore usually generate a safe divisor,
+// shift count or index, and only rarely a value that can panic.
 
 func (g *generator) divisor(t string) string {
 	switch g.IntN(8) {

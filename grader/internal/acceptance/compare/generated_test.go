@@ -17,11 +17,12 @@ var (
 	soak         = flag.Int("soak", 0, "compare `N` more random programs")
 )
 
-// casesPerProgram is the number of cases in a random program.
+// casesPerProgram is the number of generated functions (cases) in a random program.
 const casesPerProgram = 100
 
 func TestGeneratedProgramsMatchNativeGo(t *testing.T) {
 	tier.Long(t)
+
 	// A pack is a list of programs that are built into one module. wazero is known to have miscompiled a&b > 0 for
 	// signed integers, so the first pack contains the conditions of that form.
 	packs := [][]Program{{Conditions("int", "0"), Random(*firstSeed, casesPerProgram)}}
@@ -39,6 +40,7 @@ func TestGeneratedProgramsMatchNativeGo(t *testing.T) {
 		compareCases(t, engines, pack, cases)
 		programs += len(pack)
 	}
+
 	for _, e := range engines {
 		t.Logf("%s: %d programs, %d cases", e.name, programs, cases[e.name])
 	}
@@ -50,6 +52,7 @@ func TestManyRandomPrograms(t *testing.T) {
 	if *soak == 0 {
 		t.Skip("a search; pass -soak N")
 	}
+
 	engines := engines(t)
 	cases := map[string]int{}
 	for seed := *firstSeed; seed < *firstSeed+uint64(*soak) && !t.Failed(); seed += programsPerPack {
@@ -68,8 +71,8 @@ func randomPack(first uint64) (pack []Program) {
 	return pack
 }
 
-// compareCases runs generated programs natively and on each engine, and compares the outputs line by line. It adds the
-// number of compared cases to the map cases, by engine name.
+// compareCases runs generated programs natively and on each engine, and compares the outputs. Each output line is the
+// result of one generated function (case). The number of compared lines is added to cases[engine name].
 func compareCases(t *testing.T, engines []engine, programs []Program, cases map[string]int) {
 	native, err := RunNative(t.Context(), programs)
 	if err != nil {
@@ -119,6 +122,7 @@ func TestRandomCasesHaveDistinctResults(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	results := map[string]bool{}
 	for line := range strings.Lines(native[0].Output) {
 		_, hash, _ := strings.Cut(line, ": ")

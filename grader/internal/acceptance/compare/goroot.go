@@ -22,7 +22,7 @@ import (
 // A GoTest is a file from the tests of a Go release.
 type GoTest struct {
 	Program        // if Skip is set, only the Name is valid
-	Want    string // the output that the release expects
+	Want    string // the expected output, from the test's .out file
 	Skip    string // why the file can't be a Program, or ""
 }
 
@@ -103,8 +103,8 @@ func readTest(ctx context.Context, file string) (GoTest, error) {
 	return GoTest{Program: p, Want: renamePackage(string(want))}, err
 }
 
-// actionOf parses the first comment of a test file that is not a build constraint. That comment, such as "// run" or
-// "// errorcheck", tells Go's test runner what to do with the file.
+// actionOf parses the comment that tells Go's test runner what to do with a file, such as "// run" or "// errorcheck".
+// It is the file's first comment, not counting build constraints.
 func actionOf(source string) (action string, args []string) {
 	for line := range strings.Lines(source) {
 		words := strings.Fields(strings.TrimPrefix(line, "//"))
@@ -154,14 +154,15 @@ func asProgram(name, source string) (Program, error) {
 	}
 
 	var out strings.Builder
-	copied := 0 // the offset in source up to which out is complete
+	copied := 0 // source[:copied] is already processed
 	replace := func(n ast.Node, text string) {
 		out.WriteString(source[copied:fset.File(n.Pos()).Offset(n.Pos())] + text)
 		copied = fset.File(n.Pos()).Offset(n.End())
 	}
 
 	var inits, mains []string
-	// During the walk, files is non-empty exactly if the source imports package testing.
+	// The walk below adds a file to this map only if the source imports "testing", so len(files) > 0 tests for that
+	// import.
 	files := map[string]string{}
 	replace(file.Name, "prog")
 	ast.Inspect(file, func(n ast.Node) bool {

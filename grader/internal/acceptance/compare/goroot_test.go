@@ -17,14 +17,15 @@ import (
 
 var goTests = flag.String("gotests", "", "compare only those of Go's tests whose names match `REGEXP`")
 
-// Go's test programs are built in packs, with one module for each pack. These limits keep a pack small enough to be
-// accepted as a submission.
+// Go's test programs are built in groups called packs, with one WebAssembly module for each pack. These limits keep a
+// pack small enough for the grader to accept it as a submission.
 const (
 	packPrograms = 150
 	packSource   = 1 << 20 // bytes
 )
 
-// minGoTests is a little less than the number of tests of Go 1.26 that each engine passes.
+// minGoTests is the number of Go's test programs that each engine must pass. With Go 1.26, the actual number is a
+// little higher.
 const minGoTests = 900
 
 func TestGoTestsMatchNativeGo(t *testing.T) {
@@ -36,7 +37,7 @@ func TestGoTestsMatchNativeGo(t *testing.T) {
 
 	match := regexp.MustCompile(*goTests)
 	limits := readLimits(t)
-	// The interpreter would add many minutes.
+	// Skip wazero's interpreter, which would add many minutes.
 	fast := slices.DeleteFunc(engines(t), func(e engine) bool { return e.name == interpreter })
 	c := &goComparison{t: t, engines: fast, passed: map[string]int{}, skipped: map[string][]string{}}
 
@@ -114,7 +115,7 @@ func (c *goComparison) skip(name, reason string) {
 	c.skipped[reason] = append(c.skipped[reason], name)
 }
 
-// runNative runs a pack with native Go. It returns the tests that compile, and their outcomes.
+// runNative builds and runs a group of tests with native Go. It returns the tests that compile, and their outcomes.
 func (c *goComparison) runNative(pack []GoTest) ([]GoTest, []Outcome) {
 	var programs []Program
 	for _, test := range pack {
@@ -139,7 +140,7 @@ func (c *goComparison) runNative(pack []GoTest) ([]GoTest, []Outcome) {
 	return c.runNative(rest)
 }
 
-// compare checks that each test in a pack behaves on every engine as it does in native Go.
+// compare checks that each of the given tests behaves on every engine as it does in native Go.
 func (c *goComparison) compare(pack []GoTest) {
 	t := c.t
 	pack, native := c.runNative(pack)
@@ -147,8 +148,8 @@ func (c *goComparison) compare(pack []GoTest) {
 	var want []Outcome
 	for i, test := range pack {
 		if o := native[i]; o.Output != test.Want || (o.Fault != "" && o.Fault != exitedEarly) {
-			// Packing broke the test. For example, it inspects its package path, or prints while its variables are
-			// initialized.
+			// The test fails even natively, because it no longer runs as a separate main package. For example, it
+			// inspects its package path, or prints while its variables are initialized.
 			c.skip(test.Name, "fails natively when packed")
 			continue
 		}

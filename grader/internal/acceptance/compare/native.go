@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// nativeTimeout only catches programs that hang.
+// nativeTimeout limits the running time of one program. It is generous, because it only needs to catch hangs.
 const nativeTimeout = 5 * time.Minute
 
 // RunNative compiles the programs for this machine, and runs each in its own process.
@@ -40,7 +40,8 @@ func RunNative(ctx context.Context, programs []Program) ([]Outcome, error) {
 	return outcomes, ctx.Err()
 }
 
-// runProcess runs the program with the given index in the native executable command.
+// runProcess runs the program with the given index in a new process. command is the path of the native executable that
+// contains all programs.
 func runProcess(ctx context.Context, command string, program int) Outcome {
 	ctx, cancel := context.WithTimeout(ctx, nativeTimeout)
 	defer cancel()

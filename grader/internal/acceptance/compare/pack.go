@@ -17,8 +17,8 @@ type Program struct {
 	Cases []string
 }
 
-// folder returns the program's folder in the module. It depends only on the name, so Go's build cache can reuse the
-// package when it is packed with other programs.
+// folder returns the program's folder in the Go module. The path depends only on p.Name, so Go's build cache can reuse
+// the compiled package in a module with different programs.
 func (p Program) folder() string {
 	return "programs/" + strings.NewReplacer("/", "-", " ", "-", ".", "-").Replace(p.Name)
 }
@@ -93,13 +93,13 @@ func Run(i int) {
 }
 `
 
-// Submission returns a folder for the Raft lab, in which server i runs programs[i].
+// Submission returns a student's submission for the Raft lab, in which server i runs programs[i].
 func Submission(programs []Program) fstest.MapFS {
 	return pack(programs, "raft/raft.go", serverSource)
 }
 
-// pack returns a Go module with the programs. name and source are the path and the contents of the file that starts
-// them.
+// pack returns a Go module that contains the programs and one more file, which starts them. The last two arguments are
+// that file's path and contents.
 func pack(programs []Program, name, source string) fstest.MapFS {
 	files := fstest.MapFS{}
 	add := func(name, source string) { files[name] = &fstest.MapFile{Data: []byte(source)} }

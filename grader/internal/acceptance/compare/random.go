@@ -31,7 +31,7 @@ type variable struct{ name, integer string }
 
 func oneOf[T any](g *generator, list []T) T { return list[g.IntN(len(list))] }
 
-// integer returns the type of a randomly chosen variable.
+// integer returns the name of an integer type, taken from a randomly chosen variable.
 func (g *generator) integer() string { return oneOf(g, g.variables).integer }
 
 // body returns the whole function body: declarations, random statements, and code that hashes the final values.
@@ -47,7 +47,7 @@ func (g *generator) body() string {
 		fmt.Sprintf("m := map[%s]%s{%[1]s(a): 7}", g.keyType, g.elemType),
 	}
 
-	// Listing x, y and z several times makes them the most frequent operands. Only such plain variables stay in
+	// Listing x, y and z several times makes them the most frequent operands. Unlike the fields of p, they can stay in
 	// registers.
 	x := variable{"x", t}
 	y := variable{"y", t}
@@ -64,7 +64,7 @@ func (g *generator) body() string {
 	), "\n")
 }
 
-// block returns a few statements with less than depth levels of nested blocks.
+// block returns one or two statements. The parameter depth limits how deeply they nest.
 func (g *generator) block(depth int) string {
 	var lines []string
 	for range 1 + g.IntN(2) {
@@ -148,7 +148,7 @@ func (g *generator) switchStatement(depth int) string {
 }
 
 // loop returns a random loop. The grader rewrites some forms of loops so that they pause after many iterations, and
-// leaves others unchanged. Both kinds are generated.
+// leaves other forms unchanged. This method generates both kinds.
 func (g *generator) loop(depth int) string {
 	g.labels++
 	label := fmt.Sprint("loop", g.labels)
@@ -173,7 +173,8 @@ func (g *generator) loop(depth int) string {
 		return fmt.Sprintf("{\nn := %s\n%s:\n{\n%s\n}\nif n--; n > 0 && %s { goto %[2]s }\n}",
 			rounds, label, g.block(depth), g.condition(1))
 	}
-	// If the arguments a and b are both 0, this loop has enough iterations to be paused.
+	// If the generated function's arguments a and b are both 0, this loop runs 4200 times. That is long enough for the
+	// grader to pause it.
 	return fmt.Sprintf("for n := pick(a|b == 0, 4200, 2); ; n-- {\nif n == 0 { break }\nx += y + 1\nif %s { hash++ }\n}",
 		g.condition(0))
 }

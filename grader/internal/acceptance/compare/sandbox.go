@@ -17,8 +17,8 @@ const exitedEarly = "exit status 0"
 // maxTime is the virtual time after which a program is stopped with the fault NoEnd.
 const maxTime = 600 * sim.Second
 
-// WithProbes instruments a compiled Submission as the grader does for an execution trace. It adds a probe, which
-// records that the code ran, to each block of the programs.
+// WithProbes instruments a compiled Submission in the same way as when the grader records a student's executed lines.
+// Each basic block of the programs gets a probe, which records that the block ran.
 func WithProbes(wasm []byte) ([]byte, error) {
 	probed, blocks, err := instrument.Probes(wasm, func(file string) bool { return strings.HasPrefix(file, module+"/programs/") })
 	if err == nil && len(blocks) == 0 {
@@ -27,8 +27,8 @@ func WithProbes(wasm []byte) ([]byte, error) {
 	return probed, err
 }
 
-// Run runs the first n programs of a compiled Submission in the sandbox. Each runs in a new server, with the same
-// limits as a student's code. Machine code is cached in cacheDir, unless it is "".
+// Run runs the first n programs of a compiled Submission in the sandbox. Each program runs in a new server, with the
+// same limits as a student's code. Machine code is cached in cacheDir. An empty cacheDir disables the cache.
 func Run(ctx context.Context, wasm []byte, n int, cacheDir string) ([]Outcome, error) {
 	m, err := host.Compile(ctx, wasm, host.Options{CacheDir: cacheDir, Probed: true})
 	if err != nil {
@@ -38,8 +38,8 @@ func Run(ctx context.Context, wasm []byte, n int, cacheDir string) ([]Outcome, e
 
 	outcomes := make([]Outcome, n)
 	for i := range outcomes {
-		factory, fuel := m.FactoryWithFuel(ctx, 0)
-		server := factory(i, 1, 1)
+		factory, fuel := m.FactoryWithFuel(ctx, 0) // 0 selects the default limit on computation
+		server := factory(i, 1, 1)                 // node i, first incarnation, seed 1
 		outcomes[i] = runServer(server, &sim.BootInfo{Me: i, Servers: n, Config: wire.ServerConfig{Preempt: 1}})
 		outcomes[i].Fuel = fuel()
 		server.Close()
@@ -59,7 +59,7 @@ func runServer(s sim.Server, boot *sim.BootInfo) Outcome {
 				if strings.Contains(string(e.Data), endLine) {
 					return Outcome{Output: programOutput(printed.String())}
 				}
-			case e.Kind == sim.Fault && e.Text == sim.FaultExit && e.Index == 0:
+			case e.Kind == sim.Fault && e.Text == sim.FaultExit && e.Index == 0: // Index is the exit code
 				return Outcome{Output: programOutput(printed.String()), Fault: exitedEarly}
 			case e.Kind == sim.Fault:
 				return Outcome{Output: programOutput(printed.String()), Fault: e.Text, Detail: string(e.Data)}

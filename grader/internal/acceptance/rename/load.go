@@ -73,12 +73,13 @@ func (p *program) declaration(id *ast.Ident) types.Object {
 	}
 }
 
-// errOtherModule is the importer's error for a third-party package, whose types then remain unknown. That matters only
-// if the program uses a field of such a type that has the same name as a message field.
+// errOtherModule is the importer's error for a third-party package. The package's types then remain unknown, which is
+// usually harmless. Renaming fails only if the program uses a third-party field with the same name as a message field,
+// such as Term.
 var errOtherModule = errors.New("the package belongs to another module")
 
-// kit maps the last element of a framework package's import path to its folder in labs/kit. The rest of the import
-// path differs between courses.
+// kit maps the names of the lab's framework packages to their folders in labs/kit. The key is only the last element of
+// the import path, because the prefix, such as "6.5840/", differs between versions of the lab.
 var kit = map[string]string{"labgob": "labgob", "labrpc": "labrpc", "raftapi": "raftapi", "tester": "tester", "tester1": "tester"}
 
 // A sharedImporter loads the standard library and the lab's packages, once for all programs.

@@ -12,10 +12,10 @@ import (
 type Style string
 
 const (
-	// Meaningless numbers the names: M1 is a method, T1 a type and F1 a field.
+	// Meaningless uses numbered names, such as M1 for a method, T2 for a type and F3 for a field.
 	Meaningless Style = "meaningless"
-	// Misleading uses the familiar names for the wrong things: RequestVote appends entries, and Term is
-	// the term of a log entry.
+	// Misleading uses familiar names for the wrong things. For example, it swaps RequestVote with AppendEntries, and
+	// Term with LastLogTerm.
 	Misleading Style = "misleading"
 )
 
@@ -70,8 +70,8 @@ func (style Style) assign(symbols []*symbol) map[types.Object]string {
 	return names
 }
 
-// misleadingNames returns the candidates for the symbol's new name, best first: the names paired with it in swaps,
-// followed by all names of the same kind in swaps.
+// misleadingNames returns the candidates for the symbol's new name, best first. The symbol's partners in the table
+// `swaps` come first. They are followed by all names in that table for the same kind of symbol.
 func (s *symbol) misleadingNames() []string {
 	var partners, others []string
 	for _, pair := range swaps[s.kind] {
@@ -84,7 +84,7 @@ func (s *symbol) misleadingNames() []string {
 }
 
 // reserveName chooses a new name that is unused in all of the symbol's scopes, and marks it as used. It tries the
-// candidates first, and then meaningless names such as F7, counting up from number.
+// candidates first. Then it tries numbered names such as F7, F8 and so on, starting with the given number.
 func (s *symbol) reserveName(candidates []string, number int) string {
 	for {
 		var name string
@@ -92,12 +92,12 @@ func (s *symbol) reserveName(candidates []string, number int) string {
 			name = candidates[0]
 			candidates = candidates[1:]
 		} else {
-			name = fmt.Sprintf("%c%d", "MTF"[s.kind], number)
+			name = fmt.Sprintf("%c%d", "MTF"[s.kind], number) // M for a method, T for a type, F for a field
 			number++
 		}
 
-		// An unexported name must stay unexported. RPCs don't transmit such a field, which may be the bug that a test
-		// expects.
+		// An unexported name must stay unexported. RPCs don't transmit unexported fields, so exporting a field could
+		// accidentally fix a planted bug.
 		if !token.IsExported(s.name) {
 			name = strings.ToLower(name[:1]) + name[1:]
 		}

@@ -14,9 +14,11 @@ import (
 	"testing/fstest"
 )
 
-// Server returns a copy of a submission in which the RPCs and messages in the folder raft or raft1 are renamed. It
-// returns an error if that package doesn't compile or has no RPCs, or if renaming might change its behavior. It needs
-// the go command, and a working directory inside this repository.
+// Server returns a copy of a submission with new names for Raft's RPCs and messages. The Raft package must be in a
+// folder named "raft" or "raft1".
+//
+// Server returns an error if the package doesn't compile or has no RPCs, or if renaming might change its behavior. It
+// needs the go command, and a working directory inside this repository.
 func Server(files fs.FS, style Style) (fstest.MapFS, error) {
 	out := fstest.MapFS{}
 	sources := map[string][]byte{}
@@ -87,7 +89,7 @@ func (p *program) rewrite(names map[types.Object]string) (map[string][]byte, err
 	}
 
 	out := maps.Clone(p.sources)
-	// Going backward keeps the offsets of the remaining words valid.
+	// Replace the identifiers and literals from last to first, so that the offsets of the earlier ones stay valid.
 	for i := len(p.words) - 1; i >= 0; i-- {
 		word := p.words[i]
 		text := ""
@@ -98,7 +100,8 @@ func (p *program) rewrite(names map[types.Object]string) (map[string][]byte, err
 		case *ast.Ident:
 			object := p.declaration(word)
 			if object == nil && fields[word.Name] {
-				// This may be a use of a renamed field. If it kept its name, it could silently refer to another field.
+				// The type checker couldn't resolve this identifier, and a renamed field had the same name. Leaving
+				// the identifier unchanged is unsafe, because that name may now belong to a different field.
 				return nil, fmt.Errorf("%v: can't tell what %s refers to", at, word.Name)
 			}
 			text = names[object]
@@ -126,8 +129,8 @@ func checkSameBindings(before, after *program) error {
 	return nil
 }
 
-// bindings returns, for each element of p.words, the 1-based index in p.words of the declaration that it refers to.
-// The value is 0 if the element is not a use of a name declared in this package.
+// bindings maps each use of a name to its declaration. If p.words[i] refers to the declaration p.words[k], element i
+// of the result is k+1. The element is 0 for literals, declarations, and names from other packages.
 func (p *program) bindings() []int {
 	numbers := map[token.Pos]int{}
 	for i, word := range p.words {

@@ -51,7 +51,7 @@ func (rf *Raft) «Sync M8 RequestVote»(args *«AppendEntriesArgs T9 RequestVote
 func (rf *Raft) Snapshot(index int, snapshot []byte) {}
 `
 
-// version expands the template server with the original (n = 0), meaningless (1) or misleading (2) names.
+// version expands the template above. n selects the names: 0 for original, 1 for meaningless and 2 for misleading.
 func version(n int) string {
 	parts := strings.Split(server, "«")
 	for i, part := range parts[1:] {

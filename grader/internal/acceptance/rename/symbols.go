@@ -66,8 +66,10 @@ func findSymbols(pkg *types.Package) []*symbol {
 }
 
 // isHandler reports whether a method has the signature of an RPC handler: a request, a pointer to a reply, and no
-// results. An unexported method counts only if both parameters are structs with exported fields. A server may send
-// such structs encoded inside another message.
+// results.
+//
+// An unexported method can't be called by RPC, but a server may send its arguments encoded inside another message. The
+// method therefore counts too, if both parameters are structs with exported fields.
 func isHandler(m *types.Func) bool {
 	params := m.Signature().Params()
 	if params.Len() != 2 || m.Signature().Results().Len() != 0 {
@@ -122,7 +124,7 @@ func (f *finder) visitFields(t types.Type) {
 	}
 	members := membersOf(t)
 	for v := range s.Fields() {
-		if !v.Embedded() { // an embedded field has the name of its type
+		if !v.Embedded() { // an embedded field is renamed together with its type
 			f.add(field, v, members)
 		}
 		f.visit(v.Type())

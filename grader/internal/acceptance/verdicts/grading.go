@@ -1,7 +1,8 @@
 package verdicts
 
-// This file handles the rows of programs without bugs. It computes a row from a full grading, and checks a partial
-// grading against an existing row.
+// This file handles the rows that correct and unfinished programs have in the table of verdicts. It computes a row
+// from a full grading, and checks a partial grading against an existing row. "Advice" is a remark in a report that
+// costs no points.
 
 import (
 	"errors"
@@ -24,7 +25,8 @@ type Run struct {
 	Seed       uint64
 }
 
-// adviceMark separates the points from the tests with advice in Row.Detail.
+// adviceMark separates two lists in Row.Detail: the points of each part, and the tests that gave advice. An example is
+// "30 70 with advice in election/initial".
 const adviceMark = " with advice in "
 
 func formatPoints(points float64) string { return fmt.Sprintf("%.4g", points) }
@@ -37,7 +39,7 @@ func partsOf(runs []Run) (parts []string) {
 	return slices.Compact(parts)
 }
 
-// Row returns the table row for a full grading. all lists the runs of the lab in order.
+// Row returns the table row for a full grading. The second argument lists all runs of the lab, in order.
 func (g Grading) Row(program string, all []Run) Row {
 	if len(g.Failures) > 0 {
 		return Row{Program: program, Result: Fails, Detail: strings.Join(g.Failures, ", ")}
@@ -53,8 +55,8 @@ func (g Grading) Row(program string, all []Run) Row {
 	return Row{Program: program, Result: Passes, Detail: detail}
 }
 
-// Fits returns an error if a partial grading contradicts the program's row. done lists the runs that were executed,
-// and all lists the runs of a full grading.
+// Fits returns an error if a partial grading contradicts the program's row. The parameter `done` lists the runs that
+// were executed, and `all` lists the runs of a full grading.
 func (g Grading) Fits(row Row, done, all []Run) error {
 	skipped := slices.DeleteFunc(slices.Clone(all), func(run Run) bool { return slices.Contains(done, run) })
 	var err error
@@ -78,7 +80,8 @@ func (g Grading) Fits(row Row, done, all []Run) error {
 	return nil
 }
 
-// checkFailures checks that the grading has exactly the listed failures, ignoring those whose runs are not in done.
+// checkFailures checks that the grading has exactly the listed failures. A listed failure is expected only if its run
+// was executed, that is, if the run is in the slice `done`.
 func (g Grading) checkFailures(listed []string, done []Run) error {
 	want := slices.DeleteFunc(listed, func(caught string) bool {
 		part, test, seed, _ := Row{Detail: caught}.Run()
@@ -90,7 +93,8 @@ func (g Grading) checkFailures(listed []string, done []Run) error {
 	return nil
 }
 
-// checkAdvice checks that exactly the listed tests gave advice, as far as the executed runs can show.
+// checkAdvice checks that exactly the listed tests gave advice. A listed test may give none if some of its runs were
+// skipped.
 func (g Grading) checkAdvice(listed []string, skipped []Run) error {
 	for _, test := range g.Advice {
 		if !slices.Contains(listed, test) {
@@ -99,7 +103,8 @@ func (g Grading) checkAdvice(listed []string, skipped []Run) error {
 	}
 
 	for _, test := range listed {
-		// The row doesn't say which seed gives the advice, so it may be one that didn't run.
+		// The table doesn't say which seed of a test gives the advice. If a seed was skipped, missing advice is
+		// therefore not an error.
 		unsure := slices.ContainsFunc(skipped, func(run Run) bool { return run.Part+"/"+run.Test == test })
 		if !unsure && !slices.Contains(g.Advice, test) {
 			return fmt.Errorf("%s gives no advice any more", test)
@@ -108,8 +113,8 @@ func (g Grading) checkAdvice(listed []string, skipped []Run) error {
 	return nil
 }
 
-// checkPoints compares the points of each part with the listed points. They must be equal, except that a part in
-// incomplete may have fewer points, because some of its runs were skipped.
+// checkPoints checks that each part of the lab got the points listed in the table. The last argument names the parts
+// in which some runs were skipped. These parts may have fewer points.
 func (g Grading) checkPoints(listed, parts, incomplete []string) error {
 	if len(listed) != len(parts) {
 		return fmt.Errorf("the program has the parts %v", parts)

@@ -88,6 +88,7 @@ func TestSampleHasEachTraitOnce(t *testing.T) {
 		}
 		return "raft"
 	}
+	// The first and the third row have no test, property, rule or folder that the second row doesn't cover.
 	want := slices.Concat(rows[1:2], rows[3:])
 	if got := Sample(rows, labOf); !slices.Equal(got, want) {
 		t.Errorf("want %v, got %v", want, got)

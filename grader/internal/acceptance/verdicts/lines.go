@@ -5,9 +5,10 @@ import "strings"
 // Nearby is the maximum distance, in lines, at which a reported line still counts as the location of a bug.
 const Nearby = 3
 
-// Near reports whether a line number in the source text wrong is at most Nearby lines away from a difference to the
-// source text correct. Changes to comments, blank lines and indentation are ignored. A deletion is attributed to the
-// line that follows it.
+// Near reports whether a line of a buggy file is close to the planted bug, which it locates by comparing the correct
+// and the wrong source text. The line may be up to Nearby lines away from any change.
+//
+// Changes to comments, blank lines and indentation are ignored. A deletion is attributed to the line that follows it.
 func Near(correct, wrong string, line int) bool {
 	a := codeLines(correct)
 	b := codeLines(wrong)

@@ -6,10 +6,11 @@ import (
 	"strings"
 )
 
-// Sample returns a small subset of the rows of planted bugs, in their original order. The subset covers every test,
-// property, diagnosis rule and folder of bugs that occurs in rows. labOf returns the lab of a program, which is needed
-// because different labs have tests with the same name.
+// Sample takes rows of planted bugs, and returns a small subset in the original order. The subset covers every test,
+// property, diagnosis rule and folder of bugs that occurs in the input. The function labOf returns a program's lab, to
+// distinguish tests that have the same name in different labs.
 func Sample(rows []Row, labOf func(program string) string) []Row {
+	// A trait is something that the sample must cover. A row has up to four: its test, property, rule and folder.
 	type trait struct{ kind, value string }
 	const kinds = 4
 	traits := func(r Row) (list []trait) {

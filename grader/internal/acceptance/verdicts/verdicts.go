@@ -16,7 +16,7 @@ type Result string
 const (
 	Passes   Result = "passes"   // the program gets all points for what it implements
 	Fails    Result = "fails"    // a test fails
-	Advice   Result = "advice"   // all tests pass, but one remarks on the bug without taking points
+	Advice   Result = "advice"   // all tests pass, but the report remarks on the bug without deducting points
 	Missed   Result = "missed"   // no test notices the bug
 	Rejected Result = "rejected" // the program is not graded
 )
@@ -25,8 +25,8 @@ const (
 type Row struct {
 	Program string
 	Result  Result
-	// Detail is "part/test seed property" for Fails and Advice. For Passes, it lists the points of each part, followed
-	// by the tests that give advice.
+	// Detail is "part/test seed property" if Result is Fails or Advice. If Result is Passes, Detail lists the points
+	// of each part of the lab, followed by the tests that give advice.
 	Detail string
 	// Line records whether the report points at the planted bug. It is "file:line" if a reported line is near the bug,
 	// "elsewhere" if all reported lines are far from it, and "no line" if the report has none. It is "" if the
@@ -130,11 +130,11 @@ func (t *Table) Row(program string) Row {
 	return t.rows[program]
 }
 
-// Accept decides whether got may replace the program's current row, and returns the row to store. ideal is the result
-// that the program should get, such as Fails for a planted bug.
+// Accept decides whether the new row `got` may replace the program's current row, and returns the row to store. The
+// parameter `ideal` is the result that the program should get, such as Fails for a planted bug.
 //
-// Any other result is an error, unless the current row already documents the exception: it must have the same result,
-// a Reason, and for Fails also the same Detail.
+// Any other result is an error, unless the current row already documents the exception. For that, the current row must
+// have the same result as the new row, and a Reason. If the result is Fails, the Details must be equal too.
 func (t *Table) Accept(got Row, ideal Result) (Row, error) {
 	if got.Result == ideal {
 		return got, nil
@@ -150,7 +150,7 @@ func (t *Table) Accept(got Row, ideal Result) (Row, error) {
 	return got, nil
 }
 
-// Check returns an error if Accept refuses got, or if got differs from the program's current row.
+// Check returns an error if the given row differs from the program's current row, or if Accept refuses it.
 func (t *Table) Check(got Row, ideal Result) error {
 	got, err := t.Accept(got, ideal)
 	if old := t.Row(got.Program); err == nil && got != old {
@@ -159,7 +159,7 @@ func (t *Table) Check(got Row, ideal Result) error {
 	return err
 }
 
-// Update replaces the program's row with got, unless Accept returns an error.
+// Update stores the given row in the table, unless Accept returns an error.
 func (t *Table) Update(got Row, ideal Result) error {
 	got, err := t.Accept(got, ideal)
 	if err == nil {
