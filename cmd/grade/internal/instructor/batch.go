@@ -441,14 +441,18 @@ func (c *Commands) finishBatch(r *resultsFolder, s *batch.Summary) error {
 		return c.batchError(err)
 	}
 
-	ungraded := s.Verdicts[batch.Ungraded]
+	var exit error
+	if s.Verdicts[batch.Ungraded] > 0 && !s.Preview {
+		exit = cli.ExitWith(cli.ExitInternal)
+	}
+
 	if c.JSON {
 		var class batch.Class
 		if book.Class != nil {
 			class = *book.Class
 			class.Books = nil
 		}
-		return cli.WriteJSON(c.Stdout, struct {
+		err := cli.WriteJSON(c.Stdout, struct {
 			Out string `json:"out"`
 			*batch.Summary
 			Class      batch.Class     `json:"class"`
@@ -458,6 +462,10 @@ func (c *Commands) finishBatch(r *resultsFolder, s *batch.Summary) error {
 			Uploads    []*batch.Upload `json:"uploads,omitempty"`
 			Files      []string        `json:"files"` // relative to Out; students/*/ means every student's folder
 		}{store.Dir(), s, class, book.Missing, book.Notes, book.Unresolved, book.Uploads, book.Files})
+		if err != nil {
+			return err
+		}
+		return exit
 	}
 
 	if s.Changes != nil {
@@ -504,10 +512,7 @@ func (c *Commands) finishBatch(r *resultsFolder, s *batch.Summary) error {
 		c.Print("Not graded yet: %s\n", "尚未评分：%s\n", strings.Join(book.Missing[:min(n, 10)], ", "))
 	}
 	c.Print("Open %s\n", "请打开 %s\n", filepath.Join(store.Dir(), "report.html"))
-	if ungraded > 0 {
-		return cli.ExitWith(cli.ExitInternal)
-	}
-	return nil
+	return exit
 }
 
 // displayName formats a student's ID for output. A numeric ID is shown with the student's name, as in "Ada Lovelace
