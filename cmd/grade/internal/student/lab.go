@@ -212,6 +212,13 @@ lab(
 	if c.JSON {
 		return cli.WriteJSON(c.Stdout, map[string]string{"dir": dir})
 	}
+
+	// "grade lab check" refuses a lab that tests a service.
+	if base.Service.Model != "" {
+		c.Print("Edit %s. Then run the tests on a correct server:\n\n    grade --lab %s DIR\n",
+			"请编辑 %s，然后用一个正确的服务器运行这些测试：\n\n    grade --lab %s DIR\n", file, cli.Quote(dir))
+		return nil
+	}
 	c.Print("Edit %s. Then check the lab:\n\n    grade lab check %s\n",
 		"请编辑 %s，然后检查实验：\n\n    grade lab check %s\n", file, cli.Quote(dir))
 	return nil
