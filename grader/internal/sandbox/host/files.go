@@ -288,7 +288,7 @@ func (p *process) releaseIfUnreachable(n *node) {
 // resize changes a file's length. It returns false if there is not enough space.
 func (p *process) resize(n *node, size int64) bool {
 	grow := size - int64(len(n.data))
-	if size < 0 || p.files.size+grow > FilesKept {
+	if size < 0 || grow > FilesKept-p.files.size {
 		p.noticeFilesFull()
 		return false
 	}
@@ -407,7 +407,8 @@ func writeAt(p *process, m memory, a []uint64, at int64, countPtr uint64) uint64
 	errno := forEachBuffer(m, a[1], a[2], func(b []byte) bool {
 		p.burn(uint32(len(b))/16 + 16)
 		pos := from + int64(total)
-		end := pos + int64(len(b))
+		// No file is longer than FilesKept. Clamping the position keeps the sum from overflowing.
+		end := min(pos, FilesKept) + int64(len(b))
 		grows := end > int64(len(h.node.data)) && len(b) > 0
 		if grows && !p.resize(h.node, end) {
 			full = true

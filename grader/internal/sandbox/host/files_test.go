@@ -1,6 +1,7 @@
 package host
 
 import (
+	"math"
 	"strings"
 	"testing"
 
@@ -48,4 +49,26 @@ func TestFileSizeIsLimited(t *testing.T) {
 
 	d = drive(t, compileGuest(t, "probe", Options{}), sim.BootInfo{}, 1).start("manyfiles").run(10 * sim.Millisecond)
 	d.want("note last: open last: .*").want("respond 1: ")
+}
+
+// unmetered is an instance that ignores charges of fuel, for calling host functions without a program.
+type unmetered struct{ instance }
+
+func (unmetered) fuel() int64   { return 0 }
+func (unmetered) setFuel(int64) {}
+
+func TestHugeFileOffsetsFindNoSpace(t *testing.T) {
+	const fd = fdRoot + 1
+	p := &process{instance: unmetered{}}
+	p.files.open = map[uint32]*handle{fd: {node: &node{}, write: true}}
+	p.files.size = 1 // the size of another file
+	m := make(memory, 16)
+	m.put32(4, 8) // the I/O vector at address 0 describes 8 bytes
+
+	if got := fdPwrite(p, m, []uint64{fd, 0, 1, math.MaxInt64, 8}); got != errNoSpace {
+		t.Errorf("write: got error %d, want %d", got, errNoSpace)
+	}
+	if got := fdFilestatSetSize(p, m, []uint64{fd, math.MaxInt64}); got != errNoSpace {
+		t.Errorf("truncate: got error %d, want %d", got, errNoSpace)
+	}
 }
