@@ -182,7 +182,7 @@ export class Files {
       this.p.burn(Math.floor(b.length / 16) + 16);
       const end = from + total + b.length;
       if (b.length > 0 && end > h.node.size && !this.resize(h.node, end)) return (full = true);
-      h.node.data.set(b, from + total);
+      if (b.length > 0) h.node.data.set(b, from + total);
       total += b.length;
       return false;
     });
@@ -254,7 +254,8 @@ export class Files {
 
   rename(fd, at, n, fd2, at2, n2) {
     const from = this.path(fd, at, n), to = this.path(fd2, at2, n2);
-    if (typeof from === 'number' || typeof to === 'number') return Math.max(Number(from) || 0, Number(to) || 0);
+    const errors = [from, to].filter((result) => typeof result === 'number');
+    if (errors.length > 0) return Math.max(...errors);
     const node = this.nodes.get(from), old = this.nodes.get(to);
     if (!node) return NOENT;
     if (node.dir) return NOTSUP;
