@@ -150,7 +150,6 @@ func (e *jsEngine) close() error {
 type jsInstance struct {
 	p        *process
 	id       int32 // identifies the program to engine_js.mjs
-	now      int64
 	fuelLeft int64
 	out      jsOutcome
 	log      []byte
