@@ -119,6 +119,10 @@ func (r *runner) eachLink(a call, f func(from, to int), more ...any) error {
 		return err
 	}
 	targets, err := r.parseServers(target, nil)
+	if err != nil {
+		return err
+	}
+
 	for _, from := range sources {
 		for _, to := range targets {
 			if from != to {
@@ -126,7 +130,7 @@ func (r *runner) eachLink(a call, f func(from, to int), more ...any) error {
 			}
 		}
 	}
-	return err
+	return nil
 }
 
 // mBlock makes messages on the given links queue up at the receiver, until c.deliver or c.unblock releases them.
