@@ -1,6 +1,7 @@
 package script
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -24,10 +25,15 @@ var (
 
 // Warnings finds times without a unit in the lab's files, such as c.sleep(10).
 func (l *Lab) Warnings() []Warning {
-	var list []Warning
+	type number struct {
+		file string
+		line int32
+		text string
+	}
+	var found []number
 	check := func(file string, e syntax.Expr) {
 		if n, ok := e.(*syntax.Literal); ok && n.Raw != "0" && (n.Token == syntax.INT || n.Token == syntax.FLOAT) {
-			list = append(list, Warning{fmt.Sprintf("%s:%d", file, n.TokenPos.Line), n.Raw})
+			found = append(found, number{file, n.TokenPos.Line, n.Raw})
 		}
 	}
 
@@ -45,6 +51,13 @@ func (l *Lab) Warnings() []Warning {
 		}
 	})
 
-	slices.SortFunc(list, func(a, b Warning) int { return strings.Compare(a.Pos, b.Pos) })
+	slices.SortStableFunc(found, func(a, b number) int {
+		return cmp.Or(cmp.Compare(a.file, b.file), cmp.Compare(a.line, b.line))
+	})
+
+	var list []Warning
+	for _, n := range found {
+		list = append(list, Warning{fmt.Sprintf("%s:%d", n.file, n.line), n.text})
+	}
 	return list
 }
