@@ -4,7 +4,9 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
+	"maps"
 	"reflect"
+	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/analysis"
@@ -27,7 +29,7 @@ type Result struct {
 	Funcs []*Func
 
 	info    *types.Info
-	helpers map[*types.Func]effect // the methods that lock or unlock a mutex for their caller
+	helpers map[*types.Func][]effect // the methods that lock or unlock a mutex for their caller
 }
 
 // Func is a function with a body.
@@ -49,15 +51,17 @@ const (
 	opUnlock
 )
 
-// An effect is the operation that a helper method performs on a mutex of its receiver.
+// An effect is an operation on a mutex.
 type effect struct {
-	op   operation
-	path string // the selector from the receiver to the mutex, such as ".mu"; "" for an embedded mutex
+	op operation
+	// path names the mutex, such as "rf.mu". In Result.helpers it is relative to the receiver: ".mu", or "" for an
+	// embedded mutex.
+	path string
 }
 
 func run(pass *analysis.Pass) (any, error) {
 	cfgs := pass.ResultOf[ctrlflow.Analyzer].(*ctrlflow.CFGs)
-	r := &Result{info: pass.TypesInfo, helpers: make(map[*types.Func]effect)}
+	r := &Result{info: pass.TypesInfo, helpers: make(map[*types.Func][]effect)}
 	for _, f := range pass.Files {
 		ast.Inspect(f, func(n ast.Node) bool {
 			switch n := n.(type) {
@@ -86,8 +90,10 @@ func run(pass *analysis.Pass) (any, error) {
 		// The search includes function literals, because a deferred literal may unlock.
 		ast.Inspect(f.Body, func(n ast.Node) bool {
 			if call, ok := n.(*ast.CallExpr); ok {
-				if name, op := r.lockOperation(call); op == opUnlock {
-					f.Releases[name] = true
+				for _, e := range r.lockOperations(call) {
+					if e.op == opUnlock {
+						f.Releases[e.path] = true
+					}
 				}
 			}
 			return true
@@ -134,7 +140,7 @@ func (r *Result) addHelper(f *Func) {
 
 	path, ok := strings.CutPrefix(found[0].path, recv)
 	if ok && (path == "" || path[0] == '.') {
-		r.helpers[f.Obj] = effect{found[0].op, path}
+		r.helpers[f.Obj] = []effect{{found[0].op, path}}
 	}
 }
 
@@ -142,39 +148,33 @@ func (r *Result) addHelper(f *Func) {
 // expects a mutex of the receiver to be held on entry, and the mutex is unlocked at every return.
 func (r *Result) addUnlockingHelper(f *Func) {
 	recv, ok := f.receiver()
-	if !ok || r.helpers[f.Obj].op != opNone {
+	if !ok || len(r.helpers[f.Obj]) > 0 {
 		return
 	}
 
-	// The variable released names the mutex that is unlocked at every return statement seen so far. It holds a
-	// selector such as ".mu", or "" if there is no such mutex.
-	released := ""
+	var released []string // the mutexes that are unlocked at every return statement seen so far
 	first := true
 	r.Walk(f, func(n ast.Node, s *State) {
 		if _, ok := n.(*ast.ReturnStmt); !ok {
 			return
 		}
 
-		here := "" // the selector of the mutex that this return leaves unlocked
-		for _, m := range []map[string]bool{s.Released, s.Reacquired} {
-			for name := range m {
-				path, ok := strings.CutPrefix(name, recv+".")
-				if ok && (s.Released[name] || s.Deferred[name]) {
-					here = "." + path
-				}
-			}
-		}
-
 		if first {
 			first = false
-			released = here
-		} else if released != here {
-			released = ""
+			released = slices.AppendSeq(released, maps.Keys(s.Released))
+			released = slices.AppendSeq(released, maps.Keys(s.Reacquired))
 		}
+		released = slices.DeleteFunc(released, func(name string) bool {
+			unlocked := s.Released[name] || (s.Reacquired[name] && s.Deferred[name])
+			return !unlocked
+		})
 	})
 
-	if released != "" {
-		r.helpers[f.Obj] = effect{opUnlock, released}
+	slices.Sort(released)
+	for _, name := range slices.Compact(released) {
+		if path, ok := strings.CutPrefix(name, recv+"."); ok {
+			r.helpers[f.Obj] = append(r.helpers[f.Obj], effect{opUnlock, "." + path})
+		}
 	}
 }
 
@@ -205,21 +205,24 @@ func (r *Result) mutexOperation(call *ast.CallExpr) (string, operation) {
 	return "", opNone
 }
 
-// lockOperation is like mutexOperation, but also recognizes calls of helper methods, such as rf.lock().
-func (r *Result) lockOperation(call *ast.CallExpr) (string, operation) {
+// lockOperations returns the effects of a call. Unlike mutexOperation, it also recognizes calls of helper methods, such
+// as rf.lock().
+func (r *Result) lockOperations(call *ast.CallExpr) []effect {
 	if name, op := r.mutexOperation(call); op != opNone {
-		return name, op
+		return []effect{{op, name}}
 	}
 
 	fn, _ := typeutil.Callee(r.info, call).(*types.Func)
 	sel, ok := ast.Unparen(call.Fun).(*ast.SelectorExpr)
 	if fn == nil || !ok {
-		return "", opNone
+		return nil
 	}
-	if e := r.helpers[fn]; e.op != opNone {
-		return types.ExprString(sel.X) + e.path, e.op
+
+	var effects []effect
+	for _, e := range r.helpers[fn] {
+		effects = append(effects, effect{e.op, types.ExprString(sel.X) + e.path})
 	}
-	return "", opNone
+	return effects
 }
 
 // HasMutex reports whether s has a field that is a mutex or a pointer to a mutex. The checks assume that a struct with

@@ -213,8 +213,10 @@ func (r *Result) walkBlock(b *cfg.Block, s *State, visit func(ast.Node, *State))
 func (r *Result) walkDefer(d *ast.DeferStmt, s *State) {
 	ast.Inspect(d.Call, func(n ast.Node) bool {
 		if call, ok := n.(*ast.CallExpr); ok {
-			if name, op := r.lockOperation(call); op == opUnlock {
-				s.Deferred[name] = true
+			for _, e := range r.lockOperations(call) {
+				if e.op == opUnlock {
+					s.Deferred[e.path] = true
+				}
 			}
 		}
 		return true
@@ -223,22 +225,24 @@ func (r *Result) walkDefer(d *ast.DeferStmt, s *State) {
 
 // applyCall updates s if call locks or unlocks a mutex.
 func (r *Result) applyCall(call *ast.CallExpr, s *State) {
-	switch name, op := r.lockOperation(call); op {
-	case opLock:
-		s.Must[name] = call.Pos()
-		s.May[name] = call.Pos()
-		if s.Released[name] {
-			delete(s.Released, name)
-			s.Reacquired[name] = true
+	for _, e := range r.lockOperations(call) {
+		switch name := e.path; e.op {
+		case opLock:
+			s.Must[name] = call.Pos()
+			s.May[name] = call.Pos()
+			if s.Released[name] {
+				delete(s.Released, name)
+				s.Reacquired[name] = true
+			}
+		case opUnlock:
+			// The function releases its caller's lock if it didn't lock the mutex itself, or if it had only reacquired the
+			// caller's lock.
+			if _, ok := s.May[name]; !ok || s.Reacquired[name] {
+				s.Released[name] = true
+			}
+			delete(s.Reacquired, name)
+			delete(s.Must, name)
+			delete(s.May, name)
 		}
-	case opUnlock:
-		// The function releases its caller's lock if it didn't lock the mutex itself, or if it had only reacquired the
-		// caller's lock.
-		if _, ok := s.May[name]; !ok || s.Reacquired[name] {
-			s.Released[name] = true
-		}
-		delete(s.Reacquired, name)
-		delete(s.Must, name)
-		delete(s.May, name)
 	}
 }

@@ -128,3 +128,22 @@ func (rf *Raft) onEachPath(term int) bool {
 	rf.mu.Unlock()
 	return true
 }
+
+type twoLocks struct{ a, b sync.Mutex }
+
+func (l *twoLocks) unlockBoth() {
+	l.b.Unlock()
+	l.a.Unlock()
+}
+
+// A helper may release several of its caller's mutexes.
+func (l *twoLocks) releasedByHelper(early bool) {
+	l.a.Lock()
+	l.b.Lock()
+	if early {
+		l.unlockBoth()
+		return
+	}
+	l.b.Unlock()
+	l.a.Unlock()
+}
