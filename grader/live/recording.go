@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader"
@@ -35,6 +36,13 @@ type step struct {
 	caller int    // the node whose RPC request the step handles, or -1
 	busy   bool   // the step ran a busy loop
 	stops  uint64 // bit k enables a breakpoint at places[k], where places is the result of setBreakpoints
+}
+
+// incarnations returns the keys of r, sorted by node and then from oldest to newest.
+func (r recording) incarnations() []incarnationID {
+	return slices.SortedFunc(maps.Keys(r), func(a, b incarnationID) int {
+		return cmp.Or(cmp.Compare(a.node, b.node), cmp.Compare(a.incarnation, b.incarnation))
+	})
 }
 
 // factory returns a factory that creates servers with newServer and records their steps in r. The program must be
@@ -158,7 +166,8 @@ func (r recording) setBreakpoints(f *grader.Failure) (stops []Stop, places []str
 	}
 
 	// Stop at the first busy loop of each incarnation.
-	for at, h := range r {
+	for _, at := range r.incarnations() {
+		h := r[at]
 		for i := range h.steps {
 			if s := &h.steps[i]; s.busy {
 				add(s, "", grader.TimelineEvent{Time: s.begin, Server: at.node, Peer: -1, What: i18n.Sprintf(
@@ -184,10 +193,11 @@ func (r recording) setBreakpoints(f *grader.Failure) (stops []Stop, places []str
 // lastRequest finds the last RPC request that was handled before the failure f. It returns the step and the node that
 // handled the request. If the test has clients, only requests from clients count.
 func (r recording) lastRequest(f *grader.Failure) (found *step, node int) {
-	for at, h := range r {
+	for _, at := range r.incarnations() {
+		h := r[at]
 		for i := range h.steps {
 			s := &h.steps[i]
-			later := found == nil || s.begin > found.begin || (s.begin == found.begin && at.node < node)
+			later := found == nil || s.begin > found.begin
 			// f.Servers is the first client's ID, or 0 in a test without clients.
 			if s.caller >= f.Servers && s.place != "" && s.begin <= f.Time && later {
 				found, node = s, at.node
@@ -200,7 +210,8 @@ func (r recording) lastRequest(f *grader.Failure) (found *step, node int) {
 // stepAt returns the step that a node took at virtual time t, or nil. It tolerates a difference below 1 µs, because
 // the clock advances by 1 ns each time that the server reads it.
 func (r recording) stepAt(node int, t sim.Time) (found *step) {
-	for at, h := range r {
+	for _, at := range r.incarnations() {
+		h := r[at]
 		if at.node != node {
 			continue
 		}
