@@ -235,6 +235,9 @@ func TestLinearizable(t *testing.T) {
 		k.RunUntil(25 * sim.Second)
 		k.Close()
 
+		if v.violation != "" {
+			t.Errorf("seed %d: %s", seed, v.violation)
+		}
 		if len(k.history) < 200 {
 			t.Errorf("seed %d: only %d operations finished", seed, len(k.history))
 		}
