@@ -88,6 +88,7 @@ type messages struct {
 	sameMistakeCount         string // args: names of the tests that lost points, number of tests that kept their points
 	postponed                string // args: number of skipped tests, part
 	undecided                string // args: number of runs, description of the first run
+	testAndSeed              string // args: test, seed
 	busyLoop                 string // args: list of source positions
 
 	// The details of the build and the runs, in a verbose report.
@@ -207,6 +208,7 @@ var english = messages{
 	busyLoop: "Busy loop: %s. It runs again and again without waiting, and takes a whole processor core. " +
 		"Wait with time.Sleep, a channel or a sync.Cond.",
 	undecided:     "Linearizability was not checked in %d runs, because a history was too long. The first one: %s",
+	testAndSeed:   "%s, seed %d",
 	postponed:     "%d tests were skipped, because they need code from part 2C or 3C. To run them: grade %s",
 	builtWith:     "Built with %s, module %s",
 	seedAndHashes: "Seed %d, tests %s, all runs %s",
@@ -318,6 +320,7 @@ var chinese = messages{
 	partsDone:        "已完成：%s。下一部分：%s。",
 	busyLoop:         "忙循环：%s。它反复运行，从不等待，占满一个处理器核心。请用 time.Sleep、通道或 sync.Cond 等待。",
 	undecided:        "有 %d 次运行没有检查线性一致性，因为操作历史太长。第一次：%s",
+	testAndSeed:      "%s，种子 %d",
 	postponed:        "跳过了 %d 项测试，因为它们需要 2C 或 3C 部分的代码。要运行它们：grade %s",
 	builtWith:        "由 %s 构建，模块 %s",
 	seedAndHashes:    "种子 %d，测试 %s，全部运行 %s",

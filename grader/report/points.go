@@ -221,7 +221,11 @@ func (r *Report) writeUndecided(res *grader.Result) {
 				}
 				runs++
 				if first == "" {
-					first = fmt.Sprintf("%s/%s, seed %d: %q", t.Part, t.Name, run.Seed, run.Undecided)
+					name := t.Part + "/" + t.Name
+					if !r.opts.HideSeeds {
+						name = fmt.Sprintf(r.msg.testAndSeed, name, run.Seed)
+					}
+					first = fmt.Sprintf("%s: %q", name, run.Undecided)
 				}
 			}
 		}

@@ -16,11 +16,18 @@ func TestUndecidedHistoriesAreTold(t *testing.T) {
 		}}}}
 	}
 
+	firstRun := map[string]string{"en": `service/many, seed 2: ["k"]`, "zh": `service/many，种子 2: ["k"]`}
 	for lang, want := range map[string]string{"en": `Linearizability was not checked in 1 runs`, "zh": `有 1 次运行没有检查线性一致性`} {
 		var b strings.Builder
 		New(&b, Options{Lang: lang, Width: 200}).Result(result("k"))
-		if got := b.String(); !strings.Contains(got, want) || !strings.Contains(got, `service/many, seed 2: ["k"]`) {
+		if got := b.String(); !strings.Contains(got, want) || !strings.Contains(got, firstRun[lang]) {
 			t.Errorf("%s: expected %q with test, seed and key, found\n%s", lang, want, got)
+		}
+
+		b.Reset()
+		New(&b, Options{Lang: lang, Width: 200, HideSeeds: true}).Result(result("k"))
+		if got := b.String(); !strings.Contains(got, `service/many: ["k"]`) {
+			t.Errorf("%s: expected test and key without the seed, found\n%s", lang, got)
 		}
 
 		b.Reset()
