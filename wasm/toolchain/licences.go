@@ -5,6 +5,7 @@ package main
 import (
 	"bytes"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -12,7 +13,7 @@ import (
 )
 
 // writeLicences writes licences.txt. The file starts with Go's licence and patent grant. Then come the third-party
-// copyright notices from the source of the compiler, the linker and the packages in commonPackages. Each notice
+// copyright notices from the source of the compiler, the linker and all packages in the downloads. Each notice
 // appears once, with a list of the files that contain it.
 func (c *collector) writeLicences() error {
 	var out bytes.Buffer
@@ -25,9 +26,10 @@ func (c *collector) writeLicences() error {
 		fmt.Fprintf(&out, "\n==== Go: %s\n\n%s", name, b)
 	}
 
+	packages := append(strings.Fields(commonPackages), c.allowed...)
 	sourceFiles, err := c.runGo("", append([]string{"list", "-deps", "-f",
 		"{{$d := .Dir}}{{range .GoFiles}}{{$d}}/{{.}}\n{{end}}{{range .SFiles}}{{$d}}/{{.}}\n{{end}}", "cmd/compile",
-		"cmd/link"}, strings.Fields(commonPackages)...)...)
+		"cmd/link"}, packages...)...)
 	if err != nil {
 		return err
 	}
@@ -40,10 +42,10 @@ func (c *collector) writeLicences() error {
 			return fmt.Errorf("want a file of Go's source, found %s", file)
 		}
 		rel = filepath.ToSlash(rel)
-		if before, after, ok := strings.Cut(rel, "/vendor/"); ok {
+		if before, after, ok := strings.Cut("/"+rel, "/vendor/"); ok {
 			words := strings.SplitN(after, "/", 4)
 			moduleRoot := strings.Join([]string{before, "vendor", words[0], words[1], words[2]}, "/")
-			vendored[moduleRoot] = true
+			vendored[strings.TrimPrefix(moduleRoot, "/")] = true
 		}
 
 		src, err := os.ReadFile(file)
@@ -55,7 +57,7 @@ func (c *collector) writeLicences() error {
 		}
 	}
 
-	for v := range vendored {
+	for _, v := range slices.Sorted(maps.Keys(vendored)) {
 		for _, name := range []string{"LICENSE", "PATENTS"} {
 			if b, err := os.ReadFile(filepath.Join(c.goroot, "src", filepath.FromSlash(v), name)); err == nil {
 				notices[string(b)] = append(notices[string(b)], v)
@@ -63,11 +65,9 @@ func (c *collector) writeLicences() error {
 		}
 	}
 
-	texts := make([]string, 0, len(notices))
-	for n := range notices {
-		texts = append(texts, n)
-	}
-	slices.SortFunc(texts, func(a, b string) int { return strings.Compare(notices[a][0], notices[b][0]) })
+	// Sort by first path, and by text if a path has several notices.
+	texts := slices.Sorted(maps.Keys(notices))
+	slices.SortStableFunc(texts, func(a, b string) int { return strings.Compare(notices[a][0], notices[b][0]) })
 	for _, n := range texts {
 		files := slices.Compact(slices.Sorted(slices.Values(notices[n])))
 		fmt.Fprintf(&out, "\n==== %s\n\n%s\n", strings.Join(files, "\n     "), strings.TrimSpace(n))
