@@ -1,6 +1,6 @@
 # GitHub Actions: eight jobs grade one share each, and a ninth job combines them.
 # Copy this file to .github/workflows/ in the private repository with your
-# grade.toml and your class list or submissions. Everyone who can read the
+# grade.toml and your roster or submissions. Everyone who can read the
 # repository can read students' code, seeds and grades in its artifacts.
 name: grade
 on:

@@ -260,7 +260,14 @@ test('each kind of invalid input gets a specific error, and is not stored', asyn
     ['a setting out of range', text('raftlab-cluster 1\nset loss NaN\n'), {}, 422, 'content', /loss/],
     ['ten servers', text('raftlab-cluster 1\nservers 10\n'), {}, 422, 'content', /1 to 9/],
     ['a year', text('raftlab-cluster 1\nuntil 31536000000000000\n'), {}, 422, 'content', /a day at most/],
-    ['going back', text('raftlab-cluster 1\nat 5 wait\nat 4 wait\n'), {}, 422, 'content', /chronological order/],
+    [
+      'going back',
+      text('raftlab-cluster 1\nat 5 wait\nat 4 wait\n'),
+      {},
+      422,
+      'content',
+      /chronological order/,
+    ],
     [
       'no UTF-8',
       bytes(text('raftlab-cluster 1\nat 1 propose S1 1 '), [0xff, 0xfe] as unknown as Uint8Array, '\n'),
