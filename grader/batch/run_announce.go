@@ -125,25 +125,25 @@ func (b *batchRun) describeEarlierVersions(f *ledger.File) (what []i18n.Text, re
 	}
 
 	status := make(map[string]ledger.Status)
-	for _, g := range b.updated.log.Given() {
-		status[g.ID()+g.From] = g.Status
+	for _, earlier := range b.updated.log.Given() {
+		status[earlier.ID()+earlier.From] = earlier.Status
 	}
 
 	var others []string
-	for _, g := range b.old.log.Given() {
-		if g.Status != ledger.InUse || g.ID() == f.ID() {
+	for _, earlier := range b.old.log.Given() {
+		if earlier.Status != ledger.InUse || earlier.ID() == f.ID() {
 			continue
 		}
-		switch now := status[g.ID()+g.From]; {
-		case now == ledger.Corrected && g.Source == f.Source:
-			at := g.Received.In(cmp.Or(b.o.Course.zone, time.UTC))
+		switch now := status[earlier.ID()+earlier.From]; {
+		case now == ledger.Corrected && earlier.Source == f.Source:
+			at := earlier.Received.In(cmp.Or(b.o.Course.zone, time.UTC))
 			what = append(what, i18n.Sprintf(
 				"replaces the version of %s",
 				"取代 %s的版本", i18n.New(at.Format("2 January"), at.Format("1 月 2 日"))))
-		case now == ledger.InUse && g.IsList() && f.IsList():
-			bothExtend := g.Tables[0].HasExtensions() && f.Tables[0].HasExtensions()
-			if g.Source == f.Source || bothExtend {
-				others = append(others, filepath.Base(g.Source)+" ("+g.ID()+")")
+		case now == ledger.InUse && earlier.IsList() && f.IsList():
+			bothExtend := earlier.Tables[0].HasExtensions() && f.Tables[0].HasExtensions()
+			if earlier.Source == f.Source || bothExtend {
+				others = append(others, filepath.Base(earlier.Source)+" ("+earlier.ID()+")")
 			}
 		}
 	}

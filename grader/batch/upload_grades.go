@@ -127,11 +127,11 @@ func (b lmsBook) filter(keep func(*roster.Student) bool) lmsBook {
 // are missing from the newer books, such as the students of another section.
 func booksOf(r *roster.Roster, system lms.System) (all []lmsBook) {
 	seen := make(map[*roster.Student]bool)
-	for _, x := range r.Books {
-		if x.Book.System != system {
+	for _, export := range r.Books {
+		if export.Book.System != system {
 			continue
 		}
-		whole := lmsBook{GradeBook: x.Book, students: x.Students, inLastInput: x.InLast, exportID: x.Hash()[:12]}
+		whole := lmsBook{GradeBook: export.Book, students: export.Students, inLastInput: export.InLast, exportID: export.Hash()[:12]}
 		b := whole.filter(func(s *roster.Student) bool {
 			isNewest := all == nil
 			missingSoFar := s != nil && !s.Removed && !seen[s]
@@ -399,21 +399,21 @@ func (u *uploader) addUploads(system lms.System, matchErr error) {
 
 // addUpload adds u to a list of upload files. If a file in the list has the same header, the rows of u are merged into
 // that file. Otherwise u becomes a new file, with a name that starts with the given stem.
-func addUpload(all []*Upload, u *Upload, stem string) []*Upload {
-	for _, x := range all {
-		head := uploadHead.Find(x.CSV)
-		if x.Max == u.Max && bytes.HasPrefix(u.CSV, head) {
-			x.CSV = append(u.CSV, x.CSV[len(head):]...)
-			x.Students = append(u.Students, x.Students...)
+func addUpload(all []*Upload, file *Upload, stem string) []*Upload {
+	for _, listed := range all {
+		head := uploadHead.Find(listed.CSV)
+		if listed.Max == file.Max && bytes.HasPrefix(file.CSV, head) {
+			listed.CSV = append(file.CSV, listed.CSV[len(head):]...)
+			listed.Students = append(file.Students, listed.Students...)
 			return all
 		}
 	}
 
-	u.File = stem + ".csv"
+	file.File = stem + ".csv"
 	if all != nil {
-		u.File = fmt.Sprintf("%s-book%d.csv", stem, len(all)+1)
+		file.File = fmt.Sprintf("%s-book%d.csv", stem, len(all)+1)
 	}
-	return append(all, u)
+	return append(all, file)
 }
 
 // uploadHead matches the header rows of an upload file.
@@ -539,22 +539,22 @@ func (g *Grade) hasOtherFileName() bool {
 
 // notePoints adds a note if the assignment's maximum points in the LMS are unknown, or differ from the lab's maximum.
 // It also adds a note if the upload will create a new assignment.
-func (b *GradeBook) notePoints(u *Upload, exported bool) {
+func (b *GradeBook) notePoints(file *Upload, exported bool) {
 	switch {
 	case len(b.Students) == 0:
-	case u.Max > 0 && u.Max != b.Students[0].Max:
+	case file.Max > 0 && file.Max != b.Students[0].Max:
 		b.Notes = append(b.Notes, i18n.Sprintf(
 			"%s gives %s points for this assignment, so the grades are scaled from %s points",
-			"%s 中这项作业的满分是 %s 分，所以成绩已从 %s 分按比例换算", u.System, formatNumber(u.Max), formatNumber(b.Students[0].Max)))
-	case u.Max == 0 && exported:
+			"%s 中这项作业的满分是 %s 分，所以成绩已从 %s 分按比例换算", file.System, formatNumber(file.Max), formatNumber(b.Students[0].Max)))
+	case file.Max == 0 && exported:
 		b.Notes = append(b.Notes, i18n.Sprintf(
 			"The grade book of %s doesn't say how many points the assignment has. The grades are out of %s",
-			"%s 的成绩册没有说明作业的满分。这些成绩的满分是 %s 分", u.System, formatNumber(b.Students[0].Max)))
+			"%s 的成绩册没有说明作业的满分。这些成绩的满分是 %s 分", file.System, formatNumber(b.Students[0].Max)))
 	}
-	if !exported && u.System == lms.Canvas {
+	if !exported && file.System == lms.Canvas {
 		b.Notes = append(b.Notes, i18n.Sprintf(
 			"Canvas will create a new assignment %q from %s. To fill an existing one, pass the exported grade book, too",
-			"Canvas 会用 %[2]s 新建一项作业 %[1]q。要写入已有的作业，请同时给出导出的成绩册", u.Assignment, "grades-canvas.csv"))
+			"Canvas 会用 %[2]s 新建一项作业 %[1]q。要写入已有的作业，请同时给出导出的成绩册", file.Assignment, "grades-canvas.csv"))
 	}
 }
 

@@ -564,30 +564,30 @@ func (c *Checker) recordLeader(r *sim.Record, s *server, term uint64) {
 
 // recordStartCall records a call of Start.
 func (c *Checker) recordStartCall(r *sim.Record) {
-	k := string(r.Data)
-	cmd := c.starts[k]
+	key := string(r.Data)
+	cmd := c.starts[key]
 	if cmd == nil {
 		cmd = &commandHistory{}
-		c.starts[k] = cmd
+		c.starts[key] = cmd
 	}
 
-	c.causal.start(k, r.Node, cmd.mayBeAppliedAgain())
+	c.causal.start(key, r.Node, cmd.mayBeAppliedAgain())
 	cmd.started++
 	cmd.pending++
-	c.pendingStarts[r.ID] = pendingStart{server: r.Node, cmd: k}
+	c.pendingStarts[r.ID] = pendingStart{server: r.Node, cmd: key}
 }
 
 // checkStartResult checks the result of Start.
 func (c *Checker) checkStartResult(r *sim.Record, s *server) {
-	o, ok := c.pendingStarts[r.ID]
+	start, ok := c.pendingStarts[r.ID]
 	if !ok {
 		return
 	}
 
 	delete(c.pendingStarts, r.ID)
-	cmd := c.starts[o.cmd]
+	cmd := c.starts[start.cmd]
 	cmd.pending--
-	cmdText := wire.CommandText([]byte(o.cmd))
+	cmdText := wire.CommandText([]byte(start.cmd))
 	if !r.Flag { // Start returned isLeader = false
 		cmd.rejected++
 		return
@@ -618,8 +618,8 @@ func (c *Checker) checkStartResult(r *sim.Record, s *server) {
 	}
 	c.recordLeader(r, s, r.Term)
 
-	k := logPosition{r.Term, r.Index}
-	if other, ok := c.assigned[k]; ok && other != o.cmd {
+	position := logPosition{r.Term, r.Index}
+	if other, ok := c.assigned[position]; ok && other != start.cmd {
 		v := c.violate(r, StartContract, -1, i18n.Sprintf(
 			"Start returned index %d in term %d for two commands: %s and %s",
 			"在任期 %[2]d，Start 为两条命令返回了同一个索引 %[1]d：%[3]s 和 %[4]s",
@@ -629,16 +629,16 @@ func (c *Checker) checkStartResult(r *sim.Record, s *server) {
 		return
 	}
 
-	c.assigned[k] = o.cmd
+	c.assigned[position] = start.cmd
 	cmd.returned = append(cmd.returned, r.Index)
 	c.lastAssigned = max(c.lastAssigned, r.Index)
-	c.causal.addStartResult(o.cmd, startResult{r.Node, r.Term, r.Index})
+	c.causal.addStartResult(start.cmd, startResult{r.Node, r.Term, r.Index})
 	c.updateCommitBound(r.Node)
 
 	if r.Index <= uint64(len(c.log)) {
 		// The index is already committed. A deposed leader may not know that, but a leader that was elected after the
 		// commit must have the entry.
-		if e := &c.log[r.Index-1]; !bytes.Equal(e.cmd, []byte(o.cmd)) && r.Term > e.term {
+		if e := &c.log[r.Index-1]; !bytes.Equal(e.cmd, []byte(start.cmd)) && r.Term > e.term {
 			committed := wire.CommandText(e.cmd)
 			v := c.violate(r, LeaderCompleteness, e.appliedBy, i18n.Sprintf(
 				"server %d, the leader of term %d, assigned index %d to %s, but %s had been committed there "+
@@ -839,8 +839,8 @@ func (c *Checker) reportRollback(r *sim.Record, s *server) {
 func (c *Checker) abandonPendingStarts(n int) {
 	// Assume that each pending call appended an entry at the next free index.
 	last := c.lastAssigned + uint64(len(c.pendingStarts))
-	for id, o := range c.pendingStarts {
-		if o.server == n {
+	for id, start := range c.pendingStarts {
+		if start.server == n {
 			delete(c.pendingStarts, id) // commandHistory.pending still counts the call
 			c.lastAssigned = last
 			c.causal.commitBound = max(c.causal.commitBound, last)

@@ -89,20 +89,20 @@ func (r *runner) deadlockFromDumps(v *check.Violation, before map[int]string) *c
 			return p
 		}
 
-		d := *v
-		d.Property = check.NoDeadlock
-		d.Server = n
-		d.Stack = r.outcome.Dumps[n]
-		d.Message = i18n.Sprintf(
+		deadlock := *v
+		deadlock.Property = check.NoDeadlock
+		deadlock.Server = n
+		deadlock.Stack = r.outcome.Dumps[n]
+		deadlock.Message = i18n.Sprintf(
 			"server %d is deadlocked: %d of its goroutines wait for a lock that is never released. As a result, %v",
 			"服务器 %d 发生死锁：它有 %d 个 goroutine 在等待一把永远不会释放的锁。因此，%v", n, waiting, v.Message)
 		if r.checker.Unread(n) {
-			d.Message = i18n.Sprintf(
+			deadlock.Message = i18n.Sprintf(
 				"server %d is stuck while its service doesn't read applyCh: %d of its goroutines wait for a lock. "+
 					"As a result, %v",
 				"服务器 %d 在服务不读取 applyCh 期间卡住了：它有 %d 个 goroutine 在等待锁。因此，%v", n, waiting, v.Message)
 		}
-		return &d
+		return &deadlock
 	}
 	return v
 }

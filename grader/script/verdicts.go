@@ -210,29 +210,29 @@ func (b *failedCheck) violate(r *runner) error {
 }
 
 func (r *runner) mFail(a call) (starlark.Value, error) {
-	b := failedCheck{server: -1}
-	err := a.unpack("property", &b.property, "message", &b.message, "server?", &b.server, "expected?", &b.expected,
-		"found?", &b.found)
+	failure := failedCheck{server: -1}
+	err := a.unpack("property", &failure.property, "message", &failure.message, "server?", &failure.server, "expected?", &failure.expected,
+		"found?", &failure.found)
 	if err != nil {
 		return nil, err
 	}
-	return nil, b.violate(r)
+	return nil, failure.violate(r)
 }
 
 func (r *runner) mExpect(a call) (starlark.Value, error) {
 	var cond starlark.Value
-	b := failedCheck{server: -1}
-	err := a.unpack("condition", &cond, "property", &b.property, "message", &b.message, "server?", &b.server,
-		"expected?", &b.expected, "found?", &b.found)
+	failure := failedCheck{server: -1}
+	err := a.unpack("condition", &cond, "property", &failure.property, "message", &failure.message, "server?", &failure.server,
+		"expected?", &failure.expected, "found?", &failure.found)
 	if err != nil {
 		return nil, err
 	}
-	if _, err := parseProperty(b.property); err != nil {
+	if _, err := parseProperty(failure.property); err != nil {
 		return nil, err
 	}
 
 	if cond.Truth() {
 		return starlark.None, nil
 	}
-	return nil, b.violate(r)
+	return nil, failure.violate(r)
 }

@@ -24,12 +24,12 @@ const (
 	Elected                   // the server becomes leader
 )
 
-func (u Change) String() string { return [...]string{"", " until a new term", " until elected"}[u] }
+func (c Change) String() string { return [...]string{"", " until a new term", " until elected"}[c] }
 
 var kindNames = map[MsgKind]string{0: "message", MsgOneWay: "one-way message", MsgCall: "call", MsgReply: "reply"}
 
-func (h DelayRule) String() string {
-	return fmt.Sprintf("hold %d %s by %dus skip %d%v", h.Count, kindNames[h.Kind], h.By/Microsecond, h.Skip, h.Until)
+func (r DelayRule) String() string {
+	return fmt.Sprintf("hold %d %s by %dus skip %d%v", r.Count, kindNames[r.Kind], r.By/Microsecond, r.Skip, r.Until)
 }
 
 // A linkDelay is an active DelayRule on one link. Its Skip and Count decrease as messages are sent.
@@ -39,10 +39,10 @@ type linkDelay struct {
 }
 
 // DelayNext adds a rule to the link from one node to another.
-func (c *Cluster) DelayNext(from, to int, h DelayRule) {
-	h.Count = max(h.Count, 1)
-	c.delays = append(c.delays, linkDelay{from, to, h})
-	c.emit(Record{Kind: RecArm, Node: from, Peer: to, Name: h.String()})
+func (c *Cluster) DelayNext(from, to int, rule DelayRule) {
+	rule.Count = max(rule.Count, 1)
+	c.delays = append(c.delays, linkDelay{from, to, rule})
+	c.emit(Record{Kind: RecArm, Node: from, Peer: to, Name: rule.String()})
 }
 
 // ClearDelays removes all rules. Messages that are already delayed stay delayed.
@@ -62,19 +62,19 @@ func (c *Cluster) deliverDelayed(n int, change Change) {
 // returns the message's extra delay, and the DelayRule.Until that can end the delay early, or 0.
 func (c *Cluster) applyDelayRules(from, to int, kind MsgKind) (d Time, until Change) {
 	for i := 0; i < len(c.delays); i++ {
-		h := &c.delays[i]
-		if h.from != from || h.to != to || (h.Kind != 0 && h.Kind != kind) {
+		rule := &c.delays[i]
+		if rule.from != from || rule.to != to || (rule.Kind != 0 && rule.Kind != kind) {
 			continue
 		}
-		if h.Skip > 0 {
-			h.Skip--
+		if rule.Skip > 0 {
+			rule.Skip--
 			continue
 		}
 
-		d = d + h.By
-		until = max(until, h.Until)
-		h.Count--
-		if h.Count == 0 {
+		d = d + rule.By
+		until = max(until, rule.Until)
+		rule.Count--
+		if rule.Count == 0 {
 			c.delays = append(c.delays[:i], c.delays[i+1:]...)
 			i--
 		}

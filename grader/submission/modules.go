@@ -260,12 +260,12 @@ func (m *moduleResolver) find(importPath string, direct bool) (location, *Error)
 		}
 
 		from, version := m.applyReplace(prefix, version)
-		p, err := module.EscapePath(from)
-		v, err2 := module.EscapeVersion(version)
+		escapedPath, err := module.EscapePath(from)
+		escapedVersion, err2 := module.EscapeVersion(version)
 		if err != nil || err2 != nil {
 			continue
 		}
-		root := p + "@" + v
+		root := escapedPath + "@" + escapedVersion
 		if m.cache != nil {
 			if ok, _ := m.cache.isDir(root); ok {
 				dir := path.Join(root, strings.TrimPrefix(importPath, prefix))

@@ -102,7 +102,7 @@ type loss struct {
 func (r *replay) findLoss(s *server, c crash) *loss {
 	old := c.old
 	saved := c.saved
-	p := s.highestAck
+	ack := s.highestAck
 	savedKnown := saved.at < 0 || saved.log.Known
 	if !old.log.Known || !savedKnown {
 		return nil
@@ -111,14 +111,14 @@ func (r *replay) findLoss(s *server, c crash) *loss {
 	i := old.commit
 	// Acknowledged entries must survive too. The exception is a server that saved a later term, because that term's
 	// leader may have replaced the entries.
-	if p != nil && saved.term <= old.term && !p.Reply().Qualified {
+	if ack != nil && saved.term <= old.term && !ack.Reply().Qualified {
 		i = max(i, s.ackedIndex(old.term))
 	}
 	i = min(i, old.log.Last())
 	term := r.termAt(old.log, i)
 
 	// A follower may lose a committed entry that it never acknowledged, as long as a majority still has the entry.
-	confirmed := i > old.commit || (p != nil && p.end() >= i)
+	confirmed := i > old.commit || (ack != nil && ack.end() >= i)
 	keptElsewhere := r.hasMajority(nil, func(peer *server) bool { return !peer.log.Lacks(i, term) })
 	if !s.log.Lacks(i, term) || (keptElsewhere && !confirmed) {
 		return nil

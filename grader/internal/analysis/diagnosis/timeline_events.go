@@ -23,19 +23,19 @@ import (
 
 // AddCode returns a copy of a timeline's events, annotated with their source lines and the variables that they
 // changed. Events after the end of the execution trace are left unchanged.
-func AddCode(t *exectrace.Trace, steps []timeline.TimelineEvent) []timeline.TimelineEvent {
+func AddCode(t *exectrace.Trace, events []timeline.TimelineEvent) []timeline.TimelineEvent {
 	r := newReplay(t, new(roles.Roles), nil, nil)
-	steps = slices.Clone(steps)
-	for i, step := range steps {
-		if at := t.PositionOfRecord(step.Record); step.Record > 0 && at >= 0 && t.Time(at) == step.Time {
-			r.addCode(&steps[i], at)
+	events = slices.Clone(events)
+	for i, event := range events {
+		if at := t.PositionOfRecord(event.Record); event.Record > 0 && at >= 0 && t.Time(at) == event.Time {
+			r.addCode(&events[i], at)
 		}
 	}
-	return steps
+	return events
 }
 
 // addCode annotates one event, whose record is at the given trace position.
-func (r *replay) addCode(step *timeline.TimelineEvent, at int) {
+func (r *replay) addCode(event *timeline.TimelineEvent, at int) {
 	rec := r.Record(at)
 	code := -1
 	changes := []string(nil)
@@ -47,7 +47,7 @@ func (r *replay) addCode(step *timeline.TimelineEvent, at int) {
 		if !isReply(rec) {
 			code = r.skipHelpers(r.findInGoroutine(at, calling("Call")))
 			if built := r.findArgsLiteral(at); built != code {
-				step.Built = r.placeOf(built)
+				event.Built = r.placeOf(built)
 			}
 			break
 		}
@@ -69,8 +69,8 @@ func (r *replay) addCode(step *timeline.TimelineEvent, at int) {
 		}
 	}
 
-	step.Code = r.placeOf(code)
-	step.Changes = strings.Join(changes, ", ")
+	event.Code = r.placeOf(code)
+	event.Changes = strings.Join(changes, ", ")
 }
 
 // isReply reports whether a sent message is a reply. In a RecSend record, the Term field holds the kind of message.
@@ -180,10 +180,10 @@ func (r *replay) formatChanges(member, from, to int) (texts []string) {
 	shown := map[variable]bool{}
 
 	for _, v := range r.Variables {
-		h := r.Versions(server, v, to)
+		versions := r.Versions(server, v, to)
 		first, last := -1, -1
-		for i := len(h) - 1; i > 0 && h[i].At >= from; i-- {
-			if r.Marks[h[i].At].Goroutine == r.Marks[member].Goroutine {
+		for i := len(versions) - 1; i > 0 && versions[i].At >= from; i-- {
+			if r.Marks[versions[i].At].Goroutine == r.Marks[member].Goroutine {
 				first = i
 				last = max(last, i)
 			} else if last >= 0 {
@@ -194,12 +194,12 @@ func (r *replay) formatChanges(member, from, to int) (texts []string) {
 			continue
 		}
 
-		name, before, after := r.Difference(v, h[first-1], h[last])
+		name, before, after := r.Difference(v, versions[first-1], versions[last])
 		if name == "" {
 			continue
 		}
 		text := fmt.Sprintf("S%d.%s %s→%s", server, name, before, after)
-		if w := r.findWriteOfChange(v, h[last].At); w >= 0 && r.setting(v)(r.Statement(w)) {
+		if w := r.findWriteOfChange(v, versions[last].At); w >= 0 && r.setting(v)(r.Statement(w)) {
 			text += " (" + path.Base(r.placeOf(w)) + ")"
 		}
 		texts = append(texts, text)

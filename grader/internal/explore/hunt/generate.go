@@ -34,10 +34,10 @@ func Generate(seed uint64, service script.Service, snapshots bool) *Scenario {
 	// Choose one to four fault patterns.
 	var kinds []func(*generator)
 	for n := 1 + g.intN(4); len(kinds) < n; {
-		m := pick(g, available...)
-		if g.rng.Chance(m.probability) && (!m.needsSnapshots || g.snapshotEvery > 0) {
-			kinds = append(kinds, m.generate)
-			g.scenario.Servers = max(g.scenario.Servers, pick(g, 3, m.servers))
+		pattern := pick(g, available...)
+		if g.rng.Chance(pattern.probability) && (!pattern.needsSnapshots || g.snapshotEvery > 0) {
+			kinds = append(kinds, pattern.generate)
+			g.scenario.Servers = max(g.scenario.Servers, pick(g, 3, pattern.servers))
 		}
 	}
 
@@ -157,8 +157,8 @@ func (g *generator) shortPause() {
 func (g *generator) waitForElection() { g.wait(g.millisBetween(300, 1500)) }
 
 // delay calls delayBy with a random duration.
-func (g *generator) delay(a, b NodeRef, k string, n int) {
-	g.delayBy(a, b, k, n, g.millisBetween(50, 900))
+func (g *generator) delay(a, b NodeRef, kind string, n int) {
+	g.delayBy(a, b, kind, n, g.millisBetween(50, 900))
 }
 
 // delayBy delays n messages from server a to server b. kind is "call", "reply" or "any".

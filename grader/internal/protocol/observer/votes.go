@@ -117,7 +117,7 @@ func (o *Observer) checkGrantedVote(c *schema.Call) {
 		return
 	}
 
-	d := &o.servers[n].disk
+	voterDisk := &o.servers[n].disk
 	term := c.Request().Term.Or(0)
 	late := o.hasWon(candidate, term)
 	first := o.recordVote(n, term, vote{candidate: candidate, saves: request.savesAtArrival, late: late})
@@ -125,15 +125,15 @@ func (o *Observer) checkGrantedVote(c *schema.Call) {
 		return // the voter's disk may already belong to a later term
 	}
 
-	noSaveSince := o.anySave && first.saves == d.saves
-	if noSaveSince || d.LacksVote(term, candidate) {
+	noSaveSince := o.anySave && first.saves == voterDisk.saves
+	if noSaveSince || voterDisk.LacksVote(term, candidate) {
 		o.reportWrongVote(VoteUnsaved, n, late, i18n.Sprintf(
 			"Server %d votes for server %d in term %d, but it has not saved this vote.",
 			"服务器 %d 在任期 %[3]d 投票给服务器 %[2]d，却还没有保存这一票。", n, candidate, term))
 	}
 
 	// Compare the logs only if the voter's last entry did not change while it handled the request.
-	if e := request.lastEntryAtArrival; e == d.lastEntry() && o.hasOlderLog(c, e) {
+	if e := request.lastEntryAtArrival; e == voterDisk.lastEntry() && o.hasOlderLog(c, e) {
 		o.reportWrongVote(VoteForOldLog, n, late, i18n.Sprintf(
 			"Server %d has saved entry %d of term %d, but it votes for server %d, whose log is older.",
 			"服务器 %d 保存了任期 %[3]d 的条目 %[2]d，却投票给日志更旧的服务器 %[4]d。", n, e.index, e.term, candidate))
