@@ -53,8 +53,8 @@
 // none.
 //
 // One mistake should fail one test. For example, some leaders repair a follower only after the next call of Start, and
-// only the test agreement/lossy_link takes points for that. For the same reason, there is a limit to the points that a
-// [LatentMistake] can cost.
+// only the test agreement/lossy_link takes points for that. For the same reason, a mistake that is unrelated to a
+// test's subject, and so shows up in many tests, can cost only a limited number of points (see [LatentMistake]).
 //
 // Students test unfinished programs for weeks, so each part declares the features that its tests use. For example, the
 // part "agreement" must not restart a server, because that needs persistence. The declaration is checked during the
@@ -76,7 +76,7 @@
 //
 // # Explaining failures
 //
-// Reports name the first wrong step, because the symptom often comes seconds later. Probes are added to the compiled
-// module, so the search for that step needs no second build. The search is limited by work instead of time, so that a
-// report is the same on every machine. No verdict depends on the search: if it panics, the failure only gets a note.
+// Reports name the first action that Raft forbids, because the symptom often comes seconds later. The search for that
+// action instruments the compiled module, so it needs no second build. It is limited by work instead of time, so that
+// a report is the same on every machine. No verdict depends on the search: if it panics, the failure only gets a note.
 package grader

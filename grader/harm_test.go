@@ -1,10 +1,11 @@
 package grader
 
-// This file tests which violations fail a run, and which are only advice that costs no points. In a lab that sets
-// only_harm, an assertion with the argument harm = False gives only advice.
+// This file checks which violations fail a run, and which are only advice that costs no points. Each case runs a small
+// Starlark script as a lab's test. If the lab sets only_harm, an assertion with harm = False gives only advice.
 //
-// A test can also pause the servers' goroutines with c.hold_goroutines, until it calls c.quiet. A limit that is missed
-// during these pauses ("holds") is excused, and the run is repeated without pauses.
+// A script can also pause the servers' goroutines, from c.hold_goroutines() until c.quiet(). Pauses can make even a
+// correct server miss a deadline or send too many RPCs. The grader then repeats the run without pauses, and ignores
+// ("excuses") the violation if the repetition passes. In identifiers, "hold" means such a pause.
 
 import (
 	"context"
@@ -51,8 +52,8 @@ func TestOnlyHarmFails(t *testing.T) {
 			onlyHarm, "", `c.wait_leader(); c.spawn(c.fail, "Agreement", "y"); c.stable_leader(harm = False)`,
 			check.Agreement, "",
 		},
-		// With only_harm, an election that takes longer than MIT allows is advice, and fails the test only after 20 s.
-		// That doesn't apply if the test sets its own limit (within) or mirrors an MIT test (like).
+		// With only_harm, an election that takes longer than MIT allows costs no points, unless it takes over 20 s.
+		// There is no such grace period if the script sets a timeout (`within`) or mirrors an MIT test (`like`).
 		{onlyHarm, "", "outage(c, 1 * s); c.wait_leader()", "", ""},
 		{onlyHarm, "", "outage(c, 6 * s); c.wait_leader()", "", check.LeaderElected},
 		{onlyHarm, "", "outage(c, 11 * s); c.commit()", "", check.LeaderElected},
@@ -89,8 +90,8 @@ func TestHoldsExcuseOnlyDelaysAndCosts(t *testing.T) {
 	for _, c := range []struct {
 		arguments, body string
 		failure         check.Property
-		// repeated is true if the run with pauses is excused, and the failure comes from the repetition without
-		// pauses.
+		// repeated is true if the grader must repeat the run without goroutine pauses, and report the failure of that
+		// repetition.
 		repeated bool
 	}{
 		{"", hold + `c.fail("Recovery", "x")`, check.Recovery, true},
@@ -101,7 +102,8 @@ func TestHoldsExcuseOnlyDelaysAndCosts(t *testing.T) {
 		{"", hold + `c.quiet(); c.fail("Recovery", "x")`, check.Recovery, false},
 		{"", hold + `c.quiet(); c.fail("Work", "x")`, check.Work, false}, // the reference Raft has no goroutine to pause
 		{"", hold + `c.hold_goroutines(False); c.fail("Recovery", "x")`, check.Recovery, false},
-		// A wait that times out during pauses is repeated with the pauses suspended. Afterwards, the pauses resume.
+		// If a call such as wait_leader times out while goroutines are being paused, it gets a second try without
+		// pauses. Afterwards, the pauses resume.
 		{"", hold + "outage(c, 5 * s); c.wait_leader(within = 5 * s)", "", false},
 		{"", hold + `outage(c, 3 * s); c.wait_leader(within = 5 * s); c.fail("Recovery", "x")`, check.Recovery, true},
 		{"", hold + "outage(c, 8 * s); c.wait_leader(within = 5 * s)", check.LeaderElected, false},
@@ -109,6 +111,7 @@ func TestHoldsExcuseOnlyDelaysAndCosts(t *testing.T) {
 		{"", hold + "c.spawn(lambda: [c.sleep(3 * s), c.commit()]); c.wait_applied(1, within = 2 * s)", "", false},
 		{"", hold + "c.wait_applied(1, within = 2 * s)", check.Agreement, false},
 		{"", `c.isolate(0); c.commit(); c.quiet(); c.expect(c.last_applied(0) == c.last_applied(), "Recovery", "x")`, "", false},
+		// With hold_every = N, every N-th seed gets goroutine pauses. These runs use seed 1.
 		{"hold_every = 1", `c.fail("Recovery", "x")`, check.Recovery, true},
 		{"hold_every = 2", `c.fail("Recovery", "x")`, check.Recovery, false},
 	} {
@@ -127,8 +130,8 @@ func TestHoldsExcuseOnlyDelaysAndCosts(t *testing.T) {
 	}
 }
 
-// With goroutine pauses, the 2 s wait is tried twice, so the script misses its limit of 3 s. Without pauses, the run
-// passes, so the violation is excused.
+// The script requires that it ends within 3 s. With goroutine pauses, its wait of 2 s times out and gets a second try,
+// so the script takes too long. Without pauses it ends in time, so the grader must ignore the violation.
 func TestARunThatPassesWithoutHoldsIsExcused(t *testing.T) {
 	out, err := runInlineTest(t.Context(), "only_harm = True", "",
 		`c.hold_goroutines(); c.wait_applied(1, within = 2 * s, harm = False); c.expect(c.now < 3 * s, "Recovery", "x")`)

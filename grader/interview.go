@@ -31,7 +31,8 @@ type Question struct {
 // Questions is the number of questions in an interview.
 const Questions = 5
 
-// Interview repeats a run, and returns its recording and the candidate questions for [ChooseQuestions].
+// Interview prepares an oral exam. It repeats a run, and returns its recording and possible questions about it, from
+// which [ChooseQuestions] selects.
 func (p *Program) Interview(ctx context.Context, r Run) (*Recording, []Question, error) {
 	t, err := p.lab.test(r.Part, r.Test)
 	if err != nil {
@@ -67,7 +68,7 @@ func (p *Program) Interview(ctx context.Context, r Run) (*Recording, []Question,
 	return rec, all, nil
 }
 
-// maxQuestionsPerKind limits the number of candidates of each kind that Interview returns.
+// maxQuestionsPerKind limits how many questions Interview returns about one topic, such as refused votes.
 const maxQuestionsPerKind = 10
 
 // ChooseQuestions chooses up to [Questions] questions, of different kinds where possible, and returns them in the
@@ -230,8 +231,8 @@ func (x *interviewer) askAboutElection(i int, s *Step) {
 		heard, x.describeChanges(s))
 }
 
-// votesFor describes the votes that the server of step i had received in its latest election by then. It also returns
-// the index of the step in which the last vote arrived, or -1.
+// votesFor takes the server that acts in x.Steps[i], and describes the votes that it has received so far in its latest
+// election. It also returns the index of the step in which the last vote arrived, or -1.
 func (x *interviewer) votesFor(i int) (last int, votes i18n.Text) {
 	n := x.Steps[i].Server
 	last = -1
@@ -257,8 +258,9 @@ func (x *interviewer) votesFor(i int) (last int, votes i18n.Text) {
 		i18n.Join(from, i18n.New(", ", "、")), x.Servers(), x.Servers()/2+1)
 }
 
-// findTermChange returns the index of the step in which the server of step i entered the given term, or -1. It
-// searches backward from i, because the simulator may notice a change of role only some steps later.
+// findTermChange takes the server that acts in x.Steps[i], and returns the index of the step in which it entered the
+// given term, or -1. It searches backward from i, because the simulator may notice a change of role only some steps
+// later.
 func (x *interviewer) findTermChange(i int, term string) int {
 	for k := i; k >= 0; k-- {
 		s := &x.Steps[k]
@@ -321,8 +323,8 @@ func (x *interviewer) describeEvent(s *Step) i18n.Text {
 	return text.Add(i18n.New(".", "。"))
 }
 
-// describeNextRequest returns a sentence about the next request that the server of step i is sent by the same sender.
-// The text is empty if there is no such request.
+// describeNextRequest takes a step i in which server B handles a request from server A. It returns a sentence about
+// A's next request to B, or an empty text if there is none.
 func (x *interviewer) describeNextRequest(i int) i18n.Text {
 	ev := &x.Steps[i].details.event
 	for k := i + 1; k < len(x.Steps); k++ {
@@ -347,8 +349,8 @@ func (x *interviewer) describeReply(reply []byte) i18n.Text {
 	return i18n.Sprintf("The reply: %s.", "回复：%s。", x.program.messages().Fields(reply))
 }
 
-// describeVariables lists the values that a server's variables had before the current step. It includes only short
-// values of variables whose names contain one of the words.
+// describeVariables lists a server's variables as they were before the current step. It includes a variable only if
+// its name contains one of the words, and its value is short.
 func (x *interviewer) describeVariables(server int, words ...string) i18n.Text {
 	var list []string
 	for _, f := range x.state[server] {

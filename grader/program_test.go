@@ -8,8 +8,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// A caller may execute the runs in any order and pass their outcomes through JSON. Verdict must still return the same
-// result as Grade.
+// Instead of calling Grade, a caller may execute the runs itself, in any order, and serialize their outcomes as JSON.
+// The method Verdict must compute the same result from these outcomes as Grade does.
 func TestVerdictOfDistributedRuns(t *testing.T) {
 	lab, err := OpenLab("raft")
 	if err != nil {

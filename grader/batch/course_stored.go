@@ -13,8 +13,9 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// Course returns the course file that was last passed for this folder, or an empty course if there was none. It fails
-// if merged folders have different course files, or if an earlier release used a course file without storing it.
+// Course returns the course file that the instructor last used with this results folder, or an empty course if there
+// was none. It fails if the folder was merged from folders with different course files. It also fails if an older
+// version of the grader used a course file without storing it.
 func (s *Store) Course() (*Course, error) {
 	log, err := s.readLedger()
 	if err != nil {
@@ -49,8 +50,9 @@ func (s *Store) relocateCourse(log ledger.Log, c *ledger.Course) *ledger.Course 
 	return &moved
 }
 
-// storedCourse parses a stored course file. The settings "lab" and "given" may name folders that no longer exist. That
-// is no error, because the results folder contains copies of both.
+// storedCourse parses the results folder's copy of a course file. The settings "lab" (the tests) and "given" (the
+// starter code) may name folders that no longer exist. That is no error, because the results folder contains copies of
+// both.
 func (s *Store) storedCourse(stored *ledger.Course) (*Course, error) {
 	c, err := ParseCourse(stored.Source, []byte(stored.Text))
 	if err != nil {
@@ -68,7 +70,8 @@ func (s *Store) storedCourse(stored *ledger.Course) (*Course, error) {
 	return c, err
 }
 
-// wasEdited reports whether c is a stored copy whose original file still exists and has changed.
+// wasEdited reports whether c is the results folder's copy of a course file, and the original file has been edited
+// since. A deleted original doesn't count as edited.
 func (c *Course) wasEdited() bool {
 	if c.stored == nil {
 		return false
@@ -78,9 +81,9 @@ func (c *Course) wasEdited() bool {
 	return statErr == nil && (err != nil || now.file.Text != c.stored.Text)
 }
 
-// newCourseVersion converts c to the form in which a ledger entry stores a course file. It also copies the students'
-// starting code, the folder c.Given, into the results folder. It returns nil if c does not come from ReadCourse, or if
-// the results folder already uses the same contents.
+// newCourseVersion prepares the course file c for being stored in the results folder. It also copies the starter code
+// (the folder c.Given) there. It returns nil if c was not read from a file by ReadCourse, or if the results folder
+// already uses the same contents.
 func (s *Store) newCourseVersion(log ledger.Log, c *Course) (*ledger.Course, error) {
 	if c.file == nil {
 		return nil, nil

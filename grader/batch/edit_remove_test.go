@@ -120,8 +120,8 @@ Points Possible,,,50
 	}
 }
 
-// When a group submits in a later batch, all members get the new grade, although only the first batch had the roster.
-// This holds whether or not the group submitted before.
+// A group submits in a later batch, without the roster that lists its members. All members must still get the new
+// grade, because the first batch had that roster. This holds whether or not the group submitted before.
 func TestGroupSubmitsAgain(t *testing.T) {
 	for _, before := range []bool{true, false} {
 		dir := t.TempDir()

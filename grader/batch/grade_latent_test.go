@@ -8,9 +8,9 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// A mistake that shows up in several tests costs points only once. In each case, the grader failed the test p/a for
-// the mistake, and waived the failures of p/b and p/c. If the course file makes p/a free, a later test must fail
-// instead.
+// A mistake that shows up in several tests costs points only once. In each case, the tests p/a, p/b and p/c show the
+// same mistake, so the grader failed p/a and let the other two pass. If the course file keeps p/a from costing points,
+// for example by dropping it, a later test must fail instead.
 func TestACourseChargesALatentMistakeOnce(t *testing.T) {
 	lab, err := grader.ReadLab(fstest.MapFS{
 		"lab.star": {Data: []byte(`lab(name = "l", parts = ["p.star"])`)},

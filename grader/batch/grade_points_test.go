@@ -8,9 +8,10 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 )
 
-// A course file may use MIT's names for parts, and the former names of tests. Each case maps a course file to the
-// expected maximum. The lab has 100 points. 3A is "election" (20 points), and 3C covers "persistence" (20) and
-// "partition" (15). The test old_logs has moved from "election" to "agreement".
+// A course file may use MIT's names for the lab's parts, and the former names of tests. Each case maps a course file
+// to the maximum points that it should yield. The whole lab has 100 points. MIT's 3A is our part "election" (20
+// points), and 3C covers "persistence" (20) and "partition" (15). The test old_logs has moved from "election" to
+// "agreement".
 func TestPointsFollowNamesOfPartsAndTests(t *testing.T) {
 	lab, err := OpenLab("")
 	if err != nil {

@@ -19,8 +19,9 @@ import (
 // Git's commit dates are also compared with the submission times. Students can forge commit dates, so a mismatch
 // causes a note for the instructor but never changes a grade.
 
-// readClones replaces each clone in in.Attempts with its submitted commits, and adds Git's dates. The caller must
-// already have read the checked-out files. log is the ledger before this input.
+// readClones replaces each Git clone in in.Attempts with the commits that the student submitted, and adds their commit
+// dates. The caller must already have read the checked-out files. `log` holds the earlier inputs of the results
+// folder.
 func (b *batchRun) readClones(ctx context.Context, log ledger.Log, in *ledger.Input) error {
 	var submitted map[string][]string
 	if slices.ContainsFunc(in.Tables, namesCommits) {
@@ -44,8 +45,8 @@ func namesCommits(t ledger.Table) bool {
 	return slices.ContainsFunc(t.Rows, func(r ledger.Row) bool { return r.Commits != nil })
 }
 
-// readClone takes an attempt that may be a Git clone, and returns the attempts for the given commits in it. If the
-// attempt is not a clone, or contains none of the commits, it is the only element of the result.
+// readClone takes a submission (an "attempt") that may be a Git clone, and returns the given commits of that clone as
+// separate attempts. If it is not a clone, or contains none of the commits, the result is just the original attempt.
 func (b *batchRun) readClone(ctx context.Context, a ledger.Attempt, commits []string) ([]ledger.Attempt, error) {
 	repo := a.Path
 	if len(a.Files) > 0 {
@@ -130,9 +131,9 @@ func (r *review) checkClones() {
 		}))
 }
 
-// compareLateDays returns a function that lists the attempts that satisfy the predicate `applies`. The predicate is
-// called for each part that an attempt counts for, with two numbers of late days: byTable according to the submission
-// time, and byGit according to the commit date.
+// compareLateDays returns a function that lists the submissions for which applies(...) is true. That callback compares
+// two counts of late days: byTable comes from the recorded submission time, and byGit from the commit date. Deadlines
+// can differ between the lab's parts, so it is called for each part whose points come from the submission.
 func (r *review) compareLateDays(applies func(a *roster.Attempt, byTable, byGit int) bool) subjectFunc {
 	c := r.folder.course
 	return countedAttemptsWhere(func(g *Grade, a *roster.Attempt) bool {

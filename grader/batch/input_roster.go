@@ -48,7 +48,7 @@ type Student struct {
 	// Names are the student's other identifiers in a roster, such as a login or a university ID.
 	Names []string `json:"names,omitempty"`
 
-	// Extension is the end of an extension, or zero.
+	// Extension is the student's extended deadline, or zero if there is none.
 	Extension time.Time `json:"extension,omitzero"`
 
 	localExtension string // set instead of Extension if the roster gives the time without a zone
@@ -112,8 +112,8 @@ func studentsInRoster(t *table.Table, dir string) ([]Student, error) {
 
 		p := s.person()
 		key := [3]string{p.Key(), s.Path, s.Commit}
-		// A commit without a path refers to the student's repository in a download. Leave the commit out of the key,
-		// so that all of the student's commits are collected in one Student.
+		// A row with a commit but no path refers to a repository that the instructor passes separately. Leave the
+		// commit out of the key, so that all of the student's commits are collected in one Student.
 		if s.Path == "" && s.Commit != "" {
 			s.commits = []ledger.Commit{{Name: s.Commit, Submitted: s.stamp()}}
 			key = [3]string{p.Key()}
@@ -196,7 +196,8 @@ var staffRoles = []string{
 // onlyDots matches paths such as "." and "../..".
 var onlyDots = regexp.MustCompile(`^\.\.?(/\.\.?)*/?$`)
 
-// pathIn returns the cell in a column of paths. Unlike Table.Get, it does not treat "." or ".." as an empty cell.
+// pathIn returns the file path that row r has in the column `key`. Unlike Table.Get, it does not treat "." or ".." as
+// an empty cell.
 func pathIn(t *table.Table, r table.Row, key string) string {
 	if i := t.Column(key); i >= 0 && onlyDots.MatchString(table.Clean(r.Cells[i])) {
 		return table.Clean(r.Cells[i])
@@ -204,7 +205,7 @@ func pathIn(t *table.Table, r table.Row, key string) string {
 	return t.Get(r, key)
 }
 
-// parseRosterRow returns the student in a row. The ID is "" if the row names nobody or a staff member.
+// parseRosterRow returns the student in a row. The ID is "" if the row names a staff member, or if it names nobody.
 func parseRosterRow(t *table.Table, r table.Row, dir string) (s Student, err error) {
 	get := func(key string) string { return t.Get(r, key) }
 	if slices.ContainsFunc(staffRoles, func(role string) bool { return strings.Contains(table.Fold(get("role")), role) }) {

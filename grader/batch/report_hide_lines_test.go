@@ -39,8 +39,9 @@ func TestCourseWithholdsLines(t *testing.T) {
 	}
 }
 
-// Evidence that reveals a source line is removed. Current results list it in EvidenceWithLines, so its wording doesn't
-// matter. In the results of earlier releases, it is recognized by its text.
+// WithoutLines must remove each remark in Failure.Evidence that reveals a source line. Current results also list these
+// remarks in EvidenceWithLines, so their wording doesn't matter. Older results lack that field, so their remarks are
+// recognized by their text.
 func TestEvidenceWithLinesIsWithheldInAnyWording(t *testing.T) {
 	marked := i18n.Verbatim("a goroutine was paused at raft.go:7")
 	other := i18n.Verbatim("server 1 printed: x")

@@ -22,8 +22,8 @@ var (
 	semicolon = i18n.New("; ", "；")
 )
 
-// announceFiles sends one message for each input file. The list `overruled` contains the paths of repeated tables that
-// don't take effect, because a newer table has overridden them since they were first passed.
+// announceFiles tells the instructor how each input file was interpreted. The list `overruled` contains the paths of
+// files that have no effect: the instructor already passed them earlier, and a newer file has overridden them since.
 func (b *batchRun) announceFiles(in *ledger.Input, overruled []string) {
 	announce := func(path string, what ...i18n.Text) {
 		b.notify(i18n.Sprintf("%s: %s", "%s：%s", filepath.Base(path), i18n.Join(what, semicolon)))
@@ -62,8 +62,8 @@ func (b *batchRun) announceFiles(in *ledger.Input, overruled []string) {
 	}
 }
 
-// describeContents returns phrases that summarize a file. The list `downloads` names the files of the same command
-// that contain code.
+// describeContents returns phrases that summarize an input file, such as "118 submissions from Canvas". The list
+// `downloads` names the files with submissions that the instructor passed together with f.
 func (b *batchRun) describeContents(f *ledger.File, downloads []string) (what []i18n.Text) {
 	if f.Attempts != nil {
 		text := i18n.Sprintf("%d submissions", "%d 份提交", len(f.Attempts))
@@ -117,8 +117,9 @@ func (b *batchRun) describeContents(f *ledger.File, downloads []string) (what []
 	return what
 }
 
-// describeEarlierVersions returns phrases about the earlier tables that f replaces, and reports whether there are any.
-// It also mentions earlier rosters that still count, in case the instructor meant to replace them.
+// describeEarlierVersions returns phrases such as "replaces the version of 3 October" if f is an edited version of a
+// file that was passed earlier. The result `replaces` is then true. The phrases also mention earlier rosters that
+// still count, in case the instructor meant to replace them.
 func (b *batchRun) describeEarlierVersions(f *ledger.File) (what []i18n.Text, replaces bool) {
 	if f.Tables == nil || b.entry.Input == nil {
 		return nil, false

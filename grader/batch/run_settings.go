@@ -57,7 +57,8 @@ func (b *batchRun) openResults() error {
 		return nil
 	}
 
-	// The lab changed since the first batch. Use the folder's stored version if it has one.
+	// The lab's tests changed since the first batch. Keep using the old tests if the results folder has a copy of
+	// them.
 	if b.old.spec.Lab != o.Lab.Name {
 		return i18n.Errorf(
 			"%s has results of the lab %s, and this is the lab %s. Name another folder for the results",
@@ -85,8 +86,8 @@ func (f *folder) anyResult() *grader.Result {
 // wantedSpec is like NewSpec, but can reuse the secret seed of the results folder. The parameter `old` is the folder's
 // current Spec, or nil.
 func (c Course) wantedSpec(lab *grader.Lab, goRelease string, old *Spec) (Spec, error) {
-	// The results folder has stored the seed, so a command that uses the stored course file doesn't need the
-	// environment variable again.
+	// The secret seed normally comes from an environment variable. If the course file is the results folder's stored
+	// copy, that variable may be unset, because the folder also stores the seed.
 	secretUnset := c.Seeds.FirstEnv != "" && os.Getenv(c.Seeds.FirstEnv) == ""
 	if c.stored != nil && old != nil && secretUnset {
 		c.Seeds.FirstEnv = ""
@@ -95,7 +96,8 @@ func (c Course) wantedSpec(lab *grader.Lab, goRelease string, old *Spec) (Spec, 
 	return NewSpec(&c, lab, goRelease)
 }
 
-// chooseSettings determines the Spec for new gradings.
+// chooseSettings sets b.wantedSpec to the settings that the instructor asks for now, and b.spec to the settings that
+// are really used. If the results folder keeps its old results, b.spec keeps their settings too.
 func (b *batchRun) chooseSettings(goRelease string) (err error) {
 	c := b.o.Course
 	old := b.old.spec
@@ -122,8 +124,8 @@ func (b *batchRun) chooseSettings(goRelease string) (err error) {
 		!slices.ContainsFunc(now, func(p string) bool { return slices.Contains(was, p) })
 	moved := b.old.course.Assignment != "" && b.old.course.Assignment != c.Assignment
 	otherAssignment := moved && !slices.Equal(was, now)
-	// The instructor seems to be reusing the folder for another assignment. The folder keeps grading its original
-	// parts, so the new assignment would get the points of the old one.
+	// The instructor seems to be reusing the results folder for another assignment. The folder would keep running the
+	// old assignment's tests, and report their points for the new one.
 	if disjoint || otherAssignment {
 		return &InputError{i18n.Sprintf(
 			"the results in %s belong to other parts (%s). Name another folder for this assignment. To grade the same submissions with the new parts, add --regrade",
@@ -203,8 +205,7 @@ func (b *batchRun) movedTests() []string {
 	return moved
 }
 
-// settings returns s without the versions of the grader and of Go, which leaves the fields that the instructor
-// chooses.
+// settings returns only the fields of s that the instructor chooses. It clears the versions of the grader and of Go.
 func (s Spec) settings() Spec {
 	s.Grader, s.Go = "", ""
 	s.Raft = currentRaft(s.Raft)

@@ -54,15 +54,16 @@ func (u *Upload) Count(o lms.Outcome) (n int) {
 var uploadSystems = []lms.System{lms.Canvas, lms.Moodle}
 
 // CheckUpload returns an error if the grades could not be uploaded, for example because a student who submitted would
-// get no points. Call it before grading, which can take hours. If the only problem is that the course file must choose
-// the assignment's column, it returns a warning instead.
+// get no points. Call it before grading, which can take hours. It returns only a warning if it can't tell which column
+// of the grade book is the assignment, and the course file names none.
 //
-// Run performs the same check, and also considers the earlier input of the results folder.
+// [Run] performs the same check, and also considers the files that were added to the results folder earlier.
 func (c *Class) CheckUpload(course *Course, lab *grader.Lab) (warning i18n.Text, err error) {
 	return checkUpload(course.buildRoster(ledger.Log{c.trialEntry()}), c.Books, course, lab)
 }
 
-// checkUpload implements CheckUpload. The slice `books` contains only the grade books that this command adds.
+// checkUpload implements CheckUpload. The slice `books` contains only the newly passed grade books, not those that the
+// results folder already has.
 func checkUpload(r *roster.Roster, books []*lms.GradeBook, course *Course, lab *grader.Lab) (warning i18n.Text, err error) {
 	for _, book := range books {
 		if !slices.Contains(uploadSystems, book.System) {
@@ -85,7 +86,8 @@ func checkUpload(r *roster.Roster, books []*lms.GradeBook, course *Course, lab *
 	return warning, err
 }
 
-// assignmentNames returns the names to look for in a grade book if the course file doesn't set "assignment".
+// assignmentNames returns the column names under which a grade book may list the assignment. They are used if the
+// course file doesn't set "assignment".
 func (c *Course) assignmentNames(lab string) []string { return []string{c.Title, lab} }
 
 // namesColumn reports whether a column in Canvas's grade book, such as "Raft lab (77)", is certainly the assignment
@@ -109,7 +111,7 @@ func (c *Course) namesColumn(column, lab string) bool {
 type lmsBook struct {
 	*lms.GradeBook
 	students    []*roster.Student // the student for each element of People(); nil if the row matches nobody
-	inLastInput bool              // whether the most recent input contained this export
+	inLastInput bool              // whether the instructor passed this book with the latest input files
 	exportID    string            // a hash of the export; "" for a newly created grade book
 }
 
@@ -151,8 +153,8 @@ func booksOf(r *roster.Roster, system lms.System) (all []lmsBook) {
 // book but not in a newer one. It maps each student to the LMS of the older export.
 //
 // An export may cover only some sections of the class. A missing student is therefore listed only if newer exports
-// contain at least half of the student's section. If the grade book has no sections, newer exports from merged folders
-// are ignored, because they may cover only one teaching assistant's students.
+// contain at least half of the student's section. If the grade book has no sections, an export that was merged in from
+// another results folder doesn't count, because it may cover only one teaching assistant's students.
 func findDropouts(r *roster.Roster) map[*roster.Student]lms.System {
 	gone := make(map[*roster.Student]lms.System)
 	seen := make(map[*roster.Student]*roster.Book) // the newest export that contains each student
@@ -227,7 +229,8 @@ func findUnmatched(r *roster.Roster) (names []string, err error) {
 	}
 
 	for _, s := range enrolledStudents(r) {
-		// A student whose LMS has no export needs no row, because a new grade book is created for that LMS.
+		// If the instructor exported no grade book from the student's LMS, a new one is created, so the student can't
+		// be missing from it.
 		elsewhere := slices.Contains(uploadSystems, s.System) && !exported[s.System]
 		needsRow := len(exported) > 0 && len(s.Attempts) > 0 && !elsewhere
 		if !needsRow || found[s] {
@@ -254,7 +257,7 @@ func findUnmatched(r *roster.Roster) (names []string, err error) {
 	return names, err
 }
 
-// An uploader builds the upload files during one Report.
+// An uploader builds the CSV files with grades for an LMS. It lives for one call of the function Report.
 type uploader struct {
 	*GradeBook
 	view       view
@@ -325,8 +328,8 @@ func (s *Store) writeUploads(b *GradeBook, past *pastBook, v view, now time.Time
 
 var isUpload = regexp.MustCompile(`^grades-(canvas|moodle)(-selected)?(-book\d+)?\.csv$`).MatchString
 
-// addUploads adds the files for one LMS to u.Uploads. matchErr is the error of findUnmatched. If it is not nil, the
-// instructor gets a note instead of the files.
+// addUploads adds the files for one LMS to u.Uploads. matchErr is not nil if a student may be listed under another
+// name, and would wrongly get 0 points. The instructor then gets a note instead of the files.
 func (u *uploader) addUploads(system lms.System, matchErr error) {
 	c := u.folder.course
 	stem := "grades-" + strings.ToLower(string(system))
@@ -378,8 +381,8 @@ func (u *uploader) addUploads(system lms.System, matchErr error) {
 		}
 		all = addUpload(all, file, stem)
 
-		// The students in Course.ReplaceOnly also get a separate file. u.fill is not expected to fail for their rows,
-		// because it just succeeded for all rows.
+		// The students whose grades the instructor chose to replace (Course.ReplaceOnly) also get a separate file.
+		// u.fill is not expected to fail for their rows, because it just succeeded for all rows.
 		b = b.filter(func(s *roster.Student) bool { return u.selected[s] })
 		if len(b.students) > 0 {
 			if file, err := u.fill(b, unknownGroups); err == nil {
@@ -397,8 +400,8 @@ func (u *uploader) addUploads(system lms.System, matchErr error) {
 	u.Uploads = slices.Concat(u.Uploads, all, selected)
 }
 
-// addUpload adds u to a list of upload files. If a file in the list has the same header, the rows of u are merged into
-// that file. Otherwise u becomes a new file, with a name that starts with the given stem.
+// addUpload adds `file` to a list of upload files. If a listed file has the same header, the new rows are merged into
+// that file. Otherwise `file` is appended, with a name that starts with the given stem.
 func addUpload(all []*Upload, file *Upload, stem string) []*Upload {
 	for _, listed := range all {
 		head := uploadHead.Find(listed.CSV)
@@ -426,11 +429,11 @@ func (u *uploader) fill(b lmsBook, unknownGroups bool) (*Upload, error) {
 	grades := make([]*lms.Grade, len(b.students))
 	for i, s := range b.students {
 		g := u.grades[s]
-		// A failed grading is not the student's fault, so upload no grade instead of 0.
+		// If the grader itself failed, the student is not at fault, so upload no grade instead of 0.
 		if g == nil || g.Verdict == Ungraded {
 			continue
 		}
-		earned := g.Path != "" || g.hasPersonalPoints()
+		earned := g.Path != "" || g.hasPersonalPoints() // an empty Path means that nothing was submitted
 		// Upload no zero for a student who may have submitted with a group, or who still has time.
 		if !earned && (unknownGroups || u.now.Before(g.Extension)) {
 			continue
@@ -486,9 +489,9 @@ func (u *uploader) decideReplacement(b lmsBook, s *roster.Student, change lms.Ch
 	return replace
 }
 
-// addToHistories adds the grades of an upload file to the students' upload histories. It reports whether an earlier
-// command filled the same exported grade book with different grades. The instructor probably uploaded those grades, so
-// the export is out of date.
+// addToHistories records, for each student, the grade that an upload file contains. It returns true if an earlier
+// batch already wrote different grades into the same export b. The instructor probably uploaded those grades, so b no
+// longer shows what the LMS contains.
 func (u *uploader) addToHistories(b lmsBook, file *Upload) (refilled bool) {
 	filled := slices.ContainsFunc(file.Students, func(s StudentChange) bool {
 		return slices.ContainsFunc(u.histories[s.ID][b.System], func(w writtenGrade) bool { return w.Export == b.exportID })
@@ -500,9 +503,10 @@ func (u *uploader) addToHistories(b lmsBook, file *Upload) (refilled bool) {
 	return refilled
 }
 
-// noteGroups detects groups in Canvas whose members are unknown. It looks for two signs together: a file is named
-// differently from its student, who is in no known team, and some students have no file. Those students may have
-// submitted with a group. If both signs are present, noteGroups adds a note and returns true.
+// noteGroups detects that students may have submitted on Canvas in groups that the grader doesn't know. It adds a note
+// and returns true if both of these are true:
+//   - A file's name doesn't resemble the name of its submitter, who is in no known team. It may be a group's name.
+//   - Some students have no file. They may be the group's other members.
 func (u *uploader) noteGroups(books []lmsBook) bool {
 	example := ""
 	var without []string
@@ -530,8 +534,8 @@ func (u *uploader) noteGroups(books []lmsBook) bool {
 	return true
 }
 
-// hasOtherFileName reports whether the name of the student's Canvas file does not resemble the student's name. g must
-// have an attempt.
+// hasOtherFileName reports whether the student's file from Canvas seems to be named after someone else, such as a
+// group. g.attempt must not be nil.
 func (g *Grade) hasOtherFileName() bool {
 	identified := g.System == lms.Canvas && g.attempt.Number != "" && g.Name != ""
 	return identified && !roster.Resembles(g.attempt.ID, g.Name)

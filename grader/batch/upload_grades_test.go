@@ -117,8 +117,8 @@ func gradeClass(t testing.TB, course *Course, out string, args ...string) string
 	return s.String()
 }
 
-// TestUploadCases grades the classes in testdata/uploads. Each archive contains a list of submissions, the tables, the
-// course file, and the expected output of gradeClass.
+// TestUploadCases grades the classes in testdata/uploads. Each txtar archive contains a list of submissions, any
+// rosters and grade books, the course file, and the expected output of gradeClass.
 func TestUploadCases(t *testing.T) {
 	cases, err := filepath.Glob("testdata/uploads/*.txtar")
 	if err != nil || len(cases) == 0 {

@@ -54,7 +54,7 @@ func (tc *toolchain) compile(ctx context.Context, t *submission.Tree, record boo
 func (tc *toolchain) close() { os.RemoveAll(*tc.tempCache) }
 
 // removeDamaged verifies the cached packages that a build read, deletes the damaged ones, and reports whether there
-// were any. The argument is the folder with the temporary files that "go build -work" left behind.
+// were any. `work` is the folder with the temporary files that "go build -work" left behind.
 func (tc *toolchain) removeDamaged(work string) (found bool) {
 	// Each importcfg file has lines of the form "packagefile fmt=CACHE/XX/HASH-d", where HASH is the SHA-256 of the
 	// cached file's contents.
@@ -77,8 +77,9 @@ func (tc *toolchain) removeDamaged(work string) (found bool) {
 		}
 	}
 
-	// A build with the read-only cache can't restore the deleted packages. So also delete the marker files, which
-	// record that the cache is filled. The next build then fills the cache again before it starts.
+	// Builds of students' code may have only read access to the cache, and then can't restore the deleted packages. So
+	// also delete the marker files, which record that the cache is filled. The grader then fills the cache again
+	// before the next build.
 	if found {
 		marks, _ := os.ReadDir(tc.markerDir)
 		for _, m := range marks {

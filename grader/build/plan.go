@@ -188,8 +188,8 @@ const (
 	infoEnd   = "\xf92C1\x86\x18 r\x00\x82B\x10A\x16\xd8\xf2"
 )
 
-// finish generates c's importcfg file, computes c.Key, and appends c to the plan. The importcfg file tells the tool
-// where each imported package is. The last argument is additional text for the end of that file.
+// finish generates c's importcfg file, computes c.Key, and appends c to the plan. The importcfg file tells the
+// compiler or linker where each imported package is. The text `more` is appended to that file.
 func (p *planner) finish(c *Command, imports []string, more string) {
 	var cfg strings.Builder
 	for _, imp := range imports {

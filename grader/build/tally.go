@@ -7,11 +7,11 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// tallyDir, if not empty, is a folder in which Build creates one empty file for each distinct source tree, even if the
-// module is cached. Only "make test" sets tallyDir, with the linker's flag -X. Afterwards, "make test" counts the
-// files, and fails if the quick tests built too many different servers.
+// tallyDir lets "make test" count how many different servers the quick tests build, and fail if there are too many.
+// "make test" sets it to a folder, with the linker's flag -X. Otherwise it is "".
 var tallyDir string
 
+// tally creates an empty file in tallyDir that is named after the hash of t, so each distinct source tree counts once.
 func tally(t *submission.Tree) {
 	if tallyDir != "" {
 		os.WriteFile(filepath.Join(tallyDir, t.Hash()), nil, 0o666)

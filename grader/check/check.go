@@ -35,11 +35,12 @@ type Settings struct {
 	// leader of that term may send the request: true for AppendEntries, false for RequestVote. LeaderTerm is nil if
 	// messages cannot be decoded.
 	LeaderTerm func(method string, body []byte) (term uint64, ok bool)
-	// NoUsurper makes it a violation if a server sends a leader's RPC in a term that another server leads.
+	// NoUsurper makes it a violation if a server sends an RPC such as AppendEntries in a term whose leader is another
+	// server.
 	NoUsurper bool
-	// AllowRollback makes it a harmless violation to deliver a snapshot that is older than the service's state. The
-	// server must then apply the entries after the snapshot again, in order. AllowRollback has no effect if Harmless
-	// is nil.
+	// AllowRollback lets a run continue if a server delivers a snapshot that is older than the service's state. The
+	// violation goes to the callback Harmless, and the server must apply the entries after the snapshot again, in
+	// order. AllowRollback has no effect if that callback is nil.
 	AllowRollback bool
 	// GroupSize is the number of servers in each Raft group, or 0 if all servers form one group. Each group is checked
 	// separately.
@@ -67,13 +68,13 @@ type Checker struct {
 	placeholder   []byte                     // the command that this program uses for no-op entries, or nil
 	lastAssigned  uint64                     // highest index that Start has returned
 
-	busy         []*Violation // busy loops so far, which count only if the test reports them
+	busy         []*Violation // busy loops so far; only a test script can turn them into failures
 	secondLeader *Violation   // the first RPC by which a second server acted as leader in a term
 	causal       causality
 	votes        voteTracker
 	first        *Violation    // the violation that ends the run, or nil
 	hidden       hiddenEntries // turns checkCommit off if leaders may append entries without a Start
-	brokenRule   *Violation    // the first violation that waits for its consequences to show, or nil
+	brokenRule   *Violation    // the first breach of Raft's rules that did not end the run, or nil
 	onFirst      func(*Violation)
 }
 
@@ -123,7 +124,7 @@ type server struct {
 	applied          uint64   // last index in the service's state, from an entry or a snapshot
 	lastAppliedEntry uint64   // last index applied in this incarnation, not counting snapshots
 	snapshotIndex    uint64   // last index covered by the saved snapshot
-	wrappedIndex     uint64   // used instead of snapshotIndex if Raft adds its own data to the service's snapshot
+	wrappedIndex     uint64   // like snapshotIndex, for a snapshot that the student's Raft wrapped in its own data
 	applyPaused      bool     // the test keeps the service from reading applyCh
 	longPauses       bool     // the test may pause goroutines for longer than Settings.Pause
 	ticks            int      // timer events since tickStart
@@ -195,9 +196,9 @@ func (c *Checker) Report(v *Violation) {
 // fault.
 func (c *Checker) Withdraw() { c.first = nil }
 
-// BrokenRule returns the earliest violation of a rule of Raft that did not end the run, such as becoming leader
-// without enough votes. The run continues after such a violation so that its consequences can show. BrokenRule returns
-// nil if no rule was broken, or if another violation was reported.
+// BrokenRule returns the first breach of Raft's rules, such as becoming leader without enough votes. A run continues
+// after such a breach, so that the report can show its consequences instead. BrokenRule returns nil if no rule was
+// broken, or if another violation was reported.
 func (c *Checker) BrokenRule() *Violation {
 	if c.first != nil {
 		return nil
@@ -233,8 +234,9 @@ func (c *Checker) violate(r *sim.Record, p Property, peer int, message i18n.Text
 // violations of No Busy Loop.
 func (c *Checker) Busy() []*Violation { return c.busy }
 
-// Usurper returns a violation for the first RPC by which a second server acted as leader in a term, or nil. The
-// violation counts only if Settings.NoUsurper is set, or if the test reports it.
+// Usurper returns a violation if two servers acted as leaders of the same term, and otherwise nil. It describes the
+// first RPC that the second of them sent as leader. It fails the run only if Settings.NoUsurper is set, or if the test
+// script reports it.
 func (c *Checker) Usurper() *Violation { return c.secondLeader }
 
 // Committed returns the number of indexes that at least one server has applied.
@@ -255,7 +257,7 @@ func (c *Checker) Applied(n int) uint64 { return c.servers[n].applied }
 // be committed. Snapshots don't count, because a server may restore one without raising its commit index.
 func (c *Checker) KnownCommitted(n int) uint64 { return c.servers[n].lastAppliedEntry }
 
-// Unread reports whether the test keeps the service of server n from reading applyCh.
+// Unread reports whether the test script has paused the reading of server n's applyCh.
 func (c *Checker) Unread(n int) bool { return c.servers[n].applyPaused }
 
 // SnapshotIndex returns the last index that the snapshot on a server's disk contains, or 0.
@@ -285,6 +287,7 @@ func (c *Checker) Watch(r *sim.Record) {
 		return
 	}
 
+	// Nodes from c.n on are clients. They are checked only for crashes of their program (RecFault).
 	if r.Node < 0 || (r.Node >= c.n && r.Kind != sim.RecFault) {
 		return
 	}
@@ -296,7 +299,7 @@ func (c *Checker) Watch(r *sim.Record) {
 	// Reporting a violation emits a new record, which overwrites *r, so work on a copy.
 	copied := *r
 	r = &copied
-	if r.Node >= c.n { // for clients, only faults get this far
+	if r.Node >= c.n {
 		c.reportFault(r)
 		return
 	}
@@ -442,10 +445,12 @@ func (c *Checker) checkCallRate(r *sim.Record, s *server) {
 // checkSecondLeader detects a server that sends a leader's RPC, such as AppendEntries, in a term that another server
 // leads.
 func (c *Checker) checkSecondLeader(r *sim.Record, s *server) {
-	// A leader's RPCs normally need no check. But GetState answers only at the end of a step, so s.leader may be
-	// stale: an old leader may have adopted a newer term during this step. So its RPCs are checked if a newer term
-	// exists. Labs that don't set NoUsurper skip this, so that their saved failures still report the same RPC when
-	// they are replayed.
+	// A leader's RPCs normally need no check. But s.leader is updated only after the server has handled an event, so
+	// the server may already have stepped down and adopted a newer term. Therefore, check a leader's RPCs too if a
+	// newer term exists.
+	//
+	// This applies only with NoUsurper. In other labs, it could change the RPC that a saved failure reports when it is
+	// replayed.
 	mayBeDeposed := c.settings.NoUsurper && s.term < c.maxTerm
 	if (s.leader && !mayBeDeposed) || c.secondLeader != nil || c.settings.LeaderTerm == nil {
 		return
@@ -749,12 +754,13 @@ func (c *Checker) checkApply(r *sim.Record, s *server) {
 	c.checkCommit(r, cmdText)
 }
 
-// updateCommitBound recomputes the highest index that may be committed, after server n gained new information.
+// updateCommitBound recomputes the highest index that a correct leader could have committed so far. It is called when
+// server n may have learned more about the copies of an entry.
 func (c *Checker) updateCommitBound(n int) { c.causal.updateBounds(n, c.servers[n].term) }
 
-// checkCommit checks the commit rule of §5.4.2 for an entry that is applied for the first time. Some leader must have
-// replicated an entry of its own term to a majority, at this index or a later one. A follower may learn of that
-// majority before the leader does.
+// checkCommit checks an entry that is applied for the first time against §5.4.2 of the Raft paper. Some leader must
+// have replicated an entry of its own term to a majority, at this index or a later one. The check allows a follower to
+// learn of that majority before the leader does.
 func (c *Checker) checkCommit(r *sim.Record, cmdText string) {
 	bound := c.causal.maxCommitIndex(r.Node, c.servers)
 	if len(c.pendingStarts) > 0 {
@@ -915,7 +921,8 @@ func faultMessage(r *sim.Record, node i18n.Text, reason string, cause i18n.Text,
 // maxReason limits the length of a panic message in a report, in bytes.
 const maxReason = 1000
 
-// reasonOf returns the first line of the fault's data without Go's "panic: " prefix.
+// reasonOf returns the first line of a crashed program's error output, without Go's prefix "panic: " or "fatal error:
+// ".
 func reasonOf(stack []byte) string {
 	s := firstLine(stack)
 	for _, head := range []string{"panic: ", "fatal error: "} {

@@ -244,7 +244,7 @@ func (b Bug) Apply(correct fs.FS) (fs.FS, error) {
 	return txtar.FS(&files)
 }
 
-// findAtLineStart returns the byte offsets of all occurrences of old in text that start a line.
+// findAtLineStart returns the byte offsets of all lines in `text` at which the string `old` begins.
 func findAtLineStart(text, old string) []int {
 	var places []int
 	for at := 0; at < len(text) && old != ""; at++ {

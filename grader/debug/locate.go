@@ -1,7 +1,8 @@
 package debug
 
-// This file finds the steps of a recording that correspond to the failure, the cause and the times in a report. A step
-// is one server's handling of one event. Steps are numbered from 1, and 0 means that there is no such step.
+// This file maps a failure report to a recorded run: it finds the step at which the failure, its cause or another
+// reported event happened. A step is one server's handling of one event. Steps are numbered from 1, and 0 means that
+// there is no such step.
 
 import (
 	"math"

@@ -6,6 +6,8 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
 )
 
+// A semicolon separates the debugger's commands, unless it is part of a string value. The variable `name` is a string,
+// so an unquoted value for it extends to the end of the line. The variable `term` is a number.
 func TestSemicolonInAValueDoesNotEndTheCommand(t *testing.T) {
 	state := [][]host.Field{{{Name: "term", Value: "2"}, {Name: "name", Value: `""`}, {Name: "log", Value: "[]"}}, nil}
 	for _, want := range []struct{ first, rest string }{

@@ -89,9 +89,9 @@ func TestNoPatternMatchesOurMessages(t *testing.T) {
 	}
 }
 
-// goTexts passes each message in a Go file to the callback found. A message is an English argument of a function call,
-// followed by a Chinese argument. goTexts also adds a regular expression to the map patterns if the expression
-// contains two consecutive words.
+// goTexts calls found(...) for each message in a Go file. A message is a pair of arguments in a function call: an
+// English string and then a Chinese one. goTexts also adds the file's regular expressions to `patterns`, if they
+// contain two consecutive words.
 func goTexts(name string, found func(pos any, en, zh string), patterns map[string]string) error {
 	fset := token.NewFileSet()
 	f, err := parser.ParseFile(fset, filepath.Join("../..", name), nil, parser.SkipObjectResolution)
@@ -142,7 +142,7 @@ func goTexts(name string, found func(pos any, en, zh string), patterns map[strin
 	return nil
 }
 
-// starTexts passes each message in a Starlark file to the callback found. A message is a call text(en, zh, ...).
+// starTexts calls found(...) for each message in a Starlark file. A message is a call text(en, zh, ...).
 func starTexts(name string, found func(pos any, en, zh string)) error {
 	f, err := new(syntax.FileOptions).Parse(filepath.Join("../..", name), nil, 0)
 	if err != nil {

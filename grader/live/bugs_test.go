@@ -80,8 +80,8 @@ func TestPlantedBugsFailNatively(t *testing.T) {
 }
 
 // findFailingRun plants a bug in the correct server, and searches for a run that fails in the sandbox. It tries the
-// given runs first, and then the tests in the bug's part of the lab. It repeats the first failing run natively, and
-// returns a session with both outcomes. It returns nil if no run fails.
+// runs in `likely` first, and then all tests of b.Part. It repeats the first failing run with natively compiled
+// servers, and returns a session with both outcomes. It returns nil if no run fails.
 func findFailingRun(t *testing.T, b corpus.Bug, likely ...grader.Run) *Session {
 	t.Helper()
 	tier.Long(t)

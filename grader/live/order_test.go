@@ -10,8 +10,9 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// A native run matches the run in the sandbox only if it replays both the recorded goroutine order and the recorded
-// random numbers. This test removes one of the two from the recording at a time, and counts the runs that still match.
+// The debugger repeats a run from the WebAssembly sandbox with natively compiled servers. To get the same run, it must
+// replay both the recorded goroutine order and the recorded random numbers. This test leaves out each of the two in
+// turn, and counts the runs that still match.
 func TestNativeRunsNeedTheRecording(t *testing.T) {
 	if !*soakFlag {
 		t.Skip("needs -soak: it repeats every test of the Raft lab three times")

@@ -50,8 +50,8 @@ func waitForLeader(t *testing.T, c *sim.Cluster) int {
 	return -1
 }
 
-// ask sends the request op, with the arguments index and data, to server n. It returns the answer, which must be
-// immediate. The answer's Flag is true if the request succeeded.
+// ask sends a request, such as "start" or "snapshot", to server n. It returns the answer, which must be immediate. The
+// answer's Flag is true if the request succeeded.
 func ask(t *testing.T, c *sim.Cluster, n int, op string, index uint64, data string) sim.Effect {
 	t.Helper()
 	var got *sim.Effect

@@ -100,7 +100,7 @@ func (r *Report) writeBuildError(e *submission.Error) {
 	}
 }
 
-// ErrorJSON returns an error as JSON, for callers who expect the JSON of a Result.
+// ErrorJSON returns an error as JSON. It is the output to print when the user asked for JSON, but there is no result.
 func ErrorJSON(err error) []byte {
 	b := errorBody{Cause: CauseOf(err), Message: err.Error()}
 	var be *submission.Error

@@ -59,7 +59,8 @@ func (r *Report) writeTally(res *grader.Result) {
 	}
 }
 
-// groupExtraFailures groups the failures in res.Further by their reason.
+// groupExtraFailures returns the failed extra tests that cost no points (res.Further), grouped by the reason for their
+// failure.
 func groupExtraFailures(res *grader.Result) [][]*grader.TestResult {
 	return groupFailures(&grader.Result{Parts: []grader.PartResult{{Tests: res.Further}}})
 }

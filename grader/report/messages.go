@@ -45,7 +45,8 @@ type messages struct {
 	moreDetails     string
 	ended           string // args: node name
 
-	// The time at which a failure became inevitable. The arguments are fields of grader.PointOfNoReturn.
+	// Sentences about the time at which a failure became inevitable. Their format arguments are the fields of
+	// grader.PointOfNoReturn.
 	certain, certainAlways, certainLate string
 
 	// The cause of a failure.

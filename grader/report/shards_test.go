@@ -81,7 +81,7 @@ func (r *shardRun) call(from, to int, args, answer any) {
 	r.arrive(to, from, r.send(to, from, id, answer))
 }
 
-// start gives all shards to group 100.
+// start gives all shards to the first replica group. Its ID is 7 in the messages, and Decode shows it as 100.
 func (r *shardRun) start() {
 	// A group counts as serving its shards once it queries the controller a second time.
 	for range 2 {
@@ -132,7 +132,7 @@ func config(num int, shards ...int) Config {
 	return Config{num, [4]int(shards), shardGroups}
 }
 
-// The keys "a" to "d" are in the shards 1, 2, 3 and 0.
+// In the tests below, key "a" is in shard 1, "b" in shard 2, "c" in shard 3, and "d" in shard 0.
 
 func TestShardsMove(t *testing.T) {
 	r := newShardRun(t)

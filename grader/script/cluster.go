@@ -336,9 +336,9 @@ func (r *runner) mSleep(a call) (starlark.Value, error) {
 	return starlark.None, err
 }
 
-// mUntil implements c.until. It waits until all events up to and including time t are processed. With the optional
-// argument `steps`, it can return between two events of time t, as soon as the nodes have handled that many events in
-// total.
+// mUntil implements c.until(t, steps), which waits until all events up to and including time t are processed. The
+// optional `steps` lets it stop between several events at time t: it returns once the nodes have handled that many
+// events since the start of the run.
 func (r *runner) mUntil(a call) (starlark.Value, error) {
 	var t duration
 	steps := uint64(math.MaxUint64)

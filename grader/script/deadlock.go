@@ -48,8 +48,8 @@ func (g goroutine) waitsForLock() bool {
 
 var heldSince = regexp.MustCompile(`(?m)^\S+ held since (\d+) us by `)
 
-// allLocksTakenRecently reports whether the dump lists at least one held lock, and no lock has been held for as long
-// as the threshold stuckAfter. Goroutines that wait for such locks are contending, but not deadlocked.
+// allLocksTakenRecently reports whether the dump lists held locks, and all of them were taken less than 500 ms ago
+// (stuckAfter). Goroutines that wait for such locks are contending, but not deadlocked.
 func allLocksTakenRecently(dump string) bool {
 	held := heldSince.FindAllStringSubmatch(dump, -1)
 	for _, m := range held {
@@ -60,9 +60,9 @@ func allLocksTakenRecently(dump string) bool {
 	return len(held) > 0
 }
 
-// deadlockFromDumps compares the current goroutine dumps (Outcome.Dumps) with earlier dumps of the same servers. If a
-// goroutine is stuck on a lock in both dumps, the result is a violation that names the deadlock as the cause of v.
-// Otherwise the result is v.
+// deadlockFromDumps checks whether a deadlock caused the violation v. It compares each server's current goroutine dump
+// with its earlier dump in `before`. If a goroutine is stuck on a lock in both dumps, the result is a new violation
+// that names the deadlock. Otherwise the result is v.
 func (r *runner) deadlockFromDumps(v *check.Violation, before map[int]string) *check.Violation {
 	servers := make([]int, 0, len(r.outcome.Dumps))
 	for n := range r.outcome.Dumps {

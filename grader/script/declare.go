@@ -52,8 +52,8 @@ func (ld *loader) predeclared() starlark.StringDict {
 	return d
 }
 
-// extend makes the lab inherit settings from the built-in lab with the given name. The name "" stands for the default
-// lab, but is ignored if the lab declares its own packages.
+// extend implements lab(extends = name): the lab being loaded inherits settings from that built-in lab. If the name is
+// "", the lab extends the default lab, unless it declares its own packages.
 func (ld *loader) extend(name string) error {
 	l := ld.lab
 	if err := l.Service.validate(); err != nil {
@@ -305,8 +305,8 @@ func (ld *loader) declareTest(
 	return starlark.None, ld.part.add(t)
 }
 
-// validate checks the settings that test(...) and scenario(...) have in common. The argument is the lab's
-// Service.Model, which is "" in a lab without clients.
+// validate checks the settings that test(...) and scenario(...) have in common. `model` is the kind of service that
+// the lab tests, such as "kv", or "" in a lab without clients.
 func (t *Test) validate(model string) error {
 	every := t.Config.SnapshotEvery
 	maxState := t.Config.MaxRaftState

@@ -38,9 +38,9 @@
 // The seed also chooses sizes, because programs have thresholds that a test cannot know, such as the number of entries
 // in one message. Most commands are unique, because equal commands would hide that an entry was overwritten.
 //
-// When a shard moves between groups, tests inject a fault at each kind of message. A first move reveals which RPCs the
-// program uses, so the test does not need their names. In the Raft and key/value labs, this technique found no bug
-// that the other tests miss.
+// When a shard moves between groups, tests inject a fault at each kind of message. They first move a shard to learn
+// which RPCs the program uses, so they don't need to know the RPCs' names. In the Raft and key/value labs, this
+// technique found no bug that the other tests miss.
 //
 // # Targeted faults
 //
@@ -49,9 +49,9 @@
 // granting a vote without saving it. A test can wait for a wrong step and inject its fault right then. If the observer
 // cannot decode the program's data, the test injects the fault without that help.
 //
-// If a run passes despite a wrong step, the grader repeats the run up to that step and injects a fault there (see
-// [Strike]). A program without wrong steps needs no such repetition. A wrong step alone costs no points, because some
-// designs compensate for it.
+// If a run passes although a server did something that Raft forbids, the grader repeats the run up to that action and
+// injects a fault there (see [Strike]). The forbidden action alone costs no points, because some designs compensate
+// for it.
 //
 // # Long pauses
 //

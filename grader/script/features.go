@@ -57,7 +57,8 @@ func (r *runner) boot(n int) {
 	r.cluster.Boot(n)
 }
 
-// noteFeatureUse sets Outcome.Undeclared if the test's part does not declare f. Only the first such use is reported.
+// noteFeatureUse is called when a test relies on the feature f, such as persistence. If f is missing from part(uses =
+// ...), it stores a message for the lab's author in Outcome.Undeclared. Only the first such message is kept.
 func (r *runner) noteFeatureUse(f feature) {
 	if p := r.test.Part; r.test.Scenario == nil && r.outcome.Undeclared.IsZero() && !slices.Contains(p.uses, f) {
 		r.outcome.Undeclared = i18n.Sprintf(

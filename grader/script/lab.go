@@ -40,14 +40,15 @@ type Lab struct {
 	// MaxLog limits the size in bytes of each server's saved state without the snapshot. Every
 	// test with snapshots checks it. 0 means no limit.
 	MaxLog int
-	// NoUsurper makes every test fail if a second server acts as leader in a term.
+	// NoUsurper makes any test fail if two servers act as leaders of the same term.
 	NoUsurper bool
 	// OnlyHarm restricts the reasons for which a test can fail to these three: a safety or liveness violation, a
 	// missing feature that the handout demands, and behavior that the MIT test of the same name rejects. Other
 	// violations are advice and cost no points.
 	OnlyHarm bool
-	// StrikeFile is the file that declares the lab's targeted faults, or "" if the lab has none. A targeted fault is
-	// injected right after a server takes a step that Raft forbids.
+	// StrikeFile is the Starlark file that declares the lab's targeted faults, or "" if the lab has none. A targeted
+	// fault is injected right after a server does something that Raft forbids, such as a restart after an unsaved
+	// vote.
 	StrikeFile string
 	// First lists the tests that run before the others, as "part/test". The order does not affect verdicts.
 	First []string
@@ -123,14 +124,15 @@ type Test struct {
 	//     names, separated by spaces.
 	//   - A name to which MIT adds no suffix, such as "TestReliablePut", is complete.
 	CourseTest string
-	// MovedFrom is the part whose file declares the test, if the argument counts_in moved the test to another part.
+	// MovedFrom is the part whose file declares the test, if test(counts_in = ...) moved the test to another part.
 	// Otherwise it is nil. The test can be selected under the name of either part.
 	MovedFrom *Part
 	// RequiresPart names a later part whose code this test needs. If a student selects parts by their MIT names, such
 	// as "3A", the test is skipped unless that later part is selected too. Only labs of earlier releases set this
 	// field.
 	RequiresPart string
-	// Replaces lists the names of removed tests that now select this test, such as "election/late_votes".
+	// Replaces lists the removed tests that this test replaces, such as "election/late_votes". Their names now select
+	// this test.
 	Replaces []string
 	// Pos is the position of the test's declaration, such as "election.star:12".
 	Pos string
@@ -197,12 +199,12 @@ type Error struct {
 
 func (e *Error) Error() string { return fmt.Sprintf("lab: %s: %s", e.Pos, e.Msg) }
 
-// CourseNames returns the full names of the mirrored MIT test in all course years, such as TestBackup2B and
-// TestBackup3B.
+// CourseNames returns the names of the MIT test that t mirrors, for all years of MIT's course. An example is
+// TestBackup2B and TestBackup3B.
 func (t *Test) CourseNames() []string { return t.CourseNamesIn("") }
 
-// CourseNamesIn is like CourseNames, but for one course year, such as "6.5840-2024". It omits a name if Part.Editions
-// says that its suffix, such as "4A", belongs to other years. For the year "", it omits nothing.
+// CourseNamesIn is like CourseNames, but for one course year, such as "6.5840-2024". It omits the names whose suffix,
+// such as "4A", is valid only in other years (see Part.Editions). For the year "", it omits nothing.
 func (t *Test) CourseNamesIn(edition string) []string {
 	if t.CourseTest == "" {
 		return nil

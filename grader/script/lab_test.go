@@ -107,8 +107,8 @@ func TestLabErrors(t *testing.T) {
 	}
 }
 
-// A lab that extends a built-in lab must still load if it names a test that a later release removed. Here, late_votes
-// and stale_votes were replaced by votes_of_old_terms, which receives the points assigned to them.
+// An instructor's lab may still name built-in tests that have since been removed, and must load anyway. Here,
+// votes_of_old_terms replaced the tests late_votes and stale_votes, so it receives the points assigned to them.
 func TestRemovedTestsKeepTheirNames(t *testing.T) {
 	load := func(more string) *script.Test {
 		files := fstest.MapFS{"lab.star": {Data: []byte(`lab(name = "own", parts = ["raft/election.star"]` + more + `)`)}}

@@ -16,7 +16,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// countStats returns the sum of the counter f over the servers that the call names, by default over all servers.
+// countStats implements calls such as c.rpcs(server). It sums the counter that f selects over the given servers, or
+// over all servers if the script passes none.
 func (r *runner) countStats(a call, f func(sim.Stats) uint64) (starlark.Value, error) {
 	var v starlark.Value
 	if err := a.unpack("server?", &v); err != nil {
@@ -96,8 +97,8 @@ func (r *runner) mSnapshotSize(a call) (starlark.Value, error) {
 	return starlark.MakeInt(len(r.cluster.Disk(n).Snapshot)), nil
 }
 
-// mBudget adds a measurement to the outcome. It fails the test if the value exceeds its limit, unless the limit is
-// only advice.
+// mBudget implements c.budget, which records a measured cost, such as a number of RPCs. If `used` exceeds `limit`, the
+// lab's test fails. A budget that is marked as advice is only recorded.
 func (r *runner) mBudget(a call) (starlark.Value, error) {
 	var prop, unit string
 	var name textValue
@@ -150,9 +151,9 @@ func (m Measurement) Violation(p check.Property) *check.Violation {
 // formatRounded formats f with at most one decimal place.
 func formatRounded(f float64) string { return strconv.FormatFloat(math.Round(f*10)/10, 'f', -1, 64) }
 
-// measurementPeriod returns the duration that the test's latest measurement covers. For example, if the test called
-// c.rpcs() 2 s ago and again now, the period is 2 s. Without an earlier call, the period is the whole run so far. It
-// is 0 if the test measured nothing at the current virtual time.
+// measurementPeriod returns the duration that the script's latest measurement covers. For example, if the script
+// called c.rpcs() 2 s ago and again now, the period is 2 s. Without an earlier call, the period is the whole run so
+// far. It is 0 if the script measured nothing at the current virtual time.
 func (r *runner) measurementPeriod() sim.Time {
 	now := r.cluster.Now()
 	n := len(r.readings) - 1
@@ -179,7 +180,7 @@ func (r *runner) mNoBusyLoop(a call) (starlark.Value, error) {
 	return starlark.None, nil
 }
 
-// mNoUsurper reports a violation if a second server acted as leader in any term so far.
+// mNoUsurper reports a violation if, at any time so far, two servers acted as leaders of the same term.
 func (r *runner) mNoUsurper(a call) (starlark.Value, error) {
 	if err := a.unpack(); err != nil {
 		return nil, err

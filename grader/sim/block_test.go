@@ -42,7 +42,8 @@ func TestBlockedMessagesWait(t *testing.T) {
 	}
 }
 
-// moreFlags is a server that records the More flag of each event.
+// moreFlags is a server that records Event.More for each event. That flag announces another event that must be handled
+// concurrently with this one.
 type moreFlags []bool
 
 func (m *moreFlags) Close() {}

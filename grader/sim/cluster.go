@@ -6,6 +6,11 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/protocol/request"
 )
 
+// This file contains the simulator's event loop. In a "step", one node handles one event, such as a message or a
+// timer, and returns a list of "effects", such as messages to send or state to save. The cluster carries out these
+// effects, and reports everything that happens to its watchers as Records. A Record's Peer is -1 if no second node is
+// involved.
+
 // Config describes a cluster. Zero values mean the default.
 type Config struct {
 	Servers int     // number of servers, which are the nodes 0..Servers-1
@@ -19,12 +24,12 @@ type Config struct {
 	// TimerLate is the maximum random delay of a timer; default 1 ms.
 	TimerLate Time
 	// Exact makes all clocks equal, and changes the defaults of BootDelay and TimerLate to 0. Lessons and scripts use
-	// it to get round numbers.
+	// it so that events happen at round times.
 	Exact bool
 	// LossNotice is the minimum and maximum time from the loss of a request or reply until the call fails. The default
 	// is 0-26 ms, as in the MIT lab.
 	LossNotice [2]Time
-	// CutNotice replaces LossNotice if the link is cut or the receiver is down. The default is 0-7 s.
+	// CutNotice is like LossNotice, but applies if the link is cut or the receiver is down. The default is 0-7 s.
 	CutNotice [2]Time
 
 	// If TimerRaces is set, a message sometimes arrives early, just when the receiver's timer fires. The message's
@@ -230,7 +235,7 @@ func (c *Cluster) BootAll() {
 }
 
 // Postpone cancels the first boot of node n, so that n stays down until the next call of Boot. Unlike Crash, Postpone
-// emits no record. It returns false if n has already run.
+// leaves no record in the trace. It returns false if n has already run.
 func (c *Cluster) Postpone(n int) bool {
 	if c.Stats(n).Steps > 0 {
 		return false
@@ -308,13 +313,15 @@ func (c *Cluster) stopNode(n int) {
 	}
 }
 
-// stopWithFault emits a RecFault and stops node n. fault is one of the Fault constants.
+// stopWithFault stops node n because its program failed, and records that in the trace. `fault` is a constant such as
+// FaultProtocol.
 func (c *Cluster) stopWithFault(n int, fault, msg string) {
 	c.emit(Record{Kind: RecFault, Node: n, Peer: -1, Name: fault, Data: []byte(msg)})
 	c.stopNode(n)
 }
 
-// CrashPoint describes a moment in a step at which a server crashes.
+// A CrashPoint makes a server crash in the middle of handling an event, at one of the server's actions ("effects").
+// For example, {Effect: Save, Before: true} crashes it just before its next save.
 type CrashPoint struct {
 	Effect EffectKind // crash at this effect
 	Before bool       // crash before the effect happens, not after
@@ -375,12 +382,13 @@ func (p *CrashPoint) match(fx []Effect) (int, bool) {
 	return 0, false
 }
 
-// Interrupt crashes the node that is taking a step, right after its current effect. It is meant for watchers, which
-// run during steps. Between steps, Interrupt does nothing.
+// Interrupt crashes the node that is handling an event, right after its current action, such as a send. It is meant
+// for watchers, which are called after each action. If no node is handling an event, Interrupt does nothing.
 func (c *Cluster) Interrupt() { c.interrupted = c.stepping }
 
-// Request asks node n for an operation, and returns the request's ID, or 0 if n is down. The callback, which may be
-// nil, receives the server's Respond effect. The callback never runs if the server crashes first or does not answer.
+// Request asks node n to perform an operation, such as "start". It returns the request's ID, or 0 if n is down. The
+// callback `done`, which may be nil, receives the server's answer. It never runs if the server crashes first or does
+// not answer.
 func (c *Cluster) Request(n int, op string, index uint64, data []byte, done func(*Effect)) uint64 {
 	nd := &c.nodes[n]
 	if !nd.up {

@@ -2,9 +2,9 @@ package sim
 
 import "fmt"
 
-// A DelayRule delays future messages in one direction of a link. Among the messages that match Kind, it lets the first
-// Skip messages pass, and adds the duration By to the delay of the next Count messages. Scenarios use it to delay
-// exactly the message that matters, such as the deciding vote.
+// A DelayRule delays future messages in one direction of a link. For example, {Kind: MsgReply, Skip: 1, Count: 2, By:
+// Second} lets one reply pass, and delays the next two by an extra second. Scenarios use it to delay exactly the
+// message that matters, such as the deciding vote.
 type DelayRule struct {
 	Kind  MsgKind // 0 for any
 	By    Time

@@ -17,8 +17,8 @@ import (
 // findAdditions returns reduced copies of the student's files in labgob, labrpc and tester. The copies contain only
 // the helpers that the student added and that the server uses.
 //
-// The parameter disk is the student's own Persister, or nil. The Persister's file is compiled as a whole, so the
-// copies leave out that file's declarations.
+// The parameter `disk` is the student's own version of the type Persister, or nil. The file with that type is compiled
+// as a whole, so the copies leave out its declarations.
 func (c *checker) findAdditions(disk *testerPersister) []*file {
 	var found []*file
 	for _, name := range []string{"labgob", "labrpc", "tester"} {
@@ -56,9 +56,9 @@ func (c *checker) findAdditions(disk *testerPersister) []*file {
 	return found
 }
 
-// namesAddedToTester returns the set of names that the student added to package tester, such as DPrintf. A name counts
-// as added if the kit lacks the name, and the file that declares it imports only allowed standard packages. None of
-// MIT's original declarations meets both conditions.
+// namesAddedToTester returns the set of names that the student added to MIT's package tester, such as DPrintf. A name
+// counts as added if the grader's version of the package lacks it, and if its file imports only allowed standard
+// packages. None of MIT's original declarations meets both conditions.
 func (c *checker) namesAddedToTester(importPath string) map[string]bool {
 	if c.testerAdditions != nil {
 		return c.testerAdditions
@@ -88,9 +88,9 @@ func (c *checker) namesAddedToTester(importPath string) map[string]bool {
 	return c.testerAdditions
 }
 
-// extractAdditions returns reduced copies of the files of p, a package that the kit replaces. A declaration stays if
-// the server needs it and the kit lacks it. The map named kit has a key for each name that the kit's version of p
-// declares.
+// extractAdditions returns reduced copies of the student's files in p. The grader replaces the package p with its own
+// version (the kit), whose declared names are the keys of the map `kit`. The copies keep only the declarations that
+// the server needs and the kit lacks.
 func (c *checker) extractAdditions(p *pkg, kit map[string]string) []*file {
 	declared := make(map[string]*helper)         // functions, types, variables and constants, by name
 	methods := make(map[string][]*helper)        // methods of types that the kit lacks, by receiver type
@@ -151,12 +151,13 @@ func (c *checker) extractAdditions(p *pkg, kit map[string]string) []*file {
 	return parts
 }
 
-// dropCourseMethods removes MIT's original methods from the map named methods, leaving only the methods that the
-// student added to the kit's types. The map is keyed by method name.
+// dropCourseMethods removes MIT's original methods from the map `methods`, which is keyed by method name. Only the
+// methods that the student added remain. The map `kit` has a key "Type.member" for each field and method in the
+// grader's version of the package.
 //
 // Checking which method names the server uses is not enough, because a name such as Call appears in every server. But
-// MIT's methods access fields that the kit's types lack, while a student's helper only calls other methods. So a
-// method is removed if it uses a field or method of its receiver that would not exist in the build.
+// MIT's methods access fields that the grader's types lack, while a student's helper only calls other methods. So a
+// method is removed if it needs a field or method that its receiver won't have.
 func dropCourseMethods(methods map[string][]*helper, kit map[string]string) {
 	for changed := true; changed; {
 		changed = false
@@ -191,7 +192,7 @@ func receiverSelections(fn *ast.FuncDecl) []string {
 }
 
 // selectedNames returns the names that the student's code uses in selector expressions. Every expression x.Name adds
-// the key ".Name". If x is the kit package with the given import path, it also adds the key "Name".
+// the key ".Name". If x is the package with the given import path, such as labrpc, it also adds the key "Name".
 func (c *checker) selectedNames(importPath string) map[string]bool {
 	names := make(map[string]bool)
 	for _, p := range c.pkgs {

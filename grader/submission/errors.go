@@ -75,7 +75,8 @@ type Error struct {
 	// Unrecognized is set if the folder contains Go code, but the grader can't find the lab's packages in it. The work
 	// may still be correct, so it is left ungraded instead of getting 0 points.
 	Unrecognized bool `json:"unrecognized,omitempty"`
-	// Edition is the detected course year and module, or nil if the error occurred before they were known.
+	// Edition is the detected year of MIT's course, with the Go module's name. It is nil if the error occurred before
+	// they were known.
 	Edition *Edition `json:"edition,omitempty"`
 
 	// Cause is the underlying error, such as context.Canceled, or nil.

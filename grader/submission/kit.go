@@ -94,9 +94,10 @@ func (t *Tree) addKit() error {
 	return nil
 }
 
-// rewriteKitImports rewrites the imports of one of the grader's files, so that the file compiles in the student's
-// module. Imports of kit packages get their paths in that module. A lab's adapter (its package main) imports the
-// student's packages by short names such as "kvraft", which are expanded to full paths.
+// rewriteKitImports rewrites the imports in one of the grader's files, so that the file compiles inside the student's
+// module. It changes two kinds of imports:
+//   - Support packages from labs/kit, such as labrpc, get the paths of their copies in that module.
+//   - Short names such as "kvraft", by which a lab's package main imports the student's code, become full paths.
 func (t *Tree) rewriteKitImports(name string, src []byte) ([]byte, error) {
 	fset := token.NewFileSet()
 	file, err := parser.ParseFile(fset, name, src, parser.ImportsOnly)
@@ -132,7 +133,8 @@ func (t *Tree) rewriteKitImports(name string, src []byte) ([]byte, error) {
 	return splice(src, edits), nil
 }
 
-// kitPath returns the import path of a package of the kit in the student's module.
+// kitPath returns the import path that one of the grader's support packages, such as "labrpc", has in the student's
+// module.
 func (c *checker) kitPath(name string) string {
 	if p := c.kitPaths[name]; p != "" {
 		return p
@@ -143,8 +145,9 @@ func (c *checker) kitPath(name string) string {
 	return c.layout.edition.Module + "/" + KitFolder + "/" + name
 }
 
-// kitNames returns the declarations of the named kit package, with keys such as "Raft" and "Raft.Start". For a struct
-// field or an interface method, the value is its type. For all other declarations, the value is "".
+// kitNames returns the declarations in one of the grader's support packages, such as "raftapi". The keys are names
+// such as "Raft" and "Raft.Start". For a struct field or an interface method, the value is its type. For all other
+// declarations, the value is "".
 func (c *checker) kitNames(name string) map[string]string {
 	names := make(map[string]string)
 	files, _ := fs.Glob(kit.FS, name+"/*.go") // the pattern is well-formed
@@ -156,8 +159,8 @@ func (c *checker) kitNames(name string) map[string]string {
 	return names
 }
 
-// adaptRaftAPI adapts a file of the kit's package raftapi to the course year. If the year has no method Kill, the
-// method is removed from the interface Raft.
+// adaptRaftAPI adapts a file of the grader's package raftapi to the student's year of the MIT course. If that year's
+// Raft has no method Kill, the method is removed from the interface Raft.
 func (c *checker) adaptRaftAPI(name string, src []byte) ([]byte, error) {
 	fset := token.NewFileSet()
 	file, err := parser.ParseFile(fset, name, src, parser.SkipObjectResolution)

@@ -69,8 +69,8 @@ func newModuleResolver(f *folder, l *layout, src *Source) *moduleResolver {
 		m.readVendor(string(list))
 	}
 
-	// Add the requirements of the other modules in the student's repository. With a go.work, the student's go.mod need
-	// not repeat them.
+	// The student's repository may contain further modules. Add their requirements, because in a workspace (go.work),
+	// the main go.mod doesn't have to list them.
 	for mod := range m.local {
 		for p, version := range m.goMod(mod, "").requires {
 			if semver.Compare(version, m.versions[p]) > 0 {
@@ -111,7 +111,8 @@ func (m *moduleResolver) close() {
 	}
 }
 
-// readVendor fills m.vendored from the contents of vendor/modules.txt.
+// readVendor fills m.vendored from the contents of vendor/modules.txt. In that file, a line "# PATH VERSION" starts a
+// module, a line such as "## explicit; go 1.21" gives its Go version, and the following lines list its packages.
 func (m *moduleResolver) readVendor(list string) {
 	m.vendored = make(map[string]*Module)
 	var mod *Module
@@ -376,9 +377,8 @@ func (p *pkg) dependencyAdvice() i18n.Text {
 		p.module, p.via.at.File, p.via.at.Line, p.via.to)
 }
 
-// otherFilesFactor is multiplied by Limits.Files to get the maximum number of files in other modules. Libraries get a
-// higher limit than the student's code, because they have many small files. The size of these files still counts
-// toward Limits.SourceSize.
+// All third-party modules together may have otherFilesFactor times as many files as the student's code (Limits.Files),
+// because libraries have many small files. The size of these files still counts toward Limits.SourceSize.
 const otherFilesFactor = 3
 
 // readDependency reads the files of p, ports them to the sandbox and checks them, but does not resolve their imports.
@@ -421,7 +421,7 @@ func (c *checker) readDependency(p *pkg, at location) bool {
 				"超出其他模块共 %d 个 Go 文件的上限", most)})
 			return false
 		case i >= c.folder.limits.Files:
-			// folder.list stops reading a folder at this limit, so the package may be incomplete and can't be used.
+			// The folder was read only up to Limits.Files files, so the package may be incomplete and can't be used.
 			c.refusals.add(Problem{File: f.displayPath, Reason: i18n.Sprintf(
 				"is over the limit of %d Go files",
 				"超出 %d 个 Go 文件的上限", c.folder.limits.Files)})

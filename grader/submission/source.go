@@ -17,8 +17,8 @@ type Source struct {
 	// Folder, if not "", names the subfolder that contains the lab's packages, such as "assignment4". It may be at any
 	// depth below Dir. A Dir that directly contains the packages is accepted too.
 	Folder string
-	// Confine forbids searching for a go.mod above Dir. Use it if other submissions are
-	// in the folders next to Dir.
+	// Confine forbids searching for a go.mod in the parent folders of Dir. Use it if other submissions are in the
+	// folders next to Dir.
 	Confine bool
 
 	// Edition, if not "", overrides the detected course year. It must be a name from [Editions].

@@ -41,6 +41,8 @@ func folder(names ...string) fstest.MapFS {
 	return fsys
 }
 
+// Read must recognize each learning management system by its file names. For example, Canvas names a file
+// NAME_USERID_FILEID_ORIGINALNAME, and inserts LATE after the student's name if the file is late.
 func TestRead(t *testing.T) {
 	const metadata = gradescopeFile + `=
 submission_71:

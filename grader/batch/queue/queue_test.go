@@ -114,7 +114,7 @@ func open(t *testing.T, o Options) *client {
 	return q
 }
 
-// A worker may start before the server, and the server may restart without its data.
+// A worker may start before the NATS server, and that server may restart without its data.
 func TestServerComesLateAndForgets(t *testing.T) {
 	t.Parallel()
 	s := natstest.New(t, "-js")
@@ -189,7 +189,8 @@ func TestIdempotentByKey(t *testing.T) {
 	}
 }
 
-// If the server has no room for a job, sending must fail. Otherwise the batch would wait forever for the job's result.
+// If the NATS server has no room for a job, sending must fail. Otherwise the batch would wait forever for the job's
+// result.
 func TestFullStream(t *testing.T) {
 	t.Parallel()
 	q := open(t, Options{URL: natstest.Start(t).URL(), Patience: time.Second})
@@ -222,7 +223,8 @@ func TestOtherGraderIsRefused(t *testing.T) {
 	}
 }
 
-// If all workers run a different grader version, the sender reports them and gives up.
+// If all workers run a different grader version than the job needs, the job's sender reports these workers and gives
+// up.
 func TestOnlyOthersWork(t *testing.T) {
 	t.Parallel()
 	o := Options{URL: natstest.Start(t).URL(), Patience: time.Minute}
@@ -251,8 +253,8 @@ func TestOnlyOthersWork(t *testing.T) {
 	}
 }
 
-// A job that kills one worker after another is abandoned. Its result is "not graded" and not zero points, and the next
-// batch tries the job again.
+// A job that kills one worker after another is abandoned. Its result is "not graded" instead of zero points, and the
+// next batch tries the job again.
 func TestPoisonIsNamed(t *testing.T) {
 	t.Parallel()
 	o := Options{URL: natstest.Start(t).URL(), Patience: time.Minute}

@@ -44,7 +44,7 @@ func (s *sheet) findTable(kinds []*Kind) (*Table, error) {
 }
 
 // fillMerged copies the value of each merged cell into all rows that the cell spans, because the file stores the value
-// only in the first row. It fills only the rows below the header, whose line number is the last argument.
+// only in the first row. It fills only the rows below line number `header`.
 func (s *sheet) fillMerged(t *Table, header int) error {
 	if !s.xmlContains("mergeCell") {
 		return nil
@@ -97,7 +97,7 @@ func (s *sheet) fillMerged(t *Table, header int) error {
 }
 
 // checkFormulas looks for formulas without a stored result. They occur in files written by scripts, and would be read
-// as empty cells. If t uses the formula's column, that is an error. Otherwise it only causes a note.
+// as empty cells. Such a formula is an error if its column is needed. In other columns, it only adds a note to t.
 func (s *sheet) checkFormulas(t *Table, header int) error {
 	if !s.xmlContains("</f>") && !s.xmlContains(":f>") {
 		return nil

@@ -5,9 +5,9 @@ import (
 	"testing"
 )
 
-// With some of these seeds, the leader loses its leadership right after the test's last command. Raft doesn't require
-// the next leader to commit that command until a new command arrives. The lab's test must therefore not just wait for
-// the commit.
+// With some of these seeds, the leader is deposed right after the lab's test script submits its last command. Raft
+// doesn't require the next leader to commit that command until a new command arrives. A script that just waited for
+// the commit would therefore fail a correct server.
 func TestLeaderMayChangeAfterLastCommand(t *testing.T) {
 	t.Parallel()
 	for _, x := range []struct {

@@ -75,8 +75,9 @@ func etcd(t *testing.T) fs.FS {
 	return os.DirFS(cmd.Dir)
 }
 
-// with returns a copy of the program with text replaced in all files. The arguments alternate between a regular
-// expression and its replacement. Each expression must match somewhere. In a replacement, $0 is the matched text.
+// The method `with` returns a copy of the program in which text is replaced in all files. The arguments alternate
+// between a regular expression and its replacement. Each expression must match somewhere. In a replacement, $0 is the
+// matched text.
 func (s source) with(pairs ...string) source {
 	return func(t *testing.T) fs.FS {
 		files := overlay(t, s(t))
@@ -95,18 +96,19 @@ func (s source) with(pairs ...string) source {
 	}
 }
 
-// stub makes a method return the given results immediately, as if it were not written yet. The first argument is a
-// regular expression for the receiver type and the method name, such as `Raft\) Start`.
+// stub makes a method return the given results immediately, as if it were not written yet. `method` is a regular
+// expression for the receiver type and the method name, such as `Raft\) Start`.
 func (s source) stub(method, results string) source {
 	return s.with(`(?m)^func \(\w+ \*`+method+`\(.*\{$`, "$0\n\treturn "+results)
 }
 
-// fixtures returns all programs in the table of verdicts, except for the rows "hostile/...". Those are tested in
-// package batch.
+// fixtures returns all programs that have a row in testdata/verdicts.txt, except for the rows "hostile/...", which
+// package batch tests.
 func fixtures(t *testing.T) []fixture {
 	list := slices.Concat(correctPrograms(t), unfinishedRafts(), unfinishedServices(), plantedBugs(t), serviceParityPrograms())
 
-	// Some services are graded a second time, on raftlab's reference Raft. That grading has its own row in the table.
+	// Some services are graded a second time, on raftlab's reference Raft. That grading has its own row in
+	// testdata/verdicts.txt.
 	for _, f := range list {
 		correctKVRaft := f.lab == "kvraft" && strings.HasPrefix(f.name, "correct/")
 		if f.missingParts == nil && (f.lab == "kv" || f.lab == "lock" || correctKVRaft) {
@@ -186,8 +188,8 @@ func unfinishedRafts() (list []fixture) {
 	return list
 }
 
-// unfinishedFixture returns a fixture for an unfinished program. The last arguments are the parts of the lab that the
-// program doesn't implement. The name must start with the lab's name, as in "raft-actor".
+// unfinishedFixture returns a fixture for a program that doesn't implement the lab's parts in `lacks`. The name must
+// start with the lab's name, as in "raft-actor".
 func unfinishedFixture(name string, files source, lacks ...string) fixture {
 	lab, _, _ := strings.Cut(name, "-")
 	return fixture{name: "stages/" + name + "-before-" + lacks[0], lab: lab, files: files, missingParts: lacks}
@@ -256,8 +258,8 @@ func design(name string) source {
 // bugsOf returns the planted bugs in the folder testdata/SET. The set "bugs-in/saved-commit" has no folder, and reuses
 // bugs from testdata/bugs.
 func bugsOf(t *testing.T, set string) []corpus.Bug {
-	// The grader normally checks the commit rule in §5.4.2 of the Raft paper, but it can't do so for a server that
-	// saves commitIndex. These bugs show that other checks still find that server's wrong commits.
+	// The grader normally checks commits against §5.4.2 of the Raft paper, but it can't do so for a server that saves
+	// commitIndex. These bugs, planted in such a server, show that other checks still find wrong commits.
 	if set == "bugs-in/saved-commit" {
 		return []corpus.Bug{
 			bugNamed(t, "commit-quorum-too-small"), bugNamed(t, "commit-without-followers"),

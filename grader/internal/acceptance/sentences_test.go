@@ -40,8 +40,9 @@ type causeSentence struct {
 var causeSentences = slices.Concat(electionSentences, logSentences, diskSentences, serviceSentences, stallSentences,
 	clientSentences, evidentSentences)
 
-// rulesWithoutSentence lists the diagnosis rules that need no entry in causeSentences. Most of them only point at
-// source lines. The rule "unwritten" describes the code instead of the run, and unwritten_test.go checks it.
+// rulesWithoutSentence lists the diagnosis rules that claim nothing about the run, and so need no entry in
+// causeSentences. Most of them only point at source lines. The rule "unwritten" describes the code, and
+// unwritten_test.go checks it.
 var rulesWithoutSentence = []string{"stopped", "deadlock", "lock-taken", "answer-source", "client-waits", "unwritten"}
 
 // sentencePatterns returns a regular expression for each element of causeSentences, with one group per placeholder.
@@ -135,8 +136,8 @@ func (c claim) withWrongNumbers(by int) (claims []claim) {
 // hugeOffset is larger than any index, term or number of milliseconds in a run.
 const hugeOffset = 1_000_000
 
-// checkCauses verifies the sentences of the given causes against the failing run, and skips nil causes. It also
-// verifies the run's reported "wrong steps", the actions that Raft forbids.
+// checkCauses verifies that the description of each non-nil cause is true of the failing run. It does the same for
+// each reported action that Raft forbids (RunResult.WrongSteps).
 //
 // To show that the verification ignores no number, checkCauses then adds hugeOffset to each number in turn. The
 // falsified sentence must be rejected.
@@ -363,8 +364,8 @@ func TestFalseSentencesAreRejected(t *testing.T) {
 	}
 }
 
-// TestVerdicts verifies the sentences in the reports on planted bugs. These programs cover sentences that appear in
-// none of those reports.
+// TestVerdicts already verifies the descriptions of causes that the planted bugs produce. The programs below trigger
+// descriptions that no planted bug does.
 func TestSentencesOfCases(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ name, test, rule, words string }{

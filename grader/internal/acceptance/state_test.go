@@ -8,7 +8,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// revealingFields maps some planted bugs to the server variable whose values reveal the bug.
+// revealingFields maps the names of some bugs in testdata/bugs to the server variable whose values reveal the bug.
 var revealingFields = map[string]string{
 	"always-truncates":             "log",
 	"appends-without-looking":      "log",

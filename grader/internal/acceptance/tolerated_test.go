@@ -94,8 +94,8 @@ func TestAPanicThatNeedsNoHoldFails(t *testing.T) {
 	}
 }
 
-// These servers deviate from the handout, but they pass MIT's tests and violate neither safety nor liveness. They get
-// advice and lose no points.
+// These servers deviate from MIT's lab instructions, but they pass MIT's tests and violate neither safety nor
+// liveness. They get advice and lose no points.
 func TestOdditiesAreOnlyAdvice(t *testing.T) {
 	t.Parallel()
 	commandWithBothFlags := folder("correct").with(`CommandValid: +true,`, "$0 SnapshotValid: true,")

@@ -12,15 +12,16 @@ import (
 	"strings"
 )
 
-// Newest is the latest course year that the labs mention by name, in their aliases and in their course.json files.
-// Change Newest only if MIT renames a part or changes the tests in a new year, and then add that year to the labs too.
+// Newest is the latest course year that the labs mention by name. They do so in the aliases of their parts, such as
+// "4A 6.5840-2024", and in their course.json files. Change Newest only if MIT renames a part or changes the tests in a
+// new year, and then add that year to the labs too.
 const Newest = "6.5840-2026"
 
 // Inherits reports whether a course year is later than Newest, and so inherits the parts and tests of Newest.
 func Inherits(edition string) bool { return yearOf(edition) > yearOf(Newest) }
 
-// Listed reports whether a lab's list of course years covers the given year. The list covers each year that it
-// contains. If it contains Newest or a later year, it also covers all years after that one.
+// Listed reports whether a list of course years covers the year `edition`. The list covers each year that it contains.
+// Future years inherit: a listed year that is Newest or later also covers all years after it.
 func Listed(list []string, edition string) bool {
 	return slices.ContainsFunc(list, func(listed string) bool {
 		passesOn := yearOf(Newest) <= yearOf(listed) && yearOf(listed) < yearOf(edition)

@@ -10,7 +10,8 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/verdict"
 )
 
-// The watchdog stops at the first reading above a limit, and Died turns its message into the right verdict.
+// The watchdog polls the use of memory and processor time. It must stop at the first reading that exceeds its limit,
+// and the function Died must turn the watchdog's message into the right verdict.
 func TestWatchdog(t *testing.T) {
 	lim := Limits{CPU: 300, Memory: 2 << 30}
 	for _, c := range []struct {

@@ -31,8 +31,8 @@ type Similar struct {
 // SimilarPair describes the similarities between the programs of two students.
 type SimilarPair struct {
 	Students [2]string `json:"students"`
-	// Code is the total size of the functions that have the same shape in both programs. CodeOf is the size of the
-	// smaller program. Both count syntax nodes.
+	// Code is the total size of the functions that have the same syntactic structure ("shape") in both programs.
+	// CodeOf is the size of the smaller program. Both count syntax nodes.
 	Code   int `json:"code"`
 	CodeOf int `json:"codeOf"`
 	// Functions lists the pairs of functions with the same shape, the largest first.
@@ -43,8 +43,9 @@ type SimilarPair struct {
 	RunsOf int `json:"runsOf"`
 }
 
-// A pair is reported if it reaches both minCode and minShare, or if it reaches minRuns. The thresholds were calibrated
-// on public solutions, which doesn't rule out false matches in other code.
+// Two programs are reported as similar if their matching code reaches both minCode and minShare, or if they behave the
+// same in minRuns runs. The thresholds were calibrated on public solutions, which doesn't rule out false matches in
+// other code.
 const (
 	minFunction = 40   // syntax nodes; smaller functions look the same in everyone's code
 	minCode     = 400  // syntax nodes in the matching functions
@@ -69,8 +70,8 @@ type Work struct {
 	Result    *grader.Result // nil if the code didn't run
 }
 
-// Find returns the groups of students with similar programs. The second argument lists the functions of the
-// assignment's starter code, which are ignored.
+// Find returns the groups of students with similar programs. It ignores the functions in `given`, which are the
+// assignment's starter code.
 func Find(all []Work, given []Function) []Similar {
 	programs := make([]*program, len(all))
 	for i, w := range all {
@@ -150,10 +151,10 @@ func newProgram(w Work, given []Function) *program {
 }
 
 // findCandidates returns the pairs of programs that are worth comparing, as indexes. Two programs qualify if they
-// contain a function of the same shape, or behave identically in some run.
+// contain a function with the same syntactic structure ("shape"), or behave identically in some run.
 //
-// If several programs have identical functions, the first one represents the rest. Otherwise many copies would produce
-// a quadratic number of pairs.
+// If several programs match in all their functions, the first program stands in for the rest. Otherwise many copies
+// would produce a quadratic number of pairs.
 func findCandidates(programs []*program) [][2]int {
 	// A feature is the shape of a whole program, the shape of a function, or the behavior of a run.
 	byFeature := make(map[string][]int)

@@ -24,8 +24,8 @@ const (
 	packSource   = 1 << 20 // bytes
 )
 
-// minGoTests is the number of Go's test programs that each engine must pass. With Go 1.26, the actual number is a
-// little higher.
+// minGoTests is the number of Go's own test programs that each WebAssembly engine must pass. With Go 1.26, a few more
+// than this pass.
 const minGoTests = 900
 
 func TestGoTestsMatchNativeGo(t *testing.T) {
@@ -102,7 +102,7 @@ func refusalReason(t *testing.T, p Program) string {
 	return ""
 }
 
-// A goComparison runs Go's test programs on the engines, and collects statistics.
+// A goComparison runs Go's own test programs on each WebAssembly engine, and counts the results.
 type goComparison struct {
 	t       *testing.T
 	engines []engine

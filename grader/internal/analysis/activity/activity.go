@@ -1,14 +1,12 @@
-// Package activity describes the behavior of a stuck server or client for the report of a liveness failure. [Paths]
-// returns the code paths that its goroutines take, and [Waits] returns the lines at which they are blocked. An
-// [Activity] holds both. The package knows nothing about Raft, and doesn't guess which statement is wrong.
+// Paths come from the execution trace (package exectrace), a list of the statements that ran. The compiler merges and
+// reorders small statements, so the trace can't prove that a statement never ran, that a condition was true, or that a
+// goroutine is blocked. A [Path] therefore makes none of these claims, and blocked goroutines are found in stack dumps
+// instead.
 //
-// Paths come from the execution trace (package exectrace). The compiler merges and reorders small statements, so that
-// trace can't prove that a statement never ran, that a condition was true, or that a goroutine is blocked. A [Path]
-// therefore makes none of these claims, and blocked goroutines are found in stack dumps instead.
-//
-// Waiting for a lock doesn't end a path. Each statement of a loop appears once, with the values of its first
-// execution. A path shows the values of the RPC request's fields. Once Make has returned, it also shows the numbers
-// and booleans in the server's struct. It shows no values for local variables, or for the server's maps and strings.
+// A path ends when the goroutine blocks, unless it only waits for a lock. Each statement of a loop appears once, with
+// the values of its first execution. A path shows the values of the RPC request's fields. Once the server's
+// constructor (Make) has returned, a path also shows the numbers and booleans in the server's struct. It shows no
+// values for local variables, or for the server's maps and strings.
 package activity
 
 import (
@@ -27,7 +25,7 @@ type Activity struct {
 	Node int `json:"node"`
 	// Peer is the other node involved in the stall, such as a follower that never catches up, or -1.
 	Peer int `json:"peer"`
-	// Since is the start of the period in which Path.Count counts executions.
+	// Since is the time from which the executions of each path are counted (Path.Count).
 	Since sim.Time `json:"since"`
 	Paths []Path   `json:"paths,omitempty"`
 	// MorePaths is the number of paths that were left out for lack of room.
@@ -71,8 +69,8 @@ type Wait struct {
 	State i18n.Text `json:"state"`
 }
 
-// PathsTitle returns the heading for the paths. servers is the number of servers, which is needed to tell clients from
-// servers.
+// PathsTitle returns the report's heading for a.Paths. It needs the number of servers to tell whether a.Node is a
+// server or a client.
 func (a Activity) PathsTitle(servers int) i18n.Text {
 	return i18n.Sprintf("What %v does from %.3f s on, with the latest values", "%v 从 %.3f s 起做了什么，附最近一次的值",
 		check.NodeName(a.Node, servers), float64(a.Since)/float64(sim.Second))
@@ -86,7 +84,7 @@ func (a Activity) WaitsTitle(servers int) i18n.Text {
 // Place returns the file and the line, such as raft/raft.go:42.
 func (l SourceLine) Place() string { return fmt.Sprintf("%s:%d", l.File, l.Line) }
 
-// Shows reports whether the path includes the line at place, such as "raft/raft.go:42".
+// Shows reports whether the path includes the given source line, which is written like "raft/raft.go:42".
 func (p Path) Shows(place string) bool {
 	return slices.ContainsFunc(p.Lines, func(l SourceLine) bool { return l.Place() == place })
 }

@@ -15,11 +15,11 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A segment is one execution of a Path. It holds the statements that a goroutine runs until it blocks or sends a
-// message.
+// A segment holds the statements that a goroutine runs until it blocks or sends a message. It is one execution of a
+// Path.
 type segment struct {
 	goroutine int32
-	positions []int                // the trace positions of the statements
+	positions []int                // the statements, as indexes into Trace.Marks
 	isFirst   bool                 // the goroutine's first segment
 	isLast    bool                 // the goroutine's last segment; false if the segment finishes handling a request
 	waitedAt  *exectrace.Statement // the last statement of the goroutine's previous segment, or nil
@@ -93,9 +93,9 @@ func splitIntoSegments(t *exectrace.Trace, node int) []*segment {
 	return slices.DeleteFunc(s.segments, func(seg *segment) bool { return s.isObserver[seg.goroutine] })
 }
 
-// precedesRunningLoop reports whether the statement at a trace position is written just above a loop that is already
-// running. The trace can wrongly repeat such a statement in each iteration. The parameter `inside` is the statement
-// that ran last in the same function.
+// precedesRunningLoop detects a false entry in the trace. In "x := 0; for ... { ... }", the trace can list "x := 0"
+// again in each iteration. The result is true if the statement at s.Marks[at] is written just above a loop that is
+// already running. `inside` is the statement that ran last in the same function.
 func (s *splitter) precedesRunningLoop(at int, inside *exectrace.Statement) bool {
 	for next := at + 1; inside != nil && next < len(s.Marks) && s.Marks[next].InBlock; next++ {
 		loop := s.Statement(next)
@@ -216,8 +216,8 @@ func (s *splitter) handleSend(rec *sim.Record, goroutine int32) {
 }
 
 // trimAfterCall takes a segment that ends by sending an RPC request. It returns seg.positions without the statements
-// that can run only after the RPC's Call returns. If such statements compile to no instructions, the trace lists them
-// too early: in the basic block that calls Call, or that calls an inlined wrapper of Call.
+// that can run only after the reply arrives. The trace lists such statements too early if they compile to no
+// instructions: they then share a basic block with the call of Call, or of an inlined wrapper such as sendRequestVote.
 func (s *splitter) trimAfterCall(seg *segment) (kept []int) {
 	calling := map[string]bool{"Call": true} // Call and its wrappers, which all wait for the reply
 	var call *exectrace.Statement            // the current block's statement that calls one of them, or nil

@@ -19,7 +19,8 @@ var (
 	stackFrame    = regexp.MustCompile(`(?m)^\t(.+\.go):(\d+)`)
 )
 
-// maxWaits limits the number of Waits of one node. A typical Raft has fewer than ten.
+// maxWaits limits how many source lines with blocked goroutines are listed for one node. A typical Raft has fewer than
+// ten.
 const maxWaits = 30
 
 // Waits returns the lines at which the goroutines in a stack dump are blocked, in source order. It omits goroutines
@@ -97,8 +98,8 @@ func describeState(state string, s *exectrace.Statement) i18n.Text {
 	return i18n.New("is in this statement", "正在执行这条语句")
 }
 
-// FinalWaits returns the Waits of a node at the end of an execution trace. Background goroutines that exited are
-// listed first. It returns nil if the trace has no stack dump of the node.
+// FinalWaits returns the lines at which a node's goroutines are blocked when the execution trace ends. Background
+// goroutines that exited are listed first. It returns nil if the trace has no stack dump of the node.
 func FinalWaits(t *exectrace.Trace, node int) []Wait {
 	if t.Stacks[node] == "" {
 		return nil
@@ -137,8 +138,8 @@ func findEndedGoroutines(t *exectrace.Trace, node int) (waits []Wait) {
 		}
 	}
 
-	// The constructor's goroutine exits after startup. If the goroutine found above still exists, it was mistaken for
-	// the constructor's: it really ran an RPC handler or a client's operation.
+	// The goroutine that runs the server's constructor exits after startup. If our candidate for it still exists, the
+	// guess was wrong: that goroutine really ran an RPC handler or a client's operation.
 	if !t.Exited[constructor] {
 		return nil
 	}

@@ -1,5 +1,6 @@
 package diagnosis
 
-// isWrongStepWithoutKind implements IsWrongStep for results that were stored before Cause.Kind existed. The string
-// below is the title in those old results, so it must not change when the current title is reworded.
+// isWrongStepWithoutKind reports whether an old stored result names an action that Raft forbids as its cause. Such
+// results have no Cause.Kind, so their title decides. The string below must therefore stay as it is, even if the
+// current title is reworded.
 func isWrongStepWithoutKind(c *Cause) bool { return c.Kind == "" && c.Title.En == "First wrong step" }

@@ -90,7 +90,8 @@ func (r *replay) setting(v variable) filter {
 // valueFor returns the expression that s assigns to v, or nil. Copying the server's whole state struct doesn't count
 // as an assignment to v, and neither does copying v into another struct.
 func (r *replay) valueFor(s *statement, v variable) ast.Expr {
-	// The fields of log entries have common names such as Term, so match only the slice that contains them.
+	// For a field of the log entries, such as log[].Term, look for assignments to the slice `log` instead. The name
+	// Term alone would also match unrelated structs.
 	if ast.IsExported(v.Field()) {
 		v = v.List()
 	}
@@ -112,8 +113,8 @@ func nameOf(v variable) string {
 	return v.Field()
 }
 
-// show returns the source lines of the statements at the given trace positions, with `role` as their label. It skips
-// positions without a statement, including -1.
+// show returns the source lines of the statements at the given indexes of the execution trace, with `role` as their
+// label. It skips -1, and indexes at which the trace has no statement.
 func (r *replay) show(role i18n.Text, positions ...int) (lines []Line) {
 	for _, at := range positions {
 		if s := r.Statement(at); s != nil {
@@ -176,8 +177,8 @@ func (r *replay) showWrite(v variable, positions ...int) (lines []Line) {
 	return lines
 }
 
-// showPart returns one source line of the statement at a trace position. A statement can span several lines, and the
-// source position `part` selects one of them.
+// showPart returns one source line of the statement at index `at` of the execution trace. If the statement spans
+// several lines, it returns the line that contains `part`.
 func (r *replay) showPart(role i18n.Text, at int, part token.Pos) Line {
 	file, line := r.Position(part)
 	l := lineOf(r.Code, file, line, role)
@@ -209,8 +210,8 @@ func firstLines(n int, lines []Line) []Line {
 	return slices.Clip(c.Lines[:min(n, len(c.Lines))])
 }
 
-// bootOf takes the trace position of an event on a server. It returns the position of that server's last crash before
-// the event, or 0 if the server had not crashed yet.
+// bootOf takes an event at index `at` of the execution trace. It returns the index of the same server's last crash
+// before that event, or 0 if the server had not crashed yet.
 func (r *replay) bootOf(at int) (boot int) {
 	for _, crash := range r.servers[r.Marks[at].Server].crashes {
 		if crash < at {
@@ -220,8 +221,9 @@ func (r *replay) bootOf(at int) (boot int) {
 	return boot
 }
 
-// findOnServer searches backward from a trace position for a statement that matches the filter. It considers only the
-// server that runs at that position, and stops at the server's previous crash.
+// findOnServer searches the execution trace backward from index `at`, and returns the index of a statement that
+// matches the filter, or -1. It considers only the server that runs at `at`, and stops at that server's previous
+// crash.
 func (r *replay) findOnServer(at int, ok filter) int {
 	if at < 0 {
 		return -1
@@ -238,8 +240,9 @@ func (r *replay) findInGoroutine(at int, ok filter) int {
 	return found
 }
 
-// findPreceding searches backward from a trace position for a statement that matches the filter. It tries the running
-// goroutine and its ancestors first, and then all goroutines of the server.
+// findPreceding searches the execution trace backward from index `at`, and returns the index of a statement that
+// matches the filter, or -1. It first tries the running goroutine and the goroutines that started it, and then all
+// goroutines of the server.
 func (r *replay) findPreceding(at int, ok filter) int {
 	if found := r.findInAncestors(at, ok); found >= 0 {
 		return found
@@ -262,8 +265,8 @@ func (r *replay) findInAncestors(at int, ok filter) int {
 	return -1
 }
 
-// findGoStatement takes the goroutine that runs at a trace position, and returns the position of the go statement that
-// started it.
+// findGoStatement takes the goroutine that runs at index `at` of the execution trace. It returns the index of the go
+// statement that started this goroutine, or -1.
 func (r *replay) findGoStatement(at int) int {
 	if at < 0 {
 		return -1
@@ -286,8 +289,8 @@ func (r *replay) findGoStatement(at int) int {
 	return -1
 }
 
-// findLatest takes the goroutine that runs at the trace position `member`. It returns the position of that goroutine's
-// last statement at or before the position `until`.
+// findLatest takes the goroutine that runs at index `member` of the execution trace. It returns the index of that
+// goroutine's last statement up to and including index `until`, or -1.
 func (r *replay) findLatest(member, until int) int {
 	for at := until; member >= 0 && at >= 0; at-- {
 		if m := r.Marks[at]; m.Kind == exectrace.Ran && m.Goroutine == r.Marks[member].Goroutine {
@@ -297,8 +300,8 @@ func (r *replay) findLatest(member, until int) int {
 	return -1
 }
 
-// findCaller takes the function that runs at a trace position, and returns the position of the statement that called
-// it.
+// findCaller takes the function that runs at index `at` of the execution trace. It returns the index of the statement
+// that called this function, or -1.
 func (r *replay) findCaller(at int) int {
 	s := r.Statement(at)
 	if s == nil {
@@ -309,8 +312,9 @@ func (r *replay) findCaller(at int) int {
 	})
 }
 
-// skipHelpers moves a trace position from a small helper, such as becomeFollower, to the helper's caller, because the
-// caller made the decision. It goes up at most two levels.
+// skipHelpers takes a statement's index in the execution trace. If the statement is in a small helper, such as
+// becomeFollower, it returns the index of the helper's call instead, because the caller made the decision. It goes up
+// at most two levels.
 func (r *replay) skipHelpers(at int) int {
 	for range 2 {
 		if s := r.Statement(at); s == nil || !inSmallHelper(s) || r.findCaller(at) < 0 {
@@ -371,10 +375,12 @@ func (r *replay) findGuard(at int) int {
 	return -1
 }
 
-// findBlockingTest looks for the condition that kept a server from reaching a target statement. It searches the trace
-// positions [from, to] backward for a condition that is written above a target statement in the same function. If
-// there is none, it repeats the search for up to two levels of callers: the new targets are the calls of the functions
-// that contain a target.
+// findBlockingTest looks for the condition that kept a server from reaching a target statement, such as the "if" of an
+// early return. It searches the range [from, to] of the execution trace backward, for a condition that is written
+// above a target in the same function. It returns the condition's index, or -1.
+//
+// If there is no such condition, the calls of the target's function become the new targets, for up to two levels of
+// callers.
 func (r *replay) findBlockingTest(server, from, to int, target filter) int {
 	for range 3 {
 		end := map[*ast.FuncDecl]token.Pos{}
@@ -397,9 +403,9 @@ func (r *replay) findBlockingTest(server, from, to int, target filter) int {
 	return -1
 }
 
-// showSkippedIf returns an "if" statement that contains a target statement, provided that the handler of RPC c skipped
-// its body. The trace can lack a condition that was short-circuited. So the evidence is that the handler ran a
-// statement after the "if", and none inside it.
+// showSkippedIf returns the line of an "if" whose body contains a target statement and was skipped by the handler of
+// RPC c. The trace doesn't always list conditions. So the body counts as skipped if the handler ran a statement after
+// the "if", and none inside it.
 func (r *replay) showSkippedIf(c *call, target filter) []Line {
 	ran := func(ok filter) bool { return r.Last(c.To, c.Arrived, c.Answered, ok) >= 0 }
 	for _, t := range r.Statements {
@@ -418,9 +424,9 @@ func (r *replay) showSkippedIf(c *call, target filter) []Line {
 	return nil
 }
 
-// showDecision returns the line of the condition at a trace position, and the lines that computed its operands. The
-// condition may be the header of a search loop that ended without a match. Then the last "if" that ran in the loop's
-// body is shown first.
+// showDecision returns the line of the condition at index `at` of the execution trace, and the lines that computed its
+// operands. For a loop such as "for ... { if match { ... } }" that ended without a match, it shows the inner "if"
+// before the loop's header.
 func (r *replay) showDecision(at int) []Line {
 	if s := r.Statement(at); s != nil {
 		last := r.findInGoroutine(at, func(c *statement) bool { return c != s && c.Function == s.Function })
@@ -450,8 +456,8 @@ func (r *replay) findSend(c *call) int {
 	return r.skipHelpers(r.findInGoroutine(c.Sent, calling("Call")))
 }
 
-// replyHandlingEnd returns the trace position at which the sender of c finished handling the reply. It allows for a
-// few milliseconds in which the simulator may pause the goroutine.
+// replyHandlingEnd returns the index in the execution trace at which the sender of RPC c finished handling the reply.
+// It allows for a few milliseconds in which the simulator may pause the goroutine.
 func (r *replay) replyHandlingEnd(c *call) int {
 	const pauses = 10 * sim.Millisecond
 	return max(r.StepEnd(c.Returned), r.findLatest(c.Sent, r.Since(r.Time(c.Returned)+pauses)-1))

@@ -10,7 +10,8 @@ const (
 	maxExamined = 40 // the maximum number of findings to examine, because each needs a search through the trace
 )
 
-// findOthers looks for other functions that make the mistake described by c. f is the finding that c was made from.
+// findOthers returns a Cause for each of a few other functions that make the same mistake as c. A "finding" is one
+// occurrence of a mistake in the run, and f is the occurrence that c describes.
 func (r *replay) findOthers(c *Cause, f *finding) (others []Cause) {
 	if c.Lines == nil {
 		return nil
@@ -30,7 +31,10 @@ func (r *replay) findOthers(c *Cause, f *finding) (others []Cause) {
 	return others
 }
 
-// isSameMistake reports whether two findings show the same mistake.
+// isSameMistake reports whether f shows the same mistake as the finding `first`. There are two cases:
+//   - f is that mistake in a place where it did no damage (first.latentRule). For example, `first` is a term that a
+//     crash erased, and f is another term that was not saved.
+//   - Both have the same rule and wording, a program can make this mistake in several places, and f is not harmless.
 func (f *finding) isSameMistake(first *finding) bool {
 	sameSentence := f.rule.canRecur && f.rule == first.rule && f.format == first.format
 	return f.rule == first.latentRule || (sameSentence && (f.isHarmless == nil || !f.isHarmless()))

@@ -2,9 +2,17 @@ package diagnosis
 
 // This file contains the diagnosis rules about persistence, restarts and snapshots.
 //
-// A rule detects one kind of mistake while an execution trace is replayed. Each of its onX functions is called for one
-// kind of event on a server s, and calls r.report to add a finding. A finding is dropped if its isHarmless function
-// returns true after the replay. rule.go explains the other fields.
+// A rule detects one kind of mistake while a recorded run is replayed. Each of its onX functions is called for one
+// kind of event on a server s. onWrongStep is called when package observer, which sees only messages and saves, has
+// found the rule's mistake.
+//
+// A rule calls r.report to add a "finding", one occurrence of its mistake. r.report fills the first %d of the message
+// with the server's ID. A finding is dropped if its isHarmless function returns true after the replay. Its latentRule
+// detects the same mistake in places where it did no damage. rule.go explains the other fields.
+//
+// For a crash c, c.old is the server's state when it crashed, and c.saved is its state at its last save. Fields such
+// as r.Term and r.Vote name the student's variable with that role. Variables named `at` are indexes into the execution
+// trace.
 
 import (
 	"slices"
@@ -55,8 +63,8 @@ var termLost = &rule{
 }
 
 // termUnsaved detects a server that sends a message before saving its term. That matters only if a crash follows, so
-// this rule is never chosen as a cause. When termLost is the cause, this rule finds the other places that forget to
-// save.
+// this rule alone never explains a failure. But once termLost has explained one, this rule finds the other places that
+// forget to save the term.
 var termUnsaved = &rule{
 	name: "term-unsaved", hint: hintSave,
 	onTermSent: func(r ruleContext, s *server, term int64) {
@@ -103,14 +111,14 @@ func (r *replay) findLoss(s *server, c crash) *loss {
 	old := c.old
 	saved := c.saved
 	ack := s.highestAck
-	savedKnown := saved.at < 0 || saved.log.Known
+	savedKnown := saved.at < 0 || saved.log.Known // saved.at is -1 if the server never saved
 	if !old.log.Known || !savedKnown {
 		return nil
 	}
 
 	i := old.commit
-	// Acknowledged entries must survive too. The exception is a server that saved a later term, because that term's
-	// leader may have replaced the entries.
+	// Acknowledged entries must survive too, with two exceptions. If the server saved a later term, that term's leader
+	// may have replaced the entries. And a Qualified reply may have acknowledged only some of the entries.
 	if ack != nil && saved.term <= old.term && !ack.Reply().Qualified {
 		i = max(i, s.ackedIndex(old.term))
 	}
@@ -209,6 +217,7 @@ var wrongSnapshot = &rule{
 	},
 	onLeaderRequest: func(r ruleContext, s *server, c *call) {
 		q := c.request
+		// A bool field, such as Done, suggests that the snapshot is sent in chunks, which can't be checked.
 		chunked := slices.ContainsFunc(q.Others, func(f schema.Field) bool { return f.Bool })
 		complete := q.Kind == schema.Snapshot && !chunked && c.index() > 0
 		if !complete || !r.SameIndexes || r.leadershipOf(s, c.term()) == nil {

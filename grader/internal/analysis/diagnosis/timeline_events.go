@@ -1,8 +1,11 @@
 package diagnosis
 
-// This file uses an execution trace to annotate the timeline of a failure report. An event such as "S1 replies to S2"
-// gets the source line behind it, and the variables that it changed, such as "S1.votedFor -1→2". A trace position is
-// an index into the execution trace.
+// This file annotates the timeline of a failure report. An event such as "S1 replies to S2" gets the source line
+// behind it, and the variables that it changed, such as "S1.votedFor -1→2".
+//
+// The information comes from the execution trace (r.Marks), which lists the executed statements and the simulator's
+// events ("records") in order. A trace position, often named `at`, is an index into r.Marks. The find methods return
+// such positions, or -1 if they find nothing.
 
 import (
 	"bytes"
@@ -34,7 +37,8 @@ func AddCode(t *exectrace.Trace, events []timeline.TimelineEvent) []timeline.Tim
 	return events
 }
 
-// addCode annotates one event, whose record is at the given trace position.
+// addCode fills in the source line and the changed variables of one timeline event. The parameter `at` is the event's
+// index in the execution trace.
 func (r *replay) addCode(event *timeline.TimelineEvent, at int) {
 	rec := r.Record(at)
 	code := -1
@@ -64,7 +68,7 @@ func (r *replay) addCode(event *timeline.TimelineEvent, at int) {
 		case r.findReply(message) >= 0:
 			changes = r.formatChanges(r.findReply(message), at, r.findReply(message))
 		case !r.Full:
-			// The handler never replied, so show how far it got.
+			// The trace covers the whole run and contains no reply. So the handler never replied: show how far it got.
 			code = r.findLatest(r.findHandlerStart(message, at), len(r.Marks)-1)
 		}
 	}
@@ -91,11 +95,12 @@ func (r *replay) findReply(call *sim.Record) int {
 	})
 }
 
-// findHandlerStart returns the trace position at which the handler of a request begins. It returns -1 if the server
-// starts several handlers of the same method in one step, because they cannot be told apart.
+// findHandlerStart returns the index in the execution trace at which the handler of a request begins. The request
+// arrived at the index `arrived`. The result is -1 if several goroutines enter this handler right after the arrival,
+// because they cannot be told apart.
 func (r *replay) findHandlerStart(call *sim.Record, arrived int) int {
-	// The trace can lack a function's very first statements, so the source doesn't tell how a call of the handler
-	// begins in the trace. Take the statement with which the handler's first call in the run begins.
+	// The trace can lack a function's very first statements. So recognize the start of the handler by the first of its
+	// statements that appears anywhere in this server's trace.
 	first := r.Statement(r.findNext(call.Peer, 0, inHandlerOf(call)))
 	found := -1
 	for at, end := arrived, r.StepEnd(arrived); at <= end; at++ {
@@ -110,8 +115,9 @@ func (r *replay) findHandlerStart(call *sim.Record, arrived int) int {
 	return found
 }
 
-// findArgsLiteral returns the trace position of the struct literal that built the arguments of a sent request, or -1.
-// It searches the sending goroutine and then its parent.
+// findArgsLiteral takes the trace position at which a request was sent. It returns the position of the statement that
+// built the request, such as "args := RequestVoteArgs{...}", or -1. It searches the sending goroutine, and then the
+// goroutine that started it.
 func (r *replay) findArgsLiteral(sent int) int {
 	i := slices.IndexFunc(r.Statements, inHandlerOf(r.Record(sent)))
 	if i < 0 || r.Statements[i].Function.Type.Params.NumFields() != 2 {
@@ -159,8 +165,8 @@ func (r *replay) placeOf(at int) string {
 	return ""
 }
 
-// findHandlerEnd returns the trace position of the handler's last statement that returns or writes to a non-local
-// variable, or -1.
+// findHandlerEnd looks at an RPC handler that ran between two trace positions. It returns the position of the
+// handler's last return statement or write to a non-local variable, or -1 if there is none.
 func (r *replay) findHandlerEnd(began, replied int) int {
 	inHandler := inHandlerOf(r.Record(replied))
 	at := r.findInGoroutine(replied, func(s *statement) bool {
@@ -172,8 +178,8 @@ func (r *replay) findHandlerEnd(began, replied int) int {
 	return at
 }
 
-// formatChanges describes the variables that one goroutine changed at the trace positions [from, to], as in
-// "S1.votedFor -1→2". It is the goroutine that runs at the position `member`.
+// formatChanges takes the goroutine that runs at the trace position `member`. It describes the variables that this
+// goroutine changed in the range of positions [from, to], as in "S1.votedFor -1→2".
 func (r *replay) formatChanges(member, from, to int) (texts []string) {
 	const maxChanges = 4
 	server := int(r.Marks[member].Server)
@@ -208,8 +214,9 @@ func (r *replay) formatChanges(member, from, to int) (texts []string) {
 	return texts
 }
 
-// formatKeyChange describes how a service changed the value of a request's key between the arrival of the request and
-// its reply. Concurrent requests may have contributed to the change.
+// formatKeyChange is for key/value servers. It describes how the value of the requested key changed between the
+// request's arrival and its reply, as in S1.data["k"] "a"→"ab". Concurrent requests may have contributed to the
+// change.
 func (r *replay) formatKeyChange(reply *sim.Record, from, to int) []string {
 	quoteTail := func(s string) string {
 		const maxRunes = 20

@@ -5,6 +5,8 @@ import (
 	"testing"
 )
 
+// For a pointer variable such as a *int (marked as optional), a recorded 0 may stand for nil, so Format must not show
+// it as "0".
 func TestFormatDoesNotShowNilAsZero(t *testing.T) {
 	trace := Trace{
 		kinds:    map[Variable]reflect.Kind{"term": reflect.Int, "vote": reflect.Int},

@@ -1,8 +1,9 @@
 package racedetector
 
-// This file checks a run in two passes. The first pass finds pairs of unordered accesses. The second repeats the same
-// run to collect the stacks and locks of just these accesses. The program reports its accesses and its synchronization
-// through probes, which are calls to the host that Prepare inserted.
+// This file checks a run for data races in two passes. The first pass finds pairs of memory accesses that no
+// synchronization orders. The second repeats the same run to collect the stacks and locks of just these accesses. The
+// program reports its accesses and its synchronization through "probes", calls that the function Prepare inserted into
+// its code.
 
 import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host"
@@ -13,10 +14,11 @@ import (
 // on every machine.
 const (
 	maxClockWords = 8 << 20 // memory for vector clocks, in words of 4 bytes; the check stops beyond it
-	maxPages      = 6 << 10 // shadow memory, in pages of 8 KiB; beyond it, a detector forgets its recorded accesses
+	maxPages      = 6 << 10 // memory for past accesses, in pages of 8 KiB; beyond it, a detector forgets them
 	maxConflicts  = 200
-	// maxStepProbes limits the probes that one server passes while it handles one event. The browser's engine drops
-	// further probes, and a lost synchronization would cause false races, so the check stops first.
+	// maxStepProbes limits how many accesses and synchronizations a server may report while it handles one event. In a
+	// browser, further reports are dropped. A dropped synchronization would cause false races, so the check stops
+	// first.
 	maxStepProbes = host.MaxProbes - 1
 )
 
@@ -28,12 +30,13 @@ type Runner func(wrap func(sim.Factory) sim.Factory, enough func() bool)
 // A Report lists the races of one run.
 type Report struct {
 	Races []Race // one for each variable and pair of lines, in their order in the run
-	// Cut means that the check reached a limit, so it covers only the beginning of the run.
+	// Cut means that the check stopped early, for example because it used up its budget of work or memory. It then
+	// covers only the beginning of the run.
 	Cut bool
 }
 
 // Check returns the races of a run. It calls the Runner once, and a second time if it finds a race. The parameter
-// limit bounds the work of each of these passes. One unit of work is the cost of one probe, and ten million units take
+// `limit` bounds the work of each call. Checking one memory access costs about one unit, and ten million units take
 // about a second.
 func (p *Program) Check(run Runner, limit uint32) Report {
 	first := &pass{Program: p, workLeft: int64(limit), seen: map[[2]origin]bool{}}

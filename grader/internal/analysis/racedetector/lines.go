@@ -14,7 +14,8 @@ import (
 // mentions between the anchors qualify, either is right: there is no call between them, and so no synchronization,
 // which means that both are in the race.
 
-// An anchor is an entry of the line table that is close to an access.
+// An anchor is an instruction near a memory access whose source line is known. The access itself has no line in Go's
+// line table, so its line is estimated from its anchors.
 type anchor struct {
 	calls   []instrument.Call // the student's frames, innermost first; more than one if functions were inlined
 	before  bool              // the anchor precedes the access
@@ -35,14 +36,15 @@ func (p *Program) studentCalls(pc instrument.PC) (calls []instrument.Call, insid
 	return calls, inside
 }
 
-// maxAnchors limits the work for an access in a very long block.
+// maxAnchors limits how many code addresses after a memory access are searched for known source lines. It matters only
+// in very long blocks.
 const maxAnchors = 32
 
-// anchorsBefore is the number of code addresses before an access that serve as anchors. It is large enough to reach
-// back past a bounds check, because the compiler delays a load until its value is used.
+// anchorsBefore is the number of code addresses before a memory access that are searched for known source lines. The
+// compiler delays a load until its value is used, so the search must be able to reach back past a bounds check.
 const anchorsBefore = 3
 
-// anchors returns the anchors of a load or a store: first those that follow it, then those that precede it.
+// anchors returns the known source lines around the load or store s: first those after it, then those before it.
 func (p *Program) anchors(s *site) (list []anchor) {
 	add := func(pc instrument.PC, before bool) {
 		if calls, inside := p.studentCalls(pc); calls != nil {
@@ -69,11 +71,12 @@ type match struct {
 	distance int               // the distance from the anchor in lines, plus penalties
 }
 
-// These penalties, measured in lines, are added to the distance of a mention that is less likely to be the access.
+// A memory access is attributed to the source expression ("mention") that is closest to a known line near the access
+// ("anchor"). These penalties, measured in lines, are added to the distance of less likely expressions.
 const (
 	// The anchor is in an inlined function, and the mention is in its caller.
 	callerPenalty = 4
-	// The mention may refer to another variable (fitsMaybe).
+	// It is not certain that the expression refers to the accessed variable (fitsMaybe).
 	maybePenalty = 6
 	// The mention and the access are on opposite sides of the anchor. The mention can still be the access, because the
 	// compiler moves code and places the header of a loop after its body.
@@ -84,8 +87,9 @@ const (
 	tooFar = 1 << 20
 )
 
-// findMention returns the expression closest to the anchors that uses the memory t in the way u (reading or writing).
-// If there is none, the match has a nil mention and the distance tooFar.
+// findMention returns the source expression that accesses the variable t and is closest to one of the anchors' lines.
+// The parameter u says whether it must be a read or a write. If there is no such expression, the match has a nil
+// mention and the distance tooFar.
 func (s *source) findMention(anchors []anchor, t *target, u use) match {
 	best := match{distance: tooFar}
 	for _, a := range anchors {
@@ -110,11 +114,12 @@ func (s *source) findMention(anchors []anchor, t *target, u use) match {
 	return best
 }
 
-// mentionWindow is the number of mentions that are searched on each side of a line. That is about 40 lines each way.
+// mentionWindow is the number of variable uses that are searched on each side of a source line. That is about 40 lines
+// each way.
 const mentionWindow = 200
 
-// mentionsAround returns the mentions that are near the line l and in the same function. The first and the last line
-// of a function literal also count as part of the enclosing function.
+// mentionsAround returns the uses of variables that are near the line l and in the same function. The first and the
+// last line of a function literal also count as part of the enclosing function.
 func (s *source) mentionsAround(l instrument.Line) (list []*mention) {
 	all := s.files[l.File].mentions
 	at, _ := slices.BinarySearchFunc(all, l.Line, func(m mention, line int) int { return m.line - line })
@@ -131,8 +136,9 @@ func (s *source) mentionsAround(l instrument.Line) (list []*mention) {
 	return slices.DeleteFunc(list, func(m *mention) bool { return m.function.first < innermost })
 }
 
-// distance returns the number of lines between m and an anchor's line, plus penalties. The parameter `before` is true
-// if the anchor precedes the access.
+// distance rates how unlikely it is that the expression m made a memory access. `line` is the source line of an
+// instruction near the access (the "anchor"), and `before` is true if that instruction precedes the access. The result
+// is the number of lines between m and the anchor, plus penalties.
 func (m *mention) distance(line int, before bool) int {
 	lines := line - m.line
 	if before {

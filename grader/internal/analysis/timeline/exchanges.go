@@ -48,14 +48,14 @@ func (x *explainer) exchanges(from, to int, ok func(call *event) bool) (list []e
 
 	return slices.DeleteFunc(list, func(c exchange) bool {
 		if c.arrived < 0 {
-			return !x.events[c.sent].flag
+			return !x.events[c.sent].flag // for a sent message, flag means that it was lost
 		}
 		return c.replied < 0 && x.violation.Time-x.events[c.arrived].t < sim.Second
 	})
 }
 
-// A pattern is a group of similar exchanges. They may differ only in their servers, in the values of non-zero numbers,
-// and in the contents of non-empty lists. For example, rejected RequestVotes for terms 1 to 5 form one pattern.
+// A pattern is a group of similar RPCs. They may differ only in their servers, in the values of non-zero numbers, and
+// in the contents of non-empty lists. For example, rejected RequestVotes for terms 1 to 5 form one pattern.
 type pattern struct {
 	first, last exchange
 	count       int
@@ -64,8 +64,8 @@ type pattern struct {
 // nonZero matches a non-zero number or a non-empty list in a formatted message.
 var nonZero = regexp.MustCompile(`[1-9]\d*|\[[^\]]+\]`)
 
-// maxGrouped limits the number of exchanges that groupSimilar decodes. A buggy program can make hundreds of thousands
-// of calls.
+// maxGrouped limits the number of RPCs that groupSimilar decodes. A buggy program can make hundreds of thousands of
+// calls.
 const maxGrouped = 400
 
 // groupSimilar groups RPCs into patterns, in the order of their first occurrence. If the list is very long, it skips
@@ -207,6 +207,7 @@ func (x *explainer) explainStall() {
 		leader = x.events[start].node
 	}
 
+	// Show the last election of the period. In a RecObserve event, flag means that the node became leader.
 	if won := findLast(x.events, func(e *event) bool { return e.kind == sim.RecObserve && e.flag }); won >= from {
 		x.addRow(won, "%v becomes leader of term %d", "%v 成为任期 %d 的领导者", x.node(x.events[won].node), x.events[won].term)
 	}
@@ -249,9 +250,9 @@ func (x *explainer) addSilence() {
 // The result `behind` is the follower that has applied the fewest entries, or -1. Only followers that heard from the
 // leader during the period count.
 //
-// The result `start` is the event index of a call of Start. It is the period's first call whose command the leader or
-// that follower hasn't applied. If Start accepted no command during the period, the last earlier command is checked
-// instead.
+// The result `start` is the index in x.events at which Start accepted the command. If several commands are still
+// unapplied on the leader or on that follower, the period's first one is chosen. If Start accepted no command during
+// the period, the last earlier command is checked instead.
 func (x *explainer) findUnappliedCommand(from int) (start, behind int) {
 	accepts := func(e *event) bool { return e.kind == sim.RecRespond && e.leads }
 	start = findLast(x.events, accepts)

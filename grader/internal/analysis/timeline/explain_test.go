@@ -10,7 +10,7 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/labgob"
 )
 
-// A runBuilder feeds handwritten records to a Timeline.
+// A runBuilder feeds handwritten simulator events (records) to a Timeline.
 type runBuilder struct {
 	t      *testing.T
 	tl     *Timeline
@@ -124,8 +124,8 @@ func TestStepsShowBothElections(t *testing.T) {
 	}
 }
 
-// Server 2 receives two messages in one step and applies a command. Either message may be the trigger, so the
-// explanation must mention neither.
+// Server 2 handles two messages at the same time, and then applies a command. Either message may be the trigger, so
+// the explanation must mention neither.
 func TestStepWithTwoMessagesCitesNeither(t *testing.T) {
 	r := newRun(t, 3, 0)
 	a := r.requestVote(0, 2, 1)
@@ -151,8 +151,8 @@ func TestEveryCallGoesToOnePeer(t *testing.T) {
 	}
 }
 
-// The event log omits events after the violation, even within the same step. It always includes the violating server's
-// last restart.
+// The report's event log omits events after the violation, even if they have the same virtual time. It always includes
+// the violating server's last restart.
 func TestLogEndsWithViolation(t *testing.T) {
 	r := newRun(t, 3, 0)
 	r.at(1).record(sim.Record{Kind: sim.RecBoot, Node: 1, ID: 2})
@@ -271,7 +271,7 @@ func TestLogShowsUnreadChannel(t *testing.T) {
 		r.at(40+i).observe(0, uint64(i+40), sim.Follower)
 	}
 
-	r.tl.violatedAt = -1
+	r.tl.violatedAt = -1 // forget the first violation
 	v = r.violate(check.Agreement, -1, -1)
 	if log := r.tl.Log(v, nil); log[0].Server == 2 {
 		t.Errorf("the log begins with %+v, though the service reads again", log[0])

@@ -161,12 +161,14 @@ func (g *generator) delay(a, b NodeRef, kind string, n int) {
 	g.delayBy(a, b, kind, n, g.millisBetween(50, 900))
 }
 
-// delayBy delays n messages from server a to server b. kind is "call", "reply" or "any".
+// delayBy delays n messages from server a to server b, beginning at random with the next message or the one after it.
+// `kind` is "call", "reply" or "any".
 func (g *generator) delayBy(a, b NodeRef, kind string, n int, by sim.Time) {
 	g.add(Action{Op: DelayNext, A: a, B: b, What: kind, Count: n, Skip: g.intN(2), By: by})
 }
 
-// add appends an action. The time that g.wait accumulated since the previous action becomes the action's pause.
+// add appends an action to the scenario. The action is delayed by the time that was passed to g.wait since the
+// previous action.
 func (g *generator) add(a Action) {
 	a.Pause = a.Pause + g.pause
 	g.pause = 0
@@ -502,9 +504,9 @@ func slowFollower(g *generator) {
 	g.revive(leader)
 }
 
-// lostVote tries to make a server forget its vote. Two candidates cannot hear each other, and the vote request of the
-// second is delayed, so that the first can win. The winner then restarts, which leads to a new term. The voter crashes
-// while it saves the new term. When the voter restarts, the delayed request for the old term may still be in flight.
+// lostVote tries to make a server forget its vote. The candidates a and b cannot hear each other. The vote request of
+// b is delayed, so that a can win. Server a then restarts, which leads to a new term. The voter crashes while it saves
+// the new term. When the voter restarts, b's request for the old term may still be in flight.
 func lostVote(g *generator) {
 	voter, a, b := leader, leaderPlus(1), leaderPlus(2)
 	g.addForLink(Cut, a, b)
@@ -527,10 +529,10 @@ func lostVote(g *generator) {
 	g.add(Action{Op: HealAll})
 }
 
-// crashWhileVoting tries to make a server vote twice in a term. Two candidates compete, and the vote request of one is
-// delayed. The winner restarts as soon as it is elected, which leads to a new term. The voter crashes while it handles
-// the first message of that term, for example between two saves. It can then restart in the old term and receive the
-// delayed request.
+// crashWhileVoting tries to make a server vote twice in a term. Two candidates compete, and one candidate's vote
+// request is delayed. The winner restarts as soon as it is elected, which leads to a new term. The voter crashes while
+// it handles the first message of that term, for example between two saves. The voter can then restart in the old term
+// and receive the delayed request.
 func crashWhileVoting(g *generator) {
 	voter, a, b := leader, leaderPlus(1), leaderPlus(2)
 	g.addForLink(Cut, a, b)
@@ -638,7 +640,7 @@ func (g *generator) endScenario() {
 		return
 	}
 
-	// The commands above 9000 are arbitrary numbers that differ from all earlier commands.
+	// The values 9001 to 9003 are arbitrary. They only have to differ from all earlier commands.
 	g.add(Action{Op: Commit, Value: 9002, By: 10 * sim.Second})
 	g.wait(2500 * sim.Millisecond) // wait for delayed messages
 	g.add(Action{Op: Commit, Value: 9003, By: 10 * sim.Second})

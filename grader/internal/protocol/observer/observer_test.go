@@ -34,7 +34,7 @@ type (
 	}
 )
 
-// A scenario feeds handwritten records to an Observer.
+// A scenario feeds handwritten simulator events (records) to an Observer.
 type scenario struct {
 	*Observer
 	records []sim.Record
@@ -127,13 +127,13 @@ func newScenario() *scenario {
 // newestLog is a vote request from a candidate that has all three entries.
 var newestLog = voteArgs{Term: 6, LastLogIndex: 3, LastLogTerm: 5}
 
-// scenarios lists sequences of events that start in the cluster of newScenario. Each has the expected kind of wrong
-// step (an action that Raft forbids) or "", and the expected result of TakeRisk. For example, Risk{1, 2, []int{1, 2}}
-// means that server 1 endangered entry 2, which servers 1 and 2 lack.
+// scenarios lists sequences of events that start in the cluster of newScenario.
 var scenarios = []struct {
 	name string
 	play func(*scenario)
-	rule Rule
+	rule Rule // the forbidden action that the observer must report, or ""
+	// risk is the expected result of TakeRisk. For example, Risk{1, 2, []int{1, 2}} means that server 1 endangered
+	// entry 2, which servers 1 and 2 lack.
 	risk *Risk
 }{
 	{"a shorter log", func(s *scenario) { s.save(1, 5, 0, 1) }, EntryDropped, &Risk{1, 2, []int{1, 2}}},
@@ -215,8 +215,9 @@ func TestWrongStepsAndRisks(t *testing.T) {
 	}
 }
 
-// A student's program can do anything in any order, so this test replays the records of all scenarios in random order
-// on random servers.
+// Each Risk must come with a reported breach of Raft's rules, and an endangered entry must be missing on a majority. A
+// student's program can do anything in any order, so this test replays the events of all scenarios in random order on
+// random servers.
 func TestARiskAlwaysHasAWrongStepAndAMajority(t *testing.T) {
 	s := newScenario()
 	for _, x := range scenarios {
@@ -237,8 +238,8 @@ func TestARiskAlwaysHasAWrongStepAndAMajority(t *testing.T) {
 			}
 			risks++
 
-			// A faulty vote for a candidate that has already won is a risk, but not a wrong step. All votes in the
-			// scenarios are for term 6.
+			// There is one exception: a faulty vote for a candidate that has already won is a Risk, although it breaks
+			// no rule. All votes in the scenarios are for term 6.
 			mayBeLateVote := risk.Index == 0 && slices.ContainsFunc([]int{0, 1, 2}, func(n int) bool { return o.hasWon(n, 6) })
 			explained := len(o.WrongSteps()) > 0 || mayBeLateVote
 			if !explained || (risk.Index > 0 && len(risk.Without) < 2) {

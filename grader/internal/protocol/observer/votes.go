@@ -10,14 +10,14 @@ import (
 
 type vote struct {
 	candidate int
-	saves     int // the voter's number of saves when the request arrived, or -1 for a candidate's own vote
+	saves     int // how often the voter had saved its state when the request arrived; -1 for a candidate's own vote
 	// late means that the candidate had won the term already. Such a vote elects nobody, so it breaks no rule.
 	late bool
 }
 
-// reportWrongVote reports a wrong vote of server n. If the parameter `late` is true, the candidate had already won, so
-// the vote is not a wrong step. It still counts as a Risk, because a server that mishandles this vote may mishandle
-// others too.
+// reportWrongVote reports that server n cast a vote that Raft forbids. If `late` is true, the candidate had already
+// won, so the vote changes nothing and is not reported. The server is still noted as a good target for a fault (a
+// Risk), because it may mishandle other votes too.
 func (o *Observer) reportWrongVote(rule Rule, n int, late bool, what i18n.Text) {
 	if late {
 		o.addPendingRisk(n, nil)
@@ -140,9 +140,9 @@ func (o *Observer) checkGrantedVote(c *schema.Call) {
 	}
 }
 
-// hasOlderLog reports whether the candidate that sent c has a less up-to-date log than a log that ends with e.
-// Programs number their entries in different ways, so the request alone is not enough: e must also be missing from the
-// candidate's disk.
+// hasOlderLog reports whether the candidate that sent the vote request c has a less up-to-date log than the voter,
+// whose last entry is e. Programs number their entries in different ways, so the request alone is not enough: e must
+// also be missing from the candidate's disk.
 func (o *Observer) hasOlderLog(c *schema.Call, e *entry) bool {
 	q := c.Request()
 	if !o.lacks(c.From, e) || !q.NamesEntry() || !q.Term.Above(e.term) {
@@ -152,8 +152,8 @@ func (o *Observer) hasOlderLog(c *schema.Call, e *entry) bool {
 	return older && o.termIsAtMost(c.From, q.Term.Or(0))
 }
 
-// checkVoteKept reports a wrong step if the latest save of server n cleared its vote in the current term. The
-// parameter `old` is the disk before that save.
+// checkVoteKept reports server n if it just saved a state that erases its vote in the current term. The parameter
+// `old` is the disk before that save.
 func (o *Observer) checkVoteKept(n int, old *disk) {
 	s := &o.servers[n]
 	v, voted := s.votes[s.term]

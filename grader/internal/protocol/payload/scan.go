@@ -8,7 +8,7 @@ type Flat struct {
 	Numbers []Number // the integers and bools outside of slices, arrays and maps
 	Blobs   [][]byte // the non-empty byte slices and strings outside of interfaces
 	Items   []Item   // the structs in slices, arrays and maps
-	// First contains the integers and bools of the first item.
+	// First contains the integer and bool fields of the struct Items[0].
 	First []Number
 	// Other is true if the data contains a value that the fields above don't represent, such as a float.
 	Other bool
@@ -46,14 +46,15 @@ func TextCommand(b []byte) Command {
 	return c
 }
 
-// The tags of int and string in interface values: their positions in taggedTypeNames, counted from 1.
+// An encoded interface value starts with a tag that identifies its type. These are the tags of int and string. A tag
+// is the type's position in taggedTypeNames, counted from 1.
 const (
 	tagInt    = 1
 	tagString = 17
 )
 
-// Scan decodes a stream. It returns nil if the stream is malformed, has another format, or contains too many values.
-// Item.Term comes from the field named Term.
+// Scan decodes a message or saved state that package labgob encoded. It returns nil if the data is malformed, has
+// another format, or contains too many values. Item.Term comes from the field named Term.
 func Scan(data []byte) *Flat { return ScanTerms(data, "Term") }
 
 // recoverDecodeError recovers from a panic with a decodeError and calls f. It must be called with defer.
@@ -79,8 +80,8 @@ func ScanTerms(data []byte, termField string) (f *Flat) {
 	return f
 }
 
-// scan reads a value of type w and adds it to f. name is the value's field name, and item is the Item that contains
-// the value, or nil.
+// scan reads a value of type w and adds it to f. If the value is a struct field, `name` is the field's name. If the
+// value is inside a list element, such as a log entry, `item` is that element. Otherwise `item` is nil.
 func (r *reader) scan(f *Flat, w *wireType, name string, item *Item, depth int) {
 	r.countValue(depth)
 	switch w.kind {
@@ -167,8 +168,9 @@ func (r *reader) scanFields(f *Flat, w *wireType, item *Item, depth int) {
 
 func (w *wireType) isNumeric() bool { return w.kind == "int" || w.kind == "uint" || w.kind == "bool" }
 
-// usesFieldMask reports whether a struct of type w starts with a bit mask of the fields that were sent. In a struct
-// with more than 8 fields, each field instead starts with its distance from the previous field.
+// usesFieldMask reports whether an encoded struct of type w starts with a bit mask of the fields that are present. A
+// struct with more than 8 fields has no mask. Instead, each present field starts with its index minus the index of the
+// previous present field.
 func (w *wireType) usesFieldMask() bool { return len(w.fields) <= 8 }
 
 // fieldsSent yields the index of each field of a struct, and whether the field was sent. The caller must read each

@@ -5,8 +5,8 @@
 // TestEachReaderKnowsEachRequest enforces this, so after you add an operation, the test shows each place that needs an
 // update.
 //
-// A new operation also needs a frame in labs/kit/wire, code in labs/kit/guest that answers the frame, and a method in
-// the table in grader/script/cluster.go, through which tests call the operation.
+// A new operation also needs an encoding in labs/kit/wire, a handler in labs/kit/guest, and a Starlark method in
+// grader/script/cluster.go, through which tests call the operation.
 package request
 
 // An Op is the name of an operation, as used in sim.Request.Op and sim.Record.Name. Trace files store these names, so
@@ -25,5 +25,5 @@ const (
 	EndHolds   Op = "end holds"   // resume all paused goroutines
 )
 
-// Is reports whether name, taken from a request or a record, equals op.
+// Is reports whether a string, such as sim.Request.Op or sim.Record.Name, names the operation op.
 func (op Op) Is(name string) bool { return name == string(op) }

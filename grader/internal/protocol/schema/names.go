@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// This file guesses the meaning of RPC methods and message fields from the names that students usually choose. The
-// guesses apply only where the experiments of Learn were inconclusive.
+// This file guesses the meaning of RPC methods and message fields from the names that students usually choose. It is a
+// fallback: the function Learn first tries to find the meanings by running the student's program.
 
 // containsAny reports whether name contains one of the lowercase words, ignoring the case of name.
 func containsAny(name string, words ...string) bool {
@@ -94,15 +94,16 @@ func guessYesValues(reply []Field) (yes []Field) {
 	return yes
 }
 
-// isDisabledExtension reports whether a request field is the flag of a Raft extension and is false, such as PreVote =
-// false.
+// isDisabledExtension reports whether a request field only says that an optional Raft feature is off, as PreVote =
+// false does.
 func isDisabledExtension(f Field) bool {
 	return f.Bool && f.Value == 0 && containsAny(f.Name, "pre", "transfer", "force", "heartbeat")
 }
 
 // isConflictHint reports whether a reply field only helps the leader to lower nextIndex after a rejection.
 func isConflictHint(f Field) bool {
-	// A positive NextIndex or LogLen could also report how many entries the follower accepted.
+	// Fields such as NextIndex or LogLen count only if they are not positive. A positive value might instead report
+	// how many entries the follower accepted.
 	if f.Value <= 0 && containsAny(f.Name, "next", "len") {
 		return true
 	}

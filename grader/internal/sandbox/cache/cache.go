@@ -19,7 +19,7 @@ import (
 // the Makefile can raise it for raftlab's own tests, with the linker's flag -X.
 var megabytes = "300"
 
-// MaxSize returns the limit for the folder of compiled modules, in bytes.
+// MaxSize returns the maximum total size of the folder with compiled modules, in bytes.
 func MaxSize() int64 {
 	n, _ := strconv.ParseInt(megabytes, 10, 64)
 	return n * 1e6

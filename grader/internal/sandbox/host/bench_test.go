@@ -22,9 +22,9 @@ func cpuTime(b *testing.B) time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// benchCluster simulates a cluster of the test server for 20 virtual seconds. The parameter `every` is the time
-// between two commands, or 0 for none. The parameter `preempt` is 0 if goroutines run until they block, and 2 if they
-// also sleep at locks.
+// benchCluster simulates a Raft cluster for 20 virtual seconds. The parameter `every` is the time between two
+// commands, or 0 for none. The parameter `preempt` is 0 if goroutines run until they block, and 2 if the simulator
+// also pauses them briefly at locks.
 func benchCluster(b *testing.B, servers int, every sim.Time, preempt int) {
 	m := compileGuest(b, "raft", Options{})
 	b.ResetTimer()

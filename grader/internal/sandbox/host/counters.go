@@ -13,14 +13,15 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// Counters holds the latest values of the counters of one run. The values survive a crash, as in MIT's tests, where a
-// crashed server is only an object that is no longer used. They stay empty if the program has no counters.
+// Counters holds the latest values of the student's global counters, such as a nextClientID, during one run. The
+// values survive a crash, as in MIT's tests, where a crashed server is only an object that is no longer used. They
+// stay empty if the program has no counters.
 type Counters struct {
-	values         []byte // as encoded by the kit
+	values         []byte // as encoded by our support code in the student's program
 	includeServers bool   // whether servers share the counters; clients always do
 }
 
-// A CounterCopy keeps the counters of one incarnation of a node in sync with the shared values.
+// A CounterCopy keeps one node's copy of the global counters in sync with the shared values, until the node crashes.
 type CounterCopy struct {
 	Shared *Counters
 	Client bool // whether the node is a client
@@ -28,9 +29,9 @@ type CounterCopy struct {
 	values []byte // the values in the node's own memory
 }
 
-// Before returns the encoded event to pass to the node's next step. Usually that is the unchanged argument, which is
-// empty for a tick. But if another node has changed the counters, Before wraps the argument in an EvCounters event
-// with the new values.
+// Before is called before the node handles an event. `frame` is the encoded event, and is empty for a timer tick.
+// Before usually returns it unchanged. But if another node has changed the counters, Before wraps it in an EvCounters
+// event that carries the new values.
 func (c *CounterCopy) Before(frame []byte) []byte {
 	if bytes.Equal(c.values, c.Shared.values) || !(c.Client || c.Shared.includeServers) {
 		return frame
@@ -41,8 +42,8 @@ func (c *CounterCopy) Before(frame []byte) []byte {
 	return f.Append(nil)
 }
 
-// After updates the shared values if the effects of a step report changed counters. It returns the effects without
-// that report, which must not appear in the trace.
+// After is called with the node's outputs after it handled an event. If they include a report of changed counters,
+// After updates the shared values. It returns fx without that report, which must not appear in the trace.
 func (c *CounterCopy) After(fx []sim.Effect) []sim.Effect {
 	i := slices.IndexFunc(fx, func(e sim.Effect) bool { return e.Kind == sim.Note && e.Text == wire.NoteCounters })
 	if i < 0 {

@@ -13,8 +13,9 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// This test runs the package's other tests on the JavaScript engine, in Node. Faults, output,
-// clocks and fuel must be the same.
+// This test runs the package's other tests in Node, which executes WebAssembly as a browser does. A sandboxed program
+// must behave as it does on wazero, the default engine: with the same crashes, output, clock readings and fuel (the
+// measure of its computation).
 func TestJavaScriptEngineBehavesTheSame(t *testing.T) {
 	tier.Long(t)
 	node, err := exec.LookPath("node")
@@ -49,7 +50,8 @@ func TestJavaScriptEngineBehavesTheSame(t *testing.T) {
 		t.Fatalf("%d passed: %v\n%s", passed, err, out)
 	}
 
-	// TestFuelIsDeterministic logs this line in Node. Its number must equal the fuel that wazero uses.
+	// In Node, TestFuelIsDeterministic logged how much fuel its server used. The same server must use exactly as much
+	// here, on wazero.
 	want := fmt.Sprintf("fuel for boot and seven requests: %d\n", fuelUsed(t))
 	if !strings.Contains(string(out), want) {
 		t.Errorf("want %s, got\n%s", want, out)

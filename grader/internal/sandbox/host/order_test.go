@@ -9,8 +9,8 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// notes collects a server's notes by their first word. For example, "started: 2" and "started: 0" become {"started":
-// "20"}.
+// notes records the order in which a test server reports events. For example, the reports "started: 2" and then
+// "started: 0" become {"started": "20"}.
 type notes map[string]string
 
 var orderNote = regexp.MustCompile(`(\w+): (\d)`)

@@ -34,7 +34,7 @@ func jsProbe(number int32, goroutine, sp uint32) int32 {
 	return 1
 }
 
-// Read implements Memory. It uses in.log as its buffer, which is free while the program runs.
+// Read implements Memory. It borrows in.log as a buffer, because nothing else uses that field while the program runs.
 func (in *jsInstance) Read(address, n uint32) []byte {
 	in.log = slices.Grow(in.log[:0], int(n))[:n]
 	if n == 0 || enginePeek(in.id, address, n, unsafe.Pointer(&in.log[0])) == 0 {

@@ -8,7 +8,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// TestProbesCanReadMemory also runs on the JavaScript engine, where a probe calls back into Go.
+// A probe is a call to the host that was inserted into the sandboxed program. Its callback must be able to read the
+// program's memory. This test also runs in Node, where the probe goes through JavaScript.
 func TestProbesCanReadMemory(t *testing.T) {
 	wasm, _, err := instrument.Probes(buildGuest(t, "probe"), func(file string) bool { return strings.Contains(file, "/probe/") })
 	if err != nil {

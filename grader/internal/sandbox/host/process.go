@@ -9,8 +9,10 @@ import (
 )
 
 // A process is the operating system as a sandboxed program sees it: clocks, random numbers, two output streams, and a
-// file system in memory. It also holds the event and the effects of the current step. All host functions, the
-// functions that the program imports, operate on a process.
+// file system in memory. All host functions, the functions that the program imports, operate on a process.
+//
+// The program runs in steps. In each step, it handles one event, such as a timer, and produces effects, such as
+// messages.
 type process struct {
 	instance    instance
 	servers     int // number of servers in the cluster
@@ -34,7 +36,7 @@ type process struct {
 	internedNames map[string]string
 
 	probe       Probe
-	probeMemory memory // the program's memory at the last probe
+	probeMemory memory // the program's memory when it last called the callback `probe`
 
 	stopped      stopReason
 	runtimeError []byte // the message that Go's runtime prints when a program dies
@@ -47,7 +49,8 @@ type stopReason struct {
 	text   []byte
 }
 
-// Stop reasons that only the host uses. Package wire defines the reasons that the kit reports.
+// Reasons for which the host stops a program. The kit, which is our code inside the student's program, can also ask
+// for a stop. Package wire defines the kit's reasons.
 const (
 	stopProcExit = 100 + iota // the program called WASI's proc_exit
 	stopOutput                // the program printed more than PrintMax bytes
@@ -57,7 +60,7 @@ const (
 // unknownReason is the message for a program that passes an invalid reason to the host function "stop".
 const unknownReason = "unknown exit reason"
 
-// maxNodes is the highest node number that a message may contain, plus one.
+// Node numbers in messages must be less than maxNodes.
 const maxNodes = 1 << 16
 
 // errStopped is the panic value with which host functions stop the program.
@@ -82,8 +85,8 @@ func (p *process) stop(reason int32, text []byte) {
 	panic(errStopped)
 }
 
-// burn charges the program n units of fuel for work that the host does. Otherwise a program could keep the host busy
-// forever.
+// burn subtracts n from the program's budget of computation (its fuel), for work that the host does on its behalf.
+// Otherwise a program could keep the host busy forever.
 func (p *process) burn(n uint32) {
 	p.instance.setFuel(p.instance.fuel() - int64(n))
 	p.hostWork += int64(n)
@@ -135,8 +138,9 @@ func (p *process) emit(b []byte) {
 	p.fx = append(p.fx, e)
 }
 
-// Effect converts a frame from the kit to an effect, in a cluster with the given number of servers. It handles all
-// kinds except FxTypes and FxState. Package wire documents the frame's fields for each kind.
+// Effect converts a frame that the sandboxed program sent to an action for the simulator, such as sending a message.
+// `servers` is the size of the cluster. Effect handles all kinds of frames except FxTypes and FxState. Package wire
+// documents what the fields A, B, C, X and Y mean for each kind.
 func Effect(f *wire.Frame, servers int) (sim.Effect, error) {
 	e := sim.Effect{Flag: f.Flag != 0}
 	switch f.Kind {

@@ -44,9 +44,10 @@ type Variable struct {
 // String returns the variable as it is written in the code, such as "ids.next".
 func (v Variable) String() string { return strings.Join(append([]string{v.Name}, v.Fields...), ".") }
 
-// Find returns two lists of package variables. The counters should be shared between the nodes. The unshared variables
-// also change and could be a source of IDs, but must stay private to each node. Find skips files with syntax errors,
-// and also package raft, which needs no IDs. The order of the results is deterministic.
+// Find returns the package variables that could be a source of IDs. `counters` are integers that the code only adds
+// to; the nodes should share them. `unshared` are other variables that change; they must stay private to each node.
+// Find skips files with syntax errors, and also package raft, which needs no IDs. The order of the results is
+// deterministic.
 func Find(files []File) (counters, unshared []Variable) {
 	p := parse(files)
 	if !p.hasVariables() {
@@ -80,8 +81,8 @@ type finder struct {
 // maxDepth limits how deep finder.classify descends into nested fields, because a struct can point to itself.
 const maxDepth = 3
 
-// classify decides whether v is a counter, an unshared variable or neither. The second argument describes v, and is
-// appended to f.counters or f.unshared accordingly. If v is a struct, its fields are classified instead.
+// classify decides whether v is a counter, an unshared variable or neither. In the first two cases, it appends
+// `found`, the description of v, to f.counters or f.unshared. If v is a struct, its fields are classified instead.
 func (f *finder) classify(v *types.Var, found Variable) {
 	u := f.uses[v]
 	t := cmp.Or(f.initialTypes[v], v.Type())
@@ -100,8 +101,8 @@ func (f *finder) classify(v *types.Var, found Variable) {
 
 // classifyFields classifies the fields of a variable whose type t is a struct or points to one.
 func (f *finder) classifyFields(u use, t types.Type, found Variable) {
-	// f.uses has one entry per field, which covers all values of the struct type. So a recorded change of a field may
-	// belong to a different value. Skip this variable if the code only copies it, as in "c := emptyConfig".
+	// Uses of a field are recorded per struct type, not per variable. So a recorded change may have affected only a
+	// copy, as in "c := emptyConfig; c.Num++". Skip this variable if the code does nothing but copy it.
 	_, isPointer := t.Underlying().(*types.Pointer)
 	mayChange := u&changedInside != 0 || (isPointer && u&read != 0)
 	if !mayChange || len(found.Fields) == maxDepth {

@@ -21,8 +21,8 @@ import (
 type SavedFields map[int][]string
 
 // Named pairs the values that were decoded from a server's saved state with their variable names. If the server saved
-// a single struct, Named uses the struct's fields. The result contains only integers and booleans, because a saved
-// value of any other type is displayed differently from the same value in memory.
+// a single struct, Named uses the struct's fields. It returns only integers and booleans. Other types are formatted
+// differently on disk and in memory, so equal values would look different.
 func (s SavedFields) Named(values []payload.Value) []payload.Field {
 	var fields []payload.Field
 	if names := s[len(values)]; names != nil {

@@ -1,5 +1,6 @@
-// Command write writes a submission with three generated programs to DIR, and prints their native outputs as a JSON
-// array. The website's tests build the submission with the in-browser Go toolchain, and compare the outputs.
+// Command write generates three test programs and writes them to DIR as a student's submission. It runs them with
+// native Go, and prints their outputs as a JSON array. The website's tests build the submission with the in-browser Go
+// toolchain, and compare the outputs.
 //
 //	write DIR
 package main

@@ -48,8 +48,9 @@ type Site struct {
 	First, Last PC
 }
 
-// Accesses returns wasm with probes at loads, stores and calls, and a Site for each probe, indexed by the probe's
-// number. The callback watch(i) selects the probes for s.Functions[i]. Pass the returned module to Module.
+// Accesses inserts probes (calls to the host) at the loads, stores and calls of a WebAssembly module. It returns the
+// new module, and a Site for each probe, indexed by the probe's number. The callback watch(i) selects the probes for
+// s.Functions[i]. The new module must then be passed to the function [Module].
 func Accesses(wasm []byte, s *Symbols, watch func(function int) Watch) ([]byte, []Site, error) {
 	m, err := parse(wasm)
 	if err != nil {
@@ -207,10 +208,12 @@ func (w *accessProber) returnsNormally(k int) bool {
 func (w *accessProber) addLocalOp(op byte, n uint64) { w.out = appendU(append(w.out, op), w.locals+n) }
 func (w *accessProber) localGetCode(n uint64) []byte { return appendU([]byte{opLocalGet}, w.locals+n) }
 
-// addProbe appends a probe for the site s. The second argument is the code that computes the value to report.
+// addProbe appends a call that reports the site s to the host. `value` is the code that computes the reported value,
+// such as an address.
 func (w *accessProber) addProbe(s Site, value []byte) {
 	s.First = w.span.first
 	s.Last = max(w.span.first, w.span.last)
+	// Probes reuse the imported function "stop". A negative first argument, ^number, marks the call as a probe.
 	w.out = appendS(append(w.out, opI32Const), int64(^len(w.sites)))
 	w.out = append(append(w.out, opGlobalGet, goroutineGlobal, opI32Wrap), value...)
 	w.out = appendU(append(w.out, opCall), w.stop)
@@ -250,9 +253,9 @@ func (w *accessProber) splitBlocks(start PC) []codeBlock {
 	return list
 }
 
-// assignSpans sets spans[k] to the possible PCs of each instruction k in a block. Two things narrow the range: a call
-// stores its return address as a constant, and a nop advances the PC by one. The PC also advances where inlined code
-// begins or ends, but the instructions don't show that.
+// assignSpans works out which program counters (PCs) Go may have assigned to each instruction k in a block, and stores
+// that range in spans[k]. There are two clues: a call stores its return address as a constant, and a nop advances the
+// PC by one. The result is only a range, because the PC also advances invisibly where inlined code begins or ends.
 func (w *accessProber) assignSpans(b codeBlock, spans []span) {
 	returnAddress := func(k int) (PC, bool) {
 		pc := w.code[k].arg

@@ -7,7 +7,8 @@ import (
 )
 
 func TestLineTableValues(t *testing.T) {
-	// The value starts at -1. The bytes 22, 2 add 11 for two PCs, and the bytes 5, 1 subtract 3 for one PC.
+	// Go's line table encodes a value for each program counter (PC) as pairs: a zigzag-encoded change, and a number of
+	// PCs. The value starts at -1. The pair 22, 2 adds 11 for two PCs, and the pair 5, 1 subtracts 3 for one PC.
 	table := append(make(lineTable, 100), 22, 2, 5, 1, 0)
 	if got, want := table.values(100, maxAddresses), []int{10, 10, 7}; !slices.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)

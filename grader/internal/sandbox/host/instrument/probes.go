@@ -11,10 +11,11 @@ import (
 // This file inserts the probes for execution traces. A probe is a call that tells the host which code the program is
 // running. Probes change no memory, so the program behaves exactly as it does without them.
 //
-// A probe calls the kit's existing import stop(^number, goroutine, SP), where the negative first argument marks the
-// call as a probe. A new import would renumber all functions, and the engine would have to compile them again.
+// The kit, our support code inside the student's program, already imports a host function named stop. A probe calls
+// stop(^number, goroutine, stackPointer), and the negative first argument marks the call as a probe. A new import
+// would renumber all functions, and the engine would have to compile them again.
 
-// The numbers of probes.
+// Each probe passes one of these numbers to the host, to say what is happening.
 const (
 	ProbeEffect = iota // the kit is about to report an effect, such as a message or a save
 	ProbeIdle          // no goroutine can run
@@ -44,9 +45,9 @@ type blockProber struct {
 	blocks []Block // blocks[i] has the probe ProbeBlock+i
 }
 
-// Probes returns wasm with a probe before each basic block, and the list of these blocks. It covers only the functions
-// for whose source file wanted(file) is true. It also adds the four probes from ProbeEffect to ProbeServer. Pass the
-// returned module to Module.
+// Probes inserts a probe (a call to the host) before each basic block of a WebAssembly module. It returns the new
+// module and the list of these blocks. Only source files for which wanted(file) is true are covered. Probes also adds
+// ProbeEffect, ProbeIdle, ProbeExit and ProbeServer. The new module must then be passed to the function [Module].
 func Probes(wasm []byte, wanted func(file string) bool) ([]byte, []Block, error) {
 	m, err := parse(wasm)
 	if err != nil {
@@ -168,9 +169,11 @@ func (p *blockProber) probeBlocks(src []byte, function int, lines []Line) (out [
 
 	// Block -1 is the code up to the end of the jump table.
 	for block, start := -1, 0; r.left() > 0; block, start = block+1, r.pos {
-		// The line table also assigns lines to code that the compiler added, and these lines must not be reported as
-		// executed. An added block either only moves variables, or repeats ("inherits") a line of an earlier block.
-		// The first PC after an inlined call also repeats an earlier line, so an inherited first line is dropped.
+		// The compiler adds blocks that belong to no statement, but the line table gives them source lines anyway.
+		// They must get no probe, or those lines would be reported as executed. Such a block either only moves
+		// variables, or repeats ("inherits") a line of one of the previous three blocks.
+		//
+		// After an inlined call, a real block can also begin with a repeated line. Then only that line is dropped.
 		own := slices.Compact(slices.Clone(linesOf[block]))
 		inherits := own != nil &&
 			slices.Contains(slices.Concat(linesOf[block-3], linesOf[block-2], linesOf[block-1]), own[0])
