@@ -1,0 +1,136 @@
+package check
+
+import (
+	"bytes"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/labs/kit/wire"
+)
+
+// This file tracks the calls of Raft's method Start, and checks the indexes and terms that they return.
+// Checker.Watch calls these checks with an event of the simulator (r) and the state of the server r.Node (s).
+
+// recordStartCall records a call of Start.
+func (c *Checker) recordStartCall(r *sim.Record) {
+	key := string(r.Data)
+	cmd := c.starts[key]
+	if cmd == nil {
+		cmd = &commandHistory{}
+		c.starts[key] = cmd
+	}
+
+	c.causal.start(key, r.Node, cmd.mayBeAppliedAgain())
+	cmd.started++
+	cmd.pending++
+	c.pendingStarts[r.ID] = pendingStart{server: r.Node, cmd: key}
+}
+
+// checkStartResult checks the result of Start.
+func (c *Checker) checkStartResult(r *sim.Record, s *server) {
+	start, ok := c.pendingStarts[r.ID]
+	if !ok {
+		return
+	}
+
+	delete(c.pendingStarts, r.ID)
+	cmd := c.starts[start.cmd]
+	cmd.pending--
+	cmdText := wire.CommandText([]byte(start.cmd))
+	if !r.Flag { // Start returned isLeader = false
+		cmd.rejected++
+		return
+	}
+
+	validTerm := int64(r.Term) >= 1 || (r.Term == 0 && c.toleratesHarmless())
+	if int64(r.Index) < 1 || !validTerm {
+		v := c.violate(r, StartContract, -1, i18n.Sprintf(
+			"Start(%s) on server %d returned index %d and term %d, but both start at 1",
+			"服务器 %[2]d 上的 Start(%[1]s) 返回索引 %[3]d、任期 %[4]d，但两者都从 1 开始",
+			cmdText, r.Node, int64(r.Index), int64(r.Term)))
+		v.Expected = i18n.New("index >= 1 and term >= 1, or isLeader = false", "索引 >= 1 且任期 >= 1，或 isLeader = false")
+		v.Found = i18n.Sprintf("index %d, term %d", "索引 %d，任期 %d", int64(r.Index), int64(r.Term))
+		return
+	}
+	c.maxTerm = max(c.maxTerm, r.Term)
+
+	// Check whether Start claimed a term that another server leads. If GetState makes the same claim, there really are
+	// two leaders, which recordLeader reports below. Otherwise, only the result of Start is wrong.
+	if l, ok := c.leaders[r.Term]; ok && l != r.Node && !(s.leader && s.term == r.Term) {
+		v := c.violate(r, StartContract, l, i18n.Sprintf(
+			"Start(%s) on server %d returned isLeader = true for term %d, but the leader of that term is server %d",
+			"服务器 %[2]d 上的 Start(%[1]s) 对任期 %[3]d 返回 isLeader = true，但该任期的领导者是服务器 %[4]d",
+			cmdText, r.Node, r.Term, l))
+		v.Expected = i18n.Verbatim("isLeader = false")
+		v.Found = i18n.Verbatim("isLeader = true")
+		return
+	}
+	c.recordLeader(r, s, r.Term)
+
+	position := logPosition{r.Term, r.Index}
+	if other, ok := c.assigned[position]; ok && other != start.cmd {
+		v := c.violate(r, StartContract, -1, i18n.Sprintf(
+			"Start returned index %d in term %d for two commands: %s and %s",
+			"在任期 %[2]d，Start 为两条命令返回了同一个索引 %[1]d：%[3]s 和 %[4]s",
+			r.Index, r.Term, wire.CommandText([]byte(other)), cmdText))
+		v.Expected = i18n.New("a new index for each command", "每条命令都有新的索引")
+		v.Found = i18n.Sprintf("index %d twice", "索引 %d 出现两次", r.Index)
+		return
+	}
+
+	c.assigned[position] = start.cmd
+	cmd.returned = append(cmd.returned, r.Index)
+	c.lastAssigned = max(c.lastAssigned, r.Index)
+	c.causal.addStartResult(start.cmd, startResult{r.Node, r.Term, r.Index})
+	c.updateCommitBound(r.Node)
+
+	if r.Index <= uint64(len(c.log)) {
+		// The index is already committed. A deposed leader may not know that, but a leader that was elected after the
+		// commit must have the entry.
+		if e := &c.log[r.Index-1]; !bytes.Equal(e.cmd, []byte(start.cmd)) && r.Term > e.term {
+			committed := wire.CommandText(e.cmd)
+			v := c.violate(r, LeaderCompleteness, e.appliedBy, i18n.Sprintf(
+				"server %d, the leader of term %d, assigned index %d to %s, but %s had been committed there "+
+					"before that term",
+				"服务器 %d（任期 %d 的领导者）把索引 %d 分配给 %s，但在该任期之前，那里已经提交了 %s",
+				r.Node, r.Term, r.Index, cmdText, committed))
+			v.Expected = i18n.Sprintf(
+				"every later leader has %s at index %d",
+				"之后的每个领导者在索引 %[2]d 处都有 %[1]s", committed, r.Index)
+			v.Found = i18n.Sprintf("server %d's log ended before index %d", "服务器 %d 的日志没有到达索引 %d", r.Node, r.Index)
+		}
+	}
+	c.checkAppliedIndexes(r, cmd, cmdText)
+}
+
+// checkAppliedIndexes checks that a command was applied only at indexes that Start returned for it.
+func (c *Checker) checkAppliedIndexes(r *sim.Record, cmd *commandHistory, cmdText string) {
+	if cmd.pending > 0 {
+		return // a pending Start may still return the missing index
+	}
+	for _, i := range cmd.applied {
+		if slices.Contains(cmd.returned, i) {
+			continue
+		}
+		v := c.violate(r, StartContract, -1, i18n.Sprintf(
+			"%s was applied at index %d, but Start had not returned that index for it",
+			"%s 在索引 %d 处被应用，但 Start 没有为它返回过这个索引", cmdText, i))
+		v.Expected = i18n.Sprintf("index %v, as Start returned", "索引 %v，与 Start 的返回值一致", cmd.returned)
+		v.Found = i18n.Sprintf("index %d", "索引 %d", i)
+	}
+}
+
+// abandonPendingStarts forgets the unanswered calls of Start on server n, which just stopped. Their commands may still
+// be committed.
+func (c *Checker) abandonPendingStarts(n int) {
+	// Assume that each pending call appended an entry at the next free index.
+	last := c.lastAssigned + uint64(len(c.pendingStarts))
+	for id, start := range c.pendingStarts {
+		if start.server == n {
+			delete(c.pendingStarts, id) // commandHistory.pending still counts the call
+			c.lastAssigned = last
+			c.causal.commitBound = max(c.causal.commitBound, last)
+		}
+	}
+}
