@@ -14,7 +14,7 @@ import (
 // from the name to the user ID is erased as one piece.
 //
 // In each case, `own` identifies the student whose submission has this path. That student's name must be kept, even if
-// it resembles the erased name.
+// it resembles the erased name, unless the user ID 813 follows it.
 func TestRedactedPaths(t *testing.T) {
 	home := filepath.Join(t.TempDir(), "bob")
 	r := newRedactor("smithbob", []ledger.Person{{ID: "smithbob", Number: "813", Names: []string{"bob"}}}, filepath.Join(home, "results"))

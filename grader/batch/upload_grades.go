@@ -133,7 +133,9 @@ func booksOf(r *roster.Roster, system lms.System) (all []lmsBook) {
 		if export.Book.System != system {
 			continue
 		}
-		whole := lmsBook{GradeBook: export.Book, students: export.Students, inLastInput: export.InLast, exportID: export.Hash()[:12]}
+		whole := lmsBook{
+			GradeBook: export.Book, students: export.Students, inLastInput: export.InLast, exportID: export.Hash()[:12],
+		}
 		b := whole.filter(func(s *roster.Student) bool {
 			isNewest := all == nil
 			missingSoFar := s != nil && !s.Removed && !seen[s]

@@ -212,8 +212,8 @@ func (b *failedCheck) violate(r *runner) error {
 
 func (r *runner) mFail(a call) (starlark.Value, error) {
 	failure := failedCheck{server: -1}
-	err := a.unpack("property", &failure.property, "message", &failure.message, "server?", &failure.server, "expected?", &failure.expected,
-		"found?", &failure.found)
+	err := a.unpack("property", &failure.property, "message", &failure.message, "server?", &failure.server,
+		"expected?", &failure.expected, "found?", &failure.found)
 	if err != nil {
 		return nil, err
 	}
@@ -223,8 +223,8 @@ func (r *runner) mFail(a call) (starlark.Value, error) {
 func (r *runner) mExpect(a call) (starlark.Value, error) {
 	var cond starlark.Value
 	failure := failedCheck{server: -1}
-	err := a.unpack("condition", &cond, "property", &failure.property, "message", &failure.message, "server?", &failure.server,
-		"expected?", &failure.expected, "found?", &failure.found)
+	err := a.unpack("condition", &cond, "property", &failure.property, "message", &failure.message,
+		"server?", &failure.server, "expected?", &failure.expected, "found?", &failure.found)
 	if err != nil {
 		return nil, err
 	}
