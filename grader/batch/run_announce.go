@@ -22,8 +22,8 @@ var (
 	semicolon = i18n.New("; ", "；")
 )
 
-// announceFiles sends one message for each input file. The list `overruled` contains the paths of repeated tables that
-// don't take effect, because a newer table has overridden them since they were first passed.
+// announceFiles tells the instructor how each input file was interpreted. The list `overruled` contains the paths of
+// files that have no effect: the instructor already passed them earlier, and a newer file has overridden them since.
 func (b *batchRun) announceFiles(in *ledger.Input, overruled []string) {
 	announce := func(path string, what ...i18n.Text) {
 		b.notify(i18n.Sprintf("%s: %s", "%s：%s", filepath.Base(path), i18n.Join(what, semicolon)))
@@ -62,8 +62,8 @@ func (b *batchRun) announceFiles(in *ledger.Input, overruled []string) {
 	}
 }
 
-// describeContents returns phrases that summarize a file. The list `downloads` names the files of the same command
-// that contain code.
+// describeContents returns phrases that summarize an input file, such as "118 submissions from Canvas". The list
+// `downloads` names the files with submissions that the instructor passed together with f.
 func (b *batchRun) describeContents(f *ledger.File, downloads []string) (what []i18n.Text) {
 	if f.Attempts != nil {
 		text := i18n.Sprintf("%d submissions", "%d 份提交", len(f.Attempts))
@@ -117,33 +117,34 @@ func (b *batchRun) describeContents(f *ledger.File, downloads []string) (what []
 	return what
 }
 
-// describeEarlierVersions returns phrases about the earlier tables that f replaces, and reports whether there are any.
-// It also mentions earlier rosters that still count, in case the instructor meant to replace them.
+// describeEarlierVersions returns phrases such as "replaces the version of 3 October" if f is an edited version of a
+// file that was passed earlier. The result `replaces` is then true. The phrases also mention earlier rosters that
+// still count, in case the instructor meant to replace them.
 func (b *batchRun) describeEarlierVersions(f *ledger.File) (what []i18n.Text, replaces bool) {
 	if f.Tables == nil || b.entry.Input == nil {
 		return nil, false
 	}
 
 	status := make(map[string]ledger.Status)
-	for _, g := range b.updated.log.Given() {
-		status[g.ID()+g.From] = g.Status
+	for _, earlier := range b.updated.log.Given() {
+		status[earlier.ID()+earlier.From] = earlier.Status
 	}
 
 	var others []string
-	for _, g := range b.old.log.Given() {
-		if g.Status != ledger.InUse || g.ID() == f.ID() {
+	for _, earlier := range b.old.log.Given() {
+		if earlier.Status != ledger.InUse || earlier.ID() == f.ID() {
 			continue
 		}
-		switch now := status[g.ID()+g.From]; {
-		case now == ledger.Corrected && g.Source == f.Source:
-			at := g.Received.In(cmp.Or(b.o.Course.zone, time.UTC))
+		switch now := status[earlier.ID()+earlier.From]; {
+		case now == ledger.Corrected && earlier.Source == f.Source:
+			at := earlier.Received.In(cmp.Or(b.o.Course.zone, time.UTC))
 			what = append(what, i18n.Sprintf(
 				"replaces the version of %s",
 				"取代 %s的版本", i18n.New(at.Format("2 January"), at.Format("1 月 2 日"))))
-		case now == ledger.InUse && g.IsList() && f.IsList():
-			bothExtend := g.Tables[0].HasExtensions() && f.Tables[0].HasExtensions()
-			if g.Source == f.Source || bothExtend {
-				others = append(others, filepath.Base(g.Source)+" ("+g.ID()+")")
+		case now == ledger.InUse && earlier.IsList() && f.IsList():
+			bothExtend := earlier.Tables[0].HasExtensions() && f.Tables[0].HasExtensions()
+			if earlier.Source == f.Source || bothExtend {
+				others = append(others, filepath.Base(earlier.Source)+" ("+earlier.ID()+")")
 			}
 		}
 	}

@@ -1,11 +1,6 @@
 package check
 
 import (
-	"bytes"
-	"fmt"
-	"slices"
-	"strings"
-
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/protocol/request"
 	"github.com/raftlab/raftlab/grader/internal/sandbox/limits"
@@ -35,11 +30,12 @@ type Settings struct {
 	// leader of that term may send the request: true for AppendEntries, false for RequestVote. LeaderTerm is nil if
 	// messages cannot be decoded.
 	LeaderTerm func(method string, body []byte) (term uint64, ok bool)
-	// NoUsurper makes it a violation if a server sends a leader's RPC in a term that another server leads.
+	// NoUsurper makes it a violation if a server sends an RPC such as AppendEntries in a term whose leader is another
+	// server.
 	NoUsurper bool
-	// AllowRollback makes it a harmless violation to deliver a snapshot that is older than the service's state. The
-	// server must then apply the entries after the snapshot again, in order. AllowRollback has no effect if Harmless
-	// is nil.
+	// AllowRollback lets a run continue if a server delivers a snapshot that is older than the service's state. The
+	// violation goes to the callback Harmless, and the server must apply the entries after the snapshot again, in
+	// order. AllowRollback has no effect if that callback is nil.
 	AllowRollback bool
 	// GroupSize is the number of servers in each Raft group, or 0 if all servers form one group. Each group is checked
 	// separately.
@@ -67,13 +63,13 @@ type Checker struct {
 	placeholder   []byte                     // the command that this program uses for no-op entries, or nil
 	lastAssigned  uint64                     // highest index that Start has returned
 
-	busy         []*Violation // busy loops so far, which count only if the test reports them
+	busy         []*Violation // busy loops so far; only a test script can turn them into failures
 	secondLeader *Violation   // the first RPC by which a second server acted as leader in a term
 	causal       causality
 	votes        voteTracker
 	first        *Violation    // the violation that ends the run, or nil
 	hidden       hiddenEntries // turns checkCommit off if leaders may append entries without a Start
-	brokenRule   *Violation    // the first violation that waits for its consequences to show, or nil
+	brokenRule   *Violation    // the first breach of Raft's rules that did not end the run, or nil
 	onFirst      func(*Violation)
 }
 
@@ -123,7 +119,7 @@ type server struct {
 	applied          uint64   // last index in the service's state, from an entry or a snapshot
 	lastAppliedEntry uint64   // last index applied in this incarnation, not counting snapshots
 	snapshotIndex    uint64   // last index covered by the saved snapshot
-	wrappedIndex     uint64   // used instead of snapshotIndex if Raft adds its own data to the service's snapshot
+	wrappedIndex     uint64   // like snapshotIndex, for a snapshot that the student's Raft wrapped in its own data
 	applyPaused      bool     // the test keeps the service from reading applyCh
 	longPauses       bool     // the test may pause goroutines for longer than Settings.Pause
 	ticks            int      // timer events since tickStart
@@ -195,9 +191,9 @@ func (c *Checker) Report(v *Violation) {
 // fault.
 func (c *Checker) Withdraw() { c.first = nil }
 
-// BrokenRule returns the earliest violation of a rule of Raft that did not end the run, such as becoming leader
-// without enough votes. The run continues after such a violation so that its consequences can show. BrokenRule returns
-// nil if no rule was broken, or if another violation was reported.
+// BrokenRule returns the first breach of Raft's rules, such as becoming leader without enough votes. A run continues
+// after such a breach, so that the report can show its consequences instead. BrokenRule returns nil if no rule was
+// broken, or if another violation was reported.
 func (c *Checker) BrokenRule() *Violation {
 	if c.first != nil {
 		return nil
@@ -233,8 +229,9 @@ func (c *Checker) violate(r *sim.Record, p Property, peer int, message i18n.Text
 // violations of No Busy Loop.
 func (c *Checker) Busy() []*Violation { return c.busy }
 
-// Usurper returns a violation for the first RPC by which a second server acted as leader in a term, or nil. The
-// violation counts only if Settings.NoUsurper is set, or if the test reports it.
+// Usurper returns a violation if two servers acted as leaders of the same term, and otherwise nil. It describes the
+// first RPC that the second of them sent as leader. It fails the run only if Settings.NoUsurper is set, or if the test
+// script reports it.
 func (c *Checker) Usurper() *Violation { return c.secondLeader }
 
 // Committed returns the number of indexes that at least one server has applied.
@@ -255,7 +252,7 @@ func (c *Checker) Applied(n int) uint64 { return c.servers[n].applied }
 // be committed. Snapshots don't count, because a server may restore one without raising its commit index.
 func (c *Checker) KnownCommitted(n int) uint64 { return c.servers[n].lastAppliedEntry }
 
-// Unread reports whether the test keeps the service of server n from reading applyCh.
+// Unread reports whether the test script has paused the reading of server n's applyCh.
 func (c *Checker) Unread(n int) bool { return c.servers[n].applyPaused }
 
 // SnapshotIndex returns the last index that the snapshot on a server's disk contains, or 0.
@@ -285,6 +282,7 @@ func (c *Checker) Watch(r *sim.Record) {
 		return
 	}
 
+	// Nodes from c.n on are clients. They are checked only for crashes of their program (RecFault).
 	if r.Node < 0 || (r.Node >= c.n && r.Kind != sim.RecFault) {
 		return
 	}
@@ -296,7 +294,7 @@ func (c *Checker) Watch(r *sim.Record) {
 	// Reporting a violation emits a new record, which overwrites *r, so work on a copy.
 	copied := *r
 	r = &copied
-	if r.Node >= c.n { // for clients, only faults get this far
+	if r.Node >= c.n {
 		c.reportFault(r)
 		return
 	}
@@ -437,499 +435,4 @@ func (c *Checker) checkCallRate(r *sim.Record, s *server) {
 			"每秒最多 %d 次 RPC，修复日志时也一样", c.settings.CallsPerSecond)
 		v.Found = i18n.Sprintf("%d RPCs", "%d 次 RPC", s.calls)
 	}
-}
-
-// checkSecondLeader detects a server that sends a leader's RPC, such as AppendEntries, in a term that another server
-// leads.
-func (c *Checker) checkSecondLeader(r *sim.Record, s *server) {
-	// A leader's RPCs normally need no check. But GetState answers only at the end of a step, so s.leader may be
-	// stale: an old leader may have adopted a newer term during this step. So its RPCs are checked if a newer term
-	// exists. Labs that don't set NoUsurper skip this, so that their saved failures still report the same RPC when
-	// they are replayed.
-	mayBeDeposed := c.settings.NoUsurper && s.term < c.maxTerm
-	if (s.leader && !mayBeDeposed) || c.secondLeader != nil || c.settings.LeaderTerm == nil {
-		return
-	}
-
-	term, ok := c.settings.LeaderTerm(r.Name, r.Data)
-	if leader, known := c.leaders[term]; ok && known && leader != r.Node {
-		c.secondLeader = &Violation{
-			Property: ElectionSafety, Time: r.T, Server: r.Node, Peer: leader,
-			Message: i18n.Sprintf(
-				"server %d sent %s in term %d, although the leader of that term is server %d",
-				"服务器 %d 在任期 %[3]d 发送了 %[2]s，但该任期的领导者是服务器 %[4]d", r.Node, r.Name, term, leader),
-			Expected: i18n.Sprintf(
-				"only server %d sends %s in term %d",
-				"只有服务器 %d 在任期 %[3]d 发送 %[2]s", leader, r.Name, term),
-			Found: i18n.Sprintf("a call from server %d to server %d", "服务器 %d 对服务器 %d 的调用", r.Node, r.Peer),
-		}
-		if c.settings.NoUsurper {
-			c.breakRule(c.secondLeader)
-		}
-	}
-}
-
-// checkStatus checks a server's reported term and role.
-func (c *Checker) checkStatus(r *sim.Record, s *server) {
-	st := r.Status
-	if s.observed && st.Term < s.term {
-		v := c.reportHarmless(r, TermMonotonicity, i18n.Sprintf(
-			"server %d's term went back from %d to %d without a restart",
-			"服务器 %d 没有重启，任期却从 %d 退回到 %d", r.Node, s.term, st.Term))
-		v.Expected = i18n.Sprintf("term >= %d", "任期 >= %d", s.term)
-		v.Found = i18n.Sprintf("term %d", "任期 %d", st.Term)
-	}
-
-	if durable := max(s.mustRestore, s.ledTerm); !s.observed && st.Term < durable {
-		v := c.reportHarmless(r, DurableTerm, i18n.Sprintf(
-			"server %d restarted in term %d, but it had already told other servers about term %d before it crashed",
-			"服务器 %d 重启后处于任期 %d，但它在崩溃前已经把任期 %d 告诉了其他服务器", r.Node, st.Term, durable))
-		v.Expected = i18n.Sprintf("term >= %d, restored from the persister", "任期 >= %d，从 persister 恢复", durable)
-		v.Found = i18n.Sprintf("term %d", "任期 %d", st.Term)
-	}
-
-	if !s.observed || st.Term != s.term {
-		s.termSince = r.T
-	}
-	// A student's GetState may briefly report a lower term, such as 0 when it gives up waiting. If it reports the
-	// terms 11, 0 and 11, the server is still in the election of term 11, and its earlier vote requests still count.
-	// So only a term above highestTerm begins a new election.
-	c.votes.observe(r.Node, s.observed && st.Term > s.highestTerm)
-	s.highestTerm = max(s.highestTerm, st.Term)
-
-	wasLeader := s.leader && s.term == st.Term
-	s.term = st.Term
-	s.leader = st.Role == sim.Leader
-	s.observed = true
-	c.maxTerm = max(c.maxTerm, s.term)
-
-	if s.leader && !wasLeader {
-		resumes := c.tolerateResumedTerm(r, s)
-		c.recordLeader(r, s, s.term)
-		if !resumes {
-			c.checkVoteMajority(r, s)
-		}
-	}
-}
-
-// termOf returns the term in an RPC request, or 0 if the request cannot be decoded.
-func (c *Checker) termOf(q sentCall) (term uint64) {
-	if c.settings.LeaderTerm != nil {
-		term, _ = c.settings.LeaderTerm(q.method, q.body)
-	}
-	return term
-}
-
-// checkVoteMajority checks that a new leader exchanged enough messages in its term to have a majority of votes.
-func (c *Checker) checkVoteMajority(r *sim.Record, s *server) {
-	older := func(q sentCall) bool {
-		term := c.termOf(q)
-		return term > 0 && term < s.term
-	}
-	votes := c.votes.maxVotes(r.Node, older)
-	majority := c.groupSize/2 + 1
-	if votes >= majority {
-		return
-	}
-
-	var since i18n.Text
-	if s.restarted {
-		since = i18n.New(" since its restart", "（从它重启时算起）")
-	}
-	c.breakRule(&Violation{
-		Property: ElectionSafety, Time: r.T, Server: r.Node, Peer: -1,
-		Message: i18n.Sprintf(
-			"server %d became leader of term %d, but at most %d of %d servers could have sent it a vote in that term%v",
-			"服务器 %d 成为任期 %d 的领导者，但在该任期内，它最多只可能收到 %[4]d 台服务器中 %[3]d 台的选票%[5]v",
-			r.Node, s.term, votes, c.groupSize, since),
-		Expected: i18n.Sprintf("votes from at least %d servers", "至少 %d 台服务器的选票", majority),
-		Found:    i18n.Sprintf("at most %d votes, its own included", "最多 %d 张选票，包括它自己的", votes),
-	})
-}
-
-// recordLeader records that a server claims to lead term. It reports a violation if the term already has another
-// leader.
-func (c *Checker) recordLeader(r *sim.Record, s *server, term uint64) {
-	if other, ok := c.leaders[term]; ok && other != r.Node {
-		v := c.violate(r, ElectionSafety, other, i18n.Sprintf(
-			"term %d has two leaders: server %d and server %d",
-			"任期 %d 有两个领导者：服务器 %d 和服务器 %d", term, other, r.Node))
-		v.Expected = i18n.New("at most one leader per term", "每个任期最多一个领导者")
-		v.Found = i18n.Sprintf("servers %d and %d both lead term %d", "服务器 %d 和 %d 都是任期 %d 的领导者", other, r.Node, term)
-		return
-	}
-	c.leaders[term] = r.Node
-	s.ledTerm = max(s.ledTerm, term)
-}
-
-// recordStartCall records a call of Start.
-func (c *Checker) recordStartCall(r *sim.Record) {
-	k := string(r.Data)
-	cmd := c.starts[k]
-	if cmd == nil {
-		cmd = &commandHistory{}
-		c.starts[k] = cmd
-	}
-
-	c.causal.start(k, r.Node, cmd.mayBeAppliedAgain())
-	cmd.started++
-	cmd.pending++
-	c.pendingStarts[r.ID] = pendingStart{server: r.Node, cmd: k}
-}
-
-// checkStartResult checks the result of Start.
-func (c *Checker) checkStartResult(r *sim.Record, s *server) {
-	o, ok := c.pendingStarts[r.ID]
-	if !ok {
-		return
-	}
-
-	delete(c.pendingStarts, r.ID)
-	cmd := c.starts[o.cmd]
-	cmd.pending--
-	cmdText := wire.CommandText([]byte(o.cmd))
-	if !r.Flag { // Start returned isLeader = false
-		cmd.rejected++
-		return
-	}
-
-	validTerm := int64(r.Term) >= 1 || (r.Term == 0 && c.toleratesHarmless())
-	if int64(r.Index) < 1 || !validTerm {
-		v := c.violate(r, StartContract, -1, i18n.Sprintf(
-			"Start(%s) on server %d returned index %d and term %d, but both start at 1",
-			"服务器 %[2]d 上的 Start(%[1]s) 返回索引 %[3]d、任期 %[4]d，但两者都从 1 开始",
-			cmdText, r.Node, int64(r.Index), int64(r.Term)))
-		v.Expected = i18n.New("index >= 1 and term >= 1, or isLeader = false", "索引 >= 1 且任期 >= 1，或 isLeader = false")
-		v.Found = i18n.Sprintf("index %d, term %d", "索引 %d，任期 %d", int64(r.Index), int64(r.Term))
-		return
-	}
-	c.maxTerm = max(c.maxTerm, r.Term)
-
-	// Check whether Start claimed a term that another server leads. If GetState makes the same claim, there really are
-	// two leaders, which recordLeader reports below. Otherwise, only the result of Start is wrong.
-	if l, ok := c.leaders[r.Term]; ok && l != r.Node && !(s.leader && s.term == r.Term) {
-		v := c.violate(r, StartContract, l, i18n.Sprintf(
-			"Start(%s) on server %d returned isLeader = true for term %d, but the leader of that term is server %d",
-			"服务器 %[2]d 上的 Start(%[1]s) 对任期 %[3]d 返回 isLeader = true，但该任期的领导者是服务器 %[4]d",
-			cmdText, r.Node, r.Term, l))
-		v.Expected = i18n.Verbatim("isLeader = false")
-		v.Found = i18n.Verbatim("isLeader = true")
-		return
-	}
-	c.recordLeader(r, s, r.Term)
-
-	k := logPosition{r.Term, r.Index}
-	if other, ok := c.assigned[k]; ok && other != o.cmd {
-		v := c.violate(r, StartContract, -1, i18n.Sprintf(
-			"Start returned index %d in term %d for two commands: %s and %s",
-			"在任期 %[2]d，Start 为两条命令返回了同一个索引 %[1]d：%[3]s 和 %[4]s",
-			r.Index, r.Term, wire.CommandText([]byte(other)), cmdText))
-		v.Expected = i18n.New("a new index for each command", "每条命令都有新的索引")
-		v.Found = i18n.Sprintf("index %d twice", "索引 %d 出现两次", r.Index)
-		return
-	}
-
-	c.assigned[k] = o.cmd
-	cmd.returned = append(cmd.returned, r.Index)
-	c.lastAssigned = max(c.lastAssigned, r.Index)
-	c.causal.addStartResult(o.cmd, startResult{r.Node, r.Term, r.Index})
-	c.updateCommitBound(r.Node)
-
-	if r.Index <= uint64(len(c.log)) {
-		// The index is already committed. A deposed leader may not know that, but a leader that was elected after the
-		// commit must have the entry.
-		if e := &c.log[r.Index-1]; !bytes.Equal(e.cmd, []byte(o.cmd)) && r.Term > e.term {
-			committed := wire.CommandText(e.cmd)
-			v := c.violate(r, LeaderCompleteness, e.appliedBy, i18n.Sprintf(
-				"server %d, the leader of term %d, assigned index %d to %s, but %s had been committed there "+
-					"before that term",
-				"服务器 %d（任期 %d 的领导者）把索引 %d 分配给 %s，但在该任期之前，那里已经提交了 %s",
-				r.Node, r.Term, r.Index, cmdText, committed))
-			v.Expected = i18n.Sprintf(
-				"every later leader has %s at index %d",
-				"之后的每个领导者在索引 %[2]d 处都有 %[1]s", committed, r.Index)
-			v.Found = i18n.Sprintf("server %d's log ended before index %d", "服务器 %d 的日志没有到达索引 %d", r.Node, r.Index)
-		}
-	}
-	c.checkAppliedIndexes(r, cmd, cmdText)
-}
-
-// checkAppliedIndexes checks that a command was applied only at indexes that Start returned for it.
-func (c *Checker) checkAppliedIndexes(r *sim.Record, cmd *commandHistory, cmdText string) {
-	if cmd.pending > 0 {
-		return // a pending Start may still return the missing index
-	}
-	for _, i := range cmd.applied {
-		if slices.Contains(cmd.returned, i) {
-			continue
-		}
-		v := c.violate(r, StartContract, -1, i18n.Sprintf(
-			"%s was applied at index %d, but Start had not returned that index for it",
-			"%s 在索引 %d 处被应用，但 Start 没有为它返回过这个索引", cmdText, i))
-		v.Expected = i18n.Sprintf("index %v, as Start returned", "索引 %v，与 Start 的返回值一致", cmd.returned)
-		v.Found = i18n.Sprintf("index %d", "索引 %d", i)
-	}
-}
-
-// checkApply checks a command that a server applied.
-func (c *Checker) checkApply(r *sim.Record, s *server) {
-	cmdText := wire.CommandText(r.Data)
-	if r.Index != s.applied+1 {
-		v := c.violate(r, ApplyOrder, -1, i18n.Sprintf(
-			"server %d applied index %d right after index %d",
-			"服务器 %d 在应用索引 %[3]d 之后直接应用了索引 %[2]d", r.Node, int64(r.Index), s.applied))
-		v.Expected = i18n.Sprintf(
-			"index %d: each index once, in order, without gaps",
-			"索引 %d：每个索引一次，按顺序，没有间隔", s.applied+1)
-		v.Found = i18n.Sprintf("index %d (%s)", "索引 %d（%s）", int64(r.Index), cmdText)
-		return
-	}
-	s.applied = r.Index
-	s.lastAppliedEntry = r.Index
-
-	if r.Index <= uint64(len(c.log)) {
-		if e := &c.log[r.Index-1]; !bytes.Equal(e.cmd, r.Data) {
-			v := c.violate(r, StateMachineSafety, e.appliedBy, i18n.Sprintf(
-				"two servers applied different commands at index %d: server %d applied %s, server %d applied %s",
-				"两台服务器在索引 %d 处应用了不同的命令：服务器 %d 应用了 %s，服务器 %d 应用了 %s",
-				r.Index, e.appliedBy, wire.CommandText(e.cmd), r.Node, cmdText))
-			v.Expected = i18n.Verbatim(wire.CommandText(e.cmd))
-			v.Found = i18n.Verbatim(cmdText)
-		}
-		return
-	}
-
-	// This server is the first to apply the index.
-	digest := wire.NewDigest()
-	if n := len(c.log); n > 0 {
-		digest = c.log[n-1].digest
-	}
-	digest.Apply(r.Data)
-	c.log = append(c.log, committedEntry{cmd: r.Data, appliedBy: r.Node, term: c.maxTerm, digest: digest})
-
-	cmd := c.starts[string(r.Data)]
-	if cmd == nil && c.tolerateEmptyEntry(r) {
-		return
-	}
-	if cmd == nil {
-		v := c.violate(r, ApplyIntegrity, -1, i18n.Sprintf(
-			"server %d applied %s at index %d, but that command was never passed to Start",
-			"服务器 %d 在索引 %[3]d 处应用了 %[2]s，但这条命令从未传给 Start", r.Node, cmdText, r.Index))
-		v.Expected = i18n.New("a command that was passed to Start", "传给过 Start 的命令")
-		v.Found = i18n.Verbatim(cmdText)
-		return
-	}
-
-	cmd.applied = append(cmd.applied, r.Index)
-	if accepted := cmd.started - cmd.rejected; len(cmd.applied) > accepted {
-		v := c.violate(r, ApplyIntegrity, -1, i18n.Sprintf(
-			"%s was applied at indexes %v, but Start accepted it only %d times",
-			"%s 在索引 %v 处被应用，但 Start 只接受了它 %d 次", cmdText, cmd.applied, accepted))
-		v.Expected = i18n.New("each accepted command at one index", "每条被接受的命令只占一个索引")
-		v.Found = i18n.Sprintf("indexes %v", "索引 %v", cmd.applied)
-		return
-	}
-	c.checkAppliedIndexes(r, cmd, cmdText)
-
-	majority := c.groupSize/2 + 1
-	if know, tracked := c.causal.knownCopies(string(r.Data), r.Node); tracked && know < majority {
-		v := c.violate(r, CommitWithoutMajority, -1, i18n.Sprintf(
-			"server %d applied %s at index %d, but it can know of at most %d of %d servers that have it",
-			"服务器 %d 在索引 %[3]d 处应用了 %[2]s，但它最多只能确认 %[5]d 台服务器中的 %[4]d 台有这个条目",
-			r.Node, cmdText, r.Index, know, c.groupSize))
-		v.Expected = i18n.Sprintf(
-			"it knows that at least %d servers have the entry", "它已确认至少 %d 台服务器有这个条目", majority)
-		v.Found = i18n.Sprintf(
-			"it can know of at most %d of %d servers", "它最多只能确认 %[2]d 台服务器中的 %[1]d 台", know, c.groupSize)
-	}
-
-	if !cmd.mayBeAppliedAgain() {
-		c.causal.markCommitted(string(r.Data))
-	}
-	c.checkCommit(r, cmdText)
-}
-
-// updateCommitBound recomputes the highest index that may be committed, after server n gained new information.
-func (c *Checker) updateCommitBound(n int) { c.causal.updateBounds(n, c.servers[n].term) }
-
-// checkCommit checks the commit rule of §5.4.2 for an entry that is applied for the first time. Some leader must have
-// replicated an entry of its own term to a majority, at this index or a later one. A follower may learn of that
-// majority before the leader does.
-func (c *Checker) checkCommit(r *sim.Record, cmdText string) {
-	bound := c.causal.maxCommitIndex(r.Node, c.servers)
-	if len(c.pendingStarts) > 0 {
-		// The indexes of the pending calls of Start are unknown. To avoid a false positive, assume that the calls got
-		// the next free indexes, and that those are committed.
-		bound = max(bound, c.lastAssigned+uint64(len(c.pendingStarts)))
-	}
-	if r.Index <= bound || c.causal.gaveUp || c.hidden.mayExist() {
-		return
-	}
-
-	report := c.breakRule
-	if c.toleratesHarmless() {
-		report = c.settings.Harmless
-	}
-	report(&Violation{
-		Property: CommitWithoutMajority, Time: r.T, Server: r.Node, Peer: -1,
-		Message: i18n.Sprintf(
-			"server %d applied %s at index %d, but no leader could have committed it yet: no majority had confirmed "+
-				"this entry, or a later one, to the leader in whose term it was started",
-			"服务器 %d 在索引 %[3]d 处应用了 %[2]s，但还没有领导者能够提交它："+
-				"该条目或更后的条目，还没有在其任期内由多数派向该任期的领导者确认",
-			r.Node, cmdText, r.Index),
-		Expected: i18n.New(
-			"a server applies an entry only after a leader has committed it",
-			"领导者提交条目之后，服务器才能应用它"),
-		Found: i18n.Sprintf(
-			"index %d was committed, but only indexes up to %d can be",
-			"索引 %d 已提交，但最多只能提交到索引 %d", r.Index, bound),
-	})
-}
-
-// checkSnapshot checks a snapshot that a server passed to its service.
-func (c *Checker) checkSnapshot(r *sim.Record, s *server) {
-	digest, err := wire.ParseDigest(r.Data)
-	idx := digest.Index
-	switch {
-	case err != nil:
-		c.violate(r, SnapshotIntegrity, -1, i18n.Sprintf(
-			"server %d delivered a snapshot of %d bytes that the service never took",
-			"服务器 %d 交付的快照（%d 字节）不是服务生成的", r.Node, len(r.Data)))
-	case idx != r.Index:
-		v := c.violate(r, SnapshotIntegrity, -1, i18n.Sprintf(
-			"server %d delivered a snapshot with SnapshotIndex = %[3]d, but its state ends at index %[2]d",
-			"服务器 %d 交付的快照标为 SnapshotIndex = %[3]d，但其状态只到索引 %[2]d", r.Node, idx, int64(r.Index)))
-		v.Expected = i18n.Verbatim(fmt.Sprintf("SnapshotIndex = %d", idx))
-		v.Found = i18n.Verbatim(fmt.Sprintf("SnapshotIndex = %d", int64(r.Index)))
-	case idx > uint64(len(c.log)) || (idx > 0 && c.log[idx-1].digest != digest):
-		c.violate(r, SnapshotIntegrity, -1, i18n.Sprintf(
-			"server %d delivered a snapshot up to index %d, but its state doesn't match the commands applied up "+
-				"to there",
-			"服务器 %d 交付了截至索引 %d 的快照，但其状态与到那里为止应用的命令不一致", r.Node, idx))
-	case idx < s.applied:
-		c.reportRollback(r, s)
-	default:
-		s.applied = idx
-	}
-}
-
-// reportRollback reports a snapshot that is older than the state of the server's service.
-func (c *Checker) reportRollback(r *sim.Record, s *server) {
-	v := &Violation{
-		Property: ApplyOrder, Time: r.T, Server: r.Node, Peer: -1, Rollback: true,
-		Message: i18n.Sprintf(
-			"server %d delivered a snapshot up to index %d after it had applied index %d: the service would go "+
-				"back in time",
-			"服务器 %d 已应用到索引 %[3]d，之后又交付了截至索引 %[2]d 的快照：服务的状态会倒退", r.Node, r.Index, s.applied),
-		Expected: i18n.Sprintf("a snapshot beyond index %d, or none", "索引 %d 之后的快照，或没有快照", s.applied),
-		Found:    i18n.Sprintf("index %d", "索引 %d", r.Index),
-	}
-
-	if !c.settings.AllowRollback || !c.toleratesHarmless() {
-		c.Report(v)
-		return
-	}
-	c.settings.Harmless(v)
-	s.applied = r.Index
-}
-
-// abandonPendingStarts forgets the unanswered calls of Start on server n, which just stopped. Their commands may still
-// be committed.
-func (c *Checker) abandonPendingStarts(n int) {
-	// Assume that each pending call appended an entry at the next free index.
-	last := c.lastAssigned + uint64(len(c.pendingStarts))
-	for id, o := range c.pendingStarts {
-		if o.server == n {
-			delete(c.pendingStarts, id) // commandHistory.pending still counts the call
-			c.lastAssigned = last
-			c.causal.commitBound = max(c.causal.commitBound, last)
-		}
-	}
-}
-
-// reportFault reports that the program of a server or client ended, for example with a panic.
-func (c *Checker) reportFault(r *sim.Record) {
-	stack := r.Data
-	p, ok := faultProperties[r.Name]
-	if !ok {
-		v := c.violate(r, Property("Engine"), -1, i18n.Sprintf(
-			"the grader itself failed: %s",
-			"评分器自身出错：%s", firstLine(stack)))
-		v.Stack = string(stack)
-		return
-	}
-
-	node := NodeName(r.Node, c.n)
-	reason := reasonOf(stack)
-	cause, hasCause := causeOf(firstLine(stack))
-	if hasCause { // the stack trace starts after the line with the cause
-		_, stack, _ = bytes.Cut(stack, []byte("\n"))
-		stack = bytes.TrimLeft(stack, "\n")
-	}
-	message := faultMessage(r, node, reason, cause, hasCause)
-	if hasCause && r.Name != sim.FaultProtocol {
-		message = i18n.Sprintf("%v. %v", "%v。%v", message, cause)
-	}
-
-	// The onFirst callback may read the stack to decide whether a panic counts, so fill in all fields before reporting
-	// the violation.
-	v := &Violation{Property: p, Time: r.T, Server: r.Node, Peer: -1, Message: message, Stack: string(stack)}
-	if KindOf(p) == Fault {
-		v.Found = i18n.Verbatim(firstLine(stack))
-	}
-	c.Report(v)
-}
-
-// faultMessage describes why a node's program ended. `reason` is the first line of r.Data. If hasCause is set, that
-// line is a known error code, and `cause` is its explanation.
-func faultMessage(r *sim.Record, node i18n.Text, reason string, cause i18n.Text, hasCause bool) i18n.Text {
-	switch r.Name {
-	case sim.FaultStack:
-		return i18n.Sprintf("%v ran out of stack: infinite recursion", "%v 的栈溢出：无限递归", node)
-	case sim.FaultProtocol:
-		if !hasCause {
-			cause = i18n.Verbatim(reason)
-		}
-		return i18n.Sprintf("%v misused the lab's framework: %v", "%v 错误地使用了实验框架：%v", node, cause)
-	case sim.FaultExit:
-		return i18n.Sprintf("%v exited with code %d", "%v 退出，退出码 %d", node, r.Index)
-	case sim.FaultSpin:
-		return i18n.Sprintf(
-			"%v is stuck in a busy loop: the loop never sleeps or waits, so no other goroutine can run",
-			"%v 陷入忙循环：循环既不睡眠也不等待，其他 goroutine 无法运行", node)
-	case sim.FaultWork:
-		return i18n.Sprintf(
-			"the servers did too much work: they used up the budget of a whole run in %.3f s of virtual time",
-			"服务器的工作量太大：只用了 %.3f 秒虚拟时间，就用完了整次运行的预算", float64(r.T)/float64(sim.Second))
-	case sim.FaultMemory:
-		return i18n.Sprintf("%v ran out of memory", "%v 内存不足", node)
-	case sim.FaultDeadlock:
-		return i18n.Sprintf("%v is deadlocked: every goroutine is waiting", "%v 发生死锁：所有 goroutine 都在等待", node)
-	case sim.FaultOutput:
-		return i18n.Sprintf("%v printed too much", "%v 输出过多", node)
-	}
-	return i18n.Sprintf("%v panicked: %s", "%v 发生 panic：%s", node, reason)
-}
-
-// maxReason limits the length of a panic message in a report, in bytes.
-const maxReason = 1000
-
-// reasonOf returns the first line of the fault's data without Go's "panic: " prefix.
-func reasonOf(stack []byte) string {
-	s := firstLine(stack)
-	for _, head := range []string{"panic: ", "fatal error: "} {
-		s = strings.TrimPrefix(s, head)
-	}
-	if len(s) > maxReason {
-		s = strings.ToValidUTF8(s[:maxReason], "") + "…"
-	}
-	return s
-}
-
-func firstLine(b []byte) string {
-	if i := bytes.IndexByte(b, '\n'); i >= 0 {
-		b = b[:i]
-	}
-	return string(b)
 }
