@@ -65,11 +65,11 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 	c := r.folder.course
 	before := past.gradesByID()
 	for _, s := range r.folder.Students {
-		switch p, ok := r.storedStates[s.ID]; {
+		switch state, ok := r.storedStates[s.ID]; {
 		case r.confirms(s.ID):
 			// Forget the stored best grade, so that the new grade replaces it even if it is lower.
 		case ok:
-			r.states[s.ID] = reviewState{Final: p.Final, Parts: p.Parts}
+			r.states[s.ID] = reviewState{Final: state.Final, Parts: state.Parts}
 		case before[s.ID] != nil:
 			// Folders of early releases have no highest.json, only their last grade book.
 			r.states[s.ID] = reviewState{Final: before[s.ID].Final}
@@ -116,36 +116,36 @@ func (b *batchRun) acceptRequestedReductions() error {
 	}
 	for _, g := range b.updated.gradeBook(b.o.Lab).Students {
 		was := before[g.ID]
-		p, ok := states[g.ID]
+		state, ok := states[g.ID]
 		if !ok || was == nil || g.Verdict == Ungraded {
 			continue
 		}
 
 		switch {
 		case regraded && g.Submission == was.Submission && g.LateDays == was.LateDays:
-			p.Final = round(p.Final - max(0, was.Final-g.Final))
+			state.Final = round(state.Final - max(0, was.Final-g.Final))
 			for _, part := range was.countedParts {
-				if p.Parts[part.name] == part.points {
-					delete(p.Parts, part.name)
+				if state.Parts[part.name] == part.points {
+					delete(state.Parts, part.name)
 				}
 			}
 		case g.hasPersonalPoints():
 			// The student has the setting "points" or "adjust" now. If a grade falls because that setting was deleted,
 			// it is still reported, since the instructor may have passed the wrong course file.
 			deducted := (was.Final - was.teamFinal) - (g.Final - g.teamFinal)
-			p.Final = round(p.Final - max(0, deducted))
+			state.Final = round(state.Final - max(0, deducted))
 		}
-		states[g.ID] = p
+		states[g.ID] = state
 	}
 	return b.o.Store.writeReviewStates(states)
 }
 
 // updateBest compares the new grade g with the student's best grade in p. It returns the updated best grade, and a
 // text such as "80 → 60" for each loss. If byPart is set, it compares each part in addition to the total.
-func (p reviewState) updateBest(g *Grade, byPart bool) (next reviewState, drops []i18n.Text) {
-	next.Final = max(p.Final, g.Final)
-	if g.Final < p.Final {
-		drops = append(drops, i18n.Verbatim(twoDecimals(p.Final)+" → "+twoDecimals(g.Final)))
+func (state reviewState) updateBest(g *Grade, byPart bool) (next reviewState, drops []i18n.Text) {
+	next.Final = max(state.Final, g.Final)
+	if g.Final < state.Final {
+		drops = append(drops, i18n.Verbatim(twoDecimals(state.Final)+" → "+twoDecimals(g.Final)))
 	}
 	if !byPart {
 		return next, drops
@@ -153,7 +153,7 @@ func (p reviewState) updateBest(g *Grade, byPart bool) (next reviewState, drops 
 
 	next.Parts = make(map[string]partPoints)
 	for _, part := range g.countedParts {
-		was := p.Parts[part.name]
+		was := state.Parts[part.name]
 		now := part.points
 		// A part can lose points only because its free late days are now used for another part. Report it only if its
 		// points are also lower when free days are ignored.

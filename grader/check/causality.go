@@ -62,10 +62,10 @@ const maxMessages = 1 << 16
 
 // start begins to track a command that was passed to Start on the server with the ID `at`. The flag `outstanding` is
 // true if an entry from an earlier Start of the same command may still be applied.
-func (x *causality) start(cmd string, at int, outstanding bool) {
+func (x *causality) start(cmd string, node int, outstanding bool) {
 	for i := range x.cmds {
 		if t := &x.cmds[i]; t.cmd == cmd {
-			t.reached[at] |= 1 << at
+			t.reached[node] |= 1 << node
 			t.committed = false
 			return
 		}
@@ -84,7 +84,7 @@ func (x *causality) start(cmd string, at int, outstanding bool) {
 	}
 
 	t := trackedCommand{cmd: cmd, reached: make([]uint64, x.n)}
-	t.reached[at] = 1 << at
+	t.reached[node] = 1 << node
 	x.cmds = append(x.cmds, t)
 }
 
@@ -122,7 +122,7 @@ func (x *causality) send(from int, id uint64) {
 
 // receive adds the sender's knowledge in a message to the knowledge of the receiving server. It reports whether the
 // message carried any knowledge.
-func (x *causality) receive(at int, id uint64) bool {
+func (x *causality) receive(node int, id uint64) bool {
 	knowledge := x.messages[id]
 	if knowledge == nil {
 		return false
@@ -132,43 +132,43 @@ func (x *causality) receive(at int, id uint64) bool {
 	for i, k := range knowledge[1:] {
 		j := int(knowledge[0]) + i - int(x.base) // the command's current position in x.cmds
 		if k != 0 && j >= 0 && j < len(x.cmds) {
-			x.cmds[j].reached[at] |= k | 1<<at
+			x.cmds[j].reached[node] |= k | 1<<node
 		}
 	}
 	return true
 }
 
 // addStartResult records the term and index that Start returned for a command.
-func (x *causality) addStartResult(cmd string, p startResult) {
+func (x *causality) addStartResult(cmd string, entry startResult) {
 	for i := range x.cmds {
 		if x.cmds[i].cmd == cmd {
-			x.cmds[i].results = append(x.cmds[i].results, p)
+			x.cmds[i].results = append(x.cmds[i].results, entry)
 			// Start may return late, when the servers are already in a newer term. To avoid a false positive, assume
 			// that the servers learned of all copies while they were still in the entry's term.
-			for at := range x.n {
-				x.updateBoundsForEntry(&x.cmds[i], p, at, p.term)
+			for node := range x.n {
+				x.updateBoundsForEntry(&x.cmds[i], entry, node, entry.term)
 			}
 			return
 		}
 	}
 
 	// The command is no longer tracked, so assume that it is committed.
-	x.commitBound = max(x.commitBound, p.index)
+	x.commitBound = max(x.commitBound, entry.index)
 }
 
 // assumeCommitted raises commitBound to cover a command that will no longer be tracked.
 func (x *causality) assumeCommitted(t *trackedCommand) {
-	for _, p := range t.results {
-		x.commitBound = max(x.commitBound, p.index)
+	for _, entry := range t.results {
+		x.commitBound = max(x.commitBound, entry.index)
 	}
 }
 
 // updateBounds raises commitBound and followerBounds to cover all entries that a server in the given term may commit
 // with its current knowledge.
-func (x *causality) updateBounds(at int, term uint64) {
+func (x *causality) updateBounds(node int, term uint64) {
 	for i := range x.cmds {
-		for _, p := range x.cmds[i].results {
-			x.updateBoundsForEntry(&x.cmds[i], p, at, term)
+		for _, entry := range x.cmds[i].results {
+			x.updateBoundsForEntry(&x.cmds[i], entry, node, term)
 		}
 	}
 }
@@ -176,15 +176,15 @@ func (x *causality) updateBounds(at int, term uint64) {
 // updateBoundsForEntry checks whether the server `at`, which is in the given term, may commit the entry at p.index. If
 // so, it raises commitBound or the server's element of followerBounds to that index. The server must know of copies on
 // a majority, or on all servers if the entry is from an earlier term.
-func (x *causality) updateBoundsForEntry(t *trackedCommand, p startResult, at int, term uint64) {
-	copies := bits.OnesCount64(t.reached[at])
-	safe := copies > x.groupSize/2 && p.term >= term
+func (x *causality) updateBoundsForEntry(t *trackedCommand, entry startResult, node int, term uint64) {
+	copies := bits.OnesCount64(t.reached[node])
+	safe := copies > x.groupSize/2 && entry.term >= term
 	switch {
-	case copies == x.groupSize, safe && p.server == at:
-		x.commitBound = max(x.commitBound, p.index)
+	case copies == x.groupSize, safe && entry.server == node:
+		x.commitBound = max(x.commitBound, entry.index)
 	case safe:
-		f := follower{at, p.term}
-		x.followerBounds[f] = max(x.followerBounds[f], p.index)
+		f := follower{node, entry.term}
+		x.followerBounds[f] = max(x.followerBounds[f], entry.index)
 	}
 }
 
@@ -196,12 +196,12 @@ func (x *causality) updateBoundsForEntry(t *trackedCommand, p startResult, at in
 //   - The server is F.
 //   - The server is not a leader, so F may be its leader by now.
 //   - F led a later term, and so could announce the commit.
-func (x *causality) maxCommitIndex(at int, servers []server) uint64 {
+func (x *causality) maxCommitIndex(node int, servers []server) uint64 {
 	last := x.commitBound
 	for f, index := range x.followerBounds {
 		if index <= x.commitBound {
 			delete(x.followerBounds, f) // commitBound already covers this index
-		} else if f.server == at || !servers[at].leader || servers[f.server].ledTerm > f.term {
+		} else if f.server == node || !servers[node].leader || servers[f.server].ledTerm > f.term {
 			last = max(last, index)
 		}
 	}
@@ -210,10 +210,10 @@ func (x *causality) maxCommitIndex(at int, servers []server) uint64 {
 
 // knownCopies returns the highest number of copies of a command that a server can know of. It returns false if the
 // command is not tracked.
-func (x *causality) knownCopies(cmd string, at int) (int, bool) {
+func (x *causality) knownCopies(cmd string, node int) (int, bool) {
 	for i := range x.cmds {
 		if x.cmds[i].cmd == cmd {
-			return bits.OnesCount64(x.cmds[i].reached[at]), true
+			return bits.OnesCount64(x.cmds[i].reached[node]), true
 		}
 	}
 	return 0, false

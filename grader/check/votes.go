@@ -76,25 +76,27 @@ func (v *voteTracker) call(from int, q sentCall) {
 }
 
 // receive records the arrival of a message. It ignores messages from clients.
-func (v *voteTracker) receive(at, from int, id uint64) {
+func (v *voteTracker) receive(node, from int, id uint64) {
 	if from >= v.n || id >= uint64(len(v.implicitAcks)) {
 		return
 	}
-	v.received[at][from] = max(v.received[at][from], id)
-	v.acked[at][from] = max(v.acked[at][from], v.implicitAcks[id])
+	v.received[node][from] = max(v.received[node][from], id)
+	v.acked[node][from] = max(v.acked[node][from], v.implicitAcks[id])
 }
 
 // boot resets a server's campaign, because messages from before a restart earn no votes.
-func (v *voteTracker) boot(at int) {
-	v.servers[at] = campaign{lastChange: v.lastID, changeBeforeStep: v.lastID, termStart: v.lastID}
+func (v *voteTracker) boot(node int) {
+	v.servers[node] = campaign{lastChange: v.lastID, changeBeforeStep: v.lastID, termStart: v.lastID}
 }
 
 // beginStep records that a server begins to handle an event.
-func (v *voteTracker) beginStep(at int) { v.servers[at].changeBeforeStep = v.servers[at].lastChange }
+func (v *voteTracker) beginStep(node int) {
+	v.servers[node].changeBeforeStep = v.servers[node].lastChange
+}
 
 // observe records that a server reported a new term or role.
-func (v *voteTracker) observe(at int, newTerm bool) {
-	s := &v.servers[at]
+func (v *voteTracker) observe(node int, newTerm bool) {
+	s := &v.servers[node]
 	if newTerm {
 		s.termStart = s.changeBeforeStep
 		s.ambiguousCalls = s.previousCalls

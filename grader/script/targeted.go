@@ -64,34 +64,34 @@ func (r *runner) addFaultTarget(v *check.Violation) {
 func (ld *loader) declareTargetedFault(
 	_ *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
 ) (starlark.Value, error) {
-	s := new(targetedFault)
+	fault := new(targetedFault)
 	var rules starlark.Value
-	err := starlark.UnpackArgs(b.Name(), args, kw, "run", &s.fn, "rules", &rules,
-		"restart?", &s.restart, "crash?", &s.crash, "test?", &s.test)
+	err := starlark.UnpackArgs(b.Name(), args, kw, "run", &fault.fn, "rules", &rules,
+		"restart?", &fault.restart, "crash?", &fault.crash, "test?", &fault.test)
 	if err != nil {
 		return nil, err
 	}
 
-	s.rules, err = stringList("rules", rules)
+	fault.rules, err = stringList("rules", rules)
 	if err != nil {
 		return nil, err
 	}
-	for _, rule := range s.rules {
+	for _, rule := range fault.rules {
 		if !slices.Contains(targetRules, observer.Rule(rule)) {
 			return nil, fmt.Errorf("rules: expected some of %q, found %q", targetRules, rule)
 		}
 	}
 
-	switch name := s.fn.Name(); {
-	case s.fn.NumParams() != 2:
+	switch name := fault.fn.Name(); {
+	case fault.fn.NumParams() != 2:
 		return nil, fmt.Errorf("expected a function of two arguments, the cluster and the step; %s takes %d",
-			name, s.fn.NumParams())
+			name, fault.fn.NumParams())
 	case name == "lambda" || ld.lab.findTargetedFault(name) != nil:
 		return nil, fmt.Errorf("each targeted fault needs a function with its own name, found %s", name)
 	}
 
-	s.restart = s.restart || s.crash
-	ld.lab.targetedFaults = append(ld.lab.targetedFaults, s)
+	fault.restart = fault.restart || fault.crash
+	ld.lab.targetedFaults = append(ld.lab.targetedFaults, fault)
 	return starlark.None, nil
 }
 
@@ -114,9 +114,9 @@ func (ld *loader) loadTargetedFaults() error {
 }
 
 func (l *Lab) findTargetedFault(name string) *targetedFault {
-	for _, s := range l.targetedFaults {
-		if s.fn.Name() == name {
-			return s
+	for _, fault := range l.targetedFaults {
+		if fault.fn.Name() == name {
+			return fault
 		}
 	}
 	return nil
@@ -136,10 +136,10 @@ const maxTargets = 4096
 // watchWrongSteps starts collecting the steps of the run that Raft forbids. If a targeted fault is given, the
 // collection stops at wrong step number plan.Step, and the fault is marked as due.
 func (r *runner) watchWrongSteps(plan *Strike) error {
-	s := &r.faultPlan
+	state := &r.faultPlan
 	if plan != nil {
-		s.fault = r.lab.findTargetedFault(plan.Name)
-		if s.fault == nil {
+		state.fault = r.lab.findTargetedFault(plan.Name)
+		if state.fault == nil {
 			return &Error{"lab.star", fmt.Sprintf("the lab has no targeted fault named %q", plan.Name)}
 		}
 	}
@@ -151,13 +151,13 @@ func (r *runner) watchWrongSteps(plan *Strike) error {
 	}
 
 	r.observer.OnTarget = func(t observer.Target) {
-		if s.due || s.begun || len(s.targets) == maxTargets {
+		if state.due || state.begun || len(state.targets) == maxTargets {
 			return
 		}
 
-		s.targets = append(s.targets, t)
-		s.due = plan != nil && plan.Step == len(s.targets)
-		if s.due && s.fault.crash {
+		state.targets = append(state.targets, t)
+		state.due = plan != nil && plan.Step == len(state.targets)
+		if state.due && state.fault.crash {
 			r.recordCrash(t)
 			r.cluster.Interrupt()
 		}
@@ -193,14 +193,14 @@ func (r *runner) recordCrash(t observer.Target) {
 
 // injectTargetedFault runs the planned fault function. The test's threads must already be stopped.
 func (r *runner) injectTargetedFault(cancelled func() bool) {
-	s := &r.faultPlan
-	s.due = false
+	state := &r.faultPlan
+	state.due = false
 	if r.endedByViolation() || r.outcome.Err != nil {
 		return
 	}
 
-	t := s.targets[len(s.targets)-1]
-	s.begun = true
+	t := state.targets[len(state.targets)-1]
+	state.begun = true
 	r.outcome.Struck = &t.WrongStep
 	r.timeLimit = r.cluster.Now() + r.test.TimeLimit
 
@@ -208,7 +208,7 @@ func (r *runner) injectTargetedFault(cancelled func() bool) {
 		"server": starlark.MakeInt(t.Server), "peer": starlark.MakeInt(t.Peer),
 		"index": starlark.MakeInt64(t.Index), "without": intList(t.Without),
 	})
-	r.loop(r.spawn(s.fault.fn.Name(), s.fault.fn, starlark.Tuple{&clusterValue{r}, step}, nil), cancelled)
+	r.loop(r.spawn(state.fault.fn.Name(), state.fault.fn, starlark.Tuple{&clusterValue{r}, step}, nil), cancelled)
 	r.stopThreads()
 }
 
@@ -232,9 +232,9 @@ func (r *runner) listTargetedFaults() (list []Strike) {
 			n := min(len(steps), stepsPerRule-countByRule[rule])
 			countByRule[rule] += n
 			for k := range n {
-				for _, s := range r.lab.targetedFaults {
-					if slices.Contains(s.rules, string(rule)) && (s.test == "" || s.test == r.test.Name) {
-						list = append(list, Strike{Step: steps[k*len(steps)/n], Name: s.fn.Name(), Restart: s.restart})
+				for _, fault := range r.lab.targetedFaults {
+					if slices.Contains(fault.rules, string(rule)) && (fault.test == "" || fault.test == r.test.Name) {
+						list = append(list, Strike{Step: steps[k*len(steps)/n], Name: fault.fn.Name(), Restart: fault.restart})
 					}
 				}
 			}

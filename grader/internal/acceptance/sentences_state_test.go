@@ -135,14 +135,14 @@ type watchedServer struct {
 }
 
 // wrap returns a factory that wraps each new server in a watchedServer. Clients aren't wrapped.
-func (o *stateReader) wrap(factory sim.Factory) sim.Factory {
+func (reader *stateReader) wrap(factory sim.Factory) sim.Factory {
 	return func(node, incarnation int, seed uint64) sim.Server {
 		s := factory(node, incarnation, seed)
-		if node >= o.servers {
+		if node >= reader.servers {
 			return s
 		}
-		o.running[node] = &watchedServer{s, o, node, incarnation}
-		return o.running[node]
+		reader.running[node] = &watchedServer{s, reader, node, incarnation}
+		return reader.running[node]
 	}
 }
 
@@ -152,20 +152,20 @@ func (s *watchedServer) Close() {
 }
 
 func (s *watchedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
-	o := s.reader
-	if now >= o.from && o.captured == nil {
+	reader := s.reader
+	if now >= reader.from && reader.captured == nil {
 		// The run just entered the interval to be read. Capture the initial state of every server before this event is
 		// handled.
-		o.captured = []*serverState{}
-		for _, other := range o.running {
-			other.captureState(o.from - 1)
+		reader.captured = []*serverState{}
+		for _, other := range reader.running {
+			other.captureState(reader.from - 1)
 		}
 	}
 
 	fx, next := s.Server.Step(now, ev, fx)
-	if now > o.to {
-		o.stop()
-	} else if now >= o.from {
+	if now > reader.to {
+		reader.stop()
+	} else if now >= reader.from {
 		s.captureState(now)
 	}
 	return fx, next

@@ -39,34 +39,34 @@ var wrongRequest = &rule{
 		}
 	},
 	onLeaderRequest: func(r ruleContext, s *server, c *call) {
-		o := r.leadershipOf(s, c.term())
+		leader := r.leadershipOf(s, c.term())
 		commit := c.request.Commit
-		if o == nil {
+		if leader == nil {
 			return
 		}
 
 		aboveOwn := r.Named.Commit != "" && c.commit() > r.Number(s.id, r.Named.Commit, r.now)
-		if r.SameIndexes && aboveOwn && r.lacksMajority(s, o, c.commit()) {
+		if r.SameIndexes && aboveOwn && r.lacksMajority(s, leader, c.commit()) {
 			r.report(s, r.now, func() []Line { return r.showFieldAndSend(c, commit.Name()) },
 				"Server %d sends %s %d, although no majority has that entry.",
 				"服务器 %d 发出的 %s 为 %d，但该条目还没有复制到多数派。", commit.Name(), c.commit())
 		}
 
 		if c.namesEntry() {
-			r.checkPreviousTerm(s, o, c)
-			r.checkSentEntries(s, o, c)
+			r.checkPreviousTerm(s, leader, c)
+			r.checkSentEntries(s, leader, c)
 		}
 	},
 }
 
 // checkPreviousTerm reports a finding if the request's prevLogTerm or lastIncludedTerm differs from the term of the
 // leader's entry at that index.
-func (r ruleContext) checkPreviousTerm(s *server, o *leadership, c *call) {
+func (r ruleContext) checkPreviousTerm(s *server, leader *leadership, c *call) {
 	q := c.request
 	peer := r.servers[c.To]
 	i := c.index()
-	want := o.log[c.index()]
-	if want == 0 && i <= o.commit {
+	want := leader.log[c.index()]
+	if want == 0 && i <= leader.commit {
 		want = r.committed[i]
 	}
 	if i <= 0 || want <= 0 || want == c.logTerm() {
@@ -78,16 +78,16 @@ func (r ruleContext) checkPreviousTerm(s *server, o *leadership, c *call) {
 		"服务器 %d 发出的 %s 中 %s 为 %d，但它的条目 %d 属于任期 %d。", c.Method, q.LogTerm.Name(), c.logTerm(), i, want,
 	).isHarmless = func() bool {
 		bareHeartbeat := c.logTerm() <= 0 && len(q.Entries) == 0
-		caughtUp := o.confirmed[c.To] > i || peer.applied > i
+		caughtUp := leader.confirmed[c.To] > i || peer.applied > i
 		return c.isAppend() && (caughtUp || (bareHeartbeat && peer.applied == i))
 	}
 }
 
 // checkSentEntries reports a finding for the first entry in the request whose term differs from the leader's log.
-func (r ruleContext) checkSentEntries(s *server, o *leadership, c *call) {
+func (r ruleContext) checkSentEntries(s *server, leader *leadership, c *call) {
 	for k, e := range c.request.Entries {
 		i := c.index() + 1 + int64(k)
-		if want := o.log[i]; e.Term > 0 && want > 0 && want != e.Term {
+		if want := leader.log[i]; e.Term > 0 && want > 0 && want != e.Term {
 			r.report(s, r.now, func() []Line { return r.showFieldAndSend(c, "Entries") },
 				"Server %d sends an entry of term %d for index %d. In its log as the leader of term %d, that entry has term %d.",
 				"服务器 %d 为索引 %[3]d 发出了任期 %[2]d 的条目，但在它领导任期 %[4]d 时的日志里，该条目属于任期 %[5]d。", e.Term, i, c.term(), want,
@@ -99,10 +99,10 @@ func (r ruleContext) checkSentEntries(s *server, o *leadership, c *call) {
 
 // lacksMajority reports whether entry i of leader s is certainly not replicated on a majority. A peer counts if it
 // stores the entry or acknowledged it earlier.
-func (r *replay) lacksMajority(s *server, o *leadership, i int64) bool {
-	isUncommitted := o.log[i] > 0 && r.committed[i] == 0
+func (r *replay) lacksMajority(s *server, leader *leadership, i int64) bool {
+	isUncommitted := leader.log[i] > 0 && r.committed[i] == 0
 	return isUncommitted && !r.unreadable && !r.hasMajority(s, func(peer *server) bool {
-		return o.confirmed[peer.id] >= i || !peer.log.Lacks(i, o.log[i])
+		return leader.confirmed[peer.id] >= i || !peer.log.Lacks(i, leader.log[i])
 	})
 }
 
@@ -119,8 +119,8 @@ type miscount struct {
 
 // findMiscounts returns the values in matchIndex that have become too high on leader s since the old state.
 func (r *replay) findMiscounts(s *server, old state) (found []miscount) {
-	o := r.leadershipOf(s, s.term)
-	if o == nil || !s.leads || r.unreadable {
+	leader := r.leadershipOf(s, s.term)
+	if leader == nil || !s.leads || r.unreadable {
 		return nil
 	}
 
@@ -134,16 +134,16 @@ func (r *replay) findMiscounts(s *server, old state) (found []miscount) {
 		beyondLeaderLog := s.log.Lacks(i, 0)
 
 		switch {
-		case peer == s || i <= o.confirmed[peer.id]:
+		case peer == s || i <= leader.confirmed[peer.id]:
 		case old.leads && kept: // the value was already checked when it was set
 		case !old.leads && i <= s.commit: // harmless, because the entry is already committed
 		case beyondLeaderLog || peer.log.Lacks(i, term):
 			ofOldTerm := c != nil && !c.asksForVote() && c.term() < s.term
 			found = append(found, miscount{
-				peer: peer.id, index: i, confirmed: o.confirmed[peer.id], kept: kept, reply: c,
-				stale: ofOldTerm && c.Returned > o.since,
+				peer: peer.id, index: i, confirmed: leader.confirmed[peer.id], kept: kept, reply: c,
+				stale: ofOldTerm && c.Returned > leader.since,
 				isHarmless: func() bool {
-					return o.confirmed[peer.id] >= i || (!beyondLeaderLog && r.harmlessIfRegained(peer, i, term)())
+					return leader.confirmed[peer.id] >= i || (!beyondLeaderLog && r.harmlessIfRegained(peer, i, term)())
 				},
 			})
 		}
@@ -213,9 +213,9 @@ func (r *replay) harmlessIfKept(i, term int64) func() bool {
 var leaderCommit = &rule{
 	name: "leader-commit", topics: logs, hint: hintCommit,
 	onChange: func(r ruleContext, s *server, old state) {
-		o := r.leadershipOf(s, s.term)
+		leader := r.leadershipOf(s, s.term)
 		i, ok := r.newCommit(s, old)
-		if !ok || o == nil || !r.hasUncommitted(s, i) {
+		if !ok || leader == nil || !r.hasUncommitted(s, i) {
 			return
 		}
 
@@ -224,10 +224,10 @@ var leaderCommit = &rule{
 		wrote := r.blameWrite(s, r.Commit, allElements)
 		// Committing an entry of an earlier term is safe if all servers have the entry (§5.4.2).
 		atRisk := term != s.term && slices.ContainsFunc(r.servers, func(p *server) bool { return p.log.Lacks(i, term) })
-		ownConfirmed := r.hasMajority(s, func(peer *server) bool { return o.log[o.confirmed[peer.id]] == s.term })
+		ownConfirmed := r.hasMajority(s, func(peer *server) bool { return leader.log[leader.confirmed[peer.id]] == s.term })
 
 		switch {
-		case r.lacksMajority(s, o, i):
+		case r.lacksMajority(s, leader, i):
 			r.report(s, at, wrote, "Server %d commits entry %d, although no majority has it.",
 				"服务器 %d 提交了条目 %d，但该条目还没有复制到多数派。", i).isHarmless = r.harmlessIfKept(i, term)
 		case atRisk && !ownConfirmed && !r.unreadable:
@@ -284,9 +284,9 @@ var followerCommit = &rule{
 
 // mayBeCommitted reports whether some leader has committed an entry, or a snapshot that may contain it.
 func (r *replay) mayBeCommitted(i, term int64) bool {
-	for _, o := range r.leaderships {
-		inSnapshot := o.log[i] == 0 && r.committed[i] == 0
-		if o.commit >= i && (o.log[i] == term || inSnapshot) {
+	for _, leader := range r.leaderships {
+		inSnapshot := leader.log[i] == 0 && r.committed[i] == 0
+		if leader.commit >= i && (leader.log[i] == term || inSnapshot) {
 			return true
 		}
 	}
@@ -303,11 +303,11 @@ var appliedEarly = &rule{
 			return
 		}
 
-		o := r.leadershipOf(s, s.term)
+		leader := r.leadershipOf(s, s.term)
 		lines := r.blameWrite(s, r.Named.Commit, allElements)
 		for peer := range r.Servers {
 			counted := peer != s.id && w.index <= r.Version(s.id, r.Named.Match, r.now).Element(peer)
-			if o != nil && counted && o.confirmed[peer] < w.index {
+			if leader != nil && counted && leader.confirmed[peer] < w.index {
 				lines = r.blameWrite(s, r.Named.Match, peer)
 			}
 		}

@@ -84,19 +84,19 @@ func lacksClerkRPC(pkg decls, needed, all []string) *missingFeature {
 		return nil
 	}
 
-	g := &missingFeature{
+	missing := &missingFeature{
 		functions: silent, advice: adviceReplicatedClerk,
 		message: i18n.Sprintf("The clerk of package %s sends no RPC yet in %s.", "%s 包的 clerk 在 %s 中还不发送 RPC。",
 			pkg[0].Package, namesOf(silent)),
 	}
 	// In the labs up to 2024, Put and Append only call PutAppend, so the missing code belongs in PutAppend.
 	if helper := silent.Reach().Of("Clerk").Named("PutAppend"); helper != nil {
-		g.functions = slices.Concat(silent.Named("Get"), helper)
+		missing.functions = slices.Concat(silent.Named("Get"), helper)
 	}
 	if pkg[0].Package == "kvsrv" {
-		g.advice = advicePlainClerk
+		missing.advice = advicePlainClerk
 	}
-	return g
+	return missing
 }
 
 // namesOf formats the names of functions as a list, such as "Get, Put and Append".
@@ -155,14 +155,14 @@ func lacksHandler(r *FailedRun) *missingFeature {
 			continue
 		}
 
-		g := &missingFeature{
+		missing := &missingFeature{
 			functions: stubs,
 			message: i18n.Sprintf("The clerk sends %s, but its handler is not written yet, so the reply has no result.",
 				"clerk 发送了 %s，但它的处理函数还没有写，所以回复里没有结果。", stubs[0].Name),
 			advice: r.handlerAdvice(pkg),
 		}
-		g.explainsFault = r.Violation.Server >= r.Servers // a client may panic at the empty reply
-		return g
+		missing.explainsFault = r.Violation.Server >= r.Servers // a client may panic at the empty reply
+		return missing
 	}
 	return nil
 }
@@ -270,29 +270,29 @@ func lacksProposal(r *FailedRun) *missingFeature {
 
 func lacksReader(r *FailedRun) *missingFeature {
 	for _, pkg := range r.raftCallers() {
-		g := &missingFeature{
+		missing := &missingFeature{
 			explainsFault: r.sawPart(timeline.Voting),
 			advice: i18n.New("a goroutine that starts with the server receives each message from applyCh. It executes the command, "+
 				"and hands the result to the handler that waits for this index, if there is one.",
 				"随服务器启动的一个 goroutine 从 applyCh 接收每条消息，执行其中的命令；如果有处理函数在等待这个索引，就把结果交给它。"),
 		}
 		if r.rsm != nil {
-			g.advice = i18n.New("MakeRSM starts a goroutine that receives each message from applyCh. It passes the request to DoOp, "+
+			missing.advice = i18n.New("MakeRSM starts a goroutine that receives each message from applyCh. It passes the request to DoOp, "+
 				"on every server, and hands the result to the Submit that waits for this index, if there is one.",
 				"MakeRSM 启动一个 goroutine，从 applyCh 接收每条消息。它在每台服务器上都把请求交给 DoOp；如果有 Submit 在等待这个索引，就把结果交给它。")
 		}
 
 		switch live := pkg.Live(); {
 		case !live.Mentions("Command"):
-			g.functions = firstOf(live.Mentioning("applyCh"), constructor(pkg))
-			g.uncalled = pkg.Mentioning("Command")
-			g.message = i18n.New("Nothing reads the commands that Raft delivers on applyCh yet.",
+			missing.functions = firstOf(live.Mentioning("applyCh"), constructor(pkg))
+			missing.uncalled = pkg.Mentioning("Command")
+			missing.message = i18n.New("Nothing reads the commands that Raft delivers on applyCh yet.",
 				"还没有代码读取 Raft 通过 applyCh 交付的命令。")
-			return g
+			return missing
 		case r.rsm != nil && !live.Mentions("DoOp"):
-			g.functions = live.Mentioning("Command")
-			g.message = i18n.New("Package rsm never calls DoOp.", "rsm 包从不调用 DoOp。")
-			return g
+			missing.functions = live.Mentioning("Command")
+			missing.message = i18n.New("Package rsm never calls DoOp.", "rsm 包从不调用 DoOp。")
+			return missing
 		}
 	}
 	return nil
@@ -417,7 +417,7 @@ func lacksSnapshotCode(r *FailedRun) *missingFeature {
 
 	machine := r.serversOf(1)
 	needed := r.Compacted && (r.Restart != nil || r.sentSnapshot())
-	g := &missingFeature{
+	missing := &missingFeature{
 		functions: machine.Named("Snapshot", "Restore").Stubs(), showsRestart: true, explainsFault: needed,
 		advice: i18n.New("the service's Snapshot encodes all that DoOp changes with labgob, and returns the bytes. Restore decodes "+
 			"them, and replaces the server's data.",
@@ -425,18 +425,18 @@ func lacksSnapshotCode(r *FailedRun) *missingFeature {
 	}
 
 	switch {
-	case g.functions.Named("Snapshot") != nil && (needed || r.violates(check.LogSize)):
-		g.message = i18n.New("The service's Snapshot is not written yet. Its snapshot is empty, so a server that restarts or falls "+
+	case missing.functions.Named("Snapshot") != nil && (needed || r.violates(check.LogSize)):
+		missing.message = i18n.New("The service's Snapshot is not written yet. Its snapshot is empty, so a server that restarts or falls "+
 			"behind can't get its data from it.",
 			"服务的 Snapshot 还没有写。快照是空的，所以重启或落后的服务器无法从中取回数据。")
 	case needed:
-		g.message = i18n.New("The service's Restore is not written yet, so a server that restarts or falls behind loses the data "+
+		missing.message = i18n.New("The service's Restore is not written yet, so a server that restarts or falls behind loses the data "+
 			"in the snapshot.",
 			"服务的 Restore 还没有写，所以重启或落后的服务器会丢失快照里的数据。")
 	default:
 		return nil
 	}
-	return g
+	return missing
 }
 
 func lacksSnapshotMessage(r *FailedRun) *missingFeature {

@@ -29,11 +29,11 @@ func lacksConfiguration(r *FailedRun) *missingFeature {
 		notReaching(r.controller.Named("InitConfig"), "Put", "Call"),
 		notReaching(r.controller.Named("Query"), "Get", "Call"))
 	if silent == nil {
-		g := lacksClerkRPC(r.serversOf(0), keyOperations, keyOperations)
-		if g != nil {
-			g.explainsFault = true // shardcfg.FromString fails on an empty value
+		missing := lacksClerkRPC(r.serversOf(0), keyOperations, keyOperations)
+		if missing != nil {
+			missing.explainsFault = true // shardcfg.FromString fails on an empty value
 		}
-		return g
+		return missing
 	}
 
 	return &missingFeature{
@@ -88,20 +88,20 @@ func lacksChange(r *FailedRun) *missingFeature {
 		return nil
 	}
 
-	g := &missingFeature{functions: r.controller.Named("ChangeConfigTo"), advice: adviceChange}
+	missing := &missingFeature{functions: r.controller.Named("ChangeConfigTo"), advice: adviceChange}
 	switch {
-	case g.functions.Stubs() != nil:
-		g.message = i18n.New("The test changes the configuration, but ChangeConfigTo does nothing yet.",
+	case missing.functions.Stubs() != nil:
+		missing.message = i18n.New("The test changes the configuration, but ChangeConfigTo does nothing yet.",
 			"测试要变更配置，但 ChangeConfigTo 还什么都不做。")
 	case !r.askedGroups(anyRPC) && !r.controller.Live().Mentions("shardgrp", "Call"):
-		g.message = i18n.New("ChangeConfigTo moves no shards yet: it sends nothing to the groups.",
+		missing.message = i18n.New("ChangeConfigTo moves no shards yet: it sends nothing to the groups.",
 			"ChangeConfigTo 还不会移动分片：它不向各组发送任何请求。")
-	case notReaching(g.functions, "Put", "Call") != nil:
-		g.message = i18n.New("ChangeConfigTo doesn't store the new configuration yet.", "ChangeConfigTo 还不会保存新配置。")
+	case notReaching(missing.functions, "Put", "Call") != nil:
+		missing.message = i18n.New("ChangeConfigTo doesn't store the new configuration yet.", "ChangeConfigTo 还不会保存新配置。")
 	default:
 		return nil
 	}
-	return g
+	return missing
 }
 
 // lacksMovePhase detects a missing phase of a shard's move: freeze, install or delete. It applies only if the clerk of
@@ -120,11 +120,11 @@ func lacksMovePhase(r *FailedRun) *missingFeature {
 		}
 	}
 	if used != nil {
-		g := lacksClerkRPC(r.group, used, used)
-		if g != nil {
-			g.explainsFault = true // the new group can't decode a shard without data
+		missing := lacksClerkRPC(r.group, used, used)
+		if missing != nil {
+			missing.explainsFault = true // the new group can't decode a shard without data
 		}
-		return g
+		return missing
 	}
 
 	// The clerk's methods are written, but the controller may never call one of them.

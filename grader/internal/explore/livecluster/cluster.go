@@ -239,21 +239,21 @@ type Footage struct {
 
 // Take returns the events since its previous call. Call it only after Play or Watch succeeded.
 func (s *Stage) Take() Footage {
-	r, c := s.head, s.head.reader
+	r, reader := s.head, s.head.reader
 	f := Footage{
-		Now: max(r.now, 0), Ended: r.now >= r.end, Steps: c.steps, Lines: map[string]string{},
+		Now: max(r.now, 0), Ended: r.now >= r.end, Steps: reader.steps, Lines: map[string]string{},
 		Servers: r.test.Servers, Clients: r.test.Clients, GroupSize: r.test.Config.GroupSize,
 	}
-	f.Trace = sim.Trace{Records: c.records, Header: sim.Header{
+	f.Trace = sim.Trace{Records: reader.records, Header: sim.Header{
 		Lab: s.host.Lab.Name, Servers: f.Servers, Clients: f.Clients, GroupSize: f.GroupSize, Types: s.host.Types,
 	}}
-	for _, rec := range c.records {
+	for _, rec := range reader.records {
 		if rec.Kind == sim.RecLine {
 			f.Lines[rec.Name] = s.host.Lab.Source(rec.Name)
 		}
 	}
 
-	c.records = nil
-	c.steps = map[int]*ServerStep{}
+	reader.records = nil
+	reader.steps = map[int]*ServerStep{}
 	return f
 }

@@ -63,12 +63,12 @@ func valueOf(fields []host.Field, name string) string {
 // buildView derives the view of a server from its variables. Only GetState decides whether the server is the leader,
 // and a leader's term also comes from GetState.
 func (l *layout) buildView(s *serverState, known knownCommands) serverView {
-	p := serverView{status: s.status}
+	view := serverView{status: s.status}
 	if s.fields == nil {
-		return p
+		return view
 	}
 
-	st := &p.status
+	st := &view.status
 	st.Full = true
 	st.Vote = -1
 	st.Lead = -1
@@ -98,9 +98,9 @@ func (l *layout) buildView(s *serverState, known knownCommands) serverView {
 		st.Deadline = sim.Time(t * float64(sim.Second))
 	}
 	if l.log != "" && l.termPos >= 0 {
-		p.base, p.log = l.buildLog(s, known)
+		view.base, view.log = l.buildLog(s, known)
 	}
-	return p
+	return view
 }
 
 // buildLog returns the server's log without its dummy entry. The first entry has the index base+1. The log is nil if

@@ -48,12 +48,12 @@ func New() *History {
 }
 
 func (h *History) key(k string) *keyInfo {
-	f := h.keys[k]
-	if f == nil {
-		f = &keyInfo{appended: map[string]int{}, finished: map[string]bool{}}
-		h.keys[k] = f
+	info := h.keys[k]
+	if info == nil {
+		info = &keyInfo{appended: map[string]int{}, finished: map[string]bool{}}
+		h.keys[k] = info
 	}
-	return f
+	return info
 }
 
 // Invoke records the start of an operation. When the operation returns, the caller must fill in its results and call
@@ -65,22 +65,22 @@ func (h *History) Invoke(o *Operation) (judge func() *check.Violation) {
 	o.callSeq = h.count
 	h.ops = append(h.ops, o)
 
-	f := h.key(o.Key)
+	info := h.key(o.Key)
 	switch o.Op {
 	case "append":
-		f.appended[o.Value]++
-		f.ambiguous = f.ambiguous || !isBracketed(o.Value)
+		info.appended[o.Value]++
+		info.ambiguous = info.ambiguous || !isBracketed(o.Value)
 	case "put", "testandset":
-		f.otherWrites = true
+		info.otherWrites = true
 	case "release":
 		h.lock(o.Key).release(o)
 	}
 
 	// A read must reflect everything that completed before its call, so capture that state now.
-	before := *f
+	before := *info
 	var finished []string
 	if o.Op == "get" {
-		finished = slices.Sorted(maps.Keys(f.finished))
+		finished = slices.Sorted(maps.Keys(info.finished))
 	}
 
 	return func() *check.Violation {
@@ -108,19 +108,19 @@ func newViolation(earlier []*Operation, o *Operation, p check.Property, message,
 // checkResult records and checks the result of o. The parameters `before` and `finished` describe the key at the time
 // of o's call, and are needed only for checkRead.
 func (h *History) checkResult(o *Operation, before *keyInfo, finished []string) *check.Violation {
-	f := h.key(o.Key)
+	info := h.key(o.Key)
 	if o.isUncertain() {
 		return nil
 	}
 
 	switch o.Op {
 	case "put":
-		if o.Err == "OK" && !o.Unversioned && o.Version+1 > f.version {
-			f.version = o.Version + 1
-			f.versionSeenBy = o
+		if o.Err == "OK" && !o.Unversioned && o.Version+1 > info.version {
+			info.version = o.Version + 1
+			info.versionSeenBy = o
 		}
 	case "append":
-		f.finished[o.Value] = true
+		info.finished[o.Value] = true
 	case "acquire":
 		return h.lock(o.Key).checkAcquire(o)
 	case "get":
@@ -132,7 +132,7 @@ func (h *History) checkResult(o *Operation, before *keyInfo, finished []string) 
 // checkRead checks a Get for a stale version, a lost append and a duplicated append. The parameter `before` is the
 // key's summary at the time of the call, and `finished` lists the texts whose Append had returned by then.
 func (h *History) checkRead(o *Operation, before *keyInfo, finished []string) *check.Violation {
-	f := h.key(o.Key)
+	info := h.key(o.Key)
 	if before.versionSeenBy != nil && o.GotVersion < before.version {
 		return newViolation([]*Operation{before.versionSeenBy}, o, check.StaleRead,
 			i18n.Sprintf(
@@ -140,16 +140,16 @@ func (h *History) checkRead(o *Operation, before *keyInfo, finished []string) *c
 				"客户端 %d 读到 %[3]q 的版本 %[2]d，但在读取开始之前已写入版本 %[4]d", o.Client, o.GotVersion, o.Key, before.version),
 			i18n.Sprintf("version %d or later", "版本 %d 或更新的版本", before.version))
 	}
-	if o.GotVersion > f.version {
-		f.version = o.GotVersion
-		f.versionSeenBy = o
+	if o.GotVersion > info.version {
+		info.version = o.GotVersion
+		info.versionSeenBy = o
 	}
 
-	if f.otherWrites || f.ambiguous {
+	if info.otherWrites || info.ambiguous {
 		return nil // counting texts proves nothing here, so leave the value to Linearize
 	}
 	for _, text := range finished {
-		if f.appended[text] == 1 && strings.Count(o.Result, text) == 0 {
+		if info.appended[text] == 1 && strings.Count(o.Result, text) == 0 {
 			return newViolation(h.findAppend(o.Key, text), o, check.LostUpdate,
 				i18n.Sprintf(
 					"%q is missing from %q, but its Append had returned before client %d started to read",
@@ -160,7 +160,7 @@ func (h *History) checkRead(o *Operation, before *keyInfo, finished []string) *c
 
 	// Of several duplicated texts, report the smallest, so that the result does not depend on map order.
 	twice := ""
-	for text, n := range f.appended {
+	for text, n := range info.appended {
 		if n == 1 && strings.Count(o.Result, text) > 1 && (twice == "" || text < twice) {
 			twice = text
 		}

@@ -63,11 +63,11 @@ func replay(h *History, ops []*Operation) (first *check.Violation) {
 //
 // The following helpers start with the same three parameters. For example, get(1, 8, 9, "c", 3) is a Get by client 1
 // that runs from 8 to 9 ms, and returns the value "c" with version 3.
-func op(client int, a, b sim.Time, o Operation) *Operation {
+func op(client int, begin, end sim.Time, o Operation) *Operation {
 	o.Client = client
-	o.Call = a * ms
-	o.Return = b * ms
-	if b < 0 {
+	o.Call = begin * ms
+	o.Return = end * ms
+	if end < 0 {
 		o.Return = sim.Never
 	}
 	if o.Err == "" {
@@ -76,39 +76,39 @@ func op(client int, a, b sim.Time, o Operation) *Operation {
 	return &o
 }
 
-func get(client int, a, b sim.Time, value string, version uint64) *Operation {
+func get(client int, begin, end sim.Time, value string, version uint64) *Operation {
 	err := "OK"
 	if version == 0 {
 		err = "ErrNoKey"
 	}
-	return op(client, a, b, Operation{Op: "get", Key: "k", Result: value, GotVersion: version, Err: err})
+	return op(client, begin, end, Operation{Op: "get", Key: "k", Result: value, GotVersion: version, Err: err})
 }
 
-func appendOp(client int, a, b sim.Time, text string) *Operation {
-	return op(client, a, b, Operation{Op: "append", Key: "k", Value: text})
+func appendOp(client int, begin, end sim.Time, text string) *Operation {
+	return op(client, begin, end, Operation{Op: "append", Key: "k", Value: text})
 }
 
-func put(client int, a, b sim.Time, text string, version uint64, err string) *Operation {
-	return op(client, a, b, Operation{Op: "put", Key: "k", Value: text, Version: version, Err: err})
+func put(client int, begin, end sim.Time, text string, version uint64, err string) *Operation {
+	return op(client, begin, end, Operation{Op: "put", Key: "k", Value: text, Version: version, Err: err})
 }
 
 // set returns a TestAndSet operation.
-func set(client int, a, b sim.Time, expect, text, err string) *Operation {
-	return op(client, a, b, Operation{Op: "testandset", Key: "k", Expect: expect, Value: text, Err: err})
+func set(client int, begin, end sim.Time, expect, text, err string) *Operation {
+	return op(client, begin, end, Operation{Op: "testandset", Key: "k", Expect: expect, Value: text, Err: err})
 }
 
 // mutex returns an Acquire of a lock that has no lease.
-func mutex(client int, a, b sim.Time) *Operation {
-	return op(client, a, b, Operation{Op: "acquire", Key: "l", Lasting: true})
+func mutex(client int, begin, end sim.Time) *Operation {
+	return op(client, begin, end, Operation{Op: "acquire", Key: "l", Lasting: true})
 }
 
 // acquire returns an Acquire of a lock whose lease lasts 2000 ms (LockLease).
-func acquire(client int, a, b sim.Time, token uint64) *Operation {
-	return op(client, a, b, Operation{Op: "acquire", Key: "l", GotVersion: token})
+func acquire(client int, begin, end sim.Time, token uint64) *Operation {
+	return op(client, begin, end, Operation{Op: "acquire", Key: "l", GotVersion: token})
 }
 
-func release(client int, a, b sim.Time) *Operation {
-	return op(client, a, b, Operation{Op: "release", Key: "l"})
+func release(client int, begin, end sim.Time) *Operation {
+	return op(client, begin, end, Operation{Op: "release", Key: "l"})
 }
 
 func TestHistoryDetectsEachViolation(t *testing.T) {
