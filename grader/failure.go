@@ -29,8 +29,8 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// newFailure explains why a run failed. It also returns the features of Raft that the run needed and the program seems
-// to lack. If the lab gives no hints, the failure describes the violation but doesn't explain it.
+// newFailure explains why a run failed. It also returns the features of Raft that the run needed but that seem to be
+// unwritten. If the lab turns hints off (Hints == 0), the Failure only describes the violation.
 func (p *Program) newFailure(
 	t *script.Test, seed uint64, out *script.Outcome, events *timeline.Timeline,
 ) (*Failure, timeline.Parts) {
@@ -43,7 +43,7 @@ func (p *Program) newFailure(
 		Test: out.Line, Source: out.Source, Events: events.Log(v, messages),
 		Replay: replayCommand(t.Part.Name, t.Name, seed) + p.raft().Flag(),
 	}
-	// The reference Raft ("core") is run by a different command than a student's code.
+	// A run of our own reference Raft (kind "core") is repeated with "grade lab check" instead of "grade".
 	if p.kind == "core" {
 		f.Replay = "grade lab check" + strings.TrimPrefix(f.Replay, "grade")
 	}
@@ -101,8 +101,9 @@ func (p *Program) newFailure(
 	return f, x.Missing
 }
 
-// examineSource compares a failed run with the student's source code. It looks first for code that is not written yet,
-// and then for an evident mistake in a service. It returns the cause, or nil, and updates the explanation x to match.
+// examineSource compares a failed run with the student's source code. It looks first for code that is not written yet.
+// In a service, it then looks for mistakes that show without repeating the run. It returns the cause, or nil, and
+// updates the explanation x to match.
 func (p *Program) examineSource(
 	t *script.Test, v *check.Violation, events *timeline.Timeline, m *timeline.Messages, x *timeline.Explanation,
 ) *Cause {
@@ -132,8 +133,8 @@ func (p *Program) evidentCause(f *Failure, x *timeline.Explanation, out *script.
 		return diagnosis.SendsWithLock(p.code(), f.Stack, f.Server, f.Time)
 	}
 	if broken == check.NoPanic && !f.Ended {
-		// The server panicked but has not exited, so the time of the panic is unknown. A Cause needs a time, so only
-		// f.Code names the line.
+		// The server panicked but has not exited, so the time of the panic is unknown. A Cause needs a time, so return
+		// none. The line of the panic is still in f.Code.
 		return nil
 	}
 	if f.Kind == check.Fault {
@@ -174,8 +175,8 @@ func (p *Program) fillFailure(f *Failure, x *timeline.Explanation, c *Cause) {
 		return
 	}
 
-	// In a Raft lab, which has no Service.Model, the general hints are always those of the violated property. In a
-	// service lab, the explanation x may supply other hints.
+	// Start with the default hints for the violated property. A lab about a service (Service.Model is set) may replace
+	// them with the more specific hints in x.Advice.
 	general := p.lab.hints[f.Property].Hints
 	switch {
 	case p.lab.Service.Model == "":
@@ -207,12 +208,12 @@ func (p *Program) rpcLocationHint(x *timeline.Explanation) []i18n.Text {
 	return nil
 }
 
-// panicsEndTests is true in Go test binaries. There, panics in the analysis are not recovered, so that they can't go
-// unnoticed.
+// panicsEndTests is true under "go test". It keeps Failure.analyze from recovering panics, so that our own tests
+// notice them.
 var panicsEndTests = testing.Testing()
 
-// analyze runs one part of the search for f's cause, and turns a panic into a note in f.Evidence. The search reads
-// data from untrusted code, and a bug in the search must not prevent the verdict.
+// analyze calls `part`, a function that searches for the cause of f. If that function panics, analyze only adds a note
+// to f.Evidence. The search reads data from untrusted code, and a bug in it must not prevent the grading.
 func (f *Failure) analyze(part func()) {
 	defer func() {
 		if panicsEndTests {
@@ -264,9 +265,9 @@ func (p *Program) firstStudentLine(stack string) string {
 	return ""
 }
 
-// addTestHints puts a test's own hints before its other hints, if the test failed by exceeding a limit. The lab's
-// hints.json lists them under "part/test". A test has its own hints if it targets one specific mistake, for which the
-// hints of the violated property are too general.
+// addTestHints handles a test that failed by exceeding a budget, such as a maximum number of RPCs. If the lab's
+// hints.json has hints for this very test, under "part/test", they go before the failure's other hints. Such hints
+// exist for tests that look for one specific mistake.
 func (l *Lab) addTestHints(t *TestResult) {
 	f := t.Failure
 	own := l.hints[t.Part+"/"+t.Name].Hints

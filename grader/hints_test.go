@@ -7,8 +7,8 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// A lab that extends another lab inherits the hints that it doesn't override. Every text exists in both languages, and
-// every property has three hint levels.
+// The lab "lock" extends "kv", which extends "raft". Each lab inherits the hints that it doesn't override. Every text
+// must exist in English and Chinese, and every property, such as Election Safety, must have three hints.
 func TestHintsOfLabsOnTopOfRaft(t *testing.T) {
 	read := func(name string) Hints {
 		lab, err := OpenLab(name)

@@ -1,7 +1,8 @@
 package grader
 
-// This file limits the points that a latent mistake costs, so that one bug doesn't fail every test in which it
-// happens to occur.
+// This file limits the points that a student loses for a "latent" mistake: a forbidden action that did no damage in
+// the test itself, such as granting a vote without saving it. One such bug shouldn't fail every test in which it
+// occurs.
 
 import (
 	"context"
@@ -13,20 +14,19 @@ import (
 // A LatentMistake is an action that Raft or the lab's handout forbids, but that did no damage in the test as written.
 // There are two cases:
 //
-//   - A server took a wrong step, such as granting a vote without saving it. That led to a violation only when the
-//     grader repeated the run and injected a targeted fault right after the step.
+//   - A server broke a rule of Raft, for example by granting a vote without saving it. The run failed only when the
+//     grader repeated it and injected a fault, such as a crash, right after that action.
 //   - A snapshot rolled the service back to an older state, but the later entries were then applied again in order.
 //
-// Such a mistake is unrelated to the subject of the test. For example, a server that saves twice for each snapshot can
-// be crashed between the two saves in every test that takes a snapshot.
+// Such a mistake is unrelated to what the test is meant to check. For example, a server that saves twice for each
+// snapshot can be crashed between the two saves in every test that takes a snapshot.
 type LatentMistake struct {
-	Kind   string    `json:"kind"`   // the Rule of the WrongStep, or "rollback"
-	Passed RunResult `json:"passed"` // the same run without the targeted fault, or with the rollback allowed
+	Kind   string    `json:"kind"`   // the broken rule, such as "vote-unsaved", or else "rollback"
+	Passed RunResult `json:"passed"` // the same run without the injected fault, or with the rollback allowed
 }
 
-// markLatentRollback sets the field Latent of a failed outcome if the only reason for the failure is a snapshot that
-// rolled the service back. To find out, it repeats the run with rollbacks allowed. It returns the outcome that it was
-// given.
+// markLatentRollback checks whether a run failed only because a snapshot rolled the service back to an older state. It
+// repeats the run with rollbacks allowed, and sets failed.Latent if that run passes. It returns `failed`.
 func (p *Program) markLatentRollback(
 	ctx context.Context, t *script.Test, seed uint64, o runOptions, failed *Outcome,
 ) (*Outcome, error) {
@@ -44,22 +44,23 @@ func (p *Program) markLatentRollback(
 	return failed, nil
 }
 
-// These fractions of the lab's total points limit the cost of one kind of latent mistake. Within each part, tests fail
-// for the mistake until the part has lost at least partShare. Each part counts separately, because courses often grade
-// one part at a time. However, a test is spared if the loss over all parts would exceed labShare. The first test with
-// the mistake always fails.
+// These fractions of the lab's points limit what a student loses for one kind of LatentMistake. In a lab with 100
+// points, tests with that mistake fail until their part of the lab has lost at least 1 point. But a test is spared if
+// the loss in the whole lab would exceed 5 points. The first test with the mistake always fails.
+//
+// Each part counts separately, because instructors often grade one part at a time.
 const (
 	partShare = 0.01
 	labShare  = 0.05
 )
 
-// The type charges records the points that latent mistakes have cost so far in one grading.
+// The type `charges` records which tests of a grading have lost their points for each kind of LatentMistake.
 type charges struct {
 	labPoints float64           // total points of the lab
 	byKind    map[string]charge // keyed by LatentMistake.Kind
 }
 
-// A charge lists the tests that have failed for one kind of latent mistake, in the lab's order.
+// A charge lists the tests that lost their points for the same kind of mistake, in the lab's order.
 type charge []*script.Test
 
 // points returns the total points of the tests in ch.
@@ -83,11 +84,12 @@ func newCharges(lab *Lab) *charges {
 	return c
 }
 
-// settle decides whether t keeps its points despite failed runs. It must be called for the tests in the lab's order.
+// settle decides whether the test t keeps its points despite failed runs. It must be called for the tests in the lab's
+// order.
 //
-// t keeps its points if all its failures are latent mistakes, and earlier tests already lost enough points for them.
-// settle then returns the name of one of those earlier tests, and otherwise "". If t loses its points only because of
-// a latent mistake, settle records that loss.
+// The test keeps its points if each failure is a [LatentMistake] for which earlier tests already lost enough points.
+// settle then returns the name of one of those earlier tests. Otherwise it returns "". If t loses its points only
+// because of a LatentMistake, settle adds t to c.byKind.
 func (c *charges) settle(t *script.Test, outcomes []*Outcome) (paidBy string) {
 	var kinds []string
 	for _, out := range outcomes {
@@ -114,7 +116,8 @@ func (c *charges) settle(t *script.Test, outcomes []*Outcome) (paidBy string) {
 		return ""
 	}
 
-	// Prefer to name a test of the same part, because a course may grade each part from a different submission.
+	// Prefer to name a test in the same part of the lab, because an instructor may grade each part from a different
+	// submission.
 	payers := c.byKind[kinds[0]]
 	first := slices.Concat(payers.inPart(t.Part), payers)[0]
 	return first.Part.Name + "/" + first.Name
@@ -127,8 +130,8 @@ func (c *charges) isPaid(ch charge, t *script.Test) bool {
 	return len(ch) > 0 && (partHasPaid || tooMuch)
 }
 
-// waivedFailure returns a summary of f for TestResult.Waived. It omits the cause, because a course may hide source
-// lines from students.
+// waivedFailure returns a short copy of f for a test that keeps its points despite this failure. The copy omits
+// f.Cause, because an instructor may hide source lines from students.
 func waivedFailure(f *Failure) *Failure {
 	return &Failure{
 		Kind: f.Kind, Property: f.Property, Section: f.Section,

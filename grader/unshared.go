@@ -10,15 +10,15 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/source/globals"
 )
 
-// blameUnshared returns the violation to report for v, which is usually v itself.
+// blameUnshared checks whether a service's wrong answer may be due to a limitation of the simulator. If not, it
+// returns v unchanged.
 //
 // MIT's tests run all clients in one process, so a solution may take unique IDs from a package variable. In the
 // simulator, each node has its own copy of the package variables, except for simple counters. The IDs would therefore
 // collide, and even a correct service could give a wrong answer.
 //
-// So if v is a wrong answer and the code has an unshared variable, blameUnshared returns a violation that names the
-// variable. The test still fails. But the failure is no longer a safety violation, for which an instructor may cap the
-// total points.
+// If the code has such a variable, blameUnshared returns a new violation that names it. The test still fails, but no
+// longer as a safety violation. That matters because an instructor may cap the total points after a safety violation.
 func (p *Program) blameUnshared(v *check.Violation) *check.Violation {
 	if !p.inCourse || len(v.History) == 0 || check.KindOf(v.Property) != check.Safety {
 		return v

@@ -146,7 +146,8 @@ func TestBenchBatch(t *testing.T) {
 		return
 	}
 
-	// The cost of a grading must not depend on how many came before, so the halves may differ by at most 30%.
+	// Grading must not slow down as the batch goes on. So the first 100 and the last 100 submissions may differ by at
+	// most 30% in CPU time.
 	all, _ := at(n)
 	half, _ := at(n / 2)
 	fmt.Printf("\n%.1f submissions a minute on %d cores\n", cores*60*n/all.CPU, cores)

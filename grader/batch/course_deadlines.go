@@ -59,8 +59,8 @@ func (c *Course) readTime(when any) (time.Time, error) {
 	return parseTime(text)
 }
 
-// validateDeadlines checks that the keys of all "deadlines" and "attempts" tables are parts of the lab. If any part
-// has a separate deadline, it also checks that every graded part has a deadline.
+// validateDeadlines checks the part names in the course file's settings "deadlines" and "attempts": each must be a
+// part of the lab. If any part has a separate deadline, it also checks that every graded part has a deadline.
 func (c *Course) validateDeadlines(file string, lab *grader.Lab) error {
 	tables := map[string][]string{"deadlines": slices.Sorted(maps.Keys(c.deadlines))}
 	for id, s := range c.Students {
@@ -148,8 +148,8 @@ func (c *Course) resolveTime(s ledger.Stamp, extensions ...time.Time) (t time.Ti
 		return t, c.zone != nil
 	}
 
-	// Consider an extension only if its UTC offset differs by one hour from the first deadline's. That suggests that
-	// daylight saving time began or ended in between.
+	// Normally, only the course's deadlines supply the UTC offset. Add an extended deadline if its offset differs from
+	// the first deadline's by one hour, because daylight saving time probably began or ended in between.
 	all := c.allDeadlines()
 	for _, x := range extensions {
 		if differByDST(x, all[0]) {

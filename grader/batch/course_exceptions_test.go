@@ -11,9 +11,9 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// The example exceptions in the instructors' guide work, and they appear in the grade, the feedback and grades.csv.
-// The example drops the test figure8, gives full marks for agreement/backup, extends Ada's deadline, and sets Bob's
-// points to 80.
+// The instructors' guide has an example course file under "Exceptions and appeals". It drops the test figure8, gives
+// full marks for agreement/backup, extends Ada's deadline, and sets Bob's points to 80. These settings must show in
+// the grades, the feedback and grades.csv.
 func TestExceptionsInGuide(t *testing.T) {
 	guide, err := os.ReadFile("../../docs/instructors/course-file.md")
 	if err != nil {
@@ -106,8 +106,8 @@ func TestExceptionsInGuide(t *testing.T) {
 }
 
 // A course file may name tests that no longer exist. Its settings then apply to the tests that replaced them. Here,
-// "two_of_three" and "copies" replaced the two dropped tests, and "votes_of_old_terms" replaced both tests with
-// points.
+// "two_of_three" and "copies" replace the tests in tests.drop. "votes_of_old_terms" replaces "stale_votes" and
+// "late_votes", and so is worth 3 + 4 points.
 func TestCourseKnowsReplacedTests(t *testing.T) {
 	lab, err := OpenLab("")
 	if err != nil {

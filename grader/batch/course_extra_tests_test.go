@@ -25,8 +25,8 @@ import (
 // these tests but lose no points. In the names below, a "further test" is an extra test, and "the course's tests" are
 // MIT's.
 
-// adviceCourse parses and validates a course file in which extra tests cost no points. The parameters `top` and `rest`
-// are the TOML text before and after that setting.
+// adviceCourse parses and validates a course file with tests.further = "advice", so that only MIT's tests cost points.
+// The parameters `top` and `rest` are the TOML text before and after that setting.
 func adviceCourse(t *testing.T, top, rest string) (*Course, *grader.Lab, error) {
 	t.Helper()
 	c, err := ParseCourse("grade.toml", []byte(top+"\n[tests]\nfurther = \"advice\"\n"+rest))
@@ -122,8 +122,8 @@ func TestFurtherTestsCountByDefault(t *testing.T) {
 	}
 }
 
-// Until the deadline, hidden tests and seeds stay out of every feedback format, even for extra tests that cost no
-// points. Both failing tests are extra tests, and 4711 is the seed of their failures.
+// Until the deadline, no feedback format may reveal hidden tests or seeds, even for tests that cost no points. Here,
+// both failing tests cost no points, election/duels is hidden, and the seed is 4711.
 func TestAdviceKeepsSecrets(t *testing.T) {
 	course, lab, err := adviceCourse(t, of2024+"\ndue = 2026-10-01T23:59:00Z",
 		"[feedback]\nhide_seeds = true\nhidden = [\"election/duels\"]")
@@ -181,8 +181,8 @@ func TestMistakesWithFurtherTests(t *testing.T) {
 	}
 }
 
-// A grading keeps the trace of only one failure for the HTML replay. It prefers the failure of an MIT test to the
-// failure of an extra test, even if the report would otherwise explain the extra test first.
+// A grading keeps the trace of only one failing test, for the HTML replay. It prefers a test that MIT's lab has too,
+// even if the report would explain one of raftlab's extra tests first.
 func TestKeptTraceIsOfTheCoursesTest(t *testing.T) {
 	tier.Long(t)
 	lab, err := OpenLab("")

@@ -11,8 +11,11 @@ import (
 )
 
 // Remove removes the named students from the given class and from the results of earlier batches, and returns their
-// IDs. The names are written as in grades.csv. If `others` is true, it also removes everyone who isn't in the given
-// class. The students' attempts stay in the folder, and a student is enrolled again when a later batch names them.
+// IDs. The names are written as in grades.csv. If `others` is true, students from earlier batches are removed too,
+// unless they are in the given class.
+//
+// The submissions of a removed student stay in the results folder, and a later batch that names the student enrolls
+// them again.
 //
 // Options.Remove does the same as part of a batch.
 func (s *Store) Remove(class *Class, names []string, others bool) ([]string, error) {
@@ -27,6 +30,7 @@ func (s *Store) Remove(class *Class, names []string, others bool) ([]string, err
 		return nil, err
 	}
 	course := s.courseOrEmpty()
+	// Build one roster from the earlier batches and the given class.
 	both := course.buildRoster(append(slices.Clip(log), class.trialEntry()))
 	gone, err := studentsToRemove(both, names, others)
 	if err != nil {

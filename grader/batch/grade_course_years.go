@@ -16,9 +16,11 @@ import (
 // worth no points. If the year is only detected from a submission, the part still counts. Otherwise a student could
 // skip the part by building on MIT's code of another year.
 
-// absentParts maps each year that the instructor chose to the parts that MIT's lab lacks in that year. These parts are
-// worth no points. Years that were only detected from submissions are not in the result. If all submissions have the
-// same detected year and that year lacks a part, absentParts adds a note that suggests choosing the year.
+// absentParts returns the lab parts that are worth no points, by year of MIT's course. For example, it maps
+// "6.824-2020" to ["compaction"], because that year's lab has no snapshots.
+//
+// The result covers only years that the instructor configured. If the year was instead detected from the code, is the
+// same for all submissions, and lacks a part, absentParts adds a note that suggests configuring it.
 func (b *GradeBook) absentParts(records map[string]*Record) map[string][]string {
 	configured := make(map[string][]string)
 	detected := make(map[string][]string)
@@ -28,7 +30,7 @@ func (b *GradeBook) absentParts(records map[string]*Record) map[string][]string 
 		}
 
 		parts := configured
-		edition := r.Spec.Profile
+		edition := r.Spec.Profile // the configured year, or ""
 		if edition == "" {
 			parts = detected
 			edition = r.Result.Edition
@@ -54,8 +56,8 @@ func (b *GradeBook) absentParts(records map[string]*Record) map[string][]string 
 	return configured
 }
 
-// courseYear returns the course year whose tests apply to the record. It returns "" if the course file sets no year
-// and the submission could not be built.
+// courseYear returns the year of MIT's course for which the submission was graded: the configured year, or else the
+// year that was detected from the code. It returns "" if none is configured and the submission could not be built.
 func (r *Record) courseYear() string {
 	if r.Result == nil {
 		return r.Spec.Profile

@@ -7,8 +7,9 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// MIT's lab of 2020 lacks the part "compaction". Its 20 points are left out of the maximum only if the instructor
-// chose the year. If the year was only detected, the instructor gets a note instead.
+// MIT's lab of 2020 lacks the part "compaction", which is worth 20 points. If the instructor configured that year, the
+// maximum drops to 80. If the year was only detected from the code, the maximum stays 100, and the instructor gets a
+// note.
 func TestPartsThatAYearLacks(t *testing.T) {
 	lab, err := OpenLab("")
 	if err != nil {

@@ -92,7 +92,7 @@ func eachLine(s string, f func(string) string) string {
 // Canvas's grade book, Moodle's grading worksheet, a roster and a course file each parse to the same value in every
 // encoding and CSV dialect.
 func TestForms(t *testing.T) {
-	// upload parses a grade book, fills in grades, and returns the resulting upload file for the comparison.
+	// upload parses a grade book, fills in made-up grades, and returns the CSV file that an instructor would upload.
 	upload := func(b []byte) (any, error) {
 		g, _, err := lms.ReadTable(b)
 		if err != nil || g == nil {

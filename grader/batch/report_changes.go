@@ -33,8 +33,8 @@ type Change struct {
 type pastBook struct {
 	Students []pastGrade `json:"students"`
 
-	// These two fields are read from the file, but are unexported so that they are never encoded. They can mention any
-	// student, so Store.Erase must not write them back.
+	// These two fields are unexported, so that they are left out when Store.Erase rewrites the file. They could
+	// mention the student whose data is being erased.
 	notes   []i18n.Text
 	uploads []Upload
 }
@@ -137,7 +137,7 @@ func (b *GradeBook) changesSince(p *pastBook) (list []Change) {
 		delete(before, g.ID)
 	}
 
-	// The students who are left in the map had a grade before, and have none now.
+	// The students who remain in `before` had a grade, and have none now.
 	for id, was := range before {
 		why := i18n.New("no longer in the results", "已不在结果中")
 		if slices.Contains(waiting, id) {
@@ -153,6 +153,7 @@ func (b *GradeBook) changesSince(p *pastBook) (list []Change) {
 // changeReason explains why g differs from the student's earlier grade.
 func (g *Grade) changeReason(was *pastGrade) i18n.Text {
 	var why []i18n.Text
+	// Collect the lines of the grade's calculation that are new, such as a late penalty.
 	steps := slices.DeleteFunc(slices.Clone(g.Steps), func(t i18n.Text) bool { return slices.Contains(was.Steps, t) })
 	switch {
 	case g.Submission != was.Submission && g.attempt == nil:
@@ -171,8 +172,8 @@ func (g *Grade) changeReason(was *pastGrade) i18n.Text {
 	return i18n.Join(append(why, steps...), semicolon)
 }
 
-// describeOrigin returns the path of an attempt. If a teammate of s or a group submitted the attempt, it adds their
-// name.
+// describeOrigin returns the path of a submitted file or folder. If the student s didn't submit it personally, the
+// text also names the teammate or group that did.
 func describeOrigin(s *roster.Student, a *roster.Attempt) i18n.Text {
 	source := a.Path
 	if a.Commits != nil {
@@ -295,7 +296,8 @@ func (b *GradeBook) Explain(name string) ([]i18n.Text, error) {
 	}
 	lines = append(lines, i18n.Sprintf("Final grade: %s", "最终成绩：%s", twoDecimals(g.Final)))
 
-	// A teammate's exception can affect this grade, so show the reasons of current and former teammates too.
+	// Show why the instructor made an exception, such as an extension. Include current and former teammates, because
+	// their exceptions can affect this grade too.
 	for _, m := range b.folder.Students {
 		shared := slices.ContainsFunc(s.Attempts, func(a *roster.Attempt) bool { return slices.Contains(a.Team, m) })
 		if r := b.folder.exceptions[m]; r != nil && (shared || slices.Contains(s.Mates, m)) {

@@ -15,10 +15,11 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// everyone stands for all students in Course.Confirm and Course.ReplaceOnly.
+// The constant `everyone` can be given instead of student names, as in --confirm all.
 const everyone = "all"
 
-// A reviewState is the data about one student that highest.json carries from one command to the next.
+// A reviewState is what "grade batch" remembers about a student between commands, for example to notice a lowered
+// grade. It is stored in the file highest.json.
 type reviewState struct {
 	// Final is the student's best grade since the instructor last confirmed a lower one.
 	Final float64 `json:"final"`
@@ -28,11 +29,11 @@ type reviewState struct {
 	// rises.
 	Parts map[string]partPoints `json:"parts,omitempty"`
 
-	// Notes records whether the instructor confirmed each note that currently applies to the student. The keys come
-	// from the function noteKey.
+	// Notes has a key for each current warning about the student, as made by the function noteKey. The value is true
+	// if the instructor acknowledged the warning with --confirm.
 	Notes map[string]bool `json:"notes,omitempty"`
 
-	// Uploads contains the student's grades in the upload files that were written so far.
+	// Uploads contains the grades that were exported for this student so far, for upload to a system such as Canvas.
 	Uploads uploadHistory `json:"uploads,omitempty"`
 }
 
@@ -59,8 +60,8 @@ func (s *Store) writeReviewStates(all map[string]reviewState) error {
 	return disk.Write(s.reviewStatesFile(), append(data, '\n'))
 }
 
-// checkLoweredGrades reports each grade that is below the student's best, and updates the best grades. The parameter
-// `past` is the previous grade book, or nil.
+// checkLoweredGrades warns about each student whose grade is lower than after an earlier command, and updates the
+// highest grades so far. The parameter `past` is the previous grade book, or nil.
 func (r *review) checkLoweredGrades(past *pastBook) {
 	c := r.folder.course
 	before := past.gradesByID()
@@ -71,7 +72,7 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 		case ok:
 			r.states[s.ID] = reviewState{Final: state.Final, Parts: state.Parts}
 		case before[s.ID] != nil:
-			// Folders of early releases have no highest.json, only their last grade book.
+			// Early versions of raftlab didn't store the highest grades, so compare with the previous grade book.
 			r.states[s.ID] = reviewState{Final: before[s.ID].Final}
 		}
 	}
@@ -97,9 +98,9 @@ func (r *review) checkLoweredGrades(past *pastBook) {
 	}
 }
 
-// acceptRequestedReductions prevents warnings about points that the instructor took away on purpose in this command,
-// either by accepting a regrade, or with a student's setting "points" or "adjust". It subtracts these points from the
-// stored best grades. A grade that is lower for another reason is still reported.
+// acceptRequestedReductions prevents warnings about grades that the instructor lowered on purpose: by accepting a
+// regrade, or by setting "points" or "adjust" for a student in the course file. It subtracts the lost points from each
+// student's stored highest grade. A grade that is lower for another reason still gets a warning.
 func (b *batchRun) acceptRequestedReductions() error {
 	regraded := b.o.Regrade == AcceptRegrade
 	if b.old.spec == nil || (!regraded && b.entry.Course == nil) {
@@ -130,8 +131,9 @@ func (b *batchRun) acceptRequestedReductions() error {
 				}
 			}
 		case g.hasPersonalPoints():
-			// The student has the setting "points" or "adjust" now. If a grade falls because that setting was deleted,
-			// it is still reported, since the instructor may have passed the wrong course file.
+			// The course file sets "points" or "adjust" for this student, and teamFinal is the grade without that
+			// setting. Deleting the setting doesn't lead here, and so still causes a warning: the instructor may have
+			// passed the wrong course file.
 			deducted := (was.Final - was.teamFinal) - (g.Final - g.teamFinal)
 			state.Final = round(state.Final - max(0, deducted))
 		}
@@ -140,8 +142,9 @@ func (b *batchRun) acceptRequestedReductions() error {
 	return b.o.Store.writeReviewStates(states)
 }
 
-// updateBest compares the new grade g with the student's best grade in p. It returns the updated best grade, and a
-// text such as "80 → 60" for each loss. If byPart is set, it compares each part in addition to the total.
+// updateBest compares the new grade g with the student's highest grade so far. It returns the updated highest grade,
+// and a text such as "80 → 60" for each loss. If byPart is set, it compares each part of the lab in addition to the
+// total.
 func (state reviewState) updateBest(g *Grade, byPart bool) (next reviewState, drops []i18n.Text) {
 	next.Final = max(state.Final, g.Final)
 	if g.Final < state.Final {
@@ -155,8 +158,8 @@ func (state reviewState) updateBest(g *Grade, byPart bool) (next reviewState, dr
 	for _, part := range g.countedParts {
 		was := state.Parts[part.name]
 		now := part.points
-		// A part can lose points only because its free late days are now used for another part. Report it only if its
-		// points are also lower when free days are ignored.
+		// A student's free late days can move to another part of the lab, which lowers this part's points. That
+		// deserves no warning, so the points must also be lower when free days are ignored.
 		if now.Final < was.Final && now.WithoutFreeDays < was.WithoutFreeDays {
 			drops = append(drops, formatChange(i18n.Verbatim(part.name), was.Final, now.Final))
 			now = was

@@ -69,6 +69,7 @@ func readFinalPoints(t *testing.T, o *Options) map[string]float64 {
 // A preview of a regrade lists the changed grades, but doesn't apply them. Accepting the regrade then applies them
 // without grading again.
 func TestRegrade(t *testing.T) {
+	// Open a results folder that an older version of raftlab (commit b13967f) wrote.
 	store, course, lab := openRelease(t, "b13967f", "results-builtin", "builtin.toml")
 	g := &strictGrader{t: t, results: make(map[string]*Record)}
 	m, err := store.Manifest()
@@ -106,7 +107,7 @@ func TestRegrade(t *testing.T) {
 	}
 }
 
-// A student keeps the old result if the regrade fails because of the machine.
+// A student keeps the old result if the regrade can't be completed, for example because the disk is full.
 func TestRegradeFails(t *testing.T) {
 	store, course, lab := openRelease(t, "b13967f", "results-builtin", "builtin.toml")
 	class := classOf(t, store)

@@ -166,7 +166,8 @@ func runCommand(out string, args ...string) (*GradeBook, error) {
 	return b, err
 }
 
-// The reference model identifies a student by an index, and a team by the index of its first member.
+// These types are a simple model of the grading rules, which predicts the grades that the real code must give.
+// Students are numbered from 0, and a team has the number of its first member.
 type (
 	// A modelAttempt is one submission. `hour` is its time, in hours after the first deadline. `a` and `b` are its
 	// points in the two parts. `half` is 0 in the first half of the semester, and 1 in the second.
@@ -185,8 +186,9 @@ func (m *model) isInTeamOf(student int, x modelAttempt) bool {
 	return m.team[x.half][student] == m.team[x.half][x.student]
 }
 
-// sharesExtension reports whether a student worked with m.extended, who has the extension, on the part with the given
-// deadline. An attempt belongs to the part whose deadline is closest.
+// sharesExtension reports whether the extension of the student m.extended also applies to the given student, for the
+// deadline `due`. It does if the two submitted as a team for that deadline, or if neither submitted for it. Each
+// attempt counts toward the closest deadline.
 func (m *model) sharesExtension(student, due int, given []modelAttempt) bool {
 	middle := (m.due[0] + m.due[1]) / 2
 	apart := false
@@ -207,7 +209,8 @@ func (m *model) grade(student int, given []modelAttempt) (final float64, attempt
 	all := given
 	given = slices.DeleteFunc(slices.Clone(all), func(x modelAttempt) bool { return !m.isInTeamOf(student, x) })
 
-	// worth returns the points that count for one deadline. Each started late day costs 20%.
+	// worth returns the student's points for one deadline. Each late day costs 20%, and a part of a day counts as a
+	// day.
 	worth := func(due int, points func(modelAttempt) int) (most float64) {
 		for _, x := range given {
 			late := x.hour - due
@@ -233,8 +236,8 @@ func (m *model) grade(student int, given []modelAttempt) (final float64, attempt
 type semester struct {
 	model
 	start    []string         // the paths of the course file and the roster
-	commands [][]string       // each command's files: a download, its times, and perhaps new teams
-	attempts [][]modelAttempt // the attempts in each command's download
+	commands [][]string       // the arguments of each command: submissions, their times, and perhaps new teams
+	attempts [][]modelAttempt // the attempts that each command passes
 }
 
 // newSemester generates a random semester. If regroup is set, the teams change in its second half.
@@ -265,8 +268,8 @@ func newSemester(t *testing.T, r *rand.Rand, regroup bool) *semester {
 		course += "deadlines.a = " + at(0)
 	}
 
-	// list draws random teams, which apply from the given half of the semester on. It returns the path of their
-	// roster.
+	// The function `list` forms random teams, writes them to a roster file, and returns its path. The teams apply from
+	// the first half of the semester on (half = 0), or only in the second (half = 1).
 	list := func(half int) string {
 		text := "student,name,email,team,section\n"
 		var team []int
@@ -282,7 +285,8 @@ func newSemester(t *testing.T, r *rand.Rand, regroup bool) *semester {
 	}
 	s.start = []string{file("grade.toml", course), list(0)}
 
-	// Generate six downloads. In each, two random students make a new attempt.
+	// Generate six folders of submissions, as downloaded from Canvas or Moodle. In each, two random students make a
+	// new attempt.
 	latest := make(map[int]modelAttempt)
 	hour := -40
 	for n := range 6 {
@@ -346,8 +350,8 @@ func (s *semester) compareSome(b *GradeBook, done []int, matters func(*Grade) bo
 	return nil
 }
 
-// The grades match the reference model even if commands are reordered, repeated, concurrent, killed, or run in another
-// folder that is merged later. In the model, a grade depends only on the set of the team's attempts.
+// The grades must equal those of model.grade, which depend only on what was submitted. That holds even if "grade
+// batch" commands are reordered, repeated, concurrent, killed, or run in another folder that is merged later.
 func TestRandomSemesters(t *testing.T) { eachSeed(t, playSemester) }
 
 func eachSeed(t *testing.T, play func(*testing.T, *rand.Rand)) {

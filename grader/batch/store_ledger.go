@@ -68,8 +68,9 @@ func (s *Store) Lock(ctx context.Context, notify func(i18n.Text)) (locked *Store
 
 func (s *Store) ledgerDir() string { return filepath.Join(s.dir, "facts") }
 
-// readLedger returns the folder's ledger. Early releases had no ledger, and wrote only batch.json. If one of them
-// wrote that file, its contents are imported as an additional entry.
+// readLedger returns the ledger, which is the log of all inputs to this results folder. Early versions of raftlab kept
+// no ledger, only the file batch.json. If such a version wrote that file, its contents become an additional ledger
+// entry.
 func (s *Store) readLedger() (ledger.Log, error) {
 	log, err := ledger.Read(s.ledgerDir())
 	if err != nil {
@@ -101,14 +102,15 @@ func (s *Store) hasDerivedManifest() bool {
 		bytes.HasSuffix(b, []byte("\"derived\": true\n}\n"))
 }
 
-// A folder is the in-memory state of a results folder, derived from its ledger and a course file.
+// A folder is the in-memory state of a results folder. It is computed from the log of all inputs (the ledger) and the
+// course file.
 type folder struct {
 	*roster.Roster
 	store        *Store
 	log          ledger.Log          // all entries, including withdrawn inputs and unsaved entries
 	course       *Course             // never nil
 	spec         *Spec               // the current tests and settings; nil before the first batch
-	recordKeys   map[string][]string // record keys by submission hash, in order of precedence
+	recordKeys   map[string][]string // by submission hash: the keys of its stored results, the preferred one first
 	hasCodeCache map[string]bool     // by submission hash
 
 	exceptions   map[*roster.Student]*StudentRules // from the course file, without removed students
@@ -116,7 +118,7 @@ type folder struct {
 	unknownNames []string                          // names in the course file that match no student
 }
 
-// open derives the state of the folder from its stored ledger.
+// open computes the state of the results folder from its stored log of inputs.
 func (s *Store) open(c *Course) (*folder, error) {
 	log, err := s.readLedger()
 	if err != nil {
@@ -136,7 +138,7 @@ func (s *Store) openGraded(c *Course) (*folder, error) {
 	return f, err
 }
 
-// derive computes the state of the folder for a ledger, which may contain unsaved entries.
+// derive computes the state of the results folder from the given log of inputs, which need not be saved yet.
 func (s *Store) derive(log ledger.Log, c *Course) (*folder, error) {
 	f := &folder{Roster: c.buildRoster(log), store: s, course: c, hasCodeCache: make(map[string]bool)}
 	f.findExceptions()
@@ -176,8 +178,8 @@ func enrolledStudents(r *roster.Roster) []*roster.Student {
 	return slices.DeleteFunc(slices.Clone(r.Students), func(s *roster.Student) bool { return s.Removed })
 }
 
-// finalRecord returns the record that counts for a submission, or nil. Records of failed gradings (verdict Ungraded)
-// never count.
+// finalRecord returns the stored result that counts for the submission with the given hash, or nil. A grading that
+// could not be completed (verdict Ungraded) never counts.
 func (f *folder) finalRecord(submission string) *Record {
 	for _, key := range f.recordKeys[submission] {
 		if r := f.store.Record(key); r != nil && r.Verdict.Final() {
@@ -187,8 +189,8 @@ func (f *folder) finalRecord(submission string) *Record {
 	return nil
 }
 
-// entry returns the entry of batch.json and the record for a student's attempt. The record is nil if the attempt is
-// not graded yet. Pass a nil attempt for a student who submitted nothing.
+// entry returns two things for a student's attempt: its Entry for the file batch.json, and its stored result. The
+// result is nil if the attempt is not graded yet. Pass a nil attempt for a student who submitted nothing.
 func (f *folder) entry(s *roster.Student, a *roster.Attempt) (Entry, *Record) {
 	e := Entry{Student: studentOf(s, a), Submission: rejectionHash(s.ID, Nothing)}
 	if a != nil {
@@ -200,7 +202,7 @@ func (f *folder) entry(s *roster.Student, a *roster.Attempt) (Entry, *Record) {
 	if r == nil && a == nil {
 		r = newRecord(f.spec, e.Submission).reject(nothingSubmitted())
 	}
-	// If no grading was completed, fall back to the record of a failed grading.
+	// If no grading was completed, fall back to a stored result with the verdict Ungraded.
 	for _, key := range append([]string{e.Key}, f.recordKeys[e.Submission]...) {
 		if r == nil {
 			r = f.store.Record(key)
@@ -227,8 +229,8 @@ func (f *folder) candidates(s *roster.Student) []*roster.Attempt {
 	return all[len(all)-1:]
 }
 
-// attemptsWithCode returns a student's attempts that contain Go code. An upload without code, such as a write-up, is
-// included only if the instructor chose it for a part, or if no other attempt would remain.
+// attemptsWithCode returns a student's attempts, except for uploads without Go code, such as a write-up. Such an
+// upload stays in the list if the instructor explicitly chose it for a part of the lab, or if the list would be empty.
 func (f *folder) attemptsWithCode(s *roster.Student) []*roster.Attempt {
 	if len(s.Attempts) < 2 {
 		return s.Attempts
@@ -255,7 +257,8 @@ func (f *folder) hasCode(submission string) bool {
 		defer z.Close()
 		has = slices.ContainsFunc(z.File, func(file *zip.File) bool { return isGoFile(file.Name) })
 	}
-	// Consult the record only if the archive shows no Go file, because a record takes much longer to read.
+	// If the archive is unreadable or has no Go file, let the stored result decide. It is consulted last, because it
+	// takes much longer to read.
 	if !has {
 		has = err != nil
 		if r := f.finalRecord(submission); r != nil {
@@ -292,13 +295,14 @@ func (f *folder) manifest() *Manifest {
 	return m
 }
 
-// save writes the new ledger entries, and then batch.json, which other programs and earlier releases read.
+// save writes the new entries of f.log to disk. It then rewrites batch.json, for other programs and for older versions
+// of raftlab.
 func (f *folder) save() error {
 	if err := f.log.Save(f.store.ledgerDir()); err != nil || f.spec == nil {
 		return err
 	}
 
-	// batch.json refers to a record for every student, so store one for each student who submitted nothing.
+	// batch.json refers to a stored result for every student, so create one for each student who submitted nothing.
 	for _, s := range enrolledStudents(f.Roster) {
 		if len(s.Attempts) > 0 {
 			continue

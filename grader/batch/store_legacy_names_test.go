@@ -7,9 +7,11 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/lms"
 )
 
-// An earlier release mistook these file names for names from Canvas, and read a student (oldID) and a user number from
-// each. When the files are passed again, they would get the student newID. Ana's file keeps its old student. Eve's
-// does not, because a roster assigns it. Neither do Ben's and Cyd's, because they share the supposed user number.
+// An older version of raftlab mistook these files for downloads from Canvas, which are named NAME_USERNUMBER_..., and
+// assigned each to the student oldID. The current version would assign it to newID. When the files are passed again:
+//   - Ana's file stays with her old ID.
+//   - Eve's file gets the new ID, because that ID comes from a roster.
+//   - Ben's and Cyd's files get the new IDs, because both had the same "user number", 2026.
 func TestFileOfAnEarlierReleaseStaysWithItsStudent(t *testing.T) {
 	files := []struct{ name, oldID, number, newID, want string }{
 		{"Ana_801_9001_lab.zip", "Ana", "801", "Ana_801_9001_lab", "Ana"},

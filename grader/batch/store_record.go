@@ -91,9 +91,9 @@ func newRecord(spec *Spec, submission string) *Record {
 	return &Record{Format: RecordFormat, Key: spec.Key(submission), Submission: submission, Spec: *spec}
 }
 
-// rejectionHash returns a substitute for the hash of a submission that is missing or can't be read. The reason for the
-// rejection is not part of the hash. The stored reason stays current anyway, because each batch that sees the
-// submission overwrites the record.
+// rejectionHash returns a stand-in for Record.Submission if a student's submission is missing or unreadable, so that
+// there are no files to hash. The hash doesn't depend on the error message. The stored message stays up to date
+// anyway, because each batch that sees the submission overwrites its Record.
 func rejectionHash(student string, v Verdict) string {
 	sum := sha256.Sum256(fmt.Appendf(nil, "raftlab unfit 1\n%s\n%s", v, student))
 	return hex.EncodeToString(sum[:])
@@ -171,8 +171,8 @@ func (r *Record) compact() {
 // maxRecord limits the size of a record, in bytes.
 const maxRecord = 64 << 20
 
-// ParseRecord parses a record and checks that its key matches its submission and Spec. It converts a record of format
-// 1 to the current format.
+// ParseRecord parses a stored result, and checks that its Key matches its Submission and Spec. It also accepts the
+// older JSON form with "format": 1.
 func ParseRecord(b []byte) (*Record, error) {
 	if len(b) > maxRecord {
 		return nil, fmt.Errorf("expected a record of at most %d bytes, found %d", maxRecord, len(b))

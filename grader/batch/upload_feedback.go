@@ -19,23 +19,24 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// A feedbackAddress identifies the recipient of a feedback file in an LMS. Moodle needs a name and a participant
-// number. Canvas needs the name of a file in the student's current submission.
+// A feedbackAddress tells Canvas or Moodle who receives a feedback file. Moodle needs a name and a participant number.
+// Canvas needs the name of a file in the student's current submission.
 type feedbackAddress struct {
 	name, number, file string
 	team               string // the team's name if all its members may receive the file, else ""
 }
 
-// feedbackFileTypes match the submitted files whose names can be reused for feedback, in order of preference. Canvas
-// shows the feedback under the name of the student's file, so feedback named report.pdf would not open.
+// In Canvas, the feedback file must have the same name as one of the student's files. feedbackFileTypes matches the
+// names that are suitable, in order of preference. A name such as report.pdf is not, because the feedback is no PDF
+// and would not open.
 var feedbackFileTypes = []*regexp.Regexp{
 	regexp.MustCompile(`(?i)\.zip$`),
 	regexp.MustCompile(`(?i)\.(tar|tar\.gz|tgz)$`),
 	regexp.MustCompile(`(?i)\.(go|mod|txt|md)$|^[^.]+$`),
 }
 
-// feedbackAddress returns the student's address in an LMS, and whether the student can be reached there. The address
-// comes from the latest upload, even if an earlier attempt counts.
+// feedbackAddress returns the student's address in Canvas or Moodle, and whether the student can be reached there. The
+// address comes from the student's latest submission, even if the grade comes from an earlier one.
 func (g *Grade) feedbackAddress(system lms.System) (to feedbackAddress, ok bool) {
 	s := g.student
 	if system == lms.Moodle {
@@ -73,8 +74,8 @@ func (g *Grade) feedbackAddress(system lms.System) (to feedbackAddress, ok bool)
 	return to, false
 }
 
-// writeFeedbackArchive writes feedback-canvas.zip or feedback-moodle.zip. It adds a note that lists the students whom
-// the archive can't reach.
+// writeFeedbackArchive writes feedback-canvas.zip or feedback-moodle.zip. If some students can't receive their
+// feedback that way, it lists them in b.Notes.
 func (s *Store) writeFeedbackArchive(b *GradeBook, v view, system lms.System) error {
 	var all []feedbackAddress
 	var unreached []string
@@ -136,8 +137,9 @@ func (s *Store) writeFeedbackArchive(b *GradeBook, v view, system lms.System) er
 	})
 }
 
-// teamGrade returns a grade that all members of a team may read. It omits personal adjustments. If the members have
-// different points for a part, for example from earlier teams, it shows only the team's last submission.
+// teamGrade returns the grade to show in feedback that a whole team receives. It omits adjustments for individual
+// members. Members can have different points for a part of the lab, for example after changing teams. In that case,
+// the result has only the points of the team's last submission.
 func (b *GradeBook) teamGrade(name string, members []*Grade) *Grade {
 	g := members[0]
 	team := *g

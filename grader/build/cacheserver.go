@@ -37,8 +37,8 @@ const cacheVariable = "RAFTLAB_BUILD_CACHE"
 // [ServeCache] and exit.
 func CacheAsked() bool { return os.Getenv(cacheVariable) != "" }
 
-// useReadOnlyCache switches tc to the read-only cache, which has a separate folder for each Go release. server is the
-// command line of the cache helper.
+// useReadOnlyCache makes the builds of tc use a read-only build cache, with a separate folder for each Go release. The
+// parameter `server` is the command line of the helper process that serves the cache (GOCACHEPROG).
 func (tc *toolchain) useReadOnlyCache(server []string) error {
 	// GOCACHEPROG allows single or double quotes around a word, but no escapes.
 	var words []string
@@ -140,8 +140,8 @@ func (tc *toolchain) compileKit(ctx context.Context, t *submission.Tree, tmp str
 	}
 }
 
-// kitMarker returns the path of a marker file for the given files of t. compileKit creates the marker after it
-// compiles these files into the cache.
+// kitMarker returns the path of a marker file, whose existence means that the given files of t are already compiled
+// into the cache.
 func (tc *toolchain) kitMarker(t *submission.Tree, files []string) string {
 	h := sha256.New()
 	for _, name := range files {
@@ -285,7 +285,7 @@ func withDiskLimit(ctx context.Context, dir string, max int64) (_ context.Contex
 	}()
 
 	return ctx, func() {
-		// The files may have passed the limit since the last poll.
+		// The files may have grown beyond `max` since the last poll.
 		if sizeOf(dir) > max {
 			cancel(errDisk)
 		}

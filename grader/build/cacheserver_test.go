@@ -172,7 +172,8 @@ func TestLimitsOfCompiling(t *testing.T) {
 	}
 }
 
-// withDiskLimit cancels the context when the folder grows by more than the limit.
+// withDiskLimit cancels the context when the folder grows by more than the allowed 50 bytes. Existing files don't
+// count.
 func TestBounded(t *testing.T) {
 	dir := t.TempDir()
 	write(t, filepath.Join(dir, "before"), make([]byte, 100))

@@ -17,8 +17,8 @@ type causality struct {
 	groupSize int              // number of servers in this Raft group
 	cmds      []trackedCommand // oldest first
 
-	// messages maps a message ID to the sender's knowledge when it sent the message. Element 0 is the value that the
-	// field `base` had then. Element i+1 is the value that cmds[i].reached[sender] had then.
+	// The map `messages` records what the sender of each message knew when it sent the message. The key is the message
+	// ID. The value is a copy of [base, cmds[0].reached[sender], cmds[1].reached[sender], ...].
 	messages map[uint64][]uint64
 	// base is the number of commands that were removed from the front of cmds.
 	base uint64
@@ -57,11 +57,11 @@ type startResult struct {
 // maxTracked limits the number of tracked commands. At the limit, a new command replaces the oldest.
 const maxTracked = 64
 
-// maxMessages limits the number of messages that are kept.
+// maxMessages limits the size of the map causality.messages.
 const maxMessages = 1 << 16
 
-// start begins to track a command that was passed to Start on the server with the ID `at`. The flag `outstanding` is
-// true if an entry from an earlier Start of the same command may still be applied.
+// start begins to track a command that was passed to Start on the given node. The flag `outstanding` is true if the
+// same command was started before, and that earlier entry may still be applied.
 func (x *causality) start(cmd string, node int, outstanding bool) {
 	for i := range x.cmds {
 		if t := &x.cmds[i]; t.cmd == cmd {
@@ -72,8 +72,8 @@ func (x *causality) start(cmd string, node int, outstanding bool) {
 	}
 
 	if outstanding {
-		// The earlier entry is no longer tracked. Tracking the command from scratch would miss the copies of that
-		// entry, and could cause a false positive.
+		// We no longer know which servers have the earlier entry. If we counted copies from scratch, applying that
+		// entry could be misreported as a commit without a majority.
 		return
 	}
 
@@ -88,7 +88,7 @@ func (x *causality) start(cmd string, node int, outstanding bool) {
 	x.cmds = append(x.cmds, t)
 }
 
-// send attaches the sender's current knowledge to a message.
+// send records what the sender of a message may know at this moment: which servers have which commands.
 func (x *causality) send(from int, id uint64) {
 	if len(x.cmds) == 0 {
 		return
@@ -120,8 +120,8 @@ func (x *causality) send(from int, id uint64) {
 	x.messages[id] = knowledge
 }
 
-// receive adds the sender's knowledge in a message to the knowledge of the receiving server. It reports whether the
-// message carried any knowledge.
+// receive lets a node learn what the sender of a message knew about which servers have which commands. It returns
+// false if nothing is recorded for the message.
 func (x *causality) receive(node int, id uint64) bool {
 	knowledge := x.messages[id]
 	if knowledge == nil {
@@ -143,8 +143,8 @@ func (x *causality) addStartResult(cmd string, entry startResult) {
 	for i := range x.cmds {
 		if x.cmds[i].cmd == cmd {
 			x.cmds[i].results = append(x.cmds[i].results, entry)
-			// Start may return late, when the servers are already in a newer term. To avoid a false positive, assume
-			// that the servers learned of all copies while they were still in the entry's term.
+			// Start may return so late that the entry is already replicated and a new term has begun. Give the servers
+			// the benefit of the doubt: assume that they learned of all copies during the entry's own term.
 			for node := range x.n {
 				x.updateBoundsForEntry(&x.cmds[i], entry, node, entry.term)
 			}
@@ -163,8 +163,8 @@ func (x *causality) assumeCommitted(t *trackedCommand) {
 	}
 }
 
-// updateBounds raises commitBound and followerBounds to cover all entries that a server in the given term may commit
-// with its current knowledge.
+// updateBounds finds the entries that a node in the given term may commit, judging by the copies that it can know of.
+// It raises commitBound and followerBounds to their indexes.
 func (x *causality) updateBounds(node int, term uint64) {
 	for i := range x.cmds {
 		for _, entry := range x.cmds[i].results {
@@ -173,9 +173,9 @@ func (x *causality) updateBounds(node int, term uint64) {
 	}
 }
 
-// updateBoundsForEntry checks whether the server `at`, which is in the given term, may commit the entry at p.index. If
-// so, it raises commitBound or the server's element of followerBounds to that index. The server must know of copies on
-// a majority, or on all servers if the entry is from an earlier term.
+// updateBoundsForEntry checks whether a node, which is in the given term, may commit the entry. The node must know of
+// copies on a majority, or on all servers if the entry is from an earlier term. If it does, commitBound or the node's
+// element of followerBounds is raised to entry.index.
 func (x *causality) updateBoundsForEntry(t *trackedCommand, entry startResult, node int, term uint64) {
 	copies := bits.OnesCount64(t.reached[node])
 	safe := copies > x.groupSize/2 && entry.term >= term
@@ -188,13 +188,13 @@ func (x *causality) updateBoundsForEntry(t *trackedCommand, entry startResult, n
 	}
 }
 
-// maxCommitIndex returns the highest index that the server `at` can know to be committed.
+// maxCommitIndex returns the highest index that the given node can know to be committed.
 //
 // That is at least commitBound. In addition, some follower F may have committed a higher index before its leader did.
-// The server can know of F's commit in three cases:
+// The node can know of F's commit in three cases:
 //
-//   - The server is F.
-//   - The server is not a leader, so F may be its leader by now.
+//   - The node is F.
+//   - The node is not a leader, so F may be its leader by now.
 //   - F led a later term, and so could announce the commit.
 func (x *causality) maxCommitIndex(node int, servers []server) uint64 {
 	last := x.commitBound
@@ -208,8 +208,8 @@ func (x *causality) maxCommitIndex(node int, servers []server) uint64 {
 	return last
 }
 
-// knownCopies returns the highest number of copies of a command that a server can know of. It returns false if the
-// command is not tracked.
+// knownCopies returns how many servers have the command, as far as the given node can possibly know. It returns false
+// if the command is not tracked.
 func (x *causality) knownCopies(cmd string, node int) (int, bool) {
 	for i := range x.cmds {
 		if x.cmds[i].cmd == cmd {

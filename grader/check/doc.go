@@ -32,6 +32,6 @@
 // commands.
 //
 // The check of the commit rule in §5.4.2 of the Raft paper uses the same inference. The tests find all planted bugs
-// without this check. So its violations count as harmless, and only mark a point at which to inject a targeted fault.
+// without this check. So its violations count as harmless, and only tell the grader when to inject a fault.
 // The check is turned off if a leader may have appended an entry that the Checker cannot see (hiddenentries.go).
 package check

@@ -26,8 +26,8 @@ func (c *Checker) reportHarmless(r *sim.Record, p Property, message i18n.Text) *
 	return v
 }
 
-// reportPolling reports a loop that sends RPCs without a pause. The lab's support code inside the server detects such
-// a loop and slows it down.
+// reportPolling reports that the student's code sends RPCs in a loop without sleeping. The record r comes from our
+// support code inside the server, which detects such a loop and slows it down.
 func (c *Checker) reportPolling(r *sim.Record) {
 	v := c.reportHarmless(r, RPCBudget, i18n.Sprintf(
 		"%v calls %s again and again without a pause, so grade slowed these calls down",
@@ -55,8 +55,9 @@ func (c *Checker) checkFlags(r *sim.Record) {
 	}
 }
 
-// tolerateResumedTerm checks whether a restarted server resumes leading a term that it won before its crash. If so,
-// and if harmless violations are tolerated, it reports one and returns true. The server then needs no new votes.
+// tolerateResumedTerm handles a server that restarts and goes on leading the term that it won before its crash. If
+// Settings.Harmless is set, it reports that as a harmless violation and returns true, which means that the server
+// needs no new votes. In all other cases, it returns false.
 func (c *Checker) tolerateResumedTerm(r *sim.Record, s *server) bool {
 	if !c.toleratesHarmless() || s.term == 0 || s.term != s.ledBefore {
 		return false
@@ -70,9 +71,9 @@ func (c *Checker) tolerateResumedTerm(r *sim.Record, s *server) bool {
 	return true
 }
 
-// tolerateEmptyEntry handles an applied command that was never passed to Start. If the command can be a new leader's
-// no-op entry (§8), the method reports a harmless violation and returns true. It returns false if Start assigned the
-// same index in the latest term, because then a real command was lost.
+// tolerateEmptyEntry handles a server that applies a command that nobody passed to Start. If this can be a new
+// leader's no-op entry (§8 of the Raft paper), it reports a harmless violation and returns true. It returns false if
+// Start returned this same index in the latest term, because then a real command was lost.
 func (c *Checker) tolerateEmptyEntry(r *sim.Record) bool {
 	_, promised := c.assigned[logPosition{c.maxTerm, r.Index}]
 	if !c.toleratesHarmless() || promised || !c.isPlaceholder(r.Data) {
@@ -100,8 +101,8 @@ func (c *Checker) isPlaceholder(command []byte) bool {
 	return bytes.Equal(c.placeholder, command)
 }
 
-// truncate limits the length of a text from a student's program. The text becomes part of a harmless violation, which
-// the results may store for every passing run.
+// truncate shortens a text from a student's program to 80 bytes. That keeps the grading results small, because they
+// may store the text once for every run.
 func truncate(text string) string {
 	const most = 80
 	if len(text) <= most {

@@ -45,7 +45,7 @@ const (
 	KillStops       Property = "Kill Stops"
 )
 
-// Budgets. The cost must stay within a limit.
+// Budgets. The program must stay within limits, such as a maximum number of RPCs.
 const (
 	RPCBudget  Property = "RPC Budget"
 	ByteBudget Property = "Byte Budget"
@@ -54,8 +54,8 @@ const (
 	// NoEmptyEntry is a requirement of the MIT tests: every log index must hold a command, so a leader must not commit
 	// a no-op entry.
 	NoEmptyEntry Property = "No Empty Entry"
-	// NoSharedVariable is a limitation of the sandbox: a service must not rely on package variables being shared
-	// between nodes, except for counters.
+	// NoSharedVariable means that a service must not share data between nodes through a package variable. In the
+	// simulator, each node has its own copy of such variables, except for simple counters.
 	NoSharedVariable Property = "No Shared Variable"
 )
 
@@ -76,7 +76,7 @@ type Kind string
 const (
 	Safety   Kind = "safety"   // something forbidden happened
 	Liveness Kind = "liveness" // something did not happen in time
-	Budget   Kind = "budget"   // the cost was too high
+	Budget   Kind = "budget"   // the program used too much of a resource, such as RPCs
 	Fault    Kind = "fault"    // the program crashed or got stuck
 	Engine   Kind = "engine"   // an error in the grader, not in the student's code
 )
@@ -124,10 +124,11 @@ type Violation struct {
 	Expected i18n.Text
 	Found    i18n.Text
 	Stack    string // stack trace of the server that crashed or hangs
-	// Period is the length of the interval in which a budget was exceeded, or 0 if unknown. The interval ends at Time.
+	// Period is set for an exceeded budget, such as too many RPCs. The usage was measured from Time-Period to Time.
+	// Period is 0 if that interval is unknown.
 	Period sim.Time
-	// Rollback means that a server delivered a snapshot older than its service's state. Settings.AllowRollback makes
-	// this kind of violation harmless.
+	// Rollback means that Raft delivered a snapshot that is older than the service's current state. With
+	// Settings.AllowRollback, the run can continue after such a violation.
 	Rollback bool
 	// History is the smallest set of client operations that shows the violation, in the
 	// order of their calls.

@@ -18,8 +18,8 @@ type voteTracker struct {
 	// acked[i][j] is the ID of the latest message from server i to server j that completed a round trip: j received
 	// it, and i then received a later message from j.
 	acked [][]uint64
-	// implicitAcks is indexed by message ID. Each message implicitly acknowledges the latest message that its sender
-	// had received from its receiver. The element is the ID of that acknowledged message.
+	// implicitAcks[id] is the message whose arrival the message `id` proves. For example, if A receives message 5 from
+	// B and then sends message 8 to B, implicitAcks[8] is 5.
 	implicitAcks []uint64
 
 	servers []campaign
@@ -28,16 +28,16 @@ type voteTracker struct {
 // A campaign tracks which of a server's messages may belong to its current term.
 type campaign struct {
 	lastChange       uint64 // ID of the cluster's latest message when this server last reported a new term or role
-	changeBeforeStep uint64 // the value of lastChange when the server's current step began
+	changeBeforeStep uint64 // the value of lastChange before the server began to handle its current event
 
 	// termStart is a message ID. All messages after it may belong to the current term.
 	termStart uint64
-	// ambiguousCalls may belong to the current term even if they precede termStart, because GetState may have answered
-	// late.
+	// ambiguousCalls are RPCs that may belong to the current term even if they were sent before termStart. That is
+	// possible because GetState can report a new term late.
 	ambiguousCalls []sentCall
 
-	// previousCalls are the RPCs between the server's last two status changes. recentCalls are the RPCs since the last
-	// change.
+	// recentCalls are the RPCs that the server sent since it last reported a new term or role. previousCalls are the
+	// RPCs that it sent between that report and the one before.
 	previousCalls, recentCalls []sentCall
 }
 
@@ -84,7 +84,7 @@ func (v *voteTracker) receive(node, from int, id uint64) {
 	v.acked[node][from] = max(v.acked[node][from], v.implicitAcks[id])
 }
 
-// boot resets a server's campaign, because messages from before a restart earn no votes.
+// boot resets the state of a server that starts, because its messages from before a restart earn no votes.
 func (v *voteTracker) boot(node int) {
 	v.servers[node] = campaign{lastChange: v.lastID, changeBeforeStep: v.lastID, termStart: v.lastID}
 }

@@ -29,8 +29,8 @@ func load(t *testing.T) ([]corpus.Bug, fs.FS) {
 	return bugs, os.DirFS("../testdata/correct")
 }
 
-// The correct solution, its variants and each planted bug must compile against the framework packages that students
-// receive, such as labrpc.
+// These Raft servers must compile against the packages that students receive, such as labrpc: the correct
+// solution, three other designs, and the solution with each of our deliberate bugs.
 func TestEveryBugCompiles(t *testing.T) {
 	bugs, correct := load(t)
 	c := newChecker(t)
@@ -114,8 +114,8 @@ func TestEveryPartHasBugs(t *testing.T) {
 	t.Log(len(bugs), count)
 }
 
-// The table in testdata/bug-kinds.md lists 58 known kinds of Raft mistakes. Each row must name exactly the planted
-// bugs of its kind, or explain why the kind can't be planted.
+// testdata/bug-kinds.md has a row for each of 58 known kinds of Raft mistakes. A row must list exactly the bugs of
+// that kind in testdata/bugs, or explain why there are none.
 func TestEveryKindIsPlanted(t *testing.T) {
 	bugs, _ := load(t)
 	of := map[string][]string{} // the names of the planted bugs, by the number of their kind

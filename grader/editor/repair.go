@@ -25,9 +25,9 @@ func repair(text string) string {
 
 var declarationStart = regexp.MustCompile(`^(const|func|import|type|var)\b`)
 
-// repairDeclaration blanks lines of one declaration in place, as long as that reduces the number of syntax errors. If
-// errors remain, it blanks the whole declaration, unless the cursor is inside. The line with the cursor is never
-// blanked.
+// repairDeclaration overwrites lines of one declaration with spaces, as long as that reduces the number of syntax
+// errors. It spares the line with the editor's cursor. If errors remain and the cursor is elsewhere, it overwrites the
+// whole declaration.
 func repairDeclaration(lines []string) {
 	count, line := syntaxErrors(lines)
 	for count > 0 {

@@ -18,8 +18,8 @@ type Result struct {
 	Runs   int    `json:"runs"`
 	Tests  int    `json:"tests"`
 	Races  []Race `json:"races"` // one for each pair of accesses, sorted by file and line
-	// Variables contains one race for each variable, with the held locks and advice on the fix. If a variable has
-	// several races, the race that is easiest to understand is chosen.
+	// Variables contains one race for each affected variable, including the locks that were held and advice on a fix.
+	// If a variable has several races, the one that is easiest to understand is chosen.
 	Variables []grader.Race `json:"variables"`
 	// Failed lists the runs in which the test failed, perhaps because of a race.
 	Failed []grader.Run `json:"failed"`

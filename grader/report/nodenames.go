@@ -14,8 +14,8 @@ import (
 // there are no clients.
 func (r *Report) nodeName(n, servers int) string { return r.localize(check.NodeName(n, servers)) }
 
-// shortName matches a link between servers (S0→S1), a node with the first letter of a variable (S1.v), or a node (C0).
-// It also matches whole quoted strings, so that their contents are not mistaken for node names.
+// shortName matches short node names in three forms: "S0→S1", "C0", and the "S1.l" at the start of "S1.log". It also
+// matches whole quoted strings, so that their contents are not mistaken for node names.
 var shortName = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|\bS(\d+)→S(\d+)\b|\b([SC])(\d+)\b(?:\.(\pL))?`)
 
 // expandNodeNames replaces short node names in a text that the grader wrote. For example, "S1.log" becomes "server 1's
@@ -32,7 +32,7 @@ func (r *Report) expandNodeNames(text string) string {
 		variable := m[5]
 
 		if from != "" {
-			// A link keeps only the numbers, which match the column headings of the event diagram.
+			// "S0→S1" becomes "0→1". These numbers match the column headings in the report's diagram of events.
 			return from + r.glyph.arrow + to
 		}
 		n, err := strconv.Atoi(m[4])

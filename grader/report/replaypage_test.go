@@ -117,7 +117,7 @@ func TestPictureHoldsTheTraceAndWhatItSays(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	// told returns the decoded values of one trace record as JSON.
+	// The function `told` returns, as JSON, the values that the page shows for the trace record with the given index.
 	told := func(at int) string {
 		var vs []any
 		for _, i := range a.At[at] {

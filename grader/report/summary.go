@@ -17,8 +17,8 @@ import (
 // screenLines is the target length of a summary, in lines.
 const screenLines = 35
 
-// extraLinesForPaths is added to the target length if the summary shows the code paths of stuck nodes. The paths
-// replace the timeline and the cause's source lines.
+// extraLinesForPaths is added to screenLines if the summary lists the statements that stuck servers or clients
+// execute. That list replaces the timeline and the source lines of the cause.
 const extraLinesForPaths = 20
 
 // raceNoteLines is the number of lines reserved for the note about data races (Report.RaceNote). They are always
@@ -29,18 +29,18 @@ const raceNoteLines = 2
 // who asks for more hints gets all that were asked for.
 const maxReducibleHints = 2
 
-// oneRPCEvents is the number of timeline events that are needed to show a request to a server, one RPC and its reply.
+// oneRPCEvents is the length of a timeline that shows a request to a server, one resulting RPC, and its reply.
 const oneRPCEvents = 3
 
-// twoRPCEvents is the number of timeline events that are needed to show a request to a server and two RPCs with their
-// replies. That is enough to see how a run gets stuck.
+// twoRPCEvents is the length of a timeline that shows a request to a server, two resulting RPCs, and their replies.
+// That is enough to see how a run gets stuck.
 const twoRPCEvents = 5
 
 // maxOtherCauses is the number of additional causes that a summary lists after it explains the first cause.
 const maxOtherCauses = 3
 
-// detail selects the optional contents of a summary. The failure's message, the description of its cause, the command
-// that repeats the run, and the points are always shown.
+// A detail value selects the optional sections of a summary. The failure's message and cause, the command that repeats
+// the run, and the points are always shown.
 type detail struct {
 	names        bool // list the tests that have the same cause
 	variables    bool // show the servers' variables
@@ -61,7 +61,8 @@ type detail struct {
 	lines  int // the number of the cause's source lines to show
 }
 
-// withRoomForPaths returns a copy of d that omits some sections to make room for the code paths of stuck nodes.
+// withRoomForPaths returns a copy of d without some sections, to make room for the statements that stuck nodes
+// execute.
 func (d detail) withRoomForPaths() detail {
 	d.events = 0
 	d.variables = false
@@ -80,16 +81,15 @@ func needsEvents(f *grader.Failure) bool {
 	return !f.Unfinished && (!hasLines(f) || f.Kind == check.Liveness || f.Kind == check.Fault || f.Servers > 0)
 }
 
-// needsPaths reports whether the summary of f should show the code paths of stuck nodes instead of the timeline. The
-// timeline is more useful if the test has no clients (f.Servers == 0) and the cause is unknown, because the grader can
-// then only guess which server is stuck.
+// needsPaths reports whether the summary of f should show the statements that stuck nodes execute, instead of the
+// timeline. That requires a known cause, or a test with clients (f.Servers is 0 without clients). Otherwise the grader
+// could only guess which server is stuck.
 func needsPaths(f *grader.Failure) bool {
 	return isStall(f) && hasPaths(f) && (f.Cause != nil || f.Servers > 0)
 }
 
-// needsDifference reports whether the summary of f should show the expected and the actual outcome. If the cause is
-// known, these outcomes only restate the symptom, so they are omitted. The exceptions are a history of client
-// operations and the numbers of an exceeded limit.
+// needsDifference reports whether the summary should show f.Expected and f.Found. They add little once the cause is
+// known, unless they contain the clients' operations or the numbers of an exceeded budget.
 func needsDifference(f *grader.Failure) bool {
 	hasReason := f.Unfinished || (hasLines(f) && !f.Cause.What.IsZero())
 	return !hasReason || len(f.History) > 0 || f.Kind == check.Budget
@@ -163,8 +163,8 @@ func (r *Report) fullDetail(f *grader.Failure) detail {
 	return d
 }
 
-// writeSummary writes the default report of a failing grading. It explains the first group of failures, and omits
-// details until the report fits on a screen.
+// writeSummary writes the default report of a failing grading. Each element of `groups` lists the tests that fail for
+// one cause. The report explains the first cause, and omits details until it fits on a screen.
 //
 // Some sections are added afterwards and may exceed the screen: a stack trace, the blocked goroutines after a deadlock
 // or a violation of Raft's rules, the debugger command, and the sections that the student requested with options.
@@ -194,7 +194,8 @@ func (r *Report) writeSummary(res *grader.Result, groups [][]*grader.TestResult)
 		d.events = 0
 	}
 
-	// Prefer the layout with code paths if it applies and fits. Otherwise, use the layout with the timeline.
+	// Prefer to show the statements that stuck nodes execute, if d.paths asks for them and they fit. Otherwise, show
+	// the timeline.
 	withPaths := d.withRoomForPaths()
 	withPaths.waits = true
 	withPaths.debugCommand = true
@@ -248,8 +249,8 @@ func (r *Report) shorten(res *grader.Result, groups [][]*grader.TestResult, d *d
 	return fits()
 }
 
-// groupsInFirstPart keeps only the groups of failures that contain a test of the lab's first failing part. It always
-// keeps groups[0]. Later parts mostly fail as a consequence, or because the student hasn't begun them.
+// groupsInFirstPart finds the first part of the lab with a failure, and drops the groups that have no test in that
+// part. It always keeps groups[0]. Later parts mostly fail as a consequence, or because the student hasn't begun them.
 func groupsInFirstPart(res *grader.Result, groups [][]*grader.TestResult) [][]*grader.TestResult {
 	part := failingTests(res)[0].Part
 	kept := [][]*grader.TestResult{groups[0]}

@@ -13,8 +13,8 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// withCauses returns a result with one lab part for each argument. Each part has one failing test, and the argument is
-// the source line of that failure's cause. The argument 0 gives a failure without a known cause.
+// withCauses returns a result with one failing test for each argument, each in a separate part of the lab. For
+// example, withCauses(7, 0) has one failure that is caused by line 7, and one whose cause is unknown.
 func withCauses(lines ...int) *grader.Result {
 	res := sampleResult()
 	part := res.Parts[1]
@@ -107,9 +107,9 @@ func TestMoreHintsHideNoCause(t *testing.T) {
 	}
 }
 
-// A test in which a server breaks a rule of Raft (a wrong step) is reported before a test that panics, but only if
-// both tests are in the same lab part. This holds even if the run that panicked broke the same rule, because the panic
-// may have another cause.
+// One test panics, and a later test fails because a server broke a rule of Raft. If both are in the same part of the
+// lab, the report explains the broken rule first. It does so even if the panicking run broke the same rule, because
+// the panic may have another cause.
 func TestAWrongStepComesBeforeAPanicOfItsPart(t *testing.T) {
 	for part, stepFirst := range map[string]bool{"part0": false, "part1": true} {
 		res := withCauses(1, 2)

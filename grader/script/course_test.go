@@ -24,7 +24,8 @@ func TestCourseTableIsComplete(t *testing.T) {
 	like := 0
 	for _, p := range lab.Parts {
 		for _, x := range p.Tests {
-			// The table omits the last letter of CourseTest, which names the part, as in "TestBackupB".
+			// CourseTest is the name of the MIT test, or "". Its last letter names the lab's part, and the document
+			// omits that letter: "TestBackupB" is listed as "TestBackup".
 			n := len(x.CourseTest) - 1
 			if n < 0 {
 				continue
@@ -42,8 +43,8 @@ func TestCourseTableIsComplete(t *testing.T) {
 	}
 }
 
-// In the labs with a service, a test can mirror an MIT test with several names, and its row
-// in docs/students/mit-tests.md must list all of them.
+// In the labs that build a service, one of our tests can correspond to several MIT test names. The test's row in
+// docs/students/mit-tests.md must list all of those names.
 func TestCourseTablesOfServicesAreComplete(t *testing.T) {
 	page, err := os.ReadFile("../../docs/students/mit-tests.md")
 	if err != nil {

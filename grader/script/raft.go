@@ -1,7 +1,7 @@
 package script
 
-// This file implements the cluster methods that test Raft directly: they submit commands, and wait for commits,
-// leaders and terms. The Go method mWaitLeader implements c.wait_leader in Starlark, and so on.
+// This file implements the cluster methods that test Raft directly: they submit commands, and wait until the servers
+// apply them. The Go method mWaitApplied implements c.wait_applied in Starlark, and so on.
 
 import (
 	"fmt"
@@ -63,9 +63,10 @@ func (r *runner) start(n int, cmd []byte) (*startResult, error) {
 	}
 	r.noteFeatureUse(featureLog)
 
+	// A Start that exceeds limit.soft gets a remark in the report. One that exceeds limit.hard fails the test.
 	limit := deadline{soft: startTimeout, hard: startTimeout}
-	// MIT's tests do not limit the duration of Start, so a slow Start only gets advice. The test fails only if Start
-	// seems to be stuck for good.
+	// MIT's tests do not limit the duration of Start. With OnlyHarm, our test therefore fails only if Start seems to
+	// be stuck for good.
 	if r.test.OnlyHarm {
 		limit.hard = stallTimeout
 	}
@@ -84,14 +85,14 @@ func (r *runner) start(n int, cmd []byte) (*startResult, error) {
 	err := r.enforceDeadline(limit, func(until sim.Time) (bool, error) {
 		return r.wait(until, func() bool { return got != nil || gone() })
 	}, func(after sim.Time) *check.Violation {
-		// The recorded calls become a scenario file that must reproduce this failure. The call recorded above has wait
-		// = False and can't time out, so also record a call that waits.
+		// The recorded calls become a script that must reproduce this timeout. The c.start that was recorded above
+		// doesn't wait, and so can't time out. Also record one that waits.
 		if r.recorder != nil && after == limit.hard {
 			r.recorder.Line(begin, fmt.Sprintf("c.start(%d, %s)", n, r.decodeCommand(cmd)))
 		}
 		v := r.blockedStartViolation(n, cmd, after)
-		// If only the soft limit was missed, v becomes advice. Add a goroutine dump, so that the advice can point at
-		// the line that holds the lock.
+		// If Start is slow but the test goes on, v becomes a remark in the report. Add a goroutine dump, so that the
+		// remark can point at the line that holds the lock.
 		if after < limit.hard {
 			v.Stack = r.dumpGoroutines()[n]
 		}
@@ -207,8 +208,8 @@ func (r *runner) mCommit(a call) (starlark.Value, error) {
 	}
 
 	limit := r.chooseDeadline(within, commitTimeout)
-	// enforceDeadline may make several attempts, each of which submits the command again. With retry = False, allow
-	// only one attempt.
+	// enforceDeadline may call commitBefore several times, and each call submits the command again. If the test passed
+	// retry = False, allow only one call.
 	if !retry {
 		limit.soft = limit.hard
 		limit.noRetry = true
@@ -477,8 +478,8 @@ func (r *runner) mLastApplied(a call) (starlark.Value, error) {
 	return starlark.MakeUint64(r.checker.Applied(n)), nil
 }
 
-// leaderAmong returns the leader of the highest term among the running servers in ns. It returns -1 if none of them
-// leads that term.
+// leaderAmong finds the highest term among the running servers in ns, and returns the one of them that leads that
+// term. It returns -1 if none does.
 func (r *runner) leaderAmong(ns []int) int {
 	top, lead := uint64(0), -1
 	for _, n := range ns {

@@ -14,7 +14,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Scenario holds the settings that only a test from a scenario file has.
+// Scenario holds the additional settings of a test that was loaded by LoadScenario.
 type Scenario struct {
 	Seed   uint64         // seed of the simulation
 	Breaks check.Property // the property that a server violated in this scenario, or ""
@@ -44,7 +44,8 @@ func LoadScenario(name string, src []byte) (*Lab, *Test, error) {
 	return l, l.Parts[0].Tests[0], nil
 }
 
-// declareScenario implements scenario(function, seed, ...). It creates the lab's only part and test.
+// declareScenario implements the Starlark function scenario(function, seed, ...). It fills ld.lab with one part that
+// contains one test.
 func (ld *loader) declareScenario(
 	th *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
 ) (starlark.Value, error) {
@@ -67,7 +68,8 @@ func (ld *loader) declareScenario(
 		return nil, err
 	}
 
-	// Files of earlier releases have the single argument "service" instead of "lab", "model" and "course_network".
+	// In scenario files that older versions of raftlab wrote, the argument "service" stands for "lab", "model" and
+	// "course_network" together.
 	if service != "" {
 		var ok bool
 		ld.lab.Service, ok = renamedServices[service]

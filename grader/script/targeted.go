@@ -1,11 +1,11 @@
 package script
 
-// This file implements targeted fault injection. A "wrong step" is a step of a server that Raft forbids, such as
-// granting a vote without saving it. It often has no consequences unless a fault follows immediately.
+// This file implements targeted faults. An action that Raft forbids, such as granting a vote without saving it, often
+// does no damage unless a fault follows immediately. Names in the code call such an action a "wrong step".
 //
-// A normal run collects its wrong steps and proposes faults in Outcome.Strikes. The grader then repeats the run with
-// one of them as RunConfig.Strike. The repeated run stops the test at that wrong step, and calls a Starlark function
-// of the lab that tries to provoke a violation, for example by restarting the server.
+// A normal run collects the forbidden actions, and proposes faults for them in Outcome.Strikes. The grader then
+// repeats the run with one proposal as RunConfig.Strike. The repeated run stops the test at the forbidden action, and
+// calls a Starlark function that tries to provoke a violation, for example by restarting the server.
 
 import (
 	"fmt"
@@ -18,36 +18,37 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/protocol/observer"
 )
 
-// A Strike is a targeted fault. It selects one of a run's wrong steps (steps that Raft forbids), and the Starlark
-// function that injects a fault there. Up to that step, the run is identical to the run without the fault.
+// A Strike is a plan to inject a fault right after a server does something that Raft forbids. For example, it restarts
+// a server that just granted a vote without saving it. Up to that point, the run is the same as without the fault.
 type Strike struct {
-	Step int    `json:"step"` // position among the run's wrong steps, starting at 1
-	Name string `json:"name"` // name of the lab's Starlark function
+	Step int    `json:"step"` // 1 for the run's first forbidden action, 2 for the second, and so on
+	Name string `json:"name"` // the lab's Starlark function that injects the fault
 	// Restart is true if the function may restart servers, which requires a program with persistence.
 	Restart bool `json:"restart,omitempty"`
 }
 
-// A targetedFault is a fault function that a lab declares with on_wrong_step(...).
+// A targetedFault is a Starlark function that injects a fault right after a server does something that Raft forbids. A
+// lab declares it with on_wrong_step(...).
 type targetedFault struct {
 	fn      *starlark.Function
-	rules   []string // kinds of wrong steps to which it applies, such as "vote-unsaved"
+	rules   []string // the kinds of forbidden action that it follows, such as "vote-unsaved"
 	restart bool     // fn may restart servers
-	crash   bool     // crash the server in the middle of the wrong step, before it can save anything else
+	crash   bool     // crash the server immediately, before it can save anything else
 	test    string   // if not "", the fault applies only to tests with this name
 }
 
-// These kinds of wrong steps are detected by package check instead of package observer. A fault can target them only
-// if Test.OnlyHarm is set, because otherwise they already fail the run.
+// Package observer detects most actions that Raft forbids, but package check detects these two. Unless Test.OnlyHarm
+// is set, they fail the run by themselves, and no fault is injected after them.
 const (
 	termBack    observer.Rule = "term-back"    // a server's term was not saved, or it decreased
 	earlyCommit observer.Rule = "early-commit" // a server committed an entry without a known majority
 )
 
-// targetRules lists all kinds of wrong steps that a fault can target.
+// targetRules lists all kinds of forbidden action after which a lab can inject a fault.
 var targetRules = slices.Concat(observer.Rules, []observer.Rule{termBack, earlyCommit})
 
-// addFaultTarget takes a violation that did not fail the run. If a fault could turn it into real damage,
-// addFaultTarget registers it as a wrong step, at which a later run can inject that fault.
+// addFaultTarget is called for a violation that did not fail the run, such as an unsaved term. If a fault at this
+// moment could cause real damage, it records the moment, so that a later run can inject the fault there.
 func (r *runner) addFaultTarget(v *check.Violation) {
 	step := observer.WrongStep{Time: v.Time, Server: v.Server, What: v.Message}
 	switch v.Property {
@@ -60,7 +61,7 @@ func (r *runner) addFaultTarget(v *check.Violation) {
 	}
 }
 
-// declareTargetedFault implements on_wrong_step(...).
+// declareTargetedFault implements the Starlark function on_wrong_step(...).
 func (ld *loader) declareTargetedFault(
 	_ *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
 ) (starlark.Value, error) {
@@ -122,19 +123,19 @@ func (l *Lab) findTargetedFault(name string) *targetedFault {
 	return nil
 }
 
-// A faultPlan holds the wrong steps of a run, and the state of its targeted fault.
+// A faultPlan collects the actions in a run that Raft forbids, and tracks the fault to inject after one of them.
 type faultPlan struct {
-	targets []observer.Target // the wrong steps so far, in order
+	targets []observer.Target // the forbidden actions so far, in order
 	fault   *targetedFault    // the fault to inject, or nil in a normal run
-	due     bool              // the fault must be injected now, at the most recent wrong step
+	due     bool              // the fault must be injected now, after the last element of targets
 	begun   bool              // the fault function was started
 }
 
-// maxTargets limits the number of stored wrong steps, to bound the memory for a program that takes them constantly.
+// maxTargets limits the length of faultPlan.targets, to bound the memory if a program breaks Raft's rules constantly.
 const maxTargets = 4096
 
-// watchWrongSteps starts collecting the steps of the run that Raft forbids. If a targeted fault is given, the
-// collection stops at wrong step number plan.Step, and the fault is marked as due.
+// watchWrongSteps starts collecting the servers' actions that Raft forbids. If plan is not nil, it stops after
+// plan.Step such actions, and sets r.faultPlan.due so that the planned fault is injected.
 func (r *runner) watchWrongSteps(plan *Strike) error {
 	state := &r.faultPlan
 	if plan != nil {
@@ -144,8 +145,8 @@ func (r *runner) watchWrongSteps(plan *Strike) error {
 		}
 	}
 
-	// A test that mirrors an MIT test gets no targeted faults. An instructor may count only such tests, so they must
-	// not demand more than MIT's versions.
+	// Inject no additional faults into our versions of MIT's tests. An instructor may count only these tests, so they
+	// must not be harder than the originals.
 	if len(r.lab.targetedFaults) == 0 || r.test.CourseTest != "" {
 		return nil
 	}
@@ -165,8 +166,8 @@ func (r *runner) watchWrongSteps(plan *Strike) error {
 	return nil
 }
 
-// effectOf maps each kind of wrong step to the server's action that reveals it. The values are arguments for
-// c.crash_on.
+// effectOf tells what a server is doing when it is caught breaking each rule of Raft. For example, an unsaved vote is
+// noticed when the server sends its reply. The values are arguments for the Starlark method c.crash_on.
 var effectOf = map[observer.Rule]string{
 	observer.EntryDropped:  "save",
 	observer.LogGap:        "save",
@@ -179,19 +180,21 @@ var effectOf = map[observer.Rule]string{
 	earlyCommit:            "apply",
 }
 
-// recordCrash records the crash at the wrong step t for a scenario file. It uses an ordinary cluster method, because
-// scenario files have no targeted faults.
+// recordCrash records that a server was crashed at the forbidden action t, so that a scenario file can replay the run.
+// Scenario files can't react to such actions, so it records a call of c.crash or c.crash_on.
 func (r *runner) recordCrash(t observer.Target) {
 	if effect := effectOf[t.Rule]; effect == "" {
-		// This kind of wrong step is detected only when the step is over, so a plain crash is equivalent.
+		// This mistake is detected only after the server has finished handling its event, so a plain crash has the
+		// same effect.
 		r.recordInner(fmt.Sprintf("c.crash(%d)", t.Server))
 	} else if r.recorder != nil {
-		// Call c.crash_on 1 ns before the wrong step, so that the crash interrupts that step.
+		// Call c.crash_on 1 ns early, so that the crash is already armed when the server takes the forbidden action.
 		r.recorder.Line(t.Time-1, fmt.Sprintf("c.crash_on(%d, %q)", t.Server, effect))
 	}
 }
 
-// injectTargetedFault runs the planned fault function. The test's threads must already be stopped.
+// injectTargetedFault runs the Starlark function that injects the planned fault. The threads of the lab's test must
+// already be stopped.
 func (r *runner) injectTargetedFault(cancelled func() bool) {
 	state := &r.faultPlan
 	state.due = false
@@ -212,12 +215,13 @@ func (r *runner) injectTargetedFault(cancelled func() bool) {
 	r.stopThreads()
 }
 
-// stepsPerRule is the maximum number of wrong steps of one kind for which a run proposes faults.
+// stepsPerRule limits the extra runs. If a run breaks the same rule of Raft many times, faults are proposed for at
+// most this many of the occurrences.
 const stepsPerRule = 6
 
-// listTargetedFaults returns the faults to try at this run's wrong steps. It starts with the most dangerous steps,
-// which leave an entry missing from a majority of the servers. If there are too many steps of one kind, it picks an
-// evenly spaced sample.
+// listTargetedFaults proposes faults to inject after the actions in this run that Raft forbids. The most dangerous
+// actions come first: those that leave a log entry missing on a majority of the servers. If one rule is broken more
+// than stepsPerRule times, it picks evenly spaced occurrences.
 func (r *runner) listTargetedFaults() (list []Strike) {
 	countByRule := map[observer.Rule]int{}
 	for _, endangers := range []bool{true, false} {

@@ -92,7 +92,7 @@ func runWithFaults(seed uint64, watchers ...sim.Watcher) (*sim.Cluster, []*echo)
 		case 2:
 			w.Cut(n, int(r.N(4)))
 		case 3:
-			w.Heal(-1, -1)
+			w.Heal(-1, -1) // all links
 		case 4:
 			w.SetCrashPoint(n, &sim.CrashPoint{Effect: sim.Save, Before: r.Chance(0.5), Skip: int(r.N(3))})
 		case 5:
@@ -135,8 +135,8 @@ func TestSameSeedGivesSameHash(t *testing.T) {
 	}
 }
 
-// Newer releases must reproduce the runs in traces and shared URLs from older releases. So the hash of a run must
-// never change by accident.
+// Users keep trace files and shared URLs, and a new release must replay them exactly. So the hash of a run must never
+// change by accident.
 func TestHashStaysTheSameAcrossReleases(t *testing.T) {
 	r := sim.NewRecorder(false)
 	runWithFaults(7, r)
@@ -160,9 +160,9 @@ func TestEveryCallHasOneOutcome(t *testing.T) {
 
 		for n := 0; n < 4; n++ {
 			if !w.Up(n) {
-				continue // the node crashed at a crash point, so its calls have no outcome
+				continue // the node crashed, so some of its calls may have no outcome
 			}
-			var e *echo // the latest incarnation
+			var e *echo // the server that was created at the node's last boot
 			for _, x := range all {
 				if x.me == n {
 					e = x
@@ -177,8 +177,10 @@ func TestEveryCallHasOneOutcome(t *testing.T) {
 	}
 }
 
-// A scriptedServer records the methods of the messages that it receives. The request "send" makes it send two messages
-// to node 1. Any other request makes it report the request's Index as its term, and "lead" also makes it leader.
+// A scriptedServer records the method names of the messages that it receives. The test controls it with requests:
+//   - "send" makes it send two messages to node 1;
+//   - "lead" makes it the leader of the term Req.Index;
+//   - any other request moves it to the term Req.Index without making it the leader.
 type scriptedServer struct{ received []string }
 
 func (e *scriptedServer) Close() {}
@@ -201,7 +203,7 @@ func (e *scriptedServer) Step(_ sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim
 	return fx, sim.Never
 }
 
-// A message with DelayRule.Until arrives as soon as its receiver enters a new term or is elected.
+// DelayRule.Until ends a message's delay early, as soon as the receiver enters a new term or is elected.
 func TestDelayedMessagesWaitForChange(t *testing.T) {
 	for _, c := range []struct {
 		until sim.Change
@@ -257,8 +259,9 @@ func (i *interrupter) Watch(r *sim.Record) {
 	}
 }
 
-// Interrupt crashes a server only during a step. A save is recorded during a step, so server 0 must crash. The arrival
-// of a message is recorded before the step begins, so server 0 must stay up.
+// Interrupt crashes a server only while the server is handling an event. A save happens during the handling, so
+// interrupting there must crash server 0. A message's arrival is recorded before the handling begins, so interrupting
+// there must leave the server up.
 func TestInterruptEndsOnlyAStep(t *testing.T) {
 	for _, at := range []sim.RecordKind{sim.RecSave, sim.RecReceive} {
 		var all []*echo
@@ -426,7 +429,7 @@ func TestCourseDelaysRequests(t *testing.T) {
 		switch r.Kind {
 		case sim.RecSend:
 			sent[r.ID] = r.T
-			kinds[r.ID] = sim.MsgKind(r.Term)
+			kinds[r.ID] = sim.MsgKind(r.Term) // RecSend stores the kind of message in Term
 		case sim.RecReceive:
 			switch d := r.T - sent[r.ID]; {
 			case kinds[r.ID] == sim.MsgCall:

@@ -7,14 +7,15 @@ import "sort"
 type itemKind uint8
 
 const (
-	qMessage    itemKind = iota + 1 // msg arrives at node
-	qCallFailed                     // node learns that its call failed
-	qTimer                          // the timer of node fires
-	qBoot                           // node boots
-	qFunc                           // fn is called
+	qMessage    itemKind = iota + 1 // queueItem.msg arrives at a node
+	qCallFailed                     // a node learns that its call failed
+	qTimer                          // a node's timer fires
+	qBoot                           // a node boots
+	qFunc                           // queueItem.fn is called
 )
 
-// A queueItem is a scheduled event.
+// A queueItem is a scheduled event. A field whose comment starts with a kind, such as qMessage, is used only for that
+// kind.
 type queueItem struct {
 	at          Time   // when the event happens
 	earliest    Time   // qMessage: the message may be delivered early, but not before this time
@@ -25,7 +26,7 @@ type queueItem struct {
 	incarnation int // the boot count of the caller (for a request or reply), or else of the node
 	msg         Message
 	fn          func()
-	until       Change // qMessage: the DelayRule.Until that ends the delay early, or 0
+	until       Change // qMessage: a change at the receiver, such as a new term, that ends the delay early; or 0
 }
 
 func (a *queueItem) before(b *queueItem) bool { return a.at < b.at || (a.at == b.at && a.seq < b.seq) }

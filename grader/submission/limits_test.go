@@ -10,8 +10,8 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// If a package exceeds the limit on files, the file that declares Make may never be read. The error must still name
-// the limit, instead of claiming that the Raft package was not found.
+// The grader reads at most 200 Go files, so it may never reach the file that declares Make. The error must then say
+// that there are too many files, and not that the Raft package is missing.
 func TestTooManyFilesAreNoUnknownLayout(t *testing.T) {
 	more := make(map[string]string)
 	for i := range 300 {

@@ -24,6 +24,7 @@ func (g courseYear) makeSignature() string {
 	if g.noDisk {
 		return "func Make(peers []*labrpc.ClientEnd, me int, applyCh chan ApplyMsg) *Raft"
 	}
+	// In the "classic" years of MIT's course, package raft declares Persister and ApplyMsg itself.
 	if g.classic {
 		return "func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, applyCh chan ApplyMsg) *Raft"
 	}
@@ -70,7 +71,7 @@ func (g courseYear) describeRaft(p *labPackage) error {
 	return nil
 }
 
-// calls reports whether this course year requires the named method of Raft.
+// The method `calls` reports whether MIT's lab of this year requires Raft to have the named method.
 func (g courseYear) calls(method string) bool {
 	switch method {
 	case "Snapshot":
@@ -193,15 +194,15 @@ func (p *pkg) findType(name string) (*ast.TypeSpec, *file) {
 	return nil, nil
 }
 
-// These patterns extract a function from a compiler message or, for callPattern, from a line of source. Group 1 is the
-// qualifier, which may be empty, and group 2 is the function's name.
+// These patterns find a function name such as raft.Make. The first two match compiler errors, and callPattern matches
+// source code. Submatch 1 is the part before the dot, which may be empty, and submatch 2 is the name itself.
 var (
 	methodErrorPattern = regexp.MustCompile(`(?:missing method|wrong type for method) ()(\w+)`)
 	callErrorPattern   = regexp.MustCompile(`in (?:call|argument) to (?:(\w+)\.)*(\w+)(?:$|[\s:])`)
 	callPattern        = regexp.MustCompile(`(?:(\w+)\.)?(\w+)\(`)
 )
 
-// callsStudentCode reports whether a path in the tree names one of the grader's files that call the student's
+// callsStudentCode reports whether the given file is one that the grader adds in order to call the student's
 // functions.
 func (t *Tree) callsStudentCode(file string) bool {
 	return file == t.Main+"/main.go" || file == t.gluePath() || file == KitFolder+"/guest/program.go"
@@ -219,8 +220,8 @@ func (t *Tree) signatureError(file string, line int, msg string) *Problem {
 		names = append(names, callPattern.FindAllStringSubmatch(lines[line-1], -1)...)
 	}
 
-	// If all of the mentioned functions have the right signature, the error is reported at the first of them. The
-	// variable unexplained holds that fallback.
+	// The variable `unexplained` is the fallback result, in case every function in `names` has the right signature. It
+	// points at the first of these functions.
 	var unexplained *Problem
 	for _, name := range names {
 		qualified := slices.ContainsFunc(t.code.layout.packages, func(p labPackage) bool { return p.name == name[1] })

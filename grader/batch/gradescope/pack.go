@@ -32,7 +32,8 @@ type Contents struct {
 	Lab     string // a built-in lab's name, or a lab's folder; "" is the Raft lab
 	Go      string // the Go release that the autograder installs, such as "go1.26.0"
 	GoSum   string // the SHA-256 of that release's linux-amd64 archive; "" skips the check
-	// Getenv looks up the environment variable with the secret seed, if the course file names one.
+	// Getenv looks up an environment variable. It is needed if the course file takes the tests' random seed from a
+	// variable (seeds.first_env), to keep the seed secret.
 	Getenv func(string) string
 }
 
@@ -120,8 +121,8 @@ func Pack(w io.Writer, c *Contents) error {
 	return z.Close()
 }
 
-// readCourse returns the contents of the course file. If the course takes its first seed from an environment variable,
-// secret is the shell line "NAME=SEED" that sets the variable.
+// readCourse returns the contents of the course file. If that file takes the tests' random seed from an environment
+// variable, the result `secret` is the shell line "NAME=SEED" that sets the variable. Otherwise it is "".
 func readCourse(c *Contents) (file []byte, secret string, err error) {
 	b, err := os.ReadFile(c.Course)
 	if err != nil {

@@ -19,7 +19,7 @@ const (
 	pingInterval = 2 * time.Second
 	// reconcileInterval is how often a sender checks for lost jobs and for results that it missed.
 	reconcileInterval = 5 * time.Second
-	// maxUnreadable is the number of unreadable results after which a job is abandoned.
+	// maxUnreadable is how often a job's result may be unreadable before the sender gives up on the job.
 	maxUnreadable = 3
 )
 
@@ -29,8 +29,8 @@ type senderState struct {
 	pending map[string]*workOrder // the keys of the jobs without a result; the values are nil
 	job     func(string) (*batch.Job, error)
 	done    func(string, *batch.Reply) error
-	grader  string // graderID of this batch
-	name    string // graderName of this batch
+	grader  string // a hash of the grader version and Go release that the jobs need
+	name    string // the same version and release, as text for messages
 
 	workers       map[string]workerInfo // the workers that recently answered a ping, by ID
 	lastSeen      map[string]time.Time  // the time of each worker's last answer, by ID
@@ -39,9 +39,9 @@ type senderState struct {
 	unreadable    map[string]int        // the number of unreadable results, by job key
 }
 
-// Grade queues a job for each key, and passes each result to the callback `done`. It returns an error if the server,
-// or all workers of this version, are unreachable for longer than Options.Patience. After an error, the jobs that were
-// already sent stay in the queue.
+// Grade queues a job for each key, and passes each result to the callback `done`. It returns an error if the NATS
+// server is unreachable for longer than Options.Patience, or if no worker with the same grader version answers for
+// that long. After an error, the jobs that were already sent stay in the queue.
 func (s *Sender) Grade(
 	ctx context.Context, keys []string, job func(string) (*batch.Job, error), done func(string, *batch.Reply) error,
 ) error {
@@ -63,7 +63,7 @@ func (s *Sender) Grade(
 		g.pending[key] = nil
 	}
 
-	// All jobs of a batch need the same version.
+	// All jobs of a batch need the same grader version and Go release, so read them from the first job.
 	j, err := job(keys[0])
 	if err != nil {
 		return err
@@ -78,8 +78,8 @@ func (g *senderState) run(ctx context.Context, keys []string) error {
 	finished := make(chan *nats.Msg, 1024)
 	answers := make(chan *nats.Msg, 1024)
 	inbox := nats.NewInbox()
-	// Both subscriptions survive a reconnection. Announcements are lost while the connection is down, but g.reconcile
-	// finds those results later.
+	// Subscribe to the workers' "job done" messages and to their answers to pings. Both subscriptions survive a
+	// reconnection. If a "job done" message is lost in between, g.reconcile finds the result later.
 	for subject, to := range map[string]chan *nats.Msg{doneSubjects + "." + g.grader: finished, inbox: answers} {
 		if _, err := g.nc.ChanSubscribe(subject, to); err != nil {
 			return err
@@ -108,7 +108,7 @@ func (g *senderState) run(ctx context.Context, keys []string) error {
 	if err := g.reconcile(ctx, false); err != nil {
 		return err
 	}
-	g.lastActivity = time.Now() // the upload doesn't count as waiting for workers
+	g.lastActivity = time.Now() // sending the jobs doesn't count toward Options.Patience
 
 	pingTicker := time.NewTicker(pingInterval)
 	reconcileTicker := time.NewTicker(reconcileInterval)
@@ -183,11 +183,11 @@ func (g *senderState) fetchResult(ctx context.Context, key string) error {
 		i18n.New("Check who can write to the queue, and run the batch again.", "请检查谁能写入队列，然后重新运行。")))
 }
 
-// reconcile sends each pending job that is not in the work stream. If fetchResults is true, it first checks whether
-// the job has a result whose announcement was lost.
+// reconcile sends each unfinished job that is missing from the queue. If fetchResults is true, it first looks for a
+// stored result, in case the job is finished and only the worker's "job done" message was lost.
 func (g *senderState) reconcile(ctx context.Context, fetchResults bool) error {
-	// Read the work stream before the results. A worker stores the result before it removes the job, so a job that is
-	// found in neither place is really lost.
+	// List the queued jobs before looking for results. A worker stores the result before it removes the job from the
+	// queue, so a job that is found in neither place is really lost.
 	waiting, err := g.queuedSubjects(ctx, workSubjects+"."+g.grader+".*")
 	if err != nil {
 		return err
@@ -228,8 +228,8 @@ func (g *senderState) pingWorkers(inbox string) {
 	g.nc.PublishRequest(pingSubject, inbox, nil) // errors are ignored, because the ping repeats
 }
 
-// checkWorkers counts the workers that recently answered a ping, and reports a change to the user. It returns an error
-// if no worker of our version was active for longer than Options.Patience.
+// checkWorkers counts the workers that recently answered a ping, and tells the user if the count changed. It returns
+// an error if Options.Patience has passed without any sign of a worker that has our grader version.
 func (g *senderState) checkWorkers() error {
 	e := Event{Kind: Crew}
 	for id, p := range g.workers {

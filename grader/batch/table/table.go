@@ -28,13 +28,14 @@ type Column struct {
 	Key string // identifies the column in Table.Column and Table.Get
 	// Names lists the accepted headers, in order of preference. Case, spaces and punctuation are ignored.
 	Names []string
-	Times bool // the cells are times, which all write day and month in the same order
+	Times bool // the cells are timestamps, either all day/month or all month/day
 }
 
-// Table is a table without the blank rows, titles and totals around it.
+// A Table holds the header and the data rows of a CSV file or a spreadsheet. Blank rows, titles and totals are left
+// out.
 type Table struct {
 	Kind   *Kind
-	Header []string // the cells of the header row, after Clean
+	Header []string // the cells of the header row, without extra white space
 	Rows   []Row
 	// CodePage is the encoding that was guessed. Sample is a non-ASCII cell, with which the user can check the guess.
 	// Both are "" for a Unicode file.
@@ -59,8 +60,8 @@ func (t *Table) Column(key string) int {
 	return -1
 }
 
-// Get returns the cell of r in the column with the given key, after Clean. It returns "" if the table has no such
-// column, or if the cell contains a placeholder such as "-" or "#N/A".
+// Get returns the cell of r in the column with the given key, without extra white space. It returns "" if the table
+// has no such column, or if the cell contains a placeholder such as "-" or "#N/A".
 func (t *Table) Get(r Row, key string) string {
 	if i, ok := t.columns[key]; ok {
 		if cell := Clean(r.Cells[i]); !isPlaceholder(cell) {
@@ -100,7 +101,7 @@ func Read(b []byte, kinds ...*Kind) (*Table, error) {
 	return readText(text, codePage, separators, kinds)
 }
 
-// readText parses CSV text. It uses the separator that yields the header with the most known columns.
+// readText parses CSV text. It tries each separator, and uses the one with which it recognizes the most column names.
 func readText(text, codePage string, separators []rune, kinds []*Kind) (*Table, error) {
 	for _, kind := range kinds {
 		var best *Table

@@ -38,7 +38,8 @@ func warmCaches(b *testing.B) string {
 	return dir
 }
 
-// BenchmarkCorrectServer measures the time from an edit of the correct server to the full verdict.
+// BenchmarkCorrectServer measures how long it takes to rebuild the correct server after a small edit, and to run all
+// tests on it.
 func BenchmarkCorrectServer(b *testing.B) {
 	edit := corpus.Bug{Edits: []corpus.Edit{{
 		File: "raft/election.go", Old: "\trf.role = leader\n",
@@ -69,7 +70,8 @@ func BenchmarkCorrectServer(b *testing.B) {
 	b.ReportMetric(0, "ns/op")
 }
 
-// BenchmarkFirstFailure measures the median time from an edit to the first failure, over 50 planted bugs.
+// BenchmarkFirstFailure inserts 50 different bugs into the correct server, one at a time. It measures the median time
+// from the start of the build to the first failing test.
 func BenchmarkFirstFailure(b *testing.B) {
 	bugs, err := corpus.Load(os.DirFS("testdata/bugs"))
 	if err != nil {

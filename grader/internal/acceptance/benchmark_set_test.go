@@ -11,8 +11,8 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// heldOutFound is the minimum number of bugs in testdata/ruler/b that must fail a test or get advice (a remark that
-// costs no points). heldOutFail is the minimum number that must fail a test.
+// The grader must notice at least heldOutFound of the bugs in testdata/ruler/b, with a failing test or with a remark
+// in the report. At least heldOutFail of the bugs must fail a test.
 const heldOutFound, heldOutFail = 18, 16
 
 // TestRulerScore counts the bugs in testdata/ruler/b that the grader finds with its default settings. Nobody should
@@ -33,7 +33,8 @@ func TestRulerScore(t *testing.T) {
 		for _, part := range p.Lab().Parts {
 			res := mustGrade(t, p, grader.Spec{Parts: []string{part.Name}, FailFast: true})
 			for _, test := range res.Parts[0].Tests {
-				// EnforceAdvice turns advice into a failure, so both count here.
+				// EnforceAdvice turns a remark that costs no points into a failure, so a remark counts as noticing the
+				// bug.
 				noticed = noticed || p.Lab().EnforceAdvice(&test).Failure != nil
 			}
 			if res.Status == grader.Failed {

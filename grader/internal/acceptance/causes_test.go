@@ -24,8 +24,8 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// findCauses runs grader.FindCauses on the given test results. Although they are passed by value, the caller sees the
-// causes, because they are stored through the pointer Failure and the slice Runs.
+// findCauses runs grader.FindCauses on the given test results. The caller sees the causes even though the results are
+// copied, because the copies share their Failure and Runs with the originals.
 func findCauses(t *testing.T, p *grader.Program, tests ...grader.TestResult) {
 	t.Helper()
 	if err := grader.FindCauses(t.Context(), p, &grader.Result{Parts: []grader.PartResult{{Tests: tests}}}); err != nil {
@@ -114,8 +114,9 @@ func programNamed(t *testing.T, name string) fs.FS {
 	return os.DirFS(writeCase(t, name))
 }
 
-// checkNoCause checks that the diagnosis finds nothing wrong in a correct program. To start the diagnosis, it pretends
-// that each of the given tests violated a safety property. It modifies the slice, and skips unfinished programs.
+// checkNoCause checks that the diagnosis finds nothing wrong in a correct program. The diagnosis examines only
+// failures, so this function adds a fake safety violation to each test in `passed`. It does nothing for a program that
+// implements only some parts of the lab.
 func (f fixture) checkNoCause(t *testing.T, p *grader.Program, passed []grader.TestResult) {
 	if f.missingParts != nil {
 		return
@@ -129,8 +130,8 @@ func (f fixture) checkNoCause(t *testing.T, p *grader.Program, passed []grader.T
 			Property: string(check.StateMachineSafety), Seed: x.Runs[0].Seed, Time: x.Runs[0].Virtual,
 		}
 		if f.lab != "raft" {
-			// If FindCauses sees no mistake in a service, it falls back to the lines that produced the result of the
-			// failing client operation. A dummy history that matches no real operation prevents this fallback.
+			// If FindCauses finds no mistake in a service, it still shows the lines that handled the failing client
+			// operation. Prevent that with a dummy operation that doesn't occur in the run.
 			passed[i].Failure.Property = string(check.Linearizability)
 			passed[i].Failure.History = []check.Operation{{}}
 		}
@@ -151,7 +152,8 @@ func (f fixture) checkNoCause(t *testing.T, p *grader.Program, passed []grader.T
 	}
 }
 
-// lineStats counts how often the report on a planted safety or liveness bug names the right source line.
+// lineStats counts how often the report points at the source line in which we planted a bug. It covers only safety and
+// liveness failures.
 type lineStats struct{ raft, services tally }
 
 // A tally counts the examined bugs, and the bugs whose report names the right line.
@@ -176,9 +178,9 @@ func (n *tally) print(of string) {
 	}
 }
 
-// findLine searches for the cause of a planted bug's failure, and counts whether the cause names the right source
-// line. It returns the value for verdicts.Row.Line. If the statistics don't cover the failure, for example because it
-// is a panic, findLine returns "" without searching.
+// findLine runs the diagnosis on a failed test, and counts whether it points at the bug that we planted. It returns
+// "file:line" if it does, and otherwise "elsewhere" or "no line". For a failure that lineStats doesn't cover, such as
+// a panic, it returns "" without running the diagnosis.
 func (l *lineStats) findLine(t *testing.T, f fixture, p *grader.Program, failed *grader.TestResult) string {
 	if f.base == nil || f.onReference || failed == nil || failed.Failure == nil {
 		return ""

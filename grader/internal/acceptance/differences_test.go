@@ -60,8 +60,8 @@ func TestDifferencesInGuide(t *testing.T) {
 }
 
 // check grades the example, and compares its failing tests with the documentation. The parameter `number` is the
-// documented number of failing tests. The parameter `cell` lists their names, in the form "TESTS" or "TESTS except
-// TESTS".
+// documented number of failing tests. The parameter `cell` is the Markdown text that names them, such as "`election`
+// except `election/initial`".
 func (x example) check(t *testing.T, number, cell string) {
 	lab := labNamed(t, x.lab)
 	failing, passing, _ := strings.Cut(cell, " except ")

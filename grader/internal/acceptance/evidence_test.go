@@ -14,8 +14,8 @@ import (
 	"github.com/raftlab/raftlab/internal/explain"
 )
 
-// The default report on each of these bugs must show the observations that lead to the mistake, and must leave out
-// misleading ones.
+// For each of these buggy programs, the default report must show the clues that help a student find the bug, and must
+// leave out misleading clues.
 func TestReportsShowTheirEvidence(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -61,7 +61,7 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 				t.Fatalf("want %s and not %s:\n%s", c.has, c.lacks, &shown)
 			}
 
-			// If an instructor hides source lines, the events in the explanation must not reveal any.
+			// If an instructor hides source lines from students, the report's timeline must not mention any .go file.
 			for _, step := range report.FixFirst(res).WithoutLines().Failure.Steps {
 				if strings.Contains(fmt.Sprintf("%+v", step), ".go:") {
 					t.Errorf("a course that withholds lines shows %+v", step)

@@ -47,9 +47,9 @@ func (o *clientCall) spans(e *runEvent) bool {
 	return o.begin.position < e.position && (o.end == nil || e.position < o.end.position)
 }
 
-// requireOperation returns the client's first operation that has the given name and satisfies the function match. An
-// empty name matches any operation. If there is none, the claim is rejected, and the string `what` describes the
-// condition in the error message.
+// requireOperation returns the client's first operation that has the given name, such as "Get", and for which `match`
+// returns true. An empty name matches any operation. If there is none, the report's sentence is rejected as false,
+// with `what` in the error message.
 func (c *claim) requireOperation(client int, name, what string, match func(*clientCall) bool) *clientCall {
 	o := findFirst(c.clientCalls(), func(o *clientCall) bool {
 		return o.client == client && (name == "" || o.name == strings.ToLower(name)) && match(o)
@@ -58,8 +58,8 @@ func (c *claim) requireOperation(client int, name, what string, match func(*clie
 	return o
 }
 
-// requireReplyToClient requires that c.server replies at c.time to an RPC of the client's named operation, such as
-// "Get". It returns the reply.
+// requireReplyToClient returns the reply that c.server sends to the client at c.time. The reply must exist, and must
+// belong to an operation with the given name, such as "Get".
 func (c *claim) requireReplyToClient(client int, name string) (reply *rpcMessage) {
 	c.requireOperation(client, name, "gets a reply at that time", func(o *clientCall) bool {
 		reply = findFirst(c.messages, func(m *rpcMessage) bool {
@@ -94,9 +94,9 @@ func (c *claim) requireReturn(client int, name, err string) *clientCall {
 	})
 }
 
-// requireDeposedSubmit requires that Submit is called on c.server while that server is the leader, and that the server
-// later loses its leadership. The function match must also accept the event in which Submit returns. If Submit never
-// returns, that event is nil.
+// requireDeposedSubmit requires a call of Submit on c.server that meets three conditions: the server is the leader at
+// the call, it later stops being the leader, and match(end) is true. Here, `end` is the event in which Submit returns,
+// or nil if it never returns.
 func (c *claim) requireDeposedSubmit(match func(end *runEvent) bool) {
 	states := c.eventsOf(c.server, sim.RecObserve)
 	c.require(slices.ContainsFunc(c.eventsOf(c.server, sim.RecRequest), func(call *runEvent) bool {
@@ -110,8 +110,8 @@ func (c *claim) requireDeposedSubmit(match func(end *runEvent) bool) {
 	}), "the server stops leading during such a Submit")
 }
 
-// evidentSentences describe the causes that are evident from the failing run alone. The grader finds them without
-// repeating the run to record the executed lines.
+// evidentSentences are the report sentences for mistakes that the grader can see directly in the failing run, without
+// repeating the run to record which source lines execute.
 var evidentSentences = []causeSentence{
 	{"missing-maybe", "Client # sends a Put more than once. It takes effect, but the clerk returns ErrVersion instead of ErrMaybe.",
 		func(c *claim, client int) {
@@ -216,8 +216,9 @@ var clientSentences = []causeSentence{
 	{"not-started", "Server # answers this request of client #'s NAME without calling Start.",
 		func(c *claim, _, client int, name string) {
 			reply := c.requireReplyToClient(client, name)
-			// If the server replies directly after it receives the request, it must not save anything in between.
-			// Record kinds less than RecSend are a server's inputs, such as a message or a timer.
+			// Calling Start would make the server save its log. So if the request is the server's last input before
+			// the reply, there must be no save between the two. The kinds below RecSend are inputs, such as a message
+			// or a timer.
 			before := findLast(c.events[:reply.position], func(e *runEvent) bool {
 				return e.Node == c.server && (e.Kind < sim.RecSend || e.Kind == sim.RecSave)
 			})

@@ -45,8 +45,8 @@ func (l serverLog) at(index int) serverEntry {
 	return l.entries[index-l.base-1]
 }
 
-// lacks reports whether the entry with this index and term is known to be missing: the log is too short, or has a
-// different term there. For a compacted or unknown entry, the result is false.
+// The method `lacks` reports whether the entry with this index and term is certainly missing, because the log is too
+// short or has a different term there. It returns false for an entry that is compacted or unknown.
 func (l serverLog) lacks(index, term int) bool {
 	found := l.at(index)
 	return index > l.last() || (found != (serverEntry{}) && found.term != term)
@@ -154,8 +154,7 @@ func (s *watchedServer) Close() {
 func (s *watchedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	reader := s.reader
 	if now >= reader.from && reader.captured == nil {
-		// The run just entered the interval to be read. Capture the initial state of every server before this event is
-		// handled.
+		// This is the first event at or after reader.from. Before it is handled, capture the state of every server.
 		reader.captured = []*serverState{}
 		for _, other := range reader.running {
 			other.captureState(reader.from - 1)
@@ -335,8 +334,8 @@ func (r *failedRun) isOlder(a, b *serverState) bool {
 	return cmp.Or(cmp.Compare(r.termOf(a, a.last()), r.termOf(b, b.last())), cmp.Compare(a.last(), b.last())) < 0
 }
 
-// lastLeaderState finds the server that won the election of a term, and returns that server's last state as the term's
-// leader. It ignores everything after the time `by`, and returns nil if there is no such state.
+// lastLeaderState returns the last state that the leader of the given term had while it was still leading. It ignores
+// everything after the time `by`, and returns nil if it finds no leader.
 func (r *failedRun) lastLeaderState(term int, by sim.Time) *serverState {
 	for server := range r.servers {
 		if !r.hasWon(server, term, by) {

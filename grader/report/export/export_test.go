@@ -69,7 +69,7 @@ func sheetOf(s string, state State) *Sheet {
 	return x
 }
 
-// Even with hostile text in a sheet, each format follows its specification and reports the sheet's true results.
+// Even if a submission's output contains hostile text, each export format stays valid and reports the true results.
 func TestFormatsHoldHostileTexts(t *testing.T) {
 	c := newChecker(t)
 	for _, s := range hostileTexts {
@@ -343,7 +343,8 @@ func checkAnnotations(sheets ...*Sheet) error {
 			return fmt.Errorf("annotations: %d of %s", n, name)
 		}
 	}
-	// A graded sheet from sheetOf has two visible failures. The notice contains the score.
+	// If the state is Graded, sheetOf creates two failing tests that aren't hidden. Expect an error for each, and one
+	// notice with the score.
 	if s := sheets[0]; len(sheets) == 1 && s.Student == "" && s.State == Graded && (count["error"] != 2 || count["notice"] != 1) {
 		return fmt.Errorf("annotations: %v in\n%.2000s", count, b.String())
 	}
@@ -479,7 +480,7 @@ func readMarkdown(src []byte) (headings, rows int, err error) {
 	return headings, rows, err
 }
 
-// checkSummary checks that the job summary stays within its size limit, for several limits.
+// checkSummary checks that the GitHub job summary is never longer than the size passed to WriteSummary.
 func checkSummary(sheets ...*Sheet) error {
 	for _, room := range []int{MaxSummary, 3000, 100, 0} {
 		var b bytes.Buffer

@@ -17,8 +17,10 @@ import (
 const maxAnnotations = 10
 
 // WriteAnnotations writes workflow commands that make GitHub show problems next to the code. dir is the submission's
-// folder in the repository. For a class, it only writes one annotation for each student without a result, and these
-// annotations have no source position.
+// folder in the repository.
+//
+// If the sheets are for a whole class, it only writes one annotation for each student without test results. These
+// annotations point at no source line.
 func WriteAnnotations(w io.Writer, dir string, sheets []*Sheet) error {
 	var list []annotation
 	for _, s := range sheets {
@@ -54,8 +56,10 @@ func WriteAnnotations(w io.Writer, dir string, sheets []*Sheet) error {
 	return err
 }
 
-// annotations returns the annotations for a single submission: errors for build problems and visible failures,
-// warnings for failing extra tests, and a notice with the score.
+// annotations returns the annotations for a single submission:
+//   - an error for each build problem, and for each failing test that isn't hidden;
+//   - a warning for each failing test that costs no points;
+//   - a notice with the score.
 func (s *Sheet) annotations(dir string) []annotation {
 	var list []annotation
 	for _, p := range s.Where {
@@ -144,8 +148,8 @@ func escapeProperty(s string) string { return propertyEscaper.Replace(s) }
 // MaxSummary is the number of bytes that GitHub accepts as the job summary of one workflow step.
 const MaxSummary = 1 << 20
 
-// WriteSummary writes a job summary of at most `room` bytes. For a single sheet without a student ID, it writes that
-// submission's feedback. Otherwise, it writes the class report c, followed by a row for each sheet.
+// WriteSummary writes a GitHub Actions job summary of at most `room` bytes. For a single submission (one Sheet without
+// a student ID), that is the submission's feedback. For a class, it is the overview c and a row for each student.
 func WriteSummary(w io.Writer, c *Class, sheets []*Sheet, room int) error {
 	if len(sheets) == 1 && sheets[0].Student == "" {
 		return sheets[0].writeMarkdown(w, room)

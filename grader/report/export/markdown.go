@@ -13,8 +13,8 @@ import (
 // maxMarkdown is the maximum size of one student's feedback, in bytes.
 const maxMarkdown = 4 << 20
 
-// WriteMarkdown writes a sheet as feedback for the student, in the Markdown of GitHub and
-// GitLab. It counts hidden tests but doesn't name them.
+// WriteMarkdown writes the grading results in s as feedback for the student, in the Markdown of GitHub and GitLab. It
+// counts hidden tests but doesn't name them.
 func WriteMarkdown(w io.Writer, s *Sheet) error { return s.writeMarkdown(w, maxMarkdown) }
 
 // writeMarkdown is like WriteMarkdown, but writes at most `room` bytes.
@@ -44,6 +44,7 @@ func (s *Sheet) writeMarkdown(w io.Writer, room int) error {
 
 	s.writeParts(p, m)
 
+	// Each element is a group of tests that fail for the same reason. Only the first group is explained in full.
 	failures := s.failures()
 	if len(failures) > 0 {
 		first := failures[0][0]
@@ -93,8 +94,8 @@ func (t *Test) formatFailure() string {
 	return escapeMarkdown(t.Message) + "\n\n" + codeBlock(story)
 }
 
-// writeParts writes the table of points by part, followed by the advice, the data races and the number of hidden
-// tests.
+// writeParts writes a table with the points for each part of the lab. Below it come the remarks that cost no points,
+// the data races, and the number of hidden tests.
 func (s *Sheet) writeParts(p *limitedPage, m *messages) {
 	type sum struct {
 		name            string

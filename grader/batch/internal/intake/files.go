@@ -20,8 +20,8 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Files is an immutable submission in memory. It contains the names of all files, but only the contents that a build
-// may read.
+// Files is an immutable submission in memory. It has the names of all files, but stores contents only for .go files
+// and go.mod.
 type Files struct {
 	entries map[string]entry // by slash-separated path; folders have no entry
 	size    int64            // the total bytes of data in entries
@@ -178,13 +178,15 @@ func (t *importer) add(name string, e entry) error {
 	return nil
 }
 
-// addRegular adds a regular file. It may read more from r than it keeps.
+// addRegular adds a regular file with the contents in r. Only source files and nested archives are read. For other
+// files, only the name is kept.
 func (t *importer) addRegular(name string, r io.Reader) error {
 	switch {
 	case !t.needsContents(name):
 		return t.add(name, entry{})
 	case !IsSource(name):
-		// The file is an inner archive. Its size becomes an error only if unpackInner needs to open it.
+		// The file is an archive inside the submission. If it is too large, just note its size. That becomes an error
+		// only if unpackInner has to open it.
 		limit := MaxArchive - t.innerBytes
 		b, err := io.ReadAll(io.LimitReader(r, limit+1))
 		if err != nil {
@@ -214,8 +216,8 @@ func (t *importer) addRegular(name string, r io.Reader) error {
 	return t.add(name, entry{data: b})
 }
 
-// unpackInner replaces the inner archives with their contents, level by level, until the submission contains a Go
-// file.
+// unpackInner handles a submission whose code is in nested archives, such as a zip inside a zip. It unpacks one level
+// at a time, and stops as soon as the submission contains a Go file.
 func (t *importer) unpackInner() error {
 	for t.depth = 1; t.depth <= maxArchives; t.depth++ {
 		for name := range t.files.entries {

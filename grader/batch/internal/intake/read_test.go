@@ -16,7 +16,8 @@ func (deniedFS) Open(name string) (fs.File, error) {
 	return nil, &fs.PathError{Op: "open", Path: name, Err: fs.ErrPermission}
 }
 
-// A permission error is not the student's fault, so it must not be reported as a Rejection.
+// A Rejection blames the student for an unusable submission. A permission error is not the student's fault, so it must
+// not become a Rejection.
 func TestPermissionIsNoRejection(t *testing.T) {
 	err := newImporter().addFile(deniedFS{}, lms.File{Name: "raft.go", Path: "ada/raft.go"})
 	if rejection := (*verdict.Rejection)(nil); !errors.Is(err, fs.ErrPermission) || errors.As(err, &rejection) {

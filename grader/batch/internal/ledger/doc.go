@@ -26,16 +26,16 @@
 // Two arguments are the same file if they have the same path, or if the file moved along with the results folder
 // ([Log.Paths]).
 //
-// A withdrawn file counts as never passed. If it is a download, the tables of the same command still describe that
-// download, and are not applied to other code.
+// Below, a "table" is a grade book or a roster file.
+//
+// If the instructor withdraws a file, it is treated as if it had never been passed. Tables that came with a withdrawn
+// download still describe that download, and are not applied to other code.
 //
 // When the instructor passes a table again under the same path, these rules decide whether it is a correction, which
 // replaces the earlier version retroactively:
 //
 //   - A table with unchanged contents corrects nothing.
-//   - An edited roster file is a correction, unless it describes new submissions. Only a file with code, times or
-//     teams can describe them. It does so if the same command passes new code, or a different download than last
-//     time. It also does so if the newest code has no submission times yet, and the edit adds or postpones a time.
+//   - An edited roster file is a correction, unless it describes new submissions. That case is explained below.
 //   - A plain list of names that comes with new code, and shares no student with its earlier version, is the roster of
 //     another section and corrects nothing.
 //   - A changed grade book is a new export and corrects nothing, unless a submission time became earlier. That shows
@@ -43,4 +43,9 @@
 //   - A table that was merged in from another results folder can only correct tables of that folder.
 //
 // A table that is not a correction counts in addition to its earlier version.
+//
+// An edited roster file describes new submissions if it lists code, times or teams, and one of these holds:
+//
+//   - The same command passes new code, or a different download than last time.
+//   - The newest code has no submission times yet, and the edit adds or postpones a time.
 package ledger

@@ -10,7 +10,7 @@ import (
 	"testing"
 )
 
-// A Result is the kind of a verdict.
+// A Result summarizes in one word how the grader judged a test program.
 type Result string
 
 const (
@@ -21,12 +21,12 @@ const (
 	Rejected Result = "rejected" // the program is not graded
 )
 
-// A Row is the verdict on one program.
+// A Row records how the grader judged one test program. It is one line of testdata/verdicts.txt.
 type Row struct {
 	Program string
 	Result  Result
-	// Detail is "part/test seed property" if Result is Fails or Advice. If Result is Passes, Detail lists the points
-	// of each part of the lab, followed by the tests that give advice.
+	// Detail depends on Result. For Fails and Advice, it names the run that found the bug, as "part/test seed
+	// property". For Passes, it lists the points for each part of the lab, and then the tests that made a remark.
 	Detail string
 	// Line records whether the report points at the planted bug. It is "file:line" if a reported line is near the bug,
 	// "elsewhere" if all reported lines are far from it, and "no line" if the report has none. It is "" if the
@@ -131,10 +131,10 @@ func (t *Table) Row(program string) Row {
 }
 
 // Accept decides whether the new row `got` may replace the program's current row, and returns the row to store. The
-// parameter `ideal` is the result that the program should get, such as Fails for a planted bug.
+// parameter `ideal` is the result that the program should get, such as Fails for a program with a bug.
 //
-// Any other result is an error, unless the current row already documents the exception. For that, the current row must
-// have the same result as the new row, and a Reason. If the result is Fails, the Details must be equal too.
+// Any other result is an error, unless it is a known exception: the current row has that same result, and a Reason.
+// For the result Fails, the two rows must also have the same Detail.
 func (t *Table) Accept(got Row, ideal Result) (Row, error) {
 	if got.Result == ideal {
 		return got, nil

@@ -20,8 +20,8 @@ type constant struct {
 	value int64
 }
 
-// nameOf returns the name of the field's constant with the given value. Unless exactly one constant matches, it
-// returns the value unchanged.
+// nameOf returns the name of the constant that a field's value stands for. For example, nameOf("role", "2") may be
+// "leader". Unless exactly one constant matches, it returns the value unchanged.
 func (c constants) nameOf(field, value string) string {
 	fitting := slices.DeleteFunc(slices.Clone(c[field]), func(k constant) bool {
 		return strconv.FormatInt(k.value, 10) != value
@@ -47,6 +47,7 @@ func findConstants(code *exectrace.Code) constants {
 
 	for _, s := range code.Statements {
 		for _, name := range s.Names {
+			// In s.Names, fields start with a dot, as in ".role".
 			if name[0] == '.' {
 				link(name[1:], s.Assigns(name))
 			}

@@ -1,8 +1,10 @@
 package activity
 
-// This file builds the Paths of a node. segments.go cuts the execution trace into segments, each of which is the work
-// of one goroutine between two blocking operations. Here, segments with the same important statements and the same
-// kinds of messages are grouped, and each group becomes one Path.
+// This file summarizes what a server or client was doing. Its execution trace, the list of executed statements, is
+// already cut into segments. A segment is the work of one goroutine between two blocking operations. Here, segments
+// with the same important statements and the same kinds of messages are grouped, and each group becomes one Path.
+//
+// A "position" is an index into the execution trace.
 
 import (
 	"cmp"
@@ -18,11 +20,11 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A Query asks for the paths of one node.
+// A Query asks which code paths one server or client executed during a period of a run.
 type Query struct {
 	Node int
 	Peer int // paths that exchange messages with this node are returned separately; -1 for none
-	// From and To delimit the period of interest. An execution counts if it overlaps the period.
+	// From and To delimit the period of interest. A path counts even if only a part of it ran within the period.
 	From, To sim.Time
 	// Detailed makes paths also show assignments to local variables, calls of the student's own functions, and long
 	// strings in messages.
@@ -41,23 +43,23 @@ type reader struct {
 	Query
 	importance map[*exectrace.Statement]importance
 	constants  constants
-	boots      []int                    // the trace positions at which the node starts or restarts
+	boots      []int                    // the indexes in the execution trace at which the node starts or restarts
 	decoded    map[string]payload.Value // cache of decoded messages, by their bytes
 }
 
-// A group summarizes the segments that take the same path.
+// A group summarizes the repeated executions of one code path. Each execution is a `segment`.
 type group struct {
 	count int
 	last  *segment
-	// The trace position of the first statement that the report shows of the last segment. The segment itself may have
-	// begun earlier, and then waited for a lock.
+	// `at` is the index in the execution trace of the first statement of `last` that the report shows. The goroutine
+	// may have begun earlier, and then waited for a lock.
 	at int
 
-	// The nodes that the counted segments received messages from and sent messages to.
+	// The nodes from which these executions received messages, and the nodes to which they sent messages.
 	senders, receivers []int
 }
 
-// add counts a segment and records its peers.
+// add counts one more execution of the code path, and records the nodes with which it exchanged messages.
 func (g *group) add(seg *segment) {
 	g.count++
 	if seg.returnedCall != nil {
@@ -70,8 +72,8 @@ func (g *group) add(seg *segment) {
 	}
 }
 
-// varyingPeers returns a sorted set of node IDs. It includes the senders if they aren't all the same node, and the
-// receivers if they aren't all the same node.
+// varyingPeers returns the sorted IDs of the peers that differ between executions of the code path. For example, it
+// returns [1 2] if the path sent to server 1 and to server 2, but nil if it always sent to server 1.
 func (g *group) varyingPeers() (peers []int) {
 	for _, nodes := range [][]int{g.senders, g.receivers} {
 		if len(nodes) > 0 && slices.Min(nodes) != slices.Max(nodes) {
@@ -82,8 +84,8 @@ func (g *group) varyingPeers() (peers []int) {
 	return slices.Compact(peers)
 }
 
-// Paths returns the paths of q.Node in two lists: the paths that exchange messages with q.Peer, and all other paths.
-// In both lists, the most frequent path comes first.
+// Paths returns the code paths that q.Node executed, in two lists: those that exchange messages with q.Peer, and all
+// others. In both lists, the most frequent path comes first.
 func Paths(t *exectrace.Trace, q Query) (withPeer, others []Path) {
 	r := &reader{
 		Trace: t, Query: q, importance: rateStatements(t.Code), constants: findConstants(t.Code), boots: bootsOf(t, q.Node),
@@ -99,7 +101,8 @@ func Paths(t *exectrace.Trace, q Query) (withPeer, others []Path) {
 	return withPeer, others
 }
 
-// groupSegments selects the segments that match the query, and groups them by path. The largest group comes first.
+// groupSegments cuts the node's execution into segments at each blocking operation, and groups the segments that ran
+// the same code. It skips segments that don't match the Query. The largest group comes first.
 func (r *reader) groupSegments() (groups []*group) {
 	from := r.Since(r.From)
 	to := r.Since(r.To + 1)
@@ -135,21 +138,22 @@ func (r *reader) groupSegments() (groups []*group) {
 	return groups
 }
 
-// stillWaits reports whether the goroutine of seg is still blocked at the end of seg when the trace ends.
+// stillWaits reports whether a goroutine blocked in the last statement of seg, and stayed blocked until the trace
+// ended.
 func (r *reader) stillWaits(seg *segment) bool {
 	last := r.Statement(seg.positions[len(seg.positions)-1])
 	blocks := mayWait(r.Code, last) || last.Call("Lock", "RLock") != nil
 	return seg.isLast && blocks && !r.Exited[seg.goroutine] && seg.positions[0] > r.lastBoot(len(r.Marks))
 }
 
-// shownPositions returns the trace positions of the statements in seg that have an importance of at least minLevel. A
-// statement in a loop is included only once.
+// shownPositions selects the statements of seg that a report shows: those with an importance of at least minLevel. It
+// returns their indexes in the execution trace. A statement in a loop is included only once.
 func (r *reader) shownPositions(seg *segment, minLevel importance) (positions []int) {
 	seen := map[*exectrace.Statement]bool{}
 	for i, at := range seg.positions {
 		s := r.Statement(at)
-		// A segment can begin with the statement in which the goroutine was blocked, or with the go statement that
-		// started it. Another segment already shows that statement.
+		// Skip the first statement of seg if it is the one in which the goroutine was blocked, or the go statement
+		// that started the goroutine. It is already shown with the code that ran before.
 		continues := s == seg.waitedAt || (seg.isFirst && is[*ast.GoStmt](s))
 		repeated := i == 0 && len(seg.positions) > 1 && !s.Tests && continues
 		if !repeated && !seen[s] && r.importance[s] >= minLevel {
@@ -160,7 +164,8 @@ func (r *reader) shownPositions(seg *segment, minLevel importance) (positions []
 	return positions
 }
 
-// pathKey returns a map key that is equal for segments that take the same path.
+// pathKey returns a key for grouping. Two segments get the same key if the report would show the same statements for
+// them, and their messages have the same methods and outcomes.
 func (r *reader) pathKey(seg *segment, shown []int) string {
 	var b strings.Builder
 	for _, at := range shown {
@@ -206,8 +211,8 @@ func (r *reader) buildPath(g *group) Path {
 		}
 	}
 
-	// The displayed messages name only the peer of the last execution. If the count covers several peers, list them in
-	// the title.
+	// The report shows only the messages of the path's last execution. If other executions talked to other peers, list
+	// all peers in the title.
 	var names []string
 	for _, peer := range g.varyingPeers() {
 		names = append(names, check.ShortName(peer, r.Query.Servers))
@@ -227,9 +232,9 @@ func (r *reader) buildPath(g *group) Path {
 	return p
 }
 
-// mergedWrites takes the trace position of an assignment. It returns the field assignments that come next in the
-// source but are missing from the trace. They are missing because the compiler merges neighboring stores, as in
-// `reply.Value = ""; reply.Err = ErrNoKey`, and keeps only the line number of the first store.
+// mergedWrites returns the assignments that ran right after r.Statement(at), but are missing from the execution trace.
+// They are missing because the compiler merges neighboring stores, as in `reply.Value = ""; reply.Err = ErrNoKey`, and
+// keeps only the line number of the first.
 func (r *reader) mergedWrites(seg *segment, at int) (writes []*exectrace.Statement) {
 	// The first assignment could have panicked. The following assignments certainly ran only if the goroutine went on
 	// to another basic block or sent a message.
@@ -248,9 +253,9 @@ func (r *reader) mergedWrites(seg *segment, at int) (writes []*exectrace.Stateme
 	return writes
 }
 
-// functionName returns the name of the segment's outermost function: the first function that runs in the segment
-// without being called from it. Taking the function of the first statement would be wrong, because the trace can list
-// the statements of an inlined helper before those of its caller.
+// functionName returns the name of the outermost function that ran in seg, which is the first one that no statement in
+// seg calls. It need not contain seg's first statement, because the trace can list an inlined helper before its
+// caller.
 func (r *reader) functionName(seg *segment) string {
 	called := map[string]bool{}
 	for _, at := range seg.positions {

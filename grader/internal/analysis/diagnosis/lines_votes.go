@@ -1,10 +1,18 @@
 package diagnosis
 
-// This file finds the source lines for mistakes with terms and votes, by searching the execution trace.
+// This file finds the source lines for mistakes with terms and votes. It searches the execution trace, which lists the
+// statements that ran.
 //
-// A trace position is an index into that trace, and -1 means "none". Methods named findX return a trace position, and
-// methods named showX return source lines for the report. Methods named blameX return a lineFinder, a function that
-// finds the lines later. lines.go defines the basic searches.
+// Methods named findX return an index into that trace, or -1. Methods named showX return source lines for the report.
+// Methods named blameX return a lineFinder, a function that finds the lines later.
+//
+// For an RPC c, the request left at the trace index c.Sent and arrived at c.Arrived. The reply left at c.Answered and
+// arrived at c.Returned. The basic searches are:
+//
+//   - r.Last finds a server's last matching statement between two indexes.
+//   - r.findOnServer and r.findPreceding search backward from one index. The latter prefers the running goroutine.
+//   - r.findGuard finds the condition that allowed a statement to run.
+//   - r.showTests shows the conditions that depend on the given fields, the latest first.
 
 import (
 	"slices"
@@ -22,8 +30,9 @@ func (r *replay) showPromotion(s *server, vote *call, at int) []Line {
 	return slices.Concat(r.show(roleCondition, r.findGuard(w)), sets, r.show(roleSends, r.findSend(vote)))
 }
 
-// showReplyChecks returns the conditions that failed to reject a stale reply to c. They are the caller's checks of its
-// role, the success flag and the term, from the reply's arrival up to the given trace position.
+// showReplyChecks returns the source lines that should have rejected a stale reply to the RPC c: the caller's checks
+// of its role, the success flag and the term. It searches the execution trace from the reply's arrival up to the index
+// `to`.
 func (r *replay) showReplyChecks(c *call, to int) []Line {
 	tests := func(field string) []Line { return firstLines(1, r.showTests(c.From, c.Returned, to, field)) }
 	return slices.Concat(tests(nameOf(r.Named.Role)), tests(c.Reply().AnswerName), tests(c.request.Term.Name()),
@@ -55,16 +64,16 @@ func (r *replay) blameTermComparison(c *call) lineFinder {
 	}
 }
 
-// findTermUse returns the trace position of the last statement in the handler of c that uses the server's current
-// term.
+// findTermUse finds the last statement in which the handler of the RPC c used the server's current term. It returns an
+// index into the execution trace, or -1.
 func (r *replay) findTermUse(c *call) int {
 	return r.Last(c.To, c.Arrived, c.Answered, func(st *statement) bool {
 		return inFunction(c.Method)(st) && st.Uses(nameOf(r.Term))
 	})
 }
 
-// blameRequestTerm returns a lineFinder for the code that set the term of request c. The parameter `reply` is the last
-// RPC that the receiver of c answered, or nil.
+// blameRequestTerm returns a lineFinder for the code that set the term in the request c. The parameter `reply` is the
+// last completed RPC to the same peer, or nil.
 func (r *replay) blameRequestTerm(c, reply *call) lineFinder {
 	return func() []Line {
 		term := c.request.Term.Name()

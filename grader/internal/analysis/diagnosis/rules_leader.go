@@ -2,9 +2,19 @@ package diagnosis
 
 // This file contains the diagnosis rules about a leader's requests, its matchIndex, and commits.
 //
-// A rule detects one kind of mistake while an execution trace is replayed. Each of its onX functions is called for one
-// kind of event on a server s, and calls r.report to add a finding. A finding is dropped if its isHarmless function
-// returns true after the replay. rule.go explains the other fields.
+// A rule detects one kind of mistake while a recorded run is replayed. Each of its onX functions is called for one
+// kind of event on a server s, and calls r.report to add a finding. r.report fills in the server's ID as the first %d
+// of the message. A finding is dropped if its isHarmless function returns true after the replay. For example,
+// r.harmlessIfRegained drops it if the server has the right entry by the end of the run.
+//
+// The rules read the following data:
+//
+//   - leader.log[i] is the term of entry i in the leader's log, or 0 if it is unknown.
+//   - leader.confirmed[p] is the highest index that follower p acknowledged to the leader.
+//   - r.committed[i] is the term of the committed entry i, or 0 if none is known.
+//   - r.Match and r.Commit are the student's names for matchIndex and commitIndex, or "" if they are unknown.
+//   - r.Version(server, variable, at) is a variable's value at the point `at` of the recording.
+//   - r.unreadable is set if some message could not be decoded, so an acknowledgment may have been missed.
 
 import (
 	"slices"
@@ -83,7 +93,8 @@ func (r ruleContext) checkPreviousTerm(s *server, leader *leadership, c *call) {
 	}
 }
 
-// checkSentEntries reports a finding for the first entry in the request whose term differs from the leader's log.
+// checkSentEntries compares the terms of the entries in an AppendEntries request with the leader's own log, and
+// reports the first mismatch.
 func (r ruleContext) checkSentEntries(s *server, leader *leadership, c *call) {
 	for k, e := range c.request.Entries {
 		i := c.index() + 1 + int64(k)
@@ -97,8 +108,8 @@ func (r ruleContext) checkSentEntries(s *server, leader *leadership, c *call) {
 	}
 }
 
-// lacksMajority reports whether entry i of leader s is certainly not replicated on a majority. A peer counts if it
-// stores the entry or acknowledged it earlier.
+// lacksMajority reports whether entry i of the leader s is certainly not on a majority of the servers. A follower
+// counts as having the entry if it stores the entry now, or acknowledged it earlier.
 func (r *replay) lacksMajority(s *server, leader *leadership, i int64) bool {
 	isUncommitted := leader.log[i] > 0 && r.committed[i] == 0
 	return isUncommitted && !r.unreadable && !r.hasMajority(s, func(peer *server) bool {
@@ -117,7 +128,8 @@ type miscount struct {
 	isHarmless func() bool
 }
 
-// findMiscounts returns the values in matchIndex that have become too high on leader s since the old state.
+// findMiscounts returns the elements of the leader's matchIndex that are too high. If s was already the leader in the
+// state `old`, only the elements that changed since then are checked.
 func (r *replay) findMiscounts(s *server, old state) (found []miscount) {
 	leader := r.leadershipOf(s, s.term)
 	if leader == nil || !s.leads || r.unreadable {
@@ -131,7 +143,7 @@ func (r *replay) findMiscounts(s *server, old state) (found []miscount) {
 		c := s.links[peer.id].lastReturned
 		term := r.termAt(s.log, i)
 		kept := i == before.Element(peer.id)
-		beyondLeaderLog := s.log.Lacks(i, 0)
+		beyondLeaderLog := s.log.Lacks(i, 0) // term 0 matches any term
 
 		switch {
 		case peer == s || i <= leader.confirmed[peer.id]:
@@ -200,8 +212,8 @@ var oldReply = &rule{
 	},
 }
 
-// harmlessIfKept returns an isHarmless function for a finding about a premature commit of entry i. The finding is
-// harmless if a majority applies the entry, and no server replaces it or applies a different entry.
+// harmlessIfKept is for a server that committed entry i too early. The returned function reports whether that did no
+// damage: by the end of the run, a majority applied the entry, and no server replaced it or applied another one.
 func (r *replay) harmlessIfKept(i, term int64) func() bool {
 	keeps := func(p *server) bool { return p.applied >= i && !p.log.Lacks(i, term) }
 	replaces := func(p *server) bool { return p.log.Term(i) > term || (p.applied >= i && p.log.Lacks(i, term)) }
@@ -282,7 +294,8 @@ var followerCommit = &rule{
 	},
 }
 
-// mayBeCommitted reports whether some leader has committed an entry, or a snapshot that may contain it.
+// mayBeCommitted reports whether some leader may have committed the entry with index i and the given term. If that
+// index is inside the leader's snapshot and its term is unknown, any term matches.
 func (r *replay) mayBeCommitted(i, term int64) bool {
 	for _, leader := range r.leaderships {
 		inSnapshot := leader.log[i] == 0 && r.committed[i] == 0
@@ -298,8 +311,8 @@ var appliedEarly = &rule{
 	name: string(observer.AppliedEarly), topics: logs, hint: hintCommit,
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
 		if s.log.Known && r.Commit != "" && r.Role != "" {
-			// The program's variables are identified, so the rule leaderCommit or entryLost gives a more precise
-			// finding. Those rules can distinguish a counting error from a missing save.
+			// We know which of the student's variables hold the log, the commit index and the role. So leave this
+			// mistake to the rules leaderCommit and entryLost, which can tell miscounted replicas from a missing save.
 			return
 		}
 

@@ -13,11 +13,11 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/timeline"
 )
 
-// FitHints sets x.Advice if the run needs other hints than the defaults for the violated property.
+// FitHints stores more specific hints in x.Advice if the default hints for the violated property don't suit this run.
 func (r *FailedRun) FitHints(x *timeline.Explanation) {
 	var hints []i18n.Text
 	switch {
-	case !x.First.IsZero(): // keep the hint about labgob's warning, which takes priority
+	case !x.First.IsZero(): // x.First is a hint about a warning from labgob, which takes priority
 	case r.hasKind(check.Fault):
 		if x.Advice == nil && !r.stoppedInRaft() {
 			hints = faultHints[r.Violation.Property]
@@ -85,7 +85,8 @@ func (r *FailedRun) rsmHints() []i18n.Text {
 	return []i18n.Text{hintOwnResult, hintEveryServer}
 }
 
-// lockHints returns the hint for a lock client that is stuck after the reply to its successful Put was lost, or nil.
+// lockHints returns a hint if a lock's client is stuck because of a lost reply: its Put succeeded, but the client
+// never learned that. Otherwise, it returns nil.
 func (r *FailedRun) lockHints() []i18n.Text {
 	lostPut := func(o *operation) bool {
 		// Skip the last request, because its reply may still be in flight instead of lost.
@@ -100,7 +101,7 @@ func (r *FailedRun) lockHints() []i18n.Text {
 	return nil
 }
 
-// shardHints returns the hints for the sharded service of 2025 and later, or nil.
+// shardHints returns the hints for a failure in MIT's sharded key/value lab of 2025 and later, or nil.
 func (r *FailedRun) shardHints() []i18n.Text {
 	o := r.failedOperation()
 	changes := r.configChanges()
@@ -140,8 +141,8 @@ func (r *FailedRun) shardHints() []i18n.Text {
 	return r.keyHints()
 }
 
-// gaveUpChange reports whether the last configuration change returned although its last request to a group got no
-// reply.
+// gaveUpChange reports whether the controller abandoned its last configuration change: the call returned, although its
+// last RPC to a replica group got no reply.
 func (r *FailedRun) gaveUpChange() bool {
 	changes := r.configChanges()
 	if changes == nil {
@@ -157,8 +158,8 @@ func (r *FailedRun) gaveUpChange() bool {
 	return false
 }
 
-// hasConcurrentChanges reports whether a controller began a configuration change while another controller's change was
-// still running. A change doesn't count as running if a crash or a partition interrupted it and it never returned.
+// hasConcurrentChanges reports whether two controllers were changing the configuration at the same time. It ignores an
+// earlier change that was cut off by a crash or a partition and never returned.
 func (r *FailedRun) hasConcurrentChanges() bool {
 	changes := r.configChanges()
 	for i, o := range changes {
@@ -199,7 +200,7 @@ func (r *FailedRun) keyHints() []i18n.Text {
 		return []i18n.Text{hintWholeSnapshot, hintRestoreTwice, hintThroughLog}
 	case !r.Faults && !slices.ContainsFunc(r.Operations, func(other *operation) bool { return other.Node != o.Node }):
 		return []i18n.Text{hintVersions}
-	case r.rsm != nil && r.violates(check.ExactlyOnce): // since 2025, versions replace the table of duplicates
+	case r.rsm != nil && r.violates(check.ExactlyOnce): // since 2025, MIT's lab detects duplicates by key versions
 		return []i18n.Text{hintVersions, missingMaybe.hint}
 	}
 	return nil
@@ -281,7 +282,7 @@ var hintDeleteShards = i18n.New(
 		"a shard's keys once its new group has them.",
 	"组的磁盘上存着日志和快照。每当日志快达到 maxraftstate 就生成快照；新组拿到某个分片后，旧组要删除该分片的键。")
 
-// Hints for the sharded service since 2025.
+// Hints for MIT's sharded key/value lab of 2025 and later.
 var (
 	hintQueryAgain = i18n.New(
 		"After ErrWrongGroup, the clerk of package shardkv reads the configuration again with Query, and asks the group that "+

@@ -22,8 +22,8 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/source/callgraph"
 )
 
-// serviceFeatureChecks lists the checks in the order in which an operation travels from the client to the state
-// machine. The checks for moving shards and for snapshots come last.
+// serviceFeatureChecks lists the functions that each look for one unwritten feature. Their order follows an operation
+// from the client to the state machine. The checks for moving shards and for snapshots come last.
 var serviceFeatureChecks = []featureCheck{
 	lacksLock, lacksConfiguration, lacksClerk, lacksHandler, lacksRetries,
 	lacksProposal, lacksReader, lacksWaiting, lacksDoOp,
@@ -31,6 +31,7 @@ var serviceFeatureChecks = []featureCheck{
 	lacksSnapshotTrigger, lacksSnapshotCode, lacksSnapshotMessage,
 }
 
+// lacksLock detects a lock whose Acquire or Release never writes to the key/value service.
 func lacksLock(r *FailedRun) *missingFeature {
 	neverWrites := func(method string) decls {
 		if r.operationsNamed(method) == nil {
@@ -76,8 +77,9 @@ var (
 		"clerk 的每个方法用 Call 把请求发给一台服务器。如果没有回复，或者那台服务器不是领导者，就换下一台。最后返回回复里的结果。")
 )
 
-// lacksClerkRPC detects a clerk in pkg that sends no RPC in one of the methods listed in `needed`. The result names
-// every such method from the longer list `all`, so that the student can write them together.
+// lacksClerkRPC detects methods of the type Clerk in pkg that send no RPC yet. It returns nil unless one of them is in
+// `needed`, the methods that this run depends on. The result lists the unwritten methods among `all`, so that the
+// student can write them together.
 func lacksClerkRPC(pkg decls, needed, all []string) *missingFeature {
 	silent := notReaching(pkg.Of("Clerk").Named(all...), "Call")
 	if silent.Named(needed...) == nil {
@@ -114,8 +116,8 @@ func namesOf(functions decls) (list i18n.Text) {
 	return list
 }
 
-// unsentOperations filters a list of operation names, such as "Get". It keeps a name if the test called that
-// operation, but no call sent an RPC to a group numbered minGroup or higher.
+// unsentOperations returns those of the given operations, such as "Get", that the lab's test called but that never
+// sent an RPC. RPCs to server groups below minGroup are ignored, so a minGroup of 1 ignores the shard controller.
 func (r *FailedRun) unsentOperations(names []string, minGroup int) []string {
 	sends := func(o *operation) bool {
 		return slices.ContainsFunc(o.Tries, func(t *timeline.Try) bool { return t.Group >= minGroup })
@@ -125,6 +127,7 @@ func (r *FailedRun) unsentOperations(names []string, minGroup int) []string {
 	})
 }
 
+// lacksClerk detects a clerk that sends no RPC for an operation that the run needed.
 func lacksClerk(r *FailedRun) *missingFeature {
 	switch {
 	case r.operationsNamed("Acquire") != nil:
@@ -144,6 +147,7 @@ func lacksClerk(r *FailedRun) *missingFeature {
 // such as Ping, may legitimately be empty.
 var prescribedHandler = regexp.MustCompile(`^(Get|Put|Append|PutAppend|Do|Join|Leave|Move|Query|(Freeze|Install|Delete)(Shard)?)$`)
 
+// lacksHandler detects an RPC handler that a client called, but that does no work yet.
 func lacksHandler(r *FailedRun) *missingFeature {
 	for _, pkg := range r.calledServices() {
 		stubs := r.calledHandlers(pkg).Stubs().Where(func(d *decl) bool {
@@ -161,7 +165,9 @@ func lacksHandler(r *FailedRun) *missingFeature {
 				"clerk 发送了 %s，但它的处理函数还没有写，所以回复里没有结果。", stubs[0].Name),
 			advice: r.handlerAdvice(pkg),
 		}
-		missing.explainsFault = r.Violation.Server >= r.Servers // a client may panic at the empty reply
+		// If the failing node is a client, the empty reply can explain its panic. Clients are numbered after the
+		// servers.
+		missing.explainsFault = r.Violation.Server >= r.Servers
 		return missing
 	}
 	return nil
@@ -184,8 +190,8 @@ func (r *FailedRun) handlerAdvice(pkg decls) i18n.Text {
 		"处理函数把操作交给 Raft 的 Start；如果本服务器不是领导者，就拒绝。它等到该操作从 applyCh 出来，再回复其结果。")
 }
 
-// lacksRetries detects a clerk of kvsrv that doesn't resend lost requests. Retries count as a separate feature,
-// because the lab asks for them only after the basic server and the lock.
+// lacksRetries detects that the client of the unreplicated key/value server (kvsrv) doesn't resend lost requests.
+// Retries count as a separate feature, because students write them only after the basic server and the lock.
 func lacksRetries(r *FailedRun) *missingFeature {
 	lost := map[string]bool{}
 	for _, o := range r.Operations {
@@ -215,7 +221,8 @@ func lacksRetries(r *FailedRun) *missingFeature {
 	}
 }
 
-// replicatedServices returns the packages whose servers the clients have called, and that must use Raft.
+// replicatedServices returns the packages that received RPCs from clients in this run. It leaves out services that
+// don't use Raft.
 func (r *FailedRun) replicatedServices() []decls {
 	if r.Servers == 1 {
 		return nil
@@ -246,6 +253,7 @@ func applyReaders(pkg decls) decls {
 	return firstOf(pkg.Live().Mentioning("CommandValid"), pkg.Live().Mentioning("CommandIndex"), constructor(pkg))
 }
 
+// lacksProposal detects a service that never passes its operations to Raft's Start.
 func lacksProposal(r *FailedRun) *missingFeature {
 	for _, pkg := range r.replicatedServices() {
 		if !pkg.Live().Mentions("Start", "Submit") {
@@ -268,6 +276,7 @@ func lacksProposal(r *FailedRun) *missingFeature {
 	}
 }
 
+// lacksReader detects a service that doesn't read or execute the commands from applyCh.
 func lacksReader(r *FailedRun) *missingFeature {
 	for _, pkg := range r.raftCallers() {
 		missing := &missingFeature{
@@ -298,6 +307,8 @@ func lacksReader(r *FailedRun) *missingFeature {
 	return nil
 }
 
+// lacksWaiting detects a handler that calls Start but doesn't wait for the result, or that waits although no code ever
+// wakes it.
 func lacksWaiting(r *FailedRun) *missingFeature {
 	for _, pkg := range r.raftCallers() {
 		callers := firstOf(r.rsm.Named("Submit"), r.calledHandlers(pkg))
@@ -328,6 +339,7 @@ func lacksWaiting(r *FailedRun) *missingFeature {
 	return nil
 }
 
+// lacksDoOp detects that DoOp, which executes committed requests, is empty or has no case for a type of request.
 func lacksDoOp(r *FailedRun) *missingFeature {
 	next := i18n.New("DoOp has a case for each type of request that a handler submits. It executes the request on the server's "+
 		"data, and returns the reply, which Submit passes to the handler.",
@@ -388,13 +400,15 @@ func (r *FailedRun) sentSnapshot() bool {
 	return r.hasRoute(func(to timeline.Route) bool { return to.From == to.To && aboutSnapshots.MatchString(to.Method) })
 }
 
+// lacksSnapshotTrigger detects a service that never checks the size of Raft's log and never takes a snapshot.
 func lacksSnapshotTrigger(r *FailedRun) *missingFeature {
 	pkg := r.snapshotter()
 	// In the labs up to 2020, students chose the name of Raft's Snapshot method, so accept any similar name.
 	takesSnapshot := callgraph.Has(pkg.Live(), func(c *ast.CallExpr) bool {
 		return len(c.Args) > 1 && aboutSnapshots.MatchString(callgraph.Name(c.Fun))
 	})
-	// Saving an ever-growing log can exceed the computation limit (check.Work) before the test checks the log's size.
+	// Without snapshots, the run usually fails because the log is too large. But saving an ever-growing log can use up
+	// the allowed computation (check.Work) first.
 	if !r.violates(check.LogSize, check.Work) || r.sawPart(timeline.Compaction) || takesSnapshot ||
 		pkg.Live().Matches(logSize) {
 		return nil
@@ -410,6 +424,7 @@ func lacksSnapshotTrigger(r *FailedRun) *missingFeature {
 	}
 }
 
+// lacksSnapshotCode detects a service whose Snapshot or Restore method does no work yet.
 func lacksSnapshotCode(r *FailedRun) *missingFeature {
 	if r.rsm == nil || r.testsRSM() || !r.Snapshots {
 		return nil
@@ -439,6 +454,7 @@ func lacksSnapshotCode(r *FailedRun) *missingFeature {
 	return missing
 }
 
+// lacksSnapshotMessage detects a service that ignores the snapshots that arrive on applyCh.
 func lacksSnapshotMessage(r *FailedRun) *missingFeature {
 	pkg := r.snapshotter()
 	// In the labs up to 2020, students designed the snapshot message themselves, so SnapshotValid may not exist.
@@ -447,8 +463,8 @@ func lacksSnapshotMessage(r *FailedRun) *missingFeature {
 		return nil
 	}
 
-	// Check whether the service reads the field ApplyMsg.Snapshot. Two methods have the same name, so look for a use
-	// of the name that isn't a call.
+	// Check whether the service reads the field ApplyMsg.Snapshot. Raft and the service also have methods named
+	// Snapshot, so look for an x.Snapshot that isn't a call.
 	uses := slices.DeleteFunc(callgraph.Nodes[*ast.SelectorExpr](pkg.Live()), func(s *ast.SelectorExpr) bool {
 		return s.Sel.Name != "Snapshot"
 	})

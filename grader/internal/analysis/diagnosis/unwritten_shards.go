@@ -20,6 +20,8 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/timeline"
 )
 
+// lacksConfiguration detects a controller that doesn't store or read the configuration yet. It also detects that the
+// key/value clerk, which the controller needs for that, sends no RPCs.
 func lacksConfiguration(r *FailedRun) *missingFeature {
 	if r.group == nil || r.Operations == nil {
 		return nil
@@ -31,7 +33,8 @@ func lacksConfiguration(r *FailedRun) *missingFeature {
 	if silent == nil {
 		missing := lacksClerkRPC(r.serversOf(0), keyOperations, keyOperations)
 		if missing != nil {
-			missing.explainsFault = true // shardcfg.FromString fails on an empty value
+			// The missing RPCs can explain a panic, because shardcfg.FromString fails on an empty value.
+			missing.explainsFault = true
 		}
 		return missing
 	}
@@ -46,6 +49,7 @@ func lacksConfiguration(r *FailedRun) *missingFeature {
 	}
 }
 
+// lacksShardedClerk detects a clerk that doesn't send operations such as Get to the replica groups yet.
 func lacksShardedClerk(r *FailedRun) *missingFeature {
 	needed := r.unsentOperations(keyOperations, 1)
 	silent := notReaching(r.clerk.Of("Clerk").Named(keyOperations...), "Get", "Put", "Call", "shardgrp")
@@ -83,6 +87,7 @@ var (
 	deleteRPC  = regexp.MustCompile(`Delete`)
 )
 
+// lacksChange detects a ChangeConfigTo that is empty, moves no shards, or doesn't store the new configuration.
 func lacksChange(r *FailedRun) *missingFeature {
 	if r.group == nil || r.configChanges() == nil {
 		return nil
@@ -104,8 +109,8 @@ func lacksChange(r *FailedRun) *missingFeature {
 	return missing
 }
 
-// lacksMovePhase detects a missing phase of a shard's move: freeze, install or delete. It applies only if the clerk of
-// package shardgrp has a method for that phase.
+// lacksMovePhase detects that one of the three phases of moving a shard is missing: freeze, install or delete. It
+// considers a phase only if the clerk of package shardgrp declares a method for it, such as FreezeShard.
 func lacksMovePhase(r *FailedRun) *missingFeature {
 	if r.configChanges() == nil {
 		return nil
@@ -122,7 +127,8 @@ func lacksMovePhase(r *FailedRun) *missingFeature {
 	if used != nil {
 		missing := lacksClerkRPC(r.group, used, used)
 		if missing != nil {
-			missing.explainsFault = true // the new group can't decode a shard without data
+			// The missing RPC can explain a panic, because the new group can't decode a shard without data.
+			missing.explainsFault = true
 		}
 		return missing
 	}
@@ -146,8 +152,8 @@ func lacksMovePhase(r *FailedRun) *missingFeature {
 	}
 }
 
-// groupServer returns the reachable functions of a replica group's server, excluding the clerk in the same package. It
-// returns nil if the service isn't sharded, or if no client read or wrote a key.
+// groupServer returns the functions that can run on a server of a replica group. It leaves out the methods of Clerk,
+// which are in the same package. It returns nil if the service isn't sharded, or if no client read or wrote a key.
 func (r *FailedRun) groupServer() decls {
 	if r.controller == nil || r.operationsNamed(keyOperations...) == nil {
 		return nil
@@ -155,6 +161,8 @@ func (r *FailedRun) groupServer() decls {
 	return r.serversOf(1).Live().Where(func(d *decl) bool { return d.Receiver != "Clerk" && d.Func != nil })
 }
 
+// lacksPolling detects replica groups that never ask the controller (group 0) for new configurations. Only MIT's labs
+// up to 2024 need that.
 func lacksPolling(r *FailedRun) *missingFeature {
 	asks := r.hasRoute(func(to timeline.Route) bool { return to.From > 0 && to.To == 0 })
 	if r.group != nil || asks || r.groupServer().Mentions("Query", "Call") || r.hasKind(check.Budget) {
@@ -169,6 +177,7 @@ func lacksPolling(r *FailedRun) *missingFeature {
 	}
 }
 
+// lacksMigration detects replica groups that never send shards to each other. Only MIT's labs up to 2024 need that.
 func lacksMigration(r *FailedRun) *missingFeature {
 	moves := r.hasRoute(func(to timeline.Route) bool { return to.From > 0 && to.To > 0 && to.From != to.To })
 	if r.group != nil || !r.movesData() || moves || r.groupServer().Mentions("Call") || r.hasKind(check.Budget) {
@@ -186,6 +195,7 @@ func lacksMigration(r *FailedRun) *missingFeature {
 
 var wrongGroup = regexp.MustCompile(`WrongGroup`)
 
+// lacksOwnership detects replica groups that serve every key, even if its shard belongs to another group.
 func lacksOwnership(r *FailedRun) *missingFeature {
 	server := r.groupServer()
 	clerkExpectsIt := r.clerk.Of("Clerk").Mentions("ErrWrongGroup")

@@ -1,7 +1,8 @@
 package diagnosis
 
 // This file finds the goroutine that should have acted but is blocked, for example an election loop that waits on a
-// channel forever. A trace position is an index into the execution trace.
+// channel forever. The integers `at`, `from` and `to` are indexes into the execution trace, which lists the statements
+// that ran.
 
 import (
 	"go/ast"
@@ -12,8 +13,8 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 )
 
-// functionsReaching returns the names of the functions that contain a target statement, and of their direct and
-// indirect callers.
+// functionsReaching finds the statements for which `target` returns true. It returns the names of the functions that
+// contain them, and of all direct and indirect callers.
 func (r *replay) functionsReaching(target filter) map[string]bool {
 	callers := map[string][]string{}
 	var todo []string
@@ -37,11 +38,12 @@ func (r *replay) functionsReaching(target filter) map[string]bool {
 	return leads
 }
 
-// findWait looks for a goroutine that is blocked in a function that could reach a target statement. It returns the
-// trace position of the blocking statement, or -1. If several goroutines qualify, it picks the newest.
+// findWait looks for a blocked goroutine that could otherwise go on to a statement that matches `target`. It returns
+// the index of the blocking statement in the execution trace, or -1. Of several such goroutines, it picks the newest.
 //
-// The stack traces at the end of the run must prove that the goroutine is blocked. The wait must begin within the
-// positions [from, to], and last longer than the simulator's short pauses. Waiting for an RPC doesn't count.
+// The stack traces at the end of the run must show the goroutine as blocked. The wait must begin between the trace
+// indexes `from` and `to`, and last longer than the short pauses that the simulator injects. Waiting for an RPC
+// doesn't count.
 func (r *replay) findWait(server, from, to int, target filter) int {
 	functions := r.functionsReaching(target)
 	found := -1
@@ -68,6 +70,7 @@ func (r *replay) showWait(at int) []Line {
 	}
 
 	lines := r.show(roleWaits, at)
+	// In s.Names, fields start with a dot, as in ".applyCh".
 	i := slices.IndexFunc(s.Names, func(name string) bool { return name[0] == '.' && isServerField(s, name) })
 	if i < 0 || s.Call("Sleep") != nil {
 		return append(lines, r.showConstants(lines)...)

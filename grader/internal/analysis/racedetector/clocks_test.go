@@ -6,13 +6,13 @@ import (
 	"testing"
 )
 
-// This test compares the detector with an exact model of happens-before. Tasks randomly start, end, synchronize and
-// access a few words. The detector may miss races, because it reuses clock slots and evicts accesses. But every
-// conflict that it reports must be a race in the model.
+// This test compares the race detector with an exact model of happens-before. Simulated goroutines (tasks) randomly
+// start, end, synchronize and access memory. The detector may miss races, because it forgets some history to save
+// memory. But every race that it reports must be a race in the model.
 func TestConflictsAreUnordered(t *testing.T) {
 	type modelled struct {
 		task
-		past big.Int // bit n is set if the access with serial number n happens before the task
+		past big.Int // bit n is set if access number n happens before the task's next action
 	}
 
 	conflicts := 0

@@ -30,9 +30,11 @@
 //
 // A reported race must be real. So every approximation either forgets an access or adds an edge, and both can only
 // hide a race. A missing edge, in contrast, would invent a race. Prepare therefore fails if a function in
-// goruntime.Hooks is missing, is inlined or has unexpected arguments. For the same reason, a check stops before the
-// browser's engine would start to drop probes. The tests remove each edge in turn, and expect a race in code that has
-// none. Servers with planted races are in grader/testdata/races and races-kv.
+// goruntime.Hooks is missing, is inlined or has unexpected arguments. For the same reason, a check stops before it has
+// seen so many probes that the browser would start to drop them. To show that each kind of edge is needed, the tests
+// turn it off, and expect a false report about correct code.
+//
+// Servers with planted races are in grader/testdata/races and races-kv.
 //
 // The server's memory is untrusted, so all work on it is bounded.
 //

@@ -21,7 +21,8 @@ type File struct {
 	Data     []byte
 }
 
-// A Program is a WebAssembly module with the race detector's probes. It can check several runs concurrently.
+// A Program is a WebAssembly module that is instrumented for the race detector. It can check several runs
+// concurrently.
 type Program struct {
 	Wasm []byte
 
@@ -32,15 +33,16 @@ type Program struct {
 	source  func() *source  // parses the files on first use, because only the description of a race needs them
 }
 
-// A site is the location of a probe in the code, together with the detector's handler for it.
+// A site is a place at which the instrumented code calls the race detector. Such a call is a "probe".
 type site struct {
 	instrument.Site
 	role role // the role of the function that contains the probe
 	hook hook // nil for a load or a store
 }
 
-// A hook handles a probe at a call, or at a function's entry or exit. t is the task of the running goroutine. The
-// function's arguments and then its results lie in memory at the address args, and d.word(args, n) reads word n.
+// A hook is the detector's reaction when the program calls, enters or leaves a certain function. t represents the
+// running goroutine. The function's arguments, followed by its results, are in memory at the address `args`, and
+// d.word(args, n) reads the nth word of them.
 type hook func(d *detector, t *task, args uint32)
 
 // A role classifies a function by how the detector treats it.
@@ -54,7 +56,7 @@ const (
 	decoder                 // writes the student's values for labgob
 	kit                     // our code that calls the student's methods (package kit/guest)
 	goRuntime               // Go's runtime
-	noEdges                 // synchronizes only internally, as fmt does; its atomics and pools create no edges
+	noEdges                 // such as fmt: its internal atomics and pools don't count as synchronization
 )
 
 // Patterns for roleOf. The strings are prefixes of file paths, and the regular expressions match function names.
@@ -69,8 +71,8 @@ var (
 		`labgob\.(Marshal|Unmarshal|\(\*buffers\)|\(\*LabEncoder\)\.Encode$))`)
 )
 
-// plainName strips the student's module path from the name of a function in the kit, which leaves a name such as
-// "kit/guest.Main" or "labgob.Marshal". Other names are returned unchanged.
+// plainName shortens the name of a function in one of our support packages by removing the student's module path. That
+// leaves a name such as "kit/guest.Main" or "labgob.Marshal". Other names are returned unchanged.
 func plainName(name string) string {
 	path, _, _ := strings.Cut(name, "[") // type arguments have paths too
 	for _, start := range []string{"kit/guest.", "kit/sync.", "kit/sched.", "labgob.", "labrpc."} {
@@ -93,7 +95,8 @@ func (p *Program) roleOf(f *instrument.Function) role {
 		// This includes our adapter functions if the compiler inlined the student's code into them.
 		return studentCode
 	case slices.ContainsFunc(libraries, isDefinedIn) && !strings.HasSuffix(name, ".Seed"):
-		// The Seed methods get no probes, because seeding math/rand writes 607 words, which would be costly to check.
+		// The Seed methods are not watched, because seeding math/rand writes 607 words, which would be costly to
+		// check.
 		return library
 	case strings.HasPrefix(name, "kit/guest."):
 		return kit
@@ -123,11 +126,12 @@ func (p *Program) nameAt(pc instrument.PC) string {
 	return ""
 }
 
-// maxSites limits the number of probes, and so the time and the memory needed to compile them. A service together with
-// its Raft has about 3,000 probes.
+// maxSites limits the number of instrumented places in a program, and so the time and the memory needed to compile it.
+// A service together with its Raft has about 3,000.
 const maxSites = 60_000
 
-// Prepare adds probes to a module. It fails if the check would not be reliable, as with an unknown Go release.
+// Prepare instruments a WebAssembly module for the race detector. It fails if race detection would be unreliable, as
+// with an unknown Go release.
 func Prepare(wasm []byte, files []File) (*Program, error) {
 	symbols, err := instrument.ReadSymbols(wasm)
 	if err != nil {
@@ -165,8 +169,8 @@ func Prepare(wasm []byte, files []File) (*Program, error) {
 	return p, nil
 }
 
-// probesFor selects the probes for the function with the given index. Functions that work on the student's data get
-// probes at their accesses. Synchronizing functions get them at their entry or exit.
+// probesFor decides where to instrument the function with the given index. A function that works on the student's data
+// reports its memory accesses. A function that synchronizes goroutines reports its entry or exit.
 func (p *Program) probesFor(function int) instrument.Watch {
 	switch r := p.roles[function]; r {
 	case studentCode, library, encoder, decoder:
@@ -180,7 +184,8 @@ func (p *Program) probesFor(function int) instrument.Watch {
 	return instrument.Watch{Entry: h.entry != nil, Exit: h.exit != nil}
 }
 
-// hookAt returns the hook for a probe, or nil if the probe belongs to a load or a store.
+// hookAt returns the function that the detector runs when the program reaches s. It returns nil if s is a plain load
+// or store.
 func (p *Program) hookAt(s instrument.Site) hook {
 	switch s.Kind {
 	case instrument.SiteCall:
@@ -202,8 +207,9 @@ func (p *Program) hookAt(s instrument.Site) hook {
 	return nil
 }
 
-// checkHooks verifies that the functions that the detector hooks exist, are not inlined and have arguments of the
-// expected size. Otherwise the detector would miss synchronization and report false races.
+// checkHooks checks the functions that the detector must intercept, such as channel operations. Each must exist, must
+// not be inlined, and must have arguments of the expected size. Otherwise the detector would miss synchronization and
+// report false races.
 func checkHooks(functions []instrument.Function) error {
 	words := map[string]int{} // the size of the arguments and results, by function name
 	inlined := map[string]bool{}

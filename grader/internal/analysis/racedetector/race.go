@@ -19,7 +19,8 @@ type Race struct {
 	// Others lists further lines that race on the same variable without holding a lock.
 	Others []Place   `json:"others,omitempty"`
 	Advice i18n.Text `json:"advice"`
-	// Shared lists the lines that pass the variable to a message or a goroutine, if "grade vet" found any.
+	// Shared lists the lines that put the variable into an RPC message or hand it to a goroutine. They come from the
+	// static checks of "grade vet".
 	Shared []Place `json:"shared,omitempty"`
 
 	Test   string   `json:"test"` // as part/test
@@ -71,17 +72,18 @@ type Lock struct {
 	Reading bool   `json:"reading,omitempty"` // the lock was taken with RLock
 }
 
-// Values of Access.Entry. Package grader/race explains them.
+// Values of Access.Entry. EntryMake, EntryStart, EntrySnapshot and EntryGetState mean that the grader called the Raft
+// function of that name.
 const (
 	EntryMake     = "Make"
-	EntryRPC      = "RPC"
+	EntryRPC      = "RPC" // an RPC handler
 	EntryStart    = "Start"
 	EntrySnapshot = "Snapshot"
 	EntryGetState = "GetState"
-	EntryMaker    = "maker"
-	EntryCall     = "call"
-	EntryTimer    = "timer"
-	EntryGo       = "go"
+	EntryMaker    = "maker" // the constructor of a service, a clerk or a lock
+	EntryCall     = "call"  // an operation of a client, or a method of a server
+	EntryTimer    = "timer" // a callback of time.AfterFunc
+	EntryGo       = "go"    // a go statement in the student's code
 )
 
 // Values of Access.In.
@@ -117,8 +119,8 @@ const (
 	maxOthers    = 20 // the length of Race.Others, and of Race.Shared
 )
 
-// ByVariable returns one race for each variable, choosing the race that is easiest to understand. From the variable's
-// remaining races, it adds the lines that hold no lock to Race.Others.
+// ByVariable returns one race for each variable, choosing the race that is easiest to understand. If the variable's
+// other races access it without a lock, those lines are added to the field Others of the chosen race.
 func ByVariable(all []Race) (list []Race) {
 	all = slices.Clone(all)
 	slices.SortStableFunc(all, func(a, b Race) int { return cmp.Compare(a.clarityRank(), b.clarityRank()) })

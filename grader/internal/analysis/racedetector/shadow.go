@@ -1,7 +1,10 @@
 package racedetector
 
 // This file implements the shadow memory, which remembers up to four recent accesses to each 8-byte word of the
-// server's memory. Each new access is compared with them, using the vector clocks of clocks.go.
+// server's memory. Each new access is compared with them to find data races.
+//
+// Accesses are made by tasks. A task is a goroutine, or the handling of one event such as an RPC. Each task has a
+// vector clock, in which its own counter is at the index task.slot.
 
 import (
 	"math/bits"
@@ -21,31 +24,34 @@ const (
 	ofChannel // a channel send, or a close if write is also set
 )
 
-// An origin identifies the code that made an access, so that repeated conflicts can be skipped.
+// An origin identifies the code that made a memory access, so that a race between the same two places is recorded only
+// once.
 type origin struct {
-	site int32 // the task's latest probe in the student's code; for an atomic operation, its return address
+	// site numbers the last instrumented instruction that the goroutine passed in the student's code. For an atomic
+	// operation, it is the return address.
+	site int32
 	mode mode
 }
 
 // A shadowAccess is a remembered access to some bytes of one word.
 type shadowAccess struct {
-	epoch  uint32 // the task's own clock value at the access
-	serial uint32 // pass.serial at the access
-	site   int32  // copied from the origin
-	slot   uint16 // the task's index in the clocks; maxClockWords keeps it within 16 bits
+	epoch  uint32 // the accessing task's own counter in its vector clock
+	serial uint32 // a sequence number that identifies the access when the run is repeated
+	site   int32  // the place in the code, as in origin.site
+	slot   uint16 // the accessing task's index in all vector clocks; maxClockWords keeps it within 16 bits
 	mask   uint8  // one bit for each accessed byte; 0 marks an unused entry
 	mode   mode
 }
 
-// conflicts reports whether r and another access to the same bytes are a race, assuming that they are unordered. At
-// least one must write, and they must not both be atomic. Two accesses by labgob don't count either, because labgob
-// shares its own buffers through a sync.Pool whose synchronization the detector ignores.
+// conflicts reports whether two unsynchronized accesses to the same bytes are a data race. At least one must write,
+// and they must not both be atomic. They also must not both come from labgob, the RPC codec: labgob shares its buffers
+// safely through a sync.Pool, but the detector ignores that synchronization.
 func (r *shadowAccess) conflicts(other *shadowAccess) bool {
 	return (r.mode|other.mode)&write != 0 && r.mode&other.mode&(atomically|byCodec) == 0
 }
 
-// replaces reports whether an old access that happens before r can be forgotten. That is safe if every future access
-// that races with the old access also races with r.
+// replaces reports whether the access r makes it unnecessary to remember `old`, which happens before r. That is so if
+// every future access that races with `old` also races with r.
 func (r *shadowAccess) replaces(old *shadowAccess) bool {
 	return old.mask&^r.mask == 0 && // r covers all bytes of old
 		old.mode&^r.mode&write == 0 && // r writes if old does
@@ -62,7 +68,7 @@ type page [pageSize / wordSize]cell
 
 var sparePages = sync.Pool{New: func() any { return new(page) }}
 
-// pageWork is the cost of clearing a page, in units of pass.workLeft.
+// pageWork is what clearing one page deducts from the detector's computation budget (pass.workLeft).
 const pageWork = 8
 
 // clearShadow forgets all accesses.
@@ -95,11 +101,12 @@ func (d *detector) cell(address uint32) *cell {
 	return &d.shadow[n][address%pageSize/wordSize]
 }
 
-// maxRange is the number of bytes that are checked at the beginning of a large copy. The rest is ignored.
+// maxRange limits the check of a large access, such as copying a slice. Only the first maxRange bytes are checked.
 const maxRange = 16 << 10
 
-// access checks an access by task t for conflicts, and records it. It ignores the goroutine's own stack. It does
-// nothing in the second pass (d.collector != nil), in which the conflicts are already known.
+// access checks whether a memory access by t races with an earlier access, and remembers it. It ignores the
+// goroutine's own stack. It does nothing while the run is repeated to collect details about known races (d.collector
+// != nil).
 func (d *detector) access(t *task, address, size uint32, from origin) {
 	if t.isRuntime || size == 0 || address >= limits.Memory || d.collector != nil || d.onStack(d.g, address) {
 		return

@@ -18,7 +18,8 @@ type source struct {
 	fset  *token.FileSet
 	info  types.Info
 	files map[string]*sourceFile // keyed by File.Compiled
-	// structs maps the shape of each declared struct to the receiver name of its methods, such as "rf", or to "".
+	// structs has a key for each declared struct: its field names, such as "Term,Command". The value is the receiver
+	// name in the struct's methods, such as "rf", or "" if there is none.
 	structs map[string]string
 	shapes  map[types.Object]string // maps each field to the shape of its struct
 }
@@ -108,7 +109,7 @@ func (s *source) addStruct(n ast.Node) {
 	}
 }
 
-// declares reports whether the student's code declares a struct with the given shape.
+// declares reports whether the student's code declares a struct with the given field names, such as "Term,Command".
 func (s *source) declares(shape string) bool { _, ok := s.structs[shape]; return ok }
 
 // typeOf returns the underlying type of an expression, or nil if the type is unknown because it is imported.
@@ -174,8 +175,8 @@ func (s *source) lockAt(l instrument.Line) string {
 	return ""
 }
 
-// assignedAt returns the variables that a line declares or assigns. If the line allocates memory, they are the
-// candidates for the name of that memory.
+// assignedAt returns the variables that a line declares or assigns. They help to name memory in a report: a slice that
+// was allocated by "rf.log = make(...)" can be called rf.log.
 func (s *source) assignedAt(l instrument.Line) (list []ast.Expr) {
 	var parameters []ast.Expr // listed last, because parameters rarely live on the heap
 	add := func(to *[]ast.Expr, names []*ast.Ident) {

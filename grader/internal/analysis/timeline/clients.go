@@ -12,8 +12,9 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// findStalledOperation chooses the operation to show for a stall. It prefers the pending operation that the violation
-// names, then the oldest pending operation. If none is pending, it returns the last operation.
+// findStalledOperation chooses the client operation to show when a run stops making progress. It prefers the
+// unfinished operation that x.violation refers to, and then the oldest unfinished one. If all have finished, it
+// returns the last operation.
 func (x *explainer) findStalledOperation(ops []operation) operation {
 	crashed := map[int]int{} // the event index of each node's last crash
 	for i := range x.events {
@@ -82,6 +83,7 @@ func (x *explainer) explainHistory() {
 			tries = slices.DeleteFunc(tries, func(c exchange) bool { return !x.reachesLeader(c) })
 		}
 
+		// Show one example of each group of similar RPCs, as far as they fit on the screen.
 		patterns := x.groupSimilar(tries)
 		room := screenRows - len(x.rows) - 1
 		if room < 1 {
@@ -102,13 +104,14 @@ func (x *explainer) addMoves(key string, from int) {
 	route := [2]int{}
 	for i := from; i < len(x.events) && x.GroupSize > 0; i++ {
 		e := &x.events[i]
+		// For a send, e.flag means that the message was lost.
 		if e.kind != sim.RecSend || e.flag || x.isHidden(e) {
 			continue
 		}
 
 		groups := [2]int{x.groupOf(e.node), x.groupOf(e.peer)}
-		// Ignore group 0, which is the controller. Messages to and from clients count, because a client moves the
-		// shards in the labs since 2025.
+		// Ignore group 0, which is the shard controller. Don't ignore clients: in MIT's labs since 2025, a client
+		// carries the shards from one group to the next.
 		crosses := groups[0] != groups[1] && groups[0] != 0 && groups[1] != 0
 		if !crosses || !x.messages.hasKey(e, key) {
 			continue

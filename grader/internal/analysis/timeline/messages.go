@@ -14,7 +14,7 @@ type Messages struct{ types *payload.Types }
 // NewMessages returns a decoder for a program's messages, given the descriptions of the program's types.
 func NewMessages(types *payload.Types) *Messages { return &Messages{types: types} }
 
-// Limits for the fields of a message, in characters.
+// The maximum length of a message's fields when they are formatted as text, in characters.
 const (
 	maxDetail = 64  // in a row of the event log
 	maxFields = 120 // in a row of an explanation

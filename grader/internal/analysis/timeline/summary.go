@@ -14,7 +14,7 @@ import (
 // A Summary describes the behavior of the servers and clients up to a violation. Package diagnosis uses it to choose
 // hints, and to decide whether the run needed code that the student hasn't written yet.
 type Summary struct {
-	Seen       Parts
+	Seen       Parts   // the features of Raft that appeared in the run, such as voting
 	Routes     []Route // without duplicates
 	Operations []*Operation
 
@@ -24,8 +24,8 @@ type Summary struct {
 	// Compacted is set if a server saved a snapshot, or if its saved state shrank to less than half, which suggests
 	// that it trimmed its log.
 	Compacted bool
-	// LeftBehind is set if a server needs a snapshot to catch up. That is the case if a leader accepted and compacted
-	// an entry while the server received no messages, and the server still hasn't applied the entry.
+	// LeftBehind is set if a server needs a snapshot to catch up. While that server was cut off or down, the leader
+	// accepted an entry and compacted it into a snapshot, and the server still hasn't applied the entry.
 	LeftBehind bool
 	// Restart is the last restart of a server, or nil.
 	Restart *TimelineEvent
@@ -37,7 +37,7 @@ type Route struct {
 	From, To int    // group numbers, or Clients
 }
 
-// Clients is the group number used for clients.
+// Clients is the value of Route.From or Route.To for a client, which belongs to no group of servers.
 const Clients = -1
 
 // An Operation is a call that the test makes to a service: to a method of a clerk, a lock or a shard controller, or
@@ -56,7 +56,7 @@ type Operation struct {
 	Interrupted, Deposed bool
 	Tries                []*Try
 
-	positions operation
+	positions operation // the indexes of the call and the return in Timeline.events
 }
 
 // Returned reports whether the operation returned before the violation.
@@ -69,7 +69,7 @@ type Try struct {
 	AtLeader      bool // the server was a leader when the request arrived
 	Heard         bool // the reply reached the client
 
-	positions exchange
+	positions exchange // the indexes of the RPC's events in Timeline.events
 	reply     *event
 	messages  *Messages
 }
@@ -209,8 +209,9 @@ func (tl *Timeline) isAnyServerLeftBehind(events []event) bool {
 				missed[e.node] = 0
 			}
 		case e.kind == sim.RecSave && e.flag && e.leads:
-			// A leader saved a new snapshot, which ends at its last applied entry. Servers that were never isolated
-			// don't count, because the entry may still be on its way to them.
+			// A leader saved a new snapshot (e.flag), which ends at its last applied entry. Find the servers that
+			// received nothing since that entry was accepted. Skip those that never crashed or lost a link, because
+			// the entry may still be on its way to them.
 			for server := range tl.servers {
 				if server != e.node && heard[server] < accepted[applied[e.node]] && isolated[server] {
 					missed[server] = applied[e.node]
@@ -223,8 +224,8 @@ func (tl *Timeline) isAnyServerLeftBehind(events []event) bool {
 	return slices.Max(missed) > 0
 }
 
-// Follow returns the events that show an operation from a Summary: the operation's invocation, and the request and
-// reply of each of the given RPCs.
+// Follow returns the timeline events that show the operation o in a report: the call of the operation, and then the
+// request and the reply of each RPC in `tries`.
 func (tl *Timeline) Follow(v *check.Violation, m *Messages, o *Operation, tries ...*Try) []TimelineEvent {
 	x := &explainer{Timeline: tl, events: tl.events[:tl.endOf(v.Time)], violation: v, messages: m}
 	x.addInvoke(o.positions)

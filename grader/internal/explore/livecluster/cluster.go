@@ -31,17 +31,17 @@ type Host struct {
 	Saved func(state []byte) map[string]string
 }
 
-// A Stage is a live cluster: it runs one scenario or test at a time, as far as its caller asks. Start a run with Play
-// or Watch, continue it with Advance, and collect its events with Take. A Stage is not safe for concurrent use.
+// A Stage is the website's live cluster: a simulation of the learner's code that advances only on request. Start a run
+// with Play or Watch, continue it with Advance, and collect its events with Take. A Stage is not safe for concurrent
+// use.
 type Stage struct {
 	host     Host
 	source   *source
 	layout   *layout
 	scenario Story
-	// head is the run that produces the events. It is ahead of the time that the learner sees, and a simulation cannot
-	// go back. So standby, a second run of the same scenario, never passes the time that the learner sees. When the
-	// learner acts, the standby run replaces the head run, and nothing has to run again from the start. Either may be
-	// nil.
+	// `head` and `standby` are two runs of the same scenario, and either may be nil. The head run produces the events,
+	// so it is ahead of the animation that the learner watches. The standby run never gets ahead of the animation. A
+	// simulation can't go back in time, so when the learner acts, the standby run becomes the new head.
 	head, standby *run
 }
 
@@ -105,8 +105,8 @@ func (s *Stage) findTest(match func(*script.Test) bool) *script.Test {
 	return nil
 }
 
-// Play starts a scenario and fast-forwards it, so that Take reports only the events at or after the time `from`. It
-// continues the standby run if possible, and otherwise starts from the beginning.
+// Play starts a scenario and fast-forwards it, so that Take reports only the events at or after the time `from`. To
+// save time, it continues s.standby if that run of the scenario hasn't reached `from` yet.
 func (s *Stage) Play(story Story, from sim.Time) error {
 	closeRun(&s.head)
 	if s.standby != nil && story.Setup == s.scenario.Setup && s.standby.canContinueTo(from-1, story.Gestures) {
@@ -173,9 +173,9 @@ func (s *Stage) Advance(t sim.Time, more func() bool) error {
 	return s.head.runWhile(more, t, s.scenario.Gestures)
 }
 
-// Follow advances the standby run to time t, so that an action at that time can take effect without delay. It stops
-// early if the callback `more` returns false, and reports whether it is finished. Follow does nothing if the current
-// run is a test instead of a scenario.
+// Follow advances s.standby, the spare run that trails the animation, to time t. If the learner acts at that time, the
+// scenario then need not be replayed from the start. Follow stops early if the callback `more` returns false, and
+// reports whether it is finished. It does nothing while a lab's test is running.
 func (s *Stage) Follow(t sim.Time, more func() bool) bool {
 	if s.head == nil || s.head.calls != nil {
 		return true
@@ -189,17 +189,18 @@ func (s *Stage) Follow(t sim.Time, more func() bool) bool {
 	return err != nil || s.standby.now >= min(t, s.standby.end)
 }
 
-// Act performs an action at the run's current time, and discards the scenario's later actions. It returns the line
-// that it added to the scenario. Besides the lines that Gesture describes, it accepts "dropMessage ID", "delayMessage
-// ID MS" and "duplicateMessage ID MS". After an error, the scenario is unchanged.
+// Act performs an action, such as "crash S1", at the run's current time, and discards the scenario's later actions. It
+// returns the line that it added to the scenario. After an error, the scenario is unchanged.
+//
+// The line has the syntax of Gesture.Line, or is "dropMessage ID", "delayMessage ID MS" or "duplicateMessage ID MS".
 func (s *Stage) Act(line string) (string, error) {
 	if s.head == nil || s.head.calls != nil {
 		return "", errNoScenario
 	}
 	r := s.head
 
-	// Message IDs change when the learner edits the code. So the scenario identifies a message by its link and its
-	// position there: "dropMessage 17" becomes, for example, "drop S0 S1 #2".
+	// Message IDs change when the learner edits the code, so the scenario must not contain them. For example,
+	// "dropMessage 17" becomes "drop S0 S1 #2": the second message in flight from S0 to S1.
 	if w := strings.Fields(line); len(w) > 1 && strings.HasSuffix(w[0], "Message") {
 		id, _ := strconv.ParseUint(w[1], 10, 64)
 		from, to, k := r.reader.findInFlight(id)
@@ -228,10 +229,10 @@ type Footage struct {
 	Servers   int      `json:"servers"`
 	Clients   int      `json:"clients"`
 	GroupSize int      `json:"groupSize"`
-	// Steps describes how the servers handled their events. The key is the index in Trace.Records of the record after
-	// which the step's changes are visible.
+	// Steps describes how the servers handled their events. The changes in Steps[i] become visible after
+	// Trace.Records[i].
 	Steps map[int]*ServerStep `json:"steps"`
-	// Lines maps file:line to the source text of each line of the test that ran.
+	// Lines contains the source text of the lines that the lab's test executed, by "file:line".
 	Lines map[string]string `json:"lines"`
 	// Trace contains the simulator's records, and the generated records that describe each server's status and log.
 	Trace sim.Trace `json:"-"`

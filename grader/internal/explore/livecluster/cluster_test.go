@@ -107,7 +107,7 @@ func play(s *livecluster.Stage, story livecluster.Story, from, until sim.Time) l
 	return s.Take()
 }
 
-// drawnServer rebuilds a server's state from the records, as the website does.
+// drawnServer rebuilds a server's state from the simulator's records, as the website does.
 type drawnServer struct {
 	sim.Status
 	base uint64
@@ -127,8 +127,8 @@ func (d *drawnServer) apply(r sim.Record) {
 	}
 }
 
-// logText formats the log like the printed value of the server's log variable, starting after the dummy entry. In that
-// format, the middle of a long log is omitted.
+// logText formats the log as the debugger prints it, but without the opening bracket and the dummy entry. If there are
+// more than 8 entries, only the first one and the last six are shown.
 func (d *drawnServer) logText() string {
 	var text string
 	for i, e := range d.log {
@@ -142,8 +142,8 @@ func (d *drawnServer) logText() string {
 	return text + "]"
 }
 
-// After every event, the state that the records describe must equal the server's variables. The expected values come
-// from replaying the same scenario with the recorder of "grade debug".
+// After every event, the state that the website would draw must equal the server's variables. The expected values come
+// from replaying the same scenario as "grade debug" does.
 func TestPictureMatchesVariablesAtEveryStep(t *testing.T) {
 	t.Parallel()
 	for _, design := range []string{"odd-names", "atomics", "modern", "replicator", "json-state"} {
@@ -176,8 +176,8 @@ func TestPictureMatchesVariablesAtEveryStep(t *testing.T) {
 			var servers [3]drawnServer
 			state := rec.State(0)
 			for i, step := range rec.Steps {
-				// Apply the records of one step. They start with the event that the server handled, and end before the
-				// next event. The record kinds up to sim.RecRequest are events.
+				// Apply the record of one event, such as a message's arrival, and the records of its effects. Stop
+				// before the next event. Events have the kinds up to sim.RecRequest.
 				for causes := 0; !step.Down && len(records) > 0; records = records[1:] {
 					if r := records[0]; r.Kind <= sim.RecRequest {
 						causes++
@@ -390,8 +390,9 @@ func sends(records []sim.Record) []sim.Record {
 	return slices.DeleteFunc(records, func(r sim.Record) bool { return r.Kind != sim.RecSend })
 }
 
-// Some tests fail only with a targeted fault (Run.Strike), which the grader injects to expose a suspected bug. The
-// live cluster must inject the same fault and show the same violation.
+// Some tests fail only when the grader injects an additional fault (Run.Strike) to expose a suspected bug. Here, the
+// bug is a follower that doesn't save new entries. The live cluster must inject the same fault and show the same
+// violation.
 func TestWatchFollowsAStrike(t *testing.T) {
 	p, s, _ := loadCluster(t, "correct", "entries[i:]...)\n\t\t\trf.persist()", "entries[i:]...)")
 	out := must(p.Run(t.Context(), grader.Run{Part: "persistence", Test: "confirmed", Seed: 1}))

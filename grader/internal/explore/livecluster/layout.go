@@ -15,7 +15,7 @@ import (
 type Meaning struct {
 	// Name is "log", "entryTerm", "vote", "commit", "snapshot", "candidate" or "timer".
 	Name string `json:"name"`
-	// Chosen is one of Options, or "" if nothing is drawn.
+	// Chosen is the element of Options that the website draws, or "" if none is chosen.
 	Chosen string `json:"chosen"`
 	// Options lists the variables with a suitable type. For "candidate", an option is a variable with a value, such as
 	// "state = Candidate".
@@ -38,8 +38,8 @@ type layout struct {
 	role, candidate string
 	roleNames       map[string]string // the names of the role constants, by printed value
 
-	// entryFields is the number of fields in the struct of a log entry. termPos, indexPos and commandPos are the field
-	// numbers of the term, the index and the command in that struct, or -1 for a missing field.
+	// entryFields is the number of fields in the student's struct for a log entry. The other three are indexes of its
+	// fields, or -1 if missing. For struct{Term int; Command any}, termPos is 0, commandPos is 1, and indexPos is -1.
 	entryFields, termPos, indexPos, commandPos int
 	termField, commandField                    string // the names of a log entry's term and command fields
 }
@@ -50,9 +50,11 @@ var usualNames = map[string]roles.Names{
 	"snapshot": roles.BaseNames, "candidate": roles.CandidateNames, "timer": roles.TimerNames,
 }
 
-// choose picks the variable for one Meaning, such as "vote", and adds that Meaning to l.meanings. The learner's answer
-// has priority. Otherwise, if exactly one option has a conventional name, that option is picked. Otherwise, if there
-// is exactly one fallback, the fallback is picked. In all other cases, choose returns "".
+// choose decides which variable among `options` holds one piece of Raft's state, such as the "vote", and records the
+// decision in l.meanings. It returns the first of these that exists, or else "":
+//   - the option that the learner chose in `answers`;
+//   - the only option with a conventional name, such as votedFor;
+//   - the only element of `fallback`.
 func (l *layout) choose(name string, options []string, answers map[string]string, fallback ...string) string {
 	if len(options) == 0 {
 		return ""

@@ -41,7 +41,8 @@ func (s *Stage) lineOf(at *exectrace.Statement) *Span {
 	return s.span(at.Node.Pos(), at.Node.Pos())
 }
 
-// stepOf describes how a server handled ev, given the statements that it executed. The caller fills in Changes.
+// stepOf describes how a server handled the event ev. The list `ran` contains the statements that the server executed.
+// The caller fills in the result's field Changes.
 func (s *Stage) stepOf(ev *sim.Event, ran []*exectrace.Statement) *ServerStep {
 	step := &ServerStep{Ran: map[string][]int{}}
 	if ev.Kind == sim.Receive {
@@ -52,9 +53,9 @@ func (s *Stage) stepOf(ev *sim.Event, ran []*exectrace.Statement) *ServerStep {
 		step.Ran[file] = append(step.Ran[file], line)
 	}
 
-	// The function with the first executed statement counts as the handler. But a reply first passes through wrappers
-	// such as sendRequestVote, which only return the reply. So for a reply, skip the top-level statements of functions
-	// that have at most two statements.
+	// Find the function that handled the event. Usually it contains the first executed statement. But a reply first
+	// passes through small wrappers such as sendRequestVote. Skip those, and recognize them by having at most two
+	// statements.
 	isReply := ev.Kind == sim.CallFailed || (ev.Kind == sim.Receive && ev.Msg.Kind == sim.MsgReply)
 	i := slices.IndexFunc(ran, func(at *exectrace.Statement) bool {
 		return !isReply || at.Parent != nil || len(at.Function.Body.List) > 2

@@ -26,15 +26,18 @@ type Story struct {
 	ReadFrom sim.Time `json:"readFrom,omitempty"`
 }
 
-// A Gesture is an action of a scenario. It takes place after all events up to and including the time At.
+// A Gesture is an action of a scenario, such as crashing a server. It takes place after all events up to and including
+// the time At.
 //
-// Line is either in the syntax of package action, such as "crash S1", or a Starlark call that does not wait, such as
-// "c.crash(1)". In the first form, servers are called S0, S1, ..., clients C0, C1, ..., and the group "all" means all
-// servers. A message can be selected only by its position on a link, such as #2. The verbs timeOut, work, set and wait
-// are not supported.
+// Line has one of two forms:
 //
-// A test can also act between two events that have the same time. Its recorded actions then begin with the line
-// "c.until(T, steps = N)", which stops at that exact point, and the following lines run without further waiting.
+//   - A command of package action, such as "crash S1". Servers are called S0, S1, ..., clients C0, C1, ..., and "all"
+//     means all servers. Messages can be selected only by number: "drop S0 S1 #2" drops the second message in flight
+//     from S0 to S1. The commands timeOut, work, set and wait are not supported.
+//   - A Starlark call that returns without waiting, such as "c.crash(1)".
+//
+// A scenario that was recorded from a lab's test may have to act between two events with the same time T. It then
+// contains the line "c.until(T, steps = N)", which stops after the Nth event of the run.
 type Gesture struct {
 	At   sim.Time `json:"at"`
 	Line string   `json:"line"`
@@ -90,9 +93,10 @@ func nextLines(earlier []Gesture, g Gesture, t *script.Test) ([]string, error) {
 		return lines, err
 	}
 
-	// Leave out the waiting line if g is a Starlark call that follows a c.until or c.gather with the same time.
-	// Waiting would move past the exact point at which c.until stopped, or end the batch of events that c.gather
-	// collects for a server.
+	// Normally, a line c.until(g.At) comes first. Omit it if g is a Starlark call, and an earlier action at the same
+	// time is one of these:
+	//   - c.until, which may have stopped between two simultaneous events. Waiting again would run past that point.
+	//   - c.gather, which collects a batch of events for a server. Waiting would end the batch.
 	for _, e := range slices.Backward(earlier) {
 		if e.At != g.At || !strings.HasPrefix(g.Line, "c.") {
 			break
@@ -268,12 +272,12 @@ func (tr *translation) clientOperation(a action.Action) {
 	}
 }
 
-// A callLog records a test's faults and commands as actions, so that the learner can continue the test's run as a
-// scenario. It implements script.CallRecorder.
+// A callLog records what a lab's test does to the cluster, such as crashing a server or submitting a command. The
+// learner can then replay these actions and continue by hand. It implements script.CallRecorder.
 type callLog struct {
 	gestures []Gesture
-	// pendingUntil is a c.until action that would stop a scenario exactly where the test is now. The method Line
-	// inserts it before the test's next action. It is zero if the time of that action is exact enough.
+	// pendingUntil is a call of c.until that makes a replay stop exactly where the lab's test is now. The method Line
+	// inserts it before the next recorded action. It is the zero value if no such call is needed.
 	pendingUntil Gesture
 	lastUntil    Gesture // the last c.until that was added to gestures
 }
@@ -286,9 +290,9 @@ var faultMethods = []string{"crash", "restart", "crash_on", "disarm", "hold", "i
 func (l *callLog) Begin(sim.Time, string) {}
 func (l *callLog) End(sim.Time)           {}
 
-// Resume is called whenever a thread of the test continues. If `midway` is true, more events with the same time
-// follow, so the time alone does not identify this point of the run. The point is then identified by `steps`, the
-// number of events that all nodes handled so far.
+// Resume is called whenever the lab's test continues after waiting. If `midway` is true, the test continues between
+// two events that have the same time. A replay then finds this point by `steps`, the number of events that all nodes
+// handled so far.
 func (l *callLog) Resume(at sim.Time, steps uint64, midway bool) {
 	switch {
 	case midway:
@@ -302,7 +306,8 @@ func (l *callLog) Resume(at sim.Time, steps uint64, midway bool) {
 	}
 }
 
-// Line records a call of the test if it is a fault, or a request that does not wait for its result.
+// Line is called with each Starlark call that the lab's test makes. It records faults, such as c.crash(1), and
+// requests with wait = False.
 func (l *callLog) Line(at sim.Time, line string) {
 	method, _, _ := strings.Cut(strings.TrimPrefix(line, "c."), "(")
 	if !slices.Contains(faultMethods, method) && !strings.HasSuffix(line, "wait = False)") {

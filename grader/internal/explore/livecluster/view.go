@@ -27,9 +27,9 @@ type serverView struct {
 type knownCommands struct {
 	// applied maps a log index to the printed value of the command that was applied there.
 	applied map[uint64]string
-	// started contains the display text of the commands that were passed to Start. The key is the value of an integer
-	// command, or the checksum of a string command. The probes that read the log from the program's memory report only
-	// these numbers.
+	// The map `started` contains the display text of each command that was passed to Start. The key is the command
+	// itself if it is an integer, or its checksum if it is a string. Reading a log entry from the program's memory
+	// yields only that key.
 	started map[int64][]byte
 }
 
@@ -60,8 +60,8 @@ func valueOf(fields []host.Field, name string) string {
 	return ""
 }
 
-// buildView derives the view of a server from its variables. Only GetState decides whether the server is the leader,
-// and a leader's term also comes from GetState.
+// buildView derives the state that the website draws from a server's variables. Two things come from the student's
+// GetState method instead: whether the server is the leader, and if so, its term.
 func (l *layout) buildView(s *serverState, known knownCommands) serverView {
 	view := serverView{status: s.status}
 	if s.fields == nil {
@@ -114,12 +114,13 @@ func (l *layout) buildLog(s *serverState, known knownCommands) (base uint64, log
 
 	first := l.entryField(entries[0], l.commandPos)
 	applied := known.applied
-	// A program whose log starts with a dummy entry may drop the dummy when it takes its first snapshot. In that case,
-	// the first entry contains the command of index base+1 instead of the command of index base.
+	// Many programs keep a dummy entry at the start of the log, but some drop it at their first snapshot. The dummy is
+	// gone if the first entry holds the command that was applied right after the snapshot, at index base+1.
 	startsAfterBase := base != 0 && first != "" && first == applied[base+1] && first != applied[base]
 	placeholder := s.hasPlaceholder && !startsAfterBase
 
-	// If there is a snapshot but no known variable holds its index, use the index field of the first entry.
+	// If the server has a snapshot, but we don't know which variable holds the snapshot's last index, derive that
+	// index from the first log entry.
 	if err != nil && s.hasSnapshot {
 		index, indexErr := strconv.ParseUint(l.entryField(entries[0], l.indexPos), 10, 64)
 		if indexErr != nil || index == 0 {
@@ -131,8 +132,8 @@ func (l *layout) buildLog(s *serverState, known knownCommands) (base uint64, log
 		}
 	}
 
-	// The printed value omits the middle of a long log. For the omitted entries, use the values that probes read from
-	// the program's memory: the term, and a number that identifies the command.
+	// The middle of a long log is not printed, so those entries are "". Fill them in from the program's memory, which
+	// yields each entry's term and a key for known.started.
 	terms := s.live.Elements(l.termField)
 	numbers := s.live.Elements(l.commandField)
 	log = make([]sim.LogEntry, len(entries))

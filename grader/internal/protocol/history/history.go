@@ -20,7 +20,7 @@ const (
 	Mutex = "mutex" // locks that a client holds until it releases them
 )
 
-// HasLocks reports whether the clients of a model acquire and release locks.
+// HasLocks reports whether a kind of service, which is one of Models, is a lock service.
 func HasLocks(model string) bool { return model == Lock || model == Mutex }
 
 // History holds the operations of all clients. Invoke detects duplicates, lost updates, stale
@@ -32,7 +32,7 @@ type History struct {
 	locks map[string]*lockInfo
 }
 
-// keyInfo summarizes the operations on one key, for the checks that need no linearizability search.
+// keyInfo summarizes the operations on one key. It is enough to detect stale reads, and lost or duplicated appends.
 type keyInfo struct {
 	version       uint64          // the highest version in a result so far
 	versionSeenBy *Operation      // the operation whose result showed that version
@@ -105,8 +105,8 @@ func newViolation(earlier []*Operation, o *Operation, p check.Property, message,
 	}
 }
 
-// checkResult records and checks the result of o. The parameters `before` and `finished` describe the key at the time
-// of o's call, and are needed only for checkRead.
+// checkResult records and checks the result of o. For a Get, `before` is the key's state when the Get was called, and
+// `finished` lists the texts whose Append had returned by then.
 func (h *History) checkResult(o *Operation, before *keyInfo, finished []string) *check.Violation {
 	info := h.key(o.Key)
 	if o.isUncertain() {
@@ -158,7 +158,8 @@ func (h *History) checkRead(o *Operation, before *keyInfo, finished []string) *c
 		}
 	}
 
-	// Of several duplicated texts, report the smallest, so that the result does not depend on map order.
+	// If several texts appear twice, report the first in sorted order, so that the result does not depend on map
+	// order.
 	twice := ""
 	for text, n := range info.appended {
 		if n == 1 && strings.Count(o.Result, text) > 1 && (twice == "" || text < twice) {

@@ -17,8 +17,8 @@ import (
 
 const ms = sim.Millisecond
 
-// checkHistory records operations in the order of their calls and returns. It returns the first violation,
-// including those found by the search at the end.
+// checkHistory returns the first violation in the given operations, or nil. The result `undecided` lists the keys for
+// which the linearizability check gave up.
 func checkHistory(ops []*Operation) (v *check.Violation, undecided []string) {
 	h := New()
 	if v := replay(h, ops); v != nil {
@@ -27,7 +27,8 @@ func checkHistory(ops []*Operation) (v *check.Violation, undecided []string) {
 	return h.Linearize()
 }
 
-// replay records operations in h, and returns the first violation that is found without the linearizability search.
+// replay passes the calls and returns of the operations to h, in order of time. It returns the first violation that h
+// notices along the way, and doesn't run the full linearizability check.
 func replay(h *History, ops []*Operation) (first *check.Violation) {
 	type moment struct {
 		at  sim.Time
@@ -58,8 +59,8 @@ func replay(h *History, ops []*Operation) (first *check.Violation) {
 	return first
 }
 
-// op completes the operation o with its client and its times. The parameter `a` is the time of the call and `b` is the
-// time of the return, both in milliseconds. If b is negative, the operation never returns.
+// op returns o with its client and its times filled in. The operation is called at `begin` and returns at `end`, both
+// in milliseconds. If `end` is negative, the operation never returns.
 //
 // The following helpers start with the same three parameters. For example, get(1, 8, 9, "c", 3) is a Get by client 1
 // that runs from 8 to 9 ms, and returns the value "c" with version 3.
@@ -268,7 +269,7 @@ func TestCallRightAfterReturn(t *testing.T) {
 	}
 }
 
-// A long history is reduced to the two operations that contradict each other.
+// The violation lists only the two operations that contradict each other, even if the history is long.
 func TestStaleReadAfterManyAppends(t *testing.T) {
 	var ops []*Operation
 	value := ""
@@ -286,8 +287,9 @@ func TestStaleReadAfterManyAppends(t *testing.T) {
 	}
 }
 
-// A request that a server refused may or may not have been executed. The search must still finish with many such
-// requests, because each successful result contains the number of writes so far.
+// A request that got ErrWrongLeader may or may not have been executed, which multiplies the possible orders. The
+// linearizability check must still finish with many such requests. It can, because each successful request returns the
+// number of writes so far.
 func TestRefusedRequests(t *testing.T) {
 	// n is the key's version after a successful request, or 0 for a refused request.
 	submit := func(server int, a, b sim.Time, n uint64) *Operation {
@@ -330,7 +332,7 @@ func checkWithPorcupine(ops []*Operation) bool {
 	return porcupine.CheckOperations(model, all)
 }
 
-// The search agrees with porcupine on random histories, both linearizable and not.
+// Our linearizability check agrees with the library porcupine on random histories, both correct and wrong.
 func TestSearchAgreesWithPorcupine(t *testing.T) {
 	r := rand.New(rand.NewPCG(1, 2))
 	found := map[bool]int{}

@@ -44,15 +44,16 @@ func (s *timedScenario) answer(q sim.Record, a answer) sim.Record {
 	return s.send(sim.Record{Node: q.Peer, Peer: q.Node, Call: q.ID, Term: uint64(sim.MsgReply), Name: q.Name}, a)
 }
 
-// In each case, server 2 starts an election some time after a heartbeat. Server 1 answers the vote request, and later
-// starts an election itself.
+// The Observer must notice a server that grants a vote without resetting its election timer (TimerKept). In each case,
+// server 2 gets a heartbeat and later starts an election. Server 1 answers the vote request, and later starts an
+// election itself.
 func TestTimerKept(t *testing.T) {
 	nothing := func(*timedScenario) {}
 	for name, c := range map[string]struct {
 		timeout, wait int                  // milliseconds before the election of server 2, and before that of server 1
 		refuses       bool                 // server 1 refuses the vote
 		between       func(*timedScenario) // runs right after server 1 answers
-		want          bool                 // the wrong step TimerKept is expected
+		want          bool                 // server 1 must be reported for not resetting its timer
 	}{
 		"an election soon after a vote": {timeout: 400, wait: 80, between: nothing, want: true},
 		"a refusal in between": {timeout: 400, wait: 80, want: true, between: func(s *timedScenario) {

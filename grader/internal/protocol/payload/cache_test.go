@@ -21,6 +21,8 @@ func encodeAll(t *testing.T, values ...any) []byte {
 	return w.Bytes()
 }
 
+// Readers share parsed type definitions through a cache. A reader with a *Types must bypass the cache, because it
+// writes to the definitions.
 func TestOnlyReadersWithoutTypesShareDefinitions(t *testing.T) {
 	typeOf := func(types *Types, v any) *wireType {
 		w, _ := (&reader{types: types, b: encodeAll(t, v)}).readHead()
@@ -36,6 +38,8 @@ func TestOnlyReadersWithoutTypesShareDefinitions(t *testing.T) {
 	}
 }
 
+// Three streams begin with the same type, whose cached definition they share. Each then defines a different type,
+// which must not leak into the other streams.
 func TestStreamsThatBeginAlikeKeepTheirLaterTypes(t *testing.T) {
 	readers := []*reader{
 		{b: encodeAll(t, args{}, op{Key: "a"}, op{Key: "b"})},
@@ -57,6 +61,7 @@ func TestStreamsThatBeginAlikeKeepTheirLaterTypes(t *testing.T) {
 	}
 }
 
+// There is one more type than the cache has entries, so at least two types must hash to the same entry.
 func TestCollidingDefinitionsAreNotConfused(t *testing.T) {
 	for i := range len(definitionCache) + 1 {
 		name := fmt.Sprint("Field", i)

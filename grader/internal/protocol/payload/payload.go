@@ -109,8 +109,8 @@ func Parse(description []byte) (*Types, error) {
 	return t, nil
 }
 
-// These constants limit the nesting depth and the number of struct fields in a shape (see Types.shape). Without them,
-// a malicious stream whose types contain each other many times would produce huge shapes.
+// These constants limit how many levels of nesting and how many struct fields the method `shape` describes. Without
+// them, malicious data whose types contain each other many times would produce huge descriptions.
 const (
 	shapeDepth  = 2
 	shapeFields = 100
@@ -124,8 +124,8 @@ func (t *Types) typeAt(i int) *goType {
 	return &t.types[i]
 }
 
-// shape describes the structure of type i down to the given depth, such as "struct{Term int;OK bool;}". A type in a
-// stream is matched with the Go type of the same shape.
+// shape describes the structure of t.types[i] down to the given depth, such as "struct{Term int;OK bool;}". Encoded
+// data mostly lacks type names, so its types are recognized by comparing these descriptions.
 func (t *Types) shape(i, depth int) string {
 	d := t.typeAt(i)
 	if depth == 0 {
@@ -153,7 +153,8 @@ func (t *Types) shape(i, depth int) string {
 	return d.Kind
 }
 
-// find returns the index of the only Go type that has the shape of w, or unknownType. It caches the result in w.
+// find returns the index of the Go type that has the same structure as w. It returns unknownType if there is no such
+// type, or more than one. It caches the result in w.
 func (t *Types) find(w *wireType) int {
 	if t == nil || w.isBasic() {
 		return unknownType
@@ -168,7 +169,7 @@ func (t *Types) find(w *wireType) int {
 	return w.goTypeIndex
 }
 
-// A wireType is a type as it is defined in a stream.
+// A wireType is a type as labgob's encoded data describes it. It has a structure and field names, but no type name.
 type wireType struct {
 	kind        string
 	fields      []wireField
@@ -219,7 +220,8 @@ func (w *wireType) shape(depth int) string {
 var basicKinds = [...]string{1: "bool", "int", "uint", "float", "complex", "string", "bytes", "interface", "gob",
 	"binary"}
 
-// basicWires contains the predefined types, indexed by their numbers in a stream.
+// basicWires contains labgob's predefined types, such as int. The index is the number that stands for the type in
+// encoded data.
 var basicWires = func() (ws [16]*wireType) {
 	for i := 1; i < len(basicKinds); i++ {
 		ws[i] = &wireType{kind: basicKinds[i]}
@@ -227,8 +229,8 @@ var basicWires = func() (ws [16]*wireType) {
 	return ws
 }()
 
-// taggedTypeNames lists the types that an interface value can have without a definition. The value starts with a tag,
-// which is the index in this list plus 1.
+// taggedTypeNames lists the built-in types that labgob can send in an interface value without defining them first.
+// Such a value starts with a tag: 1 for int, 2 for int8, and so on.
 var taggedTypeNames = strings.Fields("int int8 int16 int32 int64 uint uint8 uint16 uint32 uint64 " +
 	"float32 float64 complex64 complex128 uintptr bool string " +
 	"[]uint8 []int []int8 []int16 []int32 []int64 []uint []uint16 []uint32 []uint64 " +
@@ -685,7 +687,7 @@ func (v Value) allFields(longStrings bool) string {
 	return strings.Join(parts, " ")
 }
 
-// Uncut returns the result of Brief if no field is cut off, and the result of AllFields otherwise.
+// Uncut is like Brief, but never cuts off the last fields. If the line would exceed maxLen, it returns v.AllFields().
 func (v Value) Uncut(maxLen int) string {
 	if s := v.brief(maxLen); len([]rune(s)) <= maxLen {
 		return s

@@ -19,7 +19,7 @@ func ReplaceField(message []byte, n Number) (changed []byte) {
 	return append(appendUint(nil, uint64(len(body))), body...)
 }
 
-// rewrite reads a value of type w, and returns its encoding with the field n replaced.
+// rewrite reads a value of type w and returns its encoding, in which each field named n.Name is set to n.Value.
 func (r *reader) rewrite(w *wireType, n Number, depth int) (out []byte) {
 	if w.kind != "struct" {
 		start := r.b
@@ -28,8 +28,10 @@ func (r *reader) rewrite(w *wireType, n Number, depth int) (out []byte) {
 	}
 
 	r.countValue(depth)
-	var mask byte // one bit for each written field
-	last := -1    // the index of the last written field
+	// A struct with up to 8 fields starts with a bit mask of the fields that follow. In a larger struct, each field
+	// starts with its distance from the previous field, and a 0 ends the struct.
+	var mask byte
+	last := -1 // the index of the last written field
 	for k, sent := range r.fieldsSent(w) {
 		var value []byte
 		field := w.fields[k]
@@ -64,7 +66,8 @@ func encodeNumber(w *wireType, v int64) []byte {
 	return appendUint(nil, uint64(v))
 }
 
-// appendUint is the inverse of reader.uint.
+// appendUint appends v in labgob's encoding. A number up to 247 takes one byte. A larger one is a byte 247+n, followed
+// by n bytes in little-endian order.
 func appendUint(b []byte, v uint64) []byte {
 	if v <= 247 {
 		return append(b, byte(v))

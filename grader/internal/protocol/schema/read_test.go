@@ -6,8 +6,12 @@ import (
 	"testing"
 )
 
-// A nil Schema classifies a request by its method and field names, unless an unexplained field might change the
-// request's meaning.
+// A Schema describes what the fields in a student's RPCs mean. It is learned by watching the program run. These tests
+// check how requests, replies and saved state are interpreted with and without one.
+
+// Without a learned Schema, a request is classified by its method name and field names. An unfamiliar field, such as
+// Stage or Mode, might change the meaning. It turns a vote request into a Poll (a possible pre-vote), and makes an
+// AppendEntries Unknown.
 func TestRequestsByTheirNames(t *testing.T) {
 	type poll struct {
 		Args    voteArgs
@@ -22,8 +26,8 @@ func TestRequestsByTheirNames(t *testing.T) {
 		method string
 		args   any
 		kind   Kind
-		end    int64 // the expected Request.End, or -1 for unknown
-		chunk  bool
+		end    int64 // the last log index that the request mentions, or -1 for unknown
+		chunk  bool  // the request may carry only a part of a snapshot
 	}{
 		{"RequestVote", voteArgs{4, 1, 9, 3}, Vote, 9, false},
 		{"RequestVote", poll{voteArgs{4, 1, 9, 3}, false}, Vote, 9, false},
@@ -76,7 +80,7 @@ func TestRepliesByTheirNames(t *testing.T) {
 		method    string
 		reply     any
 		answer    Answer
-		qualified bool
+		qualified bool // an unfamiliar field might limit a Yes to a part of the request
 	}{
 		{"RequestVote", voteReply{4, true}, Yes, false},
 		{"RequestVote", voteReply{4, false}, No, false},
@@ -102,6 +106,7 @@ func TestRepliesByTheirNames(t *testing.T) {
 	}
 }
 
+// In each case, `yes` holds the field values that are known to mean success, and `reply` is the reply to classify.
 func TestLearnedAnswers(t *testing.T) {
 	flag := func(name string, value int64) Field { return Field{Name: name, Value: value, Bool: true} }
 	a0 := flag("A", 0)
@@ -154,7 +159,8 @@ func TestLeaderTerm(t *testing.T) {
 	}
 }
 
-// The term field is identified by its values. Its name only breaks ties.
+// The field that holds the term is recognized because its values equal the sender's term. Field names matter only if
+// several fields do.
 func TestValuesOverruleNames(t *testing.T) {
 	terms := []int64{3, 5, 8, 9}
 	for _, x := range []struct {

@@ -21,16 +21,16 @@ func (v *Schema) State(data []byte) State {
 	return State{Entries: flat.Items, Opaque: hasData(flat), numbers: flat.Numbers, voteHidden: v.voteHidden}
 }
 
-// LacksVote reports whether it is certain that the state has no vote for the given candidate and term. It returns
-// false if the state may already be in term+1, where that vote is obsolete.
+// LacksVote reports whether the saved state certainly contains no vote for the given candidate in the given term. It
+// returns false if the saved term may be term+1, because the server then no longer needs that vote.
 func (s *State) LacksVote(term int64, candidate int) bool {
 	// Some programs count servers from 1.
 	holdsVote := s.contains(term, int64(candidate)) || s.contains(term, int64(candidate+1))
 	return s.isPlain() && !holdsVote && !s.contains(term+1)
 }
 
-// ClearsVote reports whether s erases a vote for the candidate that the old state contained. That is the case if s is
-// still in the given term, and the only change outside of the log is that the candidate's ID became -1.
+// ClearsVote reports whether the saved vote changed from `candidate` in the old state to -1 in s, while the server
+// stayed in the given term. It returns false if any other number outside of the log changed too.
 func (s *State) ClearsVote(old *State, term int64, candidate int) bool {
 	if !s.isPlain() || len(old.numbers) != len(s.numbers) || s.contains(term, int64(candidate)) {
 		return false
@@ -48,13 +48,15 @@ func (s *State) ClearsVote(old *State, term int64, candidate int) bool {
 	return cleared && s.contains(term) && !s.contains(term+1)
 }
 
-// isPlain reports whether the term and the vote, if they are saved at all, must be plain integers in s.numbers.
+// isPlain reports whether we can look for the term and the vote in s.numbers. It returns false if they might be saved
+// in another form, such as bools or data that could not be decoded.
 func (s *State) isPlain() bool {
 	readable := !s.Opaque && !s.voteHidden
 	return readable && len(s.numbers) >= 2 && !slices.ContainsFunc(s.numbers, isBool)
 }
 
-// contains reports whether each of the numbers occurs in a separate field of the state.
+// contains reports whether s.numbers includes all of the given numbers. For example, contains(3, 3) needs two fields
+// with the value 3.
 func (s *State) contains(numbers ...int64) bool {
 	for _, n := range s.numbers {
 		if i := slices.Index(numbers, n.Value); i >= 0 {
@@ -77,9 +79,9 @@ func hidesVote(all []*exchange) bool {
 		}
 	}
 
-	// A program that forgets to save should not seem to hide its vote. That bug rarely affects both voters and
-	// candidates, so the vote counts as hidden only if it is unreadable in both. With too few elections to tell, the
-	// vote is assumed to be a plain number.
+	// If a program just forgets to save its vote, don't mistake that for an unusual encoding. Such a bug rarely
+	// affects both voters and candidates, so require the vote to be unreadable in both. With too few elections to
+	// tell, assume that the vote is a plain number.
 	return len(ofVoters) >= minValues && !isVoteReadable(ofVoters) && !isVoteReadable(ofCandidates)
 }
 
@@ -89,9 +91,9 @@ type savedVote struct {
 	term, candidate int64
 }
 
-// isVoteReadable reports whether we can tell from the states if the vote was saved. The term must be a plain number.
-// The vote must either be a plain number too, or be clearly absent because the states have no other data that could
-// encode it.
+// isVoteReadable reports whether we can tell from these saved states if a server saved its vote. One field must always
+// equal the term. In addition, either another field always equals the candidate's ID (or ID+1), or there is no data in
+// which the vote could be hidden.
 func isVoteReadable(states []savedVote) bool {
 	// always(i, want) reports whether the i-th number of every state s equals want(s).
 	always := func(i int, want func(savedVote) int64) bool {
@@ -102,8 +104,8 @@ func isVoteReadable(states []savedVote) bool {
 
 	hasTerm := false
 	hasVote := false
-	// hasRoom means that other data could encode the vote. The first state precedes all commands, so its log has at
-	// most a dummy entry. Any further list items might store votes.
+	// hasRoom means that the vote could be hidden in other data. For example, states[0] was saved before any command,
+	// so its log has at most a dummy entry. If it seems to have more entries, those might really be a list of votes.
 	hasRoom := len(states[0].Entries) > 1
 	for i, first := range states[0].numbers {
 		switch {

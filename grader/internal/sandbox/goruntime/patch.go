@@ -15,7 +15,8 @@ var archives embed.FS
 // Race returns the patches for a native build with the race detector.
 func Race() []Patch { return load("virtual-time") }
 
-// Record returns the patches for a sandbox build that records its runs for the debugger.
+// Record returns the patches for a WebAssembly build that records its goroutine order and random numbers, so that the
+// debugger can replay a run.
 func Record() []Patch { return load("turns", "draws") }
 
 // Debug returns the patches for a native build that replays a recorded run. They include the patches of Race and
@@ -42,7 +43,7 @@ func (p Patch) Apply(text string) (string, bool) {
 	return text, p.optional
 }
 
-// load reads embedded archives. It panics if one is malformed.
+// load returns the patches in the embedded files patches/NAME.txtar. It panics if a file is malformed.
 func load(names ...string) (all []Patch) {
 	for _, name := range names {
 		data, err := archives.ReadFile("patches/" + name + ".txtar")
@@ -58,7 +59,9 @@ func load(names ...string) (all []Patch) {
 	return all
 }
 
-// parse returns the patches of a txtar archive. The package comment describes the format.
+// parse returns the patches in a txtar archive. A patch is either one section "append FILE", or two sections: "find
+// FILE" with the text to look for, and then "insert" or "replace" with the new text. "try FILE" is like "find FILE",
+// but makes the patch optional.
 func parse(data []byte) (all []Patch, _ error) {
 	// Git may convert line endings on Windows.
 	sections := txtar.Parse(bytes.ReplaceAll(data, []byte("\r\n"), []byte("\n"))).Files

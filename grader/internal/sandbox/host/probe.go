@@ -12,13 +12,16 @@ type Memory interface {
 // Read implements Memory.
 func (m *memory) Read(address, n uint32) []byte { return m.at(uint64(address), uint64(n)) }
 
-// A Probe is a callback that runs whenever the program reaches a probe. It gets the probe's number and the address of
-// the running goroutine's descriptor. For the probes of instrument.Probes, sp is Go's stack pointer. For the probes of
-// instrument.Accesses, sp is the value that instrument.SiteKind describes, such as the accessed address.
+// A Probe is a callback that runs whenever the program reaches an instrumented point in its code. It gets the number
+// of that point, and the address of the running goroutine's descriptor.
+//
+// The meaning of sp depends on how the program was instrumented. After instrument.Probes, it is Go's stack pointer.
+// After instrument.Accesses, it depends on the instrument.SiteKind: for example, a load reads the address sp +
+// Site.Offset.
 type Probe func(m Memory, number int, goroutine, sp uint32)
 
-// Probed is a server that can report the probes that its program reaches. If the module contains probes, call SetProbe
-// before the first step, or set Options.Probed.
+// Probed is a server whose program can contain probes, which are inserted calls to the host. If it contains any, call
+// SetProbe before the server handles its first event, or set Options.Probed.
 type Probed interface {
 	// SetProbe replaces the callback. With a nil callback, the program stops at its next probe.
 	SetProbe(Probe)
@@ -26,9 +29,9 @@ type Probed interface {
 	StackPointer() uint32
 }
 
-// MaxProbes is the number of probes per step that every engine is guaranteed to report. The browser's engine drops any
-// further probes, because reporting all probes of an endless loop would take too long. Execution traces lose nothing
-// by that, because they hold fewer probes than MaxProbes.
+// MaxProbes is the number of calls of the Probe callback that are guaranteed while a server handles one event. In the
+// browser, further calls are dropped, because an endless loop would otherwise take too long. That doesn't affect
+// execution traces, whose own size limit is lower.
 const MaxProbes = 1 << 21
 
 // StackPointer implements Probed.

@@ -47,15 +47,15 @@ type Graph struct {
 	lines   map[string][]string // the source lines of each file, by path
 }
 
-// A qualifiedName is a declared name together with the name of its package, which is stored in the field layer. In
-// Graph.byName, that field is "" for all helper packages, that is, the packages that the lab doesn't prescribe.
+// A qualifiedName is a package name (the field `layer`) and a name that the package declares. In the keys of
+// Graph.byName, the package name is "" unless it is one of the lab's own packages, such as "raft".
 type qualifiedName struct{ layer, name string }
 
 // Parse builds the graph of a program. It skips files with syntax errors.
 //
-// The layers are the packages that the lab prescribes, such as "raft" and "kv". Several layers declare the same names,
-// such as Get and Put, which would create many false edges. So no edge leads into a layer from another package. All
-// other packages are helpers, which any code can reach.
+// The parameter `layers` lists the packages that the lab prescribes, such as "raft" and "kv". Several of them declare
+// the same names, such as Get and Put, which would create many false edges. So their declarations can be reached only
+// from within the same package. Declarations in other packages can be reached from anywhere.
 func Parse(files []File, layers []string) *Graph {
 	g := &Graph{
 		byName: map[qualifiedName]Set{}, structs: map[qualifiedName]*ast.StructType{},

@@ -6,11 +6,14 @@ import (
 	"testing"
 )
 
-// stackFunction returns the code of a random function in the style of Go's compiler. The function stores and copies
-// numbers and addresses in its stack frame, and calls two other functions.
+// stackFunction returns the WebAssembly code of a random function in the style of Go's compiler. The function stores
+// and copies numbers and addresses in its stack frame, and calls two other functions.
+//
+// In Go's WebAssembly, a function returns 1 to unwind the stack for a goroutine switch. It is later called again, with
+// an argument that selects the point at which to resume.
 //
 // The integer parameters are function indexes. `i` is the new function itself, `leaf` always returns normally, and
-// `callee` may unwind the stack so that its caller must be resumed.
+// `callee` may unwind the stack.
 func stackFunction(r *rand.Rand, i, leaf, callee int) []byte {
 	size := int64(r.IntN(5)+2) * 8
 	calls := r.IntN(4)
@@ -19,18 +22,18 @@ func stackFunction(r *rand.Rand, i, leaf, callee int) []byte {
 	for range calls + 1 {
 		b = append(b, opBlock, blockEmpty)
 	}
-	b = append(b, opLocalGet, 0, opBrTable, byte(calls+1), 0) // positions 0 and 1 both lead to the start
+	b = append(b, opLocalGet, 0, opBrTable, byte(calls+1), 0) // the resume points 0 and 1 are both the start
 	for k := range calls + 1 {
 		b = append(b, byte(k))
 	}
 	b = append(b, opEnd)
 
-	// move appends code that adds to SP or subtracts from it.
+	// move appends code that adds to the stack pointer or subtracts from it.
 	move := func(op byte, by int64) {
 		b = appendS(append(b, opLocalGet, base, opI32Const), by)
 		b = append(b, op, opLocalTee, base, opGlobalSet, sp)
 	}
-	// address appends code that computes the address of a random slot in the frame, as Go does for &x.
+	// address appends code that computes the address of a random 8-byte word in the stack frame, as Go does for &x.
 	address := func() {
 		b = appendS(append(b, opLocalGet, base, opI64ExtendU, opI64Const), int64(slot()))
 		b = append(b, opI64Add)
@@ -52,12 +55,12 @@ func stackFunction(r *rand.Rand, i, leaf, callee int) []byte {
 				b = append(b, opLocalGet, base)
 				address()
 				b = appendU(append(b, opI64Store, 3), slot())
-			case 2: // store the sum of two slots at a computed address
+			case 2: // store the sum of two words of the frame at a computed address
 				address()
 				b = appendU(append(b, opI32Wrap, opLocalGet, base, opI64Load, 3), slot())
 				address()
 				b = append(b, opI32Wrap, opI64Load, 3, 0, opI64Add, opI64Store, 3, 0)
-			case 3: // store SP itself if a slot isn't 0
+			case 3: // store the stack pointer itself if a random word of the frame isn't 0
 				b = appendU(append(b, opLocalGet, base, opI32Load, 2), slot())
 				b = append(b, opIf, blockEmpty, opLocalGet, base, opLocalGet, base, opI64ExtendU)
 				b = append(appendU(append(b, opI64Store, 3), slot()), opEnd)
@@ -79,8 +82,8 @@ func stackFunction(r *rand.Rand, i, leaf, callee int) []byte {
 	return append(b, opI32Const, 0, opReturn, opEnd, opEnd, opI32Const, 1)
 }
 
-// Random functions produce the same memory and SP before and after instrumenting, even if they are unwound and
-// resumed.
+// Instrumenting must not change what a random function does to the memory and the stack pointer, even if the function
+// is suspended and resumed as in a goroutine switch.
 func TestFrameBehavesTheSame(t *testing.T) {
 	for seed := range uint64(300) {
 		r := rand.New(rand.NewPCG(seed, 1))
@@ -89,8 +92,8 @@ func TestFrameBehavesTheSame(t *testing.T) {
 		callee := len(s.bodies) + 2
 		i := len(s.bodies) + 3
 
-		// main.callee counts its calls at address 0, and returns the next random bit from the list at the address
-		// `coins`. A result of 1 unwinds the caller.
+		// main.callee returns 0 or 1, where 1 suspends its caller. It takes these results from a random list at the
+		// address `coins`, and keeps its index into that list at address 0.
 		s.names = append(s.names, "main.sp", "main.leaf", "main.callee", "main.frame")
 		pop := []byte{opGlobalGet, sp, opI32Const, 8, opI32Add, opGlobalSet, sp}
 		s.bodies = append(s.bodies, []byte{opGlobalGet, sp}, append(pop, opI32Const, 0), cat(pop,
@@ -112,7 +115,7 @@ func TestFrameBehavesTheSame(t *testing.T) {
 		finalMemory := func(wasm []byte) []byte {
 			m := load(t, wasm)
 			m.Memory().Write(coins, flips)
-			m.Memory().WriteUint64Le(512+8, 77) // the argument
+			m.Memory().WriteUint64Le(512+8, 77) // the argument of main.frame, on Go's stack
 			for number := uint64(0); ; {
 				left, err := m.ExportedFunction("main.frame").Call(t.Context(), number)
 				if err != nil {
@@ -128,7 +131,7 @@ func TestFrameBehavesTheSame(t *testing.T) {
 					return b
 				}
 
-				// The function was unwound. Resume it at the position in the low 16 bits of the last return address.
+				// The function was suspended. The low 16 bits of the last return address tell where to resume it.
 				number, _ = m.Memory().ReadUint64Le(uint32(stack[0]) - 8)
 				number &= 0xffff
 			}

@@ -5,17 +5,16 @@ import (
 	"slices"
 )
 
-// A Model holds a module's sections before and after instrumenting. Adding probes to a module changes only some
-// functions, so ModuleLike can copy the other functions and the data from the Model instead of processing them again.
-// A Model is immutable.
+// A Model holds the sections of a WebAssembly module before and after instrumenting. It speeds up instrumenting a
+// second module that differs in only some functions: ModuleLike copies the unchanged functions and the data from the
+// Model. A Model is immutable.
 type Model struct {
 	original   []section
 	code, data []byte // the instrumented sections
 }
 
-// fits reports whether m differs from the model only in its code section. In that case the model's instrumented
-// functions can be reused, because instrumenting a function depends only on its code and on the other sections, such
-// as the names. A nil Model fits no module.
+// fits reports whether the Model's instrumented functions can be reused for the module m. All sections except the code
+// must be equal, because they affect how a function is instrumented. A nil Model fits no module.
 func (like *Model) fits(m *module) bool {
 	return like != nil && slices.EqualFunc(like.original, m.sections, func(a, b section) bool {
 		return a.id == b.id && (a.id == secCode || bytes.Equal(a.body, b.body))
