@@ -18,8 +18,8 @@ type voteTracker struct {
 	// acked[i][j] is the ID of the latest message from server i to server j that completed a round trip: j received
 	// it, and i then received a later message from j.
 	acked [][]uint64
-	// implicitAcks is indexed by message ID. Each message implicitly acknowledges the latest message that its sender
-	// had received from its receiver. The element is the ID of that acknowledged message.
+	// implicitAcks[id] is the message whose arrival the message `id` proves. For example, if A receives message 5 from
+	// B and then sends message 8 to B, implicitAcks[8] is 5.
 	implicitAcks []uint64
 
 	servers []campaign
@@ -28,16 +28,16 @@ type voteTracker struct {
 // A campaign tracks which of a server's messages may belong to its current term.
 type campaign struct {
 	lastChange       uint64 // ID of the cluster's latest message when this server last reported a new term or role
-	changeBeforeStep uint64 // the value of lastChange when the server's current step began
+	changeBeforeStep uint64 // the value of lastChange before the server began to handle its current event
 
 	// termStart is a message ID. All messages after it may belong to the current term.
 	termStart uint64
-	// ambiguousCalls may belong to the current term even if they precede termStart, because GetState may have answered
-	// late.
+	// ambiguousCalls are RPCs that may belong to the current term even if they were sent before termStart. That is
+	// possible because GetState can report a new term late.
 	ambiguousCalls []sentCall
 
-	// previousCalls are the RPCs between the server's last two status changes. recentCalls are the RPCs since the last
-	// change.
+	// recentCalls are the RPCs that the server sent since it last reported a new term or role. previousCalls are the
+	// RPCs that it sent between that report and the one before.
 	previousCalls, recentCalls []sentCall
 }
 
@@ -76,25 +76,27 @@ func (v *voteTracker) call(from int, q sentCall) {
 }
 
 // receive records the arrival of a message. It ignores messages from clients.
-func (v *voteTracker) receive(at, from int, id uint64) {
+func (v *voteTracker) receive(node, from int, id uint64) {
 	if from >= v.n || id >= uint64(len(v.implicitAcks)) {
 		return
 	}
-	v.received[at][from] = max(v.received[at][from], id)
-	v.acked[at][from] = max(v.acked[at][from], v.implicitAcks[id])
+	v.received[node][from] = max(v.received[node][from], id)
+	v.acked[node][from] = max(v.acked[node][from], v.implicitAcks[id])
 }
 
-// boot resets a server's campaign, because messages from before a restart earn no votes.
-func (v *voteTracker) boot(at int) {
-	v.servers[at] = campaign{lastChange: v.lastID, changeBeforeStep: v.lastID, termStart: v.lastID}
+// boot resets the state of a server that starts, because its messages from before a restart earn no votes.
+func (v *voteTracker) boot(node int) {
+	v.servers[node] = campaign{lastChange: v.lastID, changeBeforeStep: v.lastID, termStart: v.lastID}
 }
 
 // beginStep records that a server begins to handle an event.
-func (v *voteTracker) beginStep(at int) { v.servers[at].changeBeforeStep = v.servers[at].lastChange }
+func (v *voteTracker) beginStep(node int) {
+	v.servers[node].changeBeforeStep = v.servers[node].lastChange
+}
 
 // observe records that a server reported a new term or role.
-func (v *voteTracker) observe(at int, newTerm bool) {
-	s := &v.servers[at]
+func (v *voteTracker) observe(node int, newTerm bool) {
+	s := &v.servers[node]
 	if newTerm {
 		s.termStart = s.changeBeforeStep
 		s.ambiguousCalls = s.previousCalls

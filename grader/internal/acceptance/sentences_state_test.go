@@ -45,8 +45,8 @@ func (l serverLog) at(index int) serverEntry {
 	return l.entries[index-l.base-1]
 }
 
-// lacks reports whether the entry with this index and term is known to be missing: the log is too short, or has a
-// different term there. For a compacted or unknown entry, the result is false.
+// The method `lacks` reports whether the entry with this index and term is certainly missing, because the log is too
+// short or has a different term there. It returns false for an entry that is compacted or unknown.
 func (l serverLog) lacks(index, term int) bool {
 	found := l.at(index)
 	return index > l.last() || (found != (serverEntry{}) && found.term != term)
@@ -135,14 +135,14 @@ type watchedServer struct {
 }
 
 // wrap returns a factory that wraps each new server in a watchedServer. Clients aren't wrapped.
-func (o *stateReader) wrap(factory sim.Factory) sim.Factory {
+func (reader *stateReader) wrap(factory sim.Factory) sim.Factory {
 	return func(node, incarnation int, seed uint64) sim.Server {
 		s := factory(node, incarnation, seed)
-		if node >= o.servers {
+		if node >= reader.servers {
 			return s
 		}
-		o.running[node] = &watchedServer{s, o, node, incarnation}
-		return o.running[node]
+		reader.running[node] = &watchedServer{s, reader, node, incarnation}
+		return reader.running[node]
 	}
 }
 
@@ -152,20 +152,19 @@ func (s *watchedServer) Close() {
 }
 
 func (s *watchedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect, sim.Time) {
-	o := s.reader
-	if now >= o.from && o.captured == nil {
-		// The run just entered the interval to be read. Capture the initial state of every server before this event is
-		// handled.
-		o.captured = []*serverState{}
-		for _, other := range o.running {
-			other.captureState(o.from - 1)
+	reader := s.reader
+	if now >= reader.from && reader.captured == nil {
+		// This is the first event at or after reader.from. Before it is handled, capture the state of every server.
+		reader.captured = []*serverState{}
+		for _, other := range reader.running {
+			other.captureState(reader.from - 1)
 		}
 	}
 
 	fx, next := s.Server.Step(now, ev, fx)
-	if now > o.to {
-		o.stop()
-	} else if now >= o.from {
+	if now > reader.to {
+		reader.stop()
+	} else if now >= reader.from {
 		s.captureState(now)
 	}
 	return fx, next
@@ -335,8 +334,8 @@ func (r *failedRun) isOlder(a, b *serverState) bool {
 	return cmp.Or(cmp.Compare(r.termOf(a, a.last()), r.termOf(b, b.last())), cmp.Compare(a.last(), b.last())) < 0
 }
 
-// lastLeaderState finds the server that won the election of a term, and returns that server's last state as the term's
-// leader. It ignores everything after the time `by`, and returns nil if there is no such state.
+// lastLeaderState returns the last state that the leader of the given term had while it was still leading. It ignores
+// everything after the time `by`, and returns nil if it finds no leader.
 func (r *failedRun) lastLeaderState(term int, by sim.Time) *serverState {
 	for server := range r.servers {
 		if !r.hasWon(server, term, by) {
