@@ -303,28 +303,28 @@ func FindPointOfNoReturn(ctx context.Context, p *Program, r *Reproducer, o Optio
 		return n, err
 	}
 
-	c := &PointOfNoReturn{Time: r.Time, Tried: schedulesPerTime}
-	c.Some, err = countFailures(0)
+	point := &PointOfNoReturn{Time: r.Time, Tried: schedulesPerTime}
+	point.Some, err = countFailures(0)
 	if err != nil {
 		return nil, err
 	}
-	if c.Some == schedulesPerTime {
-		c.Time = 0
+	if point.Some == schedulesPerTime {
+		point.Time = 0
 	}
 
-	for k := 0; k < maxBisections && c.Time-c.Before > sim.Millisecond; k++ {
-		at := c.Before + (c.Time-c.Before)/2
+	for k := 0; k < maxBisections && point.Time-point.Before > sim.Millisecond; k++ {
+		at := point.Before + (point.Time-point.Before)/2
 		n, err := countFailures(at)
 		if err != nil {
 			return nil, err
 		}
 		if n == schedulesPerTime {
-			c.Time = at
+			point.Time = at
 		} else {
-			c.Before, c.Some = at, n
+			point.Before, point.Some = at, n
 		}
 	}
-	return c, nil
+	return point, nil
 }
 
 // engineError wraps err in ErrEngine. If ctx is done, it returns ctx's error instead.

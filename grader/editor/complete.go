@@ -114,36 +114,36 @@ func (c *completion) addKeywords(names ...string) {
 }
 
 func (c *completion) add(o types.Object, rank int) {
-	i := Item{Name: o.Name(), Rank: rank, Doc: c.folder.doc(o)}
+	item := Item{Name: o.Name(), Rank: rank, Doc: c.folder.doc(o)}
 	switch o := o.(type) {
 	case *types.Var:
-		i.Kind = "variable"
-		i.Type = types.TypeString(o.Type(), c.pkg.qualify)
+		item.Kind = "variable"
+		item.Type = types.TypeString(o.Type(), c.pkg.qualify)
 		if o.IsField() {
-			i.Kind = "field"
+			item.Kind = "field"
 		}
 	case *types.Const:
-		i.Kind = "constant"
-		i.Type = formatConstant(o)
+		item.Kind = "constant"
+		item.Type = formatConstant(o)
 	case *types.Func:
-		i.Kind = "function"
-		i.Type = strings.TrimPrefix(types.TypeString(o.Type(), c.pkg.qualify), "func")
+		item.Kind = "function"
+		item.Type = strings.TrimPrefix(types.TypeString(o.Type(), c.pkg.qualify), "func")
 		if o.Signature().Recv() != nil {
-			i.Kind = "method"
+			item.Kind = "method"
 		}
 	case *types.Builtin:
-		i.Kind = "function"
+		item.Kind = "function"
 	case *types.PkgName:
-		i.Kind = "package"
-		i.Type = o.Imported().Path()
+		item.Kind = "package"
+		item.Type = o.Imported().Path()
 	case *types.TypeName:
-		i.Kind = "type"
+		item.Kind = "type"
 	case *types.Nil:
-		i.Kind = "constant"
+		item.Kind = "constant"
 	default:
 		return // labels are not suggested
 	}
-	c.items = append(c.items, i)
+	c.items = append(c.items, item)
 }
 
 // addMembers adds the names that can follow the given operand and a dot: the exported names of a package, or the

@@ -383,8 +383,8 @@ func (r *runner) mAcquire(a call) (starlark.Value, error) {
 		return nil, err
 	}
 
-	h := clientLock{o.Client, o.Key}
-	if r.test.Scenario != nil && r.heldLocks[h] {
+	lock := clientLock{o.Client, o.Key}
+	if r.test.Scenario != nil && r.heldLocks[lock] {
 		// Skip the call, because the client already holds the lock. This happens if the call of c.release was removed
 		// to shorten the scenario.
 		return starlark.None, nil
@@ -395,7 +395,7 @@ func (r *runner) mAcquire(a call) (starlark.Value, error) {
 	if err := r.invoke(o, within, o.Key); err != nil {
 		return nil, err
 	}
-	r.heldLocks[h] = true
+	r.heldLocks[lock] = true
 	return starlark.MakeUint64(o.GotVersion), nil
 }
 
@@ -409,13 +409,13 @@ func (r *runner) mRelease(a call) (starlark.Value, error) {
 		return nil, err
 	}
 
-	h := clientLock{o.Client, o.Key}
-	if r.test.Scenario != nil && !r.heldLocks[h] {
+	lock := clientLock{o.Client, o.Key}
+	if r.test.Scenario != nil && !r.heldLocks[lock] {
 		// Skip the call, because the client does not hold the lock. This happens if the call of c.acquire was removed
 		// to shorten the scenario.
 		return starlark.None, nil
 	}
-	delete(r.heldLocks, h)
+	delete(r.heldLocks, lock)
 	return starlark.None, r.invoke(o, within, o.Key)
 }
 

@@ -93,26 +93,26 @@ func readFiles(dir string) (files Log, err error) {
 		return nil, err
 	}
 
-	for _, e := range entries {
-		id, ok := strings.CutSuffix(e.Name(), ".json")
+	for _, file := range entries {
+		id, ok := strings.CutSuffix(file.Name(), ".json")
 		if !ok || !isEntryID(id) {
 			continue
 		}
-		name := filepath.Join(dir, e.Name())
+		name := filepath.Join(dir, file.Name())
 		b, err := os.ReadFile(name)
 		if err != nil {
 			return nil, err
 		}
 
-		f := &Entry{id: id}
-		readable := json.Unmarshal(b, f) == nil && f.Format >= 1 && f.Format <= Format
-		if Hash(b) != id || !hasValidEmbedded(f) {
+		entry := &Entry{id: id}
+		readable := json.Unmarshal(b, entry) == nil && entry.Format >= 1 && entry.Format <= Format
+		if Hash(b) != id || !hasValidEmbedded(entry) {
 			return nil, i18n.Errorf("%s is damaged or was edited. Restore it from a backup", "%s 已损坏或被改动过。请从备份中恢复", name)
 		}
 		if !readable {
 			return nil, i18n.Errorf("a newer version of grade wrote %s. Use that version", "%s 由更新版本的 grade 写出。请使用那个版本", name)
 		}
-		files = append(files, f)
+		files = append(files, entry)
 	}
 
 	slices.SortFunc(files, compareEntries)
@@ -197,9 +197,9 @@ func (l Log) Embed(e Entry, entries Log, now time.Time) Log {
 func (l Log) Rewrite(next Entry, edit func(*Entry), now time.Time) Log {
 	var all Log
 	for _, e := range l {
-		g := *e
-		edit(&g)
-		all = append(all, &g)
+		edited := *e
+		edit(&edited)
+		all = append(all, &edited)
 	}
 
 	// If the callback deleted a file, also drop the withdrawals of that file. They contain its path, which may include
@@ -240,7 +240,7 @@ func (l Log) EntriesToMerge(other Log, from string, courses bool) (taken Log) {
 		}
 
 		withdrawsOwnFile := func(w Withdrawal) bool { return own[w.EntryID] }
-		g := &Entry{
+		copied := &Entry{
 			Format:    e.Format,
 			Received:  e.Received,
 			From:      append([]string{from}, e.From...),
@@ -251,10 +251,10 @@ func (l Log) EntriesToMerge(other Log, from string, courses bool) (taken Log) {
 			Withdrawn: slices.DeleteFunc(slices.Clone(e.Withdrawn), withdrawsOwnFile),
 		}
 		if courses {
-			g.Course = e.Course
-			g.LostCourse = e.LostCourse
+			copied.Course = e.Course
+			copied.LostCourse = e.LostCourse
 		}
-		taken = append(taken, g)
+		taken = append(taken, copied)
 	}
 	return taken
 }

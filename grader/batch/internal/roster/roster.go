@@ -231,29 +231,29 @@ func (b *builder) readInput(e *ledger.Entry) (named []*mention) {
 		t := &in.Tables[i]
 		pathID := pathKey(e, t.Source)
 		known := b.freshTables[t.Hash()]
-		s := &inputTable{Table: t, entry: b.lastInput, freshEntry: b.lastInput, fresh: true}
+		input := &inputTable{Table: t, entry: b.lastInput, freshEntry: b.lastInput, fresh: true}
 		switch {
 		case known == nil:
-			s.rows = b.readTable(t, authors)
+			input.rows = b.readTable(t, authors)
 		case b.hasChanged(pathID, t.Hash()) && (t.Book != nil || b.commands[b.lastInput].newCode), b.isDisplaced(known):
 			// The instructor went back to an earlier table, so it counts as new.
-			s.rows = known.rows
+			input.rows = known.rows
 			b.RevertsFile = true
 		default:
 			// The table is only repeated. Running an old command again must not undo the effect of later tables.
-			s.rows = known.rows
-			s.freshEntry = known.entry
-			s.fresh = false
+			input.rows = known.rows
+			input.freshEntry = known.entry
+			input.fresh = false
 		}
 
-		if s.fresh {
-			b.freshTables[t.Hash()] = s
+		if input.fresh {
+			b.freshTables[t.Hash()] = input
 		}
 		if !t.UploadOnly {
-			named = append(named, s.rows...)
+			named = append(named, input.rows...)
 		}
-		b.inputTables = append(b.inputTables, s)
-		mentions = append(mentions, s.rows...)
+		b.inputTables = append(b.inputTables, input)
+		mentions = append(mentions, input.rows...)
 		contents[pathID] = append(contents[pathID], t.Hash())
 	}
 

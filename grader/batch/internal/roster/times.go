@@ -252,17 +252,17 @@ func resolveTimeConflicts(versions []*codeVersion) {
 				continue
 			}
 			for _, s := range o.team() {
-				m := studentTime{s, o.reported.at.Unix()}
-				if claims[m] == nil {
-					keys = append(keys, m)
+				key := studentTime{s, o.reported.at.Unix()}
+				if claims[key] == nil {
+					keys = append(keys, key)
 				}
-				claims[m] = append(claims[m], claim{v, o})
+				claims[key] = append(claims[key], claim{v, o})
 			}
 		}
 	}
 
-	for _, m := range keys {
-		if all := claims[m]; slices.ContainsFunc(all, func(c claim) bool { return c.Submission != all[0].Submission }) {
+	for _, key := range keys {
+		if all := claims[key]; slices.ContainsFunc(all, func(c claim) bool { return c.Submission != all[0].Submission }) {
 			contested = append(contested, all)
 		}
 	}

@@ -39,8 +39,8 @@ func (r *serviceRun) findInOperation(o *clientOp, ok filter) int {
 }
 
 // showMapWrite returns the line that made change c.
-func (r *serviceRun) showMapWrite(c exectrace.Change) []Line {
-	return r.showWrite(variable(c.Field()), r.findMapWrite(c))
+func (r *serviceRun) showMapWrite(change exectrace.Change) []Line {
+	return r.showWrite(variable(change.Field()), r.findMapWrite(change))
 }
 
 // showEarlyReturn returns the lines with which a clerk sent its last request and then returned without a reply.
@@ -69,19 +69,19 @@ func (r *serviceRun) showFieldOrigin(sent int, field string) []Line {
 
 // showMapRestore returns the lines that encoded the named map into a snapshot, and the lines that restored the
 // snapshot. c is a map change caused by restoring the snapshot.
-func (r *serviceRun) showMapRestore(c exectrace.Change, field string) []Line {
+func (r *serviceRun) showMapRestore(change exectrace.Change, field string) []Line {
 	encoded := -1
 	encodesField := func(s *statement) bool {
 		return s.Call("Encode") != nil && (s.Uses(field) || slices.Contains(s.Names, field))
 	}
 	for _, ok := range []filter{encodesField, calling("Encode")} {
 		for server := 0; server < r.symptom.Servers && encoded < 0; server++ {
-			encoded = r.Last(server, 0, c.At, ok)
+			encoded = r.Last(server, 0, change.At, ok)
 		}
 	}
 
-	return slices.Concat(r.show(i18n.Sprintf("restores %s", "恢复 %s", c.Field()), r.findMapWrite(c)),
-		r.show(roleEncodes, encoded), r.show(roleDecodes, r.findSnapshotDecode(c)))
+	return slices.Concat(r.show(i18n.Sprintf("restores %s", "恢复 %s", change.Field()), r.findMapWrite(change)),
+		r.show(roleEncodes, encoded), r.show(roleDecodes, r.findSnapshotDecode(change)))
 }
 
 // showDuplicate returns the lines that explain why a server did not recognize operation o as a duplicate. The
@@ -89,11 +89,11 @@ func (r *serviceRun) showMapRestore(c exectrace.Change, field string) []Line {
 func (r *serviceRun) showDuplicate(o *clientOp, again exectrace.Change) []Line {
 	// The clerk may have used a different ID or sequence number in a retry.
 	var renumbered []Line
-	tries := slices.DeleteFunc(slices.Clone(o.tries), func(c *try) bool { return !o.isCarriedBy(c) || c.sent > again.At })
-	for _, c := range tries {
-		for _, n := range c.numbers() {
+	tries := slices.DeleteFunc(slices.Clone(o.tries), func(rpc *try) bool { return !o.isCarriedBy(rpc) || rpc.sent > again.At })
+	for _, rpc := range tries {
+		for _, n := range rpc.numbers() {
 			if renumbered == nil && !slices.Contains(tries[0].numbers(), n) {
-				renumbered = append(r.showField(c.sent, n.Name), r.showFieldOrigin(c.sent, n.Name)...)
+				renumbered = append(r.showField(rpc.sent, n.Name), r.showFieldOrigin(rpc.sent, n.Name)...)
 			}
 		}
 	}
@@ -108,9 +108,9 @@ func (r *serviceRun) showDuplicate(o *clientOp, again exectrace.Change) []Line {
 // deleting the entry or by restoring a snapshot. The parameter `again` is the map change that applied o for the second
 // time.
 func (r *serviceRun) showLostTableEntry(o *clientOp, again exectrace.Change) []Line {
-	adds := func(c exectrace.Change) bool {
-		return c.Field() == again.Field() && c.Key == again.Key && strings.Contains(c.New.Text, o.value) &&
-			!strings.Contains(c.Old.Text, o.value)
+	adds := func(change exectrace.Change) bool {
+		return change.Field() == again.Field() && change.Key == again.Key && strings.Contains(change.New.Text, o.value) &&
+			!strings.Contains(change.Old.Text, o.value)
 	}
 	i := slices.IndexFunc(r.changes, adds)
 	if i < 0 {
@@ -127,13 +127,13 @@ func (r *serviceRun) showLostTableEntry(o *clientOp, again exectrace.Change) []L
 			continue
 		}
 
-		for _, c := range slices.Backward(r.changes) {
+		for _, change := range slices.Backward(r.changes) {
 			switch {
-			case c.Server != again.Server || c.At >= again.At || c.At < r.bootOf(again.At):
-			case c.Slot == tableChange.Slot && c.New.All == "":
-				return r.showMapWrite(c)
-			case adds(c) && r.findSnapshotDecode(c) >= 0:
-				return r.showMapRestore(c, tableChange.Field())
+			case change.Server != again.Server || change.At >= again.At || change.At < r.bootOf(again.At):
+			case change.Slot == tableChange.Slot && change.New.All == "":
+				return r.showMapWrite(change)
+			case adds(change) && r.findSnapshotDecode(change) >= 0:
+				return r.showMapRestore(change, tableChange.Field())
 			}
 		}
 	}
@@ -142,24 +142,24 @@ func (r *serviceRun) showLostTableEntry(o *clientOp, again exectrace.Change) []L
 
 // showDivergence takes a map change c that conflicts with another server's value. It returns the line that made the
 // change, and the lines at which the server had last handled a snapshot.
-func (r *serviceRun) showDivergence(c exectrace.Change) []Line {
-	w := r.findMapWrite(c)
+func (r *serviceRun) showDivergence(change exectrace.Change) []Line {
+	w := r.findMapWrite(change)
 	snapshot := r.findOnServer(w, func(s *statement) bool {
 		return s.Uses("SnapshotIndex", "Snapshot") && s.Call("Snapshot") == nil
 	})
 	atStart := r.findOnServer(w, calling("ReadSnapshot"))
-	if snapshot < 0 && !slices.ContainsFunc(r.servers[c.Server].crashes, func(at int) bool { return at < c.At }) {
+	if snapshot < 0 && !slices.ContainsFunc(r.servers[change.Server].crashes, func(at int) bool { return at < change.At }) {
 		atStart = -1
 	}
-	return slices.Concat(r.showMapWrite(c), r.showAction(snapshot), r.show(roleDecodes, atStart),
+	return slices.Concat(r.showMapWrite(change), r.showAction(snapshot), r.show(roleDecodes, atStart),
 		r.show(roleCondition, r.findGuard(w)))
 }
 
 // mayBeCachedReply reports whether c is a retry that the server may have answered with a stored result. It assumes so
 // if the handler's last assignment only copies a value, without a call or a composite literal.
-func (r *serviceRun) mayBeCachedReply(o *clientOp, c *try) bool {
-	w := r.Statement(r.findInGoroutine(c.answered, (*statement).Stores))
-	if w == nil || c == o.tries[0] {
+func (r *serviceRun) mayBeCachedReply(o *clientOp, rpc *try) bool {
+	w := r.Statement(r.findInGoroutine(rpc.answered, (*statement).Stores))
+	if w == nil || rpc == o.tries[0] {
 		return false
 	}
 
@@ -172,16 +172,16 @@ func (r *serviceRun) mayBeCachedReply(o *clientOp, c *try) bool {
 }
 
 // showReplySource returns the last write in the handler of c, and the condition that guards it.
-func (r *serviceRun) showReplySource(c *try) []Line {
-	last := r.findInGoroutine(c.answered, anything)
-	if last < c.arrived {
+func (r *serviceRun) showReplySource(rpc *try) []Line {
+	last := r.findInGoroutine(rpc.answered, anything)
+	if last < rpc.arrived {
 		return nil
 	}
 
-	w := r.findInGoroutine(c.answered, func(s *statement) bool {
+	w := r.findInGoroutine(rpc.answered, func(s *statement) bool {
 		return s.Stores() && s.Function == r.Statement(last).Function
 	})
-	if w < c.arrived {
+	if w < rpc.arrived {
 		return r.showLast(last)
 	}
 	return append(r.show(roleReply, w), r.show(roleCondition, r.findGuard(w))...)
@@ -189,25 +189,25 @@ func (r *serviceRun) showReplySource(c *try) []Line {
 
 // showAnswerSource returns the lines with which a server computed its reply to c: the last condition in the code that
 // applies operations, the last write to the key, and the send that passed the result to the handler.
-func (r *serviceRun) showAnswerSource(o *clientOp, c *try) []Line {
+func (r *serviceRun) showAnswerSource(o *clientOp, rpc *try) []Line {
 	var read, write []Line
 	stored := r.valueChanges()
 
 	// If the handler of a Get reads the data itself, no later change can be the source of its answer.
-	until := c.answered
+	until := rpc.answered
 	if o.name == "Get" && stored != nil {
 		field := stored[0].Field()
-		at := r.findInGoroutine(c.answered, func(s *statement) bool {
+		at := r.findInGoroutine(rpc.answered, func(s *statement) bool {
 			return s.Uses(field) && s.Assigns("."+field) == nil
 		})
-		if at > c.arrived {
+		if at > rpc.arrived {
 			until = at
 			read = r.show(roleUses(variable(field)), at)
 		}
 	}
 
 	for _, change := range slices.Backward(stored) {
-		if change.Server == c.Peer && change.At < until && change.Key == o.key {
+		if change.Server == rpc.Peer && change.At < until && change.Key == o.key {
 			write = r.showMapWrite(change)
 			break
 		}
@@ -226,16 +226,16 @@ func (r *serviceRun) showAnswerSource(o *clientOp, c *try) []Line {
 		}
 	}
 
-	decision := r.Last(c.Peer, c.arrived, until, func(s *statement) bool {
+	decision := r.Last(rpc.Peer, rpc.arrived, until, func(s *statement) bool {
 		return applyFunctions[s.Function] && isBranch(s)
 	})
-	sendAt := r.Last(c.Peer, c.arrived, until, is[*ast.SendStmt])
+	sendAt := r.Last(rpc.Peer, rpc.arrived, until, is[*ast.SendStmt])
 	decided := r.show(roleCondition, decision)
 	// For a Get, the last write is more relevant than the condition, so it comes first.
 	if o.name == "Get" {
 		decided, write = write, decided
 	}
-	return slices.Concat(read, decided, r.show(roleChannelSend, sendAt), write, r.showReplySource(c))
+	return slices.Concat(read, decided, r.show(roleChannelSend, sendAt), write, r.showReplySource(rpc))
 }
 
 // showRelease returns a line of the last Release, by any client, that began before operation o ended.
@@ -269,7 +269,7 @@ func (r *serviceRun) showAcquire(o *clientOp) []Line {
 	for s := last; s != nil; s = s.Parent {
 		if s.Tests {
 			lines = append(lines,
-				r.show(roleCondition, r.findInOperation(o, func(c *statement) bool { return c == s }))...)
+				r.show(roleCondition, r.findInOperation(o, func(other *statement) bool { return other == s }))...)
 		}
 	}
 	if len(lines) > 2 {
@@ -296,11 +296,11 @@ func (r *serviceRun) showStuckOperation(o *clientOp) []Line {
 	}
 
 	var server []Line
-	for _, c := range o.tries {
-		if c.answered >= 0 {
-			server = firstLines(1, r.showReplySource(c))
-		} else if c.arrived >= 0 {
-			server = append(r.show(roleHandler, r.findLatest(r.findHandler(c), len(r.Marks)-1)), r.showNextDelivery(c)...)
+	for _, rpc := range o.tries {
+		if rpc.answered >= 0 {
+			server = firstLines(1, r.showReplySource(rpc))
+		} else if rpc.arrived >= 0 {
+			server = append(r.show(roleHandler, r.findLatest(r.findHandler(rpc), len(r.Marks)-1)), r.showNextDelivery(rpc)...)
 		}
 	}
 	return slices.Concat(r.show(roleClient, r.findLatest(r.findOperationStart(o), len(r.Marks)-1)), server, decision)
@@ -308,8 +308,8 @@ func (r *serviceRun) showStuckOperation(o *clientOp) []Line {
 
 // showNextDelivery looks at the first message on applyCh after the handler of c called Start. It returns the last line
 // that the service executed for that message.
-func (r *serviceRun) showNextDelivery(c *try) []Line {
-	start := r.findInGoroutine(r.findLatest(r.findHandler(c), len(r.Marks)-1), calling("Start"))
+func (r *serviceRun) showNextDelivery(rpc *try) []Line {
+	start := r.findInGoroutine(r.findLatest(r.findHandler(rpc), len(r.Marks)-1), calling("Start"))
 	waits := r.findOnServer(start, r.isApplyReceive)
 	last := -1
 	for at := start; waits >= 0 && at < len(r.Marks); at++ {
@@ -332,8 +332,8 @@ func (r *serviceRun) findOperationStart(o *clientOp) int {
 }
 
 // findHandler returns the trace position of the first statement in the handler of c, or -1.
-func (r *serviceRun) findHandler(c *try) int {
-	return r.findNext(c.Peer, c.arrived, inHandlerOf(c.Record))
+func (r *serviceRun) findHandler(rpc *try) int {
+	return r.findNext(rpc.Peer, rpc.arrived, inHandlerOf(rpc.Record))
 }
 
 // showConstructor returns the signature of the function that calls raft.Make after the restart at the given trace

@@ -38,29 +38,29 @@ var unwritten = &rule{name: "unwritten"}
 // Unwritten returns a cause for the first feature that the run needs and the program lacks, or nil. If a feature is
 // missing, Unwritten also replaces x.Advice, because the old hints address only a symptom of the missing code.
 func (r *FailedRun) Unwritten(x *timeline.Explanation) *Cause {
-	g := r.firstMissingFeature()
-	if g == nil {
+	feature := r.firstMissingFeature()
+	if feature == nil {
 		return nil
 	}
 
-	x.Missing = g.part
+	x.Missing = feature.part
 	x.Method = ""
-	x.Advice = []i18n.Text{i18n.Sprintf("Write this next: %v", "下一步请写：%v", g.advice)}
-	if r.Service && g.functions[0].Package == "raft" {
+	x.Advice = []i18n.Text{i18n.Sprintf("Write this next: %v", "下一步请写：%v", feature.advice)}
+	if r.Service && feature.functions[0].Package == "raft" {
 		x.Advice[0] = i18n.Sprintf("%v To work on the service before your Raft is done, add --raft reference.",
 			"%v如果想在 Raft 完成之前先写服务，请加上 --raft reference。", x.Advice[0])
 	}
-	if g.showsRestart {
+	if feature.showsRestart {
 		r.showRestart(x)
 	}
 
 	c := newCause(unwritten, kindUnwritten, r.Violation.Time, max(0, r.Violation.Server))
-	c.What = g.message
-	if g.lines == nil {
-		g.lines = r.showSignatures(g.functions, i18n.Text{})
+	c.What = feature.message
+	if feature.lines == nil {
+		feature.lines = r.showSignatures(feature.functions, i18n.Text{})
 	}
-	c.addLines(g.lines)
-	c.addLines(r.showSignatures(g.uncalled, i18n.New("never runs", "从不运行")))
+	c.addLines(feature.lines)
+	c.addLines(r.showSignatures(feature.uncalled, i18n.New("never runs", "从不运行")))
 	return c
 }
 
@@ -81,8 +81,8 @@ func (r *FailedRun) firstMissingFeature() *missingFeature {
 	}
 
 	for _, find := range finders {
-		if g := find(r); g != nil && g.functions != nil && (g.explainsFault || !r.hasKind(check.Fault)) {
-			return g
+		if feature := find(r); feature != nil && feature.functions != nil && (feature.explainsFault || !r.hasKind(check.Fault)) {
+			return feature
 		}
 	}
 	return nil

@@ -41,13 +41,13 @@ func (p *Program) describe(conflicts []conflict, w *collector) (list []Race) {
 func (p *Program) describeConflict(c conflict, w *collector) (r Race, ok bool) {
 	var sides [2]side
 	for i, access := range c.accesses {
-		m := w.details[access.serial]
-		if m == nil { // the second pass was cancelled before this access
+		details := w.details[access.serial]
+		if details == nil { // the second pass was cancelled before this access
 			return r, false
 		}
-		sides[i] = side{accessDetails: m, mode: access.mode}
-		if m.site.role == studentCode && m.site.hook == nil {
-			sides[i].anchors = p.anchors(m.site)
+		sides[i] = side{accessDetails: details, mode: access.mode}
+		if details.site.role == studentCode && details.site.hook == nil {
+			sides[i].anchors = p.anchors(details.site)
 		}
 	}
 
@@ -186,16 +186,16 @@ var entries = map[string]string{
 }
 
 // findEntry returns the value for Access.Entry, which tells how the goroutine entered the student's code.
-func (p *Program) findEntry(m *accessDetails) string {
+func (p *Program) findEntry(details *accessDetails) string {
 	switch {
-	case p.nameAt(m.creator) == goruntime.TimerFunc:
+	case p.nameAt(details.creator) == goruntime.TimerFunc:
 		return EntryTimer
-	case m.startedAt != 0:
+	case details.startedAt != 0:
 		return EntryGo
 	}
 
-	outermost := p.nameAt(m.site.First)
-	for _, pc := range m.callers {
+	outermost := p.nameAt(details.site.First)
+	for _, pc := range details.callers {
 		switch entry := entries[p.nameAt(pc)]; {
 		case p.roleAt(pc) == studentCode:
 			outermost = p.nameAt(pc)
