@@ -34,13 +34,14 @@ func TestEachSymptomComesBeforeAnyRepeat(t *testing.T) {
 	}
 }
 
-// All failures share one limit on the cost of their execution traces. Even if the first failure uses up that limit, up
-// to maxSymptoms distinct symptoms must be examined, for at most twice the limit in total.
+// To explain failures, the grader traces their runs, and all traces share the work budget causesCost. Even if the
+// first failure uses up that budget, each distinct kind of failure ("symptom") must still be traced, up to maxSymptoms
+// kinds. The total work must stay within twice the budget.
 func TestCostLimitReachesEachSymptom(t *testing.T) {
 	for _, first := range []int{1, causesCost} {
 		for symptoms := 1; symptoms < 50; symptoms++ {
 			spent, examined := first, 1
-			for i := 1; i < 50; i++ { // each later run uses its whole limit
+			for i := 1; i < 50; i++ { // each later trace uses all the work that it is allowed
 				if limit := costLimit(check.Safety, 1, i, symptoms, spent); limit >= sampleCost {
 					spent = spent + limit
 					examined = examined + 1

@@ -19,7 +19,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A HuntSpec sets the seed and the length of a hunt. At least one of Scenarios and Time must be set.
+// A HuntSpec configures [Hunt], which searches for failures with random scenarios. At least one of Scenarios and Time
+// must be set.
 type HuntSpec struct {
 	Seed      uint64        // seed for generating the scenarios; 0 means 1
 	First     int           // index of the first scenario, to continue an earlier hunt
@@ -27,10 +28,10 @@ type HuntSpec struct {
 	Time      time.Duration // maximum wall time, including shrinking; 0 means no limit
 }
 
-// A hunt reserves 1/shrinkShare of its time for shrinking.
+// Hunt reserves 1/shrinkShare of its time for minimizing ("shrinking") the failing scenario that it finds.
 const shrinkShare = 6
 
-// HuntResult is the result of a hunt. The same program, seed and number of scenarios give the same result, except for
+// HuntResult is the result of [Hunt]. The same program, seed and number of scenarios give the same result, except for
 // Timing. Format, Grader, Program, Go, Module and Timing mean the same as in [Result].
 type HuntResult struct {
 	Format    int             `json:"format"`
@@ -49,9 +50,10 @@ type HuntResult struct {
 // JSON returns the result as indented JSON.
 func (r *HuntResult) JSON() []byte { return indentedJSON(r) }
 
-// A Counterexample is a small scenario in which the server breaks a property.
+// A Counterexample is a short scenario (a script of faults and requests) in which the servers violate a property. It
+// results from minimizing ("shrinking") a longer scenario.
 type Counterexample struct {
-	Scenario       int    `json:"scenario"`       // index in the hunt, or -1 if it was shrunk from a test
+	Scenario       int    `json:"scenario"`       // index among Hunt's random scenarios, or -1 if from a lab's test
 	ActionsBefore  int    `json:"actionsBefore"`  // number of actions before shrinking
 	Actions        int    `json:"actions"`        // number of actions after shrinking
 	ScenariosTried int    `json:"scenariosTried"` // number of candidates tried while shrinking
@@ -142,7 +144,8 @@ func Shrink(ctx context.Context, p *Program, r *Reproducer, o Options) (*Counter
 		return nil, err
 	}
 
-	// Repeat the run and log the test's actions, from which the scenarios to shrink are built.
+	// Repeat the run and log the test script's actions, such as crashes. Shrinking starts from scenarios that replay
+	// this log.
 	service := p.lab.Service
 	log := hunt.CallLog{Service: service}
 	out := p.runTest(t, script.RunConfig{
@@ -156,8 +159,9 @@ func Shrink(ctx context.Context, p *Program, r *Reproducer, o Options) (*Counter
 
 	property := out.Violation.Property
 	if kind := check.KindOf(property); service.Model != "" && kind != check.Safety && kind != check.Fault {
-		// Shrinking a timeout or an exceeded budget could produce a scenario that even a correct server fails. For
-		// Raft, the shrinker rules that out by also running the reference Raft. For a service, there is no reference.
+		// The run was too slow or too costly. Shrinking it could produce a scenario that even a correct server fails.
+		// In the Raft lab, the shrinker rules that out by also running the grader's own Raft. But this lab tests a
+		// service, for which the grader has no implementation to compare with.
 		return nil, ErrNoScript
 	}
 
@@ -246,9 +250,9 @@ func (p *Program) completeCounterexample(
 // various times, and continues from there with other network schedules (random delays and losses).
 type PointOfNoReturn struct {
 	Time   sim.Time `json:"time"`   // earliest tried time from which all schedules failed in the same way
-	Before sim.Time `json:"before"` // the last time tried that is earlier than the field Time, or 0
+	Before sim.Time `json:"before"` // the latest tried time that is earlier than Time, or 0
 	Tried  int      `json:"tried"`  // number of schedules tried at each time
-	Some   int      `json:"some"`   // number of schedules that failed when tried at the time in the field Before
+	Some   int      `json:"some"`   // number of schedules that failed when continuing from Before
 }
 
 // Limits of FindPointOfNoReturn.
@@ -258,8 +262,8 @@ const (
 )
 
 // FindPointOfNoReturn finds the time from which a failure was certain, by repeating its run up to 60 times. It returns
-// nil for failures without such a time, such as a timeout, and for failures that needed a targeted fault
-// ([RunResult.Strike]).
+// nil for failures without such a time, such as a timeout. It also returns nil if the grader provoked the failure by
+// injecting an extra fault ([RunResult.Strike]).
 func FindPointOfNoReturn(ctx context.Context, p *Program, r *Reproducer, o Options) (*PointOfNoReturn, error) {
 	if kind := check.KindOf(check.Property(r.Property)); kind != check.Safety && kind != check.Fault {
 		return nil, nil
@@ -269,13 +273,14 @@ func FindPointOfNoReturn(ctx context.Context, p *Program, r *Reproducer, o Optio
 		return nil, err
 	}
 	variant, err := p.decisiveVariant(ctx, t, r.Seed)
-	// A targeted fault is injected at one particular step of a server, which might not occur under another schedule.
+	// A targetedFault is injected right after one particular action of a server. With other network delays, that
+	// action might never happen, so give up.
 	if err != nil || variant.targetedFault != nil {
 		return nil, err
 	}
 
-	// countFailures repeats the run several times, switching to a different network schedule at the given time. It
-	// returns the number of repetitions that still violate the property.
+	// countFailures repeats the run several times, each with different random delays and losses from the time `at`
+	// onward. It returns the number of repetitions that still violate the property.
 	countFailures := func(at sim.Time) (int, error) {
 		failed := make([]bool, schedulesPerTime)
 		err := inParallel(o.workers(), schedulesPerTime, func(k int) error {
@@ -285,7 +290,8 @@ func FindPointOfNoReturn(ctx context.Context, p *Program, r *Reproducer, o Optio
 				Cancelled: func() bool { return ctx.Err() != nil },
 			})
 
-			// Ignore errors in the test script: under another schedule, it may ask for something impossible.
+			// Ignore errors in the test script: with different network delays, the script may ask for something
+			// impossible.
 			var mistake *script.Error
 			if out.Err != nil && !errors.As(out.Err, &mistake) {
 				return engineError(ctx, out.Err)

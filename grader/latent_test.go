@@ -8,12 +8,12 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// TestCharges checks which tests keep their points when several fail for the same LatentMistake. The lab has 100
-// points.
+// A single bug of the type that LatentMistake describes can fail many tests, so the points that it costs are capped.
+// TestCharges checks which of the failing tests keep their points. The lab has 100 points.
 //
-// In the field `tests`, each word describes one test: its part, a colon, and one character per run. "." passes, "X" is
-// an ordinary failure, and any other letter is a latent mistake of that kind. For example, "A:.a" is a test in part A
-// whose second run fails for the mistake "a".
+// In the field `tests`, each word describes one of the lab's tests: its part, a colon, and one character per run. "."
+// passes, "X" is an ordinary failure, and any other letter is a LatentMistake of that kind. For example, "A:.a" is a
+// test in part A whose second run fails for the mistake "a".
 func TestCharges(t *testing.T) {
 	for _, c := range []struct {
 		name   string

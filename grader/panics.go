@@ -1,8 +1,8 @@
 package grader
 
 // This file distinguishes a deliberate panic from a runtime error. Some tests pause goroutines for seconds, and a
-// correct program may have a watchdog that panics when it notices the delay. Such a panic can be excused, but an index
-// out of range can't.
+// correct program may have a watchdog that panics when it notices the delay. Such a panic need not fail the test, but
+// an index out of range must.
 
 import (
 	"go/ast"
@@ -15,8 +15,8 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// isOwnPanic reports whether the program raised the panic with this stack trace on purpose. It looks at the code that
-// panicked. It ignores the panic's message, which the program could fake.
+// isOwnPanic reports whether the stack trace belongs to a deliberate panic. It looks at the code that panicked, and not
+// at the panic's message, which the program could fake.
 //
 // Go's stack traces omit the runtime's functions, so an index out of range and a call of panic both end in a function
 // of the student. Only the text of the source line tells them apart.
@@ -32,7 +32,7 @@ func (p *Program) isOwnPanic(stack string) bool {
 	return strings.Contains(file, "@")
 }
 
-// innermostFrame returns the position of the first function in a stack trace, or "" if it has none.
+// innermostFrame returns the file and line of the first frame in a stack trace, or "" and 0 if there is none.
 func innermostFrame(stack string) (file string, line int) {
 	// The panic's message comes first. It may contain anything, even another stack trace.
 	if i := strings.LastIndex(stack, "\n\ngoroutine "); i >= 0 {

@@ -112,7 +112,7 @@ func TestReproducerSurvivesItsFile(t *testing.T) {
 }
 
 func TestMalformedReproducerIsRejected(t *testing.T) {
-	// head returns the failure.json of the example, after applying a change to it.
+	// head applies `change` to exampleReproducer, and returns the result as the text of failure.json.
 	head := func(change func(*Reproducer)) string {
 		d := exampleReproducer(t)
 		change(d)
@@ -122,7 +122,8 @@ func TestMalformedReproducerIsRejected(t *testing.T) {
 		}
 		return string(b)
 	}
-	// core turns the example into a scenario on the reference Raft, which needs neither server.wasm nor a lab.
+	// core changes a saved failure so that it runs a scenario file on the reference Raft. Such an archive needs
+	// neither server.wasm nor a lab.
 	core := func(d *Reproducer) { d.Kind, d.Test = "core", "" }
 	wasm := string(exampleReproducer(t).wasm)
 

@@ -47,8 +47,8 @@ const (
 	// Skipped marks a test that did not run, because it was not selected or because [Spec.StopEarly] ended the
 	// grading.
 	Skipped Status = "skipped"
-	// Absent marks a part that doesn't exist in the student's course year, such as log compaction in 2020. The part
-	// counts toward neither the points nor the maximum.
+	// Absent marks a lab part that didn't exist in the student's year of MIT's course, such as log compaction in 2020.
+	// The part counts toward neither the points nor the maximum.
 	Absent Status = "absent"
 	// NotGraded means that the grader itself could not finish. It is no judgment of the student's code.
 	NotGraded Status = "not graded"
@@ -79,8 +79,8 @@ type Result struct {
 	// Module is the SHA-256 of the compiled submission. It is absent unless Program is "module".
 	Module string `json:"module,omitempty"`
 
-	// Edition is the course year that the submission was graded for, such as "6.5840-2024", or "raftlab" for raftlab's
-	// own skeleton. It is absent if the program was not built from a folder.
+	// Edition is the year of MIT's course that the submission was graded for, such as "6.5840-2024", or "raftlab" if
+	// it is based on raftlab's own starter code. It is absent if the program was not built from a folder.
 	Edition string `json:"edition,omitempty"`
 
 	// EditionReason explains in one sentence how Edition was chosen. It is absent if Edition is absent.
@@ -111,7 +111,7 @@ type Result struct {
 	// Parts lists the selected parts, in the lab's order.
 	Parts []PartResult `json:"parts"`
 
-	// Further lists the extra tests, which have no counterpart in the student's course. It is present only if the
+	// Further lists the extra tests, which the student's year of MIT's course doesn't have. It is present only if the
 	// instructor's course file sets further = "advice", which makes these tests worth no points. Without that setting,
 	// the extra tests are in Parts instead.
 	Further []TestResult `json:"further,omitzero"`
@@ -157,7 +157,7 @@ type Timing struct {
 	Build      time.Duration `json:"build"`      // compiling the Go source to WebAssembly
 	Instrument time.Duration `json:"instrument"` // always 0; Compile includes instrumenting the module
 	Compile    time.Duration `json:"compile"`    // compiling the WebAssembly to machine code
-	Run        time.Duration `json:"run"`        // running the tests, without the search for causes and races
+	Run        time.Duration `json:"run"`        // running the tests, without diagnosing failures or finding data races
 	Total      time.Duration `json:"total"`      // sum of Build, Compile and Run
 
 	// Known is the number of runs that were taken from the cache, because they had passed before with the same code.
@@ -170,12 +170,12 @@ type PartResult struct {
 	// Name is raftlab's name for the part, such as "election".
 	Name string `json:"name"`
 
-	// The field Also lists the part's aliases from all course years, such as "3A" and "2A". It is absent if there are
-	// none.
+	// The field Also lists the part's names in all years of MIT's course, such as "3A" and "2A". It is absent if there
+	// are none.
 	Also []string `json:"also,omitempty"`
 
-	// Course is the part's name in the student's course year, such as "2A" in 2020. It is absent if the part has no
-	// such name.
+	// Course is the part's name in the student's year of MIT's course, such as "2A" in 2020. It is absent if the part
+	// has no such name.
 	Course string `json:"course,omitempty"`
 
 	// SkippedTests is the number of tests that were left out of Tests because they need the code of a later part
@@ -186,7 +186,7 @@ type PartResult struct {
 	Title i18n.Text `json:"title"`
 
 	// Status is "failed" if a test failed, "skipped" if none failed but some were skipped, and otherwise "passed". It
-	// is "absent" if the student's course year lacks the part.
+	// is "absent" if the student's year of MIT's course lacks the part.
 	Status Status `json:"status"`
 
 	// Points is the sum of the points earned in Tests.
@@ -210,8 +210,8 @@ type TestResult struct {
 	// Title describes the test in one line.
 	Title i18n.Text `json:"title"`
 
-	// Status is "passed", "failed" or "skipped". A test fails if any of its runs fails. In a course that enforces
-	// advice, it can also fail although all its runs passed.
+	// Status is "passed", "failed" or "skipped". A test fails if any of its runs fails. If the instructor lists it in
+	// enforce_advice, it also fails if a passing run gets a remark ("advice").
 	Status Status `json:"status"`
 
 	// Points is Max if the test passed, and 0 otherwise.
@@ -227,17 +227,18 @@ type TestResult struct {
 	// 0.
 	SkippedRuns int `json:"skippedRuns,omitempty"`
 
-	// InCourse is true if the student's course has a corresponding test, and false for an extra test. It is absent if
-	// the submission is not a checkout of a course, or if that course has none of the lab's tests.
+	// InCourse is true if the student's year of MIT's course has a corresponding test, and false if only raftlab has
+	// it. It is absent if the submission isn't based on the course's repository, or if that year has none of the lab's
+	// tests.
 	InCourse *bool `json:"inCourse,omitempty"`
 
-	// Failure describes the first failing run, or the enforced advice that failed the test. It is absent unless the
-	// test failed.
+	// Failure describes the first failing run or, with the setting enforce_advice, the remark that failed the test. It
+	// is absent unless the test failed.
 	Failure *Failure `json:"failure,omitempty"`
 
-	// SameMistakeAs names an earlier test, as "part/test", that already lost points for the same [LatentMistake] as
-	// this test. So that one bug doesn't fail many tests, this test passes, and Runs lists the variants of its runs in
-	// which the bug had no consequences. SameMistakeAs is absent if no failure was waived.
+	// SameMistakeAs is present if this test's failure was waived, because an earlier test already lost points for the
+	// same bug (a [LatentMistake]). It names that test, as "part/test". This test then passes, and Runs lists versions
+	// of its runs in which the bug did no damage.
 	SameMistakeAs string `json:"sameMistakeAs,omitempty"`
 
 	// Waived is the failure that doesn't count, because the test named in SameMistakeAs already lost points for the
@@ -245,8 +246,9 @@ type TestResult struct {
 	// absent if SameMistakeAs is absent.
 	Waived *Failure `json:"waived,omitempty"`
 
-	// Races lists the data races in the test's first run, one per variable. They are advice. [FindRaces] checks only a
-	// few tests, so an absent key means either that there was no race or that the test was not checked.
+	// Races lists the data races in the test's first run, one per variable. By default they cost no points.
+	// [FindRaces] checks only a few tests, so an absent key means either that there was no race or that the test was
+	// not checked.
 	Races []Race `json:"races,omitempty"`
 }
 
@@ -294,34 +296,34 @@ type RunResult struct {
 	// Output is the number of bytes that all servers and clients printed. It is absent if it is 0.
 	Output uint64 `json:"output,omitempty"`
 
-	// Undecided lists the keys of a service that were not checked for linearizability, because their histories were
-	// too long to search. It is absent if there are none.
+	// Undecided lists the keys in a key/value store whose histories were too long to check for linearizability. It is
+	// absent if there are none.
 	Undecided []string `json:"undecided,omitempty"`
 
 	// BusyLoops lists the loops that spun without waiting, as "file:line", and is absent if there are none. A busy
 	// loop fails only the tests that check for it.
 	BusyLoops []string `json:"busyLoops,omitempty"`
 
-	// Undeclared describes a mistake in the lab, not in the student's code: the test used a feature, such as restarts,
-	// that its part doesn't declare. It is absent if there was no such mistake.
+	// Undeclared describes a mistake by the lab's author: the test used a feature, such as restarts, that its part of
+	// the lab doesn't list in `uses`. It is absent if there was no such mistake.
 	Undeclared i18n.Text `json:"undeclared,omitzero"`
 
 	// WrongSteps lists the servers' actions that Raft forbids, and is absent if there are none. It contains only the
-	// first action of each kind. By themselves, wrong steps cost no points.
+	// first action of each kind. By themselves, these actions cost no points.
 	WrongSteps []WrongStep `json:"wrongSteps,omitempty"`
 
-	// Harmless lists the violations that are only advice, at most one per property. It is absent if there are none, or
-	// if the run failed.
+	// Harmless lists the violations that are reported but don't fail the run, at most one per property. It is absent
+	// if there are none, or if the run failed.
 	Harmless []HarmlessViolation `json:"harmless,omitempty"`
 
-	// Strike identifies the targeted fault that made this run fail, and is absent in ordinary runs. If a run passes
-	// although a server took a step that Raft forbids, the grader repeats the run and injects a fault right after that
-	// step. If Strike is set, all other fields describe that repetition.
+	// If a run passes although a server did something that Raft forbids, the grader repeats the run and injects a
+	// fault, such as a crash, right after that action. If the repetition fails, Strike identifies the fault, and all
+	// other fields describe the repetition. Strike is absent in all other runs.
 	Strike *script.Strike `json:"strike,omitempty"`
 
 	// Excused names a property whose violation ended the run early, but doesn't count. Some tests pause goroutines for
-	// seconds, which can make even a correct server miss a limit. Such a violation is excused if the same seed passes
-	// without pauses. Excused is absent in all other runs.
+	// seconds, which can make even a correct server too slow, for example. Such a violation is excused if the same
+	// seed passes without pauses. Excused is absent in all other runs.
 	Excused check.Property `json:"excused,omitempty"`
 
 	// NoHolds is true if this run is a repetition without goroutine pauses, and is absent otherwise. Some tests pause
@@ -329,8 +331,8 @@ type RunResult struct {
 	// reports the repetition if it fails too.
 	NoHolds bool `json:"noHolds,omitempty"`
 
-	// Causes points to the source lines behind the advice of a passing run: some of its WrongSteps, or code that
-	// wastes messages. It is absent unless [FindCauses] found such lines.
+	// Causes points to the source lines behind the remarks about a passing run: code that did something listed in
+	// WrongSteps, or that wastes messages. It is absent unless [FindCauses] found such lines.
 	Causes []Cause `json:"causes,omitempty"`
 }
 
@@ -338,8 +340,8 @@ type RunResult struct {
 // (the kind of action), "time", "server" and "what" (a description in one sentence).
 type WrongStep = observer.WrongStep
 
-// A HarmlessViolation is a violation that doesn't fail the run, such as a needless election. It costs points only in a
-// course that enforces advice.
+// A HarmlessViolation is a violation that doesn't fail the run, such as a needless election. It costs points only if
+// the instructor lists the test in the setting enforce_advice.
 type HarmlessViolation struct {
 	Property check.Property `json:"property"`          // name of the violated property
 	Time     sim.Time       `json:"time"`              // virtual time of the violation, in nanoseconds
@@ -356,8 +358,8 @@ type HarmlessViolation struct {
 // Failure explains why a run failed.
 type Failure struct {
 	// Kind is the category of the failure: "safety" (something forbidden happened), "liveness" (something did not
-	// happen in time), "budget" (a cost was too high, or the course enforces advice), "fault" (the program crashed or
-	// hung), or "engine" (an error in the grader).
+	// happen in time), "budget" (too many RPCs or the like, or a remark that counts because of the setting
+	// enforce_advice), "fault" (the program crashed or hung), or "engine" (an error in the grader).
 	Kind check.Kind `json:"kind"`
 
 	// Property is the name of the violated property, such as "Election Safety". The properties are described in
@@ -394,15 +396,15 @@ type Failure struct {
 	// their calls. It is absent unless the failure is about the operations of a service.
 	History []check.Operation `json:"history,omitempty"`
 
-	// Test is the position that the test script had reached, such as "election.star:12". It is absent if no line of
-	// the script applies, for example with enforced advice.
+	// Test is the line that the test script had reached, such as "election.star:12". It is absent if no line applies,
+	// for example if the test failed only because of the setting enforce_advice.
 	Test string `json:"test,omitempty"`
 
 	// Source is the text of the script line that Test names. It is absent if Test is absent.
 	Source string `json:"source,omitempty"`
 
-	// Cause is the step at which the run went wrong, with the student's source lines. It is absent if the cause is
-	// unknown. Most causes, and most of their lines, are known only after [FindCauses].
+	// Cause describes the mistake that led to the failure, with the student's source lines. It is absent if the cause
+	// is unknown. Most causes, and most of their lines, are known only after [FindCauses].
 	Cause *Cause `json:"cause,omitempty"`
 
 	// Activity shows where the goroutines of the stuck servers and clients wait, and which code paths they take. It is
@@ -410,8 +412,7 @@ type Failure struct {
 	// [Grade] finds where the servers wait, and [FindCauses] adds the rest. A deadlock gets no code paths.
 	Activity []Activity `json:"activity,omitempty"`
 
-	// Code is the first position in Stack that lies in the student's code, as "file:line". It is absent if there is
-	// none.
+	// Code is the first frame in Stack that lies in the student's code, as "file:line". It is absent if there is none.
 	Code string `json:"code,omitempty"`
 
 	// Stack is the stack trace of a node that panicked or hung. It is absent for other failures.
@@ -455,15 +456,15 @@ type Failure struct {
 	Evidence []i18n.Text `json:"evidence,omitempty"`
 
 	// EvidenceWithLines repeats the items of Evidence that reveal a source line, so that [TestResult.WithoutLines] can
-	// remove them. It is absent if there are none, and in the results of earlier releases.
+	// remove them. It is absent if there are none. Older versions of the grader didn't write it.
 	EvidenceWithLines []i18n.Text `json:"evidenceWithLines,omitempty"`
 
 	// Unfinished is true if the run needs code that the student has not written yet. Cause then names the functions to
 	// edit, and the first hint describes the missing code. Otherwise Unfinished is absent.
 	Unfinished bool `json:"unfinished,omitempty"`
 
-	// Unread describes limits of the search for the cause, such as a variable that [FindCauses] could not identify,
-	// and the checks that it therefore skipped. It is absent if there were none.
+	// Unread describes what hindered the search for the cause, such as a variable that [FindCauses] could not
+	// identify, and the checks that it therefore skipped. It is absent if there was no such problem.
 	Unread []i18n.Text `json:"unread,omitempty"`
 }
 
@@ -473,7 +474,7 @@ type Failure struct {
 //
 //   - "detail": the fields of a message
 //   - "violation": true for the event that violated the property
-//   - "record": the position of the event in the run's trace
+//   - "record": the event's index among all simulator events of the run
 //   - "code": the student's line that made the call or handled it
 //   - "built": the student's line that built the arguments of the call
 //   - "changes": the changed variables, with their old and new values
@@ -493,8 +494,8 @@ func indentedJSON(v any) []byte {
 	return append(b, '\n')
 }
 
-// Undeclared returns a message for each test that used a feature, such as restarts, that its part doesn't declare.
-// These are mistakes in the lab.
+// Undeclared returns a message for each test that used a feature, such as restarts, that its part of the lab doesn't
+// list in `uses`. These are mistakes by the lab's author.
 func (r *Result) Undeclared() []i18n.Text {
 	var list []i18n.Text
 	for _, p := range r.Parts {
@@ -578,8 +579,8 @@ func Version() string {
 	return "devel"
 }
 
-// WithoutLines returns a copy of t without the source lines of its causes and races. It implements the setting
-// hide_lines, with which an instructor hides these lines from students.
+// WithoutLines returns a copy of t that doesn't reveal which source lines caused its failures and data races. It
+// implements the instructor's setting hide_lines.
 func (t *TestResult) WithoutLines() *TestResult {
 	out := *t
 	out.Runs = slices.Clone(t.Runs)

@@ -23,8 +23,8 @@ import (
 // wait.
 type Activity = activity.Activity
 
-// pathLines is the maximum number of report lines for all paths of one failure. The debugger shows the remaining
-// paths.
+// pathLines is the number of lines that a failure report may spend on the code paths that stuck goroutines take. The
+// debugger shows the paths that don't fit.
 const pathLines = 25
 
 // addWaits adds an Activity to f for each stuck node. For a server, the Activity lists the lines at which its
@@ -51,9 +51,10 @@ func (p *Program) addWaits(f *Failure, stuck timeline.Stuck, dumps map[int]strin
 	}
 }
 
-// addPaths adds the paths from an execution trace to f.Activity, as far as they fit into pathLines.
+// addPaths adds to f.Activity the code paths that the stuck nodes' goroutines took, according to the execution trace.
+// It adds only as many as fit into pathLines lines of the report.
 func (t *tracer) addPaths(f *Failure, test *script.Test, trace *exectrace.Trace) {
-	// A deadlock gets no paths, because the stack of the goroutine that holds the lock is more useful.
+	// For a deadlock, the stack of the goroutine that holds the lock is more useful than code paths.
 	if f.Activity == nil || f.isDeadlock() {
 		return
 	}
@@ -65,7 +66,8 @@ func (t *tracer) addPaths(f *Failure, test *script.Test, trace *exectrace.Trace)
 		f.focusOnCause(trace)
 	}
 	if trace.Full {
-		// The trace hit its cost limit before the failure, so it would undercount how often each path ran.
+		// Tracing used up its work budget and stopped before the failure. The trace would undercount how often each
+		// code path ran.
 		return
 	}
 
@@ -91,11 +93,11 @@ func (t *tracer) addPaths(f *Failure, test *script.Test, trace *exectrace.Trace)
 
 // rankedPaths returns the code paths that the goroutines of q.Node took, the most useful first:
 //
-//  1. one path through each source line of the cause c, which may be nil
+//  1. for each source line that the diagnosis c blames, one path through that line (c may be nil)
 //  2. the paths that involve q.Peer
 //  3. all other paths
 //
-// The second result is the number of paths to show if there is no room for all. It is 0 if q has no peer.
+// If the report has no room for all paths, it shows only paths[:relevant]. `relevant` is 0 if q has no peer.
 func rankedPaths(trace *exectrace.Trace, q activity.Query, c *Cause) (paths []activity.Path, relevant int) {
 	withPeer, others := activity.Paths(trace, q)
 	rest := slices.Concat(withPeer, others)
@@ -130,8 +132,8 @@ func (f *Failure) focusOnCause(trace *exectrace.Trace) {
 	}
 	a.Node, a.Peer = node, peer
 
-	// Show the activity from the time of the cause on. The exception is a cause at the very end of the run: it
-	// describes something that failed to happen, so the activity before it matters.
+	// Show what the server did from f.Cause.Time onward, unless that time is at the very end of the run. Such a late
+	// cause means that something never happened, so the period before it is the interesting one.
 	if f.Cause.Time < max(a.Since, f.Time-sim.Second) {
 		a.Since = f.Cause.Time
 	}
@@ -142,8 +144,9 @@ func (p *Program) pathQuery(test *script.Test, a *Activity, to sim.Time) activit
 }
 
 // traceStuckNodes repeats a stalled or deadlocked run that the first execution trace did not explain. This time it
-// traces only the stuck nodes, which is cheap enough to reach the end of a long run with many servers. For a service,
-// it also records the fields, whereas the first trace records only the maps.
+// traces only the stuck nodes, which is cheap enough to reach the end of a long run with many servers. For a service
+// such as a key/value store, the first trace recorded only changes to its maps. This trace also records its other
+// fields.
 func (t *tracer) traceStuckNodes(ctx context.Context, result *TestResult) {
 	f := result.Failure
 	run := result.failingRun()
@@ -174,8 +177,8 @@ func (t *tracer) needsSecondTrace(f *Failure) bool {
 		return false
 	}
 	if f.isDeadlock() {
-		// A cause that was found in the stacks alone has the time of the failure. An execution trace can improve on
-		// it, by showing when the lock was taken.
+		// If the two times are equal, the cause was derived only from the final goroutine stacks. An execution trace
+		// can add when the lock was taken.
 		return f.Cause == nil || f.Cause.Time == f.Time
 	}
 
@@ -200,8 +203,8 @@ func (r *Recording) Activity(node int, from, to sim.Time) (a *Activity, end sim.
 
 	a = &Activity{Node: node, Peer: -1, Since: from, Waits: activity.FinalWaits(trace, node)}
 	var cause *Cause
-	// Rank the paths by their relevance to the failure. If the interval is a single step (from == to), keep the paths
-	// in their original order instead.
+	// Rank the code paths by their relevance to the failure. If the interval is a single instant (from == to), keep
+	// their original order instead.
 	if f := r.Test.Failure; f != nil && from < to {
 		cause = f.Cause
 		for _, stuck := range f.Activity {
@@ -220,8 +223,8 @@ func (r *Recording) Activity(node int, from, to sim.Time) (a *Activity, end sim.
 	return a, to
 }
 
-// traceNode repeats the run and returns the execution trace of one node, or nil if that fails. For a service, the
-// trace omits the Raft code unless the failure points to Raft.
+// traceNode repeats the run and returns the execution trace of one node, or nil if that fails. If the lab tests a
+// service on top of Raft, the trace omits Raft's code unless the failure points to Raft.
 func (r *Recording) traceNode(ctx context.Context, node int, until sim.Time) *exectrace.Trace {
 	p := r.program
 	f := r.Test.Failure

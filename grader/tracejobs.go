@@ -1,11 +1,11 @@
 package grader
 
-// This file carries out FindCauses. For each failure and each piece of advice, it records an execution trace (each
-// executed statement and each change of a variable) and passes the trace to package diagnosis. The diagnosis needs the
-// roles of the student's variables, for example which variable is the current term. The roles are inferred from the
-// first traces.
+// This file implements FindCauses, which finds the source lines behind each failure and each piece of advice (a remark
+// that costs no points). It repeats the run to record an execution trace, which lists each executed statement and each
+// change of a variable, and passes the trace to package diagnosis. The diagnosis needs the "roles" of the student's
+// variables, for example which variable is the current term. The roles are inferred from the first traces.
 //
-// Tracing is limited by its cost, a measure of work that is the same on every machine.
+// All traces share one budget. It is counted in "cost", a measure of work that is the same on every machine.
 
 import (
 	"context"
@@ -20,20 +20,20 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A traceJob describes an execution trace to record and to analyze, in order to explain one failure or piece of
-// advice.
+// A traceJob describes a run to repeat with line-by-line tracing, in order to explain a failure, or a remark about a
+// passing run ("advice").
 type traceJob struct {
 	test    *script.Test
 	run     *RunResult
 	until   sim.Time               // virtual time at which the trace ends
-	limit   func(spent int) int    // returns the trace's cost limit, given the cost of earlier traces
+	limit   func(spent int) int    // returns the work budget for this trace, given what earlier traces spent
 	failure *Failure               // receives a note if the recording or the analysis fails
 	stacks  bool                   // whether to collect the goroutines' stacks at the end
 	analyze func(*exectrace.Trace) // examines the trace and stores the findings
 }
 
-// findCauses looks for the source lines that caused the failures of tests, and then for the lines that caused advice
-// in passing runs.
+// findCauses looks for the source lines that made the tests in `failed` fail. It then does the same for `advised`, the
+// runs that passed but got a remark ("advice").
 func (p *Program) findCauses(ctx context.Context, failed []*TestResult, advised []advisedRun) {
 	if len(p.Sources()) == 0 {
 		return
@@ -42,8 +42,8 @@ func (p *Program) findCauses(ctx context.Context, failed []*TestResult, advised 
 	newTracer := p.newTracer
 	needsTrace := p.needsRaftTrace
 
-	// Instrumenting the module is slow, so it is done only once. The first failure that needs a trace decides whether
-	// all traces include Raft, or only the service on top of Raft.
+	// Instrumenting the student's program for tracing is slow, so it is done only once. The first failure that needs a
+	// trace therefore decides for all failures which code is traced: Raft, or only the service on top of Raft.
 	first := slices.IndexFunc(failed, func(t *TestResult) bool { return p.needsRaftTrace(t) || p.needsServiceTrace(t) })
 	inService := first >= 0 && !p.needsRaftTrace(failed[first])
 	if inService {
@@ -75,15 +75,16 @@ func (p *Program) findCauses(ctx context.Context, failed []*TestResult, advised 
 		t.traceStuckNodes(ctx, failed[0])
 	}
 
-	// Advice gets only the part of the cost limit that the failures left over.
+	// All traces share one work budget. Remarks about passing runs come last, and get only what the failures left
+	// over.
 	for _, a := range advised {
 		t.runJobs(ctx, t.adviceJob(a))
 	}
 }
 
-// runJobs records the execution traces of all jobs, and then analyzes them. It skips a job whose cost limit is too
-// small. Before the tracer's first analysis of Raft code, runJobs infers which variables hold the term, the log and so
-// on.
+// runJobs records the execution traces of all jobs, and then analyzes them. It skips a job if too little of the work
+// budget is left for a useful trace. Before the first analysis of Raft code, runJobs infers which of the student's
+// variables hold the term, the log and so on.
 func (t *tracer) runJobs(ctx context.Context, jobs ...traceJob) {
 	var tracedJobs []traceJob
 	var traces []*exectrace.Trace
@@ -118,7 +119,7 @@ func (t *tracer) runJobs(ctx context.Context, jobs ...traceJob) {
 func (t *tracer) inferRoles(ctx context.Context, first traceJob, traces []*exectrace.Trace) *roles.Roles {
 	known := roles.Infer(traces, t.program.messageSchema())
 
-	// The first test of a part is its simplest one, so even a program with bugs gets far in it.
+	// Each part of a lab starts with its simplest test, in which even a buggy program gets far.
 	simplest := first.test.Part.Tests[0]
 	for i, test := range []*script.Test{first.test, simplest, simplest, first.test} {
 		if !known.Complete() {
@@ -130,7 +131,8 @@ func (t *tracer) inferRoles(ctx context.Context, first traceJob, traces []*exect
 	return known
 }
 
-// failureJobs returns a job for each failed test. The order matters, because all jobs share one cost limit.
+// failureJobs returns a tracing job for each failed test. The order matters, because all jobs share one work budget,
+// and later jobs may find it used up.
 func (t *tracer) failureJobs(failed []*TestResult) (jobs []traceJob) {
 	symptoms := 0
 	if !t.service {
@@ -181,11 +183,12 @@ func (t *tracer) causeOf(f *Failure, test *script.Test, trace *exectrace.Trace) 
 	return diagnosis.Find(trace, t.roles, t.program.messageSchema(), f.symptom())
 }
 
-// adviceJob returns a job that stores the cause of a piece of advice in the run's result.
+// adviceJob returns a job that finds the source lines behind a remark about a passing run ("advice"), and stores them
+// in the run's result.
 func (t *tracer) adviceJob(a advisedRun) traceJob {
 	return traceJob{
 		test: a.test, run: a.run, until: a.endTime(),
-		failure: new(Failure), // discards the notes: if the job fails, the advice just has no source line
+		failure: new(Failure), // a dummy: problems with tracing are noted here, and are not reported
 		limit:   func(spent int) int { return min(causesCost-spent, floodCost) },
 		analyze: func(trace *exectrace.Trace) {
 			var c *Cause

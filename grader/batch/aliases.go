@@ -21,7 +21,7 @@ type (
 	Limits = confine.Limits
 	// ResourceUsage is the time and memory that one grading used.
 	ResourceUsage = confine.ResourceUsage
-	// Function describes a function in a student's code, for copy detection.
+	// Function describes a function in a student's code, for detecting plagiarism.
 	Function = similar.Function
 	// Similar is a group of students whose programs are too similar to be independent.
 	Similar = similar.Similar

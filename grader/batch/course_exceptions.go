@@ -22,27 +22,27 @@ type TestRules struct {
 	FullMarks []string `toml:"full_marks"` // tests whose points every graded submission gets
 	// EnforceAdvice lists tests that fail if they produce advice, which is a remark that normally costs no points.
 	EnforceAdvice []string `toml:"enforce_advice"`
-	// Further controls the extra tests, which have no counterpart in MIT's lab for the year in Course.Profile. With
-	// the value "advice", they cost no points. With "count", the default, they count like all other tests.
+	// Further controls the extra tests: the ones that MIT's lab doesn't have in the year that Course.Profile names.
+	// With the value "advice", they cost no points. With "count", the default, they count like all other tests.
 	Further string `toml:"further"`
 }
 
-// StudentRules are the exceptions that the instructor makes for one student, in the table [students.NAME] of the
-// course file.
+// StudentRules are the exceptions that the instructor makes for one student, in the section [students.NAME] of the
+// course's TOML file.
 type StudentRules struct {
-	When      any            `toml:"due"`       // an extension, in the format of Course.When
+	When      any            `toml:"due"`       // an extended deadline, in the format of Course.When
 	Points    *float64       `toml:"points"`    // replaces the final points
 	Reason    string         `toml:"reason"`    // required; students never see it
 	Adjust    float64        `toml:"adjust"`    // is added to the final points
-	Deadlines map[string]any `toml:"deadlines"` // extensions for single parts
-	Attempt   string         `toml:"attempt"`   // the ID of the attempt that counts for all parts
+	Deadlines map[string]any `toml:"deadlines"` // extended deadlines, by part of the lab
+	Attempt   string         `toml:"attempt"`   // the ID of the submission that counts for all parts
 
-	// The next three fields correct single attempts. An attempt is the code that was handed in at one time. The file
-	// attempts.csv in the results folder lists the attempt IDs.
+	// The next three fields refer to individual submissions ("attempts") by their IDs, which attempts.csv in the
+	// results folder lists.
 	Attempts  map[string]string   `toml:"attempts"`  // the ID of the attempt that counts, by part
 	Submitted map[string]any      `toml:"submitted"` // submission times by attempt ID, in the format of Course.When
 	Team      map[string][]string `toml:"team"`      // all team members, by attempt ID
-	// SameAs names another account of the student, whose attempts are joined with this account's.
+	// SameAs names a second account of the same student. The submissions of both accounts are combined.
 	SameAs string `toml:"same_as"`
 
 	submitted map[string]time.Time // the field Submitted, parsed
@@ -109,9 +109,8 @@ func (c *Course) readExceptions() error {
 
 // matchesTest reports whether one of the patterns matches a test or its part.
 //
-// Patterns that were written for earlier releases keep working. A test that moved out of the part "old" still matches
-// "old/name", but not "old" or "old/*". A test that replaced an older test matches the older test's full name, without
-// wildcards.
+// Old test names keep working. If the test "a/x" was moved to "b/x", it still matches the pattern "a/x", but not "a" or
+// "a/*". If a test replaced the test "a/y", it matches the exact pattern "a/y".
 func matchesTest(patterns []string, t *script.Test) bool {
 	return slices.ContainsFunc(patterns, func(pattern string) bool {
 		names := t.Names()
@@ -144,8 +143,8 @@ func validatePatterns(file, key string, patterns []string, lab *grader.Lab) erro
 	return nil
 }
 
-// findExceptions matches each [students.NAME] table of the course file to a student, fills f.exceptions, and applies
-// the corrections to attempts.
+// findExceptions fills f.exceptions by finding the student for each section [students.NAME] of the course file. It
+// also applies the instructor's corrections to submissions, such as changed submission times.
 func (f *folder) findExceptions() {
 	f.exceptions = make(map[*roster.Student]*StudentRules)
 	for _, name := range slices.Sorted(maps.Keys(f.course.Students)) {

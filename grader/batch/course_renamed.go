@@ -7,9 +7,9 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// applyOldNames converts the setting names and values that release 2a099c0 used to the current ones. For each, it adds
-// a hint to c.Renamed. b is the text of the course file. The last argument is the value of the old setting "profile",
-// which is now called "edition".
+// applyOldNames converts settings from an older version of the grader (commit 2a099c0) to their current names and
+// values. For each, it adds a hint to c.Renamed. b is the text of the course file. `profile` is the value of the old
+// setting "profile", which is now called "edition".
 func (c *Course) applyOldNames(file string, b []byte, profile string) {
 	hint := func(key, old, current string) {
 		c.Renamed = append(c.Renamed, i18n.Renamed(fmt.Sprintf("%s:%d", file, lineOf(b, key)), old, current))

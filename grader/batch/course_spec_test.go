@@ -9,8 +9,8 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// Results are stored under a key, and a new key means a new grading. A setting that affects how the tests run must
-// change the key. A setting that affects only points or feedback must not.
+// Results are cached under a key, so a submission is graded again if its key changes. A setting that affects how the
+// tests run must change the key. A setting that affects only points or feedback must not.
 func TestWhatTheCourseFileChanges(t *testing.T) {
 	lab, err := OpenLab("")
 	if err != nil {
@@ -58,7 +58,8 @@ func TestWhatTheCourseFileChanges(t *testing.T) {
 	}
 }
 
-// A secret text is hashed to a large seed, and a number is used as it is.
+// An instructor can set the first seed in an environment variable. A number is used as it is, and any other text is
+// hashed to a large number.
 func TestFirstSeed(t *testing.T) {
 	seen := make(map[uint64]string)
 	for _, c := range []struct {

@@ -1,8 +1,8 @@
 package batch
 
-// This file turns the test points of a student's attempts into the final grade. It caps the points after safety
-// violations, applies the late penalty, and chooses the attempt that counts for each deadline. Each adjustment adds a
-// line of explanation to Grade.Steps.
+// This file computes a student's final grade from the test results of their submissions ("attempts"). It caps the
+// points of code that violates a safety property, applies the late penalty, and chooses the attempt that counts for
+// each deadline. Each adjustment adds a line of explanation to Grade.Steps.
 
 import (
 	"slices"
@@ -15,16 +15,17 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// A deadlineGroup is a set of parts that a student must submit by the same deadline. One attempt counts for the whole
-// group. A course with a single deadline has a single group.
+// A deadlineGroup is a set of lab parts that a student must submit by the same deadline. All of them are graded from
+// the same submission ("attempt"). A course with a single deadline has a single group.
 type deadlineGroup struct {
 	parts           []string        // part names in the lab's order; never empty
 	regularDeadline time.Time       // the deadline without extensions; zero without a deadline
-	deadlines       []time.Time     // the deadline for each attempt, with the extensions of its team
+	deadlines       []time.Time     // for each attempt, the deadline including its team's extensions
 	chosenAttempt   *roster.Attempt // the attempt that the instructor chose to count, or nil
 }
 
-// deadlineGroups groups the graded parts that have the same deadlines and the same chosen attempt.
+// deadlineGroups sorts the graded parts of the lab into groups. Two parts share a group if they have the same
+// deadlines, and the instructor picked the same submission for both, or for neither.
 func (f *folder) deadlineGroups(s *roster.Student, attempts []*Grade) (all []deadlineGroup) {
 	last := attempts[len(attempts)-1]
 	for _, p := range last.lab.Parts {
@@ -50,16 +51,16 @@ func (f *folder) deadlineGroups(s *roster.Student, attempts []*Grade) (all []dea
 	return all
 }
 
-// finalGrade returns a student's grade. The slice `attempts` contains the test points of each attempt that can count,
-// from oldest to newest. finalGrade applies the safety caps and the late penalty, chooses among the attempts, and then
-// applies the student's personal exceptions.
+// finalGrade returns a student's grade. `attempts` contains the test points of each submission that can count, from
+// oldest to newest. finalGrade caps the points for safety violations, applies the late penalty, and chooses among the
+// submissions. Last, it applies the exceptions that the instructor made for this student.
 func (f *folder) finalGrade(s *roster.Student, attempts []*Grade) *Grade {
 	c := f.course
 	last := attempts[len(attempts)-1]
 
-	// Unrecognized means that the grader could not tell which of the submitted code to grade, so a retry won't help.
-	// Don't leave the student ungraded for that reason if there is a later attempt, or if the instructor set the
-	// points.
+	// A submission is Unrecognized if the grader could not tell which of its code to grade. Grading it again won't
+	// help. So that the student still gets a grade, ignore such a submission if there is a later one, or if the
+	// instructor set the points by hand.
 	attempts = slices.DeleteFunc(attempts, func(a *Grade) bool { return a.record.Unrecognized && a != last })
 	if r := f.exceptions[s]; last.record.Unrecognized && r != nil && r.Points != nil {
 		last.Verdict = Nothing
@@ -94,8 +95,8 @@ func (f *folder) finalGrade(s *roster.Student, attempts []*Grade) *Grade {
 	for i, choice := range choices {
 		c.addGroupPoints(g, groups[i], choice, attempts[choice.Attempt], len(groups) > 1)
 	}
-	// Cap the total only if there are several deadline groups. With a single group, attemptOptions already capped it,
-	// before the late penalty.
+	// A safety violation can cap the total. If all parts form one group, attemptOptions already applied that cap,
+	// before the late penalty. Otherwise apply it now.
 	if final, step := c.cappedTotal(g.Tests, g.Final, g.Max); len(groups) > 1 {
 		g.Final = final
 		g.Steps = append(g.Steps, step...)
@@ -113,8 +114,8 @@ func (f *folder) finalGrade(s *roster.Student, attempts []*Grade) *Grade {
 	return g
 }
 
-// attemptOptions returns the attempts that can count for a group of parts, with their capped points and their late
-// days. If isOnlyGroup is set, the cap on the total applies too.
+// attemptOptions returns the submissions that can count for a group of lab parts, each with its points and its days of
+// lateness. The points of a part with a safety violation are capped. If isOnlyGroup is set, so is their total.
 func (c *Course) attemptOptions(group deadlineGroup, attempts []*Grade, isOnlyGroup bool) (all []policy.Option) {
 	for k, a := range attempts {
 		points, _ := c.cappedPoints(a.Tests, group.parts)
@@ -125,7 +126,8 @@ func (c *Course) attemptOptions(group deadlineGroup, attempts []*Grade, isOnlyGr
 		if group.chosenAttempt != nil && group.chosenAttempt == a.attempt {
 			return []policy.Option{o}
 		}
-		// Unless the best attempt counts, an attempt that is on time replaces all earlier attempts.
+		// A submission that is on time replaces all earlier ones, unless the course is set to count the best
+		// submission.
 		if o.Days == 0 && c.Attempts != bestAttempt {
 			all = nil
 		}
@@ -170,9 +172,9 @@ func (c *Course) chooseAttempts(groups []deadlineGroup, attempts []*Grade) []pol
 	return best
 }
 
-// combineAttempts merges the chosen attempts into one Grade. The tests of each group of parts come from the attempt
-// that was chosen for the group. The remaining fields come from the latest chosen attempt. The field Final starts at
-// 0, and addGroupPoints adds to it.
+// combineAttempts merges the chosen submissions into one Grade. choices[i] selects the submission that provides the
+// test results for the lab parts in groups[i]. The other fields come from the latest chosen submission. Final is left
+// at 0, for addGroupPoints to fill in.
 func combineAttempts(attempts []*Grade, groups []deadlineGroup, choices []policy.Choice) *Grade {
 	var g Grade
 	for k, a := range attempts {
@@ -203,9 +205,9 @@ func combineAttempts(attempts []*Grade, groups []deadlineGroup, choices []policy
 	return &g
 }
 
-// addGroupPoints adds the points of one group of parts to g.Final, and explains them in g.Steps. The parameter `a` is
-// the chosen attempt. If `several` is true, there are other groups too, so each explanation names the parts that it is
-// about.
+// addGroupPoints adds the points for one group of lab parts to g.Final, and explains them in g.Steps. `a` is the
+// submission that counts for these parts. If `several` is true, there are other groups too, so each explanation starts
+// with the names of the parts.
 func (c *Course) addGroupPoints(g *Grade, group deadlineGroup, choice policy.Choice, a *Grade, several bool) {
 	g.Final = round(g.Final + choice.Final)
 	g.LateDays = g.LateDays + choice.Days
@@ -228,8 +230,8 @@ func (c *Course) addGroupPoints(g *Grade, group deadlineGroup, choice policy.Cho
 		points, _ := new(Course).cappedPoints(a.Tests, group.parts) // an empty course has no caps
 		text := i18n.Sprintf("attempt %d counts, with %s points", "第 %d 次提交计分，得 %s 分",
 			slices.Index(all, a.attempt)+1, twoDecimals(points))
-		// The results folder may lack some of the student's uploads, so the student may number the attempts
-		// differently. Add the time to identify the attempt.
+		// The grader may not have seen all of the student's uploads, so its "attempt 2" may be the student's third.
+		// Add the time to make clear which one is meant.
 		if !several && !a.Submitted.IsZero() {
 			text = text.Add(i18n.Sprintf(" (submitted %s)", "（提交于 %s）", c.formatTime(a.Submitted)))
 		}
@@ -270,8 +272,8 @@ func (t TestGrade) violatesSafety() bool {
 	return t.result != nil && t.result.Failure != nil && t.result.Failure.Kind == check.Safety
 }
 
-// cappedPoints returns the sum of the points of the given parts after applying safety.part_cap. It also returns a line
-// of explanation for each part that the cap lowers.
+// cappedPoints sums the points of the given lab parts. A part with a safety violation earns at most the percentage in
+// the course setting safety.part_cap. `steps` has a line of explanation for each part that was capped.
 func (c *Course) cappedPoints(tests []TestGrade, parts []string) (sum float64, steps []i18n.Text) {
 	for _, part := range parts {
 		points := 0.0
@@ -296,7 +298,8 @@ func (c *Course) cappedPoints(tests []TestGrade, parts []string) (sum float64, s
 	return round(sum), steps
 }
 
-// cappedTotal applies safety.total_cap to points. If the cap lowers them, it also returns a line of explanation.
+// cappedTotal limits `points` to a percentage of maxPoints (the course setting safety.total_cap) if any test found a
+// safety violation. If that lowers the points, it also returns a line of explanation.
 func (c *Course) cappedTotal(tests []TestGrade, points, maxPoints float64) (float64, []i18n.Text) {
 	limit := c.Safety.TotalCap
 	if limit == nil || points <= round(maxPoints**limit/100) || !slices.ContainsFunc(tests, TestGrade.violatesSafety) {

@@ -5,18 +5,18 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// chargeLatentMistakes makes sure that a latent mistake still costs points under the course's settings.
+// chargeLatentMistakes makes sure that a bug that affects many tests still costs points in at least one of them.
 //
-// A latent mistake ([grader.LatentMistake]) is a bug that can show up in many unrelated tests, such as saving a
-// snapshot in two writes. The grader fails the first of these tests and waives the failure in the others. But the
-// first test may cost no points, for example because the course file drops it. In that case, this function fails the
-// next affected test that does cost points.
+// Some bugs ([grader.LatentMistake]) can show up in many unrelated tests, such as saving a snapshot in two writes. The
+// grader fails the first of these tests and waives the failure in the others. But the first test may cost no points,
+// for example because the instructor dropped it. In that case, this function fails the next affected test that does
+// cost points.
 //
 // The map `results` is keyed by "part/test". Its entries are replaced with changed copies, so the stored results are
 // not modified.
 func (c *Course) chargeLatentMistakes(lab *grader.Lab, results map[string]*grader.TestResult) {
-	// chargedTests maps the name of the test that the grader failed for a mistake (TestResult.SameMistakeAs) to the
-	// test that loses the points under the course's settings.
+	// In chargedTests, the key names the test that originally failed for a bug (TestResult.SameMistakeAs). The value
+	// is the test that loses the points in this course: the same test, or a later one if that test is worth nothing.
 	chargedTests := make(map[string]*script.Test)
 	for _, p := range lab.Parts {
 		for _, t := range p.Tests {

@@ -40,8 +40,8 @@ func labForRaces(t *testing.T) *grader.Lab {
 	return lab
 }
 
-// enforceAll is a course file that fails every test with advice. Advice, such as a data race, normally costs no
-// points.
+// With the course file enforceAll, a test fails if it produces any "advice". Advice is a remark, for example about a
+// data race, that normally costs no points.
 const enforceAll = `tests.enforce_advice = ["*"]`
 
 func TestEnforcedRaceTriggersNoCap(t *testing.T) {
@@ -59,9 +59,9 @@ func TestEnforcedRaceTriggersNoCap(t *testing.T) {
 	}
 }
 
-// A full grading looks for data races in the tests that lab.Races lists. In a part without a listed test, it checks
-// the first test, such as election/initial. A race in any other test must cost no points, because finding it depends
-// on which tests ran.
+// When all tests run, the grader looks for data races only in the tests that lab.Races lists. If it lists none for a
+// part of the lab, the grader checks that part's first test, such as election/initial. A race in any other test must
+// cost no points, because it is found only if a subset of the tests runs.
 func TestRacesCountOnlyWhereAFullGradingLooks(t *testing.T) {
 	lab := labForRaces(t)
 	for _, c := range []struct {
@@ -81,8 +81,8 @@ func TestRacesCountOnlyWhereAFullGradingLooks(t *testing.T) {
 	}
 }
 
-// Students see the findings of "grade vet" only if all tests pass. A failing test that the course file drops doesn't
-// count against that.
+// Students see the findings of "grade vet" only if all tests pass. Tests that the instructor dropped are ignored for
+// this.
 func TestFindingsOfVetFollowTheShownStatus(t *testing.T) {
 	lab := labForRaces(t)
 	res := resultFailing(lab, "election/duels")

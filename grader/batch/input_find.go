@@ -21,7 +21,8 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Class is the input of one command: the students, the locations of their submissions, and the tables about them.
+// Class describes the files that the instructor passed to one command: the students, the locations of their
+// submissions, and spreadsheets such as rosters.
 type Class struct {
 	Students []Student `json:"-"`
 	// Systems counts the submissions that come from each learning management system.
@@ -33,8 +34,9 @@ type Class struct {
 	// Notes are messages about things that the instructor should check in the files.
 	Notes []i18n.Text `json:"notes,omitempty"`
 
-	// The next two fields contain the data from the input files, before it is matched to students. [Run] uses them
-	// instead of the field Students, because earlier input in the results folder may help with the matching.
+	// The next two fields hold the submissions and spreadsheets as they were read, before they are matched to
+	// students. [Run] matches them again instead of using Students, because files from earlier commands may improve
+	// the matching.
 	attempts []ledger.Attempt
 	tables   []ledger.Table
 	// originalStudents is a copy of the field Students as FindStudents returned it. If the caller has changed that
@@ -44,8 +46,8 @@ type Class struct {
 	removed []ledger.Person
 }
 
-// tableSuffixes are the file extensions of tables. Excel saves "Unicode text" as .txt. The formats .xls and .ods can't
-// be read, but are listed so that the error can explain how to convert them.
+// tableSuffixes are the file extensions of spreadsheets. Excel saves "Unicode text" as .txt. The formats .xls and .ods
+// can't be read, but are listed so that the error can explain how to convert them.
 var tableSuffixes = []string{".csv", ".tsv", ".txt", ".tab", ".xlsx", ".xls", ".ods"}
 
 // FindStudents reads the files and folders in args. Each is one of the following:
@@ -94,7 +96,7 @@ func FindStudents(args []string) (*Class, error) {
 		}
 	}
 
-	// A table inside a download is reported as unused, unless it was also passed as an argument.
+	// A spreadsheet inside a folder of submissions was marked as unused. Undo that if it was also passed in args.
 	c.Unused = slices.DeleteFunc(c.Unused, func(u lms.Unused) bool {
 		path := absolutePath(u.Path)
 		return slices.ContainsFunc(c.tables, func(t ledger.Table) bool { return t.Source == path })
@@ -143,9 +145,10 @@ func (c *Class) addFolder(dir string) error {
 	return nil
 }
 
-// areDownloads reports whether the archives in args may be treated as downloads of a whole class. That requires all of
-// them to look like downloads, apart from archives that an LMS named after a student. Otherwise each archive counts as
-// one submission. This keeps a student from adding submissions for others with an archive that imitates a download.
+// areDownloads reports whether each archive in args may be read as the submissions of a whole class. All of them must
+// look like that, except for archives that a system such as Canvas named after one student. Otherwise each archive
+// counts as one submission. This keeps a student from submitting for others with an archive that imitates that of a
+// class.
 func areDownloads(args []string) bool {
 	return !slices.ContainsFunc(args, func(name string) bool {
 		if intake.ArchiveKind(name) == "" || lms.Single(filepath.Base(name)).System != lms.Plain {
@@ -161,8 +164,8 @@ func areDownloads(args []string) bool {
 	})
 }
 
-// addArchive adds an archive as one student's submission. If the parameter `download` is true and the archive looks
-// like the download of a class, it adds the submissions inside instead.
+// addArchive adds an archive as one student's submission. But if `download` is true and the archive seems to hold the
+// submissions of a whole class, it adds each of these instead.
 func (c *Class) addArchive(name string, download bool) error {
 	s := lms.Single(filepath.Base(name))
 	if z, err := intake.OpenZip(name); err == nil {
@@ -198,10 +201,9 @@ func (c *Class) addArchive(name string, download bool) error {
 	return nil
 }
 
-// addDownload adds the submissions in a download. The parameter `from` is the path of the download's folder or
-// archive.
+// addDownload adds the submissions of a class, which were read from the folder or archive at the path `from`.
 func (c *Class) addDownload(d *lms.Download, from string) {
-	// The files of a student's earlier submissions become attempts too, so don't report them as unused.
+	// A student's earlier submissions are kept too, so don't report their files as unused.
 	earlier := make(map[string]bool)
 	for _, s := range d.Earlier {
 		for _, f := range s.Files {
@@ -237,8 +239,8 @@ func (c *Class) addDownload(d *lms.Download, from string) {
 			st.Files = nil
 		}
 
-		// Gradescope lists a shared submission once for each member. Its groups are therefore teams, not sections of
-		// the class.
+		// In Gradescope, a group consists of the students who share one submission. So it is a team, and not a section
+		// of the class.
 		if s.System == lms.Gradescope {
 			people.Grouping = ledger.Teams
 		}
@@ -304,7 +306,8 @@ func (c *Class) addTable(name string) error {
 // addRoster adds the students who were parsed from the roster t. source is the roster's absolute path.
 func (c *Class) addRoster(t *table.Table, all []Student, source string) {
 	list := ledger.Table{Source: source, List: true}
-	// Of the columns that exist, the last one in this list wins.
+	// Choose the column that identifies a student. If the roster has several of these columns, the last in this list
+	// wins.
 	for _, key := range []string{"email", "number", "login", "student"} {
 		if t.Column(key) >= 0 {
 			list.KeyColumn = key
@@ -325,7 +328,8 @@ func (c *Class) addRoster(t *table.Table, all []Student, source string) {
 		list.Rows = append(list.Rows, row)
 	}
 
-	// The first table that mentions a student supplies the ID, so insert rosters before the grade books.
+	// A student's ID comes from the first spreadsheet that mentions them. Insert rosters before the grade books, so
+	// that a roster's IDs win.
 	c.tables = slices.Insert(c.tables, len(c.tables)-len(c.Books), list)
 }
 

@@ -75,8 +75,8 @@ func TestMergedTeamCountsForAllMembers(t *testing.T) {
 	}
 }
 
-// The instructor is told about every row, column or cell that is ignored. Each case maps a table to the expected notes
-// or error.
+// The instructor is told about every row, column or cell that is ignored. Each case maps the text of a CSV file to the
+// expected notes or error.
 func TestTablesNameWhatIsNotUsed(t *testing.T) {
 	const (
 		canvas = "Student,ID,Section,Raft lab (77),Homework (78),Final Score"

@@ -47,8 +47,8 @@ func sources(t testing.TB, dir string) (files []submission.SourceFile) {
 	return files
 }
 
-// A disguised copy is detected. An independent server is not reported, and neither is code that all students were
-// given.
+// The plagiarism check detects a disguised copy. It reports neither an independently written server nor the starter
+// code that all students got.
 func TestSimilarFindsCopies(t *testing.T) {
 	original := sources(t, "../testdata/correct/raft")
 	copied := slices.Clone(original)
@@ -81,7 +81,7 @@ func TestSimilarFindsCopies(t *testing.T) {
 	}
 }
 
-// The setting "given" names the folder with the students' starting code. If that folder is missing, the batch fails
+// The course setting "given" names the folder with the students' starter code. If that folder is missing, Run fails
 // before it grades anything.
 func TestGivenCodeIsMissing(t *testing.T) {
 	o := mockOptions(t, t.TempDir())
@@ -107,9 +107,9 @@ func TestSimilarInALargeClass(t *testing.T) {
 	}
 }
 
-// A disguised copy produces the same test runs as the original, despite renamed RPCs and fields and other log
-// messages. Bob submits a disguised copy of Ada's code. Cy's copy has another election timeout, so its code matches
-// but its runs differ.
+// Bob submits a copy of Ada's code with renamed RPCs and fields, and with extra log messages. It must still produce
+// the same test runs as hers. Cy's copy has a different election timeout, so its code matches Ada's but its runs
+// differ.
 func TestSimilarInABatch(t *testing.T) {
 	dir := t.TempDir()
 	out := t.TempDir()

@@ -1,7 +1,8 @@
 package batch
 
-// This file collects the notes that ask the instructor to check a grade before uploading it, and remembers which notes
-// the instructor confirmed. The checks themselves are mostly in the other review_*.go files.
+// This file collects the notes that ask the instructor to check a grade before uploading it. The checks themselves are
+// mostly in the other review_*.go files. The file highest.json in the results folder remembers which notes the
+// instructor confirmed, and each student's best grade so far.
 
 import (
 	"cmp"
@@ -17,19 +18,20 @@ import (
 	"github.com/raftlab/raftlab/internal/coursefile"
 )
 
-// A review collects the unresolved notes during one call of Report. These notes warn that a grade may be wrong. Each
-// appears after every command, until the instructor fixes its cause or accepts it with --confirm.
+// A review collects warnings ("notes") that a grade may be wrong, during one call of Report. Each note is shown again
+// after every command, until the instructor fixes its cause or accepts it with --confirm.
 type review struct {
 	*GradeBook
-	storedStates, states map[string]reviewState // highest.json before and after this command, by student ID
-	confirmedIDs         map[string]bool        // the IDs of the students that Course.Confirm names
+	storedStates, states map[string]reviewState // by student ID, before and after this command
+	confirmedIDs         map[string]bool        // the IDs of the students named with --confirm
 }
 
-// wholeClass is the key in highest.json for notes that concern no single student, such as notes about settings.
+// wholeClass is used instead of a student ID for notes that concern no single student, such as notes about settings.
 const wholeClass = ""
 
-// review runs all checks, fills b.Unresolved, and updates highest.json, which stores the best grades and the
-// confirmations. The parameter `past` is the previous grade book, or nil.
+// review looks for grades that may be wrong, and adds warnings to b.Unresolved. It also updates highest.json, which
+// stores each student's best grade and the warnings that the instructor accepted. `past` is the previous grade book,
+// or nil.
 func (s *Store) review(b *GradeBook, uploads *uploader, lab *grader.Lab, past *pastBook, now time.Time) error {
 	old, err := s.readReviewStates()
 	if err != nil {
@@ -66,9 +68,9 @@ func (r *review) confirms(id string) bool {
 	return r.confirmedIDs[id] || slices.Contains(r.folder.course.Confirm, everyone)
 }
 
-// updateConfirmation records that a note applies to a student, and reports whether the instructor confirmed it, now or
-// earlier. The subject names the files, attempts or parts that the note is about. The flag --confirm affects only
-// notes that an earlier command showed, so nothing is confirmed unseen.
+// updateConfirmation records that the warning noteID applies to a student, and reports whether the instructor accepted
+// it, now or earlier. `subject` names what the warning is about, such as "teams.csv". The flag --confirm accepts only
+// warnings that an earlier command showed, so that none is accepted unseen.
 func (r *review) updateConfirmation(studentID, noteID, subject string) bool {
 	key := noteKey(noteID, subject)
 	state := r.states[studentID]
@@ -83,6 +85,8 @@ func (r *review) updateConfirmation(studentID, noteID, subject string) bool {
 
 // noteKey returns the key of a note in reviewState.Notes. It doesn't depend on the note's wording.
 func noteKey(noteID, subject string) string {
+	// Older versions of the grader hashed the note's English text instead of its ID. releasedNoteNames holds these
+	// texts, so that stored confirmations stay valid.
 	name := cmp.Or(releasedNoteNames[noteID], noteID)
 	return ledger.Hash([]byte(name + subject))[:12]
 }
@@ -99,8 +103,8 @@ func (r *review) noteAssumption(noteID string, message, remedy i18n.Text, subjec
 	})
 }
 
-// keepConfirmations carries over the stored state of a note that this command doesn't show. Otherwise the note's
-// confirmations would be dropped from highest.json.
+// keepConfirmations is for a warning that this command doesn't show. It copies the warning's stored state to the new
+// state. Otherwise the grader would forget that the instructor accepted the warning.
 func (r *review) keepConfirmations(noteID string, subjectOf subjectFunc) {
 	for _, g := range r.Students {
 		text := subjectOf(g)
@@ -110,9 +114,8 @@ func (r *review) keepConfirmations(noteID string, subjectOf subjectFunc) {
 	}
 }
 
-// noteStudents adds an unresolved note that lists the students for whom subjectOf returns a nonempty text. Unlike
-// noteAssumption, it ignores confirmations, so it suits problems that must be fixed, such as a missing submission
-// time.
+// noteStudents adds a warning that lists the students for whom subjectOf returns a nonempty text. It doesn't check for
+// --confirm, so it suits problems that must be fixed, such as a missing submission time.
 func (r *review) noteStudents(message, remedy i18n.Text, subjectOf subjectFunc) {
 	var students []i18n.Text
 	for _, g := range r.Students {
@@ -121,8 +124,8 @@ func (r *review) noteStudents(message, remedy i18n.Text, subjectOf subjectFunc) 
 			continue
 		}
 
-		// If the text is a list of attempt IDs, put the word "attempt" before it. subjectOf can't add that word
-		// itself, because stored confirmations are found by a hash of its result.
+		// If the text is a list of submission IDs, put the word "attempt" before it. subjectOf can't add that word
+		// itself: confirmations are stored under a hash of its text, so changing the text would lose them.
 		first, _, _ := strings.Cut(text, " ")
 		if g.student.Attempt(strings.TrimSuffix(first, ",")) != nil {
 			students = append(students, i18n.Sprintf("%s (attempt %s)", "%s（提交 %s）", formatStudents(g.student), text))
@@ -136,7 +139,7 @@ func (r *review) noteStudents(message, remedy i18n.Text, subjectOf subjectFunc) 
 	}
 }
 
-// noteFinding adds a note about the settings in f, if there are any.
+// noteFinding adds a warning about the course settings that f lists. It does nothing if the list is empty.
 func (r *review) noteFinding(f coursefile.Finding) {
 	if len(f.Keys) > 0 {
 		r.addUnresolved(f.Message().Add(confirmHint))

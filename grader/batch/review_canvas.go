@@ -15,14 +15,14 @@ import (
 // ID (812). Grades are computed from the instructor's deadlines and rosters, so a mismatch suggests a wrong deadline
 // or roster.
 
-// isNamedByCanvas reports whether Canvas chose the name of the attempt's file. It is false for an ordinary path in a
-// roster, even if that row has a Canvas user ID.
+// isNamedByCanvas reports whether Canvas chose the file name of a submission. It is false if the instructor listed an
+// ordinary path in a roster, even together with a Canvas user ID.
 func isNamedByCanvas(a *roster.Attempt) bool {
 	return a.System == lms.Canvas && (len(a.Files) > 0 || lms.Single(filepath.Base(a.Path)).System == lms.Canvas)
 }
 
-// lateWithoutMark returns a function that lists the parts in which a student loses points or free late days, although
-// Canvas did not mark the file as late.
+// lateWithoutMark returns a check for one student. The check lists the lab parts in which lateness costs the student
+// points or free late days, although Canvas did not put LATE into the file's name.
 func (r *review) lateWithoutMark() subjectFunc {
 	f := r.folder
 	c := r.folder.course
@@ -30,10 +30,11 @@ func (r *review) lateWithoutMark() subjectFunc {
 		return a != nil && !a.Late && a.TimeSource() != courseFileSource && isNamedByCanvas(a)
 	}
 
-	// For each command, find the latest submission time of a file without the LATE mark. The deadline in Canvas cannot
-	// have been earlier than that time. The map's key is the index of the command's ledger entry.
+	// Estimate the deadline that was set in Canvas: it is no earlier than the last submission without LATE in its
+	// name. Do so separately for each of the instructor's commands. The map's key is the command's index in the
+	// ledger.
 	latest := make(map[int]time.Time)
-	attempted := make(map[string]bool) // the names of the parts that anyone made an attempt for
+	attempted := make(map[string]bool) // the lab parts for which anyone submitted code
 	for _, g := range r.Students {
 		for _, a := range g.student.Attempts {
 			if at, _ := c.resolveTime(a.When()); unmarked(a) {
@@ -50,15 +51,15 @@ func (r *review) lateWithoutMark() subjectFunc {
 			return false
 		}
 
-		// Look at every attempt that could count. An attempt may have lost to another one only because of its late
-		// penalty.
+		// Look at every submission that could count, not only at the one that does. Without its late penalty, another
+		// one might have been chosen.
 		return slices.ContainsFunc(f.candidates(g.student), func(a *roster.Attempt) bool {
 			if !unmarked(a) {
 				return false
 			}
-			// Skip a file that was downloaded for a later deadline: it is late for this part, but Canvas was right not
-			// to mark it. However, if nobody submitted near this part's deadline, the deadline may be wrong, so don't
-			// skip the file then.
+			// The file may have been submitted for a later part of the lab. It is then late for part p, but Canvas was
+			// right not to mark it, so skip it. Don't skip it if nobody submitted near p's deadline, because that
+			// deadline may be wrong.
 			forOtherPart := attempted[p.Name] && !c.isClosestDeadline(latest[a.EntryIndex()], p)
 			at, _ := c.resolveTime(a.When(), g.deadlines...)
 			if forOtherPart || c.latePolicy().Days(f.attemptDeadline(g.student, a, p), at) == 0 {
@@ -71,8 +72,8 @@ func (r *review) lateWithoutMark() subjectFunc {
 	})
 }
 
-// filesOfOtherGroup returns a function that lists a student's files if the group in Canvas's file name differs from
-// the team that gets the points.
+// filesOfOtherGroup returns a check for one student. The check lists the student's files that Canvas named after one
+// team, but whose points go to a different team.
 func (r *review) filesOfOtherGroup() subjectFunc {
 	byNumber := make(map[string]*roster.Student) // by Canvas user ID
 	sameNames := false                           // whether the rosters use the same team names as Canvas
@@ -90,8 +91,8 @@ func (r *review) filesOfOtherGroup() subjectFunc {
 			return byNumber[a.Number] != nil && !slices.Contains(a.Team, byNumber[a.Number])
 		}
 
-		// The file's name matches no team. That is suspicious if the name changed while the team stayed the same, or
-		// if other teams' files do match.
+		// The name in the file matches no team in the rosters. That is suspicious if the same team's earlier files had
+		// a different name, or if the files of other teams do match the rosters.
 		renamed := slices.ContainsFunc(author.Attempts, func(x *roster.Attempt) bool {
 			return x.Number == a.Number && x.ID != a.ID && x.EntryIndex() < a.EntryIndex() && joinIDs(x.Team) == joinIDs(a.Team)
 		})

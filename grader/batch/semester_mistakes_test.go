@@ -15,8 +15,8 @@ import (
 )
 
 // The instructor passes wrong files during a semester in which the teams change. As soon as each mistake is undone,
-// the grades must match the reference model again. In the model, an attempt and its extension belong to the team that
-// made the attempt.
+// the grades must again match the reference model in semester_test.go. In that model, a submission and its extended
+// deadline stay with the team that submitted it.
 func TestRandomMistakes(t *testing.T) { eachSeed(t, playMistakes) }
 
 func playMistakes(t *testing.T, r *rand.Rand) {
@@ -34,12 +34,12 @@ func playMistakes(t *testing.T, r *rand.Rand) {
 
 	run(s.start...)
 	var done []int
-	// In each week, files[0] is the download of the submissions, and files[1] is the table with their times.
+	// In each week, files[0] contains the submissions, and files[1] is the spreadsheet with their times.
 	for n, files := range s.commands {
 		switch mistake := r.IntN(4); {
-		case mistake == 0 && n > 0: // pass last week's table with this week's download
+		case mistake == 0 && n > 0: // pass last week's times with this week's code
 			run(append([]string{files[0], s.commands[n-1][1]}, files[2:]...)...)
-		case mistake == 1 && n > 0: // pass last week's download with this week's table
+		case mistake == 1 && n > 0: // pass last week's code with this week's times
 			run(s.commands[n-1][0], files[1])
 		case mistake == 2 && !isWorksheet(t, files[1]): // pass a roster with wrong times, then correct it
 			right := readFile(t, files[1])
@@ -83,12 +83,12 @@ func readFile(t *testing.T, name string) string {
 	return string(b)
 }
 
-// isWorksheet reports whether a table is Moodle's grading worksheet rather than a roster.
+// isWorksheet reports whether the named CSV file is Moodle's grading worksheet rather than a roster.
 func isWorksheet(t *testing.T, name string) bool {
 	return strings.HasPrefix(readFile(t, name), "Identifier")
 }
 
-// gradeFiles returns the contents of the CSV files with grades, attempts and uploads, by path.
+// gradeFiles returns the contents of all CSV files in the results folder except inputs.csv, by path.
 func gradeFiles(t *testing.T, out string) map[string]string {
 	all := make(map[string]string)
 	names, _ := filepath.Glob(filepath.Join(out, "*.csv")) // the pattern is valid
@@ -100,9 +100,9 @@ func gradeFiles(t *testing.T, out string) map[string]string {
 	return all
 }
 
-// The instructor passes the downloads and the tables with their submission times in separate commands, in any order.
-// Each student must get the reference model's grade, unless a warning about submission times names the student or a
-// teammate. Passing the files together afterwards must repair all grades.
+// The instructor passes the submissions and the spreadsheets with their times in separate commands, in any order. Each
+// student must get the grade that the model in semester_test.go expects, unless a warning about submission times names
+// the student or a teammate. Passing the files together afterwards must repair all grades.
 func TestFilesApart(t *testing.T) { eachSeed(t, playApart) }
 
 var aboutTimes = regexp.MustCompile(`Without a submission time|separate commands|matches no attempt|shows a newer attempt`)

@@ -15,7 +15,7 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// gradeExampleBug grades a server with a planted bug and returns its record.
+// gradeExampleBug grades a server with a planted bug, and returns the result in the form in which it is stored.
 func gradeExampleBug(t *testing.T) *Record {
 	t.Helper()
 	release, err := Prepare(t.Context(), nil, "", true)
@@ -132,7 +132,8 @@ func TestTamperedResultsAreFound(t *testing.T) {
 	}
 }
 
-// A record's key covers the submission and the Spec, so ParseRecord rejects a record in which either was altered.
+// The key of a stored result is derived from the submission and the test settings (Spec). So ParseRecord must notice
+// if either was altered.
 func TestARecordsKeyCoversWhatDecides(t *testing.T) {
 	spec := Spec{Grader: "v1", Go: "go1.26.1", Lab: "raft", Hash: "h", Seed: 1, Limits: DefaultLimits()}
 	r := newRecord(&spec, "s")
@@ -202,7 +203,7 @@ func TestVerifyPartOfAResult(t *testing.T) {
 		t.Errorf("%+v", v)
 	}
 
-	// Claiming the points of the missing tests is detected.
+	// Verification must notice if the partial result claims the points of all tests.
 	some.Points = all.Points
 	v.compareResult(some, all)
 	if len(v.Differences) != 1 {
@@ -210,7 +211,7 @@ func TestVerifyPartOfAResult(t *testing.T) {
 	}
 }
 
-// Applying a course file rounds points to four decimals. Verification accepts that, but detects a change of 0.001.
+// Course.Apply rounds points to four decimals. Verification must tolerate that, but detect a change of 0.001.
 func TestVerifyAllowsForACoursesRounding(t *testing.T) {
 	lab, err := OpenLab("")
 	if err != nil {

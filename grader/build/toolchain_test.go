@@ -20,8 +20,8 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// labFiles returns the student's folder that is stored in ../submission/testdata/lab.txt. The parameter more holds the
-// contents of files to add or replace, by path. labFiles marks the test as a long test.
+// labFiles returns the student's folder that is stored in ../submission/testdata/lab.txt. `more` holds the contents of
+// files to add or replace, by path. labFiles marks the calling test as a long test.
 func labFiles(t testing.TB, more map[string]string) fstest.MapFS {
 	tier.Long(t)
 	archive, err := txtar.ParseFile("../submission/testdata/lab.txt")
@@ -49,8 +49,8 @@ func kindOf(t *testing.T, err error) (submission.Kind, string) {
 	return e.Kind, e.Error()
 }
 
-// The same sources always give the same module. The path of the student's folder, the path of the temporary folder,
-// and concurrent builds make no difference.
+// The same sources always compile to the same WebAssembly module. The path of the student's folder, the path of the
+// temporary folder, and concurrent builds make no difference.
 func TestReproducible(t *testing.T) {
 	files := labFiles(t, nil)
 	ctx := context.Background()
@@ -139,7 +139,7 @@ func TestColdCache(t *testing.T) {
 	}
 }
 
-// A build that takes too long or produces too much fails with an error of the right kind.
+// A build that takes too long, or whose output is too large, fails with an error of the right kind.
 func TestLimits(t *testing.T) {
 	if err := Warm(context.Background(), Options{}); err != nil {
 		t.Fatal(err)
@@ -189,8 +189,8 @@ func TestNoGo(t *testing.T) {
 	}
 }
 
-// The grader prefers the release that GOTOOLCHAIN names, then PATH, and then GOROOT. It skips releases that are too
-// old.
+// The grader uses the Go version that GOTOOLCHAIN names, or else the one in PATH, or else the one in GOROOT. It skips
+// versions that are too old.
 func TestWhichGoIsUsed(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("the stand-in for go is a shell script")

@@ -8,7 +8,8 @@ import (
 // This file explains why a student's program was stopped by the sandbox or by the kit, the lab framework that is
 // compiled into the program. Both report only a short code and some values, encoded with wire.Cause.
 
-// causes maps each code of wire.Cause to a format string, which has one verb for each value of the cause.
+// causes maps each code for why a program was stopped to a message. The message is a format string for the values that
+// wire.Cause encoded together with the code.
 var causes = map[string]i18n.Text{
 	// Misuses of the kit. These texts follow "server 1 misused the lab's framework: ".
 	"no-method": i18n.New(
@@ -44,7 +45,7 @@ var causes = map[string]i18n.Text{
 		"the program's memory was corrupted outside of the Go language",
 		"程序的内存被 Go 语言之外的手段破坏"),
 
-	// Limits that were exceeded. These texts are complete sentences.
+	// The program exceeded a limit on time or output. These texts are complete sentences.
 	"slow-make": i18n.New(
 		"Make has not returned after %s. It must return quickly, so run long work in a goroutine",
 		"Make 在 %s 后仍未返回。它必须很快返回，耗时的工作请放到 goroutine 里"),
@@ -56,8 +57,8 @@ var causes = map[string]i18n.Text{
 	"output": i18n.New("The limit is %s MiB", "上限为 %s MiB"),
 }
 
-// causeOf returns the explanation for the first line of a fault's data, or false if the line is not a known
-// wire.Cause. The line is untrusted, because a student's program can call the kit's functions itself.
+// causeOf turns a line that wire.Cause encoded into a message about why the program was stopped. It returns false if
+// the line is malformed or has an unknown code. The line is untrusted, because a student's program can forge it.
 func causeOf(line string) (i18n.Text, bool) {
 	code, values, ok := wire.ParseCause(line)
 	text, known := causes[code]

@@ -6,8 +6,9 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Server 0 sends a request, reports term 1 and then term 2, receives a reply, and becomes leader of term 2. GetState
-// may have reported term 1 late, so the reply counts as a vote unless the request is known to be older than term 2.
+// Server 0 sends a request. Its GetState then returns term 1, and later term 2. Finally it receives a reply and
+// becomes leader of term 2. Does the reply count as a vote for term 2? GetState's "term 1" may have been out of date,
+// so the checker must count the reply unless it knows that the request is from an earlier term.
 func TestVoteMustBelongToTheTerm(t *testing.T) {
 	observe := func(term uint64, role sim.Role) sim.Record {
 		return sim.Record{Kind: sim.RecObserve, Status: &sim.Status{Term: term, Role: role}}

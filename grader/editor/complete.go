@@ -84,8 +84,8 @@ func (w *Workspace) Complete(texts Files, name string, at int) (from int, items 
 		c.addNamesInScope(id, parents)
 	}
 
-	// The edits were computed on the text with cursorMarker, which shifted everything after the cursor. Convert their
-	// offsets back to offsets in the caller's text.
+	// The import edits refer to the text into which cursorMarker was inserted. The caller's text lacks the marker, so
+	// subtract its length from the offsets after the cursor.
 	for i := range c.items {
 		if e := c.items[i].Import; e != nil && e.From > at {
 			e.From = e.From - len(cursorMarker)
@@ -341,7 +341,7 @@ func (c *completion) addImportPaths() {
 	paths := slices.Clone(c.folder.Importable)
 	if _, module := c.folder.findModule(path.Dir(c.file.name)); module != "" {
 		for _, dir := range slices.Sorted(maps.Keys(c.folder.dirs)) {
-			if dir[0] != '/' && dir != path.Dir(c.file.name) { // a leading slash marks a package of Workspace.Stubs
+			if dir[0] != '/' && dir != path.Dir(c.file.name) { // "/" marks Workspace.Stubs, which aren't student code
 				paths = append(paths, c.folder.importPath(dir))
 			}
 		}

@@ -52,7 +52,7 @@ func listExported(t *testing.T) []string {
 		t.Fatal(err)
 	}
 
-	// moved contains pairs of names: a type in an internal package, and its public alias.
+	// moved alternates between the name of a type in an internal package and the name of its public alias.
 	var moved []string
 	for _, p := range list {
 		if len(p.Errors) > 0 {
@@ -73,8 +73,8 @@ func listExported(t *testing.T) []string {
 		}
 	}
 
-	// A released type may have moved into an internal package and left an alias behind. api.txt still has the type's
-	// public name, so add a copy of each line that uses the alias instead of the internal name.
+	// A released type may have moved into an internal package and left an alias behind. api.txt still has the public
+	// name. So duplicate each line, and replace the internal names in the duplicate with their aliases.
 	aliases := strings.NewReplacer(moved...)
 	for _, line := range lines {
 		lines = append(lines, aliases.Replace(line))

@@ -61,8 +61,8 @@ func parseSources(t *testing.T) (all []source) {
 // operation can't be overlooked.
 func TestEachReaderKnowsEachRequest(t *testing.T) {
 	var requests []string
-	// readers maps the source position of each switch to its case expressions, and the source position of each
-	// composite literal to its keys.
+	// readers lists the case expressions of each switch, and the keys of each composite literal. It is indexed by
+	// "file:line:column".
 	readers := map[string][]string{}
 	for _, src := range parseSources(t) {
 		note := func(reader ast.Node, e ast.Expr) {

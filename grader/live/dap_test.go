@@ -74,8 +74,8 @@ func (e *editor) send(command string, args any) int {
 	return e.seq
 }
 
-// request sends a request and waits for the response. It decodes the response's body into the last argument, unless
-// that is nil.
+// request sends a request and waits for the response. If `out` is not nil, it receives the decoded body of the
+// response.
 func (e *editor) request(command string, args, out any) {
 	e.t.Helper()
 	seq := e.send(command, args)
@@ -97,8 +97,8 @@ func (e *editor) request(command string, args, out any) {
 	}
 }
 
-// wait waits for one of the named events, and returns the event's name. It decodes the event's body into the first
-// argument, unless that is nil.
+// wait waits for one of the named events, and returns the event's name. If `out` is not nil, it receives the decoded
+// body of the event.
 func (e *editor) wait(out any, events ...string) string {
 	e.t.Helper()
 	for {

@@ -24,7 +24,7 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// readBug reads a bug from a folder of testdata.
+// readBug reads testdata/FOLDER/NAME.txtar, a patch that plants a bug in a correct server.
 func readBug(t *testing.T, folder, name string) corpus.Bug {
 	t.Helper()
 	data, err := os.ReadFile("../testdata/" + folder + "/" + name + ".txtar")
@@ -38,7 +38,7 @@ func readBug(t *testing.T, folder, name string) corpus.Bug {
 	return b
 }
 
-// plant writes the correct server with the named bug to a temporary folder, and returns the folder.
+// plant copies the correct server to a temporary folder, plants the named bug in the copy, and returns the folder.
 func plant(t *testing.T, name string) string {
 	t.Helper()
 	files, err := readBug(t, "bugs", name).Apply(os.DirFS("../testdata/correct"))
@@ -52,14 +52,14 @@ func plant(t *testing.T, name string) string {
 	return dir
 }
 
-// prepare returns a session for a run of the Raft lab. goCmd is the go command to build with, or "" for the installed
-// Go.
+// prepare returns a debugging session for the run r of the Raft lab, with the server code in dir. goCmd is the go
+// command to build with, or "" for the installed Go.
 func prepare(t *testing.T, dir string, r grader.Run, goCmd string) *Session {
 	t.Helper()
 	return prepareIn(t, "raft", dir, r, goCmd)
 }
 
-// prepareIn returns a session for a run of the named built-in lab.
+// prepareIn is like prepare, but for any built-in lab.
 func prepareIn(t *testing.T, labName, dir string, r grader.Run, goCmd string) *Session {
 	t.Helper()
 	tier.Long(t)
@@ -128,9 +128,9 @@ var twoCandidates = grader.Run{Part: "persistence", Test: "two_candidates", Seed
 func TestServersStopWhereTheyFail(t *testing.T) {
 	for _, c := range []struct{ folder, bug, reason, in string }{
 		{"bugs", "short-log-panics", "exception", "AppendEntries"},
-		{"bugs", "make-never-returns", "breakpoint", "runHasFailed"},          // blocked, so it stops after the run
-		{"bugs", "length-hint-too-high", "breakpoint", "backUp"},              // the diagnosed cause
-		{"bugs-kv", "put-makes-key-of-any-version", "breakpoint", "KVServer"}, // the last request
+		{"bugs", "make-never-returns", "breakpoint", "runHasFailed"},          // Make blocks: stop after the run
+		{"bugs", "length-hint-too-high", "breakpoint", "backUp"},              // the line that the grader blames
+		{"bugs-kv", "put-makes-key-of-any-version", "breakpoint", "KVServer"}, // the handler of the last request
 		{"bugs", "ticker-spins", "breakpoint", "ticker"},
 		{"bugs-kv", "duplicates-checked-on-arrival", "breakpoint", "Clerk"},
 	} {
@@ -171,7 +171,8 @@ func TestServersStopWhereTheyFail(t *testing.T) {
 	}
 }
 
-// The whole cluster waits while one server is stopped at a breakpoint, so the run ends as it did in the sandbox.
+// While one server is stopped at a breakpoint, the whole cluster waits. So the run must end exactly as it does without
+// a debugger.
 func TestClusterWaitsForTheEditor(t *testing.T) {
 	s := prepare(t, plant(t, "vote-not-saved"), twoCandidates, "")
 	if same, exactly := s.Same(); !same || !exactly {
@@ -241,8 +242,8 @@ func formatOutcome(o *grader.Outcome) string {
 	return fmt.Sprintf("%s at %d µs: %v", o.Failure.Property, o.Failure.Time/sim.Microsecond, o.Failure.Message)
 }
 
-// All native servers run in one process. Even so, each server must have its own package-level variables, and get fresh
-// ones after a restart.
+// For debugging, all servers are compiled into one native process. Even so, each server must have its own
+// package-level variables, and get fresh ones after a restart.
 func TestServersHaveTheirOwnVariables(t *testing.T) {
 	dir := plant(t, "vote-not-saved")
 	file := filepath.Join(dir, "raft", "raft.go")
@@ -314,8 +315,8 @@ func TestTerminalConnects(t *testing.T) {
 	}
 }
 
-// The test compaction/held pauses goroutines on purpose. The native run must pause the same goroutines as the run in
-// the sandbox.
+// The lab's test "compaction/held" pauses some of the servers' goroutines on purpose. It must pause the same
+// goroutines in the native build as in the WebAssembly sandbox.
 func TestNativeRunsHoldTheSameGoroutines(t *testing.T) {
 	s := prepare(t, "../testdata/correct", grader.Run{Part: "compaction", Test: "held", Seed: 1}, "")
 	if same, exactly := s.Same(); !same || !exactly {

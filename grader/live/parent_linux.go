@@ -5,6 +5,6 @@ import (
 	"syscall"
 )
 
-// dieWithParent makes the kernel interrupt the command when this process exits for any reason. Otherwise Delve would
-// keep waiting.
+// dieWithParent makes the kernel send SIGINT to the child process c when our process exits for any reason. Otherwise
+// the Delve debugger would keep running.
 func dieWithParent(c *exec.Cmd) { c.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGINT} }

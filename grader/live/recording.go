@@ -17,13 +17,13 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// A recording contains the history of each server incarnation in a run.
+// A recording holds what each server did during a run. A server gets a new history each time that it restarts.
 type recording map[incarnationID]*history
 
 // An incarnationID identifies a node between one start and the next crash.
 type incarnationID struct{ node, incarnation int }
 
-// A history is the recording of one server incarnation, from its start until it crashes or the run ends.
+// A history records one server from its start until it crashes or the run ends.
 type history struct {
 	replay wire.Replay // its random numbers, goroutine order and select choices
 	steps  []step
@@ -45,8 +45,8 @@ func (r recording) incarnations() []incarnationID {
 	})
 }
 
-// factory returns a factory that creates servers with newServer and records their steps in r. The program must be
-// built with build.Options.Record.
+// factory returns a factory that creates servers with newServer, and records in r how they handle each event. The
+// program must be built with build.Options.Record.
 func (r recording) factory(newServer sim.Factory) sim.Factory {
 	return func(node, incarnation int, seed uint64) sim.Server {
 		h := new(history)
@@ -55,7 +55,7 @@ func (r recording) factory(newServer sim.Factory) sim.Factory {
 	}
 }
 
-// A recordedServer wraps a server in the sandbox, and appends each of its steps to a history.
+// A recordedServer wraps a server in the sandbox, and records how it handles each event.
 type recordedServer struct {
 	sim.Server
 	*history
@@ -77,8 +77,8 @@ func (r *recordedServer) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]s
 		s.caller = ev.From
 	}
 
-	// The server reports the Go runtime's random numbers and scheduling decisions as effects of the kind Note. Store
-	// these notes, and hide them from the simulator.
+	// Among the server's outputs (fx), notes report the Go runtime's random numbers and scheduling decisions. Store
+	// these notes for the replay, and hide them from the simulator.
 	fx = slices.DeleteFunc(fx, func(e sim.Effect) bool {
 		s.busy = s.busy || e.Kind == sim.Busy
 		if e.Kind != sim.Note {
@@ -112,8 +112,9 @@ func decodeUint16s(b []byte) (list []uint16) {
 // wire.DebugStep.Stops.
 const maxStops = 64
 
-// setBreakpoints enables breakpoints in the recorded steps that led to the failure f. It returns the breakpoints in
-// order of time, and their distinct source lines.
+// setBreakpoints sets breakpoints for the events that led to the failure f. Each breakpoint is active only during one
+// "step", in which a server handles that event. setBreakpoints returns the breakpoints in order of time, and their
+// distinct source lines.
 func (r recording) setBreakpoints(f *grader.Failure) (stops []Stop, places []string) {
 	// add sets a breakpoint for the event e in step s. An empty place means the first line of the student's code that
 	// ran in the step.
@@ -135,7 +136,7 @@ func (r recording) setBreakpoints(f *grader.Failure) (stops []Stop, places []str
 		stops = append(stops, Stop{e, place})
 	}
 
-	// Stop at the lines of the diagnosed cause.
+	// Stop at the source lines that the grader blames for the failure.
 	if c := f.Cause; c != nil && f.Kind != check.Fault {
 		for _, l := range c.Lines {
 			role := cmp.Or(l.Role, i18n.Verbatim(l.Text))
@@ -165,7 +166,7 @@ func (r recording) setBreakpoints(f *grader.Failure) (stops []Stop, places []str
 		}
 	}
 
-	// Stop at the first busy loop of each incarnation.
+	// For each server, stop at the first busy loop after each start.
 	for _, at := range r.incarnations() {
 		h := r[at]
 		for i := range h.steps {
@@ -190,8 +191,8 @@ func (r recording) setBreakpoints(f *grader.Failure) (stops []Stop, places []str
 	return stops, places[:min(len(places), maxStops)]
 }
 
-// lastRequest finds the last RPC request that was handled before the failure f. It returns the step and the node that
-// handled the request. If the test has clients, only requests from clients count.
+// lastRequest finds the last RPC request that was handled before the failure f. It returns the recording of how it was
+// handled, and the node that handled it. If the test has clients, only requests from clients count.
 func (r recording) lastRequest(f *grader.Failure) (found *step, node int) {
 	for _, at := range r.incarnations() {
 		h := r[at]
@@ -207,8 +208,8 @@ func (r recording) lastRequest(f *grader.Failure) (found *step, node int) {
 	return found, node
 }
 
-// stepAt returns the step that a node took at virtual time t, or nil. It tolerates a difference below 1 µs, because
-// the clock advances by 1 ns each time that the server reads it.
+// stepAt returns the recording of the event that a node handled at virtual time t, or nil. It tolerates a difference
+// below 1 µs, because the clock advances by 1 ns each time that the server reads it.
 func (r recording) stepAt(node int, t sim.Time) (found *step) {
 	for _, at := range r.incarnations() {
 		h := r[at]

@@ -8,7 +8,8 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// laneWidth is the distance between the lanes of two servers, in columns.
+// laneWidth is the distance in characters between two "lanes", the vertical lines that stand for servers and clients
+// in the diagram.
 const laneWidth = 4
 
 // writeSpaceTimeDiagram draws the events of f. Time runs down, each server and client has a vertical lane, and
@@ -58,9 +59,9 @@ func (r *Report) writeSpaceTimeDiagram(f *grader.Failure) {
 	}
 }
 
-// writeLaneHeadings writes the two header lines of the diagram: the words "server" and "client", and below them each
-// lane's node number. The first lane is at the column `left`. A node is a client if its ID is at least `servers`. If
-// `servers` is 0, there are no clients.
+// writeLaneHeadings writes the diagram's two header lines: the words "server" and "client", and below them the number
+// of each server or client. `nodes` holds the node ID of each vertical line ("lane"), and `left` is the text column of
+// the first lane. IDs from `servers` upwards are clients, unless `servers` is 0.
 func (r *Report) writeLaneHeadings(left int, nodes []int, servers int) {
 	numbers := strings.Repeat(" ", left)
 	serverLanes := 0
@@ -85,11 +86,11 @@ func (r *Report) writeLaneHeadings(left int, nodes []int, servers int) {
 	r.printf("%s\n%s\n", r.style.dim(strings.TrimRight(kinds, " ")), r.style.dim(strings.TrimRight(numbers, " ")))
 }
 
-// maxIdleLanes is the largest number of nodes for which the diagram also draws the lanes that have no events.
+// If there are more than maxIdleLanes nodes, the diagram omits the nodes that take part in no event.
 const maxIdleLanes = 8
 
-// assignLanes chooses the lanes of the diagram. It returns a copy of the events in which the fields Server and Peer
-// are lane indexes. It also returns the node ID of each lane.
+// assignLanes chooses the nodes that get a vertical line ("lane") in the diagram, and returns their IDs in `nodes`. It
+// also returns a copy of the events in which Server and Peer are indexes into `nodes`, or -1 for none.
 func assignLanes(events []grader.TimelineEvent) (_ []grader.TimelineEvent, nodes []int) {
 	n := 1
 	for _, e := range events {
@@ -111,7 +112,8 @@ func assignLanes(events []grader.TimelineEvent) (_ []grader.TimelineEvent, nodes
 	return events, nodes
 }
 
-// drawRow returns one row of n lanes that shows e. e.Server and e.Peer are lane indexes, or -1 for none.
+// drawRow draws the event e as one row across the diagram's n vertical lines. e.Server and e.Peer are indexes of these
+// lines, or -1 for none.
 func (r *Report) drawRow(n int, e grader.TimelineEvent) string {
 	from, to := e.Server, e.Peer
 	cells := make([]string, n*laneWidth)

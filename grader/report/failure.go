@@ -98,8 +98,8 @@ func (r *Report) writeFailureHeading(t *grader.TestResult) {
 		r.style.dim(strings.Repeat(r.glyph.rule, max(2, fill))), style(tail), r.style.dim(strings.Repeat(r.glyph.rule, 2)))
 
 	if f.Property == string(check.NoSharedVariable) {
-		// This failure comes from a limitation of the sandbox: nodes don't share package variables. The usual
-		// explanation for f.Kind says that a limit was exceeded, which would mislead here.
+		// The program shares a package variable between nodes, which the sandbox doesn't support. The usual text for
+		// f.Kind says that the program exceeded a resource limit, which would mislead here.
 		meaning = r.msg.unprovenMeans
 	}
 	r.printf("  %s  %s\n", style(formatProperty(f)), r.style.dim("("+meaning+")"))
@@ -117,7 +117,8 @@ func (r *Report) writeFailedRuns(t *grader.TestResult) {
 		where += r.msg.comma + fmt.Sprintf(r.msg.onNode, r.nodeName(f.Server, f.Servers))
 	}
 
-	// A check.Work failure at time 0 means that the test never ran, so it has no time or node to show.
+	// check.Work means that the budget for computation ran out. If that happened at time 0, the test never ran, so
+	// there is no time or node to show.
 	if f.Time > 0 || f.Property != string(check.Work) {
 		r.printf("  %s\n", r.style.dim(where))
 	}
@@ -150,8 +151,8 @@ func (r *Report) writeDifference(f *grader.Failure) {
 	}
 }
 
-// formatFound returns f.Found with node names such as S1 spelled out. After a panic or a similar fault, the text comes
-// from the student's program, so its words are left unchanged.
+// formatFound returns the text of f.Found, with abbreviations such as "S1" expanded to "server 1". After a panic or a
+// similar crash, the text comes from the student's program, so it is left unchanged.
 func (r *Report) formatFound(f *grader.Failure) string {
 	if f.Kind == check.Fault {
 		return r.localize(f.Found)
@@ -183,7 +184,7 @@ func (r *Report) writeOutput(f *grader.Failure, lines int) {
 	}
 }
 
-// barWidth is the width of a history's time bars in columns.
+// barWidth is the width, in characters, of the time axis on which writeHistory draws client operations.
 const barWidth = 24
 
 // writeHistory draws the client operations that show the failure, for example because they are not linearizable. Each
@@ -349,7 +350,7 @@ func (r *Report) formatFailingSeeds(t *grader.TestResult) string {
 	return fmt.Sprintf(r.msg.seedsFail, n, len(t.Runs), strings.Join(failing, ", ")) + skippedNote
 }
 
-// writeSection starts a section with a title and an optional source position.
+// writeSection starts a section with a title. `place` is a "file:line" to show after the title, or "".
 func (r *Report) writeSection(title, place string) {
 	if place != "" {
 		place = "  " + r.style.accent(sanitize(place))

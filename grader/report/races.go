@@ -12,12 +12,11 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/racedetector"
 )
 
-// Unless a report is verbose, it shows at most this many data races, findings of vet, and items of a list within a
-// sentence.
+// Unless a report is verbose, it shortens its lists to these lengths.
 const (
-	shownRaces     = 3
-	shownFindings  = 3
-	shownListItems = 4
+	shownRaces     = 3 // data races
+	shownFindings  = 3 // findings of "grade vet"
+	shownListItems = 4 // comma-separated items within a sentence
 )
 
 // Races describes the first few data races in the list. For the remaining races, it only names the variables. A
@@ -44,7 +43,8 @@ func (r *Report) writeRace(race grader.Race) {
 	for _, a := range race.Sides() {
 		r.writeSourceLine(r.localize(a.Where()), sanitize(a.Text), "", false)
 		r.writeText("      ", r.localize(a.What), r.style.plain)
-		// Show the callers of an access without a lock, because the missing Lock call often belongs in a caller.
+		// If the variable was accessed without a lock, show the call stack, because the missing Lock often belongs in
+		// a caller.
 		if len(a.Stack) > 1 && (r.opts.Verbose || a.Locks == nil) {
 			text := i18n.Sprintf("Called from %s.", "调用自 %s。", r.formatPlaces(a.Stack[1:]))
 			r.writeText("      ", r.localize(text), r.style.dim)
@@ -100,8 +100,8 @@ func (r *Report) joinFirstFew(texts []string) string {
 }
 
 // RaceNote writes two lines about the data races in res, unless [Report.Result] already shows them. Report.Result
-// omits the races if the grading failed and the report is not verbose. That lets the caller search for races while the
-// student reads about the failure.
+// omits the races if a test failed and the report is not verbose. The caller can thus print the failure first, and
+// search for races while the student reads it.
 func (r *Report) RaceNote(res *grader.Result) {
 	list := res.Races()
 	if len(list) == 0 || r.showsRaces(res) {
@@ -158,8 +158,8 @@ func (r *Report) writeRacesAndVet(res *grader.Result) {
 	}
 }
 
-// writeRaceReminder mentions data races again below the verdict of a passing grading, because their descriptions may
-// have scrolled off the screen.
+// writeRaceReminder mentions the data races again at the end of a report in which all tests passed, because their
+// descriptions may have scrolled off the screen.
 func (r *Report) writeRaceReminder(res *grader.Result) {
 	if len(res.Races()) > 0 {
 		r.writeText("  ", r.localize(i18n.New("The data races above cost no points here, but can break a real server.",

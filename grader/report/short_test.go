@@ -12,8 +12,9 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// These tests check what the default, short report shows and omits. The helper withCauses builds a result with one
-// failing part for each argument. The argument is the source line of the failure's cause, or 0 for an unknown cause.
+// These tests check what the default, short report shows and omits. They build results with the helper withCauses. For
+// example, withCauses(0, 2) has two failing parts of a lab: the first failure has no known cause, and the second is
+// caused by line 2 of a.go.
 
 // onlyFirstFailure returns a copy of res with only the test that report.FixFirst selects.
 func onlyFirstFailure(res *grader.Result) *grader.Result {
@@ -66,7 +67,8 @@ func TestLaterPartsAppearOnlyInStoredResults(t *testing.T) {
 		t.Errorf("want nothing about the later part:\n%s", out)
 	}
 
-	// A result without timings counts as stored by an instructor who graded a class.
+	// Without timings, the report assumes that the result was stored when an instructor graded a whole class. It then
+	// shows the causes in all parts of the lab.
 	res.Timing = grader.Timing{}
 	if out := renderUnwrapped(report.Options{}, res); !strings.Contains(out, "a.go:2") {
 		t.Errorf("want every cause in a batch's feedback:\n%s", out)

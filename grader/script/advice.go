@@ -19,7 +19,8 @@ import (
 // that each take 7 s to fail, and for several elections.
 const stallTimeout = 20 * sim.Second
 
-// assertions lists the cluster methods that accept harm = False, which turns their failure into advice.
+// assertions lists the Starlark methods, such as c.expect, that accept the argument harm = False. With it, a failed
+// assertion only adds a remark to the report ("advice"), and costs no points.
 var assertions = []string{
 	"budget", "catch_up", "expect", "fail", "no_busy_loop", "no_leader", "not_applied", "same_term", "stable_leader",
 	"wait_applied", "wait_leader",
@@ -28,8 +29,8 @@ var assertions = []string{
 // errAdviceOnly aborts a failed assertion without ending the test.
 var errAdviceOnly = errors.New("the assertion failed, but is only advice")
 
-// callAssertion calls the assertion m and handles its keyword argument "harm". If the assertion fails but is only
-// advice, the result is None and the test continues.
+// callAssertion calls the assertion m. If the test script passed harm = False and Test.OnlyHarm is set, a failure only
+// adds a remark to the report. The result is then None, and the script continues.
 func (r *runner) callAssertion(m method, a call) (starlark.Value, error) {
 	i := slices.IndexFunc(a.kw, func(pair starlark.Tuple) bool { return pair[0] == starlark.String("harm") })
 	if i < 0 {
@@ -52,7 +53,7 @@ func (r *runner) callAssertion(m method, a call) (starlark.Value, error) {
 	return v, err
 }
 
-// isAdviceOnly reports whether the running thread executes an assertion whose failure is only advice.
+// isAdviceOnly reports whether the test script is executing an assertion that may fail without costing points.
 func (r *runner) isAdviceOnly() bool { return r.running != nil && r.running.adviceOnly }
 
 // advise stores v as advice, which costs no points. It ignores v if there is already advice for the same property, if
@@ -65,14 +66,14 @@ func (r *runner) advise(v *check.Violation) {
 	}
 }
 
-// hasRelaxedLimits reports whether the test may exceed MIT's limits for time and log size without failing. The student
-// then gets only advice. The limits are never relaxed in a test that mirrors an MIT test, or in a scenario file.
+// hasRelaxedLimits reports whether a program that exceeds MIT's limits for time or log size gets only a remark,
+// instead of failing. That is never so in a test that imitates one of MIT's tests, or in a scenario file.
 func (r *runner) hasRelaxedLimits() bool {
 	return r.test.OnlyHarm && r.test.CourseTest == "" && r.test.Scenario == nil
 }
 
-// A deadline holds two time limits, as durations. Missing the soft limit is advice, and missing the hard limit fails
-// the test. The two may be equal.
+// A deadline holds two time limits, as durations. Missing the soft limit adds a remark to the report, and missing the
+// hard limit fails the test. The two may be equal.
 type deadline struct {
 	soft, hard sim.Time
 	noRetry    bool // the operation has side effects, so it must be attempted only once
@@ -81,8 +82,8 @@ type deadline struct {
 // unset marks a duration argument that the test omitted.
 const unset duration = -1
 
-// chooseDeadline returns the time limits for a call of a cluster method. `within` is the limit that the test passed,
-// or the constant `unset`. courseLimit is the limit that MIT's tests use.
+// chooseDeadline returns the time limits for a Starlark call such as c.commit. `within` is the time limit that the
+// test script passed, or the constant `unset`. courseLimit is the time limit in MIT's tests.
 func (r *runner) chooseDeadline(within duration, courseLimit sim.Time) deadline {
 	switch {
 	case within != unset:
@@ -100,7 +101,8 @@ func (r *runner) chooseDeadline(within duration, courseLimit sim.Time) deadline 
 func (r *runner) enforceDeadline(
 	d deadline, try func(until sim.Time) (bool, error), missed func(sim.Time) *check.Violation,
 ) error {
-	// Paused goroutines can delay a correct server, so a failure of this first attempt does not count.
+	// Some tests pause the servers' goroutines on purpose, which can delay even a correct server. So try once with
+	// these pauses, and if that times out, try again without them.
 	if r.pauses.active() && !d.noRetry {
 		if ok, err := try(r.cluster.Now() + min(d.soft, pausedTimeout)); err != nil || ok {
 			return err
@@ -109,7 +111,8 @@ func (r *runner) enforceDeadline(
 	return r.withoutPauses(func() error { return r.enforceDeadlineUnpaused(d, try, missed) })
 }
 
-// enforceDeadlineUnpaused is the part of enforceDeadline that runs while no goroutine is paused.
+// enforceDeadlineUnpaused is the part of enforceDeadline that runs once the test has stopped pausing the servers'
+// goroutines.
 func (r *runner) enforceDeadlineUnpaused(
 	d deadline, try func(sim.Time) (bool, error), missed func(sim.Time) *check.Violation,
 ) error {

@@ -14,8 +14,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// clerkYear returns the course year of the lab's adapter, the code that connects the student's clerk to the simulator.
-// If the adapter serves several years, this is the first of them. The result is 0 if the adapter sets no year.
+// clerkYear returns the year of MIT's course whose client API is in use. If the lab treats several years alike, it
+// returns the first of them. The result is 0 if the lab names no year.
 func (r *runner) clerkYear() (int, error) {
 	features, err := r.askClerkFeatures()
 	newest := 0
@@ -26,7 +26,8 @@ func (r *runner) clerkYear() (int, error) {
 	return newest, err
 }
 
-// mNewClerk implements c.new_clerk, which replaces a client's clerk with a new one.
+// mNewClerk implements c.new_clerk, which gives a client node a new instance of the student's client library (a
+// "clerk").
 func (r *runner) mNewClerk(a call) (starlark.Value, error) {
 	client := 0
 	within := duration(clientTimeout)
@@ -34,13 +35,14 @@ func (r *runner) mNewClerk(a call) (starlark.Value, error) {
 		return nil, err
 	}
 
-	// The student's code may number its clerks with a package variable, of which each client has a separate copy. To
-	// keep these numbers unique, the client first skips Clients-1 of them by creating idle clerks.
+	// The student's MakeClerk may take IDs from a counter in a package variable, but each client node has a separate
+	// copy of that counter. To keep the IDs unique, the node first skips the other clients' IDs by creating Clients-1
+	// unused clerks.
 	return starlark.None, r.changeClerk(client, "new clerk", uint64(r.test.Clients-1), within)
 }
 
-// mUseClerk implements c.use_clerk. It switches a client to its clerk with the given number, which is created on first
-// use.
+// mUseClerk implements c.use_clerk. A client node can hold several numbered instances of the student's client library
+// ("clerks"). The call switches to the given one, and creates it on first use.
 func (r *runner) mUseClerk(a call) (starlark.Value, error) {
 	client := 0
 	number := uint64(0)

@@ -1,8 +1,8 @@
 package script
 
-// This file implements the cluster methods that make a client use the student's service, such as c.get (mGet) and
-// c.acquire (mAcquire). A client is a simulated node that runs the student's clerk. Each operation is added to a
-// history, which checks the results.
+// This file implements the Starlark methods that make a client use the student's service, such as c.get (mGet) and
+// c.acquire (mAcquire). A client is a simulated node that runs the student's client library, the "clerk". Each
+// operation is added to r.history, which checks the results.
 
 import (
 	"errors"
@@ -22,7 +22,8 @@ import (
 // clientTimeout is the default time limit for an operation of a client.
 const clientTimeout = 20 * sim.Second
 
-// describeExpectedAnswer returns the expected behavior for the failure message of an operation that timed out.
+// describeExpectedAnswer describes what a client should have received instead of timing out. The text goes into the
+// failure message.
 func (r *runner) describeExpectedAnswer(op string) i18n.Text {
 	switch {
 	case op == "acquire":
@@ -88,7 +89,7 @@ func (r *runner) invoke(o *history.Operation, within duration, texts ...string) 
 	return nil
 }
 
-// clientCalls are the methods that send an operation to a client.
+// clientCalls holds the names of the Starlark methods, such as c.get, that make a client execute an operation.
 var clientCalls = map[string]bool{"get": true, "put": true, "append": true, "test_and_set": true, "acquire": true,
 	"release": true, "ask": true, "new_clerk": true, "use_clerk": true}
 
@@ -105,8 +106,9 @@ func (q *operationQueue) add() (ready func() bool) {
 	return func() bool { return q.done == position }
 }
 
-// clientCall calls m, which is one of the clientCalls, and returns its result. If the test passes wait = False, m runs
-// in a new thread, by default without a time limit. The client's later operations then queue behind it.
+// clientCall calls m, which implements a client operation such as c.get, and returns its result. If the test script
+// passes wait = False, m runs in the background, by default without a time limit. The client's later operations then
+// wait for it.
 func (r *runner) clientCall(m method, a call) (starlark.Value, error) {
 	client, wait, within, err := a.clientOptions()
 	if err != nil {
@@ -202,7 +204,7 @@ func (r *runner) executeInOrder(
 	return execute()
 }
 
-// noTimeout is longer than any run.
+// noTimeout is a time limit that never expires, because it is longer than any run.
 const noTimeout = 3600 * sim.Second
 
 // clientLock identifies a lock that a client holds.
@@ -339,8 +341,8 @@ func (r *runner) checkHasLocks(op string) error {
 	return nil
 }
 
-// mAsk makes a client execute a lab-specific operation, which the lab's adapter defines. It returns the result as a
-// list of strings.
+// mAsk makes a client execute an operation that the grader doesn't know itself. The lab's Go code that wraps the
+// student's client (the "adapter") implements the operation. mAsk returns the result as a list of strings.
 func (r *runner) mAsk(a call) (starlark.Value, error) {
 	if len(a.args) < 2 {
 		return nil, errors.New("ask: expected a client, an operation and its arguments")
@@ -385,8 +387,8 @@ func (r *runner) mAcquire(a call) (starlark.Value, error) {
 
 	lock := clientLock{o.Client, o.Key}
 	if r.test.Scenario != nil && r.heldLocks[lock] {
-		// Skip the call, because the client already holds the lock. This happens if the call of c.release was removed
-		// to shorten the scenario.
+		// The client already holds the lock, so skip the call. This happens when the grader minimizes a failing
+		// scenario, and has removed the preceding c.release.
 		return starlark.None, nil
 	}
 
@@ -411,8 +413,8 @@ func (r *runner) mRelease(a call) (starlark.Value, error) {
 
 	lock := clientLock{o.Client, o.Key}
 	if r.test.Scenario != nil && !r.heldLocks[lock] {
-		// Skip the call, because the client does not hold the lock. This happens if the call of c.acquire was removed
-		// to shorten the scenario.
+		// The client does not hold the lock, so skip the call. This happens when the grader minimizes a failing
+		// scenario, and has removed the preceding c.acquire.
 		return starlark.None, nil
 	}
 	delete(r.heldLocks, lock)

@@ -2,8 +2,8 @@ package script
 
 import "testing"
 
-// If goroutines take a lock in a polling loop, every dump may show some of them waiting for it. That is a deadlock
-// only if a lock has been held for a long time.
+// Goroutines that take a lock in a polling loop may be waiting for it in every goroutine dump, although they make
+// progress. So a dump shows a deadlock only if some lock has been held for a long time.
 func TestOnlyAHeldLockIsADeadlock(t *testing.T) {
 	for dump, want := range map[string]bool{
 		"Mutex held since 1831 us by lab/kv.(*KVServer).Do at kv/server.go:107\n\ngoroutine 12 [sleep]:\n": true,

@@ -17,8 +17,8 @@ import (
 // messageKinds maps the names that tests use for kinds of messages to the simulator's constants.
 var messageKinds = map[string]sim.MsgKind{"any": 0, "call": sim.MsgCall, "reply": sim.MsgReply}
 
-// receiverChanges maps the values of c.hold(until = ...) to the change in the receiver's state that releases the
-// delayed messages.
+// The Starlark call c.hold(until = ...) delays messages until their receiver enters a new term or is elected.
+// receiverChanges maps the values of `until` to the simulator's constants.
 var receiverChanges = map[string]sim.Change{"": 0, "new term": sim.NewTerm, "elected": sim.Elected}
 
 // mHold delays the next messages from one server to another.
@@ -94,6 +94,7 @@ func (r *runner) mCalm(a call) (starlark.Value, error) {
 				r.cluster.Cut(n, to)
 			}
 		}
+		// The nodes after the servers are the clients.
 		for i := r.cluster.Servers(); i < r.cluster.Nodes(); i++ {
 			r.cluster.Heal(n, i)
 			r.cluster.Heal(i, n)
@@ -121,7 +122,7 @@ func (r *runner) unpackServer(a call) (int, error) {
 	return n, r.checkServer(n)
 }
 
-// mPostpone keeps servers down at the start of the test, until the test restarts them.
+// mPostpone keeps servers from booting at the start of a run. They stay down until the test script restarts them.
 func (r *runner) mPostpone(a call) (starlark.Value, error) {
 	var list starlark.Value
 	if err := a.unpack("servers", &list); err != nil {
@@ -157,8 +158,8 @@ func (r *runner) mRestart(a call) (starlark.Value, error) {
 	return starlark.None, err
 }
 
-// mKill calls Kill on a server's Raft, but leaves the server's process running. It returns whether Kill was called,
-// which depends on the course year.
+// mKill calls Kill on a server's Raft, but leaves the server's process running. Kill is called only for the years of
+// MIT's course whose tests rely on it. The result tells whether it was called.
 func (r *runner) mKill(a call) (starlark.Value, error) {
 	n, err := r.unpackServer(a)
 	if err != nil {
@@ -186,7 +187,7 @@ var crashPoints = map[string]sim.CrashPoint{
 	"apply": {Effect: sim.Apply},
 }
 
-// mCrashOn sets a crash point: the server will crash just before or after it saves, sends, replies or applies.
+// mCrashOn plans a crash: the server will crash just before or after it saves, sends, replies or applies.
 func (r *runner) mCrashOn(a call) (starlark.Value, error) {
 	var n int
 	var what string
@@ -206,7 +207,7 @@ func (r *runner) mCrashOn(a call) (starlark.Value, error) {
 			"and \"before\" or \"after\", found %q and %q", what, when)
 	}
 
-	// With again = True, the server restarts after each crash, so it needs persistence.
+	// With again = True, the server restarts after each crash. Record that the test thus relies on persistence.
 	if again {
 		r.noteFeatureUse(featureDisk)
 	}
@@ -372,7 +373,8 @@ func (r *runner) mReachable(a call) (starlark.Value, error) {
 	return intList(r.reachable()), a.unpack()
 }
 
-// sendRequest sends op to the server that the call names, and does not wait for an answer.
+// sendRequest sends op to the server whose ID is the only argument of the Starlark call. It does not wait for an
+// answer.
 func (r *runner) sendRequest(a call, op request.Op) (starlark.Value, error) {
 	n, err := r.unpackServer(a)
 	if err == nil {
@@ -381,9 +383,9 @@ func (r *runner) sendRequest(a call, op request.Op) (starlark.Value, error) {
 	return starlark.None, err
 }
 
-// mSnapshot makes a server's service take a snapshot that ends `back` entries before the last applied index. If the
-// server already has a snapshot that covers this index, nothing happens. With late = True, the service takes the
-// snapshot anyway, as if it had not yet learned of the server's newer snapshot.
+// mSnapshot makes a server's service take a snapshot at the index lastApplied - back. If the server already has a
+// snapshot that covers this index, nothing happens. With late = True, the service takes the snapshot anyway, as if it
+// had not yet learned of the server's newer snapshot.
 func (r *runner) mSnapshot(a call) (starlark.Value, error) {
 	var n, back int
 	var late bool

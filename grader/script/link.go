@@ -41,8 +41,8 @@ func (n *number) Unpack(v starlark.Value) error {
 	return nil
 }
 
-// makeLink implements link(base = reliable, min, max, loss, dup, late, late_min, late_max,
-// late_replies, course).
+// makeLink implements the Starlark function link(), which describes the delays and loss rates of a network link. All
+// of its arguments are optional.
 func makeLink(
 	_ *starlark.Thread, b *starlark.Builtin, args starlark.Tuple, kw []starlark.Tuple,
 ) (starlark.Value, error) {

@@ -23,7 +23,7 @@ func (r *runner) mShortLog(a call) (starlark.Value, error) {
 	if err := a.unpack("limit", &limit); err != nil {
 		return nil, err
 	}
-	// If neither setting asks for snapshots, the log may have any size.
+	// If the test doesn't ask the servers to take snapshots, the log may have any size.
 	if r.test.Config.SnapshotEvery+r.test.Config.MaxRaftState == 0 {
 		return starlark.None, r.checkNoSnapshots()
 	}
@@ -35,8 +35,9 @@ func (r *runner) mShortLog(a call) (starlark.Value, error) {
 
 	size := limit
 	if r.lab.Service.Model != "" {
-		// This lab has a service, which takes a snapshot when Raft's state reaches maxraftstate bytes. As in MIT's
-		// tests, the limit is usually eight times maxraftstate, so each write is large enough to trigger a snapshot.
+		// This lab tests a service on top of Raft, which takes a snapshot when Raft's state reaches maxraftstate
+		// bytes. As in MIT's tests, `limit` is usually 8 * maxraftstate, so a write of limit/8 bytes triggers a
+		// snapshot.
 		size = limit / 8
 	}
 	for written := 0; written < limit; written += size {
@@ -57,8 +58,8 @@ func (r *runner) mShortLog(a call) (starlark.Value, error) {
 	}
 
 	for n := 0; n < r.cluster.Servers(); n++ {
-		// In tests that mirror no MIT test, an oversized log may be only advice, which costs no points. But the server
-		// must have a snapshot, or else a program that never takes snapshots would pass.
+		// In a test that MIT's course doesn't have, an oversized log may get just a remark ("advice") instead of
+		// failing. But the server must have a snapshot, or else a program that never takes snapshots would pass.
 		advice := r.hasRelaxedLimits() && limit == r.lab.MaxLog && len(r.cluster.Disk(n).Snapshot) > 0
 		_, err := r.mBudget(call{name: a.name, args: starlark.Tuple{
 			starlark.String(check.LogSize), textValue{i18n.Sprintf(
@@ -97,15 +98,15 @@ func (r *runner) checkNoSnapshots() error {
 
 // growLog adds at least the given number of bytes to every server's log.
 func (r *runner) growLog(size int) error {
-	// The text starts with the current virtual time. That makes it unique, and a scenario file that repeats this run
-	// generates the same text.
+	// Start the text with the current simulated time. That makes it unique, yet the same when the run is replayed from
+	// a scenario file.
 	text := fmt.Sprintf("%d:%s", r.cluster.Now()/sim.Microsecond, strings.Repeat(".", size))
 	switch {
 	case r.lab.Service.Model == "": // the lab tests only Raft, so call Start
 		_, err := r.mCommit(call{name: "commit",
 			args: starlark.Tuple{starlark.String(text), starlark.MakeInt(r.cluster.Servers())}})
 		return err
-	case r.test.Config.Component != "": // the test runs package rsm without clients, so call Submit
+	case r.test.Config.Component != "": // the test runs the replicated state machine without clients, so call Submit
 		leader, err := r.mWaitLeader(call{name: "wait_leader"})
 		if err == nil {
 			_, err = r.mSubmit(call{name: "submit", args: starlark.Tuple{leader, starlark.String(text)}})
@@ -125,8 +126,8 @@ func (r *runner) growLog(size int) error {
 	return r.clerkCall(put, 0, put.Key, put.Value)
 }
 
-// recordInner records an action that a cluster method takes internally, as a line of Starlark for a scenario file. It
-// does nothing if the run is not being recorded.
+// recordInner adds a line of Starlark to the script that will replay this run. It is for actions that a method such as
+// c.short_log takes internally. It does nothing if the run is not being recorded.
 func (r *runner) recordInner(line string) {
 	if r.recorder != nil {
 		r.recorder.Line(r.cluster.Now(), line)

@@ -5,15 +5,15 @@ package submission
 type adaptedCode struct {
 	*checker
 
-	// raftPersister describes the type Persister in the student's package raft, where MIT's course declared it through
-	// 2024. raftPersister is nil in later years, or if the student's package lacks the type.
+	// raftPersister describes the type Persister in the student's package raft. MIT's course had the type there until
+	// 2024. raftPersister is nil for later years, or if the student's package lacks the type.
 	raftPersister *persisterInfo
-	// applyFields maps each standard field of ApplyMsg to the Go expression that reads the field from a variable m of
-	// the student's ApplyMsg type, as in "CommandIndex": "m.Index". The map is nil for course years after 2024.
+	// Students may rename the fields of ApplyMsg. applyFields maps each standard name to the expression that reads the
+	// student's field from a message m, as in "CommandIndex": "m.Index". It is nil for course years after 2024.
 	applyFields map[string]string
-	// testerPersister is the student's Persister in package tester, or nil if the kit's Persister is used.
+	// testerPersister is the student's Persister in package tester, or nil if the grader's Persister is used.
 	testerPersister *testerPersister
-	// additions contains the helpers that the student added to packages that the kit replaces.
+	// additions contains the helpers that the student added to packages that the grader replaces, such as labrpc.
 	additions []*file
 	// hasCounters is set if the code uses package variables as counters, which the simulated nodes must share.
 	hasCounters bool

@@ -9,9 +9,8 @@ package submission
 //	package kvraft
 //	func MakeClerk(clnt *tester.Clnt, servers []string) kvtest.IKVClerk
 //
-// The methods of type layout use this list to find the student's packages. A layout records the structure and the
-// course year of a student's folder, and its field edition is the summary that callers get. Lab.Fit and Lab.Begun use
-// the same list to guess which lab a folder belongs to.
+// The type layout, which describes the structure of a student's folder, uses this list to find the student's packages.
+// Lab.Fit and Lab.Begun use the list to guess which lab a folder belongs to.
 
 import (
 	"fmt"
@@ -34,8 +33,8 @@ import (
 type Lab struct {
 	// Packages names the packages that students write, such as "kvraft" and "raft".
 	Packages []string
-	// Files is the lab's folder. It contains the adapters, one of which becomes package main of the compiled module.
-	// The file adapter/YEAR.go.txt applies from that course year on, and adapter/main.go.txt applies to all years.
+	// Files is the lab's folder. It contains the "adapters", versions of package main that start the student's code.
+	// adapter/YEAR.go.txt is for MIT's course from that year on, and adapter/main.go.txt is for all years.
 	Files fs.FS
 	// Given, if not nil, holds files that the lab supplies, in one folder per package. These files are added to the
 	// student's packages, and replace the student's files of the same name. A go.mod in Given is used if the
@@ -43,8 +42,9 @@ type Lab struct {
 	Given fs.FS
 }
 
-// raftPackage is the name of the student's Raft package. The grader has a built-in description of this package's API,
-// which differs between course years in many ways. The labs' adapters describe the APIs of all other packages.
+// raftPackage is the name of the student's Raft package. Its API differs in many ways between the years of MIT's
+// course, so the grader has a built-in description of it. The APIs of all other packages are described in each lab's
+// files adapter/*.go.txt.
 const raftPackage = "raft"
 
 // HasRaft reports whether raft is one of the lab's packages.
@@ -67,14 +67,15 @@ type labPackage struct {
 // a plain function. signature is the expected declaration, without a body.
 type function struct{ name, receiver, signature string }
 
-// An adapter is the source of package main, together with the packages that it requires from the student.
+// An adapter is a lab's package main, which starts the student's code. It holds the source text, and the packages that
+// the student must provide.
 type adapter struct {
 	src      []byte
 	packages []labPackage // dir and importPath are not set
 }
 
-// adapters returns the lab's adapters, keyed by the first course year to which each applies. adapter/main.go.txt gets
-// the year 1, so that it applies to all years.
+// adapters returns the lab's versions of package main. The key is the first year of MIT's course to which a version
+// applies. adapter/main.go.txt gets the year 1, so that it applies to all years.
 func (l Lab) adapters() (map[int]*adapter, error) {
 	all := make(map[int]*adapter)
 	if l.Files == nil {
@@ -105,8 +106,8 @@ func (l Lab) adapters() (map[int]*adapter, error) {
 	return all, nil
 }
 
-// parseAdapter reads the required packages from the code blocks in an adapter's doc comment. Each line "package NAME"
-// is followed by that package's functions and types, one per line.
+// parseAdapter parses a lab's package main. Indented lines in its doc comment list what the student must declare:
+// "package NAME", followed by that package's functions and types, one per line.
 func parseAdapter(name string, src []byte) (*adapter, error) {
 	file, err := parser.ParseFile(token.NewFileSet(), name, src, parser.ParseComments)
 	if err != nil {
@@ -179,8 +180,8 @@ func (p *labPackage) declaresLabAPI(file *ast.File) bool {
 	return false
 }
 
-// findAdapter sets l.adapter to the newest adapter that applies to the submission's course year. If the adapters of
-// other years require additional functions, findAdapter lists their names in l.edition.Lacks.
+// findAdapter sets l.adapter to the version of package main for the student's year of MIT's course. It also adds to
+// l.edition.Lacks the functions that only other years require.
 func (l *layout) findAdapter() error {
 	all, err := l.lab.adapters()
 	if err != nil {
@@ -231,7 +232,7 @@ func (l *layout) findAdapter() error {
 	return nil
 }
 
-// findPackages fills l.packages with the packages that the adapter requires, and locates their folders.
+// findPackages fills l.packages with the packages that the lab requires from the student, and locates their folders.
 func (l *layout) findPackages(f *folder) error {
 	l.packages = []labPackage{l.main}
 	if l.usesStudentRaft() {
@@ -240,9 +241,9 @@ func (l *layout) findPackages(f *folder) error {
 		}
 	}
 
-	// Some packages are required only for certain designs. The adapter marks their lines with a condition such as "//
-	// if shardctrler uses a group of kvraft instead of kvsrv". Keep these lines only if the student's shardctrler
-	// stores its data in a replicated kvraft group. n holds the three package names in the condition.
+	// Some lines of the lab's package main apply only to certain designs. They end in a comment such as
+	// "if shardctrler uses a group of kvraft instead of kvsrv". Keep such a line only if the student's shardctrler
+	// stores its data in a replicated kvraft group.
 	src := keepIf(l.adapter.src, ifGroup, func(n []string) bool {
 		client, replicated, single := n[0], n[1], n[2]
 		return l.packageImports(f, client, replicated) && !l.packageImports(f, client, single) &&
@@ -304,12 +305,14 @@ func (l *layout) findPackage(f *folder, name string) string {
 	return ""
 }
 
-// addMain adds package main to the tree: the adapter, the table of RPC handlers, and generated init functions.
+// addMain adds package main to the tree: the lab's code that starts the student's server, a generated list of RPC
+// handlers, and generated init functions.
 func (t *Tree) addMain() error {
 	t.Main = KitFolder + "/main"
 
-	// Drop the adapter's conditional lines that don't apply to this submission. For a line that ends in "// if
-	// declared", n holds a package name and a type name. For "// if PACKAGE has variables", n holds the package name.
+	// Drop the lines of main.go that don't apply to this submission. A line such as "guest.Register(rsm.Op{})" with
+	// the comment "if declared" stays only if the student declares rsm.Op. A line with the comment "if lock has
+	// variables" stays only if the student's package lock, or its dependencies, have package-level variables.
 	src := keepIf(t.code.layout.adapter.src, ifDeclared, func(n []string) bool {
 		return t.code.declaresType(n[0], n[1])
 	})
@@ -344,7 +347,7 @@ func init() { main() }
 	return nil
 }
 
-// handlersFile generates the file that registers the RPC handlers with the kit's function guest.Handlers. The file
+// handlersFile generates the file that registers the RPC handlers with the lab framework (guest.Handlers). The file
 // lists every method in the student's module that looks like a handler, whatever its receiver type, because a server
 // may embed that type.
 //
@@ -472,8 +475,8 @@ func (l Lab) Fit(dir string) int {
 // Two labs can require functions of the same name with different types. To tell these labs apart, Begun also expects
 // an import of at least one package that appears in the required signatures.
 //
-// Begun is meant for raftlab's own folder structure and not for checkouts of MIT's course, so it takes the signatures
-// from the newest adapter.
+// Begun is meant for folders with raftlab's own starter code, and not for MIT's repositories. So it always expects the
+// signatures of the newest course year.
 func (l Lab) Begun(dir string) bool {
 	return l.inspectFolder(dir, func(f *folder) bool {
 		name := l.Packages[0]
@@ -516,7 +519,7 @@ func (l Lab) Begun(dir string) bool {
 // contains the folders of all labs, even if the student has not started them.
 func inCourseCheckout(f *folder, imports []string) bool {
 	if e := (evidence{imports: imports}); e.findImport("tester")+e.findImport("kvapi")+e.findImport("kvtest") != "" {
-		return false // raftlab's own skeletons import these names, while MIT's code imports tester1 and kvtest1
+		return false // raftlab's starter code imports these names, while MIT's imports tester1 and kvtest1
 	}
 
 	// Look for package raft, and detect its course year. courseYears[0] stands for raftlab's own lab, so any other

@@ -29,11 +29,12 @@ var (
 // TooMany is the compiler's message when it stops after ten errors.
 const TooMany = "too many errors"
 
-// Explain converts a failed build of the tree into an *Error with positions in the student's files. goVersion is the
-// Go release of the build. The parameters output and cause are the go command's output and error.
+// Explain converts the compiler's errors into an *Error that refers to lines in the student's original files.
+// goVersion is the Go version that was used. `output` is what the go command printed, and `cause` is the error that it
+// returned.
 func (t *Tree) Explain(goVersion, output string, cause error) *Error {
 	ps := &problems{max: t.code.folder.limits.Problems}
-	var otherLines []string  // lines without a position in the student's files
+	var otherLines []string  // output lines that refer to none of the student's files
 	var last *Problem        // the latest error, to which indented lines add details
 	inGeneratedCode := false // the latest error is in generated code, so its details are dropped
 	flush := func() {
@@ -145,8 +146,8 @@ func (t *Tree) restoreNames(msg string) string {
 	return strings.TrimSuffix(strings.ReplaceAll(msg, "; check go.mod)", ")"), " ")
 }
 
-// addAdvice returns p with advice if the compiler error results from the way the grader builds the code, for example
-// from a skipped file or a replaced package.
+// addAdvice adds a hint to the compiler error p if the error results from the way the grader builds the code, for
+// example from a skipped file or a replaced package.
 func (t *Tree) addAdvice(p Problem) Problem {
 	msg := p.Reason.En // the compiler's message, which is never translated
 	if m := undefinedName.FindStringSubmatch(msg); m != nil {

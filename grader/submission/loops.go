@@ -21,9 +21,9 @@ import (
 // loopVarPrefix is the name prefix of the variables that instrumentLoops adds.
 const loopVarPrefix = "raftlabLoops"
 
-// instrumentLoops inserts a call of sched.Loop.Turn into each loop that may be endless and before each goto, so that
-// virtual time can pass there. path is the import path of package sched. n is the file's index in its package, and
-// makes the name of the added variable unique.
+// instrumentLoops inserts a call of sched.Loop.Turn into each loop that may be endless, and before each goto. Turn
+// sleeps now and then, which lets simulated time pass. `path` is the import path of package sched. n is the file's
+// index in its package. It gives a unique name to the array of sched.Loop values that is added to the file.
 func (f *file) instrumentLoops(path string, n int) {
 	loops := fmt.Sprintf("%s%d", loopVarPrefix, n)
 	count := 0
@@ -103,7 +103,8 @@ func isCountingLoop(loop *ast.ForStmt) bool {
 	return found
 }
 
-// insert records an edit that inserts text at the given position in the compiled copy of f.
+// insert arranges for text to be inserted at the source position `before`. Only the copy of f that is compiled
+// changes.
 func (f *file) insert(before token.Pos, text string) {
 	at := f.fset.PositionFor(before, false)
 	f.edits = append(f.edits, edit{from: at.Offset, to: at.Offset, line: at.Line, col: at.Column, text: text})

@@ -11,8 +11,8 @@ import (
 	"strings"
 )
 
-// usesStudentAPI reports whether the student's package raftapi is compiled instead of the kit's. For that, the
-// student's version must declare all names of the kit's version, and must either add a name or change a type.
+// usesStudentAPI reports whether to compile the student's package raftapi instead of the grader's version (the "kit").
+// The student's version is used if it declares every name in the grader's, and also adds a name or changes a type.
 func (c *checker) usesStudentAPI(importPath string) bool {
 	implementsAPI := c.layout.usesStudentRaft() && !c.layout.year.classic
 	if !implementsAPI || !strings.HasPrefix(importPath, c.layout.edition.Module+"/") {

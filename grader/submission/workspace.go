@@ -11,7 +11,8 @@ import (
 	"strings"
 )
 
-// findLocalModules fills l.localModules. If the parameter confined is false, it also looks above the student's folder.
+// findLocalModules fills l.localModules with the other Go modules in the student's repository that go.mod or go.work
+// refers to. Unless `confined` is set, it also looks in the parents of the student's folder.
 func (l *layout) findLocalModules(f *folder, confined bool) error {
 	if f.root != nil && !confined {
 		if err := l.moveRootUp(f, l.levelsAbove(f)); err != nil {
@@ -55,14 +56,13 @@ func (l *layout) findLocalModules(f *folder, confined bool) error {
 	return nil
 }
 
-// isFolder reports whether the replacement of a module is a folder, not another module.
+// isFolder reports whether the target of a replace directive is a folder, not another module.
 func isFolder(replacement string) bool {
 	return strings.HasPrefix(replacement, "./") || strings.HasPrefix(replacement, "../")
 }
 
-// levelsAbove returns the number of folder levels by which f's root must move up, so that f can read the local
-// modules. The new root must contain the nearest go.work, and the folders that go.mod's replace directives name. The
-// result is at most searchUp.
+// f can read only files below its root. levelsAbove returns how many levels that root must move up to include the
+// nearest go.work and the targets of go.mod's replace directives. The result is at most searchUp.
 func (l *layout) levelsAbove(f *folder) int {
 	levels := 0
 	for _, to := range l.mod.replaced {
@@ -84,7 +84,7 @@ func (l *layout) levelsAbove(f *folder) int {
 	return min(levels, searchUp)
 }
 
-// moveRootUp reopens f at an ancestor of its root, the given number of levels up, and adjusts the paths in l and f.
+// moveRootUp moves the root of f up by the given number of folders, and adjusts the relative paths in l and f.
 func (l *layout) moveRootUp(f *folder, levels int) error {
 	at, below := f.dir, "."
 	for range levels {

@@ -31,10 +31,10 @@ type mock struct {
 	t          *testing.T
 	lab        *grader.Lab
 	course     string // the contents of grade.toml
-	due, users string // the metadata's due_date, and the JSON objects in its list of users
+	due, users string // for submission_metadata.json: due_date, and the elements of users as JSON
 
 	shuffle  func(n int, swap func(i, j int)) // reorders previous_submissions; nil keeps the oldest first
-	listsAll bool                             // a rerun also lists the submission itself and later ones
+	listsAll bool                             // in a rerun, previous_submissions lists even the current and later ones
 
 	submissions []*submission
 }

@@ -2,8 +2,9 @@ package lms
 
 import "github.com/raftlab/raftlab/grader/batch/table"
 
-// These kinds describe the columns of each system's grade book. Moodle translates its column names, so the
-// translations that we know are listed too.
+// These variables describe the columns of the grade books that Canvas, Moodle and GitHub Classroom export. A file must
+// have at least one column from each inner list of Needs. Moodle translates its column names, so the translations that
+// we know are listed too.
 var (
 	canvasTable = &table.Kind{
 		Name:  string(Canvas),
@@ -49,9 +50,9 @@ var (
 	}
 )
 
-// ClassList describes a roster, which is any table of students that is not a grade book. It covers raftlab's own
-// format and the exports of Canvas (groups), Moodle (participants), Gradescope (grades), Blackboard (grade center),
-// GitHub Classroom (grades) and Classroom 50.
+// ClassList describes the columns of a roster, which is any spreadsheet of students other than a grade book. It covers
+// raftlab's own format and the exports of Canvas (groups), Moodle (participants), Gradescope (grades), Blackboard
+// (grade center), GitHub Classroom (grades) and Classroom 50.
 var ClassList = &table.Kind{
 	Name:  "class list",
 	Needs: [][]string{{"student", "login", "number", "canvas", "name", "last", "email"}},

@@ -12,9 +12,9 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// This file tells the instructor which columns and rows of a table were ignored, by adding to Table.Notes.
+// This file tells the instructor which columns and rows of a spreadsheet were ignored, by adding to Table.Notes.
 
-// likeExtension matches headers, normalized by table.Fold, that suggest a column of deadline extensions.
+// likeExtension matches a column header that suggests deadline extensions. Normalize the header with table.Fold first.
 var likeExtension = regexp.MustCompile(`exten|due|deadline|延期|截止`)
 
 // noteColumns adds a note that lists the nonempty columns that the grader doesn't read.
@@ -59,8 +59,8 @@ func isStandard(t *table.Table, column string) bool {
 	})
 }
 
-// isKnownColumn reports whether the grader reads a column. All of Canvas's assignments and totals count as known,
-// because the instructor is told separately which assignment receives the grades.
+// isKnownColumn reports whether the grader reads a column. In a Canvas grade book, all columns for assignments and
+// totals count as known, because another message already tells the instructor which assignment receives the grades.
 func isKnownColumn(t *table.Table, col int) bool {
 	switch {
 	case slices.ContainsFunc(t.Kind.Columns, func(c table.Column) bool { return t.Column(c.Key) == col }):
@@ -73,8 +73,8 @@ func isKnownColumn(t *table.Table, col int) bool {
 	return false
 }
 
-// noteRows adds a note that lists the rows of a grade book that belong to no student. Rows that Canvas itself adds,
-// such as "Points Possible", are not listed. The people must be in the order of their rows.
+// noteRows tells the instructor which rows of a grade book belong to no student. It omits rows that Canvas itself
+// adds, such as "Points Possible". `people` lists the students that were found in t, in row order.
 func noteRows(t *table.Table, people []Person) {
 	var unused []int
 	for _, r := range t.Rows {

@@ -1,9 +1,9 @@
 // Package queue distributes the grading of a class over any number of machines, through a NATS server with JetStream.
 // The package serves raftlab itself, and is not meant for use by other modules.
 //
-// A job is the grading of one submission. A batch uses a [Sender] as its Executor, which queues the jobs and collects
-// their results. Each machine runs a [Worker], which takes jobs from the queue and grades them. The package must not
-// interpret verdicts, change the bytes of a result, or link the NATS server into the command.
+// A job is the grading of one submission. Package batch hands the jobs to a [Sender], which queues them and collects
+// their results. Each machine runs a [Worker], which takes jobs from the queue and grades them. This package must not
+// interpret verdicts, change the bytes of a result, or link the NATS server into the grade binary.
 //
 // # Contents of the queue
 //
@@ -27,7 +27,7 @@
 // the job to another worker. Grading is deterministic, so both workers store the same result if the first one was only
 // slow.
 //
-// The workers limit the deliveries of a job themselves. JetStream has such a limit too, but notifies nobody, so the
-// sender would wait forever. After [MaxTries] deliveries, the result is "not graded" instead of zero points, because a
+// Workers give up on a job after [MaxTries] deliveries. JetStream could enforce this maximum too, but it would notify
+// nobody, so the sender would wait forever. The job's result is then "not graded" instead of zero points, because a
 // power cut looks the same as a crash that the submission caused.
 package queue

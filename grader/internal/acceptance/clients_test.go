@@ -21,8 +21,9 @@ func clientLab(body string) fstest.MapFS {
 	}
 }
 
-// A client executes its operations one at a time, in the order in which the test issued them, even with wait = False.
-// The scripts that should succeed end with c.fail, which proves that they reached their last line.
+// A client executes its operations one at a time, in the order in which the Starlark script issued them, even with
+// wait = False. Every case expects a failure: scripts that should run to the end finish with c.fail, to prove that
+// they got there.
 func TestAClientDoesOneThingAfterTheOther(t *testing.T) {
 	t.Parallel()
 	files := correctKV(t)

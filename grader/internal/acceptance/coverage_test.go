@@ -14,9 +14,9 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/sched"
 )
 
-// TestSituations lists the coverage points that the Raft lab's tests reach in four correct servers, and compares the
-// list with testdata/situations.txt. A coverage point is a case of the protocol, such as "RequestVote of an older term
-// to a leader". Covering these cases helps to find bugs for which nobody wrote a test.
+// TestSituations records which cases of the protocol occur when the Raft lab's tests run on four correct servers. One
+// such case is "RequestVote of an older term to a leader". The list must match testdata/situations.txt. Covering these
+// cases helps to find bugs for which nobody wrote a test.
 func TestSituations(t *testing.T) {
 	if !strings.HasPrefix(runtime.Version(), tableGo) {
 		t.Skip("the file is for the runs of " + tableGo + "x")
@@ -50,8 +50,8 @@ func TestSituations(t *testing.T) {
 	}
 }
 
-// countCoverage runs every test with its default number of seeds, and counts how often each case of the protocol
-// (coverage point) occurs.
+// countCoverage runs each of the lab's tests with its default number of seeds. It counts how often each case of the
+// protocol occurs, such as "RequestVote of an older term to a leader".
 func countCoverage(t *testing.T, p *grader.Program) map[string]int {
 	counts := map[string]int{}
 	for _, part := range p.Lab().Parts {

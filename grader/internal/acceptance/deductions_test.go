@@ -16,8 +16,8 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// A deviation from the handout may fail a test for only three reasons: it violates safety or liveness, a required
-// feature is missing, or the MIT test of the same name fails too.
+// Each of these programs deviates from the lab's instructions. That may fail a test for only three reasons: it
+// violates safety or liveness, a required feature is missing, or MIT's version of the test would fail too.
 func TestPointsGoOnlyForHarm(t *testing.T) {
 	t.Parallel()
 	const expectCommands = `agreement/basic agreement/payload agreement/follower_fails agreement/leader_fails
@@ -73,9 +73,9 @@ func TestPointsGoOnlyForHarm(t *testing.T) {
 	}
 }
 
-// checkAdvice checks that some line of advice in res matches the given expression. It also checks two options that
-// instructors have. If advice is enforced, the test must lose its points without counting as a safety violation. If
-// source lines are hidden, the advice must not show any.
+// checkAdvice checks that res contains a line of advice (a remark that costs no points) that matches `want`. It also
+// checks two settings that instructors have. If they enforce advice, the lab's test must lose its points, but not as a
+// safety violation. If they hide source lines, the advice must not show any.
 func checkAdvice(t *testing.T, lab *grader.Lab, res *grader.Result, want *regexp.Regexp) {
 	for _, part := range res.Parts {
 		for _, test := range part.Tests {
@@ -105,10 +105,10 @@ var strictLab = fstest.MapFS{"lab.star": {Data: []byte(`lab(name = "strict", par
 	"raft/election.star", "raft/agreement.star", "raft/persistence.star", "raft/compaction.star",
 ])`)}}
 
-// labThatFails returns a lab in which the named program from testdata/cases fails, so that there is a failure to
-// explain. For most programs it returns nil, which selects the ordinary Raft lab.
+// labThatFails returns a lab whose tests fail the named program from testdata/cases, so that the caller has a failure
+// to examine. For most programs it returns nil, which selects the ordinary Raft lab.
 func labThatFails(name string) fs.FS {
-	// In the ordinary Raft lab, these programs pass tests that the callers need them to fail.
+	// The ordinary Raft lab is too lenient with these programs to produce the failures that the callers need.
 	harmless := []string{
 		"follower-keeps-term", "heartbeat-timer-used-up", "held-lock-and-cut-log", "only-start-sends-entries",
 		"own-names-timer", "restarts-as-leader", "term-unsaved-and-unsent",
@@ -119,8 +119,9 @@ func labThatFails(name string) fs.FS {
 	return nil
 }
 
-// Labs stored by earlier releases lack the setting `only_harm`. In those labs, breaking a rule of Raft must still fail
-// the test, even if safety and liveness are unaffected.
+// With the setting `only_harm`, a lab deducts points only for violations of safety or liveness. Labs saved by older
+// versions of the grader lack that setting. In those labs, breaking a rule of Raft must still fail the test even if it
+// does no damage.
 func TestOtherLabsFailWithoutHarm(t *testing.T) {
 	t.Parallel()
 	o := setup{Dir: writeCase(t, "term-saved-later"), Lab: strictLab, Match: regexp.MustCompile("learned_term")}
@@ -129,8 +130,8 @@ func TestOtherLabsFailWithoutHarm(t *testing.T) {
 	}
 }
 
-// This clerk retries without waiting. A lab with the setting `only_harm` would slow the clerk down. The lab below
-// lacks that setting, so the clerk must exceed the limit on RPCs.
+// This program's client retries without waiting. In a lab with the lenient setting `only_harm`, the grader would slow
+// the client down. The lab below lacks that setting, so the client must fail for sending too many RPCs.
 func TestOtherLabsDoNotSlowPolling(t *testing.T) {
 	t.Parallel()
 	lab := fstest.MapFS{"lab.star": {Data: []byte(`lab(name = "own", extends = "kv", parts = ["kv/faults.star"])`)}}

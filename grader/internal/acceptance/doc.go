@@ -12,8 +12,8 @@
 //   - A case is a program in testdata/cases that was written for a particular Go test. It needs no row in the table.
 //   - A checkout is a copy of the repository of MIT's course, in the layout of one course year (years_test.go).
 //
-// Most tests fill in a setup (setup_test.go), which names a program, a lab, and the lab's tests to run. Compiling a
-// program is slow, so -short skips every test that does it. Searches that take minutes run only with -soak.
+// Most Go tests fill in the struct `setup` (setup_test.go) with a program, a lab, and the lab's tests to run. Compiling
+// a program is slow, so -short skips every test that does it. Searches that take minutes run only with -soak.
 //
 // # What the tests check
 //

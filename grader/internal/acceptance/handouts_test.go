@@ -26,7 +26,8 @@ import (
 	"golang.org/x/text/number"
 )
 
-// A limit is one row in a handout's table of limits.
+// A limit is a bound that the lab's tests enforce, such as the time allowed for an election. Each is one row of a
+// table in the students' handout.
 type limit struct {
 	name   i18n.Text
 	value  float64 // the highest allowed value
@@ -41,8 +42,8 @@ var (
 	seconds     = i18n.New("s", "秒")
 )
 
-// Each handout must list the limits that the lab's tests apply to a correct program. "make golden" rewrites the
-// tables.
+// Each lab's handout must have tables with the limits on time and resources that the lab's tests enforce. "make
+// golden" rewrites these tables.
 func TestHandoutsStateEveryLimit(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
@@ -127,8 +128,7 @@ func limitsOf(t *testing.T, p *grader.Program) []limit {
 	})
 }
 
-// addLimit adds the limit l to the list, unless an equal limit is already there. In both cases, it adds the run's test
-// to the tests that have this limit.
+// addLimit records in the list that the test of `run` enforces the limit l. Tests with equal limits share one element.
 func addLimit(list []limit, l limit, run grader.Run) []limit {
 	i := slices.IndexFunc(list, func(o limit) bool { return o.name == l.name && o.value == l.value && o.advice == l.advice })
 	if i < 0 {
@@ -139,8 +139,9 @@ func addLimit(list []limit, l limit, run grader.Run) []limit {
 	return list
 }
 
-// keepUsualAndShorter shortens a list of time limits. Among the limits with the same name, it keeps the most common
-// value and all stricter ones. The most common value becomes the default, unless only one test uses it.
+// keepUsualAndShorter drops the time limits that are more generous than usual. For example, if most tests allow 5 s
+// for an election, it keeps 5 s and 2 s, but drops 10 s. The usual value is marked as the default (tests = nil),
+// unless only one test uses it.
 func keepUsualAndShorter(times []limit) (list []limit) {
 	slices.SortFunc(times, func(a, b limit) int {
 		return cmp.Or(cmp.Compare(a.name.En, b.name.En), len(b.tests)-len(a.tests), cmp.Compare(a.value, b.value))
@@ -161,7 +162,8 @@ func keepUsualAndShorter(times []limit) (list []limit) {
 	return list
 }
 
-// formatLimits returns the limits as Markdown: one table for limits that cost points, and one for advice.
+// formatLimits returns two Markdown tables: the limits that cost points if exceeded, and the limits that only cause a
+// remark.
 func formatLimits(list []limit, lang string) string {
 	var b strings.Builder
 	b.WriteString("<!-- limits -->\n")

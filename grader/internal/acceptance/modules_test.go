@@ -14,7 +14,7 @@ import (
 	"golang.org/x/tools/txtar"
 )
 
-// withModules returns the correct server with the modules of testdata/modules.txtar.
+// withModules returns the correct server, plus the vendored Go modules in testdata/modules.txtar.
 func withModules(t *testing.T) fstest.MapFS {
 	t.Helper()
 	archive, err := txtar.ParseFile("testdata/modules.txtar")

@@ -1,7 +1,8 @@
 package acceptance
 
-// This file measures how reliably the labs find bugs. With one server and fixed seeds, a test that finds a bug only
-// one time in three can look perfect. "make rates" therefore varies both the seeds and the server's design.
+// This file measures how reliably the labs' tests find bugs that were planted in correct servers. A test that finds a
+// bug only one time in three can look perfect if it always gets the same seeds and the same Raft implementation. "make
+// rates" therefore varies both.
 
 import (
 	"fmt"
@@ -35,8 +36,8 @@ func TestRates(t *testing.T) {
 		t.Run(f.name, func(t *testing.T) {
 			t.Parallel()
 			p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Files()}.mustBuild(t)
-			// Get the test names from p.Runs instead of the lab, because p.Runs omits the parts that don't exist in
-			// the program's course year.
+			// Get the test names from p.Runs instead of the lab. Some parts of a lab exist only in certain years of
+			// MIT's course, and p.Runs omits the parts that don't apply to this program.
 			runs, err := p.Runs(grader.Spec{Seeds: 1})
 			if err != nil {
 				t.Fatal(err)
@@ -89,8 +90,9 @@ func TestRates(t *testing.T) {
 // withPreVote is appended to the name of a bug when it is planted in the server with PreVote.
 const withPreVote = "+prevote"
 
-// safetyBugs returns the planted bugs that can violate a safety property, except for data races. Bugs written for
-// testdata/correct are returned a second time, planted in the server with PreVote, if their edits apply there.
+// safetyBugs returns the planted bugs that can violate a safety property, except for data races. Each bug is a patch.
+// If a patch for the server in testdata/correct also applies to the server with PreVote, the result contains both
+// versions.
 func safetyBugs(t *testing.T, table *verdicts.Table) (list []fixture) {
 	unsafe := func(p check.Property) bool { return check.KindOf(p) == check.Safety }
 	preVote := design("prevote")(t)

@@ -55,7 +55,7 @@ func gradeRenamed(t *testing.T, programs ...fixture) {
 			t.Run(f.name+"/"+string(style), func(t *testing.T) {
 				t.Parallel()
 				p := setup{Dir: ".", Files: f.files.renamed(style)(t)}.mustBuild(t)
-				// gradeCorrect itself fails the test if the diagnosis reports any mistake.
+				// gradeCorrect itself fails t if the grader reports any mistake in the program.
 				got := f.gradeCorrect(t, p)
 				want := table.Row(f.name)
 				if !slices.Equal(score(got), score(want)) {
@@ -66,8 +66,9 @@ func gradeRenamed(t *testing.T, programs ...fixture) {
 	}
 }
 
-// score returns the parts of a row that renaming must not change: the points if the program passes, or else the names
-// of the failing tests. Seeds and advice may change, because the length of names affects the size of messages.
+// score extracts from a row of verdicts.txt what renaming must not change: the points if the program passes, or else
+// the names of the failing tests. The failing seeds and the remarks may change, because the length of names affects
+// the size of messages.
 func score(row verdicts.Row) []string {
 	if row.Result == verdicts.Fails {
 		return regexp.MustCompile(`\w+/\w+`).FindAllString(row.Detail, -1)
@@ -120,8 +121,8 @@ func TestRenamedBugsKeepTheirCauses(t *testing.T) {
 	}
 }
 
-// ruleAndLine executes the run named in a row of the table of verdicts. It returns the diagnosis rule and the first
-// source line of the failure's cause, or "" if there is no cause.
+// ruleAndLine runs the test and seed that a row of verdicts.txt names. It returns the grader's diagnosis as "RULE at
+// FILE:LINE", where RULE names the kind of mistake. It returns "" if there is no diagnosis.
 func ruleAndLine(t *testing.T, files source, row verdicts.Row) string {
 	part, test, seed, ok := row.Run()
 	if !ok {

@@ -32,9 +32,9 @@ func TestServersThatRelyOnTheScheduleFail(t *testing.T) {
 	}
 }
 
-// clerkCounterEdits changes the key/value service of 2025 and later: clerks take their IDs from a package-level
-// counter, and servers use these IDs to detect duplicate requests. Each edit is three strings: a file name, an old
-// text and a new text.
+// clerkCounterEdits changes the correct key/value service for MIT's course of 2025 and later. Its clients ("clerks")
+// then take their IDs from a package-level counter, and its servers use these IDs to detect duplicate requests. Each
+// edit is three strings: a file name, an old text and a new text.
 var clerkCounterEdits = []string{
 	"src/kvsrv1/rpc/rpc.go", "\t\tVersion Tversion\n\t}\n\tPutReply",
 	"\t\tVersion Tversion\n\t\tClient  int64\n\t\tSerial  Tversion\n\t}\n\tPutReply",

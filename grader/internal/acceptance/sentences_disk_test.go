@@ -1,11 +1,14 @@
 package acceptance
 
-// This file verifies the sentences in which reports describe mistakes with persistence.
+// This file checks that failure reports tell the truth when they describe a mistake with persistence.
 //
-// Each list entry has the name of a diagnosis rule, a sentence pattern, and a function that checks the sentence
-// against the failed run. In a pattern, # stands for a number, and upper-case words such as NAME stand for text. The
-// function receives these values in order. Its first argument, the claim c, provides the run and the server and time
+// Each element of diskSentences has the name of a diagnosis rule, a sentence pattern, and a function that checks the
+// sentence against the failed run. In a pattern, # stands for a number, and upper-case words such as NAME stand for
+// text. The function receives these values in order, after the argument c. c holds the run, and the server and time
 // that the sentence is about. The methods c.require... reject the sentence if the run lacks the required fact.
+//
+// An event's `position` is its index in the run. c.disk(server, position) is the last state that the server saved
+// before that event.
 
 import (
 	"slices"
@@ -134,8 +137,8 @@ var diskSentences = []causeSentence{
 		}},
 }
 
-// requireSave requires that c.server saves its state at c.time. The function match must accept the contents of the
-// disk before and after the save. requireSave returns both.
+// requireSave requires that c.server saves its state at c.time, and that match(old, now) is true. `old` is the state
+// on disk before the save, and `now` the state after it. requireSave returns both.
 func (c *claim) requireSave(match func(old, now *serverState) bool) (old, now *serverState) {
 	c.requireEvent(sim.RecSave, "saves that", func(e *runEvent) bool {
 		old = c.disk(c.server, e.position)
@@ -194,7 +197,7 @@ func (c *claim) requireNotRestored(kept stateCheck) {
 }
 
 // requireNotSaved requires that c.server has a value in memory at c.time, doesn't save it, and loses it in a crash.
-// The function `kept` tests for the value. The last argument is the time of the crash as the report prints it, such as
+// The function `kept` tests for the value. `seconds` is the time of the crash as the report prints it, such as
 // "1.250".
 func (c *claim) requireNotSaved(kept stateCheck, seconds string) {
 	crashes := filter(c.eventsOf(c.server, sim.RecCrash), func(e *runEvent) bool { return e.T >= c.time })
@@ -214,8 +217,8 @@ func (c *claim) requireWrongSnapshotSent(data string, index int) {
 	})
 }
 
-// isWrongSnapshot reports whether data differs from a snapshot up to the given index in the way that a report says.
-// The first argument is the report's description, such as "empty data".
+// isWrongSnapshot reports whether `data` fits the description in `words`, such as "empty data", and is not the
+// snapshot that ends at the given log index.
 func isWrongSnapshot(words string, data []byte, index int) bool {
 	return describesSnapshot(words, data) && snapshotIndex(data) != index
 }

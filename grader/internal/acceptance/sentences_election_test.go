@@ -1,11 +1,11 @@
 package acceptance
 
-// This file verifies the sentences in which reports describe mistakes in elections.
+// This file checks that failure reports tell the truth when they describe a mistake in an election.
 //
-// Each list entry has the name of a diagnosis rule, a sentence pattern, and a function that checks the sentence
-// against the failed run. In a pattern, # stands for a number, and upper-case words such as NAME stand for text. The
-// function receives these values in order. Its first argument, the claim c, provides the run and the server and time
-// that the sentence is about. The methods c.require... reject the sentence if the run lacks the required fact.
+// Each element of electionSentences has the name of a diagnosis rule, a sentence pattern, and a function that checks
+// the sentence against the failed run. In a pattern, # stands for a number, and upper-case words such as NAME stand
+// for text. The function receives these values in order, after the argument c. c holds the run, and the server and
+// time that the sentence is about. The methods c.require... reject the sentence if the run lacks the required fact.
 
 import (
 	"slices"
@@ -171,8 +171,8 @@ func (c *claim) requireLeaderStatus(term int) *runEvent {
 	return c.requireEvent(sim.RecObserve, "says that it leads", func(e *runEvent) bool { return e.leads(term) })
 }
 
-// requireRestart requires that c.server restarted shortly (at most maxDelay) before c.time. It returns the boot event,
-// whose ID counts the server's starts.
+// requireRestart requires that c.server restarted at most maxDelay before c.time. It returns the boot event. That
+// event's ID is 1 for a server's first start, so ID > 1 means a restart.
 func (c *claim) requireRestart() *runEvent {
 	boot := findLast(c.eventsOf(c.server, sim.RecBoot), func(e *runEvent) bool { return e.T <= c.time })
 	c.require(boot != nil && boot.ID > 1 && boot.T >= c.time-maxDelay, "the server has just restarted")

@@ -1,10 +1,10 @@
 package acceptance
 
-// This file verifies the sentences in which reports describe mistakes with the log.
+// This file checks that failure reports tell the truth when they describe a mistake with the Raft log.
 //
-// Each list entry has the name of a diagnosis rule, a sentence pattern, and a function that checks the sentence
-// against the failed run. In a pattern, # stands for a number, and upper-case words such as NAME stand for text. The
-// function receives these values in order. Its first argument, the claim c, provides the run and the server and time
+// Each element of logSentences has the name of a diagnosis rule, a sentence pattern, and a function that checks the
+// sentence against the failed run. In a pattern, # stands for a number, and upper-case words such as NAME stand for
+// text. The function receives these values in order, after the argument c. c holds the run, and the server and time
 // that the sentence is about. The methods c.require... reject the sentence if the run lacks the required fact.
 
 import (
@@ -199,9 +199,9 @@ func (c *claim) requireNoMajorityHas(index, term int) {
 	c.require(term != 0 && !c.isMajority(holders), "no majority has the entry: %d servers do", holders)
 }
 
-// requireMatchUpdate requires that c.server, as leader, sets a follower's matchIndex to the given index. It returns
-// the leader's term. Some sentences of a report name the follower twice. The parameter `same` is the second mention,
-// and must equal the first.
+// requireMatchUpdate requires that c.server, as leader, sets matchIndex[follower] to `index`. It returns the leader's
+// term. Some sentences name the follower twice: "records that server 1 has entry 5, but server 1 has confirmed
+// nothing". `same` is the second of these IDs, and must equal `follower`.
 func (c *claim) requireMatchUpdate(follower, same, index int) (term int) {
 	_, now := c.requireChange("records that", func(old, now *serverState) bool {
 		known := old.leads && old.matchOf(follower) == index

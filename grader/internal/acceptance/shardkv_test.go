@@ -56,8 +56,8 @@ func retiringController(t *testing.T) fs.FS {
 		"sck.retired = sck.retired || sck.Query().Num+1 != next.Num || $1 == rpc.ErrVersion\n\tif !sck.retired {")(t)
 }
 
-// withShards2025 adds the key/value server and the sharded service of 2025 to y, a copy of MIT's repository. It
-// returns all files.
+// withShards2025 adds correct solutions for two of the 2025 labs, kvsrv and shardkv, to y, a copy of MIT's repository.
+// It returns the whole repository.
 func withShards2025(t *testing.T, y *year) fs.FS {
 	t.Helper()
 	for _, part := range []struct{ file, folder string }{{"kvsrv", "src/"}, {"shardkv", ""}} {
@@ -102,8 +102,8 @@ func TestShardedServicesGetTheCoursesVerdict(t *testing.T) {
 	}
 }
 
-// Some students' servers query the controller during startup. MIT's tests let a group join only after its servers have
-// started, so our tests must wait too.
+// Some students' servers query the shard controller during startup. MIT's tests wait until a replica group's servers
+// have started before they call Join for the group, so our tests must wait too.
 func TestGroupsStartBeforeTheyJoin(t *testing.T) {
 	t.Parallel()
 	y := withService(t, "2024", "../shardkv/2024")
@@ -124,8 +124,8 @@ func TestGroupsStartBeforeTheyJoin(t *testing.T) {
 	}))
 }
 
-// The results of the sharded service and of the lock must not depend on the number of workers or on the load of the
-// machine.
+// Grading results for the labs shardkv and kvlock must not depend on the number of worker goroutines or on the
+// machine's load.
 func TestSameHashOfServices(t *testing.T) {
 	t.Parallel()
 	for _, x := range []struct {

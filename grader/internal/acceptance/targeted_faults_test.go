@@ -1,8 +1,9 @@
 package acceptance
 
-// This file tests targeted fault injection. A run can pass although a server took a wrong step, such as confirming an
-// entry before saving it. The grader then repeats the run, and injects a fault right after that step to provoke a real
-// violation. The API and the labs call such a fault a "strike".
+// This file tests targeted fault injection. A run can pass although a server did something that Raft forbids, such as
+// confirming an entry before saving it. The grader then repeats the run and injects a fault, such as a crash, right
+// after that action, so that the mistake causes real damage. The API calls the forbidden action a "wrong step", and
+// the fault a "strike".
 
 import (
 	"bytes"
@@ -97,8 +98,8 @@ test(commits, name = "walk", seeds = 3, preempt = 0)
 test(commits, name = "mirrored", like = "TestBasicAgreeB", seeds = 3, preempt = 0)
 `
 
-// quietLab returns a lab with quietTests and the persistence tests of the Raft lab. Both arguments are Starlark code.
-// The first lists the Raft features that quietTests may rely on, such as ["log"]. The second contains additional
+// quietLab returns a lab that contains quietTests and the Raft lab's persistence tests. Both parameters are Starlark
+// code. `uses` lists the Raft features that quietTests may rely on, such as ["log"]. `settings` contains additional
 // arguments for the call of lab().
 func quietLab(uses, settings string) fs.FS {
 	return fstest.MapFS{
@@ -121,7 +122,8 @@ func gradeQuietTest(t *testing.T, program, test string, lab fs.FS) (*grader.Prog
 	return p, &res.Parts[0].Tests[0]
 }
 
-// Each kind of targeted fault ("strike") must turn a planted bug into a failure with a true explanation.
+// A "strike" is a fault that the grader injects right after a server breaks a rule of Raft. Each kind of strike must
+// make a server with a matching bug fail, and the report's statements about that failure must be true.
 func TestEachStrikeShowsHarm(t *testing.T) {
 	t.Parallel()
 	for _, x := range []struct{ program, test, strike string }{
@@ -154,7 +156,9 @@ func TestEachStrikeShowsHarm(t *testing.T) {
 //   - The lab defines no targeted faults, like the labs that earlier releases stored.
 //   - The fault needs a restart, but this part of the lab doesn't require persistence yet.
 //   - The test imitates one of MIT's tests.
-//   - The fault is restricted to other tests.
+//   - The lab allows the fault only in tests of another name.
+//
+// The last case is the control: the fault is injected, and the test fails.
 func TestStrikesNeedTheLabAndTheDisk(t *testing.T) {
 	t.Parallel()
 	for _, x := range []struct {

@@ -9,8 +9,9 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// Rewording a message must not change the hash of any run. These servers trigger messages from the property checks,
-// the labs' tests, the framework packages and the sandbox. i18n.Reword is global, so this test isn't parallel.
+// Rewording the grader's error messages must not change the hash that identifies a run. The buggy servers below
+// trigger messages from the property checks, the labs' tests, the framework packages and the sandbox. i18n.Reword is
+// global, so this test isn't parallel.
 func TestRewordingChangesNoHash(t *testing.T) {
 	for _, c := range []struct {
 		name string

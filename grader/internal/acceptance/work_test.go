@@ -34,7 +34,8 @@ func TestWorkIsLimited(t *testing.T) {
 	}
 	used := func(r grader.TestResult) int64 { return int64(r.Runs[0].Fuel) }
 
-	// Choose a limit halfway between the needs of the two tests. Spec.Fuel is ten times the limit for one run.
+	// Measure how much computation ("fuel") the two lab tests need, and allow each run the average, so that one of
+	// them fails. A run may use a tenth of Spec.Fuel.
 	baseline := run("basic|concurrent", 0, 2)
 	fuel := 10 * (used(baseline[0]) + used(baseline[1])) / 2
 	together := run("basic|concurrent", fuel, 1)
@@ -53,14 +54,15 @@ func TestWorkIsLimited(t *testing.T) {
 		case !cheap && (f == nil || f.Property != string(check.Work) || f.Stack == "" || len(f.Hints) == 0):
 			t.Errorf("expected %s to use up its limit, with a stack and hints, found %+v", test.Name, f)
 		case !cheap && strings.Contains(f.Stack, "\traft/") != strings.HasPrefix(f.Code, "raft/"):
-			// The fuel may run out in the framework, so a student's line is expected only if the stack contains one.
+			// The budget for computation may run out in the lab framework. So f.Code must name a student's line only
+			// if the stack contains one.
 			t.Errorf("%s names the line %q for this stack:\n%s", test.Name, f.Code, f.Stack)
 		}
 	}
 }
 
-// A group of five servers may compute twice as much as a group of three. Between the two limits, the group gets advice
-// but loses no points.
+// Five servers may compute twice as much as three. If they exceed only the limit for three servers, the report remarks
+// on it but deducts no points.
 func TestLargeGroupsMayWorkMore(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: "testdata/correct"}.mustBuild(t)
@@ -85,8 +87,8 @@ func TestLargeGroupsMayWorkMore(t *testing.T) {
 	}
 }
 
-// The lab's test starts seven servers. In this program, each polls every millisecond, and formats a string each time.
-// The report must remark on the waste without deducting points.
+// The lab's test service/linearizable starts seven servers. In this program, each of them polls every millisecond, and
+// formats a string each time. The report must remark on the waste without deducting points.
 func TestWastefulPollingIsAdvice(t *testing.T) {
 	t.Parallel()
 	r := grade(t, setup{
@@ -134,7 +136,7 @@ func TestExpensiveServersEndSoon(t *testing.T) {
 	for _, x := range []struct {
 		name, code string
 		files      fstest.MapFS
-		passes     []string // tests that stay within the limit
+		passes     []string // the lab's tests in which the program computes little enough to pass
 	}{
 		{"loops", "raft/loop.go", withLoop(t, "for i := range 2_000_000 { sum += i }; time.Sleep(time.Millisecond)"), nil},
 		{"saves", "raft/persist.go", saves, []string{"initial", "reelection", "many", "heartbeats", "one_way", "two_of_three"}},

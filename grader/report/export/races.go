@@ -7,7 +7,8 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// formatRaces describes the data races found by the tests that the student may see. It returns "" if there are none.
+// formatRaces describes the data races that the tests found, or returns "" if there are none. It skips the tests that
+// are hidden from the student.
 func (s *Sheet) formatRaces() string {
 	var seen grader.TestResult
 	for _, t := range s.Tests {

@@ -61,7 +61,7 @@ const (
 	Ungraded              // the grader or the machine failed; no points are lost
 )
 
-// A Sheet holds the grading of one submission as plain values, from which every format is written.
+// A Sheet holds the results of one submission as plain values. All export formats are generated from it.
 type Sheet struct {
 	Student string // the student's ID, or "" if a single folder was graded instead of a class
 	Name    string // the student's full name, if known
@@ -79,11 +79,11 @@ type Sheet struct {
 	Final    float64 // the points after late penalties and other adjustments
 	LateDays int     // the number of late days that cost points
 	Tests    []Test
-	// Tally is the text of [report.Tally]: how many of the MIT course's tests passed, and how many of raftlab's extra
-	// tests.
+	// Tally is a summary from [report.Tally]. It counts the passed tests separately for MIT's tests and for raftlab's
+	// extra tests.
 	Tally string
-	// Further describes the failures of extra tests that cost no points, as [report.FurtherAdvice] does. These tests
-	// are not in Tests.
+	// If the course gives no points for the tests that MIT's lab doesn't have, these tests are not in Tests. Further
+	// then describes their failures, as [report.FurtherAdvice] does.
 	Further []string
 	// Steps are the lines of the calculation that leads from Points to Final, in the language Lang.
 	Steps []string
@@ -91,9 +91,9 @@ type Sheet struct {
 	Secret bool
 	Facts  []Fact // the versions, hashes and seeds needed to repeat the grading
 
-	// These fields are for the class report, and links are relative to that report. Page links to an HTML replay of
-	// one of the student's runs, and Player is the ID of the test in that replay. Interview links to questions that an
-	// examiner can ask the student.
+	// These fields are for the instructor's HTML report about the whole class, and the links are relative to it. Page
+	// links to a replay of one of the student's runs, and Player is the ID of the replayed test. Interview links to
+	// questions that an examiner can ask the student.
 	Page, Player, Interview string
 	Before                  *float64 // the student's points when the class was last graded, or nil
 }
@@ -129,7 +129,7 @@ type Test struct {
 	Story    string // the explanation of the failure, as written by report.Report.Brief
 	File     string // File and Line are the most relevant position in the student's code, if known
 	Line     int
-	// WrongStep describes the cause of the failure. It is empty if the analysis has no description.
+	// WrongStep describes the server's mistake that caused the failure. It is empty if the grader can't describe one.
 	WrongStep string
 }
 

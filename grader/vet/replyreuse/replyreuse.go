@@ -152,7 +152,7 @@ func retriesUntilSuccess(info *types.Info, loop *ast.ForStmt, call *ast.CallExpr
 		return true
 	})
 
-	// The test may also be in the loop's condition, as in "for !ok && !rf.killed()".
+	// The loop's condition may also check the RPC's result, as in "for !ok && !rf.killed()".
 	return ends || (loop.Cond != nil && slices.ContainsFunc(conjuncts(loop.Cond), func(e ast.Expr) bool {
 		not, isNot := e.(*ast.UnaryExpr)
 		return isNot && not.Op == token.NOT && succeeded(not.X)
@@ -168,8 +168,8 @@ func conjuncts(e ast.Expr) []ast.Expr {
 	return []ast.Expr{e}
 }
 
-// endsLoop reports whether a block ends with a return or an unlabeled break. If a call is given, the block must also
-// contain that call. The loop is then assumed to make the call only once.
+// endsLoop reports whether a block ends with a return or an unlabeled break, so that the enclosing loop doesn't repeat
+// it. If `call` is not nil, the block must also contain that call.
 func endsLoop(body *ast.BlockStmt, call *ast.CallExpr) bool {
 	if len(body.List) == 0 || (call != nil && (call.Pos() < body.Pos() || body.End() < call.End())) {
 		return false

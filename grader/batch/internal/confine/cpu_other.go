@@ -2,5 +2,5 @@
 
 package confine
 
-// cpuUsed is a stub. On Unix the kernel limits CPU time, so the watchdog doesn't measure it.
+// cpuUsed always returns 0. On Unix the kernel enforces the limit on CPU time, so this package needn't measure it.
 func cpuUsed() int64 { return 0 }

@@ -10,11 +10,16 @@ import (
 	"time"
 )
 
-// This file decides which input files still count after later commands withdrew or corrected some of them. A download
-// is a file with students' code, a book is a grade book exported from a system such as Canvas, and a list is a roster
-// file, which the instructor can edit. The package comment states the rules.
+// This file decides which of the instructor's input files still count after later commands withdrew or corrected some
+// of them. The package comment states the rules. The code uses these terms:
+//
+//   - A download is an archive or a folder with students' code, and an attempt is one submission in it.
+//   - A table is a spreadsheet, such as a book or a list.
+//   - A book is a grade book that was exported from a system such as Canvas.
+//   - A list is a roster file, which the instructor can edit.
 
-// A File is the part of an Input that came from one argument: a download, a student's archive or a table.
+// A File holds the data from one path on the instructor's command line: the submissions of a class, one student's
+// archive, or a spreadsheet.
 type File struct {
 	Source   string     // the path, or "" if it is unknown; unique within an input
 	Contents string     // a hash of the contents, independent of Source
@@ -25,7 +30,8 @@ type File struct {
 // ID returns a short hash of the file's path and contents. The instructor sees it in inputs.csv.
 func (f *File) ID() string { return Hash([]byte(f.Source + "\x00" + f.Contents))[:8] }
 
-// Files splits an input, which may be nil, into its files. The input must not change afterwards.
+// Files groups the submissions and spreadsheets of a command by the file that they came from. The Input may be nil.
+// The result is cached, so the Input must not change afterwards.
 func (in *Input) Files() []*File {
 	if in == nil {
 		return nil
@@ -98,7 +104,7 @@ func (in *Input) findFile(source string) *File {
 	return nil
 }
 
-// downloadHashes returns File.Contents for each file that contains code and is not a roster file.
+// downloadHashes returns the hashes of the input files that contain submissions, except for roster files.
 func (in *Input) downloadHashes() (all []string) {
 	for _, f := range in.Files() {
 		if f.Attempts != nil && !f.IsList() {
@@ -108,8 +114,8 @@ func (in *Input) downloadHashes() (all []string) {
 	return all
 }
 
-// replaceFile returns a copy of the input in which f replaces the file with the same Source. An empty f deletes that
-// file. The result is nil if no attempts or tables are left.
+// replaceFile returns a copy of the input in which f replaces the file with the same path. An empty f deletes that
+// file. The result is nil if no submissions or spreadsheets are left.
 func (in *Input) replaceFile(f *File) *Input {
 	out := *in
 	out.Attempts = replace(in.Attempts, func(a Attempt) bool { return a.Source == f.Source }, f.Attempts)
@@ -122,8 +128,8 @@ func (in *Input) replaceFile(f *File) *Input {
 	return &out
 }
 
-// Without returns a copy of the input that omits the attempts and rows of each person for whom the callback returns
-// true.
+// Without returns a copy of the input without the submissions and spreadsheet rows of the people for whom `gone`
+// returns true.
 func (in *Input) Without(gone func(*Person) bool) *Input {
 	out := *in
 	out.Attempts = slices.DeleteFunc(slices.Clone(in.Attempts), func(a Attempt) bool { return gone(&a.Person) })
@@ -160,8 +166,9 @@ const (
 	Withdrawn Status = "withdrawn"
 )
 
-// Effective returns the log as if the withdrawn files had never been passed, and as if each corrected table had been
-// right from the start. The entries are shallow copies at their original indexes, and must not be saved.
+// Effective returns the log as if the instructor had never passed the files that were later withdrawn, and had passed
+// the corrected version of each spreadsheet from the start. The entries are shallow copies at their original indexes,
+// and must not be saved.
 func (l Log) Effective() Log { return l.resolve().log }
 
 // Everything returns a log of all inputs that were ever passed, including withdrawn files and old versions of roster
@@ -180,11 +187,12 @@ func (l Log) Everything() (all Log) {
 	return all
 }
 
-// A resolution is the result of applying the withdrawals and corrections in a log.
+// A resolution is a log from which withdrawn input files were removed, and in which corrected files replace their old
+// versions.
 type resolution struct {
 	log               Log            // copies of the entries processed so far, at their original indexes
 	status            map[Ref]Status // contains only the withdrawn and corrected files
-	lastInputCorrects bool           // the last input corrected an earlier table
+	lastInputCorrects bool           // the most recent input files corrected an earlier spreadsheet
 }
 
 // resolve replays the log from the start, and applies all withdrawals and corrections.
@@ -239,22 +247,22 @@ func (l Log) resolve() *resolution {
 	return r
 }
 
-// applyCorrection checks whether a table (`list`) of a new entry (`next`) corrects an earlier table with the same
-// path. If so, it replaces the earlier version in r.log and returns true. A changed table is not always a correction,
-// because instructors overwrite the same file with each week's data.
+// applyCorrection checks whether the spreadsheet `list`, from the new entry `next`, corrects an earlier spreadsheet
+// with the same path. If so, it replaces the earlier version in r.log and returns true. A changed spreadsheet is not
+// always a correction, because instructors overwrite the same file with each week's data.
 //
-// newCode means that the new entry contains new code. `undated` means that the latest code in earlier entries has no
+// newCode means that `next` contains new code. `undated` means that the latest code in earlier entries has no
 // submission times yet.
 func (r *resolution) applyCorrection(next *Entry, list *File, newCode, undated bool) bool {
-	var old *File        // the latest version that the table can replace
+	var old *File        // the latest version that `list` can replace
 	var entries []*Entry // the entries that contain that version
 
 	downloads := next.Input.downloadHashes()
-	sameDownload := false // both versions were passed with the same download
+	sameDownload := false // both versions were passed together with the same submissions
 	for _, e := range slices.Backward(r.log) {
 		file := e.Input.findFile(list.Source)
-		// Another results folder may have used the same path for an unrelated table. So a table that was merged in can
-		// only correct tables from its own results folder.
+		// Entries can be merged in from another results folder, which may have used the same path for an unrelated
+		// file. So a spreadsheet that was merged in can correct only spreadsheets from the same folder.
 		sameFolder := len(e.From) >= len(next.From) && slices.Equal(e.From[:len(next.From)], next.From)
 		if file == nil || !sameFolder {
 			continue
@@ -263,7 +271,8 @@ func (r *resolution) applyCorrection(next *Entry, list *File, newCode, undated b
 		theirs := e.Input.downloadHashes()
 		together := slices.ContainsFunc(theirs, func(d string) bool { return slices.Contains(downloads, d) })
 		otherDownloads := downloads != nil && theirs != nil && !together
-		// Times and teams that came with different downloads describe different submissions.
+		// The two versions were passed together with different code. Their times and teams then describe different
+		// submissions, so neither corrects the other.
 		if otherDownloads && (list.describesCode() || file.describesCode()) {
 			continue
 		}
@@ -302,7 +311,8 @@ func (r *resolution) applyCorrection(next *Entry, list *File, newCode, undated b
 	return true
 }
 
-// hasLaterTime reports whether a table contains a submission time that is missing or earlier in its old version.
+// hasLaterTime compares two versions of a spreadsheet. It reports whether the new version, `table`, adds a submission
+// time or makes one later.
 func hasLaterTime(old, table *File) bool {
 	before := old.rowsByPerson()
 	return slices.ContainsFunc(table.Tables[0].Rows, func(r Row) bool {
@@ -312,14 +322,14 @@ func hasLaterTime(old, table *File) bool {
 	})
 }
 
-// hasEarlierTime reports whether any student's submission time is earlier in a table than in the table's old version.
-// In a newer export, times never become earlier, so this reveals an edit by hand.
+// hasEarlierTime compares two versions of a spreadsheet. It reports whether the new version, `table`, makes a
+// submission time earlier. Exporting a grade book again never does that, so it reveals an edit by hand.
 func hasEarlierTime(old, table *File) bool {
 	before := old.rowsByPerson()
 	return slices.ContainsFunc(table.Tables[0].Rows, func(r Row) bool {
 		now := r.Submitted
 		was := before[r.Key()].Submitted
-		earlierLocal := now.Local != "" && now.Local < was.Local // text in the layout table.Local sorts chronologically
+		earlierLocal := now.Local != "" && now.Local < was.Local // these strings sort chronologically
 		earlierZoned := !now.Time.IsZero() && now.Time.Before(was.Time)
 		return earlierLocal || earlierZoned
 	})
@@ -349,8 +359,8 @@ func isOtherSection(old, list *File) bool {
 	})
 }
 
-// markCorrectedRows returns a copy of `list`, the corrected version of a table. In each row whose submission time
-// changed, it sets Row.CorrectedBy to the given entry index.
+// markCorrectedRows returns a copy of `list`, the corrected version of the spreadsheet `old`. In each row whose
+// submission time changed, it sets Row.CorrectedBy to `entry`, the correction's index in the log.
 func markCorrectedRows(old, list *File, entry int) *File {
 	before := old.rowsByPerson()
 	t := *list.Tables[0]
@@ -365,8 +375,8 @@ func markCorrectedRows(old, list *File, entry int) *File {
 	return &File{Source: list.Source, Attempts: list.Attempts, Tables: []*Table{&t}}
 }
 
-// Repeats reports whether an input is redundant: it is empty, or an earlier command had the same input and passing it
-// again corrects nothing.
+// Repeats reports whether a command's input files add nothing to the log. That is so if there are no files, or if an
+// earlier command passed the same files and passing them again corrects nothing.
 func (l Log) Repeats(in *Input) bool {
 	r := append(slices.Clip(l), &Entry{Input: in}).resolve()
 	if in.Files() == nil {

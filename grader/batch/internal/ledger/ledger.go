@@ -19,8 +19,9 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// This file reads, extends and saves the log of a results folder. Each entry is a JSON file named after its hash, and
-// that hash is the entry's ID.
+// This file reads, extends and saves the ledger, a log of what the instructor's commands did to a folder of grading
+// results. Each entry is a JSON file named after its hash, and that hash is the entry's ID. An entry can also contain
+// ("embed") older entries, which then need no separate files.
 
 // A Log is a list of entries, the oldest first.
 type Log []*Entry
@@ -39,8 +40,8 @@ func encode(v any) []byte {
 	return b
 }
 
-// latestFile is the file that lists the IDs of the newest entries. No other entry refers to these entries, so without
-// the list, Read couldn't notice that one is missing.
+// latestFile is the file that lists the IDs of the newest entries. Read notices the loss of an older entry because a
+// later entry refers to it. For the newest entries, it needs this list.
 const latestFile = "latest.txt"
 
 // Read reads the entries in dir, which needn't exist. A damaged or missing entry is an error, because skipping it
@@ -64,7 +65,8 @@ func Read(dir string) (Log, error) {
 	}
 	for _, e := range files {
 		for id, embedded := range e.Embedded {
-			// An embedded entry overrides its old file, which an interrupted Save may have left behind.
+			// This entry is now stored inside e. An interrupted Save may have left its old file behind, so let the
+			// version inside e win.
 			embedded.id = id
 			byID[id] = embedded
 		}
@@ -79,14 +81,15 @@ func Read(dir string) (Log, error) {
 	return slices.SortedFunc(maps.Values(byID), compareEntries), nil
 }
 
-// MissingError returns the error for an entry's file, or the whole folder of entries, that no longer exists.
+// MissingError returns the error to report if the named ledger file or folder no longer exists.
 func MissingError(name string) error {
 	return i18n.Errorf(
 		"%s is missing, and grades depend on it. Restore it from a backup, or pass all files again with a new folder for the results",
 		"缺少 %s，而成绩依赖于它。请从备份中恢复，或换一个结果文件夹，重新给出所有文件", name)
 }
 
-// readFiles reads and verifies the entry files in dir. It doesn't expand embedded entries.
+// readFiles reads and verifies the entry files in dir. It returns one entry per file, and doesn't unpack
+// Entry.Embedded.
 func readFiles(dir string) (files Log, err error) {
 	entries, err := os.ReadDir(dir)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -134,9 +137,8 @@ func compareEntries(a, b *Entry) int {
 	return cmp.Or(a.Received.Compare(b.Received), cmp.Compare(a.id, b.id))
 }
 
-// Add returns the log with a new entry at the end, or the unchanged log if the entry is empty. If a clock was wrong,
-// the given time may not be later than the previous entry's. Add then adjusts the time, so that the new entry still
-// sorts last.
+// Add returns the log with e appended, or the unchanged log if e is empty. The new entry gets the time `now`. If a
+// wrong clock would keep it from sorting last, it gets the previous entry's time plus 1 ns instead.
 func (l Log) Add(e Entry, now time.Time) Log {
 	if e.isEmpty() {
 		return l
@@ -160,7 +162,7 @@ func (e *Entry) isEmpty() bool {
 	return !adds && len(e.Removed)+len(e.Restored)+len(e.Withdrawn)+len(e.Embedded) == 0
 }
 
-// headIDs returns the IDs of the entries that no later entry lists in After.
+// headIDs returns the IDs of the newest entries: the ones that no other entry lists as a predecessor in Entry.After.
 func (l Log) headIDs() (ids []string) {
 	referenced := make(map[string]bool)
 	for _, e := range slices.Backward(l) {
@@ -202,8 +204,8 @@ func (l Log) Rewrite(next Entry, edit func(*Entry), now time.Time) Log {
 		all = append(all, &edited)
 	}
 
-	// If the callback deleted a file, also drop the withdrawals of that file. They contain its path, which may include
-	// the erased student's name.
+	// Entry.Withdrawn lists the input files that the instructor took back. If the callback deleted such a file, drop
+	// it from that list too, because its path may include the erased student's name.
 	stored := make(map[Ref]bool)
 	for _, e := range all {
 		for _, file := range e.Input.Files() {
@@ -217,18 +219,19 @@ func (l Log) Rewrite(next Entry, edit func(*Entry), now time.Time) Log {
 	return l.Embed(next, all, now)
 }
 
-// EntriesToMerge returns copies of the other log's entries that are missing from l, to be passed to Embed. The
-// parameter `from` is the path of the other log's results folder.
+// EntriesToMerge returns copies of the entries that are in `other` but not in l, to be passed to Embed. `from` is the
+// path of the results folder that `other` belongs to.
 //
-// The copies keep their inputs and results, and also their course files if `courses` is true. They don't remove
-// students, and don't withdraw files that were passed directly to l.
+// The copies keep their input files and results. They keep their course settings only if `courses` is true. They never
+// remove a student, or withdraw a file that the instructor added directly to l.
 func (l Log) EntriesToMerge(other Log, from string, courses bool) (taken Log) {
 	known := make(map[string]bool)
 	own := make(map[string]bool)
 	for _, e := range l {
 		known[e.id] = true
 		own[e.id] = e.From == nil
-		// Two copies of an older folder may each have imported the same batch.json.
+		// Folders from older versions of the grader store their state in batch.json. Two copies of such a folder may
+		// each have converted that file into an entry. Treat both entries as the same.
 		if e.Imported != "" {
 			known[e.Imported] = true
 		}
@@ -259,9 +262,11 @@ func (l Log) EntriesToMerge(other Log, from string, courses bool) (taken Log) {
 	return taken
 }
 
-// UndoMergeWithdrawals handles results folders that were merged, withdrawn as a whole, and are now merged again. The
-// argument lists the logs of these folders. The result, to be passed to Embed, contains a copy of each entry that
-// withdrew them. The copies no longer withdraw the files that the folders still use.
+// UndoMergeWithdrawals handles this sequence: the instructor merges other results folders into this one, withdraws
+// them, and then merges them again. `others` holds the logs of these folders.
+//
+// It returns edited copies of the entries that withdrew the folders, to be passed to Embed. The copies no longer
+// withdraw any file that is still in use in `others`.
 func (l Log) UndoMergeWithdrawals(others []Log) (changed Log) {
 	used := make(map[Ref]bool)
 	for _, other := range others {
@@ -312,8 +317,9 @@ func (l Log) Save(dir string) error {
 	return disk.Write(filepath.Join(dir, latestFile), []byte(strings.Join(l.headIDs(), "\n")+"\n"))
 }
 
-// Courses returns the course files in use, and the IDs of their entries for Course.Replaces. There are several course
-// files if merged results folders used different ones.
+// Courses returns the course files (the instructor's grading settings) that are in use. There can be several after
+// results folders were merged. It also returns the IDs of their ledger entries, which a newer course file must list in
+// Course.Replaces.
 func (l Log) Courses() (current []*Course, ids []string) {
 	replaced := make(map[string]bool) // by entry ID
 	outdated := make(map[string]bool) // by the text of the course file
@@ -332,14 +338,15 @@ func (l Log) Courses() (current []*Course, ids []string) {
 		}
 	}
 
-	// Two merged folders may have started with the same course file, which only one of them updated. That is not a
-	// conflict, so keep only the updated version.
+	// Suppose that two folders started with the same course file, one folder updated it, and then they were merged.
+	// That is not a conflict, so keep only the updated version.
 	current = slices.DeleteFunc(current, func(c *Course) bool { return c.Replaces == nil && outdated[c.Text] })
 	return slices.CompactFunc(current, func(a, b *Course) bool { return a.Text == b.Text }), ids
 }
 
-// Results returns the current test settings, or nil if there are none yet. It also returns a map from each
-// submission's hash to the keys of its stored results, the highest precedence first.
+// Results returns the current test settings, or nil if there are none yet. It also maps each submission's hash to the
+// keys under which its results are stored. The preferred results come first: regrades from newest to oldest, then the
+// others from oldest to newest.
 func (l Log) Results() (spec json.RawMessage, keys map[string][]string) {
 	keys = make(map[string][]string)
 	for _, e := range l {

@@ -7,9 +7,13 @@ import (
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 )
 
-// This file decides which students are removed from the class. A ledger entry stores only the instructor's explicit
-// requests. But a command's input files can also bring a removed student back, or remove the students whom they don't
-// list. These effects are computed here instead of being stored, so that withdrawing the files undoes them.
+// This file decides which students are removed from the class. The ledger, which is the history of the instructor's
+// commands, stores only explicit requests to remove or restore a student. But a command's input files can also bring a
+// removed student back, or remove the students whom they don't list. These effects are computed here instead of being
+// stored, so that they disappear if the instructor withdraws the files.
+//
+// A "mention" is one input file's reference to a student. The oldest mention of a student, the "root", holds the
+// student's state.
 
 // Refs returns an identifier for each of the student's accounts. To remove the student, store them in
 // ledger.Entry.Removed.
@@ -20,14 +24,15 @@ func (s *Student) Refs() []ledger.Person {
 	return []ledger.Person{s.Ref}
 }
 
-// findRoot looks up a Student.Ref that was stored in the ledger. It returns the student's root mention, or nil.
+// findRoot looks up p, an identifier from Student.Refs that the ledger stored. It returns the student's "root
+// mention", which is the oldest reference to the student in any input file. It returns nil if the student is unknown.
 func (b *builder) findRoot(p *ledger.Person) *mention {
 	if m := b.firstMentions[p.Key()]; m != nil {
 		return m.root()
 	}
 
-	// The file that named the student in exactly this way was withdrawn or corrected, so search the other files. A
-	// match with a different user number is another student of the same name.
+	// No file names the student exactly as p does, because the original file was withdrawn or corrected. So search the
+	// remaining files. Reject a match with a different user number: that is another student of the same name.
 	found := b.people.lookUp(p, byNumber, func(*mention) bool { return true })
 	if len(found) == 1 && (p.Number == "" || cmp.Or(found[0].uniqueIDs[string(p.System)], p.Number) == p.Number) {
 		return found[0]
@@ -43,8 +48,8 @@ func (b *builder) setRemoved(all []ledger.Person, removed bool) {
 	}
 }
 
-// restore brings removed students back into the class if the entry's files mention them. `named` lists the mentions in
-// those files. An entry that was merged in from another results folder restores nobody.
+// restore brings removed students back into the class if they appear in the input files of the ledger entry e. `named`
+// lists the students in those files. An entry that was merged in from another results folder restores nobody.
 func (b *builder) restore(e *ledger.Entry, named []*mention) {
 	b.restored = nil
 	if storesRestored(e) || e.From != nil || isImported(e) {
@@ -59,8 +64,8 @@ func (b *builder) restore(e *ledger.Entry, named []*mention) {
 	}
 }
 
-// removeUnnamed implements Entry.OnlyThese for the entry that was just read. It adds the students who don't appear in
-// the entry's input to Entry.Removed.
+// removeUnnamed does nothing unless e.OnlyThese is set. It then adds every student who is missing from e's input files
+// to e.Removed. `named` lists the students in those files.
 func (b *builder) removeUnnamed(e *ledger.Entry, named []*mention) {
 	if !e.OnlyThese {
 		return
@@ -76,8 +81,8 @@ func (b *builder) removeUnnamed(e *ledger.Entry, named []*mention) {
 		return
 	}
 
-	// Students also stay if the input contains a teammate's attempt. Finding them requires the complete roster as of
-	// this entry.
+	// A student also stays if the input contains a teammate's submission. To learn the teams, build the whole roster
+	// from the ledger entries up to and including e.
 	for _, s := range build(b.log[:b.lastInput+1], b.Options).Students {
 		if !s.InLast && !s.Removed {
 			e.Removed = append(slices.Clip(e.Removed), s.Refs()...)

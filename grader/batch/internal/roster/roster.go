@@ -14,40 +14,47 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// This file defines the Roster, reads the ledger entries into a builder, and creates the students. A mention is one
-// file's way of naming a student, and an occurrence is one appearance of submitted code in a command. Entries are
-// identified by their index in the log. The "last input" is the files of the newest command that passed any.
+// This file builds the Roster from the ledger, which is the log of the instructor's commands and their input files.
+// Ledger entries are identified by their index in the log. The file uses these terms:
+//
+//   - A table is a spreadsheet of students, such as a grade book.
+//   - A download is an archive or a folder with submitted code.
+//   - An attempt is one version of the code that a student submitted.
+//   - An occurrence is one appearance of an attempt in a command's input.
+//   - A mention is one file's reference to a student. A student's mentions form a tree, whose root is the oldest.
+//   - The last input is the set of files that the instructor passed most recently.
 
-// Options holds the settings of the course file that affect the roster.
+// Options holds the instructor's course settings that affect the roster.
 type Options struct {
 	Groups string                       // whether groups are "teams" or "sections"; "" infers it from the files
-	Time   func(ledger.Stamp) time.Time // converts a stamp, which may lack a time zone, to an absolute time
+	Time   func(ledger.Stamp) time.Time // converts a timestamp, which may lack a time zone, to an absolute time
 	// Same lists pairs of names that refer to one student. Pairs with an unknown name are ignored.
 	Same [][2]string
 }
 
-// A Roster is the students of a class, with their teams and attempts.
+// A Roster lists the students of a class, with their teams and submissions.
 type Roster struct {
 	Students []*Student    // sorted by ID, including removed students
 	Books    []*Book       // the grade books, the newest first
-	Last     *ledger.Input // the last input that is not withdrawn, or nil
+	Last     *ledger.Input // the most recent input files that were not withdrawn, or nil
 	// Questions describes the ambiguous names and groups that the instructor must resolve. Until then, an ambiguous
 	// name matches nobody, and the members of an ambiguous group don't share submissions.
 	Questions []i18n.Text
-	// DuplicateErr is not nil if the last input contains two submissions of one student whose order is unknown.
+	// DuplicateErr is set if the files in Last contain two submissions by one student, and it is unknown which is
+	// newer.
 	DuplicateErr error
-	// RevertsFile means that the newest command changed a file back to an earlier version. That command then has an
-	// effect, even if its input is identical to an earlier command's.
+	// RevertsFile is true if the instructor's latest command went back to an earlier version of an input file. Such a
+	// command has an effect, although it may look like a mere repetition of an earlier command.
 	RevertsFile bool
-	// Overruled lists the paths of outdated tables in the newest command. Each of them was passed before, and was then
-	// overridden by a newer table.
+	// Overruled lists the paths of spreadsheets that the instructor's latest command passed again, although a newer
+	// spreadsheet had already overridden them.
 	Overruled []string
-	// Commits lists the submitted Git commits of each attempt in Last, the oldest first. They come from the tables in
-	// Last. The key is ledger.Attempt.CodeKey.
+	// Commits lists the Git commits that the spreadsheets in Last name for each submission, the oldest first. The key
+	// is ledger.Attempt.CodeKey.
 	Commits map[string][]string
 
 	people        registry
-	firstMentions map[string]*mention // the oldest mention, by Person.Key
+	firstMentions map[string]*mention // the first reference to each person in any input file, by Person.Key
 	byID          map[string]*Student // all Students, by the idKey of their ID
 	aliases       map[string]*Student // the students joined by Options.Same, by the idKey of their former IDs
 }
@@ -55,29 +62,29 @@ type Roster struct {
 // A Student combines the data about one person from all input files.
 type Student struct {
 	ledger.Person                         // its ID is unique in the class
-	Numbers         map[lms.System]string // the student's latest user number in each system
+	Numbers         map[lms.System]string // the student's latest user number in Canvas, Moodle and so on
 	Ref             ledger.Person         // identifies the student in a ledger entry, such as a removal
 	Joined          []ledger.Person       // the Ref of each account that Options.Same joins
 	Removed         bool
-	Restored        bool     // the student was removed, and the last input enrolled them again
-	InLast          bool     // the last input names the student, or contains an attempt for them
-	LastSubmissions []string // the code hashes of the student's attempts in the last input
+	Restored        bool     // the student was removed, and the latest input files enrolled them again
+	InLast          bool     // the latest input files name the student, or contain a submission for them
+	LastSubmissions []string // the hashes of the student's submissions in the latest input files
 
 	Team       string      // the name of the current team, or ""
 	Mates      []*Student  // the members of the current team, always including the student
 	Attempts   []*Attempt  // the oldest first
-	Extensions []Extension // in the order of the tables
-	// Assumptions maps each assumption about the student to its subject, such as a file name, a group name or an
-	// attempt's label.
+	Extensions []Extension // deadline extensions, in the order of the spreadsheets that grant them
+	// Assumptions lists what the grader had to assume about the student. Each value names what the assumption is
+	// about, such as a file, a group or a submission.
 	Assumptions map[Assumption]string
 
-	sharesErasedName bool // an erased student had the same name, so the name alone is ambiguous
+	sharesErasedName bool // the name alone is ambiguous: a student whose data was erased had it too
 	draft            bool // the newest grade book shows the submission as a draft
 
-	memberships []membership  // the history of the student's groups, in log order
-	times       []timeReport  // the submission times from all tables, in log order
-	commits     []timeReport  // one for each commit that a table names; its time may be unknown
-	usedTimes   []time.Time   // the times that were matched to code or overridden by another file
+	memberships []membership  // the groups that the student has been in, in ledger order
+	times       []timeReport  // the submission times from all spreadsheets, in ledger order
+	commits     []timeReport  // one for each Git commit that a spreadsheet names; its time may be unknown
+	usedTimes   []time.Time   // submission times already assigned to a submission, or overridden by another file
 	occurrences []*occurrence // the code submitted under the student's own name
 }
 
@@ -85,31 +92,32 @@ type Student struct {
 type builder struct {
 	*Roster
 	Options
-	log         ledger.Log    // the result of Log.Effective
+	log         ledger.Log    // the ledger entries, with withdrawals and corrections applied
 	lastInput   int           // the index of the latest entry with input files, among those read so far
-	commands    []command     // parallel to log
-	inputTables []*inputTable // in log order
-	occurrences []*occurrence // in log order
-	restored    []*mention    // the removed students whom the last input enrolled again
+	commands    []command     // commands[i] summarizes log[i]
+	inputTables []*inputTable // all spreadsheets, in log order
+	occurrences []*occurrence // every appearance of a submission in the input files, in log order
+	restored    []*mention    // the removed students whom the latest input files enrolled again
 
-	fileCount      int                    // the number of tables and downloads so far, used to number them
-	freshTables    map[string]*inputTable // by Table.Hash, the latest table that counted as new
+	fileCount      int                    // the number of input files so far, used to number them
+	freshTables    map[string]*inputTable // by Table.Hash, each spreadsheet's latest use that was no mere repeat
 	authors        map[string]*mention    // the submitters of code, by Person.Key
 	knownCode      map[string]bool        // the readable code seen so far, by Attempt.CodeKey
 	contentsByPath map[string][]string    // the latest content hashes, by pathKey (for code, also by submitter)
-	origins        map[string]int         // the first entry that contains each download, by File.Contents
+	origins        map[string]int         // by File.Contents, the index of the first entry with this code download
 	teamNames      map[string]bool        // the result of findTeamNames
 }
 
-// A command summarizes the input of one ledger entry.
+// A command summarizes the input files that the instructor passed to one command.
 type command struct {
-	newCode    bool      // the input contains readable code that is new for its submitter
-	hasTeams   bool      // the input contains a table of groups that no newer table overrides
-	origin     int       // the first entry with one of this input's downloads; at most this entry
-	latestTime time.Time // the latest submission time in the input's tables, or zero
+	newCode    bool      // someone submitted readable code that they hadn't submitted before
+	hasTeams   bool      // a spreadsheet lists groups, and no newer spreadsheet overrides it
+	origin     int       // index of the first ledger entry with any of the same code downloads; may be this entry
+	latestTime time.Time // the latest submission time in the spreadsheets, or zero
 }
 
-// Build derives the class from the log, after applying its withdrawals and corrections.
+// Build computes the roster from the ledger. It ignores input files that the instructor later withdrew or replaced
+// with a corrected version.
 func Build(log ledger.Log, o Options) *Roster { return build(log.Effective(), o) }
 
 // build is like Build, but takes the result of Log.Effective. It may modify the entries.
@@ -166,8 +174,9 @@ func (b *builder) addMention(p ledger.Person) *mention {
 	return m
 }
 
-// readInput registers the people, code and tables in an entry's input. It returns the mentions that make someone a
-// member of the class. It reads attempts before tables, because a student's first mention provides their ID.
+// readInput registers the people, submissions and spreadsheets in the input files of e. It returns the people whom
+// these files enroll in the class. It reads submissions before spreadsheets, because a student's ID comes from the
+// first file that mentions the student.
 func (b *builder) readInput(e *ledger.Entry) (named []*mention) {
 	var mentions []*mention
 	in := e.Input
@@ -219,7 +228,8 @@ func (b *builder) readInput(e *ledger.Entry) (named []*mention) {
 		o.authorMention.enrolls = true
 		root := o.authorMention.root()
 		root.files = append(root.files, fileNumbers[a.Source])
-		// Two plain folders with merely similar names belong to different students.
+		// The submission is an ordinary folder, not a download from a system such as Canvas. Record its name, so that
+		// two folders with similar names are never taken for the same student.
 		if a.System == lms.Plain {
 			root.uniqueIDs["folder"] = idKey(a.ID)
 		}
@@ -236,11 +246,12 @@ func (b *builder) readInput(e *ledger.Entry) (named []*mention) {
 		case known == nil:
 			input.rows = b.readTable(t, authors)
 		case b.hasChanged(pathID, t.Hash()) && (t.Book != nil || b.commands[b.lastInput].newCode), b.isDisplaced(known):
-			// The instructor went back to an earlier table, so it counts as new.
+			// The instructor went back to an earlier version of the spreadsheet, so treat that version as new.
 			input.rows = known.rows
 			b.RevertsFile = true
 		default:
-			// The table is only repeated. Running an old command again must not undo the effect of later tables.
+			// The same spreadsheet was just passed again. Running an old command again must not undo the effect of
+			// newer spreadsheets.
 			input.rows = known.rows
 			input.freshEntry = known.entry
 			input.fresh = false
@@ -262,29 +273,32 @@ func (b *builder) readInput(e *ledger.Entry) (named []*mention) {
 	return named
 }
 
-// pathKey returns a map key for the path of one of the entry's files. If the entry was merged in from other results
+// pathKey returns a map key for `source`, the path of an input file in e. If e was merged in from other results
 // folders, the key includes those folders, because each of them may have used the same path for a different file.
 func pathKey(e *ledger.Entry, source string) string {
 	return strings.Join(append([]string{source}, e.From...), "\x00")
 }
 
-// hasChanged reports whether the file was passed before, and had different contents the last time.
+// hasChanged reports whether an earlier command had an input file at the same path, and the file's contents have
+// changed since the last such command.
 func (b *builder) hasChanged(pathID, contents string) bool {
 	return b.contentsByPath[pathID] != nil && !slices.Contains(b.contentsByPath[pathID], contents)
 }
 
-// readTable returns a mention for each row of t. The map contains the current input's mentions, by path and
-// Person.Key. readTable adds the new mentions to this map.
+// readTable returns a reference to a person (a "mention") for each row of the spreadsheet t. `authors` holds the
+// mentions in the current command's files, by path and Person.Key. readTable adds the new mentions to it.
 func (b *builder) readTable(t *ledger.Table, authors map[string]*mention) (rows []*mention) {
 	b.fileCount++
 	for _, row := range t.Rows {
-		// Reuse the mention if the same file already contains an attempt or another row of this person.
+		// The same file may already have named this person, in a submission or in another row.
 		m := authors[t.Source+row.Key()]
 		if m == nil {
 			m = b.addMention(row.Person)
 			authors[t.Source+row.Key()] = m
 		}
 
+		// If files disagree about a student's name, the highest rank wins: grade books have 2, other spreadsheets 1,
+		// and submissions 0.
 		m.rank = 1
 		m.enrolls = m.enrolls || !t.UploadOnly
 		if t.Book != nil {
@@ -306,17 +320,18 @@ func (b *builder) readTable(t *ledger.Table, authors map[string]*mention) (rows 
 	return rows
 }
 
-// enroll creates a Student with a unique ID for each tree of linked mentions.
+// enroll creates the Students, and gives each a unique ID. The references to one person in different files
+// ("mentions") must already be linked to a common root.
 func (b *builder) enroll() {
 	type arrival struct {
 		id    string
 		entry int
 	}
-	var firsts []*mention // the first enrolling mention of each student
+	var firsts []*mention // firsts[i] is the first mention that enrolls b.Students[i]
 	b.Students = nil
 	b.byID = make(map[string]*Student)
 
-	// Create the students, and count how many of them first appear with the same ID in the same entry.
+	// Create the students. To detect name clashes, count the new students for each ID and ledger entry.
 	arrivals := make(map[arrival]int)
 	for _, m := range b.people.all {
 		if root := m.root(); m.enrolls && root.student == nil {
@@ -329,8 +344,8 @@ func (b *builder) enroll() {
 		}
 	}
 
-	// Copy names and numbers from the mentions. Later values overwrite earlier ones, so the order is downloads, then
-	// roster files, then grade books.
+	// Copy each student's name and user numbers from the input files. Grade books are copied last, so they override
+	// roster files, which in turn override submissions.
 	byRank := func(x, y *mention) int { return x.rank - y.rank }
 	for _, m := range slices.SortedStableFunc(slices.Values(b.people.all), byRank) {
 		if s := m.root().student; s != nil {
@@ -338,8 +353,8 @@ func (b *builder) enroll() {
 		}
 	}
 
-	// Make the IDs unique. Students with the same name get their number or email address as a suffix. A student who
-	// appeared in an earlier entry than the others keeps the plain name.
+	// Make the IDs unique. Students with the same name get their user number or email address as a suffix. If an
+	// earlier command enrolled one of them before all the others, that student keeps the plain name.
 	usedIDs := make(map[string]bool)
 	kept := b.keptIDs()
 	for i, m := range firsts {
@@ -364,8 +379,8 @@ func (b *builder) enroll() {
 	slices.SortFunc(b.Students, func(x, y *Student) int { return strings.Compare(x.ID, y.ID) })
 }
 
-// keptIDs returns the IDs with a suffix, such as "Wei Li 812", that must not change although the other student of that
-// name was erased. The key is the student's root mention.
+// keptIDs returns the student IDs that must keep their suffix. For example, "Wei Li 812" doesn't become "Wei Li" when
+// the data of the other Wei Li is erased. The key is the result of findRoot for the student.
 func (b *builder) keptIDs() map[*mention]string {
 	kept := make(map[*mention]string)
 	for _, e := range b.log {

@@ -11,8 +11,10 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// This file matches submission times to code. Most tables record when a student submitted, but not which code.
-// One appearance of submitted code in a "grade batch" command is called an occurrence. The matching has three phases:
+// This file matches submission times to code. The code comes in "downloads", which are archives or folders. The times
+// mostly come in "tables", spreadsheets that say when a student submitted, but not which code. An "attempt" is one
+// submission, and an "occurrence" is its appearance in the files of one "grade batch" command. Each command has an
+// entry in the ledger, and is identified by that entry's index. The matching has three phases:
 //
 //  1. assignTimes gives each occurrence the time from its download, or from a table of the same command.
 //  2. resolveTimeConflicts picks one version of the code if several versions received the same time.
@@ -32,8 +34,8 @@ type timeReport struct {
 	entry         int          // the index of the ledger entry that contains the source file
 	originEntry   int          // the index of the entry that introduced or corrected this time
 	fromRoster    bool         // the source is a roster file
-	stale         bool         // the source repeats a table that was passed before
-	fromDownload  bool         // the source is the download that contains the code
+	stale         bool         // the source is a spreadsheet that an earlier command already passed
+	fromDownload  bool         // the source is the archive or folder that contains the code
 	fromCourse    bool         // the source is the course file
 }
 
@@ -46,8 +48,8 @@ func (b *builder) newTimeReport(stamp ledger.Stamp, source string, entry int) ti
 
 func (s timeReport) isKnown() bool { return !s.at.IsZero() }
 
-// takesPrecedence reports whether s overrides another report from the same command. A roster file overrides the LMS.
-// Otherwise the later time wins.
+// takesPrecedence reports whether s wins over `other`, if the files of one command give a student two submission
+// times. The instructor's roster file wins over a system such as Moodle. Otherwise the later time wins.
 func (s timeReport) takesPrecedence(other timeReport) bool {
 	if s.isKnown() && other.isKnown() && s.fromRoster != other.fromRoster {
 		return s.fromRoster
@@ -55,14 +57,15 @@ func (s timeReport) takesPrecedence(other timeReport) bool {
 	return s.at.After(other.at)
 }
 
-// isForOtherAssignment reports whether s, a report about o's author, comes from the worksheet of another Moodle
-// assignment. Moodle gives a student a different number in each assignment.
+// isForOtherAssignment reports whether the time s and the submission o, which belong to the same student, come from
+// different Moodle assignments. It can tell because Moodle gives a student a different number in each assignment.
 func (s timeReport) isForOtherAssignment(o *occurrence) bool {
 	otherNumber := s.number != "" && o.Number != "" && s.number != o.Number
 	return !s.fromRoster && o.System == lms.Moodle && otherNumber
 }
 
-// mayApplyTo reports whether s can be the time of o. It can't if the two refer to different Git commits.
+// mayApplyTo reports whether s can be the time of the submission o. It can't if the two refer to different Git
+// commits.
 func (s timeReport) mayApplyTo(o *occurrence) bool {
 	return s.commit == "" || !o.isPinned() || s.commit == o.Commit
 }
@@ -73,19 +76,21 @@ func (s timeReport) corrects(old timeReport) bool {
 		return s.isKnown()
 	}
 
-	// Only a new roster file can change a known time, and it can't override a more recent roster file.
+	// Only a roster file can change a known time. It must not be a file that was merely passed again, or be older than
+	// the roster file that set the time.
 	overruled := old.fromRoster && s.originEntry < old.originEntry
 	return s.fromRoster && !s.stale && !overruled
 }
 
-// isTimeUsed reports whether t was already matched to code or overridden, so that no other attempt can get it.
+// isTimeUsed reports whether the time t was already assigned to one of the student's submissions, or was overridden by
+// another file. No other submission can get it then.
 func (s *Student) isTimeUsed(t time.Time) bool {
 	return slices.ContainsFunc(s.usedTimes, t.Equal) ||
 		slices.ContainsFunc(s.Attempts, func(a *Attempt) bool { return a.submitTime.at.Equal(t) })
 }
 
-// reportedTime returns the student's submission time according to the tables of one entry, or the zero value. If the
-// student has several LMS accounts, a nonempty number selects one of them.
+// reportedTime returns the student's submission time according to the spreadsheets in one ledger entry, or the zero
+// value. If the student has several accounts, a nonempty user number selects one of them.
 func (s *Student) reportedTime(entry int, number string) (best timeReport) {
 	var all []timeReport
 	for _, st := range s.times {
@@ -100,8 +105,8 @@ func (s *Student) reportedTime(entry int, number string) (best timeReport) {
 
 	anyFresh := slices.ContainsFunc(all, func(st timeReport) bool { return !st.stale })
 	for _, st := range all {
-		// The instructor may pass last week's table again, together with this week's. The time in last week's table
-		// must not be applied to the new code.
+		// The instructor may pass last week's spreadsheet again, together with this week's. Last week's time must not
+		// be applied to the new code.
 		aboutEarlierCode := st.stale && s.occurrences != nil && s.occurrences[0].entry <= st.originEntry
 		if !(anyFresh && aboutEarlierCode) && st.takesPrecedence(best) {
 			best = st
@@ -110,9 +115,9 @@ func (s *Student) reportedTime(entry int, number string) (best timeReport) {
 	return best
 }
 
-// assignTimes sets the field `reported` of each occurrence, using only the files that were passed in the same command.
-// A table shows only the time of an author's last submission. So if a command contains several submissions of one
-// author, only the last one gets the table's time.
+// assignTimes gives each submission a time (occurrence.reported), using only the files that were passed in the same
+// command. A spreadsheet shows only the time of an author's last submission. So if a command contains several
+// submissions by one author, only the last one gets that time.
 func (b *builder) assignTimes() {
 	type key struct {
 		entry  int
@@ -120,7 +125,7 @@ func (b *builder) assignTimes() {
 		group  *group
 	}
 
-	// Group the occurrences by command and submitter. Wrap them in temporary attempts, so that they can be sorted.
+	// Group the submissions by command and submitter. Wrap each in a temporary Attempt, which sortBySubmission needs.
 	var keys []key
 	together := make(map[key][]*Attempt)
 	for _, o := range b.occurrences {
@@ -167,7 +172,7 @@ func (b *builder) assignTimes() {
 	}
 }
 
-// timeInSource returns the submission time recorded in the file that o came from, or the zero value.
+// timeInSource returns the time of the submission o according to the file that o itself came from, or the zero value.
 func (b *builder) timeInSource(o *occurrence) timeReport {
 	st := b.newTimeReport(o.Submitted, o.Source, o.entry)
 	if !st.isKnown() {
@@ -175,9 +180,9 @@ func (b *builder) timeInSource(o *occurrence) timeReport {
 	}
 
 	for _, t := range b.inputTables {
-		// A file that provides both code and a table is normally a roster file with a column of paths, whose times can
-		// correct other times. The exceptions are downloads from Gradescope and Blackboard, and an imported
-		// batch.json. Those only report times.
+		// If one file provides both code and rows about students, it is normally the instructor's roster file with a
+		// column of paths. Its times can then override other times. Downloads from Gradescope and Blackboard and an
+		// imported batch.json also provide both, but their times override nothing.
 		sameFile := t.entry == o.entry && t.Source == o.Source
 		reports := o.System == lms.Gradescope || o.System == lms.Blackboard || isImported(b.log[o.entry])
 		if sameFile && !reports {
@@ -189,8 +194,8 @@ func (b *builder) timeInSource(o *occurrence) timeReport {
 	return st
 }
 
-// assignTableTime gives o the time that the tables of the same command report for its author. If the author has no
-// time, it uses the time of a teammate who submitted no code in this command.
+// assignTableTime gives the submission o the time that the spreadsheets of the same command list for its author. If
+// they list none, it uses the time of a teammate who submitted no code in this command.
 func (o *occurrence) assignTableTime() {
 	var st timeReport
 	var members []*Student
@@ -217,8 +222,8 @@ func (o *occurrence) assignTableTime() {
 		o.reported = st
 	}
 
-	// The teammates' times and any overridden LMS times describe this same submission. Mark them as used, so that they
-	// aren't matched to another attempt.
+	// The teammates' times, and any times that were just overridden, describe this same submission. Mark them as used,
+	// so that they aren't assigned to another submission.
 	for _, s := range members {
 		for _, x := range s.times {
 			overruled := !x.fromRoster && (o.reported.fromRoster || o.reported.fromDownload)
@@ -230,14 +235,14 @@ func (o *occurrence) assignTableTime() {
 }
 
 // resolveTimeConflicts handles different versions of a team's code that received the same submission time. That
-// happens if a download is passed with the table of another week. The most likely version keeps the time, and the
-// others get an unknown time. A time that the download itself recorded is always kept.
+// happens if the instructor passes one week's code with another week's spreadsheet. The most likely version keeps the
+// time, and the others get an unknown time. A time that came in the same download as the code is always kept.
 func resolveTimeConflicts(versions []*codeVersion) {
 	type studentTime struct {
 		student *Student
 		unix    int64
 	}
-	// A claim is an occurrence that received a time, together with the version of the code that it belongs to.
+	// A claim says that one command assigned a submission time (occurrence.reported) to this version of the code.
 	type claim struct {
 		*codeVersion
 		*occurrence
@@ -267,7 +272,8 @@ func resolveTimeConflicts(versions []*codeVersion) {
 		}
 	}
 
-	// drop clears the time of each claim that loses against a rival, and reports whether it cleared any.
+	// drop compares the versions of code that got the same time. It clears the time of c if loses(c, rival) is true
+	// for some other version. It reports whether it cleared any.
 	drop := func(loses func(c, rival claim) bool) (changed bool) {
 		for _, all := range contested {
 			for _, c := range all {
@@ -288,8 +294,8 @@ func resolveTimeConflicts(versions []*codeVersion) {
 			return o.reported.isKnown() && !o.reported.at.Equal(c.reported.at)
 		})
 	}
-	// If another command gave one of the versions a different time, the contested time goes to the version that has no
-	// alternative. Repeat until nothing changes, because clearing one time can decide another conflict.
+	// Suppose that versions A and B both got 10:00, but another command gave A 12:00. Then 10:00 goes to B, which has
+	// no alternative. Repeat until nothing changes, because clearing one time can decide another conflict.
 	for drop(func(c, rival claim) bool { return hasOtherTime(c) && !hasOtherTime(rival) }) {
 	}
 
@@ -300,7 +306,7 @@ func resolveTimeConflicts(versions []*codeVersion) {
 	})
 }
 
-// unmatchedTimes returns the student's reported times that belong to no code so far, without duplicates.
+// unmatchedTimes returns the student's submission times that aren't assigned to any code yet, without duplicates.
 func (s *Student) unmatchedTimes() (all []timeReport) {
 	for _, st := range s.times {
 		overruled := !st.fromRoster && s.reportedTime(st.entry, st.number).fromRoster
@@ -312,16 +318,16 @@ func (s *Student) unmatchedTimes() (all []timeReport) {
 	return all
 }
 
-// matchRemainingTimes handles submission times that were passed in a different command than their code. It tries to
-// find an attempt for each of the student's unmatched times.
+// matchRemainingTimes handles the case that the instructor passed the code in one command, and its submission time in
+// another. It tries to find a submission for each of the student's unassigned times.
 func (b *builder) matchRemainingTimes(s *Student) {
 	unmatched := s.unmatchedTimes()
 	if unmatched == nil {
 		return
 	}
 
-	// candidates returns the attempts that the student's times can refer to, as of the given ledger entry. A
-	// teammate's attempt is excluded if the tables list separate times for that teammate.
+	// candidates returns the submissions, up to the given ledger entry, that the student's times can refer to. A
+	// teammate's submission is excluded if the spreadsheets list separate times for that teammate.
 	candidates := func(entry int) []*Attempt {
 		return slices.DeleteFunc(slices.Clone(s.Attempts), func(a *Attempt) bool {
 			datedByMate := a.author != nil && a.author != s && a.author.times != nil
@@ -340,8 +346,8 @@ func (b *builder) matchRemainingTimes(s *Student) {
 		}
 	}
 
-	// Match a time and an undated attempt if each fits only the other. Go through the entries in order, so that later
-	// files can't make an earlier match ambiguous.
+	// Assign a time to a submission that has none, if neither of them has another possible match. Go through the
+	// ledger entries in order, so that later files can't make an earlier match ambiguous.
 	for entry := range b.log {
 		undated := slices.DeleteFunc(candidates(entry), func(a *Attempt) bool { return a.submitTime.isKnown() })
 		for _, a := range undated {
@@ -355,7 +361,8 @@ func (b *builder) matchRemainingTimes(s *Student) {
 		}
 	}
 
-	// If the student has only one attempt, a leftover time from a roster file is a correction of its time.
+	// If the student submitted only once, a leftover time in a roster file must be meant to correct the time of that
+	// submission.
 	for _, st := range unmatched {
 		all := sortBySubmission(candidates(st.entry))
 		n := len(all)
@@ -367,8 +374,8 @@ func (b *builder) matchRemainingTimes(s *Student) {
 	}
 }
 
-// isFollowUp reports whether the attempt's code came from a source without times, and the instructor supplied the time
-// st in a roster file in the very next input.
+// isFollowUp reports whether the submission came without a time, and the instructor supplied the time st right
+// afterwards: in a roster file, with no other input files in between.
 func (b *builder) isFollowUp(st timeReport, a *Attempt) bool {
 	fromLaterRoster := st.fromRoster && !st.stale && st.entry > a.firstEntry
 	if !fromLaterRoster || b.commands[st.entry].newCode || b.log[st.entry].DownloadWithdrawn {
@@ -381,9 +388,9 @@ func (b *builder) isFollowUp(st timeReport, a *Attempt) bool {
 	return hasNoTable && !inputBetween
 }
 
-// isAboutMissingCode reports whether the unmatched time st describes a newer submission whose code is missing. If so,
-// st must not be taken as a correction of the given attempt. The signs are that st is later than the attempt's time,
-// and was passed together with a new or withdrawn download.
+// isAboutMissingCode reports whether the time st belongs to a newer submission whose code is missing, rather than
+// correcting the time of `a`. It assumes so if st is later than a's time, and the command that passed st also passed
+// code that was new or was withdrawn later.
 func (b *builder) isAboutMissingCode(st timeReport, a *Attempt) bool {
 	withDownload := b.commands[st.entry].newCode || b.log[st.entry].DownloadWithdrawn
 	return withDownload && a.submitTime.isKnown() && st.at.After(a.submitTime.at)
@@ -403,11 +410,12 @@ func (s *Student) timeFits(a *Attempt, st timeReport) bool {
 	})
 }
 
-// markUnmatchedTimes records an assumption for the times that fit no attempt. s.Attempts must be sorted.
+// markUnmatchedTimes warns the instructor, through s.assume, about times that fit none of the student's submissions.
+// s.Attempts must be sorted.
 func (b *builder) markUnmatchedTimes(s *Student) {
 	for _, st := range s.unmatchedTimes() {
 		n := len(s.Attempts)
-		// The instructor confirms an assumption together with this description, so include the time. Otherwise the
+		// The instructor's confirmation of a warning is stored with this text, so include the time. Otherwise the
 		// confirmation would also cover a different time in a later export with the same file name.
 		about := filepath.Base(st.source) + ", " + st.at.Format("2006-01-02 15:04")
 		switch {
@@ -415,14 +423,15 @@ func (b *builder) markUnmatchedTimes(s *Student) {
 		case !st.fromRoster && s.allAttemptsBefore(st.at):
 			s.assume(Outdated, about)
 		case st.fromRoster || st.entry == b.lastInput:
-			// Earlier grade books are exempt, because they may show an attempt that was never downloaded.
+			// Don't warn about the grade books of earlier commands. They may list a submission that the instructor
+			// never downloaded.
 			s.assume(UnmatchedTime, about+s.formatTeamWithoutCode(st.entry))
 		}
 	}
 }
 
 // formatTeamWithoutCode returns a suffix such as "; teams.csv: Team 3" if a roster file put the student into a team
-// that has no attempt. Otherwise it returns "". It checks the student's team as of the given ledger entry.
+// that submitted nothing. Otherwise it returns "". It checks the student's team as of the given ledger entry.
 func (s *Student) formatTeamWithoutCode(entry int) string {
 	g := s.groupAt(entry)
 	ofGroup := func(a *Attempt) bool { return a.group == g }
@@ -432,7 +441,7 @@ func (s *Student) formatTeamWithoutCode(entry int) string {
 	return "; " + filepath.Base(g.rosterFile.Source) + ": " + g.name
 }
 
-// allAttemptsBefore reports whether the student has no attempt, or the last one is known to be earlier than t.
+// allAttemptsBefore reports whether the student submitted nothing, or is known to have last submitted before t.
 func (s *Student) allAttemptsBefore(t time.Time) bool {
 	if len(s.Attempts) == 0 {
 		return true
@@ -441,8 +450,9 @@ func (s *Student) allAttemptsBefore(t time.Time) bool {
 	return last.isKnown() && t.After(last.at)
 }
 
-// Redated describes an attempt that got a later time although its code didn't change, or returns "". Either two tables
-// disagree about one upload to Canvas, or a table is the only evidence that the last attempt was submitted again.
+// Redated describes a submission that got a later time although its code didn't change, or returns "". There are two
+// cases: two spreadsheets give different times for one upload to Canvas, or only a spreadsheet suggests that the
+// student submitted the same code again.
 func (s *Student) Redated() string {
 	for _, a := range slices.Backward(s.Attempts) {
 		if a.submitTime.earlierSource != "" {

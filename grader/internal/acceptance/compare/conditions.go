@@ -5,8 +5,9 @@ import (
 	"strings"
 )
 
-// terms lists expressions that a compiler may fuse with a following comparison. WIDE is a placeholder for a large
-// constant that depends on the integer type. The other constants fit into every type.
+// terms lists the left sides of conditions such as x&y > 0. A compiler may merge each of these operations with the
+// comparison. WIDE is a placeholder for a large constant that depends on the integer type. The other constants fit
+// into every type.
 var terms = []string{
 	"x&y", "x|y", "x^y", "x&^y", "x-y", "x&(1<<uint(y&7))", "x&WIDE", "x&(WIDE-16)", "x+WIDE",
 	"x<<(uint(y)&31)", "x>>3", "(x+WIDE)/(y|1)",
@@ -39,7 +40,7 @@ func Conditions(integer, limit string) Program {
 }
 
 // width returns the size of an integer type in bits. int, uint and uintptr have 64 bits in WebAssembly and on every
-// system that we release for.
+// platform that raftlab supports.
 func width(integer string) int {
 	for _, bits := range []int{8, 16, 32} {
 		if strings.HasSuffix(integer, fmt.Sprint(bits)) {

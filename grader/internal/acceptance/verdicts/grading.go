@@ -1,8 +1,8 @@
 package verdicts
 
-// This file handles the rows that correct and unfinished programs have in the table of verdicts. It computes a row
-// from a full grading, and checks a partial grading against an existing row. "Advice" is a remark in a report that
-// costs no points.
+// The file verdicts.txt has a row with the expected result for each test program. This file handles the rows of
+// correct and of unfinished programs. It computes a row from a full grading, and checks a partial grading against an
+// existing row. "Advice" is a remark in a report that costs no points.
 
 import (
 	"errors"
@@ -12,11 +12,11 @@ import (
 	"strings"
 )
 
-// A Grading is the outcome of all or some runs of a program without bugs.
+// A Grading is the outcome of running some or all of a lab's tests on a program that has no planted bug.
 type Grading struct {
 	Points   map[string]float64 // by part; contains only the parts that ran
 	Failures []string           // each as "part/test seed property"
-	Advice   []string           // the tests with advice, as "part/test"
+	Advice   []string           // the tests that made a remark without deducting points, as "part/test"
 }
 
 // A Run is one seed of one test.
@@ -31,7 +31,7 @@ const adviceMark = " with advice in "
 
 func formatPoints(points float64) string { return fmt.Sprintf("%.4g", points) }
 
-// partsOf returns the parts to which the runs belong, in their order.
+// partsOf returns the names of the lab parts to which the runs belong, in the order of the runs.
 func partsOf(runs []Run) (parts []string) {
 	for _, run := range runs {
 		parts = append(parts, run.Part)
@@ -39,7 +39,8 @@ func partsOf(runs []Run) (parts []string) {
 	return slices.Compact(parts)
 }
 
-// Row returns the table row for a full grading. The second argument lists all runs of the lab, in order.
+// Row returns the program's row for verdicts.txt. `all` lists all runs of the lab, in order, and g must cover all of
+// them.
 func (g Grading) Row(program string, all []Run) Row {
 	if len(g.Failures) > 0 {
 		return Row{Program: program, Result: Fails, Detail: strings.Join(g.Failures, ", ")}
@@ -55,8 +56,8 @@ func (g Grading) Row(program string, all []Run) Row {
 	return Row{Program: program, Result: Passes, Detail: detail}
 }
 
-// Fits returns an error if a partial grading contradicts the program's row. The parameter `done` lists the runs that
-// were executed, and `all` lists the runs of a full grading.
+// Fits returns an error if g contradicts `row`, the program's expected result from verdicts.txt. g may be incomplete:
+// `done` lists the runs that were executed, and `all` lists all runs of the lab.
 func (g Grading) Fits(row Row, done, all []Run) error {
 	skipped := slices.DeleteFunc(slices.Clone(all), func(run Run) bool { return slices.Contains(done, run) })
 	var err error
@@ -93,8 +94,8 @@ func (g Grading) checkFailures(listed []string, done []Run) error {
 	return nil
 }
 
-// checkAdvice checks that exactly the listed tests gave advice. A listed test may give none if some of its runs were
-// skipped.
+// checkAdvice checks that exactly the listed tests gave advice (a remark that costs no points). A listed test may give
+// none if some of its runs were skipped.
 func (g Grading) checkAdvice(listed []string, skipped []Run) error {
 	for _, test := range g.Advice {
 		if !slices.Contains(listed, test) {
@@ -103,8 +104,8 @@ func (g Grading) checkAdvice(listed []string, skipped []Run) error {
 	}
 
 	for _, test := range listed {
-		// The table doesn't say which seed of a test gives the advice. If a seed was skipped, missing advice is
-		// therefore not an error.
+		// verdicts.txt doesn't say which of the test's seeds produces the advice. If a seed was skipped, missing
+		// advice is therefore not an error.
 		unsure := slices.ContainsFunc(skipped, func(run Run) bool { return run.Part+"/"+run.Test == test })
 		if !unsure && !slices.Contains(g.Advice, test) {
 			return fmt.Errorf("%s gives no advice any more", test)
@@ -113,8 +114,8 @@ func (g Grading) checkAdvice(listed []string, skipped []Run) error {
 	return nil
 }
 
-// checkPoints checks that each part of the lab got the points listed in the table. The last argument names the parts
-// in which some runs were skipped. These parts may have fewer points.
+// checkPoints checks that each lab part parts[i] got the points in listed[i]. `incomplete` names the parts in which
+// some runs were skipped. These parts may have fewer points.
 func (g Grading) checkPoints(listed, parts, incomplete []string) error {
 	if len(listed) != len(parts) {
 		return fmt.Errorf("the program has the parts %v", parts)

@@ -1,7 +1,10 @@
 package activity
 
-// This file classifies statements by their syntax: whether they can block, and whether they are important enough to
-// be shown in a Path.
+// For a stuck server, a report shows Paths: the statements that a goroutine executes between two waits. This file
+// classifies statements by their syntax: whether they can block, and whether they are important enough to be shown.
+//
+// Statement.Tests is set if a statement contains a condition or a comparison. In Statement.Names, a leading dot marks
+// a field, as in ".role".
 
 import (
 	"go/ast"
@@ -39,8 +42,9 @@ func isPlainWrite(s *exectrace.Statement) bool {
 	return is[*ast.AssignStmt](s) && writesField(s) && s.Calls == nil && !usesChannel(s)
 }
 
-// mayWait reports whether a statement can block, and so can be the last statement of a Path. Waiting for a lock
-// doesn't count. Lock blocks only sometimes, so it would split otherwise equal paths at random places.
+// mayWait reports whether a statement can block. Reports split a goroutine's execution into Paths at such statements.
+// Waiting for a lock doesn't count: Lock blocks only sometimes, so it would split otherwise equal Paths at random
+// places.
 func mayWait(code *exectrace.Code, s *exectrace.Statement) bool {
 	if loop, ok := s.Node.(*ast.RangeStmt); ok {
 		_, isChannel := code.Channels[lastName(loop.X)]
@@ -58,13 +62,13 @@ func lastName(e ast.Expr) string {
 	return name
 }
 
-// The importance of a statement determines whether paths show it.
+// The importance of a statement determines whether a report shows it among the code that a goroutine executed.
 type importance int
 
 const (
 	hidden importance = iota // never shown
 	minor                    // shown only with Query.Detailed
-	major                    // always shown, and used to tell paths apart
+	major                    // always shown; code paths that differ in such a statement are listed separately
 )
 
 // A localName identifies a variable within one function.
@@ -90,8 +94,8 @@ func rateStatements(code *exectrace.Code) map[*exectrace.Statement]importance {
 	for _, s := range code.Statements {
 		levels[s] = importanceOf(code, s, declared)
 
-		// An assignment becomes major if it copies server state into a variable that a condition uses. For example,
-		// "if !serves" means little without "serves := kv.owns[shard]".
+		// Always show an assignment that copies server state into a variable that a condition uses. For example, "if
+		// !serves" means little without "serves := kv.owns[shard]".
 		feedsCondition := slices.ContainsFunc(s.Names, func(name string) bool {
 			return tested[localName{s.Function, name}] && s.Assigns(name) != nil
 		})
@@ -118,14 +122,14 @@ func importanceOf(code *exectrace.Code, s *exectrace.Statement, declared map[str
 			return major
 		}
 	case *ast.ExprStmt:
-		// A call of one of the student's functions is minor, because the path shows the callee's statements anyway.
+		// A call of one of the student's functions is minor, because the report shows the callee's statements anyway.
 		if s.Calls == nil || declared[exectrace.Callee(s.Calls[0])] || s.Call("Encode") != nil {
 			return minor
 		}
 		return major
 	case *ast.AssignStmt, *ast.IncDecStmt, *ast.ReturnStmt:
-		// A statement inside a branch stays hidden unless it makes a call, because the trace can list the statement
-		// although it didn't run. The compiler may compute a small branch such as "if ok { n++ }" before the
+		// Hide a statement inside a branch unless it makes a call, because the execution trace may list it although
+		// the branch wasn't taken. The compiler may compute a small branch such as "if ok { n++ }" before the
 		// condition, and may merge several returns into one.
 		conditional := s.Parent != nil && s.Parent.Tests && !is[*ast.ForStmt](s.Parent)
 		if !conditional || s.Calls != nil {

@@ -2,8 +2,8 @@ package diagnosis
 
 import "github.com/raftlab/raftlab/grader/internal/protocol/schema"
 
-// A call is one delivery of a Raft RPC, together with its reply. The rules see a call only if package schema could
-// determine its kind and its term.
+// A call is one delivery of a Raft RPC, together with its reply. The diagnosis ignores an RPC unless package schema
+// could decode its term and its kind, such as a request for a vote.
 type call struct {
 	*schema.Call
 	request *schema.Request

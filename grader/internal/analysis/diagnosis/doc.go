@@ -8,8 +8,8 @@
 // A wrong explanation misleads students, so in doubt the package gives none. A message states only confirmed facts:
 // package schema confirms the meaning of the fields in RPCs, and package roles confirms the meaning of variables. The
 // choice of source lines is a heuristic, so a line's label only describes what the line does. We don't rank lines by
-// coverage or list possible causes, because that rarely points at the bug. For the same reason, we don't show the last
-// write to each variable that a condition reads: that variable is usually just the term.
+// coverage or list possible causes, because that rarely points at the bug. Nor do we show where the variables in a
+// condition were last assigned, because that usually leads only to an update of the term.
 //
 // # Unwritten code
 //
@@ -22,9 +22,9 @@
 //     function calls Save or Encode. This condition distinguishes missing code from code that a bug keeps from
 //     running.
 //
-// Neither condition uses the name of a test or the text of the skeleton. raftFeatureChecks and serviceFeatureChecks
-// list the features in the order in which students should write them. The first missing feature becomes the cause,
-// together with the functions to edit and a single hint, "Write this next".
+// Neither condition depends on a test's name or on the starter code that students get. raftFeatureChecks and
+// serviceFeatureChecks list the features in the order in which students should write them. The first missing feature
+// becomes the cause, together with the functions to edit and a single hint, "Write this next".
 //
 // The tests in package acceptance check that no finished program gets such a cause. The variable removedFeatures in
 // that package lists the exceptions, which are planted bugs that delete a whole feature.
@@ -50,9 +50,9 @@
 //
 // A service, such as a key/value store, runs on top of Raft. Its client library is called a clerk.
 //
-// The first run already reveals some mistakes, which [FailedRun.Evident] reports: a Put that took effect but returned
-// ErrVersion, a clerk that returned ErrWrongLeader, or a Submit that missed a change of leader. [FailedRun.FitHints]
-// replaces the default hints where they don't fit the run, as in a test of package rsm, which has no clerk.
+// Some mistakes are visible without an execution trace, and [FailedRun.Evident] reports them: a Put that took effect
+// but returned ErrVersion, a clerk that returned ErrWrongLeader, or a Submit that missed a change of leader.
+// [FailedRun.FitHints] replaces default hints that don't fit the run, such as hints about clerks in a test without any.
 //
 // Other failures need an execution trace. These failures appear in the results that clients get, so the trace covers
 // the service, the clerks and the lock clients, but not Raft. Instead of variables, it records each change in the
@@ -60,7 +60,7 @@
 //
 //  1. Raft is stuck: every server that a waiting client reaches calls Start, and receives nothing from Raft for 3
 //     seconds. The reference Raft never counts as stuck.
-//  2. The service takes a wrong step: a clerk returns without a reply, a restart skips the snapshot, a snapshot
+//  2. The service does something forbidden: a clerk returns without a reply, a restart skips the snapshot, a snapshot
 //     restores a value that no server had, an Append is applied twice, or two values of a key conflict.
 //  3. A wrong result has a suspicious source: two operations carry the same IDs, or a server replies without waiting
 //     for Raft. A correct service may do that too, so only the operations in the failure are examined.

@@ -2,9 +2,13 @@ package diagnosis
 
 // This file contains the diagnosis rules about Raft's interface to its service: Make, Start and applyCh.
 //
-// A rule detects one kind of mistake while an execution trace is replayed. Each of its onX functions is called for one
-// kind of event on a server s, and calls r.report to add a finding. A finding is dropped if its isHarmless function
-// returns true after the replay. rule.go explains the other fields.
+// A rule detects one kind of mistake while the execution trace of a failed run is replayed. Its `topics` are the kinds
+// of failures that it can explain. Each of its onX functions is called for one kind of event on a server s. For
+// example, onFailedApply is called for a message on applyCh that violated a property.
+//
+// r.report adds a finding, and fills in the message's first %d with the server's ID. A finding is dropped if its
+// isHarmless function returns true after the replay. Values such as r.now and `at` are indexes into the trace, and
+// r.age(at) is the time since then in ms. r.renumbers is set if the indexes on applyCh differ from those in the log.
 
 import (
 	"slices"
@@ -22,7 +26,7 @@ var noReturn = &rule{
 				"在服务器 %d 上，%s 过了 %d ms 仍未返回。", function, r.age(called)).isHarmless = never
 		}
 
-		// A trace without statements doesn't show when Make returns, so Make isn't reported for such a trace.
+		// If the execution trace lists no statements, we can't tell whether Make returned, so don't report it.
 		if !s.initialized && len(r.Statements) > 0 && r.age(s.boot) > longWait {
 			reportBlocked("Make", s.boot)
 		}
@@ -43,7 +47,9 @@ var startResult = &rule{
 	onCommand: func(r ruleContext, s *server, c *start) {
 		log := r.stateAt(s.id, r.now).log
 		index, found := log.Find(c.Command)
-		_, hasNoOps := log.Find(0) // no-op entries may be left out of the indexes that the service sees
+		// Command 0 is a no-op. A server may skip no-ops when it numbers entries for its service, so Start's index may
+		// then differ from the index in the log.
+		_, hasNoOps := log.Find(0)
 		located := found && !c.Repeated
 		comparable := !hasNoOps && log.Base >= 0
 
@@ -61,9 +67,9 @@ var startResult = &rule{
 	},
 }
 
-// The rule uncommitted supplies the source lines for an entry that is applied too early. It reports any message on
-// applyCh that violates a property, without further checks. That is safe, because this rule can be chosen only if the
-// violated property is check.CommitWithoutMajority.
+// The rule `uncommitted` finds the source lines that applied an entry before it was committed. It fires for every
+// message on applyCh that violates any property. It needs no further check, because its finding is used only if that
+// property is check.CommitWithoutMajority.
 var uncommitted = &rule{
 	name: "uncommitted", topics: committing, hint: hintCommit,
 	onFailedApply: func(r ruleContext, s *server, m applyMsg) {
@@ -72,7 +78,8 @@ var uncommitted = &rule{
 	},
 }
 
-// isOutOfOrder reports whether m carries a command whose index certainly isn't the next one that the service expects.
+// isOutOfOrder reports whether m carries a command with an index other than s.applied+1. It returns false if the
+// program uses different indexes on applyCh than in its log.
 func (r *replay) isOutOfOrder(s *server, m applyMsg) bool {
 	return m.Kind == sim.RecApply && m.index != s.applied+1 && !r.renumbers
 }
@@ -128,8 +135,8 @@ var wrongCommand = &rule{
 }
 
 // findUnapplied looks for an entry that s hasn't applied, although s has known for at least longWait milliseconds that
-// the entry is committed. It returns the first request that marked the entry as committed, and the trace position at
-// which s sent or accepted that request. c is nil if there is no such entry.
+// the entry is committed. c is the first request that marked the entry as committed, or nil if there is no such entry.
+// `at` is the index in the execution trace at which s sent or accepted c.
 func (r *replay) findUnapplied(s *server) (c *call, at int) {
 	i := slices.IndexFunc(s.commitNotices, func(c *call) bool { return committedBy(c) > s.applied })
 	if i < 0 || !r.SameIndexes || s.servicePaused {
@@ -144,7 +151,8 @@ func (r *replay) findUnapplied(s *server) (c *call, at int) {
 	return c, at
 }
 
-// ignoresCommit reports whether follower s has a lower commit index than it should have after accepting request c.
+// ignoresCommit reports whether follower s has a lower commit index than it should have after accepting request c. It
+// returns false if the student's variable for the commit index is unknown (r.Commit == "").
 func (r *replay) ignoresCommit(s *server, c *call) bool {
 	return c.To == s.id && r.Commit != "" && s.commit < committedBy(c)
 }

@@ -1,8 +1,19 @@
 package diagnosis
 
-// This file finds the source lines for mistakes in a service or its clerk (client library), by searching the execution
-// trace. A trace position is an index into that trace, and -1 means "none". A try is one RPC of a client operation,
-// and an exectrace.Change is a write to one of the service's maps.
+// This file finds the source lines for mistakes in a service, such as a key/value store, or in its clerk (client
+// library). It searches the execution trace r.Marks, which lists the executed statements in order. A trace position is
+// an index into that list, and -1 means "none". A try is one RPC that a clerk sends for a client's operation. An
+// exectrace.Change is a write to one of the service's maps.
+//
+// Methods named showX return source lines for the report. These helpers return a trace position:
+//
+//   - Last(node, from, to, ok): the node's last statement in [from, to] that the filter ok accepts
+//   - findNext(node, from, ok): the node's first such statement from `from` onward
+//   - findOnServer(at, ok): the last such statement before `at` on the same server, since the server last started
+//   - findInGoroutine(at, ok): the last such statement before `at` in the same goroutine
+//   - findPreceding(at, ok): like findOnServer, but prefers the same goroutine and its ancestors
+//   - findLatest(at, until): the last statement, up to `until`, of the goroutine that runs at `at`
+//   - findGuard(at): the condition that allowed the statement at `at` to run
 
 import (
 	"go/ast"
@@ -13,7 +24,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 )
 
-// Labels for the lines of a service's cause (Line.Role).
+// Labels that the report prints next to a source line, to say what the line did (Line.Role).
 var (
 	roleEncodes     = i18n.New("writes the snapshot", "写入快照")
 	roleDecodes     = i18n.New("reads the snapshot", "读取快照")
@@ -25,9 +36,9 @@ var (
 	roleHandler     = i18n.New("the last recorded line of a handler that hasn't replied", "尚未回复的处理函数最后被记录的一行")
 )
 
-// findInOperation returns the trace position of the last statement that matches the filter and that the client ran
-// during operation o. For a lock's Acquire and Release, it considers only statements in that method, and not in the
-// key/value clerk that the method calls.
+// findInOperation searches the statements that the client ran during operation o for the last one that `ok` accepts.
+// It returns an index into the execution trace, or -1. If o is a lock's Acquire or Release, it searches only that
+// method, and not the key/value client that the method calls.
 func (r *serviceRun) findInOperation(o *clientOp, ok filter) int {
 	end := o.end
 	if end < 0 {
@@ -38,12 +49,13 @@ func (r *serviceRun) findInOperation(o *clientOp, ok filter) int {
 	})
 }
 
-// showMapWrite returns the line that made change c.
+// showMapWrite returns the source line that made the given change to one of the service's maps.
 func (r *serviceRun) showMapWrite(change exectrace.Change) []Line {
 	return r.showWrite(variable(change.Field()), r.findMapWrite(change))
 }
 
-// showEarlyReturn returns the lines with which a clerk sent its last request and then returned without a reply.
+// showEarlyReturn returns the source lines at which a client sent the last request of operation o, and then returned
+// without a reply.
 func (r *serviceRun) showEarlyReturn(o *clientOp) []Line {
 	sent := o.tries[len(o.tries)-1].sent
 	last := r.Last(o.node, sent, o.end, isBranch)
@@ -52,8 +64,9 @@ func (r *serviceRun) showEarlyReturn(o *clientOp) []Line {
 		r.show(roleSends, r.findInGoroutine(sent, calling("Call"))))
 }
 
-// showFieldOrigin returns the lines that set a field of the request that was sent at the given trace position. If the
-// value comes from a field of the clerk, such as ck.seq, the last write to that field comes first.
+// showFieldOrigin returns the source lines that set a field of a request. `sent` is the index in the execution trace
+// at which the request was sent. If the value was copied from the client's state, such as ck.seq, the last write to
+// ck.seq comes first.
 func (r *serviceRun) showFieldOrigin(sent int, field string) []Line {
 	w := r.findPreceding(sent, r.settingField(field))
 	if w < 0 {
@@ -67,8 +80,8 @@ func (r *serviceRun) showFieldOrigin(sent int, field string) []Line {
 	return r.showField(sent, field)
 }
 
-// showMapRestore returns the lines that encoded the named map into a snapshot, and the lines that restored the
-// snapshot. c is a map change caused by restoring the snapshot.
+// showMapRestore returns the source lines that encoded the map named `field` into a snapshot, and the lines that
+// restored the snapshot. `change` is one of the map writes that restoring it caused.
 func (r *serviceRun) showMapRestore(change exectrace.Change, field string) []Line {
 	encoded := -1
 	encodesField := func(s *statement) bool {
@@ -84,8 +97,8 @@ func (r *serviceRun) showMapRestore(change exectrace.Change, field string) []Lin
 		r.show(roleEncodes, encoded), r.show(roleDecodes, r.findSnapshotDecode(change)))
 }
 
-// showDuplicate returns the lines that explain why a server did not recognize operation o as a duplicate. The
-// parameter `again` is the map change that applied the operation for the second time.
+// showDuplicate returns the source lines that explain why a server did not recognize operation o as a duplicate.
+// `again` is the write to the server's data that applied o for the second time.
 func (r *serviceRun) showDuplicate(o *clientOp, again exectrace.Change) []Line {
 	// The clerk may have used a different ID or sequence number in a retry.
 	var renumbered []Line
@@ -104,9 +117,9 @@ func (r *serviceRun) showDuplicate(o *clientOp, again exectrace.Change) []Line {
 		r.showMapWrite(again), r.showCall(r.findCaller(w)), r.show(roleCondition, check))
 }
 
-// showLostTableEntry returns the lines at which a server lost the entry for operation o in its duplicate table, by
-// deleting the entry or by restoring a snapshot. The parameter `again` is the map change that applied o for the second
-// time.
+// showLostTableEntry returns the source lines at which a server forgot that it had applied operation o. The server
+// either deleted o from the map with which it detects duplicates, or restored a snapshot. `again` is the write to the
+// server's data that applied o for the second time.
 func (r *serviceRun) showLostTableEntry(o *clientOp, again exectrace.Change) []Line {
 	adds := func(change exectrace.Change) bool {
 		return change.Field() == again.Field() && change.Key == again.Key && strings.Contains(change.New.Text, o.value) &&
@@ -117,7 +130,9 @@ func (r *serviceRun) showLostTableEntry(o *clientOp, again exectrace.Change) []L
 		return nil
 	}
 
-	// Any other map that changed when the operation was first applied may be the duplicate table.
+	// We don't know which map the student uses to detect duplicates. Try every other map that was written when o was
+	// first applied. Below, Slot identifies a map and a key, and New.All == "" means that the key was deleted or its
+	// value is empty.
 	first := r.changes[i]
 	applying := r.findInGoroutine(first.At, r.isApplyReceive)
 	for _, tableChange := range r.changes {
@@ -140,8 +155,8 @@ func (r *serviceRun) showLostTableEntry(o *clientOp, again exectrace.Change) []L
 	return nil
 }
 
-// showDivergence takes a map change c that conflicts with another server's value. It returns the line that made the
-// change, and the lines at which the server had last handled a snapshot.
+// showDivergence explains a write to a server's map that conflicts with another server's value. It returns the source
+// line of the write, and the lines at which the writing server had last handled a snapshot.
 func (r *serviceRun) showDivergence(change exectrace.Change) []Line {
 	w := r.findMapWrite(change)
 	snapshot := r.findOnServer(w, func(s *statement) bool {
@@ -155,8 +170,8 @@ func (r *serviceRun) showDivergence(change exectrace.Change) []Line {
 		r.show(roleCondition, r.findGuard(w)))
 }
 
-// mayBeCachedReply reports whether c is a retry that the server may have answered with a stored result. It assumes so
-// if the handler's last assignment only copies a value, without a call or a composite literal.
+// mayBeCachedReply reports whether the RPC is a retry that the server may have answered with a stored result. It
+// assumes so if the handler's last assignment only copies a value, without a call or a composite literal.
 func (r *serviceRun) mayBeCachedReply(o *clientOp, rpc *try) bool {
 	w := r.Statement(r.findInGoroutine(rpc.answered, (*statement).Stores))
 	if w == nil || rpc == o.tries[0] {
@@ -171,7 +186,7 @@ func (r *serviceRun) mayBeCachedReply(o *clientOp, rpc *try) bool {
 	return !literal && w.Calls == nil
 }
 
-// showReplySource returns the last write in the handler of c, and the condition that guards it.
+// showReplySource returns the last assignment that the RPC's handler executed, and the condition that guards it.
 func (r *serviceRun) showReplySource(rpc *try) []Line {
 	last := r.findInGoroutine(rpc.answered, anything)
 	if last < rpc.arrived {
@@ -187,8 +202,9 @@ func (r *serviceRun) showReplySource(rpc *try) []Line {
 	return append(r.show(roleReply, w), r.show(roleCondition, r.findGuard(w))...)
 }
 
-// showAnswerSource returns the lines with which a server computed its reply to c: the last condition in the code that
-// applies operations, the last write to the key, and the send that passed the result to the handler.
+// showAnswerSource returns the source lines with which a server computed its reply to the RPC: the last condition in
+// the code that applies operations, the last write to the key, and the channel send that passed the result to the
+// handler.
 func (r *serviceRun) showAnswerSource(o *clientOp, rpc *try) []Line {
 	var read, write []Line
 	stored := r.valueChanges()
@@ -238,7 +254,8 @@ func (r *serviceRun) showAnswerSource(o *clientOp, rpc *try) []Line {
 	return slices.Concat(read, decided, r.show(roleChannelSend, sendAt), write, r.showReplySource(rpc))
 }
 
-// showRelease returns a line of the last Release, by any client, that began before operation o ended.
+// showRelease finds the last call of Release, by any client, that began before operation o ended. It returns the
+// source line at which that call wrote to the key/value store, or else the method's signature.
 func (r *serviceRun) showRelease(o *clientOp) []Line {
 	for _, other := range slices.Backward(r.operations) {
 		if other.name == "Release" && (o.end < 0 || other.begin < o.end) {
@@ -273,7 +290,8 @@ func (r *serviceRun) showAcquire(o *clientOp) []Line {
 		}
 	}
 	if len(lines) > 2 {
-		// Keep only the innermost and the outermost line. The lines in between are next to the first one anyway.
+		// The list goes from the innermost statement outward. Keep only its two ends: the lines in between are close
+		// to the first one in the source anyway.
 		lines = []Line{lines[0], lines[len(lines)-1]}
 	}
 	return slices.Concat(lines, r.showRelease(o), r.showMakeLock(o))
@@ -306,8 +324,8 @@ func (r *serviceRun) showStuckOperation(o *clientOp) []Line {
 	return slices.Concat(r.show(roleClient, r.findLatest(r.findOperationStart(o), len(r.Marks)-1)), server, decision)
 }
 
-// showNextDelivery looks at the first message on applyCh after the handler of c called Start. It returns the last line
-// that the service executed for that message.
+// showNextDelivery finds the first message on applyCh after the RPC's handler called Start. It returns the last source
+// line that the service executed for that message.
 func (r *serviceRun) showNextDelivery(rpc *try) []Line {
 	start := r.findInGoroutine(r.findLatest(r.findHandler(rpc), len(r.Marks)-1), calling("Start"))
 	waits := r.findOnServer(start, r.isApplyReceive)
@@ -326,18 +344,19 @@ func (r *serviceRun) showNextDelivery(rpc *try) []Line {
 	return nil
 }
 
-// findOperationStart returns the trace position of the first statement of operation o, or -1.
+// findOperationStart returns the index in the execution trace at which the client starts to execute operation o, or
+// -1.
 func (r *serviceRun) findOperationStart(o *clientOp) int {
 	return r.findNext(o.node, o.begin, inFunction(o.name))
 }
 
-// findHandler returns the trace position of the first statement in the handler of c, or -1.
+// findHandler returns the index in the execution trace at which the RPC's handler starts, or -1.
 func (r *serviceRun) findHandler(rpc *try) int {
 	return r.findNext(rpc.Peer, rpc.arrived, inHandlerOf(rpc.Record))
 }
 
-// showConstructor returns the signature of the function that calls raft.Make after the restart at the given trace
-// position.
+// showConstructor returns the signature of the function that calls raft.Make when a server restarts. `boot` is the
+// restart's index in the execution trace.
 func (r *serviceRun) showConstructor(server, boot int) []Line {
 	at := r.findNext(server, boot, calling("Make"))
 	if at < 0 {

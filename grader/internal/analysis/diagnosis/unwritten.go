@@ -35,8 +35,9 @@ type featureCheck func(*FailedRun) *missingFeature
 
 var unwritten = &rule{name: "unwritten"}
 
-// Unwritten returns a cause for the first feature that the run needs and the program lacks, or nil. If a feature is
-// missing, Unwritten also replaces x.Advice, because the old hints address only a symptom of the missing code.
+// Unwritten checks whether the run failed because the student hasn't written some feature yet. It returns a Cause that
+// describes the first such feature, or nil. If it finds one, it also replaces the hints in x.Advice, which addressed
+// only a symptom.
 func (r *FailedRun) Unwritten(x *timeline.Explanation) *Cause {
 	feature := r.firstMissingFeature()
 	if feature == nil {
@@ -73,7 +74,8 @@ func (r *FailedRun) firstMissingFeature() *missingFeature {
 		finders = serviceFeatureChecks
 	}
 
-	// A run can need Raft before any client has called the service, because a test may first wait for a leader.
+	// In a lab with a service on top of Raft, a test may wait for a leader before any client calls the service. Such a
+	// run needs Raft too.
 	awaitsLeader := r.Violation.Property == check.LeaderElected
 	needsRaft := !r.Service || awaitsLeader || r.testsRSM() || len(r.replicatedServices()) > 0
 	if r.raft != nil && r.Servers > 1 && needsRaft {
@@ -88,7 +90,7 @@ func (r *FailedRun) firstMissingFeature() *missingFeature {
 	return nil
 }
 
-// showRestart inserts the run's last restart into the timeline events of x.
+// showRestart adds the run's last server restart to x.Steps, the events that the failure report lists.
 func (r *FailedRun) showRestart(x *timeline.Explanation) {
 	if r.Restart == nil || slices.Contains(x.Steps, *r.Restart) {
 		return
@@ -102,7 +104,7 @@ func (r *FailedRun) showRestart(x *timeline.Explanation) {
 }
 
 // notReaching returns the functions that use none of the given identifiers, directly or through their callees. It
-// leaves out functions that can wake another goroutine, because that goroutine might do the work.
+// leaves out functions that can wake another goroutine, because that goroutine might use the identifiers for them.
 func notReaching(functions decls, names ...string) decls {
 	return functions.Where(func(d *decl) bool {
 		reached := decls{d}.Reach()

@@ -39,14 +39,14 @@ type Code struct {
 
 	// byLine maps a source line to its first statement. Each line is stored under both File.Path and File.Compiled.
 	byLine map[instrument.Line]*Statement
-	// oneLiners holds the statements that share a line with the opening brace of their function, as x++ does in func()
-	// { x++ }.
+	// oneLiners holds each statement that is on the same line as its function's opening brace. An example is the
+	// increment in "func() { x++ }".
 	oneLiners map[instrument.Line]*Statement
 
 	// blocks lists the statements of each basic block, by block number.
 	blocks [][]*Statement
-	// goStatements is indexed by block number. For a block of the literal in "go func() { ... }()", it holds that go
-	// statement. For other blocks it holds nil.
+	// goStatements is indexed by block number. If a basic block is inside "go func() { ... }()", its element is that
+	// go statement. All other elements are nil.
 	goStatements []*Statement
 }
 
@@ -103,8 +103,8 @@ func (c *Code) addFields(t *ast.TypeSpec) {
 	}
 }
 
-// findDeclaringStruct returns the name of the server's struct type. It takes the top-level fields found in the
-// server's memory, and picks the struct in the source that declares the most of them. It returns "" if there is a tie,
+// findDeclaringStruct returns the name of the server's struct type, such as "Raft". `cells` are the variables found in
+// the server's memory. The result is the struct that declares the most of them as fields. It is "" if there is a tie,
 // or if no struct declares more than half. An exact match can't be required, because c.Structs omits embedded fields.
 func (c *Code) findDeclaringStruct(cells []*cell) (best string) {
 	fields := map[string]bool{}
@@ -256,8 +256,8 @@ func (c *Code) SetBlocks(blocks []instrument.Block) {
 		statement *Statement
 	}
 
-	// find returns the statement on line l of block b. The first line of a function literal also holds a statement of
-	// the enclosing function. c.byLine would return that outer statement, so use c.oneLiners for first lines.
+	// find returns the statement that block b executes on line l. The first line of b's function (b.Head) is special:
+	// for "go func() { x++ }()", c.byLine holds the go statement, but the block executes x++, which is in c.oneLiners.
 	find := func(b instrument.Block, l instrument.Line) *Statement {
 		if l == b.Head {
 			return c.oneLiners[l]
@@ -265,8 +265,8 @@ func (c *Code) SetBlocks(blocks []instrument.Block) {
 		return c.byLine[l]
 	}
 
-	// Find the statements that Go's line table lists. The next loop puts each unlisted statement into the block of a
-	// listed neighbor.
+	// The compiler's line table omits some statements. Collect the statements that it does list. The next loop adds
+	// each unlisted statement to the basic block of a listed statement next to it.
 	listed := map[inFunction]bool{}
 	for _, b := range blocks {
 		for _, l := range b.Lines {
@@ -286,8 +286,8 @@ func (c *Code) SetBlocks(blocks []instrument.Block) {
 				continue
 			}
 
-			// The statement s can span several blocks. The unlisted statements before s run only once, so add them
-			// only to the first of these blocks.
+			// The compiler may split s into several basic blocks. In `statements`, s can be preceded by statements
+			// that the line table omits. They run only once, so add them only to the first block of s.
 			statements := s.withNeighbors(unlisted)
 			if previous[s.Function] == (inFunction{b.Function, s}) {
 				statements = statements[slices.Index(statements, s):]
@@ -319,9 +319,9 @@ func (c *Code) goStatementAt(l instrument.Line) *Statement {
 	return s
 }
 
-// runsInParent reports whether s is listed in a block but really runs in the parent goroutine. The literal in "go
-// func() { ... }()" begins and ends on lines of the go statement, so its blocks wrongly list the go statement and its
-// neighbors.
+// runsInParent reports whether the basic block is inside "go func() { ... }()" while s is outside, and so runs in the
+// parent goroutine. The function literal shares its first and last lines with the go statement, so c.blocks wrongly
+// lists the go statement and its neighbors for the literal's blocks.
 func (c *Code) runsInParent(block int, s *Statement) bool {
 	start := c.goStatements[block]
 	return start != nil && s.Function == start.Function && s.Parent == start.Parent
@@ -339,10 +339,9 @@ func (s *Statement) withNeighbors(unlisted func(*Statement) bool) (list []*State
 		last = last.next
 	}
 
-	// Leave out the unlisted statements after s in two cases:
-	//   - A listed statement follows them. They count as neighbors of that statement instead.
-	//   - s is a call or a receive, and the last of them is a compound statement such as "if". s may block before they
-	//     run.
+	// Drop the statements after s again in two cases:
+	//   - They are followed by a statement that is in the line table. They will be grouped with that statement.
+	//   - s is a call or a receive, and they end with a compound statement such as "if". s may block before they run.
 	_, mayWait := s.Node.(*ast.ExprStmt)
 	belongToNext := !last.hasBody && last.next != nil
 	if belongToNext || (last.hasBody && mayWait) {

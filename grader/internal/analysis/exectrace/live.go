@@ -9,18 +9,19 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Live wraps a server and traces only its latest step (its handling of one event). Unlike a Recorder, it keeps no
-// history, so the server can run indefinitely. The website's live cluster uses it to show the lines that ran.
+// Live wraps a server, and traces only the latest call of Step, in which the server handles one event. Unlike a
+// Recorder, it keeps no history, so the server can run indefinitely. The website uses it to show which of the
+// learner's lines just ran.
 type Live struct {
 	sim.Server
-	// Ran lists the statements of the latest step, in the order in which they first ran. It omits the calls of
-	// GetState with which the grader observes the server.
+	// Ran lists the statements that the latest call of Step executed, in the order in which they first ran. It omits
+	// the calls of GetState with which the grader observes the server.
 	Ran []*Statement
 
 	code       *Code
 	stepping   bool            // a call of Step is in progress
 	clock      int             // number of statements executed so far
-	stepStart  int             // value of clock when the latest step began
+	stepStart  int             // value of clock when Step was last called
 	lastRan    []int           // value of clock when each statement last ran, by statement number
 	isObserver map[uint32]bool // by goroutine address: whether the goroutine began in GetState
 
@@ -29,8 +30,8 @@ type Live struct {
 	cells   []*cell  // one for each field of the slice's elements
 }
 
-// Live starts tracing s, whose WebAssembly module must contain probes. The parameter `list` names the slice that
-// [Live.Elements] reads, such as "log", or is "" for none.
+// Live starts tracing s, whose WebAssembly module must be instrumented for tracing. `list` names the server's slice
+// that [Live.Elements] reads, such as "log", or is "" for none.
 func (c *Code) Live(s sim.Server, list Variable) *Live {
 	l := &Live{Server: s, code: c, list: list, lastRan: make([]int, len(c.Statements)), isObserver: map[uint32]bool{}}
 	s.(host.Probed).SetProbe(l.probe)
@@ -46,8 +47,8 @@ func (l *Live) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effect,
 	return l.Server.Step(now, ev, fx)
 }
 
-// Setter returns the last statement that assigned to v during the latest step, or nil. Call it only if v changed in
-// that step.
+// Setter returns the last statement that assigned to v during the latest call of Step, or nil. Call it only if that
+// call changed v.
 func (l *Live) Setter(v Variable) (last *Statement) {
 	for _, s := range l.Ran {
 		if s.Sets(v) != nil && (last == nil || l.lastRan[s.number] > l.lastRan[last.number]) {
@@ -65,8 +66,8 @@ func (l *Live) Setter(v Variable) (last *Statement) {
 	return last
 }
 
-// Elements returns one field, such as "Term", of every element of the traced slice. Values are converted to numbers as
-// described for [Variable].
+// Elements returns one field of every element in the slice that [Code.Live] was told to watch, for example the Term of
+// every log entry. Values are converted to numbers as described for [Variable].
 func (l *Live) Elements(field string) []int64 {
 	for _, c := range l.cells {
 		if strings.HasSuffix(string(c.name), "[]."+field) {
@@ -87,7 +88,8 @@ func (l *Live) probe(from host.Memory, number int, goroutine, sp uint32) {
 	case number == instrument.ProbeServer:
 		l.address, l.cells = m.findCells(uint64(sp) + wordSize)
 		l.cells = slices.DeleteFunc(l.cells, func(c *cell) bool {
-			// Compare only the suffix, because the path may begin with the names of embedded structs.
+			// Keep only the variables in the slice l.list. Their names may have a prefix for embedded structs, so
+			// compare only the suffix.
 			return !strings.HasSuffix("."+string(c.name.List()), "."+string(l.list))
 		})
 	case number == instrument.ProbeIdle:

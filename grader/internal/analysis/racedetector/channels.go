@@ -16,20 +16,21 @@ package racedetector
 
 import "github.com/raftlab/raftlab/grader/internal/sandbox/goruntime"
 
-// A channel holds the vector clocks of a Go channel. When a receive ends, it is ordered after all sends that have
-// begun. When a send ends, it is ordered after all receives that have begun, but only once the total number of sends
-// exceeds the channel's capacity. Go guarantees less order than this. The extra order can hide a race, but cannot
-// cause a false positive.
+// A channel holds the vector clocks of a Go channel. The detector assumes that every send that has begun happens
+// before the end of a receive. Once more values were sent than the buffer holds, it also assumes that every receive
+// that has begun happens before the end of a send. Go guarantees less than this. Assuming more can hide a race, but
+// cannot cause a false positive.
 type channel struct {
 	sent, received clock
 	sends          uint32 // the number of completed sends
-	madeByKit      bool   // our code in the program (the kit) made the channel, so only closing it creates an edge
+	madeByKit      bool   // the lab framework made the channel; only closing it counts as synchronization
 }
 
 // Word offsets in runtime.hchan, the struct behind a channel.
 const (
 	channelCapacity = 1
-	channelBuffer   = 2 // only the runtime touches this word, so sends and closes are recorded as accesses to it
+	// The detector treats sends and closes as accesses to this word, which only the runtime really touches.
+	channelBuffer = 2
 )
 
 // channelCalls contains the hooks that run when the student's code sends on a channel or closes it, keyed by the
@@ -43,9 +44,11 @@ var channelCalls = map[string]hook{
 	goruntime.Closechan:     func(d *detector, t *task, args uint32) { d.accessChannel(t, d.word(args, 0), write) },
 }
 
+// accessForSend records a send as a read (mode 0) of the channel.
 func (d *detector) accessForSend(t *task, args uint32) { d.accessChannel(t, d.word(args, 0), 0) }
 
-// accessForSelect records a read for every send case of a select, because another schedule could choose any of them.
+// accessForSelect treats every send case of a select as a read of its channel, because with different timing any of
+// them could be chosen.
 func (d *detector) accessForSelect(t *task, args uint32) {
 	cases := d.word(args, 0)
 	sends := int(min(d.word(args, 3), maxCases))
@@ -75,7 +78,8 @@ func (d *detector) onMakeChannel(_ *task, args uint32) {
 	*c = channel{sent: c.sent[:0], received: c.received[:0], madeByKit: d.callerRole(args) == kit}
 }
 
-// beginTransfer releases t's clock to the channel before a send or a receive.
+// beginTransfer is called before goroutine t sends or receives. It merges t's vector clock into the channel's, so that
+// everything t did so far happens before the other side continues.
 func (d *detector) beginTransfer(t *task, address uint32, send bool) {
 	switch c := d.channel(address); {
 	case c.madeByKit:
@@ -86,7 +90,8 @@ func (d *detector) beginTransfer(t *task, address uint32, send bool) {
 	}
 }
 
-// endTransfer acquires the clock of the other side after a successful send or receive.
+// endTransfer is called after goroutine t sent or received. It merges the senders' vector clock into a receiver's. It
+// merges the receivers' clock into a sender's only if the buffer could have been full.
 func (d *detector) endTransfer(t *task, address uint32, send bool) {
 	c := d.channel(address)
 	if !send {
@@ -100,8 +105,8 @@ func (d *detector) endTransfer(t *task, address uint32, send bool) {
 	}
 }
 
-// transferHooks returns the hooks for runtime.chansend or runtime.chanrecv. Both functions return a bool that tells
-// whether the operation took place. The parameter result is the index of that bool's word, counted from the first
+// transferHooks returns the callbacks for the entry and exit of runtime.chansend or runtime.chanrecv. Both functions
+// return a bool that tells whether the operation took place. That bool is stored `result` words after their first
 // argument.
 func transferHooks(send bool, result int) hooks {
 	return hooks{
@@ -117,7 +122,7 @@ func transferHooks(send bool, result int) hooks {
 // maxCases is Go's limit on the number of cases in a select.
 const maxCases = 1 << 16
 
-// beginSelect begins a transfer on every channel of a select, because the chosen case is not known yet.
+// beginSelect calls beginTransfer for every channel of a select statement, because the chosen case is not known yet.
 func (d *detector) beginSelect(t *task, args uint32) {
 	cases := d.word(args, 0)
 	before := cap(t.cases)
@@ -132,14 +137,15 @@ func (d *detector) beginSelect(t *task, args uint32) {
 	d.reserve(cap(t.cases) - before)
 }
 
-// endSelect ends the transfer of the chosen case. The default case has the index -1.
+// endSelect calls endTransfer for the case that a select statement chose. Word 6 holds that case's index, or -1 for
+// the default case.
 func (d *detector) endSelect(t *task, args uint32) {
 	if i := int(int32(d.word(args, 6))); i >= 0 && i < len(t.cases) {
 		d.endTransfer(t, t.cases[i], i < t.sends)
 	}
 }
 
-// onCloseChannel orders a close before later receives.
+// onCloseChannel records that closing a channel happens before later receives from it.
 func (d *detector) onCloseChannel(t *task, args uint32) {
 	c := d.channel(d.word(args, 0))
 	d.releaseTo(t, &c.sent)
@@ -147,8 +153,8 @@ func (d *detector) onCloseChannel(t *task, args uint32) {
 		return
 	}
 
-	// This is the first time that the kit (our code in the program) closes one of its channels, which means that the
-	// student's Make has returned. Order Make before all later calls from the kit into the student's code.
+	// The lab framework (the "kit") closes one of its channels for the first time, which signals that the student's
+	// Make has returned. Record that Make happens before all later calls from the framework into the student's code.
 	d.makeClock = clock{}
 	d.join(&d.makeClock, c.sent)
 	for _, other := range d.tasks {

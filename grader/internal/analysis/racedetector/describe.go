@@ -1,7 +1,8 @@
 package racedetector
 
-// This file turns a conflict, which is an address with two unordered accesses, into a Race that a student can read. It
-// uses the stacks and locks that the collector saved during the second pass over the run.
+// The detector executes a run twice. The first pass finds "conflicts", each an address with two unsynchronized
+// accesses. In the second pass, a collector saves the stacks and locks of these accesses. This file combines both into
+// a Race that a student can read.
 
 import (
 	"cmp"
@@ -13,11 +14,11 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host/instrument"
 )
 
-// A side is one of the two accesses of a conflict.
+// A side is one of the two memory accesses of a data race.
 type side struct {
 	*accessDetails
 	mode    mode
-	anchors []anchor // the known source lines around the access; nil unless it is a load or a store in the student's code
+	anchors []anchor // nearby lines from the compiler's line table; nil unless the student's own code made the access
 }
 
 func (s side) use() use {
@@ -27,7 +28,8 @@ func (s side) use() use {
 	return reads
 }
 
-// describe turns conflicts into races. It leaves out duplicates, and conflicts outside of the student's code.
+// describe turns pairs of conflicting memory accesses into race reports. It leaves out duplicates, and conflicts
+// outside of the student's code.
 func (p *Program) describe(conflicts []conflict, w *collector) (list []Race) {
 	for _, c := range conflicts {
 		if r, ok := p.describeConflict(c, w); ok && !slices.ContainsFunc(list, r.SameLines) {
@@ -37,12 +39,13 @@ func (p *Program) describe(conflicts []conflict, w *collector) (list []Race) {
 	return list
 }
 
-// describeConflict turns one conflict into a race. ok is false if the conflict should not be reported.
+// describeConflict turns two conflicting memory accesses into a race report. ok is false if they should not be
+// reported.
 func (p *Program) describeConflict(c conflict, w *collector) (r Race, ok bool) {
 	var sides [2]side
 	for i, access := range c.accesses {
 		details := w.details[access.serial]
-		if details == nil { // the second pass was cancelled before this access
+		if details == nil { // the run that collects the stacks was cancelled before this access
 			return r, false
 		}
 		sides[i] = side{accessDetails: details, mode: access.mode}
@@ -51,7 +54,8 @@ func (p *Program) describeConflict(c conflict, w *collector) (r Race, ok bool) {
 		}
 	}
 
-	// The memory may be reachable from the server's struct at only one of the two accesses.
+	// Prefer a description of the memory that starts at the server's struct, such as rf.log. It may exist for only one
+	// of the two accesses.
 	o := sides[0].objects[c.address]
 	if !o.inServer {
 		o = sides[1].objects[c.address]
@@ -79,14 +83,14 @@ func (p *Program) isRuntimeField(f field) bool {
 	return isRuntimeShape && !p.source().declares(f.shape)
 }
 
-// describeAccess describes one of the two accesses of a race on the memory t. ok is false if the student's code did
-// not cause the access.
+// describeAccess describes s, one of the two accesses of a race. t identifies the accessed memory. ok is false if the
+// student's code did not cause the access.
 func (p *Program) describeAccess(s side, t *target) (a Access, ok bool) {
 	a = Access{Write: s.mode&write != 0, Entry: p.findEntry(s.accessDetails), onChannel: s.mode&ofChannel != 0}
 	calls := p.buildStack(&a, s, t)
 	a.encodesReply = calls == nil && a.Entry == EntryRPC && s.mode == byCodec
-	// The handler has already returned, so it is not on the stack. Find it through the first probe that this RPC
-	// passed in the student's code.
+	// An RPC's reply is encoded after the handler has returned, so the handler is not on the stack. Find it through
+	// the first instrumented place in the student's code that this RPC executed.
 	if a.encodesReply {
 		calls, _ = p.studentCalls(s.firstProbe.Start())
 		a.In = inCodec
@@ -128,8 +132,8 @@ const maxStack = 8
 // wrapper matches the functions that the compiler adds for go and defer.
 var wrapper = regexp.MustCompile(`\.(go|defer)wrap\d+$`)
 
-// buildStack returns the student's frames on the stack of an access, the innermost first. It also sets a.In and
-// a.Near.
+// buildStack returns the student's frames on the stack of a memory access, the innermost first. It sets a.In if a
+// library function made the access, and a.Near if the line is only approximate.
 func (p *Program) buildStack(a *Access, s side, t *target) (calls []instrument.Call) {
 	// callee is the function that makes the access on behalf of the student's code, or "".
 	callee := p.nameAt(s.site.First)
@@ -175,7 +179,7 @@ func (p *Program) buildStack(a *Access, s side, t *target) (calls []instrument.C
 	return calls
 }
 
-// entries maps our functions that call into the student's code to the corresponding values of Access.Entry.
+// entries lists the lab framework's functions that call into the student's code, each with its value for Access.Entry.
 var entries = map[string]string{
 	"kit/guest.(*server).serve":    EntryRPC,
 	"kit/guest.(*server).start":    EntryStart,

@@ -3,6 +3,9 @@ package racedetector
 // This file chooses the variable name that a race report shows. Memory that is reachable from the server's struct is
 // named by its field path, such as rf.log. Other variables have no name at run time. Their names are inferred from the
 // source: from the line that allocated the memory, or from the lines around the two accesses.
+//
+// A struct's "shape" is the list of its field names, and identifies its type. A "side" is one of the two accesses, and
+// its "anchors" are the nearby lines in the compiler's line table.
 
 import (
 	"cmp"
@@ -11,8 +14,8 @@ import (
 	"slices"
 )
 
-// nameVariable sets r.Variable and r.Declared for a race on o. It returns a target, with which the caller can find the
-// expressions that access the variable.
+// nameVariable sets r.Variable and r.Declared for a race on the memory o. `sides` are the two racing accesses. The
+// result describes the memory, so that the caller can search the source for expressions that access it.
 func (p *Program) nameVariable(r *Race, o object, sides [2]side) *target {
 	s := p.source()
 	t := s.targetOf(o)
@@ -37,7 +40,7 @@ func (p *Program) nameVariable(r *Race, o object, sides [2]side) *target {
 	hasReceiver := len(o.path) > 0 && s.structs[o.path[0].shape] != ""
 	switch {
 	case hasReceiver && !o.path[0].inMessage():
-		// The memory is in a struct with methods, such as a clerk, so use a name such as ck.leader.
+		// The memory is in a struct with methods, so start the name with their receiver, as in ck.leader.
 		r.Variable = s.pathName(o.path)
 	case chosen != nil:
 		r.Variable, r.Declared = p.variableName(chosen)
@@ -56,7 +59,8 @@ func (p *Program) nameVariable(r *Race, o object, sides [2]side) *target {
 // fields of such a message are reported as one variable.
 func (f field) inMessage() bool { return ast.IsExported(f.shape) }
 
-// targetOf converts the field path of o into a target, which can be compared with expressions in the source.
+// targetOf converts the path that leads to the memory o, such as rf.log[3].Term, into a form that can be compared with
+// expressions in the source.
 func (s *source) targetOf(o object) *target {
 	t := new(target)
 	for i, f := range o.path {
@@ -72,8 +76,9 @@ func (s *source) targetOf(o object) *target {
 	return t
 }
 
-// pathName returns a name such as rf.log for a field path. The name starts with the struct's receiver name. It stops
-// before the first element of a slice or a map, and before the fields of a library's struct.
+// pathName returns the name to report for a path of fields, such as "rf.log" for rf.log[3].Term. The name starts with
+// the receiver name of the struct's methods. It ends before any index or map key, and before the fields of a library's
+// struct.
 func (s *source) pathName(path []field) (name string) {
 	for _, f := range path {
 		if f.name == "" || !s.declares(f.shape) {
@@ -91,7 +96,8 @@ func (s *source) pathName(path []field) (name string) {
 // maxCandidates is the maximum number of variables that chooseCandidate compares.
 const maxCandidates = 16
 
-// globalsAt returns the package-level variables that appear in the code around the two accesses, the closest first.
+// globalsAt returns the package-level variables that appear in the code around the two racing accesses, the closest
+// first.
 func (p *Program) globalsAt(sides [2]side) (list []ast.Expr) {
 	s := p.source()
 	distances := map[types.Object]int{}
@@ -116,8 +122,8 @@ func (p *Program) globalsAt(sides [2]side) (list []ast.Expr) {
 	return list
 }
 
-// anchorsOrCall returns the known source lines around an access. If a library made the access, it returns the line of
-// the student's innermost call instead.
+// anchorsOrCall returns the source lines that the compiler's line table lists around a memory access. If a library
+// made the access, it returns the line at which the student's code called the library.
 func (p *Program) anchorsOrCall(s side) []anchor {
 	for _, pc := range s.callers {
 		if calls, _ := p.studentCalls(pc); calls != nil && s.anchors == nil {
@@ -127,8 +133,9 @@ func (p *Program) anchorsOrCall(s side) []anchor {
 	return s.anchors
 }
 
-// chooseCandidate returns the candidate variable that appears closest to both accesses, and a copy of t that includes
-// this variable. Without candidates, it returns nil and t.
+// chooseCandidate guesses which of the candidate variables a race is on: the one that appears closest to both accesses
+// in the source. It also returns a copy of t, the description of the memory, with that variable added. Without
+// candidates, it returns nil and t.
 func (p *Program) chooseCandidate(candidates []ast.Expr, t *target, sides [2]side) (chosen ast.Expr, best *target) {
 	s := p.source()
 	least := 0

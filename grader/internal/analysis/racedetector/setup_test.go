@@ -62,7 +62,8 @@ func raftSource(files fs.FS) submission.Source {
 	return submission.Source{Dir: ".", Files: files, Lab: submission.Lab{Packages: []string{"raft"}, Files: labs.Raft()}}
 }
 
-// A testProgram is a compiled server with probes.
+// A testProgram is a compiled server, instrumented to report its memory accesses and synchronization to the race
+// detector.
 type testProgram struct {
 	*Program
 	t      *testing.T
@@ -70,7 +71,7 @@ type testProgram struct {
 	module *host.Module
 }
 
-// compile builds the source and adds the probes. It marks the calling test as a long test.
+// compile builds the source and instruments it for the race detector. It marks the calling test as a long test.
 func compile(t *testing.T, src submission.Source) testProgram {
 	tier.Long(t)
 	s := testProgram{t: t, built: must(build.Build(t.Context(), src, build.Options{}))}
@@ -99,7 +100,8 @@ func (s testProgram) withoutHooks(patterns ...string) testProgram {
 		re := regexp.MustCompile(pattern)
 		found := false
 		for i, site := range p.sites {
-			// Disable only the hooks at the function's own entry and exit. The sites of calls inside it have a Callee.
+			// Ignore only the function's own entry and exit. Keep watching the calls inside it, for which site.Callee
+			// is set.
 			if site.hook != nil && site.Callee == nil && re.MatchString(p.nameAt(site.First)) {
 				p.sites[i].hook = func(*detector, *task, uint32) {}
 				found = true
@@ -112,8 +114,8 @@ func (s testProgram) withoutHooks(patterns ...string) testProgram {
 	return s
 }
 
-// A scenario configures a run of 30 rounds of 100 ms. In each round, every server gets a command. If there is a
-// client, the client reads a key instead.
+// A scenario configures a simulated run that has 30 rounds, each 100 ms long. In each round, every server gets a
+// command. If there is a client, the client reads a key instead.
 type scenario struct {
 	servers, clients int
 	seed             uint64
@@ -141,7 +143,7 @@ func (f *faults) Watch(r *sim.Record) {
 // lateBoot is the round in which server 0 starts, in a scenario with snapshots.
 const lateBoot = 20
 
-// run runs a scenario until it ends or enough() returns true. It returns the hash of the simulator's records, which
+// run runs a scenario until it ends or enough() returns true. It returns a hash of all simulator events, which
 // identifies the run.
 func (s testProgram) run(sc scenario, wrap func(sim.Factory) sim.Factory, enough func() bool) string {
 	rec := sim.NewRecorder(false)
@@ -188,15 +190,15 @@ func (s testProgram) run(sc scenario, wrap func(sim.Factory) sim.Factory, enough
 	return rec.Hash().String()
 }
 
-// ampleWork is a work limit for Program.Check that no test reaches.
+// ampleWork is a work budget for the race detector. It is so large that no test uses it up.
 const ampleWork = 50_000_000
 
 func (s testProgram) check(sc scenario) Report {
 	return s.Check(func(wrap func(sim.Factory) sim.Factory, enough func() bool) { s.run(sc, wrap, enough) }, ampleWork)
 }
 
-// runPass runs a single pass of the detector. If w is nil, it is the first pass, which finds conflicts. Otherwise it
-// is the second pass, in which w collects the details of these conflicts.
+// runPass runs one of the race detector's two passes. If w is nil, it runs the first pass, which finds conflicting
+// memory accesses. Otherwise it runs the second pass, in which w collects their stacks and locks.
 func (s testProgram) runPass(sc scenario, w *collector) *pass {
 	p := &pass{Program: s.Program, workLeft: ampleWork, seen: map[[2]origin]bool{}, collector: w}
 	s.run(sc, p.wrap, func() bool { return p.stopped })

@@ -18,8 +18,8 @@ const (
 // Seen returns the features of Raft that the program used during the run.
 func (tl *Timeline) Seen() (seen Parts) {
 	if tl.dropped > 0 {
-		// Old events were dropped to save memory. They may have shown these features, so assume that the features
-		// exist.
+		// The oldest events were dropped to save memory. They may have included elections and commands, so assume that
+		// they did.
 		seen = Elections | Voting | Commands
 	}
 

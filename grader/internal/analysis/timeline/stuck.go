@@ -19,21 +19,23 @@ type Stuck struct {
 	Leader *int
 }
 
-// stallWindow is the period to examine at the end of a stalled operation. It is long enough for a few elections or
-// retries. A longer period would include activity from before the stall.
+// When a client's operation never returns, only the last stallWindow of the run is examined. That is long enough for a
+// few elections or retries. A longer period would include activity from before the stall.
 const stallWindow = 2 * sim.Second
 
-// stuckOperation returns the client of a stalled operation and the server that should serve the operation. The server
-// is the last one that the client reached, with replica groups preferred to the shard controller, and leaders to
-// followers.
+// stuckOperation returns the client of a stalled operation, and the last server that this client reached. If the
+// client recently reached several servers, it prefers servers that store shards to the shard controller (group 0), and
+// then leaders to followers.
 func (x *explainer) stuckOperation(o operation) Stuck {
 	invoke := &x.events[o.invoked]
 	stuck := Stuck{Server: -1, Client: invoke.node, Peer: invoke.node, Since: max(invoke.t, x.violation.Time-stallWindow)}
 	if invoke.node < x.servers {
-		// Tests of the replicated state machine (rsm) call the server directly, without a client.
+		// The operation started on a server. This happens in tests of the replicated state machine (rsm), which have
+		// no clients.
 		return Stuck{Server: invoke.node, Client: -1, Peer: -1, Since: invoke.t}
 	}
 
+	// Ignore the client's RPCs that never arrived.
 	tries := slices.DeleteFunc(x.triesOf(o), func(c exchange) bool { return c.arrived < 0 })
 	if len(tries) == 0 {
 		stuck.Since = invoke.t
@@ -64,8 +66,8 @@ func (x *explainer) finalLeader(group int) (leader *int) {
 	return leader
 }
 
-// prefer returns the exchanges for which ok returns true, or the whole list if none matches. It may modify
-// its argument.
+// prefer returns the RPCs in the list for which ok returns true, or the whole list if none matches. It may modify the
+// list.
 func prefer(list []exchange, ok func(exchange) bool) []exchange {
 	if !slices.ContainsFunc(list, ok) {
 		return list

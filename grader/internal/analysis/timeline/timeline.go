@@ -40,10 +40,10 @@ type Timeline struct {
 	nodes   []node
 	events  []event
 	records int // number of records seen so far
-	// dropped is the number of old events that were removed to save memory. The fields sends and violatedAt count
-	// events from the start of the run, so subtract this number to index tl.events.
+	// dropped is the number of old events that were removed to save memory. The event indexes in `sends` and
+	// `violatedAt` still count these events, so subtract `dropped` before indexing `events`.
 	dropped int
-	sends   map[uint64]int    // by message ID: the position at which it was sent
+	sends   map[uint64]int    // by message ID: the index of the event that sent the message
 	starts  map[uint64][]byte // by request ID: the command passed to Start
 	// violatedAt is the number of events before the first violation, or -1 if there was no violation.
 	violatedAt int
@@ -57,13 +57,13 @@ type Timeline struct {
 
 // node is the current state of a server or client.
 type node struct {
-	observed    bool // GetState returned at least once in this incarnation
+	observed    bool // GetState has returned at least once since the node last booted
 	applyPaused bool // the service stopped reading applyCh
 	term        uint64
 	leads       bool
-	incarnation int
+	incarnation int // the number of times that the node has booted
 	prints      []outputChunk
-	printed     int    // total size of the chunks above, in bytes
+	printed     int    // total size of `prints`, in bytes
 	stateSize   int    // size of the last saved state, in bytes
 	snapshot    []byte // the last saved snapshot
 }
@@ -75,22 +75,22 @@ type event struct {
 	msg         sim.MsgKind
 	node, peer  int
 	incarnation int
-	record      int // number of the record in the trace
+	record      int // index of the sim.Record among all records of the run
 	id, call    uint64
 
-	// These fields are copied from the record. The exception is RecObserve: `term` is the node's new term, and `index`
-	// is its previous term if it was leader until now, or else 0.
+	// These fields are copied from the sim.Record, except for a RecObserve (a result of GetState). There, `term` is
+	// the node's new term. `index` is the term in which the node was leader until now, or 0 if it was not leader.
 	index, term uint64
 	name        string
 	data        []byte
 
-	// leads is set if the node considers itself leader. For RecRespond, it is the isLeader that Start returned. For
-	// other events, it is the latest result of GetState.
+	// leads is set if the node considers itself leader. For a RecRespond (the return from Start), it is Start's result
+	// isLeader. For other events, it is the latest result of GetState.
 	leads bool
 
 	// The meaning of flag depends on kind:
 	//   - RecObserve: the node became leader.
-	//   - RecCrash: the crash happened during a step.
+	//   - RecCrash: the node crashed in the middle of handling a message, a timer or another input.
 	//   - RecSend: the message was lost.
 	//   - RecSave: the snapshot is new.
 	flag bool
@@ -128,7 +128,7 @@ func (tl *Timeline) Watch(r *sim.Record) {
 	tl.records++
 
 	if r.Kind == sim.RecInvoke || r.Kind == sim.RecReturn {
-		e.node, e.peer = r.Peer, -1 // the client
+		e.node, e.peer = r.Peer, -1 // these records store the client's ID in Peer
 	}
 	if e.node >= len(tl.nodes) || tl.watchPauses(r) {
 		return
@@ -171,7 +171,7 @@ func (tl *Timeline) Watch(r *sim.Record) {
 		e.leads = r.Flag
 		e.data = start
 	case sim.RecSend:
-		e.msg = sim.MsgKind(r.Term)
+		e.msg = sim.MsgKind(r.Term) // a RecSend stores the kind of message in Term
 		tl.sends[r.ID] = tl.dropped + len(tl.events)
 	case sim.RecDrop:
 		if m := tl.sendEvent(r.ID); m != nil && r.Name != sim.DropStale {
@@ -262,8 +262,8 @@ func (tl *Timeline) Ended(server int) bool {
 }
 
 // endOf returns the number of events that precede a violation at time t. The timeline can contain later events for two
-// reasons. A server finishes the step in which it violates a property. And after a liveness violation, the cluster
-// keeps running so that the grader can find the stuck goroutines.
+// reasons. A server that violates a property still finishes handling its current message or timer. And after a
+// liveness violation, the cluster keeps running so that the grader can find the stuck goroutines.
 func (tl *Timeline) endOf(t sim.Time) int {
 	end := len(tl.events)
 	if at := tl.violatedAt - tl.dropped; tl.violatedAt >= 0 && at >= 0 {

@@ -1,7 +1,10 @@
 package timeline
 
-// This file analyzes the RPC traffic of a run that made no progress or exceeded a traffic budget. It recognizes a few
-// common mistakes, and sets the explanation's conclusion and hints for them.
+// This file analyzes the RPCs of a run that made no progress, or that sent too many RPCs or bytes. If it recognizes a
+// common mistake, it adds a concluding sentence and hints to the failure report.
+//
+// Events are identified by their index in x.events, and -1 means "none". Node IDs below x.servers are servers, and the
+// others are clients.
 
 import (
 	"bytes"
@@ -13,10 +16,10 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// slowWindow is the period before the violation in which checkSlowOperations examines operations.
+// checkSlowOperations examines only the client operations that began within slowWindow before the failure.
 const slowWindow = 5 * sim.Second
 
-// startOfLast returns the index of the first event that happened at most d before the violation.
+// startOfLast returns the index of the first event whose time is at least x.violation.Time - d.
 func (x *explainer) startOfLast(d sim.Time) int {
 	from, _ := slices.BinarySearchFunc(x.events, x.violation.Time-d, func(e event, t sim.Time) int {
 		return cmp.Compare(e.t, t)
@@ -24,9 +27,10 @@ func (x *explainer) startOfLast(d sim.Time) int {
 	return from
 }
 
-// concludeFromTraffic checks a stalled run for common mistakes. The first match becomes the conclusion.
+// concludeFromTraffic checks a stalled run for common mistakes. The first mistake that it finds is described in the
+// failure report's concluding sentence.
 func (x *explainer) concludeFromTraffic() {
-	if x.GroupSize > 0 { // the checks assume a single leader and log
+	if x.GroupSize > 0 { // there are several Raft groups, but the checks assume a single leader and log
 		return
 	}
 	if x.violation.Property == check.ClientProgress {
@@ -91,8 +95,7 @@ func (x *explainer) checkSinglePeer() {
 // mayBlock reports whether an operation may wait for other clients, as operations on locks do.
 func (e *event) mayBlock() bool { return e.name == "acquire" || e.name == "release" }
 
-// checkIgnoredReplies looks for a client that gets replies from the leader while its operation does
-// not return.
+// checkIgnoredReplies looks for a client whose operation never returns, although the leader keeps replying to it.
 func (x *explainer) checkIgnoredReplies() {
 	for _, o := range x.operations() {
 		if e := &x.events[o.invoked]; o.returned >= 0 || e.node < x.servers || e.mayBlock() {
@@ -207,8 +210,9 @@ func (x *explainer) checkSlowOperations() {
 		formatMillis(total/sim.Time(n)), formatMillis(idle/sim.Time(n)), x.node(server))
 }
 
-// explainTrafficBudget shows the combination of sender, receiver and RPC method that has the most calls or bytes. It
-// considers the period that the test measured or, by default, the last second.
+// explainTrafficBudget explains a run that sent too many RPCs or bytes. It groups the RPCs by sender, receiver and
+// method, and reports the largest group. It covers the period in which the lab's test counted the traffic or, by
+// default, the last second.
 func (x *explainer) explainTrafficBudget() {
 	period := min(cmp.Or(x.violation.Period, sim.Second), x.violation.Time)
 	type route struct {

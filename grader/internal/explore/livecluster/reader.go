@@ -1,8 +1,8 @@
 package livecluster
 
-// This file collects the records of a run for the website. A student's server does not report its vote or its log. So
-// after each step (a server's handling of one event), a stateReader reads the server's variables, and adds records
-// that describe the changes.
+// This file collects the simulator's events ("records") for the website. A student's server does not report its vote
+// or its log. So each time a server has handled a message or a timer (a "step"), a stateReader reads the server's
+// variables, and adds records that describe the changes.
 
 import (
 	"bytes"
@@ -33,13 +33,14 @@ type Assignment struct {
 	Field  string `json:"field"`
 	Before string `json:"before"`
 	After  string `json:"after"`
-	// Line is the statement that changed the variable. It is nil if no statement of the step names the variable.
+	// Line is the statement that changed the variable. It is nil if none of the executed statements names the
+	// variable.
 	Line *Span `json:"line,omitempty"`
 }
 
-// A stateReader observes one run. After startRecording, it keeps the simulator's records and reads a server's
-// variables after every event. Until then, it only tracks some state, such as the messages in flight, so that its
-// output does not depend on when the recording starts.
+// A stateReader observes one run. After startRecording, it keeps the simulator's events, and reads a server's
+// variables each time that the server has run. Before that, it only tracks the state that it will need later, such as
+// the messages in flight.
 type stateReader struct {
 	cluster   *Stage
 	recording bool
@@ -49,7 +50,8 @@ type stateReader struct {
 	commands  knownCommands
 	dumps     map[uint64]bool // the IDs of requests for goroutine stacks, which are hidden from the learner
 
-	// The output since the last call of Stage.Take. The keys of steps are indexes in records.
+	// The output since the last call of Stage.Take. steps[i], if present, describes the student's code behind
+	// records[i].
 	records []sim.Record
 	steps   map[int]*ServerStep
 }
@@ -60,7 +62,7 @@ type serverState struct {
 	live             *exectrace.Live // reports the statements that ran for the latest event
 	status           sim.Status      // the term and role from GetState, and the last applied index
 	fields           []host.Field    // the variables as they were last read
-	view             serverView      // the state that the records so far describe
+	view             serverView      // the server's state as reported to the website so far
 	lastStepTime     sim.Time
 	placeholderKnown bool // whether hasPlaceholder was already determined since the server last started
 
@@ -83,8 +85,8 @@ func newStateReader(s *Stage, servers int) *stateReader {
 	}
 }
 
-// startRecording starts to keep records. The servers' current state becomes the baseline for later changes. No records
-// are generated for the baseline, because the website already knows it.
+// startRecording starts to collect events for the website. It takes the servers' current state as known to the
+// website, so only later changes are reported.
 func (c *stateReader) startRecording() {
 	c.recording = true
 	for n := range c.servers {
@@ -97,8 +99,8 @@ func (c *stateReader) startRecording() {
 	}
 }
 
-// findInFlight returns the sender and the receiver of a message, and its position k among the messages in flight on
-// that link. k is 1 for the oldest message, and 0 if the message is not in flight.
+// findInFlight returns the sender and the receiver of a message. Among the messages in flight from that sender to that
+// receiver, it is the k-th oldest, counting from 1. k is 0 if the message is not in flight.
 func (c *stateReader) findInFlight(id uint64) (from, to, k int) {
 	i := slices.IndexFunc(c.messages, func(f inFlightMessage) bool { return f.id == id })
 	for _, f := range c.messages[:i+1] {
@@ -176,7 +178,7 @@ func (c *stateReader) wrap(factory sim.Factory) sim.Factory {
 	}
 }
 
-// An observedServer is a server that updates a stateReader after each of its steps.
+// An observedServer is a server that updates a stateReader each time that it has handled an event.
 type observedServer struct {
 	*exectrace.Live
 	reader            *stateReader
@@ -260,16 +262,16 @@ func (c *stateReader) recordStep(now sim.Time, node int, ev *sim.Event) {
 		return
 	}
 
-	// The ServerStep is stored under the index of the last record. That record must belong to this server and must not
-	// have a ServerStep yet. If the last record is unsuitable, for example after a hidden request for goroutine
-	// stacks, add a tick record to carry the ServerStep.
+	// Attach `step` to the last element of c.records. That element must belong to this server, and must have nothing
+	// attached yet. Otherwise, append a timer event just to carry `step`. This happens, for example, if ev was a
+	// request for goroutine stacks, which is left out of c.records.
 	if n := len(c.records) - 1; n < 0 || c.records[n].Node != node || c.steps[n] != nil {
 		c.records = append(c.records, sim.Record{T: now, Kind: sim.RecTick, Flag: true, Node: node, Peer: -1})
 	}
 	c.steps[len(c.records)-1] = step
 }
 
-// changesSince returns the records that describe the changes from an older view to p.
+// changesSince returns the events that turn the server state `old` into p.
 func (p serverView) changesSince(old serverView) (records []sim.Record) {
 	same := 0 // the length of the common prefix of both logs
 	if p.base != old.base {

@@ -12,9 +12,8 @@ type Call struct {
 	ID       uint64 // the request's message ID
 	From, To int
 	Method   string // without the receiver type, such as "RequestVote"
-	// These are the positions of four events in the run's list of records, or 0 before the event happens. Sent and
-	// Arrived are the departure and arrival of the request. Answered and Returned are the departure and arrival of the
-	// reply.
+	// These fields tell when the request was sent and arrived, and when the reply was sent (Answered) and arrived
+	// (Returned). Each is an index into the simulator's list of events, or 0 if the event hasn't happened yet.
 	Sent, Arrived, Answered, Returned int
 
 	request *lazyRequest
@@ -47,14 +46,15 @@ func (c *Call) Reply() *Reply {
 	return c.reply
 }
 
-// Readable reports whether both the kind of the request and the answer are known.
+// Readable reports whether the grader understands the call: it knows the kind of request, such as a request for a
+// vote, and whether the reply means yes or no.
 func (c *Call) Readable() bool { return c.Request().Kind != Unknown && c.Reply().Answer != Unclear }
 
 // Refused reports whether the reply is known to be negative.
 func (c *Call) Refused() bool { return c.Reply().Answer == No }
 
-// Accepted reports whether the reply is known to be positive. Unlike Granted and Confirmed, it is also true for a
-// pre-vote, and for a reply that may accept only a part of the request.
+// Accepted reports whether the reply is known to be positive. It is less strict than the methods Granted and
+// Confirmed: a granted pre-vote counts too, and so does a reply that might accept only some of the entries.
 func (c *Call) Accepted() bool { return c.Reply().Answer == Yes }
 
 // Granted reports whether the reply grants a real vote, as opposed to a pre-vote.
@@ -94,7 +94,7 @@ type (
 // rarely repeat.
 const maxCachedSize = 256
 
-// NewCalls returns a Calls for one run of a program with the schema v, which may be nil.
+// NewCalls returns an empty Calls for one run. v describes how to decode the program's RPCs, and may be nil.
 func NewCalls(v *Schema) *Calls {
 	return &Calls{
 		schema: v, sent: map[uint64]*Call{}, handling: map[uint64][]*Call{},
@@ -102,12 +102,12 @@ func NewCalls(v *Schema) *Calls {
 	}
 }
 
-// Watch processes the next record of the run, and returns the call that the record belongs to, or nil. The parameter
-// `at` is the record's position in the run, and must be positive. Watch stores it in Call.Sent, Arrived, Answered or
-// Returned, so the caller can compare these fields with the position to see what just happened.
+// Watch processes the simulator's next event r, and returns the call that r belongs to, or nil. `at` is the index of r
+// in the run, and must be positive. Watch stores it in one of the call's fields Sent, Arrived, Answered and Returned.
+// For example, c.Arrived == at means that the request just arrived.
 //
-// When a request arrives, Watch returns a Call that it later updates with the reply. It never changes the Calls that
-// it returns for other records.
+// The Call that Watch returns for the arrival of a request is later updated with the reply. All other returned Calls
+// never change.
 func (all *Calls) Watch(r *sim.Record, at int) *Call {
 	switch {
 	case r.Kind == sim.RecReceive:
@@ -158,8 +158,8 @@ func (all *Calls) onReplySent(r *sim.Record, at int) *Call {
 	if len(waiting) == 1 {
 		delete(all.handling, r.Call)
 	} else {
-		// The request was duplicated, and its handlers may finish in any order. So the next reply could belong to the
-		// first delivery. To allow for that, the next delivery takes over the first delivery's arrival position.
+		// The network duplicated the request, and the handlers of the copies may finish in any order. The next reply
+		// could thus answer the copy that arrived first, so record that earlier arrival for the next reply too.
 		waiting[1].Arrived = c.Arrived
 		all.handling[r.Call] = waiting[1:]
 	}

@@ -14,8 +14,8 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// Run returns an error if the compiled server of grader/build/selftest misbehaves in the sandbox. It checks that a
-// step (the handling of one event) ends when all goroutines are blocked, that sleeping takes as long as it should, and
+// Run returns an error if `wasm`, the compiled server from grader/build/selftest, misbehaves in the sandbox. It checks
+// that the server returns control when all its goroutines are blocked, that sleeping takes as long as it should, and
 // that endless loops and endless recursion are stopped. It runs the checks twice, and expects identical results.
 func Run(ctx context.Context, wasm []byte) error {
 	m, err := host.Compile(ctx, wasm, host.Options{})
@@ -39,11 +39,11 @@ func Run(ctx context.Context, wasm []byte) error {
 	return nil
 }
 
-// runChecks runs each check on a new server, and returns a log of all effects and deadlines.
+// runChecks runs each check on a new server, and returns a log of the servers' outputs and timers.
 func runChecks(factory sim.Factory) (string, error) {
 	var log strings.Builder
 	for _, check := range []func(*testServer) error{checkIdle, checkClock, checkBusy, checkSpin, checkStack} {
-		s := &testServer{server: factory(0, 1, 1), log: &log} // node 0, incarnation 1, seed 1
+		s := &testServer{server: factory(0, 1, 1), log: &log} // node 0, first start, seed 1
 		err := check(s)
 		s.server.Close()
 		if err != nil {
@@ -91,8 +91,8 @@ func (s *testServer) tick() []sim.Effect {
 // clockSlack is the tolerance for measured times. A server's clock advances by 1 ns whenever it is read.
 const clockSlack = sim.Microsecond
 
-// expectDeadline checks the latest step, whose effects are fx. The step must end without a fault, and the server's
-// next timer must be due after the given duration.
+// expectDeadline checks that the server handled the latest event without crashing, and that its next timer is due
+// after the given duration. fx is the server's output for that event.
 func (s *testServer) expectDeadline(fx []sim.Effect, after sim.Time) error {
 	if e := findEffect(fx, sim.Fault); e != nil {
 		return fmt.Errorf("expected the server to wait, found a fault: %s: %s", e.Text, e.Data)
@@ -120,7 +120,7 @@ func describeResponse(e *sim.Effect) string {
 	return fmt.Sprintf("the answer %d", e.Index)
 }
 
-// checkIdle checks that each step of an idle server ends and reports the deadline of the next timer.
+// checkIdle checks that an idle server returns control after each timer, and reports when its next timer is due.
 func checkIdle(s *testServer) error {
 	if err := s.boot(); err != nil {
 		return err

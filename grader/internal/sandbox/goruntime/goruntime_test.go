@@ -21,7 +21,8 @@ func read(t *testing.T, files fs.FS, name string) string {
 	return string(b)
 }
 
-// The installed Go release declares each symbol as Symbols expects, and all patches apply, including optional ones.
+// The runtime of the installed Go version must contain every declaration in the map Symbols. All patches must apply to
+// it too, including optional ones.
 func TestReleaseFits(t *testing.T) {
 	root, err := exec.Command("go", "env", "GOROOT").Output()
 	if err != nil {
@@ -47,9 +48,9 @@ func TestReleaseFits(t *testing.T) {
 	}
 }
 
-// Only the kit (our code inside the student's program) may use linkname directives, and only for symbols that this
-// package lists or that a patch adds. Outside of this package, no string literal may name a private symbol of the
-// runtime.
+// This package must know about every use of the Go runtime's private symbols. So go:linkname may appear only in
+// labs/kit/guest, and only for a symbol that is in Symbols or that a patch adds. Outside of this package, no string
+// literal may name a private symbol of the runtime.
 func TestNoOtherPrivateSymbolIsUsed(t *testing.T) {
 	known := func(symbol string) bool {
 		name, ok := strings.CutPrefix(symbol, "runtime.")

@@ -14,8 +14,9 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// diagnose returns the kind of fault that stopped a program, such as sim.FaultSpin, a message with a stack trace, and
-// the exit code, if any. err is the engine's error, and fuel is the fuel that is left.
+// diagnose determines why a program stopped. It returns a kind, such as sim.FaultSpin for an endless loop, a message
+// with a stack trace, and the exit code, if any. err comes from the WebAssembly engine. `fuel` is what remains of the
+// program's budget for computation.
 func (p *process) diagnose(err error, fuel, exitCode int64) (kind, text string, code int64) {
 	switch p.stopped.reason {
 	case wire.StopSpin:
@@ -36,13 +37,13 @@ func (p *process) diagnose(err error, fuel, exitCode int64) (kind, text string, 
 		return p.classifyRuntimeError()
 	}
 
-	// The program exited, but neither through os.Exit, which calls the kit first, nor through a crash, which prints a
-	// message. So its memory must be corrupted.
+	// The program exited silently. A call of os.Exit would have been reported above, and a crash would have printed a
+	// message. So the program's memory must be corrupted.
 	if p.stopped.reason == stopProcExit {
 		return sim.FaultProtocol, wire.Cause("memory-changed"), 0
 	}
 
-	// The fuel ran out where the kit could not report a stack trace, such as inside Go's runtime.
+	// The budget for computation ran out where no stack trace could be taken, such as inside Go's runtime.
 	if fuel < -instrument.Overdraft || err == nil {
 		return sim.FaultSpin, wire.Cause("runtime-loop"), 0
 	}
@@ -92,7 +93,7 @@ var hiddenFunctions = []string{
 	"raftlab_step(",
 }
 
-// hiddenFiles lists substrings that identify the kit's source files, whose frames TrimStack removes.
+// hiddenFiles lists path fragments that identify the lab framework's source files. TrimStack removes their frames.
 var hiddenFiles = []string{
 	"/raftlabkit/", "/labs/kit/guest/", "/labs/kit/sched/", "/labs/kit/sync/", "/raftlab_generated.go",
 }
@@ -111,8 +112,8 @@ func isHidden(function, file string) bool {
 	return false
 }
 
-// TrimStack removes the frames of Go's runtime and of the kit from the stack traces in text. It drops goroutines that
-// have no frames left. If no frame would be left at all, it returns the whole text.
+// TrimStack removes the frames of Go's runtime and of the lab framework from the stack traces in text. It drops
+// goroutines that have no frames left. If no frame would be left at all, it returns the whole text.
 func TrimStack(text string) string {
 	// block collects the kept lines of the current goroutine, and frames counts its kept frames.
 	var out, block []string
@@ -175,7 +176,7 @@ func Dump(data []byte) string {
 	if locks == "" {
 		return TrimStack(stacks)
 	}
-	// The kit writes "held since 30 us", although the number is a duration. The wording is corrected here, because the
-	// kit's output is part of saved runs and must not change.
+	// The lab framework writes "held since 30 us", although the number is a duration. The wording is corrected only
+	// here, because the framework's output is part of saved runs and must not change.
 	return strings.ReplaceAll(locks, " held since ", " held for ") + "\n\n" + TrimStack(stacks)
 }

@@ -11,7 +11,7 @@ import (
 // Programs can write files. Their directory is empty after every boot.
 func TestServersWriteToTheirOwnFiles(t *testing.T) {
 	m := compileGuest(t, "probe", Options{})
-	for range 2 { // two incarnations
+	for range 2 { // boot twice
 		d := drive(t, m, sim.BootInfo{}, 1).start("logfiles").run(10 * sim.Millisecond)
 		for _, want := range []string{
 			"note before: true ",
@@ -51,7 +51,8 @@ func TestFileSizeIsLimited(t *testing.T) {
 	d.want("note last: open last: .*").want("respond 1: ")
 }
 
-// unmetered is an instance that ignores charges of fuel, for calling host functions without a program.
+// unmetered is a fake WebAssembly instance that has no budget for computation ("fuel"). It lets tests call host
+// functions without a program.
 type unmetered struct{ instance }
 
 func (unmetered) fuel() int64   { return 0 }

@@ -9,13 +9,13 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// server runs one incarnation of a student's server. It implements sim.Server.
+// server runs a student's server in the sandbox, from one boot until the next crash. It implements sim.Server.
 type server struct {
 	ctx          context.Context
 	module       *Module
 	process      process
 	instance     instance // nil before the boot and after Close
-	runFuel      *int64   // remaining fuel of all servers in the simulation
+	runFuel      *int64   // the remaining budget for computation, shared by all servers in the simulation
 	counters     CounterCopy
 	dead         bool
 	encodedState []byte // the student's variables, as reported in the last call of server.inspect
@@ -58,8 +58,9 @@ func (s *server) Step(now sim.Time, ev *sim.Event, fx []sim.Effect) ([]sim.Effec
 	return s.deliver(now, f, fx)
 }
 
-// Frame converts an event to the frame that the kit receives. seed is the server's seed. The result's Kind is 0 for
-// events that need no frame, such as ticks. Package wire documents the frame's fields for each kind.
+// Frame converts a simulator event to the message ("frame") that is passed into the sandboxed program. seed is the
+// server's seed. The result's Kind is 0 for events that need no message, such as a timer firing. Package wire explains
+// what the fields A, B and so on mean for each Kind.
 func Frame(ev *sim.Event, seed uint64) wire.Frame {
 	switch ev.Kind {
 	case sim.Boot:
@@ -111,13 +112,13 @@ var requestKinds = map[request.Op]byte{
 
 var typesRequest = wire.Frame{Kind: wire.EvTypes}
 
-// deliver encodes f and runs a step with it.
+// deliver encodes the event f, and lets the program handle it.
 func (s *server) deliver(now sim.Time, f wire.Frame, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	s.buf = f.Append(s.buf[:0])
 	return s.run(now, s.buf, fx)
 }
 
-// boot creates the instance, initializes the program, and delivers the boot event.
+// boot creates the WebAssembly instance, initializes the program, and delivers the boot event.
 func (s *server) boot(now sim.Time, b *sim.BootInfo, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	if s.instance != nil || s.dead {
 		return s.fail(fx, sim.FaultEngine, "the server has booted before", 0)
@@ -141,8 +142,8 @@ func (s *server) boot(now sim.Time, b *sim.BootInfo, fx []sim.Effect) ([]sim.Eff
 	return s.deliver(now, Frame(&sim.Event{Kind: sim.Boot, Boot: b}, s.process.seed), s.process.fx)
 }
 
-// run runs one step with an encoded event, which is empty for a tick. It returns fx with the step's effects appended,
-// and the deadline of the next timer.
+// run lets the program handle one encoded event. `frame` is empty if a timer fired. run appends the program's actions,
+// such as messages and saves, to fx. It also returns the time at which the next timer fires.
 func (s *server) run(now sim.Time, frame []byte, fx []sim.Effect) ([]sim.Effect, sim.Time) {
 	if s.dead {
 		return fx, sim.Never
@@ -164,8 +165,9 @@ func (s *server) run(now sim.Time, frame []byte, fx []sim.Effect) ([]sim.Effect,
 	return s.counters.After(fx), s.process.deadline
 }
 
-// runCode runs the program within its fuel limits. It returns the effects and reports
-// whether the program is still running.
+// runCode calls into the program, with a budget for computation ("fuel"). There is one budget for each event and one
+// for the whole run, and the smaller applies. runCode returns the program's actions, and whether the program is still
+// running.
 func (s *server) runCode(code func() error) ([]sim.Effect, bool) {
 	fuel := min(s.module.options.StepFuel, *s.runFuel)
 	s.instance.setFuel(fuel)
@@ -183,11 +185,12 @@ func (s *server) runCode(code func() error) ([]sim.Effect, bool) {
 	if kind == sim.FaultSpin {
 		switch {
 		case fuel < s.module.options.StepFuel && *s.runFuel <= 0:
-			// This step had less fuel than usual, because the run's budget was almost used up. So the program is not
-			// necessarily in an endless loop.
+			// The program got a smaller budget than usual for this event, because the whole run's budget was almost
+			// used up. So it is not necessarily in an endless loop.
 			kind = sim.FaultWork
 		case s.process.hostWork > fuel/2:
-			// Most of the fuel was spent on passing data to the host. Report the amount in MiB.
+			// The program spent most of its budget on writing to the disk, the network or its output. Report the
+			// amount in MiB.
 			text = wire.Cause("handed-over", fmt.Sprint(s.process.hostWork>>20)) + "\n" + text
 		}
 	}
@@ -195,7 +198,8 @@ func (s *server) runCode(code func() error) ([]sim.Effect, bool) {
 	return fx, false
 }
 
-// fail stops the server with a fault.
+// fail stops the server, and appends the reason to fx. kind is a constant such as sim.FaultPanic, and `code` is the
+// exit code, if any.
 func (s *server) fail(fx []sim.Effect, kind, text string, code int64) ([]sim.Effect, sim.Time) {
 	s.Close()
 	return append(fx, sim.Effect{Kind: sim.Fault, Text: kind, Data: []byte(text), Index: uint64(code)}), sim.Never

@@ -7,7 +7,8 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// A fakeInstance is an instance that runs no code and only stores its fuel.
+// A fakeInstance stands in for a WebAssembly instance. It runs no code, and only stores its "fuel", the remaining
+// budget for computation.
 type fakeInstance struct{ left int64 }
 
 func (f *fakeInstance) initialize() error       { return nil }
@@ -19,8 +20,8 @@ func (f *fakeInstance) stackPointer() uint32    { return 0 }
 func (*fakeInstance) checkpoint() func()        { return nil }
 func (f *fakeInstance) close()                  {}
 
-// FuzzHostFunctions calls the functions that programs import, with any arguments and memory.
-// They may stop the program, but must not panic in any other way.
+// FuzzHostFunctions calls the host functions that a sandboxed program can import, with arbitrary arguments and memory
+// contents. The only panic allowed is errStopped, which stops the program.
 func FuzzHostFunctions(f *testing.F) {
 	type named struct {
 		name string
@@ -38,7 +39,8 @@ func FuzzHostFunctions(f *testing.F) {
 	}
 	sort.Slice(all, func(i, j int) bool { return all[i].name < all[j].name })
 
-	// Seed the fuzzer with two plausible memories: an encoded RPC, and a poll_oneoff subscription to fdDone.
+	// Seed the fuzzer with two plausible contents for the program's memory: an encoded RPC, and a request for WASI's
+	// poll_oneoff to wait for the file descriptor fdDone.
 	frame := (&wire.Frame{Kind: wire.FxCall, A: 1, B: 1, Name: "Raft.X", X: []byte("args")}).Append(nil)
 	poll := make([]byte, 64)
 	poll[8] = 1

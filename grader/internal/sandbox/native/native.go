@@ -2,7 +2,7 @@
 // under a debugger or Go's race detector. labs/kit/guest/answer.go encodes that output. This package does not start
 // the process.
 //
-// Only the sandbox gives verdicts. Native code is faster, but its runtime draws random numbers and reads the clock
+// Grades come only from the sandbox. Native code is faster, but its runtime draws random numbers and reads the clock
 // differently on each system. "grade debug --editor" therefore replays the random numbers and the goroutine order that
 // were recorded in the sandbox. Even so, a native run can miss bugs that depend on nanoseconds or on the memory limit.
 package native
@@ -19,13 +19,14 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// ErrEnded is returned by Answer if the server stopped itself. The last effect is then a fault with the reason.
+// ErrEnded is returned by Answer if the server stopped itself, for example with os.Exit. The last sim.Effect that
+// Answer returns then gives the reason.
 var ErrEnded = errors.New("the server ended itself")
 
 // The server answers each event with a list of effects, such as messages and saves. Each effect starts with its length
 // as a uint32. These two special lengths mark the end of the answer.
 const (
-	stepDone = 1<<32 - 1 // followed by the next deadline
+	stepDone = 1<<32 - 1 // followed by the time at which the next timer fires
 	stepStop = 1<<32 - 2 // followed by the stop reason, the length of a text, and the text
 )
 
@@ -34,8 +35,8 @@ var faultByStopReason = map[uint32]string{
 	wire.StopProtocol: sim.FaultProtocol, wire.StopDeadlock: sim.FaultDeadlock,
 }
 
-// Answer reads the server's answer to one event. It returns fx with the server's effects appended, and the deadline of
-// the next timer. The parameter `servers` is the size of the cluster.
+// Answer reads the server's answer to one event. It appends the server's actions, such as messages and saves, to fx.
+// It also returns the time at which the server's next timer fires. `servers` is the size of the cluster.
 func Answer(r *bufio.Reader, servers int, fx []sim.Effect) ([]sim.Effect, sim.Time, error) {
 	var head [8]byte
 	readUint := func(n int) uint64 {
@@ -89,7 +90,8 @@ func Answer(r *bufio.Reader, servers int, fx []sim.Effect) ([]sim.Effect, sim.Ti
 	}
 }
 
-// Fault returns the kind of fault for a process that exited. output is the process's standard error.
+// Fault tells from a process's standard error whether the process panicked (sim.FaultPanic) or just exited
+// (sim.FaultExit).
 func Fault(output string) string {
 	if strings.Contains(output, "panic: ") || strings.Contains(output, "fatal error: ") {
 		return sim.FaultPanic

@@ -46,8 +46,8 @@ func (d *Decl) IsStub() bool {
 // Stubs returns the functions that do no work.
 func (s Set) Stubs() Set { return s.Where((*Decl).IsStub) }
 
-// LeavesUnset reports whether the function returns only a placeholder as its result with index i. That is the case if
-// the function has a single return statement, in which the result is either the constant false or an otherwise unused
+// LeavesUnset reports whether the function's i-th result, counting from 0, is only a placeholder. That is the case if
+// the function has a single return statement, in which that result is either the constant false or an otherwise unused
 // variable:
 //
 //	var term int

@@ -9,23 +9,25 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/goruntime"
 )
 
-// Exports that are added to a module.
+// The names of the globals that an instrumented WebAssembly module exports.
 const (
-	FuelGlobal = "raftlab_fuel" // i64: remaining fuel
+	FuelGlobal = "raftlab_fuel" // i64: the remaining "fuel", the program's budget for computation
 	ExitGlobal = "raftlab_exit" // i64: the argument of os.Exit
-	// OwnGlobal is the prefix of the names under which the module's own globals are exported, numbered from 0. One
-	// more global with this prefix follows them, and holds the number of memory pages. All exported globals and the
-	// memory together are the complete state of a program.
+	// The module's original globals are exported as OwnGlobal+"0", OwnGlobal+"1" and so on. The next number is an
+	// added global that holds the number of memory pages. All exported globals and the memory together are the
+	// complete state of a program.
 	OwnGlobal = "raftlab_global"
 )
 
-// Overdraft is how far the fuel may drop below zero inside Go's runtime, which can't be interrupted safely.
+// Overdraft is how far a program may exceed its budget for computation ("fuel") while it is inside Go's runtime, which
+// can't be interrupted safely.
 const Overdraft = 10_000_000
 
-// StartFuel is the fuel of a new instance.
+// StartFuel is the budget for computation with which a program starts.
 const StartFuel = 25_000_000
 
-// Name suffixes of the kit's hooks, the functions that the inserted code calls.
+// The inserted code calls these functions of the lab framework (the "kit"), which is linked into each program. They
+// are found by the ends of their names.
 const (
 	kitGuest = "kit_guest."
 	spinHook = kitGuest + "raftlabSpin" // reports that the fuel ran out
@@ -59,7 +61,7 @@ type section struct {
 // module describes the module to be instrumented.
 type module struct {
 	sections     []section
-	goType       []bool         // whether each type is (i32) -> i32
+	goType       []bool         // by type index: whether it is (i32) -> i32, the type of all Go functions
 	imports      int            // number of imported functions, which have the lowest indexes
 	types        []uint64       // the type index of each function that is not imported
 	names        map[int]string // function index -> name
@@ -67,23 +69,22 @@ type module struct {
 	minPages     uint64         // initial size of the memory in pages
 	hasDataCount bool           // whether a secCount section fixes the number of data segments
 
-	// Function indexes, or -1 if a function is missing.
+	// The indexes of the functions that findHooks looks for, or -1 if a function is missing.
 	spin, exit, turn, osExit, runqget, malg, sigpanic int
 	// unwinds contains the indexes of the functions that never return normally. Go calls them after a nil dereference
 	// and when a stack must grow.
 	unwinds map[int64]bool
 }
 
-// Module returns an instrumented version of wasm whose memory is limited to maxPages of 64 KiB.
-// It returns an error for code that Go does not generate, or if the kit is missing.
+// Module returns an instrumented version of wasm. Its memory is limited to maxPages pages, each 64 KiB. Module returns
+// an error for code that Go does not generate, or if the lab framework (labs/kit) is not linked in.
 func Module(wasm []byte, maxPages uint32) ([]byte, error) {
 	out, _, err := ModuleLike(wasm, maxPages, nil)
 	return out, err
 }
 
-// ModuleLike returns the same bytes as Module, but saves time by copying the parts that wasm has in common with an
-// earlier module. The last argument is the Model of that module, or nil. ModuleLike also returns a Model of wasm for
-// later calls.
+// ModuleLike returns the same bytes as Module, but saves time by reusing the work done for an earlier module. `like`
+// is the Model that ModuleLike returned for that module, or nil.
 func ModuleLike(wasm []byte, maxPages uint32, like *Model) ([]byte, *Model, error) {
 	out, model, err := instrumentModule(wasm, maxPages, like)
 	if err != nil {
@@ -219,7 +220,7 @@ func (m *module) parseSection(s section) error {
 		m.minPages = r.u32()
 	case secGlobal:
 		m.globals = r.u32()
-		// The inserted code uses SP, so check that global 0 is SP.
+		// The inserted code uses Go's stack pointer, which must be global 0: a mutable i32 (type 0x7f).
 		if t, mut := r.byte(), r.byte(); t != 0x7f || mut != 1 {
 			r.fail("global 0 has type %#x, mutable %d; want a mutable i32, Go's SP", t, mut)
 		}
@@ -317,7 +318,7 @@ func limitMemory(s section, maxPages uint32) ([]byte, error) {
 	n := r.u32()
 	flags := r.byte()
 	low := r.u32()
-	if flags == 1 {
+	if flags == 1 { // the memory already has a maximum; skip it
 		r.u32()
 	}
 
@@ -329,7 +330,7 @@ func limitMemory(s section, maxPages uint32) ([]byte, error) {
 	case low > uint64(maxPages):
 		return nil, &MemoryError{Needs: low * 64, Allowed: uint64(maxPages) * 64}
 	}
-	return appendU(appendU([]byte{1, 1}, low), uint64(maxPages)), nil
+	return appendU(appendU([]byte{1, 1}, low), uint64(maxPages)), nil // 1, 1: one memory, which has a maximum
 }
 
 // Indexes of the globals that are added after the module's own.
@@ -338,7 +339,8 @@ func (m *module) exitGlobal() uint64    { return m.globals + 1 }
 func (m *module) scratchGlobal() uint64 { return m.globals + 2 } // i32, for temporary values
 func (m *module) pagesGlobal() uint64   { return m.globals + 3 } // i32, the program's count of memory pages
 
-// addGlobals returns the global section with the fuel, exit, scratch and pages globals appended.
+// addGlobals returns the module's section of globals with four more: fuelGlobal, exitGlobal, scratchGlobal and
+// pagesGlobal.
 func (m *module) addGlobals(s section) ([]byte, error) {
 	r := reader{b: s.body}
 	b := appendU(nil, r.u32()+4)
@@ -351,7 +353,8 @@ func (m *module) addGlobals(s section) ([]byte, error) {
 	return append(appendS(append(b, i32, mutable, opI32Const), int64(m.minPages)), opEnd), nil
 }
 
-// addExports returns the export section with exports for all globals except the scratch global.
+// addExports extends the module's export section, so that it exports every global except scratchGlobal, which holds
+// only temporary values.
 func (m *module) addExports(s section) ([]byte, error) {
 	r := reader{b: s.body}
 	b := appendU(nil, r.u32()+3+m.globals)
@@ -366,7 +369,7 @@ func (m *module) addExports(s section) ([]byte, error) {
 	global := func(name string, i uint64) {
 		b = appendU(b, uint64(len(name)))
 		b = append(b, name...)
-		b = appendU(append(b, 3), i)
+		b = appendU(append(b, 3), i) // 3: the export is a global
 	}
 	global(FuelGlobal, m.fuelGlobal())
 	global(ExitGlobal, m.exitGlobal())
