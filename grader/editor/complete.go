@@ -84,8 +84,8 @@ func (w *Workspace) Complete(texts Files, name string, at int) (from int, items 
 		c.addNamesInScope(id, parents)
 	}
 
-	// The edits were computed on the text with cursorMarker, which shifted everything after the cursor. Convert their
-	// offsets back to offsets in the caller's text.
+	// The import edits refer to the text into which cursorMarker was inserted. The caller's text lacks the marker, so
+	// subtract its length from the offsets after the cursor.
 	for i := range c.items {
 		if e := c.items[i].Import; e != nil && e.From > at {
 			e.From = e.From - len(cursorMarker)
@@ -114,36 +114,36 @@ func (c *completion) addKeywords(names ...string) {
 }
 
 func (c *completion) add(o types.Object, rank int) {
-	i := Item{Name: o.Name(), Rank: rank, Doc: c.folder.doc(o)}
+	item := Item{Name: o.Name(), Rank: rank, Doc: c.folder.doc(o)}
 	switch o := o.(type) {
 	case *types.Var:
-		i.Kind = "variable"
-		i.Type = types.TypeString(o.Type(), c.pkg.qualify)
+		item.Kind = "variable"
+		item.Type = types.TypeString(o.Type(), c.pkg.qualify)
 		if o.IsField() {
-			i.Kind = "field"
+			item.Kind = "field"
 		}
 	case *types.Const:
-		i.Kind = "constant"
-		i.Type = formatConstant(o)
+		item.Kind = "constant"
+		item.Type = formatConstant(o)
 	case *types.Func:
-		i.Kind = "function"
-		i.Type = strings.TrimPrefix(types.TypeString(o.Type(), c.pkg.qualify), "func")
+		item.Kind = "function"
+		item.Type = strings.TrimPrefix(types.TypeString(o.Type(), c.pkg.qualify), "func")
 		if o.Signature().Recv() != nil {
-			i.Kind = "method"
+			item.Kind = "method"
 		}
 	case *types.Builtin:
-		i.Kind = "function"
+		item.Kind = "function"
 	case *types.PkgName:
-		i.Kind = "package"
-		i.Type = o.Imported().Path()
+		item.Kind = "package"
+		item.Type = o.Imported().Path()
 	case *types.TypeName:
-		i.Kind = "type"
+		item.Kind = "type"
 	case *types.Nil:
-		i.Kind = "constant"
+		item.Kind = "constant"
 	default:
 		return // labels are not suggested
 	}
-	c.items = append(c.items, i)
+	c.items = append(c.items, item)
 }
 
 // addMembers adds the names that can follow the given operand and a dot: the exported names of a package, or the
@@ -341,7 +341,7 @@ func (c *completion) addImportPaths() {
 	paths := slices.Clone(c.folder.Importable)
 	if _, module := c.folder.findModule(path.Dir(c.file.name)); module != "" {
 		for _, dir := range slices.Sorted(maps.Keys(c.folder.dirs)) {
-			if dir[0] != '/' && dir != path.Dir(c.file.name) { // a leading slash marks a package of Workspace.Stubs
+			if dir[0] != '/' && dir != path.Dir(c.file.name) { // "/" marks Workspace.Stubs, which aren't student code
 				paths = append(paths, c.folder.importPath(dir))
 			}
 		}

@@ -35,32 +35,33 @@ type featureCheck func(*FailedRun) *missingFeature
 
 var unwritten = &rule{name: "unwritten"}
 
-// Unwritten returns a cause for the first feature that the run needs and the program lacks, or nil. If a feature is
-// missing, Unwritten also replaces x.Advice, because the old hints address only a symptom of the missing code.
+// Unwritten checks whether the run failed because the student hasn't written some feature yet. It returns a Cause that
+// describes the first such feature, or nil. If it finds one, it also replaces the hints in x.Advice, which addressed
+// only a symptom.
 func (r *FailedRun) Unwritten(x *timeline.Explanation) *Cause {
-	g := r.firstMissingFeature()
-	if g == nil {
+	feature := r.firstMissingFeature()
+	if feature == nil {
 		return nil
 	}
 
-	x.Missing = g.part
+	x.Missing = feature.part
 	x.Method = ""
-	x.Advice = []i18n.Text{i18n.Sprintf("Write this next: %v", "下一步请写：%v", g.advice)}
-	if r.Service && g.functions[0].Package == "raft" {
+	x.Advice = []i18n.Text{i18n.Sprintf("Write this next: %v", "下一步请写：%v", feature.advice)}
+	if r.Service && feature.functions[0].Package == "raft" {
 		x.Advice[0] = i18n.Sprintf("%v To work on the service before your Raft is done, add --raft reference.",
 			"%v如果想在 Raft 完成之前先写服务，请加上 --raft reference。", x.Advice[0])
 	}
-	if g.showsRestart {
+	if feature.showsRestart {
 		r.showRestart(x)
 	}
 
 	c := newCause(unwritten, kindUnwritten, r.Violation.Time, max(0, r.Violation.Server))
-	c.What = g.message
-	if g.lines == nil {
-		g.lines = r.showSignatures(g.functions, i18n.Text{})
+	c.What = feature.message
+	if feature.lines == nil {
+		feature.lines = r.showSignatures(feature.functions, i18n.Text{})
 	}
-	c.addLines(g.lines)
-	c.addLines(r.showSignatures(g.uncalled, i18n.New("never runs", "从不运行")))
+	c.addLines(feature.lines)
+	c.addLines(r.showSignatures(feature.uncalled, i18n.New("never runs", "从不运行")))
 	return c
 }
 
@@ -73,7 +74,8 @@ func (r *FailedRun) firstMissingFeature() *missingFeature {
 		finders = serviceFeatureChecks
 	}
 
-	// A run can need Raft before any client has called the service, because a test may first wait for a leader.
+	// In a lab with a service on top of Raft, a test may wait for a leader before any client calls the service. Such a
+	// run needs Raft too.
 	awaitsLeader := r.Violation.Property == check.LeaderElected
 	needsRaft := !r.Service || awaitsLeader || r.testsRSM() || len(r.replicatedServices()) > 0
 	if r.raft != nil && r.Servers > 1 && needsRaft {
@@ -81,14 +83,14 @@ func (r *FailedRun) firstMissingFeature() *missingFeature {
 	}
 
 	for _, find := range finders {
-		if g := find(r); g != nil && g.functions != nil && (g.explainsFault || !r.hasKind(check.Fault)) {
-			return g
+		if feature := find(r); feature != nil && feature.functions != nil && (feature.explainsFault || !r.hasKind(check.Fault)) {
+			return feature
 		}
 	}
 	return nil
 }
 
-// showRestart inserts the run's last restart into the timeline events of x.
+// showRestart adds the run's last server restart to x.Steps, the events that the failure report lists.
 func (r *FailedRun) showRestart(x *timeline.Explanation) {
 	if r.Restart == nil || slices.Contains(x.Steps, *r.Restart) {
 		return
@@ -102,7 +104,7 @@ func (r *FailedRun) showRestart(x *timeline.Explanation) {
 }
 
 // notReaching returns the functions that use none of the given identifiers, directly or through their callees. It
-// leaves out functions that can wake another goroutine, because that goroutine might do the work.
+// leaves out functions that can wake another goroutine, because that goroutine might use the identifiers for them.
 func notReaching(functions decls, names ...string) decls {
 	return functions.Where(func(d *decl) bool {
 		reached := decls{d}.Reach()
