@@ -282,8 +282,8 @@ func (p *Program) runTest(t *script.Test, c script.RunConfig) *script.Outcome {
 	if c.OwnPanic == nil {
 		c.OwnPanic = p.isOwnPanic
 	}
-	if v := p.messageSchema(); v != nil {
-		c.Watch = append(slices.Clip(c.Watch), v)
+	if messageSchema := p.messageSchema(); messageSchema != nil {
+		c.Watch = append(slices.Clip(c.Watch), messageSchema)
 	}
 	return p.lab.Run(t, c)
 }
@@ -305,11 +305,11 @@ func (p *Program) tryTargetedFaults(
 	// Inject restarts only in parts that require persistence, which students don't have yet in the first parts.
 	mayRestart := t.Part.UsesDisk() && !p.isAbsent(t.Part)
 	fuel := Spec{}.runFuel(t)
-	for _, s := range faults {
-		if s.Restart && !mayRestart {
+	for _, fault := range faults {
+		if fault.Restart && !mayRestart {
 			continue
 		}
-		out, err := p.runToFailure(ctx, t, seed, runOptions{record: record, targetedFault: &s})
+		out, err := p.runToFailure(ctx, t, seed, runOptions{record: record, targetedFault: &fault})
 		if err != nil || out.confirmsWrongStep() {
 			return out, err
 		}

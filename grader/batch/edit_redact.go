@@ -78,9 +78,9 @@ func (r *redactor) redactSources(log ledger.Log, gone func(ledger.Attempt) bool)
 	var paths []string
 	authors := make(map[string]string)
 	used := make(map[string]bool)
-	for _, f := range log {
-		paths = append(paths, f.From...)
-		for _, file := range f.Input.Files() {
+	for _, entry := range log {
+		paths = append(paths, entry.From...)
+		for _, file := range entry.Input.Files() {
 			paths = append(paths, file.Source)
 			if len(file.Attempts) == 1 && !gone(*file.Attempts[0]) {
 				authors[file.Source] = file.Attempts[0].ID
@@ -108,25 +108,25 @@ func (r *redactor) redactSources(log ledger.Log, gone func(ledger.Attempt) bool)
 
 // redact removes the names from the paths in a ledger entry. It modifies f and f.Input, so both must be copies.
 // sources is the result of redactSources.
-func (r *redactor) redact(f *ledger.Entry, sources map[string]string) {
-	f.Home = r.redactPath(f.Home, "")
-	f.From = slices.Clone(f.From)
-	f.Withdrawn = slices.Clone(f.Withdrawn)
-	for i, dir := range f.From {
-		f.From[i] = sources[dir]
+func (r *redactor) redact(entry *ledger.Entry, sources map[string]string) {
+	entry.Home = r.redactPath(entry.Home, "")
+	entry.From = slices.Clone(entry.From)
+	entry.Withdrawn = slices.Clone(entry.Withdrawn)
+	for i, dir := range entry.From {
+		entry.From[i] = sources[dir]
 	}
-	for i, w := range f.Withdrawn {
-		f.Withdrawn[i].Source = sources[w.Source]
+	for i, w := range entry.Withdrawn {
+		entry.Withdrawn[i].Source = sources[w.Source]
 	}
 
-	if f.Input == nil {
+	if entry.Input == nil {
 		return
 	}
-	for i, t := range f.Input.Tables {
-		f.Input.Tables[i].Source = sources[t.Source]
+	for i, t := range entry.Input.Tables {
+		entry.Input.Tables[i].Source = sources[t.Source]
 	}
-	for i := range f.Input.Attempts {
-		a := &f.Input.Attempts[i]
+	for i := range entry.Input.Attempts {
+		a := &entry.Input.Attempts[i]
 		a.Source = sources[a.Source]
 		a.Path = r.redactPath(a.Path, a.ID)
 		a.Files = slices.Clone(a.Files)

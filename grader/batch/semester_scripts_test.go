@@ -236,11 +236,11 @@ func (p *historyRunner) downgrade() {
 		p.Fatal(err)
 	}
 
-	for _, f := range log {
-		f.Format = 1
-		f.After = nil
-		f.Home = ""
-		data, _ := json.Marshal(f) // cannot fail, because f was decoded from JSON
+	for _, entry := range log {
+		entry.Format = 1
+		entry.After = nil
+		entry.Home = ""
+		data, _ := json.Marshal(entry) // cannot fail, because f was decoded from JSON
 		data = bytes.ReplaceAll(data, []byte(`,"list":true`), nil)
 		writeFile(p.T, filepath.Join(dir, ledger.Hash(data)+".json"), data)
 	}

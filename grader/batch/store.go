@@ -124,11 +124,11 @@ func referencedHashes(log ledger.Log, spec *Spec) map[string]bool {
 		}
 	}
 
-	for _, f := range log {
-		if f.Course != nil {
-			all[f.Course.Given] = true
+	for _, entry := range log {
+		if entry.Course != nil {
+			all[entry.Course.Given] = true
 		}
-		for _, file := range f.Input.Files() {
+		for _, file := range entry.Input.Files() {
 			for _, a := range file.Attempts {
 				all[a.Submission] = true
 				all[spec.Key(a.Submission)] = true

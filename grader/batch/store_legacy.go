@@ -98,16 +98,16 @@ func (s *Store) labOfResults(m *Manifest, hash string, given *grader.Lab) *grade
 // importManifest adds an entry to the ledger for a batch.json that an earlier release wrote, and returns the new
 // ledger. It adds nothing if the file was already imported.
 func (s *Store) importManifest(log ledger.Log, m *Manifest) ledger.Log {
-	f := m.ledgerEntry()
-	if slices.ContainsFunc(log, func(x *ledger.Entry) bool { return x.Imported == f.Imported }) {
+	entry := m.ledgerEntry()
+	if slices.ContainsFunc(log, func(x *ledger.Entry) bool { return x.Imported == entry.Imported }) {
 		return log
 	}
 
 	// If a ledger already exists, someone ran the earlier release on the folder afterwards. The results in batch.json
 	// are then the newest, and take precedence as in a regrade.
-	f.Results.Regrade = len(log) > 0
-	f.LostCourse = m.Spec.Seed > 1 || s.hadDeadlineOrException()
-	return log.Add(f, time.Time{})
+	entry.Results.Regrade = len(log) > 0
+	entry.LostCourse = m.Spec.Seed > 1 || s.hadDeadlineOrException()
+	return log.Add(entry, time.Time{})
 }
 
 // ledgerEntry converts the manifest of an earlier release to a ledger entry.

@@ -145,28 +145,28 @@ type Decoded struct {
 }
 
 func (p *ReplayPage) buildRunInfo(t *sim.Trace) *runInfo {
-	a := &runInfo{
+	info := &runInfo{
 		Test: p.name(), Title: p.Test.Title, Seed: p.Run.Seed, Passed: p.Run.Status == grader.Passed,
 		Hash: p.Run.Hash, Grader: t.Header.Engine, Again: p.Again,
 		Sources: make(map[string]string), Variables: p.Variables, Questions: p.Questions, Decoded: Decode(t),
 	}
 
-	if f := p.Test.Failure; f != nil && f.Seed == p.Run.Seed && !a.Passed {
+	if f := p.Test.Failure; f != nil && f.Seed == p.Run.Seed && !info.Passed {
 		shown := *f
 		n := min(max(p.Hints, 0), len(f.Hints))
 		shown.Hints = f.Hints[:n]
-		a.MoreHints = len(f.Hints) - n
-		a.Failure = &shown
+		info.MoreHints = len(f.Hints) - n
+		info.Failure = &shown
 	}
 
 	for i := range t.Records {
 		if r := &t.Records[i]; r.Kind == sim.RecLine {
-			if file, _, _ := strings.Cut(r.Name, ":"); a.Sources[file] == "" && p.Lab != nil {
-				a.Sources[file] = p.Lab.File(file)
+			if file, _, _ := strings.Cut(r.Name, ":"); info.Sources[file] == "" && p.Lab != nil {
+				info.Sources[file] = p.Lab.File(file)
 			}
 		}
 	}
-	return a
+	return info
 }
 
 // Decode decodes the messages, saved state and commands in a trace. It starts with the newest record and decodes at

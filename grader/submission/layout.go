@@ -97,20 +97,20 @@ func recognize(f *folder, src *Source) (*layout, error) {
 		return nil, fail(Internal, err, i18n.Sprintf("the lab: %s", "实验：%s", err.Error()), i18n.Text{})
 	}
 
-	p := &l.edition
-	p.Dir = f.displayPath(l.main.dir)
-	p.OnReference = l.onReference
-	p.Import = p.Module
+	edition := &l.edition
+	edition.Dir = f.displayPath(l.main.dir)
+	edition.OnReference = l.onReference
+	edition.Import = edition.Module
 	if rel := relativeTo(l.root, l.main.dir); rel != "." {
-		p.Import += "/" + rel
+		edition.Import += "/" + rel
 	}
 
 	// Generated code must be able to import the package. That fails if the import path is invalid, is "main", or
 	// collides with a standard package, as in a module named "sort". Choose a different path in these cases.
-	if ok, _, _ := Allowed(p.Import); ok || p.Import == "main" || !validImport(p.Import) {
-		p.Import = p.Module + "/" + l.main.name
+	if ok, _, _ := Allowed(edition.Import); ok || edition.Import == "main" || !validImport(edition.Import) {
+		edition.Import = edition.Module + "/" + l.main.name
 	}
-	l.main.importPath = p.Import
+	l.main.importPath = edition.Import
 
 	if err := l.chooseYear(f, src, imports); err != nil {
 		return nil, err

@@ -50,11 +50,11 @@ const (
 )
 
 // assume records an assumption about the student. The second argument names the file, group or attempt concerned.
-func (s *Student) assume(g Assumption, about string) {
+func (s *Student) assume(assumption Assumption, about string) {
 	if s.Assumptions == nil {
 		s.Assumptions = make(map[Assumption]string)
 	}
-	s.Assumptions[g] = about
+	s.Assumptions[assumption] = about
 }
 
 // markUnmatchedRows looks for rows of roster files that may misspell a student's name. A misspelled row creates an

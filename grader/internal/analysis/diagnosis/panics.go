@@ -16,8 +16,8 @@ import (
 // If the server damaged its log earlier and panics while reading the log, BadIndex returns the damaging step.
 // Otherwise it returns a copy of `stop` with one more source line: the assignment that probably produced the bad
 // index.
-func BadIndex(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, stop *Cause) *Cause {
-	r := newReplay(t, known, v, wrongSteps)
+func BadIndex(t *exectrace.Trace, known *roles.Roles, messageSchema *schema.Schema, stop *Cause) *Cause {
+	r := newReplay(t, known, messageSchema, wrongSteps)
 	r.play()
 	if t.Full {
 		return nil // the trace was cut off before the panic
@@ -53,13 +53,13 @@ func (r *replay) showLastJump(stop *Cause) []Line {
 			continue
 		}
 
-		h := r.Versions(stop.Server, candidate, r.now)
-		for n := len(h); n > 1 && h[n-1].Element(0) == h[n-2].Element(0)+1; n-- {
-			h = h[:n-1]
+		versions := r.Versions(stop.Server, candidate, r.now)
+		for n := len(versions); n > 1 && versions[n-1].Element(0) == versions[n-2].Element(0)+1; n-- {
+			versions = versions[:n-1]
 		}
-		if n := len(h); n > 0 && h[n-1].Element(0) != 0 && h[n-1].At > latest.At {
+		if n := len(versions); n > 0 && versions[n-1].Element(0) != 0 && versions[n-1].At > latest.At {
 			v = candidate
-			latest = h[n-1]
+			latest = versions[n-1]
 		}
 	}
 

@@ -88,10 +88,10 @@ type wrongStep struct {
 // inject pauses of seconds, which trackLongPause handles.
 const longestPause = 50
 
-func newReplay(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, rules []*rule) *replay {
+func newReplay(t *exectrace.Trace, known *roles.Roles, messageSchema *schema.Schema, rules []*rule) *replay {
 	r := &replay{
-		Trace: t, Roles: known, rules: rules, schema: v,
-		observer: observer.New(t.Servers, v), calls: schema.NewCalls(v), starts: roles.NewStarts(),
+		Trace: t, Roles: known, rules: rules, schema: messageSchema,
+		observer: observer.New(t.Servers, messageSchema), calls: schema.NewCalls(messageSchema), starts: roles.NewStarts(),
 		leaderships: map[int64]*leadership{}, committed: map[int64]int64{}, hasSnapshots: roles.HasSnapshots(t),
 		stateStruct: known.StateStruct(), stateType: stateTypeOf(t, known.StateStruct()),
 	}
@@ -402,8 +402,8 @@ func (r *replay) handleReplyReceived(s *server, c *call) {
 	s.links[c.To].lastSetback = noSetback
 	if c.asksForVote() {
 		r.countVote(s, c)
-	} else if o := r.leadershipOf(s, c.term()); o != nil {
-		r.trackProgress(s, o, c)
+	} else if leader := r.leadershipOf(s, c.term()); leader != nil {
+		r.trackProgress(s, leader, c)
 	}
 	r.checkCall(s, c, func(x *rule) condition[*call] { return x.onReplyReceived })
 	s.links[c.To].lastReturned = c

@@ -21,14 +21,14 @@ import (
 var entryDropped = &rule{
 	name: string(observer.EntryDropped), topics: logs, hint: hintKeepEntries,
 	onChange: func(r ruleContext, s *server, old state) {
-		o := r.leaderships[s.term]
+		leader := r.leaderships[s.term]
 		i := firstDifference(old.log, s.log)
-		if !r.logsKnown(s, old) || o == nil || !old.log.Has(i) {
+		if !r.logsKnown(s, old) || leader == nil || !old.log.Has(i) {
 			return
 		}
 
 		reliedOn := s.leads || i <= old.commit || i <= s.ackedIndex(s.term)
-		if term := old.log.Term(i); o.log[i] == term && reliedOn {
+		if term := old.log.Term(i); leader.log[i] == term && reliedOn {
 			r.report(s, r.firstLogChange(s, old.at, s.at), r.blameLogChange(s, old),
 				"Server %d removes entry %d from its log, although the entry doesn't conflict with the leader's log.",
 				"服务器 %d 从日志中删除了条目 %d，但该条目与领导者的日志并不冲突。", i).isHarmless = r.harmlessIfRegained(s, i, term)
@@ -95,7 +95,7 @@ var wrongEntry = &rule{
 // is the leader and gave the entry a wrong term, or the leader of the entry's term had no such entry at that index.
 func (r ruleContext) checkNewEntry(s *server, old state, i int64) bool {
 	term := s.log.Term(i)
-	o := r.leaderships[term]
+	leader := r.leaderships[term]
 	keepsLeading := s.leads && old.leads && old.term == s.term
 
 	var f *finding
@@ -103,7 +103,7 @@ func (r ruleContext) checkNewEntry(s *server, old state, i int64) bool {
 	case keepsLeading && term != s.term:
 		f = r.report(s, s.at, r.blameLogChange(s, old), "Server %d leads term %d, but it gives its new entry %d term %d.",
 			"服务器 %d 是任期 %d 的领导者，却把新条目 %d 的任期设为 %d。", s.term, i, term)
-	case o != nil && r.neverHad(o, i, term):
+	case leader != nil && r.neverHad(leader, i, term):
 		f = r.report(s, s.at, r.blameLogChange(s, old),
 			"Server %d puts an entry of term %d at index %d, where the leader of that term has no such entry.",
 			"服务器 %d 把任期 %d 的条目放在了索引 %d，但该任期的领导者在那里没有这样的条目。", term, i)
@@ -112,7 +112,7 @@ func (r ruleContext) checkNewEntry(s *server, old state, i int64) bool {
 	}
 
 	f.isHarmless = func() bool {
-		leaderHasIt := o != nil && o.log[i] == term
+		leaderHasIt := leader != nil && leader.log[i] == term
 		accepted := !s.leads && leaderHasIt && s.applied > i
 		return s.log.Lacks(i, term) || accepted
 	}
@@ -120,10 +120,10 @@ func (r ruleContext) checkNewEntry(s *server, old state, i int64) bool {
 }
 
 // neverHad reports whether leader o certainly never had an entry with this index and term, in its log or its snapshot.
-func (r *replay) neverHad(o *leadership, i, term int64) bool {
-	known := len(o.log) > 0 && r.servers[o.leader].log.Known
-	inSnapshot := o.log[i] <= 0 && r.committed[i] == term
-	return known && o.log[i] != term && !inSnapshot
+func (r *replay) neverHad(leader *leadership, i, term int64) bool {
+	known := len(leader.log) > 0 && r.servers[leader.leader].log.Known
+	inSnapshot := leader.log[i] <= 0 && r.committed[i] == term
+	return known && leader.log[i] != term && !inSnapshot
 }
 
 // appendsFromLeader reports whether c is an AppendEntries from the current leader, with known prevLogIndex and

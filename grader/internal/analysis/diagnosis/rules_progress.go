@@ -23,9 +23,11 @@ const (
 // harmlessIfProgress returns an isHarmless function for a stall between leader s and the receiver of c. The stall is
 // harmless if the follower acknowledges more entries later, or if it happened long ago in a term that has ended.
 func (r *replay) harmlessIfProgress(s *server, c *call) func() bool {
-	o := r.leadershipOf(s, c.term())
-	confirmed := o.confirmed[c.To]
-	return func() bool { return o.confirmed[c.To] > confirmed || (s.term != c.term() && r.isLongAgo(c.Returned)) }
+	leader := r.leadershipOf(s, c.term())
+	confirmed := leader.confirmed[c.To]
+	return func() bool {
+		return leader.confirmed[c.To] > confirmed || (s.term != c.term() && r.isLongAgo(c.Returned))
+	}
 }
 
 // notSent detects a leader that keeps sending empty heartbeats to a follower that lacks entries.
@@ -89,19 +91,19 @@ var sameRequest = &rule{
 var sentAgain = &rule{
 	name: "sent-again", topics: wasteful, hint: hintMatchIndex, minCount: 10,
 	onLeaderRequest: func(r ruleContext, s *server, c *call) {
-		o := r.leadershipOf(s, c.term())
+		leader := r.leadershipOf(s, c.term())
 		q := c.request
-		if o == nil || !q.Index.Known() || len(q.Entries) == 0 {
+		if leader == nil || !q.Index.Known() || len(q.Entries) == 0 {
 			return
 		}
 
-		if c.index() < o.confirmed[c.To] && r.age(o.confirmedAt[c.To]) > longestPause {
+		if c.index() < leader.confirmed[c.To] && r.age(leader.confirmedAt[c.To]) > longestPause {
 			r.report(s, r.now, func() []Line {
 				next := r.Named.Next
 				return append(firstLines(2, r.showRequestField(c, q.Index.Name())),
 					r.showAssignment(next, r.findWrite(s.id, next, c.To, c.Sent))...)
 			}, "Server %d sends server %d the entries from index %d on, although that server has confirmed them up to %d.",
-				"服务器 %d 向服务器 %d 发送从索引 %d 开始的条目，但对方已经确认到了 %d。", c.To, c.index()+1, o.confirmed[c.To])
+				"服务器 %d 向服务器 %d 发送从索引 %d 开始的条目，但对方已经确认到了 %d。", c.To, c.index()+1, leader.confirmed[c.To])
 		}
 	},
 }
@@ -117,32 +119,32 @@ var notCommitted = &rule{
 // reportUncommitted reports a finding if s is a leader and still hasn't committed an entry minAge milliseconds after a
 // majority acknowledged it.
 func (r ruleContext) reportUncommitted(s *server, minAge int) {
-	o := r.leadershipOf(s, s.term)
-	v := r.Named.Commit
-	if o == nil || !s.leads || v == "" {
+	leader := r.leadershipOf(s, s.term)
+	commitVariable := r.Named.Commit
+	if leader == nil || !s.leads || commitVariable == "" {
 		return
 	}
 	now := r.now
-	commit := r.Number(s.id, v, r.now)
+	commit := r.Number(s.id, commitVariable, r.now)
 
 	// The leader may commit later in the run. The delay then explains the failure only if that commit is close to the
 	// end of the run.
-	later := r.Versions(s.id, v, len(r.Marks))[len(r.Versions(s.id, v, now)):]
+	later := r.Versions(s.id, commitVariable, len(r.Marks))[len(r.Versions(s.id, commitVariable, now)):]
 	advance := slices.IndexFunc(later, func(version exectrace.Version) bool { return version.Element(0) > commit })
 	if advance >= 0 && r.isLongAgo(later[advance].At) {
 		return
 	}
 
-	for peer, i := range o.confirmed {
-		at := o.confirmedAt[peer]
-		isCommittable := i > max(commit, s.applied) && o.log[i] == s.term
-		hadConfirmed := func(p *server) bool { return o.confirmed[p.id] >= i && o.confirmedAt[p.id] <= at }
+	for peer, i := range leader.confirmed {
+		at := leader.confirmedAt[peer]
+		isCommittable := i > max(commit, s.applied) && leader.log[i] == s.term
+		hadConfirmed := func(p *server) bool { return leader.confirmed[p.id] >= i && leader.confirmedAt[p.id] <= at }
 		if !isCommittable || r.age(at) < minAge || !r.hasMajority(s, hadConfirmed) {
 			continue
 		}
 
 		lines := func() []Line {
-			counts := r.showDecision(r.findBlockingTest(s.id, at, now, r.setting(v)))
+			counts := r.showDecision(r.findBlockingTest(s.id, at, now, r.setting(commitVariable)))
 			match := r.Named.Match
 			// If matchIndex is too low for the follower or for the leader itself, also show where it was set.
 			for _, p := range []int{peer, s.id} {
@@ -159,12 +161,12 @@ func (r ruleContext) reportUncommitted(s *server, minAge int) {
 		if advance < 0 {
 			f = r.report(s, at, lines,
 				"Server %d leads term %d and knows that a majority has its entry %d, but %s stays at %d.",
-				"服务器 %d 是任期 %d 的领导者，也知道多数派已有它的条目 %d，%s 却停在 %d。", s.term, i, nameOf(v), commit)
+				"服务器 %d 是任期 %d 的领导者，也知道多数派已有它的条目 %d，%s 却停在 %d。", s.term, i, nameOf(commitVariable), commit)
 		} else {
 			f = r.report(s, at, lines,
 				"Server %d leads term %d and knows that a majority has its entry %d, but %s stays at %d until %.3f s.",
 				"服务器 %d 是任期 %d 的领导者，也知道多数派已有它的条目 %d，%s 却停在 %d，直到 %.3f s。",
-				s.term, i, nameOf(v), commit, r.seconds(later[advance].At))
+				s.term, i, nameOf(commitVariable), commit, r.seconds(later[advance].At))
 		}
 		f.withLink(s.id, peer).isHarmless = never
 	}

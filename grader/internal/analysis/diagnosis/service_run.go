@@ -45,23 +45,23 @@ func FindInService(t *exectrace.Trace, s ServiceSymptom) *Cause {
 			continue
 		}
 
-		c := newCause(rule, kindAnswer, t.Time(f.at), f.server)
-		c.What = f.message
+		cause := newCause(rule, kindAnswer, t.Time(f.at), f.server)
+		cause.What = f.message
 		switch {
 		case !slices.Contains(serviceWrongSteps, rule):
 			if s.Property == check.ClientProgress {
-				c.setKind(kindStall)
+				cause.setKind(kindStall)
 			}
 		case s.Property == check.ClientProgress:
-			c.setKind(kindUnrelated)
+			cause.setKind(kindUnrelated)
 		default:
-			c.setKind(kindWrong)
+			cause.setKind(kindWrong)
 		}
 
-		c.addLines(f.lines())
-		c.addPrints(t.Prints)
-		if c.Lines != nil || !c.What.IsZero() {
-			return c
+		cause.addLines(f.lines())
+		cause.addPrints(t.Prints)
+		if cause.Lines != nil || !cause.What.IsZero() {
+			return cause
 		}
 	}
 	return nil
@@ -119,7 +119,7 @@ func newServiceRun(t *exectrace.Trace, s ServiceSymptom) *serviceRun {
 		}
 
 		o := current[rec.Node]
-		c := tries[rec.ID]
+		rpc := tries[rec.ID]
 		switch reply := sim.MsgKind(rec.Term) == sim.MsgReply; {
 		case rec.Kind == sim.RecSave && len(rec.More) > 0 && r.firstSnapshot < 0:
 			r.firstSnapshot = at
@@ -144,17 +144,17 @@ func newServiceRun(t *exectrace.Trace, s ServiceSymptom) *serviceRun {
 			tries[rec.ID] = &try{Record: rec, sent: at, arrived: -1, answered: -1, returned: -1}
 			o.tries = append(o.tries, tries[rec.ID])
 		case rec.Kind == sim.RecSend && reply && tries[rec.Call] != nil:
-			c = tries[rec.Call]
-			if c.answered < 0 {
-				c.answered = at
-				tries[rec.ID] = c
+			rpc = tries[rec.Call]
+			if rpc.answered < 0 {
+				rpc.answered = at
+				tries[rec.ID] = rpc
 			}
-		case rec.Kind == sim.RecReceive && c != nil && c.ID == rec.ID && c.arrived < 0:
-			c.arrived = at
+		case rec.Kind == sim.RecReceive && rpc != nil && rpc.ID == rec.ID && rpc.arrived < 0:
+			rpc.arrived = at
 		case rec.Kind == sim.RecReceive && o != nil:
 			o.gotReply = true
-			if c != nil && c.returned < 0 {
-				c.returned = at
+			if rpc != nil && rpc.returned < 0 {
+				rpc.returned = at
 			}
 		}
 	}
@@ -187,18 +187,18 @@ func (o *clientOp) isLockOp() bool { return o.name == "Acquire" || o.name == "Re
 
 // answeredTry returns the RPC whose reply was the last to arrive before the operation returned, or nil.
 func (o *clientOp) answeredTry() (last *try) {
-	for _, c := range o.tries {
-		inTime := 0 <= c.returned && c.returned < o.end
-		if inTime && (last == nil || c.returned > last.returned) {
-			last = c
+	for _, rpc := range o.tries {
+		inTime := 0 <= rpc.returned && rpc.returned < o.end
+		if inTime && (last == nil || rpc.returned > last.returned) {
+			last = rpc
 		}
 	}
 	return last
 }
 
 // isCarriedBy reports whether request c contains the operation's key and value.
-func (o *clientOp) isCarriedBy(c *try) bool {
-	return bytes.Contains(c.Data, []byte(o.key)) && bytes.Contains(c.Data, []byte(o.value))
+func (o *clientOp) isCarriedBy(rpc *try) bool {
+	return bytes.Contains(rpc.Data, []byte(o.key)) && bytes.Contains(rpc.Data, []byte(o.value))
 }
 
 // stuckOperation returns the operation that has waited longest when the run ends for lack of progress, or nil.
@@ -246,50 +246,50 @@ func (r *serviceRun) valueChanges() (list []exectrace.Change) {
 		keys[o.key] = !o.isLockOp()
 	}
 
-	for _, c := range r.changes {
-		if !keys[c.Key] || c.New.Text == "" {
+	for _, change := range r.changes {
+		if !keys[change.Key] || change.New.Text == "" {
 			continue
 		}
-		if list != nil && list[0].Field() != c.Field() {
+		if list != nil && list[0].Field() != change.Field() {
 			return nil
 		}
-		list = append(list, c)
+		list = append(list, change)
 	}
 	return list
 }
 
 // findMapWrite returns the trace position of the statement that made change c, or -1.
-func (r *serviceRun) findMapWrite(c exectrace.Change) int {
-	sets := func(s *statement) bool { return s.Assigns("."+c.Field()) != nil }
-	if c.Boot {
-		return r.findOnServer(c.At, sets)
+func (r *serviceRun) findMapWrite(change exectrace.Change) int {
+	sets := func(s *statement) bool { return s.Assigns("."+change.Field()) != nil }
+	if change.Boot {
+		return r.findOnServer(change.At, sets)
 	}
 
 	// The trace records a change one or two basic blocks after the statement that made it.
 	const maxDistance = 8
-	if w := r.Last(c.Server, c.At-maxDistance, c.At, sets); w >= 0 {
+	if w := r.Last(change.Server, change.At-maxDistance, change.At, sets); w >= 0 {
 		return w
 	}
-	return r.findOnServer(c.At, (*statement).Stores)
+	return r.findOnServer(change.At, (*statement).Stores)
 }
 
 // findSnapshotDecode checks whether change c comes from restoring a snapshot. It returns the trace position of the
 // Decode call, or -1. A write to a single key doesn't count, because a service may also use Decode for its commands.
-func (r *serviceRun) findSnapshotDecode(c exectrace.Change) int {
-	w := r.findMapWrite(c)
-	if w < 0 || r.firstSnapshot < 0 || c.At < r.firstSnapshot {
+func (r *serviceRun) findSnapshotDecode(change exectrace.Change) int {
+	w := r.findMapWrite(change)
+	if w < 0 || r.firstSnapshot < 0 || change.At < r.firstSnapshot {
 		return -1
 	}
 	if n, ok := r.Statement(w).Node.(*ast.AssignStmt); ok && slices.ContainsFunc(n.Lhs, hasIndexExpr) {
 		return -1
 	}
-	if s := r.Statement(w); s.Assigns("."+c.Field()) == nil && s.Call("Decode") == nil {
+	if s := r.Statement(w); s.Assigns("."+change.Field()) == nil && s.Call("Decode") == nil {
 		return -1 // the statement changes a single value through a pointer
 	}
 
 	const maxDistance = 1000 // in trace positions; more than a function needs to restore a few fields
-	decode := r.Last(c.Server, max(w-maxDistance, r.bootOf(w)), w, calling("Decode"))
-	if decode < 0 || r.Last(c.Server, decode+1, w, r.isApplyReceive) >= 0 {
+	decode := r.Last(change.Server, max(w-maxDistance, r.bootOf(w)), w, calling("Decode"))
+	if decode < 0 || r.Last(change.Server, decode+1, w, r.isApplyReceive) >= 0 {
 		return -1
 	}
 	return decode
@@ -332,15 +332,15 @@ func (r *serviceRun) findIdleApplier(server, from, to int) int {
 
 // findStart returns the trace position of the server's last call of Start between the arrival of c and its reply, or
 // -1.
-func (r *serviceRun) findStart(c *try) int {
-	return r.Last(c.Peer, c.arrived, c.answered, calling("Start"))
+func (r *serviceRun) findStart(rpc *try) int {
+	return r.Last(rpc.Peer, rpc.arrived, rpc.answered, calling("Start"))
 }
 
 // wasAccepted reports whether Raft accepted a command while c was being handled. It looks for a save after the call of
 // Start, because Start saves nothing if it refuses the command.
-func (r *serviceRun) wasAccepted(c *try) bool {
-	for at := r.findStart(c); 0 <= at && at < c.answered; at++ {
-		if rec := r.Record(at); rec != nil && rec.Kind == sim.RecSave && rec.Node == c.Peer {
+func (r *serviceRun) wasAccepted(rpc *try) bool {
+	for at := r.findStart(rpc); 0 <= at && at < rpc.answered; at++ {
+		if rec := r.Record(at); rec != nil && rec.Kind == sim.RecSave && rec.Node == rpc.Peer {
 			return true
 		}
 	}

@@ -31,11 +31,11 @@ type grant struct {
 }
 
 // earliestEnd returns the earliest time at which the lock may be granted to another client.
-func (t *grant) earliestEnd() sim.Time {
-	if t.acquire.Lasting {
-		return t.released
+func (g *grant) earliestEnd() sim.Time {
+	if g.acquire.Lasting {
+		return g.released
 	}
-	return min(t.released, t.earliestStart+LockLease)
+	return min(g.released, g.earliestStart+LockLease)
 }
 
 func (h *History) lock(k string) *lockInfo {
@@ -49,9 +49,9 @@ func (h *History) lock(k string) *lockInfo {
 
 // release records that a client releases the lock.
 func (l *lockInfo) release(o *Operation) {
-	for _, t := range l.grants {
-		if t.acquire.Client == o.Client && t.released == sim.Never {
-			t.released = o.Call
+	for _, g := range l.grants {
+		if g.acquire.Client == o.Client && g.released == sim.Never {
+			g.released = o.Call
 		}
 	}
 }
@@ -60,42 +60,42 @@ func (l *lockInfo) release(o *Operation) {
 func (l *lockInfo) checkAcquire(o *Operation) *check.Violation {
 	// Clients with lower tokens held the lock first, so this grant started after their grants ended.
 	current := &grant{acquire: o, earliestStart: o.Call, released: sim.Never}
-	for _, t := range l.grants {
-		if t.acquire.GotVersion < o.GotVersion {
-			current.earliestStart = max(current.earliestStart, min(t.earliestEnd(), o.Return))
+	for _, other := range l.grants {
+		if other.acquire.GotVersion < o.GotVersion {
+			current.earliestStart = max(current.earliestStart, min(other.earliestEnd(), o.Return))
 		}
 	}
 	defer func() { l.grants = append(l.grants, current) }()
 
-	for _, t := range l.grants {
+	for _, other := range l.grants {
 		// The reply to this Acquire may be so late that its lease has expired, and that t is a later holder. In that
 		// case, it is correct that t still holds the lock now.
-		late := t.acquire.GotVersion > o.GotVersion && t.acquire.Return >= o.Call+LockLease
-		if t.earliestEnd() > o.Return && !late {
+		late := other.acquire.GotVersion > o.GotVersion && other.acquire.Return >= o.Call+LockLease
+		if other.earliestEnd() > o.Return && !late {
 			expected := i18n.Sprintf(
 				"client %d waits until client %d releases the lock or its lease ends",
-				"客户端 %d 等到客户端 %d 释放锁或其租约到期", o.Client, t.acquire.Client)
+				"客户端 %d 等到客户端 %d 释放锁或其租约到期", o.Client, other.acquire.Client)
 			if o.Lasting {
 				expected = i18n.Sprintf(
 					"client %d waits until client %d releases the lock",
-					"客户端 %d 等到客户端 %d 释放锁", o.Client, t.acquire.Client)
+					"客户端 %d 等到客户端 %d 释放锁", o.Client, other.acquire.Client)
 			}
-			return newViolation([]*Operation{t.acquire}, o, check.MutualExclusion,
+			return newViolation([]*Operation{other.acquire}, o, check.MutualExclusion,
 				i18n.Sprintf(
 					"clients %d and %d hold the lock %q at the same time",
-					"客户端 %d 和 %d 同时持有锁 %q", t.acquire.Client, o.Client, o.Key), expected)
+					"客户端 %d 和 %d 同时持有锁 %q", other.acquire.Client, o.Client, o.Key), expected)
 		}
 	}
 
 	if o.AnyToken || o.Lasting {
 		return nil
 	}
-	for _, t := range l.grants {
+	for _, other := range l.grants {
 		// If t's Acquire returned before the lease of the current Acquire could expire, then t held the lock first,
 		// and must have a lower token.
-		before := t.acquire.Return < o.Call+LockLease
-		if token := t.acquire.GotVersion; token == o.GotVersion || (token > o.GotVersion && before) {
-			return newViolation([]*Operation{t.acquire}, o, check.FencingToken,
+		before := other.acquire.Return < o.Call+LockLease
+		if token := other.acquire.GotVersion; token == o.GotVersion || (token > o.GotVersion && before) {
+			return newViolation([]*Operation{other.acquire}, o, check.FencingToken,
 				i18n.Sprintf(
 					"client %d got the lock %q with token %d, but token %d had already been issued",
 					"客户端 %d 得到锁 %q，令牌为 %d，但令牌 %d 已经发出过", o.Client, o.Key, o.GotVersion, token),

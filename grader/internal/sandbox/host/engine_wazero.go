@@ -248,22 +248,22 @@ func (e *wazeroEngine) instantiate(p *process) (instance, error) {
 func (in *wazeroInstance) captureState() *initialState {
 	mem, _ := in.mod.Memory().Read(0, in.mod.Memory().Size())
 	used := (len(bytes.TrimRight(mem, "\x00")) + pageSize - 1) / pageSize * pageSize
-	f := &initialState{size: uint32(len(mem)), memory: bytes.Clone(mem[:used])}
+	state := &initialState{size: uint32(len(mem)), memory: bytes.Clone(mem[:used])}
 	for _, g := range in.globals {
-		f.globals = append(f.globals, g.Get())
+		state.globals = append(state.globals, g.Get())
 	}
-	return f
+	return state
 }
 
 // restore resets mem to the initial state. That includes the program's constants, because WebAssembly has no read-only
 // memory. It writes only the pages that differ, because a server changes few pages, and comparing is faster than
 // writing.
-func (f *initialState) restore(mem []byte) {
+func (state *initialState) restore(mem []byte) {
 	var zeros [pageSize]byte
 	for at := 0; at < len(mem); at += pageSize {
 		want := zeros[:]
-		if at < len(f.memory) {
-			want = f.memory[at : at+pageSize]
+		if at < len(state.memory) {
+			want = state.memory[at : at+pageSize]
 		}
 		if page := mem[at : at+pageSize]; !bytes.Equal(page, want) {
 			copy(page, want)

@@ -61,8 +61,8 @@ func (j *jumpFinder) next(in *instruction, src []byte, list []replacement) []rep
 		}
 	case opBr, opBrIf:
 		if j.targetsLoop(uint64(in.arg)) {
-			if s, ok := j.forwardJump(in, src); ok {
-				list = append(list, s)
+			if direct, ok := j.forwardJump(in, src); ok {
+				list = append(list, direct)
 			} else {
 				j.backJumps++
 			}
@@ -126,8 +126,8 @@ func (j *jumpFinder) forwardJump(in *instruction, src []byte) (replacement, bool
 		return replacement{}, false
 	}
 
-	s := replacement{from: int(number.at), to: int(in.end), op: opBr}
-	s.label = len(j.openBlocks) - 1 - (j.loop + j.blocks - int(to))
+	direct := replacement{from: int(number.at), to: int(in.end), op: opBr}
+	direct.label = len(j.openBlocks) - 1 - (j.loop + j.blocks - int(to))
 
 	cond := j.recent[0]
 	// An `if` that contains only the jump becomes a br_if. The branch then leaves one block fewer, so its label
@@ -135,12 +135,12 @@ func (j *jumpFinder) forwardJump(in *instruction, src []byte) (replacement, bool
 	opensIf := cond.op == opIf && cond.arg == blockEmpty-0x80
 	endsIf := int(in.end) < len(src) && src[in.end] == opEnd
 	if opensIf && endsIf {
-		s.from = int(cond.at)
-		s.to = int(in.end) + 1
-		s.op = opBrIf
-		s.label--
+		direct.from = int(cond.at)
+		direct.to = int(in.end) + 1
+		direct.op = opBrIf
+		direct.label--
 	}
-	return s, true
+	return direct, true
 }
 
 // finish turns the loop into a plain block if no jump to its head is left.
