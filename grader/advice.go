@@ -1,8 +1,8 @@
 package grader
 
 // This file handles advice: remarks about a passing run, such as too many RPCs or a needless election. Advice costs no
-// points unless the instructor enforces it. Advice comes from measurements above an advisory limit, from harmless
-// violations, and from wrong steps (actions that Raft forbids, such as a second vote in one term).
+// points unless the instructor enforces it. It has three sources: measurements above a recommended limit, violations
+// that did no harm, and actions that Raft forbids (WrongStep), such as a second vote in one term.
 
 import (
 	"slices"
@@ -15,8 +15,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Advice returns the measurements that exceeded a limit without failing the test. Each measurement appears once, with
-// its highest value over the test's runs.
+// Advice returns the measurements, such as the number of RPCs, that exceeded a recommended limit without failing the
+// test. Each measurement appears once, with its highest value over the test's runs.
 func (t *TestResult) Advice() []script.Measurement {
 	var list []script.Measurement
 	for _, run := range t.Runs {
@@ -44,7 +44,7 @@ func (p *Program) harmlessViolations(violations []*check.Violation) (list []Harm
 			Property: v.Property, Time: v.Time, Server: v.Server, Message: v.Message, Expected: v.Expected, Found: v.Found,
 		}
 		if v.Stack != "" && p.lab.findsCauses() {
-			// The empty Failure only serves to catch a panic in the analysis.
+			// Failure.analyze recovers from panics in the analysis. The Failure itself is not needed.
 			new(Failure).analyze(func() { h.Cause = p.causeInStack(v) })
 		}
 		list = append(list, h)
@@ -61,8 +61,8 @@ func (p *Program) causeInStack(v *check.Violation) *Cause {
 	return diagnosis.Stopped(p.code(), p.studentStack(v.Stack), v.Server, v.Time)
 }
 
-// firstAdvice returns the run's first piece of advice, or nil. If the instructor enforces advice, this piece is
-// reported as the test's failure.
+// firstAdvice returns the first remark about a passing run, such as too many RPCs, or nil. If the instructor makes
+// such remarks cost points, this one is reported as the test's failure.
 func (run RunResult) firstAdvice() *HarmlessViolation {
 	if i := slices.IndexFunc(run.Budgets, exceedsAdvisoryLimit); i >= 0 {
 		v := run.Budgets[i].Violation(run.Budgets[i].Advice)
@@ -76,9 +76,8 @@ func (run RunResult) firstAdvice() *HarmlessViolation {
 	return nil
 }
 
-// withWorkAdvice adds advice to a passing run that used a lot of fuel (loop iterations). The threshold is the fuel
-// limit for Raft groups of three servers. A run can exceed it and still pass, because larger groups have a higher
-// limit.
+// withWorkAdvice adds a remark to a passing run that used more loop iterations than are allowed for Raft groups of
+// three servers. Such a run can still pass, because larger groups are allowed more.
 func (s Spec) withWorkAdvice(t *script.Test, run RunResult) RunResult {
 	usual := s.groupFuel() * int64(t.Groups())
 	if run.Status == Passed && int64(run.Fuel) > usual {
@@ -93,9 +92,9 @@ func (s Spec) withWorkAdvice(t *script.Test, run RunResult) RunResult {
 
 func millions(fuel int64) float64 { return float64(fuel) / 1e6 }
 
-// EnforceAdvice returns a test's result for a course in which advice costs points. If t passed with advice or a data
-// race, it returns a failed copy with the same runs. Otherwise it returns t. The failure is never of the kind Safety,
-// so a course's cap on the points after a safety violation doesn't apply.
+// EnforceAdvice returns a test's result for a course in which advice (remarks such as "too many RPCs") costs points.
+// If t passed with advice or a data race, it returns a failed copy with the same runs. Otherwise it returns t. The
+// failure is never of the kind Safety, so it doesn't trigger the course's point cap for safety violations.
 func (l *Lab) EnforceAdvice(t *TestResult) *TestResult {
 	for _, run := range t.Runs {
 		v := run.firstAdvice()
@@ -117,8 +116,8 @@ func (l *Lab) EnforceAdvice(t *TestResult) *TestResult {
 	return l.enforceRaces(t)
 }
 
-// An advisedRun pairs a passing run with one piece of its advice. FindCauses repeats the run to find the source lines
-// that caused the advice.
+// An advisedRun pairs a passing run with one remark about it (advice), such as an unsaved vote. FindCauses repeats the
+// run to find the responsible source lines.
 type advisedRun struct {
 	test *script.Test
 	run  *RunResult
@@ -152,9 +151,9 @@ func (a advisedRun) hasCause() bool {
 	return a.run.Causes != nil
 }
 
-// advisedRuns chooses the runs to repeat in order to explain advice. It returns the shortest run for each kind of
-// wrong step and of harmless violation, followed by one run of each test that wastes messages. It omits runs whose
-// causes are already known.
+// advisedRuns chooses the passing runs to repeat in order to find the source lines behind their remarks. It returns
+// the shortest run for each kind of forbidden action or harmless violation, followed by one run of each test that
+// wastes messages. It omits runs whose causes are already known.
 func (p *Program) advisedRuns(passed []*TestResult) []advisedRun {
 	if p.lab.Service.Model != "" || !p.lab.findsCauses() {
 		return nil

@@ -90,7 +90,7 @@ func (l *Lab) ForEdition(edition string) *Lab {
 
 // InCourse reports whether MIT's course has a counterpart of t in the given year, such as "6.5840-2024".
 func (l *Lab) InCourse(t *script.Test, edition string) bool {
-	// The first edition is raftlab's own skeleton, which belongs to no course.
+	// Editions()[0] stands for raftlab's own starter code, and is not a year of MIT's course.
 	if !slices.Contains(submission.Editions()[1:], edition) {
 		return false
 	}
@@ -109,13 +109,12 @@ func (l *Lab) InCourse(t *script.Test, edition string) bool {
 		!newyear.Listed(l.course[p.Name].Except, edition)
 }
 
-// courseTests returns the set of tests that have a counterpart in the student's course. The set is empty if the
-// submission is not a checkout of a course's repository.
+// courseTests returns the set of raftlab's tests that have a counterpart in the student's course. The set is empty if
+// the submission is not a copy of a course's repository.
 //
-// The detected course year (edition) can stand for several years and courses, whose Raft labs differ by a few tests.
-// So courseTests prefers the test names that it finds in the checkout's _test.go files. However, if it finds no more
-// than half of the usual number of tests, the student probably wrote those files. It then uses the edition's usual
-// tests.
+// Several years and courses look alike, although their Raft labs differ by a few tests. So courseTests prefers the
+// test names in the student's _test.go files to the usual tests of the detected year. But if the files have at most
+// half as many tests as usual, the student probably wrote them, and they are ignored.
 func (p *Program) courseTests() map[*script.Test]bool {
 	byFiles := make(map[*script.Test]bool)
 	byEdition := make(map[*script.Test]bool)
@@ -149,7 +148,8 @@ var partSuffix = regexp.MustCompile(`\d[A-D]$`)
 // year.
 func (p *Program) lacks(name string) bool { return slices.Contains(p.edition.Lacks, name) }
 
-// isAbsent reports whether a part needs something that the student's course doesn't ask for.
+// isAbsent reports whether a part of the lab needs a feature that the student's course year lacks, such as snapshots
+// in 2020.
 func (p *Program) isAbsent(part *script.Part) bool {
 	return slices.ContainsFunc(part.Requires, p.lacks) || (part.UsesDisk() && p.lacks("Persister"))
 }
@@ -161,8 +161,8 @@ func (p *Program) hasNoDisk() bool {
 		(exists(p.lab.files, mainAdapter) && !slices.ContainsFunc(p.lab.Parts, (*script.Part).UsesDisk))
 }
 
-// wantsPartInYear reports whether s.Parts selects p, counting only the aliases of the course year e. For example, "4A"
-// is a different part in 2024 than in 2025.
+// wantsPartInYear reports whether s.Parts selects p. MIT's names for a part count only if they are valid in the course
+// year e. For example, "4A" is a different part in 2024 than in 2025.
 func (s Spec) wantsPartInYear(p *script.Part, e *submission.Edition) bool {
 	return len(s.Parts) == 0 || slices.ContainsFunc(s.Parts, func(name string) bool {
 		return strings.EqualFold(name, p.Name) || slices.ContainsFunc(p.Aliases, func(also string) bool {

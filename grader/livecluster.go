@@ -16,7 +16,8 @@ import (
 func LoadStage(ctx context.Context, lab *Lab, m *build.Module) (*Program, *livecluster.Stage, error) {
 	wasm, code, err := withProbes(m)
 	if err != nil {
-		// The module can't be instrumented. The cluster still runs, but shows no source lines.
+		// The probes that record which statements run can't be added. The cluster still works, but shows no source
+		// lines.
 		wasm = m.Wasm
 		code = exectrace.Parse(nil)
 	}

@@ -24,7 +24,7 @@ type recorder struct {
 	messages    *timeline.Messages
 	lines       RPCLines
 	timeline    *timeline.Timeline
-	position    int // position in the timeline of the first event that collectEvents has not seen yet
+	position    int // index of the first timeline event that collectEvents has not seen yet
 
 	servers int
 	running []sim.Server   // indexed by server; nil while the server is down
@@ -34,8 +34,8 @@ type recorder struct {
 	last    sim.Record // the simulator's most recent record
 	records int        // number of records so far
 
-	// When the number of steps reaches dumpStep, the field `dump` receives the goroutine stacks of the server with the
-	// ID dumpServer. A dumpStep of 0 turns this off.
+	// After dumpStep steps, the recorder stores the goroutine stacks of server dumpServer in `dump`. A dumpStep of 0
+	// turns this off.
 	dumpStep, dumpServer int
 	dump                 string
 }
@@ -48,8 +48,8 @@ func (r *recorder) prepare(servers int) {
 	r.span.state = make([][]host.Field, servers)
 }
 
-// enterSpan reports whether the next step is in r.span. Before the first such step, it reads the variables of all
-// servers as the span's initial state.
+// enterSpan reports whether the next step lies in r.span, the range of steps in which variables are recorded. At the
+// start of that range, it reads the initial variables of all servers.
 func (r *recorder) enterSpan() bool {
 	inSpan := r.span.from <= len(r.steps) && len(r.steps) < r.span.to
 	if inSpan && r.state == nil {
@@ -135,7 +135,8 @@ func (r *recorder) collectEvents() {
 	}
 }
 
-// describeEvent returns the Cause and the Detail of the Step that handles ev.
+// describeEvent returns a description of ev, such as "runs Start(7)". For a received message, `detail` lists its
+// fields.
 func (r *recorder) describeEvent(ev *sim.Event) (what i18n.Text, detail string) {
 	from := check.NodeName(ev.From, r.servers)
 	switch ev.Kind {

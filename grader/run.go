@@ -1,12 +1,12 @@
 package grader
 
-// This file runs one test with one seed. That can take several simulations:
+// This file runs one of a lab's tests with one seed. That can take several simulations:
 //
-//   - Some tests pause goroutines for seconds, which can make even a correct server miss a limit. Such a violation is
-//     excused, and the run is repeated without pauses. Package script calls the pauses holds.
-//   - A passing run may contain a wrong step, an action that Raft forbids, such as a vote that is not saved. The run
-//     is then repeated with a targeted fault right after that step, such as a restart of the voter, to see whether a
-//     violation follows. Package script calls a targeted fault a Strike.
+//   - Some tests pause goroutines for seconds, which can make even a correct server miss a deadline. Such a failure
+//     doesn't count, and the run is repeated without pauses. In package script, a pause is a "hold".
+//   - A passing run may contain an action that Raft forbids (a WrongStep), such as granting a vote without saving it.
+//     The run is then repeated with a fault right after that action, such as a restart of the voter, to see whether a
+//     violation follows. This is a "targeted fault", or a Strike in package script.
 
 import (
 	"cmp"
@@ -55,20 +55,21 @@ type Outcome struct {
 	// for it.
 	Deadlines map[i18n.Text]sim.Time `json:"-"`
 
-	// Latent is set if the run failed only for a mistake that did no damage in the test as written.
+	// Latent is set if the run failed only for a mistake that did no damage in the test as written. An example is an
+	// unsaved vote that mattered only after the grader injected an extra restart.
 	Latent *LatentMistake `json:"latent,omitempty"`
 
-	// A strict run stops as soon as a server breaks a rule of Raft. The field `strict` tells whether this run was
-	// strict. needsStrict is set if this run continued past its violation, so a strict repetition would end earlier.
+	// `strict` is set if the simulation was told to stop as soon as a server breaks a rule of Raft. needsStrict is set
+	// if the simulation continued past its violation, so that repeating it with `strict` would end earlier.
 	strict, needsStrict bool
 
-	rollback       bool            // the violation is a snapshot that rolled the service back
-	targetedStep   *WrongStep      // the wrong step at which a fault was injected, or nil
-	targetedFaults []script.Strike // faults that might turn this run's wrong steps into a violation
-	messageSchema  *schema.Schema  // the schema with which the test interpreted messages
+	rollback       bool            // the violation is a snapshot that reset the service to an older state
+	targetedStep   *WrongStep      // the forbidden action after which the grader injected a fault, or nil
+	targetedFaults []script.Strike // faults that might turn this run's forbidden actions into a violation
+	messageSchema  *schema.Schema  // the inferred meaning of the program's RPCs and their fields
 }
 
-// Repeat runs r again, with the same targeted fault and goroutine pauses as in an earlier outcome. That outcome may
+// Repeat runs r again, with the same injected faults and goroutine pauses as in an earlier outcome. That outcome may
 // come from another Program, for example when a native build repeats a run from the sandbox.
 func (p *Program) Repeat(ctx context.Context, r Run, before *Outcome) (*Outcome, error) {
 	t, err := p.lab.test(r.Part, r.Test)
@@ -83,9 +84,9 @@ func (p *Program) Repeat(ctx context.Context, r Run, before *Outcome) (*Outcome,
 	}
 	o := runOptions{record: true}.forRepeat(before)
 
-	// A deliberate panic, such as a watchdog's, doesn't fail a run with goroutine pauses. Recognizing such a panic
-	// needs the source files, which a native program lacks. So treat a panic as deliberate only if the earlier run's
-	// violation was excused.
+	// If a test pauses goroutines, a deliberate panic in the student's code, such as a watchdog's, doesn't fail the
+	// run. Recognizing such a panic needs the source files, which a native program lacks. So treat a panic as
+	// deliberate only if the earlier run also had a failure that was put down to the pauses.
 	if p.kind == "native" {
 		o.adjust = func(c *script.RunConfig) { c.OwnPanic = func(string) bool { return before.Run.Excused != "" } }
 	}
@@ -95,13 +96,13 @@ func (p *Program) Repeat(ctx context.Context, r Run, before *Outcome) (*Outcome,
 // runOptions are the settings for one simulation of a test.
 type runOptions struct {
 	record        bool           // keep the trace
-	fuel          int64          // limit in loop iterations; 0 means the default
+	fuel          int64          // maximum number of loop iterations in the run; 0 means the default
 	recorder      *recorder      // records the servers' steps and variables; may be nil
 	strict        bool           // stop as soon as a server breaks a rule of Raft, even without consequences
-	targetedFault *script.Strike // fault to inject after a wrong step, or nil
+	targetedFault *script.Strike // fault to inject right after an action that Raft forbids, or nil
 	noPauses      bool           // ignore the test's requests to pause goroutines
 
-	allowRollback bool // tolerate a snapshot that rolls the service back
+	allowRollback bool // tolerate a snapshot that resets the service to an older state
 
 	adjust func(*script.RunConfig) // changes the configuration after the options above are applied; may be nil
 }
@@ -116,8 +117,8 @@ func (o runOptions) forRepeat(before *Outcome) runOptions {
 
 // run returns the outcome of a test with one seed. If the first simulation passes, it may be repeated in two ways:
 //
-//   - without goroutine pauses, if it had a violation that the pauses might have caused
-//   - with a targeted fault, if a server took a step that Raft forbids
+//   - without goroutine pauses, if a violation was ignored because the pauses might have caused it
+//   - with an extra fault, such as a restart, right after a server did something that Raft forbids
 //
 // If a repetition fails, its outcome is returned instead.
 func (p *Program) run(ctx context.Context, t *script.Test, seed uint64, o runOptions) (*Outcome, error) {
@@ -139,8 +140,8 @@ func (p *Program) run(ctx context.Context, t *script.Test, seed uint64, o runOpt
 		return p.markLatentRollback(ctx, t, seed, o, out)
 	}
 
-	// A scenario file is not repeated without pauses, because the pauses are part of the failure that the file
-	// reproduces.
+	// Excused names a violation that was ignored because goroutine pauses might have caused it, so retry without
+	// pauses. Don't do that for a scenario file, whose pauses are part of the failure that it reproduces.
 	if out.Run.Excused != "" && t.Scenario == nil {
 		o.noPauses = true
 		unpaused, err := p.runToFailure(ctx, t, seed, o)
@@ -271,11 +272,11 @@ func (o runOptions) adjustConfig(c script.RunConfig) script.RunConfig {
 	return c
 }
 
-// runTest adds the program's own settings, such as its message schema, to c and runs the test. Always use runTest
-// instead of p.lab.Run. Tests use the schema to time their faults, so a run without the schema could differ.
+// runTest adds the program's own settings to c and runs the test. Always use it instead of p.lab.Run. The settings
+// include the meaning of the program's RPCs (the message schema), by which tests time their faults.
 func (p *Program) runTest(t *script.Test, c script.RunConfig) *script.Outcome {
 	c.LeaderTerm = p.leaderTerm
-	// MIT's tests tolerate a snapshot that rolls the service back, so their counterparts here must too.
+	// MIT's tests tolerate a snapshot that resets the service to an older state, so their counterparts here must too.
 	if t.CourseTest != "" && !p.forbidsRollback {
 		c.AllowRollback = true
 	}
@@ -297,12 +298,14 @@ func (p *Program) leaderTerm(method string, body []byte) (uint64, bool) {
 	return p.messageSchema().LeaderTerm(method, body)
 }
 
-// tryTargetedFaults repeats a passing run once with each of the faults. It returns the first outcome with a safety
-// violation or a panic, or nil. It gives up when the repetitions together have used the default fuel limit of one run.
+// tryTargetedFaults repeats a passing run once with each of the given extra faults. It returns the first outcome with
+// a safety violation or a panic, or nil. It gives up when the repetitions together have used as many loop iterations
+// as a single run may by default.
 func (p *Program) tryTargetedFaults(
 	ctx context.Context, t *script.Test, seed uint64, faults []script.Strike, record bool,
 ) (*Outcome, error) {
-	// Inject restarts only in parts that require persistence, which students don't have yet in the first parts.
+	// Inject restarts only in the parts of the lab that require persistence. Students haven't implemented it in the
+	// earlier parts.
 	mayRestart := t.Part.UsesDisk() && !p.isAbsent(t.Part)
 	fuel := Spec{}.runFuel(t)
 	for _, fault := range faults {
@@ -321,16 +324,16 @@ func (p *Program) tryTargetedFaults(
 	return nil, nil
 }
 
-// confirmsWrongStep reports whether an injected targeted fault led to a safety violation or a panic. Timeouts and
-// exceeded budgets don't count, because the test's limits don't allow for the additional fault. The outcome also
-// doesn't count if the fault relied on a feature that students write in a later part, such as persistence.
+// confirmsWrongStep reports whether the fault that was injected after a forbidden action led to a safety violation or
+// a panic. Timeouts and exceeded RPC budgets don't count, because the test wasn't designed for the extra fault. Nor
+// does a run that needed a feature from a later part of the lab, such as persistence (Run.Undeclared).
 func (o *Outcome) confirmsWrongStep() bool {
 	fair := o.Run.Strike != nil && o.Run.Undeclared == i18n.Text{}
 	return fair && (o.Failure.Kind == check.Safety || o.Failure.Property == string(check.NoPanic))
 }
 
-// decisiveVariant runs a test to find out which simulation decides its outcome: the plain one, one with a targeted
-// fault, or one without pauses. It returns options in which only targetedFault and noPauses may be set.
+// decisiveVariant runs a test to find out which simulation decides its outcome: the plain one, a repetition with an
+// extra fault, or a repetition without goroutine pauses. It returns the options that select this simulation.
 func (p *Program) decisiveVariant(ctx context.Context, t *script.Test, seed uint64) (runOptions, error) {
 	if t.Scenario != nil {
 		return runOptions{}, nil

@@ -45,7 +45,8 @@ func plannedTestsIn(t *testing.T, files fs.FS, edition submission.Edition, s Spe
 	return names, skipped
 }
 
-// Spec.Match (the flag --run) accepts raftlab's test names, MIT's test names, and a part's alias from any course year.
+// Spec.Match (the flag --run) accepts raftlab's test names, MIT's test names, and MIT's part names from any year, such
+// as "2B" or "3B".
 func TestMatchTakesCourseNames(t *testing.T) {
 	part := func(name string) []string {
 		names, _ := plannedTests(t, submission.Edition{}, Spec{Parts: []string{name}, Seeds: 1})

@@ -43,8 +43,8 @@ type Course struct {
 	Assignment string   `toml:"assignment"`
 	Lab        string   `toml:"lab"`   // a built-in lab, or a lab's folder relative to the course file
 	Parts      []string `toml:"parts"` // the parts to grade; empty means all
-	// Profile is the year of MIT's course that all submissions are based on, such as "6.5840-2024". If it is "", the
-	// year is detected from each submission.
+	// Profile is the course year: the version of MIT's labs that all submissions are based on, such as "6.5840-2024".
+	// If it is "", the year is detected from each submission.
 	Profile string      `toml:"edition"`
 	Raft    grader.Raft `toml:"raft"` // the Raft that a service such as kv runs on; "" means the student's
 	// Modules are the modules that students may import, as path@version. They must be in
@@ -80,13 +80,12 @@ type Course struct {
 	// ReplaceGrades lets an upload replace grades that are already in the learning management system (LMS). It is a
 	// one-time decision, so it can't be set in the course file, which also applies to all later commands.
 	ReplaceGrades bool `toml:"-"`
-	// ReplaceOnly allows replacing the grades of the named students, who also get a separate upload file. "all" means
-	// everyone. Unlike ReplaceGrades, it also replaces grades that were edited in the LMS after an upload.
+	// ReplaceOnly names the students whose grades in the LMS may be replaced, or is "all". These students also get a
+	// separate upload file. Unlike ReplaceGrades, it even replaces grades that were edited in the LMS after an upload.
 	ReplaceOnly []string `toml:"-"`
 
-	// Confirm names the students whose warnings the instructor has checked and accepts. The warnings are about lowered
-	// grades, and about assumptions that were made for unclear input. [Report] then stops repeating them. "all" means
-	// everyone.
+	// Confirm names the students whose warnings the instructor has accepted, or is "all". [Report] stops repeating
+	// these warnings. They are about lowered grades, and about assumptions that were made for unclear input.
 	Confirm []string `toml:"-"`
 
 	// Renamed contains a hint for each outdated setting name or value in the file.
@@ -158,7 +157,7 @@ type LimitRules struct {
 type LateRules struct {
 	Grace    Duration `toml:"grace"`     // no penalty within this time after the deadline
 	PerDay   float64  `toml:"per_day"`   // percent of the earned points lost for each started day
-	MaxDays  int      `toml:"max_days"`  // work that is more days late earns nothing; 0 means no limit
+	MaxDays  int      `toml:"max_days"`  // a submission later than this earns nothing; 0 means no limit
 	FreeDays int      `toml:"free_days"` // late days without a penalty, for all deadlines together
 }
 
@@ -561,7 +560,7 @@ func (c *Course) Validate(name string, lab *grader.Lab) error {
 		return err
 	}
 
-	// A lab without a service model has no service on top of Raft, so it tests Raft itself.
+	// Service.Model is "" in a lab that tests Raft itself, instead of a service on top of Raft.
 	if c.Raft.IsReference() && lab.Service.Model == "" {
 		return &CourseError{File: name, Key: "raft", Msg: i18n.Sprintf(
 			"the lab %s grades the Raft itself. Only labs that build on Raft, such as kv, can use the reference Raft",

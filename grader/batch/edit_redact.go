@@ -71,9 +71,9 @@ func (r *redactor) redactPath(path, author string) string {
 	return out + path[at:]
 }
 
-// redactSources maps the path of each input file and merged folder in the ledger to its redacted form. Distinct paths
-// stay distinct, because the ledger treats a roster with the same path as a correction of the earlier roster. The
-// callback `gone` reports whether an attempt is being erased.
+// redactSources returns a map from original to redacted path, for each input file and merged results folder in the
+// ledger. If two paths would become equal, the second gets a number. Otherwise, two rosters would look like two
+// versions of one file. The callback `gone` reports whether an attempt is being erased.
 func (r *redactor) redactSources(log ledger.Log, gone func(ledger.Attempt) bool) map[string]string {
 	var paths []string
 	authors := make(map[string]string)
@@ -106,8 +106,8 @@ func (r *redactor) redactSources(log ledger.Log, gone func(ledger.Attempt) bool)
 	return all
 }
 
-// redact removes the names from the paths in a ledger entry. It modifies f and f.Input, so both must be copies.
-// sources is the result of redactSources.
+// redact removes the erased student's names from the paths in a ledger entry. It modifies the entry and its Input, so
+// both must be copies. `sources` maps each original path to its redacted form.
 func (r *redactor) redact(entry *ledger.Entry, sources map[string]string) {
 	entry.Home = r.redactPath(entry.Home, "")
 	entry.From = slices.Clone(entry.From)

@@ -24,14 +24,15 @@ import (
 // courseFileSource is the TimeSource of an attempt whose submission time is set in the course file.
 const courseFileSource = "course file"
 
-// A partChoice is an attempt that the instructor chose to count for one part.
+// A partChoice is a submitted attempt that the instructor chose to count for one part of the lab.
 type partChoice struct {
 	part    string
 	attempt *roster.Attempt
 }
 
-// applyCorrections sets the corrected times and teams of attempts, and fills f.partChoices. Teammates share an
-// attempt, so a correction under one member's name applies to all of them.
+// applyCorrections applies the course file's corrections to submitted attempts: their times, their teams, and which
+// attempt counts for a part (f.partChoices). Teammates share an attempt, so a correction under one member's name
+// applies to all of them.
 func (f *folder) applyCorrections() {
 	times := make(map[*roster.Attempt]time.Time)
 	teams := make(map[*roster.Attempt][]*roster.Student)
@@ -106,8 +107,8 @@ func (f *folder) forEachException(visit func(s *roster.Student, r *StudentRules,
 	}
 }
 
-// findAttempt returns the student's attempt with the given label. If there is none, it records an error and returns
-// nil. key names the setting that contains the label, for the error message.
+// findAttempt returns the student's attempt with the given label, such as "999a3b1e". If there is none, it records an
+// error for the course file's setting `key`, and returns nil.
 func (f *folder) findAttempt(s *roster.Student, label, key string) *roster.Attempt {
 	a := s.Attempt(label)
 	if a == nil {
@@ -145,14 +146,14 @@ func (f *folder) chooseAttemptForPart(part string, a *roster.Attempt, key string
 	}
 }
 
-// chosenAttempt returns the attempt that the instructor chose for s with the setting "attempt", or nil. A setting
-// under the student's own name takes precedence over one under a teammate's name.
+// chosenAttempt returns the attempt that the course file selects for s with the setting `attempt`, or nil. The
+// student's own [students.NAME] section takes precedence over a teammate's.
 func (f *folder) chosenAttempt(s *roster.Student) *roster.Attempt {
 	return cmp.Or(f.ownChoice(s), f.teammateChoice(s, func(*roster.Student) bool { return true }))
 }
 
-// ownChoice returns the attempt that the instructor chose with the setting "attempt" under the student's own name, or
-// nil.
+// ownChoice returns the attempt that the setting `attempt` selects in the student's own [students.NAME] section of the
+// course file, or nil.
 func (f *folder) ownChoice(s *roster.Student) *roster.Attempt {
 	if r := f.exceptions[s]; r != nil && r.Attempt != "" {
 		return s.Attempt(r.Attempt)
@@ -160,8 +161,8 @@ func (f *folder) ownChoice(s *roster.Student) *roster.Attempt {
 	return nil
 }
 
-// teammateChoice returns an attempt of s that the instructor chose under the name of any member of the attempt's team,
-// or nil. It considers only the members that the callback `counts` accepts.
+// teammateChoice looks for a member of one of s's teams whose setting `attempt` selects that team's attempt. It
+// returns the attempt, or nil. It considers only the members that the callback `counts` accepts.
 func (f *folder) teammateChoice(s *roster.Student, counts func(*roster.Student) bool) *roster.Attempt {
 	for _, a := range s.Attempts {
 		for _, m := range a.Team {
@@ -175,9 +176,11 @@ func (f *folder) teammateChoice(s *roster.Student, counts func(*roster.Student) 
 	return nil
 }
 
-// choiceCoversAllParts reports whether the result of chosenAttempt counts for every part of the student's grade. The
-// answer is no if the instructor also chose an attempt for a single part. With per-part deadlines, it is also no if
-// the choice was made under a teammate's name and s has attempts with another team.
+// choiceCoversAllParts reports whether the attempt that the instructor chose for s counts for all parts of the lab. It
+// doesn't in two cases:
+//
+//   - The instructor also chose an attempt for a single part.
+//   - The parts have separate deadlines, the choice was made for a teammate, and s also submitted with another team.
 func (f *folder) choiceCoversAllParts(s *roster.Student, chosen *roster.Attempt) bool {
 	otherTeam := func(a *roster.Attempt) bool { return joinIDs(a.Team) != joinIDs(chosen.Team) }
 	if f.partChoices[s] != nil {

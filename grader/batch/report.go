@@ -19,8 +19,8 @@ import (
 )
 
 // Report writes the grade book, the feedback and the given formats into the results folder. It runs no tests. The time
-// `now` determines which tests and seeds are still hidden from students. If c comes from ReadCourse, the folder stores
-// the course file for later commands.
+// `now` determines which tests and seeds are still hidden from students. If c comes from ReadCourse, Report also saves
+// a copy of the course file, for later commands to use.
 func Report(s *Store, c *Course, lab *grader.Lab, now time.Time, formats []export.Format) (*GradeBook, error) {
 	s, unlock, err := s.Lock(context.Background(), nil)
 	if err != nil {

@@ -22,12 +22,12 @@ import (
 type view struct {
 	lang      string
 	hints     int  // the number of hint levels to show
-	hideTests bool // whether the tests in feedback.hidden are withheld
+	hideTests bool // whether to withhold the tests listed in the setting feedback.hidden
 	showSeeds bool
 }
 
-// studentView returns the view that students have at the given time. The caller passes the extensions from rosters and
-// grade books, because they also delay the release of hidden tests.
+// studentView returns what students may see at the given time. `extensions` are the extended deadlines from rosters
+// and grade books. Hidden tests stay hidden until these deadlines pass too.
 func (c *Course) studentView(now time.Time, extensions ...time.Time) view {
 	v := view{lang: "en", hints: feedbackHints, hideTests: c.hidesTestsAt(now, extensions...)}
 	pastDeadline := c.hasDeadline() && !v.hideTests
@@ -203,8 +203,9 @@ func (s *Store) exportClass(b *GradeBook, v view, formats []export.Format, title
 	for i, g := range b.Students {
 		onTrack[names[g.ID]] = g.isOnTrack()
 
-		// The reason for an exception is private. It is safe to add here, because only report.html shows these rows.
-		// summary.md, which may be published, does not.
+		// The course file may grant the student an exception, such as a later deadline, and its reason is private. It
+		// is safe to add here, because only report.html shows these rows. summary.md, which may be published, does
+		// not.
 		if rules := b.folder.exceptions[g.student]; rules != nil {
 			row := &class.Students[i]
 			exception := i18n.Sprintf("exception: %s", "例外：%s", rules.Reason).In(v.lang)

@@ -24,8 +24,8 @@ func classWithNotes(t *testing.T) workspace {
 	return a
 }
 
-// Confirmations must survive a change in the wording of the notes. The hook i18n.Reword simulates that change. It
-// affects the whole process, so this test isn't parallel.
+// A warning that the instructor confirmed must stay confirmed when its wording changes. The hook i18n.Reword simulates
+// that change. It affects the whole process, so this test isn't parallel.
 func TestRewordingKeepsConfirmations(t *testing.T) {
 	a := classWithNotes(t)
 	defer func() { i18n.Reword = nil }()
@@ -43,14 +43,15 @@ func TestRewordingKeepsConfirmations(t *testing.T) {
 
 func TestConfirmationsOfEarlierReleasesCount(t *testing.T) {
 	a := classWithNotes(t)
-	// Release d35a2f3d stores these keys for the two notes.
+	// An older version of raftlab (commit d35a2f3d) stored this when the instructor confirmed both warnings.
 	a.write("results/highest.json", `{"": {"notes": {"9141bd225a53": true}}, "Zed Nobody": {"notes": {"edcd99c23e28": true}}}`)
 	if b := a.run(); b.Unresolved != nil {
 		t.Errorf("the confirmations are lost: %v", b.Unresolved)
 	}
 }
 
-// Confirmations are stored by note ID, so every released ID must still appear in the source, exactly once.
+// The instructor's confirmations of warnings are stored by the warning's ID. So every ID that was ever released must
+// still appear in the source, exactly once.
 func TestReleasedNotesKeepTheirIDs(t *testing.T) {
 	source := readFile(t, "review_assumptions.go") + readFile(t, "review_settings.go") + readFile(t, "../../internal/coursefile/coursefile.go")
 	for id := range releasedNoteNames {
@@ -60,9 +61,9 @@ func TestReleasedNotesKeepTheirIDs(t *testing.T) {
 	}
 }
 
-// The note "time-apart" warns that the code and its submission time came from separate commands. It is no longer shown
-// if the instructor supplied the time on request. A confirmation that an earlier release stored for this case must
-// survive.
+// The warning "time-apart" says that a student's code and its submission time came from separate commands. It is no
+// longer shown if the first command asked the instructor for the time. Older versions did show it, and the
+// instructor's stored confirmation must not be deleted.
 func TestDroppedNoteKeepsItsConfirmation(t *testing.T) {
 	a := workspace{T: t, dir: t.TempDir()}
 	writeFile(t, filepath.Join(a.dir, "ana_LATE_801_9001_lab.zip"), submissionZip(t, "++++"))

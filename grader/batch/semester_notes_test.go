@@ -1,6 +1,7 @@
 package batch
 
-// This file checks the notes for the instructor in random semesters, which semester_test.go generates.
+// This file tests the warnings ("notes") that batch grading shows the instructor. It uses the random semesters that
+// semester_test.go generates.
 
 import (
 	"fmt"
@@ -88,8 +89,8 @@ func (a workspace) checkIneffectiveInputs(r *rand.Rand) {
 	check(row, `an+a \(e.csv`, a.run("c.toml", "e.csv"))
 }
 
-// checkRemedy makes a random mistake with the second download, follows the remedy in the resulting note, and checks
-// that the note disappears and the grades are right.
+// checkRemedy plays an instructor who makes a random mistake when passing the second batch of submissions, and then
+// does what the resulting warning suggests. The warning must disappear, and the grades must be right.
 func (a workspace) checkRemedy(r *rand.Rand) {
 	course := readFile(a.T, a.start[0])
 	mistakes := []struct {

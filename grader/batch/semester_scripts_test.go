@@ -228,7 +228,7 @@ func (p *historyRunner) deleteEntries(text string) {
 	}
 }
 
-// downgrade rewrites the ledger in the format of release 47a1d1d5.
+// downgrade rewrites the ledger in format 1, as an older version of raftlab would have written it.
 func (p *historyRunner) downgrade() {
 	dir := p.path(p.out + "/facts")
 	log, err := ledger.Read(dir)
@@ -240,7 +240,7 @@ func (p *historyRunner) downgrade() {
 		entry.Format = 1
 		entry.After = nil
 		entry.Home = ""
-		data, _ := json.Marshal(entry) // cannot fail, because f was decoded from JSON
+		data, _ := json.Marshal(entry) // cannot fail, because the entry was decoded from JSON
 		data = bytes.ReplaceAll(data, []byte(`,"list":true`), nil)
 		writeFile(p.T, filepath.Join(dir, ledger.Hash(data)+".json"), data)
 	}
@@ -267,7 +267,8 @@ var abbreviations = strings.NewReplacer(" | ", "\n", "@@", "2026-10-",
 	"SCORES", "username,datetime,submission_tag,score",
 	"WORKSHEET", "Identifier,Full name,Email address,Grade,Last modified (submission),Status")
 
-// A batch warns when the Go release changes, and fails if a ledger entry was modified.
+// Batch grading warns if the results folder was graded with another Go version, and fails if a file in the folder's
+// ledger was modified.
 func TestChangesUnderAFolder(t *testing.T) {
 	store, course, lab := openRelease(t, "b0086f2", "results", "course.toml")
 	var told string

@@ -37,7 +37,7 @@ import (
 // Report derives all other files from these.
 type Store struct {
 	dir     string
-	records *sync.Map       // caches records by key; nil in a Store that was opened but not locked
+	records *sync.Map       // caches the results in records/ by key; nil in a Store that isn't locked
 	notify  func(i18n.Text) // receives messages for the instructor; set by Lock
 }
 
@@ -72,7 +72,7 @@ func OpenStore(dir string) (*Store, error) {
 // ReadStore returns a results folder for reading. It changes nothing and checks nothing.
 func ReadStore(dir string) *Store { return &Store{dir: dir} }
 
-// removeTempFiles removes the temporary files that killed writers left behind. It keeps the files below the given age,
+// removeTempFiles removes the temporary files that killed processes left behind. It keeps files younger than `age`,
 // because another process may still be writing them.
 func (s *Store) removeTempFiles(age time.Duration) {
 	names, _ := filepath.Glob(filepath.Join(s.dir, "*", ".writing-*")) // the pattern is well formed
@@ -114,7 +114,8 @@ func writeInPieces[T any](out io.Writer, frame any, depth int, items []T) error 
 	return w.Flush()
 }
 
-// referencedHashes returns the submission hashes and record keys that the ledger refers to.
+// referencedHashes returns the hashes of all submissions, and the keys of all grading results, that the ledger refers
+// to.
 func referencedHashes(log ledger.Log, spec *Spec) map[string]bool {
 	all := make(map[string]bool)
 	_, keys := log.Results()
@@ -140,7 +141,7 @@ func referencedHashes(log ledger.Log, spec *Spec) map[string]bool {
 
 func (s *Store) path(kind, key, ext string) string { return filepath.Join(s.dir, kind, key+ext) }
 
-// Record returns the record of a key, or nil if there is no valid one.
+// Record returns the grading result stored under a key, or nil if it is missing or damaged.
 func (s *Store) Record(key string) *Record {
 	if s.records != nil {
 		if r, ok := s.records.Load(key); ok {
@@ -168,8 +169,8 @@ func (s *Store) Record(key string) *Record {
 	return r
 }
 
-// Put stores a reply under a record's key. It writes the record last, so if the record exists, the trace and the
-// resource usage do too.
+// Put stores the output of one grading under a key. It writes records/KEY.json last, so if that file exists, the trace
+// and the resource usage are stored too.
 func (s *Store) Put(key string, r *Reply) error {
 	if !isKey(key) {
 		return fmt.Errorf("%q is not a record key", key)
@@ -211,7 +212,7 @@ type storedTrace struct {
 	Interview *Interview        `json:"interview,omitempty"`
 }
 
-// readTrace returns the stored runs for a record's key, or nil if the file is missing or damaged.
+// readTrace reads traces/KEY.json. It returns nil if the file is missing or damaged.
 func (s *Store) readTrace(key string) *storedTrace {
 	b, err := os.ReadFile(s.path("traces", key, ".json"))
 	if err != nil {
@@ -305,7 +306,7 @@ type Manifest struct {
 	Derived bool `json:"derived,omitempty"`
 }
 
-// Entry is a student with the hash of their submission and the key of its record.
+// Entry is a student with the hash of their submission, and the key of the grading result in records/.
 type Entry struct {
 	Student
 	Key        string `json:"key"`

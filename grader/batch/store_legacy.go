@@ -39,10 +39,10 @@ func releasedLab(hash string) *grader.Lab {
 		}
 		all, err := zipFS(b)
 		if err != nil {
-			panic(err) // a test opens them all
+			panic(err) // the archives are embedded, and a test checks that they are valid
 		}
 
-		// The labs of release 2a099c0 don't name the lab that they extend. Hide the archive's other labs, so that the
+		// The labs in this old archive don't name the lab that they extend. Hide the archive's other labs, so that the
 		// current built-in lab serves as the base.
 		alone := path.Base(name) == "2a099c0.zip"
 		for _, name := range labs.Names {
@@ -73,8 +73,9 @@ func (r releasedFiles) Open(name string) (fs.File, error) {
 	return r.all.Open(path.Join(r.name, name))
 }
 
-// labOfResults reconstructs the list of tests of a lab that the folder did not store. Among the results for that lab's
-// hash, it uses the one with the most tests. If there are no results, it returns the given lab.
+// labOfResults reconstructs a lab's list of tests from grading results, for a results folder that lacks the lab
+// itself. Among the results with the given lab hash, it uses the one with the most tests. If there are none, it
+// returns `given`.
 func (s *Store) labOfResults(m *Manifest, hash string, given *grader.Lab) *grader.Lab {
 	lab := given
 	most := -1
@@ -95,16 +96,16 @@ func (s *Store) labOfResults(m *Manifest, hash string, given *grader.Lab) *grade
 	return lab
 }
 
-// importManifest adds an entry to the ledger for a batch.json that an earlier release wrote, and returns the new
-// ledger. It adds nothing if the file was already imported.
+// importManifest converts the batch.json of an older raftlab version to a ledger entry, and returns the ledger with
+// that entry added. It adds nothing if the file was already imported.
 func (s *Store) importManifest(log ledger.Log, m *Manifest) ledger.Log {
 	entry := m.ledgerEntry()
 	if slices.ContainsFunc(log, func(x *ledger.Entry) bool { return x.Imported == entry.Imported }) {
 		return log
 	}
 
-	// If a ledger already exists, someone ran the earlier release on the folder afterwards. The results in batch.json
-	// are then the newest, and take precedence as in a regrade.
+	// If a ledger already exists, someone ran the older version after a newer one. The results in batch.json are then
+	// the latest, and take precedence as in a regrade.
 	entry.Results.Regrade = len(log) > 0
 	entry.LostCourse = m.Spec.Seed > 1 || s.hadDeadlineOrException()
 	return log.Add(entry, time.Time{})
@@ -123,8 +124,8 @@ func (m *Manifest) ledgerEntry() ledger.Entry {
 	}
 }
 
-// hadDeadlineOrException reports whether grades.json contains a deadline or an exception, which shows that the folder
-// was graded with a course file.
+// hadDeadlineOrException reports whether grades.json contains a deadline, or an exception for a student. Either shows
+// that the instructor used a course file.
 func (s *Store) hadDeadlineOrException() bool {
 	b, _ := os.ReadFile(filepath.Join(s.dir, "grades.json")) // the file is missing after an interrupted batch
 	return bytes.Contains(b, []byte(`"due": `)) || bytes.Contains(b, []byte(`"exceptions": `))
@@ -133,14 +134,14 @@ func (s *Store) hadDeadlineOrException() bool {
 // hasReceivedTime reports whether the ledger knows when an input file was passed. An imported batch.json has no time.
 func hasReceivedTime(g *ledger.Given) bool { return g.Received.Year() > 1 }
 
-// wasNotRead reports whether the code at an entry's path couldn't be read, through no fault of the student. That
-// includes the verdict Nothing, which earlier releases recorded for a wrong path.
+// wasNotRead reports whether the student's code couldn't be read, through no fault of the student. That includes the
+// verdict `Nothing`, which older versions of raftlab recorded for a wrong path.
 func (e *Entry) wasNotRead() bool {
 	return e.Submission == rejectionHash(e.ID, Ungraded) || e.Submission == rejectionHash(e.ID, Nothing)
 }
 
-// replacesOtherTables reports whether an extension cancels the student's extensions from other tables. That is true
-// for input that release 47a1d1d5 stored, because that release used only the last table.
+// replacesOtherTables reports whether a deadline extension cancels the student's extensions from other input tables.
+// That is true if it was stored by an old version of raftlab, which used only the last table.
 func replacesOtherTables(e roster.Extension) bool { return e.Legacy }
 
 // upgrade converts a record of format 1 to the current format. It leaves the Spec unchanged, because the record's key
@@ -163,13 +164,13 @@ func currentRaft(r grader.Raft) grader.Raft {
 	return r
 }
 
-// keepCanvasAuthors makes sure that a file that is passed again stays with the student that an earlier release
-// assigned it to. It modifies the attempts of the new input.
+// keepCanvasAuthors handles submitted files that an older version of raftlab already imported. It changes the attempts
+// in `in` so that each such file stays with the same student.
 //
-// Releases up to d35a2f3d mistook some ordinary file names for names from Canvas. They read ben_2026_10_01.zip as
-// student "ben" with user ID 2026. Passing that file again must not create a second student "ben_2026_10_01". However,
-// cyd_2026_10_01.zip got the same user ID, which may have merged two students. If different names share a user ID, the
-// old assignment is therefore dropped.
+// Older versions mistook some ordinary file names for names from Canvas. They read ben_2026_10_01.zip as student "ben"
+// with user ID 2026. Passing that file again must not create a second student "ben_2026_10_01". However,
+// cyd_2026_10_01.zip got the same user ID, which may have merged two students. So if different names share a user ID,
+// the old author is not kept.
 func keepCanvasAuthors(log ledger.Log, in *ledger.Input) {
 	authors := make(map[string]*ledger.Attempt) // by file name
 	firstName := make(map[string]string)
@@ -204,9 +205,9 @@ func keepCanvasAuthors(log ledger.Log, in *ledger.Input) {
 	}
 }
 
-// importUploads adds the grades from the uploads of a past grade book to the students' upload histories. The grade
-// book may be nil. Releases up to d35a2f3d kept no histories, so the last two grade books are the only evidence of the
-// grades that were written for upload.
+// importUploads adds the grades that an earlier command wrote for upload to each student's history of uploads. `past`
+// is that command's grade book, or nil. Older versions of raftlab kept no histories, so their last two grade books are
+// the only source.
 func importUploads(histories map[string]uploadHistory, past *pastBook) {
 	if past == nil {
 		return
@@ -228,9 +229,9 @@ func importUploads(histories map[string]uploadHistory, past *pastBook) {
 	}
 }
 
-// releasedNoteNames keeps the confirmations of earlier releases valid. Those releases had no note IDs, and stored a
-// confirmation under a hash of the note's English text. The map gives that text for each note ID. The texts are never
-// shown, and must not change when a note is reworded. A new note needs no entry.
+// releasedNoteNames maps the ID of each warning (note) to its English text in older versions of raftlab. When an
+// instructor confirmed a warning, those versions stored a hash of the text. The map keeps these confirmations valid,
+// so its texts must never change. They aren't shown anywhere, and a new warning needs no entry.
 var releasedNoteNames = map[string]string{
 	"stranger":                "A row fits nobody in the grade book or the downloads, so it counts as another student",
 	"dropout":                 "Not in the newest grade book, so the upload has their rows from an older one",

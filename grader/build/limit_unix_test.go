@@ -91,7 +91,8 @@ func TestCompilersEndWithTheirParent(t *testing.T) {
 	}
 }
 
-// The shell script that applies the limits passes the go command's arguments, output and exit code through unchanged.
+// The go command runs inside a shell script that limits its resources. The script must pass the arguments, the output
+// and the exit code through unchanged.
 func TestLimitedIsTransparent(t *testing.T) {
 	dir := t.TempDir()
 	fake := filepath.Join(dir, "go")

@@ -132,10 +132,9 @@ var noDetector = regexp.MustCompile(
 func (tc *toolchain) raceBuild(ctx context.Context, t *submission.Tree, n *Native) error {
 	flags := []string{"-race", "-trimpath", "-tags=raftlabrace"}
 
-	// Turn the detector off in the grader's support packages. The grader's version of package sync is missing from
-	// this list on purpose. It contains a copy of the generic code behind sync.Map, and the linker may use that copy
-	// for the whole program. Without instrumentation, the detector would miss that the copy's atomic operations
-	// synchronize goroutines.
+	// Turn the race detector off in the grader's support packages, except in the grader's version of sync. That
+	// package contains a copy of the generic code behind sync.Map, which the linker may use for the whole program. If
+	// the detector didn't see that code, it would miss that sync.Map synchronizes goroutines.
 	for _, p := range []string{"guest", "sched", "wire", "rand"} {
 		flags = append(flags, "-gcflags="+n.Kit+p+"=-race=false")
 	}

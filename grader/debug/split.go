@@ -12,8 +12,8 @@ import (
 // beforeSemicolon matches a line up to its first semicolon outside of quotes.
 var beforeSemicolon = regexp.MustCompile(`^((?:[^";]|"(?:[^"\\]|\\.)*")*);`)
 
-// cutCommand splits a line after its first command. The callback returns the servers' variables. It is called only for
-// the command "until", because loading the variables may require repeating the run.
+// cutCommand splits a line after its first command. The callback `state` returns the servers' variables. It is called
+// only for the command "until", because loading the variables may require repeating the run.
 func cutCommand(line string, state func() [][]host.Field) (first, rest string) {
 	m := beforeSemicolon.FindStringSubmatch(line)
 	if m == nil {

@@ -58,7 +58,8 @@ func (d *Debugger) formatLastChange(v variable, n int) string {
 	return ""
 }
 
-// assignments returns the statements of step n that assign to a variable, the last one first.
+// assignments returns the statements that assigned to v during step n of the run, the last one first. Steps are
+// numbered from 1.
 func (d *Debugger) assignments(n int, v variable) []grader.Change {
 	if d.rec.Steps[n-1].Server != v.server {
 		return nil

@@ -126,7 +126,8 @@ func (f *folder) file(name string) (*file, *pkg, bool) {
 	return p.files[i], p, true
 }
 
-// loadAll returns all of the student's packages, type-checked and sorted by directory. It leaves out the stubs.
+// loadAll returns all of the student's packages, type-checked and sorted by directory. It leaves out the lab's support
+// packages (Workspace.Stubs), whose directories begin with "/".
 func (f *folder) loadAll() []*pkg {
 	var all []*pkg
 	for _, dir := range slices.Sorted(maps.Keys(f.dirs)) {

@@ -22,8 +22,9 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// A process is the native program that hosts all servers of a run, started either directly or through Delve. It
-// connects to the simulator over a Unix socket, receives one event at a time, and answers with the server's effects.
+// A process is the native program that hosts all servers of a run, started either directly or through the Delve
+// debugger. It connects to the simulator over a Unix socket, receives one event at a time, and answers with what the
+// server did, such as sending messages.
 type process struct {
 	dir    string // the temporary working directory
 	cmd    *exec.Cmd
@@ -35,9 +36,9 @@ type process struct {
 	conn         net.Conn
 	in           *bufio.Reader
 	err          error // the first error on the connection
-	lastServerID int   // each incarnation of a server gets a new ID
+	lastServerID int   // a server gets a new ID each time it starts
 
-	stepTimeout    time.Duration // the real time allowed for one step; 0 means no limit
+	stepTimeout    time.Duration // the real time allowed for handling one event; 0 means no limit
 	onDebuggerExit func()        // called if the debugger ends the process; nil without a debugger
 }
 
@@ -151,14 +152,14 @@ func (o *output) String() string {
 	return o.tail.String()
 }
 
-// A server is the simulator's proxy for a server that runs in the native process. It implements sim.Server, and
-// represents one incarnation, so a restarted server gets a new proxy.
+// A server is the simulator's proxy for a server that runs in the native process. It implements sim.Server. A
+// restarted server gets a new proxy.
 type server struct {
 	p          *process
 	id         int
 	node       int
 	seed       uint64
-	history    *history         // the recording of this incarnation from the sandbox
+	history    *history         // what this server did in the earlier run in the sandbox
 	counters   host.CounterCopy // synchronizes the package variables that the nodes share
 	stepsTaken int
 	servers    int // the size of the cluster; node IDs from here up are clients

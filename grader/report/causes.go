@@ -62,8 +62,8 @@ func (r *Report) writeCauseHeading(c *grader.Cause) {
 	}
 }
 
-// writeBriefCause writes the cause of f compactly, with at most d.lines source lines. It omits lines that also appear
-// in the section with the code paths.
+// writeBriefCause writes the cause of f compactly, with at most d.lines source lines. If d.paths is set, the report
+// also lists the statements that stuck servers execute, and those lines are not repeated here.
 func (r *Report) writeBriefCause(f *grader.Failure, d detail) {
 	if f.Cause == nil {
 		return
@@ -129,8 +129,8 @@ func (r *Report) writeSourceLine(place, code, note string, forceNote bool) {
 	}
 }
 
-// writeCausePrints writes the last lines that the server printed up to the cause of f. It reports whether there were
-// any.
+// writeCausePrints writes the last lines that the server printed up to the mistake that caused f. It reports whether
+// there were any.
 func (r *Report) writeCausePrints(f *grader.Failure) bool {
 	c := f.Cause
 	if c == nil || len(c.Prints) == 0 {
@@ -154,8 +154,8 @@ func (r *Report) writeFollowingPanic(tests []*grader.TestResult) {
 	}
 }
 
-// writeOtherCauses briefly describes the groups of failures after groups[0]. It shows d.others groups, and then the
-// number of omitted groups.
+// writeOtherCauses briefly describes the failures other than the main one, groups[0]. Each group holds the tests that
+// fail for the same cause. It shows d.others groups, and then the number of omitted groups.
 func (r *Report) writeOtherCauses(groups [][]*grader.TestResult, d detail) {
 	if d.others == 0 {
 		return

@@ -11,7 +11,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// raftRPC matches the name of one of Raft's RPCs, such as Raft.AppendEntries, which is the same in all languages.
+// raftRPC matches the name of one of Raft's RPCs, such as Raft.AppendEntries, in English and Chinese texts alike.
 var raftRPC = regexp.MustCompile(`\bRaft\.[A-Z]`)
 
 // withRelevantEvents returns a shallow copy of failure. Unless the report is verbose, the copy omits events that would
@@ -35,9 +35,11 @@ func (r *Report) withRelevantEvents(failure *grader.Failure) *grader.Failure {
 	return f
 }
 
-// repeatsMessage reports whether a timeline with this single event would add nothing to the failure's message. There
-// are two such events: the statement that no node did anything, and the failing call itself if it comes without a
-// source line and without changed variables.
+// repeatsMessage reports whether a timeline with this single event would add nothing to the failure's message. That is
+// true for two events:
+//
+//   - The remark that no node did anything (Server < 0).
+//   - The failing call itself, if it has neither a source line nor changed variables.
 func repeatsMessage(step grader.TimelineEvent) bool {
 	isBareEvent := step.Record > 0 && step.Code == "" && step.Changes == ""
 	return step.Server < 0 || isBareEvent

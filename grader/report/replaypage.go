@@ -136,8 +136,8 @@ type runInfo struct {
 
 // Decoded holds the messages, saved state and commands of a student's servers, in readable form.
 type Decoded struct {
-	// Values holds the decoded values. The map At leads from the index of a trace record to the indexes of that
-	// record's values. Records with the same data share their values.
+	// Values holds the decoded values. At[i] lists the values of the trace's record i, as indexes into Values. Records
+	// with the same data share their values.
 	Values []any         `json:"values"`
 	At     map[int][]int `json:"at"`
 	// Shards lists the changes in the placement of shards. It is empty unless the run is of a sharded service.

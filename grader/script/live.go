@@ -13,8 +13,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// mainFunction returns the function for the main thread of a run. Normally that is the test's function. If the
-// callback `live` is not nil, it is a loop that gets Starlark expressions from the callback and evaluates them.
+// mainFunction returns the Starlark function that controls a run. Normally that is the lab's test. If the callback
+// `live` is not nil, it is a loop that gets Starlark expressions from the callback and evaluates them.
 func (r *runner) mainFunction(seed uint64, live func() (string, bool)) starlark.Callable {
 	if live == nil {
 		if r.test.hasPauses(seed) {
@@ -41,11 +41,12 @@ func (r *runner) mainFunction(seed uint64, live func() (string, bool)) starlark.
 	})
 }
 
-// endedByViolation reports whether a violation ended the run. A live cluster keeps running after violations.
+// endedByViolation reports whether a violated property ended the run. An interactive run (r.live) continues after
+// violations.
 func (r *runner) endedByViolation() bool { return !r.live && r.checker.Violation() != nil }
 
-// mIntercept implements c.intercept. It drops, delays or duplicates a message in flight, and returns whether it found
-// such a message.
+// mIntercept implements the Starlark method c.intercept. It drops, delays or duplicates a message in flight, and
+// returns whether it found such a message.
 func (r *runner) mIntercept(a call) (starlark.Value, error) {
 	var from, to, skip int
 	var what string

@@ -35,7 +35,7 @@ const (
 	RecLink  RecordKind = 35 // Node -> Peer (-1: all); Data: the new Link as text
 	RecDrop  RecordKind = 36 // ID: message; Node: sender; Peer: receiver; Name: reason
 	RecDup   RecordKind = 37 // ID: message that will arrive once more
-	RecArm   RecordKind = 38 // Node; Name: the crash point, delay rule or block that was set
+	RecArm   RecordKind = 38 // Node; Name: the crash, message delay or message block that was scheduled
 
 	// Records of tests, clients and checks. Node is the server that the record is about, or -1.
 	RecLine      RecordKind = 48 // Name: the file:line that the test is executing

@@ -19,7 +19,7 @@ var (
 
 	// ifGroup matches a condition such as "// if shardctrler uses a group of kvraft instead of kvsrv". The line is
 	// kept if shardctrler is a client of the replicated service kvraft, and not of the single server kvsrv. This
-	// condition also works in the adapter's doc comment, which lists the required packages.
+	// condition also works in the doc comment of the lab's package main, which lists the required packages.
 	ifGroup = regexp.MustCompile(`(?m)^.*// if (\w+) uses a group of (\w+) instead of (\w+)\n`)
 
 	// ifVariables matches a condition such as "// if lock has variables". The line is kept if there is a package
@@ -27,9 +27,8 @@ var (
 	ifVariables = regexp.MustCompile(`(?m)^.*// if (\w+) has variables\n`)
 )
 
-// keepIf returns src without the conditional lines whose condition is false. For each line that matches the pattern,
-// keepIf passes the captured names to the function holds. If the result is false, the line is replaced with an empty
-// comment.
+// keepIf returns src without the conditional lines whose condition is false. For each line that matches `condition`,
+// it passes the captured names to the callback `holds`. If the result is false, the line becomes an empty comment.
 func keepIf(src []byte, condition *regexp.Regexp, holds func(names []string) bool) []byte {
 	return condition.ReplaceAllFunc(src, func(line []byte) []byte {
 		if holds(condition.FindStringSubmatch(string(line))[1:]) {
@@ -44,6 +43,7 @@ func keepIf(src []byte, condition *regexp.Regexp, holds func(names []string) boo
 func (l *layout) packageImports(f *folder, from, to string) bool {
 	dir := l.findPackage(f, from)
 	return dir != "" && slices.ContainsFunc(importsOf(f.list(dir)), func(imp string) bool {
+		// MIT's folder for a package such as kvraft may be named kvraft1.
 		return strings.TrimSuffix(path.Base(imp), "1") == to
 	})
 }

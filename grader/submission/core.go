@@ -30,9 +30,9 @@ var coreRPCs = []string{"AppendEntries", "InstallSnapshot", "RequestVote"}
 // depend on the student's go.mod.
 const coreBuildLine = "//go:build go1.22\n\n"
 
-// findOnReference replaces findMain if the service runs on the reference Raft. It sets l.main.dir to the folder of
-// package raft, which need not exist. It returns the import paths from which the caller infers the module and the
-// course year.
+// findOnReference is used instead of findMain if the student's service runs on the reference Raft. It sets l.main.dir
+// to the folder of package raft, which need not exist. It returns the import paths from which the caller infers the
+// module and the course year.
 func (l *layout) findOnReference(f *folder) (imports []string, err error) {
 	own := l.lab.servicePackages()
 	if !l.lab.HasRaft() || len(own) == 0 {
@@ -49,8 +49,8 @@ func (l *layout) findOnReference(f *folder) (imports []string, err error) {
 		return nil, fail(Internal, err, i18n.Sprintf("the lab: %s", "实验：%s", err.Error()), i18n.Text{})
 	}
 
-	// A lab with a single adapter is the same in every course year, so finding the service is enough. Other labs need
-	// the student's package raft to detect the year.
+	// If the lab has only one version of its package main (adapter), the course year doesn't matter, and finding the
+	// service is enough. Other labs need the student's package raft to detect the year.
 	if dir := path.Join(f.searchRoot(), own[0]); len(all) == 1 && hasPackage(f.list(dir), own[0]) {
 		l.main.dir = path.Join(f.searchRoot(), raftPackage)
 		l.anyYear = true
@@ -80,7 +80,7 @@ var coreClassic string
 func (t *Tree) addReferenceRaft() error {
 	c := t.code
 
-	// add copies the files of a file system to a subfolder of KitFolder, and prepends the text start to each file.
+	// add copies all files except tests to the subfolder `under` of KitFolder, and prepends `start` to each.
 	add := func(from fs.FS, under, start string) error {
 		return fs.WalkDir(from, ".", func(p string, e fs.DirEntry, err error) error {
 			if err != nil || e.IsDir() || strings.HasSuffix(p, "_test.go") {

@@ -208,8 +208,8 @@ func runCase(t *testing.T, archive *txtar.Archive) string {
 	return got
 }
 
-// describeOutcome prepares a submission, and also builds it if the build options are not nil. It returns the error or
-// a summary of the tree as text.
+// describeOutcome prepares a submission, and also builds it if `compile` is not nil. It returns the error as text, or
+// else the detected course year and the lists of included and skipped files.
 func describeOutcome(src submission.Source, compile *build.Options) string {
 	var b strings.Builder
 	tree, err := submission.Prepare(src)

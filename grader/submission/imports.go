@@ -53,8 +53,8 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 
 	switch kit := framework[path.Base(imp)]; {
 	case kit != "":
-		// Files may import the same kit package under different paths, such as tester and tester1. The first import
-		// determines the path, and all later imports are redirected to it.
+		// Files may import the same support package under different paths, such as tester and tester1. The first
+		// import determines the path, and all later imports are redirected to it.
 		want := c.kitPaths[kit]
 		if want == "" {
 			want = imp
@@ -77,7 +77,7 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 			"Use only labrpc, labgob, raftapi and tester.",
 			"请只使用 labrpc、labgob、raftapi 和 tester。")))
 	case imp == "sync":
-		// Use the kit's package sync, which yields to other goroutines at points that depend on the run's seed.
+		// Use the grader's version of sync, which yields to other goroutines at points that depend on the run's seed.
 		replace(c.kitPath("sync"))
 	case f.seedsRand(spec, imp):
 		replace(c.kitPath("rand"))
@@ -96,8 +96,8 @@ func (c *checker) checkImport(p *pkg, f *file, spec *ast.ImportSpec) {
 }
 
 // seedsRand reports whether spec imports math/rand and f uses rand.Seed. imp is the path in spec. Servers with the
-// same seed would choose the same election timeouts. So the caller redirects the import to the kit's package rand,
-// which gives each server different numbers.
+// same seed would choose the same election timeouts. So the caller substitutes the grader's version of rand, which
+// gives each server different numbers.
 func (f *file) seedsRand(spec *ast.ImportSpec, imp string) bool {
 	return imp == "math/rand" && f.mentions(spec, "rand", "Seed")
 }

@@ -140,6 +140,7 @@ func (l *layout) findModule(f *folder, src *Source, imports []string) error {
 		}
 	}
 
+	// f.root is nil if the files aren't on disk, so that there are no parent folders to search.
 	if f.root != nil && !src.Confine {
 		if found, err := l.findModuleAbove(f, imports); found || err != nil {
 			return err

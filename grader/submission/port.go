@@ -30,8 +30,8 @@ var otherSystems = []string{"js", "linux"}
 // otherSystems, and picks the GOOS whose files declare the most missing names.
 func (c *checker) listDependency(p *pkg, at location) *dir {
 	best := at.f.list(at.dir)
-	// If no file was skipped, another GOOS can't help. Neither can it for golang.org/x/sys, because the system calls
-	// of other operating systems don't work in the sandbox.
+	// If no file was skipped, another GOOS would add nothing. Don't try it for golang.org/x/sys either, because the
+	// system calls of other operating systems don't work in the sandbox.
 	if best == nil || len(best.skipped) == 0 || at.module.Path == "golang.org/x/sys" {
 		return best
 	}

@@ -20,7 +20,7 @@ import (
 
 // A file is a parsed Go file of the submission, with the edits to apply before it is compiled.
 type file struct {
-	given       bool   // the file comes from Lab.Given, and not from the student
+	given       bool   // the lab supplies this file (Lab.Given); the student didn't write it
 	displayPath string // path for messages, relative to the student's folder
 	path        string // key in Tree.Files
 	src         []byte // the text that was parsed, without the edits
@@ -198,7 +198,7 @@ func splice(src []byte, edits []edit) []byte {
 }
 
 // parse returns the syntax tree of src. If src has syntax errors, parse adds the first error to ps and returns nil.
-// The parameter shown is the file's path for messages.
+// Messages refer to the file by the path `shown`.
 func parse(fset *token.FileSet, shown string, src []byte, ps *problems) *ast.File {
 	if at := indexInvalidUTF8(src); at >= 0 {
 		from := "gbk"
@@ -278,6 +278,7 @@ func importName(spec *ast.ImportSpec) string {
 		return spec.Name.Name
 	}
 	imp, _ := strconv.Unquote(spec.Path.Value)
+	// The grader replaces MIT's support packages, whose names may differ from their folders: tester1 is tester.
 	if kit := framework[path.Base(imp)]; kit != "" {
 		return kit
 	}
@@ -438,8 +439,8 @@ func (f *file) packageOf(name string) string {
 // unknownType is the placeholder for a type that cannot be identified without type checking.
 const unknownType = "?"
 
-// typesDiffer reports whether two lists of type names are certainly different. In the first list, a name that contains
-// unknownType matches any type.
+// typesDiffer reports whether two lists of type names are certainly different. A name in `got` that contains
+// unknownType, such as "*?", matches any type.
 func typesDiffer(got, want []string) bool {
 	if len(got) != len(want) {
 		return true

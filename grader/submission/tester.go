@@ -37,8 +37,8 @@ type testerPersister struct {
 	file *file
 }
 
-// findTesterPersister returns the student's Persister from package tester, or nil if the kit's Persister should be
-// used. If the student changed MIT's Persister in a way that the grader can't run, a note is added to Edition.Why.
+// findTesterPersister returns the student's Persister from package tester, or nil if the grader's own Persister should
+// be used. If the student changed MIT's Persister in a way that the grader can't run, a note is added to Edition.Why.
 func (c *checker) findTesterPersister() *testerPersister {
 	imp := c.kitPaths["tester"]
 	if c.layout.year.classic || c.layout.onReference || !strings.HasPrefix(imp, c.layout.edition.Module+"/") {
@@ -50,8 +50,8 @@ func (c *checker) findTesterPersister() *testerPersister {
 		return nil
 	}
 
-	// Find the file f that declares Persister. The set named elsewhere collects the names that the package's other
-	// files declare, with keys such as ".Save" for methods of Persister.
+	// Find the file f that declares Persister. Collect the names that the other files declare in `elsewhere`, with
+	// keys such as ".Save" for methods of Persister.
 	elsewhere := make(map[string]bool)
 	var f *file
 	for _, s := range d.sources {
@@ -90,7 +90,7 @@ func (c *checker) findTesterPersister() *testerPersister {
 	rejected := len(c.compileErrors.list) > len(broken.list) || len(c.refusals.list) > len(refused.list)
 
 	// If the server needs the student's Persister, the student must fix any problems in it. Otherwise, the grader can
-	// fall back on the kit's Persister, so these problems must not fail the build.
+	// fall back on its own Persister, so these problems must not fail the build.
 	usable := !rejected && !usesFiles(f)
 	if own != nil && (needed || usable) {
 		return own
@@ -127,14 +127,13 @@ func usesFiles(f *file) bool {
 	})
 }
 
-// adoptPersister checks the file that declares the student's Persister, which is p's only file, and instruments the
-// Persister to report each save. The set named elsewhere holds the names from the other files of the student's package
-// tester, which the kit replaces.
+// adoptPersister checks the student's Persister, and instruments it to report each save. p contains only the file that
+// declares it. The grader replaces the other files of package tester, and `elsewhere` holds the names declared there.
 //
 // The result is nil if the file can't be used, because it:
 //
 //   - uses a name from those other files;
-//   - redeclares a name of the kit;
+//   - redeclares a name from the grader's package tester;
 //   - has no method that writes a field of the Persister; or
 //   - imports package testing or another submitted package.
 func (c *checker) adoptPersister(p *pkg, elsewhere map[string]bool) *testerPersister {
@@ -210,9 +209,8 @@ func joinTokens(src []byte) string {
 	return strings.Join(words, " ")
 }
 
-// callsExtraMethod reports whether the server calls an extra method of the student's Persister, which f declares. A
-// method is extra if the kit's Persister lacks it, or has a different signature for it. Calls are matched by name
-// only.
+// callsExtraMethod reports whether the server calls a Persister method that the grader's own Persister lacks, or has
+// with a different signature. f declares the student's Persister. Calls are matched by name only.
 func (c *checker) callsExtraMethod(f *file) bool {
 	src, err := fs.ReadFile(kit.FS, "tester/persister.go")
 	if err != nil {

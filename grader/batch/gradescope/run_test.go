@@ -51,7 +51,8 @@ feedback = {hide_seeds = true, hidden = ["agreement"]}
 			t.Errorf("%s: score %g, expected %g and %s", c.rule, s.score, c.score, c.visibility)
 		}
 
-		// The results must not reveal the seed or the instructor's reasons, not even in the compressed history.
+		// The results must not reveal the seed or the instructor's reasons. That includes the compressed data about
+		// earlier submissions.
 		var results struct {
 			Extra extraData `json:"extra_data"`
 		}

@@ -15,8 +15,8 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// This file splits a download, the folder or archive with a whole class's work, into submissions. It recognizes the
-// system and the student from each file's name.
+// This file splits a download, the folder or archive with a whole class's work, into submissions. Each file's name
+// reveals the student, and whether the file comes from Canvas, Moodle or another system.
 
 // A System is the learning management system that a file comes from.
 type System string
@@ -40,7 +40,7 @@ type Submission struct {
 	// Late means that the system marked the submission as late.
 	Late      bool
 	Submitted time.Time // zero unless the download gives the time with a time zone
-	LocalTime string    // the submission time in the layout table.Local, if its zone is unknown
+	LocalTime string    // the submission time if its zone is unknown, such as "2026-10-01T21:40:00"
 	Group     string    // identifies the group that shares the submission, or ""
 	Files     []File
 
@@ -100,7 +100,7 @@ var (
 	reasonResubmitted = i18n.New("the student submitted again later", "学生之后重新提交过")
 )
 
-// Read lists the submissions in a download. The second argument is the name of the download's folder.
+// Read lists the submissions in fsys, which holds a class's downloaded work. `name` is the name of that folder.
 func Read(fsys fs.FS, name string) (*Download, error) {
 	d, err := readFolder(fsys, ".", name)
 	if err != nil || d.Recognised() {
@@ -223,8 +223,9 @@ func Single(name string) *Submission {
 	return d.Submissions[0]
 }
 
-// add adds the file or folder at path p to its student's submission, or to d.Unused. dir is true if p is a folder. The
-// parameter `folder` is the name of p's parent, and notCanvas is the result of sharedNumbers for that parent.
+// add adds the file or folder at path p to its student's submission, or to d.Unused. dir is true if p is a folder, and
+// `folder` is the name of p's parent. notCanvas holds pairs of numbers that look like Canvas's IDs but aren't, such as
+// 451_3 in cs_451_3_ana.zip.
 func (d *Download) add(fsys fs.FS, p string, dir bool, folder string, notCanvas map[string]bool) {
 	name := path.Base(p)
 	if m := moodleEntry.FindStringSubmatch(name); m != nil {

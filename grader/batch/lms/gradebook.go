@@ -20,10 +20,10 @@ type GradeBook struct {
 
 // Person is a student in a grade book.
 type Person struct {
-	ID     string // the student's name as it appears in the file names of a download
+	ID     string // the student's name as it appears in the names of downloaded submissions
 	Name   string
 	Email  string
-	Number string   // the user ID in the system; "" if a spreadsheet program rounded it
+	Number string   // the user ID in Canvas, Moodle or GitHub; "" if a spreadsheet program rounded it
 	Names  []string // all identifiers that other files may use for the student
 	Group  string
 	// Submitted is the time of the submission as the system shows it; "" if it is unknown.
@@ -111,16 +111,16 @@ func (g *GradeBook) Only(keep func(person int) bool) *GradeBook {
 	return &out
 }
 
-// columnIndex returns the index of the column with the given header, or -1. Unlike Table.Column, it also finds columns
-// that the table's Kind doesn't list. A Kind lists only the columns that are included in the upload of grades.
+// columnIndex returns the index of the column with the given header, or -1. It searches all columns. Table.Column
+// knows only the columns that are also written to the file for uploading grades.
 func columnIndex(t *table.Table, name string) int {
 	return slices.IndexFunc(t.Header, func(h string) bool { return strings.EqualFold(h, name) })
 }
 
 // readPerson returns the student in a row, or nil if the row is not a student's.
 //
-// Results folders refer to the students of a stored grade book by index, so every release must accept exactly the same
-// rows. That is why a placeholder such as "-" counts as ordinary text when deciding whether a row is a student's.
+// Don't change which rows count as students: results folders refer to "the nth student" of a stored grade book. That
+// is why a placeholder such as "-" counts as ordinary text in this decision.
 func readPerson(system System, t *table.Table, r table.Row) *Person {
 	// Both helpers return a cell of the row. Only the second one turns a placeholder such as "-" into "".
 	get := func(key string) string {

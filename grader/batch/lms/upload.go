@@ -46,7 +46,7 @@ type Change struct {
 	Old     string  `json:"old,omitempty"`
 	New     string  `json:"new"`
 	// Final means that the old grade can't be replaced. That is the case if the student is excused, if the student was
-	// graded by hand without a submission, or if the system locked the grade.
+	// graded by hand without a submission, or if Moodle locked the grade.
 	Final bool `json:"final,omitempty"`
 }
 
@@ -54,7 +54,7 @@ type Change struct {
 type Upload struct {
 	CSV        []byte   `json:"-"`
 	Assignment string   `json:"assignment"` // the header of the column with the grades
-	Max        float64  `json:"max"`        // the assignment's maximum points in the system; 0 if unknown
+	Max        float64  `json:"max"`        // the assignment's maximum points in Canvas or Moodle; 0 if unknown
 	Changes    []Change `json:"-"`          // in the order of GradeBook.People
 }
 
@@ -98,11 +98,11 @@ func (g *GradeBook) Fill(titles []string, grades []*Points) (out []byte, most fl
 
 // Upload returns the grade book with the grades filled in, and the change for each student. The grades must be in the
 // order of g.People(), and a nil grade leaves the cell unchanged. Grades are scaled to the assignment's maximum points
-// in the system. Old grades stay unless `replace` is true.
+// in the grade book. Old grades stay unless `replace` is true.
 //
-// For Canvas, the first argument is the name or number of the assignment. If it is "", Upload looks for one of the
-// titles in the headers. If no single column fits, the error is a *ColumnError. The columns of other assignments are
-// left out, so that the upload can't reset them.
+// For Canvas, `assignment` selects the column by the assignment's name or number. If it is "", Upload looks for one of
+// the titles in the headers. If no single column fits, the error is a *ColumnError. The columns of other assignments
+// are left out, so that the upload can't reset them.
 func (g *GradeBook) Upload(assignment string, titles []string, grades []*Grade, replace bool) (*Upload, error) {
 	t := g.table()
 	col, err := g.findGradeColumn(t, assignment, titles)
@@ -184,7 +184,7 @@ func decideChange(t *table.Table, row table.Row, col int, grade *Grade, maxPoint
 
 	c := Change{Old: table.Clean(row.Cells[col]), New: strconv.FormatFloat(x, 'f', -1, 64)}
 	old, isNumber := parsePoints(t, c.Old)
-	locked := slices.Contains([]string{"No", "否"}, t.Get(row, "open"))
+	locked := slices.Contains([]string{"No", "否"}, t.Get(row, "open")) // Moodle's column "Grade can be changed"
 	switch {
 	case isNumber && math.Round(old*100)/100 == x:
 		c.Outcome = Unchanged
@@ -202,7 +202,7 @@ func decideChange(t *table.Table, row table.Row, col int, grade *Grade, maxPoint
 	return c
 }
 
-// uploadHeader returns the names of the columns as the system spells them.
+// uploadHeader returns the names of the columns as Canvas or Moodle spells them. col is the index of the grade column.
 func uploadHeader(t *table.Table, col int) []string {
 	cells := slices.Clone(t.Header)
 	for _, c := range t.Kind.Columns {
@@ -211,12 +211,12 @@ func uploadHeader(t *table.Table, col int) []string {
 			cells[i] = c.Names[k]
 		}
 	}
-	cells[col] = norm.NFKC.String(cells[col]) // Canvas needs ASCII brackets around the number
+	cells[col] = norm.NFKC.String(cells[col]) // Canvas needs ASCII parentheses, as in "Raft (7)"
 	return cells
 }
 
-// uploadRow returns the cells of a row in the order that Canvas expects, without the columns that the system doesn't
-// need. It escapes text that looks like a formula. col is the index of the grade.
+// uploadRow returns the cells of a row in the order that Canvas expects, without the columns that an upload doesn't
+// need. It escapes text that looks like a spreadsheet formula. col is the index of the grade column.
 func (g *GradeBook) uploadRow(t *table.Table, col int, cells []string) []string {
 	var out []string
 	grade := table.Clean(cells[col])
@@ -302,7 +302,7 @@ func formatNumber(f float64) string { return strconv.FormatFloat(f, 'f', -1, 64)
 
 var threeDecimals = regexp.MustCompile(`^\d+[.,]\d{3}$`)
 
-// parsePoints parses a grade or a maximum. Moodle never groups digits, so 100.000 is 100 there.
+// parsePoints parses a grade or the maximum points. Moodle uses no thousands separators, so its "100.000" means 100.
 func parsePoints(t *table.Table, cell string) (float64, bool) {
 	if t.Kind == moodleTable && threeDecimals.MatchString(cell) {
 		cell += "0" // a fourth decimal makes the number unambiguous for table.Number

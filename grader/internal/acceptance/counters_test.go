@@ -13,8 +13,8 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 )
 
-// The clerks of this service take their IDs from a package-level counter, but only long after MakeClerk returns. The
-// nodes must still share the counter at that time.
+// The clients in this solution take their IDs from a package-level counter, but only long after MakeClerk returns. The
+// simulated nodes must still share the counter at that time.
 func TestCountersAreSharedWheneverTheyAreUsed(t *testing.T) {
 	t.Parallel()
 	if _, res := gradeTest(t, fromCase("group-clerk-counter"), "shardkv", "shards/concurrent"); res.Failure != nil {

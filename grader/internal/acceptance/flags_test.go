@@ -34,8 +34,8 @@ func cacheDir(t testing.TB) string {
 	return filepath.Join(dir, "raftlab")
 }
 
-// seedsOf returns the first seed and the number of seeds for grading a correct server. The number is normally the
-// argument, where 0 means the default of each of the lab's tests. The flag -short reduces the number to 1, and the
+// seedsOf returns the first seed and the number of seeds for grading a correct server. The number is normally
+// `standard`, where 0 lets each of the lab's tests use its default. The flag -short reduces the number to 1, and the
 // flag -seeds overrides both.
 func seedsOf(standard int) (first uint64, n int) {
 	if testing.Short() {

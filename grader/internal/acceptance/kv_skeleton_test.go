@@ -76,8 +76,8 @@ func TestSkeletonsOfServices(t *testing.T) {
 		"\treturn nil\n", "\ttext, _, _ := sck.Get(\"config\")\n\treturn shardcfg.FromString(text)\n",
 	).Replace(string(skeleton)))}}
 
-	// Two of the unfinished programs below already pass some tests, which this map lists by program name. As at MIT,
-	// these tests need only the controller's storage, or only one replica group.
+	// Two of the unfinished programs below already pass some of the lab's tests. This map lists those tests by
+	// program. Like their MIT counterparts, they need only the controller's storage, or only one replica group.
 	passing := map[string][]string{
 		"shards without groups":  {"shards/init_query"},
 		"shards that don't move": {"shards/init_query", "shards/one_group", "fencing/rivals", "fencing/rivals_unreliable"},

@@ -73,6 +73,7 @@ func readRace(t *testing.T, file string) plantedRace {
 		t.Fatalf("%s: want the lines first: and second:, and edits", file)
 	}
 
+	// Each edit takes three files of the archive: the path, the old text and the new text.
 	for e := range slices.Chunk(a.Files, 3) {
 		r.Edits = append(r.Edits, corpus.Edit{
 			File: strings.TrimSpace(string(e[0].Data)), Old: string(e[1].Data), New: string(e[2].Data),
@@ -251,7 +252,7 @@ func TestValidProgramsHaveNoRaces(t *testing.T) {
 			p := setup{Dir: ".", Files: f.files(t), Lab: labNamed(t, f.lab).Files(), OnReference: f.onReference}.mustBuild(t)
 			res := defaultRaces(t, p, 1)
 
-			// In a part of the lab that it doesn't implement, a server may keep retrying a log repair until the race
+			// An unfinished server may keep retrying a log repair in tests of features that it lacks, until the race
 			// detector gives up on the run. An incomplete check is therefore acceptable for unfinished programs.
 			mayBeIncomplete := len(f.missingParts) > 0 && strings.Contains(res.RacesUnchecked.En, "stopped early")
 			if found := res.Races(); found != nil || (!res.RacesUnchecked.IsZero() && !mayBeIncomplete) {

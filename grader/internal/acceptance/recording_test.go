@@ -15,8 +15,8 @@ import (
 )
 
 // Recording the servers' variables must not change a run, whether the server is correct or buggy. For a buggy server,
-// this test records only the run that exposes the bug. With -soak, it records the runs of the whole lab part that
-// should find the bug, up to the first failure.
+// this test records only the run that exposes the bug. With -soak, it records all tests in the bug's part of the lab,
+// up to the first failure.
 func TestRecordingChangesNoRun(t *testing.T) {
 	t.Parallel()
 	bugs := bugsIn(t, "bugs")

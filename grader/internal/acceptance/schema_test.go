@@ -69,8 +69,8 @@ func (w runWithSchema) describeCalls(v *schema.Schema) (lines []string) {
 	return lines
 }
 
-// The correct server uses the names from the Raft paper, so its messages can be decoded by name. In renamed copies of
-// the server, the grader must find the meanings of the fields by experiments. Both ways must give the same values.
+// testdata/correct uses the names from the Raft paper, so its messages can be decoded by name. In renamed copies, the
+// grader must infer the meanings of the fields by experimenting with the server. Both ways must give the same values.
 func TestExperimentsFindWhatTheUsualNamesSay(t *testing.T) {
 	want := observedRun(t, folder("correct")).describeCalls(nil)
 	for _, kind := range []schema.Kind{schema.Vote, schema.Append, schema.Snapshot} {

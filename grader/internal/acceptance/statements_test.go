@@ -97,18 +97,18 @@ func checkStatements(t *testing.T, p *grader.Program, failed *grader.TestResult)
 	return wrong
 }
 
-// eventRemarks splits the text of an event into four groups. All but the second are optional.
+// eventRemarks splits the description of an event into four capture groups. All but the second are optional.
 //
-//  1. A key whose shard moves.
-//  2. The statement itself.
-//  3. A remark that the message is lost.
-//  4. The number of similar calls.
+//  1. A key whose shard moves to another replica group.
+//  2. The main sentence, such as "server 1 crashes".
+//  3. The remark ", which gets lost".
+//  4. The number in "similar calls: 3 more".
 var eventRemarks = regexp.MustCompile(`(?s)^(?:the key "(.*?)" leaves or enters a group: )?(.*?)(, which gets lost)?(?:; similar calls: (?:at least )?(\d+) more)?$`)
 
-// confirmsRemarks reports whether an explanation's remarks on the message in c.records[record] are true:
+// confirmsRemarks checks what a failure's explanation claims about the message in c.records[record]:
 //
 //   - The message must contain the given key.
-//   - If the parameter `lost` is true, the message must never arrive.
+//   - If `lost` is true, the message must never arrive.
 //   - The run must have at least `repeats` similar messages. This is a decimal number, or "" for none.
 func (c *traceChecker) confirmsRemarks(record int, key string, lost bool, repeats string) bool {
 	m := c.findSend(c.records[record].ID)
@@ -125,7 +125,8 @@ func (c *traceChecker) confirmsRemarks(record int, key string, lost bool, repeat
 	return n <= alike && strings.Contains(string(m.Data), key)
 }
 
-// A traceChecker checks one statement at a time against the trace of a run.
+// A traceChecker checks the statements in a failure's explanation, such as "server 1 crashes", against the run's
+// trace.
 type traceChecker struct {
 	servers int
 	records []sim.Record // the trace up to the failure
@@ -133,7 +134,7 @@ type traceChecker struct {
 	sends   map[uint64]int // maps a message ID to the index of its RecSend record
 	end     sim.Time       // the time of the failure
 	time    sim.Time       // the time of the current statement
-	words   []string       // the values of the current statement's placeholders
+	words   []string       // the variable parts of the current statement, such as "server 1"
 }
 
 // number returns c.words[i] as a number or node ID. "server 2" is node 2, and "client 0" is the first node after the
@@ -237,8 +238,8 @@ func (c *traceChecker) duration(i int) sim.Time {
 	return sim.Time(d) * map[string]sim.Time{"s": sim.Second, "ms": sim.Millisecond}[unit]
 }
 
-// matchesMessage reports whether the current statement describes the message r correctly. c.words[method] must be the
-// name of the RPC. c.words[method+1] must be empty, or list the message's fields in parentheses.
+// matchesMessage reports whether the sentence being checked describes the message r correctly. c.words[method] must be
+// the name of the RPC. c.words[method+1] must be empty, or list the message's fields in parentheses.
 func (c *traceChecker) matchesMessage(r *sim.Record, method int) bool {
 	if r.Name != c.words[method] {
 		return false
@@ -453,11 +454,11 @@ func (c *traceChecker) hasVoted(voter, candidate, term int) bool {
 	})
 }
 
-// confirmsVote checks a statement whose first three placeholders are a voter, a candidate and a term.
+// confirmsVote checks a sentence such as "Server 0 votes for server 1 in term 2".
 func confirmsVote(c *traceChecker) bool { return c.hasVoted(c.number(0), c.number(1), c.number(2)) }
 
-// confirmsSavedEntry loosely checks a statement whose first two placeholders are a server and a log index. The server
-// must have saved something, and some call of Start must have returned the index.
+// confirmsSavedEntry loosely checks a sentence such as "Server 0 removes entry 5 from its saved log". The server must
+// have saved something, and some call of Start must have returned that index.
 func confirmsSavedEntry(c *traceChecker) bool {
 	return c.hasRecord(sim.RecSave, c.number(0), func(*sim.Record) bool { return true }) &&
 		slices.ContainsFunc(c.records, func(r sim.Record) bool { return r.Kind == sim.RecRespond && int(r.Index) == c.number(1) })

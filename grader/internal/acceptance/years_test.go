@@ -133,7 +133,7 @@ func (y *year) writeFiles(t *testing.T) string {
 	dir := t.TempDir()
 	for name, data := range y.files {
 		if len(data) == 0 {
-			continue // a year's archive uses an empty file to delete a file that it inherits from another year
+			continue // an empty file in the archive means "delete the file inherited from the base year"
 		}
 		to := filepath.Join(dir, filepath.FromSlash(name))
 		if err := os.MkdirAll(filepath.Dir(to), 0o777); err != nil {
@@ -268,8 +268,9 @@ func TestEveryYearFromEveryFolder(t *testing.T) {
 	}
 }
 
-// The grader replaces MIT's framework packages, but keeps methods that a student added to them. It must not mistake
-// MIT's original methods for a student's additions, even if the student's code calls methods with the same names.
+// The grader replaces MIT's support packages, such as labrpc, but keeps methods that a student added to them. It must
+// not mistake MIT's original methods for a student's additions, even if the student's code calls methods with the same
+// names.
 func TestCourseCodeIsNoAddition(t *testing.T) {
 	for _, name := range []string{"2020", "2021", "2022", "2023", "2024", "2025", "2026"} {
 		t.Run(name, func(t *testing.T) {

@@ -31,9 +31,9 @@ type (
 	}
 )
 
-// WriteClassroom writes a sheet as JSON for GitHub Classroom's autograding reporter. Each test
-// is worth one point, because some versions of the reporter count passed tests and others add
-// up scores. Hidden tests count but show no details.
+// WriteClassroom writes one student's results as JSON for GitHub Classroom's autograding reporter. Each test is worth
+// one point, because some versions of the reporter count passed tests and others add up scores. Hidden tests count but
+// show no details.
 func WriteClassroom(w io.Writer, s *Sheet) error {
 	m := messagesIn(s.Lang)
 	c := classroom{Version: 1, Status: "pass", MaxScore: len(s.Tests), Tests: []classroomTest{}}

@@ -133,8 +133,8 @@ func (c *Calls) findWrappers(pass *analysis.Pass, functions []function) {
 	}
 }
 
-// findForwardedParams looks for an RPC in the function fd whose args and reply are both parameters of fd. It returns
-// the indexes of these two parameters. ok is false if fd makes no such RPC.
+// findForwardedParams checks whether the function fd passes two of its own parameters to an RPC, as the args and the
+// reply. If so, it returns the indexes of these parameters and true.
 func (c *Calls) findForwardedParams(pass *analysis.Pass, fd *ast.FuncDecl) (indexes [2]int, ok bool) {
 	params := make(map[types.Object]int)
 	n := 0

@@ -15,11 +15,11 @@ import (
 type Assumption int
 
 const (
-	// UnmatchedRow applies to a table row that matches no known student. It assumes that the row is an additional
-	// student, and not a typo.
+	// UnmatchedRow applies to a row of a roster file that matches no known student. It assumes that the row is an
+	// additional student, and not a typo.
 	UnmatchedRow Assumption = iota
-	// UnmatchedTime applies to a submission time that fits no attempt, and assumes that the time can be ignored. In
-	// particular, a team without code submitted nothing, even if a table gives a member a submission time.
+	// UnmatchedTime applies if an input table lists a submission time that fits none of the submitted attempts. It
+	// assumes that the time can be ignored. For example, a team without code still counts as having submitted nothing.
 	UnmatchedTime
 	// Outdated assumes that the last downloaded attempt counts, although a grade book shows a later submission.
 	Outdated
@@ -28,19 +28,19 @@ const (
 	// OtherAssignment assumes that a Moodle worksheet belongs to the same assignment as the previous one, although its
 	// participant numbers differ.
 	OtherAssignment
-	// SameNameRoster assumes that the extensions of two roster files both count if the files have the same name but
-	// are in different folders.
+	// SameNameRoster applies if two roster files have the same name but are in different folders. It assumes that the
+	// deadline extensions in both files count.
 	SameNameRoster
 	// GroupKind assumes that a group is a team if one member submitted, and a course section if several did.
 	GroupKind
-	// Backdated applies if the first table of teams was passed without a download of code. It assumes that these teams
-	// also made all earlier attempts.
+	// Backdated applies if the instructor passed the first list of teams without any submissions. It assumes that all
+	// earlier attempts were made by these teams too.
 	Backdated
 	// Unlisted applies if a roster file lists only part of a team. It assumes that nothing changes for the other
 	// members.
 	Unlisted
 	// SharedNumber applies if different file names contain the same number, which looks like a Canvas user ID but is
-	// in no table. It assumes that the files belong to one student.
+	// in no grade book. It assumes that the files belong to one student.
 	SharedNumber
 	// TwoTeams assumes that the first team counts if a roster file puts a student into two teams.
 	TwoTeams
@@ -49,7 +49,7 @@ const (
 	UnreadCommit
 )
 
-// assume records an assumption about the student. The second argument names the file, group or attempt concerned.
+// assume records an assumption about the student. `about` names the file, group or attempt concerned.
 func (s *Student) assume(assumption Assumption, about string) {
 	if s.Assumptions == nil {
 		s.Assumptions = make(map[Assumption]string)
@@ -60,6 +60,7 @@ func (s *Student) assume(assumption Assumption, about string) {
 // markUnmatchedRows looks for rows of roster files that may misspell a student's name. A misspelled row creates an
 // additional student without code, who gets the assumption UnmatchedRow.
 func (b *builder) markUnmatchedRows() {
+	// t.List marks a roster file, as opposed to a grade book or a table that came with downloaded submissions.
 	if !slices.ContainsFunc(b.inputTables, func(t *inputTable) bool { return t.List }) {
 		return
 	}
@@ -94,8 +95,8 @@ func (b *builder) markUnmatchedRows() {
 		}
 		lacksSomeone := t.Grouping == ledger.Teams && slices.ContainsFunc(b.Students, mayBeMeant)
 
-		// The table may identify students differently than the downloads do. The signs are that some student appears
-		// in no table, and that nobody in this table has an attempt.
+		// The roster may use other names for the students than the submitted files do. The signs are that some student
+		// appears in no table, and that nobody in this roster has submitted.
 		otherNames := slices.ContainsFunc(b.Students, func(s *Student) bool { return lists[s] == nil && !s.Removed }) &&
 			!slices.ContainsFunc(t.rows, func(m *mention) bool { return m.root().student.Attempts != nil })
 
@@ -111,9 +112,9 @@ func (b *builder) markUnmatchedRows() {
 	}
 }
 
-// markOtherAssignments records OtherAssignment for the students of each Moodle worksheet whose participant numbers
-// differ from the previous worksheet's. Attempts from the wrong assignment can raise a grade, and no other check would
-// notice that.
+// markOtherAssignments looks for a Moodle worksheet that may belong to another assignment, because its participant
+// numbers differ from the previous worksheet's. Its students get the assumption OtherAssignment. Attempts from the
+// wrong assignment can raise a grade, and no other check would notice that.
 func (b *builder) markOtherAssignments() {
 	var earlier []*inputTable
 	for _, t := range b.inputTables {
@@ -177,7 +178,7 @@ func (b *builder) markTeam(s *Student, groups map[string][]*group) {
 
 	if g.isTeam && g.rosterFile != nil {
 		leftOut := last.entry < g.rosterFile.entry
-		// Groups of two tables are only the same if they share a member. So a roster file that lists only the new
+		// Two roster files mean the same team only if they share a member of it. So a file that lists only the new
 		// member of an existing team accidentally creates a second team of that name.
 		addedAlone := len(g.members) == 1 && len(groupsInUse(groups[groupKey(g.name)], len(b.log))) > 1
 		if leftOut || addedAlone {

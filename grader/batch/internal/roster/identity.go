@@ -17,12 +17,12 @@ import (
 // Mentions that share a key, such as an email address, are merged in a union-find structure, starting with the most
 // reliable kind of key.
 
-// A mention is one input file's reference to a person. The mentions of one student form a tree. Its root is the oldest
-// mention, and represents the student.
+// A mention is one input file's reference to a person. Mentions of the same student are linked into a union-find tree.
+// Its root is the oldest mention, and represents the student.
 type mention struct {
 	ledger.Person
 	index, entry int      // the indexes in registry.all and in builder.log
-	rank         int      // the highest rank provides the student's name: download 0, roster file 1, grade book 2
+	rank         int      // priority as a source of the student's name: download 0, roster file 1, grade book 2
 	enrolls      bool     // the mention makes the student a member of the class
 	parent       *mention // an older mention; nil for a root
 
@@ -30,7 +30,7 @@ type mention struct {
 	files     []int             // the numbers of the files that mention the student
 	uniqueIDs map[string]string // identifiers of which a student has only one, by kind, such as "Moodle" or "login"
 	account   string            // Canvas's student (SIS) ID and login, which survive a merge of two accounts
-	removed   bool              // the student is removed, according to the entries read so far
+	removed   bool              // the student was removed from the class, as of the ledger entries read so far
 	student   *Student          // set by builder.enroll; nil if the person is not in the class
 }
 
@@ -53,7 +53,8 @@ const (
 	numMatchLevels
 )
 
-// keys returns the strings that identify p at this level. Two persons match if they share a key.
+// keys returns the strings by which p is compared at this level, such as the email address for byIdentifier. Two
+// persons match if they share a key.
 func (l matchLevel) keys(p *ledger.Person) []string {
 	// The user numbers of Canvas and Moodle are internal IDs, which are unrelated to the numbers in other files.
 	opaque := p.System == lms.Canvas || p.System == lms.Moodle
@@ -90,7 +91,8 @@ func (l matchLevel) keys(p *ledger.Person) []string {
 	return slices.DeleteFunc(slices.Compact(keys), func(k string) bool { return k == "" })
 }
 
-// areDistinct reports whether the roots a and b must be different people, although they share a key at this level.
+// areDistinct reports whether a and b must be different people, although they match at level l, for example by name.
+// Both must be roots of their union-find trees.
 func (l matchLevel) areDistinct(a, b *mention) bool {
 	if l == byNumber {
 		return false
@@ -112,8 +114,8 @@ func (l matchLevel) areDistinct(a, b *mention) bool {
 	return slices.ContainsFunc(a.files, func(f int) bool { return slices.Contains(b.files, f) })
 }
 
-// findCandidates returns those of the given root mentions that could be the same student as m. If two candidates are
-// known to be different people, the match is ambiguous. The result is then only those two, and false.
+// findCandidates returns the people in `all` who could be the same student as m. If two of them are known to be
+// different people, the match is ambiguous. It then returns only those two, and false.
 func (l matchLevel) findCandidates(m *mention, all []*mention) (found []*mention, clear bool) {
 	for _, x := range all {
 		if x == m || l.areDistinct(m, x) {
@@ -127,8 +129,8 @@ func (l matchLevel) findCandidates(m *mention, all []*mention) (found []*mention
 	return found, true
 }
 
-// A registry holds all mentions, and links those of the same student. A link is never undone, even if another student
-// with the same name appears later.
+// A registry holds all mentions of people in the input files, and links the mentions of the same student. A link is
+// never undone, even if another student with the same name appears later.
 type registry struct {
 	all           []*mention                            // the oldest first
 	linkedCount   int                                   // the number of mentions that registry.link has processed
@@ -145,8 +147,8 @@ func (r *registry) add(p ledger.Person, entry int) *mention {
 	return m
 }
 
-// link merges the newly added mentions with each other and with earlier ones. The argument lists all mentions in the
-// current command's files. Names are first matched within those files, and then in the whole class.
+// link merges each newly added mention with the other mentions of the same student. `mentions` lists everyone in the
+// current command's input files. Names are first matched within those files, and then in the whole class.
 func (r *registry) link(mentions []*mention) {
 	for l := range numMatchLevels {
 		if r.index[l] == nil {
@@ -182,7 +184,8 @@ func (r *registry) link(mentions []*mention) {
 	r.linkedCount = len(r.all)
 }
 
-// rootsWithKey returns the root mentions of the students who have key at level l, the oldest first.
+// rootsWithKey returns the students who have the given key, such as an email address, at level l. Each student is
+// represented by the root of their union-find tree, and the oldest root comes first.
 func (r *registry) rootsWithKey(l matchLevel, key string) []*mention {
 	var all []*mention
 	for _, m := range r.index[l][key] {
@@ -196,8 +199,8 @@ func dropRemoved(all []*mention) []*mention {
 	return slices.DeleteFunc(all, func(m *mention) bool { return m.removed })
 }
 
-// mergeMatches takes root mentions that share a key, such as an email address, and merges those that clearly refer to
-// one student. It returns false if any match is ambiguous.
+// mergeMatches takes people who share a key, such as an email address, and merges those who clearly are one student.
+// It returns false if any match is ambiguous. All arguments must be roots of their union-find trees.
 func (l matchLevel) mergeMatches(all []*mention) (settled bool) {
 	if len(all) < 2 {
 		return true
@@ -232,8 +235,8 @@ func (m *mention) merge(x *mention) {
 	x.files, x.uniqueIDs = nil, nil
 }
 
-// lookUp returns the root mentions that match p and satisfy the predicate. It starts at the given level of evidence,
-// and tries weaker levels until it finds a match.
+// lookUp returns the people who match p and for whom `among` returns true. It first compares them at the level `from`,
+// such as byIdentifier, and tries weaker evidence, such as the name, until it finds a match.
 func (r *registry) lookUp(p *ledger.Person, from matchLevel, among func(*mention) bool) (found []*mention) {
 	for l := from; l < numMatchLevels && found == nil; l++ {
 		for _, key := range l.keys(p) {
@@ -274,8 +277,8 @@ func (b *builder) joinAccounts() {
 		if x.index > y.index {
 			x, y = y, x
 		}
-		// The student stays in the class unless both accounts are removed. This overrides mention.merge, for which one
-		// removed account is enough.
+		// The student stays in the class unless both accounts are removed. x.merge would remove the student if either
+		// account is removed, so overwrite its result.
 		if x != y {
 			removed := x.removed && y.removed
 			x.merge(y)

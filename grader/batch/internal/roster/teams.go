@@ -12,25 +12,28 @@ import (
 )
 
 // This file tracks each student's group over the semester, and decides which groups are teams. The members of a team
-// share their attempts. A table's group column may also name course sections, whose members work alone. Points in the
-// semester are given as "entries", which are indexes into the ledger's log of commands.
+// share their submitted attempts. A group may also be a course section, whose members work alone.
+//
+// The groups come from tables, such as a roster file or an exported grade book. The code comes from downloads, such as
+// Canvas's archive of all submissions. The ledger logs these inputs, with one entry for each command that the
+// instructor ran. A variable named "entry" is an index into the ledger, and serves as a point in time.
 
-// A group is a team, a section or a tutorial. Groups of two tables are the same if they have the same name
-// and a common member, because each section may have its own "group 1".
+// A group is a team, a course section or a tutorial. Two input tables mean the same group only if they agree on its
+// name and on at least one member. The name alone isn't enough, because each section may have its own "group 1".
 type group struct {
 	name        string           // the spelling in the first table that names the group
 	grouping    ledger.Grouping  // the strongest evidence in any table that the group is a team
-	entries     []int            // the entries whose tables name the group, the oldest first; never empty
+	entries     []int            // indexes of the ledger entries that name the group, oldest first; never empty
 	members     []*Student       // everyone who was ever a member
-	authors     map[*Student]int // by member, the entry that contains their first submission
+	authors     map[*Student]int // by member, the index of the ledger entry with their first submission
 	isTeam      bool             // the members share their attempts; set by findTeams
-	kindAssumed bool             // isTeam was inferred from the number of authors alone
+	kindAssumed bool             // isTeam was guessed from the number of members who submitted
 	rosterFile  *inputTable      // the latest roster file that names the group, or nil
 }
 
-// A membership records that a table put a student into a group, or took the student out of one.
+// A membership records that an input table, such as a roster file, put a student into a group or took them out of one.
 type membership struct {
-	entry           int       // the entry that contains the table
+	entry           int       // the index of the ledger entry that contains the table
 	group           *group    // nil if the student is no longer in a group
 	likelySection   bool      // the table's groups are probably course sections
 	startEntry      int       // the first entry that the membership applies to
@@ -39,7 +42,7 @@ type membership struct {
 	latestTime      time.Time // the latest submission time in the same command's tables, or zero
 }
 
-// groupAt returns the student's group as of an entry, or nil.
+// groupAt returns the student's group at the time of the given ledger entry, or nil.
 func (s *Student) groupAt(entry int) (g *group) {
 	for _, m := range s.memberships {
 		if m.startEntry <= entry {
@@ -53,8 +56,9 @@ func (g *group) membersAt(entry int) []*Student {
 	return slices.DeleteFunc(slices.Clone(g.members), func(s *Student) bool { return s.groupAt(entry) != g })
 }
 
-// findTeamNames returns the set of group names in all tables, normalized by table.Fold. A submission that is named
-// after a group belongs to that group. The number in its file name is then a group ID, and not a user ID.
+// findTeamNames returns the set of group names in all rosters and grade books, normalized by table.Fold. The set
+// identifies submitted files that are named after a group. The number in such a file's name is a group ID, and not a
+// user ID.
 func findTeamNames(log ledger.Log) map[string]bool {
 	names := make(map[string]bool)
 	people := make(map[string]bool)
@@ -79,7 +83,8 @@ func findTeamNames(log ledger.Log) map[string]bool {
 
 func groupKey(name string) string { return cmp.Or(table.Fold(name), name) }
 
-// readGroups reads the groups of all tables, and returns them by their groupKey.
+// readGroups reads the groups from all rosters and grade books. The result maps a normalized name (groupKey) to the
+// groups with that name.
 func (b *builder) readGroups() map[string][]*group {
 	all := make(map[string][]*group)
 	for _, t := range b.inputTables {
@@ -130,8 +135,8 @@ func (b *builder) readGroups() map[string][]*group {
 	return all
 }
 
-// addMembership records that table t puts s into g, or into no group if g is nil. A team replaces the student's
-// sections, but a section never replaces a team.
+// addMembership records that the input table t puts s into group g, or into no group if g is nil. Teams take priority
+// over course sections: joining a team deletes the student's sections, and later sections are ignored.
 func (b *builder) addMembership(s *Student, g *group, t *inputTable) {
 	c := b.commands[t.entry]
 	m := membership{
@@ -149,8 +154,8 @@ func (b *builder) addMembership(s *Student, g *group, t *inputTable) {
 
 	n := len(s.memberships)
 	sectionAfterTeam := n > 0 && m.likelySection && !s.memberships[0].likelySection
-	// An empty cell only ends a membership from an earlier command. Within one command, a table that names a
-	// group wins.
+	// An empty cell in the group column takes the student out of a group from an earlier command. But if another table
+	// in the same command names a group, that group wins.
 	endsNothing := m.group == nil && (n == 0 || s.memberships[n-1].entry == m.entry)
 	if sectionAfterTeam || endsNothing {
 		return
@@ -165,9 +170,9 @@ func (b *builder) addMembership(s *Student, g *group, t *inputTable) {
 
 // findStartEntry returns the index of the first ledger entry that the membership m applies to.
 //
-// A table of groups normally takes effect with the download that was passed in the same command. If an earlier command
-// already passed that download, the table takes effect with the earlier command. A student's first group applies from
-// the very beginning if the table was passed without a download.
+// If the instructor passes a table of groups together with downloaded submissions, the groups normally apply from that
+// command on. If the same submissions were already passed in an earlier command, the groups apply from the earlier
+// command on. If the table comes without submissions, a student's first group applies from the very beginning.
 func (b *builder) findStartEntry(m membership, earlier []membership) int {
 	c := b.commands[m.entry]
 	legacy := backdatesTeams(b.log[m.entry])
@@ -182,9 +187,9 @@ func (b *builder) findStartEntry(m membership, earlier []membership) int {
 	return c.origin
 }
 
-// primaryOccurrence chooses the occurrence that determines an attempt's team. This is normally the first one, because
-// later downloads only repeat the attempt. But the instructor can correct the team in a later command, by passing a
-// table of teams together with the same download or an older one.
+// primaryOccurrence takes all appearances of one attempt in the input files, and chooses the one that determines the
+// attempt's team. This is normally the first, because later downloads only repeat the attempt. But the instructor can
+// correct the team later, by passing a table of teams together with the same download or an older one.
 func (b *builder) primaryOccurrence(occurrences []*occurrence) *occurrence {
 	primary := occurrences[0]
 	for _, o := range occurrences[1:] {
@@ -197,8 +202,8 @@ func (b *builder) primaryOccurrence(occurrences []*occurrence) *occurrence {
 		earlierTimes := !c.latestTime.IsZero() && c.latestTime.Before(was.latestTime)
 		older := c.hasTeams && earlierTimes && o.download != primary.download
 
-		// Also prefer the whole team's submission to one member's copy, because an earlier release stored such copies
-		// without the team's name.
+		// Also prefer the whole team's submission to one member's copy. An earlier version of raftlab stored these
+		// copies without the team's name.
 		if corrects || older || o.coversWholeTeam(primary) {
 			primary = o
 		}
@@ -206,8 +211,8 @@ func (b *builder) primaryOccurrence(occurrences []*occurrence) *occurrence {
 	return primary
 }
 
-// team returns the members of the team that submitted o, or only the author if there is no team. It returns nil if o
-// is named after an ambiguous group.
+// team returns the members of the team that submitted o, or only the author if there is no team. If the submission is
+// named after a group, o.author is nil. If several groups could be meant, o.group and the result are nil too.
 func (o *occurrence) team() []*Student {
 	switch {
 	case o.author == nil && o.group == nil:
@@ -280,8 +285,8 @@ func haveSameCode(all []*Student) bool {
 	return len(code) == 1
 }
 
-// groupsInUse returns the groups that have members at the time of the given ledger entry. For a group that only
-// appears later, it checks the group's first entry instead.
+// groupsInUse returns the groups that have members at the time of the given ledger entry. A group that didn't exist
+// yet is included if it had members when it first appeared.
 func groupsInUse(all []*group, entry int) []*group {
 	return slices.DeleteFunc(slices.Clone(all), func(g *group) bool {
 		return len(g.membersAt(max(entry, g.entries[0]))) == 0
@@ -355,8 +360,8 @@ func (s *Student) OfFormerTeam(a *Attempt) bool {
 	return !a.TeamSet && (len(a.Team) != len(s.Mates) || slices.ContainsFunc(a.Team, isFormerMate))
 }
 
-// TeamSince describes the command that last set the student's team. t is the latest submission time in that command's
-// tables, or zero. The boolean is true if the command passed no download of code.
+// TeamSince describes the instructor's command that last set the student's team. t is the latest submission time
+// listed in that command's input tables, or zero. `alone` is true if the tables came without any submitted code.
 func (s *Student) TeamSince() (t time.Time, alone bool) {
 	if n := len(s.memberships); n > 0 {
 		return s.memberships[n-1].latestTime, s.memberships[n-1].withoutDownload

@@ -17,8 +17,8 @@ const exitedEarly = "exit status 0"
 // maxTime is the virtual time after which a program is stopped with the fault NoEnd.
 const maxTime = 600 * sim.Second
 
-// WithProbes instruments a compiled Submission in the same way as when the grader records a student's executed lines.
-// Each basic block of the programs gets a probe, which records that the block ran.
+// WithProbes adds a probe to each basic block of the compiled test programs. A probe is a call that records that the
+// block ran. The grader does the same when it records which of a student's lines are executed.
 func WithProbes(wasm []byte) ([]byte, error) {
 	probed, blocks, err := instrument.Probes(wasm, func(file string) bool { return strings.HasPrefix(file, module+"/programs/") })
 	if err == nil && len(blocks) == 0 {

@@ -70,8 +70,8 @@ func (style Style) assign(symbols []*symbol) map[types.Object]string {
 	return names
 }
 
-// misleadingNames returns the candidates for the symbol's new name, best first. The symbol's partners in the table
-// `swaps` come first. They are followed by all names in that table for the same kind of symbol.
+// misleadingNames returns the candidates for the symbol's new name, best first. It starts with the names that `swaps`
+// pairs with the current name. Then come all other names in `swaps` of the same kind (method, type or field).
 func (s *symbol) misleadingNames() []string {
 	var partners, others []string
 	for _, pair := range swaps[s.kind] {

@@ -41,8 +41,8 @@ func TestSendsWithLockNeedsOneSenderInTheHolder(t *testing.T) {
 	}
 }
 
-// The goroutine that holds a lock last reached line 4. The label may say that it waits there only if its stack trace
-// shows the same line.
+// The goroutine that holds a lock last reached line 4. holderRole may describe that line as "waits for a lock" only if
+// the goroutine's stack trace also shows line 4.
 func TestOnlyAStackProvesThatTheHolderWaits(t *testing.T) {
 	code := exectrace.Parse([]exectrace.File{{Path: "a.go", Data: []byte("package a\nfunc f() {\nmu.Lock()\nother.Lock()\n}")}})
 	for stack, want := range map[string]string{

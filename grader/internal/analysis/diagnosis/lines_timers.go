@@ -21,13 +21,14 @@ var timerFunction = regexp.MustCompile(`(?i)^reset$|^(re)?(set|arm|fresh|new|upd
 
 // setsTimer reports whether a statement resets a timer, or stores the current time in a field.
 func setsTimer(s *statement) bool {
+	// In s.Names, the name of a field begins with ".".
 	toField := slices.ContainsFunc(s.Names, func(n string) bool { return n[0] == '.' && s.Assigns(n) != nil })
 	return (toField && s.Call("Now") != nil) ||
 		slices.ContainsFunc(s.Calls, func(c *ast.CallExpr) bool { return timerFunction.MatchString(exectrace.Callee(c)) })
 }
 
-// findTimerReset searches the trace positions [from, to] for the last statement that resets a timer. For a helper such
-// as resetElectionTimer, it returns the call instead of a statement inside the helper.
+// findTimerReset returns the index of the last statement that resets a timer in the range [from, to] of the execution
+// trace, or -1. For a helper such as resetElectionTimer, it finds the call instead of a statement inside the helper.
 func (r *replay) findTimerReset(server, from, to int) int {
 	return r.Last(server, from, to, func(s *statement) bool {
 		return setsTimer(s) && !timerFunction.MatchString(s.Function.Name.Name)
@@ -57,12 +58,14 @@ func (r *replay) showBlockingCall(c *call) []Line {
 		r.show(roleStarts, r.findGoStatement(c.Sent)))
 }
 
-// blameTimerReset returns a lineFinder for the timer reset at the given trace position, and for its caller.
+// blameTimerReset returns a function that finds two source lines: the timer reset at index `at` of the execution
+// trace, and its caller.
 func (r *replay) blameTimerReset(at int) lineFinder {
 	return func() []Line { return append(r.show(roleTimer, at), r.showCall(r.findCaller(at))...) }
 }
 
-// blameEarlyTimeout returns a lineFinder for a follower that sent vote request c too soon after a heartbeat.
+// blameEarlyTimeout is for a follower that sent vote request c too soon after a heartbeat. It returns a function that
+// finds the responsible source lines.
 func (r *replay) blameEarlyTimeout(heartbeat, c *call) lineFinder {
 	return func() []Line {
 		if reset := r.findTimerReset(heartbeat.To, heartbeat.Arrived, heartbeat.Answered); reset >= 0 {
@@ -81,8 +84,9 @@ func (r *replay) blameEarlyTimeout(heartbeat, c *call) lineFinder {
 	}
 }
 
-// blameSilence returns a lineFinder for the place where leader s is stuck instead of sending heartbeats to a follower.
-// c is the leader's last request to that follower, or nil. The silence began at the trace position `since`.
+// blameSilence is for a leader s that sends no heartbeats to a follower. It returns a function that finds the source
+// lines where the leader is stuck. c is the last request to that follower, or nil. The silence began at index `since`
+// of the execution trace.
 func (r *replay) blameSilence(s *server, c *call, since int) lineFinder {
 	at := r.now
 	hasSent := c != nil && !c.asksForVote() && c.term() == s.term

@@ -10,12 +10,12 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
 )
 
-// BadIndex explains an "index out of range" panic. The parameter `stop` is the cause that the function Stopped derived
-// from the stack trace.
+// BadIndex explains an "index out of range" panic. `stop` holds the panicking line and its callers, as returned by the
+// function Stopped.
 //
-// If the server damaged its log earlier and panics while reading the log, BadIndex returns the damaging step.
-// Otherwise it returns a copy of `stop` with one more source line: the assignment that probably produced the bad
-// index.
+// If the server damaged its log earlier and panics while reading the log, BadIndex blames the code that did the
+// damage. Otherwise it returns a copy of `stop` with one more source line: the assignment that probably produced the
+// bad index.
 func BadIndex(t *exectrace.Trace, known *roles.Roles, messageSchema *schema.Schema, stop *Cause) *Cause {
 	r := newReplay(t, known, messageSchema, wrongSteps)
 	r.play()
@@ -40,8 +40,8 @@ func BadIndex(t *exectrace.Trace, known *roles.Roles, messageSchema *schema.Sche
 	return &c
 }
 
-// showLastJump returns the latest assignment to a numeric variable that the panicking line or its caller uses. It
-// skips increments by one.
+// showLastJump looks at the numeric variables used by the panicking line and its caller, and returns the latest
+// assignment to any of them. It skips increments by one.
 func (r *replay) showLastJump(stop *Cause) []Line {
 	var v variable
 	latest := version{At: -1}

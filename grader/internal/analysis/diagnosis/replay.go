@@ -23,7 +23,7 @@ type (
 	start     = roles.Start
 )
 
-// A replay is one pass over an execution trace, in which the rules examine each event.
+// A replay is one pass over an execution trace, in which the diagnosis rules check each event for mistakes.
 type replay struct {
 	*exectrace.Trace
 	// Roles identifies the Raft variables in the student's code. For example, r.Term is the name of the variable that
@@ -32,13 +32,13 @@ type replay struct {
 
 	rules    []*rule
 	schema   *schema.Schema
-	now      int // the current position in the trace
+	now      int // the index of the current event in the trace
 	observer *observer.Observer
 	calls    *schema.Calls
 	starts   *roles.Starts
 	findings []*finding
-	// skipRules is set while the current record comes from a goroutine that was paused for a long time. Such a record
-	// may reflect a state that is seconds old, so the rules must not compare it with the current state.
+	// skipRules is set while the current event comes from a goroutine that was paused for a long time. Its message may
+	// reflect a state that is seconds old, so the diagnosis rules must not compare it with the current state.
 	skipRules bool
 
 	servers      []*server
@@ -77,11 +77,12 @@ type applyMsg struct {
 	differs        bool // whether the server's log has a different command at this index
 }
 
-// A wrongStep is a forbidden action that package observer detected from messages and saves alone.
+// A wrongStep is an action that Raft forbids, such as a second vote in one term. Package observer detects it from
+// messages and saved state alone.
 type wrongStep struct {
 	observer.WrongStep
 	index int64 // the index of the affected log entry, or 0
-	call  *call // the RPC in which the step happened, or nil
+	call  *call // the RPC in which the action happened, or nil
 }
 
 // longestPause is an upper bound, in milliseconds, on the simulator's ordinary pauses of a goroutine. Some tests also
@@ -155,8 +156,9 @@ func (r *replay) handleStatement(s *server, st *statement, goroutine int32) {
 	}
 }
 
-// finishChange updates s.state with the pending writes up to the given trace position, and passes the change to the
-// rules. It does nothing if the writing goroutine may still be in the middle of its critical section.
+// finishChange ends a critical section of server s. It reads the server's variables at index `at` of the trace into
+// s.state, and lets the diagnosis rules check the change. It does nothing if no goroutine has written anything
+// (s.writer is 0), or if the writer may still be in its critical section.
 func (r *replay) finishChange(s *server, at int) {
 	midway := s.midChange && r.age(s.writerRanAt) < longestPause
 	if s.writer == 0 || midway {
@@ -192,8 +194,8 @@ func (r *replay) finishChange(s *server, at int) {
 
 // handleRecord processes one of the simulator's records for server s.
 func (r *replay) handleRecord(s *server, rec *sim.Record) {
-	// A save or a note can occur in the middle of a critical section. Any other record from the goroutine that is
-	// changing the variables, such as a sent message, means that its change is complete.
+	// A save or an annotation (RecNote) can occur in the middle of a critical section. Any other action of the
+	// goroutine that is changing the variables, such as sending a message, means that its change is complete.
 	if rec.Kind != sim.RecSave && rec.Kind != sim.RecNote {
 		s.midChange = s.midChange && r.Marks[r.now].Goroutine != s.writer
 		r.finishChange(s, r.now)
@@ -380,8 +382,8 @@ func (r *replay) handleReplySent(s *server, c *call) {
 			s.recordAck(c)
 		}
 	case c.asksForVote() && c.Accepted(), !c.asksForVote() && r.Term == "":
-		// The server granted what may be a real vote, or it answered what may be the current leader. Either would
-		// justify resetting its election timer.
+		// The server granted a request that may be a real vote, or answered a server that may be the current leader.
+		// Either would justify resetting its election timer.
 		s.timeoutStart = r.now
 	case c.Refused():
 		s.lastRefused = c
@@ -409,7 +411,8 @@ func (r *replay) handleReplyReceived(s *server, c *call) {
 	s.links[c.To].lastReturned = c
 }
 
-// handleWrongStep passes a wrong step that package observer detected to the rule of the same name.
+// handleWrongStep is called when package observer detects an action that Raft forbids. It passes the action to the
+// diagnosis rule named step.Rule.
 func (r *replay) handleWrongStep(step observer.WrongStep, index int64) {
 	w := wrongStep{step, index, newCall(r.calls.Of(r.Record(r.now).ID))}
 	checkRules(r, r.servers[step.Server], w, func(x *rule) condition[wrongStep] {
@@ -420,7 +423,7 @@ func (r *replay) handleWrongStep(step observer.WrongStep, index int64) {
 	})
 }
 
-// stateAt reads a server's Raft variables at a trace position.
+// stateAt reads a server's Raft variables at index `at` of the execution trace.
 func (r *replay) stateAt(server, at int) state {
 	number := func(v variable) int64 { return r.Number(server, v, at) }
 	return state{
@@ -429,8 +432,8 @@ func (r *replay) stateAt(server, at int) state {
 	}
 }
 
-// holdsDuringCall reports whether ok returns true for every state of the receiver's log from the arrival of request c
-// until the reply.
+// holdsDuringCall reports whether the receiver's log satisfied `ok` the whole time from the arrival of request c until
+// the reply.
 func (r *replay) holdsDuringCall(c *call, ok func(roles.Log) bool) bool {
 	wrote := func(at int) bool { return at <= c.Answered && r.Marks[at].Kind == exectrace.Wrote }
 	for at := c.Arrived; at <= c.Answered; at++ {
@@ -443,7 +446,7 @@ func (r *replay) holdsDuringCall(c *call, ok func(roles.Log) bool) bool {
 	return true
 }
 
-// age returns the virtual time from the given trace position to the replay's current position, in whole milliseconds.
+// age returns how long before the current event the trace's event `at` happened, in milliseconds of virtual time.
 func (r *replay) age(at int) int {
 	now := r.Time(r.now)
 	if r.now == len(r.Marks)-1 {
@@ -452,7 +455,7 @@ func (r *replay) age(at int) int {
 	return int((now - r.Time(at)) / sim.Millisecond)
 }
 
-// afterPause returns the first trace position that is at least longestPause milliseconds after the given position, or
-// len(r.Marks) if the trace ends earlier. By then, a server has finished any work that the simulator delayed by
+// afterPause returns the index of the first trace event that is at least longestPause milliseconds after the event
+// `at`, or len(r.Marks) if there is none. By then, a server has finished any work that the simulator delayed by
 // briefly pausing a goroutine.
 func (r *replay) afterPause(at int) int { return r.Since(r.Time(at) + longestPause*sim.Millisecond) }

@@ -15,7 +15,7 @@ type rule struct {
 	name      string
 	topics    topic // the kinds of failures that the rule can explain
 	hint      i18n.Text
-	vetChecks []string // the checks of grade vet that look for the same mistake in the source
+	vetChecks []string // the static checks of `grade vet` that look for the same mistake
 
 	// minCount is the number of times that the rule must detect its mistake in a run before it can be chosen as the
 	// cause. A correct server can trigger some rules once, for example because two messages cross in the network.
@@ -28,7 +28,8 @@ type rule struct {
 	// avoid it separately.
 	canRecur bool
 
-	// The replay calls each non-nil condition below when the corresponding event happens on a server.
+	// While the execution trace is replayed, each callback below is called when its event happens on a server. Any of
+	// them may be nil.
 	onRestart       condition[crash]     // Make returned after a crash
 	onChange        condition[state]     // a critical section changed variables; the argument is the old state
 	onSave          condition[save]      // the server saved its persistent state
@@ -40,11 +41,12 @@ type rule struct {
 	onReplyReceived condition[*call]     // the server received a reply
 	onCommand       condition[*start]    // Start accepted a command
 	onFailedApply   condition[applyMsg]  // a message on applyCh violated a property and ended the run
-	onTestCall      condition[struct{}]  // the test called the server, for example its Start method
+	onTestCall      condition[struct{}]  // the lab's test called a method of the server, such as Start
 	onEnd           condition[struct{}]  // the run ended while the server was up
-	onWrongStep     condition[wrongStep] // package observer found a wrong step with this rule's name
+	onWrongStep     condition[wrongStep] // package observer saw this rule's mistake in messages or saved state
 
-	// checkService is set only in rules about a service. It examines the whole run, and returns a finding or nil.
+	// checkService is set only in rules about a service on top of Raft, such as a key/value store. It examines the
+	// whole run, and returns a finding or nil.
 	checkService func(r serviceContext) *finding
 }
 
@@ -62,8 +64,8 @@ func checkRules[T any](r *replay, s *server, event T, hook func(*rule) condition
 	}
 }
 
-// wrongSteps lists the rules for behavior that Raft or the lab forbids. If two of them report the same trace position,
-// the earlier rule in the list wins.
+// wrongSteps lists the diagnosis rules for behavior that Raft or the lab forbids. If two of them report the same
+// event, the earlier rule in the list wins.
 var wrongSteps = []*rule{
 	termFalls, termLost, voteLost, oldRequest, notElected, oldVote, notLeader, oldSnapshot, entryDropped, noMatch,
 	wrongEntry, logGap, uncommitted, wrongSnapshot, entryLost, wrongRequest, matchTooHigh, oldReply, leaderCommit,
@@ -97,7 +99,7 @@ func (r *rule) isStall() bool { return slices.Contains(stalls, r) }
 // A finding is one occurrence of a rule's mistake in a run.
 type finding struct {
 	rule    *rule
-	topics  topic // the rule's topics, plus any that apply only to this finding
+	topics  topic // the kinds of failures that this finding can explain; at least rule.topics
 	server  int
 	at      int   // the position of the mistake in the execution trace
 	term    int64 // the server's term, or 0 if it is unknown
@@ -105,12 +107,11 @@ type finding struct {
 	format  string // the message's English format string, or "" if package observer wrote the message
 	lines   lineFinder
 
-	// isHarmless is called after the replay, and reports whether the mistake had no lasting effect. If the function is
-	// nil, a step that Raft forbids is never harmless, and a stall is harmless unless it occurs near the end of the
-	// run.
+	// isHarmless is called at the end of the run, and reports whether the mistake had no lasting effect. If it is nil,
+	// an action that Raft forbids always counts as harmful, and a lack of progress only near the end of the run.
 	isHarmless func() bool
-	// latentRule, if not nil, detects the same mistake in places where it caused no damage. For example, the latent
-	// rule for a term that was lost in a crash is termUnsaved.
+	// latentRule, if not nil, detects the same mistake in places where it caused no damage. For example, if this
+	// finding is a term that was lost in a crash, latentRule finds terms that weren't saved, even without a crash.
 	latentRule *rule
 	// hint, if not empty, replaces the rule's hint.
 	hint i18n.Text
@@ -127,13 +128,11 @@ func (f *finding) withLink(server, peer int) *finding {
 	return f
 }
 
-// The function never is an isHarmless function. It marks a finding as harmful even if it occurred long before the
-// failure.
+// Assign `never` to finding.isHarmless if the mistake matters even when it occurred long before the failure.
 func never() bool { return false }
 
-// A lineFinder returns the source lines that are responsible for a finding. It runs after the replay, when each server
-// struct holds the state at the end of the run. So code that creates a lineFinder must copy any server fields that the
-// lineFinder needs.
+// A lineFinder returns the source lines that are responsible for a finding. It is called only after the whole run was
+// replayed. So the closure must capture copies of the server's fields, or it would see their final values.
 type lineFinder func() []Line
 
 // A ruleContext gives a rule access to the replay, and attributes the reported findings to that rule.
@@ -168,5 +167,5 @@ func (r ruleContext) reportText(s *server, at int, lines lineFinder, what i18n.T
 	return f
 }
 
-// seconds returns the virtual time of a trace position in seconds.
+// seconds returns the virtual time, in seconds, of the event with the given index in the execution trace.
 func (r *replay) seconds(at int) float64 { return float64(r.Time(at)) / float64(sim.Second) }

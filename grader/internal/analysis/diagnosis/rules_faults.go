@@ -35,7 +35,8 @@ var (
 // stackLocation matches a file name and a line number in a stack trace or in the list of held locks.
 var stackLocation = regexp.MustCompile(`(?m)(?:^\t| at )(\S.*\.go):(\d+)`)
 
-// stackLines returns the student's lines in a stack trace.
+// stackLines returns the student's source lines in a stack trace. `role` is the label that the report shows next to
+// each line.
 func stackLines(code *exectrace.Code, stack string, role i18n.Text, server int, time sim.Time) (lines []Line) {
 	for _, m := range stackLocation.FindAllStringSubmatch(stack, -1) {
 		n, _ := strconv.Atoi(m[2])
@@ -62,7 +63,7 @@ func Stopped(code *exectrace.Code, stack string, server int, time sim.Time) *Cau
 	return nil
 }
 
-// lockHolder matches the name of the function that took a lock, in the first part of a dump.
+// lockHolder captures the function name in a line such as "Mutex held for 5 us by raft.f at raft.go:3".
 var lockHolder = regexp.MustCompile(` held for \d+ us by (\S+) at `)
 
 var (
@@ -99,8 +100,8 @@ func SendsWithLock(code *exectrace.Code, dump string, server int, time sim.Time)
 	return c
 }
 
-// Deadlock explains a deadlock by showing the last actions of the goroutine that holds the first lock listed in the
-// dump. It returns nil if that goroutine cannot be found in the execution trace.
+// Deadlock explains a deadlock by showing what the lock's holder did last. `dump` lists the server's held locks and
+// goroutines, and only its first lock is examined. The result is nil if the holder isn't found in the execution trace.
 func Deadlock(t *exectrace.Trace, dump string, server int) *Cause {
 	locks, _, _ := strings.Cut(dump, "\n\n")
 	held := stackLines(t.Code, locks, i18n.Text{}, server, 0)
@@ -159,8 +160,8 @@ func Deadlock(t *exectrace.Trace, dump string, server int) *Cause {
 	return c
 }
 
-// holderRole returns the label for the last line reached by the goroutine that holds a lock. The label claims that the
-// goroutine waits there only if its stack trace proves it. The stack trace may be empty.
+// holderRole returns the report's label for `reached`, the last source line that a lock's holder got to. The label
+// says that the goroutine waits there only if its stack trace proves it. The stack trace may be empty.
 func holderRole(code *exectrace.Code, stack string, reached Line) i18n.Text {
 	waits := activity.Waits(code, stack)
 	if len(waits) == 1 && waits[0].At.Place() == reached.Place() {
@@ -169,8 +170,8 @@ func holderRole(code *exectrace.Code, stack string, reached Line) i18n.Text {
 	return roleHolder
 }
 
-// holderStack returns the stack trace of the goroutine that holds the first lock listed in the dump. It recognizes the
-// goroutine by the last line that the goroutine reached. It returns "" unless exactly one goroutine matches.
+// holderStack picks the stack trace of a lock's holder from a dump of all goroutines. It recognizes the holder by
+// `reached`, the last source line that the holder got to. It returns "" unless exactly one goroutine matches.
 func holderStack(dump string, reached Line) string {
 	locks, goroutines, _ := strings.Cut(dump, "\n\n")
 	lacks := func(text string) func(string) bool {
@@ -193,9 +194,9 @@ func holderStack(dump string, reached Line) string {
 	return found[0]
 }
 
-// findDeferredUnlock detects a loop body that calls Lock and defers Unlock, and so blocks in its second iteration. It
-// takes the trace positions of the successful Lock and of the goroutine's last statement. It returns the position of
-// the defer statement, or -1.
+// findDeferredUnlock detects a loop body that calls Lock and defers Unlock, and so blocks in its second iteration. The
+// arguments are indexes in the execution trace: the successful Lock, and the goroutine's last statement. It returns
+// the index of the defer statement, or -1.
 func (r *replay) findDeferredUnlock(lockedAt, last int) int {
 	lock := r.Statement(lockedAt)
 	deferred := r.findInGoroutine(last, func(s *statement) bool {
@@ -210,8 +211,9 @@ func (r *replay) findDeferredUnlock(lockedAt, last int) int {
 	return deferred
 }
 
-// findReturnWithLock detects a function that took a lock and returned without unlocking. It takes the trace positions
-// of the Lock and of the goroutine's last statement. It returns the position of the return statement, or -1.
+// findReturnWithLock detects a function that took a lock and returned without unlocking. The arguments are indexes in
+// the execution trace: the Lock, and the goroutine's last statement. It returns the index of the return statement, or
+// -1.
 func (r *replay) findReturnWithLock(lockedAt, last int) int {
 	lock := r.Statement(lockedAt)
 	returnedAt := -1

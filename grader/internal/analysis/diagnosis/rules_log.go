@@ -4,8 +4,12 @@ package diagnosis
 // AppendEntries.
 //
 // A rule detects one kind of mistake while an execution trace is replayed. Each of its onX functions is called for one
-// kind of event on a server s, and calls r.report to add a finding. A finding is dropped if its isHarmless function
-// returns true after the replay. rule.go explains the other fields.
+// kind of event on a server s, and calls r.report to add a finding. r.report takes the event's index in the trace, a
+// function that finds the source lines, and a message whose first %d it fills with the server's ID. A finding is
+// dropped if its isHarmless function returns true at the end of the run. rule.go explains the other fields.
+//
+// A leadership describes the leader of one term. Its field `log`, like r.committed, maps a log index to the entry's
+// term, and gives 0 for an entry that was never seen. A log's Base is the index before its first entry.
 
 import (
 	"slices"
@@ -29,13 +33,15 @@ var entryDropped = &rule{
 
 		reliedOn := s.leads || i <= old.commit || i <= s.ackedIndex(s.term)
 		if term := old.log.Term(i); leader.log[i] == term && reliedOn {
+			// The removal is harmless if the server has the entry again at the end of the run.
 			r.report(s, r.firstLogChange(s, old.at, s.at), r.blameLogChange(s, old),
 				"Server %d removes entry %d from its log, although the entry doesn't conflict with the leader's log.",
 				"服务器 %d 从日志中删除了条目 %d，但该条目与领导者的日志并不冲突。", i).isHarmless = r.harmlessIfRegained(s, i, term)
 		}
 	},
 	onWrongStep: func(r ruleContext, s *server, w wrongStep) {
-		// If the log variable is known, onChange reports the same mistake more precisely.
+		// Package observer noticed the removal from messages and saved state alone. Use that only if the server's log
+		// variable can't be read. Otherwise, onChange reports the same mistake more precisely.
 		if !s.log.Known {
 			at := r.now
 			log := r.Named.Log
@@ -53,6 +59,8 @@ var wrongEntry = &rule{
 			return
 		}
 
+		// If a snapshot conflicts with the server's entry at the snapshot's last index, the server must also discard
+		// the entries after that index.
 		from := firstDifference(old.log, s.log)
 		base := s.log.Base
 		want := r.committed[base]
@@ -111,6 +119,8 @@ func (r ruleContext) checkNewEntry(s *server, old state, i int64) bool {
 		return false
 	}
 
+	// The mistake is harmless if the entry is gone at the end of the run. It is also harmless if the leader turns out
+	// to have the same entry, and s is a follower that applied entries beyond it.
 	f.isHarmless = func() bool {
 		leaderHasIt := leader != nil && leader.log[i] == term
 		accepted := !s.leads && leaderHasIt && s.applied > i
@@ -119,9 +129,11 @@ func (r ruleContext) checkNewEntry(s *server, old state, i int64) bool {
 	return true
 }
 
-// neverHad reports whether leader o certainly never had an entry with this index and term, in its log or its snapshot.
+// neverHad reports whether the given leader certainly never had an entry with index i and this term, in its log or its
+// snapshot.
 func (r *replay) neverHad(leader *leadership, i, term int64) bool {
 	known := len(leader.log) > 0 && r.servers[leader.leader].log.Known
+	// A committed entry that was never seen in the leader's log may be in the leader's snapshot.
 	inSnapshot := leader.log[i] <= 0 && r.committed[i] == term
 	return known && leader.log[i] != term && !inSnapshot
 }
@@ -132,7 +144,8 @@ func (r *replay) appendsFromLeader(c *call) bool {
 	return r.isFromLeader(c) && c.isAppend() && c.namesEntry()
 }
 
-// confirmsAll reports whether a follower acknowledged all entries in request c from its leader.
+// confirmsAll reports whether a follower acknowledged all entries in request c from its leader. A reply marked
+// Qualified doesn't count, because its "yes" may cover only some of the entries.
 func (r *replay) confirmsAll(c *call) bool {
 	return r.appendsFromLeader(c) && c.Accepted() && !c.Reply().Qualified
 }
@@ -167,7 +180,8 @@ var noMatch = &rule{
 		regains := r.harmlessIfRegained(s, c.index(), c.logTerm())
 		r.report(s, c.Arrived, func() []Line {
 			tests := func(n schema.Number) []Line { return r.showTests(s.id, c.Arrived, c.Answered, n.Name()) }
-			// Also show the lines that decided the reply, because a handler may leave the comparison to a helper.
+			// Show the conditions that test prevLogTerm and prevLogIndex. Also show the lines that decided the reply,
+			// because a handler may leave the comparison to a helper. Repeated lines are removed later.
 			return slices.Concat(firstLines(2, tests(q.LogTerm)), firstLines(1, r.showReply(c)),
 				firstLines(1, tests(q.Index)), r.showReply(c))
 		}, "Server %d accepts server %d's %s, although it lacks the previous entry, number %d of term %d.",
@@ -212,6 +226,8 @@ var leaderRefused = &rule{
 
 		atSnapshot := s.log.Base > 0 && s.log.Base == index
 		r.report(s, r.now, func() []Line {
+			// If the previous entry is the snapshot's last one, also show the lines about the snapshot's term.
+			// Repeated lines are removed later.
 			if atSnapshot {
 				kept := r.showSnapshotTerm(s.id, c.Arrived, term)
 				return slices.Concat(firstLines(2, kept), r.showReply(c), kept)

@@ -3,8 +3,9 @@ package diagnosis
 // This file contains the diagnosis rules about a leader that makes no progress in replicating or committing entries.
 //
 // A rule detects one kind of mistake while an execution trace is replayed. Each of its onX functions is called for one
-// kind of event on a server s, and calls r.report to add a finding. A finding is dropped if its isHarmless function
-// returns true after the replay. rule.go explains the other fields.
+// kind of event on a server s, and calls r.report to add a finding. r.report takes the event's index in the trace, a
+// function that finds the source lines, and a message whose first %d it fills with the server's ID. A finding is
+// dropped if its isHarmless function returns true at the end of the run. rule.go explains the other fields.
 
 import (
 	"slices"
@@ -12,16 +13,17 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 )
 
-// The numbers of replies without progress after which a leader counts as stalled. Lost and reordered messages can
-// cause a few such replies even in a correct program.
+// A leader counts as stalled after this many replies that bring no progress. Lost and reordered messages can cause a
+// few such replies even in a correct program.
 const (
-	manyRepeats    = 6
-	manyHeartbeats = 12 // more than a second, at the lab's limit of ten per second
-	manyStepsBack  = 12 // more steps than a leader that skips whole terms needs in any test
+	manyRepeats    = 6  // requests for the same index
+	manyHeartbeats = 12 // empty heartbeats; more than a second's worth, at the lab's limit of ten per second
+	manyStepsBack  = 12 // decrements of nextIndex; more than any test requires of a leader that skips whole terms
 )
 
-// harmlessIfProgress returns an isHarmless function for a stall between leader s and the receiver of c. The stall is
-// harmless if the follower acknowledges more entries later, or if it happened long ago in a term that has ended.
+// harmlessIfProgress is for a leader s that makes no progress with the follower c.To. The returned function is called
+// at the end of the run, and reports whether that stall was harmless: either the follower acknowledged more entries
+// later, or the stall happened long ago in a term that has ended.
 func (r *replay) harmlessIfProgress(s *server, c *call) func() bool {
 	leader := r.leadershipOf(s, c.term())
 	confirmed := leader.confirmed[c.To]
@@ -34,6 +36,7 @@ func (r *replay) harmlessIfProgress(s *server, c *call) func() bool {
 var notSent = &rule{
 	name: "not-sent", topics: stuck, hint: hintBackUp,
 	onReplyReceived: func(r ruleContext, s *server, c *call) {
+		// Report this only once, when the number of useless heartbeats reaches manyHeartbeats.
 		if s.links[c.To].isNthSetback(sentNothing, manyHeartbeats) {
 			r.report(s, r.now, func() []Line {
 				return append(firstLines(1, r.showRequestField(c, "Entries")),

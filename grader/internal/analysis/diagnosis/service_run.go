@@ -19,7 +19,8 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// A ServiceSymptom describes the failure of a service's run. Node IDs from Servers up are clients.
+// A ServiceSymptom describes how a service, such as a key/value store, failed a run. Nodes with an ID >= Servers are
+// clients.
 type ServiceSymptom struct {
 	Property        check.Property
 	History         []check.Operation
@@ -35,8 +36,8 @@ func ExplainsService(broken check.Property) bool {
 	}, broken)
 }
 
-// FindInService returns the cause of a service's failure, or nil. The execution trace must cover the clients and the
-// changes to the service's maps, and must not contain Raft's statements.
+// FindInService returns the cause of a failure in a service such as a key/value store, or nil. The execution trace
+// must include the clients' statements and the writes to the service's Go maps, but not Raft's statements.
 func FindInService(t *exectrace.Trace, s ServiceSymptom) *Cause {
 	run := newServiceRun(t, s)
 	for _, rule := range serviceRules {
@@ -47,6 +48,8 @@ func FindInService(t *exectrace.Trace, s ServiceSymptom) *Cause {
 
 		cause := newCause(rule, kindAnswer, t.Time(f.at), f.server)
 		cause.What = f.message
+		// The rules in serviceWrongSteps detect behavior that no correct service shows. But if the run failed for lack
+		// of progress, that behavior may be unrelated to the failure.
 		switch {
 		case !slices.Contains(serviceWrongSteps, rule):
 			if s.Property == check.ClientProgress {
@@ -75,26 +78,26 @@ type serviceRun struct {
 	// suspects lists the operations that are involved in the failure, the most recently returned first.
 	suspects []*clientOp
 	changes  []exectrace.Change // all writes to the service's maps, in chronological order
-	// firstSnapshot is the first trace position at which any server saves a snapshot, or -1.
+	// firstSnapshot is the index in the execution trace at which a server first saves a snapshot, or -1.
 	firstSnapshot int
 }
 
-// A clientOp is one call of a method of a clerk or a lock.
+// A clientOp is one operation of a client, such as a call of Put or of a lock's Acquire.
 type clientOp struct {
 	node, client int    // the client's node ID, and its number among the clients
 	name         string // the name of the method, such as "Put"
 	key, value   string
 	result       []string
-	begin, end   int // trace positions; end is -1 if the operation never returned
+	begin, end   int // indexes in the execution trace; end is -1 if the operation never returned
 	tries        []*try
 	gotReply     bool // whether any reply arrived during the operation, even for an earlier operation
 }
 
-// A try is one RPC of an operation.
+// A try is one RPC that a client sent for an operation. Each retry is another try.
 type try struct {
 	*sim.Record // the request
-	// The trace positions at which the request was sent and arrived, and at which the reply was sent and arrived. Each
-	// is -1 if the event never happened.
+	// The indexes in the execution trace at which the request was sent and arrived, and at which the reply was sent
+	// and arrived. Each is -1 if the event never happened.
 	sent, arrived, answered, returned int
 }
 
@@ -120,6 +123,8 @@ func newServiceRun(t *exectrace.Trace, s ServiceSymptom) *serviceRun {
 
 		o := current[rec.Node]
 		rpc := tries[rec.ID]
+		// In the record of a sent message, Term holds the message's kind. In the record of a save, More is the
+		// snapshot.
 		switch reply := sim.MsgKind(rec.Term) == sim.MsgReply; {
 		case rec.Kind == sim.RecSave && len(rec.More) > 0 && r.firstSnapshot < 0:
 			r.firstSnapshot = at
@@ -174,8 +179,9 @@ func (r *serviceRun) isSuspect(o *clientOp) bool {
 		return false
 	}
 	if r.symptom.History == nil {
-		// The test itself rejected a result, so the failure lists no operations. Such a failure ends the run
-		// immediately, so look for an operation that returned at the very end.
+		// The lab's test script rejected a result, so the failure lists no operations. Such a failure ends the run
+		// immediately, so look for an operation that returned at the very end. If r.Full is set, the recording stopped
+		// before that point.
 		return !r.Full && r.Time(o.end) == r.End
 	}
 	return slices.ContainsFunc(r.symptom.History, func(h check.Operation) bool {
@@ -196,7 +202,7 @@ func (o *clientOp) answeredTry() (last *try) {
 	return last
 }
 
-// isCarriedBy reports whether request c contains the operation's key and value.
+// isCarriedBy reports whether the RPC's request contains the operation's key and value.
 func (o *clientOp) isCarriedBy(rpc *try) bool {
 	return bytes.Contains(rpc.Data, []byte(o.key)) && bytes.Contains(rpc.Data, []byte(o.value))
 }
@@ -258,7 +264,8 @@ func (r *serviceRun) valueChanges() (list []exectrace.Change) {
 	return list
 }
 
-// findMapWrite returns the trace position of the statement that made change c, or -1.
+// findMapWrite finds the statement that made a change to a map. It returns the statement's index in the execution
+// trace, or -1.
 func (r *serviceRun) findMapWrite(change exectrace.Change) int {
 	sets := func(s *statement) bool { return s.Assigns("."+change.Field()) != nil }
 	if change.Boot {
@@ -273,8 +280,9 @@ func (r *serviceRun) findMapWrite(change exectrace.Change) int {
 	return r.findOnServer(change.At, (*statement).Stores)
 }
 
-// findSnapshotDecode checks whether change c comes from restoring a snapshot. It returns the trace position of the
-// Decode call, or -1. A write to a single key doesn't count, because a service may also use Decode for its commands.
+// findSnapshotDecode checks whether a change to a map comes from restoring a snapshot. It returns the index of the
+// Decode call in the execution trace, or -1. A write to a single key doesn't count, because a service may also use
+// Decode for its commands.
 func (r *serviceRun) findSnapshotDecode(change exectrace.Change) int {
 	w := r.findMapWrite(change)
 	if w < 0 || r.firstSnapshot < 0 || change.At < r.firstSnapshot {
@@ -287,7 +295,7 @@ func (r *serviceRun) findSnapshotDecode(change exectrace.Change) int {
 		return -1 // the statement changes a single value through a pointer
 	}
 
-	const maxDistance = 1000 // in trace positions; more than a function needs to restore a few fields
+	const maxDistance = 1000 // in trace events; more than a function needs to restore a few fields
 	decode := r.Last(change.Server, max(w-maxDistance, r.bootOf(w)), w, calling("Decode"))
 	if decode < 0 || r.Last(change.Server, decode+1, w, r.isApplyReceive) >= 0 {
 		return -1
@@ -318,8 +326,8 @@ func (r *serviceRun) isApplyReceive(s *statement) (found bool) {
 	return found
 }
 
-// findIdleApplier checks whether a server's service was blocked receiving from applyCh throughout the trace positions
-// [from, to]. It returns the position of the receive, or -1.
+// findIdleApplier checks whether a server's service was waiting on applyCh during the whole range [from, to] of the
+// execution trace. It returns the trace index of the blocked receive, or -1.
 func (r *serviceRun) findIdleApplier(server, from, to int) int {
 	waits := r.Last(server, 0, to, r.isApplyReceive)
 	waitsThroughout := 0 <= waits && waits <= from && r.findLatest(waits, to) == waits
@@ -330,14 +338,14 @@ func (r *serviceRun) findIdleApplier(server, from, to int) int {
 	return waits
 }
 
-// findStart returns the trace position of the server's last call of Start between the arrival of c and its reply, or
-// -1.
+// findStart finds the last call of Start that the server made while it handled the RPC. It returns the call's index in
+// the execution trace, or -1.
 func (r *serviceRun) findStart(rpc *try) int {
 	return r.Last(rpc.Peer, rpc.arrived, rpc.answered, calling("Start"))
 }
 
-// wasAccepted reports whether Raft accepted a command while c was being handled. It looks for a save after the call of
-// Start, because Start saves nothing if it refuses the command.
+// wasAccepted reports whether Raft accepted a command while the server handled the RPC. It checks whether the server
+// saved its state after calling Start, because Start saves nothing if it refuses the command.
 func (r *serviceRun) wasAccepted(rpc *try) bool {
 	for at := r.findStart(rpc); 0 <= at && at < rpc.answered; at++ {
 		if rec := r.Record(at); rec != nil && rec.Kind == sim.RecSave && rec.Node == rpc.Peer {

@@ -32,9 +32,11 @@ func (r *replay) returnsCopy(f *ast.FuncDecl) bool {
 	})
 }
 
-// showIgnoredCopy returns the last call between two trace positions that discards a returned copy of the state. The
-// called function must be able to reach a target statement. That is checked in the source instead of the trace,
-// because the compiler may have removed the target as dead code.
+// showIgnoredCopy finds a call such as "rf.state.withTerm(t)", which discards the returned copy of the state. It
+// returns the last such line that the server ran in the range [from, to] of the execution trace.
+//
+// The called function must contain a statement that matches `target`, possibly in a helper. That is checked in the
+// source instead of the trace, because the compiler may have removed the statement as dead code.
 func (r *replay) showIgnoredCopy(server, from, to int, target filter) []Line {
 	leads := r.functionsReaching(target)
 	copies := map[string]bool{}
@@ -50,7 +52,8 @@ func (r *replay) showIgnoredCopy(server, from, to int, target filter) []Line {
 	return r.show(i18n.Sprintf("ignores the copy that %s returns", "丢弃了 %s 返回的副本", ignoredCall(r.Statement(at))), at)
 }
 
-// inCopyOf returns a filter for all statements of the functions that set v in a copy of the state.
+// inCopyOf finds the functions that set v in a copy of the state and return the copy. The resulting filter matches
+// every statement in these functions.
 func (r *replay) inCopyOf(v variable) filter {
 	functions := map[*ast.FuncDecl]bool{}
 	for _, s := range r.Statements {
@@ -72,8 +75,9 @@ func ignoredCall(s *statement) string {
 	return ""
 }
 
-// stateTypeOf returns the type name of the struct at a field path in the server, such as "state.". It picks the
-// smallest struct type that declares all variables below that path, and returns "" if there is none.
+// stateTypeOf guesses the type name of a struct that is nested in the server. For example, given the path "state." and
+// the variables state.term and state.log, it picks the smallest struct type with the fields term and log. It returns
+// "" if there is none.
 func stateTypeOf(t *exectrace.Trace, path string) (found string) {
 	for _, name := range slices.Sorted(maps.Keys(t.Structs)) {
 		lacks := func(v variable) bool {
@@ -99,8 +103,8 @@ func (r *replay) buildsState(s *statement) (builds bool) {
 	return builds
 }
 
-// showOmittedField returns the last struct literal between two trace positions that builds the server's state without
-// v. It returns nil if a later statement sets v.
+// showOmittedField finds a struct literal that builds the server's state but leaves out the field v. It returns the
+// last such line in the range [from, to] of the execution trace, or nil if a later statement sets v.
 func (r *replay) showOmittedField(server, from, to int, v variable) []Line {
 	sets := r.setting(v)
 	at := r.Last(server, from, to, func(s *statement) bool { return sets(s) || r.buildsState(s) })

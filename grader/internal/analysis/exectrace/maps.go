@@ -18,7 +18,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host/instrument"
 )
 
-// A Slot is a key in one of a service's maps.
+// A Slot identifies one entry in a key/value server's Go maps: which map, and which key.
 type Slot struct {
 	Path string // field path from the server to the map, such as ".shards.3.data"
 	Key  string // keys that aren't strings have the prefix "#"
@@ -35,7 +35,7 @@ func (s Slot) Field() string {
 	return ""
 }
 
-// Content is the value in a Slot. The zero Content stands for a missing key.
+// Content summarizes the value of a map entry. The zero Content stands for a missing key.
 type Content struct {
 	Text string // the longest string in the value
 	All  string // all strings and numbers in the value, concatenated for comparisons
@@ -50,8 +50,8 @@ type Change struct {
 	Boot       bool // the value was written by the function that starts the server
 }
 
-// changeIndex is a pseudo-variable. Each Change is recorded as a write to it, which gives the Change a position in the
-// trace. The written value is an index into Trace.changes.
+// changeIndex is a pseudo-variable. Each change to a map is recorded as a write to it, which orders the change among
+// the trace's other events. The written value is an index into Trace.changes.
 const changeIndex Variable = "[]"
 
 // Changes returns the changes to the maps of all servers, in execution order. It is empty unless Recorder.Maps was
@@ -85,20 +85,22 @@ func (s *Statement) Stores() bool {
 	})
 }
 
-// A mapWatcher follows the maps of one incarnation of a server.
+// A mapWatcher follows a server's maps until the server crashes.
 type mapWatcher struct {
 	roots     [][2]uint64      // the type and the address of each value with RPC handlers
 	slots     map[Slot]Content // the contents at the last reading
 	skipped   map[uint64]bool  // by struct type: whether it belongs to Raft or to a library
-	readsLeft int              // number of upcoming probes at which the maps must be read
+	readsLeft int              // how many of the next calls of watchMaps must read the maps
 }
 
-// watchMaps reads the maps if they may have changed. It is called at each probe, before the marks for that probe are
-// added.
+// watchMaps reads the server's maps if they may have changed. It is called at each probe (a callback inserted into the
+// student's code), before that probe's events are added to the trace. `number` identifies the probe, and sp is the
+// program's stack pointer.
 func (s *tracedServer) watchMaps(m memory, number int, sp uint32) {
 	w := &s.maps
 	boot := number == instrument.ProbeServer
 	if boot {
+		// The server's RPC methods are being registered, and the server is on the stack as an interface value.
 		at := uint64(sp) + wordSize
 		w.roots = append(w.roots, [2]uint64{m.elem(m.word(at)), m.word(at + wordSize)})
 		w.skipped = map[uint64]bool{}
@@ -113,13 +115,13 @@ func (s *tracedServer) watchMaps(m memory, number int, sp uint32) {
 	blocks := s.r.trace.blocks
 	b := number - instrument.ProbeBlock
 	if 0 <= b && b < len(blocks) && slices.ContainsFunc(blocks[b], (*Statement).Stores) {
-		// Read the maps at the next two probes, because a map assignment spans two basic blocks: a runtime call finds
-		// the slot, and the next block fills it.
+		// Read the maps at the next two probes, because m[k] = v spans two basic blocks: a runtime call finds the
+		// entry's address, and the next block stores v there.
 		w.readsLeft = 2
 	}
 }
 
-// readMaps reads the server's maps, and records a Change for each slot that differs from the last reading.
+// readMaps reads the server's maps, and records a Change for each entry that differs from the last reading.
 func (s *tracedServer) readMaps(m memory, boot bool) {
 	old := s.maps.slots
 	r := mapReader{memory: m, slots: map[Slot]Content{}, seen: map[uint64]bool{}, skipped: s.maps.skipped}
@@ -168,7 +170,7 @@ const (
 // maxMapWork limits the work for one reading of a server's maps. Visiting a value costs about 1.
 const maxMapWork = 20_000
 
-// A mapReader collects the slots of all maps that are reachable from a value. It skips the structs of Raft and of
+// A mapReader collects the entries of all maps that are reachable from a value. It skips the structs of Raft and of
 // libraries.
 type mapReader struct {
 	memory
@@ -182,14 +184,15 @@ type mapReader struct {
 type contentBuilder struct {
 	text    string
 	all     []byte
-	notData bool // the value contains a channel, a function or a map, so it gets no Slot
+	notData bool // the value contains a channel, a function or a map, so it isn't recorded as a map entry
 }
 
 func (v *contentBuilder) add(part string) { v.all = append(append(v.all, part...), 0) }
 
 var raftPackage = regexp.MustCompile(`(^|/)(raft1?|coreraft|guest)$`)
 
-// read adds the strings and numbers of a value to v, and the entries of its maps to r.slots.
+// read visits the value at the address `at`, whose type descriptor is at the address t. It adds the value's strings
+// and numbers to v, and the entries of its maps to r.slots.
 func (r *mapReader) read(t, at uint64, path string, depth int, v *contentBuilder) {
 	// Long paths cost extra, because a map key is copied into the path of every value below it.
 	r.work += 1 + len(path)>>6

@@ -22,7 +22,8 @@ func (r Race) Title() i18n.Text {
 // Command returns the command that repeats the race.
 func (r Race) Command() string { return fmt.Sprintf("grade race %s --seed %d", r.Test, r.Seed) }
 
-// FullAdvice returns the advice, followed by a reference to the lines in r.Shared.
+// FullAdvice returns the suggested fix. It adds the source lines that pass the variable to a message or a goroutine
+// (r.Shared), if any are known.
 func (r Race) FullAdvice() i18n.Text {
 	var places []string
 	for _, p := range r.Shared {
@@ -94,8 +95,8 @@ func (a Access) formatSentence() i18n.Text {
 // inMake reports whether the access happens in a constructor, such as Make or MakeClerk.
 func (a Access) inMake() bool { return a.Entry == EntryMake || a.Entry == EntryMaker }
 
-// fixRank ranks a for comparison with the other access of its race. The access with the lower rank is more likely to
-// need a fix.
+// fixRank helps to decide which of a race's two accesses to blame. The one with the lower rank more likely needs the
+// fix.
 func (a Access) fixRank() int {
 	switch unlocked := a.Locks == nil; {
 	case unlocked && (a.InCall() || a.encodesReply || a.inMake()):
@@ -110,8 +111,8 @@ func (a Access) fixRank() int {
 	return 4
 }
 
-// advise sorts r.Accesses so that the access that more likely needs a fix comes first, and sets r.Advice. The
-// parameter element is true if the race is on an element of a slice or a map.
+// advise puts the access that more likely needs a fix first in r.Accesses, and sets r.Advice. `element` is true if the
+// race is on an element of a slice or a map.
 func (r *Race) advise(element bool) {
 	slices.SortStableFunc(r.Accesses[:], func(a, b Access) int {
 		return cmp.Or(cmp.Compare(a.fixRank(), b.fixRank()), a.At.Compare(b.At))

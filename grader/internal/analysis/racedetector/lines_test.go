@@ -63,8 +63,8 @@ func listing(t *testing.T, src submission.Source, s testProgram) map[listingKey]
 	return places
 }
 
-// This test compares the lines that the detector infers with the lines in the compiler's listing. It disables the
-// hooks of locks and channels, so that almost every access of a server is reported as a race.
+// This test compares the source lines that the race detector infers with those in the compiler's assembly listing. It
+// makes the detector ignore locks and channels, so that almost every memory access is reported as a race.
 //
 // A few differences are expected: the compiler attributes some loads to the line that uses the value, and two
 // consecutive lines may read the same variable.
@@ -108,8 +108,8 @@ func TestLinesAreThoseOfTheCompiler(t *testing.T) {
 	}
 }
 
-// listedAt returns the source lines that the listing gives for a probe's instruction. It returns nil if any of them is
-// outside of the student's files.
+// listedAt returns the source lines that the compiler's assembly listing gives for the load or store `at`. It returns
+// nil if any of them is outside of the student's files.
 func (s testProgram) listedAt(places map[listingKey][]string, at *site) (list []string) {
 	for pc := at.First; pc <= at.Last && at.Size > 0; pc++ {
 		list = append(list, places[listingKey{s.symbols.At(pc).Name, pc - pc.Start(), at.Kind, at.Offset}]...)
@@ -122,8 +122,8 @@ func (s testProgram) listedAt(places map[listingKey][]string, at *site) (list []
 	return list
 }
 
-// hasLine reports whether the stack of an access of r contains one of the wanted lines. It looks only at write
-// accesses if the parameter `writes` is true, and otherwise only at read accesses.
+// hasLine reports whether one of the wanted source lines appears in the race's stack traces. It looks only at the
+// writing accesses if `writes` is true, and otherwise only at the reading ones.
 func hasLine(t *testing.T, r Race, writes bool, want []string) bool {
 	var got []string
 	for _, a := range r.Accesses {

@@ -69,8 +69,8 @@ func (m memory) kind(t uint32) reflect.Kind { return reflect.Kind(m.word(t+typeK
 // A field is one component of a path such as rf.log[3].Term. It is a struct field, or an element of a slice, an array
 // or a map. An element has an empty name.
 //
-// The shape lists the field names of the enclosing struct. Names come from untrusted memory, so a report shows a name
-// only if the student's source declares a struct with the same shape.
+// `shape` lists all field names of the enclosing struct, such as "Term,Command". The names are read from untrusted
+// memory, so a report shows them only if the student's source declares a struct with exactly these fields.
 type field struct{ name, shape string }
 
 // shapeOf returns the shape of a struct, which is the list of its field names, such as "Term,Command". A struct type
@@ -150,7 +150,7 @@ func (s *pathSearch) narrow(v value) value {
 }
 
 // findFrom searches breadth-first from the roots, and returns the variable at the target address with its shortest
-// path. It follows the pointers in a struct only if known(shape) is true for that struct.
+// path. It follows the pointers in a struct only if the callback `known` accepts the struct's list of field names.
 func (s *pathSearch) findFrom(roots []value, known func(shape string) bool) (_ value, found bool) {
 	for queue := slices.Clone(roots); len(queue) > 0 && s.visits < maxVisits; queue = queue[1:] {
 		v := queue[0]

@@ -11,8 +11,8 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 )
 
-// A Log is a server's log at one point of a run. Entries are numbered as in the program's messages. The zero value
-// means that the log could not be read.
+// A Log is a server's Raft log at one point of a run. It uses the same log indexes as the program's RPCs. The zero
+// value means that the log could not be read.
 type Log struct {
 	Known    bool
 	Base     int64 // the index before the first entry
@@ -97,9 +97,8 @@ func inferLayout(all variables, sent []entrySample, termField string) (best Layo
 	return best
 }
 
-// firstIndexes looks up each sent command in the sender's slice. For each match, it returns a sample with the implied
-// log index of the slice's first element. For example, if the entry with log index 12 is element 2, the sample's value
-// is 10.
+// firstIndexes works out at which log index a leader's slice begins, once for each sent entry that it finds in the
+// slice. For example, if the entry with log index 12 is element 2, it returns a sample with the value 10.
 func firstIndexes(commands variable, sent []entrySample) (firsts []sample) {
 	for _, e := range sent {
 		if place := slices.Index(e.Version(e.server, commands, e.at).Value, e.command); place >= 0 {
@@ -110,8 +109,9 @@ func firstIndexes(commands variable, sent []entrySample) (firsts []sample) {
 	return firsts
 }
 
-// fitOffsets completes a candidate layout with the offsets that match the samples from firstIndexes. It reports false
-// if there are samples from before the first snapshot and no offset matches them.
+// fitOffsets finds out whether the log's slice begins at the log index l.Base or l.Base+1, and stores that 0 or 1 in
+// l.offsets. `firsts` holds the indexes at which the slice was observed to begin. It reports false if neither offset
+// fits the observations from before the first snapshot.
 func fitOffsets(l Layout, firsts []sample) (Layout, bool) {
 	f := firsts[0]
 	initial := f.Versions(f.server, l.commands, f.at)[0]
@@ -139,8 +139,8 @@ func fitOffsets(l Layout, firsts []sample) (Layout, bool) {
 	return l, ok || len(groups[false]) == 0
 }
 
-// Read returns a server's log at a trace position. Pass true for `compacted` if the server may have discarded entries
-// for a snapshot.
+// Read returns a server's log at index `at` of the execution trace. Pass true for `compacted` if the server may have
+// discarded entries for a snapshot.
 func (l *Layout) Read(t *exectrace.Trace, server, at int, compacted bool) Log {
 	terms := t.Version(server, l.terms, at).Value
 	commands := t.Version(server, l.commands, at).Value

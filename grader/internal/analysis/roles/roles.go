@@ -24,10 +24,10 @@ type variable = exectrace.Variable
 
 // Roles identifies the variables that hold Raft's state in one program. In the zero value, all are unknown.
 type Roles struct {
-	// The confirmed variables for currentTerm, votedFor, the role (leader or not), commitIndex and matchIndex. Each is
-	// "" if no variable agrees with the runs.
+	// The student's variables for currentTerm, votedFor, the role (leader or not), commitIndex and matchIndex. Each is
+	// "" unless the variable's values matched the server's behavior in the observed runs.
 	Term, Vote, Role, Commit, Match variable
-	Leader                          int64 // the value of the variable named by Role while the server is the leader
+	Leader                          int64 // the value that the student's role variable has in a leader
 	Layout                          Layout
 	// SameIndexes is set if log indexes in messages equal the indexes that Start returns.
 	SameIndexes bool
@@ -99,6 +99,7 @@ func (r *Roles) DescribeUnconfirmed() (notes []i18n.Text) {
 // HasSnapshots reports whether any server takes a snapshot during the run.
 func HasSnapshots(t *exectrace.Trace) bool {
 	for at := range t.Marks {
+		// rec.More holds the snapshot that a server saved.
 		if rec := t.Record(at); rec != nil && len(rec.More) > 0 {
 			return true
 		}

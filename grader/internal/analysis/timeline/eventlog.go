@@ -15,7 +15,7 @@ import (
 // TimelineEvent describes one event of a run, in the event log or in the explanation of a failure.
 type TimelineEvent struct {
 	Time   sim.Time  `json:"time"`
-	Server int       `json:"server"` // -1: the test or the network
+	Server int       `json:"server"` // -1 for an action of the test script or the network
 	Peer   int       `json:"peer"`   // the other server, or -1
 	What   i18n.Text `json:"what"`
 	// Detail lists the fields of a message.
@@ -23,7 +23,7 @@ type TimelineEvent struct {
 	// Violation marks the event that violated the property.
 	Violation bool `json:"violation,omitempty"`
 
-	// Record is the number of the event's record in the trace, or 0 if it isn't set. When the grader searches for the
+	// Record is the event's number in the simulator's trace, or 0 if it isn't set. When the grader searches for the
 	// failure's cause, it uses this number to fill in Code, Built and Changes.
 	Record int `json:"record,omitempty"`
 	// Code is the source location of the event. For a request, it is the line that made the call. For a reply, it is
@@ -225,9 +225,9 @@ func (tl *Timeline) describe(e *event) i18n.Text {
 			"Start(%s) 返回索引 %d、任期 %d", formatCommand(e.data), int64(e.index), int64(e.term))
 	case sim.RecObserve:
 		switch {
-		case e.flag:
+		case e.flag: // flag means that the server became leader
 			return i18n.Sprintf("becomes leader of term %d", "成为任期 %d 的领导者", e.term)
-		case e.index > 0:
+		case e.index > 0: // index is the term that the server led until now, or 0
 			return i18n.Sprintf("steps down in term %d", "在任期 %d 退位", e.term)
 		}
 		return i18n.Sprintf("enters term %d", "进入任期 %d", e.term)

@@ -29,8 +29,9 @@ func recordFailure(t *testing.T, f sim.Factory, body string) (*script.Outcome, [
 	return out, log.Scenarios(test, 0, out.Violation)
 }
 
-// A test can exceed a budget, such as a limit on the number of RPCs. The recorded scenario must then contain the
-// expression that measures the value, not the measured number. With a constant number, it could not be shrunk.
+// A lab's test can fail by exceeding a budget, such as a limit on the number of RPCs. The scenario recorded from that
+// run must contain the measuring expression, such as c.rpcs(). With the measured number in its place, the scenario
+// would fail whichever actions are removed, so it could not be shrunk.
 func TestRecordedBudgetIncludesItsMeasurement(t *testing.T) {
 	// body is the Starlark code of a test, and line is text that the recorded scenario must contain.
 	for name, x := range map[string]struct{ body, line string }{
@@ -89,7 +90,7 @@ c.budget("RPC Budget", "RPCs", 5.5, 2, "RPCs")`)
 	}
 }
 
-// newSilentServer returns a server whose Start method never returns. life is the number of the server's incarnation.
+// newSilentServer returns a server whose Start method never returns. It is a sim.Factory.
 func newSilentServer(node, life int, seed uint64) sim.Server {
 	s := referenceServers()(node, life, seed)
 	if life == 0 {

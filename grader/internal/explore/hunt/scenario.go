@@ -22,7 +22,7 @@ type Scenario struct {
 	script.ServerConfig
 	Service  script.Service // the service on top of Raft; zero for plain Raft
 	Clients  int            // number of clients of the service
-	OnlyHarm bool           // report some violations only as advice, without failing; see script.Lab.OnlyHarm
+	OnlyHarm bool           // some violations are only remarks, and don't fail the run; see script.Lab.OnlyHarm
 	Actions  []Action
 }
 
@@ -87,7 +87,7 @@ const (
 	IdleTraffic  Op = "quiet"         // the cluster sends at most Value RPCs in an idle second
 	ShortLog     Op = "short log"     // each saved state has at most Value bytes, not counting the snapshot
 	Wait         Op = "wait"          // do nothing after the pause
-	Line         Op = "line"          // a line of Starlark from a CallLog
+	Line         Op = "line"          // run Action.Text, a line of Starlark that a CallLog recorded
 )
 
 // isAssertion reports whether the action checks something and so can fail the run. Assertions are allowed only after

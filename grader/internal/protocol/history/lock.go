@@ -9,7 +9,7 @@ import (
 // This file checks a lock service: no two clients hold a lock at the same time, and each holder gets a higher fencing
 // token than the holders before it.
 
-// LockLease is the time for which a client keeps a lock unless it releases it earlier.
+// LockLease is the time after which a lock expires if the client doesn't release it.
 const LockLease = 2 * sim.Second
 
 // lockInfo is the history of one lock.
@@ -19,8 +19,8 @@ const LockLease = 2 * sim.Second
 // checks therefore report a violation only if it exists for every possible time of the grant.
 type lockInfo struct {
 	grants       []*grant // in the order in which Acquire returned
-	highestToken uint64   // the highest token that was used for a guarded write
-	stored       string   // the value of the last accepted guarded write
+	highestToken uint64   // the highest fencing token that was passed to GuardedWrite
+	stored       string   // the last value that GuardedWrite accepted
 }
 
 // A grant is a period in which a client holds a lock.
@@ -58,7 +58,7 @@ func (l *lockInfo) release(o *Operation) {
 
 // checkAcquire checks a completed Acquire against the earlier grants, and then adds it to them.
 func (l *lockInfo) checkAcquire(o *Operation) *check.Violation {
-	// Clients with lower tokens held the lock first, so this grant started after their grants ended.
+	// Clients with lower fencing tokens (GotVersion) held the lock first, so this grant started after theirs ended.
 	current := &grant{acquire: o, earliestStart: o.Call, released: sim.Never}
 	for _, other := range l.grants {
 		if other.acquire.GotVersion < o.GotVersion {
@@ -68,8 +68,8 @@ func (l *lockInfo) checkAcquire(o *Operation) *check.Violation {
 	defer func() { l.grants = append(l.grants, current) }()
 
 	for _, other := range l.grants {
-		// The reply to this Acquire may be so late that its lease has expired, and that t is a later holder. In that
-		// case, it is correct that t still holds the lock now.
+		// The reply to this Acquire may be so late that its lease has expired and the other client got the lock
+		// afterwards. It is then correct that the other client still holds the lock.
 		late := other.acquire.GotVersion > o.GotVersion && other.acquire.Return >= o.Call+LockLease
 		if other.earliestEnd() > o.Return && !late {
 			expected := i18n.Sprintf(
@@ -91,7 +91,7 @@ func (l *lockInfo) checkAcquire(o *Operation) *check.Violation {
 		return nil
 	}
 	for _, other := range l.grants {
-		// If t's Acquire returned before the lease of the current Acquire could expire, then t held the lock first,
+		// If the other Acquire returned before this one's lease could expire, the other client held the lock first,
 		// and must have a lower token.
 		before := other.acquire.Return < o.Call+LockLease
 		if token := other.acquire.GotVersion; token == o.GotVersion || (token > o.GotVersion && before) {

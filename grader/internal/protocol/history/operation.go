@@ -24,12 +24,12 @@ type Operation struct {
 	Version uint64 // put: the required current version
 	// Lasting marks an acquire without a lease: the client holds the lock until it releases it.
 	Lasting bool
-	// AnyToken skips the check of an acquire's fencing token, because the test checks the token itself.
+	// AnyToken turns off this package's check of an acquire's fencing token, because the lab's test checks the token.
 	AnyToken bool
 	// Unversioned means that the service has no versions: a put always succeeds, and there are no errors.
 	Unversioned bool
-	// Direct means that the test called Submit on a server, without a clerk. Client is then the server's ID, and an
-	// append returns the key's new version in GotVersion.
+	// Direct means that the lab's test called Submit on a server, bypassing the client library. Client is then the
+	// server's ID, and an append returns the key's new version in GotVersion.
 	Direct bool
 	Maybe  bool // put: the clerk may return "ErrMaybe"
 

@@ -39,7 +39,7 @@ func TestEachDeliveryIsPairedWithOneReply(t *testing.T) {
 			Data: mustEncode(voteReply{4, granted})}
 	}
 	type summary struct {
-		positions        [4]int // Call.Sent, Arrived, Answered and Returned
+		positions        [4]int // Call.Sent, Arrived, Answered and Returned: record numbers from 1, or 0 for "not yet"
 		granted, refused bool
 	}
 

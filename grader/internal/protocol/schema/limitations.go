@@ -11,8 +11,9 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// findLimitations decodes the data of the experiments with the finished schema, and returns a message for each part
-// that remains unknown. Its argument lists the RPCs of the experiments without snapshots.
+// findLimitations returns a note for the student about each RPC, and about the saved state, that the grader still
+// can't fully interpret. It tries the learned schema on the data that was recorded while learning. `plain` lists the
+// RPCs from the experiments without snapshots.
 func (l *learner) findLimitations(plain []*exchange) (limitations []i18n.Text) {
 	for _, method := range l.methods() {
 		if limitation := l.findLimitation(method); limitation.En != "" {
@@ -35,9 +36,9 @@ func (l *learner) findLimitations(plain []*exchange) (limitations []i18n.Text) {
 	return limitations
 }
 
-// findLimitation tries to decode all observed calls of the method, and returns a message about information that is
-// missing from all of them. If several things are missing, it reports only the most basic one. If nothing is missing,
-// it returns an empty text.
+// findLimitation tries to decode all observed calls of an RPC method. If some information, such as the yes or no of
+// the reply, is found in none of them, it returns a note for the student. If several things are missing, the note
+// names only the most basic one. If nothing is missing, the note is empty.
 func (l *learner) findLimitation(method string) i18n.Text {
 	var readable, namesEntry, replied, answered, unqualified bool
 	for _, e := range l.exchanges[method] {
@@ -51,6 +52,7 @@ func (l *learner) findLimitation(method string) i18n.Text {
 			r := l.Reply(q, e.replyBody)
 			replied = true
 			answered = answered || r.Answer != Unclear
+			// A reply is Qualified if its "yes" may apply to only part of the request.
 			unqualified = unqualified || !r.Qualified
 		}
 	}
@@ -77,8 +79,8 @@ func (l *learner) findLimitation(method string) i18n.Text {
 	return i18n.Text{}
 }
 
-// schemaAfterPanic returns the schema for a program on which Learn panicked. The schema relies on the usual names, and
-// reports the panic as its only limitation.
+// schemaAfterPanic returns the fallback schema for when Learn panics. It recognizes message fields only by their usual
+// names, such as PrevLogIndex, and tells the student about the panic.
 func schemaAfterPanic(reason any) *Schema {
 	return &Schema{limitations: []i18n.Text{i18n.Sprintf(
 		"A bug in raftlab stopped the experiments on the messages (%s), so we read them only by their names.",

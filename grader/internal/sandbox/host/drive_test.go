@@ -12,8 +12,9 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// A driver sends events to a single server without a simulation, and logs the effects as text. Most tests use it with
-// the server in testdata/probe, whose Start method takes the name of a behavior, such as "spin".
+// A driver sends events to a single server without a simulation. It logs the server's effects (sends, saves, prints
+// and so on) as text. Most tests use the server in testdata/probe, whose Start method takes the name of a behavior,
+// such as "spin".
 type driver struct {
 	t     testing.TB
 	s     sim.Server
@@ -22,7 +23,7 @@ type driver struct {
 	id    uint64   // ID of the last request
 	log   []string // one line per effect, starting with the time
 	fault *sim.Effect
-	last  []sim.Effect // effects of the last step
+	last  []sim.Effect // what the server did in response to the last event
 }
 
 // drive boots a server of the module m with the given seed, and returns its driver.

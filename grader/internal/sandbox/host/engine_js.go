@@ -89,7 +89,7 @@ var jsSettings = func() []byte {
 type jsOutcome struct {
 	fuel, deadline, exit int64
 	status               int32
-	log                  uint32 // size of the log in bytes
+	log                  uint32 // size in bytes of the log of the program's output and effects
 }
 
 // Values of jsOutcome.status.
@@ -100,7 +100,8 @@ const (
 	jsTooDeep  // JavaScript's stack overflowed
 )
 
-// Kinds of log entries. An entry consists of its kind, its length as uint32, and its bytes.
+// Kinds of entries in the log in which engine_js.mjs collects the program's output and effects. An entry consists of
+// its kind (one byte), its length (uint32), and its data.
 const (
 	logEmit = 1 + iota
 	logStdout
@@ -181,7 +182,8 @@ func (in *jsInstance) step(n int32, now int64) error {
 
 var errTooDeep = errors.New("stack overflow")
 
-// finish processes the outcome and the log of a call into the program, and returns the call's error.
+// finish runs after each call into the student's program. It fetches the output and effects that JavaScript logged
+// during the call, processes them, and returns the call's error.
 func (in *jsInstance) finish() error {
 	in.fuelLeft = in.out.fuel
 	in.p.deadline = sim.Time(in.out.deadline)
@@ -206,8 +208,8 @@ func (in *jsInstance) finish() error {
 	return nil
 }
 
-// replay passes the entries of the log to the process. If an entry stops the program, replay ignores the rest, because
-// on wazero the program would not have run any further.
+// replay passes the logged output and effects to in.p. If one of them stops the program, replay ignores the rest. That
+// matches the native engine (wazero), on which the program would not have run any further.
 func (in *jsInstance) replay() (err error) {
 	defer func() {
 		if r := recover(); r != nil {

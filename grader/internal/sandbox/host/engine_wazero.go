@@ -34,9 +34,9 @@ type wazeroEngine struct {
 	initial *initialState     // nil before the first instance
 	free    []*wazeroInstance // stopped instances that can be reused
 
-	// largeSpare is a spare instance with a large memory, or nil. Inspecting a server needs a second instance to copy
-	// the server into, but the free list keeps only instances with small memories. Without the spare, each inspection
-	// of a large server would allocate a new memory.
+	// largeSpare is a spare instance with a large memory, or nil. Inspecting a server requires copying it into a
+	// second instance, but `free` keeps only instances with small memories. Without the spare, each inspection of a
+	// large server would allocate a new memory.
 	largeSpare atomic.Pointer[wazeroInstance]
 }
 

@@ -81,8 +81,8 @@ func TestFaultSaysWhyServerStopped(t *testing.T) {
 	}
 }
 
-// A student's code can bypass the kit (our code in the program) and call the host function "stop" with any reason. The
-// result must always be a fault that blames the program. Reasons that the kit never passes are reported as tampering.
+// A student's code can call the host function "stop" directly, with any reason code. The result must always be a fault
+// that blames the program. A code that raftlab's own runtime never passes is reported as tampering.
 func TestProgramCannotForgeExitReason(t *testing.T) {
 	m := compileGuest(t, "probe", Options{})
 	const tampered = "@kit-changed\t" + unknownReason
@@ -127,7 +127,7 @@ func TestFaultHasExitCode(t *testing.T) {
 	}
 }
 
-// The saved state tells the Make function in testdata/probe how to misbehave.
+// The Make function in testdata/probe reads the name of a misbehavior, such as "spin", from its persisted state.
 func TestBrokenMakeIsReported(t *testing.T) {
 	m := compileGuest(t, "probe", Options{})
 	for _, c := range []struct{ state, kind, want string }{

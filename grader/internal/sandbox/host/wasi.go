@@ -53,8 +53,8 @@ const (
 	errNoSys = 52
 )
 
-// File descriptors of a program. In each step, the kit waits for fdDone to become readable. pollOneoff reports it as
-// readable once all goroutines are blocked, which ends the step.
+// File descriptors of a program. fdDone signals that the program has finished handling an event: our runtime inside
+// the program waits for it, and pollOneoff reports it as readable once all goroutines are blocked.
 const (
 	fdStdin = iota
 	fdStdout
@@ -92,19 +92,19 @@ func importFunc(module, name string) hostFunc {
 }
 
 var kitFuncs = map[string]hostFunc{
-	// emit(framePtr, frameLen) reports an effect.
+	// emit(framePtr, frameLen) reports an action of the server, such as a sent message or a save.
 	"emit": func(p *process, m memory, a []uint64) uint64 {
 		p.burn(uint32(a[1]))
 		p.emit(m.at(a[0], a[1]))
 		return 0
 	},
-	// event(bufferPtr, bufferLen) fetches the event of the current step.
+	// event(bufferPtr, bufferLen) fetches the event that the server must handle, such as an incoming message.
 	"event": func(p *process, m memory, a []uint64) uint64 {
 		copy(m.at(a[0], a[1]), p.event)
 		return 0
 	},
-	// stop(reason, textPtr, textLen) ends the program. Probes use the same import with a negative first argument:
-	// stop(^number, goroutine, sp) calls the Probe callback and returns.
+	// stop(reason, textPtr, textLen) ends the program. The tracing calls that package instrument inserts (probes)
+	// reuse this import with a negative first argument: stop(^number, goroutine, sp) calls p.probe and returns.
 	"stop": func(p *process, m memory, a []uint64) uint64 {
 		reason := int32(a[0])
 		if reason < 0 && p.probe != nil {
@@ -165,8 +165,8 @@ func environGet(p *process, m memory, a []uint64) uint64 {
 	return m.put32(a[0], uint32(a[1]))
 }
 
-// clockFuel is the fuel charged for reading the clock, which takes as long as 25 loop iterations. With this charge, a
-// loop that polls the clock is stopped after about the same real time as any other busy loop.
+// clockFuel is the number of loop iterations that a program is charged for reading the clock, which takes about that
+// long. So a loop that polls the clock is stopped after about the same real time as any other busy loop.
 const clockFuel = 25
 
 // clockTimeGet implements clock_time_get(clockID, precision, resultPtr). Clock 0 is the wall clock, and any other ID
@@ -228,10 +228,10 @@ func fdFdstatGet(p *process, m memory, a []uint64) uint64 {
 }
 
 // fdRead implements fd_read(fd, vectorsPtr, vectorCount, resultPtr). Standard input is empty. fdDone needs no case
-// here, because the kit only polls it.
+// here, because it is only polled, never read.
 func fdRead(p *process, m memory, a []uint64) uint64 {
 	if uint32(a[0]) != fdStdin {
-		return readAt(p, m, a, -1, a[3])
+		return readAt(p, m, a, -1, a[3]) // -1 means the file's current offset
 	}
 	return m.put32(a[3], 0)
 }
@@ -257,8 +257,8 @@ func fdWrite(p *process, m memory, a []uint64) uint64 {
 }
 
 // pollOneoff implements poll_oneoff(subscriptionsPtr, eventsPtr, count, resultPtr), which Go's scheduler calls when no
-// goroutine can run. With a timeout of 0, it returns no events. Otherwise it ends the step by reporting fdDone as
-// readable, and the timeout becomes the server's deadline.
+// goroutine can run. With a timeout of 0, it returns no events. Otherwise it reports fdDone as readable, which makes
+// the program return to the simulator. The timeout tells the simulator when to wake the server.
 func pollOneoff(p *process, m memory, a []uint64) uint64 {
 	const (
 		clock, fdReadable = 0, 1 // kinds of subscription
@@ -273,8 +273,8 @@ func pollOneoff(p *process, m memory, a []uint64) uint64 {
 		return errFault
 	}
 
-	// Find the earliest timeout, and the kit's subscription to fdDone. A subscription has its ID at offset 0, its kind
-	// at 8, a descriptor at 16, a timeout at 24, and flags at 40.
+	// Find the earliest timeout, and the subscription to fdDone. A subscription has its ID at offset 0, its kind at 8,
+	// a descriptor at 16, a timeout at 24, and flags at 40.
 	deadline := int64(sim.Never)
 	var done []byte
 	for i := uint64(0); i < n; i++ {
@@ -300,8 +300,8 @@ func pollOneoff(p *process, m memory, a []uint64) uint64 {
 	}
 
 	if done == nil {
-		// The kit is not waiting for the end of a step, so this is a sleep in an init function. Advance the clock, and
-		// report all subscriptions as ready.
+		// Nobody is waiting for fdDone yet, so this is a sleep in an init function. Advance the clock, and report all
+		// subscriptions as ready.
 		if deadline != int64(sim.Never) {
 			p.clock = max(p.clock, deadline)
 		}
@@ -312,7 +312,7 @@ func pollOneoff(p *process, m memory, a []uint64) uint64 {
 		return m.put32(a[3], uint32(n))
 	}
 
-	// End the step with a single event: fdDone has one byte to read.
+	// Report that fdDone has one byte to read, which makes the program return to the simulator.
 	p.deadline = sim.Time(max(deadline, p.lastReading+1))
 	ev := evs[:evSize]
 	clear(ev)

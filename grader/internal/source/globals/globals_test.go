@@ -8,7 +8,8 @@ import (
 
 func names(list []Variable) string { return strings.Trim(fmt.Sprint(list), "[]") }
 
-// Each case has the code of a package, and the names that Find must return as counters and as unshared variables.
+// Each case has the code of a package, and the package variables that Find must return. `counters` are the variables
+// that the grader shares between nodes, so that IDs are unique. `unshared` are other possible sources of IDs.
 func TestFind(t *testing.T) {
 	const imports = `package kv; import ("fmt"; "math/rand"; "os"; "sync"; "sync/atomic"; "time");`
 	for _, c := range []struct{ name, code, counters, unshared string }{

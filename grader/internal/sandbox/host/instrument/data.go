@@ -27,7 +27,7 @@ func (g segment) end() uint64 { return g.offset + uint64(len(g.data)) }
 func joinData(s section) ([]byte, error) {
 	r := reader{b: s.body}
 	n := r.u32()
-	segs := make([]segment, 0, min(n, uint64(r.left()/minSegment))) // a damaged section may announce any number
+	segs := make([]segment, 0, min(n, uint64(r.left()/minSegment))) // don't trust n: it may be huge in a damaged module
 	for ; n > 0 && r.err == nil; n-- {
 		// Expect an active segment of memory 0, whose offset is a constant.
 		if r.u32() != 0 || r.byte() != opI32Const {

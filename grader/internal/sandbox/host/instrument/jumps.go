@@ -28,7 +28,7 @@ type jumpFinder struct {
 	loop         int      // the loop's index in openBlocks
 	loopAt       int      // the loop's offset in the code
 	blocks       int      // number of blocks between the loop and the table
-	table        []uint64 // the target block for each value of the parameter; valid only in the state tableSeen
+	table        []uint64 // the target block for each value of local 0; valid only in the state tableSeen
 	closedBlocks int      // number of the table's blocks that ended before the current instruction
 	backJumps    int      // number of jumps that still use the loop's head
 }
@@ -112,7 +112,8 @@ func (j *jumpFinder) targetsLoop(label uint64) bool {
 	return j.state == tableSeen && label < uint64(len(j.openBlocks)) && len(j.openBlocks)-1-int(label) == j.loop
 }
 
-// forwardJump returns the replacement for a branch to the loop's head if it is a forward jump.
+// forwardJump examines a branch back to the function's jump table. If the table would send it on to a later block,
+// forwardJump returns a direct branch to that block.
 func (j *jumpFinder) forwardJump(in *instruction, src []byte) (replacement, bool) {
 	set := j.recent[2]
 	number := j.recent[1]
@@ -143,7 +144,7 @@ func (j *jumpFinder) forwardJump(in *instruction, src []byte) (replacement, bool
 	return direct, true
 }
 
-// finish turns the loop into a plain block if no jump to its head is left.
+// finish turns the loop around the jump table into a plain block if no branch goes back to the table anymore.
 func (j *jumpFinder) finish(list []replacement) {
 	if j.state != tableSeen || j.backJumps > 0 {
 		return
@@ -156,7 +157,7 @@ func (j *jumpFinder) finish(list []replacement) {
 }
 
 // lastCallee returns the index of the function that the previous instruction called, or -1 if it was not a call. It
-// looks past the two instructions with which Go reloads SP after a call.
+// skips the two instructions with which Go reloads the stack pointer after a call.
 func (j *jumpFinder) lastCallee() int64 {
 	switch r := &j.recent; {
 	case r[2].op == opCall:

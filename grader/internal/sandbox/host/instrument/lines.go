@@ -45,7 +45,7 @@ const (
 // maxAddresses is an upper bound for the number of PCs in one function.
 const maxAddresses = 1 << 16
 
-// findLineTable returns the table in a data section.
+// findLineTable finds Go's table of source lines in a module's data section.
 func findLineTable(s section) (lineTable, error) { return lineTableIn(initialMemory(s)) }
 
 // initialMemory returns the memory content that a data section defines.

@@ -5,14 +5,16 @@ import (
 	"testing"
 )
 
-// withData returns a sample's module with a data section.
+// withData builds the WebAssembly module s, and adds a data section that contains the text.
 func withData(s sample, text string) []byte {
 	data := dataSection(segment{16, []byte(text)}, segment{64, []byte("end")})
 	return cat(s.build(), sec(secData, data.body...))
 }
 
+// ModuleLike saves time by copying unchanged parts from a module that was instrumented earlier, the "model". Its
+// result must equal that of Module, which instruments everything from scratch.
 func TestAModelChangesNoResult(t *testing.T) {
-	const loop = 3 // main.loop
+	const loop = 3 // the index of the function main.loop
 	edited := program.clone()
 	renamed := program.clone()
 	longer := program.clone()
@@ -50,7 +52,7 @@ func TestEqualPartsComeFromTheModel(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	// Overwrite parts of the model with marker texts, to see which parts are copied to the result.
+	// Put marker texts into the earlier instrumented module (`model`), to see which of its parts ModuleLike copies.
 	copy(model.functions()[3].instrumented, "edited")
 	copy(model.functions()[4].instrumented, "equal")
 	model.data = []byte("data")
