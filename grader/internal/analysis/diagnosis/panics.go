@@ -10,14 +10,14 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
 )
 
-// BadIndex explains an "index out of range" panic. The parameter `stop` is the cause that the function Stopped derived
-// from the stack trace.
+// BadIndex explains an "index out of range" panic. `stop` holds the panicking line and its callers, as returned by the
+// function Stopped.
 //
-// If the server damaged its log earlier and panics while reading the log, BadIndex returns the damaging step.
-// Otherwise it returns a copy of `stop` with one more source line: the assignment that probably produced the bad
-// index.
-func BadIndex(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, stop *Cause) *Cause {
-	r := newReplay(t, known, v, wrongSteps)
+// If the server damaged its log earlier and panics while reading the log, BadIndex blames the code that did the
+// damage. Otherwise it returns a copy of `stop` with one more source line: the assignment that probably produced the
+// bad index.
+func BadIndex(t *exectrace.Trace, known *roles.Roles, messageSchema *schema.Schema, stop *Cause) *Cause {
+	r := newReplay(t, known, messageSchema, wrongSteps)
 	r.play()
 	if t.Full {
 		return nil // the trace was cut off before the panic
@@ -40,8 +40,8 @@ func BadIndex(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, stop *Ca
 	return &c
 }
 
-// showLastJump returns the latest assignment to a numeric variable that the panicking line or its caller uses. It
-// skips increments by one.
+// showLastJump looks at the numeric variables used by the panicking line and its caller, and returns the latest
+// assignment to any of them. It skips increments by one.
 func (r *replay) showLastJump(stop *Cause) []Line {
 	var v variable
 	latest := version{At: -1}
@@ -53,13 +53,13 @@ func (r *replay) showLastJump(stop *Cause) []Line {
 			continue
 		}
 
-		h := r.Versions(stop.Server, candidate, r.now)
-		for n := len(h); n > 1 && h[n-1].Element(0) == h[n-2].Element(0)+1; n-- {
-			h = h[:n-1]
+		versions := r.Versions(stop.Server, candidate, r.now)
+		for n := len(versions); n > 1 && versions[n-1].Element(0) == versions[n-2].Element(0)+1; n-- {
+			versions = versions[:n-1]
 		}
-		if n := len(h); n > 0 && h[n-1].Element(0) != 0 && h[n-1].At > latest.At {
+		if n := len(versions); n > 0 && versions[n-1].Element(0) != 0 && versions[n-1].At > latest.At {
 			v = candidate
-			latest = h[n-1]
+			latest = versions[n-1]
 		}
 	}
 

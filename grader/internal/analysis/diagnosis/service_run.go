@@ -19,7 +19,8 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// A ServiceSymptom describes the failure of a service's run. Node IDs from Servers up are clients.
+// A ServiceSymptom describes how a service, such as a key/value store, failed a run. Nodes with an ID >= Servers are
+// clients.
 type ServiceSymptom struct {
 	Property        check.Property
 	History         []check.Operation
@@ -35,8 +36,8 @@ func ExplainsService(broken check.Property) bool {
 	}, broken)
 }
 
-// FindInService returns the cause of a service's failure, or nil. The execution trace must cover the clients and the
-// changes to the service's maps, and must not contain Raft's statements.
+// FindInService returns the cause of a failure in a service such as a key/value store, or nil. The execution trace
+// must include the clients' statements and the writes to the service's Go maps, but not Raft's statements.
 func FindInService(t *exectrace.Trace, s ServiceSymptom) *Cause {
 	run := newServiceRun(t, s)
 	for _, rule := range serviceRules {
@@ -45,23 +46,25 @@ func FindInService(t *exectrace.Trace, s ServiceSymptom) *Cause {
 			continue
 		}
 
-		c := newCause(rule, kindAnswer, t.Time(f.at), f.server)
-		c.What = f.message
+		cause := newCause(rule, kindAnswer, t.Time(f.at), f.server)
+		cause.What = f.message
+		// The rules in serviceWrongSteps detect behavior that no correct service shows. But if the run failed for lack
+		// of progress, that behavior may be unrelated to the failure.
 		switch {
 		case !slices.Contains(serviceWrongSteps, rule):
 			if s.Property == check.ClientProgress {
-				c.setKind(kindStall)
+				cause.setKind(kindStall)
 			}
 		case s.Property == check.ClientProgress:
-			c.setKind(kindUnrelated)
+			cause.setKind(kindUnrelated)
 		default:
-			c.setKind(kindWrong)
+			cause.setKind(kindWrong)
 		}
 
-		c.addLines(f.lines())
-		c.addPrints(t.Prints)
-		if c.Lines != nil || !c.What.IsZero() {
-			return c
+		cause.addLines(f.lines())
+		cause.addPrints(t.Prints)
+		if cause.Lines != nil || !cause.What.IsZero() {
+			return cause
 		}
 	}
 	return nil
@@ -75,26 +78,26 @@ type serviceRun struct {
 	// suspects lists the operations that are involved in the failure, the most recently returned first.
 	suspects []*clientOp
 	changes  []exectrace.Change // all writes to the service's maps, in chronological order
-	// firstSnapshot is the first trace position at which any server saves a snapshot, or -1.
+	// firstSnapshot is the index in the execution trace at which a server first saves a snapshot, or -1.
 	firstSnapshot int
 }
 
-// A clientOp is one call of a method of a clerk or a lock.
+// A clientOp is one operation of a client, such as a call of Put or of a lock's Acquire.
 type clientOp struct {
 	node, client int    // the client's node ID, and its number among the clients
 	name         string // the name of the method, such as "Put"
 	key, value   string
 	result       []string
-	begin, end   int // trace positions; end is -1 if the operation never returned
+	begin, end   int // indexes in the execution trace; end is -1 if the operation never returned
 	tries        []*try
 	gotReply     bool // whether any reply arrived during the operation, even for an earlier operation
 }
 
-// A try is one RPC of an operation.
+// A try is one RPC that a client sent for an operation. Each retry is another try.
 type try struct {
 	*sim.Record // the request
-	// The trace positions at which the request was sent and arrived, and at which the reply was sent and arrived. Each
-	// is -1 if the event never happened.
+	// The indexes in the execution trace at which the request was sent and arrived, and at which the reply was sent
+	// and arrived. Each is -1 if the event never happened.
 	sent, arrived, answered, returned int
 }
 
@@ -119,7 +122,9 @@ func newServiceRun(t *exectrace.Trace, s ServiceSymptom) *serviceRun {
 		}
 
 		o := current[rec.Node]
-		c := tries[rec.ID]
+		rpc := tries[rec.ID]
+		// In the record of a sent message, Term holds the message's kind. In the record of a save, More is the
+		// snapshot.
 		switch reply := sim.MsgKind(rec.Term) == sim.MsgReply; {
 		case rec.Kind == sim.RecSave && len(rec.More) > 0 && r.firstSnapshot < 0:
 			r.firstSnapshot = at
@@ -144,17 +149,17 @@ func newServiceRun(t *exectrace.Trace, s ServiceSymptom) *serviceRun {
 			tries[rec.ID] = &try{Record: rec, sent: at, arrived: -1, answered: -1, returned: -1}
 			o.tries = append(o.tries, tries[rec.ID])
 		case rec.Kind == sim.RecSend && reply && tries[rec.Call] != nil:
-			c = tries[rec.Call]
-			if c.answered < 0 {
-				c.answered = at
-				tries[rec.ID] = c
+			rpc = tries[rec.Call]
+			if rpc.answered < 0 {
+				rpc.answered = at
+				tries[rec.ID] = rpc
 			}
-		case rec.Kind == sim.RecReceive && c != nil && c.ID == rec.ID && c.arrived < 0:
-			c.arrived = at
+		case rec.Kind == sim.RecReceive && rpc != nil && rpc.ID == rec.ID && rpc.arrived < 0:
+			rpc.arrived = at
 		case rec.Kind == sim.RecReceive && o != nil:
 			o.gotReply = true
-			if c != nil && c.returned < 0 {
-				c.returned = at
+			if rpc != nil && rpc.returned < 0 {
+				rpc.returned = at
 			}
 		}
 	}
@@ -174,8 +179,9 @@ func (r *serviceRun) isSuspect(o *clientOp) bool {
 		return false
 	}
 	if r.symptom.History == nil {
-		// The test itself rejected a result, so the failure lists no operations. Such a failure ends the run
-		// immediately, so look for an operation that returned at the very end.
+		// The lab's test script rejected a result, so the failure lists no operations. Such a failure ends the run
+		// immediately, so look for an operation that returned at the very end. If r.Full is set, the recording stopped
+		// before that point.
 		return !r.Full && r.Time(o.end) == r.End
 	}
 	return slices.ContainsFunc(r.symptom.History, func(h check.Operation) bool {
@@ -187,18 +193,18 @@ func (o *clientOp) isLockOp() bool { return o.name == "Acquire" || o.name == "Re
 
 // answeredTry returns the RPC whose reply was the last to arrive before the operation returned, or nil.
 func (o *clientOp) answeredTry() (last *try) {
-	for _, c := range o.tries {
-		inTime := 0 <= c.returned && c.returned < o.end
-		if inTime && (last == nil || c.returned > last.returned) {
-			last = c
+	for _, rpc := range o.tries {
+		inTime := 0 <= rpc.returned && rpc.returned < o.end
+		if inTime && (last == nil || rpc.returned > last.returned) {
+			last = rpc
 		}
 	}
 	return last
 }
 
-// isCarriedBy reports whether request c contains the operation's key and value.
-func (o *clientOp) isCarriedBy(c *try) bool {
-	return bytes.Contains(c.Data, []byte(o.key)) && bytes.Contains(c.Data, []byte(o.value))
+// isCarriedBy reports whether the RPC's request contains the operation's key and value.
+func (o *clientOp) isCarriedBy(rpc *try) bool {
+	return bytes.Contains(rpc.Data, []byte(o.key)) && bytes.Contains(rpc.Data, []byte(o.value))
 }
 
 // stuckOperation returns the operation that has waited longest when the run ends for lack of progress, or nil.
@@ -246,50 +252,52 @@ func (r *serviceRun) valueChanges() (list []exectrace.Change) {
 		keys[o.key] = !o.isLockOp()
 	}
 
-	for _, c := range r.changes {
-		if !keys[c.Key] || c.New.Text == "" {
+	for _, change := range r.changes {
+		if !keys[change.Key] || change.New.Text == "" {
 			continue
 		}
-		if list != nil && list[0].Field() != c.Field() {
+		if list != nil && list[0].Field() != change.Field() {
 			return nil
 		}
-		list = append(list, c)
+		list = append(list, change)
 	}
 	return list
 }
 
-// findMapWrite returns the trace position of the statement that made change c, or -1.
-func (r *serviceRun) findMapWrite(c exectrace.Change) int {
-	sets := func(s *statement) bool { return s.Assigns("."+c.Field()) != nil }
-	if c.Boot {
-		return r.findOnServer(c.At, sets)
+// findMapWrite finds the statement that made a change to a map. It returns the statement's index in the execution
+// trace, or -1.
+func (r *serviceRun) findMapWrite(change exectrace.Change) int {
+	sets := func(s *statement) bool { return s.Assigns("."+change.Field()) != nil }
+	if change.Boot {
+		return r.findOnServer(change.At, sets)
 	}
 
 	// The trace records a change one or two basic blocks after the statement that made it.
 	const maxDistance = 8
-	if w := r.Last(c.Server, c.At-maxDistance, c.At, sets); w >= 0 {
+	if w := r.Last(change.Server, change.At-maxDistance, change.At, sets); w >= 0 {
 		return w
 	}
-	return r.findOnServer(c.At, (*statement).Stores)
+	return r.findOnServer(change.At, (*statement).Stores)
 }
 
-// findSnapshotDecode checks whether change c comes from restoring a snapshot. It returns the trace position of the
-// Decode call, or -1. A write to a single key doesn't count, because a service may also use Decode for its commands.
-func (r *serviceRun) findSnapshotDecode(c exectrace.Change) int {
-	w := r.findMapWrite(c)
-	if w < 0 || r.firstSnapshot < 0 || c.At < r.firstSnapshot {
+// findSnapshotDecode checks whether a change to a map comes from restoring a snapshot. It returns the index of the
+// Decode call in the execution trace, or -1. A write to a single key doesn't count, because a service may also use
+// Decode for its commands.
+func (r *serviceRun) findSnapshotDecode(change exectrace.Change) int {
+	w := r.findMapWrite(change)
+	if w < 0 || r.firstSnapshot < 0 || change.At < r.firstSnapshot {
 		return -1
 	}
 	if n, ok := r.Statement(w).Node.(*ast.AssignStmt); ok && slices.ContainsFunc(n.Lhs, hasIndexExpr) {
 		return -1
 	}
-	if s := r.Statement(w); s.Assigns("."+c.Field()) == nil && s.Call("Decode") == nil {
+	if s := r.Statement(w); s.Assigns("."+change.Field()) == nil && s.Call("Decode") == nil {
 		return -1 // the statement changes a single value through a pointer
 	}
 
-	const maxDistance = 1000 // in trace positions; more than a function needs to restore a few fields
-	decode := r.Last(c.Server, max(w-maxDistance, r.bootOf(w)), w, calling("Decode"))
-	if decode < 0 || r.Last(c.Server, decode+1, w, r.isApplyReceive) >= 0 {
+	const maxDistance = 1000 // in trace events; more than a function needs to restore a few fields
+	decode := r.Last(change.Server, max(w-maxDistance, r.bootOf(w)), w, calling("Decode"))
+	if decode < 0 || r.Last(change.Server, decode+1, w, r.isApplyReceive) >= 0 {
 		return -1
 	}
 	return decode
@@ -318,8 +326,8 @@ func (r *serviceRun) isApplyReceive(s *statement) (found bool) {
 	return found
 }
 
-// findIdleApplier checks whether a server's service was blocked receiving from applyCh throughout the trace positions
-// [from, to]. It returns the position of the receive, or -1.
+// findIdleApplier checks whether a server's service was waiting on applyCh during the whole range [from, to] of the
+// execution trace. It returns the trace index of the blocked receive, or -1.
 func (r *serviceRun) findIdleApplier(server, from, to int) int {
 	waits := r.Last(server, 0, to, r.isApplyReceive)
 	waitsThroughout := 0 <= waits && waits <= from && r.findLatest(waits, to) == waits
@@ -330,17 +338,17 @@ func (r *serviceRun) findIdleApplier(server, from, to int) int {
 	return waits
 }
 
-// findStart returns the trace position of the server's last call of Start between the arrival of c and its reply, or
-// -1.
-func (r *serviceRun) findStart(c *try) int {
-	return r.Last(c.Peer, c.arrived, c.answered, calling("Start"))
+// findStart finds the last call of Start that the server made while it handled the RPC. It returns the call's index in
+// the execution trace, or -1.
+func (r *serviceRun) findStart(rpc *try) int {
+	return r.Last(rpc.Peer, rpc.arrived, rpc.answered, calling("Start"))
 }
 
-// wasAccepted reports whether Raft accepted a command while c was being handled. It looks for a save after the call of
-// Start, because Start saves nothing if it refuses the command.
-func (r *serviceRun) wasAccepted(c *try) bool {
-	for at := r.findStart(c); 0 <= at && at < c.answered; at++ {
-		if rec := r.Record(at); rec != nil && rec.Kind == sim.RecSave && rec.Node == c.Peer {
+// wasAccepted reports whether Raft accepted a command while the server handled the RPC. It checks whether the server
+// saved its state after calling Start, because Start saves nothing if it refuses the command.
+func (r *serviceRun) wasAccepted(rpc *try) bool {
+	for at := r.findStart(rpc); 0 <= at && at < rpc.answered; at++ {
+		if rec := r.Record(at); rec != nil && rec.Kind == sim.RecSave && rec.Node == rpc.Peer {
 			return true
 		}
 	}
