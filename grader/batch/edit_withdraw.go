@@ -27,14 +27,14 @@ func (b *batchRun) findWithdrawals(knownPath func(string) string) (list []ledger
 		if err != nil {
 			return nil, err
 		}
-		for _, g := range found {
-			if g.Status == ledger.Withdrawn {
-				b.notify(i18n.Sprintf("Already withdrawn: %s", "此前已撤回：%s", describeInputFile(g)))
+		for _, file := range found {
+			if file.Status == ledger.Withdrawn {
+				b.notify(i18n.Sprintf("Already withdrawn: %s", "此前已撤回：%s", describeInputFile(file)))
 			} else {
-				b.notify(i18n.Sprintf("Withdrawing %s", "撤回 %s", describeInputFile(g)))
+				b.notify(i18n.Sprintf("Withdrawing %s", "撤回 %s", describeInputFile(file)))
 			}
-			for _, ref := range g.Refs {
-				list = append(list, ledger.Withdrawal{Ref: ref, Folder: g.From == path})
+			for _, ref := range file.Refs {
+				list = append(list, ledger.Withdrawal{Ref: ref, Folder: file.From == path})
 			}
 		}
 	}

@@ -52,14 +52,14 @@ func (g *Grade) onlyDueParts() *Grade {
 	if g.partsNotDue == nil {
 		return g
 	}
-	d := *g
+	due := *g
 	early := func(t TestGrade) bool { return slices.Contains(g.partsNotDue, t.Part) }
-	d.Tests = slices.DeleteFunc(slices.Clone(g.Tests), early)
-	d.extraTests = slices.DeleteFunc(slices.Clone(g.extraTests), early)
-	d.Steps = append(slices.Clip(g.Steps), i18n.Sprintf(
+	due.Tests = slices.DeleteFunc(slices.Clone(g.Tests), early)
+	due.extraTests = slices.DeleteFunc(slices.Clone(g.extraTests), early)
+	due.Steps = append(slices.Clip(g.Steps), i18n.Sprintf(
 		"Not due yet, and not shown below: %s. The total includes their points so far.",
 		"尚未截止，下面不显示：%s。总分已包含这些部分目前的得分。", strings.Join(g.partsNotDue, ", ")))
-	return &d
+	return &due
 }
 
 // feedbackText returns the feedback as plain text.
@@ -74,8 +74,8 @@ func (g *Grade) feedbackText(v view) []byte {
 		}
 		b.WriteByte('\n')
 	}
-	for _, e := range g.otherSteps() {
-		b.WriteString(e.In(v.lang) + "\n")
+	for _, line := range g.otherSteps() {
+		b.WriteString(line.In(v.lang) + "\n")
 	}
 	b.WriteByte('\n')
 

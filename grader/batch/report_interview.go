@@ -94,14 +94,14 @@ func (s *Store) writeInterview(g *Grade, v view, b *GradeBook) error {
 		return nil
 	}
 
-	i := kept.Interview
+	interview := kept.Interview
 	student := sha256.Sum256([]byte(g.ID))
-	questions := grader.ChooseQuestions(i.Questions, binary.BigEndian.Uint64(student[:]))
+	questions := grader.ChooseQuestions(interview.Questions, binary.BigEndian.Uint64(student[:]))
 
 	var page bytes.Buffer
 	replay := &report.ReplayPage{
-		Lang: v.lang, Lab: g.lab, Test: i.Result, Run: &i.Result.Runs[0],
-		Trace: i.Trace, Variables: i.Variables, Questions: questions,
+		Lang: v.lang, Lab: g.lab, Test: interview.Result, Run: &interview.Result.Runs[0],
+		Trace: interview.Trace, Variables: interview.Variables, Questions: questions,
 	}
 	if err := report.WriteReplayPage(&page, replay); err != nil {
 		return err

@@ -43,16 +43,16 @@ func (b *GradeBook) writeAttempts(buf *bytes.Buffer) error {
 			g = &Grade{Verdict: Ungraded}
 		}
 		for i, a := range s.Attempts {
-			x := g
+			attemptGrade := g
 			worth := string(Ungraded)
 			team := ""
 			if len(s.Attempts) > 1 {
-				x = b.score(s, a)
+				attemptGrade = b.score(s, a)
 			}
-			if x != nil && x.Verdict == Graded {
-				worth = formatNumber(x.Points)
-			} else if x != nil {
-				worth = string(x.Verdict)
+			if attemptGrade != nil && attemptGrade.Verdict == Graded {
+				worth = formatNumber(attemptGrade.Points)
+			} else if attemptGrade != nil {
+				worth = string(attemptGrade.Verdict)
 			}
 			if len(a.Team) > 1 {
 				team = joinIDs(a.Team)
@@ -71,17 +71,17 @@ func (b *GradeBook) writeAttempts(buf *bytes.Buffer) error {
 func (b *GradeBook) writeInputs(buf *bytes.Buffer) error {
 	w := csv.NewWriter(buf)
 	w.Write([]string{"id", "file", "status", "passed", "submissions", "rows", "merged_from"})
-	for _, g := range b.folder.log.Given() {
+	for _, file := range b.folder.log.Given() {
 		rows := 0
 		passed := ""
-		for _, t := range g.Tables {
+		for _, t := range file.Tables {
 			rows = max(rows, len(t.Rows))
 		}
-		if hasReceivedTime(g) {
-			passed = g.Received.Format(time.RFC3339)
+		if hasReceivedTime(file) {
+			passed = file.Received.Format(time.RFC3339)
 		}
-		w.Write([]string{g.ID(), safeCell(g.Source), string(g.Status), passed,
-			strconv.Itoa(len(g.Attempts)), strconv.Itoa(rows), safeCell(g.From)})
+		w.Write([]string{file.ID(), safeCell(file.Source), string(file.Status), passed,
+			strconv.Itoa(len(file.Attempts)), strconv.Itoa(rows), safeCell(file.From)})
 	}
 	w.Flush()
 	return w.Error()

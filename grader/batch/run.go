@@ -349,16 +349,16 @@ func (b *batchRun) gradeAll(ctx context.Context, todo []*grading) error {
 
 	g, running := errgroup.WithContext(ctx)
 	g.SetLimit(max(b.o.Workers, 1))
-	for _, x := range todo {
+	for _, task := range todo {
 		g.Go(func() error {
 			if running.Err() != nil {
 				return running.Err()
 			}
-			r, err := b.grade(running, x)
+			r, err := b.grade(running, task)
 			if err != nil {
 				return err
 			}
-			return b.storeReply(x, r)
+			return b.storeReply(task, r)
 		})
 	}
 	err := g.Wait()

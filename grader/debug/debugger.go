@@ -27,7 +27,7 @@ type Debugger struct {
 	// states[n][server] caches the variables of a server after n steps.
 	states [][][]host.Field
 	// goroutines returns the locks and goroutines of a server after a step.
-	goroutines func(formatStep, parseServer int) (string, error)
+	goroutines func(step, server int) (string, error)
 	// lastWhen is the result of the most recent "when" command. Repeating the command continues the search from the
 	// step that it found.
 	lastWhen whenResult

@@ -59,33 +59,33 @@ func (r *runner) recordBudget(property string, name textValue, used, limit float
 
 	var last, since *reading // the later and the earlier reading for the fallback form
 	for i := len(r.readings) - 1; i >= 0; i-- {
-		if c := &r.readings[i]; c.at == now && float64(c.value) == used {
-			record(nil, "", c.text)
+		if later := &r.readings[i]; later.at == now && float64(later.value) == used {
+			record(nil, "", later.text)
 			return
 		}
 	}
 
 	for i := len(r.readings) - 1; i >= 0; i-- {
-		c := &r.readings[i]
-		if c.at != now {
+		later := &r.readings[i]
+		if later.at != now {
 			break
 		}
 		for k := i - 1; k >= 0; k-- {
-			b := &r.readings[k]
-			if b.text != c.text || b.at == now {
+			earlier := &r.readings[k]
+			if earlier.text != later.text || earlier.at == now {
 				continue
 			}
 
-			added := c.value - b.value
+			added := later.value - earlier.value
 			switch {
 			case float64(added) == used:
-				record(b, "before = "+b.text, c.text+" - before")
+				record(earlier, "before = "+earlier.text, later.text+" - before")
 				return
-			case float64(added)*float64(sim.Second)/float64(now-b.at) == used:
-				record(b, "before = "+b.text+"; t = c.now", fmt.Sprintf("(%s - before) * s / (c.now - t)", c.text))
+			case float64(added)*float64(sim.Second)/float64(now-earlier.at) == used:
+				record(earlier, "before = "+earlier.text+"; t = c.now", fmt.Sprintf("(%s - before) * s / (c.now - t)", later.text))
 				return
 			case since == nil && float64(added) > used && used == math.Trunc(used):
-				last, since = c, b
+				last, since = later, earlier
 			}
 		}
 	}

@@ -288,30 +288,30 @@ func (o RunConfig) termReader() func(string, []byte) (uint64, bool) {
 }
 
 // Run runs a test once.
-func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
-	seed := t.ClusterSeed(o.Seed)
+func (l *Lab) Run(t *Test, options RunConfig) *Outcome {
+	seed := t.ClusterSeed(options.Seed)
 	r := &runner{
 		lab:            l,
 		test:           t,
 		rng:            sim.NewRNG(seed, 3), // stream 3 of the seed is for the test's random choices
-		reference:      o.Reference,
+		reference:      options.Reference,
 		timeLimit:      t.TimeLimit,
 		outcome:        &Outcome{Lines: map[string]string{}, Deadlines: map[i18n.Text]sim.Time{}},
 		isolated:       map[int]bool{},
 		queues:         map[int]*operationQueue{},
 		heldLocks:      map[clientLock]bool{},
 		lastCommand:    1000,
-		recorder:       o.Recorder,
+		recorder:       options.Recorder,
 		history:        history.New(),
-		observer:       observer.New(t.Servers, schema.FromWatchers(o.Watch)),
+		observer:       observer.New(t.Servers, schema.FromWatchers(options.Watch)),
 		requests:       sentRequests{},
 		acceptedStarts: map[startResult]bool{},
 	}
-	r.pauses = pauseState{disabled: o.NoHolds, ownPanic: o.OwnPanic}
+	r.pauses = pauseState{disabled: options.NoHolds, ownPanic: options.OwnPanic}
 
-	config := t.ServerConfig(o.Seed)
+	config := t.ServerConfig(options.Seed)
 	settings := check.Settings{
-		Strict: o.Strict, LeaderTerm: o.termReader(), NoUsurper: l.NoUsurper, GroupSize: config.GroupSize,
+		Strict: options.Strict, LeaderTerm: options.termReader(), NoUsurper: l.NoUsurper, GroupSize: config.GroupSize,
 	}
 	// Without preemption, the checks need not allow for delays between a server's statements.
 	if config.Preempt == 0 {
@@ -319,7 +319,7 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 	}
 	if t.OnlyHarm {
 		config.SlowPolls = true
-		settings.AllowRollback = o.AllowRollback
+		settings.AllowRollback = options.AllowRollback
 		settings.Harmless = func(v *check.Violation) {
 			r.advise(v)
 			r.addFaultTarget(v)
@@ -336,7 +336,7 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 	})
 
 	cfg := sim.Config{
-		Servers: t.Servers, Clients: t.Clients, New: o.Factory, Seed: seed, Link: t.Link,
+		Servers: t.Servers, Clients: t.Clients, New: options.Factory, Seed: seed, Link: t.Link,
 		ServerConfig: config, TimerRaces: config.Preempt > 0, Together: config.Preempt > 2,
 	}
 	if l.Service.CourseNetwork {
@@ -344,7 +344,7 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 		cfg.CutNotice = [2]sim.Time{sim.Millisecond, 100 * sim.Millisecond}
 	}
 
-	r.cluster = sim.New(cfg, o.Watch...)
+	r.cluster = sim.New(cfg, options.Watch...)
 	r.cluster.AddWatcher(r.requests)
 	r.cluster.AddWatcher(&r.messageWaiters)
 	r.cluster.AddWatcher(pauseWatcher{r})
@@ -359,33 +359,33 @@ func (l *Lab) Run(t *Test, o RunConfig) *Outcome {
 	}
 	defer r.cluster.Close()
 
-	if t := o.Reseed; t != nil {
-		r.cluster.At(t.At, func() {
-			r.cluster.Reseed(t.Seed)
-			r.rng = sim.NewRNG(t.Seed, 3)
+	if reseed := options.Reseed; reseed != nil {
+		r.cluster.At(reseed.At, func() {
+			r.cluster.Reseed(reseed.Seed)
+			r.rng = sim.NewRNG(reseed.Seed, 3)
 		})
 	}
-	if err := r.watchWrongSteps(o.Strike); err != nil {
+	if err := r.watchWrongSteps(options.Strike); err != nil {
 		r.outcome.Err = err
 		return r.outcome
 	}
 
 	r.noteTimeLimit(forTest, duration(t.TimeLimit))
 	r.cluster.BootAll()
-	main := r.spawn(t.Name, r.mainFunction(o.Seed, o.Live), starlark.Tuple{&clusterValue{r}}, nil)
-	r.loop(main, o.Cancelled)
+	main := r.spawn(t.Name, r.mainFunction(options.Seed, options.Live), starlark.Tuple{&clusterValue{r}}, nil)
+	r.loop(main, options.Cancelled)
 
 	// If the lab limits the size of the log and the test has passed so far, check that size by calling c.short_log.
 	if l.MaxLog > 0 && !t.skipMaxLog && r.checker.Violation() == nil && r.outcome.Err == nil && !r.faultPlan.due {
 		r.emitLine(t.Pos)
 		shortLog, _ := (&clusterValue{r}).Attr("short_log")
 		r.loop(r.spawn("short_log", shortLog.(starlark.Callable), starlark.Tuple{starlark.MakeInt(l.MaxLog)}, nil),
-			o.Cancelled)
+			options.Cancelled)
 	}
 
 	r.stopThreads()
 	if r.faultPlan.due {
-		r.injectTargetedFault(o.Cancelled)
+		r.injectTargetedFault(options.Cancelled)
 	}
 	r.finish()
 	return r.outcome
@@ -620,33 +620,33 @@ func (r *runner) finish() {
 		}
 	}
 
-	o := r.outcome
-	if v := r.checker.BrokenRule(); v != nil && o.Err == nil {
-		o.Earlier = true
+	outcome := r.outcome
+	if v := r.checker.BrokenRule(); v != nil && outcome.Err == nil {
+		outcome.Earlier = true
 		r.checker.Report(v)
 	}
 
-	o.Violation = r.checker.Violation()
-	o.WrongSteps = r.observer.WrongSteps()
-	if v := o.Violation; v != nil && v.Property == check.ExactlyOnce && v.History == nil {
+	outcome.Violation = r.checker.Violation()
+	outcome.WrongSteps = r.observer.WrongSteps()
+	if v := outcome.Violation; v != nil && v.Property == check.ExactlyOnce && v.History == nil {
 		v.History = r.history.DoubledAppend()
 	}
-	o.Strikes = r.listTargetedFaults()
-	if v := o.Violation; v != nil && check.KindOf(v.Property) == check.Engine {
-		o.Err = fmt.Errorf("%s\n%s", v.Message, v.Stack)
+	outcome.Strikes = r.listTargetedFaults()
+	if v := outcome.Violation; v != nil && check.KindOf(v.Property) == check.Engine {
+		outcome.Err = fmt.Errorf("%s\n%s", v.Message, v.Stack)
 	}
 
-	o.Line = r.line
-	o.Source = r.lab.Source(r.line)
-	o.Virtual = r.cluster.Now()
+	outcome.Line = r.line
+	outcome.Source = r.lab.Source(r.line)
+	outcome.Virtual = r.cluster.Now()
 	for n := 0; n < r.cluster.Servers(); n++ {
 		st := r.cluster.Stats(n)
-		o.Steps += st.Steps
-		o.RPCs += st.Calls
-		o.Bytes += st.Bytes
+		outcome.Steps += st.Steps
+		outcome.RPCs += st.Calls
+		outcome.Bytes += st.Bytes
 	}
-	o.Applied = r.checker.Committed()
+	outcome.Applied = r.checker.Committed()
 	for _, v := range r.checker.Busy() {
-		o.Busy = append(o.Busy, v.Stack)
+		outcome.Busy = append(outcome.Busy, v.Stack)
 	}
 }

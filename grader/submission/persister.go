@@ -34,11 +34,11 @@ const (
 // findRaftPersister finds the type Persister in the student's package raft, and instruments it to report each save to
 // the simulator. The result is nil if the package has no Persister. classicGlue then generates one.
 func (c *checker) findRaftPersister() *persisterInfo {
-	d := c.instrumentPersister(c.pkgs[0].files)
-	if d != nil && d.state != "" && d.state != d.snapshot {
-		c.rejectDirectWrites(d)
+	persister := c.instrumentPersister(c.pkgs[0].files)
+	if persister != nil && persister.state != "" && persister.state != persister.snapshot {
+		c.rejectDirectWrites(persister)
 	}
-	return d
+	return persister
 }
 
 // instrumentPersister finds the type Persister in the given files, and identifies the fields that hold the Raft state
@@ -50,7 +50,7 @@ func (c *checker) instrumentPersister(files []*file) *persisterInfo {
 		at          *file
 		methods     = make(map[string]*ast.FuncDecl)
 		methodFiles = make(map[string]*file)
-		d           = &persisterInfo{}
+		persister   = &persisterInfo{}
 	)
 	for _, f := range files {
 		for _, dl := range f.ast.Decls {
@@ -62,7 +62,7 @@ func (c *checker) instrumentPersister(files []*file) *persisterInfo {
 				}
 				isConstructor := dl.Recv == nil && dl.Name.Name == "MakePersister"
 				if isConstructor && dl.Type.Params.NumFields() == 0 && dl.Type.Results.NumFields() == 1 {
-					d.hasConstructor = true
+					persister.hasConstructor = true
 				}
 			case *ast.GenDecl:
 				for _, spec := range dl.Specs {
@@ -78,20 +78,20 @@ func (c *checker) instrumentPersister(files []*file) *persisterInfo {
 	}
 
 	fields := byteFields(decl)
-	d.state = findDataField(methods["ReadRaftState"], fields, "raftstate", "raftState", "state")
-	d.snapshot = findDataField(methods["ReadSnapshot"], fields, "snapshot")
-	if d.state == "" || d.state == d.snapshot {
+	persister.state = findDataField(methods["ReadRaftState"], fields, "raftstate", "raftState", "state")
+	persister.snapshot = findDataField(methods["ReadSnapshot"], fields, "snapshot")
+	if persister.state == "" || persister.state == persister.snapshot {
 		c.compileErrors.add(at.problem(decl.Pos(), i18n.New(
 			"can't tell which field of Persister holds the Raft state: ReadRaftState must return a field of type []byte",
 			"无法确定 Persister 的哪个字段保存 Raft 状态：ReadRaftState 必须返回一个 []byte 类型的字段"),
 			i18n.New(
 				"Restore the course's persister.go. You can add methods to it.",
 				"请恢复课程的 persister.go。你可以往里添加方法。")))
-		return d
+		return persister
 	}
 
 	c.instrumentSaves(methods, methodFiles)
-	return d
+	return persister
 }
 
 // byteFields returns the fields of a struct type that have the type []byte.
@@ -268,7 +268,7 @@ func calledMethods(fn *ast.FuncDecl) []string {
 
 // rejectDirectWrites reports code that assigns the Persister's state or snapshot outside of the Persister's methods.
 // Only the methods are instrumented, so the grader would miss that save.
-func (c *checker) rejectDirectWrites(d *persisterInfo) {
+func (c *checker) rejectDirectWrites(persister *persisterInfo) {
 	persisterNames := make(map[string]bool) // names of parameters and fields of type *Persister
 	walk := func(f *file, visit func(n ast.Node, owner string)) {
 		for _, dl := range f.ast.Decls {
@@ -300,7 +300,7 @@ func (c *checker) rejectDirectWrites(d *persisterInfo) {
 			}
 			for _, l := range as.Lhs {
 				sel, ok := l.(*ast.SelectorExpr)
-				if !ok || !d.isDataField(sel.Sel.Name) {
+				if !ok || !persister.isDataField(sel.Sel.Name) {
 					continue
 				}
 				operand := ""
@@ -365,46 +365,46 @@ func (d *persisterInfo) glueSnippets(from string) (create, snapshot, restore str
 }
 
 // classicGlue generates the file in package raft that connects Make, Persister and ApplyMsg to the simulator.
-func (c *adaptedCode) classicGlue(g courseYear) []byte {
+func (c *adaptedCode) classicGlue(year courseYear) []byte {
 	text := classicText
-	d := c.raftPersister
+	persister := c.raftPersister
 	server := serverText
-	if g.noSnapshots {
+	if year.noSnapshots {
 		// Cut off the method Snapshot, which is the last declaration in the template.
 		server, _, _ = strings.Cut(server, "// Snapshot")
 	}
 	text += server
-	if g.noDisk {
+	if year.noDisk {
 		text = strings.Replace(text, "RaftlabOpen(env), ", "", 1)
 	}
-	if d == nil {
+	if persister == nil {
 		text += persisterText
-		if g.plainGob {
+		if year.plainGob {
 			text += "func (ps *Persister) SaveSnapshot(b []byte) { ps.mu.Lock(); ps.snapshot = b; ps.mu.Unlock(); raftlabSaved(ps) }\n"
 		}
-		d = &persisterInfo{state: "raftstate", snapshot: "snapshot", hasConstructor: true}
+		persister = &persisterInfo{state: "raftstate", snapshot: "snapshot", hasConstructor: true}
 	}
 
-	create, snapshot, restore := d.glueSnippets("env.Snapshot")
+	create, snapshot, restore := persister.glueSnippets("env.Snapshot")
 	var fields, service []string
 	for _, f := range slices.Sorted(maps.Keys(c.applyFields)) {
 		fields = append(fields, f+": "+c.applyFields[f]+",")
 	}
-	if c.usesCondInstall(g) {
+	if c.usesCondInstall(year) {
 		service = append(service, "env.CondInstall = func(rf raftlabguest.Raft, term, index int, b []byte) bool {",
 			"return rf.(*raftlabServer).rf.CondInstallSnapshot(term, index, b)", "}")
 	}
-	if g.noSnapshots {
+	if year.noSnapshots {
 		service = append(service, "env.AlwaysReads = true")
 	}
-	if g.redelivers {
+	if year.redelivers {
 		service = append(service, "env.Redelivers = true")
 	}
 
 	return []byte(strings.NewReplacer(
 		"GUEST", c.kitPath("guest"),
 		"SYNC", c.kitPath("sync"),
-		"STATE", d.state,
+		"STATE", persister.state,
 		"READSNAPSHOT", restore,
 		"SNAPSHOT", snapshot,
 		"NEWDISK", create,
@@ -475,7 +475,7 @@ func (c *checker) mapApplyFields() map[string]string {
 // usesCondInstall reports whether the grader must call Raft's CondInstallSnapshot before installing a snapshot. The
 // grader does so if the method exists and the submitted copy of MIT's test harness (config.go) calls it. If the
 // submission lacks the harness, the course year decides.
-func (c *checker) usesCondInstall(g courseYear) bool {
+func (c *checker) usesCondInstall(year courseYear) bool {
 	const name = "CondInstallSnapshot"
 	if fn, _ := c.pkgs[0].findFunc("Raft", name); fn == nil {
 		return false
@@ -486,5 +486,5 @@ func (c *checker) usesCondInstall(g courseYear) bool {
 			return true
 		}
 	}
-	return len(c.harnessFiles) == 0 && (g.name == "6.824-2021" || g.name == "6.824-2022")
+	return len(c.harnessFiles) == 0 && (year.name == "6.824-2021" || year.name == "6.824-2022")
 }

@@ -26,16 +26,16 @@ func (b *builder) dropMisread() {
 			continue
 		}
 		at := b.statedTime(o)
-		for _, x := range byID[o.ID] {
-			if x.author != o.author || x.entry == o.entry {
+		for _, other := range byID[o.ID] {
+			if other.author != o.author || other.entry == o.entry {
 				continue
 			}
 
 			switch {
-			case b.replacesUnreadable(x, o, at), x.replacesCheckout(o, at) && !at.IsZero():
+			case b.replacesUnreadable(other, o, at), other.replacesCheckout(o, at) && !at.IsZero():
 				misread[o] = true
-				x.misreadHashes = append(x.misreadHashes, o.Submission)
-			case x.replacesCheckout(o, at):
+				other.misreadHashes = append(other.misreadHashes, o.Submission)
+			case other.replacesCheckout(o, at):
 				// o is a clone's checked-out files, and has no submission time. So it can't be tied to a particular
 				// commit, and the commit x doesn't inherit o's label.
 				misread[o] = true

@@ -15,8 +15,8 @@ import (
 
 // Locate returns a cause with the source lines for a wrong step that package observer reported. It returns nil if the
 // execution trace yields no lines.
-func Locate(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, step observer.WrongStep) *Cause {
-	r := newReplay(t, known, v, replayRules)
+func Locate(t *exectrace.Trace, known *roles.Roles, messages *schema.Schema, step observer.WrongStep) *Cause {
+	r := newReplay(t, known, messages, replayRules)
 	lines := r.blameStep(step)
 	if lines == nil {
 		return nil
@@ -87,8 +87,8 @@ func (r *replay) blameGrant(server int, time sim.Time) lineFinder {
 
 // FindWaste returns the cause of repeatedly wasted messages, such as a leader that resends acknowledged entries. It
 // returns nil if there is no such cause, or if its source lines cannot be found.
-func FindWaste(t *exectrace.Trace, known *roles.Roles, v *schema.Schema) *Cause {
-	r := newReplay(t, known, v, replayRules)
+func FindWaste(t *exectrace.Trace, known *roles.Roles, messages *schema.Schema) *Cause {
+	r := newReplay(t, known, messages, replayRules)
 	r.play()
 	f := bestFinding(r.findings, []topic{wasteful})
 	if f == nil {

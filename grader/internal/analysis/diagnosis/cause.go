@@ -166,11 +166,11 @@ type Symptom struct {
 
 // Find returns the cause of failure s in the execution trace of a Raft cluster, or nil if no rule explains the
 // failure. The parameter `known` identifies the program's Raft variables, and v describes the program's messages.
-func Find(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, s Symptom) *Cause {
-	r := newReplay(t, known, v, replayRules)
+func Find(t *exectrace.Trace, known *roles.Roles, messages *schema.Schema, symptom Symptom) *Cause {
+	r := newReplay(t, known, messages, replayRules)
 	r.play()
 
-	f, sure := r.choose(s)
+	f, sure := r.choose(symptom)
 	kind := kindUnrelated
 	switch {
 	case f == nil:
@@ -222,8 +222,8 @@ func (r *replay) variableIn(c *Cause) (read string) {
 }
 
 // FindLinked is like Find, but returns nil instead of a cause that may be unrelated to the failure.
-func FindLinked(t *exectrace.Trace, known *roles.Roles, v *schema.Schema, s Symptom) *Cause {
-	if c := Find(t, known, v, s); c != nil && c.Kind != kindUnrelated {
+func FindLinked(t *exectrace.Trace, known *roles.Roles, messages *schema.Schema, symptom Symptom) *Cause {
+	if c := Find(t, known, messages, symptom); c != nil && c.Kind != kindUnrelated {
 		return c
 	}
 	return nil

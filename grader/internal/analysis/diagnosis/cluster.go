@@ -173,8 +173,8 @@ func (r *replay) countVote(s *server, c *call) {
 
 // leadershipOf returns the data about a term's leader if that leader is s, and nil otherwise.
 func (r *replay) leadershipOf(s *server, term int64) *leadership {
-	if o := r.leaderships[term]; o != nil && o.leader == s.id {
-		return o
+	if lead := r.leaderships[term]; lead != nil && lead.leader == s.id {
+		return lead
 	}
 	return nil
 }
@@ -193,25 +193,25 @@ func (r *replay) updateLeadership(s *server, now state) {
 		}
 	}
 
-	if o := r.leadershipOf(s, now.term); o != nil {
-		for i := now.log.Last(); now.log.Has(i) && o.log[i] == 0; i-- {
-			o.log[i] = now.log.Term(i)
+	if lead := r.leadershipOf(s, now.term); lead != nil {
+		for i := now.log.Last(); now.log.Has(i) && lead.log[i] == 0; i-- {
+			lead.log[i] = now.log.Term(i)
 		}
-		o.commit = max(o.commit, now.commit)
+		lead.commit = max(lead.commit, now.commit)
 	}
 }
 
 // recordFinalEntries handles a leader that appends entries and steps down in the same critical section.
 // updateLeadership misses these entries, because the server is no longer leader when the critical section ends.
 func (r *replay) recordFinalEntries(s *server, old state) {
-	o := r.leadershipOf(s, old.term)
-	if o == nil || !old.leads || !r.logsKnown(s, old) {
+	lead := r.leadershipOf(s, old.term)
+	if lead == nil || !old.leads || !r.logsKnown(s, old) {
 		return
 	}
 
 	for i := firstDifference(old.log, s.log); i <= s.log.Last(); i++ {
-		if s.log.Term(i) == old.term && o.log[i] == 0 {
-			o.log[i] = old.term
+		if s.log.Term(i) == old.term && lead.log[i] == 0 {
+			lead.log[i] = old.term
 		}
 	}
 }
@@ -285,8 +285,8 @@ func (r *replay) harmlessIfRegained(s *server, i, term int64) func() bool {
 
 // recordAck records that s accepted request c from its leader.
 func (s *server) recordAck(c *call) {
-	p := s.highestAck
-	higher := p == nil || p.term() < c.term() || p.end() < c.end()
+	previous := s.highestAck
+	higher := previous == nil || previous.term() < c.term() || previous.end() < c.end()
 	if higher && !c.request.Chunk {
 		s.highestAck = c
 	}
@@ -297,8 +297,8 @@ func (s *server) recordAck(c *call) {
 
 // ackedIndex returns the highest index that s acknowledged to the leader of the given term, or 0.
 func (s *server) ackedIndex(term int64) int64 {
-	if p := s.highestAck; p != nil && p.term() == term {
-		return p.end()
+	if ack := s.highestAck; ack != nil && ack.term() == term {
+		return ack.end()
 	}
 	return 0
 }
@@ -316,16 +316,16 @@ func (s *server) recordCommitNotice(c *call) {
 
 // trackProgress handles a follower's reply to request c of leader s. It records either the newly acknowledged index or
 // the reason why the request brought no progress.
-func (r *replay) trackProgress(s *server, o *leadership, c *call) {
+func (r *replay) trackProgress(s *server, lead *leadership, c *call) {
 	l := &s.links[c.To]
 	q := c.request
 	previous := l.lastReturned
 	index := c.index()
 
-	confirms := c.Accepted() && c.end() > o.confirmed[c.To]
+	confirms := c.Accepted() && c.end() > lead.confirmed[c.To]
 	if confirms {
-		o.confirmed[c.To] = c.end()
-		o.confirmedAt[c.To] = r.now
+		lead.confirmed[c.To] = c.end()
+		lead.confirmedAt[c.To] = r.now
 	}
 
 	isFirst := previous == nil || previous.term() != c.term() || previous.asksForVote()

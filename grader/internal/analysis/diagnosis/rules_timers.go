@@ -21,13 +21,13 @@ const (
 var timerRestarted = &rule{
 	name: "timer-restarted", topics: leaderless, minCount: 10,
 	onReplySent: func(r ruleContext, s *server, c *call) {
-		b := r.compareLogs(c)
-		if b == nil || !b.older || !c.Refused() {
+		comparison := r.compareLogs(c)
+		if comparison == nil || !comparison.older || !c.Refused() {
 			return
 		}
 
 		// Don't report a leader that steps down, because it has to start its election timer.
-		if reset := r.findTimerReset(s.id, c.Arrived, c.Answered); reset >= 0 && !b.before.leads {
+		if reset := r.findTimerReset(s.id, c.Arrived, c.Answered); reset >= 0 && !comparison.before.leads {
 			r.report(s, r.now, r.blameTimerReset(reset),
 				"Server %d refuses server %d, whose log is older, but it restarts its own timer.",
 				"服务器 %d 拒绝了日志更旧的服务器 %d，却重置了自己的定时器。", c.From).isHarmless = never
@@ -170,8 +170,8 @@ var splitVotes = &rule{
 var silentLeader = &rule{
 	name: "silent-leader", topics: unstable, hint: hintHeartbeats,
 	onCampaign: func(r ruleContext, s *server, c *call) {
-		if o := r.leaderships[c.term()-1]; o != nil {
-			r.reportSilence(r.servers[o.leader], s.id, longSilence)
+		if lead := r.leaderships[c.term()-1]; lead != nil {
+			r.reportSilence(r.servers[lead.leader], s.id, longSilence)
 		}
 	},
 	onEnd: func(r ruleContext, s *server, _ struct{}) {
@@ -184,13 +184,13 @@ var silentLeader = &rule{
 // reportSilence reports a finding if s is a leader and has sent nothing to the given peer for at least `limit`
 // milliseconds.
 func (r ruleContext) reportSilence(s *server, peer, limit int) {
-	o := r.leadershipOf(s, s.term)
-	leads := o != nil && s.running && s.leads
+	lead := r.leadershipOf(s, s.term)
+	leads := lead != nil && s.running && s.leads
 	if !leads || peer == s.id {
 		return
 	}
 
-	since := o.since
+	since := lead.since
 	c := s.links[peer].lastSent
 	if c != nil {
 		since = max(since, c.Sent)

@@ -146,13 +146,13 @@ var wrongRestore = &rule{
 	hint: hintServiceSnapshot,
 	checkService: func(r serviceContext) *finding {
 		held := map[[2]string]bool{}
-		for _, c := range r.valueChanges() {
+		for _, change := range r.valueChanges() {
 			// Compare only the text of the value, because a snapshot need not include the other fields of a map entry.
-			value := [2]string{c.Key, c.New.Text}
-			if !held[value] && r.findSnapshotDecode(c) >= 0 {
-				return r.newFinding(c.At,
+			value := [2]string{change.Key, change.New.Text}
+			if !held[value] && r.findSnapshotDecode(change) >= 0 {
+				return r.newFinding(change.At,
 					i18n.Sprintf("Server %d decodes a value for %s that no server has had for that key.",
-						"服务器 %d 为 %s 解码出一个值，但没有任何服务器的这个键有过该值。", c.Server, c.Field()), r.showMapRestore(c, c.Field()))
+						"服务器 %d 为 %s 解码出一个值，但没有任何服务器的这个键有过该值。", change.Server, change.Field()), r.showMapRestore(change, change.Field()))
 			}
 			held[value] = true
 		}
@@ -169,16 +169,16 @@ var appliedTwice = &rule{
 		"重试可能让同一个操作两次进入日志。每次重试都要带相同的客户端 ID 和序号。应用条目时检查它们，数据去哪里，去重表就要跟到哪里。"),
 	checkService: func(r serviceContext) *finding {
 		appends := map[string][]*clientOp{}
-		for _, c := range r.valueChanges() {
-			if _, ok := appends[c.Key]; !ok {
-				appends[c.Key] = r.distinctAppends(c.Key)
+		for _, change := range r.valueChanges() {
+			if _, ok := appends[change.Key]; !ok {
+				appends[change.Key] = r.distinctAppends(change.Key)
 			}
 
-			added, grows := strings.CutPrefix(c.New.Text, c.Old.Text)
-			i := slices.IndexFunc(appends[c.Key], func(o *clientOp) bool { return o.value == added })
-			again := grows && i >= 0 && strings.Contains(c.Old.Text, added)
+			added, grows := strings.CutPrefix(change.New.Text, change.Old.Text)
+			i := slices.IndexFunc(appends[change.Key], func(o *clientOp) bool { return o.value == added })
+			again := grows && i >= 0 && strings.Contains(change.Old.Text, added)
 			alsoWritesText := func(o *clientOp) bool {
-				return o != appends[c.Key][i] && o.key == c.Key && strings.Contains(o.value, added)
+				return o != appends[change.Key][i] && o.key == change.Key && strings.Contains(o.value, added)
 			}
 			if !again || slices.ContainsFunc(r.operations, alsoWritesText) {
 				continue
@@ -186,16 +186,16 @@ var appliedTwice = &rule{
 
 			// Several Appends may be duplicated. For a violation of check.ExactlyOnce, choose a duplicate that a
 			// client read. If the trace hit its size limit, it may lack that read, so accept any duplicate.
-			o := appends[c.Key][i]
+			o := appends[change.Key][i]
 			readTwice := slices.ContainsFunc(r.operations, func(read *clientOp) bool {
-				return read.key == c.Key && strings.Count(strings.Join(read.result, " "), added) > 1
+				return read.key == change.Key && strings.Count(strings.Join(read.result, " "), added) > 1
 			})
 			if r.symptom.Property == check.ExactlyOnce && !readTwice && !r.Full {
 				continue
 			}
 
-			return r.newFinding(c.At, i18n.Sprintf("Server %d applies an Append of client %d to %s a second time.",
-				"服务器 %d 把客户端 %d 的一次 Append 再次应用到 %s。", c.Server, o.client, c.Field()), r.showDuplicate(o, c))
+			return r.newFinding(change.At, i18n.Sprintf("Server %d applies an Append of client %d to %s a second time.",
+				"服务器 %d 把客户端 %d 的一次 Append 再次应用到 %s。", change.Server, o.client, change.Field()), r.showDuplicate(o, change))
 		}
 		return nil
 	},
@@ -212,29 +212,29 @@ var valuesDiffer = &rule{
 	checkService: func(r serviceContext) *finding {
 		longest := map[string]exectrace.Change{}
 		appends := map[string][]*clientOp{}
-		for _, c := range r.valueChanges() {
-			if _, ok := appends[c.Key]; !ok {
-				appends[c.Key] = r.distinctAppends(c.Key)
+		for _, change := range r.valueChanges() {
+			if _, ok := appends[change.Key]; !ok {
+				appends[change.Key] = r.distinctAppends(change.Key)
 			}
 
 			// c.New.Text is the longest string in the map entry. Check that it really is the key's whole value. It
 			// could be another field, such as the writer's name, or just one piece of the value.
-			isValue := slices.ContainsFunc(appends[c.Key], func(o *clientOp) bool {
-				return strings.HasSuffix(c.New.Text, o.value)
+			isValue := slices.ContainsFunc(appends[change.Key], func(o *clientOp) bool {
+				return strings.HasSuffix(change.New.Text, o.value)
 			})
-			inPieces := slices.ContainsFunc(appends[c.Key], func(o *clientOp) bool {
-				return strings.Contains(c.New.All, o.value) && !strings.Contains(c.New.Text, o.value)
+			inPieces := slices.ContainsFunc(appends[change.Key], func(o *clientOp) bool {
+				return strings.Contains(change.New.All, o.value) && !strings.Contains(change.New.Text, o.value)
 			})
 
-			switch other := longest[c.Key]; {
-			case !isValue, inPieces, strings.HasPrefix(other.New.Text, c.New.Text):
-			case strings.HasPrefix(c.New.Text, other.New.Text):
-				longest[c.Key] = c
+			switch other := longest[change.Key]; {
+			case !isValue, inPieces, strings.HasPrefix(other.New.Text, change.New.Text):
+			case strings.HasPrefix(change.New.Text, other.New.Text):
+				longest[change.Key] = change
 			default:
-				return r.newFinding(c.At, i18n.Sprintf(
+				return r.newFinding(change.At, i18n.Sprintf(
 					"Server %d stores a value in %s that conflicts with an earlier one on server %d. Clients only append to this key, but neither value begins with the other.",
 					"服务器 %d 存入 %s 的值与服务器 %d 上更早的值冲突。客户端对这个键只做追加，但两个值都不是对方的前缀。",
-					c.Server, c.Field(), other.Server), r.showDivergence(c))
+					change.Server, change.Field(), other.Server), r.showDivergence(change))
 			}
 		}
 		return nil

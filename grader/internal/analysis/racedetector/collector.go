@@ -69,9 +69,9 @@ func newCollector(conflicts []conflict) *collector {
 	}
 	for _, c := range conflicts {
 		w.locations = append(w.locations, c.location)
-		for _, r := range c.accesses {
-			w.addresses[r.serial] = append(w.addresses[r.serial], c.address)
-			w.lastSerial = max(w.lastSerial, r.serial)
+		for _, access := range c.accesses {
+			w.addresses[access.serial] = append(w.addresses[access.serial], c.address)
+			w.lastSerial = max(w.lastSerial, access.serial)
 		}
 	}
 
@@ -87,14 +87,14 @@ func (w *collector) onProbe(d *detector, t *task) {
 		return
 	}
 
-	m := &accessDetails{
+	details := &accessDetails{
 		site: d.site, callers: slices.Collect(d.callers), locks: slices.Clone(t.locks), objects: map[uint32]object{},
 		creator: t.creator, firstProbe: t.firstProbe, startedAt: t.startedAt,
 	}
 	for _, address := range addresses {
-		m.objects[address] = w.objectAt(d, address)
+		details.objects[address] = w.objectAt(d, address)
 	}
-	w.details[d.serial] = m
+	w.details[d.serial] = details
 	d.stopped = d.serial == w.lastSerial
 }
 

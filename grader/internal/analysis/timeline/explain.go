@@ -170,12 +170,12 @@ type conclusionInfo struct {
 }
 
 // conclude sets the conclusion, unless there is one already.
-func (x *explainer) conclude(a conclusionInfo, en, zh string, args ...any) {
+func (x *explainer) conclude(info conclusionInfo, en, zh string, args ...any) {
 	if x.out.Conclusion.IsZero() {
 		x.out.Conclusion = i18n.Sprintf(en, zh, args...)
-		x.out.Method = a.method
-		x.out.Caller = a.caller
-		x.out.Advice = a.advice
+		x.out.Method = info.method
+		x.out.Caller = info.caller
+		x.out.Advice = info.advice
 	}
 }
 
@@ -485,14 +485,14 @@ var usedVariableWarning = regexp.MustCompile(`non-default variable/field (\w+) m
 // keptOldValue reports whether a labgob warning had a real effect. w must warn about decoding into a struct field that
 // already held a value. The old value survives only if the node then received a reply that omitted the field, as
 // labgob does with zero fields. Values other than struct fields are never omitted.
-func (x *explainer) keptOldValue(w Print) bool {
-	m := usedVariableWarning.FindStringSubmatch(w.Text)
-	return m != nil && slices.ContainsFunc(x.events, func(e event) bool {
-		if e.kind != sim.RecReceive || e.node != w.Server || e.t < w.Time {
+func (x *explainer) keptOldValue(warning Print) bool {
+	match := usedVariableWarning.FindStringSubmatch(warning.Text)
+	return match != nil && slices.ContainsFunc(x.events, func(e event) bool {
+		if e.kind != sim.RecReceive || e.node != warning.Server || e.t < warning.Time {
 			return false
 		}
 		reply := x.sendEvent(e.id)
-		return reply != nil && reply.msg == sim.MsgReply && x.messages.omits(reply, m[1])
+		return reply != nil && reply.msg == sim.MsgReply && x.messages.omits(reply, match[1])
 	})
 }
 

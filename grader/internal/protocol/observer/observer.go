@@ -107,9 +107,9 @@ const maxMessages = 1 << 16
 
 // New returns an Observer for a cluster of at most 64 servers. v is the program's message schema. If v is nil, fields
 // are recognized by their usual names.
-func New(servers int, v *schema.Schema) *Observer {
+func New(servers int, messages *schema.Schema) *Observer {
 	o := &Observer{
-		schema: v, calls: schema.NewCalls(v), servers: make([]server, servers), leaders: map[int64]int{},
+		schema: messages, calls: schema.NewCalls(messages), servers: make([]server, servers), leaders: map[int64]int{},
 		entries: map[schema.Command]*entry{}, starts: map[uint64]*entry{}, applied: map[int64]*entry{},
 	}
 	for n := range o.servers {

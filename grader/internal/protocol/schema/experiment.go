@@ -185,8 +185,8 @@ func (x *experiment) Watch(r *sim.Record) {
 }
 
 // isUpToDate reports whether the server certainly stores the newest command, if there is one.
-func (x *experiment) isUpToDate(l *recordedServer) bool {
-	return x.newest == nil || x.newest.holders[l.node]
+func (x *experiment) isUpToDate(server *recordedServer) bool {
+	return x.newest == nil || x.newest.holders[server.node]
 }
 
 func (x *experiment) isBooted(node int) bool {
@@ -342,11 +342,11 @@ func (x *experiment) isolate(node int) {
 
 // linkArrivals stores in each exchange the steps in which its request and its reply arrived.
 func (x *experiment) linkArrivals() {
-	for _, l := range x.nodes {
-		if l == nil {
+	for _, server := range x.nodes {
+		if server == nil {
 			continue
 		}
-		for _, s := range l.steps {
+		for _, s := range server.steps {
 			switch e := x.byID[s.event.Msg.ID]; {
 			case e == nil || s.event.Kind != sim.Receive:
 			case s.event.Msg.Kind == sim.MsgReply:

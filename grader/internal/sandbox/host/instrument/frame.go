@@ -47,7 +47,7 @@ type edit struct {
 
 // rewrite appends the rewritten code of function i to out. It copies src unchanged if the function doesn't use SP in
 // the way that Go's compiler does.
-func (f *frameRewriter) rewrite(m *module, i int, out, src []byte) []byte {
+func (f *frameRewriter) rewrite(m *module, function int, out, src []byte) []byte {
 	r := reader{b: src}
 	for n := r.u32(); n > 0 && r.err == nil; n-- {
 		r.u32()
@@ -69,8 +69,8 @@ func (f *frameRewriter) rewrite(m *module, i int, out, src []byte) []byte {
 	table := f.find(opLocalGet, opBrTable) + 1
 	copiesSP := begin >= 0 && f.code[begin].arg == sp && f.code[begin+1].arg == base
 	usualTable := table == 0 || f.code[table-1].arg == 0
-	likeGo := m.isGo(i) && copiesSP && usualTable
-	if r.err != nil || !likeGo || !f.plan(m, i, begin) {
+	likeGo := m.isGo(function) && copiesSP && usualTable
+	if r.err != nil || !likeGo || !f.plan(m, function, begin) {
 		return append(out, src...)
 	}
 	return f.write(append(out, src[:locals]...), src, begin, table)
@@ -120,7 +120,7 @@ func (f *frameRewriter) spChange(i int) int64 {
 
 // plan computes f.edits for function i. The parameter `begin` is the index of the instruction that first reads SP. The
 // result is false if the function uses SP in an unknown way.
-func (f *frameRewriter) plan(m *module, i, begin int) bool {
+func (f *frameRewriter) plan(m *module, function, begin int) bool {
 	f.size = 0
 	f.top = 0
 	f.outerSPOffsets = f.outerSPOffsets[:0]
@@ -129,7 +129,7 @@ func (f *frameRewriter) plan(m *module, i, begin int) bool {
 	prologue := begin
 	for k := begin; k < len(f.code); k++ {
 		by := f.spChange(k)
-		if by >= 0 || f.storesReturnAddress(k+5, m.address(i)) {
+		if by >= 0 || f.storesReturnAddress(k+5, m.address(function)) {
 			continue // this code doesn't lower SP, or only pushes a return address
 		}
 		if f.size > 0 || by < -maxFrame {
