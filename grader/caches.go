@@ -128,8 +128,8 @@ func readPassed(file string) passedRuns {
 	return runs
 }
 
-// outcomes returns the cached outcome of each run in pl.runs, or nil for a miss, and the number of hits. A run that
-// used more fuel than the plan allows is a miss.
+// outcomes looks up each run of pl.runs in the cache. It returns the outcomes, with nil for a miss, and the number of
+// hits. A cached run counts as a miss if it used more loop iterations (fuel) than pl allows.
 func (runs passedRuns) outcomes(pl *plan) (outcomes []*Outcome, known int) {
 	outcomes = make([]*Outcome, len(pl.runs))
 	for i, run := range pl.runs {

@@ -51,7 +51,8 @@ func ReadLab(files fs.FS) (*Lab, error) {
 		return nil, err
 	}
 
-	// A stored copy of a built-in lab has no adapters, so it uses those of this release.
+	// Stored copies of built-in labs omit the adapters (the Go code that connects a submission to the simulator). Use
+	// the adapters of this version of the grader.
 	if ours, ok := labs.Named(lab.Name); ok && !exists(files, "adapter") {
 		files = overlayFS{files, ours}
 		lab.Adapters = overlayFS{lab.Adapters, ours}
@@ -80,7 +81,8 @@ func ReadLab(files fs.FS) (*Lab, error) {
 	return &Lab{Lab: lab, files: files, hints: hints, course: course}, nil
 }
 
-// borrowAdapters gives a lab the adapters of the built-in lab with the same packages, if there is one.
+// borrowAdapters handles a lab without adapters, the Go code that connects a submission to the simulator. If a
+// built-in lab requires the same Go packages from the student, its adapters are used.
 func borrowAdapters(lab *script.Lab) error {
 	wanted := slices.Sorted(slices.Values(lab.Packages))
 	for _, name := range labs.Names {
@@ -129,7 +131,8 @@ const (
 	givenDir    = "given"               // code that the course provides to students
 )
 
-// hashWithGiven mixes mainAdapter and the files in givenDir into a lab's hash, because results depend on them.
+// hashWithGiven extends a lab's hash to cover the lab's Go code (mainAdapter and the files in givenDir), because
+// results depend on that code.
 func hashWithGiven(hash string, files fs.FS) (string, error) {
 	for _, root := range []string{mainAdapter, givenDir} {
 		if !exists(files, root) {
@@ -195,8 +198,9 @@ func (l *Lab) test(part, name string) (*script.Test, error) {
 // single test.
 type Hints map[string]Hint
 
-// findsCauses reports whether the grader should look for the causes of failures. A lab without hints gets no causes.
-// The guided exercises are an exception, because they supply their hints separately.
+// findsCauses reports whether the grader should look for the source lines that caused a failure. It doesn't if the lab
+// allows no hints. The lab of the guided exercises is an exception, because the exercises supply their hints
+// separately.
 func (l *Lab) findsCauses() bool { return l.Lab.Hints != 0 || l.Name == steps.LabName }
 
 // limitHints truncates a list of hints to the number that the lab allows. If that number is negative, there is no
@@ -324,7 +328,7 @@ func (l overlayFS) Open(name string) (fs.File, error) {
 }
 
 // LabOf reconstructs a lab from the tests listed in a result. That lab can display results, but it can't grade,
-// because a result doesn't contain the test scripts. The hints and the mapping to the course's tests come from l.
+// because a result doesn't contain the test scripts. The hints and the names of the matching MIT tests come from l.
 func (l *Lab) LabOf(r *Result) *Lab {
 	tests := &script.Lab{Name: r.Lab, Hash: r.LabHash, Title: l.Title, Hints: l.Lab.Hints}
 	for _, p := range r.Parts {

@@ -93,7 +93,8 @@ func (r *Recording) State(n int) [][]host.Field {
 	return state
 }
 
-// spanOf returns a span that contains step i. If there is none yet, it repeats the run to load one.
+// spanOf returns a range of steps that contains step i, and whose variables are loaded. If there is none yet, it
+// repeats the run to load the variables.
 func (r *Recording) spanOf(i int) span {
 	if k := slices.IndexFunc(r.spans, func(s span) bool { return s.from <= i && i < s.to }); k >= 0 {
 		return r.spans[k]
@@ -141,7 +142,7 @@ type Step struct {
 	Changes []Change        `json:"changes,omitempty"`
 	Events  []TimelineEvent `json:"events,omitempty"` // events in the whole cluster until the next step
 
-	record  int // index in the run's trace of the event at which the step's Changes take effect
+	record  int // index of the simulator event (sim.Record) at which the Changes take effect
 	details stepDetails
 }
 
@@ -166,8 +167,8 @@ func (p *Program) Record(ctx context.Context, r Run, from sim.Time) (*Recording,
 	return p.record(ctx, t, r.Seed, &recorder{from: from})
 }
 
-// firstSpan is the number of steps that RecordOnDemand loads on each side of the first requested step. It is small
-// because each reading of the variables copies the server's memory.
+// firstSpan sets the size of RecordOnDemand's first load: it reads the variables for this many steps before and after
+// the requested step. The number is small, because each reading copies the server's memory.
 const firstSpan = 200
 
 // RecordOnDemand is like Record for the whole run, but reads the variables lazily. The Changes of a step are filled in
@@ -185,8 +186,8 @@ func (p *Program) RecordOnDemand(ctx context.Context, run Run) (*Recording, erro
 
 	r.spans = nil
 	r.loadSpan = func(i int) {
-		// Each load repeats the run, and a search for a value in the debugger walks through many steps. To need fewer
-		// loads, double the span each time, up to 16 times its first size.
+		// Each load repeats the run from its beginning, and a search in the debugger can visit many steps. To need
+		// fewer loads, double the number of loaded steps each time, up to 16 times the first number.
 		reach := firstSpan << min(len(r.spans), 4)
 		rec := &recorder{span: &span{from: max(0, i-reach), to: i + reach}}
 		r.repeat(ctx, rec)

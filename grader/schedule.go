@@ -110,7 +110,8 @@ func (s *schedule) end(run int, out *Outcome, err error) {
 	case err != nil:
 		s.lastRun[s.plan.runs[run].test] = run
 	case out != nil && out.Failure != nil && out.Latent == nil:
-		// A latent mistake is not reported here, because the verdict may still waive it.
+		// This case excludes a run with out.Latent, whose mistake did no damage in the test as written. Such a failure
+		// is not announced yet, because the test may still keep its points.
 		progress.Failed = s.noteFailure(run, out)
 	}
 
@@ -159,8 +160,8 @@ func (s *schedule) noteFailure(run int, out *Outcome) *TestResult {
 	}
 
 	if s.plan.spec.StopEarly && len(s.failed) == 0 {
-		// This is the grading's first failure, so it may stop early. To decide where, testsToRun needs the outcomes of
-		// the first tests. So start the remaining runs in the lab's order.
+		// This is the first failure, so the grading may now stop early. testsToRun decides where to stop, and needs
+		// the outcomes of the first tests for that. So start the remaining runs in the lab's order.
 		slices.Sort(s.order[s.begun:])
 	}
 	s.failed[test] = true
@@ -170,9 +171,10 @@ func (s *schedule) noteFailure(run int, out *Outcome) *TestResult {
 	return res
 }
 
-// A runaway run is a run that uses more than a quarter of its fuel (loop iteration) limit. Spec.StopEarly ends a
-// failing grading when the total fuel of its runaway runs exceeds these limits. For comparison, a whole grading of our
-// own solution uses about half of raftRunawayLimit for Raft, and a third of serviceRunawayLimit for a service.
+// A "runaway" run uses more than a quarter of the loop iterations (fuel) that a run may use. With Spec.StopEarly, a
+// failing grading ends when its runaway runs together use more iterations than these constants allow. For comparison,
+// a whole grading of our own solution uses about half of raftRunawayLimit for Raft, and a third of serviceRunawayLimit
+// for a service.
 const (
 	raftRunawayLimit    = 320_000_000
 	serviceRunawayLimit = 960_000_000
@@ -194,7 +196,7 @@ func (pl *plan) testsToRun(outcomes []*Outcome) int {
 	}
 
 	failed := false
-	work := uint64(0) // fuel of the runaway runs
+	work := uint64(0) // total loop iterations of the runaway runs
 
 	// Never stop in the last quarter of the tests, where a complete score is worth more than the saved time.
 	for i, t := range pl.tests[:len(pl.tests)*3/4] {
@@ -204,7 +206,7 @@ func (pl *plan) testsToRun(outcomes []*Outcome) int {
 		}
 		for _, out := range decisive {
 			failed = failed || out.Failure != nil
-			// Even the most wasteful correct solutions use only a quarter of the limit.
+			// Even the most wasteful correct solutions use only a quarter of the loop iterations that a run may use.
 			if runaway := int64(out.Run.Fuel) > pl.spec.runFuel(t.Test)/4; runaway {
 				work += out.Run.Fuel
 			}

@@ -28,8 +28,8 @@ func (c *Course) isAdvisory(lab *grader.Lab, t *script.Test) bool {
 	return c.Tests.Further == extraAdvice && !lab.InCourse(t, c.Profile)
 }
 
-// labPoints returns the points that the lab gives a test. If some tests of the part are advisory and so have no
-// points, the remaining tests are scaled up, so that the part keeps its total.
+// labPoints returns the points that the lab gives a test. If the course file counts only MIT's tests, their points are
+// scaled up, so that each part of the lab keeps its total.
 func (c *Course) labPoints(lab *grader.Lab, t *script.Test) float64 {
 	all, counted := 0.0, 0.0
 	for _, other := range t.Part.Tests {
@@ -69,8 +69,8 @@ func (c *Course) validateExtraTests(file string, lab *grader.Lab) error {
 		for _, name := range list.names {
 			worthNothing := list.key == "points" && c.Points[name] == 0
 			if worthNothing || slices.ContainsFunc(counted, func(t *script.Test) bool {
-				// The part may have had an MIT test that t, in another part, has since replaced. The setting "parts"
-				// may still name that part.
+				// The test t may have replaced an MIT test that was in another part. The setting "parts" may still
+				// name that old part.
 				inPart := func(old string) bool { return strings.HasPrefix(old, name+"/") }
 				if list.key == "parts" && slices.ContainsFunc(t.Replaces, inPart) {
 					return true
@@ -94,8 +94,9 @@ func (c *Course) validateExtraTests(file string, lab *grader.Lab) error {
 	return nil
 }
 
-// visibleExtraTests returns the results of the extra tests that ran but cost no points. If hideTests is set, it omits
-// the hidden tests. It returns nil only if the course file counts extra tests like all others.
+// visibleExtraTests returns the results of the extra tests, which cost no points because MIT's lab doesn't have them.
+// If hideTests is set, it omits the hidden tests. It returns nil only if the course file counts extra tests like all
+// others.
 func (g *Grade) visibleExtraTests(hideTests bool) []grader.TestResult {
 	if g.extraTests == nil {
 		return nil

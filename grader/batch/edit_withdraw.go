@@ -13,8 +13,9 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// findWithdrawals returns a withdrawal for each ledger entry that contains a file named in Options.Withdraw. knownPath
-// converts a path to the form in the ledger, which differs if the results folder has moved.
+// findWithdrawals looks up the files in Options.Withdraw. It returns one withdrawal for each time that an earlier
+// command passed one of these files. knownPath converts a path to the form in which it was stored. The two forms
+// differ if the results folder has moved.
 func (b *batchRun) findWithdrawals(knownPath func(string) string) (list []ledger.Withdrawal, err error) {
 	if b.o.Withdraw == nil {
 		return nil, nil
@@ -41,9 +42,10 @@ func (b *batchRun) findWithdrawals(knownPath func(string) string) (list []ledger
 	return list, nil
 }
 
-// findInputFiles returns the files that one argument of --withdraw refers to. The argument `name` is an ID from
-// inputs.csv, a merged folder, a path, or the end of a path. `path` is the same argument as an absolute path. It is an
-// error if a path matches several versions of a file that are not withdrawn yet.
+// findInputFiles returns the files that one argument of --withdraw refers to. `name` is the argument as typed: an ID
+// from inputs.csv, a results folder that was merged into this one, a path, or the end of a path. `path` is the same
+// argument as an absolute path. It is an error if a path matches several versions of a file, not counting withdrawn
+// versions.
 func findInputFiles(all []*ledger.Given, name, path string) ([]*ledger.Given, error) {
 	where := func(fits func(*ledger.Given) bool) []*ledger.Given {
 		return slices.DeleteFunc(slices.Clone(all), func(g *ledger.Given) bool { return !fits(g) })

@@ -13,9 +13,9 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// movesDeadline reports whether an extension that ends at `until` applies to the deadline `due`. It is for extensions
-// that name no part, which move only the last deadline before their end. For example, with deadlines on 1 and 15
-// October, an extension until 18 October moves only the deadline of 15 October.
+// movesDeadline reports whether an extension that ends at `until` applies to the deadline `due`. An extension that
+// names no part of the lab moves only the closest earlier deadline. For example, with deadlines on 1 and 15 October,
+// an extension until 18 October moves only the deadline of 15 October.
 func (c *Course) movesDeadline(due, until time.Time) bool {
 	return !due.IsZero() && until.After(due) &&
 		!slices.ContainsFunc(c.allDeadlines(), func(t time.Time) bool { return t.After(due) && t.Before(until) })
@@ -59,11 +59,15 @@ type tableExtension struct {
 	cellCleared bool // a later version of the table has an empty cell instead
 }
 
-// tableExtensions returns a student's extensions for a regular deadline, at most one from each table.
+// tableExtensions returns the extensions that move the deadline `regular` for a student. There is at most one from
+// each table (a roster or an exported grade book).
 //
-// A table such as Moodle's grading worksheet has only one cell for the student's extension, which is reused for each
-// part. With per-part deadlines, an extension therefore stays valid after it disappears from the table in two cases:
-// an extension for a later part replaced it, or the cell was cleared after the student submitted again.
+// Moodle's grading worksheet has only one extension cell per student, which is reused for each part of the lab. So if
+// the parts have separate deadlines, an extension can disappear from the table and still be valid. That happens in two
+// cases:
+//
+//   - An extension for a later part replaced it.
+//   - The cell was cleared after the student submitted again.
 func (c *Course) tableExtensions(s *roster.Student, regular time.Time) []tableExtension {
 	all := make(map[string]tableExtension) // by table
 	for _, e := range s.Extensions {
@@ -90,8 +94,9 @@ func (c *Course) tableExtensions(s *roster.Student, regular time.Time) []tableEx
 	return list
 }
 
-// extensionFor chooses among the end times that e lists for a student. It returns the latest time that moves the given
-// regular deadline. If none moves it, the result is the latest of all times, or zero if e is empty.
+// extensionFor returns the new deadline that the extension e gives a student. If e lists several dates, it chooses the
+// latest one that applies to the deadline `regular`. If none applies, it returns the latest of all dates, or zero if e
+// lists none.
 func (c *Course) extensionFor(e roster.Extension, regular time.Time) time.Time {
 	var fitting, longest time.Time
 	for _, stamp := range e.All {
@@ -124,9 +129,10 @@ func (f *folder) missesExtension(g *Grade, p *script.Part) bool {
 	})
 }
 
-// missesEarlierDeadline reports whether the student has an extension for a part that is due after q, and would gain
-// points if the extension covered q too. It returns false if the course file explicitly sets a team member's deadline
-// for one of the two parts, because the instructor's intent is then clear.
+// missesEarlierDeadline reports whether the instructor may have forgotten to extend the deadline of the part q. That
+// is the case if the student has an extension for a later part, and would gain points if it covered q too. The result
+// is false if the course file sets a team member's deadline for either part, because the instructor's intent is then
+// clear.
 func (b *GradeBook) missesEarlierDeadline(g *Grade, q *script.Part) bool {
 	f := b.folder
 	c := b.folder.course

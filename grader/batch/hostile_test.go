@@ -194,7 +194,7 @@ var cpuLimitFlag = flag.Duration("cpulimit", 80*time.Second, "stop a hostile sub
 var attacksFlag = flag.String("attacks", "", "grade only the hostile submissions whose names match this `regexp`, and show what happens")
 
 // Each hostile submission gets the verdict listed in verdicts.txt, and stays within the limits on CPU time and memory.
-// The honest submissions in the same batch get byte for byte the same records as in a batch without attacks.
+// The honest submissions in the same batch get exactly the same stored results as in a batch without attacks.
 func TestHostile(t *testing.T) {
 	tier.Long(t)
 	files, err := filepath.Glob("testdata/hostile/*.txtar")
@@ -351,8 +351,8 @@ func (a *attack) wantResult() verdicts.Result {
 	return verdicts.Fails
 }
 
-// row converts the attack's record to a row of verdicts.txt. If the verdict depends on the machine, the row lists all
-// allowed verdicts, so that the row is the same on every machine.
+// row converts the attack's grading result to a row of verdicts.txt. If the verdict depends on the machine, the row
+// lists all allowed verdicts, so that the row is the same on every machine.
 func (a *attack) row(r *Record) verdicts.Row {
 	row := verdicts.Row{Program: "hostile/" + a.name}
 	switch res := r.Result; {
@@ -370,8 +370,8 @@ func (a *attack) row(r *Record) verdicts.Row {
 	return row
 }
 
-// checkRecord checks a record against the attack's expected outcome. It returns a one-line summary and the grader's
-// full explanation.
+// checkRecord checks a grading result against the attack's expected outcome. It returns a one-line summary and the
+// grader's full explanation.
 func (a *attack) checkRecord(t *testing.T, r *Record) (verdict, said string) {
 	t.Helper()
 	verdict = string(r.Verdict)

@@ -46,8 +46,8 @@ func (l *rosterRows) add(s *Student, line int) {
 	}
 }
 
-// mergeRow merges s, a later row of a student, into the student's first row. It keeps all commits and extensions. If
-// the rows disagree about the team or the folder, the first row wins.
+// mergeRow handles a student who has several rows in the roster. It merges the later row s into the first row, and
+// keeps the commits and extensions of both. If the rows disagree about the team or the folder, the first row wins.
 func (l *rosterRows) mergeRow(first, s *Student, line int) {
 	first.commits = append(first.commits, s.commits...)
 	if first.Group == "" {

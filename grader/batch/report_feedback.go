@@ -110,8 +110,8 @@ func (g *Grade) feedbackText(v view) []byte {
 	return b.Bytes()
 }
 
-// otherSteps returns the lines of g.Steps to print below the total. It omits the late penalty if the line with the
-// total already explains it.
+// otherSteps returns the lines that explain how the grade was calculated, for printing below the total. It omits the
+// line about the late penalty if the line with the total already explains the penalty.
 func (g *Grade) otherSteps() []i18n.Text {
 	if g.deductedDays > 0 && !g.hasPersonalPoints() {
 		return g.Steps[:len(g.Steps)-1]
@@ -157,8 +157,8 @@ func (g *Grade) explainNoResult(v view) []byte {
 	return b.Bytes()
 }
 
-// Apply returns a copy of res with the course's points, as the student may see it at the given time. It also returns
-// the number of tests that are still hidden.
+// Apply returns a copy of res that is scored with the points from the course file. The copy omits the tests that are
+// still hidden from students at the given time. The second result is the number of these tests.
 func (c *Course) Apply(lab *grader.Lab, res *grader.Result, now time.Time) (*grader.Result, int) {
 	g := c.score(lab.ForEdition(res.Edition), Entry{}, &Record{Verdict: Graded, Result: res})
 	hideTests := c.hidesTestsAt(now)
@@ -176,8 +176,9 @@ func (c *Course) Apply(lab *grader.Lab, res *grader.Result, now time.Time) (*gra
 	return shown, hidden
 }
 
-// visibleResult returns the test results with the course's points and without dropped tests. If hideTests is set, it
-// also omits the hidden tests and returns their number. g.record must have a result.
+// visibleResult returns the test results, scored with the points from the course file. It omits the tests that the
+// instructor dropped. If hideTests is set, it also omits the hidden tests and returns their number. g.record.Result
+// must not be nil.
 func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 	res := *g.record.Result
 	res.Parts = nil
@@ -203,8 +204,8 @@ func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 
 		for _, t := range p.Tests {
 			tg, counts := grades[t.Part+"/"+t.Name]
-			// With per-part deadlines, tg may come from another attempt than g.record does. The test may not have run
-			// in that attempt.
+			// If the lab's parts have separate deadlines, this test's grade may come from another of the student's
+			// submissions than g.record. The test may not have run for that submission.
 			ran := tg.result != nil || tg.FullMarks
 			if !counts || !ran {
 				continue
@@ -269,7 +270,8 @@ func (s *Store) writeReplayPage(file string, g *Grade, v view) (bool, error) {
 	g.replayTest = kept.Test
 
 	for _, t := range g.onlyDueParts().Tests {
-		// With per-part deadlines, the test's points may come from another attempt than the trace.
+		// If the lab's parts have separate deadlines, the test's points and the stored trace may come from different
+		// submissions. Show the trace only if they come from the same one.
 		traced := t.Part+"/"+t.Name == kept.Test && t.result != nil && t.record == g.record
 		hidden := v.hideTests && t.Hidden
 		if !traced || hidden {

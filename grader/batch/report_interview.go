@@ -19,8 +19,8 @@ import (
 	"github.com/raftlab/raftlab/internal/explain"
 )
 
-// Interview contains one run of a submission and questions about it. Each student gets a selection of the questions
-// that depends on their ID, even if several students submitted the same code.
+// Interview contains one run of a submission and questions about that run. The student's ID determines which of the
+// questions are asked, so students who submitted the same code can get different questions.
 type Interview struct {
 	Test      string             `json:"test"` // part/test
 	Result    *grader.TestResult `json:"result"`

@@ -31,11 +31,11 @@ type Options struct {
 	Lab        *grader.Lab
 	Store      *Store
 
-	// Command is the program that calls Serve, with its arguments.
+	// Command is the command line that starts a grading process. That process must call Serve.
 	Command []string
 	Workers int // the number of parallel gradings; 0 means one per core
-	// Shard and Shards select a share of the gradings, such as shard 2 of 8. Shard counts from 1. If Shards is 0, the
-	// batch grades everything.
+	// Shard and Shards split the submissions among several batches, for example Shard 2 of 8 Shards. Shard counts from
+	// 1. If Shards is 0, this batch grades everything.
 	Shard, Shards int
 	GoCache       string // the build cache with the compiled standard library; "" means Go's default
 	Player        bool   // whether to keep runs of each submission for the HTML replays
@@ -48,8 +48,8 @@ type Options struct {
 	// Remove names students to remove from the results. OnlyThese removes all students who are not in Class.
 	Remove    []string
 	OnlyThese bool
-	// Withdraw names input files of earlier batches that should no longer count. Each element is a path, an ID from
-	// inputs.csv, or a merged folder, which stands for all files from that folder.
+	// Withdraw lists input files of earlier batches that should no longer count. Each element is a path, an ID from
+	// inputs.csv, or a results folder that was merged into this one. A folder stands for all files that came from it.
 	Withdraw []string
 	// Tell, if not nil, is called with messages for the instructor.
 	Tell func(i18n.Text)
@@ -82,15 +82,15 @@ type Summary struct {
 	Reused      int             `json:"reused"`              // gradings that were already done
 	Graded      int             `json:"graded"`              // gradings done now
 	Kept        int             `json:"kept,omitempty"`      // students who are only in earlier batches
-	OtherShards int             `json:"elsewhere,omitempty"` // students without a record, left to other shards
+	OtherShards int             `json:"elsewhere,omitempty"` // students without a result, left to other shards
 	Verdicts    map[Verdict]int `json:"verdicts"`            // students by verdict
 	Changes     []Change        `json:"changes,omitempty"`   // grades that a regrade changes
 	Preview     bool            `json:"preview,omitempty"`   // whether Changes were only previewed, not applied
 }
 
-// Run adds the class to the results folder and grades the attempts that have no stored result (Record) yet. If it
-// returns no error, every submission in the selected shard has a record. A bad submission gets a verdict and never
-// makes Run fail. If the input is ambiguous, the error is an *InputError.
+// Run adds the class to the results folder, and grades the submissions that have no stored result (Record) yet. If it
+// returns no error, every submission has a result, except those that Options.Shard leaves to other batches. A bad
+// submission gets a verdict and never makes Run fail. If the input is ambiguous, the error is an *InputError.
 func Run(ctx context.Context, o Options) (*Summary, error) {
 	if o.Workers < 1 {
 		o.Workers = runtime.GOMAXPROCS(0)
@@ -162,7 +162,7 @@ type batchRun struct {
 
 	old, updated *folder               // the folder before and after this batch
 	entry        ledger.Entry          // the ledger entry that this batch adds
-	submissions  map[string]*Rejection // this batch's submissions by hash; the value is nil if one is readable
+	submissions  map[string]*Rejection // this batch's submissions by hash; nil for a readable submission
 	byKey        map[string]*grading   // the gradings that this shard must do, by record key
 
 	mu           sync.Mutex // guards the field `done`, and the calls of Options.Progress during grading
@@ -175,11 +175,11 @@ type batchRun struct {
 
 // A grading is the task of grading one distinct submission.
 type grading struct {
-	key, submission string // the record's key and the submission's hash
+	key, submission string // the key under which the result is stored, and the submission's hash
 	student         string // the ID of one student with this submission, for messages
 }
 
-// prepare packs the lab and determines the Spec.
+// prepare zips the lab for the grading processes, and chooses the settings to grade with (b.spec).
 func (b *batchRun) prepare(ctx context.Context) error {
 	o := b.o
 	version, err := Prepare(ctx, o.Command, o.GoCache, false)
@@ -193,8 +193,8 @@ func (b *batchRun) prepare(ctx context.Context) error {
 	return b.chooseSettings(version)
 }
 
-// Prepare returns the Go release on this machine. If the parameter `grade` is true, it also precompiles the packages
-// that all gradings share. `command` is the program that calls Serve, with its arguments.
+// Prepare returns the Go release on this machine. If `grade` is true, it also precompiles the packages that all
+// gradings share. `command` is the command line of a process that calls Serve.
 func Prepare(ctx context.Context, command []string, goCache string, grade bool) (goRelease string, err error) {
 	opt := build.Options{CacheDir: goCache, CacheServer: command}
 	version, err := build.Release(ctx, opt)
@@ -233,8 +233,8 @@ func NewSpec(c *Course, lab *grader.Lab, goRelease string) (Spec, error) {
 	return s, nil
 }
 
-// neededGradings returns a grading for each submission that needs a record, even if the record already exists. This
-// batch's submissions come first. The order is the same on all shards.
+// neededGradings lists the submissions that must have a result, including those that already have one. This batch's
+// submissions come first. The order is deterministic, so that all shards agree on it.
 func (b *batchRun) neededGradings() []*grading {
 	students := make(map[string]string) // a student ID for each submission hash
 	for _, s := range enrolledStudents(b.updated.Roster) {
@@ -273,8 +273,8 @@ func (b *batchRun) neededGradings() []*grading {
 	return append(all, earlier...)
 }
 
-// plan adds the keys of the needed records to b.entry, and returns the gradings that this shard must do. It also
-// writes the records of unreadable submissions, which need no grading.
+// plan returns the submissions that this batch still has to grade. It notes in b.entry the key under which each result
+// is stored. For unreadable submissions, which need no grading, it writes the result immediately.
 func (b *batchRun) plan() (todo []*grading, err error) {
 	o := b.o
 	results := &ledger.Results{
@@ -291,8 +291,8 @@ func (b *batchRun) plan() (todo []*grading, err error) {
 			g.key = kept.Key
 		}
 
-		// A submission can have several records, and the first in its list of keys counts. If a regrade returns to an
-		// older key, it adds that key again, which moves it to the front.
+		// A submission can have several stored results, each with its own key, and the first key in its list counts.
+		// If a regrade goes back to an older result, add that result's key again to move it to the front.
 		i := slices.Index(b.old.recordKeys[g.submission], g.key)
 		movesUp := i > 0 && results.Regrade
 		if i < 0 || movesUp {

@@ -15,7 +15,7 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// maxLab limits the size of a lab that is sent with a job, in bytes.
+// maxLab limits the size in bytes of the zipped lab that is sent to each grading process.
 const maxLab = 16 << 20
 
 // OpenLab opens a built-in lab by its name, or a custom lab by its folder. For a results folder, it opens the lab that

@@ -21,8 +21,8 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// releasedFolders lists results folders that earlier releases wrote, with their course files. Releases are named by
-// their commit hashes. Release 2a099c0 wrote format 1, and b13967f and b0086f2 wrote format 2.
+// releasedFolders lists results folders from earlier versions of the grader, with their course files. A version is
+// named by its commit hash. The first folder has storage format 1, and the others have format 2.
 var releasedFolders = []struct{ release, results, course string }{
 	{"2a099c0", "results", "small.toml"},
 	{"b13967f", "results-builtin", "builtin.toml"},
@@ -30,7 +30,8 @@ var releasedFolders = []struct{ release, results, course string }{
 	{"b13967f", "results", "course.toml"},
 }
 
-// unpackRelease writes the example files of a release into a new folder.
+// unpackRelease extracts the example files from an earlier version of the grader into a new folder, and returns the
+// folder.
 func unpackRelease(t *testing.T, release string) string {
 	t.Helper()
 	b, err := os.ReadFile("../testdata/released/" + release + ".zip")
@@ -48,7 +49,7 @@ func unpackRelease(t *testing.T, release string) string {
 	return dir
 }
 
-// openRelease opens results that a release wrote, with their course file and lab.
+// openRelease opens a results folder from an earlier version of the grader, with its course file and lab.
 func openRelease(t *testing.T, release, results, courseFile string) (*Store, *Course, *grader.Lab) {
 	t.Helper()
 	dir := unpackRelease(t, release)
@@ -263,8 +264,8 @@ func TestNewerResults(t *testing.T) {
 	}
 }
 
-// The ledger (the log of inputs in facts/) of release 47a1d1d5 has format 1. It still yields its original grades, and
-// supports erasing a student and withdrawing a file.
+// An earlier version of the grader stored its log of inputs (the ledger, in facts/) in format 1. A results folder with
+// such a ledger must still give its original grades. Erasing a student and withdrawing a file must work too.
 func TestFactsOfFormat1(t *testing.T) {
 	store, course, lab := openRelease(t, "47a1d1d5", "semester/results", "semester/grade.toml")
 	want := store.readPastBook("grades.json").gradesByID()

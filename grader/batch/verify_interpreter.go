@@ -30,10 +30,11 @@ type InterpretedRun struct {
 	Agrees bool `json:"agrees"`
 }
 
-// Interpret repeats the failing runs of a record with wazero's interpreter, and sets v.Interpreted. That
-// shows whether wazero's compiler has caused a failure. The arguments are the same as for Verify.
+// Interpret repeats the failing runs of the stored result r with wazero's interpreter, and sets v.Interpreted. That
+// shows whether a bug in wazero's compiler caused a failure. The arguments are the same as for Verify.
 //
-// The interpreter is slow, so each run gets a separate process with the limits of a whole grading.
+// The interpreter is slow, so each run gets its own process, with as much time and memory as a whole submission
+// normally gets.
 func (v *Verification) Interpret(ctx context.Context, command []string, r *Record, files *Files, lab *grader.Lab,
 	goRelease string) error {
 	packed, err := packLab(lab)

@@ -10,8 +10,8 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// An interpreterCase contains the arguments for Verification.Interpret. The record has a single run, of the test
-// election/initial.
+// An interpreterCase contains the arguments for Verification.Interpret. Its stored grading result (record) has a
+// single run, of the lab's test election/initial.
 type interpreterCase struct {
 	record *Record
 	files  *Files
@@ -41,7 +41,7 @@ func newAppeal(t *testing.T, code string) interpreterCase {
 	return interpreterCase{&Record{Spec: Spec{Go: res.Go, Limits: DefaultLimits()}, Result: res}, files, lab}
 }
 
-// interpret repeats the record's only run in the interpreter.
+// interpret repeats the only run in a.record with the WebAssembly interpreter.
 func (a interpreterCase) interpret(t *testing.T) InterpretedRun {
 	t.Helper()
 	self, err := os.Executable()

@@ -8,8 +8,7 @@ import (
 
 // If a leader saves a longer log without a call of Start, it must have appended a hidden entry, such as a no-op.
 //
-// The boolean argument of beginStep tells whether the server is leader. That of the method save tells whether there is
-// a new snapshot.
+// The boolean arguments are beginStep(event, isLeader) and save(event, hasNewSnapshot).
 func TestOwnEntriesAreNoticed(t *testing.T) {
 	for _, c := range []struct {
 		name string
@@ -56,8 +55,8 @@ func TestOwnEntriesAreNoticed(t *testing.T) {
 	}
 }
 
-// A save between two RPCs of the same term reveals a hidden entry, even if GetState never reports the server as
-// leader.
+// If a server saves new data between sending two RPCs of the same term, it must have appended an entry without Start.
+// That must be noticed even if GetState never reports the server as leader.
 func TestOwnEntriesShowBetweenCalls(t *testing.T) {
 	for _, c := range []struct {
 		name          string

@@ -6,8 +6,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Server 1 leads term 2, while GetState on server 0 still reports that it leads term 1. Server 0 then sends a request
-// that only a leader may send.
+// Server 1 leads term 2, while server 0 still calls itself leader of term 1. Server 0 then sends a request that only a
+// leader may send. That is a violation only if the request carries term 2.
 func TestOldLeaderSendsInNewTerm(t *testing.T) {
 	for _, x := range []struct {
 		name      string

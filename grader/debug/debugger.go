@@ -399,9 +399,9 @@ func (d *Debugger) nodeName(node int) string { return check.ShortName(node, d.re
 // Here describes the current step: the event that triggered it, the variables that it changed, and its effects.
 func (d *Debugger) Here() string { return d.formatStep() + d.formatVerdict() }
 
-// formatVerdict returns the text about the failure that follows the description of the current step. At the failing
-// step and at the last step, the text describes the failure and its cause. At the step that caused the failure, it
-// describes only the cause. At all other steps, it is empty.
+// formatVerdict returns the text that is printed below the current step of a failed run. At the failing step and at
+// the last step, the text describes the failure and its cause. At the step that caused the failure, it describes only
+// the cause. At all other steps, it is empty.
 func (d *Debugger) formatVerdict() (text string) {
 	f := d.rec.Test.Failure
 	if f == nil || d.current == 0 {

@@ -20,7 +20,8 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 )
 
-// isStall reports whether f is a lack of progress that was not traced to a deadlock or to a violation of Raft's rules.
+// isStall reports whether the run failed by making no progress. It returns false if the reason is known to be a
+// deadlock, or an action that Raft forbids.
 func isStall(f *grader.Failure) bool {
 	return len(f.Activity) > 0 && !hasWrongStep(f) && f.Property != string(check.NoDeadlock)
 }
@@ -85,8 +86,8 @@ func commonFolder(f *grader.Failure) string {
 	return folder
 }
 
-// writePath writes how often a code path ran, its statements, and the message that it sent. File names are shown
-// relative to the given folder.
+// writePath writes a sequence of statements, together with how often it ran and which message it sent. File names are
+// shown relative to the given folder.
 func (r *Report) writePath(p activity.Path, folder string) {
 	place := func(l activity.SourceLine) string { return sanitize(strings.TrimPrefix(l.Place(), folder)) }
 	r.writeLabeled(r.formatCount(p.Count), r.localize(p.Title))

@@ -9,9 +9,9 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 )
 
-// moveCausesBeforeFaults reorders the groups of failing tests in place. A failure that may explain a panic or a
-// deadlock in the same lab part moves ahead of that panic or deadlock. Nothing moves ahead of a failure that is due to
-// unwritten code.
+// moveCausesBeforeFaults reorders the groups of failing tests in place. If a failure may explain a panic or a deadlock
+// in the same part of the lab, it moves ahead of that panic or deadlock. The exception is a panic or deadlock that is
+// due to unwritten code.
 func moveCausesBeforeFaults(groups [][]*grader.TestResult) [][]*grader.TestResult {
 	for i := range groups {
 		if next := groups[i][0]; !next.Failure.Unfinished {

@@ -45,8 +45,8 @@ func checkGolden(t *testing.T, name string, got []byte) {
 	}
 }
 
-// sampleResult returns a result with safety, liveness, budget and fault failures, which fill most sections of a
-// report.
+// sampleResult returns a result that fills most sections of a report. It has four failures: a safety violation, a
+// missing leader, too many RPCs, and a panic.
 func sampleResult() *grader.Result {
 	text := i18n.New
 	same := i18n.Verbatim

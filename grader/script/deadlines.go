@@ -17,8 +17,8 @@ var (
 	forOperation = i18n.New("time for an operation of a client", "客户端完成一次操作的时间")
 )
 
-// noteTimeLimit adds a time limit to Outcome.Deadlines, but does not enforce it. A limit that can't fail the test is
-// left out.
+// noteTimeLimit adds a time limit to Outcome.Deadlines, but does not enforce it. It skips the limit if exceeding it
+// would only cause a remark, and not fail the test.
 func (r *runner) noteTimeLimit(what i18n.Text, limit duration) {
 	if r.isAdviceOnly() {
 		return

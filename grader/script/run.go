@@ -38,17 +38,18 @@ type RunConfig struct {
 	Cancelled func() bool
 	// Reseed, if not nil, changes the seed during the run.
 	Reseed *Reseed
-	// Strike, if not nil, is a targeted fault to inject. It selects a step of a server that Raft forbids. The test
-	// stops at that step, and one of the lab's Starlark functions injects the fault.
+	// Strike, if not nil, tries to turn a server's mistake into a violation. It identifies an action that Raft
+	// forbids, such as granting a vote without saving it. When that action happens, the test stops, and one of the
+	// lab's Starlark functions injects a fault, such as a crash.
 	Strike *Strike
 	// NoHolds disables the long pauses of goroutines, even if the test asks for them.
 	NoHolds bool
 	// AllowRollback lets a server apply a snapshot that is older than the state of its service. It takes effect only
 	// if Test.OnlyHarm is set.
 	AllowRollback bool
-	// OwnPanic reports whether the student's code raised the panic with this stack trace on purpose. A deliberate
-	// panic does not fail a run in which goroutines were paused, because a watchdog may have mistaken a pause for a
-	// deadlock. If OwnPanic is nil, every panic fails the run.
+	// OwnPanic takes the stack trace of a panic, and reports whether the student's code panicked on purpose. A
+	// deliberate panic does not fail a run in which the test paused goroutines, because the student's code may have
+	// mistaken a pause for a deadlock. If OwnPanic is nil, every panic fails the run.
 	OwnPanic func(stack string) bool
 	// Recorder, if not nil, records the test's calls of cluster methods.
 	Recorder CallRecorder
@@ -80,9 +81,9 @@ type CallRecorder interface {
 
 // A resumeRecorder is a CallRecorder that is also notified when a thread of the test resumes.
 type resumeRecorder interface {
-	// Resume receives the current time and the total number of events that the nodes have handled. The flag `midway`
-	// is true if more events are scheduled for the same time. The time alone then does not identify this point of the
-	// run.
+	// Resume receives the current time, and the total number of events that the nodes have handled so far. `midway` is
+	// true if the thread resumes while more events are waiting at the same virtual time. In that case, the time alone
+	// does not tell exactly where the thread resumed.
 	Resume(at sim.Time, steps uint64, midway bool)
 }
 
@@ -99,8 +100,8 @@ type Measurement struct {
 	Used  float64   `json:"used"`
 	Limit float64   `json:"limit"`
 	Unit  i18n.Text `json:"unit"` // "RPCs", "bytes", "s"
-	// Advice is set if exceeding the limit does not fail the test. It names the property to report if an instructor
-	// chooses to deduct points for advice.
+	// Advice is empty if exceeding Limit fails the test. Otherwise exceeding Limit only causes a remark, and Advice is
+	// the property to report if the instructor chooses to deduct points for such remarks.
 	Advice check.Property `json:"advice,omitempty"`
 }
 
@@ -110,20 +111,20 @@ type Outcome struct {
 	// Earlier is true if the run continued past Violation. That happens if a server breaks a rule of Raft and no
 	// consequences follow. A repetition with RunConfig.Strict stops at the violation.
 	Earlier bool
-	// WrongSteps lists the servers' steps that Raft forbids. It contains only the first step of each kind. A run can
-	// pass despite wrong steps.
+	// WrongSteps lists the servers' actions that Raft forbids, such as granting a vote without saving it. Only the
+	// first action of each kind is listed. The run may have passed anyway.
 	WrongSteps []observer.WrongStep
-	// Harmless lists the violations that are only advice because of Lab.OnlyHarm. Repeated violations of a property
-	// are omitted.
+	// Harmless lists the violations that cost no points, because the setting Lab.OnlyHarm tolerates them. Each
+	// property appears at most once.
 	Harmless []*check.Violation
 	// Excused is a violation that ended the run but does not count, because a long pause of a goroutine can cause it
 	// in a correct server. It is usually nil. Repeating the run with RunConfig.NoHolds shows whether the violation
 	// also occurs without pauses.
 	Excused *check.Violation
-	// Strikes lists the targeted faults that might turn this run's wrong steps into a violation, the most promising
-	// first.
+	// Strikes lists faults to try in a repetition of this run, the most promising first. Each fault might turn a
+	// mistake that a server made in this run into a violation.
 	Strikes []Strike
-	// Struck is the wrong step at which the fault of RunConfig.Strike was injected, or nil.
+	// Struck is the server's forbidden action that triggered the fault in RunConfig.Strike, or nil.
 	Struck *observer.WrongStep
 
 	// Err is a mistake in the lab (*Error) or in the grader, not in the student's code.
@@ -143,8 +144,8 @@ type Outcome struct {
 	// Deadlines maps each kind of wait, such as "time until Start returns", to the shortest time limit that the test
 	// set for it.
 	Deadlines map[i18n.Text]sim.Time
-	// Undeclared is a warning that the test used a feature, such as persistence, that its part does not declare. That
-	// is a mistake in the lab, but it does not end the run. The text is empty if there is no such use.
+	// Undeclared warns the lab's author that the test used a feature, such as persistence, that is not declared for
+	// this part of the lab. The run continues anyway. The text is empty if there is nothing to warn about.
 	Undeclared i18n.Text
 	// Undecided lists the service's keys for which the linearizability check reached its work limit without a result.
 	Undecided []string
@@ -205,7 +206,7 @@ type runner struct {
 	lastCommand int64        // counter from which unique commands are generated
 	isolated    map[int]bool // servers isolated by the test
 	lastLeader  int          // the most recently seen leader, which c.commit tries first
-	lazyRepair  bool         // the program was found to repair logs only on new commands
+	lazyRepair  bool         // the program's followers catch up only when a new command arrives
 
 	reference bool         // the servers are known to be correct
 	live      bool         // RunConfig.Live controls the run
@@ -216,17 +217,17 @@ type runner struct {
 	// The remaining fields are used only in labs with a service.
 	history         *history.History
 	lastOperationID uint64
-	queues          map[int]*operationQueue // by client; created by the first operation with wait = False
+	queues          map[int]*operationQueue // by client; created when the test first calls the client with wait = False
 	heldLocks       map[clientLock]bool
-	clerkFeatures   map[string]bool // the result of askClerkFeatures, or nil before its first call
+	clerkFeatures   map[string]bool // caches the result of askClerkFeatures; nil before the first call
 	putLoops        putLoops
 }
 
 // ServerConfig holds the settings that a test passes to its servers when they boot.
 type ServerConfig = wire.ServerConfig
 
-// ServerConfig returns the servers' configuration for the run with the given seed. If the test does not set a
-// preemption level, the level is the seed modulo 3.
+// ServerConfig returns the servers' configuration for the run with the given seed. The field Preempt controls how much
+// the servers' goroutines are interrupted. If the test leaves it negative, it becomes the seed modulo 3.
 func (t *Test) ServerConfig(seed uint64) ServerConfig {
 	c := t.Config
 	if c.Preempt < 0 {
@@ -253,9 +254,9 @@ func (t *Test) WorkLimit(base int64) int64 {
 	return groups * base
 }
 
-// seedRounds is the number of times that ClusterSeed hashes a run's seed again. The repetition makes it expensive to
-// guess the seed: JSON can represent 2^53 seeds, and trying them all takes 2^64 hashes. It adds less than a
-// millisecond to a run.
+// seedRounds is the number of extra hash rounds in ClusterSeed. They make it expensive to find a run's seed by brute
+// force: trying all 2^53 seeds that JSON can represent takes 2^64 hashes. The rounds add less than a millisecond to a
+// run.
 const seedRounds = 1 << 11
 
 // ClusterSeed derives the simulator's seed from the seed of a run and the test's name, so different tests get
@@ -273,8 +274,9 @@ func (t *Test) ClusterSeed(seed uint64) uint64 {
 	return binary.BigEndian.Uint64(sum[:])
 }
 
-// termReader returns a function that decodes the term of an RPC request and reports whether only leaders send that
-// request. It tries o.LeaderTerm first and falls back to the message schema. An unknown term is 0.
+// termReader returns a function that decodes an RPC request. The function returns the request's term (0 if unknown),
+// and true if only leaders send such requests. It tries o.LeaderTerm first. If that fails, it looks up the term field
+// in the program's message schema, and returns false.
 func (o RunConfig) termReader() func(string, []byte) (uint64, bool) {
 	messageSchema := schema.FromWatchers(o.Watch)
 	return func(method string, body []byte) (uint64, bool) {
@@ -348,8 +350,8 @@ func (l *Lab) Run(t *Test, options RunConfig) *Outcome {
 	r.cluster.AddWatcher(r.requests)
 	r.cluster.AddWatcher(&r.messageWaiters)
 	r.cluster.AddWatcher(pauseWatcher{r})
-	// The observer detects steps that Raft forbids, and needs to see the calls of Start for that. It is off in labs
-	// with a service, which calls Start inside the server, where the simulator can't see it.
+	// The observer detects actions that Raft forbids. It needs to see the calls of Start, so it is off in labs with a
+	// service. A service calls Start inside the server, where the simulator can't see the call.
 	if l.Service.Model == "" && t.Groups() == 1 {
 		r.cluster.AddWatcher(r.observer)
 	}
@@ -375,7 +377,8 @@ func (l *Lab) Run(t *Test, options RunConfig) *Outcome {
 	main := r.spawn(t.Name, r.mainFunction(options.Seed, options.Live), starlark.Tuple{&clusterValue{r}}, nil)
 	r.loop(main, options.Cancelled)
 
-	// If the lab limits the size of the log and the test has passed so far, check that size by calling c.short_log.
+	// If the lab limits the size of Raft's log and the test has passed so far, check the size as if the test ended
+	// with a call of c.short_log.
 	if l.MaxLog > 0 && !t.skipMaxLog && r.checker.Violation() == nil && r.outcome.Err == nil && !r.faultPlan.due {
 		r.emitLine(t.Pos)
 		shortLog, _ := (&clusterValue{r}).Attr("short_log")
@@ -398,7 +401,8 @@ func (r *runner) stopThreads() {
 	r.threads = nil
 }
 
-// hasEnded reports whether the test's threads must stop, because of a violation or because a targeted fault is due.
+// hasEnded reports whether the test's threads must stop. They stop after a violation, or when it is time to inject the
+// fault in RunConfig.Strike.
 func (r *runner) hasEnded() bool { return r.endedByViolation() || r.faultPlan.due }
 
 // loop alternates between the test's threads and the simulation, until the main thread returns or the run ends.
@@ -482,8 +486,8 @@ func (r *runner) resume(th *thread) {
 	th.next()
 	r.running = nil
 
-	// After a violation or before a targeted fault, threads are aborted with an error. Any other error is a mistake in
-	// the lab.
+	// A thread is expected to end with an error after a violation, or when the test is stopped to inject a fault. Any
+	// other error is a mistake in the lab's script.
 	if th.done && th.err != nil && r.outcome.Err == nil && r.checker.Violation() == nil && !r.faultPlan.due {
 		r.outcome.Err = labError(r.test.Pos, th.err)
 	}
@@ -564,8 +568,8 @@ func (r *runner) violate(v *check.Violation) error {
 	return r.report(v)
 }
 
-// report ends the run with v. If the current assertion is only advice, it stores v as advice and ends only that
-// assertion.
+// report ends the run with the violation v. The exception is an assertion that is not allowed to fail the test. Then v
+// only becomes a remark for the student, and only the assertion ends.
 func (r *runner) report(v *check.Violation) error {
 	if r.isAdviceOnly() {
 		r.advise(v)
@@ -604,7 +608,8 @@ func (r *runner) finish() {
 	if r.pauses.violationIgnored {
 		v := r.checker.Violation()
 		r.outcome.Excused = v
-		// A program that aborted itself may also have detected a real bug, so the student gets advice.
+		// The program may have aborted itself because it detected a real bug. So tell the student, but deduct no
+		// points.
 		if r.pauses.isSelfAbort(v) && r.test.OnlyHarm {
 			r.outcome.Harmless = append(r.outcome.Harmless, v)
 		}

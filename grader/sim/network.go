@@ -77,9 +77,9 @@ const (
 	DropAsked = "dropped by hand"
 )
 
-// A pendingCall is a call whose sender is waiting for the reply. The field `copies` counts the call's requests and
-// replies that are in flight or being handled, including duplicates. When the count reaches 0, no reply can arrive any
-// more, and the sender gets a CallFailed event.
+// A pendingCall is an RPC whose sender is waiting for the reply. The network can duplicate messages, so `copies`
+// counts the copies of the request and the reply that are in flight or being handled. When the count reaches 0, no
+// reply can arrive any more, and the sender gets a CallFailed event.
 type pendingCall struct {
 	to     int
 	method string
@@ -89,7 +89,7 @@ type pendingCall struct {
 // incomingCall is a MsgCall that its receiver has not answered yet.
 type incomingCall struct {
 	id                uint64 // the request's message ID, which the receiver puts into the Call of its reply
-	from, incarnation int    // the caller's node and incarnation
+	from, incarnation int    // the caller's node, and its boot count when it made the call
 	call              uint64 // the caller's number for the call
 }
 
@@ -119,7 +119,8 @@ func (c *Cluster) send(n int, e *Effect) {
 		nd.calls[m.Call] = &pendingCall{to: to, method: m.Method}
 	case MsgReply:
 		// The callee identifies a call by the request's message ID, but the caller expects its own call number in the
-		// reply, so translate the number. If the call is unknown, the incarnation stays -1, and the reply is dropped.
+		// reply, so translate the number. Also look up the caller's boot count (incarnation). It stays -1 if the call
+		// is unknown, and the reply is then dropped.
 		incarnation = -1
 		for i, s := range nd.incomingCalls {
 			if s.from == to && s.id == m.Call {
@@ -146,8 +147,8 @@ func (c *Cluster) send(n int, e *Effect) {
 	}
 }
 
-// findPendingCall returns an outgoing call of node n, or nil if the given incarnation of n is no longer waiting for
-// the reply.
+// findPendingCall returns an outgoing call of node n, or nil if n is no longer waiting for the reply. `incarnation` is
+// the boot count of n when it made the call, so the result is nil after a restart.
 func (c *Cluster) findPendingCall(n, incarnation int, call uint64) *pendingCall {
 	nd := &c.nodes[n]
 	if nd.incarnation != incarnation || !nd.up {
@@ -208,10 +209,10 @@ func (c *Cluster) sendCopy(from, to, incarnation int, m Message, l *Link) {
 // message arrives.
 const receiveWithTimerChance = 0.5
 
-// maybeReceiveWithTimer is called when the timer of node n fires. It randomly decides whether to deliver a message in
-// flight to n early, and reports whether n took a step.
+// maybeReceiveWithTimer is called when the timer of node n fires. If a message is on its way to n, it randomly decides
+// whether to deliver the message now. It reports whether n handled a message.
 //
-// The server handles the timer and the message in one step, so their goroutines interleave. This exposes code that
+// The server then handles the timer and the message together, so their goroutines interleave. This exposes code that
 // does not recheck its state after it wakes up. Such timing would almost never occur by chance.
 func (c *Cluster) maybeReceiveWithTimer(n int) bool {
 	next := c.findDeliverableMessage(n)
@@ -242,9 +243,9 @@ func (c *Cluster) deliverNow(message *queueItem) {
 	}
 }
 
-// maybeJoinMessage is called right before node n gets a message or a request. With Config.Together, it may first
-// deliver a message in flight to n, so that n handles both in one step. Otherwise, two handlers would never run
-// concurrently in a program whose goroutines rarely wait.
+// maybeJoinMessage is called right before node n gets a message or a request. If Config.Together is set, it may also
+// deliver another message that is on its way to n, so that n handles both concurrently. Without this, two handlers
+// would never overlap in a program whose goroutines rarely wait.
 func (c *Cluster) maybeJoinMessage(n int) {
 	if !c.cfg.Together || c.joining || !c.overlapRNG.Chance(0.5) {
 		return
@@ -323,7 +324,7 @@ func (c *Cluster) arrive(it *queueItem) {
 	}
 }
 
-// receive records the arrival of a message, and runs the receiver's step.
+// receive records the arrival of a message, and lets the receiver handle it.
 func (c *Cluster) receive(it *queueItem) {
 	nd := &c.nodes[it.node]
 	c.maybeJoinMessage(it.node)

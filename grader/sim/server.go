@@ -127,10 +127,10 @@ type Request struct {
 	Data  []byte
 }
 
-// Role is a server's role, as far as it is known.
+// Role is a server's role in Raft.
 type Role uint8
 
-// Roles. Students' servers only show whether they are Leader.
+// Values of Role. A student's server reveals only whether it is the leader.
 const (
 	RoleUnknown Role = iota
 	Follower

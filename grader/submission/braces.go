@@ -92,9 +92,9 @@ func extraOpening(braces []brace) brace {
 func extraClosing(braces []brace) brace {
 	var open []brace
 
-	// An extra } ends a block too early. Each enclosing block is then paired with a } that was meant for a deeper
-	// block, and so is indented too far. The variable suspect points to the first } in the current series of these
-	// mismatches. suspectDepth is the number of blocks that were still open after the latest mismatch.
+	// An extra } ends a block too early. From there on, each enclosing block is closed by a } that is indented too
+	// far. `suspect` is the first } in the current series of badly aligned braces. suspectDepth is the number of
+	// blocks that were still open after the latest brace of that series.
 	var suspect *brace
 	suspectDepth := 0
 

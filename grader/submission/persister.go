@@ -111,9 +111,9 @@ func byteFields(t *ast.TypeSpec) map[string]bool {
 	return fields
 }
 
-// findDataField returns the name of the field that a getter such as ReadRaftState reads. The set named fields holds
-// the candidates, and the first candidate that fn accesses wins. If fn is nil or accesses no candidate, the result is
-// the first of the given names that is a candidate, or "".
+// findDataField returns the name of the Persister's field that the getter fn, such as ReadRaftState, reads. Only the
+// fields in the set `fields` count, and the first one that fn accesses wins. If fn is nil or accesses none, the result
+// is the first of the fallback `names` that is in the set, or "".
 func findDataField(fn *ast.FuncDecl, fields map[string]bool, names ...string) string {
 	found := ""
 	if self := pointerReceiverName(fn); self != "" {
@@ -350,7 +350,7 @@ var serverText string
 //
 //   - create: an expression that makes a Persister.
 //   - snapshot: the Persister's snapshot field, such as "ps.snapshot", or "nil" if the Persister has none.
-//   - restore: a statement that sets the snapshot field. The argument is the value to assign, such as "env.Snapshot".
+//   - restore: a statement that sets the snapshot field. `from` is the value to assign, such as "env.Snapshot".
 func (d *persisterInfo) glueSnippets(from string) (create, snapshot, restore string) {
 	create = "new(Persister)"
 	snapshot = "nil"
@@ -413,8 +413,9 @@ func (c *adaptedCode) classicGlue(year courseYear) []byte {
 	).Replace(text))
 }
 
-// mapApplyFields maps each standard field of ApplyMsg to the Go expression that reads the field from a variable m of
-// the student's ApplyMsg type. For example, "CommandIndex" maps to "m.CommandIdx" if the student renamed the field.
+// mapApplyFields returns Go expressions that read the standard fields of ApplyMsg, keyed by field name. In the
+// expressions, m is a value of the student's ApplyMsg type. For example, "CommandIndex" maps to "m.CommandIdx" if the
+// student renamed the field.
 func (c *checker) mapApplyFields() map[string]string {
 	var st *ast.StructType
 	var at *file
@@ -436,7 +437,7 @@ func (c *checker) mapApplyFields() map[string]string {
 		}
 	}
 
-	// In 2016 and 2017, every message is a command unless UseSnapshot is set.
+	// In MIT's labs of 2016 and 2017, every ApplyMsg is a command unless UseSnapshot is set.
 	if isIndexOnly(st) {
 		valid := "true"
 		if fieldTypes["UseSnapshot"] != "" {

@@ -48,9 +48,9 @@ var assignmentColumn = regexp.MustCompile(`^(.*?)\s*\((\d+)\)$`)
 
 // findGradeColumn returns the index of the column for the grades, or a *ColumnError.
 //
-// The parameter `assignment` is the name or number of a Canvas assignment. If it is "", the function looks for the
-// only column whose name contains one of the titles. Failing that, it accepts a grade book with a single assignment,
-// provided that this assignment has no grades yet.
+// `assignment` is the name or number of a Canvas assignment. If it is "", the function tries the likely names in
+// `titles`, such as the lab's name, and accepts one that occurs in exactly one column header. As a last resort, it
+// accepts a grade book with a single assignment that has no grades yet.
 func (g *GradeBook) findGradeColumn(t *table.Table, assignment string, titles []string) (int, error) {
 	if g.generated && g.System == Canvas {
 		return len(t.Header) - 1, nil
@@ -73,7 +73,8 @@ func (g *GradeBook) findGradeColumn(t *table.Table, assignment string, titles []
 		}
 	}
 
-	// This helper returns the column whose name satisfies a predicate, and false unless there is exactly one.
+	// only returns the column whose name satisfies a predicate. Its second result is false unless exactly one column
+	// does.
 	only := func(fits func(name string) bool) (int, bool) {
 		found := slices.DeleteFunc(slices.Clone(all), func(i int) bool { return !fits(names[i]) })
 		if len(found) != 1 {

@@ -97,8 +97,8 @@ func TestTLS(t *testing.T) {
 	}
 }
 
-// The NATS permissions listed in docs/instructors/many-machines.md are enough for a sender and a worker. A user who
-// lacks them gets an error instead of waiting.
+// The NATS permissions listed in docs/instructors/many-machines.md are enough to send jobs and to grade them. A user
+// who lacks these permissions gets an error instead of waiting.
 func TestPermissions(t *testing.T) {
 	t.Parallel()
 	conf := filepath.Join(t.TempDir(), "nats.conf")

@@ -71,8 +71,8 @@ func TestUnusualServicesPass(t *testing.T) {
 }
 
 // A student's shard controller may store its configurations in the replicated service (kvraft) or in the single server
-// (kvsrv). The controller in this test uses a kvraft clerk, but gives it only one server. The clerk then can't search
-// for a leader, so the grader must run kvsrv as the store.
+// (kvsrv). The controller in this test uses kvraft's client, but tells it about only one server. The client then can't
+// search for a leader, so the grader must run kvsrv as the store.
 func TestControllerWithOneServerKeepsKVSrv(t *testing.T) {
 	t.Parallel()
 	files := withReplaced(t, os.DirFS(writeCase(t, "shards-on-kvraft")), "src/shardkv1/shardctrler/shardctrler.go",
@@ -83,7 +83,7 @@ func TestControllerWithOneServerKeepsKVSrv(t *testing.T) {
 	}))
 }
 
-// A lock may take its handles' IDs from a package-level counter instead of choosing random IDs.
+// The clients of a lock may take their IDs from a package-level counter instead of choosing random IDs.
 func TestLeasesNumberedByCounter(t *testing.T) {
 	t.Parallel()
 	files := withReplaced(t, correctKV(t), "lock/lock.go", "fmt.Sprint(rand.Int63())}\n}",
@@ -102,9 +102,9 @@ def third(c):
 test(third, servers = 6, group_size = 3, clients = 3)`)},
 	}
 
-	// The program numbers its clerks with a counter that all clients share. To imitate the clients before it, client i
-	// creates i unused clerks and then its real clerk. The real clerks therefore get the numbers 1, 3 and 6.
-	// Get("number") reveals a clerk's number by panicking with it.
+	// The program numbers its clerks (client objects) with a counter that all clients share. Client i first creates i
+	// unused clerks, to imitate the clients before it, and then its real clerk. So the real clerks of clients 0, 1 and
+	// 2 get the numbers 1, 3 and 6. Get("number") reveals a clerk's number by panicking with it.
 	checkFailsWith(t, setup{Dir: writeCase(t, "shards-clerk-counter"), Lab: lab}, "clerk 6")
 }
 
@@ -145,8 +145,9 @@ func TestSavedAppliedIndexFails(t *testing.T) {
 	checkFailsWith(t, setup{Dir: writeCase(t, "saves-applied"), Match: regexp.MustCompile("^persistence/all_restart$")}, "right after index 0")
 }
 
-// The grader calls the student's functions from glue code in the lab (the adapter). If the adapter doesn't compile,
-// the error must name the function with the wrong signature, and must not blame the student for the lab's mistake.
+// The grader calls the student's functions from glue code in the lab (the adapter). If the adapter doesn't compile
+// because one of these functions has the wrong signature, the error must name that function. If the mistake is in the
+// adapter itself, the error must not blame the student.
 func TestSignatureErrorNamesTheRightFunction(t *testing.T) {
 	t.Parallel()
 	shards := labNamed(t, "shardkv").Files()

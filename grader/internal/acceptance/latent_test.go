@@ -26,7 +26,8 @@ func TestALatentMistakeCostsOnce(t *testing.T) {
 				t.Errorf("it costs %g points, want 1 to 5", lost)
 			}
 
-			// A test that keeps its points must name the test that lost points for the same mistake.
+			// Several of the lab's tests expose the mistake, but only one loses points. The results of the others must
+			// name that test.
 			tests := res.Parts[0].Tests
 			i := slices.IndexFunc(tests, func(x grader.TestResult) bool { return x.SameMistakeAs != "" })
 			if i < 0 {

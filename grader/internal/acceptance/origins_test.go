@@ -11,8 +11,8 @@ import (
 	"github.com/raftlab/raftlab/grader/report"
 )
 
-// briefFailure grades a program with a test that it must fail, and returns the short form of the report. The callers
-// pass the report to checkText, where a pattern that starts with "!" must not match.
+// briefFailure grades a buggy program with one of the lab's tests, which must fail. It returns the short form of the
+// report. The callers pass the report to checkText, where a pattern that starts with "!" must not match.
 func briefFailure(t *testing.T, program, lab, test string) string {
 	t.Helper()
 	p := setup{Dir: ".", Files: programNamed(t, program), Lab: labNamed(t, lab).Files()}.mustBuild(t)

@@ -155,7 +155,8 @@ func TestPathsOfHeartbeats(t *testing.T) {
 	_, do := openDebugger(t, "sends-through-helpers", "raft", "election", "initial")
 	paths := do("paths S0 0s all") + do("paths S1 0s all") + do("paths S2 0s all")
 	// The statement "prev := ..." runs in the parent goroutine, so it must not be listed for the goroutine that sends
-	// the RPC. Each listed path starts with a count such as "3×", so [^×]* keeps a match within one path.
+	// the RPC. Each list of statements in the output starts with a count such as "3×", so [^×]* keeps a match within
+	// one list.
 	checkText(t, paths, `prev :=`, `!prev :=[^×]* sends AppendEntries`)
 	checkText(t, paths, `answered := [^×]* sends AppendEntries`, `!(if|return) answered[^×]* sends AppendEntries`)
 	checkText(t, paths, `go func\(to int\)`, `!reply to AppendEntries[^×]* go func`)
@@ -179,8 +180,8 @@ func TestDeadlockShowsWaits(t *testing.T) {
 		`waits at the end .* applier kv/server.go:\d+ waits for a lock`, `!latest values`)
 }
 
-// The debugger must open at the deadlock even in this long run. A record of the lines that all servers execute would
-// reach its size limit before the run ends.
+// The debugger must open at the deadlock even in this long run. The run is so long that tracing the statements of all
+// servers would hit the trace's size limit before the deadlock.
 func TestDebuggerOpensAtTheLockOfAShardedService(t *testing.T) {
 	t.Parallel()
 	first, _ := openDebugger(t, "shards-lock-twice", "shardkv", "shards", "join_leave")

@@ -78,7 +78,7 @@ func (c *Class) AddSimilar(students, evidence []string) {
 // helpThreshold is the fraction of the points below which a student is listed as needing help.
 const helpThreshold = 0.5
 
-// ClassOf computes the class report from the sheets of all students.
+// ClassOf computes the class report. Each Sheet holds the results of one student.
 func ClassOf(title string, sheets []*Sheet) *Class {
 	c := &Class{Title: title, Lang: "en"}
 	if len(sheets) == 0 {
@@ -225,8 +225,8 @@ func (s *Sheet) firstProblem() string {
 }
 
 // Lecture returns up to three mistakes that are worth explaining to the whole class. A mistake qualifies if it has
-// hints, and if at least two students and a tenth of the class made it. Mistakes with the same property and hints are
-// merged.
+// hints, and if at least 10% of the class (but no fewer than two students) made it. Mistakes with the same property
+// and hints are merged.
 func (c *Class) Lecture() []Mistake {
 	var out []Mistake
 	for _, m := range c.Mistakes {

@@ -39,9 +39,9 @@ type (
 	}
 )
 
-// WriteGradescope writes a sheet as Gradescope's results.json. Tests are numbered by part, as in 2.1. The score
-// includes the late penalty. Hidden tests are marked so that Gradescope reveals them after its due date. If the
-// submission was not graded, WriteGradescope writes nothing and returns [ErrUngraded].
+// WriteGradescope writes one submission's results as Gradescope's results.json. Tests are numbered by part, as in 2.1.
+// The score includes the late penalty. Hidden tests are marked so that Gradescope reveals them after its due date. If
+// the submission was not graded, WriteGradescope writes nothing and returns [ErrUngraded].
 func WriteGradescope(w io.Writer, s *Sheet) error {
 	if s.State == Ungraded {
 		return ErrUngraded
@@ -143,7 +143,8 @@ func (s *Sheet) heading() string {
 	return out
 }
 
-// extraTestAdvice returns a paragraph about the failing extra tests that cost no points, or "" if there are none.
+// extraTestAdvice returns a paragraph about failed tests that cost no points because MIT's lab doesn't have them. It
+// returns "" if there are none.
 func (s *Sheet) extraTestAdvice() string {
 	if len(s.Further) == 0 {
 		return ""

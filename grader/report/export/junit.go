@@ -60,8 +60,9 @@ type (
 	}
 )
 
-// WriteJUnit writes sheets as JUnit XML. A sheet with a student ID becomes one test suite. A sheet without a student
-// ID becomes one suite for each part of the lab. The file includes the hidden tests, because it is for the instructor.
+// WriteJUnit writes grading results as JUnit XML. Each Sheet holds the results of one submission. A Sheet with a
+// student ID becomes one test suite, and any other Sheet becomes one suite for each part of the lab. The file includes
+// the hidden tests, because it is for the instructor.
 func WriteJUnit(w io.Writer, name string, sheets []*Sheet) error {
 	all := &suites{Name: safeLine(name)}
 	for _, s := range sheets {

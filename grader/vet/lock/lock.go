@@ -205,8 +205,8 @@ func (r *Result) mutexOperation(call *ast.CallExpr) (string, operation) {
 	return "", opNone
 }
 
-// lockOperations returns the effects of a call. Unlike mutexOperation, it also recognizes calls of helper methods, such
-// as rf.lock().
+// lockOperations returns the locks and unlocks that a call performs. Unlike mutexOperation, it also recognizes calls
+// of helper methods, such as rf.lock().
 func (r *Result) lockOperations(call *ast.CallExpr) []effect {
 	if name, op := r.mutexOperation(call); op != opNone {
 		return []effect{{op, name}}

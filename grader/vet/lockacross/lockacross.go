@@ -120,8 +120,7 @@ func (c *checker) findWaitingFuncs() {
 	}
 }
 
-// checkCall reports the call if it waits for an RPC reply. The parameter held names the locked mutexes, such as
-// "rf.mu".
+// checkCall reports the call if it waits for an RPC reply. `held` names the locked mutexes, such as "rf.mu".
 func (c *checker) checkCall(call *ast.CallExpr, held string) {
 	fn := c.callee(call)
 	if site, ok := c.calls.Sites[call]; ok && (site.Direct || c.waitingFuncs[fn]) {
@@ -135,7 +134,7 @@ func (c *checker) checkCall(call *ast.CallExpr, held string) {
 	}
 }
 
-// checkSend reports the send if it may block. The parameter held names the locked mutexes, such as "rf.mu".
+// checkSend reports the send if it may block. `held` names the locked mutexes, such as "rf.mu".
 func (c *checker) checkSend(send *ast.SendStmt, held string) {
 	ch := channelVariable(c.pass.TypesInfo, send.Chan)
 	if c.optionalSends[send] || c.buffered[ch] {

@@ -20,7 +20,7 @@ const Format = 2
 // An Entry records the changes that one command made to a results folder.
 type Entry struct {
 	Format   int       `json:"format"`
-	Received time.Time `json:"received,omitzero"` // the sort key of the log
+	Received time.Time `json:"received,omitzero"` // entries are sorted by this time
 	// After lists the IDs of the entry's direct predecessors, so that Read can detect a missing file.
 	After []string `json:"after,omitempty"`
 	// Home is the absolute path of the results folder when the command ran. It lets Log.Paths recognize files after
@@ -39,8 +39,8 @@ type Entry struct {
 	Course  *Course  `json:"course,omitempty"`
 	Results *Results `json:"results,omitempty"`
 	Removed []Person `json:"removed,omitempty"` // students removed from the class
-	// Restored lists the removed students who returned because the command named them again. Only format 1 stores this
-	// list. For later formats it is derived from Input.
+	// Restored lists students who had been removed from the class, and who returned because they appear in this
+	// command's input. Only format 1 stores this list. For later formats it is derived from Input.
 	Restored []Person `json:"restored,omitempty"`
 	// OnlyThese means that all students who don't appear in Input are removed from the class.
 	OnlyThese bool         `json:"onlyThese,omitempty"`
@@ -52,9 +52,9 @@ type Entry struct {
 	// can change many entries atomically, by writing one file.
 	Embedded map[string]*Entry `json:"holds,omitempty"`
 
-	// DownloadWithdrawn means that this command passed a download of students' code, which the instructor later
-	// withdrew. The command's tables still describe the withdrawn code, and must not be applied to earlier code.
-	// Log.Effective sets the field.
+	// DownloadWithdrawn means that this command passed a download of students' code, and the instructor later withdrew
+	// the download. The rosters and grade books of this command still describe the withdrawn code, so they must not be
+	// applied to earlier code. Log.Effective sets the field.
 	DownloadWithdrawn bool `json:"-"`
 
 	id   string // the hash of the file in which the entry was first stored
@@ -75,7 +75,7 @@ type Withdrawal struct {
 	Folder bool `json:"folder,omitempty"`
 }
 
-// An Input holds the submissions and tables that were found in the arguments of one command.
+// An Input holds the submissions and the lists of students (Tables) that the instructor passed in one command.
 type Input struct {
 	Attempts []Attempt          `json:"attempts,omitempty"`
 	Tables   []Table            `json:"tables,omitempty"`
@@ -117,27 +117,27 @@ func (s Stamp) Equal(other Stamp) bool { return s.Local == other.Local && s.Time
 // An Attempt is code that someone submitted.
 type Attempt struct {
 	Person
-	Source     string `json:"source,omitempty"` // the absolute path of the argument
+	Source     string `json:"source,omitempty"` // the command-line argument that contained the code, as an absolute path
 	Submission string `json:"submission"`       // the hash of the code
 	Submitted  Stamp  `json:"submitted,omitzero"`
 	Late       bool   `json:"late,omitempty"` // the LMS marked the submission as late
 
-	// Path is the folder, archive or Git repository that contains the code. If it is the download of a class, Files
-	// lists the student's files in it. Commit and Folder select a part of a repository.
+	// Path is the folder, archive or Git repository that contains the code. If Path contains the submissions of a
+	// whole class, Files lists this student's files. Commit and Folder select a part of a repository.
 	Path   string     `json:"path"`
 	Files  []lms.File `json:"files,omitempty"`
 	Commit string     `json:"commit,omitempty"`
 	Folder string     `json:"folder,omitempty"`
 
-	// Commits is set if the code is from a Git clone in a download, and a table lists the submitted commits. The first
-	// element equals Commit. The others are the following submitted commits that left the Go code unchanged.
+	// Commits is set if the code is from a downloaded Git clone, and another input file lists the submitted commits.
+	// The first element equals Commit. It is followed by the later submitted commits that left the Go code unchanged.
 	Commits []string `json:"commits,omitempty"`
 	// WorkTree is the hash of the clone's checked-out files. It is set together with Commits.
 	WorkTree string `json:"workTree,omitempty"`
 	// Committed is when the Go code last changed according to Git, or zero. Students can forge it.
 	Committed time.Time `json:"committed,omitzero"`
-	// An upload that can't be opened gets a placeholder hash as its Submission. If the student has an earlier upload
-	// of that kind, Unreadable is the placeholder hash. Otherwise it is "".
+	// Unreadable is "" unless an earlier upload of this student couldn't be opened. It then holds the placeholder hash
+	// that the earlier upload got as its Submission, because this attempt may be a readable copy of that upload.
 	Unreadable string `json:"unreadable,omitempty"`
 
 	// MemberCopy means that the source contains a separate copy of the attempt for each member of the team, as
@@ -165,7 +165,7 @@ type Grouping string
 const (
 	Teams          Grouping = "teams"
 	LikelyTeams    Grouping = "likely teams"    // the column is named "group"
-	LikelySections Grouping = "likely sections" // the column "Groups" of Moodle's participants
+	LikelySections Grouping = "likely sections" // the column "Groups" in Moodle's list of participants
 )
 
 // A Table lists students. It is a roster file, a grade book of the LMS, or the metadata of a download.
@@ -236,8 +236,8 @@ type Row struct {
 	// EarlierDue is the student's individual due date in Moodle, if it is before the assignment's due date.
 	EarlierDue Stamp `json:"earlierDue,omitzero"`
 
-	// CorrectedBy is the log index of the later entry that corrected Submitted, or 0 if none did. Log.Effective sets
-	// it.
+	// CorrectedBy is set if a later command corrected the time in Submitted. It is the index of that command's entry
+	// in the ledger, or 0 if there was no correction. Log.Effective sets it.
 	CorrectedBy int `json:"-"`
 }
 

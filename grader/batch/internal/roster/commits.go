@@ -7,11 +7,13 @@ import (
 	"time"
 )
 
-// This file handles submissions that are Git commits. Some tables, such as the file scores.csv of the tool Classroom
-// 50, list each submitted commit with its time. An occurrence (one appearance of submitted code in a command) is
-// "pinned" if its code was read from a listed commit. The table then gives the submission time directly, so the
-// matching in times.go isn't needed.
+// This file handles submissions that are Git commits. Some input tables list each submitted commit with its time. An
+// example is scores.csv from the tool "Classroom 50". Such a table gives the submission time directly, so the matching
+// in times.go isn't needed.
+//
+// An occurrence is one submission as it was passed to the grader in one command.
 
+// isPinned reports whether o's code was read from a commit that an input table lists as submitted.
 func (o *occurrence) isPinned() bool { return o.Commits != nil }
 
 // submitters returns the author of o or, if the submission is named after a group, the group's members.
@@ -22,8 +24,8 @@ func (o *occurrence) submitters() []*Student {
 	return o.team()
 }
 
-// namedCommits returns the commits of o's submitters, the oldest first. It uses only the tables that were passed in
-// the same command as o.
+// namedCommits returns all commits that o's authors submitted, the oldest first. It uses only the lists of commits
+// that the instructor passed together with o.
 func (o *occurrence) namedCommits() (all []timeReport) {
 	for _, s := range o.submitters() {
 		for _, st := range s.commits {
@@ -56,9 +58,9 @@ func (b *builder) listCommits() {
 	}
 }
 
-// assignCommitTime applies to code that was read from a commit listed in a table. It sets o.reported to the time of
-// the first submitted commit with this code. The times of all commits with this code are marked as used, so that no
-// other attempt gets them.
+// assignCommitTime sets the submission time (o.reported) for code that was read from a submitted Git commit. If
+// several submitted commits have this code, the first one gives the time. The times of all these commits are marked as
+// used, so that no other submission gets them.
 func (o *occurrence) assignCommitTime() {
 	for _, st := range o.ownCommits() {
 		if !o.reported.isKnown() && st.isKnown() {
@@ -78,8 +80,8 @@ func (a *Attempt) LastChange() (t time.Time) {
 	return t
 }
 
-// markUnreadCommits records UnreadCommit if the student has attempts, but a commit listed in a table is not among
-// them.
+// markUnreadCommits adds the note UnreadCommit if an input file lists a commit as submitted, but that commit's code
+// was never read. It skips a student who has no code at all.
 func (s *Student) markUnreadCommits() {
 	if s.commits == nil || s.Attempts == nil {
 		return
@@ -97,7 +99,8 @@ func (s *Student) markUnreadCommits() {
 
 	var unread []string
 	for _, st := range s.commits {
-		// A later table may have corrected a wrong commit by naming another one for the same time.
+		// The instructor may have corrected a wrong commit, by passing a later file that lists another commit for the
+		// same time.
 		corrected := slices.ContainsFunc(s.commits, func(x timeReport) bool {
 			return x.entry > st.entry && x.at.Equal(st.at) && seen[x.commit]
 		})

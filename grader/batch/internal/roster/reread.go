@@ -6,12 +6,12 @@ import (
 	"time"
 )
 
-// This file handles a submission that one command read incorrectly and another command read correctly. Either an
-// archive couldn't be opened at first, or a Git clone was read at another commit than the submitted one. Each reading
-// of a submission is an occurrence.
+// This file handles a submission that the instructor passed to the grader twice, and that was read correctly only
+// once. Either an archive couldn't be opened at first, or a Git clone was read at the wrong commit. The type
+// occurrence represents one reading of a submission.
 
-// dropMisread removes the incorrect reading of a submission if another command read the same submission correctly.
-// Otherwise both readings would become attempts, and the incorrect one would keep the submission time.
+// dropMisread removes the incorrect reading of a submission if the same submission was also read correctly. Otherwise
+// the student would seem to have submitted twice, and the submission time would go to the incorrect reading.
 func (b *builder) dropMisread() {
 	byID := make(map[string][]*occurrence) // the occurrences that may replace others, by submitter ID
 	for _, o := range b.occurrences {
@@ -36,8 +36,8 @@ func (b *builder) dropMisread() {
 				misread[o] = true
 				other.misreadHashes = append(other.misreadHashes, o.Submission)
 			case other.replacesCheckout(o, at):
-				// o is a clone's checked-out files, and has no submission time. So it can't be tied to a particular
-				// commit, and the commit x doesn't inherit o's label.
+				// o was read from a clone's checked-out files, and has no submission time. So nothing shows which
+				// commit o stood for, and o's hash is not added to other.misreadHashes.
 				misread[o] = true
 			}
 		}
@@ -50,15 +50,17 @@ func (b *builder) dropMisread() {
 	}
 }
 
-// hadLabel reports whether the label (a prefix of the code's hash) belonged to an incorrect reading of this attempt,
-// which dropMisread removed. The course file may still use that label.
+// hadLabel reports whether this attempt had the given label while its code was read incorrectly. A label is a prefix
+// of the code's hash, so it changed with the correct reading. The instructor's course file may still use the old
+// label.
 func (a *Attempt) hadLabel(label string) bool {
 	return slices.ContainsFunc(a.occurrences, func(o *occurrence) bool {
 		return slices.ContainsFunc(o.misreadHashes, func(hash string) bool { return strings.HasPrefix(hash, label) })
 	})
 }
 
-// statedTime returns o's submission time according to the files of the same command, or zero.
+// statedTime returns o's submission time, or zero if it is unknown. It uses only the files that the instructor passed
+// together with o.
 func (b *builder) statedTime(o *occurrence) time.Time {
 	if commits := o.ownCommits(); len(commits) > 0 {
 		return commits[0].at
@@ -84,12 +86,12 @@ func (b *builder) replacesUnreadable(o, old *occurrence, at time.Time) bool {
 	return o.canvasFileID != 0 || (o.entry > old.entry && o.FileName() == old.FileName() && b.statedTime(o).Equal(at))
 }
 
-// replacesCheckout reports whether o is the submitted commit, and the other occurrence is a wrong reading of the same
-// clone. A wrong reading is either the clone's checked-out files, or a commit that a table named by mistake. The
-// parameter `at` is the other occurrence's submission time, or zero.
+// replacesCheckout compares two readings of a Git clone. It reports whether o is the submitted commit and `other` is
+// the wrong code: either the clone's checked-out files, or a commit that was listed as submitted by mistake. `at` is
+// the submission time of `other`, or zero.
 func (o *occurrence) replacesCheckout(other *occurrence, at time.Time) bool {
 	switch {
-	case len(o.ownCommits()) == 0: // no table named o's commit, or that table is withdrawn
+	case len(o.ownCommits()) == 0: // no input file lists o's commit as submitted, or that file was withdrawn
 		return false
 	case other.isPinned():
 		corrects := o.entry > other.entry && o.WorkTree == other.WorkTree && !slices.Contains(o.Commits, other.Commit)

@@ -8,8 +8,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// server is a template for the input and the expected outputs. Each name that should change is written as «original
-// meaningless misleading».
+// server is a template for the input and the expected outputs. Each name that should change has three versions between
+// « and »: the original name, the meaningless replacement, and the misleading replacement.
 const server = `package raft
 
 import (

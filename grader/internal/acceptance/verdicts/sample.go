@@ -6,9 +6,9 @@ import (
 	"strings"
 )
 
-// Sample takes rows of planted bugs, and returns a small subset in the original order. The subset covers every test,
-// property, diagnosis rule and folder of bugs that occurs in the input. The function labOf returns a program's lab, to
-// distinguish tests that have the same name in different labs.
+// Sample picks a small, representative subset of the rows, in their original order. Each row is the expected verdict
+// for a program with a deliberate bug. The subset covers every test, property, diagnosis rule and folder of bugs that
+// occurs in the input. labOf returns a program's lab, to distinguish tests that have the same name in different labs.
 func Sample(rows []Row, labOf func(program string) string) []Row {
 	// A trait is something that the sample must cover. A row has up to four: its test, property, rule and folder.
 	type trait struct{ kind, value string }

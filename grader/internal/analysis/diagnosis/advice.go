@@ -13,7 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Locate returns a cause with the source lines for a wrong step that package observer reported. It returns nil if the
+// Locate finds the source lines behind `step`, an action that Raft forbids. It returns them as a Cause, or nil if the
 // execution trace yields no lines.
 func Locate(t *exectrace.Trace, known *roles.Roles, messages *schema.Schema, step observer.WrongStep) *Cause {
 	r := newReplay(t, known, messages, replayRules)
@@ -31,8 +31,8 @@ func Locate(t *exectrace.Trace, known *roles.Roles, messages *schema.Schema, ste
 	return c
 }
 
-// blameStep replays the whole trace, and returns a function that finds the source lines of the given wrong step, or
-// nil.
+// blameStep replays the whole execution trace. It returns a function that finds the source lines behind the forbidden
+// action `step`, or nil.
 func (r *replay) blameStep(step observer.WrongStep) (lines lineFinder) {
 	r.observer.OnWrongStep = func(seen observer.WrongStep, index int64) {
 		n := len(r.findings)
@@ -52,15 +52,15 @@ func (r *replay) blameStep(step observer.WrongStep) (lines lineFinder) {
 	return lines
 }
 
-// blameFor returns a function that finds the source lines of a wrong step, or nil. The list `added` holds the findings
-// that the rules reported for this step, and `earlier` holds all previous findings.
+// blameFor returns a function that finds the source lines behind the forbidden action `step`, or nil. `added` holds
+// the findings that the diagnosis rules reported for this action, and `earlier` holds all previous findings.
 func (r *replay) blameFor(step observer.WrongStep, earlier, added []*finding) lineFinder {
 	if len(added) > 0 {
 		return added[0].lines
 	}
 
-	// No rule reported the step. That happens if a rule already detected the same mistake, more precisely, from the
-	// server's variables. Use the server's most recent finding about that mistake.
+	// No diagnosis rule reported the action. That happens if a rule already detected the same mistake, more precisely,
+	// from the server's variables. Use the most recent finding about that mistake on this server.
 	for _, f := range slices.Backward(earlier) {
 		commitsEarly := step.Rule == observer.AppliedEarly && (f.rule == leaderCommit || f.rule == followerCommit)
 		if f.server == step.Server && r.age(f.at) <= longestPause && (commitsEarly || f.rule.name == string(step.Rule)) {
@@ -70,8 +70,8 @@ func (r *replay) blameFor(step observer.WrongStep, earlier, added []*finding) li
 	return nil
 }
 
-// blameGrant returns a lineFinder for the vote that a server granted at the given time. It returns nil if there is no
-// such vote, or if the handler did reset a timer.
+// blameGrant returns a function that finds the source lines at which a server granted a vote at the given time. It
+// returns nil if there is no such vote, or if the vote's handler did reset a timer.
 func (r *replay) blameGrant(server int, time sim.Time) lineFinder {
 	for at := r.Since(time); at < len(r.Marks) && r.Time(at) == time; at++ {
 		if rec := r.Record(at); rec != nil && rec.Kind == sim.RecSend && rec.Node == server {

@@ -21,14 +21,14 @@ type Cause struct {
 
 	// Kind classifies the cause:
 	//
-	//   - "wrong": a step that Raft forbids
-	//   - "unrelated": a forbidden step that nothing links to the failure
+	//   - "wrong": an action that Raft forbids
+	//   - "unrelated": a forbidden action that nothing links to the failure
 	//   - "stall": the place where the run stops making progress
 	//   - "stop": the place where the program stops, for example with a panic
 	//   - "answer": the source of a service's wrong result
 	//   - "unwritten": code that the run needs and the program lacks
-	//   - "harmless": a forbidden step in a run that passed
-	//   - "waste": a step that wastes messages in a run that passed
+	//   - "harmless": a forbidden action in a run that passed
+	//   - "waste": an action that wastes messages in a run that passed
 	//
 	// Kind is empty in the results of early releases, which have only a Title.
 	Kind string `json:"kind,omitempty"`
@@ -93,7 +93,8 @@ func (c *Cause) setKind(kind string) {
 	c.Title = titles[kind]
 }
 
-// IsWrongStep reports whether c is a step that Raft forbids, and the run links that step to the failure.
+// IsWrongStep reports whether c is an action that Raft forbids, and there is evidence that the action led to the
+// failure.
 func IsWrongStep(c *Cause) bool { return c.Kind == kindWrong || isWrongStepWithoutKind(c) }
 
 // IsStall reports whether a cause is a place where the run gets stuck.
@@ -102,8 +103,8 @@ func IsStall(c *Cause) bool { return c.Kind == kindStall }
 // IsSilentRaft reports whether a service is stuck because Raft delivers nothing. c may be nil.
 func IsSilentRaft(c *Cause) bool { return c != nil && c.Rule == raftSilent.name }
 
-// Stuck returns the server to examine for a stall, and the peer with which it makes no progress.
-// peer is -1 if the stall involves only one server. c must come from Find.
+// Stuck applies to a run that stopped making progress. It returns the stuck server, and the peer with which that
+// server gets no further. peer is -1 if only one server is involved. c must be a result of Find.
 func Stuck(c *Cause) (server, peer int) {
 	if c.link == nil {
 		return c.Server, -1
@@ -164,8 +165,8 @@ type Symptom struct {
 	Server   int // the server that violated the property, or -1 if there is no particular one
 }
 
-// Find returns the cause of failure s in the execution trace of a Raft cluster, or nil if no rule explains the
-// failure. The parameter `known` identifies the program's Raft variables, and v describes the program's messages.
+// Find searches the execution trace of a Raft cluster for the cause of a failure. It returns nil if no diagnosis rule
+// explains the failure. `known` tells which of the program's variables are currentTerm, the log and so on.
 func Find(t *exectrace.Trace, known *roles.Roles, messages *schema.Schema, symptom Symptom) *Cause {
 	r := newReplay(t, known, messages, replayRules)
 	r.play()
@@ -193,8 +194,8 @@ func Find(t *exectrace.Trace, known *roles.Roles, messages *schema.Schema, sympt
 	return c
 }
 
-// variableIn returns the name of the first server variable that the lines of c assign. If they assign none, it returns
-// the first variable that they read, skipping variables that never change, such as rf.me.
+// variableIn returns the name of the first Raft variable that is assigned in c.Lines. If there is none, it returns the
+// first variable that is read there, skipping variables that never change, such as rf.me.
 func (r *replay) variableIn(c *Cause) (read string) {
 	for _, l := range c.Lines {
 		s := r.At(l.File, l.Line)
@@ -248,10 +249,11 @@ func Explains(broken check.Property, service bool) bool {
 	return topics != nil && !(service && needsCommands)
 }
 
-// Observed takes the forbidden steps that package observer detected in a run. It returns a cause for the first step
-// that can explain a violated safety property, or nil. Pass true for `restarted` if any server restarted in the run.
+// Observed explains a safety violation without an execution trace. `steps` lists the run's actions that Raft forbids,
+// and `restarted` tells whether any server restarted. The result describes the first action that could have caused the
+// violation, or is nil.
 //
-// Observed needs no execution trace. As a result, the cause has no source lines and is marked as possibly unrelated.
+// The cause has no source lines, and is marked as possibly unrelated to the failure.
 func Observed(steps []observer.WrongStep, broken check.Property, restarted bool) *Cause {
 	topics := topicsOf(broken, true)
 	if topics == nil || check.KindOf(broken) != check.Safety {

@@ -15,15 +15,15 @@ import (
 // A leadership describes the leader of one term.
 type leadership struct {
 	leader      int
-	since       int             // the trace position at which the server was first seen as leader
+	since       int             // the index in the execution trace at which the server was first seen as leader
 	log         map[int64]int64 // the leader's log, as a map from index to term
 	confirmed   []int64         // by follower ID: the highest index whose acknowledgment reached the leader
-	confirmedAt []int           // by follower ID: the trace position at which that acknowledgment arrived
+	confirmedAt []int           // by follower ID: the index in the execution trace at which that acknowledgment arrived
 	commit      int64           // the leader's highest commit index
 }
 
-// A state holds the values of a server's Raft variables at one trace position. A field is zero if package roles could
-// not identify the corresponding variable in the student's code.
+// A state holds the values of a server's Raft variables at the index `at` of the execution trace. A field is zero if
+// the corresponding variable could not be identified in the student's code.
 type state struct {
 	at                 int
 	term, vote, commit int64
@@ -51,8 +51,8 @@ type server struct {
 	claimedTerms  map[int64]bool // the terms in which GetState reported the server as leader
 	actedTerms    map[int64]bool // the terms in which the server sent AppendEntries or InstallSnapshot
 	highestAck    *call          // the accepted request that reaches furthest into the log in the latest term, or nil
-	saves         []int          // the trace positions of all saves, in ascending order
-	crashes       []int          // the trace positions of all crashes, in ascending order
+	saves         []int          // the indexes of all saves in the execution trace, in ascending order
+	crashes       []int          // the indexes of all crashes in the execution trace, in ascending order
 	snapshotIndex int64          // the last index that the saved snapshot covers
 	sentTerm      int64          // the highest term that the server sent in a message, capped at its real term
 	reportedTerm  int64          // the term that GetState last returned
@@ -67,16 +67,16 @@ type incarnation struct {
 	running     bool
 	initialized bool // whether Make has returned
 	gotMessage  bool // whether any message has arrived
-	boot        int  // the trace position at which the server started
-	// timeoutStart is the trace position at which the server last had a reason to reset its election timer, such as a
-	// heartbeat or a granted vote.
+	boot        int  // the index in the execution trace at which the server started
+	// timeoutStart is when the server last had a reason to reset its election timer, such as a heartbeat or a granted
+	// vote. It is an index into the execution trace.
 	timeoutStart int
 
 	// writer is the goroutine whose writes are not yet included in server.state, or 0 if there is none.
 	writer int32
 	// midChange is set if the writer's last statement took a lock or saved the state, so more writes may follow.
 	midChange bool
-	// writerRanAt is the trace position of the writer's last statement.
+	// writerRanAt is the index of the writer's last statement in the execution trace.
 	writerRanAt int
 
 	links       []link // by peer ID
@@ -90,9 +90,9 @@ type incarnation struct {
 	servicePaused bool  // whether the test has stopped reading applyCh
 	applied       int64 // the last index sent on applyCh; initially the index of the saved snapshot
 	command       int64 // the command in the last message on applyCh
-	appliedAt     int   // the trace position of the last message on applyCh, or -1
-	// commitNotices shows which commit indexes the server knew about. It lists each request that the server sent or
-	// accepted with a higher commit index than before, in ascending order.
+	appliedAt     int   // the index in the execution trace of the last message on applyCh, or -1
+	// commitNotices shows which commit indexes the server knew about. A request that the server sends or accepts is
+	// appended if its commit index is higher than all earlier ones.
 	commitNotices []*call
 }
 
@@ -232,8 +232,8 @@ func firstDifference(a, b roles.Log) int64 {
 	return i
 }
 
-// newCommit returns the commit index of s, capped at the end of its log. ok reports whether that index is known to be
-// higher than in the old state.
+// newCommit returns the commit index of s, capped at the end of its log. ok is true if that index certainly grew since
+// the state `old`.
 func (r *replay) newCommit(s *server, old state) (i int64, ok bool) {
 	i = min(s.commit, s.log.Last())
 	return i, s.log.Known && r.Role != "" && i > min(old.commit, old.log.Last())
@@ -272,8 +272,9 @@ func (r *replay) termAt(l roles.Log, i int64) int64 {
 	return l.Term(i)
 }
 
-// harmlessIfRegained returns an isHarmless function for a finding about a missing entry. The finding is harmless if,
-// at the end of the run, s has entry i with the given term in its log or snapshot.
+// harmlessIfRegained is for a finding that server s lacks the entry with index i and the given term. It returns a
+// function to call at the end of the run. That function reports whether s has the entry by then, in its log or
+// snapshot, which makes the finding harmless.
 func (r *replay) harmlessIfRegained(s *server, i, term int64) func() bool {
 	return func() bool {
 		if i <= s.log.Base {
@@ -341,6 +342,7 @@ func (r *replay) trackProgress(s *server, lead *leadership, c *call) {
 	case unclear || deposed || overtaken:
 		// Such a reply reveals nothing about how the leader chooses the entries to send.
 	case c.Accepted() && c.isAppend():
+		// The term 0 in Lacks matches any term.
 		if len(q.Entries) == 0 && r.servers[c.To].log.Lacks(s.log.Last(), 0) {
 			l.lastSetback = sentNothing
 		} else {
@@ -358,7 +360,8 @@ func (r *replay) trackProgress(s *server, lead *leadership, c *call) {
 	l.count[l.lastSetback]++
 }
 
-// crashesBeforeSave reports whether, after the given trace position, s crashes before it saves again.
+// crashesBeforeSave reports whether the next crash of s comes before its next save. The search starts at the index
+// `at` of the execution trace.
 func (s *server) crashesBeforeSave(at int) bool {
 	crash, _ := slices.BinarySearch(s.crashes, at)
 	save, _ := slices.BinarySearch(s.saves, at+1)

@@ -45,11 +45,11 @@ type FailedRun struct {
 	// The declarations in each of the student's packages. A field is nil if the program has no such package. The field
 	// `raft` is also nil if the service runs on the grader's reference Raft.
 	raft, rsm, lock, controller decls
-	clerk                       decls // the package with the clerk that the test or the lock calls
+	clerk                       decls // the client library that the lab's test or package lock calls
 	group                       decls // package shardgrp, which exists since 2025
 }
 
-// layers are the packages that the built-in labs prescribe.
+// layers lists the names of the Go packages that students write in the built-in labs.
 var layers = []string{
 	"raft", "rsm", "kv", "kvsrv", "kvraft", "raftkv", "lock", "shardkv", "shardgrp", "shardctrler", "shardmaster",
 }
@@ -122,7 +122,7 @@ func (r *FailedRun) configChanges() []*operation {
 	return all[1:]
 }
 
-// movesData reports whether the configuration changed after the first write.
+// movesData reports whether the configuration of a sharded service changed after the first Put or Append.
 func (r *FailedRun) movesData() bool {
 	writes := r.operationsNamed("Put", "Append")
 	return writes != nil && slices.ContainsFunc(r.configChanges(), func(o *operation) bool {
@@ -150,7 +150,7 @@ func (r *FailedRun) serversOf(group int) decls {
 	return r.controller
 }
 
-// calledServices returns the packages whose servers the clients have called.
+// calledServices returns the student's packages that implement the servers to which clients sent RPCs.
 func (r *FailedRun) calledServices() (list []decls) {
 	for group := range 2 { // all higher groups run the same code as group 1
 		isCalled := r.hasRoute(func(to timeline.Route) bool {

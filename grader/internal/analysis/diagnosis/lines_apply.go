@@ -30,8 +30,8 @@ func (r *replay) isApply(s *statement) bool {
 	return (is[*ast.SendStmt](s) || is[*ast.SelectStmt](s)) && r.sendToService(s) != nil
 }
 
-// showApply returns the lines of the sends on applyCh at the given trace positions. For a send in a small helper, it
-// returns the helper's caller.
+// showApply returns the source lines of sends on applyCh, given their indexes in the execution trace. For a send in a
+// small helper function, it returns the line that calls the helper.
 func (r *replay) showApply(positions ...int) (lines []Line) {
 	for _, at := range positions {
 		if outer := r.skipHelpers(at); outer != at {
@@ -43,8 +43,8 @@ func (r *replay) showApply(positions ...int) (lines []Line) {
 	return lines
 }
 
-// showApplyOrder returns the lines that explain why a message on applyCh is out of order. It takes the trace positions
-// of the previous message (-1 if there is none) and of the wrong message.
+// showApplyOrder returns the source lines that explain why a message on applyCh is out of order. `at` is the index of
+// that message in the execution trace. previousAt is the index of the previous message, or -1.
 func (r *replay) showApplyOrder(s *server, previousAt, at int) []Line {
 	sends := r.findOnServer(at, r.isApply)
 	v := r.Named.Applied
@@ -78,8 +78,8 @@ func (r *replay) showApplyOrder(s *server, previousAt, at int) []Line {
 	return slices.Concat(lines, r.showApply(sends), r.showField(at, "CommandIndex"))
 }
 
-// showStuckCall returns the lines that show how far a blocked call of Make or Start got. The parameter `called` is the
-// trace position at which the call began.
+// showStuckCall returns the source lines that show how far a blocked call of Make or Start got. `called` is the index
+// in the execution trace at which the call began.
 func (r *replay) showStuckCall(s *server, function string, called int) []Line {
 	last := r.Last(s.id, called, r.now, inFunction(function))
 
@@ -88,6 +88,7 @@ func (r *replay) showStuckCall(s *server, function string, called int) []Line {
 	holder := r.Last(s.id, s.boot, r.now, func(st *statement) bool {
 		return is[*ast.SendStmt](st) || st.Call("Call") != nil
 	})
+	// The goroutine is still blocked only if it executed no later statement. Otherwise try an earlier send.
 	for holder >= 0 && r.findLatest(holder, r.now) != holder {
 		holder = r.findOnServer(holder, is[*ast.SendStmt])
 	}
@@ -95,7 +96,8 @@ func (r *replay) showStuckCall(s *server, function string, called int) []Line {
 		r.showLast(holder, r.findLatest(last, r.now))...)
 }
 
-// blameStartResult returns a lineFinder for the lines that computed and returned the index in a call of Start.
+// blameStartResult returns a function that finds the source lines at which a call of Start computed and returned its
+// log index.
 func (r *replay) blameStartResult(c *start) lineFinder {
 	return func() []Line {
 		w := r.findInGoroutine(c.Returned, func(st *statement) bool {
@@ -108,9 +110,9 @@ func (r *replay) blameStartResult(c *start) lineFinder {
 	}
 }
 
-// blameEarlyApply returns a lineFinder for an entry that s applied too early. Normally the commit was wrong, and the
-// parameter `committed` supplies the lines. If the server had not even committed the entry, the lines are the send on
-// applyCh and the condition that guards the send.
+// blameEarlyApply returns a function that finds the source lines to blame when s applies an entry too early. Usually
+// the server committed the entry too early, and the function `committed` finds those lines. If the server had not
+// committed the entry at all, the result shows the send on applyCh and the condition that guards it.
 func (r *replay) blameEarlyApply(s *server, index int64, committed lineFinder) lineFinder {
 	at := r.now
 	v := r.Named.Commit

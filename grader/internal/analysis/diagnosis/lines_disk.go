@@ -14,7 +14,8 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// showUnsaved returns the lines that explain why the last change of v is not on disk at the given trace position.
+// showUnsaved returns the source lines that explain why the last change of the variable v is not on disk. `at` is the
+// index in the execution trace by which the change should have been saved.
 func (r *replay) showUnsaved(s *server, v variable, at int) []Line {
 	w := r.findWrite(s.id, v, allElements, at)
 	lines := slices.Concat(r.showWrite(v, r.skipHelpers(w), w), r.showCall(r.findCaller(r.skipHelpers(w))))
@@ -25,15 +26,15 @@ func (r *replay) showUnsaved(s *server, v variable, at int) []Line {
 		return append(r.showEncode(v, s.saves[n-1]), lines...)
 	}
 
-	// If the server saves only later in the same step, also show that save, which comes too late.
+	// The server may save later, while it still handles the same event. Show that save too, because it comes too late.
 	if late := r.Last(s.id, w, r.StepEnd(at), isSave); w >= 0 && late >= 0 {
 		return slices.Concat(firstLines(1, lines), r.show(roleSaves, r.findCaller(late)), lines)
 	}
 	return lines
 }
 
-// showEncode returns the line that encoded v for the save at the given trace position. If no call of Encode mentions
-// v, it returns the last call of Encode.
+// showEncode returns the source line that encoded the variable v for a save. `at` is the index of the save in the
+// execution trace. If no call of Encode mentions v, the result is the last call of Encode.
 func (r *replay) showEncode(v variable, at int) []Line {
 	w := r.findInGoroutine(at, func(s *statement) bool { return s.Call("Encode") != nil && s.Uses(nameOf(v)) })
 	if w < 0 {
@@ -42,8 +43,8 @@ func (r *replay) showEncode(v variable, at int) []Line {
 	return r.show(roleSaves, w)
 }
 
-// showRestore returns the lines that restored v, or should have restored it, in the last restart before the given
-// trace position.
+// showRestore returns the source lines that restored the variable v after a restart, or should have restored it. It
+// examines the last restart before the index `at` of the execution trace.
 func (r *replay) showRestore(s *server, v variable, at int) []Line {
 	reads := r.Last(s.id, r.bootOf(at), at, calling("Decode"))
 	if reads < 0 {
@@ -62,8 +63,8 @@ func (r *replay) showRestore(s *server, v variable, at int) []Line {
 	return append(r.show(roleReads, reads), r.show(i18n.New("restoring ends here", "恢复到这里结束"), last)...)
 }
 
-// showSnapshotSave returns the lines that explain why a server saved a snapshot and a log that don't fit together. It
-// takes the trace position of the save.
+// showSnapshotSave returns the source lines that explain why a server saved a snapshot and a log that don't fit
+// together. `at` is the index of the save in the execution trace.
 func (r *replay) showSnapshotSave(s *server, at int) []Line {
 	w := r.findInGoroutine(at, isSave)
 	return slices.Concat(r.show(roleSaves, w), firstLines(1, r.showSnapshotUpdate(s, at)), r.showCall(r.findCaller(w)))
@@ -107,8 +108,9 @@ func (r *replay) showSnapshotTerm(server, at int, want int64) []Line {
 	return r.showAssignment(log, r.findWrite(server, log, allElements, moved+len(r.Variables)))
 }
 
-// findLastAssignment returns the trace position of the last assignment to v, even if it did not change the value. If
-// that assignment only restored v after a restart, it returns the last assignment before the restart.
+// findLastAssignment searches the execution trace backward from the index `at`, and returns the index of the last
+// assignment to v. An assignment counts even if it did not change the value. If it only restored v after a restart,
+// the search continues before the restart.
 func (r *replay) findLastAssignment(server int, v variable, at int) int {
 	w := r.Last(server, 0, at, r.setting(v))
 	made := r.Version(server, v, at).At
@@ -118,8 +120,9 @@ func (r *replay) findLastAssignment(server int, v variable, at int) int {
 	return w
 }
 
-// showWrongRestore looks for a persistent variable whose value after a restart of s differs from its value at the last
-// save. If the variable is still wrong at the given trace position, the result is the line that restored the variable.
+// showWrongRestore looks for a persistent variable that server s saved with one value, but restored with another. It
+// returns the source line that restored the variable. It ignores a variable that has changed again by the index `at`
+// of the execution trace.
 func (r *replay) showWrongRestore(s *server, at int) []Line {
 	for _, crash := range slices.Backward(s.crashes) {
 		n, _ := slices.BinarySearch(s.saves, crash)

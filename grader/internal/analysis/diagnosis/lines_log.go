@@ -11,8 +11,8 @@ import (
 	"slices"
 )
 
-// firstLogChange returns the trace position of the first change to the log of s in the range (from, to]. If the log
-// did not change, it returns the end of the range.
+// firstLogChange searches the indexes (from, to] of the execution trace for the first change to the log of server s.
+// It returns the index of that change, or `to` if the log did not change.
 func (r *replay) firstLogChange(s *server, from, to int) int {
 	if h := r.Versions(s.id, r.Named.Log, to)[len(r.Versions(s.id, r.Named.Log, from)):]; len(h) > 0 {
 		return h[0].At
@@ -20,7 +20,8 @@ func (r *replay) firstLogChange(s *server, from, to int) int {
 	return to
 }
 
-// blameLogChange returns a lineFinder for the first change to the log of s since the old state.
+// blameLogChange returns a function that finds the source lines of a change to the log of server s. It uses the first
+// change after the state `old`.
 func (r *replay) blameLogChange(s *server, old state) lineFinder {
 	at := s.at
 	c := s.lastRequest
@@ -41,8 +42,8 @@ func (r *replay) blameLogChange(s *server, old state) lineFinder {
 	}
 }
 
-// blameLogTerm returns a lineFinder for a wrong entry term, such as prevLogTerm, in request c. The parameter `want` is
-// the correct term, and inSnapshot is true if the entry is the last one in the sender's snapshot.
+// blameLogTerm returns a function that finds the source lines behind a wrong entry term, such as prevLogTerm, in
+// request c. `want` is the correct term, and inSnapshot is true if the entry is the last one in the sender's snapshot.
 func (r *replay) blameLogTerm(c *call, want int64, inSnapshot bool) lineFinder {
 	return func() []Line {
 		lines := r.showFieldAndSend(c, c.request.LogTerm.Name())
@@ -53,8 +54,8 @@ func (r *replay) blameLogTerm(c *call, want int64, inSnapshot bool) lineFinder {
 	}
 }
 
-// blameMatchIndex returns a lineFinder for the last write to matchIndex[peer] on leader s. c is the last RPC that the
-// peer answered, or nil.
+// blameMatchIndex returns a function that finds the source lines at which leader s last wrote matchIndex[peer]. c is
+// the last RPC that the peer answered, or nil.
 func (r *replay) blameMatchIndex(s *server, peer int, c *call) lineFinder {
 	wrote := r.blameWrite(s, r.Match, peer)
 	if c == nil || c.asksForVote() || c.Accepted() {
@@ -63,7 +64,8 @@ func (r *replay) blameMatchIndex(s *server, peer int, c *call) lineFinder {
 	return func() []Line { return append(firstLines(2, wrote()), r.show(roleSends, r.findSend(c))...) }
 }
 
-// showLeaderSetup returns the lines at which s became leader and initialized nextIndex, between two trace positions.
+// showLeaderSetup returns the source lines at which s became leader and initialized nextIndex. `from` and `to` are the
+// indexes in the execution trace between which to search.
 func (r *replay) showLeaderSetup(s *server, from, to int) []Line {
 	w := r.findWrite(s.id, r.Role, allElements, to)
 	next := r.Last(s.id, from, r.StepEnd(to), func(st *statement) bool {
@@ -72,8 +74,8 @@ func (r *replay) showLeaderSetup(s *server, from, to int) []Line {
 	return append(r.showWrite(r.Named.Next, next), r.showChange(s.id, r.Role, to)...)
 }
 
-// blameNextIndex returns a lineFinder for the code that updated nextIndex after the reply to c, or failed to update
-// it.
+// blameNextIndex returns a function that finds the source lines that updated nextIndex after the reply to c, or failed
+// to update it.
 func (r *replay) blameNextIndex(c *call) lineFinder {
 	return func() []Line {
 		next := r.Named.Next
@@ -107,8 +109,9 @@ func (r *replay) blameNextIndex(c *call) lineFinder {
 	}
 }
 
-// handlesOwnReply reports whether the goroutine that sent c also processes the reply: it evaluates a condition and
-// hands nothing to another goroutine. Only statements up to the trace position `last` count.
+// handlesOwnReply reports whether the goroutine that sent request c also processes the reply. That is assumed if,
+// after the reply arrives, the goroutine evaluates a condition and hands nothing to another goroutine. The search ends
+// at the index `last` of the execution trace.
 func (r *replay) handlesOwnReply(c *call, last int) bool {
 	ran := func(ok filter) bool { return ok(r.Statement(last)) || r.findInGoroutine(last, ok) > c.Returned }
 	return last > c.Returned && ran(isBranch) && !ran(is[*ast.SendStmt]) && !ran(is[*ast.SelectStmt]) &&

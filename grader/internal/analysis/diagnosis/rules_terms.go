@@ -3,8 +3,12 @@ package diagnosis
 // This file contains the diagnosis rules about terms, and about servers that act as leader without being elected.
 //
 // A rule detects one kind of mistake while an execution trace is replayed. Each of its onX functions is called for one
-// kind of event on a server s, and calls r.report to add a finding. A finding is dropped if its isHarmless function
-// returns true after the replay. rule.go explains the other fields.
+// kind of event on a server s, and calls r.report to add a finding. r.report fills in the message's first %d with the
+// server's ID. A finding is dropped if its isHarmless function returns true after the replay. rule.go explains the
+// other fields.
+//
+// r.Term and r.Role are the names of the student's variables, or "" if they are unknown. Values such as r.now and
+// c.Arrived are indexes into the trace, and r.age returns the milliseconds since such an index.
 
 import "slices"
 
@@ -40,6 +44,8 @@ var stepsDown = &rule{
 			return
 		}
 
+		// The finding is dropped if the server changes its term right afterwards, or if it stepped down too long ago
+		// to explain the failure.
 		r.report(s, at, func() []Line {
 			w := r.findWrite(s.id, r.Role, allElements, at)
 			return append(r.showWrite(r.Role, w), r.showDecision(r.findGuard(w))...)
@@ -61,7 +67,8 @@ var oldRequest = &rule{
 	},
 }
 
-// hasOldTerm reports whether request c certainly had a lower term than its receiver when it arrived.
+// hasOldTerm reports whether request c arrived with a lower term than the receiver's term. It returns false if the
+// receiver's term is unknown.
 func (r *replay) hasOldTerm(c *call) bool {
 	return r.Term != "" && c.term() < r.Number(c.To, r.Term, c.Arrived)
 }

@@ -3,8 +3,12 @@ package diagnosis
 // This file contains the diagnosis rules about election timeouts and heartbeats.
 //
 // A rule detects one kind of mistake while an execution trace is replayed. Each of its onX functions is called for one
-// kind of event on a server s, and calls r.report to add a finding. A finding is dropped if its isHarmless function
-// returns true after the replay. rule.go explains the other fields.
+// kind of event on a server s, and calls r.report to add a finding. r.report fills in the message's first %d with the
+// server's ID. A finding is dropped if its isHarmless function returns true after the replay. rule.go explains the
+// other fields.
+//
+// r.Vote and r.Role are the names of the student's variables, or "" if they are unknown. Values such as r.now and
+// c.Arrived are indexes into the trace, and r.age returns the milliseconds since such an index.
 
 import "slices"
 
@@ -44,7 +48,8 @@ var earlyElection = &rule{
 			return
 		}
 
-		// An age of 0 proves nothing: the timer may have fired just before the heartbeat arrived.
+		// An election in the same millisecond as the heartbeat proves nothing: the timer may have fired just before
+		// the heartbeat arrived.
 		if age := r.age(h.Answered); 0 < age && age < shortestTimeout {
 			r.report(s, r.now, r.blameEarlyTimeout(h, c),
 				"Server %d starts an election %d ms after it has answered its leader's %s.",
@@ -91,8 +96,8 @@ func (r *replay) failedCampaign(s *server, term int64) *call {
 	return firstRequest
 }
 
-// findUnaskedPeer returns the ID of a peer that candidate s has not called since firstRequest, although more than an
-// election timeout has passed. It returns -1 if there is none.
+// findUnaskedPeer returns the ID of a peer that candidate s has not asked for its vote, or -1. firstRequest is the
+// first vote request of the election. The result is always -1 until an election timeout has passed since that request.
 func (r *replay) findUnaskedPeer(s *server, firstRequest *call) int {
 	for peer, l := range s.links {
 		// Compare the terms too. A candidate can send a request before the trace shows its new term. That request
@@ -143,8 +148,8 @@ var splitVotes = &rule{
 		}
 
 		// Blame the timeouts only if a majority had already voted when the candidate asked. A candidate that is
-		// partitioned, or refused for another reason, would lose even without a rival. The exception is a run in which
-		// no reply ever arrives, because such a test can only be about the timers.
+		// partitioned, or refused for another reason, would lose even without a rival. But if no reply arrives in the
+		// whole run, always consider the timeouts, because a lab test without replies can only be about timers.
 		spent := s.decidedVoters[own.term()]
 		onlyTimers := !r.anyReply()
 		if !onlyTimers && 2*countVoters(spent, s) <= r.Servers {

@@ -18,8 +18,9 @@ import (
 // serviceWrongSteps lists the rules for behavior that never occurs in a correct service.
 var serviceWrongSteps = []*rule{noReply, notRestored, wrongRestore, appliedTwice, valuesDiffer}
 
-// serviceRules lists all rules for services, in the order in which they are tried. A correct service could also
-// trigger the rules from sameNumbers on, so those rules examine only the operations that are involved in the failure.
+// serviceRules lists all rules for services, in the order in which they are tried. The last six rules look for
+// behavior that a correct service can show too, so they examine only the client operations that are involved in the
+// failure.
 var serviceRules = slices.Concat([]*rule{raftSilent}, serviceWrongSteps,
 	[]*rule{sameNumbers, notStarted, notAwaited, lockTaken, answerSource, clientWaits})
 
@@ -29,7 +30,8 @@ type serviceContext struct {
 	rule *rule
 }
 
-// newFinding returns a finding at the given trace position. It joins the given lists of source lines into one.
+// newFinding returns a finding with the message `what`. `at` is the index of the mistake in the execution trace. The
+// lists of source lines are concatenated.
 func (r serviceContext) newFinding(at int, what i18n.Text, lines ...[]Line) *finding {
 	return &finding{
 		rule: r.rule, server: int(r.Marks[at].Server), at: at, message: what,
@@ -53,6 +55,7 @@ var raftSilent = &rule{
 		from := r.Since(r.End - minRaftSilence)
 		end := len(r.Marks) - 1
 		stuckThroughout := o != nil && o.begin <= from
+		// r.Full means that the execution trace hit its size limit, and so lacks the end of the run.
 		if !stuckThroughout || r.Full || r.symptom.Groups > 1 || r.symptom.OnReference {
 			return nil
 		}
@@ -61,6 +64,7 @@ var raftSilent = &rule{
 		waits := -1
 		asked := map[int]bool{}
 		reached := map[int]bool{}
+		// o.tries lists the operation's RPCs. c.arrived is -1 for a request that never arrived.
 		for _, c := range o.tries {
 			if c.sent < from {
 				continue
@@ -100,6 +104,7 @@ var noReply = &rule{
 		"没有收到回复，客户端就无法知道操作是否已经执行。它必须不断重试，直到有服务器回答。"),
 	checkService: func(r serviceContext) *finding {
 		for _, o := range r.operations {
+			// o.tries lists the operation's RPCs. o.end is -1 if the operation never returned.
 			unanswered := o.tries != nil && !o.gotReply
 			claimsResult := o.end >= 0 && !slices.Contains(o.result, "ErrMaybe")
 			if unanswered && claimsResult && !o.isLockOp() {
@@ -129,7 +134,7 @@ var notRestored = &rule{
 			switch rec := r.Record(at); {
 			case rec == nil:
 			case rec.Kind == sim.RecSave:
-				hasSnapshot[rec.Node] = len(rec.More) > 0
+				hasSnapshot[rec.Node] = len(rec.More) > 0 // rec.More is the saved snapshot
 			case rec.Kind == sim.RecBoot && hasSnapshot[rec.Node] && r.skipsSnapshot(rec.Node, at):
 				return r.newFinding(at, i18n.Sprintf(
 					"Server %d restarts with a saved snapshot, but its service goes on without restoring it, and so loses that state.",
@@ -147,7 +152,8 @@ var wrongRestore = &rule{
 	checkService: func(r serviceContext) *finding {
 		held := map[[2]string]bool{}
 		for _, change := range r.valueChanges() {
-			// Compare only the text of the value, because a snapshot need not include the other fields of a map entry.
+			// A map entry may be a struct. Compare only its text, because a snapshot need not include the other
+			// fields.
 			value := [2]string{change.Key, change.New.Text}
 			if !held[value] && r.findSnapshotDecode(change) >= 0 {
 				return r.newFinding(change.At,
@@ -217,8 +223,8 @@ var valuesDiffer = &rule{
 				appends[change.Key] = r.distinctAppends(change.Key)
 			}
 
-			// c.New.Text is the longest string in the map entry. Check that it really is the key's whole value. It
-			// could be another field, such as the writer's name, or just one piece of the value.
+			// change.New.Text is the longest string in the map entry. Check that this string really is the key's whole
+			// value. It could be another field, such as the writer's name, or just one piece of the value.
 			isValue := slices.ContainsFunc(appends[change.Key], func(o *clientOp) bool {
 				return strings.HasSuffix(change.New.Text, o.value)
 			})
@@ -337,7 +343,7 @@ var notAwaited = &rule{
 // answerSource and clientWaits skip sharded services. In those, a result usually goes wrong when a shard moves, far
 // from the lines that handle the request.
 
-// lockTaken shows the lines that let the Acquire in a failure succeed.
+// lockTaken applies if the failure involves a call of a lock's Acquire. It shows the lines that let the call succeed.
 var lockTaken = &rule{
 	name: "lock-taken",
 	checkService: func(r serviceContext) *finding {

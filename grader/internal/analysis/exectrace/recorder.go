@@ -10,9 +10,9 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A Recorder builds the Trace of one run from two sources. The method Watch receives the simulator's records. The
-// servers created through the method Wrap report their probes. A probe is a call to the host that was inserted into
-// the compiled code, for example before each basic block.
+// A Recorder builds the execution trace of one run from two sources. Its method Watch receives the simulator's events.
+// Its method Wrap creates servers that report each probe that they execute. A probe is a callback that the grader
+// inserted into the compiled code, for example before each basic block.
 type Recorder struct {
 	// OtherCost, if not nil, returns the cost of running the servers so far. It is included in Cost.
 	OtherCost func() int
@@ -33,12 +33,12 @@ type Recorder struct {
 	ended           bool
 	running         map[int]sim.Server // the servers that are up, by node ID
 
-	// pending holds the marks of the current step that are not in the trace yet.
+	// pending holds the trace entries (marks) for the event that a server is handling. They are not in the trace yet,
+	// because a crash may still cancel them.
 	//
-	// A server runs a whole step first, and then the simulator carries out the step's effects, such as sends and
-	// saves. A crash between two effects cancels the rest of the step. So each effect has a placeholder of kind
-	// Recorded in this list. The marks before a placeholder move to the trace only when the simulator reports that the
-	// effect happened.
+	// The server's code handles the whole event first. Then the simulator carries out the effects, such as sends and
+	// saves, and may crash the server between two of them. So each effect has a placeholder of kind Recorded in this
+	// list. The marks before a placeholder move to the trace only when the effect really happens.
 	pending         []Mark
 	writes          []write // the values for the pending marks of kind Wrote
 	lastGoroutineID int32
@@ -51,7 +51,7 @@ type write struct {
 
 // Costs, in the units of Recorder.Cost.
 const (
-	recordCost   = 16 // the cost of keeping one record
+	recordCost   = 16 // the cost of keeping one simulator event
 	bytesPerCost = 32 // the number of stored bytes that cost 1
 )
 
@@ -65,16 +65,18 @@ func NewRecorder(code *Code, servers int, until sim.Time, limit int) *Recorder {
 	return &Recorder{trace: t, until: until, limit: limit, running: map[int]sim.Server{}}
 }
 
-// Cost returns the work spent so far on probes, records and data. One unit takes about as long as one probe.
+// Cost estimates the work spent on tracing so far. One unit is roughly the time that it takes to trace one basic
+// block.
 func (r *Recorder) Cost() int { return r.cost + r.otherCost }
 
-// Full reports whether the Recorder has reached its limit.
+// Full reports whether recording stopped because Cost exceeded the limit that was passed to NewRecorder.
 func (r *Recorder) Full() bool { return r.trace.Full }
 
 // Trace returns the execution trace. Call it after the run.
 func (r *Recorder) Trace() *Trace { return &r.trace }
 
-// Wrap returns a factory whose servers report to r. The given factory must use a WebAssembly module with probes.
+// Wrap returns a factory whose servers report the code that they execute to r. The given factory must use a
+// WebAssembly module that was instrumented for tracing.
 func (r *Recorder) Wrap(factory sim.Factory) sim.Factory {
 	return func(node, incarnation int, seed uint64) sim.Server {
 		s := &tracedServer{Server: factory(node, incarnation, seed), r: r, node: node, goroutines: map[uint32]int32{}}
@@ -166,8 +168,8 @@ func (r *Recorder) spend(cost int) {
 	}
 }
 
-// flush moves marks from r.pending to the trace, up to the placeholder of the next effect (such as a send or a save).
-// It returns the ID of the goroutine that caused that effect, or 0 if no effect is pending.
+// flush moves entries from r.pending to the trace, until it reaches the server's next effect, such as a send or a
+// save. It returns the ID of the goroutine that caused that effect, or 0 if no effect is pending.
 func (r *Recorder) flush() (goroutine int32) {
 	t := &r.trace
 	for i, m := range r.pending {
@@ -188,7 +190,8 @@ func (r *Recorder) flush() (goroutine int32) {
 	return 0
 }
 
-// A tracedServer wraps one incarnation of a server and turns its probes into marks.
+// A tracedServer wraps a server from its start to its crash. It turns the callbacks (probes) from the server's code
+// into entries of the execution trace.
 type tracedServer struct {
 	sim.Server
 	r    *Recorder
@@ -216,8 +219,8 @@ func (s *tracedServer) mark(kind Kind, index int32) {
 	s.r.pending = append(s.r.pending, Mark{Kind: kind, Server: uint8(s.node), Goroutine: s.goroutine, index: index})
 }
 
-// markBlock adds a mark for each statement of a basic block. A statement that continues from the previous block gets
-// no second mark.
+// markBlock adds a trace entry for each statement of a basic block. A statement that continues from the previous block
+// gets no second entry.
 func (s *tracedServer) markBlock(block int) {
 	for i, statement := range s.r.trace.blocks[block] {
 		if n := len(s.r.pending); n > 0 {
@@ -234,8 +237,8 @@ func (s *tracedServer) markBlock(block int) {
 	}
 }
 
-// probe is called whenever the server's code reaches a probe. The parameters are the server's memory, the probe's
-// number, the address of the running goroutine, and that goroutine's stack pointer.
+// probe is called whenever the server's code reaches one of the inserted callbacks (probes). The parameters are the
+// server's memory, the probe's number, the address of the running goroutine, and that goroutine's stack pointer.
 func (s *tracedServer) probe(from host.Memory, number int, goroutine, sp uint32) {
 	if !s.isTraced() {
 		return

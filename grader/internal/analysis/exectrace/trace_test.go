@@ -55,8 +55,8 @@ func TestBlocksGetTheStatementsThatGoDoesNotList(t *testing.T) {
 	}
 }
 
-// The server's step has two effects (the marks of kind Recorded), and the server crashes after the first. The
-// statement between the two effects must not appear in the trace.
+// A server handles one event with two effects, such as saves (the entries of kind Recorded). It crashes after the
+// first effect. The statement between the two effects must not appear in the trace.
 func TestCrashCutsOffTheRestOfAStep(t *testing.T) {
 	r := NewRecorder(parseSource(), 1, sim.Never, 1000)
 	r.pending = []Mark{{Kind: Ran}, {Kind: Recorded, Goroutine: 7}, {Kind: Ran}, {Kind: Recorded}, {Kind: Idle}}

@@ -37,6 +37,8 @@ func TestAdviceFitsTheAccessThatNeedsAChange(t *testing.T) {
 }
 
 func TestEachVariableGetsOneEntry(t *testing.T) {
+	// race returns a race between an unlocked access at the given line and a locked access. `near` means that the line
+	// is only approximate.
 	race := func(variable string, declared *Place, line int, near bool) Race {
 		return Race{Variable: variable, Declared: declared, Accesses: [2]Access{
 			{At: Place{Line: line}, Near: near}, {At: Place{Line: 100 + line}, Locks: []Lock{{Name: "mu"}}},

@@ -8,8 +8,8 @@ import (
 )
 
 // A collector gathers the details for race reports: stacks, held locks and variables. That would be too slow for every
-// access. So the first pass over a run only finds the conflicts, and the collector watches an identical second pass.
-// It recognizes the conflicting accesses by their serial numbers (pass.serial).
+// memory access, so the run is executed twice. The first pass only finds the racing accesses (conflicts). The
+// collector watches the identical second pass, in which each access has the same serial number as in the first.
 type collector struct {
 	addresses  map[uint32][]uint32 // the addresses with conflicts, by the serial number of the access
 	lastSerial uint32              // the highest key in addresses; the pass stops there
@@ -33,10 +33,10 @@ type accessDetails struct {
 	locks   []heldLock
 	objects map[uint32]object // the variables with conflicts, by address
 
-	creator, firstProbe, startedAt instrument.PC // copied from the goroutine's task
+	creator, firstProbe, startedAt instrument.PC // copied from the fields of the same names in the type task
 }
 
-// An object describes the variable at the address of a conflict.
+// An object describes the variable that two goroutines race on.
 type object struct {
 	value
 	inServer    bool          // value.path starts at the server's struct; otherwise it starts at the allocated block
@@ -53,7 +53,7 @@ type heldLock struct {
 // Limits on the collected details.
 const (
 	maxFrames = 64 // frames per stack
-	maxLocks  = 4  // held locks per task
+	maxLocks  = 4  // held locks per goroutine
 	maxRoots  = 8  // entries in detector.roots
 )
 
@@ -80,7 +80,8 @@ func newCollector(conflicts []conflict) *collector {
 	return w
 }
 
-// onProbe is called at every probe. If the current access is part of a conflict, it saves the details.
+// onProbe is called for every watched memory access or call. If the access is known to be part of a race, it saves the
+// details.
 func (w *collector) onProbe(d *detector, t *task) {
 	addresses := w.addresses[d.serial]
 	if addresses == nil {
@@ -122,7 +123,8 @@ func (w *collector) objectAt(d *detector, address uint32) (o object) {
 
 // callers walks the current goroutine's stack, and yields the address of each call, the innermost first.
 func (d *detector) callers(yield func(instrument.PC) bool) {
-	// Move sp to the innermost return address. Its distance from the stack pointer depends on the kind of probe.
+	// Move sp to the innermost return address. At a load or store, it lies above the function's frame. At a function's
+	// exit, it lies one word below the stack pointer.
 	sp := d.server.StackPointer()
 	switch d.site.Kind {
 	case instrument.SiteLoad, instrument.SiteStore:
@@ -141,7 +143,8 @@ func (d *detector) callers(yield func(instrument.PC) bool) {
 	}
 }
 
-// The following functions collect nothing in the first pass, in which d.collector is nil.
+// The following functions collect details only when the run is repeated for the report. Until then, d.collector is
+// nil.
 
 // studentCaller returns the address of the innermost call in the student's code on the current stack, or 0.
 func (d *detector) studentCaller() instrument.PC {
@@ -155,8 +158,8 @@ func (d *detector) studentCaller() instrument.PC {
 	return 0
 }
 
-// onAllocated runs at the exit of runtime.mallocgc(size, type, needzero), which returns the address. It saves the
-// allocation if it contains the location of a conflict.
+// onAllocated runs when runtime.mallocgc(size, type, needzero) returns the address of a new block. It remembers the
+// block if it contains an address that is known to have a race.
 func (d *detector) onAllocated(_ *task, args uint32) {
 	w := d.collector
 	if w == nil {
@@ -174,15 +177,15 @@ func (d *detector) onAllocated(_ *task, args uint32) {
 	}
 }
 
-// addRoot runs when the RPC handlers of a server or a service are registered, and adds its struct to d.roots. The
-// hooked function's argument is an interface value: a pointer type, followed by the pointer.
+// addRoot runs when the RPC handlers of a server or a service are registered, and adds the server's struct to d.roots.
+// `args` is the address of an interface value that holds the server: a pointer type, followed by the pointer.
 func (d *detector) addRoot(_ *task, args uint32) {
 	if d.collector != nil && len(d.roots) < maxRoots {
 		d.roots = append(d.roots, value{address: d.word(args, 1), typ: d.elem(d.word(args, 0))})
 	}
 }
 
-// noteGo runs at a go statement, and saves its place in the student's code for the new goroutine.
+// noteGo runs at a go statement. It remembers where the student's code starts the new goroutine.
 func (d *detector) noteGo(t *task, _ uint32) {
 	// If t is Go's scheduler, it is starting the goroutine of a timer. onRunTimer has then already saved the place
 	// where the student's code set the timer.
@@ -191,7 +194,8 @@ func (d *detector) noteGo(t *task, _ uint32) {
 	}
 }
 
-// notePlace saves pc as the call that locked the lock, or set the timer, at the given address.
+// notePlace remembers where a mutex was last locked, or where a timer was last set. `address` identifies the mutex or
+// timer, and pc is the call.
 func (d *detector) notePlace(address uint32, pc instrument.PC) {
 	if d.collector != nil && len(d.setAt) < maxClockWords/objectWords {
 		d.setAt[address] = pc

@@ -1,8 +1,11 @@
 package racedetector
 
-// This file receives the probes of a running server. A probe is a call to the host that reports a load, a store or a
-// synchronizing call, and its site is its location in the code. Loads and stores are checked against the shadow memory
-// (shadow.go). Synchronizing calls are passed to hooks, which update the vector clocks (edges.go).
+// This file receives the probes of a running server. A probe is a callback in the compiled code that reports a load, a
+// store or a synchronizing call. A site is the location of a probe in the code. Loads and stores are checked against
+// the shadow memory (shadow.go). Synchronizing calls are passed to hooks, which update the vector clocks (edges.go).
+//
+// A task is the detector's state for one goroutine. A pass is one execution of the run: the first pass finds the
+// races, and the second collects details for the report.
 
 import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/goruntime"
@@ -16,11 +19,11 @@ type detector struct {
 	*pass
 	memory
 	server          host.Probed
-	incarnation     int // unique among all detectors of the pass
+	incarnation     int // unique among all detectors in one execution of the run
 	node            int
 	servers         int // the size of the cluster; node IDs from here up are clients
 	now             sim.Time
-	stepStartSerial uint32 // pass.serial when the server began to handle the current event
+	stepStartSerial uint32 // the count of probes when the server began to handle the current event
 
 	site   *site  // the site of the current probe
 	g      uint32 // the current goroutine, as the address of its runtime.g
@@ -31,15 +34,15 @@ type detector struct {
 	clocks        map[uint32]*clock   // the clocks of locks, atomics, semaphores, timers and pooled objects, by address
 	channels      map[uint32]*channel // by address
 	makeClock     clock               // the clock at which the student's Make returned; nil until then
-	slots         int                 // the number of vector clock slots created so far
-	freeSlots     []freeSlot          // oldest first
+	slots         int                 // the number of vector clock indexes handed out to goroutines so far
+	freeSlots     []freeSlot          // indexes of finished goroutines, for reuse; oldest first
 	reservedWords int                 // this detector's share of pass.clockWords
 
 	shadow       []*page         // indexed by address / pageSize; nil for pages without accesses
 	evictions    int             // counts the evictions from shadow memory, to choose the next entry round-robin
 	loopCounters map[uint32]bool // the addresses of the counters that the grader adds to the student's loops
 
-	// The following fields are filled only in the second pass, which collects details for the report.
+	// The following fields are filled only when the run is repeated to collect details for the report.
 	roots []value                  // the structs of the Raft server and its services
 	setAt map[uint32]instrument.PC // by address of a lock or a timer: the student's call that last locked or set it
 }
@@ -53,15 +56,16 @@ func newDetector(p *pass, server host.Probed, node int) *detector {
 	}
 }
 
-// close frees the detector's memory, so that it no longer counts toward the limits of the pass.
+// close frees the detector's memory, so that it no longer counts toward the memory limits that all detectors share.
 func (d *detector) close() {
 	d.clearShadow()
 	d.clockWords -= d.reservedWords
 	*d = detector{pass: d.pass}
 }
 
-// probe is the host.Probe that the sandbox calls whenever goroutine g passes the probe with the given number.
-// Depending on the kind of site, value is the accessed address, a length, or the address of a call's arguments.
+// probe is called whenever goroutine g reaches a probe, a callback that was inserted into the compiled code. `number`
+// identifies the probe. Depending on the kind of probe, `value` is the accessed address, a length, or the address of a
+// call's arguments.
 func (d *detector) probe(m host.Memory, number int, g, value uint32) {
 	d.serial++
 	d.workLeft--
@@ -109,7 +113,8 @@ func (d *detector) probe(m host.Memory, number int, g, value uint32) {
 	}
 }
 
-// mode returns the flags that all accesses at the site have.
+// mode returns flags that tell whether the accesses at this code location are made by labgob or by another library. It
+// returns 0 for all other code.
 func (s *site) mode() mode {
 	switch s.role {
 	case encoder, decoder:
@@ -120,8 +125,8 @@ func (s *site) mode() mode {
 	return 0
 }
 
-// taskOf returns the task of goroutine g, and creates it if necessary. A new task counts as part of Go's runtime until
-// the hook for go statements resets it, because only the scheduler's goroutines start without a go statement.
+// taskOf returns the detector's state for goroutine g, and creates it if necessary. A new goroutine counts as part of
+// Go's runtime until the detector sees its go statement, because only the scheduler's goroutines start without one.
 func (d *detector) taskOf(g uint32) *task {
 	if d.tasks[g] == nil {
 		d.tasks[g] = &task{slot: noSlot, isRuntime: true}
@@ -130,14 +135,15 @@ func (d *detector) taskOf(g uint32) *task {
 	return d.tasks[g]
 }
 
-// callerRole returns the role of the caller of a hooked function, given the address of the function's arguments.
+// callerRole returns the kind of code that made a call, such as the student's code or a library. `args` is the address
+// of the call's arguments.
 func (d *detector) callerRole(args uint32) role { return d.roleAt(d.returnAddress(args)) }
 
 // returnAddress returns the return address of a call, which lies on the stack just below the arguments.
 func (d *detector) returnAddress(args uint32) instrument.PC { return instrument.PC(d.word(args, -1)) }
 
-// accessCopy records the read and the write that a runtime function, such as memmove, performs for the current site.
-// As with loads and stores, only the reads of labgob's encoder and the writes of its decoder count.
+// accessCopy records the read and the write that a runtime function, such as memmove, performs for its caller. If the
+// caller is labgob's encoder, only the read counts. If it is labgob's decoder, only the write counts.
 func (d *detector) accessCopy(t *task, c goruntime.Copy) {
 	if c.From != 0 && d.site.role != decoder {
 		d.access(t, c.From, c.Size, origin{t.site, d.site.mode()})
@@ -173,8 +179,8 @@ func (d *detector) addConflict(address uint32, old, now shadowAccess) {
 }
 
 // worksOnPooledMemory reports whether a library makes the current access on behalf of fmt or labgob. For example,
-// fmt.Errorf sorts a slice with package slices. Such memory passes between goroutines through a sync.Pool whose
-// synchronization the detector ignores, so the accesses only seem unordered.
+// fmt.Errorf sorts a slice with package slices. Goroutines share such memory safely through a sync.Pool. But the
+// detector ignores synchronization inside fmt and labgob, so the accesses would look like a race.
 func (d *detector) worksOnPooledMemory() bool {
 	if d.site.role != library {
 		return false

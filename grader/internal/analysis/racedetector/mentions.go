@@ -29,8 +29,8 @@ const (
 	writes
 )
 
-// mentionOf returns n as a mention. ok is true if n is inside a function, and reads or writes a variable. The slice
-// outer contains the ancestors of n, the outermost first.
+// mentionOf describes how the syntax node n accesses a variable. ok is false if n neither reads nor writes a variable,
+// or is outside of any function. `outer` lists the ancestors of n, the outermost first.
 func (s *source) mentionOf(n ast.Node, outer []ast.Node) (m mention, ok bool) {
 	switch n := n.(type) {
 	case *ast.Ident:
@@ -143,7 +143,7 @@ type target struct {
 	variables  []types.Object // the local or package-level variables that may contain the memory
 }
 
-// A fit is the confidence that a mention refers to a target.
+// A fit tells how likely it is that an expression in the source refers to the memory with the race.
 type fit int
 
 const (
@@ -171,7 +171,8 @@ func (s *source) fit(m *mention, t *target, u use) fit {
 		if s.isField(e.Sel, t) && !(t.element && s.isCopy(e.X)) {
 			return fitsSurely
 		}
-		// A target in a package-level variable has no field information, so any field of that variable may fit.
+		// If the race is in a package-level variable, the affected field is unknown. So any field of that variable may
+		// fit.
 		if base := baseOf(e); t.fields == nil && !t.element && slices.Contains(t.variables, s.info.ObjectOf(base)) {
 			return fitsMaybe
 		}
@@ -221,7 +222,8 @@ func (s *source) leadsTo(name *ast.Ident, t *target) fit {
 	return fitsMaybe
 }
 
-// isIn reports whether the target lies directly inside a struct with the given shape.
+// isIn reports whether the target is a field of the given struct type. `shape` identifies the type by the list of its
+// field names.
 func (t *target) isIn(shape string) bool {
 	return slices.ContainsFunc(t.fields, func(f field) bool { return f.shape == shape })
 }

@@ -35,7 +35,8 @@ type samples struct {
 	matches       []sample // the index of the last entry of each successful AppendEntries request
 	entries       []entrySample
 
-	// The numbers of entries whose index in a message equals, or differs from, the index that Start returned.
+	// These fields count sent entries. sameIndexes counts an entry if the message gives it the same index as Start
+	// did, and otherIndexes counts the rest.
 	sameIndexes, otherIndexes int
 	anyAccepted               bool // Start accepted at least one command
 }
@@ -80,7 +81,8 @@ func (all *samples) collect(t *exectrace.Trace, messageSchema *schema.Schema) {
 		case at == c.Answered && c.Request().Kind == schema.Vote && c.Accepted():
 			all.votes = append(all.votes, sampleNow(int64(c.From)))
 		case at == c.Returned && len(c.Request().Entries) > 0 && c.Accepted():
-			// The leader updates matchIndex while it handles the reply, so compare at the end of that step.
+			// The leader updates matchIndex while it handles the reply, so take the sample when it has finished with
+			// the reply.
 			match := sample{Trace: t, server: c.From, at: t.StepEnd(at), index: c.To, value: c.Request().End().Or(0)}
 			add(&all.matches, match)
 		}

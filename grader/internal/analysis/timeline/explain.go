@@ -29,7 +29,8 @@ type Explanation struct {
 	// Advice, if not nil, replaces the general hints for the violated property. An empty, non-nil list means that no
 	// hint fits.
 	Advice []i18n.Text
-	// First is a hint about a labgob warning. It is shown before the property's hints, and may be empty.
+	// First is a hint about a warning that the encoding library labgob printed. It is shown before the other hints,
+	// and may be empty.
 	First i18n.Text
 	// Missing is the part of Raft that is not written yet, or 0. Package diagnosis sets it.
 	Missing Parts
@@ -120,8 +121,8 @@ func (x *explainer) addRecentCalls() {
 	x.addServerCalls(x.violation.Server, x.startOfLast(sim.Second))
 }
 
-// keepGroupOf returns the events with only the given server's Raft group left in. Events on the servers of other
-// groups are replaced by empty events, so that all indexes stay valid.
+// keepGroupOf filters out the events of servers that are not in the same Raft group as the given server. These events
+// are replaced by empty events, so that all indexes stay valid.
 func (tl *Timeline) keepGroupOf(server int, events []event) []event {
 	if tl.GroupSize == 0 || server < 0 || server >= tl.servers {
 		return events
@@ -213,7 +214,8 @@ func durationText(t sim.Time) string {
 	return formatMillis(t)
 }
 
-// collectEvidence adds labgob's warnings to the explanation if they show that data was lost or stale.
+// collectEvidence examines the warnings that the encoding library labgob printed. It adds a warning to the explanation
+// if it shows that a field was lost or kept a stale value.
 func (x *explainer) collectEvidence() {
 	for _, w := range x.Warnings(x.violation.Time) {
 		if strings.HasPrefix(w.Text, lowerCaseWarning) {
@@ -318,8 +320,8 @@ func (x *explainer) addApply(i int) {
 	x.addRow(i, "%v applies %s at index %d", "%v 在索引 %[3]d 应用 %[2]s", x.node(e.node), formatCommand(e.data), int64(e.index))
 }
 
-// addAccepted searches x.events[:end] for the last call of Start that accepted cmd with the given log index, and adds
-// a row for that call. It returns the call's index in x.events, or -1.
+// addAccepted adds a row for the call of Start that put cmd at the given log index. It uses the last such call in
+// x.events[:end], and returns the call's index in x.events, or -1.
 func (x *explainer) addAccepted(cmd []byte, index uint64, end int) int {
 	i := findLast(x.events[:end], func(e *event) bool {
 		return e.kind == sim.RecRespond && e.leads && e.index == index && string(e.data) == string(cmd)
@@ -482,9 +484,9 @@ var (
 // usedVariableWarning matches labgob's warning about a field that already held a value.
 var usedVariableWarning = regexp.MustCompile(`non-default variable/field (\w+) may not work`)
 
-// keptOldValue reports whether a labgob warning had a real effect. w must warn about decoding into a struct field that
-// already held a value. The old value survives only if the node then received a reply that omitted the field, as
-// labgob does with zero fields. Values other than struct fields are never omitted.
+// keptOldValue reports whether a warning of labgob points to a real bug. labgob warns when it decodes into a struct
+// field that already holds a value. That old value survives only if the message omits the field, which happens when
+// the sender's value is zero. So keptOldValue checks whether the node then received a reply without the field.
 func (x *explainer) keptOldValue(warning Print) bool {
 	match := usedVariableWarning.FindStringSubmatch(warning.Text)
 	return match != nil && slices.ContainsFunc(x.events, func(e event) bool {

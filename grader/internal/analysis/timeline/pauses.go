@@ -28,7 +28,7 @@ const (
 	shownPauses = 4
 )
 
-// watchPauses tracks the beginning and the end of pauses. It reports whether r begins a pause.
+// watchPauses updates tl.pauses for the simulator event r. It reports whether r is the start of a goroutine's pause.
 func (tl *Timeline) watchPauses(r *sim.Record) bool {
 	// All pauses on a server end early if the server crashes, or if the test asks to end them (EndHolds).
 	if r.Kind == sim.RecCrash || (r.Kind == sim.RecRequest && request.EndHolds.Is(r.Name)) {
@@ -50,9 +50,9 @@ func (tl *Timeline) watchPauses(r *sim.Record) bool {
 	return true
 }
 
-// DescribePauses returns a sentence for each of the last goroutine pauses before a violation. Pauses on the violating
-// server come first. The callback `place` takes a paused goroutine's stack, and returns the location in the student's
-// code, or "" if there is none.
+// DescribePauses returns up to four sentences (shownPauses) about goroutines that were paused before a violation.
+// Goroutines of the violating server come first, and otherwise the most recent ones. The callback `place` takes a
+// paused goroutine's stack, and returns the location in the student's code, or "" if there is none.
 func (tl *Timeline) DescribePauses(v *check.Violation, place func(stack string) string) (list []i18n.Text) {
 	// Rank a finished pause by its end and an ongoing pause by its beginning. A goroutine that just resumed is a more
 	// likely cause than one that is still paused.

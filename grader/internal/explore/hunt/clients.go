@@ -21,8 +21,9 @@ func (g *generator) useService() {
 		g.scenario.Net.Dup = 0 // the network of MIT's service tests never duplicates a message
 	}
 
-	// A service takes a snapshot when its log reaches a size in bytes, not after a number of commands. The fault
-	// patterns still need a number of commands, so g.snapshotEvery is roughly estimated from that size.
+	// A service takes a snapshot when its log reaches a size in bytes, not after a number of commands. But the code
+	// that generates faults needs to know how many commands lead to a snapshot, so estimate g.snapshotEvery from the
+	// size.
 	if g.snapshotEvery > 0 {
 		g.scenario.SnapshotEvery = 0
 		g.scenario.MaxRaftState = pick(g, minLogLimit, 1500, 3000)
@@ -30,7 +31,7 @@ func (g *generator) useService() {
 	}
 }
 
-// clientNemeses are the fault patterns that need clients.
+// clientNemeses lists the generators for sequences of faults that involve clients.
 var clientNemeses = []nemesis{
 	{generate: lostReplies, probability: 0.5},
 	{generate: oldLeader, probability: 0.5},
@@ -165,7 +166,8 @@ func (g *generator) addLockAssertions(within sim.Time) {
 	}
 
 	// No client holds a lock now. A released lock must be free immediately, and locks must not affect each other. A
-	// service that gets this wrong makes a client wait 2 s for a lease to expire, so the limit is below 2 s.
+	// service that gets this wrong makes a client wait 2 s for a lease to expire, so allow each operation less than 2
+	// s.
 	const free = 1500 * sim.Millisecond
 	for i := range g.scenario.Clients {
 		g.clientResult(i, "acquire", `"a"`, free)

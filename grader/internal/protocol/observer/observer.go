@@ -10,12 +10,12 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A Rule names a kind of wrong step.
+// A Rule names a kind of action that Raft forbids.
 type Rule string
 
-// Kinds of wrong step.
+// The kinds of forbidden action.
 const (
-	EntryDropped  Rule = "entry-dropped"    // a save removes an entry that is committed, or that the leader has
+	EntryDropped  Rule = "entry-dropped"    // a save removes an entry that is committed, or is in the leader's log
 	LogGap        Rule = "log-gap"          // a save has a gap between the snapshot and the log
 	EntryUnsaved  Rule = "entry-unsaved"    // a reply confirms an entry that isn't on disk
 	AppliedEarly  Rule = "applied-early"    // an entry is applied before a majority has saved it
@@ -25,7 +25,7 @@ const (
 	VoteForOldLog Rule = "vote-for-old-log" // a server votes for a candidate whose log is less up-to-date
 )
 
-// Rules lists the kinds of wrong step that a targeted fault can turn into a violation.
+// Rules lists the kinds of forbidden action that a well-timed fault, such as a crash, can turn into a violation.
 var Rules = []Rule{
 	EntryDropped, LogGap, EntryUnsaved, AppliedEarly, VoteUnsaved, VoteForgotten, SecondVote, VoteForOldLog,
 }
@@ -38,19 +38,21 @@ type WrongStep struct {
 	What   i18n.Text `json:"what"` // a description in one sentence
 }
 
-// An Observer detects the wrong steps of one Raft group during one run. It is a sim.Watcher.
+// An Observer watches one Raft group during one run, and detects the actions that Raft forbids. It is a sim.Watcher.
 type Observer struct {
-	// OnWrongStep, if not nil, is called for every wrong step. index is the log index of the affected entry, or 0.
+	// OnWrongStep, if not nil, is called for every forbidden action. index is the log index of the affected entry, or
+	// 0.
 	OnWrongStep func(step WrongStep, index int64)
-	// OnTarget, if not nil, is called for every wrong step, with the details needed to inject a targeted fault.
+	// OnTarget, if not nil, is also called for every forbidden action. It gets the details needed to inject a fault
+	// that exploits the action.
 	OnTarget func(Target)
 
 	schema  *schema.Schema
 	calls   *schema.Calls
-	records int // number of records so far
+	records int // number of simulator events so far
 
 	now      sim.Time
-	peer     int // the Peer of the current record
+	peer     int // the Peer of the current simulator event
 	servers  []server
 	leaders  map[int64]int // the leader of each term
 	messages []message     // indexed by message ID
@@ -61,7 +63,7 @@ type Observer struct {
 	anySave      bool              // at least one server saved its state
 	logsReadable bool              // a known command was found in a saved state, so the disk format can be decoded
 
-	steps        []WrongStep // the first wrong step of each Rule
+	steps        []WrongStep // the first forbidden action of each kind
 	pendingRisks []pendingRisk
 	stopped      bool
 
@@ -82,8 +84,8 @@ type server struct {
 
 	disk  disk
 	votes map[int64]vote // by term
-	// possibleDoubleVote is set if the server was a candidate and also voted for a rival in the same term. That
-	// becomes a wrong step only if the server then needs its own vote to win.
+	// possibleDoubleVote is set if the server was a candidate and also voted for a rival in the same term. That is
+	// reported as a mistake only if the server then needs its own vote to win.
 	possibleDoubleVote *doubleVote
 }
 
@@ -105,8 +107,8 @@ type message struct {
 // maxMessages limits the Observer's memory. After this many messages, it ignores the rest of the run.
 const maxMessages = 1 << 16
 
-// New returns an Observer for a cluster of at most 64 servers. v is the program's message schema. If v is nil, fields
-// are recognized by their usual names.
+// New returns an Observer for a cluster of at most 64 servers. `messages` describes what the fields of the program's
+// RPCs mean. If it is nil, fields are recognized by their usual names.
 func New(servers int, messages *schema.Schema) *Observer {
 	o := &Observer{
 		schema: messages, calls: schema.NewCalls(messages), servers: make([]server, servers), leaders: map[int64]int{},
@@ -118,8 +120,8 @@ func New(servers int, messages *schema.Schema) *Observer {
 	return o
 }
 
-// WrongSteps returns the first wrong step of each Rule, in chronological order. The exception is TimerKept, which
-// always comes last.
+// WrongSteps returns the first forbidden action of each kind, in chronological order. The exception is the kind
+// TimerKept, which always comes last.
 func (o *Observer) WrongSteps() []WrongStep {
 	if o.stopped {
 		return o.steps
@@ -127,7 +129,8 @@ func (o *Observer) WrongSteps() []WrongStep {
 	return slices.Concat(o.steps, o.timers.wrongSteps())
 }
 
-// reportWrongStep records a wrong step of server n, and calls the callbacks. e is the affected entry, or nil.
+// reportWrongStep records that server n did something that Raft forbids, and calls the callbacks. e is the affected
+// log entry, or nil.
 func (o *Observer) reportWrongStep(rule Rule, n int, e *entry, what i18n.Text) {
 	o.addPendingRisk(n, e)
 
@@ -143,8 +146,8 @@ func (o *Observer) reportWrongStep(rule Rule, n int, e *entry, what i18n.Text) {
 	}
 }
 
-// Stop makes the Observer ignore all later records. Call it at a violation, because later steps cannot be the cause of
-// that violation.
+// Stop makes the Observer ignore the rest of the run. Call it at a violation, because later events cannot be the cause
+// of that violation.
 func (o *Observer) Stop() { o.stopped = true }
 
 // Watch implements sim.Watcher.
@@ -196,8 +199,8 @@ func (o *Observer) Watch(r *sim.Record) {
 	o.watchTimers(r)
 }
 
-// termIsAtMost reports whether it is certain that server n has not moved beyond the given term. It also returns false
-// if n recently received a higher term in a message, because GetState may not have reported that term yet.
+// termIsAtMost reports whether the term of server n is certainly at most `term`. It returns false if n recently
+// received a higher term in a message, because GetState may not have reported that term yet.
 func (o *Observer) termIsAtMost(n int, term int64) bool {
 	s := &o.servers[n]
 	return s.term <= term && (s.possibleTerm <= term || o.now >= s.possibleTermUntil)
@@ -261,8 +264,8 @@ func (o *Observer) handleReceive(r *sim.Record, s *server) {
 	}
 }
 
-// adoptableTerm returns the term in the request or reply of c that just arrived. The result is unknown for a pre-vote
-// request, and for a reply with extra fields that may change its meaning.
+// adoptableTerm is called when the request or the reply of c arrives, and returns the term in that message. The result
+// is unknown for a pre-vote request, and for a reply with extra fields that may change its meaning.
 func adoptableTerm(c *schema.Call) schema.Number {
 	switch {
 	case c.Returned == 0 && c.Request().Kind != schema.Poll:

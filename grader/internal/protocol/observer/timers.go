@@ -10,8 +10,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// TimerKept is the wrong step of granting a vote without resetting the election timer (Figure 2). This mistake can
-// only delay elections, so it is never a Risk, and it is reported only for runs that pass.
+// TimerKept is the mistake of granting a vote without resetting the election timer (Figure 2). It can only delay
+// elections, so no injected fault could turn it into a violation. It is reported only for runs that pass.
 const TimerKept Rule = "timer-kept"
 
 // heartbeatInterval is the interval that the lab suggests. A working election timeout cannot be shorter than that.
@@ -23,7 +23,7 @@ type timers struct {
 	// shortestWait is the shortest time that any server waited between accepting a leader's request and starting an
 	// election. It estimates the minimum election timeout, and is 0 until such an election happens.
 	shortestWait sim.Time
-	// suspectVote is the first vote whose voter started an election within heartbeatInterval, or nil.
+	// suspectVote is the first vote after which the voter started its own election within heartbeatInterval, or nil.
 	suspectVote *grant
 }
 
@@ -44,7 +44,8 @@ type grant struct {
 	askedAt, givenAt, electionAt sim.Time
 }
 
-// watchTimers updates the timer of the server that boots, sends or receives in r.
+// watchTimers handles a simulator event in which a server boots, sends or receives. It updates what is known about
+// that server's election timer.
 func (o *Observer) watchTimers(r *sim.Record) {
 	if r.Kind == sim.RecBoot {
 		delete(o.timers.servers, r.Node)
@@ -98,8 +99,8 @@ func (all *timers) recordElection(t *timer, now sim.Time) {
 		all.shortestWait = wait
 	}
 
-	// An election within longestPause of the vote proves nothing, because the timer may have fired just before the
-	// vote.
+	// An election right after the vote proves nothing. The timer may have fired just before the vote, and the
+	// simulator may have delayed the timer's goroutine by up to longestPause.
 	g := t.grant
 	soonAfterVote := g != nil && now-g.givenAt > longestPause && now-g.askedAt < heartbeatInterval
 	if soonAfterVote && all.suspectVote == nil {
@@ -111,8 +112,8 @@ func (all *timers) recordElection(t *timer, now sim.Time) {
 	t.grant = nil
 }
 
-// wrongSteps returns a TimerKept step for suspectVote, or nil. The vote counts only if the run also shows that a
-// freshly reset timer lasts much longer than the voter waited.
+// wrongSteps returns a report that all.suspectVote did not reset the voter's election timer. It returns nil if there
+// is no such vote, or if the run doesn't show that a freshly reset timer lasts much longer than the voter waited.
 func (all *timers) wrongSteps() []WrongStep {
 	g := all.suspectVote
 	if g == nil || all.shortestWait < 2*heartbeatInterval {

@@ -17,9 +17,9 @@ const (
 	// servers is the size of the cluster. One server is always isolated, so a single reply decides each election and
 	// each commit.
 	servers = 3
-	// rounds is the number of elections, enough for each server to become leader. Identifying a field takes minValues
-	// different values. Vote requests and snapshots describe the log of the previous round, so five rounds yield four
-	// values, which leaves one to spare.
+	// rounds is the number of elections, enough for each server to become leader. To identify a message field, Learn
+	// must see it with three different values (minValues). Vote requests and snapshots describe the log of the
+	// previous round, so five rounds yield four values, which leaves one to spare.
 	rounds = 5
 
 	// electionTime is the time limit for an election. The lab's tests allow 5 s, but here a server with a stale log
@@ -30,9 +30,9 @@ const (
 	// settleTime is long enough for a follower to receive two heartbeats at the usual rate.
 	settleTime = 250 * sim.Millisecond
 
-	// maxCost limits the work of an experiment, in case the program floods the network or polls without a pause. Each
-	// record of the simulator costs 1, plus 1 per KiB of data. The correct servers in the fixtures need less than half
-	// of the limit.
+	// maxCost limits the work of an experiment, in case the program floods the network or polls without sleeping. Each
+	// simulator event costs 1, plus 1 per KiB of data. The correct servers in our tests need less than half of
+	// maxCost.
 	maxCost = 12_000
 )
 
@@ -122,8 +122,8 @@ type exchange struct {
 	kind     Kind         // the result of observedKind
 }
 
-// A success is a won election or a commit. It proves that the server got a positive reply to a request that it sent
-// between the steps numbered `begin` and `end`.
+// A success is a won election or a commit. Neither is possible without a positive reply. So at least one request that
+// the server sent between its steps `begin` and `end` was accepted.
 type success struct {
 	*experiment
 	kind       Kind // Vote for an election, Append for a commit
@@ -132,7 +132,8 @@ type success struct {
 	reached    func(status) bool // reports whether the success has happened; first true after server.steps[end]
 }
 
-// An experiment is a run in which the terms and the indexes are known without reading a message.
+// An experiment is a short run of the student's servers. GetState and Start reveal its true terms and indexes, so the
+// fields of its messages can be compared with them.
 type experiment struct {
 	cluster   *sim.Cluster
 	nodes     [servers]*recordedServer
@@ -240,7 +241,8 @@ func (x *experiment) runRound(round int64, leader, follower *recordedServer) *re
 	}
 
 	term := leader.term
-	// A leader with a stale log should not have won, so its election is no example of a granted vote.
+	// A candidate with a stale log should not have won. So don't use its election to learn what a granted vote looks
+	// like.
 	if x.isUpToDate(leader) {
 		won := func(s status) bool { return s.leads && s.term == term }
 		begin := leader.firstStep(func(s status) bool { return s.term == term })

@@ -74,8 +74,8 @@ func Learn(factory sim.Factory) (v *Schema) {
 		}
 	}
 
-	// This loop relies on field names. It is separate from the previous loop, in which any method may reveal that the
-	// program's names are misleading.
+	// This loop relies on field names. So it must run after the previous loop has checked all methods, because any of
+	// them may reveal that the program's names are misleading.
 	for _, method := range l.methods() {
 		if r := l.rpcs[method]; r != nil && r.kind != Snapshot {
 			l.learnConditions(r, l.exchanges[method])
@@ -192,9 +192,9 @@ func (l *learner) setKind(method string, kind Kind) {
 	}
 }
 
-// learnConditions sets r.requiredValues to the field values that a request needs in order to count as r.kind. It
-// compares the requests that visibly acted as that kind with the method's other requests. For example, it finds
-// PreVote = false in a method that serves both votes and pre-votes.
+// learnConditions finds the field values that a request needs to take effect, and stores them in r.requiredValues. For
+// example, if one method serves both votes and pre-votes, a real vote request needs PreVote = false. To find the
+// values, it compares the requests that visibly acted as r.kind with the method's other requests.
 func (l *learner) learnConditions(r *rpc, all []*exchange) {
 	var proven, rest [][]Field
 	for _, e := range all {

@@ -36,8 +36,8 @@ func (v *Schema) Request(method string, body []byte) *Request {
 	}
 
 	hasUnexplained := slices.ContainsFunc(others, func(f Field) bool { return !m.explains(f) && !isDisabledExtension(f) })
-	// The request is "packed" if it may hide entries in data that can't be decoded. flat.Other counts only if no
-	// entries are visible, because it is also set for a visible entry whose command is neither an int nor a string.
+	// `packed` is true if the request may hide log entries in data that can't be decoded. flat.Other means that some
+	// value was not decoded. If entries are visible, ignore it, because that value may just be an entry's command.
 	packed := len(flat.Blobs) > 0 || (flat.Other && len(flat.Items) == 0)
 	doubtful := packed || (hasUnexplained && !q.rpc.verified) || !hasAll(flat.Numbers, q.rpc.requiredValues)
 	switch kind := q.rpc.kind; {
@@ -47,13 +47,14 @@ func (v *Schema) Request(method string, body []byte) *Request {
 	case !doubtful:
 		q.Kind = kind
 	case kind == Vote:
-		q.Kind = Poll
+		q.Kind = Poll // the request may be only a pre-vote
 	}
 	return q
 }
 
-// mayBeChunk reports whether an InstallSnapshot request may leave the snapshot incomplete. It assumes that a bool is
-// the field "done" of Figure 13. Without a bool, any unexplained number could be the offset of a chunk.
+// mayBeChunk reports whether an InstallSnapshot request may carry only a piece of the snapshot, with more to follow.
+// It assumes that a bool is the field "done" of Figure 13. Without a bool, any number with an unknown meaning could be
+// the offset of a piece.
 func mayBeChunk(others []Field, hasUnexplained bool) bool {
 	if !slices.ContainsFunc(others, isBool) {
 		return hasUnexplained
@@ -80,7 +81,8 @@ func (v *Schema) Reply(q *Request, body []byte) *Reply {
 	r.Answer, r.AnswerName = readAnswer(others, yes)
 	r.Others = slices.DeleteFunc(others, func(f Field) bool { return hasName(yes, f.Name) })
 
-	// mayLimit reports whether a field might restrict a positive answer to a part of the request.
+	// mayLimit reports whether a field might mean that only a part of the request was accepted. An example is a count
+	// of accepted entries.
 	mayLimit := func(f Field) bool {
 		if v.trusting {
 			return f.Value > 0 && (f.Bool || containsAny(f.Name, "match", "next", "last"))
@@ -93,9 +95,8 @@ func (v *Schema) Reply(q *Request, body []byte) *Reply {
 	limited := slices.ContainsFunc(r.Others, func(f Field) bool { return !m.explains(f) && mayLimit(f) })
 	r.Qualified = limited || hasData(flat) || !r.Term.Known()
 
-	// The experiments showed that the caller depends on a field whose meaning is unknown. A vote can't be granted in
-	// part, so in a vote reply, that field may name the server that got the vote. That server need not be the caller,
-	// so a Yes is not certain.
+	// The reply may have a field that the program reacts to, but whose meaning is unknown. In a vote reply, that field
+	// could name the server that got the vote, which need not be the caller. So don't count the vote as granted.
 	alsoDecides := limited && q.rpc.ignoredFields != nil
 	if alsoDecides && q.Kind.AsksForVotes() && r.Answer == Yes {
 		r.Answer = Unclear
@@ -115,9 +116,9 @@ func (v *Schema) Reply(q *Request, body []byte) *Reply {
 // readAnswer compares the fields of a reply with the values that mean yes. It returns the answer, and the name of the
 // deciding field.
 func readAnswer(fields, yes []Field) (Answer, string) {
-	// Collect the values that together mean No, by negating the bools that mean Yes. Skip numbers, because a different
-	// status code might mean Yes too. Also skip a bool that was false in the positive replies, because true might be
-	// another form of Yes. The exception is a bool that is the only deciding field.
+	// Derive the values that mean No. For example, if Success = true means Yes, then Success = false means No. Skip
+	// numbers, because several status codes might mean Yes. Also skip a bool that is false in a Yes, because true
+	// might be another form of Yes, unless that bool is the only deciding field.
 	var no []Field
 	for _, want := range yes {
 		if want.Bool && (want.Value != 0 || len(yes) == 1) {

@@ -18,7 +18,7 @@ type Schema struct {
 	rpcs map[string]*rpc
 
 	entryTermField string // name of the term field of a log entry, or "" if no experiment found it
-	namesMislead   bool   // an experiment contradicted a name, so all names are ignored
+	namesMislead   bool   // a method or field doesn't do what its name suggests, so all names are ignored
 	voteHidden     bool   // the saved state may encode the vote as something other than a plain number
 	trusting       bool   // true only in the schema Trusting
 	limitations    []i18n.Text
@@ -40,7 +40,7 @@ type rpc struct {
 
 	// yesValues are the field values that together make a reply positive, such as Success = true.
 	yesValues []Field
-	// ignoredFields names the fields of a positive reply that make no difference to the caller. It is nil if the
+	// ignoredFields names the fields that the program ignores when it receives a positive reply. It is nil if the
 	// experiments were inconclusive, and empty if every field matters.
 	ignoredFields []string
 }
@@ -102,13 +102,13 @@ func (v *Schema) orDefault() *Schema {
 	return v
 }
 
-// Trusting is a schema that reads messages as raftlab did at commit 47a1d1d5. It relies on the usual names, and
-// ignores most unrecognized fields in AppendEntries requests and in replies. The schema affects which faults a test
-// injects, so Trusting is needed to repeat the runs that were saved by that release.
+// Trusting is a schema that reads messages like an older version of raftlab (commit 47a1d1d5). It relies on the usual
+// names, and ignores most unrecognized fields in AppendEntries requests and in replies. It is needed to repeat the
+// runs that the older version saved, because the schema affects which faults a test injects.
 var Trusting = &Schema{trusting: true}
 
-// Err returns the error of the WebAssembly engine that interrupted the experiments, or nil. After an error the schema
-// may be incomplete, and tests might inject different faults than usual, so the caller must not give a verdict.
+// Err returns an error if the WebAssembly engine failed while the schema was being learned. The schema may then be
+// incomplete, and tests might inject different faults than usual, so the caller must not give a verdict.
 func (v *Schema) Err() error { return v.orDefault().err }
 
 // Watch implements sim.Watcher and does nothing. It exists so that a Schema can be passed to a run in the run's list
@@ -191,8 +191,8 @@ func (v *Schema) scan(data []byte) *payload.Flat {
 }
 
 // LeaderTerm returns the term of an AppendEntries request, which only the leader of that term may send. ok is false
-// for other requests, and if the term field is not found. The result can fail a test, so LeaderTerm accepts fewer
-// method and field names than Request does.
+// for other requests, and if the term field is not found. A wrong guess here could fail a correct program, so
+// LeaderTerm accepts fewer method and field names than Schema.Request does.
 func (v *Schema) LeaderTerm(method string, body []byte) (term uint64, ok bool) {
 	v = v.orDefault()
 	r, learned := v.rpcs[method]

@@ -47,8 +47,8 @@ const (
 	EarlyFree = "runtime.freegc"
 	// TimerFunc starts the goroutines of time.AfterFunc.
 	TimerFunc = "time.goFunc"
-	// MapGroup and Closure identify the structs that the compiler generates for a map's elements and for a closure's
-	// variables. Each is a prefix of the struct's field names, joined with commas.
+	// The compiler generates structs for a map's elements (MapGroup) and for a closure's variables (Closure). To
+	// recognize such a struct, join its field names with commas, and check for one of these prefixes.
 	MapGroup = "ctrl,"
 	Closure  = "F,X0"
 )
@@ -93,8 +93,8 @@ var Hooks = []Hook{
 	{Name: "sync/atomic.LoadPointer"},
 }
 
-// IsMalloc reports whether a function is Malloc, or one of its variants for a size class, which the compiler calls
-// since Go 1.27. All take a size, a type and a flag.
+// IsMalloc reports whether the named function allocates heap memory. Since Go 1.27, the compiler calls not only
+// runtime.mallocgc, but also variants for particular size classes ("SC"). All take a size, a type and a flag.
 func IsMalloc(name string) bool {
 	return name == Malloc || (strings.HasPrefix(name, Malloc) && strings.Contains(name, "SC"))
 }
@@ -124,7 +124,8 @@ func CopyBy(callee string) func(w Word, args uint32) Copy {
 	return copyReaders[name]
 }
 
-// sizeOf returns the size of the type in argument n.
+// sizeOf returns the size of a Go type. Word n of the call's arguments must point to the type's descriptor, which
+// starts with the size.
 func sizeOf(w Word, args uint32, n int) uint32 { return w(w(args, n), 0) }
 
 // copyReaders maps the name of a runtime function to the result of CopyBy. In each entry, w(a, n) is word n of the

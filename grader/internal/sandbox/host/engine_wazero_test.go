@@ -97,9 +97,9 @@ func TestCompiledCodeBehavesLikeInterpreter(t *testing.T) {
 		return m
 	}
 
-	// Fill the cache from a build without inlining, which has different addresses and function indexes. Then compile
-	// the normal build twice: first without a cache, and then with this cache, whose functions the patched wazero
-	// reuses.
+	// Fill the machine code cache from a build without inlining, which has different addresses and function indexes.
+	// Then compile the normal build twice: without a cache, and with this cache. In the second case, the patched
+	// wazero reuses cached functions.
 	compiled(buildGuest(t, "raft", "-gcflags=-l"), dir).Close()
 	first := compiled(wasm, "")
 	second := compiled(wasm, dir)
@@ -153,8 +153,8 @@ func TestCloseFreesMemory(t *testing.T) {
 	runtime.KeepAlive(m)
 }
 
-// To read a server's state, the engine copies the server into a spare instance. That instance must be reused even if
-// the server's memory is too large for the free list.
+// To read a server's state, the engine copies the server into a spare WebAssembly instance. That instance must be
+// reused, even if its memory is too large for the normal pool of instances.
 func TestLargeServerIsInspectedInOneCopy(t *testing.T) {
 	m := compileGuest(t, "raft", Options{})
 	s := m.Factory(t.Context())(0, 1, 9).(*server)

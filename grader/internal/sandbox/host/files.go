@@ -130,6 +130,7 @@ func fdPrestatDirName(p *process, m memory, a []uint64) uint64 {
 // readPath reads a path of n bytes from the given address, and resolves it relative to the directory fd. It returns
 // the clean path and an error number. A path above the root becomes the root.
 func (p *process) readPath(m memory, fd, at, n uint64) (string, uint64) {
+	// Charge the program for the host's work, so that it can't keep the host busy forever.
 	p.burn(64 + min(uint32(n), pathMax))
 
 	base := "/"

@@ -4,8 +4,8 @@ package host
 
 import "sync"
 
-// memoryPool reuses the memories of stopped instances. Allocating several megabytes and
-// growing them takes longer than the rest of a server's boot.
+// memoryPool reuses the linear memories of stopped WebAssembly instances. Allocating several megabytes and growing
+// them takes longer than the rest of a server's boot.
 type memoryPool struct {
 	mu   sync.Mutex
 	free [][]byte // all zero, up to their capacity
@@ -15,8 +15,8 @@ const (
 	// memoryReserve is the initial capacity of a memory. Most servers never need more, so
 	// their memory is never copied.
 	memoryReserve = 12 << 20
-	// maxPooled limits the number of unused memories and of unused instances. A pool never holds more entries than
-	// were in use at the same time, so the limit only matters with very many workers.
+	// maxPooled limits the number of memories, and of WebAssembly instances, that are kept for reuse. A pool never
+	// holds more than were in use at the same time, so the limit matters only if very many tests run in parallel.
 	maxPooled = 512
 )
 

@@ -35,7 +35,8 @@ func TestRandomNumbersDoNotRevealSeed(t *testing.T) {
 			t.Fatalf("seed %d: computed the initial state %#x, want %#x: unmix is wrong", seed, begin, first)
 		}
 
-		// Try the inversions that would work if the seeds were derived from each other with splitmix64.
+		// Attack the seed as a student's program could: run splitmix64 backward from each value that the program can
+		// learn. That would succeed if the values were derived from the seed with splitmix64.
 		preempt := Frame(&sim.Event{Kind: sim.Boot, Boot: &sim.BootInfo{}}, seed).D
 		for _, known := range []uint64{drawn, begin, begin - gamma, preempt} {
 			for _, stream := range []uint64{0, streamProgram, streamPreempt} {

@@ -45,10 +45,11 @@ type edit struct {
 	addToResult int64 // added at run time to the instruction's i32 result
 }
 
-// rewrite appends the rewritten code of function i to out. It copies src unchanged if the function doesn't use SP in
-// the way that Go's compiler does.
+// rewrite appends the rewritten code of one function to out. `function` is the function's index, and src is its code.
+// src is copied unchanged if it doesn't use the stack pointer (SP) in the way that Go's compiler does.
 func (f *frameRewriter) rewrite(m *module, function int, out, src []byte) []byte {
 	r := reader{b: src}
+	// Skip the declarations of the locals.
 	for n := r.u32(); n > 0 && r.err == nil; n-- {
 		r.u32()
 		r.byte()
@@ -118,8 +119,8 @@ func (f *frameRewriter) spChange(i int) int64 {
 	return 0
 }
 
-// plan computes f.edits for function i. The parameter `begin` is the index of the instruction that first reads SP. The
-// result is false if the function uses SP in an unknown way.
+// plan computes f.edits for the function with the given index. `begin` is the index of the instruction that first
+// reads the stack pointer (SP). The result is false if the function uses SP in an unknown way.
 func (f *frameRewriter) plan(m *module, function, begin int) bool {
 	f.size = 0
 	f.top = 0
@@ -138,7 +139,8 @@ func (f *frameRewriter) plan(m *module, function, begin int) bool {
 		prologue, f.size = k, -by
 	}
 
-	// Follow SP through the function. spOffset is SP minus the base at instruction k.
+	// Follow SP through the function. spOffset is the distance from the frame's fixed base address to SP at
+	// instruction k.
 	spOffset := f.size + returnSize
 	for k := begin + 2; k < len(f.code); k++ {
 		in := f.code[k]
@@ -168,7 +170,8 @@ func (f *frameRewriter) plan(m *module, function, begin int) bool {
 			if in.op == opCallInd || m.isGo(int(in.arg)) {
 				spOffset += returnSize // the callee pops the return address
 			}
-			// Go reloads local 1 from SP after a call, which would overwrite the base.
+			// After a call, Go copies SP to local 1 again. Drop that code, because local 1 must keep the frame's base
+			// address.
 			if f.matches(k+1, opGlobalGet, opLocalSet) && f.code[k+1].arg == sp && f.code[k+2].arg == base {
 				f.drop(k+1, 2)
 				k += 2
@@ -198,9 +201,9 @@ func (f *frameRewriter) drop(i, n int) {
 	}
 }
 
-// planSPRead plans the edits for instruction i, which reads SP from local 1. After the rewrite, local 1 holds the base
-// instead, so spOffset must be added to the value. If the value is the address of a load or store, spOffset is added
-// to that access's constant offset.
+// planSPRead plans the edits for instruction i, which reads SP from local 1. After the rewrite, local 1 holds the
+// frame's base address instead, and SP is base+spOffset. So spOffset must be added to the value. If a load or store
+// uses the value as its address, spOffset goes into that instruction's constant offset.
 func (f *frameRewriter) planSPRead(i int, spOffset int64) {
 	// Skip the instructions that only convert SP or add a constant to it. Afterwards, f.code[next] is the first
 	// remaining instruction, and the skipped instructions compute base+offset.
@@ -326,7 +329,8 @@ func (f *frameRewriter) write(out, src []byte, begin, table int) []byte {
 			}
 		}
 
-		// Read the highest address once, so that wazero needs no checks for the lower ones.
+		// Read the highest stack address that the function uses. After this one bounds check, wazero needs none for
+		// lower addresses.
 		startsBody := i > begin && (in.op == opLoop || !hasLoop)
 		if needsCheck && startsBody {
 			out = appendU(append(out, opLocalGet, base, opI64Load8U, 0), uint64(f.top-1))
@@ -337,8 +341,9 @@ func (f *frameRewriter) write(out, src []byte, begin, table int) []byte {
 	return out
 }
 
-// appendBase appends code that computes the base from SP, which is on the operand stack. SP is above the frame when
-// the function starts, and at the bottom of the frame when it resumes after a call.
+// appendBase appends code that computes the frame's base address from SP. The code expects SP on WebAssembly's operand
+// stack. SP is above the frame when the function starts, and at the bottom of the frame when the function resumes
+// after a call.
 func (f *frameRewriter) appendBase(b []byte, table int) []byte {
 	b = appendS(append(b, opI32Const), f.size+returnSize)
 	if f.size > 0 && table > 0 {
@@ -367,8 +372,8 @@ func jumpTargets(table []uint64) []target {
 	return list
 }
 
-// appendJump appends comparisons that replace a jump table indexed by local 0. The first target is tested before the
-// binary search, because most calls start at the beginning of the function.
+// appendJump appends code that replaces a jump table with a binary search for the value of local 0. In a long table,
+// the first target is tested before the search, because most calls start at the beginning of the function.
 func appendJump(b []byte, list []target) []byte {
 	if len(list) > 4 {
 		b = appendS(append(b, opLocalGet, 0, opI32Const), list[0].last)

@@ -11,8 +11,8 @@ import (
 	"github.com/tetratelabs/wazero/api"
 )
 
-// sample is a small module that looks like Go's output. It has a memory, SP, and functions that
-// loop, copy, call and exit.
+// sample is a small WebAssembly module that looks like the output of Go's compiler. It has a memory, a stack pointer
+// (SP), and functions that loop, copy, call and exit.
 type sample struct {
 	names  []string
 	bodies [][]byte
@@ -93,7 +93,8 @@ func load(t *testing.T, wasm []byte) api.Module {
 	return m
 }
 
-// run instantiates a module, and calls its function fn with the given amount of fuel.
+// run instantiates a module, and calls its function fn. `fuel` is the budget of computation, roughly in loop
+// iterations.
 func run(t *testing.T, wasm []byte, fn string, fuel int64) (api.Module, error) {
 	m := load(t, wasm)
 	m.ExportedGlobal(FuelGlobal).(api.MutableGlobal).Set(uint64(fuel))
@@ -129,8 +130,9 @@ func TestFuel(t *testing.T) {
 	}
 }
 
-// An inserted call to a hook must look like a nil dereference to Go's traceback. So it leaves two return addresses on
-// Go's stack: the lower one is in runtime.sigpanic, and the upper one is in the interrupted function.
+// The instrumented code calls a handler when a program loops too long or exits. To Go's traceback, that call must look
+// like a nil dereference. So it leaves two return addresses on Go's stack: the lower one is in runtime.sigpanic, and
+// the upper one is in the interrupted function.
 func TestHookCallLooksLikePanicInBlock(t *testing.T) {
 	wasm, err := Module(program.build(), 16)
 	if err != nil {
