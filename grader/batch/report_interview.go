@@ -19,8 +19,8 @@ import (
 	"github.com/raftlab/raftlab/internal/explain"
 )
 
-// Interview contains one run of a submission and questions about it. Each student gets a selection of the questions
-// that depends on their ID, even if several students submitted the same code.
+// Interview contains one run of a submission and questions about that run. The student's ID determines which of the
+// questions are asked, so students who submitted the same code can get different questions.
 type Interview struct {
 	Test      string             `json:"test"` // part/test
 	Result    *grader.TestResult `json:"result"`
@@ -94,14 +94,14 @@ func (s *Store) writeInterview(g *Grade, v view, b *GradeBook) error {
 		return nil
 	}
 
-	i := kept.Interview
+	interview := kept.Interview
 	student := sha256.Sum256([]byte(g.ID))
-	questions := grader.ChooseQuestions(i.Questions, binary.BigEndian.Uint64(student[:]))
+	questions := grader.ChooseQuestions(interview.Questions, binary.BigEndian.Uint64(student[:]))
 
 	var page bytes.Buffer
 	replay := &report.ReplayPage{
-		Lang: v.lang, Lab: g.lab, Test: i.Result, Run: &i.Result.Runs[0],
-		Trace: i.Trace, Variables: i.Variables, Questions: questions,
+		Lang: v.lang, Lab: g.lab, Test: interview.Result, Run: &interview.Result.Runs[0],
+		Trace: interview.Trace, Variables: interview.Variables, Questions: questions,
 	}
 	if err := report.WriteReplayPage(&page, replay); err != nil {
 		return err

@@ -18,8 +18,9 @@ import (
 // serviceWrongSteps lists the rules for behavior that never occurs in a correct service.
 var serviceWrongSteps = []*rule{noReply, notRestored, wrongRestore, appliedTwice, valuesDiffer}
 
-// serviceRules lists all rules for services, in the order in which they are tried. A correct service could also
-// trigger the rules from sameNumbers on, so those rules examine only the operations that are involved in the failure.
+// serviceRules lists all rules for services, in the order in which they are tried. The last six rules look for
+// behavior that a correct service can show too, so they examine only the client operations that are involved in the
+// failure.
 var serviceRules = slices.Concat([]*rule{raftSilent}, serviceWrongSteps,
 	[]*rule{sameNumbers, notStarted, notAwaited, lockTaken, answerSource, clientWaits})
 
@@ -29,7 +30,8 @@ type serviceContext struct {
 	rule *rule
 }
 
-// newFinding returns a finding at the given trace position. It joins the given lists of source lines into one.
+// newFinding returns a finding with the message `what`. `at` is the index of the mistake in the execution trace. The
+// lists of source lines are concatenated.
 func (r serviceContext) newFinding(at int, what i18n.Text, lines ...[]Line) *finding {
 	return &finding{
 		rule: r.rule, server: int(r.Marks[at].Server), at: at, message: what,
@@ -53,6 +55,7 @@ var raftSilent = &rule{
 		from := r.Since(r.End - minRaftSilence)
 		end := len(r.Marks) - 1
 		stuckThroughout := o != nil && o.begin <= from
+		// r.Full means that the execution trace hit its size limit, and so lacks the end of the run.
 		if !stuckThroughout || r.Full || r.symptom.Groups > 1 || r.symptom.OnReference {
 			return nil
 		}
@@ -61,6 +64,7 @@ var raftSilent = &rule{
 		waits := -1
 		asked := map[int]bool{}
 		reached := map[int]bool{}
+		// o.tries lists the operation's RPCs. c.arrived is -1 for a request that never arrived.
 		for _, c := range o.tries {
 			if c.sent < from {
 				continue
@@ -100,6 +104,7 @@ var noReply = &rule{
 		"没有收到回复，客户端就无法知道操作是否已经执行。它必须不断重试，直到有服务器回答。"),
 	checkService: func(r serviceContext) *finding {
 		for _, o := range r.operations {
+			// o.tries lists the operation's RPCs. o.end is -1 if the operation never returned.
 			unanswered := o.tries != nil && !o.gotReply
 			claimsResult := o.end >= 0 && !slices.Contains(o.result, "ErrMaybe")
 			if unanswered && claimsResult && !o.isLockOp() {
@@ -129,7 +134,7 @@ var notRestored = &rule{
 			switch rec := r.Record(at); {
 			case rec == nil:
 			case rec.Kind == sim.RecSave:
-				hasSnapshot[rec.Node] = len(rec.More) > 0
+				hasSnapshot[rec.Node] = len(rec.More) > 0 // rec.More is the saved snapshot
 			case rec.Kind == sim.RecBoot && hasSnapshot[rec.Node] && r.skipsSnapshot(rec.Node, at):
 				return r.newFinding(at, i18n.Sprintf(
 					"Server %d restarts with a saved snapshot, but its service goes on without restoring it, and so loses that state.",
@@ -146,13 +151,14 @@ var wrongRestore = &rule{
 	hint: hintServiceSnapshot,
 	checkService: func(r serviceContext) *finding {
 		held := map[[2]string]bool{}
-		for _, c := range r.valueChanges() {
-			// Compare only the text of the value, because a snapshot need not include the other fields of a map entry.
-			value := [2]string{c.Key, c.New.Text}
-			if !held[value] && r.findSnapshotDecode(c) >= 0 {
-				return r.newFinding(c.At,
+		for _, change := range r.valueChanges() {
+			// A map entry may be a struct. Compare only its text, because a snapshot need not include the other
+			// fields.
+			value := [2]string{change.Key, change.New.Text}
+			if !held[value] && r.findSnapshotDecode(change) >= 0 {
+				return r.newFinding(change.At,
 					i18n.Sprintf("Server %d decodes a value for %s that no server has had for that key.",
-						"服务器 %d 为 %s 解码出一个值，但没有任何服务器的这个键有过该值。", c.Server, c.Field()), r.showMapRestore(c, c.Field()))
+						"服务器 %d 为 %s 解码出一个值，但没有任何服务器的这个键有过该值。", change.Server, change.Field()), r.showMapRestore(change, change.Field()))
 			}
 			held[value] = true
 		}
@@ -169,16 +175,16 @@ var appliedTwice = &rule{
 		"重试可能让同一个操作两次进入日志。每次重试都要带相同的客户端 ID 和序号。应用条目时检查它们，数据去哪里，去重表就要跟到哪里。"),
 	checkService: func(r serviceContext) *finding {
 		appends := map[string][]*clientOp{}
-		for _, c := range r.valueChanges() {
-			if _, ok := appends[c.Key]; !ok {
-				appends[c.Key] = r.distinctAppends(c.Key)
+		for _, change := range r.valueChanges() {
+			if _, ok := appends[change.Key]; !ok {
+				appends[change.Key] = r.distinctAppends(change.Key)
 			}
 
-			added, grows := strings.CutPrefix(c.New.Text, c.Old.Text)
-			i := slices.IndexFunc(appends[c.Key], func(o *clientOp) bool { return o.value == added })
-			again := grows && i >= 0 && strings.Contains(c.Old.Text, added)
+			added, grows := strings.CutPrefix(change.New.Text, change.Old.Text)
+			i := slices.IndexFunc(appends[change.Key], func(o *clientOp) bool { return o.value == added })
+			again := grows && i >= 0 && strings.Contains(change.Old.Text, added)
 			alsoWritesText := func(o *clientOp) bool {
-				return o != appends[c.Key][i] && o.key == c.Key && strings.Contains(o.value, added)
+				return o != appends[change.Key][i] && o.key == change.Key && strings.Contains(o.value, added)
 			}
 			if !again || slices.ContainsFunc(r.operations, alsoWritesText) {
 				continue
@@ -186,16 +192,16 @@ var appliedTwice = &rule{
 
 			// Several Appends may be duplicated. For a violation of check.ExactlyOnce, choose a duplicate that a
 			// client read. If the trace hit its size limit, it may lack that read, so accept any duplicate.
-			o := appends[c.Key][i]
+			o := appends[change.Key][i]
 			readTwice := slices.ContainsFunc(r.operations, func(read *clientOp) bool {
-				return read.key == c.Key && strings.Count(strings.Join(read.result, " "), added) > 1
+				return read.key == change.Key && strings.Count(strings.Join(read.result, " "), added) > 1
 			})
 			if r.symptom.Property == check.ExactlyOnce && !readTwice && !r.Full {
 				continue
 			}
 
-			return r.newFinding(c.At, i18n.Sprintf("Server %d applies an Append of client %d to %s a second time.",
-				"服务器 %d 把客户端 %d 的一次 Append 再次应用到 %s。", c.Server, o.client, c.Field()), r.showDuplicate(o, c))
+			return r.newFinding(change.At, i18n.Sprintf("Server %d applies an Append of client %d to %s a second time.",
+				"服务器 %d 把客户端 %d 的一次 Append 再次应用到 %s。", change.Server, o.client, change.Field()), r.showDuplicate(o, change))
 		}
 		return nil
 	},
@@ -212,29 +218,29 @@ var valuesDiffer = &rule{
 	checkService: func(r serviceContext) *finding {
 		longest := map[string]exectrace.Change{}
 		appends := map[string][]*clientOp{}
-		for _, c := range r.valueChanges() {
-			if _, ok := appends[c.Key]; !ok {
-				appends[c.Key] = r.distinctAppends(c.Key)
+		for _, change := range r.valueChanges() {
+			if _, ok := appends[change.Key]; !ok {
+				appends[change.Key] = r.distinctAppends(change.Key)
 			}
 
-			// c.New.Text is the longest string in the map entry. Check that it really is the key's whole value. It
-			// could be another field, such as the writer's name, or just one piece of the value.
-			isValue := slices.ContainsFunc(appends[c.Key], func(o *clientOp) bool {
-				return strings.HasSuffix(c.New.Text, o.value)
+			// change.New.Text is the longest string in the map entry. Check that this string really is the key's whole
+			// value. It could be another field, such as the writer's name, or just one piece of the value.
+			isValue := slices.ContainsFunc(appends[change.Key], func(o *clientOp) bool {
+				return strings.HasSuffix(change.New.Text, o.value)
 			})
-			inPieces := slices.ContainsFunc(appends[c.Key], func(o *clientOp) bool {
-				return strings.Contains(c.New.All, o.value) && !strings.Contains(c.New.Text, o.value)
+			inPieces := slices.ContainsFunc(appends[change.Key], func(o *clientOp) bool {
+				return strings.Contains(change.New.All, o.value) && !strings.Contains(change.New.Text, o.value)
 			})
 
-			switch other := longest[c.Key]; {
-			case !isValue, inPieces, strings.HasPrefix(other.New.Text, c.New.Text):
-			case strings.HasPrefix(c.New.Text, other.New.Text):
-				longest[c.Key] = c
+			switch other := longest[change.Key]; {
+			case !isValue, inPieces, strings.HasPrefix(other.New.Text, change.New.Text):
+			case strings.HasPrefix(change.New.Text, other.New.Text):
+				longest[change.Key] = change
 			default:
-				return r.newFinding(c.At, i18n.Sprintf(
+				return r.newFinding(change.At, i18n.Sprintf(
 					"Server %d stores a value in %s that conflicts with an earlier one on server %d. Clients only append to this key, but neither value begins with the other.",
 					"服务器 %d 存入 %s 的值与服务器 %d 上更早的值冲突。客户端对这个键只做追加，但两个值都不是对方的前缀。",
-					c.Server, c.Field(), other.Server), r.showDivergence(c))
+					change.Server, change.Field(), other.Server), r.showDivergence(change))
 			}
 		}
 		return nil
@@ -337,7 +343,7 @@ var notAwaited = &rule{
 // answerSource and clientWaits skip sharded services. In those, a result usually goes wrong when a shard moves, far
 // from the lines that handle the request.
 
-// lockTaken shows the lines that let the Acquire in a failure succeed.
+// lockTaken applies if the failure involves a call of a lock's Acquire. It shows the lines that let the call succeed.
 var lockTaken = &rule{
 	name: "lock-taken",
 	checkService: func(r serviceContext) *finding {
