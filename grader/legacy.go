@@ -169,8 +169,8 @@ func (r *Reproducer) withLegacyBehavior(ctx context.Context, p *Program) *Progra
 	}
 
 	// Both of these schemas interpret RPCs by their names, as different earlier releases did.
-	for _, v := range []*schema.Schema{nil, schema.Trusting} {
-		if byNames := strict.withSchema(v); repeats(byNames) {
+	for _, oldSchema := range []*schema.Schema{nil, schema.Trusting} {
+		if byNames := strict.withSchema(oldSchema); repeats(byNames) {
 			return byNames
 		}
 	}

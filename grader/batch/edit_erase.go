@@ -206,30 +206,30 @@ func (e *eraser) rewrite(next ledger.Entry) (*folder, error) {
 	sources := e.names.redactSources(e.log, e.owns)
 
 	var failure error
-	log := e.log.Rewrite(next, func(f *ledger.Entry) {
-		if f.Input != nil {
-			e.removeFromInput(f, index)
+	log := e.log.Rewrite(next, func(entry *ledger.Entry) {
+		if entry.Input != nil {
+			e.removeFromInput(entry, index)
 		}
-		e.names.redact(f, sources)
-		if f.Course != nil {
-			course := *f.Course
+		e.names.redact(entry, sources)
+		if entry.Course != nil {
+			course := *entry.Course
 			text, err := e.redactCourse(course.Text)
 			course.Text = text
 			course.Source = e.names.redactPath(course.Source, "")
-			f.Course = &course
+			entry.Course = &course
 			failure = cmp.Or(failure, err)
 		}
-		if f.Results != nil {
-			results := *f.Results
+		if entry.Results != nil {
+			results := *entry.Results
 			results.Keys = maps.Clone(results.Keys)
-			f.Results = &results
+			entry.Results = &results
 			maps.DeleteFunc(results.Keys, func(submission, _ string) bool { return gone[submission] })
 		}
-		for _, list := range []*[]ledger.Person{&f.Removed, &f.Restored} {
+		for _, list := range []*[]ledger.Person{&entry.Removed, &entry.Restored} {
 			*list = slices.DeleteFunc(slices.Clone(*list), func(p ledger.Person) bool { return e.isStudent(&p) })
 		}
-		f.Namesakes = maps.Clone(f.Namesakes)
-		maps.DeleteFunc(f.Namesakes, func(_ string, p ledger.Person) bool { return e.isStudent(&p) })
+		entry.Namesakes = maps.Clone(entry.Namesakes)
+		maps.DeleteFunc(entry.Namesakes, func(_ string, p ledger.Person) bool { return e.isStudent(&p) })
 		index++
 	}, time.Now())
 	if failure != nil {
@@ -249,8 +249,8 @@ func (e *eraser) rewrite(next ledger.Entry) (*folder, error) {
 // ownSubmissions maps the hash of each submission to whether it belongs only to the student.
 func (e *eraser) ownSubmissions() map[string]bool {
 	own := map[string]bool{rejectionHash(e.student.ID, Nothing): true}
-	for _, f := range e.log {
-		for _, file := range f.Input.Files() {
+	for _, entry := range e.log {
+		for _, file := range entry.Input.Files() {
 			for _, a := range file.Attempts {
 				if before, known := own[a.Submission]; before || !known {
 					own[a.Submission] = e.owns(*a)
@@ -266,8 +266,8 @@ func (e *eraser) ownSubmissions() map[string]bool {
 
 // removeFromInput removes the student from the input of the ledger entry f, which has the given index in the ledger. A
 // teammate becomes the author of each attempt that the student submitted for a team.
-func (e *eraser) removeFromInput(f *ledger.Entry, index int) {
-	in := f.Input.Without(e.isStudent)
+func (e *eraser) removeFromInput(entry *ledger.Entry, index int) {
+	in := entry.Input.Without(e.isStudent)
 	in.Attempts = slices.DeleteFunc(in.Attempts, e.owns)
 	in.Unused = slices.DeleteFunc(slices.Clone(in.Unused), func(u lms.Unused) bool {
 		return e.names.MatchString(u.Path + " " + u.Reason.En)
@@ -285,13 +285,13 @@ func (e *eraser) removeFromInput(f *ledger.Entry, index int) {
 		})
 		// An attempt under a removed teammate's name would enroll the teammate again, so repeat the removal.
 		if teammate.Removed {
-			f.Removed = append(slices.Clip(f.Removed), teammate.Ref)
+			entry.Removed = append(slices.Clip(entry.Removed), teammate.Ref)
 		}
 	}
 
-	f.Input = in
+	entry.Input = in
 	if len(in.Attempts)+len(in.Tables) == 0 {
-		f.Input = nil
+		entry.Input = nil
 	}
 }
 
@@ -399,9 +399,9 @@ func (e *eraser) removePastGrades() error {
 
 // removeFiles deletes the student's feedback and all class-wide reports. It also deletes the submissions and results
 // that the ledger of f no longer refers to.
-func (s *Store) removeFiles(f *folder, student string) (err error) {
+func (s *Store) removeFiles(erased *folder, student string) (err error) {
 	s.removeTempFiles(0)
-	needed := referencedHashes(f.log, f.spec)
+	needed := referencedHashes(erased.log, erased.spec)
 	for _, kind := range []string{"records", "submissions", "traces", "costs"} {
 		entries, failure := os.ReadDir(filepath.Join(s.dir, kind))
 		err = cmp.Or(err, failure)

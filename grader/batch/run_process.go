@@ -177,17 +177,17 @@ func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *R
 		Dir: ".", Files: files.FS(), Folder: j.Spec.Folder, Edition: j.Spec.Profile, OnReference: j.Spec.Raft.IsReference(),
 		Modules: append([]string{}, j.Spec.Modules...), // never nil, which would allow all modules
 	}
-	o := build.Options{
+	buildOptions := build.Options{
 		CacheDir:    j.CacheDir,
 		CacheServer: j.cacheServer,
 		ModuleDir:   ModuleDir,
 		Limits:      buildLimits(j.Spec.Limits),
 	}
 	if j.interpretedTest != "" {
-		return gradeInterpreted(ctx, lab, src, o, spec, j.interpretedTest)
+		return gradeInterpreted(ctx, lab, src, buildOptions, spec, j.interpretedTest)
 	}
 
-	program, err := grader.Build(ctx, lab, src, o)
+	program, err := grader.Build(ctx, lab, src, buildOptions)
 	if err != nil {
 		return nil, err
 	}
@@ -199,11 +199,11 @@ func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *R
 		return nil, err
 	}
 
-	e := explain.Options{Causes: true, Vet: explain.FindingsIn(ctx, lab, src), Variables: true, Batch: new(explain.Batch)}
+	explainOptions := explain.Options{Causes: true, Vet: explain.FindingsIn(ctx, lab, src), Variables: true, Batch: new(explain.Batch)}
 	if j.Player {
-		e.Batch.Keep = reply.keepTrace
+		explainOptions.Batch.Keep = reply.keepTrace
 	}
-	if err := explain.Failures(ctx, program, res, e); err != nil {
+	if err := explain.Failures(ctx, program, res, explainOptions); err != nil {
 		return nil, err
 	}
 	if err := grader.FindRaces(ctx, program, res, grader.Options{Workers: 1}); err != nil {
@@ -211,7 +211,7 @@ func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *R
 	}
 	// Students see the findings of "grade vet" only if all tests pass. Store the findings after a failure too, because
 	// the course file may hide or drop the failing test.
-	explain.AddFindings(lab, res, e.Vet)
+	explain.AddFindings(lab, res, explainOptions.Vet)
 
 	if !j.Player {
 		return res, nil
@@ -330,9 +330,9 @@ type prefixWriter struct {
 	max int
 }
 
-func (t *prefixWriter) Write(p []byte) (int, error) {
-	if room := t.max - t.buf.Len(); room > 0 {
-		t.buf.Write(p[:min(room, len(p))])
+func (w *prefixWriter) Write(p []byte) (int, error) {
+	if room := w.max - w.buf.Len(); room > 0 {
+		w.buf.Write(p[:min(room, len(p))])
 	}
 	return len(p), nil
 }

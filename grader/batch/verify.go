@@ -191,11 +191,11 @@ func (v *Verification) compareRecords(was, is *Record) {
 }
 
 // decodeJSON decodes valid JSON into maps, slices and scalars.
-func decodeJSON(b []byte) (f any) {
-	if err := json.Unmarshal(b, &f); err != nil {
+func decodeJSON(b []byte) (value any) {
+	if err := json.Unmarshal(b, &value); err != nil {
 		panic(err) // it was encoded a moment ago
 	}
-	return f
+	return value
 }
 
 // compareJSON records a difference for each field in which two decoded JSON values differ. The path locates the values

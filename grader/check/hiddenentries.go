@@ -31,18 +31,18 @@ type saveHistory struct {
 
 // mayExist reports whether a leader may have appended an entry without a call of Start. Such entries show only in the
 // saved state, so the result is also true for a program that never saves.
-func (o *hiddenEntries) mayExist() bool { return o.found || !o.anySave }
+func (h *hiddenEntries) mayExist() bool { return h.found || !h.anySave }
 
 // boot resets the history of server n, except for its saved state.
-func (o *hiddenEntries) boot(n int) { o.servers[n] = saveHistory{state: o.servers[n].state} }
+func (h *hiddenEntries) boot(n int) { h.servers[n] = saveHistory{state: h.servers[n].state} }
 
 // beginStep is called when a server receives an event, and evaluates the server's previous step. If the saved state
 // changed in that step without a Start or a snapshot, the server may have appended a hidden entry. That counts only if
 // the server ended the step as leader (the parameter `leads`), because a leader that stepped down had a new term to
 // save.
-func (o *hiddenEntries) beginStep(r *sim.Record, leads bool) {
-	s := &o.servers[r.Node]
-	o.found = o.found || (s.unexplainedInStep && leads)
+func (h *hiddenEntries) beginStep(r *sim.Record, leads bool) {
+	s := &h.servers[r.Node]
+	h.found = h.found || (s.unexplainedInStep && leads)
 	s.unexplainedInStep = false
 
 	if !leads {
@@ -59,20 +59,20 @@ func (o *hiddenEntries) beginStep(r *sim.Record, leads bool) {
 //
 // This test can wrongly find a hidden entry: requests that cannot be decoded all have term 0, and a PreVote request
 // can have the same term as the RequestVote after it. Such a mistake is safe, because it only turns checkCommit off.
-func (o *hiddenEntries) call(n int, q sentCall, termOf func(sentCall) uint64) {
-	s := &o.servers[n]
-	if s.unexplainedSinceCall && s.lastCall != nil && !o.found {
-		o.found = termOf(*s.lastCall) == termOf(q)
+func (h *hiddenEntries) call(n int, sent sentCall, termOf func(sentCall) uint64) {
+	s := &h.servers[n]
+	if s.unexplainedSinceCall && s.lastCall != nil && !h.found {
+		h.found = termOf(*s.lastCall) == termOf(sent)
 	}
-	s.lastCall = &q
+	s.lastCall = &sent
 	s.unexplainedSinceCall = false
 }
 
 // save records that a server saved its state. It marks the save as unexplained if the state changed, and neither a
 // call of Start nor a new snapshot accounts for the change. The parameter `snapshot` is true if the save contains a
 // new snapshot.
-func (o *hiddenEntries) save(r *sim.Record, snapshot bool) {
-	s := &o.servers[r.Node]
+func (h *hiddenEntries) save(r *sim.Record, snapshot bool) {
+	s := &h.servers[r.Node]
 	switch {
 	case bytes.Equal(s.state, r.Data) || snapshot:
 	case s.unsavedStarts > 0:
@@ -83,5 +83,5 @@ func (o *hiddenEntries) save(r *sim.Record, snapshot bool) {
 	}
 
 	s.state = r.Data
-	o.anySave = true
+	h.anySave = true
 }

@@ -25,7 +25,7 @@ func (w *Workspace) Rename(texts Files, name string, at int, to string) (edits [
 	}
 
 	f := w.open(texts)
-	x, p, id, decl := f.resolveAt(name, at)
+	file, p, id, decl := f.resolveAt(name, at)
 	if f.place(decl) == nil {
 		return nil, i18n.New(
 			"Only names that are declared in your folder can be changed.",
@@ -36,7 +36,7 @@ func (w *Workspace) Rename(texts Files, name string, at int, to string) (edits [
 	}
 
 	old := id.Name
-	start := x.offset(id.Pos())
+	start := file.offset(id.Pos())
 	uses := f.findUses(decl)
 	edits = slices.Clone(uses)
 	if m, ok := p.info.ObjectOf(id).(*types.Func); ok && m.Signature().Recv() != nil {
@@ -61,7 +61,7 @@ func (w *Workspace) Rename(texts Files, name string, at int, to string) (edits [
 	// The renamed declaration must have as many uses as before. A different number means that it now shadows another
 	// declaration, or is shadowed. To find the identifier in the edited file, shift its offset by the preceding edits.
 	for _, e := range edits {
-		if e.File == name && e.From < x.offset(id.Pos()) {
+		if e.File == name && e.From < file.offset(id.Pos()) {
 			start += len(e.Text) - (e.To - e.From)
 		}
 	}
@@ -90,15 +90,15 @@ func Apply(texts Files, edits []Edit) Files {
 func (f *folder) findUses(decl token.Pos) []Edit {
 	var uses []Edit
 	for _, p := range f.loadAll() {
-		for _, x := range p.files {
+		for _, file := range p.files {
 			var parents []ast.Node
-			ast.Inspect(x.ast, func(n ast.Node) bool {
+			ast.Inspect(file.ast, func(n ast.Node) bool {
 				if n == nil {
 					parents = parents[1:]
 					return true
 				}
 				if id, ok := n.(*ast.Ident); ok && decl.IsValid() && f.declarationPos(p, id, parents) == decl {
-					uses = append(uses, x.edit(id.Pos(), id.End(), ""))
+					uses = append(uses, file.edit(id.Pos(), id.End(), ""))
 				}
 				parents = append([]ast.Node{n}, parents...)
 				return true
@@ -113,10 +113,10 @@ func (f *folder) findUses(decl token.Pos) []Edit {
 func (f *folder) replaceLiterals(old, new string) []Edit {
 	var edits []Edit
 	for _, p := range f.loadAll() {
-		for _, x := range p.files {
-			ast.Inspect(x.ast, func(n ast.Node) bool {
+		for _, file := range p.files {
+			ast.Inspect(file.ast, func(n ast.Node) bool {
 				if lit, ok := n.(*ast.BasicLit); ok && lit.Value == old {
-					edits = append(edits, x.edit(lit.Pos(), lit.End(), new))
+					edits = append(edits, file.edit(lit.Pos(), lit.End(), new))
 				}
 				return true
 			})

@@ -100,7 +100,7 @@ func (r *typeRun) check(importPath string) (*gotypes.Package, error) {
 	if p := r.done[importPath]; p != nil {
 		return p, nil
 	}
-	u := r.packages[importPath]
+	sources := r.packages[importPath]
 	if r.started[importPath] {
 		return nil, errors.New("import cycle not allowed")
 	}
@@ -115,12 +115,12 @@ func (r *typeRun) check(importPath string) (*gotypes.Package, error) {
 	if other != nil {
 		goLine = other.GoLine
 	}
-	for _, name := range u.Files {
+	for _, name := range sources.Files {
 		byStudent := other == nil && r.t.parsedFiles[name] != nil
 		editable = editable || byStudent
 		source += string(r.t.Files[name])
 	}
-	editable = editable || u.Dir == r.t.Main
+	editable = editable || sources.Dir == r.t.Main
 
 	cached := r.c.cache[importPath]
 	unchanged := cached.pkg != nil && cached.source == source
@@ -131,7 +131,7 @@ func (r *typeRun) check(importPath string) (*gotypes.Package, error) {
 
 	fset := token.NewFileSet()
 	var files []*ast.File
-	for _, name := range u.Files {
+	for _, name := range sources.Files {
 		f, err := parser.ParseFile(fset, name, r.t.Files[name], parser.SkipObjectResolution|parser.ParseComments)
 		if err != nil {
 			return nil, err // unexpected, because Prepare already parsed the file
@@ -150,7 +150,7 @@ func (r *typeRun) check(importPath string) (*gotypes.Package, error) {
 		Error: func(err error) { r.recordError(fset, err) },
 	}
 	var info *gotypes.Info
-	if editable && u.Dir != r.t.Main {
+	if editable && sources.Dir != r.t.Main {
 		info = &gotypes.Info{
 			Types: make(map[ast.Expr]gotypes.TypeAndValue), Instances: make(map[*ast.Ident]gotypes.Instance),
 			Defs: make(map[*ast.Ident]gotypes.Object), Uses: make(map[*ast.Ident]gotypes.Object),

@@ -86,20 +86,20 @@ func (q *client) setUp(ctx context.Context) (work jetstream.Stream, inputs, resu
 }
 
 // put stores an object atomically. If keepExisting is true, it doesn't overwrite an object of the same name.
-func (q *client) put(ctx context.Context, b jetstream.ObjectStore, name string, data []byte, keepExisting bool) error {
+func (q *client) put(ctx context.Context, bucket jetstream.ObjectStore, name string, data []byte, keepExisting bool) error {
 	return q.retryWithTimeout(ctx, objectTimeout, func(ctx context.Context) error {
 		if keepExisting {
-			if _, err := b.GetInfo(ctx, name); err == nil || !errors.Is(err, jetstream.ErrObjectNotFound) {
+			if _, err := bucket.GetInfo(ctx, name); err == nil || !errors.Is(err, jetstream.ErrObjectNotFound) {
 				return err
 			}
 		}
-		_, err := b.PutBytes(ctx, name, data)
+		_, err := bucket.PutBytes(ctx, name, data)
 		return err
 	})
 }
 
 // get returns an object, or nil if it does not exist.
-func (q *client) get(ctx context.Context, b jetstream.ObjectStore, name string) ([]byte, error) {
+func (q *client) get(ctx context.Context, bucket jetstream.ObjectStore, name string) ([]byte, error) {
 	var data []byte
 	timeout := requestTimeout
 	err := q.retryWithTimeout(ctx, objectTimeout, func(ctx context.Context) error {
@@ -109,12 +109,12 @@ func (q *client) get(ctx context.Context, b jetstream.ObjectStore, name string) 
 		defer cancel()
 		timeout = min(2*timeout, objectTimeout)
 
-		info, err := b.GetInfo(ctx, name)
+		info, err := bucket.GetInfo(ctx, name)
 		if err == nil && info.Size > maxObject {
 			return fmt.Errorf("%s in the queue has %d bytes; the limit is %d", name, info.Size, maxObject)
 		}
 		if err == nil {
-			data, err = b.GetBytes(ctx, name)
+			data, err = bucket.GetBytes(ctx, name)
 		}
 		if errors.Is(err, jetstream.ErrObjectNotFound) {
 			data, err = nil, nil
@@ -125,9 +125,9 @@ func (q *client) get(ctx context.Context, b jetstream.ObjectStore, name string) 
 }
 
 // remove deletes an object if it exists.
-func (q *client) remove(ctx context.Context, b jetstream.ObjectStore, name string) error {
+func (q *client) remove(ctx context.Context, bucket jetstream.ObjectStore, name string) error {
 	return q.retry(ctx, func(ctx context.Context) error {
-		if err := b.Delete(ctx, name); !errors.Is(err, jetstream.ErrObjectNotFound) {
+		if err := bucket.Delete(ctx, name); !errors.Is(err, jetstream.ErrObjectNotFound) {
 			return err
 		}
 		return nil

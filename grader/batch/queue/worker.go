@@ -223,10 +223,10 @@ func (k *workerState) checkIdle(ctx context.Context) error {
 		if m == nil {
 			continue
 		}
-		if o, err := readOrder(m.Data); err == nil {
+		if order, err := readOrder(m.Data); err == nil {
 			return &Error{
 				Kind: OtherGrader, Server: k.server,
-				Ours: graderName(batch.Version(), k.w.GoRelease), Theirs: graderName(o.Spec.Grader, o.Spec.Go),
+				Ours: graderName(batch.Version(), k.w.GoRelease), Theirs: graderName(order.Spec.Grader, order.Spec.Go),
 			}
 		}
 	}
@@ -239,7 +239,7 @@ func (k *workerState) handle(ctx context.Context, m jetstream.Msg) (ok bool, err
 	if err != nil {
 		return true, m.Term()
 	}
-	o, err := readOrder(m.Data())
+	order, err := readOrder(m.Data())
 	if err != nil {
 		k.notify(Event{Kind: Damaged, Err: err})
 		return true, k.ack(ctx, m) // the sender will resend the job
@@ -250,26 +250,26 @@ func (k *workerState) handle(ctx context.Context, m jetstream.Msg) (ok bool, err
 	go k.keepAlive(alive, m)
 
 	// An earlier worker may have stored the result without acknowledging the message.
-	_, rec, err := k.getResult(ctx, o.Key)
+	_, rec, err := k.getResult(ctx, order.Key)
 	if err != nil {
 		return false, err
 	}
 	if rec != nil && rec.Verdict.Final() {
-		return true, k.finish(ctx, m, o, nil)
+		return true, k.finish(ctx, m, order, nil)
 	}
 
 	tries := int(meta.NumDelivered)
-	k.notify(Event{Kind: Took, Key: o.Key, Tries: tries})
-	j := &batch.Job{Key: o.Key, Submission: o.Submission, Spec: o.Spec}
+	k.notify(Event{Kind: Took, Key: order.Key, Tries: tries})
+	j := &batch.Job{Key: order.Key, Submission: order.Submission, Spec: order.Spec}
 	if tries > MaxTries {
 		r := j.Abandon(
 			i18n.Sprintf("%d workers were lost while grading it", "有 %d 个工作进程在评分时丢失", tries-1),
 			i18n.New("This submission may crash machines: grade it alone, on a machine that you can afford to lose.",
 				"这份提交可能会使机器崩溃：请在一台可以损失的机器上单独评分。"))
-		return true, k.finish(ctx, m, o, r)
+		return true, k.finish(ctx, m, order, r)
 	}
 
-	j, err = k.loadJob(ctx, o)
+	j, err = k.loadJob(ctx, order)
 	if err != nil {
 		return false, err
 	}
@@ -286,7 +286,7 @@ func (k *workerState) handle(ctx context.Context, m jetstream.Msg) (ok bool, err
 		k.nc.FlushTimeout(time.Second)
 		return false, err
 	}
-	rec, err = r.Check(o.Key)
+	rec, err = r.Check(order.Key)
 	if err != nil {
 		return false, err
 	}
@@ -296,11 +296,11 @@ func (k *workerState) handle(ctx context.Context, m jetstream.Msg) (ok bool, err
 	settled := rec.Verdict.Final() || rec.Unrecognized
 	if !settled && tries < MaxTries {
 		// This machine failed, not the submission. Another machine may succeed.
-		k.notify(Event{Kind: Finished, Key: o.Key, Verdict: string(rec.Verdict), Err: errors.New(rec.Reason.En)})
+		k.notify(Event{Kind: Finished, Key: order.Key, Verdict: string(rec.Verdict), Err: errors.New(rec.Reason.En)})
 		return false, k.retry(ctx, func(context.Context) error { return m.NakWithDelay(2 * time.Second) })
 	}
-	k.notify(Event{Kind: Finished, Key: o.Key, Verdict: string(rec.Verdict)})
-	return settled, k.finish(ctx, m, o, r)
+	k.notify(Event{Kind: Finished, Key: order.Key, Verdict: string(rec.Verdict)})
+	return settled, k.finish(ctx, m, order, r)
 }
 
 // keepAlive periodically tells the server that the job in m is still being graded, until ctx ends.
@@ -318,19 +318,19 @@ func (k *workerState) keepAlive(ctx context.Context, m jetstream.Msg) {
 }
 
 // finish stores the result r unless it is nil, announces that the job is done, and removes the job from the queue.
-func (k *workerState) finish(ctx context.Context, m jetstream.Msg, o *workOrder, r *batch.Reply) error {
+func (k *workerState) finish(ctx context.Context, m jetstream.Msg, order *workOrder, r *batch.Reply) error {
 	if r != nil {
 		b, err := json.Marshal(r)
 		if err != nil {
 			return err
 		}
-		if err := k.put(ctx, k.results, o.Key, b, false); err != nil {
+		if err := k.put(ctx, k.results, order.Key, b, false); err != nil {
 			return err
 		}
 	}
 
 	// If this announcement is lost, the sender's periodic check finds the result.
-	k.nc.Publish(doneSubjects+"."+k.grader, []byte(o.Key))
+	k.nc.Publish(doneSubjects+"."+k.grader, []byte(order.Key))
 	return k.ack(ctx, m)
 }
 

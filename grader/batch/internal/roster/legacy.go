@@ -34,9 +34,9 @@ func repeatCorrectsTeams(e *ledger.Entry) bool { return e.Legacy() }
 // correctsLastAttempt reports whether st, a time from the entry's roster file, corrects the last of several attempts.
 // The attempts must be sorted, the oldest first. Only format 1 allows this correction, and only if the attempt remains
 // the last one.
-func correctsLastAttempt(e *ledger.Entry, st timeReport, all []*Attempt) bool {
+func correctsLastAttempt(e *ledger.Entry, reported timeReport, all []*Attempt) bool {
 	n := len(all)
-	return n > 1 && e.Legacy() && st.at.After(all[n-2].submitTime.at)
+	return n > 1 && e.Legacy() && reported.at.After(all[n-2].submitTime.at)
 }
 
 // teamKey returns the groupKey of a cell, or "" for a placeholder such as "n/a". Release 47a1d1d5 stored such

@@ -399,10 +399,10 @@ func afterElection(play func(*script)) *script {
 
 // reportedMessages replays a run, and returns the messages of the harmful findings. It considers only the given rule,
 // or all rules if the argument is nil.
-func reportedMessages(r *replay, of *rule) (said []string) {
+func reportedMessages(r *replay, only *rule) (said []string) {
 	r.play()
 	for _, f := range r.findings {
-		if (of == nil || f.rule == of) && !r.isHarmless(f) {
+		if (only == nil || f.rule == only) && !r.isHarmless(f) {
 			f.lines() // must not panic on a trace without executed statements
 			said = append(said, f.message.En)
 		}

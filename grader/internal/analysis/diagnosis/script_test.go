@@ -206,22 +206,22 @@ func (s *script) deliver(m sim.Record) {
 
 // handle delivers request q, and returns the reply, which is sent but not yet delivered. If `change` is not nil, the
 // receiver applies it to its variables and saves them before replying. `yes` is the reply's success flag.
-func (s *script) handle(q sim.Record, change func(*variables), yes bool) sim.Record {
-	s.deliver(q)
+func (s *script) handle(request sim.Record, change func(*variables), yes bool) sim.Record {
+	s.deliver(request)
 	if change != nil {
-		s.setAndSave(q.Peer, change)
+		s.setAndSave(request.Peer, change)
 	}
-	return s.reply(q, answer{s.vars[q.Peer].term, yes})
+	return s.reply(request, answer{s.vars[request.Peer].term, yes})
 }
 
-func (s *script) reply(q sim.Record, a answer) sim.Record {
+func (s *script) reply(request sim.Record, a answer) sim.Record {
 	s.ids++
 	rec := sim.Record{
-		Kind: sim.RecSend, Node: q.Peer, Peer: q.Node, ID: s.ids, Call: q.ID, Term: uint64(sim.MsgReply), Name: q.Name,
+		Kind: sim.RecSend, Node: request.Peer, Peer: request.Node, ID: s.ids, Call: request.ID, Term: uint64(sim.MsgReply), Name: request.Name,
 		Data: encode(a),
 	}
 	s.add(rec)
-	s.reportStatus(q.Peer)
+	s.reportStatus(request.Peer)
 	return rec
 }
 
@@ -304,23 +304,23 @@ func (s *script) start(n int, off int64) {
 
 // replicate sends a follower the whole log of leader n, and updates the leader's matchIndex after the reply.
 func (s *script) replicate(n, to int) {
-	l := s.vars[n]
-	args := appendArgs{Term: l.term, PrevLogIndex: l.base, LeaderCommit: l.commit, Entries: entries(l.base+1, l.log...)}
-	if l.base > 0 {
+	leaderVars := s.vars[n]
+	args := appendArgs{Term: leaderVars.term, PrevLogIndex: leaderVars.base, LeaderCommit: leaderVars.commit, Entries: entries(leaderVars.base+1, leaderVars.log...)}
+	if leaderVars.base > 0 {
 		args.PrevLogTerm = 1
 	}
 
 	s.call(n, to, args, func(v *variables) {
-		if v.term < l.term {
-			v.term, v.vote = l.term, -1
+		if v.term < leaderVars.term {
+			v.term, v.vote = leaderVars.term, -1
 		}
 		v.role = follower
-		v.base = l.base
-		v.log = l.log
-		v.commit = l.commit
+		v.base = leaderVars.base
+		v.log = leaderVars.log
+		v.commit = leaderVars.commit
 	}, true)
 
-	s.set(n, func(v *variables) { v.match[to] = l.base + int64(len(l.log)) })
+	s.set(n, func(v *variables) { v.match[to] = leaderVars.base + int64(len(leaderVars.log)) })
 }
 
 func (s *script) commit(n int, index int64) { s.set(n, func(v *variables) { v.commit = index }) }

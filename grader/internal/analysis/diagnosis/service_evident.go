@@ -76,18 +76,18 @@ func (r *FailedRun) findMissingMaybe(x *timeline.Explanation) *Cause {
 		}
 
 		x.Steps = r.Timeline.Follow(r.Violation, r.Messages, o, earlier[done], last)
-		c := newCause(missingMaybe, kindWrong, o.End, o.Node)
-		c.What = i18n.Sprintf("Client %d sends a Put more than once. It takes effect, but the clerk returns ErrVersion instead of ErrMaybe.",
+		cause := newCause(missingMaybe, kindWrong, o.End, o.Node)
+		cause.What = i18n.Sprintf("Client %d sends a Put more than once. It takes effect, but the clerk returns ErrVersion instead of ErrMaybe.",
 			"客户端 %d 把一个 Put 发送了不止一次。它已经生效，clerk 却返回 ErrVersion 而不是 ErrMaybe。", o.Node-r.Servers)
 
 		// In a sharded service, an outer clerk calls one inner clerk per group. An inner clerk doesn't know about
 		// requests to other groups, so it can be at fault only if all retries went to the same group.
 		since := o.Tries[slices.Index(o.Tries, earlier[done]):]
 		if !slices.ContainsFunc(since, func(t *timeline.Try) bool { return t.Group != last.Group }) {
-			c.addLines(r.showReturns(r.group, o))
+			cause.addLines(r.showReturns(r.group, o))
 		}
-		c.addLines(r.showReturns(r.clerk, o))
-		return c
+		cause.addLines(r.showReturns(r.clerk, o))
+		return cause
 	}
 	return nil
 }
@@ -168,11 +168,11 @@ func (r *FailedRun) findReturnedRefusal(x *timeline.Explanation) *Cause {
 		return nil
 	}
 
-	c := newCause(refusalReturned, kindWrong, o.End, o.Node)
-	c.What = i18n.Sprintf("Client %d returns %s from %s, instead of trying again.", "客户端 %[1]d 从 %[3]s 返回了 %[2]s，而没有重试。",
+	cause := newCause(refusalReturned, kindWrong, o.End, o.Node)
+	cause.What = i18n.Sprintf("Client %d returns %s from %s, instead of trying again.", "客户端 %[1]d 从 %[3]s 返回了 %[2]s，而没有重试。",
 		o.Node-r.Servers, o.Err, o.Name)
-	c.addLines(r.showReturns(clerk, o))
-	return c
+	cause.addLines(r.showReturns(clerk, o))
+	return cause
 }
 
 // findDeposedSubmit looks for a Submit that fails the test after its server stopped being the leader.
@@ -183,23 +183,23 @@ func (r *FailedRun) findDeposedSubmit(x *timeline.Explanation) *Cause {
 			continue
 		}
 
-		var c *Cause
+		var cause *Cause
 		switch {
 		case o.End == v.Time && o.Err == "OK" && r.violates(check.CommitWithoutMajority, check.Linearizability):
-			c = newCause(foreignResult, kindAnswer, v.Time, o.Node)
-			c.What = i18n.Sprintf("Server %d stops being the leader while Submit waits, and then Submit returns OK.",
+			cause = newCause(foreignResult, kindAnswer, v.Time, o.Node)
+			cause.What = i18n.Sprintf("Server %d stops being the leader while Submit waits, and then Submit returns OK.",
 				"Submit 等待期间，服务器 %d 不再是领导者，之后 Submit 却返回了 OK。", o.Node)
-			c.addLines(r.showSignatures(slices.Concat(r.rsm.Named("Submit"), applyReaders(r.rsm)), i18n.Text{}))
+			cause.addLines(r.showSignatures(slices.Concat(r.rsm.Named("Submit"), applyReaders(r.rsm)), i18n.Text{}))
 		case !o.Returned() && o.Node == v.Server && r.violates(check.ClientProgress):
-			c = newCause(submitWaits, kindStall, v.Time, o.Node)
-			c.What = i18n.Sprintf("Server %d stops being the leader while Submit waits, and Submit keeps waiting.",
+			cause = newCause(submitWaits, kindStall, v.Time, o.Node)
+			cause.What = i18n.Sprintf("Server %d stops being the leader while Submit waits, and Submit keeps waiting.",
 				"Submit 等待期间，服务器 %d 不再是领导者，而 Submit 仍在等待。", o.Node)
-			c.addLines(r.showSignatures(r.rsm.Named("Submit"), i18n.Text{}))
+			cause.addLines(r.showSignatures(r.rsm.Named("Submit"), i18n.Text{}))
 		default:
 			continue
 		}
 		x.Steps = r.Timeline.Follow(v, r.Messages, o)
-		return c
+		return cause
 	}
 	return nil
 }

@@ -356,17 +356,17 @@ func lacksPersist(r *FailedRun) *missingFeature {
 		return nil
 	}
 
-	g := &missingFeature{
+	missing := &missingFeature{
 		part: timeline.Persistence, functions: firstOf(r.raftMethod("persist"), r.raft.Named("Make")), showsRestart: true,
 		message: i18n.New("A server restarts, but Raft saves nothing yet.", "有服务器重启了，但 Raft 还没有保存任何内容。"),
 		advice: i18n.New("persist saves the term, the vote and the log. Call it whenever one of them changes. Make reads them "+
 			"back with readPersist.",
 			"persist 保存任期、投票和日志。它们之中任何一个改变时都要调用它。Make 再用 readPersist 把它们读回来。"),
 	}
-	if g.functions.Mentions(saving...) {
-		g.message = i18n.New("A server restarts, but nothing calls persist yet.", "有服务器重启了，但还没有代码调用 persist。")
+	if missing.functions.Mentions(saving...) {
+		missing.message = i18n.New("A server restarts, but nothing calls persist yet.", "有服务器重启了，但还没有代码调用 persist。")
 	}
-	return g
+	return missing
 }
 
 func lacksReadPersist(r *FailedRun) *missingFeature {
@@ -374,7 +374,7 @@ func lacksReadPersist(r *FailedRun) *missingFeature {
 		return nil
 	}
 
-	g := &missingFeature{
+	missing := &missingFeature{
 		part: timeline.Persistence, showsRestart: true,
 		message: i18n.New("A server restarts, but Raft doesn't read its saved state back yet.",
 			"有服务器重启了，但 Raft 还不会读回已保存的状态。"),
@@ -385,11 +385,11 @@ func lacksReadPersist(r *FailedRun) *missingFeature {
 
 	switch live := r.raft.Live(); {
 	case !live.Mentions("ReadRaftState"):
-		g.functions = firstOf(live.Named("readPersist").Stubs(), r.raft.Named("Make"))
+		missing.functions = firstOf(live.Named("readPersist").Stubs(), r.raft.Named("Make"))
 	case !live.Mentions("Decode", "Unmarshal"):
-		g.functions = live.Named("readPersist").Stubs()
+		missing.functions = live.Named("readPersist").Stubs()
 	}
-	return g
+	return missing
 }
 
 func lacksCompaction(r *FailedRun) *missingFeature {

@@ -221,23 +221,23 @@ func TestRecordedLabTestsGiveTheSameRun(t *testing.T) {
 
 	n, exact := 0, 0
 	for _, p := range lab.Parts {
-		for _, x := range p.Tests {
-			if x.Clients > 0 {
+		for _, test := range p.Tests {
+			if test.Clients > 0 {
 				continue
 			}
 
 			n++
 			var log CallLog
 			var want events
-			out := lab.Run(x, script.RunConfig{Seed: 1, Factory: referenceServers(), Recorder: &log, Watch: []sim.Watcher{&want}})
+			out := lab.Run(test, script.RunConfig{Seed: 1, Factory: referenceServers(), Recorder: &log, Watch: []sim.Watcher{&want}})
 			if out.Err != nil || out.Violation != nil {
-				t.Fatalf("%s/%s: the core fails: %v %v", p.Name, x.Name, out.Err, out.Violation)
+				t.Fatalf("%s/%s: the core fails: %v %v", p.Name, test.Name, out.Err, out.Violation)
 			}
 
 			// The run passed, so invent a violation that tells the CallLog where the scenarios end.
 			end := &check.Violation{Property: check.ElectionSafety, Time: out.Virtual}
-			scenarios := map[string]*Scenario{"moment by moment": log.Scenarios(x, 1, end)[0]}
-			if sc := log.exactScenario(x, 1, end); sc != nil {
+			scenarios := map[string]*Scenario{"moment by moment": log.Scenarios(test, 1, end)[0]}
+			if sc := log.exactScenario(test, 1, end); sc != nil {
 				scenarios["call by call"] = sc
 				exact++
 			}
@@ -246,13 +246,13 @@ func TestRecordedLabTestsGiveTheSameRun(t *testing.T) {
 				var got events
 				again := sc.Run(t.Context(), referenceServers(), &got)
 				if again.Err != nil {
-					t.Errorf("%s/%s: %s, its run is no scenario: %v", p.Name, x.Name, how, again.Err)
+					t.Errorf("%s/%s: %s, its run is no scenario: %v", p.Name, test.Name, how, again.Err)
 					continue
 				}
 				for i, sc := range want {
 					if i == len(got) || got[i] != sc {
 						t.Errorf("%s/%s: %s, record %d of %d: expected %+v, found %+v",
-							p.Name, x.Name, how, i, len(want), sc, got[min(i, len(got)-1)])
+							p.Name, test.Name, how, i, len(want), sc, got[min(i, len(got)-1)])
 						break
 					}
 				}

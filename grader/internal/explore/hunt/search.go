@@ -54,17 +54,17 @@ func ScenarioSeed(seed uint64, index int) uint64 { return sim.NewRNG(seed, uint6
 // affects only how many scenarios run. If several fail, Search returns the one with the lowest index.
 func Search(ctx context.Context, o Options) (*SearchResult, error) {
 	var (
-		mu    sync.Mutex // guards next and s
-		next  = o.First
-		s     = &SearchResult{}
-		start = time.Now()
+		mu     sync.Mutex // guards next and s
+		next   = o.First
+		result = &SearchResult{}
+		start  = time.Now()
 	)
 	g, groupCtx := errgroup.WithContext(ctx)
 	g.SetLimit(max(o.Workers, 1))
 
 	// The caller of isDone must hold mu.
 	isDone := func() bool {
-		return s.Found != nil || groupCtx.Err() != nil || (o.Scenarios > 0 && next-o.First >= o.Scenarios) ||
+		return result.Found != nil || groupCtx.Err() != nil || (o.Scenarios > 0 && next-o.First >= o.Scenarios) ||
 			(o.Time > 0 && time.Since(start) >= o.Time)
 	}
 
@@ -94,13 +94,13 @@ func Search(ctx context.Context, o Options) (*SearchResult, error) {
 		if errors.Is(out.Err, script.ErrCancelled) && groupCtx.Err() == nil {
 			return nil // the time is up
 		}
-		if out.Violation != nil && (s.Found == nil || s.Found.Index > i) {
-			s.Found = &Found{Scenario: sc, Index: i, Violation: out.Violation}
+		if out.Violation != nil && (result.Found == nil || result.Found.Index > i) {
+			result.Found = &Found{Scenario: sc, Index: i, Violation: out.Violation}
 		}
-		s.Scenarios++
-		s.Virtual += out.Virtual
+		result.Scenarios++
+		result.Virtual += out.Virtual
 		if o.Progress != nil {
-			o.Progress(s.Scenarios)
+			o.Progress(result.Scenarios)
 		}
 		return out.Err
 	}
@@ -115,7 +115,7 @@ func Search(ctx context.Context, o Options) (*SearchResult, error) {
 		g.Go(runNext)
 	}
 	err := g.Wait()
-	return s, cmp.Or(ctx.Err(), err)
+	return result, cmp.Or(ctx.Err(), err)
 }
 
 // Run prints the scenario as a scenario file and runs that file, so replaying the file later gives the same run.

@@ -145,12 +145,12 @@ func (s *Shrinker) try(candidates []*Scenario) int {
 			next++
 			mu.Unlock()
 
-			fails, n, err := s.fails(candidates[i])
+			fails, cost, err := s.fails(candidates[i])
 
 			mu.Lock()
 			defer mu.Unlock()
-			costs[i] = n
-			total.add(n)
+			costs[i] = cost
+			total.add(cost)
 			switch {
 			case err != nil:
 				s.err = err
@@ -528,8 +528,8 @@ func (s *Shrinker) simplifyActions() {
 
 		switch a := s.best.Actions[i]; a.Op {
 		case FindLeader:
-			for v := range s.best.Servers {
-				if sc := s.best.withFixedLeader(i, v); sc.valid() {
+			for leaderID := range s.best.Servers {
+				if sc := s.best.withFixedLeader(i, leaderID); sc.valid() {
 					candidates = append(candidates, sc)
 				}
 			}
@@ -625,11 +625,11 @@ func (sc *Scenario) without(i, j int) *Scenario {
 
 // withFixedLeader returns a copy of the scenario that lacks the FindLeader action at index i. The actions that used
 // its result get fixed server numbers, as if server v were the leader.
-func (sc *Scenario) withFixedLeader(i, v int) *Scenario {
+func (sc *Scenario) withFixedLeader(i, leaderID int) *Scenario {
 	o := sc.without(i, i+1)
 	resolve := func(x NodeRef) NodeRef {
 		if x.FromLeader {
-			return NodeRef{N: (v + x.N) % sc.Servers}
+			return NodeRef{N: (leaderID + x.N) % sc.Servers}
 		}
 		return x
 	}

@@ -173,12 +173,12 @@ func (o *Observer) checkDropped(n int, old *disk) {
 func (o *Observer) checkConfirmation(c *schema.Call) {
 	n := c.To
 	leader := c.From
-	q := c.Request()
-	if q.Kind != schema.Append || len(q.Entries) == 0 || !o.termIsAtMost(n, q.Term.Or(0)) {
+	request := c.Request()
+	if request.Kind != schema.Append || len(request.Entries) == 0 || !o.termIsAtMost(n, request.Term.Or(0)) {
 		return
 	}
 
-	if e := o.entries[q.Entries[len(q.Entries)-1].Command]; o.lacks(n, e) {
+	if e := o.entries[request.Entries[len(request.Entries)-1].Command]; o.lacks(n, e) {
 		o.reportWrongStep(EntryUnsaved, n, e, i18n.Sprintf(
 			"Server %d confirms entry %d to server %d, but its saved log doesn't have that entry.",
 			"服务器 %d 向服务器 %[3]d 确认了条目 %[2]d，但它保存的日志里没有这个条目。", n, e.index, leader))

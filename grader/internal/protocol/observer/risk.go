@@ -36,12 +36,12 @@ func (o *Observer) TakeRisk() *Risk {
 	pending := o.pendingRisks
 	o.pendingRisks = o.pendingRisks[:0]
 
-	for _, s := range slices.Backward(pending) {
-		if s.entry == nil && s.saves == o.servers[s.server].disk.saves {
-			return &Risk{Server: s.server}
+	for _, risk := range slices.Backward(pending) {
+		if risk.entry == nil && risk.saves == o.servers[risk.server].disk.saves {
+			return &Risk{Server: risk.server}
 		}
-		if without := o.serversWithout(s.entry); 2*len(without) > len(o.servers) {
-			return &Risk{Server: s.server, Index: s.entry.index, Without: without}
+		if without := o.serversWithout(risk.entry); 2*len(without) > len(o.servers) {
+			return &Risk{Server: risk.server, Index: risk.entry.index, Without: without}
 		}
 	}
 	return nil

@@ -34,14 +34,14 @@ func (ev *evidence) add(m meaning, fields []Field, want ...int64) {
 
 // addIndex adds a sample that expects the log index a.index+offset. The three conventions are a log that starts at 1,
 // a log that starts at 0, and a log to which each leader adds a no-op entry that Start doesn't count.
-func (ev *evidence) addIndex(m meaning, fields []Field, a *logPosition, offset int64) {
-	index := a.index + offset
-	ev.add(m, fields, index, index-1, index+a.round)
+func (ev *evidence) addIndex(m meaning, fields []Field, entry *logPosition, offset int64) {
+	index := entry.index + offset
+	ev.add(m, fields, index, index-1, index+entry.round)
 }
 
 // addServer adds a sample that expects the ID of server l, counted from 0 or from 1.
-func (ev *evidence) addServer(fields []Field, l *recordedServer) {
-	ev.add(senderField, fields, int64(l.node), int64(l.node+1))
+func (ev *evidence) addServer(fields []Field, server *recordedServer) {
+	ev.add(senderField, fields, int64(server.node), int64(server.node+1))
 }
 
 // agreement returns the fraction of samples in which the named field has the expected value, under the convention that
