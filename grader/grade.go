@@ -76,6 +76,7 @@ func Grade(ctx context.Context, p *Program, s Spec, o Options) (*Result, error) 
 
 	file := p.passedFile(o.PassedDir)
 	passed := readPassed(file)
+	// Take the runs that already passed with this code from the cache. `known` is their number.
 	outcomes, known := passed.outcomes(pl)
 	if err := p.runAll(ctx, pl, outcomes, o); err != nil {
 		return nil, err
@@ -118,7 +119,7 @@ func (p *Program) Verdict(s Spec, outcomes []*Outcome) (*Result, error) {
 	return p.verdict(pl, outcomes)
 }
 
-// ranOutOfFuel reports whether the run was stopped because it used up its fuel.
+// ranOutOfFuel reports whether the run was stopped because the program computed too much.
 func (o *Outcome) ranOutOfFuel() bool {
 	return o.Failure != nil && o.Failure.Property == string(check.Work)
 }
@@ -132,6 +133,7 @@ func (p *Program) verdict(pl *plan, outcomes []*Outcome) (*Result, error) {
 	res := p.newResult()
 	res.Seed = pl.spec.Seed
 	res.Seeds = pl.spec.Seeds
+	// Unless the lab gives no hints, tell the student which RPCs and fields the grader could not interpret.
 	if p.lab.Lab.Hints != 0 {
 		res.Unread = p.messageSchema().Limitations()
 	}
@@ -142,6 +144,7 @@ func (p *Program) verdict(pl *plan, outcomes []*Outcome) (*Result, error) {
 	}
 
 	inCourse := p.courseTests()
+	// With Spec.StopEarly, only the first `judged` tests get a verdict, and the rest are skipped.
 	judged := pl.testsToRun(outcomes)
 	charges := newCharges(p.lab)
 	for i, t := range pl.tests {
@@ -164,11 +167,14 @@ func (p *Program) verdict(pl *plan, outcomes []*Outcome) (*Result, error) {
 	return res, nil
 }
 
-// testResult returns the verdict on pl.tests[i]. A test earns its points only if all its runs pass. As an exception, a
-// failure for a [LatentMistake] is waived if earlier tests already lost enough points for the same mistake. The
-// parameter `charges` tracks those losses.
+// testResult returns the verdict on pl.tests[i]. A test earns its points only if all its runs pass.
+//
+// There is one exception. Some mistakes, such as an unsaved vote, do no damage in the test as written, but fail the
+// run when the grader adds a crash (see [LatentMistake]). Such a failure is waived if earlier tests already lost
+// enough points for the same mistake. The parameter `charges` tracks those losses.
 func (pl *plan) testResult(i int, outcomes []*Outcome, charges *charges) (*TestResult, error) {
 	t := pl.tests[i]
+	// These are the test's outcomes, up to a failure that makes its remaining runs unnecessary.
 	decisive, _ := pl.decisiveOutcomes(i, outcomes)
 
 	// Check that every outcome that the verdict needs is present.
@@ -187,6 +193,7 @@ func (pl *plan) testResult(i int, outcomes []*Outcome, charges *charges) (*TestR
 	res.Points = t.Points
 	res.SameMistakeAs = charges.settle(t.Test, decisive)
 	for k, out := range decisive {
+		// If the failure is waived, list the passing version of the run, for example the one without the added crash.
 		if out.Latent != nil && res.SameMistakeAs != "" {
 			res.Runs = append(res.Runs, pl.spec.withWorkAdvice(t.Test, out.Latent.Passed))
 			res.Waived = cmp.Or(res.Waived, waivedFailure(out.Failure))
@@ -198,6 +205,7 @@ func (pl *plan) testResult(i int, outcomes []*Outcome, charges *charges) (*TestR
 			res.Points = 0
 			res.Failure = cmp.Or(res.Failure, out.Failure)
 		}
+		// This failure counts. With FailFast, or after a very slow failure, the result omits the remaining runs.
 		if pl.spec.endsTest(out) {
 			res.SkippedRuns = t.seeds - k - 1
 			break

@@ -80,7 +80,8 @@ func fromFormat1(v any) any {
 	return v
 }
 
-// updateResult converts those fields of a format 1 Result for which renaming the key is not enough.
+// updateResult converts a decoded Result from format 1. It handles the fields whose values changed too, not just their
+// keys.
 func updateResult(v map[string]any) {
 	v["format"] = ResultFormat
 	if v["raft"] == "core" {
@@ -101,18 +102,18 @@ func updateResult(v map[string]any) {
 	}
 }
 
-// isUnmarkedEvidenceWithLine reports whether an item of Failure.Evidence reveals a source line, for results stored
-// before Failure.EvidenceWithLines existed. The prefixes are the wording of those releases, so they must not change
-// when the messages are reworded.
+// isUnmarkedEvidenceWithLine reports whether an item of Failure.Evidence names a source line. Today's results list
+// such items in Failure.EvidenceWithLines, but in older results, only the text tells. The prefixes are the old
+// wording, so they must not change when the messages are reworded.
 func isUnmarkedEvidenceWithLine(evidence i18n.Text) bool {
 	return strings.HasPrefix(evidence.En, "grade held a goroutine") || strings.HasPrefix(evidence.En, "grade vet, ")
 }
 
-// scenarioFile1 is the scenario's name in a Reproducer of format 1.
+// scenarioFile1 is the name of the scenario file inside a saved failure in the old format 1.
 const scenarioFile1 = "world.star"
 
-// migrate1 converts a Reproducer of format 1, which release 2a099c0 wrote. The argument is the content of the
-// archive's failure.json.
+// migrate1 converts a saved failure from the old format 1 (as of commit 2a099c0) to the current format. `head` is the
+// content of the archive's failure.json.
 func (r *Reproducer) migrate1(head []byte) error {
 	var old struct {
 		Subject string `json:"subject"`
@@ -132,7 +133,8 @@ func (r *Reproducer) migrate1(head []byte) error {
 	return nil
 }
 
-// rebuild compiles the saved source files, for a Reproducer whose module only runs on an older grader.
+// rebuild compiles the source files in a saved failure again. That is needed if the saved WebAssembly module runs only
+// on an older grader.
 func (r *Reproducer) rebuild(ctx context.Context, lab *Lab, cacheDir string) (*Program, error) {
 	code, err := r.Code()
 	if err != nil {

@@ -8,7 +8,8 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// Whether a panic counts as deliberate depends on the innermost line of its stack trace, and not on its message.
+// isOwnPanic must recognize a deliberate panic, such as panic("stuck"), by the source line at the top of the stack
+// trace. The panic's message must not matter.
 func TestOwnPanic(t *testing.T) {
 	const source = `package raft
 func f(log []int) {

@@ -27,8 +27,8 @@ func referenceWithFuel(lab *Lab, work int64, broken ...string) *Program {
 	return p
 }
 
-// Up to the test at which it stops, a grading with StopEarly has the same verdicts as a complete grading. It skips all
-// later tests, and doesn't depend on the number of workers.
+// StopEarly must only skip the last tests of a grading. The earlier tests must get the same verdicts as in a complete
+// grading, for any number of workers.
 func TestStopEarlyKeepsTheFirstTestsOfAWholeGrading(t *testing.T) {
 	lab, err := OpenLab("raft")
 	if err != nil {
@@ -63,7 +63,9 @@ func TestStopEarlyKeepsTheFirstTestsOfAWholeGrading(t *testing.T) {
 			t.Errorf("work %d, broken %v: %s of %g points, expected %s of %g", work, broken, short.Status, short.Max, whole.Status, whole.Max)
 		}
 
-		// Derive from the whole grading where StopEarly should stop, and compare test by test.
+		// Derive from the complete grading where StopEarly should stop, and compare test by test. It stops once a test
+		// has failed and the expensive runs together exceed raftRunawayLimit, but never in the last quarter of the
+		// tests. A run is expensive if it uses more than a quarter of its allowed loop iterations.
 		failed := false
 		over := false
 		runs := int64(0)

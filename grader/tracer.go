@@ -1,8 +1,10 @@
 package grader
 
 // This file records execution traces, which list each statement that the student's code executes and each change of a
-// variable. It adds probes (instructions that report their position) to the compiled module, and repeats a run with
-// that module. The work is measured as cost, in units that take about as long as one probe.
+// variable. It adds probes to the compiled module, and repeats a run with that module. A probe is an instruction that
+// reports which code is running.
+//
+// The work spent on tracing is limited. It is called "cost", and one unit takes about as long as executing one probe.
 
 import (
 	"context"
@@ -31,8 +33,8 @@ func parseSources(sources []submission.SourceFile) *exectrace.Code {
 	return exectrace.Parse(files)
 }
 
-// withProbes returns the module's WebAssembly with probes in the student's code, and the parsed source that maps the
-// probes to statements.
+// withProbes adds probes (instructions that report which code is running) to the student's code in m. It returns the
+// new WebAssembly, and the parsed source, which maps each probe to its statements.
 func withProbes(m *build.Module) ([]byte, *exectrace.Code, error) {
 	wasm, blocks, err := instrument.Probes(m.Wasm, func(file string) bool { return m.SourceMap[file] != "" })
 	if err != nil {
@@ -48,8 +50,8 @@ type tracer struct {
 	program *Program
 	probed  *host.Module
 	code    *exectrace.Code
-	service bool         // the probes are in the service and its clients, and not in Raft
-	cost    int          // total cost of all runs so far
+	service bool         // trace the service and its clients instead of Raft
+	cost    int          // the work spent on all runs so far; one unit is about one executed probe
 	roles   *roles.Roles // which variables hold the term, the log, etc.; nil until inferred, and for a service
 }
 
@@ -81,21 +83,21 @@ func (t *tracer) close() { t.probed.Close() }
 // A traceExtent selects the part of a run that an execution trace covers.
 type traceExtent struct {
 	until  sim.Time // virtual time at which the trace ends
-	limit  int      // maximum cost
+	limit  int      // the most work to spend on tracing, in the unit of tracer.cost
 	only   []int    // IDs of the only nodes to trace; nil means no restriction
 	stacks bool     // whether to collect the goroutines' stacks at the end
 }
 
-// record is like recordRun, but starts a new run with the given seed. It stops at the given virtual time or cost
-// limit, whichever comes first.
+// record runs a test with the given seed, and returns the same results as recordRun. It stops at the virtual time
+// `until`, or when the work spent on tracing reaches `limit`.
 func (t *tracer) record(
 	ctx context.Context, test *script.Test, seed uint64, until sim.Time, limit int,
 ) (*exectrace.Trace, *sim.Recorder) {
 	return t.recordRun(ctx, test, &RunResult{Seed: seed}, traceExtent{until: until, limit: limit})
 }
 
-// recordRun repeats a run with probes. It returns the execution trace, and a sim.Recorder with the number and the hash
-// of the simulator's records.
+// recordRun repeats a run with tracing enabled. It returns the execution trace, and a sim.Recorder that has counted
+// and hashed the simulator's events.
 func (t *tracer) recordRun(
 	ctx context.Context, test *script.Test, run *RunResult, e traceExtent,
 ) (*exectrace.Trace, *sim.Recorder) {
@@ -109,7 +111,7 @@ func (t *tracer) recordRun(
 	rec.Stacks = e.stacks
 
 	factory, fuel := t.probed.FactoryWithFuel(ctx, Spec{}.runFuel(test))
-	// The servers' computation (fuel) counts toward the cost only if all nodes are traced. Otherwise, the work of
+	// The servers' loop iterations (fuel) count toward e.limit only if all nodes are traced. Otherwise, the work of
 	// untraced nodes could end the trace early.
 	if e.only == nil {
 		rec.Maps = t.service
@@ -124,7 +126,7 @@ func (t *tracer) recordRun(
 	return rec.Trace(), records
 }
 
-// repeat returns the execution trace of a run, or nil if the run behaves differently with probes.
+// repeat returns the execution trace of a run, or nil if tracing changes the run's behavior.
 func (t *tracer) repeat(ctx context.Context, test *script.Test, run *RunResult, e traceExtent) *exectrace.Trace {
 	trace, records := t.recordRun(ctx, test, run, e)
 	if records.Hash().String() == run.Hash {
@@ -141,8 +143,8 @@ func (t *tracer) repeat(ctx context.Context, test *script.Test, run *RunResult, 
 		return nil
 	}
 
-	// The traced run has the default fuel limit. If the original run had a higher limit, the traced run can run out of
-	// fuel before the time e.until. Setting Full marks its trace as truncated.
+	// The traced run has the default limit on computation (fuel). If the original run had a higher limit, the traced
+	// run can run out of fuel before the time e.until. Setting Full marks its trace as truncated.
 	if e.only != nil && trace.End < e.until {
 		trace.Full = true
 		clear(trace.Stacks)
@@ -158,7 +160,8 @@ func (p *Program) watch(
 	w := &watcher{see: see, enough: enough}
 	p.runTest(t, script.RunConfig{
 		Seed: run.Seed, Strike: run.Strike, NoHolds: run.NoHolds, Factory: factory, Watch: []sim.Watcher{w},
-		AllowRollback: run.Status == Passed, // any snapshot rollback in a passing run must have been allowed
+		// If the original run passed, don't fail the repetition for rolling back to an older snapshot.
+		AllowRollback: run.Status == Passed,
 		Cancelled:     func() bool { return enough() || ctx.Err() != nil },
 	})
 }
@@ -174,7 +177,7 @@ func (w *watcher) Watch(r *sim.Record) {
 	}
 }
 
-// newServiceTracer returns a tracer for the student's service and its clients. Package raft gets no probes.
+// newServiceTracer returns a tracer for the student's service and its clients. Package raft is not traced.
 func (p *Program) newServiceTracer(ctx context.Context) (*tracer, error) {
 	module := *p.module
 	module.Sources = slices.DeleteFunc(slices.Clone(module.Sources), isRaft)

@@ -53,7 +53,7 @@ func TestCourseFile(t *testing.T) {
 	}
 }
 
-// Course files of release 2a099c0 keep their meaning.
+// A course file that uses the old names of settings keeps its meaning, and gets hints about the new names.
 func TestRenamedSettings(t *testing.T) {
 	c, err := ParseCourse("x.toml", []byte("lab = 'kv'\nprofile = '6.5840-2024'\nraft = 'core'\n"))
 	if err != nil {

@@ -74,10 +74,10 @@ type eraser struct {
 	*folder
 	fullRoster    *roster.Roster  // a roster built from all input files, even withdrawn or corrected ones
 	student       *roster.Student // from the folder's roster if possible, otherwise from fullRoster
-	personKeys    map[string]bool // the Person.Key of every mention of the student
+	personKeys    map[string]bool // the student's Person.Key in each file that mentions them
 	names         *redactor
 	teamAttempts  []*roster.Attempt // the attempts that the student submitted for a team
-	soloGroupKeys map[string]bool   // the groupKey of each attempt by a group whose only member is the student
+	soloGroupKeys map[string]bool   // the attempts, by groupKey, that the student made as a group of one
 }
 
 func newEraser(f *folder, name string) (*eraser, error) {
@@ -99,7 +99,8 @@ func newEraser(f *folder, name string) (*eraser, error) {
 		persons = append(persons, e.fullRoster.Persons(s)...)
 		attempts = slices.Concat(attempts, s.Attempts)
 	}
-	// A table that was withdrawn as wrong may have linked the student to other people, who must not be erased.
+	// fullRoster also uses the files that the instructor withdrew. A wrong file may have mixed up the student with
+	// other people, who must not be erased.
 	persons = slices.DeleteFunc(persons, func(p ledger.Person) bool {
 		return f.StudentOf(&p) != nil && f.StudentOf(&p) != e.student
 	})
@@ -110,8 +111,8 @@ func newEraser(f *folder, name string) (*eraser, error) {
 
 	for _, a := range e.student.Attempts {
 		forTeam := a.Author() == e.student && !a.MemberCopy && len(a.Team) > 1
-		// The attempts of a student who appears only in withdrawn files don't count, so they need not be transferred
-		// to a teammate.
+		// A team's attempt will be transferred to a teammate. That is unnecessary if the student appears only in
+		// withdrawn files, because the attempt then counts for nobody.
 		if forTeam && f.StudentOf(&e.student.Ref) == e.student {
 			e.teamAttempts = append(e.teamAttempts, a)
 		}
@@ -264,8 +265,8 @@ func (e *eraser) ownSubmissions() map[string]bool {
 	return own
 }
 
-// removeFromInput removes the student from the input of the ledger entry f, which has the given index in the ledger. A
-// teammate becomes the author of each attempt that the student submitted for a team.
+// removeFromInput removes the student from the submissions and tables of a ledger entry. `index` is the entry's index
+// in the ledger. If the student submitted an attempt for a team, a teammate becomes its author.
 func (e *eraser) removeFromInput(entry *ledger.Entry, index int) {
 	in := entry.Input.Without(e.isStudent)
 	in.Attempts = slices.DeleteFunc(in.Attempts, e.owns)
@@ -283,7 +284,8 @@ func (e *eraser) removeFromInput(entry *ledger.Entry, index int) {
 			Person: teammate.Ref, Source: a.Source, Submission: a.Submission,
 			Submitted: a.When(), Late: a.Late, Path: erasedMarker,
 		})
-		// An attempt under a removed teammate's name would enroll the teammate again, so repeat the removal.
+		// If the teammate was removed from the class, a new attempt under their name would enroll them again. So
+		// repeat the removal.
 		if teammate.Removed {
 			entry.Removed = append(slices.Clip(entry.Removed), teammate.Ref)
 		}
@@ -398,7 +400,7 @@ func (e *eraser) removePastGrades() error {
 }
 
 // removeFiles deletes the student's feedback and all class-wide reports. It also deletes the submissions and results
-// that the ledger of f no longer refers to.
+// that `erased`, the folder after the erasure, no longer refers to.
 func (s *Store) removeFiles(erased *folder, student string) (err error) {
 	s.removeTempFiles(0)
 	needed := referencedHashes(erased.log, erased.spec)
@@ -427,7 +429,7 @@ func (s *Store) removeFiles(erased *folder, student string) (err error) {
 	return cmp.Or(err, failure)
 }
 
-// isReport matches the names of the class-wide files and folders that Report writes, except for the uploads and the
-// files that removePastGrades rewrites.
+// isReport matches the names of the class-wide files and folders that Report writes. It doesn't match the grade files
+// for Canvas and Moodle (isUpload), or the files that removePastGrades rewrites.
 var isReport = regexp.MustCompile(`^(jplag|(grades|attempts|inputs)\.csv|similar\.json|` +
 	`feedback-(canvas|moodle)\.zip|report\.html|junit\.xml|summary\.md|(annotations|unresolved)\.txt)$`).MatchString

@@ -1,7 +1,7 @@
 package batch
 
-// This file merges results folders, such as the folders of several teaching assistants or shards. It copies their
-// ledger entries (the logged inputs of their commands) and the files that these entries refer to.
+// This file merges results folders, for example after several teaching assistants or machines each graded a part of
+// the class. It copies each folder's ledger (the log of its inputs), and the files that the ledger refers to.
 
 import (
 	"bytes"
@@ -22,9 +22,10 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Merge adds the attempts, tables and records of other results folders to s, and returns the number of new records.
-// The folders can come from different versions of the grader, but must have the same tests and settings. Grading is
-// deterministic, so it is an error if two completed gradings with the same key have different records.
+// Merge adds the submissions, rosters and results of other results folders to s, and returns the number of new
+// results. The folders can come from different versions of the grader, but must have the same tests and settings.
+// Grading is deterministic, so it is an error if two folders have different final results for the same code, settings
+// and grader.
 //
 // s keeps its course file and its list of removed students. If s is empty, it adopts both from the other folders, as
 // far as those folders agree. Remaining differences are reported to the callback that was passed to [Store.Lock].
@@ -127,9 +128,9 @@ func removedEverywhere(merged *roster.Roster, folders []*folder) (all []ledger.P
 	return all
 }
 
-// announceMerge tells the instructor which files were merged from the other folder. It also lists the removed
-// students, withdrawn files and settings in which the two folders still differ. The parameter `ours` is
-// withdrawnFiles(f.log).
+// announceMerge tells the instructor which files were merged from the other folder. It also lists how the two folders
+// still differ: in removed students, in files taken back with --withdraw, and in settings. `ours` tells for each file
+// ID whether the file is withdrawn in f.
 func (f *folder) announceMerge(other *folder, ours map[string]bool) {
 	announce := func(en, zh string, names []string) {
 		if names != nil {
@@ -174,8 +175,8 @@ func (f *folder) announceMerge(other *folder, ours map[string]bool) {
 	}
 }
 
-// withdrawnFiles maps the ID of each input file to whether it is withdrawn. A file that came from several folders
-// counts as withdrawn only if all its copies are.
+// withdrawnFiles tells for the ID of each input file whether the instructor took the file back with --withdraw. A file
+// that came from several folders counts as withdrawn only if all its copies are.
 func withdrawnFiles(log ledger.Log) map[string]bool {
 	all := make(map[string]bool)
 	for _, g := range log.Given() {
@@ -202,8 +203,8 @@ func differingKeys(prefix string, a, b map[string]any) (keys []string) {
 	return keys
 }
 
-// copyFiles copies files from another results folder: all labs, and each other file whose hash or key is in the set
-// `wanted`. It returns the number of records that it copied.
+// copyFiles copies stored files from another results folder. These files are named by a hash. It copies all labs, and
+// the other files only if their hash is in `wanted`. It returns the number of copied grading results (records).
 func (s *Store) copyFiles(from *Store, wanted map[string]bool) (int, error) {
 	n := 0
 	// Copy the records last, so that a record exists only if the files that belong to it do.
@@ -211,7 +212,7 @@ func (s *Store) copyFiles(from *Store, wanted map[string]bool) (int, error) {
 		dir := filepath.Join(from.dir, kind)
 		entries, err := os.ReadDir(dir)
 		if errors.Is(err, fs.ErrNotExist) {
-			continue // earlier releases keep no labs
+			continue // older versions of raftlab didn't create the folder "labs"
 		}
 		if err != nil {
 			return n, err
@@ -235,8 +236,8 @@ func (s *Store) copyFiles(from *Store, wanted map[string]bool) (int, error) {
 					continue // a damaged record counts as missing
 				}
 				if ours := s.Record(key); ours != nil && ours.Verdict.Final() {
-					// All unreadable attempts of a student share one key. The two records may therefore describe
-					// different uploads, with different reasons for the rejection.
+					// All unreadable uploads of a student store their result under the same key. So the two results
+					// may be about different uploads, and give different reasons for the rejection.
 					mayDiffer := ours.Verdict == Unreadable || ours.Verdict == TooBig
 					if theirs.Verdict.Final() && !mayDiffer && !bytes.Equal(ours.JSON(), theirs.JSON()) {
 						return n, i18n.Errorf(

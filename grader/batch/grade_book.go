@@ -25,8 +25,8 @@ type GradeBook struct {
 	Spec     Spec      `json:"spec"`
 	Due      time.Time `json:"due,omitzero"`
 	Students []*Grade  `json:"students"`
-	// Missing lists the IDs of the students whose code has no stored result yet, because the batch is unfinished or a
-	// shard was not merged. They do not appear in Students.
+	// Missing lists the IDs of the students whose code has no stored result yet. Either the batch is unfinished, or it
+	// was split into shards, and not all of their results were merged. These students do not appear in Students.
 	Missing []string `json:"missing,omitempty"`
 	Class   *Class   `json:"-"` // describes the input files; nil if unknown
 	// Notes are messages about things that the instructor should check.
@@ -47,7 +47,7 @@ type GradeBook struct {
 	Changes []Change `json:"-"`
 
 	folder  *folder                   // nil in a grade book that was read from JSON
-	labOf   func(*Record) *grader.Lab // returns a record's lab, without the parts that MIT's lab lacks that year
+	labOf   func(*Record) *grader.Lab // returns the lab for a stored result, with only the parts of its course year
 	similar []Similar                 // groups of suspected copies; set by Report
 }
 
@@ -58,7 +58,8 @@ func (b *GradeBook) listFile(name string) {
 	}
 }
 
-// MakeGradeBook applies the course's rules to the records of a results folder.
+// MakeGradeBook computes the grades from the test results in a results folder, with the course's points and late
+// policy.
 func MakeGradeBook(s *Store, c *Course, lab *grader.Lab) (*GradeBook, error) {
 	f, err := (&Store{dir: s.dir, records: cmp.Or(s.records, new(sync.Map))}).openGraded(c)
 	if err != nil {
@@ -126,8 +127,8 @@ func (b *GradeBook) score(s *roster.Student, a *roster.Attempt) *Grade {
 	return g
 }
 
-// labFinder returns a function that looks up the version of the lab that a record was graded with. That version may be
-// older than the current lab, which is the parameter `given`.
+// labFinder returns a function that tells which version of the lab a stored result was graded with. The parameter
+// `given` is the current version.
 func (s *Store) labFinder(m *Manifest, given *grader.Lab) func(r *Record) *grader.Lab {
 	known := map[string]*grader.Lab{given.Hash: given}
 	return func(r *Record) *grader.Lab {

@@ -12,7 +12,7 @@ import (
 )
 
 // Grade is a student's test results after applying the course's points and late policy. It is computed from stored
-// records, so changing the points or the policy runs no tests again.
+// results, so no test has to run again when the points or the policy change.
 type Grade struct {
 	Entry
 	Verdict Verdict   `json:"verdict"`
@@ -23,7 +23,7 @@ type Grade struct {
 	LateDays int         `json:"lateDays,omitempty"`
 	Final    float64     `json:"final"`
 	Tests    []TestGrade `json:"tests"`
-	Hash     string      `json:"hash,omitempty"` // the combined hash of the traces of all runs
+	Hash     string      `json:"hash,omitempty"` // one hash over the simulator's events in all runs
 	// Exceptions describes the instructor's exceptions for this student, with the reasons. Students don't see them.
 	Exceptions []i18n.Text `json:"exceptions,omitempty"`
 	// Steps are the lines of the calculation from Points to Final, such as "2 days late: 80 → 64". Students see them.
@@ -31,8 +31,8 @@ type Grade struct {
 
 	deductedDays int         // equals LateDays if lateness is the only deduction, and is 0 otherwise
 	penalized    bool        // whether lateness cost points
-	teamFinal    float64     // the value of Final before the student's setting "points" or "adjust"
-	teamSteps    int         // the length of Steps before that setting
+	teamFinal    float64     // Final, before the course file's "points" or "adjust" for this student is applied
+	teamSteps    int         // len(Steps) at the time when teamFinal was taken
 	deadlines    []time.Time // the student's deadlines, with extensions
 
 	// extraTests contains the tests that cost no points because MIT's lab lacks them. It is nil unless the course file
@@ -53,8 +53,8 @@ type Grade struct {
 	replayTest string      // the test whose failing run was kept for feedback.html, as "part/test"
 	// interviewPage is the path of the page with questions for an oral exam, or "".
 	interviewPage string
-	// previousFinal is the student's earlier final grade, or nil if there was none. It dates from before the last
-	// command that changed anyone's grade.
+	// previousFinal is the value that Final had before the class's grades last changed, or nil if the student had no
+	// grade then.
 	previousFinal *float64
 }
 
@@ -71,7 +71,7 @@ type partPoints struct {
 	WithoutFreeDays float64 `json:"unfree"` // the points if the course granted no free late days
 }
 
-// partsOf returns the parts that an attempt counts for.
+// partsOf returns the names of the lab's parts whose points come from the given attempt.
 func (g *Grade) partsOf(a *roster.Attempt) (names []string) {
 	for _, p := range g.countedParts {
 		if p.attempt == a {
@@ -206,7 +206,8 @@ func (c *Course) pointsOf(lab *grader.Lab, p *script.Part) []float64 {
 	return points
 }
 
-// pointsKey returns the name under which the course sets a part's points, or "".
+// pointsKey returns the key in c.Points that sets a part's points: the part's name, or an alias such as "3C". It
+// returns "" if there is no such key.
 func (c *Course) pointsKey(p *script.Part) string {
 	for _, name := range append([]string{p.Name}, p.Aliases...) {
 		if _, ok := c.Points[name]; ok {

@@ -27,8 +27,8 @@ func (c *Course) isClosestDeadline(at time.Time, p *script.Part) bool {
 	return at.IsZero() || !slices.ContainsFunc(c.allDeadlines(), isCloser)
 }
 
-// areTeammatesFor reports whether two students who share an attempt worked together on the part p. That is the case if
-// they share an attempt for p, or if neither of them made an attempt for p.
+// areTeammatesFor reports whether two students, who were teammates at some time, worked together on the part p. That
+// is assumed if they made a joint attempt for p, or if neither of them made an attempt for p.
 func (c *Course) areTeammatesFor(s, mate *roster.Student, p *script.Part) bool {
 	apart := false
 	for _, a := range slices.Concat(s.Attempts, mate.Attempts) {

@@ -33,8 +33,8 @@ func (s *Student) row() ledger.Row {
 		MoreExtensions: s.moreExtensions, OtherTeam: s.otherTeam, Commits: s.commits}
 }
 
-// studentOf returns the exported form of a student. If the attempt is not nil, the result includes its path and
-// submission time.
+// studentOf converts a roster.Student to the public type Student. If the attempt `a` is not nil, the result includes
+// that attempt's path and submission time.
 func studentOf(s *roster.Student, a *roster.Attempt) Student {
 	out := Student{ID: s.ID, Name: s.Name, Email: s.Email, Group: s.Team,
 		System: s.System, Number: s.Number, Names: s.Names}
@@ -52,7 +52,8 @@ func studentOf(s *roster.Student, a *roster.Attempt) Student {
 	return out
 }
 
-// bookTable converts an exported grade book to a ledger table. It also returns the cells whose times can't be parsed.
+// bookTable converts a grade book from a system such as Canvas to a ledger.Table. It also returns the text of each
+// cell that should hold a time, but can't be parsed.
 func bookTable(book *lms.GradeBook) (t ledger.Table, unknown []string) {
 	stamp := func(text string) (s ledger.Stamp) {
 		if text != "" {
@@ -90,8 +91,8 @@ func bookTable(book *lms.GradeBook) (t ledger.Table, unknown []string) {
 	return t, unknown
 }
 
-// inputFromEntries builds a ledger input from students who are already matched with their submissions. The entries
-// come from the batch.json of an earlier release, or from a caller that filled in Class.Students.
+// inputFromEntries builds a ledger.Input from students who are already matched with their submissions. The entries
+// come from a batch.json that an earlier release of raftlab wrote, or from a caller that filled in Class.Students.
 func inputFromEntries(entries []Entry, c *Class) *ledger.Input {
 	// A group is a team if all its members have the same submission. Otherwise it is a section of the class.
 	location := func(e *Entry) string { return fmt.Sprint(e.Path, e.Files, e.Commit, e.Folder) }
@@ -156,8 +157,8 @@ func (c *Class) input() *ledger.Input {
 		Systems: c.Systems, Unused: c.Unused, Notes: c.Notes}
 }
 
-// trialEntry returns the class as a ledger entry from which a roster can be built without reading any code. Each
-// submission gets a distinct placeholder instead of its hash.
+// trialEntry converts the class to a ledger.Entry, so that a roster can be built without reading the students' code.
+// Submissions are normally identified by a hash of their code. Here they are simply numbered.
 func (c *Class) trialEntry() *ledger.Entry {
 	in := c.input()
 	for i := range in.Attempts {

@@ -111,7 +111,8 @@ func (s *Store) detectCopies(b *GradeBook, c *Course, lab *grader.Lab) error {
 		return err
 	}
 
-	// Free the function lists that the class report doesn't show. They use a lot of memory in a large group.
+	// The class report shows only the first pairs of each group. For the other pairs, free the lists of matching
+	// functions, which use a lot of memory in a large group.
 	for _, group := range b.similar {
 		for i := maxShownPairs; i < len(group.Pairs); i++ {
 			group.Pairs[i].Functions = nil

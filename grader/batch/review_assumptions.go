@@ -15,11 +15,12 @@ import (
 // with an unknown name is another student. Each note about an assumption has an ID, a message, a remedy, and a
 // function that finds the affected students. Results folders store confirmations by ID, so an ID must never change.
 
-// A subjectFunc returns the subject of a note for one student: the names of the affected files, attempts or parts,
-// such as "teams.csv". It returns "" if the note does not apply to the student.
+// A subjectFunc tells whether a note to the instructor applies to a student. If so, it returns the names of the
+// affected files, attempts or parts, such as "teams.csv". Otherwise it returns "".
 type subjectFunc func(*Grade) string
 
-// rosterAssumption returns the subjectFunc for an assumption that package roster made while matching the input.
+// rosterAssumption returns a subjectFunc that looks up whether package roster made the given assumption about a
+// student.
 func rosterAssumption(guess roster.Assumption) subjectFunc {
 	return func(g *Grade) string { return g.student.Assumptions[guess] }
 }
@@ -37,7 +38,8 @@ func attemptsWhere(applies func(*Grade, *roster.Attempt) bool) subjectFunc {
 	}
 }
 
-// countedAttemptsWhere is like attemptsWhere, but considers only the attempts that count for at least one part.
+// countedAttemptsWhere is like attemptsWhere, but considers only the attempts that determine the student's points for
+// at least one part of the lab.
 func countedAttemptsWhere(applies func(*Grade, *roster.Attempt) bool) subjectFunc {
 	return attemptsWhere(func(g *Grade, a *roster.Attempt) bool { return g.partsOf(a) != nil && applies(g, a) })
 }
@@ -136,8 +138,9 @@ func (r *review) checkPeople() {
 		i18n.New("If the new team made it, pass the new roster together with the first download that has it",
 			"如果它是新小组完成的，请把新名单和最早包含它的下载文件一起给出"),
 		lastAttemptWhere(func(g *Grade, a *roster.Attempt) bool {
-			// The new team may have made the attempt in two cases: its roster came without a download (`alone`), or
-			// with submissions for the same part as the attempt.
+			// The attempt counts for the student's old team, but could be the work of the new team. That is plausible
+			// if the instructor passed the new roster without any code (`alone`), or together with submissions for the
+			// same part of the lab as this attempt.
 			since, alone := g.student.TeamSince()
 			samePart := func(p *script.Part) bool { return c.isAttemptFor(a, p) && c.isClosestDeadline(since, p) }
 			return g.student.OfFormerTeam(a) && (alone || slices.ContainsFunc(g.lab.Parts, samePart))
@@ -200,7 +203,8 @@ func (r *review) checkUnreadable() {
 		})
 }
 
-// choosesAttempt reports whether the course file chooses an attempt for any part of a grade.
+// choosesAttempt reports whether the course file says which of the student's attempts counts, for the whole lab or for
+// any part.
 func (f *folder) choosesAttempt(g *Grade) bool {
 	return f.chosenAttempt(g.student) != nil || f.partChoices[g.student] != nil
 }
@@ -297,9 +301,8 @@ func (r *review) checkTimes() {
 		}))
 }
 
-// checkSeparateTimes lists the attempts whose code and submission time came from different commands. One case is
-// expected and not listed: a download had no times, the instructor was asked for them, and the next command supplied
-// them.
+// checkSeparateTimes lists the attempts for which the instructor passed the code in one command, and the submission
+// time in another. It omits the normal case: the code came without times, and the very next command supplied them.
 func (r *review) checkSeparateTimes() {
 	const noteID = "time-apart"
 	apart := countedAttemptsWhere(func(_ *Grade, a *roster.Attempt) bool { return a.TimeApart })
@@ -313,13 +316,14 @@ func (r *review) checkSeparateTimes() {
 			if unasked(g) == "" {
 				return ""
 			}
-			// List the expected attempts too, because stored confirmations are found by a hash of the full list.
+			// Name all of the student's attempts with a separate time, even those marked FollowedUp. If the instructor
+			// confirmed this note before, the confirmation is stored under a hash of that full list.
 			return apart(g)
 		})
 }
 
-// checkParts lists the assumptions about which parts a team, an extension or an exception applies to. They arise only
-// if parts have separate deadlines.
+// checkParts lists the cases in which it is unclear whether a team, an extension or an exception applies to a part of
+// the lab. These cases arise only if the parts have separate deadlines.
 func (r *review) checkParts() {
 	f := r.folder
 	if len(f.course.deadlines) == 0 {

@@ -52,8 +52,8 @@ func (b *batchRun) addInput(ctx context.Context) error {
 		return err
 	}
 
-	// Build a trial roster that includes the new input. It is needed to look up the names in Options.Remove, which may
-	// appear only in this input. It also shows whether the input changes anything, and so has to be stored.
+	// Preview the roster with the new input. The preview is needed to look up the names in Options.Remove, which may
+	// appear only in this input. It also shows whether the input changes anything. If not, the input isn't stored.
 	trial := o.Course.buildRoster(append(log, &ledger.Entry{Input: in}))
 	gone, err := studentsToRemove(trial, o.Remove, o.OnlyThese)
 	if err = cmp.Or(trial.DuplicateErr, err); err != nil {
@@ -113,7 +113,7 @@ func (b *batchRun) checkInput() error {
 	if err := b.updated.ambiguityError(); err != nil {
 		return err
 	}
-	// Ignore the warning, because Report describes the same problem in a note.
+	// The first result is a warning. Ignore it, because Report tells the instructor about the same problem later.
 	_, err := checkUpload(b.updated.Roster, b.o.Class.Books, b.o.Course, b.lab)
 	return err
 }
@@ -179,8 +179,8 @@ func (b *batchRun) storeAttempt(a *ledger.Attempt, files *Files, err error) erro
 	return nil
 }
 
-// announceSupersededAttempts lists the students whose code in this command can't count, because another attempt takes
-// precedence. The argument maps student IDs to the hashes of this command's submissions.
+// announceSupersededAttempts lists the students whose newly passed code doesn't count, because another of their
+// attempts takes precedence. `passed` maps student IDs to the hashes of this command's submissions.
 func (b *batchRun) announceSupersededAttempts(passed map[string][]string) {
 	var names []string
 	for _, s := range enrolledStudents(b.updated.Roster) {

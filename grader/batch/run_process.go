@@ -35,7 +35,8 @@ type Job struct {
 	Lab        []byte `json:"lab"` // a zip archive of the lab; empty for the built-in Raft lab
 	// CacheDir is the build cache with the compiled standard library. "" means Go's default cache.
 	CacheDir string `json:"cacheDir,omitempty"`
-	// Player requests the data for the HTML replays: the trace of the first failing run, and an Interview.
+	// Player requests the data for the HTML pages that replay a run: the trace of the first failing run, and an
+	// Interview (a run with questions for an oral exam).
 	Player bool `json:"player,omitempty"`
 
 	cacheServer     []string // the command that serves the build cache to the go command
@@ -163,8 +164,8 @@ func (j *Job) run(ctx context.Context) (*Reply, error) {
 	return reply, nil
 }
 
-// grade builds and tests the submission and explains its failures. It also adds the data for the HTML replays to the
-// reply, and the student's functions to the record, for copy detection.
+// grade builds and tests the submission and explains its failures. It also stores the data for the HTML replays in
+// `reply`. For plagiarism detection, it lists the student's functions in `rec`.
 func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *Reply, rec *Record) (*grader.Result, error) {
 	spec := grader.Spec{
 		Parts: j.Spec.Parts, Seed: j.Spec.Seed, Seeds: j.Spec.Seeds, Fuel: j.Spec.Limits.Work, FailFast: true,
@@ -297,7 +298,7 @@ func runInChild(ctx context.Context, command []string, j *Job) (*Reply, error) {
 	return r, nil
 }
 
-// Check parses the reply's record and checks that it belongs to the key.
+// Check parses r.Record, and checks that it is the result of the job with the given Job.Key.
 func (r *Reply) Check(key string) (*Record, error) {
 	rec, err := ParseRecord(r.Record)
 	if err == nil && rec.Key != key {

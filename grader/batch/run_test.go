@@ -96,7 +96,7 @@ func writeServer(t testing.TB, dir string, edits ...string) {
 	}
 }
 
-// readRecords reads all records of a results folder.
+// readRecords returns the stored grading results of a results folder, by file name.
 func readRecords(t testing.TB, dir string) map[string][]byte {
 	t.Helper()
 	all := make(map[string][]byte)
@@ -127,7 +127,8 @@ func checkSameFiles(t testing.TB, got, want map[string][]byte) {
 }
 
 // A batch gives each student one verdict, grades identical submissions once, and grades nothing when it is repeated.
-// An interrupted and resumed batch produces identical records, and so do merged shards.
+// The stored results are the same if the batch is interrupted and resumed, or if it is split into shards that are
+// merged afterwards.
 func TestBatch(t *testing.T) {
 	subs := t.TempDir()
 	writeServer(t, filepath.Join(subs, "ann"))
@@ -181,7 +182,7 @@ func TestBatch(t *testing.T) {
 	}
 	checkSameFiles(t, readRecords(t, out), first)
 
-	// Interrupt a batch after the first grading, leave a truncated record behind, and resume.
+	// Interrupt a batch after the first grading, leave a half-written result file behind, and resume.
 	broken := t.TempDir()
 	o = options(t, students, broken)
 	o.Workers = 1
@@ -240,7 +241,7 @@ func TestBatch(t *testing.T) {
 		t.Errorf("missing after all is merged: %v %v", book.Missing, err)
 	}
 
-	// Verify a record, first unchanged and then after tampering with it.
+	// Verify a stored result, first unchanged and then after tampering with it.
 	for name := range first {
 		r := o.Store.Record(strings.TrimSuffix(name, ".json"))
 		if r.Verdict != Graded || r.Result.Status != "passed" {
@@ -313,8 +314,8 @@ func FuzzParseRecord(f *testing.F) {
 	})
 }
 
-// The limits on a child's output must hold with io.Copy, which package exec uses. io.Copy would bypass Write if the
-// writer had a ReadFrom method.
+// prefixWriter and limitedBuffer limit the output of a child process. Package exec fills them with io.Copy, which
+// would bypass the size check in Write if they had a ReadFrom method.
 func TestOutputOfChildIsLimited(t *testing.T) {
 	output := func() io.Reader { return io.LimitReader(bytes.NewReader(make([]byte, 100)), 100) }
 	errs := &prefixWriter{max: 10}

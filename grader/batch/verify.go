@@ -21,7 +21,7 @@ import (
 type Verification struct {
 	Same        bool     `json:"same"`
 	Differences []string `json:"differences,omitempty"`
-	// These are the combined hashes of all traces: Was for the stored result, and Is for the new result.
+	// Was and Is are hashes over the events of all runs: Was for the stored result, and Is for the new result.
 	Was string `json:"was,omitempty"`
 	Is  string `json:"is,omitempty"`
 	// Other lists the changes of the grader, the Go release or the lab since the stored result. These changes can
@@ -33,13 +33,13 @@ type Verification struct {
 	// it. It does not affect the field Same.
 	Interpreted []InterpretedRun `json:"interpreted,omitzero"`
 
-	// lab is set when verifying the output of "grade --json", to which a course file may have been applied. It is nil
-	// when verifying a Record, which always has the lab's exact points.
+	// lab is set only when verifying the output of "grade --json". That output may have been adjusted by a course
+	// file, for example by rounding the points. lab is nil when verifying a Record, whose points are never adjusted.
 	lab *grader.Lab
 }
 
-// Verify grades a record's submission again with the same seeds and limits, and compares
-// everything in the record.
+// Verify grades the submission of the stored result r again, with the same seeds and resource limits. It compares the
+// new result with r.
 func Verify(ctx context.Context, command []string, r *Record, files *Files, lab *grader.Lab,
 	goRelease string) (*Verification, error) {
 	v := &Verification{}
@@ -106,8 +106,8 @@ func VerifyResult(ctx context.Context, program *grader.Program, was *grader.Resu
 	}
 
 	// A mistake that shows up in several tests costs points only in the first of them, so the points depend on which
-	// tests run. The tests that the stored result lacks may never have run, for example because of --run. Try again
-	// with exactly the stored result's tests.
+	// tests run. The stored result has fewer tests than we just ran, perhaps because of --run. Try again with exactly
+	// its tests.
 	spec.Match = testPattern(was)
 	is, err = grader.Grade(ctx, program, spec, grader.Options{})
 	if err != nil {
@@ -157,7 +157,8 @@ func testsOf(res *grader.Result) []grader.TestResult {
 	return tests
 }
 
-// compareValue adds a line to v.Differences if the two values differ. The first argument names the field.
+// compareValue adds a line to v.Differences if the stored value `was` differs from the new value `is`. `what` names
+// the field.
 func (v *Verification) compareValue(what string, was, is any) {
 	if was != is {
 		v.Differences = append(v.Differences, fmt.Sprintf("%s: the record says %v, graded again it is %v", what, was, is))
@@ -314,9 +315,10 @@ func (v *Verification) compareResult(was, all *grader.Result) {
 	v.compareValue("status", was.Status, is.Status)
 }
 
-// compareExtraTests handles a stored result that was graded with tests.further = "advice". That setting lists the
-// tests that MIT's lab lacks separately, without points. The function compares these tests, and returns the new result
-// with the same setting applied, so that the remaining points are comparable.
+// compareExtraTests handles a stored result that was graded with tests.further = "advice". With that setting,
+// raftlab's extra tests (those not in MIT's lab) have no points, and are listed in Result.Further. The function
+// compares these tests. It returns the new result with the same setting applied, so that the remaining points are
+// comparable.
 func (v *Verification) compareExtraTests(was, is *grader.Result) *grader.Result {
 	course := &Course{Profile: was.Edition, Tests: TestRules{Further: extraAdvice}}
 	is, _ = course.Apply(v.lab, is, time.Time{})

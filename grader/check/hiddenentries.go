@@ -23,7 +23,7 @@ type hiddenEntries struct {
 type saveHistory struct {
 	state             []byte // the most recently saved state
 	unsavedStarts     int    // number of Start calls whose entries are not saved yet
-	unexplainedInStep bool   // in the current step, the saved state changed without a Start or a snapshot
+	unexplainedInStep bool   // during the current event, the saved state changed without a Start or a snapshot
 
 	lastCall             *sentCall // the server's latest RPC request, or nil
 	unexplainedSinceCall bool      // since that request, the saved state changed without a Start or a snapshot
@@ -36,10 +36,10 @@ func (h *hiddenEntries) mayExist() bool { return h.found || !h.anySave }
 // boot resets the history of server n, except for its saved state.
 func (h *hiddenEntries) boot(n int) { h.servers[n] = saveHistory{state: h.servers[n].state} }
 
-// beginStep is called when a server receives an event, and evaluates the server's previous step. If the saved state
-// changed in that step without a Start or a snapshot, the server may have appended a hidden entry. That counts only if
-// the server ended the step as leader (the parameter `leads`), because a leader that stepped down had a new term to
-// save.
+// beginStep is called when a server receives an event, and looks back at the server's previous event. If the saved
+// state changed then without a Start or a snapshot, the server may have appended an entry on its own, such as a no-op.
+// That counts only if the server is still leader (the parameter `leads`), because a leader that stepped down had a new
+// term to save.
 func (h *hiddenEntries) beginStep(r *sim.Record, leads bool) {
 	s := &h.servers[r.Node]
 	h.found = h.found || (s.unexplainedInStep && leads)
@@ -53,12 +53,12 @@ func (h *hiddenEntries) beginStep(r *sim.Record, leads bool) {
 	}
 }
 
-// call records an RPC request of server n. It detects hidden entries even if GetState answers too late to show that n
-// was leader. Between two requests with the same term, a server is candidate or leader, so its only reason to save is
-// a new entry.
+// call records that server n sends an RPC request. It detects entries that were appended without a Start, even if
+// GetState doesn't show n as leader in time. Between two requests with the same term, a server is candidate or leader,
+// so its only reason to save is a new entry.
 //
-// This test can wrongly find a hidden entry: requests that cannot be decoded all have term 0, and a PreVote request
-// can have the same term as the RequestVote after it. Such a mistake is safe, because it only turns checkCommit off.
+// Equal terms can mislead: requests that cannot be decoded all have term 0, and a PreVote request can have the same
+// term as the RequestVote after it. Wrongly setting `found` fails no program, because it only turns checkCommit off.
 func (h *hiddenEntries) call(n int, sent sentCall, termOf func(sentCall) uint64) {
 	s := &h.servers[n]
 	if s.unexplainedSinceCall && s.lastCall != nil && !h.found {

@@ -20,8 +20,8 @@ import (
 // paths are printed. The full output for a busy leader has several hundred lines.
 const maxPathLines = 120
 
-// paths implements "paths [NODE [TIME] [all]]". It shows the code paths of the node from TIME up to the failure.
-// Without arguments, it shows the paths of the current step.
+// paths implements "paths [NODE [TIME] [all]]". It shows the statements that a server or client executed from TIME up
+// to the failure. Without arguments, it shows the statements of the step at which the debugger stands.
 func (d *Debugger) paths(args string) string {
 	words := strings.Fields(args)
 	if len(words) == 0 {
@@ -74,8 +74,8 @@ func (d *Debugger) pathsOfStep() string {
 	return paths
 }
 
-// notTracedMessage explains that no executed statements were recorded for the requested time. The argument is the time
-// at which the execution trace reached its size limit, or 0 if there is no execution trace.
+// notTracedMessage explains that no executed statements were recorded for the requested time. `end` is the time at
+// which the execution trace reached its size limit, or 0 if there is no execution trace.
 func (d *Debugger) notTracedMessage(end sim.Time) string {
 	if end > 0 {
 		return d.formatLine("the execution trace reached its size limit at %s; jump to an earlier step, and type paths",
@@ -100,6 +100,7 @@ func (d *Debugger) defaultPeriod() (from, to sim.Time) {
 }
 
 // parseNode parses the name of a server (S1) or a client (C0). It returns the node ID, and whether the node exists.
+// Clients are numbered after the servers, so with three servers, C0 is node 3.
 func (d *Debugger) parseNode(arg string) (int, bool) {
 	number, isClient := strings.CutPrefix(strings.ToUpper(arg), "C")
 	if !isClient {
@@ -122,7 +123,8 @@ func (d *Debugger) listPaths(paths []activity.Path, all bool) (text string, comp
 	for _, p := range paths {
 		count := i18n.Verbatim(fmt.Sprintf("%d×", p.Count))
 		if p.Count == 0 {
-			// The path ran before the period began, and its goroutine is still blocked.
+			// These statements ran before the requested time. They are listed because their goroutine is still
+			// blocked.
 			count = i18n.New("earlier:", "更早：")
 		}
 		writeLine(&b, "  %s  %s  [%s]", count.In(d.lang), p.Title.In(d.lang), formatTime(p.Time))
@@ -152,7 +154,7 @@ func (d *Debugger) listWaits(a *activity.Activity) string {
 		return ""
 	}
 
-	var counts, functions, places int
+	var counts, functions, places int // column widths
 	for _, w := range a.Waits {
 		counts = max(counts, len(strconv.Itoa(w.Count)))
 		functions = max(functions, len(w.Function))

@@ -99,8 +99,8 @@ func (rf *Raft) Vote(args *VoteArgs, reply *VoteReply) {}
 
 `
 
-// folder returns the files of the Raft lab's skeleton, in which raft/raft.go consists of the constant server followed
-// by src. It removes the cursor mark ‸ from that file, and also returns the mark's offset.
+// folder returns the starter files of the Raft lab, with the text `server + src` as raft/raft.go. It removes the
+// cursor mark ‸ from that file, and also returns the mark's offset.
 func folder(t testing.TB, src string) (editor.Files, int) {
 	t.Helper()
 	files := skeleton(t)
@@ -170,8 +170,8 @@ func TestCompleteImports(t *testing.T) {
 }
 
 func TestHoverAndDefinition(t *testing.T) {
-	// Each case has the source, the expected declaration and start of the doc comment in the tooltip, and the expected
-	// line of the definition.
+	// In each case, hovering over the cursor in `src` must show the declaration `code`, and a comment that starts with
+	// `doc`. "Go to definition" must lead to the line `def`.
 	for _, c := range []struct{ src, code, doc, def string }{
 		{"func f(rf *Raft) { rf.persist‸er.Save(nil, nil) }", "field persister *tester.Persister", "the disk", "raft/raft.go:14"},
 		{"func f(rf *Raft) { rf.Vo‸te(nil, nil) }", "func (*Raft).Vote(args *VoteArgs, reply *VoteReply)", "Vote answers a candidate.", "raft/raft.go:23"},
@@ -233,7 +233,8 @@ func TestRename(t *testing.T) {
 func TestFixes(t *testing.T) {
 	const head = "package raft\n\n"
 
-	// Each case has a file before and after its only quick fix. An empty result means that no fix may be offered.
+	// In each case, exactly one quick fix must be offered for `src`, and must turn it into `want`. If `want` is empty,
+	// no fix may be offered.
 	for _, c := range []struct{ name, src, want string }{
 		{"unused import", "import \"sync\"\n\nfunc f() {}\n", "\nfunc f() {}\n"},
 		{"unused import among others", "import (\n\t\"sync\"\n\t\"time\"\n)\n\nvar _ time.Duration\n", "import (\n\t\"time\"\n)\n\nvar _ time.Duration\n"},
@@ -269,7 +270,7 @@ func TestFixes(t *testing.T) {
 	}
 }
 
-// runAllQueries runs each kind of query at one position, and discards the results.
+// runAllQueries runs each editor feature with the cursor at the byte offset `at`, and discards the results.
 func runAllQueries(w *editor.Workspace, files editor.Files, name string, at int) {
 	w.Complete(files, name, at)
 	w.Hover(files, name, at)

@@ -11,9 +11,9 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// Rename returns the edits that rename an identifier in all of the student's files. The identifier is at the given
-// byte offset in the named file, and the last argument is its new name. If the rename is invalid, Rename returns no
-// edits, and an explanation for the user.
+// Rename returns the edits that rename an identifier in all of the student's files. The identifier is in the file
+// `name` at the byte offset `at`, and `to` is its new name. If the rename is invalid, Rename returns no edits, and an
+// explanation for the user.
 //
 // Rename validates the edits by applying them to a copy of the files, and type-checking that copy. That catches
 // shadowing and broken interfaces without a special case for each.

@@ -62,8 +62,8 @@ func New(o Options) sim.Factory {
 	}
 }
 
-// A server adapts a raft.Server to sim.Server. Methods with a parameter fx append effects to it and return the
-// extended slice.
+// A server adapts a raft.Server (the "core") to sim.Server. Many methods take a slice fx of effects, such as messages
+// to send and disk writes. They append to it and return the extended slice.
 type server struct {
 	cfg    raft.Config
 	core   *raft.Server
@@ -77,7 +77,7 @@ type server struct {
 	lastReadID   uint64
 	reads        map[uint64]uint64 // maps the core's ID of each pending read to the simulator's request ID
 	incoming     raft.Message      // reused for decoding each received message
-	incomingCall uint64            // ID of the RPC that the current step answers, or 0
+	incomingCall uint64            // ID of the RPC request that is being handled, or 0
 
 	// applyPaused simulates a service that does not read applyCh. Meanwhile, committed commands and snapshots queue up
 	// in pendingApplies.
@@ -158,8 +158,9 @@ func (s *server) boot(now time.Duration, b *sim.BootInfo) error {
 	return nil
 }
 
-// handleRequest executes a request of the test, such as "start". It returns the extended fx and the answer. The answer
-// is nil for a read that the Raft core accepted. translateEffects answers that read later, when the core completes it.
+// handleRequest executes a request from a lab's test, such as "start". It returns fx with any new effects, and the
+// answer to the request. For an accepted "read", the answer is nil: translateEffects answers later, when Raft
+// completes the read.
 func (s *server) handleRequest(now time.Duration, r *sim.Request, fx []sim.Effect) ([]sim.Effect, *sim.Effect) {
 	answer := &sim.Effect{Kind: sim.Respond, ID: r.ID}
 	var err error
@@ -320,6 +321,7 @@ func (s *server) reportStatus(fx []sim.Effect) []sim.Effect {
 	if role == sim.Follower && !st.Voter {
 		role = sim.Learner
 	}
+	// Raft's IDs start at 1 and the simulator's at 0, so "no vote" and "no leader" become -1.
 	return append(fx, sim.Effect{Kind: sim.Observe, Status: sim.Status{
 		Term: st.Term, Role: role, Full: true, Vote: int(st.Vote) - 1, Lead: int(st.Lead) - 1,
 		Commit: st.Commit, Applied: s.applied, First: st.First, Last: st.Last, Deadline: sim.Time(st.Deadline)}})

@@ -1,7 +1,8 @@
 package report
 
-// This file writes advice: remarks about passing tests that cost no points. Advice covers exceeded efficiency limits,
-// wrong steps (actions that Raft forbids) without consequences, and other violations that didn't fail the run.
+// This file writes advice: remarks that cost no points. A passing test gets advice if the program exceeded an
+// efficiency limit, did something that Raft forbids without causing damage, or violated a property that doesn't fail
+// the run.
 
 import (
 	"cmp"
@@ -12,7 +13,8 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// writeAdvice writes the advice for all passing tests, followed by the failures of extra tests that cost no points.
+// writeAdvice writes the advice for all passing tests. Then it lists the failures of the extra tests, which MIT's lab
+// lacks and which cost no points here.
 func (r *Report) writeAdvice(res *grader.Result) {
 	tests := allTests(res)
 	a := newAdviser(r.opts.Lang, tests...)
@@ -75,8 +77,9 @@ func allTests(res *grader.Result) []grader.TestResult {
 	return append(tests, res.Further...)
 }
 
-// Advice returns remarks about a passing test. They cost no points. There is one remark for each limit that the test
-// exceeded, and one for each rule or property that the program broke without failing the test.
+// Advice returns remarks about a passing test. They cost no points. There is one remark for each efficiency limit that
+// the program exceeded, such as the number of RPCs, and one for each rule or property that it broke without failing
+// the test.
 func Advice(t *grader.TestResult, lang string) []string {
 	lines := newAdviser(lang, *t).advise(t)
 	if t.SameMistakeAs != "" {
@@ -147,7 +150,8 @@ func (a *adviser) advise(t *grader.TestResult) (lines []string) {
 			}
 		}
 
-		// addOnce skips the causes that the loop above already added. The remaining causes describe wasted messages.
+		// run.Causes also describes wasted messages. Add those remarks. addOnce skips the other causes, which the loop
+		// above already added.
 		for _, c := range run.Causes {
 			addOnce(c.Rule, c.What.In(a.lang)+m.formatSeeLine(c))
 		}

@@ -27,8 +27,9 @@ type Options struct {
 	// WholeParts means that the user selected whole parts of the lab, not individual tests. Only then may the report
 	// say that a passing part is done.
 	WholeParts bool
-	// First, if not nil, is a failing test that the student already saw during the grading. The short report then
-	// explains this test instead of the test that [FixFirst] returns. Both tests must have the same cause.
+	// First, if not nil, is a failing test that was already shown to the student while the grading ran. The short
+	// report then explains First instead of the test that [FixFirst] chooses. The two tests must fail for the same
+	// cause.
 	First *grader.TestResult
 	// HideSeeds leaves out everything that would let a reader repeat the run: seeds,
 	// hashes, and the command.
@@ -79,7 +80,8 @@ func New(w io.Writer, o Options) *Report {
 
 func (r *Report) printf(format string, args ...any) { fmt.Fprintf(r.w, format, args...) }
 
-// Text writes a wrapped paragraph. The label goes before the first line.
+// Text writes s as a wrapped paragraph. The first line starts with the label, and later lines are indented by the
+// label's width.
 func (r *Report) Text(label, s string) {
 	for i, l := range wrap(sanitize(s), r.opts.Width-width(label)) {
 		if i > 0 {
@@ -190,6 +192,8 @@ func (r *Report) Test(t *grader.TestResult) {
 		points = "-/" + formatNumber(t.Max)
 	}
 	name := pad(t.Part+"/"+t.Name, 35)
+	// The title gets the columns that remain after the indent (2), the status (6), the name, two spaces and the
+	// points.
 	room := r.opts.Width - 2 - 6 - width(name) - 1 - 1 - width(points)
 	title := ""
 	if room >= 12 {

@@ -57,6 +57,7 @@ func (r *runner) requireCatchUp(within sim.Time, index targetIndex) error {
 	}
 
 	v := r.catchUpViolation(leader, within, index)
+	// Fail immediately if there is no leader, or if the lab tests a service on top of Raft.
 	if leader < 0 || r.lab.Service.Model != "" {
 		return r.violate(v)
 	}
@@ -87,8 +88,8 @@ func (r *runner) catchUp(within sim.Time, index targetIndex) (leader int, err er
 	return leader, err
 }
 
-// catchUpBriefly is like catchUp, but gives the followers only briefCatchUpWait to catch up. The full time limit
-// applies only to the election of a leader.
+// catchUpBriefly is like catchUp, but gives the followers only briefCatchUpWait to catch up. It waits for the full
+// duration `within` only if there is no leader.
 func (r *runner) catchUpBriefly(within sim.Time, index targetIndex) (leader int, err error) {
 	end := r.cluster.Now() + within
 	leader, err = r.catchUp(min(briefCatchUpWait, within), index)
@@ -181,8 +182,8 @@ func (r *runner) catchUpViolation(leader int, within sim.Time, target targetInde
 		Found: i18n.Sprintf("%v; %v", "%v；%v", r.describeApplied(), r.describeServers(r.reachable())),
 	}
 
-	// A program that repairs logs only on new commands was given a new command, and missed the time limit for that
-	// command. So the message names commitTimeout instead.
+	// If the program repairs logs only on new commands, requireCatchUp submits a command and waits for commitTimeout.
+	// The message must then state that time instead of `within`.
 	if r.lazyRepair {
 		v.Message = i18n.Sprintf(
 			"server %d has not caught up, although it can reach server %d, the leader, which has applied index %d",

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// docs/lab-authors/reference.md must mention exactly the attributes that the cluster object has.
+// docs/lab-authors/reference.md must mention every c.NAME that a lab's test can use, such as c.sleep, and no others.
 func TestReferenceDescribesEveryMethod(t *testing.T) {
 	page, err := os.ReadFile("../../docs/lab-authors/reference.md")
 	if err != nil {

@@ -153,7 +153,7 @@ func (p *Part) add(t *Test) error {
 // checkNames checks that lab(drop = ..., points = ...) names only parts and tests that exist.
 func (ld *loader) checkNames() error {
 	var known []string
-	// The name of a moved test is valid even if moveTests left the test out.
+	// A test with counts_in is left out if the lab lacks that part. Its name is still accepted here.
 	for _, m := range ld.moves {
 		known = append(known, m.test.Names()...)
 	}
@@ -206,11 +206,11 @@ func (ld *loader) assignPoints() error {
 
 func (ld *loader) isDropped(name string) bool { return slices.Contains(ld.drop, name) }
 
-// applyOverrides applies lab(drop = ..., points = ...) to the tests of p. The set `existing` contains the full names
-// of the tests of all course years.
+// applyOverrides applies lab(drop = ..., points = ...) to the tests of p. `existing` is the set of all tests in any
+// course year, as "part/test".
 func (ld *loader) applyOverrides(p *Part, existing map[string]bool) {
-	// namesOf returns the names under which an override applies to t. They include the tests that t replaces, if those
-	// still exist in other course years.
+	// namesOf returns the names by which `drop` and `points` can refer to t. If t replaces a test that still exists in
+	// another course year, that test's name works too.
 	namesOf := func(t *Test) []string {
 		removed := func(name string) bool { return !existing[name] }
 		return append(t.Names(), slices.DeleteFunc(slices.Clone(t.Replaces), removed)...)
@@ -228,7 +228,7 @@ func (ld *loader) applyOverrides(p *Part, existing map[string]bool) {
 				changed = true
 			}
 		}
-		// Points that the lab assigns to a removed test are added to its replacement.
+		// If t replaces a test that no longer exists, t also gets any points that the lab sets for the old name.
 		for _, old := range t.Replaces {
 			if !existing[old] {
 				t.Points += ld.points[old]
@@ -351,9 +351,8 @@ func (ld *loader) run(file string, src []byte) (starlark.StringDict, error) {
 		Name:  file,
 		Print: func(*starlark.Thread, string) {},
 		Load: func(_ *starlark.Thread, m string) (starlark.StringDict, error) {
-			// If a file of a built-in lab loads a path with a slash, the path already starts with the name of a lab,
-			// because built-in labs keep no Starlark files in subfolders. Other paths are relative to the file's own
-			// lab.
+			// In a file of the built-in lab raft, load("x.star") means "raft/x.star". But load("kv/x.star") already
+			// names a lab, because built-in labs keep no Starlark files in subfolders.
 			if strings.Contains(m, "/") && ld.labOfFile[file] != "" {
 				return ld.load(m)
 			}

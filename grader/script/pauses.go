@@ -22,7 +22,7 @@ import (
 // then tries again without pauses.
 const pausedTimeout = 2 * sim.Second
 
-// pauseState is the state of a run's long pauses.
+// pauseState tracks whether the servers should pause some of their goroutines, which exposes concurrency bugs.
 type pauseState struct {
 	disabled         bool     // requests for pauses are ignored; set by RunConfig.NoHolds or extendTimeLimit
 	requested        bool     // the test switched pauses on
@@ -45,11 +45,11 @@ func (s pauseState) activeSince(t sim.Time) bool { return s.active() || s.lastAc
 // isPausingNow reports whether the servers should pause goroutines right now.
 func (s pauseState) isPausingNow() bool { return s.active() && !s.betweenBursts }
 
-// mayCause reports whether this run's pauses could cause v even in a correct server.
+// mayCause reports whether pausing goroutines could have caused the violation v even in a correct server.
 func (s pauseState) mayCause(v *check.Violation) bool {
 	p := v.Property
-	// Pauses can cause two kinds of violations even after they end. The limit on computation applies to the whole run,
-	// and a watchdog in the program may notice a pause late.
+	// Two kinds of violations can appear even after all goroutines have resumed. The program may exceed the limit on
+	// computation, which covers the whole run. Or its own watchdog may notice an earlier pause, and abort.
 	if p == check.Work || s.isSelfAbort(v) {
 		return s.anyPaused
 	}
@@ -68,10 +68,12 @@ func (s pauseState) isSelfAbort(v *check.Violation) bool {
 	return v.Property == check.NoExit
 }
 
-// hasPauses reports whether test(hold_every = ...) adds long pauses to the run with this seed.
+// hasPauses reports whether goroutines are paused in the run with this seed. With test(hold_every = 3), for example,
+// they are paused for every third seed.
 func (t *Test) hasPauses(seed uint64) bool { return t.pauseEvery > 0 && seed%uint64(t.pauseEvery) == 0 }
 
-// withPauses returns a function that runs a test between c.hold_goroutines() and c.quiet().
+// withPauses wraps a test function. The wrapper first calls c.hold_goroutines(), which makes the servers pause
+// goroutines. After the test, it calls c.quiet(), which ends the pauses and all faults.
 func withPauses(test starlark.Callable) starlark.Callable {
 	return starlark.NewBuiltin(test.Name(), func(
 		th *starlark.Thread, _ *starlark.Builtin, args starlark.Tuple, _ []starlark.Tuple,
@@ -94,8 +96,8 @@ func withPauses(test starlark.Callable) starlark.Callable {
 	})
 }
 
-// scheduleBursts switches pauses off and on at random intervals of about a second. With continuous pauses, a test that
-// waits for each operation would take minutes.
+// scheduleBursts switches the pausing of goroutines off and on, at random intervals of about a second. If it stayed
+// on, a test that waits for each operation would take minutes.
 func (r *runner) scheduleBursts() {
 	r.cluster.At(r.cluster.Now()+r.rng.Between(200*sim.Millisecond, 1800*sim.Millisecond), func() {
 		if r.pauses.requested {
@@ -105,7 +107,7 @@ func (r *runner) scheduleBursts() {
 	})
 }
 
-// mHoldGoroutines implements c.hold_goroutines, which switches long pauses on or off.
+// mHoldGoroutines implements c.hold_goroutines, which tells the servers to start or stop pausing their goroutines.
 func (r *runner) mHoldGoroutines(a call) (starlark.Value, error) {
 	on := true
 	if err := a.unpack("on?", &on); err != nil {
@@ -189,8 +191,8 @@ func (r *runner) await(within sim.Time, done func() bool, overdue func() error) 
 	})
 }
 
-// extendTimeLimit restarts the test's time limit if pauses may have slowed the test down, and reports whether it did.
-// It also disables pauses for the rest of the run, so the limit is extended only once.
+// extendTimeLimit restarts the test's time limit if paused goroutines may have slowed the test down, and reports
+// whether it did. No goroutine is paused for the rest of the run, so the time limit is extended only once.
 func (r *runner) extendTimeLimit() bool {
 	if !r.pauses.anyPaused || r.pauses.disabled {
 		return false
@@ -204,8 +206,8 @@ func (r *runner) extendTimeLimit() bool {
 	return true
 }
 
-// A pauseWatcher switches pauses on in servers that restart. It also tracks whether any goroutine was paused, and
-// which calls of Start a leader accepted.
+// A pauseWatcher tells a restarted server to go on pausing goroutines. It also tracks whether any goroutine was
+// paused, and which calls of Start a leader accepted.
 type pauseWatcher struct{ *runner }
 
 // Watch implements sim.Watcher.

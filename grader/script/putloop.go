@@ -28,8 +28,9 @@ type putLoop struct {
 	failures int
 }
 
-// add processes a completed operation, and returns a violation if its client is in an endless loop. A correct service
-// is never reported, because it refuses a Put only if the version changed, and returns ErrMaybe only after an RPC.
+// add processes a completed operation, and returns a violation if its client is in an endless loop. It counts two
+// kinds of failed Puts, and a correct service repeats neither: a Put is refused although the key's version is
+// unchanged, or it returns ErrMaybe too quickly to have sent an RPC.
 func (loops *putLoops) add(o *history.Operation) *check.Violation {
 	if *loops == nil {
 		*loops = putLoops{}

@@ -27,8 +27,8 @@ func (c *Cluster) Block(from, to int, kind MsgKind) {
 // Blocked reports whether the link from one node to another is blocked for all kinds of messages.
 func (c *Cluster) Blocked(from, to int) bool { return slices.Contains(c.blocks, block{from, to, 0}) }
 
-// Unblock undoes Block. The messages that were held back arrive after MinDelay, in order. An argument of -1 stands for
-// every node.
+// Unblock undoes Block. The messages that were held back arrive after MinDelay, in order. Pass -1 as `from` or `to` to
+// match every node.
 func (c *Cluster) Unblock(from, to int) {
 	isSelected := func(a, b int) bool { return (from < 0 || from == a) && (to < 0 || to == b) }
 	c.blocks = slices.DeleteFunc(c.blocks, func(b block) bool { return isSelected(b.from, b.to) })
@@ -77,9 +77,8 @@ func (c *Cluster) DeliverCopy(from, to int, m Message) {
 	c.arrive(&queueItem{kind: qMessage, node: to, from: from, incarnation: -1, msg: m})
 }
 
-// Gather makes node n handle several events concurrently. The node collects the messages, and the "start" and
-// "snapshot" requests, that it gets from now on. When the simulation continues, the node handles all of them in one
-// step.
+// Gather makes node n handle several events concurrently. From now on, the node only queues its incoming messages and
+// the calls of Start and Snapshot. When the simulation continues, the node handles all of them together.
 func (c *Cluster) Gather(n int) {
 	nd := &c.nodes[n]
 	nd.gathering = true

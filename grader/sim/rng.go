@@ -12,8 +12,8 @@ import (
 // cannot predict future delays and losses from the ones that it observed.
 type RNG struct{ r *rand.ChaCha8 }
 
-// NewRNG returns the generator for one numbered stream of a seed. Streams are independent: drawing from one does not
-// affect another. The ChaCha8 key is a hash of seed and stream, so the output reveals neither the seed nor the other
+// NewRNG returns a generator for a seed. One seed yields many independent sequences of numbers, and `stream` selects
+// one of them. The ChaCha8 key is a hash of seed and stream, so the output reveals neither the seed nor the other
 // streams.
 func NewRNG(seed, stream uint64) *RNG {
 	b := []byte("raftlab stream 1")
@@ -47,6 +47,7 @@ func (r *RNG) Chance(p float64) bool {
 	if p <= 0 {
 		return false
 	}
+	// Use 53 random bits, which a float64 holds exactly.
 	return float64(r.Uint64()>>11) < p*(1<<53)
 }
 

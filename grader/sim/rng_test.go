@@ -9,8 +9,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// NewRNG must produce the ChaCha8 stream that its comment describes. The first number of each stream is hard-coded, to
-// detect differences between Go releases or machines.
+// NewRNG must produce the output of ChaCha8, keyed with a hash of the seed and the stream number. The first number of
+// each stream is hard-coded, to detect differences between Go releases or machines.
 func TestStreamsFollowSpecification(t *testing.T) {
 	for _, c := range []struct{ seed, stream, first uint64 }{
 		{1, 1, 0x9a6dc244db9af11b}, {1, 2, 0x1c4335f2d863e315}, {1 << 63, 1001, 0xf8cc7bf1f33f6158},

@@ -69,8 +69,8 @@ type Recorder struct {
 	keep     bool
 }
 
-// NewRecorder returns a Recorder. If the argument is true, the Recorder also keeps the records in memory, which the
-// methods WriteTrace and Kept require.
+// NewRecorder returns a Recorder. If `keep` is true, the Recorder also keeps the records in memory, which the methods
+// WriteTrace and Kept require.
 func NewRecorder(keep bool) *Recorder {
 	return &Recorder{sum: sha256.New(), keep: keep}
 }

@@ -249,7 +249,7 @@ func (f *folder) list(p string) *dir {
 		case !typ.IsRegular():
 			d.links = append(d.links, name)
 		case len(d.sources) <= f.limits.Files:
-			// Read one file more than the limit, so that the checker notices that the limit is exceeded.
+			// Read one file more than Limits.Files, so that a later check notices that there are too many.
 			f.addSource(d, name)
 		default:
 			d.truncated = true

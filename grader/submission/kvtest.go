@@ -7,9 +7,8 @@ import (
 )
 
 // addKVTest generates a replacement for kvtest, MIT's test package for key/value services, if the student imports that
-// package. The replacement contains only the declarations that the student's clerk (client) and distributed lock need.
-// These declarations refer to types in the student's package rpc, so they can't be in a fixed package like the
-// grader's other replacements in labs/kit.
+// package. The replacement declares only what the student's clerk (client) and distributed lock need. Unlike the
+// packages in labs/kit, it has to be generated, because it imports the student's own package rpc.
 func (t *Tree) addKVTest() {
 	c := t.code
 	if c.kvtest == "" {

@@ -7,15 +7,14 @@ import (
 	"strings"
 )
 
-// InsertBefore instruments the tree's copies of the student's files, for example with breakpoints. The callback named
-// code receives the file and line of each statement, such as "raft/raft.go:42". It returns the Go source to insert
-// before that statement, or "". Line numbers stay the same.
+// InsertBefore inserts code, such as breakpoints, into t's copies of the student's files. The callback `code` receives
+// the file and line of each statement, such as "raft/raft.go:42". It returns the Go source to insert before that
+// statement, or "". Line numbers stay the same.
 //
-// The parameter imports is added to each changed file as an import declaration. It omits the keyword, as in `sched
-// "lab/raftlabkit/sched"`.
+// Each changed file also gets the declaration "import " + imports.
 //
 // If a for loop has an empty body, the source is inserted between its braces too. Functions that consist of a single
-// return statement, such as simple getters, are not instrumented.
+// return statement, such as simple getters, are left unchanged.
 func (t *Tree) InsertBefore(imports string, code func(place string) string) {
 	for name, f := range t.parsedFiles {
 		if strings.HasPrefix(name, "vendor/") {

@@ -29,8 +29,7 @@ type cachedTypes struct {
 	pkg    *gotypes.Package
 }
 
-// Check returns the type errors of a tree as an *Error, or nil. They are the same as
-// the compiler's.
+// Check returns the type errors in the files of t as an *Error, or nil. The compiler would report the same errors.
 func (c *TypeChecker) Check(t *Tree) error {
 	_, err := c.Types(t)
 	return err
@@ -44,8 +43,9 @@ type Typed struct {
 	Info  *gotypes.Info
 }
 
-// Types returns the student's packages with their types, or the type errors as an *Error. Positions in the packages
-// refer to the tree's edited copies. Use [Tree.Original] to map them to the student's files.
+// Types returns the student's packages with their types, or the type errors as an *Error. t holds copies of the
+// student's files that the grader has edited, and source positions refer to these copies. [Tree.Original] maps a
+// position back to the student's file.
 func (c *TypeChecker) Types(t *Tree) ([]Typed, error) {
 	packages, err := t.Packages(c.GoVersion)
 	if err != nil {
@@ -136,7 +136,7 @@ func (r *typeRun) check(importPath string) (*gotypes.Package, error) {
 		if err != nil {
 			return nil, err // unexpected, because Prepare already parsed the file
 		}
-		removeTurns(f)
+		removeTurns(f) // removes the calls that the grader inserted into loops
 		if !editable && other == nil {
 			// This is one of the grader's packages, so its function bodies are not checked. Drop the standard imports
 			// that only the bodies use, to avoid loading them.
@@ -170,9 +170,9 @@ func (r *typeRun) check(importPath string) (*gotypes.Package, error) {
 	return pkg, nil
 }
 
-// importsUnchanged reports whether the imports of a cached package still resolve to the same type-checked packages. If
-// not, the cached package is stale. That happens if one of the grader's packages imports a student's package, because
-// each check creates new types for the student's packages.
+// importsUnchanged reports whether a cached package is still valid, which requires that none of its imports was
+// type-checked again since. The student's packages are checked again every time, so a cached package that imports one
+// of them is never valid.
 func (r *typeRun) importsUnchanged(pkg *gotypes.Package) bool {
 	for _, used := range pkg.Imports() {
 		if now, err := r.Import(used.Path()); err != nil || now != used {
@@ -209,8 +209,8 @@ func (r *typeRun) recordError(fset *token.FileSet, err error) {
 	}
 }
 
-// Original converts a position in the tree's edited copy of a file to the position in the student's original file. ok
-// is false for a position in generated code.
+// Original maps a source position in the grader's edited copy of a file back to the student's file. ok is false for a
+// position in generated code.
 func (t *Tree) Original(at token.Position) (file string, line, col int, ok bool) {
 	f := t.parsedFiles[at.Filename]
 	if f == nil {

@@ -19,8 +19,8 @@ var (
 	// canvasAnon matches a file of an anonymously graded assignment.
 	canvasAnon = regexp.MustCompile(`^(?:(LATE)_)?anon_([^_]+)_(\d+)_(.+)$`)
 
-	// typedNumbers matches numbers that a person typed, such as dates, and that could be mistaken for Canvas's IDs. It
-	// is applied to the part of the name that starts at the supposed user ID.
+	// typedNumbers matches numbers that a person typed, such as dates, and that could be mistaken for Canvas's IDs.
+	// Its input starts where Canvas would put the user ID: for ben_2026_10_01.zip, the input is "2026_10_01.zip".
 	typedNumbers = regexp.MustCompile(`^(` + strings.Join([]string{
 		`(\d+_)?0\d`,                       // Canvas writes no leading zeros
 		`20\d\d_\d\d?_`,                    // 2026_10_12

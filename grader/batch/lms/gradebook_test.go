@@ -37,6 +37,7 @@ Participant 9813,Bob Smith,bob@x.edu,,100,Yes,-
 			t.Fatalf("%s: %+v", c.name, people)
 		}
 
+		// Ada gets 96.82 of 100 points. Bob's grade is nil, which leaves his cell unchanged.
 		got, _, err := g.Fill(c.titles, []*Points{{96.82, 100}, nil})
 		if err != nil || string(got) != c.want {
 			t.Errorf("%s: %v\n%s\nexpected\n%s", c.name, err, got, c.want)
@@ -53,9 +54,9 @@ Participant 9813,Bob Smith,bob@x.edu,,100,Yes,-
 	}
 }
 
-// An upload must keep "N/A", but overwrite "#N/A". Canvas exports "N/A" for a student to whom the assignment doesn't
-// apply (lib/gradebook_exporter.rb in https://github.com/instructure/canvas-lms, at commit 0140a2ef). "#N/A" is just a
-// failed lookup in a spreadsheet.
+// Filling in the grades must keep a cell with "N/A", but overwrite "#N/A". Canvas exports "N/A" if the assignment
+// doesn't apply to the student (lib/gradebook_exporter.rb in https://github.com/instructure/canvas-lms, at commit
+// 0140a2ef). "#N/A" is just a failed lookup in a spreadsheet.
 func TestOnlyAFailedLookupIsNoGrade(t *testing.T) {
 	g := ParseGradeBook([]byte("Student,ID,Section,Raft (77)\nPoints Possible,,,100\nAda,812,A,N/A\nBob,813,A,#N/A\n"))
 	out, _, err := g.Fill([]string{"raft"}, []*Points{{90, 100}, {80, 100}})

@@ -19,7 +19,8 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 )
 
-// The names of the stream, the subjects and the buckets. The package comment describes their contents.
+// The names that raftlab uses on the NATS server: for the stream of jobs, for the subjects of messages, and for the
+// two object stores (buckets).
 const (
 	workStream   = "RAFTLAB_WORK"
 	workSubjects = "raftlab.work"
@@ -173,7 +174,8 @@ func hashOf(b []byte) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// orderFor returns the message for a job, and the input objects that it refers to, by name.
+// orderFor returns the queue message for a job. It also returns the job's zip files, keyed by their names in the
+// object store.
 func orderFor(j *batch.Job) (o *workOrder, inputs map[string][]byte) {
 	o = &workOrder{Format: orderFormat, Key: j.Key, Submission: j.Submission, Spec: j.Spec, Player: j.Player}
 	inputs = map[string][]byte{"submission/" + j.Submission: j.Zip}
@@ -184,7 +186,7 @@ func orderFor(j *batch.Job) (o *workOrder, inputs map[string][]byte) {
 	return o, inputs
 }
 
-// readOrder parses a message and checks its key.
+// readOrder parses the queue message for a job, and checks that its Key matches its submission and settings.
 func readOrder(b []byte) (*workOrder, error) {
 	var o workOrder
 	if err := json.Unmarshal(b, &o); err != nil {
@@ -199,8 +201,8 @@ func readOrder(b []byte) (*workOrder, error) {
 	return &o, nil
 }
 
-// loadJob downloads the inputs of an order, and returns the complete job. It returns nil without an error if an input
-// is missing or the lab is corrupted.
+// loadJob downloads the submission and the lab that o refers to, and returns the complete job. It returns nil without
+// an error if either is missing, or if the lab is corrupted.
 func (q *client) loadJob(ctx context.Context, o *workOrder) (*batch.Job, error) {
 	j := &batch.Job{Key: o.Key, Submission: o.Submission, Spec: o.Spec, Player: o.Player}
 	var err error
@@ -255,7 +257,7 @@ func isAlreadyQueued(err error) bool {
 	return errors.As(err, &api) && api.ErrorCode == storeFailed && strings.Contains(api.Description, "per subject")
 }
 
-// send puts an order into the stream, unless it is already there.
+// send adds a job to the queue, unless the job is already there.
 func (q *client) send(ctx context.Context, o *workOrder) error {
 	b, err := json.Marshal(o)
 	if err != nil {

@@ -22,8 +22,8 @@ type Worker struct {
 	GoCache   string   // a build cache with the compiled standard library; "" means Go's default cache
 	GoRelease string   // the installed Go release, as returned by batch.Prepare
 	Slots     int      // the number of jobs to grade in parallel
-	// AckWait is how long a worker may be silent before the server gives its job to another worker. 0 means
-	// DefaultAckWait. All workers of a queue should use the same value.
+	// AckWait is how long a worker may be silent before the NATS server gives the worker's job to another worker. 0
+	// means DefaultAckWait. All workers of a queue should use the same value.
 	AckWait time.Duration
 	// Idle is how long to wait for work before the worker ends. 0 means forever.
 	Idle time.Duration
@@ -32,8 +32,8 @@ type Worker struct {
 // DefaultAckWait is the default for Worker.AckWait. A busy worker reports that it is alive three times per AckWait.
 const DefaultAckWait = 30 * time.Second
 
-// MaxTries is how often a job is tried before it is abandoned. A restart of the server or a stopped worker also uses
-// up a try, so reaching the limit doesn't prove that the submission is at fault.
+// MaxTries is how often a job is tried before it is abandoned. Restarting the NATS server or stopping a worker also
+// uses up a try, so an abandoned job doesn't prove that the submission is at fault.
 const MaxTries = 5
 
 // workerState is the state of one call of Worker.Work.
@@ -41,10 +41,10 @@ type workerState struct {
 	*client
 	w        *Worker
 	id       string
-	grader   string // graderID of this worker
+	grader   string // a hash of this worker's raftlab version and Go release
 	consumer jetstream.Consumer
 
-	busy     atomic.Int32 // the number of slots that are handling a job
+	busy     atomic.Int32 // the number of jobs in progress
 	gradings atomic.Int64 // the number of jobs that this worker graded
 	lastWork atomic.Int64 // when the worker started or last finished a job, in Unix nanoseconds
 }
@@ -97,7 +97,8 @@ func (w *Worker) Work(ctx context.Context) error {
 	return nil
 }
 
-// subscribe creates the consumer that all workers of one version share.
+// subscribe creates the JetStream consumer from which the jobs are fetched. All workers with the same raftlab version
+// and Go release share that consumer.
 func (k *workerState) subscribe(ctx context.Context) (jetstream.Consumer, error) {
 	return k.js.CreateOrUpdateConsumer(ctx, workStream, jetstream.ConsumerConfig{
 		Durable: "grader-" + k.grader, Description: graderName(batch.Version(), k.w.GoRelease),
@@ -113,7 +114,7 @@ var errIdle = errors.New("no work for as long as was asked for")
 // fetchTimeout is how long a worker's goroutine waits for a job before checking whether the worker should exit.
 const fetchTimeout = 2 * time.Second
 
-// runSlot grades one job after another. A worker runs this loop in as many goroutines as it has slots (Worker.Slots).
+// runSlot grades one job after another. Worker.Slots goroutines run this loop in parallel.
 func (k *workerState) runSlot(ctx context.Context) error {
 	failures := 0
 	for ctx.Err() == nil {
@@ -183,8 +184,10 @@ func (k *workerState) nextMessage(ctx context.Context) (jetstream.Msg, error) {
 	return m, err
 }
 
-// checkIdle is called when a fetch finds no job. It ends the worker, by returning an error, in two cases: the worker
-// was idle for longer than Worker.Idle, or it never graded anything and all queued jobs need a different version.
+// checkIdle is called when a fetch finds no job. It ends the worker, by returning an error, in two cases:
+//
+//   - The worker was idle for longer than Worker.Idle.
+//   - The worker never graded anything, and all queued jobs need another version of raftlab or Go.
 func (k *workerState) checkIdle(ctx context.Context) error {
 	if k.busy.Load() > 0 {
 		return nil
@@ -201,7 +204,8 @@ func (k *workerState) checkIdle(ctx context.Context) error {
 		return err
 	}
 	for subject := range waiting {
-		// Keep running if the GRADER in the subject raftlab.work.GRADER.KEY is our version.
+		// A job's subject is raftlab.work.GRADER.KEY. If GRADER equals k.grader, this worker can grade the job, so
+		// keep running.
 		if len(subject) > len(workSubjects)+len(k.grader) && subject[len(workSubjects)+1:][:len(k.grader)] == k.grader {
 			return nil
 		}
@@ -292,7 +296,8 @@ func (k *workerState) handle(ctx context.Context, m jetstream.Msg) (ok bool, err
 	}
 
 	k.gradings.Add(1)
-	// A submission whose layout is not recognized would fail on any machine, so it is not retried.
+	// If it is unclear which code in the submission to grade (Unrecognized), any other machine would fail too, so
+	// don't retry.
 	settled := rec.Verdict.Final() || rec.Unrecognized
 	if !settled && tries < MaxTries {
 		// This machine failed, not the submission. Another machine may succeed.

@@ -1,8 +1,8 @@
 package acceptance
 
-// This file tests two features of grader.FindCauses. It finds the source line behind advice (a remark that costs no
-// points), and it finds other places in the code with the same mistake as a failure. The file also measures the CPU
-// time of that search.
+// This file tests two features of grader.FindCauses. For advice (a remark that costs no points), it finds the
+// responsible source line. For a failure, it finds other places in the code that make the same mistake. The file also
+// measures the CPU time of FindCauses.
 
 import (
 	"fmt"
@@ -18,9 +18,9 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
-// judgeAdvice examines a planted bug that gets only advice, a remark that costs no points. It checks the explanation
-// of the advice against the run's trace. It returns the reported source line and the diagnosis rule, for the bug's row
-// in the table of verdicts.
+// judgeAdvice examines a buggy program that passes, but gets advice (a remark that costs no points). It checks that
+// the advice describes what really happened in the run. It returns the reported source line and the name of the
+// diagnosis rule, as they appear in testdata/verdicts.txt.
 func (f fixture) judgeAdvice(t *testing.T, p *grader.Program, passed *grader.TestResult) (line, rule string) {
 	findCauses(t, p, *passed)
 
@@ -29,7 +29,7 @@ func (f fixture) judgeAdvice(t *testing.T, p *grader.Program, passed *grader.Tes
 		if len(run.Harmless) > 0 && run.Harmless[0].Cause != nil {
 			violation := run.Harmless[0]
 			if violation.Cause.What.IsZero() {
-				// The cause comes from a stack trace, and has no sentence to check.
+				// The cause consists only of lines from a stack trace, so there is no description to check.
 				return "", violation.Cause.Rule
 			}
 
@@ -40,7 +40,8 @@ func (f fixture) judgeAdvice(t *testing.T, p *grader.Program, passed *grader.Tes
 			return f.findLineNearBug(t, violation.Cause), violation.Cause.Rule
 		}
 
-		// This advice has no time of violation, so pretend that the run failed at its end.
+		// The remaining advice comes without a violation. To let checkCauses read the whole run, pretend that the run
+		// failed at its end.
 		if run.Causes != nil {
 			whole := *passed
 			whole.Failure = &grader.Failure{Seed: run.Seed, Time: run.Virtual}

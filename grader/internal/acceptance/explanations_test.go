@@ -18,14 +18,14 @@ func TestExplanationsOfCases(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name, lab, run string
-		strict         bool // use strictLab, which fails even violations that are normally only advice
+		strict         bool // use strictLab, in which problems that normally cost no points fail the test
 		seed           uint64
 		message        string   // a substring of the failure's message
 		conclusion     string   // the exact conclusion, or "" for none
 		hint           string   // a substring of the first hint, or "" if there must be no hints
 		evidence       string   // a substring of one item of evidence, or "" for no check
 		steps          []string // prefixes of the last events of the explanation
-		log            []string // prefixes of the failing server's last rows in the event log
+		log            []string // how the last rows of the event log begin, counting only the failing server
 		prints         string   // a substring of a line that a server printed, or "" for no check
 	}{
 		{
@@ -154,8 +154,8 @@ func TestPointOfNoReturn(t *testing.T) {
 	}
 }
 
-// This server holds its lock while it sends on applyCh, and the lab's test stops reading that channel. The report must
-// mention the unread channel instead of claiming that the lock is held forever.
+// The buggy server holds its lock while it sends on applyCh, and the scenario agreement/unread stops reading that
+// channel. The report must mention the unread channel instead of claiming that the lock is held forever.
 func TestReportNamesUnreadChannel(t *testing.T) {
 	t.Parallel()
 	files, err := bugNamed(t, "lock-held-while-applying").Apply(os.DirFS("testdata/correct"))

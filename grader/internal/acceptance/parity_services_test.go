@@ -20,7 +20,7 @@ type counterpartBug struct {
 	property   check.Property
 }
 
-// row returns the bug's name in the table of verdicts.
+// row returns the bug's name in testdata/verdicts.txt, which lists the expected grading results.
 func (b counterpartBug) row() string { return "bugs-" + b.lab + "/" + b.name }
 
 func counterpartBugs() []counterpartBug {

@@ -114,14 +114,14 @@ var serviceSentences = []causeSentence{
 		}},
 }
 
-// answerTo takes the event in which the lab's test calls a method such as Start, and returns the event in which that
-// method returns. The result is nil if the method never returns.
+// answerTo finds the return that belongs to a call of a method such as Start. The result is nil if the method never
+// returns.
 func (c *claim) answerTo(call *runEvent) *runEvent {
 	return findFirst(c.eventsOf(call.Node, sim.RecRespond), func(e *runEvent) bool { return e.ID == call.ID })
 }
 
-// requireAcceptedCommand requires that Start returns isLeader = true (the event's Flag) on c.server at c.time. The
-// function match must accept the events of the call and of its return.
+// requireAcceptedCommand requires that Start returns isLeader = true (the event's Flag) on c.server at c.time. In
+// addition, `match` must return true for that call and its result.
 func (c *claim) requireAcceptedCommand(match func(call, answer *runEvent) bool) {
 	c.requireEvent(sim.RecRespond, "returns that from Start", func(e *runEvent) bool {
 		return e.Flag && c.startOf(e) != nil && match(c.startOf(e), e)

@@ -20,8 +20,8 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// withBody replaces the body of a method, such as "Clerk.Get". The first argument is the last element of the package's
-// path. The old method stays in the file under the name _, so that no import becomes unused.
+// withBody replaces the body of a method, such as "Clerk.Get". `folder` is the name of the package's directory, such
+// as "kvsrv1". The old method stays in the file under the name _, so that no import becomes unused.
 func (s source) withBody(folder, method, body string) source {
 	receiver, name, _ := strings.Cut(method, ".")
 	head := regexp.MustCompile(`(?m)^(func \(\w+ \*` + receiver + `\) )` + name + `(\(.*? \{)`)
@@ -267,8 +267,8 @@ func TestNextStepInShards(t *testing.T) {
 	shards := source(correctShards2025)
 	old := source(correctShards)
 
-	// As in MIT's starter code, the clerk of a replica group gets a method FreezeShard for the first phase of a shard
-	// move. The method sends no RPC yet.
+	// Imitate MIT's starter code: give the clerk of a replica group a method FreezeShard that sends no RPC yet.
+	// Freezing is the first phase of moving a shard.
 	steps := shards.with(`// Move moves a shard`, "func (ck *Clerk) FreezeShard() bool { return true }\n\n$0",
 		`if !shardgrp\.Move\(`, "if !shardgrp.MakeClerk(nil, nil).FreezeShard() && !shardgrp.Move(")
 	checkNextSteps(t, []diagnosisCase{

@@ -81,6 +81,7 @@ func TestClassroom50Scores(t *testing.T) {
 	if err := WriteClassroom50(&b, s, getClassroom50Env, time.Time{}); err != nil {
 		t.Fatal(err)
 	}
+	// The format allows only integer scores, so 2.5 points become 3.
 	if !regexp.MustCompile(`"score": 3,\s+"max-score": 5,\s+"tests"`).Match(b.Bytes()) {
 		t.Error(b.String())
 	}

@@ -20,8 +20,9 @@ import (
 	"github.com/raftlab/raftlab/grader/vet/rpc"
 )
 
-// comparesTerms reports whether the code in body compares two terms, directly or in a function that it calls. depth is
-// the number of calls that were already followed. Calls that pass the reply as an argument are not followed.
+// comparesTerms reports whether the code in body compares two Raft terms, directly or in a function that it calls. It
+// doesn't look into functions that get the RPC's reply as an argument. `depth` counts the nested calls followed so
+// far, up to maxDepth.
 func (c *checker) comparesTerms(body ast.Node, reply types.Object, depth int) bool {
 	found := false
 	rpc.InspectImmediate(body, func(n ast.Node) {
@@ -52,7 +53,7 @@ func (c *checker) isTermComparison(b *ast.BinaryExpr, reply types.Object) bool {
 	return false
 }
 
-// isTerm reports whether e looks like a term, and is not a part of the reply.
+// isTerm reports whether e has "term" in its name, and is not a part of the RPC's reply.
 func (c *checker) isTerm(e ast.Expr, reply types.Object) bool {
 	if reply != nil && c.rootVariable(e) == reply {
 		return false

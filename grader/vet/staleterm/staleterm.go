@@ -110,8 +110,8 @@ type search struct {
 	found       *change // the change at which the search stopped, or nil
 }
 
-// findChange returns the first change of the server's state that follows the source position start in a function body.
-// The result is nil if there is no change, or if the code compares terms before the change.
+// findChange returns the first change of the server's state in a function body. It looks only at the code after
+// `start`. The result is nil if there is no change, or if the code compares Raft terms before the change.
 func (c *checker) findChange(body ast.Node, start token.Pos, reply types.Object, depth int) *change {
 	s := &search{checker: c, body: body, start: start, reply: reply, depth: depth}
 	ast.Inspect(body, s.visit)

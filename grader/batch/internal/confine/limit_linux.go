@@ -5,5 +5,5 @@ import "syscall"
 // dieWithParent makes the kernel kill the child process when its parent dies.
 func dieWithParent(a *syscall.SysProcAttr) { a.Pdeathsig = syscall.SIGKILL }
 
-// Linux can limit both memory and CPU time, so no watchdog is needed.
+// Linux can limit both memory and CPU time, so the process doesn't have to monitor its own usage.
 const lacksMemory, lacksCPU = false, false

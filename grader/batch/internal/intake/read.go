@@ -139,9 +139,9 @@ func (t *importer) addFolder(fsys fs.FS, dir string) error {
 			target, _ := fs.ReadLink(fsys, p)
 			return t.add(clean, entry{mode: fs.ModeSymlink, data: []byte(target)})
 		case !e.Type().IsRegular():
-			return t.add(clean, entry{mode: fs.ModeNamedPipe})
+			return t.add(clean, entry{mode: fs.ModeNamedPipe}) // this mode stands for any special file
 		case !t.needsContents(clean):
-			return t.add(clean, entry{})
+			return t.add(clean, entry{}) // keep only the name
 		}
 
 		f, err := fsys.Open(p)
@@ -197,7 +197,8 @@ func ReadFiles(name string, files []lms.File) (*Files, error) {
 	return t.finish()
 }
 
-// addFile adds one file of a download, under the name that the student gave it.
+// addFile adds one file from the download of a whole class. The file gets the name under which the student uploaded
+// it.
 func (t *importer) addFile(fsys fs.FS, f lms.File) error {
 	name, wanted, err := t.checkName(path.Base(f.Name))
 	if err != nil || !wanted {
@@ -279,7 +280,7 @@ func (t *importer) addZip(b []byte) error {
 
 		switch {
 		case mode&fs.ModeSymlink == 0 && !mode.IsRegular():
-			err = t.add(name, entry{mode: fs.ModeNamedPipe})
+			err = t.add(name, entry{mode: fs.ModeNamedPipe}) // this mode stands for any special file
 		case mode.IsRegular() && !t.needsContents(name):
 			err = t.add(name, entry{}) // keep only the name
 		default:
@@ -359,7 +360,7 @@ func (t *importer) addTar(r io.Reader) error {
 		case tar.TypeSymlink, tar.TypeLink:
 			err = t.add(name, entry{mode: fs.ModeSymlink, data: []byte(h.Linkname[:min(len(h.Linkname), maxName)])})
 		default:
-			err = t.add(name, entry{mode: fs.ModeNamedPipe})
+			err = t.add(name, entry{mode: fs.ModeNamedPipe}) // this mode stands for any special file
 		}
 		if err != nil {
 			var u *verdict.Rejection

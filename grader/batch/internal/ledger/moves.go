@@ -5,8 +5,8 @@ import (
 	"slices"
 )
 
-// The ledger identifies input files by their absolute paths. This file recognizes them after the instructor moves them
-// together with the results folder. "Home" is the path of the results folder.
+// The ledger identifies input files by their absolute paths. The functions here still recognize a file after the
+// instructor has moved it together with the results folder. "Home" is the path of the results folder.
 
 // MovePath returns the new path of a file that moved along with the results folder. For example, if the folder moves
 // from /a/results to /b/results, then /a/teams.csv becomes /b/teams.csv.
@@ -18,11 +18,12 @@ func MovePath(path, oldHome, home string) string {
 	return filepath.Join(home, rel)
 }
 
-// Paths returns a function that maps the current path of an input file or a merged folder to the path recorded in the
-// log. The parameter `home` is the current path of the results folder.
+// Paths returns a function that translates today's path of an input file (or of a merged folder) to the path under
+// which the log knows it. The parameter `home` is the current path of the results folder.
 //
-// The function first tries the path itself. Then it assumes that the file moved along with the results folder, and
-// tries each earlier location of that folder. It returns an unknown path unchanged.
+// For example, suppose that the results folder moved from /a/results to /b/results, and the log knows only
+// /a/teams.csv. The function then translates /b/teams.csv to /a/teams.csv. It leaves a path unchanged if the log knows
+// that very path, or none of its earlier locations.
 func (l Log) Paths(home string) func(path string) string {
 	known := make(map[string]bool)
 	homes := []string{home}

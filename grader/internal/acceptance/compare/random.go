@@ -14,11 +14,12 @@ func Random(seed uint64, n int) Program {
 		g := &generator{Rand: rand.New(rand.NewPCG(seed, uint64(i)))}
 		bodies[i] = g.body()
 	}
+	// To save time, the program calls each function with only every 11th pair of test arguments.
 	return newProgram(fmt.Sprint("random ", seed), 11, bodies)
 }
 
 // A generator produces the source code of one random function. The function works on a slice s, a map m and some
-// integer variables. It reports results by calling see(v), which casesSource defines.
+// integer variables. It reports each result v by calling a helper, see(v), which is defined in the text casesSource.
 type generator struct {
 	*rand.Rand
 	variables         []variable

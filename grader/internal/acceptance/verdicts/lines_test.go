@@ -7,7 +7,8 @@ import (
 )
 
 func TestNear(t *testing.T) {
-	// Each word stands for one line of a file.
+	// Each word stands for one line of a file. The map lists buggy versions of the file, each with the line numbers
+	// that count as near the change.
 	const correct = "a b c d e f g h i j k"
 	for wrong, want := range map[string][]int{
 		"a b c d X f g h i j k":    {2, 3, 4, 5, 6, 7, 8},

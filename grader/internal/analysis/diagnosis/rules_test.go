@@ -297,8 +297,8 @@ var ruleCases = []struct {
 	{followerCommit, "Server 1, a follower, commits its entry 1 of term 1, which no leader has committed. Its last request has LeaderCommit 0, and reaches up to entry 1.",
 		func(s *script, wrong bool) {
 			s.start(0, 0)
-			// Committing an entry of the current term is safe once two of the three servers have it. So the mistake
-			// needs a new term.
+			// Committing an entry of the current term is safe once two of the three servers have it. So the follower's
+			// commit is a mistake only if a new term has begun.
 			if wrong {
 				s.elect(0, 2, 2)
 			}
@@ -397,8 +397,8 @@ func afterElection(play func(*script)) *script {
 	return s
 }
 
-// reportedMessages replays a run, and returns the messages of the harmful findings. It considers only the given rule,
-// or all rules if the argument is nil.
+// reportedMessages applies the diagnosis rules to a run, and returns their messages, except for mistakes that did no
+// damage. If `only` is not nil, it returns only the messages of that rule.
 func reportedMessages(r *replay, only *rule) (said []string) {
 	r.play()
 	for _, f := range r.findings {
@@ -429,8 +429,8 @@ func TestRules(t *testing.T) {
 }
 
 func TestEveryRuleHasACase(t *testing.T) {
-	// timerRestarted examines executed statements, which a script doesn't produce. appliedEarly is covered by
-	// TestWithoutRolesOnlyRecordsCount.
+	// Two rules need no entry in ruleCases. timerRestarted examines executed statements, which these handwritten
+	// traces lack. appliedEarly is covered by TestWithoutRolesOnlyRecordsCount.
 	tested := []*rule{timerRestarted, appliedEarly}
 	for _, c := range ruleCases {
 		tested = append(tested, c.rule)
@@ -453,8 +453,9 @@ func TestCorrectRunConfirmsAllRolesAndBreaksNoRule(t *testing.T) {
 	}
 }
 
-// If none of the program's variables are identified, the rules can use only the simulator's records. They miss the
-// decreasing term of server 2, but still detect that server 0 applies an entry too early.
+// If it is unknown which variables hold the term, the log and so on, the rules see only the simulator's events, such
+// as messages and saves. They miss the decreasing term of server 2, but still detect that server 0 applies an entry
+// too early.
 func TestWithoutRolesOnlyRecordsCount(t *testing.T) {
 	s := afterElection(func(s *script) {
 		s.set(2, func(v *variables) { v.term = 0 })
@@ -477,7 +478,7 @@ func TestWithoutRolesOnlyRecordsCount(t *testing.T) {
 func TestFastElectionAfterRestartIsNoWrongStep(t *testing.T) {
 	s := afterElection(func(s *script) {
 		s.restart(1, nil)
-		s.frozen = true
+		s.frozen = true // stops the clock
 		s.elect(1, 2, 2)
 	})
 
@@ -495,9 +496,9 @@ func TestTitleSaysWhetherAStepIsLinkedToTheFailure(t *testing.T) {
 
 	for name, c := range map[string]struct {
 		play    func(*script)
-		symptom Symptom
+		symptom Symptom // the violated property, and the failing server or -1
 		rule    *rule
-		sure    bool
+		sure    bool // whether the mistake must be reported as the cause of the failure
 	}{
 		"a term on the failing server": {fallsOn2, Symptom{check.TermMonotonicity, 2}, termFalls, true},
 		"a term on another server":     {fallsOn2, Symptom{check.TermMonotonicity, 1}, termFalls, false},

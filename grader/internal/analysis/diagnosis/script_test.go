@@ -14,9 +14,9 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// A script builds the execution trace of three Raft servers without running any program. Each record advances the
-// virtual time by a millisecond. Tests specify a log entry by its term alone, and commandAt derives the entry's
-// command.
+// A script builds the execution trace of three Raft servers without running any program. Adding a record (a simulator
+// event) advances the virtual clock by a millisecond. Tests specify a log entry by its term alone, and the function
+// commandAt derives the entry's command.
 type script struct {
 	*exectrace.Recorder
 	now  sim.Time
@@ -25,7 +25,7 @@ type script struct {
 	disk [3]variables
 
 	written [3]map[exectrace.Variable][]int64 // each server's values as last written to the trace
-	frozen  bool                              // if set, records take no time
+	frozen  bool                              // if set, adding a record doesn't advance the clock `now`
 }
 
 // The type variables holds a server's state from Figure 2 of the Raft paper. `base` is the last index in the snapshot,
@@ -100,6 +100,7 @@ func (s *script) set(n int, change func(*variables)) {
 	v := &s.vars[n]
 	change(v)
 
+	// Both lists begin with a dummy entry, which stands for the index v.base.
 	terms := []int64{0}
 	commands := []int64{0}
 	for _, e := range entries(v.base+1, v.log...) {
@@ -167,7 +168,7 @@ func (s *script) restart(n int, mistake func(*variables)) {
 	s.boot(n, mistake)
 }
 
-// reportStatus records a result of GetState, without letting time pass.
+// reportStatus records what GetState would return on server n. The clock doesn't advance.
 func (s *script) reportStatus(n int) {
 	role := sim.Follower
 	if s.vars[n].role == leader {
@@ -204,8 +205,8 @@ func (s *script) deliver(m sim.Record) {
 	s.add(sim.Record{Kind: sim.RecReceive, Node: m.Peer, Peer: m.Node, ID: m.ID})
 }
 
-// handle delivers request q, and returns the reply, which is sent but not yet delivered. If `change` is not nil, the
-// receiver applies it to its variables and saves them before replying. `yes` is the reply's success flag.
+// handle delivers a request, and returns the reply, which is sent but not yet delivered. If `change` is not nil, the
+// receiver first calls it to update its variables, and saves them. `yes` is the reply's success flag.
 func (s *script) handle(request sim.Record, change func(*variables), yes bool) sim.Record {
 	s.deliver(request)
 	if change != nil {
@@ -225,8 +226,8 @@ func (s *script) reply(request sim.Record, a answer) sim.Record {
 	return rec
 }
 
-// call sends a request, lets the receiver handle it, and delivers the reply. The last two parameters are those of the
-// method handle.
+// call sends a request, lets the receiver handle it, and delivers the reply. `change`, if not nil, updates the
+// receiver's variables. `yes` is the reply's success flag.
 func (s *script) call(from, to int, args any, change func(*variables), yes bool) {
 	s.deliver(s.handle(s.send(from, to, args), change, yes))
 }
@@ -279,7 +280,8 @@ func (s *script) campaignTwice(apart int, connected bool) {
 	}
 }
 
-// callStart calls Start with the command for the next index.
+// callStart records a call of Raft's Start on server n, but not its return. It returns the ID of the call, and the log
+// index that the new entry should get.
 func (s *script) callStart(n int) (id uint64, index int64) {
 	v := s.vars[n]
 	index = v.base + int64(len(v.log)) + 1
@@ -347,7 +349,7 @@ func (s *script) compact(n int, index int64) {
 	s.setAndSave(n, func(v *variables) { v.base, v.log = index, v.log[index-v.base:] })
 }
 
-// violate ends the run with a violation right after its last record.
+// violate ends the run with a violated property, without advancing the clock.
 func (s *script) violate() { s.Watch(&sim.Record{T: s.now, Kind: sim.RecViolation}) }
 
 // correctRun returns the trace of a correct run with elections, commands, snapshots and a restart.
@@ -370,7 +372,8 @@ func correctRun() *exectrace.Trace {
 	return s.Trace()
 }
 
-// scriptRoles infers from two correct runs which of a script's variables hold the term, the vote, the log and so on.
+// scriptRoles tells which variables of the scripted servers hold the term, the vote, the log and so on. It infers that
+// from two correct runs.
 func scriptRoles() *roles.Roles {
 	return roles.Infer([]*exectrace.Trace{correctRun(), correctRun()}, nil)
 }

@@ -33,8 +33,8 @@ var (
 	evidentRules = []*rule{missingMaybe, refusalReturned, foreignResult, submitWaits}
 )
 
-// Evident returns the cause of a service's failure if it can be found without an execution trace, or nil. It may
-// replace the timeline events or the advice in x to match the cause.
+// Evident returns the cause of a service's failure if the operations and RPCs alone reveal it, and nil otherwise. It
+// may overwrite x.Steps or x.Advice to match the cause.
 func (r *FailedRun) Evident(x *timeline.Explanation) *Cause {
 	switch {
 	case r.testsRSM():
@@ -63,6 +63,7 @@ func (r *FailedRun) findMissingMaybe(x *timeline.Explanation) *Cause {
 
 		earlier := tries[:len(tries)-1]
 		last := tries[len(tries)-1]
+		// Find the earlier RPC with which the Put took effect.
 		done := slices.IndexFunc(earlier, func(t *timeline.Try) bool {
 			return t.Method == last.Method && t.Err() == "OK"
 		})
@@ -92,7 +93,8 @@ func (r *FailedRun) findMissingMaybe(x *timeline.Explanation) *Cause {
 	return nil
 }
 
-// mayBeFailedKey reports whether the wrong result that failed the run may concern the given key.
+// mayBeFailedKey reports whether the run failed because of a wrong result for the given key. It also returns true if
+// the failed operation is unknown.
 func (r *FailedRun) mayBeFailedKey(key string) bool {
 	history := r.Violation.History
 	if len(history) == 0 {
@@ -102,7 +104,8 @@ func (r *FailedRun) mayBeFailedKey(key string) bool {
 	return slices.ContainsFunc(r.Operations, func(o *operation) bool { return o.ID == history[0].ID && o.Key == key })
 }
 
-// triesForKey returns the RPCs of an operation, except those that fetch the configuration of a sharded service.
+// triesForKey returns the RPCs of an operation. In a sharded service, it omits the RPCs to group 0, which only fetch
+// the configuration.
 func (r *FailedRun) triesForKey(o *operation) []*timeline.Try {
 	return slices.DeleteFunc(slices.Clone(o.Tries), func(t *timeline.Try) bool {
 		return r.controller != nil && t.Group == 0
@@ -131,7 +134,8 @@ func (r *FailedRun) visiblePuts() map[*operation]bool {
 	return visible
 }
 
-// showReturns returns the return statements in the clerk of pkg that could have produced the error of operation o.
+// showReturns finds the method of pkg's Clerk that ran the operation o, such as Put. It lists the method's return
+// statements that could have returned o.Err.
 func (r *FailedRun) showReturns(pkg decls, o *operation) (lines []Line) {
 	isOtherError := func(e ast.Expr) bool {
 		name := callgraph.Name(e)
@@ -175,7 +179,8 @@ func (r *FailedRun) findReturnedRefusal(x *timeline.Explanation) *Cause {
 	return cause
 }
 
-// findDeposedSubmit looks for a Submit that fails the test after its server stopped being the leader.
+// findDeposedSubmit looks for a call of Submit during which the server lost its leadership, and which then wrongly
+// returned OK or never returned.
 func (r *FailedRun) findDeposedSubmit(x *timeline.Explanation) *Cause {
 	v := r.Violation
 	for _, o := range r.operationsNamed("Submit") {

@@ -55,7 +55,8 @@ func (r *FailedRun) rpcsIn(code decls) (votes, others bool) {
 	return votes, others
 }
 
-// awaitsCommand reports whether the run timed out waiting for the first command, although there was a leader.
+// awaitsCommand reports whether the run timed out waiting for the first command to be applied, although there was a
+// leader.
 func (r *FailedRun) awaitsCommand() bool {
 	if r.Service {
 		return r.violates(check.ClientProgress) && r.sawPart(timeline.Voting)
@@ -103,6 +104,7 @@ func lacksGetState(r *FailedRun) *missingFeature {
 	}
 	return &missingFeature{
 		functions: r.raftMethod("GetState").Where(func(d *decl) bool {
+			// LeavesUnset(i) means that result i, the term or isLeader, is only a placeholder.
 			return d.IsStub() || d.LeavesUnset(0) || d.LeavesUnset(1)
 		}),
 		message: i18n.New("The servers hold elections, but GetState still returns a constant instead of the server's term or role.",
@@ -113,9 +115,9 @@ func lacksGetState(r *FailedRun) *missingFeature {
 	}
 }
 
-// fieldsOf lists the fields of an RPC handler's request (parameter 0) or reply (parameter 1). It includes a field if
-// ok returns true for the field's type. The second result is false if the fields cannot be listed, for example because
-// the struct is declared in another package.
+// fieldsOf lists the fields of an RPC handler's request, if `parameter` is 0, or of its reply, if `parameter` is 1. It
+// includes a field if ok returns true for the field's type. `known` is false if the fields cannot be listed, for
+// example because the struct is declared in another package.
 func (r *FailedRun) fieldsOf(handler *decl, parameter int, ok func(ast.Expr) bool) (names []string, known bool) {
 	params := handler.Func.Type.Params.List
 	message := r.code.Struct(handler.Package, callgraph.Name(params[min(parameter, len(params)-1)].Type))
@@ -142,6 +144,7 @@ func lacksCounting(r *FailedRun) *missingFeature {
 		return nil
 	}
 
+	// Find the reply's boolean fields, such as VoteGranted.
 	answers, _ := r.fieldsOf(handler[0], 1, func(t ast.Expr) bool { return callgraph.Name(t) == "bool" })
 	if answers == nil || r.backgroundCode().Mentions(answers...) {
 		return nil
@@ -253,6 +256,7 @@ func lacksReplication(r *FailedRun) *missingFeature {
 	if handler == nil || !r.awaitsCommand() {
 		return nil
 	}
+	// Any field of the request that is neither an integer nor a bool may hold the log entries.
 	entries, known := r.fieldsOf(handler[0], 0, func(t ast.Expr) bool {
 		return !scalarType.MatchString(callgraph.Name(t))
 	})

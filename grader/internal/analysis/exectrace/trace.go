@@ -19,7 +19,7 @@ type Trace struct {
 	Variables []Variable // in the order of their declarations
 	Prints    []sim.Record
 	End       sim.Time
-	Full      bool // recording hit its cost limit, so the run continued after End
+	Full      bool // recording was stopped because it took too much work, so the run continued after End
 
 	// Stacks holds a goroutine dump for each node that is running when the trace ends. It is empty unless
 	// Recorder.Stacks was set.
@@ -45,8 +45,8 @@ type Mark struct {
 
 	// InBlock is set if the statement is in the same basic block as the previous mark.
 	InBlock bool
-	// RunsInParent is set if this goroutine didn't really run the statement. The basic blocks of the literal in "go
-	// func() { ... }()" wrongly list the go statement and its neighbors, which run in the parent goroutine.
+	// RunsInParent is set if the statement really ran in the goroutine that started this one. That happens with "go
+	// func() { ... }()": the trace wrongly lists the go statement and its neighbors as a part of the function literal.
 	RunsInParent bool
 
 	Goroutine int32 // an ID that is unique within the run
@@ -71,8 +71,8 @@ type record struct {
 }
 
 // A Variable is a field path in the server struct, such as "currentTerm" or "log[].Term". Its value is a number or, if
-// the path contains "[]", one number per element. Strings and byte slices are represented by their Checksum, and an
-// interface by the int or string that it holds. Empty and nil values are 0.
+// the path contains "[]", one number per element. A string or byte slice is stored as its Checksum. An interface is
+// stored like the int or string inside it. Empty and nil values are 0.
 type Variable string
 
 // IsList reports whether v has a number for each element of a slice or map.
@@ -95,7 +95,7 @@ type variableKey struct {
 	name   Variable
 }
 
-// A Version is one of the successive values of a variable. It is valid from the trace position At until the variable's
+// A Version is one of the successive values of a variable. The variable has this value from Trace.Marks[At] until its
 // next change.
 type Version struct {
 	At    int
@@ -110,14 +110,14 @@ func (v Version) Element(i int) int64 {
 	return v.Value[i]
 }
 
-// Versions returns the successive values of a variable up to and including a trace position. Variables are first read
-// when the server's constructor (Make) returns, so changes during startup are not included.
+// Versions returns the successive values of a variable up to and including t.Marks[at]. Variables are first read when
+// the server's constructor (Make) returns, so changes during startup are not included.
 func (t *Trace) Versions(server int, v Variable, at int) []Version {
 	h := t.history[variableKey{server, v}]
 	return h[:sort.Search(len(h), func(i int) bool { return h[i].At > at })]
 }
 
-// Version returns the value of a variable at a trace position. If the variable has no value yet, Version.At is -1.
+// Version returns the value of a variable as of t.Marks[at]. If the variable has no value yet, Version.At is -1.
 func (t *Trace) Version(server int, v Variable, at int) Version {
 	if h := t.Versions(server, v, at); len(h) > 0 {
 		return h[len(h)-1]
@@ -130,7 +130,7 @@ func (t *Trace) Number(server int, v Variable, at int) int64 {
 	return t.Version(server, v, at).Element(0)
 }
 
-// Statement returns the statement at a trace position, or nil if the mark there isn't a statement.
+// Statement returns the statement that ran at t.Marks[at], or nil if that entry isn't a statement.
 func (t *Trace) Statement(at int) *Statement {
 	if at < 0 || t.Marks[at].Kind != Ran {
 		return nil
@@ -138,7 +138,7 @@ func (t *Trace) Statement(at int) *Statement {
 	return t.Statements[t.Marks[at].index]
 }
 
-// Record returns the simulator's record at a trace position, or nil if the mark there isn't a record.
+// Record returns the simulator event at t.Marks[at], or nil if that entry isn't a simulator event.
 func (t *Trace) Record(at int) *sim.Record {
 	if at < 0 || t.Marks[at].Kind != Recorded {
 		return nil
@@ -146,13 +146,13 @@ func (t *Trace) Record(at int) *sim.Record {
 	return &t.records[t.Marks[at].index].Record
 }
 
-// ViolatedAfter reports whether a property was violated immediately after the record at a trace position.
+// ViolatedAfter reports whether a property was violated immediately after the simulator event at t.Marks[at].
 func (t *Trace) ViolatedAfter(at int) bool {
 	last := t.records[len(t.records)-1]
 	return t.violated && last.at == at && last.T == t.End
 }
 
-// Time returns the virtual time of a trace position.
+// Time returns the virtual time of t.Marks[at].
 func (t *Trace) Time(at int) sim.Time {
 	if n := sort.Search(len(t.records), func(i int) bool { return t.records[i].at > at }); n > 0 {
 		return t.records[n-1].T
@@ -160,7 +160,7 @@ func (t *Trace) Time(at int) sim.Time {
 	return 0
 }
 
-// Since returns the first trace position at or after a virtual time, or len(t.Marks) if there is none.
+// Since returns the index of the first entry in t.Marks at or after a virtual time, or len(t.Marks) if there is none.
 func (t *Trace) Since(time sim.Time) int {
 	if n := sort.Search(len(t.records), func(i int) bool { return t.records[i].T >= time }); n < len(t.records) {
 		return t.records[n].at
@@ -168,8 +168,9 @@ func (t *Trace) Since(time sim.Time) int {
 	return len(t.Marks)
 }
 
-// PositionAtOrAfter converts a record's index among all records of the run to a trace position. If t omits that
-// record, it returns the position of the next record that t contains, or len(t.Marks) if there is none.
+// PositionAtOrAfter returns the index in t.Marks of the simulator event with the given number. Events are numbered
+// across the whole run, but t stores only some of them. For an omitted event, the result is the index of the next
+// stored event, or len(t.Marks) if there is none.
 func (t *Trace) PositionAtOrAfter(number int) int {
 	if n := sort.Search(len(t.records), func(i int) bool { return t.records[i].number >= number }); n < len(t.records) {
 		return t.records[n].at
@@ -177,8 +178,8 @@ func (t *Trace) PositionAtOrAfter(number int) int {
 	return len(t.Marks)
 }
 
-// PositionOfRecord converts a record's index among all records of the run to a trace position. It returns -1 if t
-// omits that record.
+// PositionOfRecord returns the index in t.Marks of the simulator event with the given number, or -1 if t doesn't store
+// that event. Events are numbered across the whole run.
 func (t *Trace) PositionOfRecord(number int) int {
 	if at := t.PositionAtOrAfter(number); at < len(t.Marks) && t.records[t.Marks[at].index].number == number {
 		return at
@@ -186,8 +187,8 @@ func (t *Trace) PositionOfRecord(number int) int {
 	return -1
 }
 
-// First returns the trace position of the first record for which ok returns true, or -1. The search starts at the
-// position `from`.
+// First searches t.Marks, starting at the index `from`, for a simulator event for which ok returns true. It returns
+// the event's index, or -1.
 func (t *Trace) First(from int, ok func(rec *sim.Record, at int) bool) int {
 	for i := range t.records {
 		if r := &t.records[i]; r.at >= from && ok(&r.Record, r.at) {
@@ -255,8 +256,7 @@ func (t *Trace) Difference(v Variable, a, b Version) (name, before, after string
 	return "", "", ""
 }
 
-// StepEnd returns the trace position at which the server finishes the step (its handling of one event) that is in
-// progress at the given position.
+// StepEnd returns the index in t.Marks at which the server finishes the event that it is handling at t.Marks[at].
 func (t *Trace) StepEnd(at int) int {
 	for at >= 0 && at < len(t.Marks)-1 && t.Marks[at].Kind != Idle {
 		at++
@@ -264,8 +264,8 @@ func (t *Trace) StepEnd(at int) int {
 	return at
 }
 
-// Last searches the trace positions [from, to] backward for a statement that ran on the given server and for which ok
-// returns true. It returns the statement's trace position, or -1.
+// Last searches t.Marks backward, from the index `to` down to `from`, for a statement that ran on the given server and
+// for which ok returns true. It returns the statement's index in t.Marks, or -1.
 func (t *Trace) Last(server, from, to int, ok func(*Statement) bool) int {
 	for at := min(to, len(t.Marks)-1); at >= max(from, 0); at-- {
 		if m := t.Marks[at]; m.Kind == Ran && int(m.Server) == server && ok(t.Statements[m.index]) {

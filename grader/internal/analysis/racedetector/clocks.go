@@ -1,11 +1,11 @@
 package racedetector
 
-// This file implements vector clocks. Each task (roughly, a goroutine) that accesses memory owns a slot, which is an
-// index into all clocks. A task t is in the epoch t.clock[t.slot]. The epoch grows with each release, such as an
-// Unlock.
+// This file implements vector clocks. Each task (roughly, a goroutine) that accesses memory has a counter, called its
+// "epoch". The counter grows whenever the task signals to others, for example with Unlock. Every clock stores that
+// counter at the same index, called the task's "slot".
 //
-// Each access is stamped with the slot and the epoch of its task. If epoch <= u.clock[slot] for a task u, then the
-// access happens before everything that u does from now on.
+// Each memory access is stamped with the slot and the epoch of its task. If epoch <= u.clock[slot] for a task u, then
+// the access happens before everything that u does from now on.
 //
 // The slots of finished tasks are reused to keep the clocks short.
 
@@ -15,8 +15,8 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/sandbox/host/instrument"
 )
 
-// A clock is a vector clock. For each slot, it holds the latest epoch that is known to have happened before. Missing
-// slots count as 0.
+// A clock is a vector clock, with one counter per goroutine. If c[2] is 5, then everything that goroutine 2 did while
+// its own counter was at most 5 happens before the next action of c's owner. Elements beyond the end count as 0.
 type clock []uint32
 
 func (c clock) at(slot int) uint32 {
@@ -31,21 +31,22 @@ func (c clock) at(slot int) uint32 {
 type task struct {
 	clock        clock
 	slot         int    // the task's index in all clocks; noSlot before its first access
-	lastAccess   uint32 // the epoch of the task's latest access
-	site         int32  // the number of the latest probe that the task passed in the student's code
+	lastAccess   uint32 // the value of clock[slot] at the task's latest memory access
+	site         int32  // identifies the latest instrumented instruction that the task ran in the student's code
 	isRuntime    bool   // the task belongs to Go's runtime, so its accesses are ignored
 	inLockMethod bool   // the task is inside Lock or Unlock, whose internal synchronization is ignored
 
 	creator instrument.PC // the go statement that created the goroutine, which may be in a library
 
 	// Addresses in the student's code for the report, or 0 if they are unknown.
-	firstProbe     instrument.PC // the first probe that the task passed
+	firstProbe     instrument.PC // the first instrumented instruction that the task ran
 	startedAt      instrument.PC // the go statement or the timer that started the task
 	childStartedAt instrument.PC // startedAt for the next goroutine that this task creates
 
 	locks []heldLock // tracked only in the second pass, which collects details for the report
 
-	// The hook at a function's entry saves these fields for the hook at its exit.
+	// The detector sets these fields when the task enters a Lock, Unlock or select, and reads them when the task
+	// leaves it.
 	lock  uint32   // the address of the mutex that is being locked or unlocked
 	cases []uint32 // the channel addresses of the current select, with the sends first
 	sends int      // the number of sends in cases
@@ -57,8 +58,8 @@ const noSlot = -1
 // word of 4 bytes.
 const objectWords = 40
 
-// wordsPerProbe is the number of clock entries that take about as long to process as one probe. Dividing the length of
-// a loop by it gives the loop's cost in units of pass.workLeft.
+// wordsPerProbe converts a loop over a clock to units of pass.workLeft, the detector's budget. Processing this many
+// elements takes about as long as handling one instrumented instruction (a probe), which costs one unit.
 const wordsPerProbe = 64
 
 // reserve counts memory toward maxClockWords until the detector is closed.
@@ -67,7 +68,7 @@ func (d *detector) reserve(words int) {
 	d.reservedWords += words
 }
 
-// grow extends c with zeros to at least n slots.
+// grow extends c with zeros to a length of at least n.
 func (d *detector) grow(c *clock, n int) {
 	if before := cap(*c); n > len(*c) {
 		*c = append(*c, make(clock, n-len(*c))...)
@@ -85,8 +86,8 @@ func (d *detector) join(c *clock, other clock) {
 	}
 }
 
-// releaseTo joins t's clock into c, and starts a new epoch for t. All earlier accesses of t then happen before any
-// task that later acquires c.
+// releaseTo merges t's clock into c, as an Unlock does with the clock of its mutex. It then increments t's own
+// counter. All earlier accesses of t thus happen before any task that later acquires c.
 func (d *detector) releaseTo(t *task, c *clock) {
 	d.join(c, t.clock)
 	if t.slot != noSlot {
@@ -94,7 +95,8 @@ func (d *detector) releaseTo(t *task, c *clock) {
 	}
 }
 
-// release calls releaseTo on the clock d.clocks[key], which it creates if necessary.
+// release records an operation such as Unlock. It merges t's clock into the clock of the object at the address `key`,
+// and creates that clock if necessary.
 func (d *detector) release(t *task, key uint32) {
 	c := d.clocks[key]
 	if c == nil {
@@ -105,26 +107,28 @@ func (d *detector) release(t *task, key uint32) {
 	d.releaseTo(t, c)
 }
 
-// acquire orders t after all earlier releases with the same key.
+// acquire records an operation such as Lock on the object at the address `key`. All earlier releases of that object
+// happen before whatever t does next.
 func (d *detector) acquire(t *task, key uint32) {
 	if c := d.clocks[key]; c != nil {
 		d.join(&t.clock, *c)
 	}
 }
 
-// A freeSlot is the slot of a finished task, with the epoch of that task's last access and its final epoch.
+// A freeSlot is an index into the vector clocks that a finished task no longer needs. lastAccess is the task's counter
+// at its last memory access, and epoch is the counter's final value.
 type freeSlot struct {
 	slot              int
 	lastAccess, epoch uint32
 }
 
-// quarantine is the number of free slots at which takeSlot reuses the oldest slot instead of creating a new one. The
-// reuse orders the slot's new owner after its previous owner, which can hide a race. But without it, the clocks would
-// grow with each RPC.
+// quarantine limits the unused indexes in the vector clocks. Once there are this many, takeSlot gives the oldest one
+// to the next task. That task then seems to run after the index's previous owner, which can hide a race. But without
+// reuse, the clocks would grow with each RPC.
 const quarantine = 48
 
-// takeSlot assigns a slot to t. It prefers the slot of a finished task whose accesses all happen before t anyway,
-// because reusing that slot hides no race.
+// takeSlot gives t its own index in the vector clocks. It prefers the index of a finished task whose accesses all
+// happen before t anyway, because reusing that index hides no race.
 func (d *detector) takeSlot(t *task) {
 	d.workLeft -= int64(len(d.freeSlots) / wordsPerProbe)
 	i := slices.IndexFunc(d.freeSlots, func(f freeSlot) bool { return t.clock.at(f.slot) >= f.lastAccess })

@@ -40,7 +40,8 @@ func (n noise) Read(address, size uint32) []byte {
 	return n[address : address+size]
 }
 
-// A noisyServer is a fake server that exposes the detector's probe function, so that a test can call it directly.
+// A noisyServer is a fake server. It keeps the callback through which a real server would report memory accesses to
+// the detector, so that a test can call it directly.
 type noisyServer struct {
 	sim.Server
 	probe host.Probe
@@ -65,13 +66,14 @@ func testHostileMemory(t *testing.T, s testProgram) {
 			memory := newNoise(r, s.sites)
 			d := wrap(func(int, int, uint64) sim.Server { return server })(0, 0, 0).(*watchedServer).detector
 
-			// The detector ignores a goroutine until it sees the go statement that creates it, and random probes
-			// rarely look like a go statement. So mark every possible goroutine as created.
+			// The detector ignores a goroutine until it sees the go statement that creates it, and random input rarely
+			// looks like a go statement. So mark every possible goroutine as created.
 			for g := uint32(0); g < noiseSize; g += wordSize {
 				d.taskOf(g).isRuntime = false
 			}
 
-			// Report random probes until the detector reaches its work limit and removes the callback.
+			// Call the detector with random arguments until it has used up its 300,000 units of work, and removes the
+			// callback.
 			for server.probe != nil {
 				number := r.IntN(len(s.sites))
 				if r.IntN(4) == 0 {

@@ -65,8 +65,9 @@ func testClean(t *testing.T, s testProgram) {
 	}
 }
 
-// testEdges disables one hook at a time, and expects a false race in the clean idioms. That shows that the idioms
-// exercise each happens-before edge.
+// testEdges checks that the race-free code in testdata/clean.go uses every kind of synchronization. The detector
+// observes each kind through a hook on a function such as Lock. With any one hook disabled, it must wrongly report a
+// race.
 func testEdges(t *testing.T, s testProgram) {
 	findsRace := func(s testProgram) bool {
 		return slices.ContainsFunc([]uint64{0, 1, 2}, func(seed uint64) bool {
@@ -88,8 +89,9 @@ func testEdges(t *testing.T, s testProgram) {
 		}
 	}
 
-	// Libraries use Go's own mutexes, whose methods have no hooks. The hooks for the atomics and semaphores inside a
-	// mutex must be enough to order its users. To test that, disable the hooks of the mutexes that the idioms use.
+	// Libraries use Go's own mutexes, whose Lock and Unlock the detector doesn't watch. Watching the atomics and
+	// semaphores inside a mutex must be enough. To test that, also stop watching the methods of the grader's mutexes
+	// (kit/sync), which the test program uses.
 	plain := s.withoutHooks("^kit/sync")
 	if findsRace(plain) {
 		t.Error("Go's own locks don't order the idioms")
@@ -100,8 +102,9 @@ func testEdges(t *testing.T, s testProgram) {
 		}
 	}
 
-	// Without the hook for go statements, the detector would ignore all goroutines. So keep the hook, and remove only
-	// its edge by clearing the new goroutine's clock.
+	// A go statement happens before the new goroutine. We can't disable that hook, because the detector would then
+	// ignore all goroutines. So erase only the ordering, by clearing the new goroutine's vector clock. Word 4 of args
+	// is the new goroutine.
 	orphans := s.withoutHooks()
 	for i, site := range orphans.sites {
 		if s.nameAt(site.First) == goruntime.Newproc1 {
@@ -140,7 +143,7 @@ func testRacy(t *testing.T, s testProgram) {
 	}
 }
 
-// testSameRun checks that a run has the same records with and without the probes.
+// testSameRun checks that a run has the same simulator events with and without race detection.
 func testSameRun(t *testing.T, s testProgram) {
 	plain := s.withModule(s.built.Wasm)
 	never := func() bool { return false }
@@ -167,7 +170,8 @@ func testLimits(t *testing.T, s testProgram) {
 		t.Errorf("with little work, want the first races of a run that is cut, got %+v", r)
 	}
 
-	// Each server may exceed the limit of shadow pages by one page, and muchMemory is the number of servers.
+	// The detector stores past accesses in at most maxPages pages, but each server may add one more page. The constant
+	// muchMemory is also the number of servers.
 	p := &pass{Program: s.Program, workLeft: ampleWork}
 	most := 0
 	s.run(scenario{servers: muchMemory}, p.wrap, func() bool { most = max(most, p.pages); return false })

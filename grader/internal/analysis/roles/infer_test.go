@@ -14,6 +14,8 @@ func TestOneRunConfirmsNoRole(t *testing.T) {
 	b := sample{Trace: new(exectrace.Trace)}
 	holds := func(s sample) bool { return s.value == 0 }
 
+	// The calls ask whether 90% of the samples have the value 0. They cover one run, two runs, and two runs with too
+	// many other values.
 	if agree([]sample{a, a, a}, 90, holds) ||
 		!agree([]sample{a, b}, 90, holds) ||
 		agree([]sample{a, b, {value: 1}}, 90, holds) {

@@ -9,7 +9,7 @@ import (
 )
 
 // A Start describes one call of Raft's Start method.
-type Start struct {
+type Start struct { // Called and Returned are indexes into exectrace.Trace.Marks
 	Server, Called, Returned int   // Called and Returned are positions in the execution trace
 	Command                  int64 // encoded by CommandNumber
 	Index, Term              int64 // the results, if the command was accepted
@@ -18,8 +18,9 @@ type Start struct {
 	key schema.Command
 }
 
-// Starts collects the calls of Raft's Start method in a run. Messages and execution traces represent a command
-// differently. A call has both forms, so it links a command in a message to the same command in a server's variables.
+// Starts collects the calls of Raft's Start method in a run. A command appears as a schema.Command in messages, but as
+// a number in a server's traced variables. Each collected call stores both forms, so one form can be looked up from
+// the other.
 type Starts struct {
 	All []*Start
 
@@ -32,8 +33,8 @@ func NewStarts() *Starts {
 	return &Starts{byID: map[uint64]*Start{}, accepted: map[schema.Command]*Start{}}
 }
 
-// Watch processes the next record of the run, given with its trace position. If the record shows that a call of Start
-// returned and accepted its command, Watch returns that call. Otherwise it returns nil.
+// Watch processes the next simulator event, which has the index `at` in the execution trace. If the event shows that a
+// call of Start returned and accepted its command, Watch returns that call. Otherwise it returns nil.
 func (all *Starts) Watch(rec *sim.Record, at int) *Start {
 	if rec.Kind == sim.RecRequest && request.Start.Is(rec.Name) {
 		all.byID[rec.ID] = &Start{

@@ -31,7 +31,7 @@ import (
 //   - If a group answers a client's operation, the group serves the key's shard. If the group's leader rejects the
 //     operation, the group doesn't serve that shard.
 type ShardStep struct {
-	At     int `json:"at"`     // index of the record from which this ShardStep is valid
+	At     int `json:"at"`     // the index in Trace.Records from which this ShardStep is valid
 	Config int `json:"config"` // number of the newest configuration that the controller has sent
 	// Groups holds, for each shard, the group that owns it in the newest configuration, or 0 if it is unassigned.
 	Groups []int `json:"groups"`
@@ -69,7 +69,7 @@ type shardTracker struct {
 	requests      map[int]*shardRequest // by client: its current operation on a key
 
 	serving   [][]int        // the groups that serve each shard, including groups without a leader
-	changedAt map[[2]int]int // by group and shard: the last record at which the group started or stopped serving
+	changedAt map[[2]int]int // by group and shard: the index in the trace at which serving last started or stopped
 	dirty     bool           // something changed since the last ShardStep
 	steps     []ShardStep
 }
@@ -77,7 +77,7 @@ type shardTracker struct {
 // shardMessage is a message from one group to another, or from or to a client.
 type shardMessage struct {
 	*shardContent
-	sent, arrived int           // record numbers; arrived is 0 until the message arrives
+	sent, arrived int           // indexes into Trace.Records; arrived is 0 until the message arrives
 	call          *shardMessage // for a reply, the request that it answers
 }
 
@@ -114,7 +114,8 @@ func Steps(t *sim.Trace, types *payload.Types) []ShardStep {
 	return s.steps
 }
 
-// groupOf returns the number of a node's group.
+// groupOf returns the number of a node's group: 0 for the controller, firstGroup or higher for a replica group, and
+// clientGroup for a client.
 func (s *shardTracker) groupOf(node int) int {
 	switch {
 	case node < 0 || node >= s.servers:
@@ -183,7 +184,8 @@ func (s *shardTracker) handleSend(at int, r *sim.Record) {
 	case from == 0 && m.config != nil:
 		s.addConfig(at, m.config)
 	case from >= firstGroup && s.groupOf(r.Peer) != 0 && m.hasData && s.requests[r.Peer] == nil:
-		// The group hands over shard data.
+		// A replica group sends data, but neither to the controller (group 0) nor to a client that asked about a key.
+		// So the group is handing over shards.
 		for _, shard := range m.shardNumbers() {
 			s.setServing(at, from, shard, false)
 		}
@@ -201,6 +203,7 @@ func (s *shardTracker) handleReceive(at int, r *sim.Record, m *shardMessage) {
 	to := s.groupOf(r.Node)
 	switch {
 	case to >= firstGroup && from == 0 && m.config != nil:
+		// The controller (group 0) sends a configuration to a replica group.
 		s.applyConfig(at, to, s.configs[m.config.num])
 	case to >= firstGroup && from != 0 && m.hasData && s.requests[r.Peer] == nil:
 		// The group receives shard data. Ignore data that was sent before the group last gained or lost the shard.
@@ -473,9 +476,9 @@ func parseJSONConfig(data []byte) *shardConfig {
 	return c
 }
 
-// groupNumber converts a configuration's group ID to the numbering that starts at firstGroup. server is the name of
-// the group's first server, which package tester formats as "server-GROUP-INDEX". For any other name, groupNumber
-// returns gid.
+// groupNumber returns the number under which a replica group is displayed. It derives the number from the name of the
+// group's first server: "server-1-0" gives firstGroup, "server-2-0" gives firstGroup+1, and so on. For any other name,
+// it returns gid, the group's ID in the configuration.
 func groupNumber(gid int, server string) int {
 	var group, i int
 	if n, _ := fmt.Sscanf(server, "server-%d-%d", &group, &i); n == 2 && group > 0 {

@@ -146,7 +146,7 @@ func TestShrinkingStopsAtFuelLimit(t *testing.T) {
 			Servers: func() (sim.Factory, func() uint64) {
 				return withoutDisk(), func() uint64 { return maxFuel / 10 }
 			}}
-		// Each run uses a tenth of the limit, so at most ten runs follow the first one, whose fuel is not counted.
+		// Each run uses a tenth of maxFuel, and the first run is not counted. So there are at most 11 runs.
 		small, runs, err := sh.Shrink(t.Context(), found.Found.Scenario)
 		if err != nil || runs > 11 {
 			t.Errorf("%d workers: %d runs, expected 11 at most: %v", workers, runs, err)
@@ -193,7 +193,7 @@ func TestShrinkRejectsOtherViolation(t *testing.T) {
 	}
 }
 
-// event is a sim.Record without the fields that differ between a test and the scenario made from it.
+// event holds the fields of a sim.Record that must stay the same when a lab's test is recorded and replayed.
 type event struct {
 	T          sim.Time
 	Kind       sim.RecordKind
@@ -234,7 +234,7 @@ func TestRecordedLabTestsGiveTheSameRun(t *testing.T) {
 				t.Fatalf("%s/%s: the core fails: %v %v", p.Name, test.Name, out.Err, out.Violation)
 			}
 
-			// The run passed, so invent a violation that tells the CallLog where the scenarios end.
+			// The CallLog builds scenarios that end at a violation. This run passed, so invent a violation at its end.
 			end := &check.Violation{Property: check.ElectionSafety, Time: out.Virtual}
 			scenarios := map[string]*Scenario{"moment by moment": log.Scenarios(test, 1, end)[0]}
 			if sc := log.exactScenario(test, 1, end); sc != nil {

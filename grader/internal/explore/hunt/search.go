@@ -47,7 +47,7 @@ type SearchResult struct {
 	Found     *Found   // nil if there was no violation
 }
 
-// ScenarioSeed returns the seed of scenario number index in the search with the given seed.
+// ScenarioSeed derives the seed of one scenario from the seed of the whole search and the scenario's index.
 func ScenarioSeed(seed uint64, index int) uint64 { return sim.NewRNG(seed, uint64(index)).Uint64() }
 
 // Search runs random scenarios until a property is violated. Each scenario depends only on its seed, so the time limit
@@ -118,7 +118,8 @@ func Search(ctx context.Context, o Options) (*SearchResult, error) {
 	return result, cmp.Or(ctx.Err(), err)
 }
 
-// Run prints the scenario as a scenario file and runs that file, so replaying the file later gives the same run.
+// Run converts the scenario to Starlark source, and runs that source. So saving the source and replaying it later
+// gives the same run.
 func (sc *Scenario) Run(ctx context.Context, servers sim.Factory, watch ...sim.Watcher) *script.Outcome {
 	return sc.run(ctx, script.RunConfig{Factory: servers, Watch: watch})
 }

@@ -19,7 +19,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Shrinker simplifies a failing scenario as long as it violates the same property.
+// Shrinker simplifies a failing scenario (a sequence of faults and requests). It keeps each simplification after which
+// the servers still violate the same property.
 type Shrinker struct {
 	// Servers returns a factory for the servers of one run, and a function that returns the fuel they used. Fuel is
 	// the sandbox's deterministic measure of CPU work.
@@ -119,8 +120,8 @@ func (s *Shrinker) isPastDeadline() bool { return !s.Deadline.IsZero() && time.N
 
 func (w *work) reachedLimit() bool { return w.steps >= maxSteps || w.fuel >= maxFuel }
 
-// try runs the candidates in parallel. The first candidate in the list that still violates the property becomes
-// s.best. try returns the index of that candidate, or -1. The number of workers does not affect the result.
+// try runs the given scenarios in parallel. The first one in the list that still violates s.Property becomes s.best.
+// try returns the index of that scenario, or -1. The number of workers does not affect the result.
 func (s *Shrinker) try(candidates []*Scenario) int {
 	candidates = candidates[:max(min(len(candidates), s.Runs-s.runs), 0)]
 	var (
@@ -285,8 +286,8 @@ func (s *Shrinker) removeActions() {
 		}
 	}
 
-	// The loop above skips the final assertions (see fixedTailStart). The client operations among them can still be
-	// removed, because the other assertions don't depend on these operations.
+	// The loop above never removes the checks at the end of the scenario (from fixedTailStart on). The client
+	// operations among them can still be removed, because the other checks don't depend on these operations.
 	for i := len(s.best.Actions) - 1; i >= s.best.fixedTailStart() && s.hasBudget(); i-- {
 		if op := s.best.Actions[i].Op; op == ClientCall || op == ClientResult {
 			s.try(withOtherSeeds(s.best.without(i, i+1)))
@@ -346,8 +347,8 @@ const minStateLimit = 100
 // snapshotSooner halves the interval between snapshots in sc, so that fewer commands are needed to reach a snapshot.
 // It reports whether it changed sc.
 //
-// Even a correct service may be slow if it takes many snapshots. So the interval of a service changes only if the
-// failure is a safety violation or a fault such as a panic.
+// For a service on top of Raft, it halves maxraftstate. Even a correct service may be slow if it takes many snapshots,
+// so this is done only if the failure is a safety violation or a crash such as a panic.
 func (s *Shrinker) snapshotSooner(sc *Scenario) bool {
 	every := &sc.SnapshotEvery
 	least := 1
@@ -366,7 +367,7 @@ func (s *Shrinker) snapshotSooner(sc *Scenario) bool {
 	return true
 }
 
-// shortenPauses tries to drop, halve or round down each pause.
+// shortenPauses tries to drop, halve or round down the waiting time before each action.
 func (s *Shrinker) shortenPauses() {
 	for i := 0; i < s.best.fixedTailStart() && s.hasBudget(); i++ {
 		for s.hasBudget() {
@@ -426,7 +427,8 @@ func (s *Shrinker) mergeAll() bool {
 	return s.try(append(all(true), all(false)...)) >= 0
 }
 
-// merge calls mergeAll. If that does not succeed, it tries to merge each series of commands separately.
+// merge tries to replace consecutive commands to the same server or client with a single action. It first tries all
+// such series together, and then one series at a time.
 func (s *Shrinker) merge() {
 	if s.mergeAll() {
 		return
@@ -448,7 +450,7 @@ func (s *Shrinker) merge() {
 	}
 }
 
-// endOfSeries returns the end (exclusive) of the series of mergeable commands that starts at action i.
+// endOfSeries returns the largest index `end` for which sc.Actions[i:end] can be merged into one action.
 func (sc *Scenario) endOfSeries(i int) int {
 	end := i + 1
 	for end < sc.fixedTailStart() && sc.Actions[end].canMergeInto(sc.Actions[i]) {
@@ -596,7 +598,7 @@ func (sc *Scenario) unusedNumber() int {
 // textNumber captures the number in a written value such as "<7>" or "<end 2>".
 var textNumber = regexp.MustCompile(`"<(?:end )?(\d+)`)
 
-// hasTimes reports whether any action has an absolute time instead of a pause.
+// hasTimes reports whether any action is scheduled at an absolute time, instead of relative to the previous action.
 func (sc *Scenario) hasTimes() bool {
 	return slices.ContainsFunc(sc.Actions, func(a Action) bool { return a.At > 0 })
 }
@@ -608,8 +610,8 @@ func (sc *Scenario) clone() *Scenario {
 	return &o
 }
 
-// without returns a copy of the scenario that lacks Actions[i:j]. The pauses of these actions are added to the next
-// action, so that later actions keep their times.
+// without returns a copy of the scenario that lacks Actions[i:j]. The waiting time before each removed action is added
+// to the next remaining action, so that later actions keep their times.
 func (sc *Scenario) without(i, j int) *Scenario {
 	o := sc.clone()
 	pause := sim.Time(0)
@@ -624,7 +626,7 @@ func (sc *Scenario) without(i, j int) *Scenario {
 }
 
 // withFixedLeader returns a copy of the scenario that lacks the FindLeader action at index i. The actions that used
-// its result get fixed server numbers, as if server v were the leader.
+// its result get fixed server numbers, as if server leaderID were the leader.
 func (sc *Scenario) withFixedLeader(i, leaderID int) *Scenario {
 	o := sc.without(i, i+1)
 	resolve := func(x NodeRef) NodeRef {
@@ -663,8 +665,8 @@ func (sc *Scenario) limitClients(n int) bool {
 	return true
 }
 
-// limitServers reduces the number of servers to n, and reports whether it changed the scenario. It leaves a scenario
-// with Line actions alone, because it cannot renumber the servers in their code.
+// limitServers reduces the number of servers to n, and reports whether it changed the scenario. It leaves the scenario
+// alone if an action is raw Starlark code (Op == Line), because it cannot renumber the servers in that code.
 func (sc *Scenario) limitServers(n int) bool {
 	if sc.Servers <= n || slices.ContainsFunc(sc.Actions, func(a Action) bool { return a.Op == Line }) {
 		return false
@@ -698,11 +700,11 @@ func (sc *Scenario) limitServers(n int) bool {
 	return true
 }
 
-// fixedTailStart returns the index of the first action of the scenario's fixed tail, which the Shrinker must not
-// shorten. It returns len(sc.Actions) if there is no fixed tail.
+// fixedTailStart returns the index from which on the Shrinker must leave the actions alone, or len(sc.Actions) if it
+// may change them all.
 //
-// The assertions Stable, IdleTraffic and ShortLog hold only after the cluster had time to recover from the faults. So
-// the fixed tail starts at the EndFaults action before the last of these assertions.
+// The assertions Stable, IdleTraffic and ShortLog hold only after the cluster had time to recover from the faults. To
+// preserve that time, the result is the index of the EndFaults action before the last such assertion.
 func (sc *Scenario) fixedTailStart() int {
 	needsTail := false
 	for i := len(sc.Actions) - 1; i >= 0; i-- {
@@ -750,11 +752,11 @@ func (sc *Scenario) valid() bool {
 	return true
 }
 
-// firstBodyLine is the line number of the first action in a file that Scenario.Script prints without a head comment.
+// firstBodyLine is the line number of the first action in the output of Scenario.Script("", "").
 const firstBodyLine = 3
 
-// actionAt returns the index of the action at a position in the scenario file, such as "scenario.star:12", or -1.
-// paused is true if that line is the pause before the action.
+// actionAt returns the index of the action that is printed at a line such as "scenario.star:12", or -1. `paused` is
+// true if that line only waits for the action's time to come.
 func (sc *Scenario) actionAt(line string) (at int, paused bool) {
 	_, number, _ := strings.Cut(line, ":")
 	n, err := strconv.Atoi(number)
@@ -779,8 +781,8 @@ func (sc *Scenario) actionAt(line string) (at int, paused bool) {
 	return -1, false
 }
 
-// ShortScenario is the number of actions that a reader can grasp easily. If a shrunk scenario is still longer, the
-// caller should also shrink the next result of CallLog.Scenarios.
+// ShortScenario is the number of actions that a reader can grasp easily. CallLog.Scenarios offers several scenarios
+// for one failure. If shrinking one of them leaves more actions than this, the caller should also try the next.
 const ShortScenario = 15
 
 // Size returns the number of actions.

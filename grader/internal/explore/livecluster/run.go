@@ -11,8 +11,9 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A run is a simulation that can be paused. It executes in a coroutine, and advances only when runTo resumes it. It is
-// driven either by one of the lab's tests, or by the actions (type Gesture) of a scenario.
+// A run is a simulation that can be paused. It executes in a coroutine, and advances only when runTo resumes it.
+// Either one of the lab's tests drives it, or a "scenario" does: a list of actions (type Gesture), such as crashing a
+// server.
 type run struct {
 	test   *script.Test
 	reader *stateReader
@@ -54,7 +55,7 @@ func (s *Stage) start(t *script.Test, seed uint64, calls *callLog) *run {
 func (r *run) configure(c *script.RunConfig, pause func() bool) {
 	c.Factory = r.reader.wrap(c.Factory)
 
-	// A test pauses before the first record that lies after r.now.
+	// If a lab's test drives the run, pause before the first event that is later than r.now.
 	if r.calls != nil {
 		c.Recorder = r.calls
 		c.Watch = append(c.Watch, watcher(func(rec *sim.Record) {
@@ -65,7 +66,7 @@ func (r *run) configure(c *script.RunConfig, pause func() bool) {
 		return
 	}
 
-	// A scenario pauses when it has executed all Starlark lines in r.lines.
+	// Otherwise, the simulation executes the Starlark code in r.lines, and pauses when no line is left.
 	c.Watch = []sim.Watcher{r.reader}
 	c.Strict = true
 	c.Live = func() (line string, ok bool) {
@@ -85,7 +86,7 @@ type watcher func(*sim.Record)
 
 func (w watcher) Watch(r *sim.Record) { w(r) }
 
-// execute resumes a scenario's run until the given Starlark lines are executed.
+// execute resumes the simulation until it has executed the given lines of Starlark.
 func (r *run) execute(lines ...string) error {
 	r.lines = lines
 	_, running := r.resume()

@@ -85,6 +85,7 @@ func (o *Observer) serversWithout(e *entry) (servers []int) {
 func (o *Observer) handleSave(r *sim.Record) {
 	n := r.Node
 	d := &o.servers[r.Node].disk
+	// In a save, r.Data is Raft's state, and r.More is the snapshot.
 	snapshot, err := wire.ParseDigest(r.More)
 	o.anySave = true
 	d.saves++
@@ -117,9 +118,9 @@ func (o *Observer) handleSave(r *sim.Record) {
 	o.checkVoteKept(n, &old)
 }
 
-// checkGap looks for a gap between the snapshot and the log of server n. There is a gap if the entry right after the
-// snapshot is missing, and either the log has later entries or the server's previous snapshot covered that entry.
-// checkGap then reports the wrong step and returns true. The parameter `old` is the disk before the latest save.
+// checkGap looks for a gap between the saved snapshot and the saved log of server n. For example, the snapshot ends at
+// index 5, but the log starts at 8. An empty log has a gap if the previous snapshot ended later than the new one.
+// checkGap reports a gap as a mistake, and returns true. The parameter `old` is the disk before the latest save.
 func (o *Observer) checkGap(n int, old *disk) bool {
 	d := &o.servers[n].disk
 	next := o.applied[d.snapshot+1]
@@ -140,8 +141,8 @@ func (o *Observer) checkGap(n int, old *disk) bool {
 	return true
 }
 
-// checkDropped reports a wrong step if the latest save of server n removed an entry that is committed, or that is in
-// the log of n's leader. The parameter `old` is the disk before that save.
+// checkDropped reports a mistake if the latest save of server n removed an entry that Raft requires it to keep: a
+// committed entry, or an entry that is in its leader's log. The parameter `old` is the disk before that save.
 func (o *Observer) checkDropped(n int, old *disk) {
 	term := o.servers[n].term
 	leader, led := o.leaders[term]

@@ -5,20 +5,22 @@ import "slices"
 // This file tells tests where to inject a fault. A wrong step is an action that Raft forbids, such as granting a vote
 // without saving it. It often stays harmless, but a fault at the right moment turns it into a violation.
 
-// A Risk is a wrong or suspicious step that a fault could turn into a violation right now.
+// A Risk means that a server just did something forbidden or suspicious, such as confirming an entry without saving
+// it. A fault that is injected right now could turn that into a violation.
 type Risk struct {
-	Server int // the server that took the step
+	Server int // the server that did it
 	// Index is the log index of the entry that could be lost. If it is 0, the fault to inject is a restart of Server.
 	Index int64
 	// Without lists the servers whose disks lack the entry. They are a majority, unless Index is 0.
 	Without []int
 }
 
-// A pendingRisk is a recent wrong or suspicious step. TakeRisk checks whether its damage has been repaired since.
+// A pendingRisk is a server's recent forbidden or suspicious action, such as a vote that it didn't save. TakeRisk
+// checks whether the damage has been repaired since.
 type pendingRisk struct {
 	server int
 	entry  *entry // the affected entry, or nil
-	saves  int    // the server's number of saves at the time of the step
+	saves  int    // how often the server had saved its state before the action
 }
 
 const maxPendingRisks = 16
@@ -30,8 +32,8 @@ func (o *Observer) addPendingRisk(n int, e *entry) {
 	o.pendingRisks = append(o.pendingRisks, pendingRisk{server: n, entry: e, saves: o.servers[n].disk.saves})
 }
 
-// TakeRisk returns the newest risk that arose since the last call and still exists, or nil. A risk to an entry exists
-// while a majority lacks the entry. Any other risk exists until the server saves again.
+// TakeRisk returns the newest Risk that arose since the last call and still exists, or nil. The risk of losing a log
+// entry exists while a majority lacks the entry on disk. Any other risk exists until the server saves again.
 func (o *Observer) TakeRisk() *Risk {
 	pending := o.pendingRisks
 	o.pendingRisks = o.pendingRisks[:0]
@@ -47,11 +49,12 @@ func (o *Observer) TakeRisk() *Risk {
 	return nil
 }
 
-// A Target is a wrong step with the details that are needed to inject a targeted fault.
+// A Target describes an action that Raft forbids, such as voting without saving the vote. It has the details that are
+// needed to inject a fault that exposes the mistake.
 type Target struct {
 	WrongStep
-	// Peer is the receiver of the reply, if the wrong step is a reply. Otherwise, it is the candidate that the server
-	// voted for in its current term, or the server itself if it did not vote.
+	// If the forbidden action is a reply, Peer is its receiver. Otherwise, Peer is the candidate that the server voted
+	// for in its current term, or the server itself if it did not vote.
 	Peer int
 	// Index is the log index of the entry that could be lost, or 0.
 	Index int64
@@ -59,8 +62,8 @@ type Target struct {
 	Without []int
 }
 
-// ReportTarget calls OnTarget for a wrong step that was detected outside of this package. index is the log index of
-// the applied entry that could be lost, or 0.
+// ReportTarget lets other packages report an action that Raft forbids, and passes it on to o.OnTarget. index is the
+// log index of the applied entry that could be lost, or 0.
 func (o *Observer) ReportTarget(step WrongStep, index int64) {
 	if o.OnTarget != nil && !o.stopped {
 		o.OnTarget(o.newTarget(step, o.applied[index]))

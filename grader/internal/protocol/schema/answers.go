@@ -6,21 +6,21 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/protocol/payload"
 )
 
-// This file finds the field of a reply that means yes, such as VoteGranted, without relying on its name. It takes a
-// success, which is a won election or a commit, from a short trial run of the program (experiment.go). It then replays
-// the successful server's events with one field of the replies changed. If the success no longer happens, the field is
-// part of the answer.
+// This file finds the field of a reply that means yes, such as VoteGranted, without relying on its name. It picks a
+// won election or a commit (a "success") from a short trial run of the program (experiment.go). It then replays the
+// leader's events with one field of the replies changed. If the server no longer wins or commits, that field helps to
+// tell yes from no.
 
-// maxTrialFields is the largest number of reply fields for which replays are tried. It limits the cost for a program
-// with huge replies. Real programs have at most half as many fields.
+// maxTrialFields is the most fields that a reply may have for learnAnswer to examine it. Each field costs up to two
+// replays, which would be slow for huge replies. Real programs have at most half as many fields.
 const maxTrialFields = 16
 
-// learnAnswer sets r.yesValues and r.ignoredFields. For each reply field whose meaning is still unknown, it replays a
-// success with the field set to 0, and again with the field set to 1.
+// learnAnswer finds out which field values make a reply mean yes. For each field whose meaning is still unknown, it
+// replays a won election or a commit twice: with the field set to 0, and with the field set to 1.
 //
-// If neither value prevents the success, the field goes into ignoredFields. Otherwise it goes into yesValues, provided
-// that it is a bool or has the same value in all replies. A number that varies may count the accepted entries, so it
-// goes into neither list.
+// If the server still succeeds both times, the field goes into r.ignoredFields. Otherwise it goes into r.yesValues,
+// provided that it is a bool or has the same value in all replies. A number that varies may count the accepted
+// entries, so it goes into neither list.
 func (l *learner) learnAnswer(r *rpc, method string) {
 	var replayed *success
 	var replies [][]Field
@@ -35,7 +35,7 @@ func (l *learner) learnAnswer(r *rpc, method string) {
 		}
 	}
 
-	// If the same server always won, a field with that server's ID would look like a constant.
+	// Require two different leaders. With only one, a field that holds the leader's ID would look like a constant.
 	if len(winners) < 2 || len(replies[0]) > maxTrialFields {
 		return
 	}
@@ -47,8 +47,8 @@ func (l *learner) learnAnswer(r *rpc, method string) {
 	var yes []Field
 	ignored := []string{}
 	for _, f := range candidates {
-		// The field could be a match index. Both 0 and 1 then prevent the commit, because every replayed commit has an
-		// index above 1.
+		// Trying 0 and 1 also works for a field that holds a match index: every replayed commit has an index above 1,
+		// so both values prevent the commit.
 		zero := Field{Name: f.Name, Bool: f.Bool}
 		one := Field{Name: f.Name, Value: 1, Bool: f.Bool}
 		zeroStops := l.preventsSuccess(replayed, calls, zero)
@@ -78,9 +78,9 @@ func (l *learner) learnAnswer(r *rpc, method string) {
 	}
 }
 
-// guessIgnoredAnswer finds the answer field in a buggy program that succeeds regardless of the replies. The candidates
-// are the fields with an unknown meaning. All the replies belong to requests that deserved a yes. So if one bool is
-// true in all replies, and no other candidate is ever set, that bool is the answer. Otherwise both results are nil.
+// guessIgnoredAnswer finds the field that means yes in a buggy program that wins or commits regardless of the replies.
+// `candidates` are the fields with an unknown meaning. All the given replies should have said yes. So it looks for one
+// bool that is true in all of them, while no other such field is ever set. Without that bool, both results are nil.
 func guessIgnoredAnswer(candidates []Field, replies [][]Field) (yes []Field, ignored []string) {
 	ignored = []string{}
 	for _, f := range candidates {
@@ -114,8 +114,8 @@ func (s *success) exchanges(method string, kind Kind) (found []*exchange) {
 	return found
 }
 
-// preventsSuccess replays the success s with the field f.Name set to f.Value in the replies to the given calls. It
-// reports whether that change prevents the success.
+// preventsSuccess replays s, a won election or a commit. In the replies to the given calls, it sets the field f.Name
+// to f.Value. It reports whether the server then fails to win or commit.
 func (l *learner) preventsSuccess(s *success, calls []*exchange, f Field) bool {
 	changed := map[*step][]byte{}
 	for _, e := range calls {
@@ -126,8 +126,9 @@ func (l *learner) preventsSuccess(s *success, calls []*exchange, f Field) bool {
 	return len(changed) > 0 && !l.replaySucceeds(s, changed)
 }
 
-// replaySucceeds replays the events of s.server on a new server, and reports whether the success s happens again. In
-// each step that is a key of the map `changed`, the body of the received message is replaced with the map's value.
+// replaySucceeds replays the events of s.server on a new server, and reports whether the server again wins the
+// election or commits the entry. For each event in `changed`, the server receives the given message body instead of
+// the original one.
 func (l *learner) replaySucceeds(s *success, changed map[*step][]byte) bool {
 	server := l.factory(s.server.node, 1, s.server.seed)
 	defer server.Close()

@@ -25,28 +25,29 @@ type sample struct {
 	want   []int64
 }
 
-// evidence collects the samples of one message type, indexed by the meaning of the field that is sought.
+// evidence collects the samples of one message type. For example, ev[termField] holds messages together with the term
+// that each should contain.
 type evidence [numMeanings][]sample
 
 func (ev *evidence) add(m meaning, fields []Field, want ...int64) {
 	ev[m] = append(ev[m], sample{fields, want})
 }
 
-// addIndex adds a sample that expects the log index a.index+offset. The three conventions are a log that starts at 1,
-// a log that starts at 0, and a log to which each leader adds a no-op entry that Start doesn't count.
+// addIndex adds a sample in which a field should hold the log index of the given entry, plus offset. It accepts three
+// ways of counting: from 1, from 0, and with a no-op entry for each leader that Start doesn't count.
 func (ev *evidence) addIndex(m meaning, fields []Field, entry *logPosition, offset int64) {
 	index := entry.index + offset
 	ev.add(m, fields, index, index-1, index+entry.round)
 }
 
-// addServer adds a sample that expects the ID of server l, counted from 0 or from 1.
+// addServer adds a sample in which a field should hold the given server's ID, counted from 0 or from 1.
 func (ev *evidence) addServer(fields []Field, server *recordedServer) {
 	ev.add(senderField, fields, int64(server.node), int64(server.node+1))
 }
 
-// agreement returns the fraction of samples in which the named field has the expected value, under the convention that
-// fits best. Repeated pairs of an actual and an expected value count only once. The result is 0 if fewer than
-// minValues distinct values match.
+// agreement returns the fraction of samples in which the named field has the expected value. It tries each convention,
+// such as counting from 0 or from 1, and returns the best result. Samples with the same actual and expected values
+// count only once. The result is 0 if fewer than minValues distinct values match.
 func agreement(samples []sample, name string) (best float64) {
 	for convention := range samples[0].want {
 		pairs := map[[2]int64]bool{} // the set of {actual, expected}
@@ -71,7 +72,7 @@ func agreement(samples []sample, name string) (best float64) {
 	return best
 }
 
-// A match is a field whose values fit a meaning.
+// A match says that a field's values fit a meaning, such as "the sender's term".
 type match struct {
 	meaning   meaning
 	field     Field
@@ -94,8 +95,9 @@ func (ev *evidence) matches() (all []match) {
 	return all
 }
 
-// assignMeanings gives each meaning to the field whose values fit it best. Ties are broken by the function `guess`,
-// which derives a meaning from a field's name. If the values contradict the names, assignMeanings sets l.namesMislead.
+// assignMeanings decides which field holds the term, which holds the log index, and so on, by how well their values
+// fit. Ties are broken by the function `guess`, which goes by a field's name. If the values contradict the names,
+// assignMeanings sets l.namesMislead.
 func (l *learner) assignMeanings(ev *evidence, guess func(Field) meaning) (learned meanings) {
 	var named meanings
 	if senders := ev[senderField]; len(senders) > 0 {
@@ -129,9 +131,9 @@ func (l *learner) assignMeanings(ev *evidence, guess func(Field) meaning) (learn
 	return learned
 }
 
-// contradict reports whether the meanings that were guessed from names conflict with the match m, which comes from
-// values. They conflict if the names already give m.meaning to a field, or already give m.field a meaning. The guess
-// for the sender is ignored, because a field named ID could identify anything.
+// contradict reports whether the field names suggest something other than m, which was found from the values. For
+// example, m says that the field X holds the term, but another field is named Term, or X is named LeaderCommit. Names
+// that suggest the sender's ID are ignored, because a field named ID could identify anything.
 func (named meanings) contradict(m match) bool {
 	named[senderField] = ""
 	return named[m.meaning] != "" || named.explains(m.field)
@@ -187,9 +189,8 @@ func (ev *evidence) addLast(fields []Field, last *logPosition) {
 	}
 }
 
-// addEntries adds samples for leaderCommit, prevLogIndex and prevLogTerm of an AppendEntries request. The parameter
-// ofEntry collects the evidence about the fields of a log entry, and gets a sample for the term of the request's first
-// entry.
+// addEntries adds samples with the expected leaderCommit, prevLogIndex and prevLogTerm of an AppendEntries request. It
+// also adds the request's first log entry to `ofEntry`, which serves to find an entry's term field.
 func (ev *evidence) addEntries(e *exchange, ofEntry *evidence) {
 	fields := e.request.Numbers
 	if applied := e.log[e.sent.after.applied]; applied != nil {

@@ -15,7 +15,8 @@ import (
 	"github.com/raftlab/raftlab/internal/tier"
 )
 
-// The build rejects a Go release that fails the check, and does not check a release again once it passed.
+// Before it first uses a Go release, package build runs a self-test with that release. It must reject a release that
+// fails, and must not test a release again once it passed.
 func TestSelfTest(t *testing.T) {
 	tier.Long(t)
 	cache, err := exec.Command("go", "env", "GOCACHE").Output()

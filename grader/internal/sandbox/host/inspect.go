@@ -11,8 +11,8 @@ type Field struct {
 	Value string `json:"value"`
 }
 
-// An Inspector reads the state of a running server between two steps. It doesn't influence the run, because everything
-// that the program does to answer is undone.
+// An Inspector reads the state of a running server between two events. It doesn't influence the run, because
+// everything that the program does to answer is undone.
 type Inspector interface {
 	// State returns the fields of the student's server struct, including unexported ones. It returns nil if the server
 	// is not running.
@@ -47,8 +47,9 @@ func (s *server) Goroutines() string {
 	return ""
 }
 
-// inspect runs a step with the query f, and then undoes the step. It returns the step's effects, or nil if the server
-// could not answer. If the program reports its fields, inspect stores them in s.encodedState.
+// inspect lets the server's program handle the query f, and then restores the program's earlier state. It returns the
+// program's output, or nil if the server could not answer. If the program reports its fields, inspect stores them in
+// s.encodedState.
 func (s *server) inspect(f wire.Frame) []sim.Effect {
 	s.encodedState = nil
 	if s.dead || s.instance == nil {

@@ -29,9 +29,9 @@ import (
 // functionsPrefix is the name prefix of the file in which the patched wazero stores reusable functions.
 const functionsPrefix = "0000000000000000"
 
-// onlyFunctions, if it is not empty, makes the cache store single functions but no whole modules. The Makefile sets it
-// with the linker's flag -X for TestVerdicts, because that test's 600 modules would evict each other. By default,
-// whole modules are cached too, because an unchanged module then loads faster.
+// If onlyFunctions is not empty, the cache stores single functions but no whole modules. Whole modules load faster,
+// but TestVerdicts builds 600 of them, which would evict each other. So the Makefile sets this variable for that test,
+// with the linker's flag -X.
 var onlyFunctions string
 
 // A codeCache holds the paths of the cache files that one compilation reads and writes.
@@ -95,7 +95,8 @@ func (c *codeCache) withTempDir(compile func(tmp string) error) error {
 	}
 	defer os.RemoveAll(tmp)
 
-	// This modification time distinguishes the copied file from the files that wazero writes.
+	// The file that we copy into tmp gets this old modification time. Afterwards, any file with another time must have
+	// been written by wazero.
 	copyTime := time.Unix(1e9, 0)
 	var cached []byte
 	for _, file := range c.inputFiles {

@@ -21,7 +21,7 @@ const (
 	// assigned means that the variable changes in any other way, or that one of its elements changes.
 	assigned
 	// compared means that the variable is tested for equality with a literal, as in "if calls == 1". Such code detects
-	// an event like the first call in a process, so each node needs its own copy.
+	// an event like the first call in a process, so the simulated nodes must not share the variable.
 	compared
 	// read means that the value is used, other than for logging or for a comparison with a literal.
 	read
@@ -36,8 +36,7 @@ const (
 // A usage describes how the code uses its variables and fields.
 type usage struct {
 	uses map[*types.Var]use
-	// initialTypes holds the concrete types of the initial values, for the package variables that have an interface
-	// type.
+	// initialTypes maps each package variable with an interface type to the concrete type of its initial value.
 	initialTypes map[*types.Var]types.Type
 }
 

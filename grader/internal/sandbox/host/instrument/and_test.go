@@ -7,16 +7,16 @@ import (
 	"github.com/tetratelabs/wazero"
 )
 
-// This test covers the workaround for a bug in wazero, which compiles some comparisons between x&mask and 0 wrongly.
-// It branches on every such comparison. The machine code of the instrumented module must give the same result as the
-// original module on the interpreter.
+// wazero compiles some comparisons between x&mask and 0 wrongly, and the function Module works around that. For each
+// comparison operator, this test builds a function like "if x&mask > 0 { return 1 }; return 0". After the workaround,
+// the compiled function must give the same result as the original does in the interpreter.
 func TestComparisonOfAndWithZero(t *testing.T) {
 	const comparisons = 10 // from eq to ge_u
 	const opI64ExtendS, opI64Eq = 0xac, 0x51
 	widths := []struct {
 		name          string
 		and, zero     []byte
-		equal, locals byte
+		equal, locals byte // the opcode of eq, and the type code of the local variable
 	}{
 		{"i32", []byte{opLocalGet, 0, opGlobalGet, sp, opI32Const, 1, opI32Sub, opLocalGet, 0, opI32Add, opI32And},
 			[]byte{opI32Const, 0}, opI32Eq, 0x7f},
