@@ -35,7 +35,8 @@ type Job struct {
 	Lab        []byte `json:"lab"` // a zip archive of the lab; empty for the built-in Raft lab
 	// CacheDir is the build cache with the compiled standard library. "" means Go's default cache.
 	CacheDir string `json:"cacheDir,omitempty"`
-	// Player requests the data for the HTML replays: the trace of the first failing run, and an Interview.
+	// Player requests the data for the HTML pages that replay a run: the trace of the first failing run, and an
+	// Interview (a run with questions for an oral exam).
 	Player bool `json:"player,omitempty"`
 
 	cacheServer     []string // the command that serves the build cache to the go command
@@ -163,8 +164,8 @@ func (j *Job) run(ctx context.Context) (*Reply, error) {
 	return reply, nil
 }
 
-// grade builds and tests the submission and explains its failures. It also adds the data for the HTML replays to the
-// reply, and the student's functions to the record, for copy detection.
+// grade builds and tests the submission and explains its failures. It also stores the data for the HTML replays in
+// `reply`. For plagiarism detection, it lists the student's functions in `rec`.
 func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *Reply, rec *Record) (*grader.Result, error) {
 	spec := grader.Spec{
 		Parts: j.Spec.Parts, Seed: j.Spec.Seed, Seeds: j.Spec.Seeds, Fuel: j.Spec.Limits.Work, FailFast: true,
@@ -177,17 +178,17 @@ func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *R
 		Dir: ".", Files: files.FS(), Folder: j.Spec.Folder, Edition: j.Spec.Profile, OnReference: j.Spec.Raft.IsReference(),
 		Modules: append([]string{}, j.Spec.Modules...), // never nil, which would allow all modules
 	}
-	o := build.Options{
+	buildOptions := build.Options{
 		CacheDir:    j.CacheDir,
 		CacheServer: j.cacheServer,
 		ModuleDir:   ModuleDir,
 		Limits:      buildLimits(j.Spec.Limits),
 	}
 	if j.interpretedTest != "" {
-		return gradeInterpreted(ctx, lab, src, o, spec, j.interpretedTest)
+		return gradeInterpreted(ctx, lab, src, buildOptions, spec, j.interpretedTest)
 	}
 
-	program, err := grader.Build(ctx, lab, src, o)
+	program, err := grader.Build(ctx, lab, src, buildOptions)
 	if err != nil {
 		return nil, err
 	}
@@ -199,11 +200,11 @@ func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *R
 		return nil, err
 	}
 
-	e := explain.Options{Causes: true, Vet: explain.FindingsIn(ctx, lab, src), Variables: true, Batch: new(explain.Batch)}
+	explainOptions := explain.Options{Causes: true, Vet: explain.FindingsIn(ctx, lab, src), Variables: true, Batch: new(explain.Batch)}
 	if j.Player {
-		e.Batch.Keep = reply.keepTrace
+		explainOptions.Batch.Keep = reply.keepTrace
 	}
-	if err := explain.Failures(ctx, program, res, e); err != nil {
+	if err := explain.Failures(ctx, program, res, explainOptions); err != nil {
 		return nil, err
 	}
 	if err := grader.FindRaces(ctx, program, res, grader.Options{Workers: 1}); err != nil {
@@ -211,7 +212,7 @@ func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *R
 	}
 	// Students see the findings of "grade vet" only if all tests pass. Store the findings after a failure too, because
 	// the course file may hide or drop the failing test.
-	explain.AddFindings(lab, res, e.Vet)
+	explain.AddFindings(lab, res, explainOptions.Vet)
 
 	if !j.Player {
 		return res, nil
@@ -297,7 +298,7 @@ func runInChild(ctx context.Context, command []string, j *Job) (*Reply, error) {
 	return r, nil
 }
 
-// Check parses the reply's record and checks that it belongs to the key.
+// Check parses r.Record, and checks that it is the result of the job with the given Job.Key.
 func (r *Reply) Check(key string) (*Record, error) {
 	rec, err := ParseRecord(r.Record)
 	if err == nil && rec.Key != key {
@@ -330,9 +331,9 @@ type prefixWriter struct {
 	max int
 }
 
-func (t *prefixWriter) Write(p []byte) (int, error) {
-	if room := t.max - t.buf.Len(); room > 0 {
-		t.buf.Write(p[:min(room, len(p))])
+func (w *prefixWriter) Write(p []byte) (int, error) {
+	if room := w.max - w.buf.Len(); room > 0 {
+		w.buf.Write(p[:min(room, len(p))])
 	}
 	return len(p), nil
 }

@@ -19,7 +19,8 @@ import (
 	"github.com/raftlab/raftlab/grader/batch"
 )
 
-// The names of the stream, the subjects and the buckets. The package comment describes their contents.
+// The names that raftlab uses on the NATS server: for the stream of jobs, for the subjects of messages, and for the
+// two object stores (buckets).
 const (
 	workStream   = "RAFTLAB_WORK"
 	workSubjects = "raftlab.work"
@@ -86,20 +87,20 @@ func (q *client) setUp(ctx context.Context) (work jetstream.Stream, inputs, resu
 }
 
 // put stores an object atomically. If keepExisting is true, it doesn't overwrite an object of the same name.
-func (q *client) put(ctx context.Context, b jetstream.ObjectStore, name string, data []byte, keepExisting bool) error {
+func (q *client) put(ctx context.Context, bucket jetstream.ObjectStore, name string, data []byte, keepExisting bool) error {
 	return q.retryWithTimeout(ctx, objectTimeout, func(ctx context.Context) error {
 		if keepExisting {
-			if _, err := b.GetInfo(ctx, name); err == nil || !errors.Is(err, jetstream.ErrObjectNotFound) {
+			if _, err := bucket.GetInfo(ctx, name); err == nil || !errors.Is(err, jetstream.ErrObjectNotFound) {
 				return err
 			}
 		}
-		_, err := b.PutBytes(ctx, name, data)
+		_, err := bucket.PutBytes(ctx, name, data)
 		return err
 	})
 }
 
 // get returns an object, or nil if it does not exist.
-func (q *client) get(ctx context.Context, b jetstream.ObjectStore, name string) ([]byte, error) {
+func (q *client) get(ctx context.Context, bucket jetstream.ObjectStore, name string) ([]byte, error) {
 	var data []byte
 	timeout := requestTimeout
 	err := q.retryWithTimeout(ctx, objectTimeout, func(ctx context.Context) error {
@@ -109,12 +110,12 @@ func (q *client) get(ctx context.Context, b jetstream.ObjectStore, name string) 
 		defer cancel()
 		timeout = min(2*timeout, objectTimeout)
 
-		info, err := b.GetInfo(ctx, name)
+		info, err := bucket.GetInfo(ctx, name)
 		if err == nil && info.Size > maxObject {
 			return fmt.Errorf("%s in the queue has %d bytes; the limit is %d", name, info.Size, maxObject)
 		}
 		if err == nil {
-			data, err = b.GetBytes(ctx, name)
+			data, err = bucket.GetBytes(ctx, name)
 		}
 		if errors.Is(err, jetstream.ErrObjectNotFound) {
 			data, err = nil, nil
@@ -125,9 +126,9 @@ func (q *client) get(ctx context.Context, b jetstream.ObjectStore, name string) 
 }
 
 // remove deletes an object if it exists.
-func (q *client) remove(ctx context.Context, b jetstream.ObjectStore, name string) error {
+func (q *client) remove(ctx context.Context, bucket jetstream.ObjectStore, name string) error {
 	return q.retry(ctx, func(ctx context.Context) error {
-		if err := b.Delete(ctx, name); !errors.Is(err, jetstream.ErrObjectNotFound) {
+		if err := bucket.Delete(ctx, name); !errors.Is(err, jetstream.ErrObjectNotFound) {
 			return err
 		}
 		return nil
@@ -173,7 +174,8 @@ func hashOf(b []byte) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// orderFor returns the message for a job, and the input objects that it refers to, by name.
+// orderFor returns the queue message for a job. It also returns the job's zip files, keyed by their names in the
+// object store.
 func orderFor(j *batch.Job) (o *workOrder, inputs map[string][]byte) {
 	o = &workOrder{Format: orderFormat, Key: j.Key, Submission: j.Submission, Spec: j.Spec, Player: j.Player}
 	inputs = map[string][]byte{"submission/" + j.Submission: j.Zip}
@@ -184,7 +186,7 @@ func orderFor(j *batch.Job) (o *workOrder, inputs map[string][]byte) {
 	return o, inputs
 }
 
-// readOrder parses a message and checks its key.
+// readOrder parses the queue message for a job, and checks that its Key matches its submission and settings.
 func readOrder(b []byte) (*workOrder, error) {
 	var o workOrder
 	if err := json.Unmarshal(b, &o); err != nil {
@@ -199,8 +201,8 @@ func readOrder(b []byte) (*workOrder, error) {
 	return &o, nil
 }
 
-// loadJob downloads the inputs of an order, and returns the complete job. It returns nil without an error if an input
-// is missing or the lab is corrupted.
+// loadJob downloads the submission and the lab that o refers to, and returns the complete job. It returns nil without
+// an error if either is missing, or if the lab is corrupted.
 func (q *client) loadJob(ctx context.Context, o *workOrder) (*batch.Job, error) {
 	j := &batch.Job{Key: o.Key, Submission: o.Submission, Spec: o.Spec, Player: o.Player}
 	var err error
@@ -255,7 +257,7 @@ func isAlreadyQueued(err error) bool {
 	return errors.As(err, &api) && api.ErrorCode == storeFailed && strings.Contains(api.Description, "per subject")
 }
 
-// send puts an order into the stream, unless it is already there.
+// send adds a job to the queue, unless the job is already there.
 func (q *client) send(ctx context.Context, o *workOrder) error {
 	b, err := json.Marshal(o)
 	if err != nil {

@@ -33,8 +33,8 @@ var (
 	evidentRules = []*rule{missingMaybe, refusalReturned, foreignResult, submitWaits}
 )
 
-// Evident returns the cause of a service's failure if it can be found without an execution trace, or nil. It may
-// replace the timeline events or the advice in x to match the cause.
+// Evident returns the cause of a service's failure if the operations and RPCs alone reveal it, and nil otherwise. It
+// may overwrite x.Steps or x.Advice to match the cause.
 func (r *FailedRun) Evident(x *timeline.Explanation) *Cause {
 	switch {
 	case r.testsRSM():
@@ -63,6 +63,7 @@ func (r *FailedRun) findMissingMaybe(x *timeline.Explanation) *Cause {
 
 		earlier := tries[:len(tries)-1]
 		last := tries[len(tries)-1]
+		// Find the earlier RPC with which the Put took effect.
 		done := slices.IndexFunc(earlier, func(t *timeline.Try) bool {
 			return t.Method == last.Method && t.Err() == "OK"
 		})
@@ -76,23 +77,24 @@ func (r *FailedRun) findMissingMaybe(x *timeline.Explanation) *Cause {
 		}
 
 		x.Steps = r.Timeline.Follow(r.Violation, r.Messages, o, earlier[done], last)
-		c := newCause(missingMaybe, kindWrong, o.End, o.Node)
-		c.What = i18n.Sprintf("Client %d sends a Put more than once. It takes effect, but the clerk returns ErrVersion instead of ErrMaybe.",
+		cause := newCause(missingMaybe, kindWrong, o.End, o.Node)
+		cause.What = i18n.Sprintf("Client %d sends a Put more than once. It takes effect, but the clerk returns ErrVersion instead of ErrMaybe.",
 			"客户端 %d 把一个 Put 发送了不止一次。它已经生效，clerk 却返回 ErrVersion 而不是 ErrMaybe。", o.Node-r.Servers)
 
 		// In a sharded service, an outer clerk calls one inner clerk per group. An inner clerk doesn't know about
 		// requests to other groups, so it can be at fault only if all retries went to the same group.
 		since := o.Tries[slices.Index(o.Tries, earlier[done]):]
 		if !slices.ContainsFunc(since, func(t *timeline.Try) bool { return t.Group != last.Group }) {
-			c.addLines(r.showReturns(r.group, o))
+			cause.addLines(r.showReturns(r.group, o))
 		}
-		c.addLines(r.showReturns(r.clerk, o))
-		return c
+		cause.addLines(r.showReturns(r.clerk, o))
+		return cause
 	}
 	return nil
 }
 
-// mayBeFailedKey reports whether the wrong result that failed the run may concern the given key.
+// mayBeFailedKey reports whether the run failed because of a wrong result for the given key. It also returns true if
+// the failed operation is unknown.
 func (r *FailedRun) mayBeFailedKey(key string) bool {
 	history := r.Violation.History
 	if len(history) == 0 {
@@ -102,7 +104,8 @@ func (r *FailedRun) mayBeFailedKey(key string) bool {
 	return slices.ContainsFunc(r.Operations, func(o *operation) bool { return o.ID == history[0].ID && o.Key == key })
 }
 
-// triesForKey returns the RPCs of an operation, except those that fetch the configuration of a sharded service.
+// triesForKey returns the RPCs of an operation. In a sharded service, it omits the RPCs to group 0, which only fetch
+// the configuration.
 func (r *FailedRun) triesForKey(o *operation) []*timeline.Try {
 	return slices.DeleteFunc(slices.Clone(o.Tries), func(t *timeline.Try) bool {
 		return r.controller != nil && t.Group == 0
@@ -131,7 +134,8 @@ func (r *FailedRun) visiblePuts() map[*operation]bool {
 	return visible
 }
 
-// showReturns returns the return statements in the clerk of pkg that could have produced the error of operation o.
+// showReturns finds the method of pkg's Clerk that ran the operation o, such as Put. It lists the method's return
+// statements that could have returned o.Err.
 func (r *FailedRun) showReturns(pkg decls, o *operation) (lines []Line) {
 	isOtherError := func(e ast.Expr) bool {
 		name := callgraph.Name(e)
@@ -168,14 +172,15 @@ func (r *FailedRun) findReturnedRefusal(x *timeline.Explanation) *Cause {
 		return nil
 	}
 
-	c := newCause(refusalReturned, kindWrong, o.End, o.Node)
-	c.What = i18n.Sprintf("Client %d returns %s from %s, instead of trying again.", "客户端 %[1]d 从 %[3]s 返回了 %[2]s，而没有重试。",
+	cause := newCause(refusalReturned, kindWrong, o.End, o.Node)
+	cause.What = i18n.Sprintf("Client %d returns %s from %s, instead of trying again.", "客户端 %[1]d 从 %[3]s 返回了 %[2]s，而没有重试。",
 		o.Node-r.Servers, o.Err, o.Name)
-	c.addLines(r.showReturns(clerk, o))
-	return c
+	cause.addLines(r.showReturns(clerk, o))
+	return cause
 }
 
-// findDeposedSubmit looks for a Submit that fails the test after its server stopped being the leader.
+// findDeposedSubmit looks for a call of Submit during which the server lost its leadership, and which then wrongly
+// returned OK or never returned.
 func (r *FailedRun) findDeposedSubmit(x *timeline.Explanation) *Cause {
 	v := r.Violation
 	for _, o := range r.operationsNamed("Submit") {
@@ -183,23 +188,23 @@ func (r *FailedRun) findDeposedSubmit(x *timeline.Explanation) *Cause {
 			continue
 		}
 
-		var c *Cause
+		var cause *Cause
 		switch {
 		case o.End == v.Time && o.Err == "OK" && r.violates(check.CommitWithoutMajority, check.Linearizability):
-			c = newCause(foreignResult, kindAnswer, v.Time, o.Node)
-			c.What = i18n.Sprintf("Server %d stops being the leader while Submit waits, and then Submit returns OK.",
+			cause = newCause(foreignResult, kindAnswer, v.Time, o.Node)
+			cause.What = i18n.Sprintf("Server %d stops being the leader while Submit waits, and then Submit returns OK.",
 				"Submit 等待期间，服务器 %d 不再是领导者，之后 Submit 却返回了 OK。", o.Node)
-			c.addLines(r.showSignatures(slices.Concat(r.rsm.Named("Submit"), applyReaders(r.rsm)), i18n.Text{}))
+			cause.addLines(r.showSignatures(slices.Concat(r.rsm.Named("Submit"), applyReaders(r.rsm)), i18n.Text{}))
 		case !o.Returned() && o.Node == v.Server && r.violates(check.ClientProgress):
-			c = newCause(submitWaits, kindStall, v.Time, o.Node)
-			c.What = i18n.Sprintf("Server %d stops being the leader while Submit waits, and Submit keeps waiting.",
+			cause = newCause(submitWaits, kindStall, v.Time, o.Node)
+			cause.What = i18n.Sprintf("Server %d stops being the leader while Submit waits, and Submit keeps waiting.",
 				"Submit 等待期间，服务器 %d 不再是领导者，而 Submit 仍在等待。", o.Node)
-			c.addLines(r.showSignatures(r.rsm.Named("Submit"), i18n.Text{}))
+			cause.addLines(r.showSignatures(r.rsm.Named("Submit"), i18n.Text{}))
 		default:
 			continue
 		}
 		x.Steps = r.Timeline.Follow(v, r.Messages, o)
-		return c
+		return cause
 	}
 	return nil
 }

@@ -55,7 +55,8 @@ func (r *FailedRun) rpcsIn(code decls) (votes, others bool) {
 	return votes, others
 }
 
-// awaitsCommand reports whether the run timed out waiting for the first command, although there was a leader.
+// awaitsCommand reports whether the run timed out waiting for the first command to be applied, although there was a
+// leader.
 func (r *FailedRun) awaitsCommand() bool {
 	if r.Service {
 		return r.violates(check.ClientProgress) && r.sawPart(timeline.Voting)
@@ -103,6 +104,7 @@ func lacksGetState(r *FailedRun) *missingFeature {
 	}
 	return &missingFeature{
 		functions: r.raftMethod("GetState").Where(func(d *decl) bool {
+			// LeavesUnset(i) means that result i, the term or isLeader, is only a placeholder.
 			return d.IsStub() || d.LeavesUnset(0) || d.LeavesUnset(1)
 		}),
 		message: i18n.New("The servers hold elections, but GetState still returns a constant instead of the server's term or role.",
@@ -113,9 +115,9 @@ func lacksGetState(r *FailedRun) *missingFeature {
 	}
 }
 
-// fieldsOf lists the fields of an RPC handler's request (parameter 0) or reply (parameter 1). It includes a field if
-// ok returns true for the field's type. The second result is false if the fields cannot be listed, for example because
-// the struct is declared in another package.
+// fieldsOf lists the fields of an RPC handler's request, if `parameter` is 0, or of its reply, if `parameter` is 1. It
+// includes a field if ok returns true for the field's type. `known` is false if the fields cannot be listed, for
+// example because the struct is declared in another package.
 func (r *FailedRun) fieldsOf(handler *decl, parameter int, ok func(ast.Expr) bool) (names []string, known bool) {
 	params := handler.Func.Type.Params.List
 	message := r.code.Struct(handler.Package, callgraph.Name(params[min(parameter, len(params)-1)].Type))
@@ -142,6 +144,7 @@ func lacksCounting(r *FailedRun) *missingFeature {
 		return nil
 	}
 
+	// Find the reply's boolean fields, such as VoteGranted.
 	answers, _ := r.fieldsOf(handler[0], 1, func(t ast.Expr) bool { return callgraph.Name(t) == "bool" })
 	if answers == nil || r.backgroundCode().Mentions(answers...) {
 		return nil
@@ -253,6 +256,7 @@ func lacksReplication(r *FailedRun) *missingFeature {
 	if handler == nil || !r.awaitsCommand() {
 		return nil
 	}
+	// Any field of the request that is neither an integer nor a bool may hold the log entries.
 	entries, known := r.fieldsOf(handler[0], 0, func(t ast.Expr) bool {
 		return !scalarType.MatchString(callgraph.Name(t))
 	})
@@ -356,17 +360,17 @@ func lacksPersist(r *FailedRun) *missingFeature {
 		return nil
 	}
 
-	g := &missingFeature{
+	missing := &missingFeature{
 		part: timeline.Persistence, functions: firstOf(r.raftMethod("persist"), r.raft.Named("Make")), showsRestart: true,
 		message: i18n.New("A server restarts, but Raft saves nothing yet.", "有服务器重启了，但 Raft 还没有保存任何内容。"),
 		advice: i18n.New("persist saves the term, the vote and the log. Call it whenever one of them changes. Make reads them "+
 			"back with readPersist.",
 			"persist 保存任期、投票和日志。它们之中任何一个改变时都要调用它。Make 再用 readPersist 把它们读回来。"),
 	}
-	if g.functions.Mentions(saving...) {
-		g.message = i18n.New("A server restarts, but nothing calls persist yet.", "有服务器重启了，但还没有代码调用 persist。")
+	if missing.functions.Mentions(saving...) {
+		missing.message = i18n.New("A server restarts, but nothing calls persist yet.", "有服务器重启了，但还没有代码调用 persist。")
 	}
-	return g
+	return missing
 }
 
 func lacksReadPersist(r *FailedRun) *missingFeature {
@@ -374,7 +378,7 @@ func lacksReadPersist(r *FailedRun) *missingFeature {
 		return nil
 	}
 
-	g := &missingFeature{
+	missing := &missingFeature{
 		part: timeline.Persistence, showsRestart: true,
 		message: i18n.New("A server restarts, but Raft doesn't read its saved state back yet.",
 			"有服务器重启了，但 Raft 还不会读回已保存的状态。"),
@@ -385,11 +389,11 @@ func lacksReadPersist(r *FailedRun) *missingFeature {
 
 	switch live := r.raft.Live(); {
 	case !live.Mentions("ReadRaftState"):
-		g.functions = firstOf(live.Named("readPersist").Stubs(), r.raft.Named("Make"))
+		missing.functions = firstOf(live.Named("readPersist").Stubs(), r.raft.Named("Make"))
 	case !live.Mentions("Decode", "Unmarshal"):
-		g.functions = live.Named("readPersist").Stubs()
+		missing.functions = live.Named("readPersist").Stubs()
 	}
-	return g
+	return missing
 }
 
 func lacksCompaction(r *FailedRun) *missingFeature {

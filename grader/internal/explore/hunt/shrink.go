@@ -4,9 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
-	"slices"
-	"strconv"
 	"strings"
 	"sync"
 	"time"
@@ -19,7 +16,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// Shrinker simplifies a failing scenario as long as it violates the same property.
+// Shrinker simplifies a failing scenario (a sequence of faults and requests). It keeps each simplification after which
+// the servers still violate the same property.
 type Shrinker struct {
 	// Servers returns a factory for the servers of one run, and a function that returns the fuel they used. Fuel is
 	// the sandbox's deterministic measure of CPU work.
@@ -119,8 +117,8 @@ func (s *Shrinker) isPastDeadline() bool { return !s.Deadline.IsZero() && time.N
 
 func (w *work) reachedLimit() bool { return w.steps >= maxSteps || w.fuel >= maxFuel }
 
-// try runs the candidates in parallel. The first candidate in the list that still violates the property becomes
-// s.best. try returns the index of that candidate, or -1. The number of workers does not affect the result.
+// try runs the given scenarios in parallel. The first one in the list that still violates s.Property becomes s.best.
+// try returns the index of that scenario, or -1. The number of workers does not affect the result.
 func (s *Shrinker) try(candidates []*Scenario) int {
 	candidates = candidates[:max(min(len(candidates), s.Runs-s.runs), 0)]
 	var (
@@ -145,12 +143,12 @@ func (s *Shrinker) try(candidates []*Scenario) int {
 			next++
 			mu.Unlock()
 
-			fails, n, err := s.fails(candidates[i])
+			fails, cost, err := s.fails(candidates[i])
 
 			mu.Lock()
 			defer mu.Unlock()
-			costs[i] = n
-			total.add(n)
+			costs[i] = cost
+			total.add(cost)
 			switch {
 			case err != nil:
 				s.err = err
@@ -285,8 +283,8 @@ func (s *Shrinker) removeActions() {
 		}
 	}
 
-	// The loop above skips the final assertions (see fixedTailStart). The client operations among them can still be
-	// removed, because the other assertions don't depend on these operations.
+	// The loop above never removes the checks at the end of the scenario (from fixedTailStart on). The client
+	// operations among them can still be removed, because the other checks don't depend on these operations.
 	for i := len(s.best.Actions) - 1; i >= s.best.fixedTailStart() && s.hasBudget(); i-- {
 		if op := s.best.Actions[i].Op; op == ClientCall || op == ClientResult {
 			s.try(withOtherSeeds(s.best.without(i, i+1)))
@@ -346,8 +344,8 @@ const minStateLimit = 100
 // snapshotSooner halves the interval between snapshots in sc, so that fewer commands are needed to reach a snapshot.
 // It reports whether it changed sc.
 //
-// Even a correct service may be slow if it takes many snapshots. So the interval of a service changes only if the
-// failure is a safety violation or a fault such as a panic.
+// For a service on top of Raft, it halves maxraftstate. Even a correct service may be slow if it takes many snapshots,
+// so this is done only if the failure is a safety violation or a crash such as a panic.
 func (s *Shrinker) snapshotSooner(sc *Scenario) bool {
 	every := &sc.SnapshotEvery
 	least := 1
@@ -366,7 +364,7 @@ func (s *Shrinker) snapshotSooner(sc *Scenario) bool {
 	return true
 }
 
-// shortenPauses tries to drop, halve or round down each pause.
+// shortenPauses tries to drop, halve or round down the waiting time before each action.
 func (s *Shrinker) shortenPauses() {
 	for i := 0; i < s.best.fixedTailStart() && s.hasBudget(); i++ {
 		for s.hasBudget() {
@@ -410,109 +408,6 @@ func (s *Shrinker) simplifyCommands() {
 	}
 }
 
-// mergeAll tries a scenario in which every series of commands is merged into one action. A series consists of
-// consecutive commands to the same server or client. mergeAll reports whether the merged scenario still fails.
-func (s *Shrinker) mergeAll() bool {
-	all := func(spaced bool) []*Scenario {
-		sc := s.best
-		for i := 0; i < sc.fixedTailStart(); i++ {
-			sc = sc.merged(i, sc.endOfSeries(i), spaced)
-		}
-		if sc.Size() == s.best.Size() {
-			return nil
-		}
-		return withOtherSeeds(sc)
-	}
-	return s.try(append(all(true), all(false)...)) >= 0
-}
-
-// merge calls mergeAll. If that does not succeed, it tries to merge each series of commands separately.
-func (s *Shrinker) merge() {
-	if s.mergeAll() {
-		return
-	}
-
-	for i := 0; i < s.best.fixedTailStart() && s.hasBudget(); i++ {
-		end := s.best.endOfSeries(i)
-		if end == i+1 {
-			continue
-		}
-
-		candidates := append(withOtherSeeds(s.best.merged(i, end, true)), s.best.merged(i, end, false))
-		if half := i + (end-i)/2; half > i+1 {
-			candidates = append(candidates, s.best.merged(i, half, true))
-		}
-		if s.try(candidates) < 0 {
-			i = end - 1
-		}
-	}
-}
-
-// endOfSeries returns the end (exclusive) of the series of mergeable commands that starts at action i.
-func (sc *Scenario) endOfSeries(i int) int {
-	end := i + 1
-	for end < sc.fixedTailStart() && sc.Actions[end].canMergeInto(sc.Actions[i]) {
-		end++
-	}
-	return end
-}
-
-// merged returns a scenario in which one action replaces the commands in Actions[i:j]. If `spaced` is true, the new
-// action spreads the commands evenly over their original duration. Otherwise it sends them without pauses.
-func (sc *Scenario) merged(i, j int, spaced bool) *Scenario {
-	if j == i+1 {
-		return sc
-	}
-
-	o := sc.without(i+1, j)
-	a := &o.Actions[i]
-	added := 0
-	duration := sim.Time(0)
-	for _, b := range sc.Actions[i+1 : j] {
-		added += max(b.Count, 1)
-		duration += b.Pause + b.By*sim.Time(max(b.Count, 1))
-	}
-	if a.At > 0 {
-		duration = sc.Actions[j-1].At - a.At
-	}
-	a.Count = max(a.Count, 1) + added
-
-	// A client runs its operations one at a time, so they need no spacing. Each appended value must stay unique, so
-	// "<7>" becomes "<7.0>", "<7.1>" and so on.
-	if a.Op == ClientCall {
-		a.Text = appendArgs.ReplaceAllString(a.Text, `${1}.%d>" % i`)
-		return o
-	}
-
-	a.Size = max(a.Size, len(a.Text))
-	a.Text = ""
-	a.By = 0
-	if spaced {
-		a.By = duration / sim.Time(added) / sim.Millisecond * sim.Millisecond
-		// The call of sc.without above added the pauses of the removed actions to the next action. The merged action
-		// now spends that time itself, so subtract it again.
-		if i+1 < len(o.Actions) && a.At == 0 {
-			next := &o.Actions[i+1]
-			next.Pause = max(next.Pause-a.By*sim.Time(a.Count), 0)
-		}
-	}
-	return o
-}
-
-// appendArgs matches the arguments of a single append, `"a", "<7>"`, or of a merged series, `"a", "<7.%d>" % i`. In
-// both cases, it captures `"a", "<7`.
-var appendArgs = regexp.MustCompile(`^("[^"]*", "<[^>%]*?)(?:\.%d>" % i|>")$`)
-
-// canMergeInto reports whether the action can join the series of commands that begins with the action `first`.
-func (a *Action) canMergeInto(first Action) bool {
-	if a.Op == ClientCall && first.Op == ClientCall {
-		return a.A == first.A && a.What == "append" && first.What == "append" && appendArgs.MatchString(a.Text) &&
-			appendArgs.MatchString(first.Text)
-	}
-	return a.Op == Start && first.Op == Start && a.A == first.A && a.NoWait && first.NoWait &&
-		(a.Size+len(a.Text) > 0) == (first.Size+len(first.Text) > 0)
-}
-
 // simplifyActions tries simpler versions of each action: for example, one command instead of five, or an immediate
 // crash instead of a crash at the next save.
 func (s *Shrinker) simplifyActions() {
@@ -528,8 +423,8 @@ func (s *Shrinker) simplifyActions() {
 
 		switch a := s.best.Actions[i]; a.Op {
 		case FindLeader:
-			for v := range s.best.Servers {
-				if sc := s.best.withFixedLeader(i, v); sc.valid() {
+			for leaderID := range s.best.Servers {
+				if sc := s.best.withFixedLeader(i, leaderID); sc.valid() {
 					candidates = append(candidates, sc)
 				}
 			}
@@ -580,207 +475,8 @@ func (s *Shrinker) simplifyActions() {
 	}
 }
 
-// unusedNumber returns a number n for which no client writes the value "<n>" yet.
-func (sc *Scenario) unusedNumber() int {
-	most := 0
-	for i := range sc.Actions {
-		for _, m := range textNumber.FindAllStringSubmatch(sc.Actions[i].Text, -1) {
-			if n, err := strconv.Atoi(m[1]); err == nil {
-				most = max(most, n)
-			}
-		}
-	}
-	return most + 1
-}
-
-// textNumber captures the number in a written value such as "<7>" or "<end 2>".
-var textNumber = regexp.MustCompile(`"<(?:end )?(\d+)`)
-
-// hasTimes reports whether any action has an absolute time instead of a pause.
-func (sc *Scenario) hasTimes() bool {
-	return slices.ContainsFunc(sc.Actions, func(a Action) bool { return a.At > 0 })
-}
-
-// clone returns a copy with its own Actions slice. The Group slices of the actions stay shared.
-func (sc *Scenario) clone() *Scenario {
-	o := *sc
-	o.Actions = slices.Clone(sc.Actions)
-	return &o
-}
-
-// without returns a copy of the scenario that lacks Actions[i:j]. The pauses of these actions are added to the next
-// action, so that later actions keep their times.
-func (sc *Scenario) without(i, j int) *Scenario {
-	o := sc.clone()
-	pause := sim.Time(0)
-	for _, a := range sc.Actions[i:j] {
-		pause += a.Pause
-	}
-	o.Actions = slices.Delete(o.Actions, i, j)
-	if i < len(o.Actions) && o.Actions[i].At == 0 {
-		o.Actions[i].Pause += pause
-	}
-	return o
-}
-
-// withFixedLeader returns a copy of the scenario that lacks the FindLeader action at index i. The actions that used
-// its result get fixed server numbers, as if server v were the leader.
-func (sc *Scenario) withFixedLeader(i, v int) *Scenario {
-	o := sc.without(i, i+1)
-	resolve := func(x NodeRef) NodeRef {
-		if x.FromLeader {
-			return NodeRef{N: (v + x.N) % sc.Servers}
-		}
-		return x
-	}
-
-	for k := i; k < len(o.Actions) && o.Actions[k].Op != FindLeader; k++ {
-		a := &o.Actions[k]
-		a.A, a.B = resolve(a.A), resolve(a.B)
-		a.Group = slices.Clone(a.Group)
-		for g := range a.Group {
-			a.Group[g] = resolve(a.Group[g])
-		}
-	}
-	return o
-}
-
-// limitClients reduces the number of clients to n, and reports whether it changed the scenario. The remaining clients
-// take over the operations of the removed clients.
-func (sc *Scenario) limitClients(n int) bool {
-	if sc.Clients <= n {
-		return false
-	}
-	sc.Clients = n
-	for i := range sc.Actions {
-		switch a := &sc.Actions[i]; a.Op {
-		case ClientCall, ClientResult:
-			a.A.N %= n
-		case CutReplies, HealReplies:
-			a.B.N %= n
-		}
-	}
-	return true
-}
-
-// limitServers reduces the number of servers to n, and reports whether it changed the scenario. It leaves a scenario
-// with Line actions alone, because it cannot renumber the servers in their code.
-func (sc *Scenario) limitServers(n int) bool {
-	if sc.Servers <= n || slices.ContainsFunc(sc.Actions, func(a Action) bool { return a.Op == Line }) {
-		return false
-	}
-
-	sc.Servers = n
-	for i := range sc.Actions {
-		a := &sc.Actions[i]
-		ends := []*NodeRef{&a.A, &a.B} // the references to servers, as opposed to clients
-		switch a.Op {
-		case ClientCall, ClientResult:
-			ends = nil
-		case CutReplies, HealReplies:
-			ends = ends[:1]
-		}
-		for _, x := range ends {
-			if x.N >= n {
-				x.N %= n
-			}
-		}
-
-		var g []NodeRef
-		for _, x := range a.Group {
-			x.N %= n
-			if !slices.Contains(g, x) {
-				g = append(g, x)
-			}
-		}
-		a.Group = g
-	}
-	return true
-}
-
-// fixedTailStart returns the index of the first action of the scenario's fixed tail, which the Shrinker must not
-// shorten. It returns len(sc.Actions) if there is no fixed tail.
-//
-// The assertions Stable, IdleTraffic and ShortLog hold only after the cluster had time to recover from the faults. So
-// the fixed tail starts at the EndFaults action before the last of these assertions.
-func (sc *Scenario) fixedTailStart() int {
-	needsTail := false
-	for i := len(sc.Actions) - 1; i >= 0; i-- {
-		switch sc.Actions[i].Op {
-		case Stable, IdleTraffic, ShortLog:
-			needsTail = true
-		case EndFaults:
-			if needsTail {
-				return i
-			}
-		}
-	}
-	return len(sc.Actions)
-}
-
-// valid reports whether a correct server can be expected to pass the scenario. Each assertion must follow an EndFaults
-// for the same majority of servers, with no fault in between. Each reference to the leader must follow a FindLeader.
-func (sc *Scenario) valid() bool {
-	var endFaults *Action // the latest EndFaults, or nil if a fault came after it
-	leaderFound := false
-	for i := range sc.Actions {
-		a := &sc.Actions[i]
-		refersToLeader := a.Op != FindLeader && (a.A.FromLeader || a.B.FromLeader ||
-			slices.ContainsFunc(a.Group, func(x NodeRef) bool { return x.FromLeader }))
-		if refersToLeader && !leaderFound {
-			return false
-		}
-
-		switch {
-		case a.Op == FindLeader:
-			leaderFound = true
-		case a.Op == EndFaults:
-			endFaults = a
-			if a.Group != nil && len(a.Group) <= sc.Servers/2 {
-				return false
-			}
-		case a.isAssertion():
-			if endFaults == nil || !slices.Equal(endFaults.Group, a.Group) {
-				return false
-			}
-		case a.Op != Start && a.Op != ClientCall && a.Op != Wait && a.Op != Line:
-			endFaults = nil
-		}
-	}
-	return true
-}
-
-// firstBodyLine is the line number of the first action in a file that Scenario.Script prints without a head comment.
-const firstBodyLine = 3
-
-// actionAt returns the index of the action at a position in the scenario file, such as "scenario.star:12", or -1.
-// paused is true if that line is the pause before the action.
-func (sc *Scenario) actionAt(line string) (at int, paused bool) {
-	_, number, _ := strings.Cut(line, ":")
-	n, err := strconv.Atoi(number)
-	if err != nil || n < firstBodyLine {
-		return -1, false
-	}
-
-	here := firstBodyLine
-	for i := range sc.Actions {
-		a := &sc.Actions[i]
-		if sc.pauseLine(i) != "" {
-			if n == here {
-				return i, true
-			}
-			here++
-		}
-		here += len(a.lines(sc.Servers))
-		if n < here {
-			return i, false
-		}
-	}
-	return -1, false
-}
-
-// ShortScenario is the number of actions that a reader can grasp easily. If a shrunk scenario is still longer, the
-// caller should also shrink the next result of CallLog.Scenarios.
+// ShortScenario is the number of actions that a reader can grasp easily. CallLog.Scenarios offers several scenarios
+// for one failure. If shrinking one of them leaves more actions than this, the caller should also try the next.
 const ShortScenario = 15
 
 // Size returns the number of actions.
