@@ -100,9 +100,9 @@ func ReadTrace(t *sim.Trace) (*TestResult, *Lab, error) {
 		}
 
 		v := &check.Violation{Property: check.Property(f.Property), Time: f.Time, Server: f.Server, Peer: peer}
-		x := new(timeline.Explanation)
-		f.analyze(func() { x = events.Explain(v, p.messages(), nil) })
-		p.fillFailure(f, x, nil)
+		explanation := new(timeline.Explanation)
+		f.analyze(func() { explanation = events.Explain(v, p.messages(), nil) })
+		p.fillFailure(f, explanation, nil)
 
 		oneRaft := h.GroupSize == 0 && h.Servers <= maxDiagnosedServers
 		if oneRaft && !f.isExplained() && diagnosis.Explains(v.Property, h.Clients > 0) {

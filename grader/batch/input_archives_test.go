@@ -310,23 +310,23 @@ func TestUnfitArchives(t *testing.T) {
 	} {
 		for kind, b := range map[string][]byte{"zip": zipped(t, c.members...), "tar.gz": tarred(t, c.members...)} {
 			_, err := Unpack(kind, b)
-			var u *Rejection
-			if !errors.As(err, &u) || u.Verdict != c.want || !strings.Contains(u.Reason.En, c.reason) {
+			var rejection *Rejection
+			if !errors.As(err, &rejection) || rejection.Verdict != c.want || !strings.Contains(rejection.Reason.En, c.reason) {
 				t.Errorf("%s as %s: %v, expected %s: %s", c.name, kind, err, c.want, c.reason)
 			}
 		}
 	}
 
 	_, err := Unpack("tar.gz", tarred(t, bomb...))
-	var u *Rejection
-	if !errors.As(err, &u) || u.Verdict != TooBig || !strings.Contains(u.Reason.En, "unpacks to more") {
+	var rejection *Rejection
+	if !errors.As(err, &rejection) || rejection.Verdict != TooBig || !strings.Contains(rejection.Reason.En, "unpacks to more") {
 		t.Errorf("a bomb as tar.gz: %v", err)
 	}
 	var bombs []member // each of these archives is within the limit, but their sum is not
 	for i := range 3 {
 		bombs = append(bombs, member{fmt.Sprintf("%d.tar.gz", i), string(tarred(t, bomb[:len(bomb)/2]...)), 0})
 	}
-	if _, err := Unpack("zip", zipped(t, bombs...)); !errors.As(err, &u) || u.Verdict != TooBig {
+	if _, err := Unpack("zip", zipped(t, bombs...)); !errors.As(err, &rejection) || rejection.Verdict != TooBig {
 		t.Errorf("bombs in a zip: %v", err)
 	}
 
@@ -353,8 +353,8 @@ func FuzzUnpack(f *testing.F) {
 	f.Fuzz(func(t *testing.T, kind string, b []byte) {
 		files, err := Unpack(kind, b)
 		if err != nil {
-			var u *Rejection
-			if !errors.As(err, &u) || u.Reason.IsZero() {
+			var rejection *Rejection
+			if !errors.As(err, &rejection) || rejection.Reason.IsZero() {
 				t.Fatalf("%v is no *Rejection with a reason", err)
 			}
 			return
@@ -413,14 +413,14 @@ func TestBackslashesSeparateFolders(t *testing.T) {
 // late day costs 10 of the 100 points.
 func TestRereadAttemptKeepsItsID(t *testing.T) {
 	const upload = "ana_LATE_801_9001_lab.zip"
-	a := workspace{T: t, dir: t.TempDir()}
-	writeFile(t, filepath.Join(a.dir, upload), []byte("damaged"))
-	id := a.run(upload).Students[0].attempt.Label
-	a.write("c.toml", abbreviations.Replace("LATE | students.ana = {reason = 'x', submitted."+id+" = @@11T10:00:00Z}"))
-	a.run("c.toml")
+	work := workspace{T: t, dir: t.TempDir()}
+	writeFile(t, filepath.Join(work.dir, upload), []byte("damaged"))
+	id := work.run(upload).Students[0].attempt.Label
+	work.write("c.toml", abbreviations.Replace("LATE | students.ana = {reason = 'x', submitted."+id+" = @@11T10:00:00Z}"))
+	work.run("c.toml")
 
-	writeFile(t, filepath.Join(a.dir, upload), submissionZip(t, "++++"))
-	if got := a.run(upload).finalPoints()["ana"]; got != 90 {
+	writeFile(t, filepath.Join(work.dir, upload), submissionZip(t, "++++"))
+	if got := work.run(upload).finalPoints()["ana"]; got != 90 {
 		t.Errorf("ana has %v points, want 90", got)
 	}
 }

@@ -144,8 +144,8 @@ func (rejectingExecutor) Grade(_ context.Context, keys []string, job func(string
 	for _, key := range keys {
 		j, err := job(key)
 		if err == nil {
-			u := &Rejection{Verdict: TooSlow}
-			err = done(key, &Reply{Record: newRecord(&j.Spec, j.Submission).reject(u).JSON()})
+			rejection := &Rejection{Verdict: TooSlow}
+			err = done(key, &Reply{Record: newRecord(&j.Spec, j.Submission).reject(rejection).JSON()})
 		}
 		if err != nil {
 			return err

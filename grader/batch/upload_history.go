@@ -133,9 +133,9 @@ func (s *Store) uploadHistories(f *folder, past *pastBook) (map[string]uploadHis
 func (r *review) checkUploads(u *uploader) {
 	for id, history := range u.histories {
 		if len(history) > 0 {
-			p := r.states[id]
-			p.Uploads = history
-			r.states[id] = p
+			state := r.states[id]
+			state.Uploads = history
+			r.states[id] = state
 		}
 	}
 

@@ -50,16 +50,16 @@ type messageWaiter struct {
 type messageWaiters []*messageWaiter
 
 // Watch implements sim.Watcher.
-func (all *messageWaiters) Watch(r *sim.Record) {
-	if r.Kind != sim.RecSend {
+func (all *messageWaiters) Watch(rec *sim.Record) {
+	if rec.Kind != sim.RecSend {
 		return
 	}
-	for _, m := range *all {
-		between := func(a, b int) bool { return slices.Contains(m.a, a) && slices.Contains(m.b, b) }
-		if between(r.Node, r.Peer) || between(r.Peer, r.Node) {
-			m.sent = append(m.sent, starlarkstruct.FromStringDict(starlark.String("message"), starlark.StringDict{
-				"source": starlark.MakeInt(r.Node), "target": starlark.MakeInt(r.Peer),
-				"method": starlark.String(r.Name), "reply": starlark.Bool(sim.MsgKind(r.Term) == sim.MsgReply),
+	for _, waiter := range *all {
+		between := func(a, b int) bool { return slices.Contains(waiter.a, a) && slices.Contains(waiter.b, b) }
+		if between(rec.Node, rec.Peer) || between(rec.Peer, rec.Node) {
+			waiter.sent = append(waiter.sent, starlarkstruct.FromStringDict(starlark.String("message"), starlark.StringDict{
+				"source": starlark.MakeInt(rec.Node), "target": starlark.MakeInt(rec.Peer),
+				"method": starlark.String(rec.Name), "reply": starlark.Bool(sim.MsgKind(rec.Term) == sim.MsgReply),
 			}))
 		}
 	}
@@ -75,20 +75,20 @@ func (r *runner) mWaitMessages(a call) (starlark.Value, error) {
 		return nil, err
 	}
 
-	m := new(messageWaiter)
-	m.a, err = parseNodes(one, r.checkNode)
+	waiter := new(messageWaiter)
+	waiter.a, err = parseNodes(one, r.checkNode)
 	if err != nil {
 		return nil, err
 	}
-	m.b, err = parseNodes(other, r.checkNode)
+	waiter.b, err = parseNodes(other, r.checkNode)
 	if err != nil {
 		return nil, err
 	}
 
-	r.messageWaiters = append(r.messageWaiters, m)
-	_, err = r.wait(r.cluster.Now()+sim.Time(within), func() bool { return m.sent != nil })
-	r.messageWaiters = slices.DeleteFunc(r.messageWaiters, func(x *messageWaiter) bool { return x == m })
-	return starlark.NewList(m.sent), err
+	r.messageWaiters = append(r.messageWaiters, waiter)
+	_, err = r.wait(r.cluster.Now()+sim.Time(within), func() bool { return waiter.sent != nil })
+	r.messageWaiters = slices.DeleteFunc(r.messageWaiters, func(x *messageWaiter) bool { return x == waiter })
+	return starlark.NewList(waiter.sent), err
 }
 
 // messageKind is an argument that selects calls, replies or all messages.
@@ -186,19 +186,19 @@ type sentRequests map[[2]int][]sim.Message
 const maxSentRequests = 32
 
 // Watch implements sim.Watcher.
-func (s sentRequests) Watch(r *sim.Record) {
+func (s sentRequests) Watch(rec *sim.Record) {
 	// In a RecSend, the field Term holds the kind of message.
-	if r.Kind != sim.RecSend || sim.MsgKind(r.Term) == sim.MsgReply {
+	if rec.Kind != sim.RecSend || sim.MsgKind(rec.Term) == sim.MsgReply {
 		return
 	}
 
-	link := [2]int{r.Node, r.Peer}
+	link := [2]int{rec.Node, rec.Peer}
 	list := s[link]
-	if n := len(list); n > 0 && bytes.Equal(list[n-1].Body, r.Data) {
+	if n := len(list); n > 0 && bytes.Equal(list[n-1].Body, rec.Data) {
 		return
 	}
 	if len(list) == maxSentRequests {
 		list = slices.Delete(list, 0, 1)
 	}
-	s[link] = append(list, sim.Message{Kind: sim.MsgKind(r.Term), Call: r.Call, Method: r.Name, Body: r.Data, ID: r.ID})
+	s[link] = append(list, sim.Message{Kind: sim.MsgKind(rec.Term), Call: rec.Call, Method: rec.Name, Body: rec.Data, ID: rec.ID})
 }

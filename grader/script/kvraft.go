@@ -266,14 +266,14 @@ func (r *runner) mReach(a call) (starlark.Value, error) {
 		return nil, err
 	}
 
-	n := r.cluster.Servers() + client
+	clientNode := r.cluster.Servers() + client
 	for i := 0; i < r.cluster.Servers(); i++ {
 		if slices.Contains(to, i) {
-			r.cluster.Heal(n, i)
-			r.cluster.Heal(i, n)
+			r.cluster.Heal(clientNode, i)
+			r.cluster.Heal(i, clientNode)
 		} else {
-			r.cluster.Cut(n, i)
-			r.cluster.Cut(i, n)
+			r.cluster.Cut(clientNode, i)
+			r.cluster.Cut(i, clientNode)
 		}
 	}
 	return starlark.None, nil

@@ -97,9 +97,9 @@ func (l *layout) addGiven(f *folder) error {
 
 // addGivenFile adds s to the listing of the folder p, replacing a student's file of the same name. The folder need not
 // exist.
-func (f *folder) addGivenFile(p string, s source) {
-	d := cmp.Or(f.list(p), &dir{path: p})
-	f.dirs[p] = d
+func (f *folder) addGivenFile(dirPath string, s source) {
+	d := cmp.Or(f.list(dirPath), &dir{path: dirPath})
+	f.dirs[dirPath] = d
 
 	i := slices.IndexFunc(d.sources, func(own source) bool { return own.name == s.name })
 	if i < 0 {
@@ -109,7 +109,7 @@ func (f *folder) addGivenFile(p string, s source) {
 
 	d.sources[i] = s
 	d.skipped = append(d.skipped, Skipped{
-		Path: f.displayPath(path.Join(p, s.name)),
+		Path: f.displayPath(path.Join(dirPath, s.name)),
 		Why:  i18n.New("replaced by the lab's version", "由实验提供的版本代替"),
 	})
 }

@@ -54,8 +54,8 @@ var courseYears = []courseYear{
 // Editions returns the names of the supported course years, which are the valid values of Source.Edition.
 func Editions() []string {
 	var names []string
-	for _, g := range courseYears {
-		names = append(names, g.name)
+	for _, year := range courseYears {
+		names = append(names, year.name)
 	}
 	return names
 }
@@ -76,9 +76,9 @@ func (e courseYear) year() int {
 }
 
 func findCourseYear(name string) (courseYear, bool) {
-	for _, g := range courseYears {
-		if g.name == name {
-			return g, true
+	for _, year := range courseYears {
+		if year.name == name {
+			return year, true
 		}
 	}
 	return courseYear{}, false
@@ -207,14 +207,14 @@ func (e *evidence) findTest(prefix, number string) string {
 // chooseYear sets l.year to the detected course year, unless src.Edition overrides it. It records the choice and the
 // reason in l.edition.
 func (l *layout) chooseYear(f *folder, src *Source, imports []string) error {
-	p := &l.edition
+	edition := &l.edition
 	where := i18n.Sprintf("package %s in this folder", "这个文件夹里的 package %s", l.main.name)
-	if p.Dir != "." {
-		where = i18n.Sprintf("package %s in %s", "%[2]s 里的 package %[1]s", l.main.name, p.Dir)
+	if edition.Dir != "." {
+		where = i18n.Sprintf("package %s in %s", "%[2]s 里的 package %[1]s", l.main.name, edition.Dir)
 	}
-	module := i18n.Sprintf("no go.mod, so module %s", "没有 go.mod，故模块名为 %s", p.Module)
-	if p.GoMod != "" {
-		module = i18n.Sprintf("module %s from %s", "模块 %s，来自 %s", p.Module, p.GoMod)
+	module := i18n.Sprintf("no go.mod, so module %s", "没有 go.mod，故模块名为 %s", edition.Module)
+	if edition.GoMod != "" {
+		module = i18n.Sprintf("module %s from %s", "模块 %s，来自 %s", edition.Module, edition.GoMod)
 	}
 
 	name := courseYears[0].name
@@ -244,25 +244,25 @@ func (l *layout) chooseYear(f *folder, src *Source, imports []string) error {
 		}
 		name = src.Edition
 	} else {
-		p.Tests = e.tests
+		edition.Tests = e.tests
 	}
 
 	l.year, _ = findCourseYear(name)
-	p.Name = name
-	p.Number = l.year.number
+	edition.Name = name
+	edition.Number = l.year.number
 	if l.year.noSnapshots {
-		p.Lacks = []string{"Snapshot"}
+		edition.Lacks = []string{"Snapshot"}
 		// MIT's Raft lab was lab 2 in these years, but other courses that use it may number it differently.
 		if e.findTest("Test", "3") != "" {
-			p.Number = "3"
+			edition.Number = "3"
 		}
 	}
 	if l.year.noDisk {
-		p.Lacks = append(p.Lacks, persisterType)
+		edition.Lacks = append(edition.Lacks, persisterType)
 	}
-	p.Why = i18n.Sprintf("%v, %v%v", "%v，%v%v", where, module, why)
+	edition.Why = i18n.Sprintf("%v, %v%v", "%v，%v%v", where, module, why)
 
-	if l.year.classic && p.GoMod == "" {
+	if l.year.classic && edition.GoMod == "" {
 		// Code without a go.mod predates Go 1.22, and may rely on a loop variable being shared by all iterations. Go
 		// 1.21 is the newest language version with that behavior.
 		l.goLine = "1.21"

@@ -226,17 +226,17 @@ func loadCourse(file string, meta *metadata) (*batch.Course, error) {
 // buildResults returns the contents of results.json for the graded submission in store. If the course counts the best
 // attempt, or has deadlines for single parts, the score also depends on the earlier submissions.
 func buildResults(store *batch.Store, course *batch.Course, lab *grader.Lab, meta *metadata, o *Options) ([]byte, error) {
-	m, err := store.Manifest()
+	manifest, err := store.Manifest()
 	if err != nil {
 		return nil, err
 	}
 
-	r := store.Record(m.Entries[0].Key)
+	record := store.Record(manifest.Entries[0].Key)
 	comparesAttempts := course.Attempts == "best" || len(course.Deadlines) > 0
 	earlier := meta.history()
-	failsCheck := o.Check && r.Verdict != batch.Graded // the self-test's code builds on any working machine
-	if r.Verdict == batch.Ungraded || failsCheck {
-		err := &ErrNotGraded{string(r.Verdict) + ": " + r.Reason.En}
+	failsCheck := o.Check && record.Verdict != batch.Graded // the self-test's code builds on any working machine
+	if record.Verdict == batch.Ungraded || failsCheck {
+		err := &ErrNotGraded{string(record.Verdict) + ": " + record.Reason.En}
 		if !comparesAttempts || !earlier.anyGraded() {
 			return nil, err
 		}
@@ -253,7 +253,7 @@ func buildResults(store *batch.Store, course *batch.Course, lab *grader.Lab, met
 	if err != nil {
 		return nil, err
 	}
-	if err := earlier.addTo(store, r); err != nil {
+	if err := earlier.addTo(store, record); err != nil {
 		return nil, err
 	}
 	b, grade, err := exportGrade(store, course, lab, o.Now)
@@ -266,7 +266,7 @@ func buildResults(store *batch.Store, course *batch.Course, lab *grader.Lab, met
 		return nil, err
 	}
 	warning := ""
-	for _, line := range earlier.warning(r, grade.Tests) {
+	for _, line := range earlier.warning(record, grade.Tests) {
 		warning += line.In(course.Feedback.Lang) + "\n"
 	}
 	if warning != "" {
@@ -274,7 +274,7 @@ func buildResults(store *batch.Store, course *batch.Course, lab *grader.Lab, met
 	}
 
 	extra := fields["extra_data"].(map[string]any)
-	extra["attempt"] = outcomeOf(r)
+	extra["attempt"] = outcomeOf(record)
 	extra["earlier"] = packed
 	return json.MarshalIndent(fields, "", "  ")
 }

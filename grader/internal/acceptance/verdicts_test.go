@@ -195,9 +195,9 @@ func (f fixture) gradeRuns(t *testing.T, p *grader.Program, s grader.Spec) verdi
 		// A part of the lab that isn't implemented should earn at most a tenth of its points. If it earns more in a
 		// full grading, every passing test must be a known exception (f.passesAnyway).
 		if s.Match == nil && slices.Contains(f.missingParts, part.Name) && part.Points > part.Max/10 {
-			for _, x := range part.Tests {
-				if x.Failure == nil && !slices.Contains(f.passesAnyway, x.Part+"/"+x.Name) {
-					t.Errorf("%s/%s passes without the work: %.4g of %.4g points", x.Part, x.Name, part.Points, part.Max)
+			for _, test := range part.Tests {
+				if test.Failure == nil && !slices.Contains(f.passesAnyway, test.Part+"/"+test.Name) {
+					t.Errorf("%s/%s passes without the work: %.4g of %.4g points", test.Part, test.Name, part.Points, part.Max)
 				}
 			}
 		}
@@ -205,26 +205,26 @@ func (f fixture) gradeRuns(t *testing.T, p *grader.Program, s grader.Spec) verdi
 		if !f.hasWritten(p.Lab(), part.Name) {
 			continue
 		}
-		for _, x := range part.Tests {
-			f.checkUnwritten(t, &x)
-			if e := x.Failure; e != nil {
-				t.Logf("%s/%s: %s (%s)", x.Part, x.Name, e.Message, e.Test)
-				got.Failures = append(got.Failures, verdicts.Caught(x.Part, x.Name, e.Seed, e.Property))
-			} else if enforced := p.Lab().EnforceAdvice(&x).Failure; enforced != nil {
-				t.Logf("%s/%s: advice: %s", x.Part, x.Name, enforced.Message)
-				got.Advice = append(got.Advice, x.Part+"/"+x.Name)
+		for _, test := range part.Tests {
+			f.checkUnwritten(t, &test)
+			if failure := test.Failure; failure != nil {
+				t.Logf("%s/%s: %s (%s)", test.Part, test.Name, failure.Message, failure.Test)
+				got.Failures = append(got.Failures, verdicts.Caught(test.Part, test.Name, failure.Seed, failure.Property))
+			} else if enforced := p.Lab().EnforceAdvice(&test).Failure; enforced != nil {
+				t.Logf("%s/%s: advice: %s", test.Part, test.Name, enforced.Message)
+				got.Advice = append(got.Advice, test.Part+"/"+test.Name)
 			}
-			if x.Failure == nil {
-				passed = append(passed, x)
+			if test.Failure == nil {
+				passed = append(passed, test)
 			}
 
-			for _, run := range x.Runs {
+			for _, run := range test.Runs {
 				for _, step := range run.WrongSteps {
-					t.Errorf("%s/%s seed %d at %d: %s", x.Part, x.Name, run.Seed, step.Time, step.What)
+					t.Errorf("%s/%s seed %d at %d: %s", test.Part, test.Name, run.Seed, step.Time, step.What)
 				}
 			}
-			if slices.ContainsFunc(x.Runs, func(r grader.RunResult) bool { return len(r.Undecided) > 0 }) {
-				t.Errorf("%s/%s: a history is too long to be checked", x.Part, x.Name)
+			if slices.ContainsFunc(test.Runs, func(r grader.RunResult) bool { return len(r.Undecided) > 0 }) {
+				t.Errorf("%s/%s: a history is too long to be checked", test.Part, test.Name)
 			}
 		}
 	}
@@ -280,14 +280,14 @@ func (f fixture) search(t *testing.T, p *grader.Program) (advice *grader.TestRes
 func findFailureAndAdvice(t *testing.T, p *grader.Program, s grader.Spec) (failed, advised *grader.TestResult) {
 	// Go backward, so that the earliest tests are assigned last.
 	for _, part := range slices.Backward(mustGrade(t, p, s).Parts) {
-		for _, x := range slices.Backward(part.Tests) {
-			if x.Failure != nil {
-				failed = &x
-				for _, wrong := range checkStatements(t, p, &x) {
-					t.Errorf("%s/%s seed %d: %s", x.Part, x.Name, x.Failure.Seed, wrong)
+		for _, test := range slices.Backward(part.Tests) {
+			if test.Failure != nil {
+				failed = &test
+				for _, wrong := range checkStatements(t, p, &test) {
+					t.Errorf("%s/%s seed %d: %s", test.Part, test.Name, test.Failure.Seed, wrong)
 				}
-			} else if report.Advice(&x, "en") != nil {
-				advised = &x
+			} else if report.Advice(&test, "en") != nil {
+				advised = &test
 			}
 		}
 	}
@@ -343,10 +343,10 @@ func (f fixture) judgeBug(t *testing.T, p *grader.Program, found *grader.TestRes
 		found = p.Lab().EnforceAdvice(found)
 	}
 
-	e := found.Failure
-	row.Detail = verdicts.Caught(found.Part, found.Name, e.Seed, e.Property)
-	if f.bug.Properties != nil && !slices.Contains(f.bug.Properties, check.Property(e.Property)) {
-		t.Errorf("%s: %s. Expected one of %q", row.Detail, e.Message, f.bug.Properties)
+	failure := found.Failure
+	row.Detail = verdicts.Caught(found.Part, found.Name, failure.Seed, failure.Property)
+	if f.bug.Properties != nil && !slices.Contains(f.bug.Properties, check.Property(failure.Property)) {
+		t.Errorf("%s: %s. Expected one of %q", row.Detail, failure.Message, f.bug.Properties)
 	}
 	return row
 }

@@ -45,15 +45,15 @@ func (s *State) clone() *State {
 
 // merge combines s with t, the state on another path to the same point. s.Must becomes the intersection of both
 // states' sets, and the other fields become unions. merge reports whether s changed.
-func (s *State) merge(t *State) (changed bool) {
+func (s *State) merge(other *State) (changed bool) {
 	for name := range s.Must {
-		if _, ok := t.Must[name]; !ok {
+		if _, ok := other.Must[name]; !ok {
 			delete(s.Must, name)
 			changed = true
 		}
 	}
 
-	for name, pos := range t.May {
+	for name, pos := range other.May {
 		if _, ok := s.May[name]; !ok {
 			s.May[name] = pos
 			changed = true
@@ -61,7 +61,7 @@ func (s *State) merge(t *State) (changed bool) {
 	}
 
 	for _, m := range [][2]map[string]bool{
-		{s.Released, t.Released}, {s.Reacquired, t.Reacquired}, {s.Deferred, t.Deferred},
+		{s.Released, other.Released}, {s.Reacquired, other.Reacquired}, {s.Deferred, other.Deferred},
 	} {
 		for name := range m[1] {
 			if !m[0][name] {

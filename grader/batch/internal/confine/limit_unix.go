@@ -77,17 +77,17 @@ func signalled(state *os.ProcessState) bool {
 
 // UsageOf returns the resource usage of a finished process. state may be nil.
 func UsageOf(state *os.ProcessState, wall time.Duration) ResourceUsage {
-	c := ResourceUsage{Wall: wall.Seconds()}
+	usage := ResourceUsage{Wall: wall.Seconds()}
 	if state == nil {
-		return c
+		return usage
 	}
 
-	c.CPU = (state.UserTime() + state.SystemTime()).Seconds()
+	usage.CPU = (state.UserTime() + state.SystemTime()).Seconds()
 	if u, ok := state.SysUsage().(*syscall.Rusage); ok {
-		c.Memory = int64(u.Maxrss)
+		usage.Memory = int64(u.Maxrss)
 		if runtime.GOOS != "darwin" { // Maxrss is in bytes on macOS, and in KiB elsewhere
-			c.Memory <<= 10
+			usage.Memory <<= 10
 		}
 	}
-	return c
+	return usage
 }

@@ -117,13 +117,13 @@ func LastChange(ctx context.Context, repo, commit, sub string) time.Time {
 
 // SameCode reports whether two submissions differ only in files that can't affect the build, such as a README. The
 // second argument is the later submission.
-func SameCode(a, b *Files) bool {
-	for _, name := range slices.Concat(a.names(), b.names()) {
-		_, inA := a.entries[name]
-		_, inB := b.entries[name]
+func SameCode(earlier, later *Files) bool {
+	for _, name := range slices.Concat(earlier.names(), later.names()) {
+		_, inEarlier := earlier.entries[name]
+		_, inLater := later.entries[name]
 		// A link or a C file can cause the grader to refuse a submission, so deleting one counts as a change.
-		mayRepair := inA && !inB && !slices.Contains(documentExtensions, strings.ToLower(path.Ext(name)))
-		if mayRepair || !bytes.Equal(Contents(a, name), Contents(b, name)) {
+		mayRepair := inEarlier && !inLater && !slices.Contains(documentExtensions, strings.ToLower(path.Ext(name)))
+		if mayRepair || !bytes.Equal(Contents(earlier, name), Contents(later, name)) {
 			return false
 		}
 	}

@@ -48,7 +48,7 @@ func ReadCommit(ctx context.Context, repo, commit, sub string) (*Files, error) {
 	}
 	defer objects.stop()
 
-	t := newImporter()
+	imp := newImporter()
 	left := int64(MaxUnpacked)
 	for {
 		line, err := list.out.ReadString(0)
@@ -56,7 +56,7 @@ func ReadCommit(ctx context.Context, repo, commit, sub string) (*Files, error) {
 			break
 		}
 		if err == nil {
-			err = objects.importFile(t, strings.TrimSuffix(line, "\x00"), &left)
+			err = objects.importFile(imp, strings.TrimSuffix(line, "\x00"), &left)
 		}
 		if err != nil {
 			return nil, err
@@ -66,7 +66,7 @@ func ReadCommit(ctx context.Context, repo, commit, sub string) (*Files, error) {
 	if err := list.cmd.Wait(); err != nil {
 		return nil, fmt.Errorf("git cannot read commit %s of %s: %s", commit, repo, strings.TrimSpace(list.stderr.String()))
 	}
-	return t.finish()
+	return imp.finish()
 }
 
 // gitDir returns the absolute path of repo's .git folder, or of repo itself if it is a bare repository. It rejects a
@@ -160,14 +160,14 @@ func (g *gitCommand) stop() {
 
 // importFile adds one file to t. line is the file's line from git ls-tree, "MODE TYPE OBJECT\tNAME". g must be running
 // "git cat-file --batch", which supplies the contents. The file's size is subtracted from the byte budget *left.
-func (g *gitCommand) importFile(t *importer, line string, left *int64) error {
+func (g *gitCommand) importFile(imp *importer, line string, left *int64) error {
 	what, name, _ := strings.Cut(line, "\t")
 	words := strings.Fields(what)
 	if len(words) != 3 {
 		return fmt.Errorf("expected \"MODE TYPE OBJECT\" of git ls-tree, found %q", what)
 	}
 
-	name, wanted, err := t.checkName(name)
+	name, wanted, err := imp.checkName(name)
 	if err != nil || !wanted {
 		return err
 	}
@@ -177,7 +177,7 @@ func (g *gitCommand) importFile(t *importer, line string, left *int64) error {
 	case words[0] == submodule:
 		return nil
 	case words[0] != link && !IsSource(name):
-		return t.add(name, entry{})
+		return imp.add(name, entry{})
 	}
 
 	// Request the object. git replies with the line "OBJECT TYPE SIZE", the contents, and a newline.
@@ -207,11 +207,11 @@ func (g *gitCommand) importFile(t *importer, line string, left *int64) error {
 		if err != nil {
 			return err
 		}
-		err = t.add(name, entry{mode: fs.ModeSymlink, data: target})
+		err = imp.add(name, entry{mode: fs.ModeSymlink, data: target})
 		if err != nil {
 			return err
 		}
-	} else if err := t.addRegular(name, data); err != nil {
+	} else if err := imp.addRegular(name, data); err != nil {
 		return err
 	}
 

@@ -166,7 +166,7 @@ func (b *builder) applyTable(t *inputTable) {
 		}
 		s.InLast = s.InLast || t.entry == b.lastInput
 
-		st := b.newTimeReport(row.Submitted, t.Source, t.entry)
+		reported := b.newTimeReport(row.Submitted, t.Source, t.entry)
 		for _, commit := range row.Commits {
 			named := b.newTimeReport(commit.Submitted, t.Source, t.entry)
 			named.commit = commit.Name
@@ -175,27 +175,27 @@ func (b *builder) applyTable(t *inputTable) {
 			named.stale = !t.fresh
 			named.originEntry = max(t.freshEntry, row.CorrectedBy)
 			s.commits = append(s.commits, named)
-			if st.isKnown() && st.at.Equal(named.at) {
-				st.commit = commit.Name
+			if reported.isKnown() && reported.at.Equal(named.at) {
+				reported.commit = commit.Name
 			}
 		}
 
-		if st.isKnown() {
-			st.number = row.Number
-			st.fromRoster = t.Book == nil
-			st.stale = !t.fresh
-			st.originEntry = max(t.freshEntry, row.CorrectedBy)
-			s.times = append(s.times, st)
+		if reported.isKnown() {
+			reported.number = row.Number
+			reported.fromRoster = t.Book == nil
+			reported.stale = !t.fresh
+			reported.originEntry = max(t.freshEntry, row.CorrectedBy)
+			s.times = append(s.times, reported)
 		}
-		if c := &b.commands[t.entry]; st.at.After(c.latestTime) {
-			c.latestTime = st.at
+		if c := &b.commands[t.entry]; reported.at.After(c.latestTime) {
+			c.latestTime = reported.at
 		}
 
 		if t.fresh && t.Book != nil {
 			s.draft = row.Draft
 		}
 		if t.fresh {
-			e := Extension{From: from, Legacy: b.log[t.entry].Legacy(), All: listed[s], submitted: st.at}
+			e := Extension{From: from, Legacy: b.log[t.entry].Legacy(), All: listed[s], submitted: reported.at}
 			if e.All == nil || e.Legacy {
 				e.All = []ledger.Stamp{s.extensionIn(&row, from)}
 			}

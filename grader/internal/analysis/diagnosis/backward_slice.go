@@ -24,19 +24,19 @@ const allElements = -1
 // findChange returns the trace position of the last change of v, or of one element of v, up to the given position. A
 // restart that restores the same value is not a change. The result is -1 if the trace has no value for v.
 func (r *replay) findChange(server int, v variable, element, at int) int {
-	h := r.Versions(server, v, at)
-	for n := len(h); n > 1; n-- {
-		same := element != allElements && h[n-1].Element(element) == h[n-2].Element(element)
-		restored := h[n-2].At < r.bootOf(h[n-1].At) && r.Persistent(v) && slices.Equal(h[n-1].Value, h[n-2].Value)
+	versions := r.Versions(server, v, at)
+	for n := len(versions); n > 1; n-- {
+		same := element != allElements && versions[n-1].Element(element) == versions[n-2].Element(element)
+		restored := versions[n-2].At < r.bootOf(versions[n-1].At) && r.Persistent(v) && slices.Equal(versions[n-1].Value, versions[n-2].Value)
 		if !same && !restored {
-			return h[n-1].At
+			return versions[n-1].At
 		}
 	}
 
-	if len(h) == 0 {
+	if len(versions) == 0 {
 		return -1
 	}
-	return h[0].At
+	return versions[0].At
 }
 
 // findWrite returns the trace position of the statement that last changed v, or one element of v, up to the given
@@ -52,17 +52,17 @@ func (r *replay) findWrite(server int, v variable, element, at int) int {
 // changes and statements separately, so they have to be matched.
 func (r *replay) findWriteOfChange(v variable, changed int) int {
 	before := r.Version(int(r.Marks[changed].Server), v, changed-1).At
-	w := r.findInGoroutine(changed, r.setting(v))
+	writeAt := r.findInGoroutine(changed, r.setting(v))
 	if inMake := before < r.bootOf(changed) || before < 0; inMake {
-		return w
+		return writeAt
 	}
 
 	// The assignment is usually at most maxDistance trace positions before the change. An assignment to a copy of the
 	// state may be further back, because the server stores the copy later.
 	const maxDistance = 24
-	toCopy := r.stateStruct != "" && w > before
-	if w >= 0 && (changed-w <= maxDistance || toCopy) {
-		return w
+	toCopy := r.stateStruct != "" && writeAt > before
+	if writeAt >= 0 && (changed-writeAt <= maxDistance || toCopy) {
+		return writeAt
 	}
 
 	// The trace may lack the assignment itself. Use another statement of a function that sets v in a copy of the
@@ -82,14 +82,14 @@ func (r *replay) findWriteOfChange(v variable, changed int) int {
 
 // showAssignment returns the lines for the assignment to v at trace position w: the source of the value, the
 // assignment itself, its callers, and the condition that guards it.
-func (r *replay) showAssignment(v variable, w int) []Line {
-	if w < 0 {
+func (r *replay) showAssignment(v variable, writeAt int) []Line {
+	if writeAt < 0 {
 		return nil
 	}
-	sources := r.showSources(w, r.valueFor(r.Statement(w), v))
+	sources := r.showSources(writeAt, r.valueFor(r.Statement(writeAt), v))
 
-	outer := r.skipHelpers(w)
-	lines := append(firstLines(1, sources), r.showWrite(v, w)...)
+	outer := r.skipHelpers(writeAt)
+	lines := append(firstLines(1, sources), r.showWrite(v, writeAt)...)
 	return slices.Concat(lines, r.showCall(outer), sources, r.show(roleCondition, r.findGuard(outer)),
 		r.showCall(r.findCaller(outer)))
 }
@@ -102,8 +102,8 @@ func (r *replay) blameWrite(s *server, v variable, element int) lineFinder {
 
 // showChange returns the line that last changed v, and the line that called the enclosing function.
 func (r *replay) showChange(server int, v variable, at int) []Line {
-	w := r.findWrite(server, v, allElements, at)
-	return append(r.showWrite(v, w), r.showCall(r.findCaller(w))...)
+	writeAt := r.findWrite(server, v, allElements, at)
+	return append(r.showWrite(v, writeAt), r.showCall(r.findCaller(writeAt))...)
 }
 
 // maxSources limits the length of a backward slice. It is enough for about two helper functions, each with a parameter
@@ -195,9 +195,9 @@ func (r *replay) findDefinition(at int, name string) (int, ast.Expr) {
 	found := r.findPreceding(at, func(d *statement) bool {
 		return d != s && d.Function == s.Function && d.Assigns(name) != nil
 	})
-	if i, c := slices.Index(parameters(s.Function), name), r.findCaller(at); i >= 0 && c > found {
-		if args := r.Statement(c).Call(s.Function.Name.Name).Args; i < len(args) {
-			return c, args[i]
+	if i, callerAt := slices.Index(parameters(s.Function), name), r.findCaller(at); i >= 0 && callerAt > found {
+		if args := r.Statement(callerAt).Call(s.Function.Name.Name).Args; i < len(args) {
+			return callerAt, args[i]
 		}
 	}
 
@@ -334,12 +334,12 @@ func (r *replay) settingField(field string) filter {
 // showField returns the line that last set a field of a message before the given trace position, and the lines that
 // computed the value.
 func (r *replay) showField(at int, field string) []Line {
-	w := r.findPreceding(at, r.settingField(field))
-	if w < 0 {
+	writeAt := r.findPreceding(at, r.settingField(field))
+	if writeAt < 0 {
 		return nil
 	}
-	value := r.fieldValue(r.Statement(w), field)
-	return append([]Line{r.showPart(roleSets(field), w, value.Pos())}, r.showSources(w, value)...)
+	value := r.fieldValue(r.Statement(writeAt), field)
+	return append([]Line{r.showPart(roleSets(field), writeAt, value.Pos())}, r.showSources(writeAt, value)...)
 }
 
 // showRequestField is like showField for a field of request c.

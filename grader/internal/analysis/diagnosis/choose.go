@@ -73,12 +73,12 @@ func (r *replay) isLongAgo(at int) bool { return r.End-r.Time(at) > stallWindow 
 
 // choose returns the finding that best explains a failure, or nil. The result `sure` is false if the finding is a
 // forbidden step, but nothing in the run links it to the failure.
-func (r *replay) choose(s Symptom) (f *finding, sure bool) {
+func (r *replay) choose(symptom Symptom) (f *finding, sure bool) {
 	slices.SortStableFunc(r.findings, func(a, b *finding) int { return cmp.Compare(a.at, b.at) })
 	found := slices.DeleteFunc(slices.Clone(r.findings), r.isHarmless)
-	linked := slices.DeleteFunc(slices.Clone(found), func(f *finding) bool { return !r.isLinked(f, s, found) })
+	linked := slices.DeleteFunc(slices.Clone(found), func(f *finding) bool { return !r.isLinked(f, symptom, found) })
 
-	topics := topicsOf(s.Property, r.endsWithLeader())
+	topics := topicsOf(symptom.Property, r.endsWithLeader())
 	if f := bestFinding(linked, topics); f != nil {
 		return f, true
 	}
@@ -95,15 +95,15 @@ func (r *replay) isHarmless(f *finding) bool {
 
 // isLinked reports whether the run connects finding f with the failure s. The parameter `all` lists the run's findings
 // in chronological order.
-func (r *replay) isLinked(f *finding, s Symptom, all []*finding) bool {
+func (r *replay) isLinked(f *finding, symptom Symptom, all []*finding) bool {
 	switch {
 	case f.rule.isStall():
 		return true
-	case s.Property == check.TermMonotonicity, s.Property == check.DurableTerm:
-		return f.server == s.Server
+	case symptom.Property == check.TermMonotonicity, symptom.Property == check.DurableTerm:
+		return f.server == symptom.Server
 	case f.rule.needsSecondLeader:
-		return s.Property == check.ElectionSafety && (f.term == 0 || r.hasTwoLeaders(f.term))
-	case check.KindOf(s.Property) == check.Safety, f.isHarmless != nil:
+		return symptom.Property == check.ElectionSafety && (f.term == 0 || r.hasTwoLeaders(f.term))
+	case check.KindOf(symptom.Property) == check.Safety, f.isHarmless != nil:
 		return true
 	}
 

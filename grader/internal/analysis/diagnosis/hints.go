@@ -10,16 +10,16 @@ import (
 
 // Hints returns the hints for a failure, the most specific first. The parameter `general` lists the default hints for
 // the violated property. c may be nil.
-func Hints(general []i18n.Text, x *timeline.Explanation, c *Cause) []i18n.Text {
+func Hints(general []i18n.Text, explanation *timeline.Explanation, c *Cause) []i18n.Text {
 	switch {
 	case c != nil && HasHint(c):
 		own := cmp.Or(c.hint, ruleNamed(c.Rule).hint)
 		others := slices.DeleteFunc(slices.Clone(general), func(h i18n.Text) bool { return h == own })
 		return slices.Insert(others, 0, own)
-	case x.Advice != nil:
-		return slices.Clone(x.Advice)
-	case !x.First.IsZero():
-		return slices.Concat([]i18n.Text{x.First}, general)
+	case explanation.Advice != nil:
+		return slices.Clone(explanation.Advice)
+	case !explanation.First.IsZero():
+		return slices.Concat([]i18n.Text{explanation.First}, general)
 	}
 	return slices.Clone(general)
 }

@@ -52,31 +52,31 @@ func (r *replay) compareLogs(c *call) *logComparison {
 	}
 
 	candidateState := r.stateAt(c.From, c.Sent)
-	b := &logComparison{before: r.stateAt(c.To, c.Arrived), after: r.stateAt(c.To, c.Answered)}
-	if candidateState.term != c.term() || b.after.term > c.term() || r.leaderships[c.term()] != nil {
+	comparison := &logComparison{before: r.stateAt(c.To, c.Arrived), after: r.stateAt(c.To, c.Answered)}
+	if candidateState.term != c.term() || comparison.after.term > c.term() || r.leaderships[c.term()] != nil {
 		return nil
 	}
 
 	index, term, candidateKnown := r.lastEntry(candidateState)
-	ownIndex, ownTerm, ownKnown := r.lastEntry(b.before)
+	ownIndex, ownTerm, ownKnown := r.lastEntry(comparison.before)
 	switch {
-	case !slices.Equal(b.before.log.Terms, b.after.log.Terms):
+	case !slices.Equal(comparison.before.log.Terms, comparison.after.log.Terms):
 		return nil
 	case candidateKnown && ownKnown:
 	case r.starts.AnyAccepted():
 		return nil
 	default:
 		// The logs are unknown, but no command was accepted yet, so neither log can be ahead.
-		return b
+		return comparison
 	}
 
-	b.older = term < ownTerm || (term == ownTerm && index < ownIndex)
-	b.understated = c.request.LogTerm.Below(term)
+	comparison.older = term < ownTerm || (term == ownTerm && index < ownIndex)
+	comparison.understated = c.request.LogTerm.Below(term)
 	if term != 0 || ownTerm != 0 {
-		b.description = i18n.Sprintf(" The candidate's log ends with entry %d of term %d, and its own with entry %d of term %d.",
+		comparison.description = i18n.Sprintf(" The candidate's log ends with entry %d of term %d, and its own with entry %d of term %d.",
 			"候选人的日志止于任期 %[2]d 的条目 %[1]d，它自己的止于任期 %[4]d 的条目 %[3]d。", index, term, ownIndex, ownTerm)
 	}
-	return b
+	return comparison
 }
 
 func (r *replay) lastEntry(x state) (index, term int64, known bool) {

@@ -178,13 +178,13 @@ func (f *cellFinder) walkFields(t uint64, c cell, depth int) {
 
 	for i := range min(f.word(t+typeList+wordSize), maxCells) {
 		field := f.word(t+typeList) + fieldSize*i
-		d := c
-		d.valueRoute = c.valueRoute.plus(f.word(field + 2*wordSize))
+		fieldCell := c
+		fieldCell.valueRoute = c.valueRoute.plus(f.word(field + 2*wordSize))
 		// The private field of a type such as atomic.Int32 doesn't become part of the variable's name.
 		if pkg != "sync/atomic" {
-			d.name = Variable(strings.TrimPrefix(string(c.name)+"."+f.name(f.word(field)), "."))
+			fieldCell.name = Variable(strings.TrimPrefix(string(c.name)+"."+f.name(f.word(field)), "."))
 		}
-		f.walk(f.word(field+wordSize), d, depth+1)
+		f.walk(f.word(field+wordSize), fieldCell, depth+1)
 	}
 }
 

@@ -43,20 +43,20 @@ func Infer(traces []*exectrace.Trace, messageSchema *schema.Schema) *Roles {
 		anyAccepted: seen.anyAccepted,
 	}
 
-	n := &r.Named
-	r.Term, n.Term = all.numbers(termNames.likely...).confirm(minTermAgreement, seen.terms)
-	r.Vote, n.Vote = all.numbers(VoteNames.likely...).confirm(minVoteAgreement, seen.votes)
-	r.Commit, n.Commit = all.numbers(CommitNames.likely...).confirm(minCommitAgreement, seen.leaderCommits, seen.applied)
-	r.Match, n.Match = all.lists(matchNames.likely...).confirm(minMatchAgreement, seen.matches)
+	named := &r.Named
+	r.Term, named.Term = all.numbers(termNames.likely...).confirm(minTermAgreement, seen.terms)
+	r.Vote, named.Vote = all.numbers(VoteNames.likely...).confirm(minVoteAgreement, seen.votes)
+	r.Commit, named.Commit = all.numbers(CommitNames.likely...).confirm(minCommitAgreement, seen.leaderCommits, seen.applied)
+	r.Match, named.Match = all.lists(matchNames.likely...).confirm(minMatchAgreement, seen.matches)
 	r.inferRole(all.numbers(roleNames.likely...), seen.roles)
 
 	// There are no samples for the remaining variables, so identify them by the log's layout or by their names alone.
-	n.Applied = all.numbers(appliedNames.likely...).first()
-	n.Next = all.lists(nextNames.likely...).first()
-	n.Snapshot = all.numbers(snapshotNames.likely...).first()
-	n.SnapshotTerm = all.numbers(snapshotTermNames.likely...).first()
-	n.Base = cmp.Or(r.Layout.Base, all.numbers(BaseNames.likely...).first())
-	n.Log = cmp.Or(r.Layout.terms, all.lists(LogNames.likely...).first())
+	named.Applied = all.numbers(appliedNames.likely...).first()
+	named.Next = all.lists(nextNames.likely...).first()
+	named.Snapshot = all.numbers(snapshotNames.likely...).first()
+	named.SnapshotTerm = all.numbers(snapshotTermNames.likely...).first()
+	named.Base = cmp.Or(r.Layout.Base, all.numbers(BaseNames.likely...).first())
+	named.Log = cmp.Or(r.Layout.terms, all.lists(LogNames.likely...).first())
 
 	_, followsSnapshots := r.Layout.offsets[true]
 	r.logKnown = r.Layout.terms != "" && (followsSnapshots || !slices.ContainsFunc(traces, HasSnapshots))

@@ -114,8 +114,8 @@ func CountCoverage(t *sim.Trace, switches bool, counts map[string]int) {
 				c.candidateTerms[r.Node] = q.Term.Or(0)
 			}
 		case r.Kind == sim.RecCrash:
-			for _, s := range c.lastPoints[r.Node] {
-				counts[s+restartSuffix]++
+			for _, point := range c.lastPoints[r.Node] {
+				counts[point+restartSuffix]++
 			}
 			c.lastPoints[r.Node] = nil
 			c.candidateTerms[r.Node] = 0
@@ -156,10 +156,10 @@ func (c *coverageCounter) countArrival(r *sim.Record) {
 		c.lastPoints[r.Node] = found
 	}
 
-	for _, s := range found {
-		c.counts[s]++
+	for _, point := range found {
+		c.counts[point]++
 		if r.ID <= c.highestIDs[link] {
-			c.counts[s+lateSuffix]++
+			c.counts[point+lateSuffix]++
 		}
 	}
 	c.highestIDs[link] = max(c.highestIDs[link], r.ID)
@@ -167,10 +167,10 @@ func (c *coverageCounter) countArrival(r *sim.Record) {
 
 // classifyReply returns the coverage points of a reply, given the caller's current term and role.
 func (c *coverageCounter) classifyReply(call *schema.Call) []string {
-	n := call.From
+	caller := call.From
 	q := call.Request()
 	name := "reply to " + rpcNames[q.Kind]
-	term := c.servers[n].term
+	term := c.servers[caller].term
 	sender := roles[2]
 	if q.Kind == schema.Vote {
 		sender = roles[1]
@@ -179,7 +179,7 @@ func (c *coverageCounter) classifyReply(call *schema.Call) []string {
 	switch {
 	case call.Reply().Term.Above(term):
 		return []string{name + " with a newer term"}
-	case q.Term.Below(term) && c.role(n) == sender:
+	case q.Term.Below(term) && c.role(caller) == sender:
 		return []string{name + " from an earlier time in the same role"}
 	case q.Term.Below(term):
 		return []string{name + " from an earlier term"}
@@ -190,22 +190,22 @@ func (c *coverageCounter) classifyReply(call *schema.Call) []string {
 }
 
 // classifyRequest returns the coverage points of a request, given the current state of its receiver n.
-func (c *coverageCounter) classifyRequest(n, from int, q *schema.Request) []string {
-	s := &c.servers[n]
+func (c *coverageCounter) classifyRequest(receiver, from int, q *schema.Request) []string {
+	s := &c.servers[receiver]
 	term := q.Term.Or(0)
-	found := []string{rpcNames[q.Kind] + " of " + termOrder[1+cmp.Compare(term, s.term)] + " to " + c.role(n)}
+	found := []string{rpcNames[q.Kind] + " of " + termOrder[1+cmp.Compare(term, s.term)] + " to " + c.role(receiver)}
 	if q.Kind == schema.Unknown || q.Term.Below(s.term) {
 		return found
 	}
 	if q.Kind != schema.Vote {
-		c.candidateTerms[n] = 0
+		c.candidateTerms[receiver] = 0
 		return append(found, c.compareLogs(&s.disk, q)...)
 	}
 
 	switch v, voted := s.votes[term]; {
 	case voted && v.candidate == from:
 		return append(found, "RequestVote with the vote given to the sender")
-	case voted || c.candidateTerms[n] == term:
+	case voted || c.candidateTerms[receiver] == term:
 		return append(found, "RequestVote with the vote given to another")
 	}
 

@@ -324,10 +324,10 @@ func (m *module) appendLengthCharge(b []byte) []byte {
 // emits a conditional branch out of the caller, which is always taken. Making that branch unconditional tells the
 // engine that the following code never runs after the call. The engine then need not allow for a memory or a stack
 // that the call has moved.
-func scan(f []byte, unwinds map[int64]bool) (scanResult, error) {
+func scan(code []byte, unwinds map[int64]bool) (scanResult, error) {
 	var s scanResult
 	var j jumpFinder
-	r := reader{b: f}
+	r := reader{b: code}
 	for n := r.u32(); n > 0 && r.err == nil; n-- {
 		r.u32()
 		r.byte()
@@ -351,12 +351,12 @@ func scan(f []byte, unwinds map[int64]bool) (scanResult, error) {
 			s.list = append(s.list, at)
 		case in.op == opLoop, in.op == opMemorySize, in.op == opMemoryGrow, in.isBulk():
 			s.list = append(s.list, at)
-		case mustHideAnd(in.op, f[in.end:]):
+		case mustHideAnd(in.op, code[in.end:]):
 			s.list = append(s.list, at)
 		}
-		s.list = j.next(&in, f, s.list)
+		s.list = j.next(&in, code, s.list)
 	}
-	if r.err == nil && (len(f) == 0 || f[len(f)-1] != opEnd) {
+	if r.err == nil && (len(code) == 0 || code[len(code)-1] != opEnd) {
 		r.fail("the function has no end")
 	}
 

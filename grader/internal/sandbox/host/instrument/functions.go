@@ -142,14 +142,14 @@ func (s *Symbols) name(offset int) string {
 
 // findInlineTables returns the offset of a function's inlineTable and the address of its inlineData. f is the offset
 // of the function's descriptor. ok is false if the function has no inlined calls.
-func (s *Symbols) findInlineTables(f int) (table, calls int, ok bool) {
+func (s *Symbols) findInlineTables(descriptor int) (table, calls int, ok bool) {
 	t := s.table
-	tables := t.intAt(f + functionTableCount)
-	if f == 0 || tables <= inlineTable || t.intAt(f+functionDataCount)&0xff <= inlineData {
+	tables := t.intAt(descriptor + functionTableCount)
+	if descriptor == 0 || tables <= inlineTable || t.intAt(descriptor+functionDataCount)&0xff <= inlineData {
 		return 0, 0, false
 	}
-	table = t.intAt(f + functionTables + 4*inlineTable)
-	return table, s.funcdataBase + t.intAt(f+functionTables+4*(tables+inlineData)), table > 0
+	table = t.intAt(descriptor + functionTables + 4*inlineTable)
+	return table, s.funcdataBase + t.intAt(descriptor+functionTables+4*(tables+inlineData)), table > 0
 }
 
 // findFuncdataBase sets s.funcdataBase, and reports whether it succeeded. The value is a field of the runtime's struct
