@@ -17,25 +17,27 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/timeline"
 )
 
-// A Cause is the step at which a run went wrong, with up to three of the student's lines.
+// A Cause describes the moment at which a run went wrong, with up to three lines of the student's code.
 type Cause = diagnosis.Cause
 
-// Cost limits for execution traces. One unit takes about as long as one probe, and a million take less than a second.
-// The limits count work and not time, so that a report is the same on every machine.
+// These constants limit the cost of repeating runs statement by statement. One unit takes about as long as one call
+// from the instrumented code to the tracer, and a million take less than a second. The limits count work and not time,
+// so that a report is the same on every machine.
 const (
 	causesCost   = 1_000_000 // shared by all runs in one call of FindCauses, with exceptions in costLimit
 	shardsCost   = 8_000_000 // for the first wrong answer of a sharded service, which has many servers and long runs
 	floodCost    = 400_000   // for a run that exceeded a budget, such as RPCs; such runs are repetitive
 	debuggerCost = 5_000_000 // for a run that a student examines in the debugger
-	sampleCost   = 80_000    // for each extra run that helps to identify variables; also the smallest useful limit
+	sampleCost   = 80_000    // for each extra run that identifies variables such as the term; also the smallest useful limit
 )
 
-// FindCauses repeats the failing runs of res statement by statement, and adds the first wrong step and its source
-// lines to each Failure. It then does the same for advice, which fills [RunResult.Causes]. It changes no verdict, and
-// does nothing if all tests passed without advice.
+// FindCauses repeats the failing runs of res statement by statement. To each Failure, it adds the first mistake that a
+// server made, with its source lines. It then does the same for passing runs with advice (remarks that cost no
+// points), and fills their [RunResult.Causes]. It changes no verdict, and does nothing if all tests passed without
+// advice.
 //
-// The total work is limited. If there are many failures, FindCauses first examines one failure with each distinct
-// symptom. It returns an error only if ctx is done.
+// The total work is limited. If there are many failures, FindCauses first examines those that look different, for
+// example because they violate different properties. It returns an error only if ctx is done.
 func FindCauses(ctx context.Context, p *Program, res *Result) error {
 	var failed, passed []*TestResult
 	for _, part := range res.Parts {
@@ -55,8 +57,7 @@ func FindCauses(ctx context.Context, p *Program, res *Result) error {
 	return ctx.Err()
 }
 
-// needsRaftTrace reports whether an execution trace that includes the Raft code can help to explain the test's
-// failure.
+// needsRaftTrace reports whether tracing the student's Raft statement by statement can help to explain why t failed.
 func (p *Program) needsRaftTrace(t *TestResult) bool {
 	test, err := p.lab.test(t.Part, t.Name)
 	f := t.Failure
@@ -67,7 +68,7 @@ func (p *Program) needsRaftTrace(t *TestResult) bool {
 	broken := check.Property(f.Property)
 	hasRules := f.Time > 0 && test.Groups() == 1 && diagnosis.Explains(broken, p.lab.Service.Model != "")
 	if f.hasBadIndex() {
-		return p.lab.Service.Model == ""
+		return p.lab.Service.Model == "" // the lab tests only Raft, without a service
 	}
 	return hasRules || broken == check.NoDeadlock
 }
@@ -81,8 +82,8 @@ func (f *Failure) hasBadIndex() bool {
 
 func (f *Failure) isDeadlock() bool { return f.Property == string(check.NoDeadlock) }
 
-// isExplained reports whether the cause of f is known without an execution trace. In that case, a trace only serves to
-// add source lines to f.Steps.
+// isExplained reports whether the cause of f is known without tracing the run statement by statement. Tracing then
+// only adds source lines to the events in f.Steps.
 func (f *Failure) isExplained() bool {
 	if f.Cause != nil {
 		// A deadlock still needs a trace, which shows when the lock was taken.
@@ -101,8 +102,8 @@ func (f *Failure) symptom() diagnosis.Symptom {
 	return diagnosis.Symptom{Property: check.Property(f.Property), Server: f.Server}
 }
 
-// maxSymptoms is the number of distinct symptoms that FindCauses examines in any case, even if the first failure uses
-// up the shared limit causesCost.
+// Failures have the same "symptom" if they look alike (see symptomKey). FindCauses examines up to maxSymptoms
+// different symptoms, even if the first failure uses up all of causesCost.
 const maxSymptoms = 12
 
 // sortBySymptom orders failed tests so that each symptom appears once before any symptom repeats. For example, the
@@ -154,7 +155,8 @@ func costLimit(kind check.Kind, groups, i, symptoms, spent int) int {
 	return limit
 }
 
-// symptomKey returns a string that is equal for failures with the same property, source line and kinds of wrong steps.
+// symptomKey returns a string that is equal for failures that look alike: they violate the same property at the same
+// source line, and the servers broke the same rules of Raft during their runs.
 func (t *TestResult) symptomKey() string {
 	f := t.Failure
 	key := []string{f.Property, f.Code}
@@ -173,8 +175,8 @@ func (t *TestResult) failingRun() RunResult {
 	return RunResult{}
 }
 
-// needsServiceTrace reports whether an execution trace of the service and its clients, without Raft, can help to
-// explain the test's failure.
+// needsServiceTrace reports whether it can help to trace only the service and its clients, and not Raft, to explain
+// why t failed.
 func (p *Program) needsServiceTrace(t *TestResult) bool {
 	test, err := p.lab.test(t.Part, t.Name)
 	f := t.Failure

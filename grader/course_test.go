@@ -13,7 +13,8 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// courseTestsOf returns the sorted names of the lab's tests that have a counterpart in the course year e.
+// courseTestsOf returns the sorted names of the lab's tests that correspond to one of MIT's tests in the course year
+// e.
 func courseTestsOf(lab *Lab, e submission.Edition) []string {
 	var names []string
 	for t := range NewProgram(lab, e, nil).courseTests() {
@@ -32,8 +33,8 @@ func mustOpen(t *testing.T, name string) *Lab {
 	return lab
 }
 
-// Each lab has the expected number of MIT counterparts in each course year (edition). For Raft, the numbers are the
-// counts of test functions in each year's test file.
+// For each lab and course year (edition), this checks how many of our tests correspond to one of MIT's. For Raft, that
+// must be the number of test functions in MIT's test file of that year.
 func TestCourseTestsOfEachEdition(t *testing.T) {
 	editions := []string{
 		"no-disk", "6.824-2016", "6.824-2020", "6.824-2021", "6.824-2022",
@@ -65,9 +66,9 @@ func TestCourseTestsOfEachEdition(t *testing.T) {
 	}
 }
 
-// The tests in a checkout's _test.go files override the usual list of its course year, unless there are too few of
-// them. In each case, the result must include the test in the field `has`, and exclude the test in the field
-// `further`.
+// The grader learns which tests the student's course has from the _test.go files in the student's repository. If those
+// files contain too few known tests, it uses its built-in list for the course year. In each case below, `has` must
+// count as one of the course's tests, and `further` must not.
 func TestCheckoutsOwnTestFilesDecide(t *testing.T) {
 	lab := mustOpen(t, "raft")
 	var of2018 []string
@@ -101,8 +102,8 @@ func TestCheckoutsOwnTestFilesDecide(t *testing.T) {
 	}
 }
 
-// Each entry in a lab's course.json names an existing part or test, and the manual lists exactly the tests that have a
-// counterpart in some course year.
+// Each entry in a lab's course.json must name an existing part or test. The manual must list exactly the tests that
+// correspond to one of MIT's tests in some year.
 func TestCourseTablesFitTheLabs(t *testing.T) {
 	page, err := os.ReadFile("../docs/students/mit-tests.md")
 	if err != nil {

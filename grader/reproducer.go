@@ -31,9 +31,11 @@ const ReproducerFormat = 2
 // compiled server, the seed, the expected hash, and either the lab's tests or a scenario (a standalone script of
 // faults and requests). Its file is a zip archive, described in docs/trace.md.
 type Reproducer struct {
-	Format   int       `json:"format"`
-	Grader   string    `json:"grader"`  // version of raftlab that saved the failure
-	Kind     string    `json:"program"` // "module" or "core"; "" if there is only a scenario, and no server
+	Format int    `json:"format"`
+	Grader string `json:"grader"` // version of raftlab that saved the failure
+	// Kind is "module" for a student's compiled server, "core" for the grader's reference Raft, and "" if there is
+	// only a scenario.
+	Kind     string    `json:"program"`
 	LabName  string    `json:"lab"`
 	Test     string    `json:"test"`           // "part/name"; "" for a scenario
 	Raft     Raft      `json:"raft,omitempty"` // ReferenceRaft if the service ran on the grader's Raft, otherwise ""
@@ -66,7 +68,7 @@ const (
 	maxReproducerTotal  = 192 << 20 // bytes of all files, unpacked
 )
 
-// scenarioFile is the scenario's name in a Reproducer.
+// scenarioFile is the name of the scenario's script inside the zip archive.
 const scenarioFile = "scenario.star"
 
 // Reproducer returns a Reproducer for the first failing run of a test.
@@ -185,8 +187,8 @@ func (r *Reproducer) Program(ctx context.Context, cacheDir string) (*Program, er
 			return nil, err
 		}
 
-		// The file doesn't record whether the code came from a checkout of MIT's course. Infer that from the property
-		// No Shared Variable, which is reported only for such checkouts.
+		// The saved failure doesn't say whether the code is based on MIT's repository. But the grader reports the
+		// property NoSharedVariable only for such code, so infer it from that.
 		p.inCourse = r.Property == string(check.NoSharedVariable)
 		return r.withLegacyBehavior(ctx, p), nil
 	}

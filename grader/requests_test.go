@@ -2,8 +2,8 @@ package grader
 
 import "testing"
 
-// In a test script, c.requests lists the recent requests on a link, newest first. c.repeat must be able to send a
-// duplicate of exactly those requests.
+// In a test script, c.requests(a, b) lists the recent requests from server a to server b, newest first. c.repeat must
+// be able to send a duplicate of exactly those requests.
 func TestRequestsListsWhatRepeatCanCopy(t *testing.T) {
 	out, err := runInlineTest(t.Context(), "", "", `c.expect(c.requests(0, 1) == [], "Agreement", "nothing was sent yet")
     l = c.wait_leader(); f = (l + 1) % 3; c.commit()

@@ -43,7 +43,7 @@ type Spec struct {
 // solution needs.
 const DefaultFuel = 10 * host.RunFuel
 
-// groupFuel returns the fuel limit for a group of three servers in one run.
+// groupFuel returns how much fuel (roughly, loop iterations) a Raft group of three servers may use in one run.
 func (s Spec) groupFuel() int64 { return max(1, cmp.Or(s.Fuel, DefaultFuel)/10) }
 
 // runFuel returns the fuel limit for one run of t.
@@ -69,13 +69,13 @@ func (s Spec) wantsPart(p *script.Part) bool {
 	return len(s.Parts) == 0 || slices.ContainsFunc(s.Parts, p.HasName)
 }
 
-// selects reports whether s selects t under its names in any course year.
+// selects reports whether s selects t. MIT's names for tests differ by year, and here the name from any year counts.
 func (s Spec) selects(t *script.Test) bool {
 	return (s.wantsPart(t.Part) && s.matches(t)) || s.matchesMovedTest(t)
 }
 
-// matchesMovedTest reports whether t was moved from another part, and s.Match selects it by its name in that part. A
-// pattern that matches the whole former part, such as "election/", doesn't count.
+// matchesMovedTest handles a test that was moved to another part of the lab. It reports whether s.Match selects t by
+// its old name, "oldpart/test". A pattern that matches the whole old part, such as "election/", doesn't count.
 func (s Spec) matchesMovedTest(t *script.Test) bool {
 	from := t.MovedFrom
 	if from == nil || s.Match == nil || (!s.wantsPart(from) && !s.wantsPart(t.Part)) {
@@ -87,8 +87,8 @@ func (s Spec) matchesMovedTest(t *script.Test) bool {
 	})
 }
 
-// matches reports whether s.Match matches t by raftlab's name, by a name in the course, or by the name of a test that
-// t replaces.
+// matches reports whether s.Match matches any name of t: raftlab's ("agreement/backup"), MIT's ("3B/backup" or
+// "TestBackup3B"), or the name of a former test that t replaces.
 func (s Spec) matches(t *script.Test) bool {
 	matchesAlias := func(alias string) bool { return s.Match.MatchString(alias + "/" + t.Name) }
 	return s.matchesOwnName(t) ||
@@ -97,8 +97,8 @@ func (s Spec) matches(t *script.Test) bool {
 		s.matchesReplacedTest(t, t.Part.Aliases)
 }
 
-// matchesReplacedTest reports whether s.Match selects a former test that t replaces, as in "shards/static" or
-// "5A/static". aliases lists the accepted aliases of t's part.
+// matchesReplacedTest reports whether s.Match selects a former test that t replaces, such as "shards/static". The
+// parameter `aliases` lists other names for t's part. With the alias "5A", "5A/static" matches too.
 func (s Spec) matchesReplacedTest(t *script.Test, aliases []string) bool {
 	return slices.ContainsFunc(t.Replaces, func(old string) bool {
 		part, name, _ := strings.Cut(old, "/")
@@ -107,8 +107,8 @@ func (s Spec) matchesReplacedTest(t *script.Test, aliases []string) bool {
 	})
 }
 
-// matchesOldName reports whether s.Match explicitly asks for a test that was replaced. The argument is that test's
-// former name, as "part/test". The pattern must spell out the test's name, so "election/" doesn't count.
+// matchesOldName reports whether s.Match explicitly asks for `old`, the "part/test" name of a test that no longer
+// exists. The pattern must spell out the test's name, so "election/" doesn't count.
 func (s Spec) matchesOldName(old string) bool {
 	_, name, _ := strings.Cut(old, "/")
 	return s.Match.MatchString(old) && strings.Contains(s.Match.String(), name)
@@ -123,11 +123,13 @@ func (s Spec) matchesOwnName(t *script.Test) bool {
 // run mostly waited for a timeout, and the remaining runs would probably wait just as long.
 const slowFailure = 8 * sim.Second
 
-// skipsRest reports whether the outcome o makes the remaining runs of its test unnecessary. A failure for a
-// [LatentMistake] does not, because the verdict may still waive that failure.
+// skipsRest reports whether the remaining runs of a test need not be executed after the outcome o. They are still
+// needed if o.Latent is set, which marks a mistake that did no damage in the test as written. The final scoring may
+// forgive such a failure.
 func (s Spec) skipsRest(o *Outcome) bool { return o.Latent == nil && s.endsTest(o) }
 
-// endsTest reports whether o is a failure after which the test's result lists no more runs.
+// endsTest reports whether o is a failure that ends its test, so that the runs with later seeds are left out of the
+// result.
 func (s Spec) endsTest(o *Outcome) bool {
 	return o.Failure != nil && (s.FailFast || (s.Seeds == 0 && (o.Run.Virtual >= slowFailure || o.ranOutOfFuel())))
 }
@@ -140,7 +142,9 @@ type plan struct {
 	tests []plannedTest
 	runs  []plannedRun
 
-	runawayLimit uint64 // total fuel of very wasteful runs above which Spec.StopEarly ends the grading
+	// With Spec.StopEarly, the grading may end once the very wasteful runs have together used more fuel (loop
+	// iterations) than runawayLimit.
+	runawayLimit uint64
 }
 
 type plannedTest struct {
@@ -155,8 +159,8 @@ type plannedRun struct {
 	seed uint64
 }
 
-// plan returns the runs that s selects. For a checkout of the MIT course, it interprets names as in that course year,
-// and omits the tests of parts that the year lacks.
+// plan returns the runs that s selects. If the student's code is based on MIT's repository, names such as "3B" mean
+// what they meant in that year's course, and the tests of parts that the year lacks are left out.
 func (p *Program) plan(s Spec) (*plan, error) {
 	if err := s.Check(p.lab); err != nil {
 		return nil, err
@@ -166,7 +170,7 @@ func (p *Program) plan(s Spec) (*plan, error) {
 	s.Fuel = cmp.Or(s.Fuel, DefaultFuel)
 	pl := &plan{spec: s, first: p.lab.First, runawayLimit: p.lab.runawayLimit()}
 
-	otherYear := false // whether s uses a name that is valid only in another course year
+	otherYear := false // whether s uses a name that is valid only in another year of MIT's course
 	var absent []string
 	for _, part := range p.lab.Parts {
 		if !slices.ContainsFunc(part.Tests, s.selects) {

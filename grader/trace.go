@@ -71,8 +71,8 @@ func ReadTrace(t *sim.Trace) (*TestResult, *Lab, error) {
 
 	events := timeline.New(h.Servers, h.Clients)
 	events.GroupSize = h.GroupSize
-	line := "" // current position in the test script
-	peer := -1 // other server involved in the violation
+	line := "" // the line of the test script that is executing
+	peer := -1 // the other server involved in the violation, or -1
 	for i := range t.Records {
 		r := &t.Records[i]
 		run.Virtual = r.T
@@ -93,7 +93,7 @@ func ReadTrace(t *sim.Trace) (*TestResult, *Lab, error) {
 	}
 
 	if f := res.Failure; f != nil {
-		// The code that explains failures needs a Program. This stand-in has no servers, and reveals all hints.
+		// The code that explains failures needs a Program, so make one without servers. Hints: -1 means all hints.
 		p := &Program{lab: &Lab{Lab: &script.Lab{Hints: -1}, hints: hints}}
 		if h.Module != "" {
 			p.types = func() (json.RawMessage, error) { return h.Types, nil }

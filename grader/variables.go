@@ -120,7 +120,7 @@ type StateRow struct {
 // recentWindow is how far before a failure the variables are examined. The cause usually lies within this period.
 const recentWindow = sim.Second
 
-// expensiveRun is a number of loop iterations that no run of a correct server is expected to reach.
+// A run is expensive if it takes more than expensiveRun loop iterations. A correct server should never need so many.
 const expensiveRun = 20_000_000
 
 // FindState repeats a failing run and returns the variables of all servers at the moment of
@@ -128,13 +128,13 @@ const expensiveRun = 20_000_000
 func FindState(ctx context.Context, p *Program, t *TestResult) ([]StateRow, error) {
 	f := t.Failure
 	if f.Property == string(check.Work) {
-		return nil, nil // the run used up its fuel, so repeating it would be slow
+		return nil, nil // the run exceeded its limit on computation, so repeating it would be slow
 	}
 
 	from := f.Time - recentWindow
 	for _, run := range t.Runs {
 		if run.Seed == f.Seed && run.Fuel > expensiveRun {
-			// Reading the variables of such a program is slow, so record a shorter period.
+			// This run computes a lot, which makes recording its variables slow. So record a shorter period.
 			from = f.Time - recentWindow/100
 		}
 	}
@@ -181,11 +181,11 @@ func (r *Recording) FailureState(f *Failure) []StateRow {
 	return rows
 }
 
-// maxRelevant is the number of rows that fit into a short report.
+// maxRelevant is the number of variables that a short report shows.
 const maxRelevant = 6
 
-// serviceBonus ranks a service's variables above most of Raft's. markRelevant adds it to the score of a service's
-// maps, and of its other variables that already show some sign of relevance.
+// serviceBonus makes a report prefer the variables of a service, such as a key/value store, to most of Raft's.
+// markRelevant adds it to the score of the service's maps, and of its other variables that already score more than 1.
 const serviceBonus = 12
 
 // markRelevant scores the rows and sets Relevant in the best few. A variable scores high if its name relates to the
@@ -254,7 +254,8 @@ func relevantWords(f *Failure) []string {
 	}
 }
 
-// differs reports whether running servers have different values.
+// differs reports whether a variable's values differ between servers. It ignores "", which marks a server that is
+// down.
 func differs(values []string) bool {
 	first := ""
 	for _, v := range values {

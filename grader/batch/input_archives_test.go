@@ -269,7 +269,7 @@ func TestCommitOfAHostileRepository(t *testing.T) {
 
 // Malicious archives, and archives that different programs would unpack differently, are rejected with a reason.
 func TestUnfitArchives(t *testing.T) {
-	tier.Long(t) // it packs and unpacks archives above the limits
+	tier.Long(t) // it packs and unpacks very large archives
 	many := make([]member, MaxEntries+1)
 	for i := range many {
 		many[i] = member{name: fmt.Sprintf("f%d.txt", i)}
@@ -322,7 +322,7 @@ func TestUnfitArchives(t *testing.T) {
 	if !errors.As(err, &rejection) || rejection.Verdict != TooBig || !strings.Contains(rejection.Reason.En, "unpacks to more") {
 		t.Errorf("a bomb as tar.gz: %v", err)
 	}
-	var bombs []member // each of these archives is within the limit, but their sum is not
+	var bombs []member // each archive unpacks to less than MaxUnpacked, but together they exceed it
 	for i := range 3 {
 		bombs = append(bombs, member{fmt.Sprintf("%d.tar.gz", i), string(tarred(t, bomb[:len(bomb)/2]...)), 0})
 	}
@@ -366,8 +366,8 @@ func FuzzUnpack(f *testing.F) {
 	})
 }
 
-// An archive above the size limit gets the verdict TooBig, even inside the download of a class. Reading stops at the
-// limit, and the truncated data must not be mistaken for a damaged archive.
+// An archive larger than MaxArchive gets the verdict TooBig, both alone and among the submissions of a whole class.
+// Reading stops at that size, and the truncated data must not be mistaken for a damaged archive.
 func TestLargeArchiveInADownload(t *testing.T) {
 	dir := t.TempDir()
 	name := filepath.Join(dir, "smithbob_813_9035_lab.zip")
@@ -408,14 +408,15 @@ func TestBackslashesSeparateFolders(t *testing.T) {
 	}
 }
 
-// An upload is first unreadable, and is later passed again as a readable file. The attempt keeps its ID, so the time
-// that the course file sets for this ID still applies. The code "++++" passes all tests of the fake grader, and one
-// late day costs 10 of the 100 points.
+// The instructor grades a damaged copy of a student's file, and later an intact copy. The attempt must keep its ID,
+// because the course file uses that ID to set the submission time. That time is one day late, which costs 10 of the
+// 100 points. (The code "++++" passes all tests of the fake grader.)
 func TestRereadAttemptKeepsItsID(t *testing.T) {
 	const upload = "ana_LATE_801_9001_lab.zip"
 	work := workspace{T: t, dir: t.TempDir()}
 	writeFile(t, filepath.Join(work.dir, upload), []byte("damaged"))
 	id := work.run(upload).Students[0].attempt.Label
+	// LATE expands to a deadline on October 10, " | " to a newline, and @@ to "2026-10-".
 	work.write("c.toml", abbreviations.Replace("LATE | students.ana = {reason = 'x', submitted."+id+" = @@11T10:00:00Z}"))
 	work.run("c.toml")
 

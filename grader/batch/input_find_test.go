@@ -15,7 +15,7 @@ import (
 
 const ada = "package raft // Ada's\n"
 
-// submissionZip returns a minimal zipped submission whose raft.go contains code.
+// submissionZip returns a minimal zipped submission with the given text as its raft.go.
 func submissionZip(t testing.TB, code string) []byte {
 	return zipped(t, member{"lab/go.mod", "module x\n", 0}, member{"lab/raft/raft.go", code, 0})
 }
@@ -45,8 +45,8 @@ func describeSubmissions(t *testing.T, args ...string) string {
 	return strings.Join(lines, "\n")
 }
 
-// The same files yield the same submission, whether they come in an archive, in nested archives, or as plain files,
-// and whether or not the download is unpacked.
+// A student's files must be read the same way from an archive, from nested archives, and as plain files. It also
+// doesn't matter whether the class's submissions are in a zip or in a folder.
 func TestDownloads(t *testing.T) {
 	dir := t.TempDir()
 	write := func(name string, b []byte) { writeFile(t, filepath.Join(dir, name), b) }
@@ -69,6 +69,7 @@ Fay: onlinetext.html`
 		t.Errorf("%s\nexpected\n%s", got, want)
 	}
 
+	// Canvas names each file STUDENT[_LATE]_USERID_FILEID_ORIGINALNAME.
 	canvas := []member{
 		{"lovelaceada_1_2_lab.zip", string(plain), 0}, {"smithbob_LATE_3_4_raft.go", ada, 0},
 		{"smithbob_LATE_3_5_node.go", ada, 0},
@@ -92,7 +93,7 @@ smithbob: node.go raft.go`
 		}
 	}
 
-	// A student's archive can't add submissions for others.
+	// A file inside Ada's archive belongs to Ada, even if it is named like Bob's upload to Canvas.
 	write("ada.zip", zipped(t, member{"smithbob_3_4_raft.go", ada, 0}))
 	write("bob.zip", plain)
 	if got := describeSubmissions(t, filepath.Join(dir, "ada.zip"), filepath.Join(dir,
@@ -104,7 +105,7 @@ smithbob: node.go raft.go`
 		t.Error(got)
 	}
 
-	// A roster adds names, and students who submitted nothing.
+	// Zoe is only in the roster, so she is listed as having submitted nothing.
 	write("class.csv", []byte("student,name\nbob,Bob L\nzoe,Zoe\n"))
 	if got := describeSubmissions(t, filepath.Join(dir, "bob.zip"), filepath.Join(dir,
 		"class.csv")); got != "bob: lab/go.mod lab/raft/raft.go\nzoe: nothing to grade: nothing was submitted" {
@@ -129,7 +130,7 @@ func TestNamesakes(t *testing.T) {
 		t.Errorf("%+v", s)
 	}
 
-	// A file without a user number could belong to either student, so it counts as a third student.
+	// The name leewei.zip has no user ID and fits both students, so it counts as a third student.
 	class, err = FindStudents([]string{filepath.Join(dir, "plain"), book})
 	if err != nil || len(class.Students) != 3 {
 		t.Errorf("%v, %+v", err, class)

@@ -205,8 +205,9 @@ func TestMoodleOverrides(t *testing.T) {
 	}
 }
 
-// A Moodle assignment has only one due date, which may be later than the deadline in the course file. As soon as one
-// student has an override, the worksheet shows that date for all other students. It must not count as their extension.
+// A Moodle assignment has one due date (here October 15), which may be later than the deadline in the course file
+// (October 1). Once Ana has a personal due date, the worksheet shows October 15 in Ben's row. That must not count as
+// an extension for Ben.
 func TestMoodleDueDateIsNoExtension(t *testing.T) {
 	m := &mockMoodle{due: evening(15), users: []moodleUser{
 		{name: "Ana", submitted: evening(4), override: new(evening(16))},

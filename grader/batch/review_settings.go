@@ -49,8 +49,8 @@ func (r *review) checkSettings(lab *grader.Lab, now time.Time) {
 	}
 }
 
-// unappliedSettings lists the instructor's changes to the tests, seeds, limits and other fields of the Spec. The
-// folder keeps the Spec of its first batch, so these changes take effect only in a regrade.
+// unappliedSettings lists the instructor's changes to how the tests run, such as their seeds and limits. A results
+// folder keeps the settings of its first grading (f.spec), so these changes take effect only in a regrade.
 func (f *folder) unappliedSettings(lab *grader.Lab) []i18n.Text {
 	wanted, err := f.course.wantedSpec(lab, f.spec.Go, f.spec)
 	// When folders are merged, the secret seed or the course file may be unavailable. Treat the settings as unchanged
@@ -82,7 +82,7 @@ func (c *Course) ineffectiveSettings(lab *grader.Lab, graded []*script.Part, now
 		}
 	}
 
-	// An entry in the table [points] has an effect if raising it by one changes the points of a test.
+	// An entry in the course file's [points] section has an effect if raising it by one changes the points of a test.
 	for _, name := range slices.Sorted(maps.Keys(c.Points)) {
 		other := *c
 		other.Points = maps.Clone(c.Points)
@@ -105,7 +105,8 @@ func (c *Course) ineffectiveSettings(lab *grader.Lab, graded []*script.Part, now
 		keys = append(keys, "due")
 	}
 
-	// The setting max_days has no effect if the daily penalty reaches 100% before the last allowed day begins.
+	// max_days has no effect if the late penalty reaches 100% earlier. For example, at 50% per day, nothing is left
+	// after two days, so max_days = 3 changes nothing.
 	if float64(c.Late.MaxDays-1)*c.Late.PerDay >= 100 {
 		keys = append(keys, "late.max_days")
 	}
@@ -130,9 +131,9 @@ func (c *Course) ineffectiveSettings(lab *grader.Lab, graded []*script.Part, now
 	return keys
 }
 
-// ineffectiveGroups returns the names of the inputs that ask for teams, if no student was ever in a team. If the
-// setting `groups` is "teams", the result names that setting. If it is "sections", the teams in rosters are ignored,
-// so the result names the rosters that list teams.
+// ineffectiveGroups handles a class in which no student was ever in a team, and returns the inputs that nevertheless
+// mention teams. With groups = "teams" in the course file, that is the setting itself. With groups = "sections", it is
+// the roster files whose teams are ignored.
 func (f *folder) ineffectiveGroups() (keys []string) {
 	if f.course.Groups == "" || slices.ContainsFunc(f.Students, func(s *roster.Student) bool {
 		return s.Team != "" || slices.ContainsFunc(s.Attempts, func(a *roster.Attempt) bool { return len(a.Team) > 1 })
@@ -151,15 +152,15 @@ func (f *folder) ineffectiveGroups() (keys []string) {
 	return keys
 }
 
-// ineffectiveExceptions finds the exceptions in the course file that change nothing. It also finds the extensions,
-// from any source, that have no effect or make a deadline earlier.
+// ineffectiveExceptions finds the exceptions for single students ([students.NAME] in the course file) that change
+// nothing. It also finds the deadline extensions, from any source, that have no effect or make a deadline earlier.
 func (f *folder) ineffectiveExceptions(graded []*script.Part) []coursefile.Finding {
 	c := f.course
 	var shortens, unused, free, empty []string
 
-	// This function checks one extension of s. It adds the key to one of the lists above if the extension has no
-	// effect, makes a deadline earlier, or is needless because lateness is free. isFor selects the parts that the
-	// extension is meant for.
+	// This function checks one deadline extension, which the warning calls `key`. It adds the key to `unused` if the
+	// extension has no effect, to `shortens` if it makes a deadline earlier, and to `free` if being late costs nothing
+	// anyway. isFor selects the lab's parts that the extension is meant for.
 	extension := func(key string, s *roster.Student, until time.Time, isFor func(*script.Part) bool) {
 		i := slices.IndexFunc(graded, func(p *script.Part) bool {
 			// An extension that equals the regular deadline is useful if it cancels an extension from a roster or the

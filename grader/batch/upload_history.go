@@ -16,7 +16,7 @@ import (
 // another value, someone probably edited the grade. This is not certain, because the instructor may not have uploaded
 // every file.
 
-// A writtenGrade is a grade in a file for upload.
+// A writtenGrade is a grade that the grader wrote into a file for upload to Canvas or Moodle.
 type writtenGrade struct {
 	Points float64 `json:"points"` // scaled to the assignment's maximum in the LMS
 	// Export is a hash of the exported grade book that the upload file was based on, or "" if there was no export.
@@ -30,12 +30,13 @@ type uploadHistory map[lms.System][]writtenGrade
 type provenance int
 
 const (
-	// fromUpload means that the grade equals the last one that was written for upload before the export, or a later
-	// one.
+	// fromUpload means that the grade probably comes from one of our upload files: the last one that was written
+	// before the export, or a newer one.
 	fromUpload provenance = iota
-	// editedInLMS means that an upload was written for an earlier export, but no upload contained this grade.
+	// editedInLMS means that someone changed the grade by hand: we wrote an upload file before this export, but none
+	// of our upload files had this grade.
 	editedInLMS
-	// uncertain means that the grade may be older than all uploads, or that it equals an outdated upload.
+	// uncertain covers the other cases: the grade may predate all uploads, or it matches only an outdated upload.
 	uncertain
 )
 
@@ -55,8 +56,8 @@ func (h uploadHistory) provenance(b lmsBook, cell string) provenance {
 	return uncertain
 }
 
-// lastBefore returns the index in h[b.System] of the last grade that was written for an export other than b. It
-// returns 0 if there is none.
+// lastBefore returns the index in h[b.System] of the last grade that predates the exported grade book b, or 0 if there
+// is none. A grade predates b if its upload file was not based on b.
 func (h uploadHistory) lastBefore(b lmsBook) int {
 	for i, w := range slices.Backward(h[b.System]) {
 		if w.Export != b.exportID {
@@ -66,7 +67,8 @@ func (h uploadHistory) lastBefore(b lmsBook) int {
 	return 0
 }
 
-// add records the grade that an upload writes into b, and reports whether it differs from the last written grade.
+// add records a grade in an upload file that is based on the exported grade book b. It reports whether the grade
+// differs from the previous one in the history.
 func (h uploadHistory) add(b lmsBook, change lms.Change) (differs bool) {
 	all := h[b.System]
 	if i := h.lastBefore(b); i > 0 && cellEquals(b.System, change.Old, all[i].Points) {
@@ -105,8 +107,9 @@ func cellEquals(system lms.System, cell string, points float64) bool {
 	return ok && math.Round(value*scale) == math.Round(points*scale)
 }
 
-// uploadHistories returns a non-nil history for each student of the folder, by ID. The parameter `past` is the
-// previous grade book, or nil.
+// uploadHistories maps each student's ID to the grades that were written for upload so far. No history is nil. Older
+// results folders store no histories, so these are then rebuilt with `past`, the previous grade book, which may be
+// nil.
 func (s *Store) uploadHistories(f *folder, past *pastBook) (map[string]uploadHistory, error) {
 	states, err := s.readReviewStates()
 	if err != nil {
@@ -129,7 +132,8 @@ func (s *Store) uploadHistories(f *folder, past *pastBook) (map[string]uploadHis
 	return all, nil
 }
 
-// checkUploads lists the assumptions that the uploads rest on, and keeps the histories for the next command.
+// checkUploads warns the instructor about the upload files: grades that were edited by hand, and assignment columns
+// that had to be guessed. It also remembers the written grades for the next command.
 func (r *review) checkUploads(u *uploader) {
 	for id, history := range u.histories {
 		if len(history) > 0 {

@@ -11,7 +11,8 @@ import (
 	"time"
 )
 
-// limitedCommand is a shell script that applies the ulimit options in %s, and runs its arguments as a command.
+// limitedCommand is the format string of a shell script. The script sets the ulimit options that replace %s, and runs
+// its arguments as a command.
 //
 // The script also starts a watcher, which blocks reading the pipe that dieWithParent passes as descriptor 3. Only the
 // grader holds the write end, so the read returns when the grader exits for any reason. The watcher then kills the

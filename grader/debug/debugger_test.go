@@ -6,8 +6,8 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// A service refers to its Raft through the field rf, so a change to a Raft variable is recorded twice. Only the copy
-// under rf counts as a duplicate.
+// A service refers to its Raft through the field rf, so a change to a Raft variable is recorded twice, for example as
+// "applied" and as "KV.rf.applied". Only the second name counts as a duplicate.
 func TestOnlyRaftsVariablesCountAsRepeated(t *testing.T) {
 	inRaft := []grader.Change{{Field: "applied"}, {Field: "Raft.log.first"}}
 	for field, want := range map[string]bool{

@@ -77,8 +77,8 @@ func groupFailures(res *grader.Result) [][]*grader.TestResult {
 		return t.Part, t.Failure.Kind, cmp.Or(reasons[Reason(t.Failure)], Reason(t.Failure))
 	})
 
-	// A failure with a source position is a better starting point for the student. Move such a failure to the front of
-	// each group. Then do the same with the groups of the first failing part.
+	// A failure that points to a source line is a better starting point for the student. Move such a failure to the
+	// front of each group. Afterward, move such a group to the front, if it belongs to the lab's first failing part.
 	hasPlace := func(t *grader.TestResult) bool { return Place(t.Failure) != "" }
 	for _, g := range groups {
 		if g[0].Failure.Unfinished {
@@ -99,9 +99,9 @@ func groupFailures(res *grader.Result) [][]*grader.TestResult {
 	unfinished := func(g []*grader.TestResult) bool { return g[0].Failure.Unfinished && g[0].Part == groups[0][0].Part }
 	moveToFront(groups, unfinished)
 
-	// A short history of client operations is easier to understand, so sort each group by the length of the history.
-	// To keep the preferences above, sort only the leading tests that match the first test in their lab part and in
-	// having a source position.
+	// A failure with fewer client operations is easier to understand, so it should come first in its group. To keep
+	// the order chosen above, sort only g[:n], the leading tests that have the same Part and the same hasPlace as
+	// g[0].
 	for _, g := range groups {
 		n := 1
 		for n < len(g) && g[n].Part == g[0].Part && hasPlace(g[n]) == hasPlace(g[0]) {

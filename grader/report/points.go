@@ -108,7 +108,7 @@ func (r *Report) writePartsDone(res *grader.Result) {
 // writePoints writes a table with the passed tests and the points of each part of the lab.
 func (r *Report) writePoints(res *grader.Result) {
 	if len(res.Parts) == 0 && len(res.Further) > 0 {
-		// Only extra tests ran, and they carry no points.
+		// Only extra tests ran (tests that MIT's lab doesn't have), and they carry no points.
 		r.printf("\n")
 		r.writeTally(res)
 		return
@@ -237,12 +237,13 @@ func (r *Report) writeUndecided(res *grader.Result) {
 	}
 }
 
-// namesBusyLoop reports whether v is advice about a busy loop whose location is known.
+// namesBusyLoop reports whether v, a violation that didn't fail its test, is a busy loop with a known location.
 func namesBusyLoop(v grader.HarmlessViolation) bool {
 	return v.Property == check.NoBusyLoop && v.Cause != nil
 }
 
-// writeBusyLoops lists the source positions of busy loops, unless a failure or the advice already reports a busy loop.
+// writeBusyLoops lists the source lines of busy loops. It writes nothing if another section of the report already
+// mentions a busy loop.
 func (r *Report) writeBusyLoops(res *grader.Result) {
 	var lines []string
 	for _, p := range res.Parts {
@@ -415,6 +416,7 @@ func (r *Report) writeBudgets(res *grader.Result) {
 	}
 
 	w := columnWidths(rows)
+	// The budget's name gets the width that remains after the indentation, the other columns and the gaps.
 	room := max(12, r.opts.Width-4-w[0]-2-2-w[2]-2-w[3])
 	for i, row := range rows {
 		style := r.style.plain

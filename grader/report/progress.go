@@ -185,7 +185,8 @@ func (r *Report) phaseName(p grader.Progress) string {
 	return p.Stage
 }
 
-// FindingCauses puts the verdict into the status line, so that the student sees it during the search for causes.
+// FindingCauses puts the overall result into the status line, so that the student sees it while the grader is still
+// looking for the causes of the failures.
 func (u *LiveProgress) FindingCauses(res *grader.Result) {
 	u.Progress(grader.Progress{Stage: fmt.Sprintf(u.report.msg.phaseCause, u.report.failedHeadline(res))})
 }

@@ -9,8 +9,8 @@ import (
 )
 
 // writeVariables writes the servers' variables at the time of the failure, as a table with a column for each server.
-// It shows only the relevant variables unless Options.State is set. Variables that are too wide for the table are
-// listed below it, but only with Options.State or Options.Verbose.
+// Unless Options.State is set, it shows only the few variables that are most likely to explain the failure. Variables
+// that are too wide for the table are listed below it, but only with Options.State or Options.Verbose.
 func (r *Report) writeVariables(f *grader.Failure) {
 	if len(f.State) == 0 {
 		return
@@ -49,7 +49,7 @@ func (r *Report) writeVariables(f *grader.Failure) {
 	for _, row := range wide {
 		r.writeWideVariable(row)
 	}
-	if f.Ended {
+	if f.Ended { // the failing server exited, for example with a panic
 		r.writeText("    ", fmt.Sprintf(r.msg.ended, r.nodeName(f.Server, len(head)-1)), r.style.dim)
 	}
 }

@@ -57,6 +57,7 @@ func (all *messageWaiters) Watch(rec *sim.Record) {
 	for _, waiter := range *all {
 		between := func(a, b int) bool { return slices.Contains(waiter.a, a) && slices.Contains(waiter.b, b) }
 		if between(rec.Node, rec.Peer) || between(rec.Peer, rec.Node) {
+			// In a RecSend, the field Term holds the kind of message.
 			waiter.sent = append(waiter.sent, starlarkstruct.FromStringDict(starlark.String("message"), starlark.StringDict{
 				"source": starlark.MakeInt(rec.Node), "target": starlark.MakeInt(rec.Peer),
 				"method": starlark.String(rec.Name), "reply": starlark.Bool(sim.MsgKind(rec.Term) == sim.MsgReply),
@@ -91,7 +92,7 @@ func (r *runner) mWaitMessages(a call) (starlark.Value, error) {
 	return starlark.NewList(waiter.sent), err
 }
 
-// messageKind is an argument that selects calls, replies or all messages.
+// A messageKind is a Starlark argument that selects messages: "call", "reply" or "any". The zero value means "any".
 type messageKind sim.MsgKind
 
 // Unpack implements starlark.Unpacker.
@@ -168,8 +169,8 @@ func (r *runner) mRepeat(a call) (starlark.Value, error) {
 	return starlark.Bool(found), err
 }
 
-// mGather makes a server handle its next messages, commands and snapshots in a single step, so that their goroutines
-// run concurrently. This lasts until the test next waits.
+// mGather implements c.gather. Until the test next waits, the messages, commands and snapshots for a server are
+// collected. The server then receives them all together, so that their goroutines run concurrently.
 func (r *runner) mGather(a call) (starlark.Value, error) {
 	n, err := r.unpackServer(a)
 	if err == nil {

@@ -21,7 +21,7 @@ func (r *runner) mHeapSize(a call) (starlark.Value, error) {
 
 	var size starlark.Value = starlark.None
 	id := r.cluster.Request(n, "heap size", 0, nil, func(e *sim.Effect) { size = starlark.MakeUint64(e.Index) })
-	if id == 0 {
+	if id == 0 { // the server is down or booting
 		return starlark.None, nil
 	}
 

@@ -21,8 +21,8 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// clerkStartLimit is the time limit for a client's first answer. The lab's support code inside the client has a
-// shorter limit for MakeClerk. So that code reports a blocked MakeClerk first, and can add a stack trace.
+// clerkStartLimit is how long to wait for a client's first answer. Our support code inside the client gives up on
+// MakeClerk sooner. So if MakeClerk blocks, that code reports it first, and can add a stack trace.
 const clerkStartLimit = 11 * sim.Second
 
 // askClerkFeatures returns the set of features of the lab's clerks. It asks client 0 once and caches the answer. The
@@ -55,7 +55,8 @@ func (r *runner) askClerkFeatures() (map[string]bool, error) {
 		return nil, fmt.Errorf("client 0 did not report the features of its clerk: %v", answerErr)
 	}
 
-	// The features are the first text of the answer, which readAnswer stores in o.Err.
+	// The answer's first string lists the features. readAnswer stores that string in o.Err, although it is no error
+	// here.
 	r.clerkFeatures = make(map[string]bool)
 	for word := range strings.FieldsSeq(o.Err) {
 		r.clerkFeatures[word] = true
@@ -63,8 +64,8 @@ func (r *runner) askClerkFeatures() (map[string]bool, error) {
 	return r.clerkFeatures, nil
 }
 
-// clerkCall executes a key/value operation with r.invoke, and adapts the checks of the result to the features of the
-// lab's clerks.
+// clerkCall lets a client execute a key/value operation, and checks the result. Which results are allowed depends on
+// the course year's client library (the clerk), for example on whether Put may return ErrMaybe.
 func (r *runner) clerkCall(o *history.Operation, within duration, texts ...string) error {
 	features, err := r.askClerkFeatures()
 	if err != nil {
@@ -134,9 +135,11 @@ func (r *runner) appendByVersion(o *history.Operation, within duration) error {
 // single key.
 const stateKey = "state"
 
-// mSubmit implements c.submit, which calls the rsm's Submit on a server. The operation writes the argument `text`, or
-// is a read if that argument is empty. The result is None if the server is down or crashes.
+// mSubmit implements c.submit, which calls Submit on a server's replicated state machine (rsm). The operation appends
+// the Starlark argument `text`, or is a read if the text is empty. The result is None if the server is down or
+// crashes.
 func (r *runner) mSubmit(a call) (starlark.Value, error) {
+	// Direct means that no client is involved. o.Client then holds the server's ID.
 	o := &history.Operation{Op: "append", Key: stateKey, Direct: true}
 	within := duration(clientTimeout)
 	if err := a.unpack("server", &o.Client, "text?", &o.Value, "within?", &within); err != nil {

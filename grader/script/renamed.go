@@ -1,7 +1,7 @@
 package script
 
-// This file supports the old names and syntax of release 2a099c0, because labs and scenario files that users stored
-// must keep working.
+// This file supports the Starlark names and syntax of an early version of raftlab (commit 2a099c0), because labs and
+// scenario files that users stored must keep working.
 
 import (
 	"fmt"
@@ -49,7 +49,8 @@ func (t *textValue) unpackDict(d *starlark.Dict) error {
 	return nil
 }
 
-// Renamed returns a hint for each old name in the lab's files.
+// Renamed finds the outdated function and argument names in the lab's files, and returns a hint with the current name
+// for each.
 func (l *Lab) Renamed() []i18n.Text {
 	var hints []i18n.Text
 	l.visitCalls(func(at string, call *syntax.CallExpr) {

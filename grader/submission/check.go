@@ -18,8 +18,8 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// framework lists the lab's support packages. It maps the last element of an import path to the kit package that
-// replaces the imported package.
+// framework lists the lab's support packages, which the grader replaces with its own versions. It maps the last
+// element of an import path to the name of the replacement in labs/kit.
 var framework = map[string]string{
 	"labrpc": "labrpc", "labgob": "labgob", "raftapi": "raftapi", "kvapi": "kvapi",
 	"tester": "tester", "tester1": "tester",
@@ -55,8 +55,8 @@ type checker struct {
 	modules   *moduleResolver
 	locations map[string]location // packages of other modules, by import path; zero if the lookup failed
 
-	// omittedNames holds the names that are undefined because the grader omitted a file of another module. Each value
-	// explains this to the student. The keys have the forms "package.Name" and "folder.Name".
+	// The grader may leave out files of third-party modules. omittedNames maps each name that is then undefined to an
+	// explanation for the student. The keys have the forms "package.Name" and "folder.Name".
 	omittedNames map[string]i18n.Text
 
 	compileErrors problems // syntax errors, missing packages, import cycles and similar mistakes
@@ -80,8 +80,8 @@ type checker struct {
 	totalSize      int64 // bytes read so far, including other modules, for Limits.SourceSize
 	scannedBytes   int64 // bytes parsed so far by scanNames
 
-	// importers maps the import path of a package in another module to the files that import it. The inner map's
-	// value is the file's alias for the package, or "".
+	// importers[path][f] exists if file f imports the third-party package with that path. The value is f's alias for
+	// the package, or "".
 	importers map[string]map[*file]string
 }
 
@@ -251,8 +251,8 @@ func (c *checker) load(p *pkg) bool {
 		p.files = append(p.files, file)
 	}
 
-	// Drop the files of MIT's test harness. If the tests call functions of this package, pass the package's required
-	// API, so that the files that implement this API are kept.
+	// Drop the files of MIT's test harness, such as config.go. If the lab's tests call functions of this package, tell
+	// dropHarness which ones, so that it keeps the files that declare them.
 	labIndex := slices.IndexFunc(c.layout.packages, func(l labPackage) bool {
 		return l.dir == p.dir && len(l.functions) > 0
 	})
@@ -304,9 +304,8 @@ func (c *checker) checkCopies(p *pkg) {
 	}
 }
 
-// checkStackLimit refuses uses of debug.SetMaxStack, which would override the grader's stack limit. The grader keeps
-// that limit below the limit of every WebAssembly engine, so that deep recursion fails in the same way in a terminal
-// and in a browser.
+// checkStackLimit refuses uses of debug.SetMaxStack. The grader sets a maximum stack size that every WebAssembly
+// engine can provide, so that deep recursion fails in the same way in a terminal and in a browser.
 func (c *checker) checkStackLimit(f *file) {
 	if !slices.ContainsFunc(f.ast.Imports, func(s *ast.ImportSpec) bool {
 		return s.Path.Value == `"runtime/debug"` || s.Path.Value == "`runtime/debug`"

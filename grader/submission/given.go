@@ -16,8 +16,9 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// customRaftAPI returns the description of package raft if the lab defines its own Raft API. The result is nil if the
-// lab has several adapters, or if the lab's only adapter uses the grader's built-in support for MIT's API.
+// customRaftAPI returns the description of package raft if the lab defines its own Raft API. It reads the lab's
+// adapter, which is the file that calls the student's code. The result is nil if that file uses the grader's built-in
+// support for MIT's API, or if the lab has several adapters.
 func (l Lab) customRaftAPI() *labPackage {
 	all, _ := l.adapters() // the function recognize reports this error
 	for _, a := range all {
@@ -42,9 +43,9 @@ func (l Lab) constructor() string {
 	return "Make"
 }
 
-// addGiven adds the files of Lab.Given to f's folder listings, as if the student had submitted them. The given
-// packages are placed next to the folder of l.main, which is usually package raft. If that folder is the root of the
-// module, they are placed inside it.
+// addGiven adds the instructor's files (Lab.Given) to f, as if the student had submitted them. Their packages are
+// placed next to the folder of l.main, which is usually package raft. If that folder is the root of the module, they
+// are placed inside it.
 func (l *layout) addGiven(f *folder) error {
 	if l.lab.Given == nil {
 		return nil
@@ -95,8 +96,8 @@ func (l *layout) addGiven(f *folder) error {
 	})
 }
 
-// addGivenFile adds s to the listing of the folder p, replacing a student's file of the same name. The folder need not
-// exist.
+// addGivenFile adds the instructor's file s to the listing of a folder, replacing a student's file of the same name.
+// The folder need not exist.
 func (f *folder) addGivenFile(dirPath string, s source) {
 	d := cmp.Or(f.list(dirPath), &dir{path: dirPath})
 	f.dirs[dirPath] = d

@@ -28,8 +28,8 @@ import (
 func (c *checker) dropHarness(p *pkg, labPkg *labPackage) {
 	reason := make(map[*file]i18n.Text)
 
-	// c.harnessNames holds the names from the harnesses of earlier packages. These names must not match identifiers in
-	// p, so set them aside until this function returns.
+	// c.harnessNames holds the names that harness files of other packages declare. An identifier in p that is spelled
+	// the same is unrelated, so set these names aside until this function returns.
 	earlierNames := c.harnessNames
 	c.harnessNames = make(map[string]string)
 	defer func() { maps.Copy(c.harnessNames, earlierNames) }()
@@ -52,7 +52,8 @@ func (c *checker) dropHarness(p *pkg, labPkg *labPackage) {
 			}
 		}
 
-		// A name stays available if a file outside the harness declares it too.
+		// If one of the student's own files declares the same name, using that name doesn't make a file part of the
+		// harness.
 		for _, f := range p.files {
 			if reason[f].IsZero() {
 				for name := range f.ast.Scope.Objects {
@@ -203,9 +204,9 @@ func newHelper(f *file, d ast.Decl) *helper {
 	return h
 }
 
-// keepHelpers adds a declaration from the skipped files back to p if p's remaining files use it, directly or
-// indirectly. If keepExported is set, all exported declarations are added too, because other packages may use them.
-// Declarations that depend on test-only code are never added.
+// keepHelpers looks for declarations in the skipped files that p's remaining files use, directly or indirectly, and
+// adds them back to p. If keepExported is set, it also adds all exported declarations, because other packages may use
+// them. Declarations that depend on test-only code are never added.
 func (c *checker) keepHelpers(p *pkg, skipped []*file, keepExported bool) {
 	declared := make(map[string]*helper)  // by name
 	methods := make(map[string][]*helper) // by receiver type
@@ -247,8 +248,8 @@ func (c *checker) keepHelpers(p *pkg, skipped []*file, keepExported bool) {
 		}
 	}
 	for owner, all := range methods {
-		// The loop above keeps methods only together with a receiver type from a skipped file. Also keep the methods
-		// whose receiver type is in a compiled file, because other packages may call them.
+		// If a skipped file declares a type, the loop above kept its methods along with it. But a skipped file can
+		// also add methods to a type from a compiled file. Keep those too, because other packages may call them.
 		if keepExported && declared[owner] == nil {
 			for _, m := range all {
 				keep(m)

@@ -37,7 +37,7 @@ func findMain(f *folder, name string, lab Lab, confined bool) (string, error) {
 	base := f.searchRoot()
 	constructor := lab.constructor()
 	complete := func(p string) bool {
-		// If the listing is truncated, the constructor may be in a file that was not read.
+		// In a very large folder, not all files are read (`truncated`), so the constructor may be in an unread file.
 		return name != raftPackage || f.list(p).truncated || declaresFunc(f.list(p), constructor)
 	}
 	inModule := func(p string) bool { return f.inModule(p, confined) }
@@ -77,8 +77,8 @@ func findMain(f *folder, name string, lab Lab, confined bool) (string, error) {
 		})
 	}
 
-	// Some versions of MIT's repository contain a second copy of a service package in a deeper folder, so the
-	// shallowest copy wins. Copies of package raft belong to different assignments, so their depth doesn't decide.
+	// Some versions of MIT's repository contain a second copy of a service package in a deeper folder, so prefer the
+	// shallowest copy. Don't do that for package raft, because its copies belong to different assignments.
 	highest := func(p string) bool {
 		return name != raftPackage && strings.Count(p, "/") == strings.Count(found[0], "/")
 	}
@@ -133,8 +133,8 @@ func (f *folder) inModule(p string, confined bool) bool {
 	return false
 }
 
-// searchPackage searches recursively for the folders that contain the named package. It keeps only the folders that
-// the function complete accepts.
+// searchPackage searches recursively for the folders that contain the named package, and for which complete(dir) is
+// true.
 func searchPackage(f *folder, name string, complete func(dir string) bool) ([]string, error) {
 	found, all := f.findDirs(func(d *dir) bool { return hasPackage(d, name) && complete(d.path) })
 	if !all {

@@ -28,7 +28,7 @@ type Tree struct {
 	// Skipped lists the files in the student's packages that are not compiled.
 	Skipped []Skipped
 
-	parsedFiles  map[string]*file   // the files that are neither generated nor from the kit, by path in Files
+	parsedFiles  map[string]*file   // the files that the grader didn't supply itself, by path in Files
 	otherModules map[string]*Module // the module of each package outside the student's module, by import path
 	code         *adaptedCode
 }
@@ -46,7 +46,7 @@ type Skipped struct {
 	Why  i18n.Text
 }
 
-// layOut returns a Tree with the student's packages, the kit and the generated files.
+// layOut returns a Tree with the student's packages, the grader's support packages (the kit) and the generated files.
 func layOut(a *adaptedCode) (*Tree, error) {
 	l := a.layout
 	t := &Tree{
@@ -75,7 +75,7 @@ func layOut(a *adaptedCode) (*Tree, error) {
 	}
 	t.addModules()
 
-	// Add the student's changes to the packages that the kit replaces.
+	// The grader replaces support packages such as labrpc and tester. Carry over the student's changes to them.
 	if own := a.testerPersister; own != nil {
 		t.parsedFiles[own.file.path] = own.file
 		t.Sources = append(t.Sources, SourceFile{
@@ -107,8 +107,8 @@ func (t *Tree) Hash() string {
 	return hex.EncodeToString(h.Sum(nil))
 }
 
-// gluePath returns the path of the generated file in package raft, which connects a Raft from the course years through
-// 2024 to the simulator.
+// gluePath returns the path of the file that the grader adds to package raft to connect it to the simulator. The file
+// is for code that uses MIT's API of 2024 or earlier.
 func (t *Tree) gluePath() string {
 	dir := strings.TrimPrefix(strings.TrimPrefix(t.Edition.Import, t.Module), "/")
 	return path.Join(dir, "raftlab_generated.go")

@@ -23,12 +23,12 @@ import (
 type courseYear struct {
 	name    string
 	number  string // the Raft lab's number, such as "2" for the parts 2A to 2D; "" for raftlab's own lab
-	classic bool   // package raft declares ApplyMsg and Persister itself
+	classic bool   // package raft declares ApplyMsg and Persister itself, as it did through 2024
 	// noSnapshots is set if the Raft lab has no snapshots. In these years, snapshots were part of the key/value lab,
 	// and each student designed a different API for them. MIT's tester then never calls Raft from the goroutine that
 	// reads applyCh.
 	noSnapshots bool
-	// redelivers is set if Raft may deliver commands again that a snapshot already covers.
+	// redelivers is set if Raft may send a command on applyCh again, although a snapshot already covers it.
 	redelivers bool
 	noKill     bool // MIT's tester runs each server as a process, and never calls Kill
 	needsKill  bool // MIT's tests can be disturbed by a server that keeps running after Kill
@@ -63,8 +63,8 @@ func Editions() []string {
 // oneProcess reports whether MIT's tests of this year run the servers in the same process as the clients.
 func (e courseYear) oneProcess() bool { return e.number != "" && !e.noKill }
 
-// year returns the calendar year that is used to select the lab's adapter (adapter/YEAR.go.txt). All years without
-// snapshots count as 2020, and raftlab's own lab counts as newer than every year.
+// year returns the calendar year that selects adapter/YEAR.go.txt, the lab's file that calls the student's code. All
+// years without snapshots count as 2020, and raftlab's own lab counts as newer than every year.
 func (e courseYear) year() int {
 	if e.noSnapshots {
 		return 2020
@@ -270,8 +270,8 @@ func (l *layout) chooseYear(f *folder, src *Source, imports []string) error {
 	return nil
 }
 
-// recognizeYear returns the name of the course year that best fits the evidence. It also returns the reason, as a
-// clause to append to Edition.Why.
+// recognizeYear returns the name of the course year that best fits the evidence. It also returns the reason, such as
+// "; Make takes no Persister", to append to Edition.Why.
 func (l *layout) recognizeYear(f *folder, e *evidence) (name string, why i18n.Text) {
 	if e.noDisk {
 		return "no-disk", i18n.New("; Make takes no Persister", "；Make 没有 Persister 参数")
@@ -344,9 +344,9 @@ func (l *layout) recognizeYear(f *folder, e *evidence) (name string, why i18n.Te
 	return "6.824-2022", i18n.New("; it declares Persister", "；它声明了 Persister")
 }
 
-// lacksKill reports whether the code follows the API of 2026, which dropped the method Kill, instead of the API of
-// 2025. If the submission contains the interface raftapi.Raft, that interface decides. Otherwise, the server's code
-// decides. The parameter api is the import path of raftapi, or "".
+// lacksKill tells the APIs of 2025 and 2026 apart. It returns true for 2026, which dropped the method Kill. It looks
+// at the interface raftapi.Raft if the submission contains it, and otherwise at the server's code. The parameter api
+// is the import path of raftapi, or "".
 func (l *layout) lacksKill(f *folder, e *evidence, api string) (why i18n.Text, lacks bool) {
 	dir := path.Join(l.root, strings.TrimPrefix(strings.TrimPrefix(api, l.edition.Module), "/"))
 	if d := f.list(dir); api != "" && d != nil {

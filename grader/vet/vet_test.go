@@ -42,7 +42,7 @@ func checkLab(t *testing.T, lib *vet.Library, version string, files fs.FS, name 
 	return vet.Check(tree, lib, version)
 }
 
-// library returns the standard library and the version of the installed Go.
+// library returns the installed Go's standard library, and its version.
 func library(t *testing.T) (*vet.Library, string) {
 	t.Helper()
 	root, version, err := build.FindGo(t.Context(), build.Options{})

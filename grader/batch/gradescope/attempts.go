@@ -33,8 +33,8 @@ type previousSubmission struct {
 type extraData struct {
 	Attempt *outcome `json:"attempt"`
 	// Earlier is the history of earlier attempts, as gzipped JSON. No attempt is left out, because any attempt can
-	// become the one that counts if the instructor extends a deadline or changes the points. Release 47a1d1d5 didn't
-	// write this field.
+	// become the one that counts if the instructor extends a deadline or changes the points. An old version of the
+	// grader (commit 47a1d1d5) didn't write this field.
 	Earlier []byte `json:"earlier"`
 }
 
@@ -55,10 +55,11 @@ type outcome struct {
 	// Unrecognized is true if the grader could not find the lab's code in the submission. Such an attempt never
 	// counts.
 	Unrecognized bool `json:"unrecognized,omitempty"`
-	// Tests is the testSetID of the tests with which the attempt was graded. Release 47a1d1d5 didn't write this field.
+	// Tests identifies the tests that the attempt was graded with (see testSetID). An old version of the grader
+	// (commit 47a1d1d5) didn't write this field.
 	Tests string `json:"tests,omitempty"`
 	// Edition is the year of MIT's course that the submitted code was written for. If a lab's tests differ by year,
-	// Edition decides which tests count. Releases up to d35a2f3d didn't write this field.
+	// Edition decides which tests count. Old versions of the grader (up to commit d35a2f3d) didn't write this field.
 	Edition string `json:"edition,omitempty"`
 }
 
@@ -133,8 +134,8 @@ func (m *metadata) history() history {
 		if json.Unmarshal(p.Results, &results) != nil {
 			continue
 		}
-		// Put the submission's own outcome first, so that it takes precedence. Other results contain copies of the
-		// outcome, but those are outdated if the submission was graded again.
+		// Insert the outcome at the front, because the search below takes the first match. Later submissions carry
+		// copies of this outcome, but those are outdated if this submission was graded again.
 		if o := results.Extra.Attempt; o != nil {
 			known = slices.Insert(known, 0, attempt{p.Time.Time, o})
 		}
@@ -184,7 +185,7 @@ func (h history) anyGraded() bool {
 //
 // addTo modifies h: it converts the seeds in the outcomes from offsets back to absolute values.
 func (h history) addTo(store *batch.Store, currentRecord *batch.Record) error {
-	dir := filepath.Join(store.Dir(), "facts")
+	dir := filepath.Join(store.Dir(), "facts") // the ledger, which lists the folder's inputs
 	spec := currentRecord.Spec
 	log, err := ledger.Read(dir)
 	if err != nil {
@@ -201,7 +202,8 @@ func (h history) addTo(store *batch.Store, currentRecord *batch.Record) error {
 
 	for _, a := range h {
 		o := a.Outcome
-		// The attempt's code is not available, so a hash of its time replaces the hash of its files.
+		// Results are stored under a hash of the submitted files. Those files are not available here, so hash the
+		// submission time instead.
 		hash := ledger.Hash([]byte(a.Time.UTC().String()))
 		if o == nil || o.Verdict == batch.Ungraded {
 			continue

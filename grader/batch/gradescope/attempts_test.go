@@ -152,8 +152,8 @@ func TestLostAttemptsAreNamedUntilARerun(t *testing.T) {
 }
 
 func TestResultsOfOtherAutograders(t *testing.T) {
-	// The fixture is the results.json that release 47a1d1d5 wrote for a student's second submission, which passes two
-	// parts. It contains no outcome for the first submission.
+	// An old version of the grader (commit 47a1d1d5) wrote this results.json for a student's second submission, which
+	// passes two parts. The file says nothing about the first submission.
 	released, err := os.ReadFile("testdata/results-47a1d1d5.json")
 	must(t, err)
 	corrupted := strings.Replace(string(released), `"attempt":`, `"earlier": "AAAA", "attempt":`, 1)
@@ -238,12 +238,12 @@ func TestSubmissionWithoutTimeIsUnknown(t *testing.T) {
 	}
 }
 
-// A policy is a late policy for the lab that fourParts returns. It computes the expected grades independently of
-// package batch.
+// A policy holds the deadlines and late penalties for a lab with four parts. It computes the expected grades
+// independently of package batch.
 type policy struct {
-	best                  bool
+	best                  bool        // the best attempt counts, instead of the last
 	due                   []time.Time // the deadline of each part
-	perDay, maxDays, free int
+	perDay, maxDays, free int         // daily penalty in percent; most late days allowed (0: no limit); free late days
 }
 
 // randomPolicy returns a random policy, and the text of a course file with the same settings.
@@ -331,8 +331,8 @@ func TestRandomSubmissionsGetTheirGrade(t *testing.T) {
 				checkGrade(g, c, i)
 			}
 
-			// Rerunning a random submission must give the same grade. Skip this check if the rerun could receive the
-			// results of a later submission, in which the earlier outcomes are lost.
+			// Rerunning a random submission must give the same grade. Skip this check if the mock also shows later
+			// submissions to the rerun (listsAll), and one of them has no results. The earlier outcomes are then lost.
 			if i := r.IntN(len(g.submissions)); !g.listsAll || !slices.ContainsFunc(g.submissions[i:], noResults) {
 				g.run(g.submissions[i])
 				checkGrade(g, c, i)
@@ -381,8 +381,9 @@ func checkGrade(g *mock, c policy, n int) {
 	}
 }
 
-// An instructor can choose to deduct points for advice, a finding such as a data race that normally costs nothing. A
-// shortened outcome must keep the advice, or a student would get these points back by submitting again.
+// An instructor can choose to deduct points for advice, a finding such as a data race that normally costs nothing. So
+// the method shorten must keep the advice of an earlier attempt. Otherwise a student would get these points back by
+// submitting again.
 func TestEarlierAttemptsKeepTheirAdvice(t *testing.T) {
 	const secret = 4711
 	o := outcome{Parts: []grader.PartResult{{Tests: []grader.TestResult{

@@ -240,7 +240,7 @@ func buildResults(store *batch.Store, course *batch.Course, lab *grader.Lab, met
 		if !comparesAttempts || !earlier.anyGraded() {
 			return nil, err
 		}
-		// Write a result anyway, because it carries the earlier attempts to the next submission.
+		// Write a result anyway. The next submission can learn the earlier attempts' outcomes only from this result.
 		fmt.Fprintln(os.Stderr, err) // only instructors see this
 	}
 	if !comparesAttempts {
@@ -292,7 +292,8 @@ func exportGrade(store *batch.Store, course *batch.Course, lab *grader.Lab, now 
 	extended := course.Late.FreeDays > 0 || len(course.Deadlines) > 0
 	for _, s := range course.Students {
 		extended = extended || s.When != nil
-		// Gradescope gives a whole team one score, so drop individual corrections if the members' grades differ.
+		// Gradescope gives a whole team one score. If the members' grades differ, ignore the points that the
+		// instructor set or adjusted for single students.
 		if gradesDiffer {
 			s.Points, s.Adjust = nil, 0
 		}

@@ -84,7 +84,8 @@ var zipEpoch = time.Date(1980, 1, 1, 0, 0, 0, 0, time.UTC)
 
 var nameSeparators = regexp.MustCompile(`[_/\\]+`)
 
-// feedbackRank rates how well a submitted file's type can carry the feedback. Lower is better.
+// feedbackRank rates a submitted file's name for reuse as the name of the feedback file. Lower is better. Archives are
+// best, because they can hold both the text and the HTML page.
 func feedbackRank(name string) int {
 	switch {
 	case zipName.MatchString(name):

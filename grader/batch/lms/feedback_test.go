@@ -82,6 +82,7 @@ func TestFeedbackForCanvas(t *testing.T) {
 		}
 	}
 
+	// Canvas names each file STUDENT[_LATE]_USERID_FILEID_ORIGINALNAME.
 	add("lovelaceada_812_9033_report.pdf", "lovelaceada_812_9034_lab.zip")
 	add("smithbob_LATE_813_9035_raft.go")
 	add("lichen_814_9036_lab.tar.gz")

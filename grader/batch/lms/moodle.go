@@ -36,8 +36,8 @@ func moodleGroup(cell string) string {
 // dueDates classifies the students of a worksheet by how their due date compares with the assignment's.
 //
 // The worksheet doesn't mark which dates are individual, so the most common date counts as the assignment's. That date
-// must never be treated as an extension. In a lab with a deadline for each part, the whole class would otherwise get
-// an extension for the previous part.
+// must never be treated as an extension. Otherwise, once the instructor moves it to the deadline of the lab's second
+// part, the whole class would get an extension for the first part.
 type dueDates struct {
 	regular string // the assignment's due date as written in the worksheet; "" if no row has a date
 
@@ -59,7 +59,7 @@ func readDueDates(t *table.Table, people []Person) (d dueDates) {
 		byText[text] = append(byText[text], &people[i])
 	}
 
-	byTime := make(map[string][]*Person) // the keys have the layout table.Local, so they sort chronologically
+	byTime := make(map[string][]*Person) // keys such as "2026-10-01T21:40:00" sort chronologically
 	for _, text := range slices.Sorted(maps.Keys(byText)) {
 		switch at, local, err := table.Time(text); {
 		case table.Fold(text) == "":
@@ -108,7 +108,8 @@ func applyOverrides(t *table.Table, people []Person) {
 	}
 }
 
-// noteWorksheet adds notes that tell the instructor how the due dates and the default group were interpreted.
+// noteWorksheet adds notes that tell the instructor how the due dates were interpreted, and which students share a
+// submission because they are in Moodle's "Default group".
 func noteWorksheet(t *table.Table, people []Person) {
 	d := readDueDates(t, people)
 	if d.regular != "" {

@@ -1,7 +1,7 @@
 package queue
 
-// This file connects to the NATS server, retries failed requests, and defines the events and errors that senders and
-// workers report.
+// This file connects to the NATS server that holds the queue of grading jobs, and retries failed requests. It also
+// defines the events and errors of both sides: senders, which add jobs, and workers, which grade them.
 
 import (
 	"context"
@@ -29,8 +29,8 @@ type Options struct {
 	// These are optional file names: the NATS credentials, the trusted certificate authorities, and the client's TLS
 	// certificate and private key.
 	Creds, CA, Cert, Key string
-	// Patience is how long to wait for an unreachable server. A Sender waits equally long for workers. 0 means
-	// DefaultPatience.
+	// Patience is how long to wait for an unreachable server, and how long a Sender waits for a worker to answer. 0
+	// means DefaultPatience.
 	Patience time.Duration
 	// Tell, if not nil, is called with events to show to the user.
 	Tell func(Event)
@@ -49,7 +49,7 @@ type Event struct {
 	Workers, Others int
 	Other           string // for Crew: one of those different versions
 	Key             string // for Took, Finished and Damaged: the job's key
-	Tries           int    // for Took: the number of deliveries of the job, including this one
+	Tries           int    // for Took: how often the job was handed to a worker, including this time
 	Verdict         string // for Finished: the job's verdict
 }
 
@@ -73,7 +73,7 @@ const (
 	Unreachable   Kind = "unreachable"    // the server didn't answer within Options.Patience
 	Denied        Kind = "denied"         // authentication failed, or the user lacks a permission
 	NoJetStream   Kind = "no jetstream"   // the server runs without JetStream
-	WrongSettings Kind = "wrong settings" // the work stream exists, but with unsuitable settings
+	WrongSettings Kind = "wrong settings" // the NATS stream for the jobs exists, but with unsuitable settings
 	OtherGrader   Kind = "other grader"   // all queued jobs need a different version than this worker's
 	NoWorkers     Kind = "no workers"     // no worker answered within Options.Patience
 	OnlyOthers    Kind = "other workers"  // only workers of a different version answered
@@ -141,7 +141,7 @@ type client struct {
 	inputs, results jetstream.ObjectStore
 }
 
-// The time limits for an ordinary request, and for the transfer of an object, which may have many megabytes.
+// The time limits for an ordinary request, and for transferring a job's input or result, which may be many megabytes.
 const (
 	requestTimeout = 5 * time.Second
 	objectTimeout  = time.Minute

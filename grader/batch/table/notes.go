@@ -93,7 +93,7 @@ func (t *Table) load(rows []Row, line int) error {
 	return nil
 }
 
-// usesColumn reports whether t.Kind describes the column with index col.
+// usesColumn reports whether the column with index col is one of the expected columns, which t.Kind lists.
 func (t *Table) usesColumn(col int) bool {
 	for _, i := range t.columns {
 		if i == col {

@@ -18,8 +18,8 @@ import (
 // voted for a leader, and the other infers which servers may store a log entry. This file looks for false positives of
 // both checks, with correct servers that are very slow or that get the same command several times.
 
-// This server is correct, but GetState has to wait for its lock. In these runs, GetState reports a term only after the
-// server already sent requests for the next term. The runs must still pass.
+// This server is correct, but it sleeps while it holds its lock, which delays GetState. So GetState may report a term
+// only after the server already sent requests for the next term. The runs must still pass.
 func TestLateGetStateIsNoFalseAlarm(t *testing.T) {
 	t.Parallel()
 	p := setup{Dir: ".", Files: os.DirFS(writeCase(t, "sleeps-with-lock"))}.mustBuild(t)

@@ -1,7 +1,7 @@
 package acceptance
 
-// This file implements the flags -tests and -quick, which make TestVerdicts check only a part of the table of
-// verdicts.
+// This file implements the flags -tests and -quick, which make TestVerdicts check only some of the expected results in
+// testdata/verdicts.txt (the "table of verdicts").
 
 import (
 	"flag"
@@ -23,9 +23,9 @@ var (
 
 // A selection restricts TestVerdicts to some planted bugs, and to some runs of the programs without bugs.
 //
-// A selected bug is graded as usual, so -update can rewrite its row in the table of verdicts. For a program without
-// bugs, the row summarizes all runs. The selected runs can be checked against that row, but aren't enough to rewrite
-// it.
+// Each program has a row with its expected result in testdata/verdicts.txt. A selected bug is graded as usual, so
+// -update can rewrite its row. For a program without bugs, the row summarizes all runs. The selected runs can be
+// checked against that row, but aren't enough to rewrite it.
 type selection struct {
 	tests    map[string][]string // the selected tests as "part/test", by lab
 	allTests map[string]bool     // the set of all existing tests, as "lab/part/test"
@@ -61,8 +61,8 @@ func newSelection(t *testing.T, pattern string, quick bool) *selection {
 	return n
 }
 
-// programs returns the programs to grade. A planted bug is included if, according to the table, a selected test finds
-// it. A program without bugs is included if its lab has a selected test.
+// programs returns the programs to grade. A planted bug is included if its row in testdata/verdicts.txt says that a
+// selected test finds it. A program without bugs is included if its lab has a selected test.
 func (n *selection) programs(all []fixture, table *verdicts.Table) []fixture {
 	labOf := make(map[string]string)
 	var rows []verdicts.Row
@@ -91,7 +91,8 @@ func (n *selection) programs(all []fixture, table *verdicts.Table) []fixture {
 	})
 }
 
-// spec returns the selected runs of a program without bugs, or false if there are none.
+// spec returns a Spec that runs only the selected tests on f, a program without bugs. It returns false if that leaves
+// no test.
 func (n *selection) spec(f fixture, all []verdicts.Run) (grader.Spec, bool) {
 	var names []string
 	for _, run := range all {

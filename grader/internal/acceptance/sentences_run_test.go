@@ -16,8 +16,9 @@ import (
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
-// A failedRun is the trace of a run up to its failure. Its methods recognize messages and variables by the names that
-// our test programs use, so they don't depend on the grader's inference of meanings.
+// A failedRun is the trace of a run up to its failure. Its methods recognize messages and variables by the fixed names
+// that our test programs use, such as PrevLogIndex. That keeps them independent of the grader, which has to infer what
+// each name means.
 type failedRun struct {
 	servers  int        // the number of servers; node IDs from this number up are clients
 	end      sim.Time   // the time of the failure
@@ -300,8 +301,8 @@ func (r *failedRun) mayCommit(leader, term, index int, by sim.Time) bool {
 	}))
 }
 
-// startOf takes the event in which a call returns, and finds the event in which the call began. It returns nil if the
-// called method was not Start.
+// startOf takes the event in which a server's Start method returns, and finds the event in which Start was called. It
+// returns nil if `answer` is the return of another method.
 func (r *failedRun) startOf(answer *runEvent) *runEvent {
 	return findFirst(r.eventsOf(answer.Node, sim.RecRequest), func(e *runEvent) bool {
 		return e.ID == answer.ID && e.Name == "start"

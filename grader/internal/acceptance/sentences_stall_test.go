@@ -230,8 +230,8 @@ func (c *claim) requireElection() (term int) {
 	return c.requireRequest(func(m *rpcMessage) bool { return m == c.findVote(c.server, c.server, m.term()) }).term()
 }
 
-// requireNoElection requires that c.server is up and starts no election at the end of the run, for the given number of
-// milliseconds. It returns the start of that interval.
+// requireNoElection requires that c.server is up and starts no election during the last `ms` milliseconds of the run.
+// It returns the start of that interval.
 func (c *claim) requireNoElection(ms int) (since sim.Time) {
 	since = c.end - sim.Time(ms)*sim.Millisecond
 	c.requireUpSince(since)
@@ -243,9 +243,9 @@ func (c *claim) requireNoElection(ms int) (since sim.Time) {
 	return since
 }
 
-// repliesInTerm requires that a reply from the follower reaches c.server at c.time, and looks up the term of the
-// answered request. It returns all replies that the follower has delivered so far for that term's AppendEntries and
-// InstallSnapshot requests.
+// repliesInTerm requires that a reply from the follower reaches c.server at c.time. Suppose that it answers a request
+// of term 3. The result is then all the follower's replies, received so far, to AppendEntries and InstallSnapshot
+// requests of term 3.
 func (c *claim) repliesInTerm(follower int) []*rpcMessage {
 	term := c.requireReplyArrival(func(m *rpcMessage) bool { return m.Node == follower }).request.term()
 	return filter(c.replies(c.server, c.time), func(m *rpcMessage) bool {

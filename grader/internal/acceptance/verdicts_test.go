@@ -30,13 +30,13 @@ var (
 	firstFlag  = flag.Uint64("first", 1, "start with this `seed`, and compare only the kind of each verdict")
 )
 
-// tableGo is the version prefix of the Go release with which testdata/verdicts.txt was generated. With another
-// release, the same seed gives a different run.
+// testdata/verdicts.txt was generated with a Go version that starts with tableGo. With another Go version, the same
+// seed gives a different run.
 const tableGo = "go1.26."
 
 const verdictsFile = "testdata/verdicts.txt"
 
-// TestVerdicts compares the verdict on each program with its row in the table.
+// TestVerdicts grades each program, and compares the result with the program's row in testdata/verdicts.txt.
 func TestVerdicts(t *testing.T) {
 	tier.Long(t)
 	table := verdicts.Open(t, verdictsFile, *update)
@@ -80,7 +80,7 @@ func TestVerdicts(t *testing.T) {
 				got = f.gradeCorrect(t, p)
 				ideal = verdicts.Passes
 			} else {
-				// To save time, first try the single run that found the bug when the table was generated.
+				// To save time, first try only the test and seed that verdicts.txt lists for this bug.
 				var found *grader.TestResult
 				if exact && !*searchFlag {
 					found = repeatRowRun(t, p, table.Row(f.name))
@@ -146,8 +146,8 @@ func mustGrade(t *testing.T, p *grader.Program, s grader.Spec) *grader.Result {
 	return r
 }
 
-// wholeSpec returns the Spec for a full grading. The table of verdicts lists the result of this grading for each
-// program without bugs.
+// wholeSpec returns the Spec that runs all tests. For programs without bugs, verdicts.txt lists the results of this
+// Spec.
 func wholeSpec() grader.Spec {
 	return grader.Spec{Seed: *firstFlag, Seeds: *seedsFlag, FailFast: true}
 }
@@ -163,7 +163,7 @@ func runsOf(t *testing.T, p *grader.Program, s grader.Spec) (list []verdicts.Run
 	return list
 }
 
-// gradeCorrect grades a program without bugs in full, and returns its row for the table.
+// gradeCorrect runs all tests on a program without bugs, and returns its row for verdicts.txt.
 func (f fixture) gradeCorrect(t *testing.T, p *grader.Program) verdicts.Row {
 	return f.gradeRuns(t, p, wholeSpec()).Row(f.name, runsOf(t, p, wholeSpec()))
 }
@@ -233,9 +233,9 @@ func (f fixture) gradeRuns(t *testing.T, p *grader.Program, s grader.Spec) verdi
 	return got
 }
 
-// repeatRowRun executes the single run that finds a bug according to its row in the table of verdicts, and returns the
-// test's result. It returns nil if the run no longer detects the bug, or if the lab no longer has that test and seed
-// by default.
+// A bug's row in verdicts.txt names a test and a seed that detect the bug. repeatRowRun executes that run, and returns
+// the test's result. It returns nil if the run no longer detects the bug, or is no longer among the lab's default
+// runs.
 func repeatRowRun(t *testing.T, p *grader.Program, row verdicts.Row) *grader.TestResult {
 	part, test, seed, ok := row.Run()
 	runs, err := p.Runs(grader.Spec{})
@@ -256,7 +256,8 @@ func repeatRowRun(t *testing.T, p *grader.Program, row verdicts.Row) *grader.Tes
 }
 
 // search grades a planted bug, and returns the first failing test. If no test fails, it returns the first test with
-// advice, or nil. If Bug.Part is set, only that part of the lab is graded, because students run one part at a time.
+// advice (a remark that costs no points), or nil. If Bug.Part is set, only that part of the lab is graded, because
+// students run one part at a time.
 func (f fixture) search(t *testing.T, p *grader.Program) (advice *grader.TestResult) {
 	for _, part := range p.Lab().Parts {
 		if f.bug.Part != "" && f.bug.Part != part.Name {
@@ -275,8 +276,9 @@ func (f fixture) search(t *testing.T, p *grader.Program) (advice *grader.TestRes
 	return advice
 }
 
-// findFailureAndAdvice grades a program, and returns the first failing test and the first passing test with advice.
-// Either may be nil. It also checks the explanation of every failure against the run's trace.
+// findFailureAndAdvice grades a program, and returns the first failing test and the first passing test with advice (a
+// remark that costs no points). Either may be nil. It also checks the explanation of every failure against the run's
+// trace.
 func findFailureAndAdvice(t *testing.T, p *grader.Program, s grader.Spec) (failed, advised *grader.TestResult) {
 	// Go backward, so that the earliest tests are assigned last.
 	for _, part := range slices.Backward(mustGrade(t, p, s).Parts) {
@@ -321,8 +323,9 @@ func (f fixture) checkUnwritten(t *testing.T, result *grader.TestResult) {
 	}
 }
 
-// judgeBug returns the table row for a planted bug, without the fields Line and Rule. The parameter `found` is the
-// test that detected the bug, or nil. If the bug lists expected properties, the violated property must be one of them.
+// judgeBug returns a planted bug's row for verdicts.txt, without the fields Line and Rule. The parameter `found` is
+// the test that detected the bug, or nil. If the bug lists expected properties, the violated property must be one of
+// them.
 func (f fixture) judgeBug(t *testing.T, p *grader.Program, found *grader.TestResult) verdicts.Row {
 	row := verdicts.Row{Program: f.name, Result: verdicts.Missed}
 	if found == nil {
@@ -331,8 +334,8 @@ func (f fixture) judgeBug(t *testing.T, p *grader.Program, found *grader.TestRes
 
 	row.Result = verdicts.Fails
 	if p.Lab().EnforceAdvice(found).Failure == nil {
-		// The test would pass even if advice cost points, so no property was violated. The report only mentions an
-		// action that Raft forbids (a "wrong step").
+		// EnforceAdvice turns even harmless violations into failures, so no property was violated. The report only
+		// mentions an action that Raft forbids (a "wrong step").
 		run := found.Runs[slices.IndexFunc(found.Runs, func(r grader.RunResult) bool { return r.WrongSteps != nil })]
 		row.Result = verdicts.Advice
 		row.Detail = verdicts.Caught(found.Part, found.Name, run.Seed, "wrong step")
@@ -351,8 +354,8 @@ func (f fixture) judgeBug(t *testing.T, p *grader.Program, found *grader.TestRes
 	return row
 }
 
-// judgeCause returns the reported source line and the diagnosis rule for a planted bug's table row. It also checks two
-// causes against the run's trace: the preliminary cause that the grading itself reported, and the cause that
+// judgeCause returns the source line and the diagnosis rule that the grader reports for a planted bug. It also checks
+// two causes against the run's trace: the preliminary cause that the grading itself reported, and the cause that
 // grader.FindCauses finds afterward.
 func (f fixture) judgeCause(t *testing.T, p *grader.Program, found *grader.TestResult, lines *lineStats) (line, rule string) {
 	if found == nil {
@@ -394,7 +397,8 @@ func newShrinkStats(t *testing.T) *shrinkStats {
 	return s
 }
 
-// add shrinks the failing run of the given test, and counts the outcome. It does nothing without the flag -shrink.
+// add reduces the failing run of `found` to a small scenario, and counts whether that scenario is short. It does
+// nothing without the flag -shrink.
 func (s *shrinkStats) add(t *testing.T, p *grader.Program, found *grader.TestResult) {
 	if !*shrinkFlag || found == nil || found.Failure == nil {
 		return

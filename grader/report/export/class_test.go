@@ -10,8 +10,8 @@ import (
 	"github.com/raftlab/raftlab/grader"
 )
 
-// sampleClass returns the sheets of 20 students. Every fourth student violates Election Safety, one violates Log
-// Matching, and one submitted nothing.
+// sampleClass returns the results of 20 students. Every fourth student's code violates Election Safety, s03's violates
+// Log Matching, and s19 submitted nothing.
 func sampleClass(lang string) []*Sheet {
 	var sheets []*Sheet
 	for i := range 20 {

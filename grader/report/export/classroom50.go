@@ -36,13 +36,14 @@ type (
 	}
 )
 
-// WriteClassroom50 writes a sheet as the result.json of Classroom 50. Classroom 50's runner passes the student and the
-// assignment in environment variables, which the function getenv looks up. The parameter `committed` is the time of
-// the graded commit. If the submission was not graded, WriteClassroom50 writes nothing and returns [ErrUngraded], so
-// that the runner reports an error.
+// WriteClassroom50 writes one student's results as the result.json of Classroom 50. Classroom 50's runner passes the
+// student and the assignment in environment variables, which the function getenv looks up. The parameter `committed`
+// is the time of the graded commit. If the submission was not graded, WriteClassroom50 writes nothing and returns
+// [ErrUngraded], so that the runner reports an error.
 //
-// Classroom 50 accepts only whole numbers as scores. Each test's maximum is rounded up or down so that the maximums
-// add up to the rounded total. A passing test gets its maximum, and the points of other tests are rounded down.
+// Classroom 50 accepts only whole numbers as scores. Each test's maximum is rounded up or down to preserve the total,
+// so three tests worth 3.33 points become 3, 4 and 3. A passing test gets its maximum, and the points of other tests
+// are rounded down.
 func WriteClassroom50(w io.Writer, s *Sheet, getenv func(string) string, committed time.Time) error {
 	if s.State == Ungraded {
 		return ErrUngraded

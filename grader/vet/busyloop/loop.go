@@ -104,9 +104,8 @@ func hasBreakTarget(parents []ast.Node) bool {
 	return false
 }
 
-// addGuards collects the variables that guard a statement. parents are the nodes that enclose the statement. The
-// variables in their if conditions and switch tags are added to the set exits. addGuards reports whether any of the
-// parents runs its body conditionally.
+// addGuards takes the nodes that enclose a statement, such as a break. It adds the variables in their if conditions
+// and switch tags to the set `exits`, and reports whether the statement runs only conditionally.
 func (c *checker) addGuards(exits variables, parents []ast.Node) (guarded bool) {
 	for _, p := range parents {
 		switch p := p.(type) {
@@ -200,8 +199,8 @@ func (l *loop) findWaitGuards() {
 	})
 }
 
-// canSpin reports whether there is a path through the loop, back to its start, that neither waits
-// nor makes progress.
+// canSpin reports whether an iteration of the loop can finish without waiting, and without changing a variable that
+// the loop's conditions test.
 func (l *loop) canSpin(g *cfg.CFG) bool {
 	var head, body *cfg.Block
 	for _, b := range g.Blocks {
@@ -268,8 +267,8 @@ func (l *loop) waitsOrProgresses(n ast.Node) bool {
 	return false
 }
 
-// blockWaitsOrProgresses reports whether a basic block may wait or makes progress. The body of an inner loop is
-// assumed to run at least once.
+// blockWaitsOrProgresses reports whether a basic block may wait, or changes a variable that the loop's conditions
+// test. The body of an inner loop is assumed to run at least once.
 func (l *loop) blockWaitsOrProgresses(b *cfg.Block) bool {
 	for _, n := range b.Nodes {
 		if l.waitsOrProgresses(n) {

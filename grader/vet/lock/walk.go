@@ -43,8 +43,8 @@ func (s *State) clone() *State {
 	}
 }
 
-// merge combines s with t, the state on another path to the same point. s.Must becomes the intersection of both
-// states' sets, and the other fields become unions. merge reports whether s changed.
+// merge combines s with the state on another path to the same point. s.Must becomes the intersection of both states'
+// sets, and the other fields become unions. merge reports whether s changed.
 func (s *State) merge(other *State) (changed bool) {
 	for name := range s.Must {
 		if _, ok := other.Must[name]; !ok {
@@ -132,8 +132,8 @@ func successor(b *cfg.Block, i int) *cfg.Block {
 		return next
 	}
 
-	// Succs[0] is the branch for a true condition. The variable holds is the value that the shared expression, such as
-	// ok, has on branch i.
+	// Both blocks test the same expression, such as ok. `holds` is its value on branch i. Succs[0] is the branch for a
+	// true condition.
 	if holds := (i == 0) == firstPositive; holds == secondPositive {
 		return next.Succs[0]
 	}

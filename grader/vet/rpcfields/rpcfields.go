@@ -25,7 +25,7 @@ var Analyzer = &analysis.Analyzer{
 type checker struct {
 	pass     *analysis.Pass
 	reported map[types.Object]bool // the fields that already have a finding
-	checked  map[types.Type]bool   // the types already visited, which ends the search in recursive types
+	checked  map[types.Type]bool   // the types already visited, so that a recursive type doesn't loop forever
 }
 
 func run(pass *analysis.Pass) (any, error) {
@@ -74,8 +74,8 @@ func (c *checker) checkValue(call *ast.CallExpr, value ast.Expr, use i18n.Text) 
 	}
 }
 
-// checkType reports the unexported fields of t and of the types that t contains. The last argument is a phrase for the
-// message that describes what happens to the value, such as "is sent".
+// checkType reports the unexported fields of t and of the types that t contains. The parameter `use` says what happens
+// to the value, such as "is sent", and becomes part of the message.
 func (c *checker) checkType(call *ast.CallExpr, t types.Type, use i18n.Text) {
 	if c.checked[t] {
 		return

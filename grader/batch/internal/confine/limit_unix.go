@@ -50,9 +50,9 @@ func KillTree(c *exec.Cmd) {
 	c.Cancel = func() error { return syscall.Kill(-c.Process.Pid, syscall.SIGKILL) }
 }
 
-// overCPU reports whether a process was killed for exceeding its CPU time. The kernel measures that time in clock
-// ticks, and on a busy machine it may kill a process too early. So overCPU also returns true for a SIGKILL after three
-// quarters of the limit.
+// overCPU reports whether a process was killed for exceeding lim.CPU. The kernel measures CPU time in clock ticks, and
+// on a busy machine it may kill a process too early. So a SIGKILL counts once the process has used three quarters of
+// lim.CPU.
 func overCPU(state *os.ProcessState, lim Limits) bool {
 	if state == nil {
 		return false

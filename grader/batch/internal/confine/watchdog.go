@@ -13,7 +13,8 @@ func Unlimited() (memory, cpu bool) { return lacksMemory, lacksCPU }
 
 const watchInterval = 250 * time.Millisecond
 
-// The watchdog prints one of these messages before it exits the process. Died recognizes them in stderr.
+// If a process exceeds its memory or CPU limit, startWatchdog prints one of these messages and exits. The function
+// Died recognizes them in the process's stderr.
 const (
 	outOfMemoryMessage = "fatal error: out of memory"
 	outOfCPUMessage    = "fatal error: out of processor time"

@@ -115,8 +115,7 @@ func LastChange(ctx context.Context, repo, commit, sub string) time.Time {
 	return time.Unix(int64(seconds), 0).UTC()
 }
 
-// SameCode reports whether two submissions differ only in files that can't affect the build, such as a README. The
-// second argument is the later submission.
+// SameCode reports whether two submissions differ only in files that can't affect the build, such as a README.
 func SameCode(earlier, later *Files) bool {
 	for _, name := range slices.Concat(earlier.names(), later.names()) {
 		_, inEarlier := earlier.entries[name]

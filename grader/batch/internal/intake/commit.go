@@ -158,8 +158,9 @@ func (g *gitCommand) stop() {
 	g.cmd.Wait()
 }
 
-// importFile adds one file to t. line is the file's line from git ls-tree, "MODE TYPE OBJECT\tNAME". g must be running
-// "git cat-file --batch", which supplies the contents. The file's size is subtracted from the byte budget *left.
+// importFile adds one file to imp. line is the file's line from git ls-tree, "MODE TYPE OBJECT\tNAME". g must be
+// running "git cat-file --batch", which supplies the contents. *left is the number of bytes that may still be read,
+// and is reduced by the file's size.
 func (g *gitCommand) importFile(imp *importer, line string, left *int64) error {
 	what, name, _ := strings.Cut(line, "\t")
 	words := strings.Fields(what)
@@ -177,7 +178,7 @@ func (g *gitCommand) importFile(imp *importer, line string, left *int64) error {
 	case words[0] == submodule:
 		return nil
 	case words[0] != link && !IsSource(name):
-		return imp.add(name, entry{})
+		return imp.add(name, entry{}) // keep only the file's name
 	}
 
 	// Request the object. git replies with the line "OBJECT TYPE SIZE", the contents, and a newline.

@@ -2,6 +2,7 @@ package policy
 
 import "testing"
 
+// Kept returns the fraction of the points that a late submission keeps. PerDay is the daily penalty in percent.
 func TestKept(t *testing.T) {
 	for _, c := range []struct {
 		name string

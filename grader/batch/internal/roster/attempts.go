@@ -19,19 +19,19 @@ import (
 // command.) The occurrences are first grouped by author and code. Each group is then split by submission time, and
 // each resulting attempt is given to all members of its team.
 
-// An occurrence is one appearance of submitted code in a ledger entry. Later downloads repeat earlier submissions, so
-// one attempt can have several occurrences.
+// An occurrence is one appearance of submitted code in the input of a "grade batch" command. Each download of the
+// class's submissions repeats the earlier ones, so one attempt can have several occurrences.
 type occurrence struct {
 	*ledger.Attempt
-	entry         int        // the index in builder.log
-	download      string     // the ledger.File.Contents of the file that contains the code
+	entry         int        // the command's index in builder.log
+	download      string     // a hash of the input file that contains the code
 	canvasFileID  uint64     // increases with each upload to Canvas; 0 for other systems
 	reverted      bool       // the file changed back to code that was seen before
 	authorMention *mention   // nil if the submission is named after a team
 	author        *Student   // nil if the submission is named after a team
 	group         *group     // the submitter's group at that time; nil if there is none or it is ambiguous
-	reported      timeReport // the submission time according to the files of the same entry
-	misreadHashes []string   // the code hashes of the occurrences that dropMisread replaced with this one
+	reported      timeReport // the submission time according to the files of the same command
+	misreadHashes []string   // hashes of wrongly read copies of this submission, which dropMisread removed
 }
 
 // findCanvasFileID returns the highest Canvas file ID among the files of an attempt, or 0 if there is none. In
@@ -58,13 +58,13 @@ func findCanvasFileID(a *ledger.Attempt) (n uint64) {
 	return n
 }
 
-// A codeVersion is a group of occurrences with the same code and author. It becomes one attempt, or several if the
-// author submitted the same code again.
+// A codeVersion collects all appearances of the same code by the same author in the input files. It becomes one
+// attempt, or several if the author submitted the same code again.
 type codeVersion struct{ occurrences []*occurrence }
 
 // Attempt is code that a student or a team submitted at one time. Teammates share it.
 type Attempt struct {
-	*occurrence // the occurrence that determines the team, chosen by primaryOccurrence
+	*occurrence // of the code's appearances in the input, the one that determines the team
 	// Label identifies the attempt in the course file. It is the first 8 digits of the code's hash, with a suffix such
 	// as "-2" if the same code was submitted before.
 	Label    string
@@ -73,13 +73,12 @@ type Attempt struct {
 	TeamSet  bool       // SetTeam was called
 	// TimeApart means that the instructor passed the code and its submission time in separate commands.
 	TimeApart bool
-	// FollowedUp means that there is an ordinary reason for TimeApart. The code came from a source without times
-	// (Canvas, or a single student's file), and the instructor supplied the time in a roster file in the very next
-	// input.
+	// FollowedUp marks the expected case of TimeApart. The code came from a source without times (Canvas, or a single
+	// student's file), and the instructor's very next input was a roster file with the time.
 	FollowedUp bool
 
-	occurrences []*occurrence // in log order
-	firstEntry  int           // the index of the first entry that contains the attempt
+	occurrences []*occurrence // all appearances of the code in the input, oldest first
+	firstEntry  int           // the ledger index of the first command whose input contains the attempt
 	submitTime  timeReport    // zero if the time is unknown
 }
 
@@ -89,7 +88,7 @@ func (a *Attempt) When() ledger.Stamp { return a.submitTime.stamp }
 // TimeSource returns the file that provided the submission time.
 func (a *Attempt) TimeSource() string { return a.submitTime.source }
 
-// EntryIndex returns the index of the ledger entry that determines the attempt's team.
+// EntryIndex returns the ledger index of the command whose input determines the attempt's team.
 func (a *Attempt) EntryIndex() int { return a.entry }
 
 // Author returns the student who submitted the attempt, or nil if the submission is named after a team.
@@ -197,7 +196,7 @@ func (s *Student) sortAttempts() {
 	s.Attempts = sortBySubmission(s.Attempts)
 }
 
-// groupByCode groups the readable occurrences by author and code.
+// groupByCode groups the submissions in all input files by author and code. It skips those that could not be read.
 func (b *builder) groupByCode() (all []*codeVersion) {
 	type key struct {
 		author           *Student
@@ -227,7 +226,8 @@ func (b *builder) groupByCode() (all []*codeVersion) {
 	return all
 }
 
-// mayRepeat reports whether o can be the same submission as an older occurrence with the same submitter name and code.
+// mayRepeat reports whether o and old can be the same submission, downloaded twice. The caller has checked that they
+// have the same submitter name and code.
 func (o *occurrence) mayRepeat(old *occurrence) bool {
 	if o.canvasFileID != 0 && old.canvasFileID != 0 {
 		return o.canvasFileID == old.canvasFileID
@@ -248,7 +248,7 @@ func (v *codeVersion) splitIntoAttempts() (all []*Attempt) {
 			return o.reported.isKnown() && a.submitTime.at.Equal(o.reported.at)
 		})
 		if i < 0 {
-			// No attempt has this time. The occurrence either starts a new attempt, or repeats the last one and may
+			// No attempt has o's submission time. So o either starts a new attempt, or repeats the last one and may
 			// correct its time.
 			i = len(all) - 1
 			if i < 0 || o.isResubmission(all[i]) {
@@ -275,7 +275,7 @@ func (o *occurrence) isResubmission(a *Attempt) bool {
 	case o.canvasFileID != 0:
 		// Each upload to Canvas has a new file ID, so groupByCode already separated resubmissions.
 		return false
-	case o.isPinned() && first.isPinned():
+	case o.isPinned() && first.isPinned(): // both name a Git commit
 		return o.Commit != first.Commit
 	case !o.reported.isKnown() || !a.submitTime.isKnown():
 		// Without times, a resubmission is only visible if the file contained other code in between.
@@ -305,7 +305,7 @@ func (b *builder) assignToTeam(a *Attempt) {
 		owners = []*Student{a.author}
 	}
 
-	n := 0 // the highest number of attempts with this code, over all owners
+	n := 0 // the most attempts with this code that any of the owners has
 	for _, s := range owners {
 		if i := slices.IndexFunc(s.Attempts, a.isTeammateCopy); i < 0 {
 			s.Attempts = append(s.Attempts, a)
@@ -349,7 +349,8 @@ func (a *Attempt) supersedes(duplicate *Attempt) bool {
 	return a.coversWholeTeam(duplicate.occurrence) || addsTime
 }
 
-// coversWholeTeam reports whether o counts for a whole team, while x, which has the same code, is one member's copy.
+// coversWholeTeam compares two copies of the same code. It reports whether o counts for the whole team, and x for only
+// one member.
 func (o *occurrence) coversWholeTeam(x *occurrence) bool { return x.MemberCopy && !o.MemberCopy }
 
 // Attempt returns the student's attempt with the given label, or nil. It also accepts a prefix of the code's hash with

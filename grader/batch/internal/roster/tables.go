@@ -16,23 +16,24 @@ import (
 type Book struct {
 	*ledger.Table
 	Students []*Student // parallel to Rows; nil for a person who is not enrolled
-	InLast   bool       // the newest command with input files passed this grade book
+	InLast   bool       // this grade book is among the files that the instructor passed most recently
 	Merged   bool       // the grade book comes from another results folder
 }
 
-// An Extension is a student's extended deadline according to one version of a table.
+// An Extension is a student's extended deadline according to one version of a table (a roster file or a grade book).
 type Extension struct {
 	Until ledger.Stamp   // the new deadline; zero if this version drops an earlier extension
 	All   []ledger.Stamp // Until, followed by the student's other extensions in the same roster file
 	From  string         // the table's path or, for a grade book, its system, such as "Moodle"
 	// Resubmitted means that the student may have submitted again since the previous version of the table.
 	Resubmitted bool
-	Legacy      bool // the table comes from a ledger entry of format 1
+	Legacy      bool // an earlier release stored the table, in ledger format 1
 
 	submitted time.Time // the submission time in the same row, or zero; used to recognize an older export
 }
 
-// An inputTable is a table as passed in one ledger entry.
+// An inputTable is a roster file or a grade book that the instructor passed to one "grade batch" command. Each command
+// has one entry in builder.log.
 type inputTable struct {
 	*ledger.Table
 	entry           int        // the index in builder.log
@@ -42,9 +43,9 @@ type inputTable struct {
 	droppedStudents []*Student // the students deleted since the previous version of this roster file
 }
 
-// isDisplaced reports whether t is a grade book that was superseded by the grade book of a different assignment. In
-// that case, the instructor can make t current again by passing it once more. Normally an old export must not become
-// current, because it lacks the grades that were entered since.
+// isDisplaced reports whether t is a grade book, and the instructor later passed the grade book of a different
+// assignment. Passing t again then switches back to t. In all other cases, an old export must not replace a newer one,
+// because it lacks the grades that were entered since.
 func (b *builder) isDisplaced(t *inputTable) bool {
 	if t.Book == nil {
 		return false
@@ -58,9 +59,9 @@ func (b *builder) isDisplaced(t *inputTable) bool {
 	return false
 }
 
-// isOtherAssignment reports whether two grade books belong to different assignments. In Canvas, the sign is that the
-// later grade book lacks a column of the old one, which happens with the export of another course. In Moodle, the sign
-// is that the same students have different numbers.
+// isOtherAssignment reports whether two grade books belong to different assignments. In Canvas, they do if the later
+// one lacks a column of the old one, as the export of another course would. In Moodle, they do if the same students
+// have different participant numbers.
 func isOtherAssignment(old, later *inputTable) bool {
 	if old.Book.System == lms.Canvas {
 		isMissing := func(header string) bool { return !slices.Contains(later.Book.Rows[0], header) }
@@ -78,7 +79,8 @@ func isOtherAssignment(old, later *inputTable) bool {
 		slices.ContainsFunc(later.Rows, func(r ledger.Row) bool { return names[r.Name] })
 }
 
-// applyTables applies all tables in log order, and finds the repeated tables that newer ones override.
+// applyTables applies all roster files and grade books, oldest first. If the latest command passed an old file again,
+// although a newer file overrides it, the old file is listed in b.Overruled.
 func (b *builder) applyTables() {
 	versions := make(map[string]*inputTable) // the latest version of each roster file, by pathKey
 	for i, t := range b.inputTables {
@@ -110,8 +112,9 @@ func (t *inputTable) students() map[*Student]bool {
 	return all
 }
 
-// findDropped returns the students who were deleted from t since its previous version, which may be nil. If the two
-// versions share no student, they are the rosters of different course sections, and the result is nil.
+// findDropped returns the students who are in `old`, the previous version of the roster file t, but not in t. old may
+// be nil. If the two versions share no student, they are the rosters of different course sections, and the result is
+// nil.
 func (t *inputTable) findDropped(old *inputTable) (gone []*Student) {
 	if old == nil {
 		return nil
@@ -129,8 +132,8 @@ func (t *inputTable) findDropped(old *inputTable) (gone []*Student) {
 	return gone
 }
 
-// overrules reports whether t takes precedence over an older table. For that, the two tables must share a student.
-// They must also both contain groups, or be grade books of the same system.
+// overrules reports whether t takes precedence over an older table. It does if they share a student, and either both
+// assign groups, or both are grade books of the same system, such as Moodle.
 func (t *inputTable) overrules(old *inputTable) bool {
 	sameSystem := t.Book != nil && old.Book != nil && t.Book.System == old.Book.System
 	bothHaveGroups := t.Grouping != "" && old.Grouping != ""
@@ -220,14 +223,16 @@ func (b *builder) applyTable(t *inputTable) {
 		b.Books = slices.Insert(b.Books, 0, book)
 	}
 	for _, x := range b.Books {
-		// A repeated export is not added to b.Books again, so find its earlier copy by the hash, and set InLast there.
+		// Mark the grade books that the latest command passed. Compare hashes, because b.Books has only the earlier
+		// copy of a file that was passed twice.
 		if !x.InLast && t.entry == b.lastInput {
 			x.InLast = x.Hash() == t.Hash()
 		}
 	}
 }
 
-// listedExtensions returns the extensions in all rows of each student, or nil for a grade book.
+// listedExtensions returns each student's extended deadlines in a roster file, where a student may have several rows.
+// It returns nil if t is a grade book.
 func (t *inputTable) listedExtensions() map[*Student][]ledger.Stamp {
 	if t.Book != nil {
 		return nil
@@ -245,8 +250,8 @@ func (t *inputTable) listedExtensions() map[*Student][]ledger.Stamp {
 	return all
 }
 
-// lastExtension returns the student's latest extension from one table, which is identified as in Extension.From. It
-// returns the zero value if there is none.
+// lastExtension returns the student's latest extension from one source, or the zero value. The parameter `from` is the
+// path of a roster file, or a system such as "Moodle".
 func (s *Student) lastExtension(from string) (last Extension) {
 	for _, x := range s.Extensions {
 		if x.From == from {
@@ -268,7 +273,8 @@ func (s *Student) extensionIn(row *ledger.Row, from string) ledger.Stamp {
 	return row.Extension
 }
 
-// recordExtension adds e to s.Extensions if it grants an extension, or ends one that the same table granted.
+// recordExtension adds e to s.Extensions if it grants an extension. If e.Until is zero, e is added only if it cancels
+// an earlier extension from the same source.
 func (s *Student) recordExtension(e Extension) {
 	before := s.lastExtension(e.From)
 	olderExport := !e.submitted.IsZero() && e.submitted.Before(before.submitted)

@@ -19,7 +19,7 @@ import (
 type engine struct {
 	name   string
 	probes bool // whether to instrument the module so that it records the executed code
-	// run executes the first n programs in the module.
+	// run takes a module that bundles many test programs, and executes the first n of them.
 	run func(wasm []byte, n int) ([]Outcome, error)
 }
 
@@ -123,8 +123,8 @@ func runEverywhere(t *testing.T, engines []engine, programs []Program, check fun
 		t.Fatal(err)
 	}
 
-	// Fuel is compared only between engines that run the same module. first[true] has the baseline outcomes for the
-	// instrumented module, and first[false] for the plain module.
+	// Each engine must use as much fuel as the first engine that ran the same module. first[true] holds that engine's
+	// outcomes for the module with probes, and first[false] for the plain module.
 	first := map[bool][]Outcome{}
 	for _, e := range engines {
 		wasm := m.Wasm

@@ -126,7 +126,7 @@ type Outcome struct {
 	Fuel   int64  // the computation that the sandbox counted; 0 in native runs
 }
 
-// NoEnd is the fault of a program that still waits or runs when its time is up.
+// NoEnd is the value of Outcome.Fault for a program that did not finish in time.
 const NoEnd = "no end"
 
 // programOutput returns the text between beginLine and endLine.

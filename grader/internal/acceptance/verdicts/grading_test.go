@@ -15,6 +15,9 @@ func mustParse(t *testing.T, text string) *Table {
 	return table
 }
 
+// Fits compares a partial grading with a program's expected result, its "row". The row "p passes 10 5" says that
+// program p earns 10 points in part a and 5 in part b. "p fails a/x 2 Memory" says that it violates the property
+// Memory in test a/x with seed 2.
 func TestSomeRunsMustFitTheRow(t *testing.T) {
 	all := []Run{{"a", "x", 1}, {"a", "x", 2}, {"a", "y", 1}, {"b", "z", 1}}
 	firstSeed := all[:1]
@@ -88,7 +91,8 @@ func TestSampleHasEachTraitOnce(t *testing.T) {
 		}
 		return "raft"
 	}
-	// The first and the third row have no test, property, rule or folder that the second row doesn't cover.
+	// Bugs 1 and 3 are left out. Bug 2 already covers their test, property, diagnosis rule (in parentheses) and
+	// folder.
 	want := slices.Concat(rows[1:2], rows[3:])
 	if got := Sample(rows, labOf); !slices.Equal(got, want) {
 		t.Errorf("want %v, got %v", want, got)

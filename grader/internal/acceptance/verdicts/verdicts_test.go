@@ -6,6 +6,9 @@ import (
 	"testing"
 )
 
+// A row such as "p fails a/b 1 Memory" says that program p violates the property Memory in test a/b with seed 1. In
+// each case, `old` is the stored row, and `got` is the new result. `ideal` is Fails for a buggy program, and Passes
+// for a correct one. A worse result is accepted only if the stored row has it too, with a reason after #.
 func TestUpdateRefusesRegressions(t *testing.T) {
 	for _, c := range []struct {
 		name, old, got string

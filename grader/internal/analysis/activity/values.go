@@ -15,7 +15,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// formatValues describes the fields that the statement at a trace position reads or changes, with their values.
+// formatValues returns the values of the fields that a statement reads or changes, as in "args.Term=2 rf.term: 1→2".
+// The parameter `at` is the statement's index in the execution trace.
 func (r *reader) formatValues(seg *segment, at int) string {
 	var texts []string
 	r.Statement(at).Inspect(func(n ast.Node) {
@@ -122,8 +123,8 @@ func (r *reader) formatServerField(e *ast.SelectorExpr, at int) string {
 	return name + "=" + old
 }
 
-// selects reports whether a selector relative to the server, such as "config.Num", refers to v. The selector may omit
-// the name of an embedded struct.
+// selects reports whether a selector refers to the variable v. The selector lacks the receiver, so it is "config.Num"
+// for kv.config.Num. It may also omit the name of an embedded struct.
 func (r *reader) selects(selector string, v exectrace.Variable) bool {
 	declares := func(path string) bool {
 		first, _, _ := strings.Cut(path, ".")
@@ -135,9 +136,9 @@ func (r *reader) selects(selector string, v exectrace.Variable) bool {
 	return name == selector || (promoted == selector && !declares(name) && !declares(selector))
 }
 
-// valuesAround returns the value of v before and after the statement at a trace position. Variables are read only
-// between basic blocks, so a change must be attributed to one of the block's statements. The result `certain` is false
-// if that isn't possible.
+// valuesAround returns the value of v before and after the statement at trace index `at`. The tracer reads variables
+// only between basic blocks, so this method must work out which of the block's statements changed v. The result
+// `certain` is false if it can't.
 func (r *reader) valuesAround(v exectrace.Variable, at int) (before, after exectrace.Version, certain bool) {
 	first, last := at, at
 	for r.Marks[first].InBlock {
@@ -163,8 +164,8 @@ func (r *reader) valuesAround(v exectrace.Variable, at int) (before, after exect
 	case len(writers) != 1:
 		return before, after, writers == nil && before.At == after.At
 	case writers[0] < at:
-		// An earlier statement assigned to v. If v didn't change, the compiler may have moved the store to the next
-		// block.
+		// An earlier statement of the block assigned to v. If the trace shows no change, the value is uncertain,
+		// because the compiler may have moved the store to the next block.
 		return after, after, before.At != after.At
 	case writers[0] > at:
 		return before, before, true
@@ -172,7 +173,7 @@ func (r *reader) valuesAround(v exectrace.Variable, at int) (before, after exect
 	return before, after, true
 }
 
-// lastBoot returns the trace position of the node's last start or restart before the given position, or 0.
+// lastBoot returns the trace index of the node's last start or restart before index `at`, or 0.
 func (r *reader) lastBoot(at int) int {
 	i, _ := slices.BinarySearch(r.boots, at)
 	if i == 0 {

@@ -21,8 +21,9 @@ import (
 // allElements is passed instead of an element index to select the whole variable.
 const allElements = -1
 
-// findChange returns the trace position of the last change of v, or of one element of v, up to the given position. A
-// restart that restores the same value is not a change. The result is -1 if the trace has no value for v.
+// findChange searches the execution trace backward from index `at`, and returns the index at which v, or the given
+// element of v, last changed. A restart that restores the same value is not a change. The result is -1 if the trace
+// has no value for v.
 func (r *replay) findChange(server int, v variable, element, at int) int {
 	versions := r.Versions(server, v, at)
 	for n := len(versions); n > 1; n-- {
@@ -39,8 +40,8 @@ func (r *replay) findChange(server int, v variable, element, at int) int {
 	return versions[0].At
 }
 
-// findWrite returns the trace position of the statement that last changed v, or one element of v, up to the given
-// position. A restart that restores the same value is not a change.
+// findWrite searches the execution trace backward from index `at` for the statement that last changed v, or the given
+// element of v. It returns the statement's index, or -1. A restart that restores the same value is not a change.
 func (r *replay) findWrite(server int, v variable, element, at int) int {
 	if changed := r.findChange(server, v, element, at); changed >= 0 {
 		return r.findWriteOfChange(v, changed)
@@ -48,8 +49,8 @@ func (r *replay) findWrite(server int, v variable, element, at int) int {
 	return r.Last(server, 0, at, r.setting(v))
 }
 
-// findWriteOfChange returns the trace position of the statement that caused a recorded change of v. The trace records
-// changes and statements separately, so they have to be matched.
+// The execution trace has separate entries for statements and for changes of variables. findWriteOfChange takes the
+// index of a change of v, and returns the index of the statement that caused it, or -1.
 func (r *replay) findWriteOfChange(v variable, changed int) int {
 	before := r.Version(int(r.Marks[changed].Server), v, changed-1).At
 	writeAt := r.findInGoroutine(changed, r.setting(v))
@@ -57,16 +58,16 @@ func (r *replay) findWriteOfChange(v variable, changed int) int {
 		return writeAt
 	}
 
-	// The assignment is usually at most maxDistance trace positions before the change. An assignment to a copy of the
-	// state may be further back, because the server stores the copy later.
+	// The assignment is usually at most maxDistance trace entries before the change. It may be further back if the
+	// program edits a copy of its state struct, and stores the copy later.
 	const maxDistance = 24
 	toCopy := r.stateStruct != "" && writeAt > before
 	if writeAt >= 0 && (changed-writeAt <= maxDistance || toCopy) {
 		return writeAt
 	}
 
-	// The trace may lack the assignment itself. Use another statement of a function that sets v in a copy of the
-	// state.
+	// If a function sets v in a copy of the state struct, the trace may lack that assignment. Use another statement of
+	// the same function instead.
 	if near := r.findInGoroutine(changed, r.inCopyOf(v)); near > before {
 		return near
 	}
@@ -80,8 +81,9 @@ func (r *replay) findWriteOfChange(v variable, changed int) int {
 	return r.findInGoroutine(changed, anything)
 }
 
-// showAssignment returns the lines for the assignment to v at trace position w: the source of the value, the
-// assignment itself, its callers, and the condition that guards it.
+// showAssignment returns the source lines that explain an assignment to v: where the value came from, the assignment
+// itself, its callers, and the condition that guards it. writeAt is the assignment's index in the execution trace, or
+// -1 if it is unknown.
 func (r *replay) showAssignment(v variable, writeAt int) []Line {
 	if writeAt < 0 {
 		return nil
@@ -94,7 +96,8 @@ func (r *replay) showAssignment(v variable, writeAt int) []Line {
 		r.showCall(r.findCaller(outer)))
 }
 
-// blameWrite returns a lineFinder for the assignment that gave v, or one element of v, its current value on s.
+// blameWrite returns a function that finds the source lines that gave v, or one element of v, its current value on
+// server s.
 func (r *replay) blameWrite(s *server, v variable, element int) lineFinder {
 	at := s.at
 	return func() []Line { return r.showAssignment(v, r.findWrite(s.id, v, element, at)) }
@@ -106,8 +109,8 @@ func (r *replay) showChange(server int, v variable, at int) []Line {
 	return append(r.showWrite(v, writeAt), r.showCall(r.findCaller(writeAt))...)
 }
 
-// maxSources limits the length of a backward slice. It is enough for about two helper functions, each with a parameter
-// and a result.
+// maxSources is the number of statements through which showSources follows a value back. It is enough for about two
+// helper functions, each with a parameter and a result.
 const maxSources = 5
 
 // showSources follows a value back through local variables, parameters, function results and RPC replies. It returns
@@ -133,8 +136,9 @@ func (r *replay) showSources(at int, value ast.Expr) (lines []Line) {
 	return lines
 }
 
-// findSource follows an expression back by one statement. It picks the first operand whose origin is in the trace, and
-// returns the trace position and the expression that computed that operand.
+// findSource follows an expression back by one statement. For example, after "n := len(log)", it leads from n+1 to
+// len(log). It uses the first operand whose origin is in the execution trace, and returns the trace index and the
+// expression of that origin, or -1 and nil.
 func (r *replay) findSource(at int, value ast.Expr) (int, ast.Expr) {
 	var parts []ast.Expr
 	switch v := value.(type) {
@@ -164,7 +168,8 @@ func (r *replay) findSource(at int, value ast.Expr) (int, ast.Expr) {
 }
 
 // findReplyWrite follows a field of a received reply, such as ConflictIndex, to the statement in the peer's handler
-// that set it. It skips the reply's term and success flag, because other rules check them when the reply is sent.
+// that set it. It returns that statement's trace index, or -1. It skips the reply's term and success flag, because
+// other diagnosis rules check them when the reply is sent.
 func (r *replay) findReplyWrite(at int, field string) int {
 	c := r.lastReply(at)
 	if c == nil || !slices.ContainsFunc(c.Reply().Others, func(f schema.Field) bool { return f.Name == field }) {
@@ -173,8 +178,7 @@ func (r *replay) findReplyWrite(at int, field string) int {
 	return r.Last(c.To, c.Arrived, c.Answered, r.settingField(field))
 }
 
-// lastReply takes the goroutine that runs at a trace position, and returns its most recent RPC that got a reply, or
-// nil.
+// lastReply returns the most recently answered RPC of the goroutine that is running at trace index `at`, or nil.
 func (r *replay) lastReply(at int) *schema.Call {
 	for i := at; i > r.bootOf(at); i-- {
 		rec := r.Record(i)
@@ -188,8 +192,9 @@ func (r *replay) lastReply(at int) *schema.Call {
 	return nil
 }
 
-// findDefinition returns the trace position and the expression that gave a local variable its value. For a parameter,
-// that is the argument in the caller.
+// findDefinition finds where a local variable got the value that it has at trace index `at`. It returns the
+// assignment's trace index and its right-hand side, or -1 and nil. For a parameter, it returns the call and the
+// argument.
 func (r *replay) findDefinition(at int, name string) (int, ast.Expr) {
 	s := r.Statement(at)
 	found := r.findPreceding(at, func(d *statement) bool {
@@ -207,8 +212,9 @@ func (r *replay) findDefinition(at int, name string) (int, ast.Expr) {
 	return found, r.Statement(found).Assigns(name)
 }
 
-// findResult returns the trace position and the first result of the return statement that ended method call c. It
-// skips trivial methods such as lastIndex, which consist of a single return without a comparison.
+// findResult finds the return statement that ended the method call c. It returns the statement's trace index and its
+// first expression, or -1 and nil. It skips trivial methods such as lastIndex, which consist of a single return
+// without a comparison.
 func (r *replay) findResult(at int, c *ast.CallExpr) (int, ast.Expr) {
 	returns := func(s *statement) bool {
 		n, ok := s.Node.(*ast.ReturnStmt)
@@ -241,9 +247,9 @@ func parameters(f *ast.FuncDecl) (names []string) {
 	return names
 }
 
-// showTests returns the conditions that depend on any of the given fields, the latest first. It considers the
-// conditions that the server evaluated at the trace positions [from, to], and follows the fields through local
-// variables and parameters.
+// showTests returns the source lines of the conditions that depend on any of the given fields, the latest first. It
+// considers the conditions that the server evaluated between the trace indexes `from` and `to`, inclusive. A condition
+// also counts if a field's value reaches it through local variables or parameters.
 func (r *replay) showTests(server, from, to int, fields ...string) []Line {
 	type local struct {
 		function string
@@ -331,7 +337,7 @@ func (r *replay) settingField(field string) filter {
 	return func(s *statement) bool { return r.fieldValue(s, field) != nil }
 }
 
-// showField returns the line that last set a field of a message before the given trace position, and the lines that
+// showField returns the source line that last set a message's field before trace index `at`, and the lines that
 // computed the value.
 func (r *replay) showField(at int, field string) []Line {
 	writeAt := r.findPreceding(at, r.settingField(field))
@@ -345,8 +351,9 @@ func (r *replay) showField(at int, field string) []Line {
 // showRequestField is like showField for a field of request c.
 func (r *replay) showRequestField(c *call, field string) []Line {
 	senderSets := func(name string) bool { return r.findInAncestors(c.Sent, r.settingField(name)) >= 0 }
-	// Show nothing if the sending goroutine or one of its ancestors built the request without setting the field.
-	// showField could find an assignment in another goroutine, but that would belong to a different request.
+	// Show nothing if the request was built without the field: the sending goroutine, or a goroutine that started it,
+	// set Term but not this field. showField could find an assignment in another goroutine, but that would belong to a
+	// different request.
 	if senderSets(c.request.Term.Name()) && !senderSets(field) {
 		return nil
 	}
@@ -364,7 +371,7 @@ func (r *replay) showFieldAndSend(c *call, field string) []Line {
 	return append(lines, r.show(roleSends, r.findSend(c))...)
 }
 
-// omitsField returns the trace position of the statement that built request c, and reports whether the given field was
+// omitsField returns the trace index of the statement that built request c, and reports whether the given field was
 // left unset. An assignment long before that statement doesn't count, because it belongs to an earlier request.
 func (r *replay) omitsField(c *call, field string) (built int, omits bool) {
 	built = r.findPreceding(c.Sent, func(s *statement) bool { return r.buildsMessage(s, c.request.Term.Name(), field) })
@@ -372,8 +379,8 @@ func (r *replay) omitsField(c *call, field string) (built int, omits bool) {
 	return built, built >= 0 && (set < 0 || r.afterPause(set) <= built)
 }
 
-// buildsMessage reports whether s builds a certain kind of message. s must contain a literal of a struct type that
-// declares `field`, and must set the field named by `key`, such as Term.
+// buildsMessage reports whether s contains a literal of a struct type that has `field`, and sets the field `key`. For
+// example, AppendEntriesArgs{Term: t} matches the key "Term" and the field "LeaderCommit".
 func (r *replay) buildsMessage(s *statement, key, field string) (builds bool) {
 	s.Inspect(func(n ast.Node) {
 		if literal, ok := n.(*ast.CompositeLit); ok {

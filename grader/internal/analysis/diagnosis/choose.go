@@ -1,7 +1,8 @@
 package diagnosis
 
-// This file chooses the cause of a failure among the findings that the rules reported for a run. A finding is either a
-// wrong step, which Raft forbids, or a stall, which is a mistake only if it persists.
+// The diagnosis rules may report many findings for a run. This file chooses one of them as the cause of the failure. A
+// finding is either an action that Raft forbids, or a lack of progress (a "stall"), which is a mistake only if it
+// persists.
 
 import (
 	"cmp"
@@ -11,8 +12,8 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A topic is a category of mistakes, or a bit set of such categories. Topics connect rules to failures: a rule can
-// explain a violated property only if they have a topic in common.
+// A topic is a category of mistakes, or a bit set of such categories. Each diagnosis rule has topics, and so has each
+// property. A rule can explain the violation of a property only if the two share a topic.
 type topic int
 
 const (
@@ -30,8 +31,8 @@ const (
 	blocked                      // Make or Start doesn't return
 )
 
-// topicsOf returns the topics that can explain the violation of a property, in order of preference. hasLeader is true
-// if the run ends with a leader.
+// topicsOf returns the categories of mistakes that can explain the violation of a property, in order of preference.
+// hasLeader is true if the run ends with a leader.
 func topicsOf(broken check.Property, hasLeader bool) []topic {
 	const forbidden = terms | votes | logs | snapshots
 	switch broken {
@@ -64,15 +65,16 @@ func topicsOf(broken check.Property, hasLeader bool) []topic {
 	return nil
 }
 
-// stallWindow is the period before the end of a run in which a stall must occur to explain the failure. It equals the
-// time that the lab's tests wait for a leader.
+// A lack of progress can explain a failure only if it occurs within stallWindow of the run's end. The lab's tests wait
+// equally long for a leader.
 const stallWindow = 5 * sim.Second
 
-// isLongAgo reports whether a trace position is too far from the end of the run to explain a lack of progress.
+// isLongAgo reports whether the event at trace index `at` happened too long before the end of the run to explain a
+// lack of progress.
 func (r *replay) isLongAgo(at int) bool { return r.End-r.Time(at) > stallWindow }
 
-// choose returns the finding that best explains a failure, or nil. The result `sure` is false if the finding is a
-// forbidden step, but nothing in the run links it to the failure.
+// choose returns the finding that best explains a failure, or nil. The result `sure` is false if the finding is an
+// action that Raft forbids, but nothing in the run links it to the failure.
 func (r *replay) choose(symptom Symptom) (f *finding, sure bool) {
 	slices.SortStableFunc(r.findings, func(a, b *finding) int { return cmp.Compare(a.at, b.at) })
 	found := slices.DeleteFunc(slices.Clone(r.findings), r.isHarmless)
@@ -93,8 +95,8 @@ func (r *replay) isHarmless(f *finding) bool {
 	return f.rule.isStall() && r.isLongAgo(f.at)
 }
 
-// isLinked reports whether the run connects finding f with the failure s. The parameter `all` lists the run's findings
-// in chronological order.
+// isLinked reports whether the mistake f plausibly led to the failure that `symptom` describes. The parameter `all`
+// lists the run's findings in chronological order.
 func (r *replay) isLinked(f *finding, symptom Symptom, all []*finding) bool {
 	switch {
 	case f.rule.isStall():
@@ -107,7 +109,8 @@ func (r *replay) isLinked(f *finding, symptom Symptom, all []*finding) bool {
 		return true
 	}
 
-	// A wrong step can block progress only if it keeps happening, so the rule's last finding must be recent.
+	// A forbidden action can block progress only if it keeps happening. So the same mistake must also occur near the
+	// end of the run.
 	for _, last := range slices.Backward(all) {
 		if last.rule == f.rule {
 			return !r.isLongAgo(last.at)
@@ -128,8 +131,8 @@ func (r *replay) hasTwoLeaders(term int64) bool {
 }
 
 // bestFinding tries the topics (categories of mistakes) in order, and returns a finding of the first topic that has
-// any, or nil. Within a topic, the earliest forbidden step wins. If there are only stalls, the rule that comes first
-// in the list `stalls` wins.
+// any, or nil. Within a topic, the earliest action that Raft forbids wins. If all findings only show a lack of
+// progress, their rules' order in the list `stalls` decides.
 func bestFinding(found []*finding, topics []topic) *finding {
 	for _, t := range topics {
 		var best *finding

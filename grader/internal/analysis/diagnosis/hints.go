@@ -24,8 +24,8 @@ func Hints(general []i18n.Text, explanation *timeline.Explanation, c *Cause) []i
 	return slices.Clone(general)
 }
 
-// HasHint reports whether the report should show the hint of the diagnosis rule that found c. It returns false if c
-// may be unrelated to the failure.
+// HasHint reports whether there is a specific hint for the cause c. The hint comes from the diagnosis rule that found
+// c. It doesn't count if c may be unrelated to the failure.
 func HasHint(c *Cause) bool { return c.Kind != kindUnrelated && !ruleNamed(c.Rule).hint.IsZero() }
 
 // The hints of the diagnosis rules. Each explains a requirement of Raft or of the lab, and claims nothing about the

@@ -6,6 +6,8 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
+// IsWrongStep reports whether a cause is an action that Raft forbids. It must decide by the Kind, and may use the
+// title only if there is no Kind.
 func TestWrongStepsAreRecognizedInAnyWording(t *testing.T) {
 	for _, c := range []struct {
 		kind, title string
@@ -13,7 +15,7 @@ func TestWrongStepsAreRecognizedInAnyWording(t *testing.T) {
 	}{
 		{kindWrong, "The first mistake", true},
 		{kindStall, "First wrong step", false},
-		{"", "First wrong step", true}, // as earlier releases stored it
+		{"", "First wrong step", true}, // earlier releases stored no Kind
 		{"", "Where progress stops", false},
 	} {
 		if got := IsWrongStep(&Cause{Kind: c.kind, Title: i18n.Verbatim(c.title)}); got != c.want {

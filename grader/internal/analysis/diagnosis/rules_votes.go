@@ -3,10 +3,12 @@ package diagnosis
 // This file contains the diagnosis rules about granting, saving and counting votes.
 //
 // A rule detects one kind of mistake while an execution trace is replayed. Each of its onX functions is called for one
-// kind of event on a server s, and calls r.report to add a finding. A finding is dropped if its isHarmless function
-// returns true after the replay. rule.go explains the other fields.
+// kind of event on a server s, and calls r.report to add a finding. r.report fills the message's first %d with the ID
+// of s. A finding is dropped if its isHarmless function returns true after the replay. rule.go explains the other
+// fields.
 //
-// The onWrongStep functions take a mistake that package observer already detected, and add its source lines.
+// The onWrongStep functions receive an action that Raft forbids, which package observer already detected. They add the
+// source lines.
 
 import (
 	"slices"
@@ -28,6 +30,8 @@ var votesIgnored = &rule{
 			"服务器 %d 在任期 %[4]d 得到了 %[3]d 台服务器中 %[2]d 台的选票，却没有成为领导者。",
 			countVoters(s.certainVoters[c.term()], s), r.Servers, c.term(),
 		).isHarmless = func() bool {
+			// The simulator may briefly pause the goroutine that counts the vote. Don't blame the server if the run or
+			// the term ended before such a pause would be over.
 			later := r.afterPause(c.Returned)
 			hadNoTime := later == len(r.Marks) || r.Number(s.id, r.Term, later) != c.term()
 			becameLeader := s.claimedTerms[c.term()] || s.actedTerms[c.term()] || r.leaderships[c.term()] != nil
@@ -39,15 +43,15 @@ var votesIgnored = &rule{
 // A logComparison compares the log of a candidate with the log of a server that answered its vote request.
 type logComparison struct {
 	before, after state     // the voter's state when the request arrived, and when it replied
-	understated   bool      // whether lastLogTerm is lower than the real term of the candidate's last entry
+	understated   bool      // whether the request's lastLogTerm is lower than the true value
 	older         bool      // whether the candidate's log is certainly less up-to-date
-	description   i18n.Text // a sentence about the last entries of both logs; empty if there are none
+	description   i18n.Text // a sentence about the last entries of both logs; empty if both logs are empty or unknown
 }
 
 // compareLogs compares the logs of the sender and the receiver of vote request c. It returns nil if the election is
 // already over, or if the logs cannot be compared reliably.
 func (r *replay) compareLogs(c *call) *logComparison {
-	if !c.isVote() || r.Term == "" {
+	if !c.isVote() || r.Term == "" { // "" means that the program's variable for the term is unknown
 		return nil
 	}
 
@@ -167,8 +171,8 @@ var secondVote = &rule{
 			return
 		}
 
-		// To choose the lines, find out what happened to the first vote: it was cleared, lost in a restart, or never
-		// recorded.
+		// The source lines to blame depend on what happened to the first vote: it was cleared, lost in a restart, or
+		// never stored in votedFor.
 		first := s.votes[term][0]
 		second := s.votes[term][len(s.votes[term])-1]
 		from := max(first.Sent, first.Answered)
@@ -178,8 +182,8 @@ var secondVote = &rule{
 
 		switch {
 		case cleared >= 0 && r.Vote == "":
-			// The votedFor variable was only guessed from its name. That is enough to choose lines, but not to claim
-			// in the message that the vote was cleared.
+			// An empty r.Vote means that the votedFor variable was only guessed from its name. That is enough to
+			// choose source lines, but not to claim in the message that the vote was cleared.
 			f.lines = func() []Line { return append(r.showChange(s.id, v, cleared), r.showChange(s.id, v, to)...) }
 		case cleared >= 0:
 			f.rule = voteForgotten
@@ -198,9 +202,9 @@ var secondVote = &rule{
 	},
 }
 
-// trackVote follows the votedFor variable of s between two trace positions, starting at a granted vote. The first
-// result reports whether the server stored that vote in the variable. The second result is the position at which the
-// server then cleared the vote, or -1. Clearing means storing a negative value; a restart doesn't count.
+// trackVote finds out what happened to a vote that s granted. It examines votedFor between the indexes `from` and `to`
+// of the execution trace. `recorded` reports whether the vote was stored in votedFor. `cleared` is the index at which
+// the server then set votedFor to a negative value, or -1 if it didn't. A restart doesn't count as clearing.
 func (r *replay) trackVote(s *server, vote *call, from, to int) (recorded bool, cleared int) {
 	isVote := func(h version) bool { return h.Element(0) == int64(vote.From) }
 	history := r.Versions(s.id, r.Named.Vote, to)

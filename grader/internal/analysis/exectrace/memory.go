@@ -89,12 +89,12 @@ func (m memory) follow(address uint64, r route) uint64 {
 // A cell holds the location and the latest value of one Variable.
 type cell struct {
 	name       Variable
-	listRoute  route  // leads from the server to the slice or map; nil for a single number
+	listRoute  route  // leads from the server to the slice or map; nil if the variable is in neither
 	stride     uint64 // size of a slice element in bytes; 0 for a map
-	valueRoute route  // leads to the number from the server, or from a slice element
+	valueRoute route  // leads to the value, starting at the server or at a slice element
 	kind       reflect.Kind
 	size       uint64
-	// optional is set for a type such as *int, whose nil reads as 0.
+	// optional is set for a pointer such as *int. A nil pointer is read as 0.
 	optional bool
 
 	value []int64 // never modified in place, because the Trace shares its elements
@@ -110,7 +110,7 @@ type cellFinder struct {
 }
 
 // findCells takes the address of an interface value that holds a pointer to the server. It returns the address of the
-// server struct, and a cell for each of its variables.
+// server struct, and the location (a cell) of each variable in that struct.
 func (m memory) findCells(at uint64) (server uint64, cells []*cell) {
 	f := cellFinder{memory: m, server: m.word(at + wordSize), serverType: m.elem(m.word(at))}
 	f.walk(f.serverType, cell{valueRoute: route{0}}, 0)
@@ -120,7 +120,8 @@ func (m memory) findCells(at uint64) (server uint64, cells []*cell) {
 // libraryPackage matches the import paths of packages whose structs hold none of the student's state.
 var libraryPackage = regexp.MustCompile(`(^|/)(sync|labrpc|tester1?|rand|log|slog|zap|logrus|os|context|time)$`)
 
-// walk adds a cell for each variable in a value of type t. c holds the name and the location of that value.
+// walk adds all variables inside a value to f.cells. t is the address of the value's type descriptor, and c holds the
+// value's name and location.
 func (f *cellFinder) walk(t uint64, c cell, depth int) {
 	f.visits++
 	tooMuch := f.visits > 20*maxCells || depth > maxDepth || len(f.cells) == maxCells
@@ -188,7 +189,8 @@ func (f *cellFinder) walkFields(t uint64, c cell, depth int) {
 	}
 }
 
-// read returns the cell's current number. from is the address of the server or, for a list, of one element.
+// read returns the variable's current value as a number. A string becomes a checksum. The parameter `from` is the
+// address of the server or, for a slice, of one element.
 func (c *cell) read(m memory, from uint64) int64 {
 	switch at := m.follow(from, c.valueRoute); {
 	case c.kind == reflect.String:
@@ -203,7 +205,7 @@ func (c *cell) read(m memory, from uint64) int64 {
 	return 0
 }
 
-// checksumBytes is the length of the prefix that Checksum covers.
+// Checksum looks only at the first checksumBytes bytes of a text.
 const checksumBytes = 32
 
 // Checksum returns the number that represents a string or a byte slice in a trace.
@@ -221,9 +223,9 @@ func (c *cell) update(m memory, server uint64) (changed bool, cost int) {
 	var buffer [mapGroupSize]int64
 	keep, tail := 0, buffer[:0]
 	switch {
-	case c.listRoute == nil:
+	case c.listRoute == nil: // a single value
 		tail = append(tail, c.read(m, server))
-	case c.stride == 0:
+	case c.stride == 0: // a map
 		tail = m.readSmallMap(m.word(m.follow(server, c.listRoute)), buffer[:])
 	default:
 		header := m.follow(server, c.listRoute)

@@ -233,8 +233,8 @@ func (s *Statement) Assigns(name string) ast.Expr {
 	return nil
 }
 
-// Sets returns the expression that the statement assigns to any field in v's path, or nil. For example, an assignment
-// to rf.log sets "log[].Term".
+// Sets returns the expression that the statement assigns to v, or nil. Any field in v's name counts: if v is
+// "log[].Term", an assignment to rf.log sets v.
 func (s *Statement) Sets(v Variable) ast.Expr {
 	for field := range strings.SplitSeq(string(v), ".") {
 		if value := s.Assigns("." + strings.TrimSuffix(field, "[]")); value != nil {
@@ -244,9 +244,9 @@ func (s *Statement) Sets(v Variable) ast.Expr {
 	return nil
 }
 
-// SetsOwn reports whether the statement assigns to the server's own variable v. It is stricter than Sets: only the
-// last field in v's path counts, and in a method the left side must mention the receiver. So reply.Term = rf.Term
-// doesn't count.
+// SetsOwn reports whether the statement assigns to the server's own variable v. It is stricter than Sets in two ways.
+// If v is "state.Term", only an assignment to the last field, Term, counts. And in a method, the left side must
+// mention the receiver, so reply.Term = 1 doesn't count.
 func (s *Statement) SetsOwn(v Variable) bool {
 	return slices.ContainsFunc(s.assignments, func(a assignment) bool {
 		if a.name != "."+v.Field() {

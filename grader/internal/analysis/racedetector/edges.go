@@ -21,7 +21,8 @@ import (
 // assigns to.
 type hooks struct{ entry, exit hook }
 
-// The names of the hooked functions in the kit, as plainName returns them.
+// The hooked functions of the kit (our support code inside the student's program). The names have the form that
+// plainName returns.
 const (
 	kitEvent     = "kit/guest.(*server).do"
 	kitOperation = "kit/guest.(*server).invoke"
@@ -33,8 +34,8 @@ const (
 	kitRWMutex   = "kit/sync.(*RWMutex)."
 )
 
-// kitHooks lists the functions of the kit that checkHooks verifies in addition to goruntime.Hooks. The Lock methods
-// are not listed, because the kit itself prevents their inlining.
+// checkHooks verifies that the functions in kitHooks and in goruntime.Hooks can be hooked. The Lock methods are not
+// listed, because their source in labs/kit already prevents inlining.
 var kitHooks = []goruntime.Hook{
 	{Name: kitEvent, Words: 2},
 	{Name: kitOperation, Words: 8},
@@ -47,20 +48,21 @@ var kitHooks = []goruntime.Hook{
 	{Name: kitRWMutex + "RUnlock", Words: 1, NeededBy: kitRWMutex + "RUnlock"},
 }
 
-// Keys in detector.clocks for the clocks that belong to no object, and so have no address. The key poolClock itself is
-// taken: Get on an empty sync.Pool returns nil, so its hook acquires the key 0 + poolClock.
+// The map detector.clocks is normally keyed by an object's address. These keys are for vector clocks that belong to no
+// object. They start above poolClock, because Get on an empty sync.Pool returns nil, and so uses the key 0 +
+// poolClock.
 const (
 	keyCoroutines = poolClock + 1 + iota
 	keyOperations
 	keyService
 )
 
-// These offsets are added to the address of a mutex or a pooled object to form its keys in detector.clocks. The key of
-// an atomic variable is its plain address. That is a multiple of 4, so the keys cannot collide.
+// The vector clocks of a mutex or a pooled object are stored in detector.clocks under its address plus one of these
+// offsets. An atomic variable uses its plain address. That is a multiple of 4, so the keys cannot collide.
 const (
-	writerClock = 1 // released by Unlock
-	readerClock = 2 // released by RUnlock
-	poolClock   = 3 // released when the object is put into a sync.Pool
+	writerClock = 1 // updated by Unlock
+	readerClock = 2 // updated by RUnlock
+	poolClock   = 3 // updated when the object is put into a sync.Pool
 )
 
 // hooksOf returns the hooks for the named function. Both are nil for most functions.
@@ -82,7 +84,8 @@ var hooksByName = map[string]hooks{
 	// recorded accesses become invalid.
 	goruntime.Sweep: {entry: func(d *detector, _ *task, _ uint32) { d.clearShadow() }},
 
-	goruntime.Makechan:  {exit: (*detector).onMakeChannel},
+	goruntime.Makechan: {exit: (*detector).onMakeChannel},
+	// The number is the index of the word in which the function returns whether it succeeded.
 	goruntime.Chansend:  transferHooks(true, 4),
 	goruntime.Chanrecv:  transferHooks(false, 3),
 	goruntime.Closechan: {entry: (*detector).onCloseChannel},
@@ -120,13 +123,13 @@ var hooksByName = map[string]hooks{
 	kitRWMutex + "TryRLock": lockHooks(readerClock, true),
 	kitRWMutex + "RUnlock":  unlockHooks(readerClock),
 
-	// The kit reuses one goroutine for many events, but with MIT's tester each event has its own goroutine. So each
-	// event starts as a new task, which is ordered only after Make.
+	// Our support code reuses one goroutine for many events, such as RPCs, but MIT's tester starts a goroutine for
+	// each. So treat each event as a new goroutine that is synchronized with nothing but Make.
 	kitEvent: {entry: func(d *detector, t *task, _ uint32) {
 		d.resetTask(t, t.creator)
 		d.join(&t.clock, d.makeClock)
 	}},
-	// A client does one operation after the other.
+	// A client's operations are sequential, so each one happens before the next.
 	kitOperation: {
 		func(d *detector, t *task, _ uint32) { d.acquire(t, keyOperations) },
 		func(d *detector, t *task, _ uint32) { d.release(t, keyOperations) },
@@ -139,16 +142,17 @@ var hooksByName = map[string]hooks{
 	kitSnapshot:            {(*detector).actAsService, (*detector).actAsService},
 }
 
-// actAsService runs when the kit receives an applied message or calls Snapshot. It orders all of these one after the
-// other, because a real service does them on one goroutine. Without this hook, a Snapshot call that a test requests
-// would seem concurrent with the messages that the snapshot covers.
+// actAsService runs when the simulated service receives a message from applyCh or calls Snapshot. It makes each of
+// these actions happen before the next, because a real service does them on one goroutine. Otherwise, a Snapshot call
+// that a test requests would seem concurrent with the messages that the snapshot covers.
 func (d *detector) actAsService(t *task, _ uint32) {
 	d.acquire(t, keyService)
 	d.release(t, keyService)
 }
 
-// onGoroutineCreated orders a go statement before the new goroutine. It runs at the exit of runtime.newproc1(fn,
-// parent, callerPC, ...), which returns the child. Go reuses finished goroutines, so the child's task must be reset.
+// onGoroutineCreated records that a go statement happens before the new goroutine starts. It runs at the exit of
+// runtime.newproc1(fn, parent, callerPC, ...), which returns the child in word 4. Go reuses finished goroutines, so
+// the detector's state for the child must be reset.
 func (d *detector) onGoroutineCreated(_ *task, args uint32) {
 	parent := d.taskOf(d.word(args, 1))
 	child := d.taskOf(d.word(args, 4))
@@ -162,8 +166,8 @@ func (d *detector) onGoroutineCreated(_ *task, args uint32) {
 
 func (d *detector) onCoroutineResumed(t *task, _ uint32) { d.acquire(t, keyCoroutines) }
 
-// onSetTimer orders the setting of a timer before its firing. It skips the timers of time.Sleep, which the scheduler
-// sets.
+// onSetTimer records that setting a timer happens before the timer fires. It skips the timers of time.Sleep, which
+// Go's scheduler sets.
 func (d *detector) onSetTimer(t *task, args uint32) {
 	if !t.isRuntime {
 		d.release(t, d.word(args, 0))
@@ -171,8 +175,9 @@ func (d *detector) onSetTimer(t *task, args uint32) {
 	}
 }
 
-// onRunTimer gives the scheduler's task the clock of a timer that fires. The scheduler passes that clock on when it
-// sends on the timer's channel or starts the goroutine of time.AfterFunc.
+// onRunTimer runs when Go's scheduler fires a timer. The scheduler takes over the vector clock that was saved when the
+// timer was set. It passes that clock on when it sends on the timer's channel or starts the goroutine of
+// time.AfterFunc.
 func (d *detector) onRunTimer(t *task, args uint32) {
 	if t.isRuntime {
 		t.clock = t.clock[:0]
@@ -181,22 +186,23 @@ func (d *detector) onRunTimer(t *task, args uint32) {
 	d.acquire(t, d.word(args, 0))
 }
 
-// onWoken runs when a wait on a semaphore or a sync.Cond ends. It ignores the runtime's own waits, because the
-// semaphores of the garbage collector would order all tasks.
+// onWoken runs when a wait on a semaphore or a sync.Cond ends. It ignores the runtime's own waits, because the garbage
+// collector's semaphores would make all goroutines look synchronized, and so hide races.
 func (d *detector) onWoken(t *task, args uint32) {
 	if !t.inLockMethod && d.callerRole(args) != goRuntime {
 		d.acquire(t, d.word(args, 0))
 	}
 }
 
-// onWake runs when a task releases a semaphore or signals a sync.Cond.
+// onWake runs when a goroutine releases a semaphore or signals a sync.Cond.
 func (d *detector) onWake(t *task, args uint32) {
 	if !t.inLockMethod {
 		d.release(t, d.word(args, 0))
 	}
 }
 
-// onPoolPut orders Pool.Put before the Get that returns the same object, except for the pools of fmt and labgob.
+// onPoolPut records that Pool.Put happens before the Get that returns the same object. It ignores the pools of fmt and
+// labgob.
 func (d *detector) onPoolPut(t *task, args uint32) {
 	if d.callerRole(args) != noEdges {
 		d.release(t, d.word(args, 2)+poolClock)
@@ -235,7 +241,8 @@ func lockHooks(side uint32, mayFail bool) hooks {
 				return
 			}
 
-			// A reader is ordered only after earlier writers. A writer is also ordered after earlier readers.
+			// RLock synchronizes only with earlier calls of Unlock. Lock also synchronizes with earlier calls of
+			// RUnlock.
 			d.acquire(t, t.lock+writerClock)
 			if side == writerClock {
 				d.acquire(t, t.lock+readerClock)
@@ -261,8 +268,8 @@ func unlockHooks(side uint32) hooks {
 // atomics matches the functions of sync/atomic, and captures the operation and the operand's width.
 var atomics = regexp.MustCompile(`^sync/atomic\.(Load|Store|Add|Swap|CompareAndSwap|And|Or)(?:Int|Uint|Pointer)(32|64|ptr)?$`)
 
-// atomicOperation returns the hook for a function of sync/atomic, such as AddInt32 for verb "Add" and bits "32".
-// Loading acquires the clock of the address, and storing releases it.
+// atomicOperation returns the hook for a function of sync/atomic, such as AddInt32 for verb "Add" and bits "32". The
+// hook records that an atomic store happens before later atomic loads of the same address.
 func atomicOperation(verb, bits string) hook {
 	loads := verb != "Store"
 	stores := verb != "Load"

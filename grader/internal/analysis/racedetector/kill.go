@@ -13,7 +13,7 @@ import (
 // the same, and nothing that happens after Kill can fail a test. The zero value is ready to use. Call Close at the
 // end.
 type Killer struct {
-	servers []*keptServer // the last incarnation of each node, or nil
+	servers []*keptServer // by node ID: the most recently started instance of each server, or nil
 }
 
 // A keptServer is a server that ignores the simulation's call of Close, so that the Killer can still use it.
@@ -48,8 +48,8 @@ func (k *Killer) Wrap(factory sim.Factory) sim.Factory {
 // and notice that it was killed.
 const afterKill = sim.Second
 
-// atEndOfTest is the value of Request.Index that marks a Kill request after a finished run. Unlike a test's Kill
-// request, it also kills the service, works in every course year, and gets no response.
+// A Kill request with Request.Index set to atEndOfTest comes after the run has finished. Unlike a Kill request from a
+// test script, it also kills the service on top of Raft, works in every course year, and gets no response.
 const atEndOfTest = 1
 
 // Kill calls Kill on each server, including crashed ones, and then fires the server's timers for the duration

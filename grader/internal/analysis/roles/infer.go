@@ -10,19 +10,20 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// A sample is a value that a server revealed, such as the term that GetState returned. A variable is confirmed as the
-// term, the vote and so on if it agrees with at least the following percentage of the samples.
+// A sample is a value that a server revealed, such as the term that GetState returned. These constants say how often,
+// in percent, a variable must agree with the samples. For example, a variable counts as the term if it equals 95% of
+// the sampled terms.
 //
-// No threshold is 100, because the program has a bug, and because a variable can change between building a message and
-// sending it. The more often a correct program disagrees, the lower the threshold. All are above 50, so that two
-// variables that mostly differ can't both be confirmed.
+// No threshold is 100, because the analyzed program has a bug, and because a variable can change between building a
+// message and sending it. The more often a correct program disagrees, the lower the threshold. All are above 50, so
+// that two variables that mostly differ can't both qualify.
 const (
 	minRoleAgreement   = 98 // GetState reads the role under the lock
 	minTermAgreement   = 95 // also read under the lock, but losing the term is a common bug
-	minBaseAgreement   = 95 // snapshots are rare
+	minBaseAgreement   = 95 // the log's start index changes only with a snapshot, which is rare
 	minVoteAgreement   = 80 // a newer term clears the vote
-	minCommitAgreement = 70 // commitIndex can be ahead of both the requests and applyCh
-	minMatchAgreement  = 60 // a correct leader ignores late replies
+	minCommitAgreement = 70 // commitIndex can be ahead of the values seen in requests and on applyCh
+	minMatchAgreement  = 60 // matchIndex can differ from the replies, because a leader ignores late ones
 )
 
 // Infer determines which of a program's variables hold Raft's term, vote, log and so on. It compares their values with
@@ -50,7 +51,8 @@ func Infer(traces []*exectrace.Trace, messageSchema *schema.Schema) *Roles {
 	r.Match, named.Match = all.lists(matchNames.likely...).confirm(minMatchAgreement, seen.matches)
 	r.inferRole(all.numbers(roleNames.likely...), seen.roles)
 
-	// There are no samples for the remaining variables, so identify them by the log's layout or by their names alone.
+	// These variables can't be compared with the servers' visible behavior. Take them from r.Layout, which describes
+	// how the log is stored, or guess them from their names.
 	named.Applied = all.numbers(appliedNames.likely...).first()
 	named.Next = all.lists(nextNames.likely...).first()
 	named.Snapshot = all.numbers(snapshotNames.likely...).first()
@@ -58,6 +60,7 @@ func Infer(traces []*exectrace.Trace, messageSchema *schema.Schema) *Roles {
 	named.Base = cmp.Or(r.Layout.Base, all.numbers(BaseNames.likely...).first())
 	named.Log = cmp.Or(r.Layout.terms, all.lists(LogNames.likely...).first())
 
+	// offsets[true] exists if the mapping from slice indexes to log indexes is also known after a snapshot.
 	_, followsSnapshots := r.Layout.offsets[true]
 	r.logKnown = r.Layout.terms != "" && (followsSnapshots || !slices.ContainsFunc(traces, HasSnapshots))
 	return r
@@ -112,8 +115,9 @@ func (all variables) first() variable {
 	return all[0]
 }
 
-// confirm finds the first variable that agrees with any one of the sample lists, and returns it as both results. If no
-// variable agrees, it returns "" and the first candidate.
+// confirm finds the first variable that matches the given percentage of the observed values in one of the lists, and
+// returns it as both results. If there is none, `confirmed` is "", and `named` is the variable with the most likely
+// name.
 func (all variables) confirm(percent int, lists ...[]sample) (confirmed, named variable) {
 	for _, v := range all {
 		for _, list := range lists {

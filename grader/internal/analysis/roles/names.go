@@ -7,9 +7,9 @@ import (
 
 // Names describes the names that students usually give to one of Raft's variables, such as commitIndex.
 type Names struct {
-	// sure matches names that identify the variable without any other evidence.
+	// A variable whose name matches `sure` is recognized without any other evidence.
 	sure *regexp.Regexp
-	// likely lists looser patterns, best first. Infer uses them to choose candidates.
+	// `likely` lists looser patterns, best first. The function Infer uses them to choose candidates.
 	likely []string
 }
 
@@ -26,7 +26,8 @@ const (
 	baseName  = `base$|offset$|index0|^x$|first$|start$|included?$`
 )
 
-// The usual names of the variables that the website displays while it runs a learner's code.
+// While the website runs a learner's code, it displays the log, the vote and so on. These are the usual names of those
+// variables.
 var (
 	LogNames        = newNames(`logs?|(log_?)?entries`, `(log|entries).*term`)
 	EntryTermNames  = newNames(`\w*term\w*`, `log.*\[\].*term`, `\[\].*term`)
@@ -37,7 +38,8 @@ var (
 	TimerNames      = newNames(`(election)?_?deadline|next_?election\w*|election_?(due|timeout)`)
 	// CandidateNames matches a variable together with the value that marks a candidate, such as `state = Candidate`.
 	CandidateNames = Names{sure: regexp.MustCompile(`(?i)= "?(state|role|status)?_?candidate_?(state|role)?"?$`)}
-	// OtherNames matches integer variables that are clearly not the vote, the commit index or the base of the log.
+	// OtherNames matches integer variables that are clearly not votedFor, commitIndex or the index at which the log
+	// begins.
 	OtherNames = newNames(`me|id|dead|killed|\w*term|\w*applied\w*|role|state|status|leader\w*|\w*votes\w*|\w*count`)
 )
 

@@ -14,8 +14,9 @@ import (
 // Five similar RPCs are shown as the first one, a count and the last one. An unanswered request is shown separately,
 // and a request that is still in flight is omitted.
 func TestAStallFoldsItsCalls(t *testing.T) {
-	r := newRun(t, 3, 0)
+	r := newRun(t, 3, 0) // three servers and no clients
 	for term := 1; term <= 5; term++ {
+		// The fourth argument of send is 0 for a request, and the request's ID for a reply.
 		call := r.at(1000*term).send(0, 1, "Raft.RequestVote", 0, requestVote{Term: term})
 		r.receive(1, call)
 		r.send(1, 0, "Raft.RequestVote", call, requestVoteReply{Term: term})

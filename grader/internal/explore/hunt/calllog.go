@@ -10,8 +10,9 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// CallLog records the calls that a lab's test makes on the cluster during one run, such as c.crash(1), so that the run
-// can be converted into scenarios and shrunk. It implements script.CallRecorder.
+// CallLog records the calls that a lab's test makes on the cluster during one run, such as c.crash(1). A failing run
+// can then be converted into a standalone script (a scenario), and that script can be shortened. CallLog implements
+// script.CallRecorder.
 type CallLog struct {
 	Service    script.Service // the service of the test's lab
 	lines      []recordedLine // sorted by time; one call, such as c.commit, can add several lines
@@ -52,8 +53,8 @@ func (l *CallLog) End(at sim.Time) {
 func (l *CallLog) Line(at sim.Time, line string) {
 	noWait := recordedLine{at, strings.TrimSuffix(line, ")") + ", wait = False)"}
 
-	// The first line that is recorded during a call is the text of the call itself. A line from outside the current
-	// call means that the calls cannot be replayed as a simple sequence.
+	// The first line that is recorded during a call is the text of the call itself. If a line took effect before the
+	// current call began, or no call is running, the test's calls cannot be replayed one after the other.
 	if k := len(l.calls) - 1; !l.inCall || at < l.calls[k].at {
 		l.concurrent = true
 	} else if c := &l.calls[k]; c.line == "" || c.line == noWait.line {
@@ -114,7 +115,7 @@ func (l *CallLog) exactScenario(t *script.Test, seed uint64, v *check.Violation)
 	now := sim.Time(0)
 	for _, c := range l.calls {
 		if c.line == "" {
-			continue // the call only observed or slept, so its time goes into the next pause
+			continue // the call only observed or slept, so its duration is added to the next action's Pause
 		}
 		a := recordedLine{c.at, c.line}.action()
 		a.At = 0
@@ -139,7 +140,7 @@ func (l *CallLog) exactScenario(t *script.Test, seed uint64, v *check.Violation)
 func (l *CallLog) timedScenario(t *script.Test, seed uint64, v *check.Violation, wait bool) *Scenario {
 	sc := l.emptyScenario(t, seed)
 
-	last := -1 // index of the wait that ends the scenario
+	last := -1 // the index in l.lines of the waiting call that ends the scenario, or -1
 	for i, e := range l.lines {
 		if wait && isWaitLine(e.line) {
 			last = i
@@ -151,7 +152,8 @@ func (l *CallLog) timedScenario(t *script.Test, seed uint64, v *check.Violation,
 			sc.Actions = append(sc.Actions, e.action())
 		}
 		if i == last {
-			// The waiting call produced the remaining lines itself, and will do so again when the scenario runs.
+			// The remaining lines are commands that this call, such as c.commit(), sent while it waited. It will send
+			// them again when the scenario runs.
 			return sc
 		}
 	}
@@ -163,8 +165,8 @@ func (l *CallLog) timedScenario(t *script.Test, seed uint64, v *check.Violation,
 	return sc
 }
 
-// action converts the line to an Action. A c.start that does not wait becomes a Start action, which the Shrinker can
-// merge and simplify. Every other line becomes an opaque Line action.
+// action converts the line to an Action. "c.start(..., wait = False)" becomes a Start action, which the Shrinker can
+// merge and simplify. Any other line becomes a Line action, which just holds the text.
 func (e recordedLine) action() Action {
 	a := Action{At: e.at, Op: Start, NoWait: true}
 	if n, _ := fmt.Sscanf(e.line, "c.start(%d, %d", &a.A.N, &a.Value); n < 2 {
@@ -193,8 +195,8 @@ func isWaitLine(line string) bool {
 	return false
 }
 
-// WithPauses returns a copy whose actions have pauses instead of absolute times, because the Shrinker can shorten only
-// pauses.
+// WithPauses returns a copy in which each action has a delay since the previous action (Pause) instead of an absolute
+// time (At). The Shrinker can shorten only such delays.
 func (sc *Scenario) WithPauses() *Scenario {
 	o := sc.clone()
 	now := sim.Time(0)

@@ -10,6 +10,7 @@ import (
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
+// parseList splits a printed slice into its elements, with "" for each element that the text omits.
 func TestElements(t *testing.T) {
 	for text, want := range map[string][]string{
 		`[]`:                              nil,
@@ -35,7 +36,7 @@ func TestACandidateThatKeepsTheLockIsDrawnInItsNewTerm(t *testing.T) {
 	layout := readSource([]submission.SourceFile{{Path: "raft/raft.go", Data: []byte(code)}}).inferLayout(nil)
 
 	server := &serverState{
-		status: sim.Status{Term: 0}, // GetState's last answer
+		status: sim.Status{Term: 0}, // outdated, because GetState is waiting for the lock
 		fields: []host.Field{{Name: "role", Value: "1"}, {Name: "currentTerm", Value: "1"}},
 	}
 	if got := layout.buildView(server, knownCommands{}).status; got.Role != sim.Candidate || got.Term != 1 {
@@ -52,7 +53,8 @@ func FuzzElements(f *testing.F) {
 	})
 }
 
-// Any text that a learner types as an action is either rejected or yields a valid scenario file.
+// A learner can type actions for the cluster, such as "partition S0/S1,S2". Any text must either be rejected or yield
+// a valid scenario file.
 func FuzzGesture(f *testing.F) {
 	for _, line := range []string{"propose S0 2 \"é\\\n", "partition S0/S1,S2", "delay S0 S1 #1 50", "crash S1 before save"} {
 		f.Add(line)

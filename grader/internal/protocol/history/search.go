@@ -14,8 +14,9 @@ import (
 // This file checks linearizability with a backtracking search, separately for each key. If a key's history is not
 // linearizable, it is reduced to a few operations for the report.
 
-// maxTries limits how often the search for one key may try to place an operation. A longer search is reported as
-// undecided. Unlike a timeout, this limit gives the same verdicts on every machine.
+// maxTries limits the search for a linearization of one key's operations. Each operation that the search adds to a
+// candidate order is one try. If the tries run out, the key is reported as undecided. Unlike a timeout, this limit
+// gives the same verdicts on every machine.
 const maxTries = 200_000
 
 // A search looks for a linearization of the operations on one key: a sequential order that explains all results, and
@@ -32,7 +33,8 @@ type search struct {
 	failed      map[searchState]bool // states that are known dead ends
 }
 
-// A searchState is the set of placed operations, and the state of the key after them.
+// A searchState is the set of operations that are already in the order (a copy of search.done), and the state of the
+// key after them.
 type searchState struct {
 	done  string
 	state keyState
@@ -73,7 +75,8 @@ type effect struct {
 func (x *search) isDone(i int) bool { return x.done[i/8]>>(i%8)&1 != 0 }
 func (x *search) flip(i int)        { x.done[i/8] ^= 1 << (i % 8) }
 
-// findOrder reports whether the operations that are not placed yet can be linearized, starting from state s.
+// findOrder reports whether the order found so far can be completed with the remaining operations. s is the key's
+// state at the end of that order.
 func (x *search) findOrder(s keyState) bool {
 	// Find the earliest return among the operations that must still be placed. Only an operation that was called
 	// before that return can come next.
@@ -96,7 +99,7 @@ func (x *search) findOrder(s keyState) bool {
 		return false
 	}
 
-	// Try each candidate as the next operation, the uncertain ones last.
+	// Try each candidate as the next operation. Uncertain operations, which may never have taken effect, come last.
 	for _, uncertain := range []bool{false, true} {
 		var tried []effect // uncertain operations with the same effect are interchangeable
 		for i, o := range x.ops {
@@ -135,8 +138,8 @@ func (x *search) findOrder(s keyState) bool {
 	return false
 }
 
-// apply returns the state after placing o in state s. It returns false if s contradicts the result of o, or if the new
-// state rules out the result of an operation that is not placed yet.
+// apply returns the key's state after executing o in state s. It returns false if o's result is impossible in state s,
+// or if the new state makes the result of a remaining operation impossible.
 func (x *search) apply(o *Operation, s keyState) (bool, keyState) {
 	ok, next := o.applyTo(s)
 	if !ok || next == s {
@@ -153,7 +156,7 @@ func (x *search) apply(o *Operation, s keyState) (bool, keyState) {
 		}
 	}
 
-	// Versions only increase, so an operation that needs a lower version could never be placed.
+	// A key's version only increases. Give up on this order if a remaining operation needs a lower version.
 	for i, later := range x.ops {
 		if later != o && !x.isDone(i) && later.maxVersion() < next.version {
 			return false, next
@@ -232,7 +235,7 @@ func minimize(ops []*Operation) []*Operation {
 	// Leave out everything after the first wrong result.
 	var ends []int
 	for _, o := range ops {
-		if o.returnSeq > 0 {
+		if o.returnSeq > 0 { // 0 means that o never returned
 			ends = append(ends, o.returnSeq)
 		}
 	}
@@ -258,8 +261,8 @@ func minimize(ops []*Operation) []*Operation {
 		ops = prefixUntil(ends[n])
 	}
 
-	// Try to remove chunks of decreasing size. A removed write stays in the search as an uncertain operation that may
-	// take effect at any time. Otherwise, a correct read of its value would look like a contradiction.
+	// Try to remove chunks of operations, in decreasing sizes. A removed write is no longer shown, but the check still
+	// lets it take effect at any time. Otherwise, a correct read of its value would look like a contradiction.
 	var omitted []*Operation
 	for size := (len(ops) + 1) / 2; size > 0; size /= 2 {
 		for from := 0; from < len(ops); {
@@ -269,7 +272,7 @@ func minimize(ops []*Operation) []*Operation {
 			for _, o := range ops[from:to] {
 				if o.Op != "get" {
 					o = o.asPending()
-					o.callSeq = 0
+					o.callSeq = 0 // before all other calls
 					nextOmitted = append(nextOmitted, o)
 				}
 			}

@@ -16,7 +16,8 @@ import (
 //
 // The traces must come from a correct server whose log contains only the commands from Start, and no no-op entries.
 
-// Parts of the names of coverage points. termOrder and indexOrder are indexed by 1 + cmp.Compare.
+// These words are combined into names such as "RequestVote of a newer term to a leader". termOrder and indexOrder are
+// indexed by 1 + cmp.Compare(the request's value, the receiver's value).
 var (
 	rpcNames = map[schema.Kind]string{
 		schema.Vote: "RequestVote", schema.Append: "AppendEntries", schema.Snapshot: "InstallSnapshot",
@@ -35,7 +36,8 @@ const (
 // CoveragePoints returns the names of all coverage points. They are the externally visible cases of Figures 2 and 13 of
 // the Raft paper, and the pairs of calls that can run concurrently in a server, such as "Start meets a handler".
 func CoveragePoints() (list []string) {
-	// add appends every name that can be formed by concatenating one string from each factor.
+	// add appends every combination of one string from each list. For example, {"a", "b"} and {"1", "2"} give a1, a2,
+	// b1 and b2.
 	add := func(factors ...[]string) {
 		product := []string{""}
 		for _, factor := range factors {
@@ -80,7 +82,8 @@ func CoveragePoints() (list []string) {
 	return slices.DeleteFunc(list, func(s string) bool { return slices.Contains(impossible, s) })
 }
 
-// A coverageCounter counts the coverage points that one run reaches.
+// A coverageCounter counts how often one run reaches each coverage point, which is a case of the protocol such as
+// "entries after a conflict".
 type coverageCounter struct {
 	*Observer
 	counts map[string]int
@@ -142,15 +145,15 @@ func (c *coverageCounter) role(n int) string {
 	return roles[0]
 }
 
-// countArrival counts the coverage points of a message that arrives.
+// countArrival counts the protocol cases (coverage points) that an arriving message exercises.
 func (c *coverageCounter) countArrival(r *sim.Record) {
 	var found []string
 	link := [3]int{r.Peer, r.Node}
 	switch call := c.calls.Of(r.ID); {
 	case call == nil:
-	case call.Answered > 0:
+	case call.Answered > 0: // the message is a reply
 		found = c.classifyReply(call)
-		link[2] = 1
+		link[2] = 1 // replies are tracked separately from requests
 	default:
 		found = c.classifyRequest(r.Node, r.Peer, call.Request())
 		c.lastPoints[r.Node] = found
@@ -165,12 +168,14 @@ func (c *coverageCounter) countArrival(r *sim.Record) {
 	c.highestIDs[link] = max(c.highestIDs[link], r.ID)
 }
 
-// classifyReply returns the coverage points of a reply, given the caller's current term and role.
+// classifyReply returns the names of the cases that a reply falls under, such as "reply to RequestVote with a newer
+// term". They depend on the caller's current term and role.
 func (c *coverageCounter) classifyReply(call *schema.Call) []string {
 	caller := call.From
 	q := call.Request()
 	name := "reply to " + rpcNames[q.Kind]
 	term := c.servers[caller].term
+	// The request was sent by a leader (roles[2]) or, if it asks for a vote, by a candidate (roles[1]).
 	sender := roles[2]
 	if q.Kind == schema.Vote {
 		sender = roles[1]
@@ -189,7 +194,8 @@ func (c *coverageCounter) classifyReply(call *schema.Call) []string {
 	return []string{name + " in its term", name + " that refuses"}
 }
 
-// classifyRequest returns the coverage points of a request, given the current state of its receiver n.
+// classifyRequest returns the names of the cases that a request falls under, such as "RequestVote of a newer term to a
+// leader". They depend on the receiver's current state.
 func (c *coverageCounter) classifyRequest(receiver, from int, q *schema.Request) []string {
 	s := &c.servers[receiver]
 	term := q.Term.Or(0)

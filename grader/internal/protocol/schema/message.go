@@ -13,7 +13,7 @@ type Kind uint8
 const (
 	Unknown Kind = iota
 	Vote
-	Poll // a pre-vote, or a vote request that might be one, so the answer may not be binding
+	Poll // a pre-vote, or a request that might be one; granting it may not use up the server's vote
 	Append
 	Snapshot
 )
@@ -65,8 +65,8 @@ type Request struct {
 // NamesEntry reports whether both Index and LogTerm are known.
 func (q *Request) NamesEntry() bool { return q.Index.Known() && q.LogTerm.Known() }
 
-// End returns the index of the last entry that the request covers: q.Index plus the number of entries. The result's
-// Name is q.Index.Name().
+// End returns the index of the last entry that the request covers: q.Index plus the number of entries. The result
+// keeps the field name of q.Index, such as "PrevLogIndex".
 func (q *Request) End() Number {
 	if q.Kind == Unknown || !q.Index.Known() {
 		return Number{}

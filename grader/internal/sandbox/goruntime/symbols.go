@@ -8,7 +8,7 @@ const (
 	Morestack = "runtime.morestack" // grows a stack; there is also a variant with the suffix _noctxt
 )
 
-// Functions at whose entry package instrument inserts a probe, which is a call to the host.
+// Package instrument inserts a call to the grader (a "probe") at the start of these functions.
 const (
 	Goexit     = "runtime.goexit1"     // ends a goroutine
 	PollOneoff = "runtime.poll_oneoff" // waits when no goroutine can run

@@ -17,8 +17,7 @@ import (
 // single functions for other modules to reuse. Only the patched wazero from the command fastwazero writes .functions
 // files, so some tests are skipped with the original wazero.
 
-// moduleStoringAt returns a module with two pages of memory. Its function f stores the given address at that same
-// address.
+// moduleStoringAt returns a module with two pages of memory, and with a function f that does memory[at] = uint64(at).
 func moduleStoringAt(at uint32) []byte {
 	address := []byte{0x42, byte(at) | 0x80, byte(at>>7) | 0x80, byte(at>>14) | 0x80, byte(at>>21) | 0x80, byte(at >> 28)}
 	body := slices.Concat([]byte{0}, address, []byte{0xa7}, address, []byte{0x37, 0, 0, 0x0b})
@@ -55,8 +54,8 @@ func TestReusedCodeChecksBounds(t *testing.T) {
 	}
 }
 
-// withExtraType adds a type to a module from moduleStoringAt, so that it can't share cached functions with the
-// original.
+// withExtraType adds an unused function type to a result of moduleStoringAt. Modules with different types can't share
+// cached machine code.
 func withExtraType(wasm []byte) []byte {
 	return bytes.Replace(wasm, []byte{1, 4, 1, 0x60, 0, 0}, []byte{1, 8, 2, 0x60, 0, 0, 0x60, 1, 0x7f, 0}, 1)
 }
@@ -92,7 +91,8 @@ func TestEachKindOfModuleKeepsItsFunctions(t *testing.T) {
 	}
 }
 
-// A module with the race detector's probes gets a separate .functions file, and no .code file.
+// If a module is instrumented for the race detector, its functions are cached in a separate .functions file. The whole
+// module (a .code file) is not cached.
 func TestModulesForRacesKeepOnlyTheirOwnFunctions(t *testing.T) {
 	dir := t.TempDir()
 	compile := func(races bool) (functions, modules []string) {
@@ -154,7 +154,8 @@ func FuzzHashOfImports(f *testing.F) {
 	}
 	f.Add(slices.Concat(wasm[:9], bytes.Repeat([]byte{0xff}, 9), []byte{1}))
 	f.Fuzz(func(t *testing.T, wasm []byte) {
-		// Go writes its build ID into a custom section before the types.
+		// Go writes its build ID into a custom section at the start of a module. Such a section must not affect the
+		// hash.
 		header := min(8, len(wasm))
 		withID := slices.Concat([]byte("\x00asm\x01\x00\x00\x00"), []byte{0, 3, 2, 'i', 'd'}, wasm[header:])
 		if !bytes.Equal(hashOfImports(wasm), hashOfImports(withID)) {

@@ -21,13 +21,13 @@ type Options struct {
 	// CacheDir is the directory for compiled modules. If it is empty, they are not cached.
 	CacheDir string
 
-	// Races is set if the module contains the race detector's probes. The probes change much of Go's runtime, so the
+	// Races is set if the module is instrumented for the race detector. That changes much of Go's runtime, so the
 	// functions of such modules are cached in a separate file in CacheDir. The whole module is not cached, because it
 	// is needed only once.
 	Races bool
 
-	// Like is the same module without probes, or nil. Compile saves time by copying the instrumented code of the
-	// functions that are equal in both modules.
+	// Like is the same program compiled without probes (inserted calls that report what the code does), or nil.
+	// Compile saves time by copying the functions that are equal in both modules.
 	Like *Module
 
 	// Functions is the path of a file with the machine code of another module. Functions that are equal in both
@@ -43,16 +43,17 @@ type Options struct {
 	// known solution needs.
 	MemoryPages uint32
 
-	// StepFuel limits the work of a single step, and of starting the program. One unit of
-	// fuel is about one iteration of a loop. Default: 25 million, about a third of a second.
+	// StepFuel limits the work for handling one event, and for starting the program. One unit of fuel is about one
+	// iteration of a loop. Default: 25 million, about a third of a second.
 	StepFuel int64
 
 	// RunFuel limits the total work of all servers in a simulation, across restarts. The default is the constant
 	// RunFuel.
 	RunFuel int64
 
-	// Probed makes servers ignore the module's probes until SetProbe is called. Without it, a server that has no Probe
-	// callback fails at its first probe.
+	// Probed allows the module to contain probes, which are inserted calls that report what the code does. Servers
+	// then ignore these calls until SetProbe installs a callback. If Probed is false, a probe without a callback makes
+	// the server fail.
 	Probed bool
 }
 
@@ -62,7 +63,7 @@ const RunFuel = 160_000_000
 // Limits for the output of a server, in bytes.
 const (
 	PrintKept = 256 << 10 // more output is counted but not recorded
-	PrintMax  = 64 << 20  // more output is a fault
+	PrintMax  = 64 << 20  // more output makes the server fail
 )
 
 // Module is a compiled server. Several simulations can use it at the same time.
@@ -74,8 +75,9 @@ type Module struct {
 	model   *instrument.Model // for Options.Like; nil after Close, or if the engine reused a compiled module
 }
 
-// Compile instruments a WebAssembly module from the go command, and loads it into an engine. It returns an error if
-// wasm is not a Go program linked with the kit, or if its data does not fit into the memory.
+// Compile instruments a WebAssembly module that the go command built, and loads it into a WebAssembly runtime. It
+// returns an error if wasm is not a Go program linked with our support code (labs/kit), or if its data does not fit
+// into opt.MemoryPages.
 func Compile(ctx context.Context, wasm []byte, opt Options) (*Module, error) {
 	setDefault := func(v *int64, d int64) {
 		if *v == 0 {
@@ -119,7 +121,7 @@ func (m *Module) Close() error {
 	return m.engine.close()
 }
 
-// GiveMemory transfers the unused memory buffers that m keeps for future servers to another module.
+// GiveMemory hands m's spare memory buffers over to another module, whose servers can then reuse them.
 func (m *Module) GiveMemory(to *Module) { m.engine.giveMemory(to.engine) }
 
 // Types returns the server's RPC methods and their types as JSON:
@@ -153,15 +155,16 @@ func (m *Module) queryTypes() (json.RawMessage, error) {
 	return json.RawMessage(s.process.types), nil
 }
 
-// Factory returns a factory for the servers of one simulation. Once ctx is done, each server stops at its next step
+// Factory returns a factory for the servers of one simulation. Once ctx is done, each server stops at its next event
 // with sim.FaultEngine, which doesn't count as a failure of the student's code.
 func (m *Module) Factory(ctx context.Context) sim.Factory {
 	factory, _ := m.FactoryWithFuel(ctx, 0)
 	return factory
 }
 
-// FactoryWithFuel is like Factory, but limits the total fuel of the servers. A limit of 0 means Options.RunFuel. The
-// second result is a function that returns the fuel consumed so far. It may be called only between steps.
+// FactoryWithFuel is like Factory, but limits the servers' total fuel (roughly, loop iterations). A limit of 0 means
+// Options.RunFuel. The function `used` returns the fuel consumed so far. Don't call it while a server is handling an
+// event.
 func (m *Module) FactoryWithFuel(ctx context.Context, limit int64) (factory sim.Factory, used func() int64) {
 	limit = cmp.Or(limit, m.options.RunFuel)
 	left := limit
@@ -187,8 +190,8 @@ type instance interface {
 	// initialize starts Go's runtime and initializes the program's packages. It returns an error if the program traps
 	// or a host function stops it.
 	initialize() error
-	// step lets the program handle process.event at the given virtual time. n is the event's length in bytes, or 0 for
-	// a tick. The errors are the same as for the method initialize.
+	// step lets the program handle process.event at the given virtual time. n is the event's length in bytes, or 0 if
+	// only time has passed. The errors are the same as for the method initialize.
 	step(n int32, now int64) error
 
 	fuel() int64

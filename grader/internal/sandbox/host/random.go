@@ -5,7 +5,7 @@ import "github.com/raftlab/raftlab/grader/sim"
 // Streams of random numbers that are derived from the server's seed.
 const (
 	streamProgram = 1 // numbers that the program reads
-	streamPreempt = 2 // the kit's choice of preemption points
+	streamPreempt = 2 // numbers that decide where goroutines are preempted
 )
 
 // random generates the random numbers that a program reads. It uses splitmix64, which is easy to implement in

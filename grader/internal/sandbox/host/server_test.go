@@ -43,7 +43,8 @@ func TestTimersFireOnTime(t *testing.T) {
 	}
 }
 
-// A tick at the deadline fires the timer. A tick one nanosecond earlier does not.
+// d.next is the deadline: the time at which the server asks to be woken with a Tick event. A Tick at that time fires
+// the server's timer, and a Tick one nanosecond earlier does not.
 func TestDeadlineMatchesTimer(t *testing.T) {
 	m := compileGuest(t, "probe", Options{})
 	for early := sim.Time(0); early < 2; early++ {
@@ -84,7 +85,8 @@ func TestClocksFollowVirtualTime(t *testing.T) {
 // printRunFlag is set when TestSameSeedGivesSameEffects runs the test binary again as a child process.
 var printRunFlag = flag.Bool("print-run", false, "print the effects of a run")
 
-// A seed gives the same effects when other servers run in parallel, and in another process.
+// With the same seed, a server behaves the same, even if other servers run in parallel or if it runs in another
+// process.
 func TestSameSeedGivesSameEffects(t *testing.T) {
 	m := compileGuest(t, "probe", Options{})
 	run := func(seed uint64, preempt int) string {
@@ -223,7 +225,8 @@ func TestServersCannotSeeTheMachine(t *testing.T) {
 	d.want(`note read: open /etc/passwd: .*note create: <nil>.*note env \["GODEBUG=gcshrinkstackoff=1"\] args \[\]\n.*note stdin: 0 EOF`)
 }
 
-// An "observe" line in the log shows the term and the role that GetState returned.
+// The request "holdlock" keeps the server's lock for a while, which blocks GetState. A log line such as "observe 2 0"
+// shows the term and the role that GetState returned.
 func TestBlockedGetStateDoesNotStopServer(t *testing.T) {
 	d := drive(t, compileGuest(t, "probe", Options{}), sim.BootInfo{}, 1)
 	d.start("holdlock")
@@ -245,8 +248,9 @@ func TestBlockedGetStateDoesNotStopServer(t *testing.T) {
 	}
 }
 
-// A new term must be reported in the same step (the handling of one event) that changes it. The test repeats this 200
-// times to cover a rare case: every 61st time, Go's scheduler picks a goroutine out of order.
+// When an event changes a server's term, the server must report the new term (sim.Observe) before it gets its next
+// event. The test tries 200 times to cover a rare case: every 61st time, Go's scheduler picks a goroutine out of
+// order.
 func TestTermIsObservedInItsStep(t *testing.T) {
 	for preempt := range 2 {
 		d := drive(t, compileGuest(t, "probe", Options{}), sim.BootInfo{Config: wire.ServerConfig{Preempt: preempt}}, 1)
@@ -404,7 +408,7 @@ func TestFuelIsDeterministic(t *testing.T) {
 	t.Logf("fuel for boot and seven requests: %d", a)
 }
 
-// fuelUsed returns the fuel that a server uses for its boot and seven fixed requests.
+// fuelUsed returns the fuel (roughly, the loop iterations) that a server uses for its boot and seven fixed requests.
 func fuelUsed(t *testing.T) int64 {
 	m := compileGuest(t, "probe", Options{})
 	s := m.Factory(t.Context())(0, 1, 9).(*server)

@@ -2,8 +2,8 @@ package callgraph
 
 import "testing"
 
-// parse builds the graph of the given files. Packages kv and lock are layers of the lab, so no edge leads into them
-// from another package.
+// parse builds the call graph of the given files. It declares the packages kv and lock as "layers", which means that
+// the graph omits calls into them from other packages.
 func parse(sources ...string) *Graph {
 	var files []File
 	for _, s := range sources {

@@ -76,8 +76,8 @@ const (
 // sp is the index of the global that holds Go's stack pointer, SP.
 const sp = 0
 
-// rewriteCode returns the instrumented code section. The Model describes an earlier module, and may be nil. If a
-// function is the same in both modules, its instrumented code is copied from the Model.
+// rewriteCode returns the instrumented code section. The parameter `like` is a module that was instrumented earlier,
+// or nil. If a function is the same in both modules, its instrumented code is copied from there.
 func (m *module) rewriteCode(s section, like *Model) ([]byte, error) {
 	r := reader{b: s.body}
 	n := r.u32()
@@ -108,7 +108,8 @@ func (m *module) rewriteCode(s section, like *Model) ([]byte, error) {
 
 		fuelCheck = m.appendFuelCheck(fuelCheck[:0], i)
 		body = m.appendInstrumented(body[:0], src, sc, fuelCheck, i)
-		// Rewriting the frame only saves bounds checks, which cost nothing in browsers.
+		// frame.rewrite makes accesses to the stack frame need fewer bounds checks. Skip it in browsers, where these
+		// checks cost nothing.
 		if runtime.GOOS == "js" {
 			final = body
 		} else {
@@ -124,8 +125,9 @@ func (m *module) rewriteCode(s section, like *Model) ([]byte, error) {
 	return out, r.err
 }
 
-// appendFuelCheck appends code that uses one unit of fuel in function i. If the fuel is negative, the code calls the
-// kit's spin hook. In a function that can't be interrupted, it traps once the Overdraft is used up too.
+// appendFuelCheck appends code for function i that decrements the fuel, the program's remaining budget of work. If the
+// fuel is then negative, the code calls m.spin, our handler for endless loops. A function that can't safely make that
+// call continues instead, and traps once the fuel is below -Overdraft.
 func (m *module) appendFuelCheck(b []byte, i int) []byte {
 	fuel := m.fuelGlobal()
 	b = appendU(append(b, opGlobalGet), fuel)
@@ -143,9 +145,9 @@ func (m *module) appendFuelCheck(b []byte, i int) []byte {
 	return append(b, opEnd)
 }
 
-// appendHookCall appends a call from function i to one of the kit's hooks, which never returns. The hook takes a stack
-// trace, so Go's traceback must accept the call at any point of a function. Go allows that for a nil dereference. So
-// the code imitates one, by pushing a frame of runtime.sigpanic between function i and the hook.
+// appendHookCall appends a call from function i to `hook`, a function of our support code that never returns. The hook
+// takes a stack trace, so Go's traceback must accept the call at any point of a function. Go allows that for a nil
+// dereference. So the code imitates one, by pushing a frame of runtime.sigpanic between function i and the hook.
 func (m *module) appendHookCall(b []byte, i, hook int) []byte {
 	b = append(b, opGlobalGet, sp, opI32Const, 16, opI32Sub, opGlobalSet, sp)
 	b = append(b, opGlobalGet, sp, opI64Const)
@@ -159,8 +161,8 @@ func (m *module) appendHookCall(b []byte, i, hook int) []byte {
 	return append(b, opDrop, opUnreachable)
 }
 
-// appendTurnCall appends a call from the scheduler's runqget to the kit's raftlabTurn, which shuffles the run queue.
-// The hook gets runqget's argument, and returns normally.
+// appendTurnCall appends code for runtime.runqget, with which Go's scheduler picks the next goroutine. The code calls
+// our function raftlabTurn, which shuffles the run queue. raftlabTurn gets runqget's argument, and returns normally.
 func (m *module) appendTurnCall(b []byte) []byte {
 	b = append(b, opGlobalGet, sp, opI32Const, 16, opI32Sub, opGlobalSet, sp)
 	b = append(b, opGlobalGet, sp, opI64Const)
@@ -176,7 +178,8 @@ func (m *module) appendTurnCall(b []byte) []byte {
 // appendStackSize appends code for the start of runtime.malg that raises a requested stack size of 2 KiB to 8 KiB.
 // Otherwise, most stacks would soon have to grow and be copied.
 func appendStackSize(b []byte) []byte {
-	// The argument is 8 bytes above SP on entry. Local 0 is 0 unless the function resumes after a call.
+	// The requested size is 8 bytes above SP. Change it only if local 0 is 0, which means that the function is
+	// starting, and not resuming after a call.
 	b = append(b, opLocalGet, 0, opI32Const, 0, opI32Eq, opIf, blockEmpty)
 	b = append(appendS(append(b, opGlobalGet, sp, opI32Load, 2, 8, opI32Const), 2<<10), opI32Eq, opIf, blockEmpty)
 	b = append(appendS(append(b, opGlobalGet, sp, opI32Const), 8<<10), opI32Store, 2, 8)
@@ -186,9 +189,9 @@ func appendStackSize(b []byte) []byte {
 // address returns the first PC of function i.
 func (m *module) address(i int) int64 { return int64(0x1000+i-m.imports) << 16 }
 
-// isInterruptible reports whether function i can safely call the spin hook. For that, it must run on a goroutine's own
-// stack while the scheduler is in a consistent state. This excludes Go's runtime, low-level packages such as sync, and
-// the kit's package guest, which contains the hooks.
+// isInterruptible reports whether function i can safely call m.spin, our handler for endless loops. For that, it must
+// run on a goroutine's own stack while the scheduler is in a consistent state. This excludes Go's runtime, low-level
+// packages such as sync, and the package kit/guest, which contains the handler.
 func (m *module) isInterruptible(i int) bool {
 	name := m.names[i]
 	if !m.isGo(i) || strings.Contains(name, kitGuest) {
@@ -210,7 +213,7 @@ func (m *module) isInterruptible(i int) bool {
 type scanResult struct {
 	start   int           // offset of the first instruction, after the locals
 	list    []replacement // in the order of the code, without overlaps
-	hasLoop bool          // whether a loop remains after forward jumps are made direct
+	hasLoop bool          // whether the function really loops; Go also emits a loop for forward jumps
 	hasCall bool          // whether the function contains a call
 }
 
@@ -226,7 +229,7 @@ type replacement struct {
 func (m *module) appendInstrumented(out, src []byte, sc scanResult, fuelCheck []byte, i int) []byte {
 	out = append(out, src[:sc.start]...)
 	if i == m.osExit {
-		// The exit code is the argument: 8 bytes above SP on entry.
+		// Save the exit code, which os.Exit receives 8 bytes above SP.
 		out = append(out, opGlobalGet, sp, opI64Load, 3, 8, opGlobalSet)
 		out = appendU(out, m.exitGlobal())
 		out = m.appendHookCall(out, i, m.exit)
@@ -238,7 +241,8 @@ func (m *module) appendInstrumented(out, src []byte, sc scanResult, fuelCheck []
 		out = appendStackSize(out)
 	}
 
-	// Recursion can run forever without a loop, so it must use fuel too.
+	// Recursion can run forever without a loop, so a function that makes calls must count against the budget of work
+	// too.
 	if !sc.hasLoop && sc.hasCall && m.isGo(i) {
 		out = append(out, fuelCheck...)
 	}
@@ -322,8 +326,8 @@ func (m *module) appendLengthCharge(b []byte) []byte {
 //
 // The parameter `unwinds` is the set of functions that never return normally. After a call to one of them, Go still
 // emits a conditional branch out of the caller, which is always taken. Making that branch unconditional tells the
-// engine that the following code never runs after the call. The engine then need not allow for a memory or a stack
-// that the call has moved.
+// WebAssembly compiler that the following code never runs after the call. That code can then assume that the memory
+// and the stack have not moved.
 func scan(code []byte, unwinds map[int64]bool) (scanResult, error) {
 	var s scanResult
 	var j jumpFinder

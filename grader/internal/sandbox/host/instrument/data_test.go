@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// memoryOf returns the memory that a data section initialises.
+// memoryOf returns the memory that a WebAssembly data section initializes, and the section's number of segments.
 func memoryOf(t *testing.T, body []byte) (mem []byte, segments uint64) {
 	t.Helper()
 	mem = make([]byte, 1<<16)
@@ -16,7 +16,7 @@ func memoryOf(t *testing.T, body []byte) (mem []byte, segments uint64) {
 		op := r.byte()
 		at := r.s32()
 		end := r.byte()
-		if flag != 0 || op != 0x41 || end != 0x0b {
+		if flag != 0 || op != 0x41 || end != 0x0b { // a segment's address is encoded as i32.const (0x41), a number, end (0x0b)
 			t.Fatalf("segment with flag %d, opcode %#x, end %#x", flag, op, end)
 		}
 		copy(mem[at:], r.bytes(r.u32()))

@@ -38,7 +38,7 @@ const maxInlined = 64
 // bits are a position in it.
 type PC uint32
 
-// firstFunction is the value of the upper 16 bits in the PCs of a module's first function.
+// firstFunction is the number that Go gives to a module's first function. A PC has this number in its upper 16 bits.
 const firstFunction = 0x1000
 
 // Function returns the index in Symbols.Functions of the function that contains pc. For an invalid PC, the index is
@@ -111,8 +111,8 @@ func ReadSymbols(wasm []byte) (*Symbols, error) {
 // describe fills in the exported fields of f from its descriptor.
 func (s *Symbols) describe(f *Function) {
 	t := s.table
-	// distinct returns the first value of a PC-value table, followed by the later values, sorted and without
-	// repetitions.
+	// distinct decodes the table at the given offset, which has a value for each PC of the function. It returns the
+	// first value, followed by the later values, sorted and without repetitions.
 	distinct := func(offset int) []int {
 		list := slices.Compact(t.values(offset, maxAddresses))
 		slices.Sort(list[min(1, len(list)):])
@@ -140,8 +140,9 @@ func (s *Symbols) name(offset int) string {
 	return s.table.stringAt(s.table.intAt(tableNames) + offset)
 }
 
-// findInlineTables returns the offset of a function's inlineTable and the address of its inlineData. f is the offset
-// of the function's descriptor. ok is false if the function has no inlined calls.
+// findInlineTables takes the offset of a function's descriptor. It returns the offset of the table that maps the
+// function's PCs to inlined calls, and the address of the list of these calls. ok is false if the function has no
+// inlined calls.
 func (s *Symbols) findInlineTables(descriptor int) (table, calls int, ok bool) {
 	t := s.table
 	tables := t.intAt(descriptor + functionTableCount)
@@ -158,7 +159,7 @@ func (s *Symbols) findInlineTables(descriptor int) (table, calls int, ok bool) {
 func (s *Symbols) findFuncdataBase() bool {
 	const fields = 80
 
-	// moduledata starts with pointers to the line table's header and to its function names.
+	// Find moduledata in memory by its first two words: pointers to the line table's header and to the function names.
 	header := len(s.memory) - len(s.table)
 	names := s.table.intAt(tableNames)
 	start := binary.LittleEndian.AppendUint64(nil, uint64(header))
@@ -213,7 +214,7 @@ func (s *Symbols) Calls(pc PC) (list []Call) {
 	for range maxInlined {
 		line := Line{t.file(f.offset, value(t.intAt(f.offset+functionFiles))), value(t.intAt(f.offset + functionLines))}
 		n := value(table)
-		if n < 0 {
+		if n < 0 { // the address is not in inlined code
 			return append(list, Call{f.Name, line})
 		}
 		call := calls + n*inlinedSize

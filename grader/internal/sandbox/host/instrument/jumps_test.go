@@ -20,7 +20,7 @@ const (
 func jumpingFunction(r *rand.Rand, targets []int) []byte {
 	n := len(targets)
 	var table []byte
-	number := make([]int64, n) // an entry of the table for each block
+	number := make([]int64, n) // number[k] is an index of the jump table that leads to block k
 	entries := 0
 	for k := range n {
 		for more := true; more; more = r.IntN(3) == 0 {
@@ -40,7 +40,7 @@ func jumpingFunction(r *rand.Rand, targets []int) []byte {
 	load := func(at int64) { b = append(appendS(append(b, opI32Const), at), 0x28, 2, 0) }
 	for k, to := range targets {
 		b = append(b, opEnd)
-		open := byte(n - 1 - k) // enclosing blocks, without the loop
+		open := byte(n - 1 - k) // the number of WebAssembly blocks between this code and the loop
 
 		// visited[counter] = k; counter++
 		load(counter)
@@ -78,8 +78,9 @@ func jumpingFunction(r *rand.Rand, targets []int) []byte {
 	return append(b, opI32Const, 0, 0x0f, opEnd, opUnreachable)
 }
 
-// Random functions visit the same blocks before and after instrumenting. They use fuel only on entry and for backward
-// jumps.
+// Randomly generated functions must execute the same blocks before and after instrumenting. A function that contains a
+// backward jump uses one unit of fuel (the sandbox's measure of work) on entry, and one each time it jumps backward.
+// Other functions use none.
 func TestDirectJumpsBehaveTheSame(t *testing.T) {
 	direct := 0
 	for seed := range uint64(400) {
@@ -154,8 +155,9 @@ func TestDirectJumpsBehaveTheSame(t *testing.T) {
 	}
 }
 
-// Module makes the branch after a call of runtime.sigpanic unconditional. Here sigpanic returns 0, so the original
-// function would not branch, and would return 7. The instrumented function must branch, and return 1.
+// The real runtime.sigpanic never returns normally, so instrumenting makes the branch after its call unconditional.
+// This test's sigpanic (function 2) returns 0, so the original code would not branch, and would return 7. The
+// instrumented code must branch, and return 1.
 func TestNilPointerLeavesFunction(t *testing.T) {
 	s := program.clone()
 	s.names = append(s.names, "main.nil")
