@@ -23,12 +23,12 @@ import (
 type courseYear struct {
 	name    string
 	number  string // the Raft lab's number, such as "2" for the parts 2A to 2D; "" for raftlab's own lab
-	classic bool   // package raft declares ApplyMsg and Persister itself
+	classic bool   // package raft declares ApplyMsg and Persister itself, as it did through 2024
 	// noSnapshots is set if the Raft lab has no snapshots. In these years, snapshots were part of the key/value lab,
 	// and each student designed a different API for them. MIT's tester then never calls Raft from the goroutine that
 	// reads applyCh.
 	noSnapshots bool
-	// redelivers is set if Raft may deliver commands again that a snapshot already covers.
+	// redelivers is set if Raft may send a command on applyCh again, although a snapshot already covers it.
 	redelivers bool
 	noKill     bool // MIT's tester runs each server as a process, and never calls Kill
 	needsKill  bool // MIT's tests can be disturbed by a server that keeps running after Kill
@@ -54,8 +54,8 @@ var courseYears = []courseYear{
 // Editions returns the names of the supported course years, which are the valid values of Source.Edition.
 func Editions() []string {
 	var names []string
-	for _, g := range courseYears {
-		names = append(names, g.name)
+	for _, year := range courseYears {
+		names = append(names, year.name)
 	}
 	return names
 }
@@ -63,8 +63,8 @@ func Editions() []string {
 // oneProcess reports whether MIT's tests of this year run the servers in the same process as the clients.
 func (e courseYear) oneProcess() bool { return e.number != "" && !e.noKill }
 
-// year returns the calendar year that is used to select the lab's adapter (adapter/YEAR.go.txt). All years without
-// snapshots count as 2020, and raftlab's own lab counts as newer than every year.
+// year returns the calendar year that selects adapter/YEAR.go.txt, the lab's file that calls the student's code. All
+// years without snapshots count as 2020, and raftlab's own lab counts as newer than every year.
 func (e courseYear) year() int {
 	if e.noSnapshots {
 		return 2020
@@ -76,9 +76,9 @@ func (e courseYear) year() int {
 }
 
 func findCourseYear(name string) (courseYear, bool) {
-	for _, g := range courseYears {
-		if g.name == name {
-			return g, true
+	for _, year := range courseYears {
+		if year.name == name {
+			return year, true
 		}
 	}
 	return courseYear{}, false
@@ -207,14 +207,14 @@ func (e *evidence) findTest(prefix, number string) string {
 // chooseYear sets l.year to the detected course year, unless src.Edition overrides it. It records the choice and the
 // reason in l.edition.
 func (l *layout) chooseYear(f *folder, src *Source, imports []string) error {
-	p := &l.edition
+	edition := &l.edition
 	where := i18n.Sprintf("package %s in this folder", "这个文件夹里的 package %s", l.main.name)
-	if p.Dir != "." {
-		where = i18n.Sprintf("package %s in %s", "%[2]s 里的 package %[1]s", l.main.name, p.Dir)
+	if edition.Dir != "." {
+		where = i18n.Sprintf("package %s in %s", "%[2]s 里的 package %[1]s", l.main.name, edition.Dir)
 	}
-	module := i18n.Sprintf("no go.mod, so module %s", "没有 go.mod，故模块名为 %s", p.Module)
-	if p.GoMod != "" {
-		module = i18n.Sprintf("module %s from %s", "模块 %s，来自 %s", p.Module, p.GoMod)
+	module := i18n.Sprintf("no go.mod, so module %s", "没有 go.mod，故模块名为 %s", edition.Module)
+	if edition.GoMod != "" {
+		module = i18n.Sprintf("module %s from %s", "模块 %s，来自 %s", edition.Module, edition.GoMod)
 	}
 
 	name := courseYears[0].name
@@ -244,25 +244,25 @@ func (l *layout) chooseYear(f *folder, src *Source, imports []string) error {
 		}
 		name = src.Edition
 	} else {
-		p.Tests = e.tests
+		edition.Tests = e.tests
 	}
 
 	l.year, _ = findCourseYear(name)
-	p.Name = name
-	p.Number = l.year.number
+	edition.Name = name
+	edition.Number = l.year.number
 	if l.year.noSnapshots {
-		p.Lacks = []string{"Snapshot"}
+		edition.Lacks = []string{"Snapshot"}
 		// MIT's Raft lab was lab 2 in these years, but other courses that use it may number it differently.
 		if e.findTest("Test", "3") != "" {
-			p.Number = "3"
+			edition.Number = "3"
 		}
 	}
 	if l.year.noDisk {
-		p.Lacks = append(p.Lacks, persisterType)
+		edition.Lacks = append(edition.Lacks, persisterType)
 	}
-	p.Why = i18n.Sprintf("%v, %v%v", "%v，%v%v", where, module, why)
+	edition.Why = i18n.Sprintf("%v, %v%v", "%v，%v%v", where, module, why)
 
-	if l.year.classic && p.GoMod == "" {
+	if l.year.classic && edition.GoMod == "" {
 		// Code without a go.mod predates Go 1.22, and may rely on a loop variable being shared by all iterations. Go
 		// 1.21 is the newest language version with that behavior.
 		l.goLine = "1.21"
@@ -270,8 +270,8 @@ func (l *layout) chooseYear(f *folder, src *Source, imports []string) error {
 	return nil
 }
 
-// recognizeYear returns the name of the course year that best fits the evidence. It also returns the reason, as a
-// clause to append to Edition.Why.
+// recognizeYear returns the name of the course year that best fits the evidence. It also returns the reason, such as
+// "; Make takes no Persister", to append to Edition.Why.
 func (l *layout) recognizeYear(f *folder, e *evidence) (name string, why i18n.Text) {
 	if e.noDisk {
 		return "no-disk", i18n.New("; Make takes no Persister", "；Make 没有 Persister 参数")
@@ -344,9 +344,9 @@ func (l *layout) recognizeYear(f *folder, e *evidence) (name string, why i18n.Te
 	return "6.824-2022", i18n.New("; it declares Persister", "；它声明了 Persister")
 }
 
-// lacksKill reports whether the code follows the API of 2026, which dropped the method Kill, instead of the API of
-// 2025. If the submission contains the interface raftapi.Raft, that interface decides. Otherwise, the server's code
-// decides. The parameter api is the import path of raftapi, or "".
+// lacksKill tells the APIs of 2025 and 2026 apart. It returns true for 2026, which dropped the method Kill. It looks
+// at the interface raftapi.Raft if the submission contains it, and otherwise at the server's code. The parameter api
+// is the import path of raftapi, or "".
 func (l *layout) lacksKill(f *folder, e *evidence, api string) (why i18n.Text, lacks bool) {
 	dir := path.Join(l.root, strings.TrimPrefix(strings.TrimPrefix(api, l.edition.Module), "/"))
 	if d := f.list(dir); api != "" && d != nil {

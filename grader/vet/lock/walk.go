@@ -43,17 +43,17 @@ func (s *State) clone() *State {
 	}
 }
 
-// merge combines s with t, the state on another path to the same point. s.Must becomes the intersection of both
-// states' sets, and the other fields become unions. merge reports whether s changed.
-func (s *State) merge(t *State) (changed bool) {
+// merge combines s with the state on another path to the same point. s.Must becomes the intersection of both states'
+// sets, and the other fields become unions. merge reports whether s changed.
+func (s *State) merge(other *State) (changed bool) {
 	for name := range s.Must {
-		if _, ok := t.Must[name]; !ok {
+		if _, ok := other.Must[name]; !ok {
 			delete(s.Must, name)
 			changed = true
 		}
 	}
 
-	for name, pos := range t.May {
+	for name, pos := range other.May {
 		if _, ok := s.May[name]; !ok {
 			s.May[name] = pos
 			changed = true
@@ -61,7 +61,7 @@ func (s *State) merge(t *State) (changed bool) {
 	}
 
 	for _, m := range [][2]map[string]bool{
-		{s.Released, t.Released}, {s.Reacquired, t.Reacquired}, {s.Deferred, t.Deferred},
+		{s.Released, other.Released}, {s.Reacquired, other.Reacquired}, {s.Deferred, other.Deferred},
 	} {
 		for name := range m[1] {
 			if !m[0][name] {
@@ -132,8 +132,8 @@ func successor(b *cfg.Block, i int) *cfg.Block {
 		return next
 	}
 
-	// Succs[0] is the branch for a true condition. The variable holds is the value that the shared expression, such as
-	// ok, has on branch i.
+	// Both blocks test the same expression, such as ok. `holds` is its value on branch i. Succs[0] is the branch for a
+	// true condition.
 	if holds := (i == 0) == firstPositive; holds == secondPositive {
 		return next.Succs[0]
 	}

@@ -50,9 +50,9 @@ func KillTree(c *exec.Cmd) {
 	c.Cancel = func() error { return syscall.Kill(-c.Process.Pid, syscall.SIGKILL) }
 }
 
-// overCPU reports whether a process was killed for exceeding its CPU time. The kernel measures that time in clock
-// ticks, and on a busy machine it may kill a process too early. So overCPU also returns true for a SIGKILL after three
-// quarters of the limit.
+// overCPU reports whether a process was killed for exceeding lim.CPU. The kernel measures CPU time in clock ticks, and
+// on a busy machine it may kill a process too early. So a SIGKILL counts once the process has used three quarters of
+// lim.CPU.
 func overCPU(state *os.ProcessState, lim Limits) bool {
 	if state == nil {
 		return false
@@ -77,17 +77,17 @@ func signalled(state *os.ProcessState) bool {
 
 // UsageOf returns the resource usage of a finished process. state may be nil.
 func UsageOf(state *os.ProcessState, wall time.Duration) ResourceUsage {
-	c := ResourceUsage{Wall: wall.Seconds()}
+	usage := ResourceUsage{Wall: wall.Seconds()}
 	if state == nil {
-		return c
+		return usage
 	}
 
-	c.CPU = (state.UserTime() + state.SystemTime()).Seconds()
+	usage.CPU = (state.UserTime() + state.SystemTime()).Seconds()
 	if u, ok := state.SysUsage().(*syscall.Rusage); ok {
-		c.Memory = int64(u.Maxrss)
+		usage.Memory = int64(u.Maxrss)
 		if runtime.GOOS != "darwin" { // Maxrss is in bytes on macOS, and in KiB elsewhere
-			c.Memory <<= 10
+			usage.Memory <<= 10
 		}
 	}
-	return c
+	return usage
 }

@@ -10,22 +10,22 @@ import (
 
 // Hints returns the hints for a failure, the most specific first. The parameter `general` lists the default hints for
 // the violated property. c may be nil.
-func Hints(general []i18n.Text, x *timeline.Explanation, c *Cause) []i18n.Text {
+func Hints(general []i18n.Text, explanation *timeline.Explanation, c *Cause) []i18n.Text {
 	switch {
 	case c != nil && HasHint(c):
 		own := cmp.Or(c.hint, ruleNamed(c.Rule).hint)
 		others := slices.DeleteFunc(slices.Clone(general), func(h i18n.Text) bool { return h == own })
 		return slices.Insert(others, 0, own)
-	case x.Advice != nil:
-		return slices.Clone(x.Advice)
-	case !x.First.IsZero():
-		return slices.Concat([]i18n.Text{x.First}, general)
+	case explanation.Advice != nil:
+		return slices.Clone(explanation.Advice)
+	case !explanation.First.IsZero():
+		return slices.Concat([]i18n.Text{explanation.First}, general)
 	}
 	return slices.Clone(general)
 }
 
-// HasHint reports whether the report should show the hint of the diagnosis rule that found c. It returns false if c
-// may be unrelated to the failure.
+// HasHint reports whether there is a specific hint for the cause c. The hint comes from the diagnosis rule that found
+// c. It doesn't count if c may be unrelated to the failure.
 func HasHint(c *Cause) bool { return c.Kind != kindUnrelated && !ruleNamed(c.Rule).hint.IsZero() }
 
 // The hints of the diagnosis rules. Each explains a requirement of Raft or of the lab, and claims nothing about the
