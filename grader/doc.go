@@ -42,15 +42,18 @@
 // An instructor must be able to defend each lost point, and valid designs differ too much for tight limits. So only
 // three things cost points: a safety or liveness violation, behavior that MIT's own tests reject, and a missing
 // feature. Missing features count because a Raft without heartbeats may violate nothing, but is still not a solution.
-// Everything else is advice, a remark that costs no points unless the instructor enforces it ([Lab.EnforceAdvice]). A
-// lab turns this policy on with the setting only_harm. The policy is optional so that stored labs and saved failures
-// keep their verdicts, and so that the guided exercises can demand all of the paper's Figure 2.
+// Everything else is advice, a remark that costs no points. A lab turns this policy on with the setting only_harm. The
+// policy is optional so that stored labs and saved failures keep their verdicts, and so that the guided exercises can
+// demand all of the paper's Figure 2.
 //
-// A wrong step is an action that Raft forbids, such as granting a vote without saving it. By itself it is only advice,
-// because some designs make up for it. If a run passes with a wrong step, the grader repeats the run and injects a
-// targeted fault right after that step, for example a restart of the voter. The test fails only if that leads to a
-// safety violation or a panic. Correct programs need no such repetitions, and tests that mirror one of MIT's tests get
-// none.
+// An instructor can make three kinds of advice fail a test ([Lab.EnforceAdvice]): an exceeded limit, a
+// [HarmlessViolation] and a data race.
+//
+// A wrong step is an action that Raft forbids, such as granting a vote without saving it. Some designs make up for a
+// wrong step, so by itself it never fails a test, even if advice is enforced. If a run passes with a wrong step, the
+// grader may repeat the run and inject a targeted fault right after that step, for example a restart of the voter. The
+// test fails only if that leads to a safety violation or a panic. Correct programs need no such repetitions, and tests
+// that mirror one of MIT's tests get none.
 //
 // One mistake should fail one test. For example, some leaders repair a follower only after the next call of Start, and
 // only the test agreement/lossy_link takes points for that. For the same reason, a mistake that is unrelated to a
@@ -63,8 +66,8 @@
 //
 // # Limits and shortcuts
 //
-// Computation is limited by fuel, a count of loop iterations, and never by wall time. Runs share no fuel, so a run's
-// result doesn't depend on the machine or on other runs.
+// Computation is limited by fuel, which roughly counts loop iterations, and never by wall time. Runs share no fuel, so
+// a run's result doesn't depend on the machine or on other runs.
 //
 // No run is ended early just because it looks hopeless, since its points would then depend on a guess.
 // [Spec.StopEarly] only skips later tests. It decides by fuel and in the lab's order, which neither the machine nor

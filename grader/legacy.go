@@ -147,10 +147,11 @@ func (r *Reproducer) rebuild(ctx context.Context, lab *Lab, cacheDir string) (*P
 // withLegacyBehavior returns a variant of p that behaves like an earlier release, if that is needed to reproduce the
 // run saved in r. Otherwise it returns p. Earlier releases differed in two ways:
 //
-//   - Every test failed if a snapshot rolled the service back.
-//   - RPCs were interpreted by their names alone, so tests injected different faults into a program with unusual
-//     names.
+//   - No test allowed a snapshot to reset the service to an older state. Today, the counterparts of MIT's tests do.
+//   - RPCs were interpreted by their names alone. Today, the grader learns their meaning (the message schema) by
+//     running the program. Tests time their faults by that meaning, so a program with unusual names got other faults.
 func (r *Reproducer) withLegacyBehavior(ctx context.Context, p *Program) *Program {
+	// The function `repeats` reports whether a program reproduces the saved run exactly.
 	repeats := func(p *Program) bool {
 		p, t, err := r.resolveTest(p)
 		if err != nil {
@@ -160,17 +161,21 @@ func (r *Reproducer) withLegacyBehavior(ctx context.Context, p *Program) *Progra
 		return err == nil && out.Run.Hash == r.Hash
 	}
 
+	// Only a program that learns a schema (learnSchema) gets the old behavior. It is not needed if this release
+	// saved the failure, or if the run already repeats.
 	if p.learnSchema == nil || r.Grader == Version() || repeats(p) {
 		return p
 	}
 
+	// First try the old rule for snapshots alone. It reported a rollback as a violation of ApplyOrder.
 	strict := *p
 	strict.forbidsRollback = true
 	if r.Property == string(check.ApplyOrder) && repeats(&strict) {
 		return &strict
 	}
 
-	// Both of these schemas interpret RPCs by their names, as different earlier releases did.
+	// Then also try the two ways in which earlier releases read RPCs. A nil schema relies on the usual names of
+	// methods and fields. schema.Trusting does too, but also ignores most fields that it doesn't recognize.
 	for _, oldSchema := range []*schema.Schema{nil, schema.Trusting} {
 		if byNames := strict.withSchema(oldSchema); repeats(byNames) {
 			return byNames

@@ -10,8 +10,11 @@ package grader
 //   - Hashes are hexadecimal strings. Server IDs start at 0.
 //
 // A Result consists of parts, a part of tests, and a test of runs, one for each seed. A run fails if it violates a
-// property, such as Election Safety. Advice is a remark that costs no points, unless the course file lists the test in
-// enforce_advice. A service is an application with clients, such as a key/value store.
+// property, such as Election Safety. A service is an application with clients, such as a key/value store.
+//
+// Advice is a remark about a passing run, and normally costs no points. If the instructor's course file lists a test
+// in enforce_advice, three kinds of advice fail the test: an exceeded limit in Budgets, an item in Harmless, and a
+// data race. An item in WrongSteps alone never fails a test.
 
 import (
 	"encoding/json"
@@ -40,12 +43,14 @@ const ResultFormat = 2
 type Status string
 
 const (
-	// Passed means that the run passed, or that all runs or tests included in the verdict passed.
+	// Passed means that the run passed, or that all runs or tests included in the verdict passed. The setting
+	// full_marks is an exception (see TestResult.Status).
 	Passed Status = "passed"
-	// Failed means that the run failed, or that at least one included run or test failed.
+	// Failed means that the run failed, or that at least one included run or test failed. The setting enforce_advice
+	// can also fail a test (see TestResult.Status).
 	Failed Status = "failed"
-	// Skipped marks a test that did not run, because it was not selected or because [Spec.StopEarly] ended the
-	// grading.
+	// Skipped marks a test that did not run because [Spec.StopEarly] ended the grading. It also marks a part that has
+	// skipped tests and no failed test. A Result omits the tests that were not selected.
 	Skipped Status = "skipped"
 	// Absent marks a lab part that didn't exist in the student's year of MIT's course, such as log compaction in 2020.
 	// The part counts toward neither the points nor the maximum.
@@ -102,7 +107,8 @@ type Result struct {
 	// Status is "passed" if all tests in Parts passed, and "failed" if any of them failed or was skipped.
 	Status Status `json:"status"`
 
-	// Points is the sum of the points earned in Parts. It may be fractional.
+	// Points is the sum of the points earned in Parts, and may be fractional. After a safety violation, the
+	// instructor's setting total_cap can lower it.
 	Points float64 `json:"points"`
 
 	// Max is the sum of the points available in Parts. Tests that were not selected don't count.
@@ -125,9 +131,11 @@ type Result struct {
 	// or was not attempted.
 	RacesUnchecked i18n.Text `json:"racesUnchecked,omitzero"`
 
-	// Vet lists the findings of the static checks ("grade vet"). It omits mistakes that the result already shows as a
-	// data race or a busy loop. Vet is absent if there are no findings, or if the lab gives no hints. The output of
-	// "grade --json" includes it only if Status is "passed".
+	// Vet lists at most 20 findings of the static checks ("grade vet"). It omits the less reliable checks lockacross,
+	// missingunlock and staleterm. It also omits mistakes that the result already shows as a data race or a busy loop.
+	//
+	// Vet is absent if there are no findings, if the lab gives no hints, or if the instructor sets hide_lines. The
+	// output of "grade --json" includes it only if Status is "passed".
 	Vet []VetFinding `json:"vet,omitempty"`
 
 	// Hash is the SHA-256 of the hashes of all runs, in order. Two gradings with the same Hash had identical runs.
@@ -189,7 +197,8 @@ type PartResult struct {
 	// is "absent" if the student's year of MIT's course lacks the part.
 	Status Status `json:"status"`
 
-	// Points is the sum of the points earned in Tests.
+	// Points is the sum of the points earned in Tests. After a safety violation, the instructor's setting part_cap can
+	// lower it.
 	Points float64 `json:"points"`
 
 	// Max is the sum of the points available in Tests.
@@ -210,8 +219,12 @@ type TestResult struct {
 	// Title describes the test in one line.
 	Title i18n.Text `json:"title"`
 
-	// Status is "passed", "failed" or "skipped". A test fails if any of its runs fails. If the instructor lists it in
-	// enforce_advice, it also fails if a passing run gets a remark ("advice").
+	// Status is "passed", "failed" or "skipped". Normally, a test fails if any of its runs fails. Two settings in the
+	// instructor's course file change that for the tests that they list:
+	//
+	//   - With enforce_advice, a test also fails for an exceeded limit in a run's Budgets, an item in a run's
+	//     Harmless, or a data race. It never fails for WrongSteps alone.
+	//   - With full_marks, a test is "passed" even if its runs failed.
 	Status Status `json:"status"`
 
 	// Points is Max if the test passed, and 0 otherwise.
@@ -236,9 +249,12 @@ type TestResult struct {
 	// is absent unless the test failed.
 	Failure *Failure `json:"failure,omitempty"`
 
-	// SameMistakeAs is present if this test's failure was waived, because an earlier test already lost points for the
-	// same bug (a [LatentMistake]). It names that test, as "part/test". This test then passes, and Runs lists versions
-	// of its runs in which the bug did no damage.
+	// SameMistakeAs is set if this test's failure was waived, because an earlier test already lost points for the same
+	// bug (a [LatentMistake]). It names that test, as "part/test". This test then passes, and Runs lists versions of
+	// its runs in which the bug did no damage.
+	//
+	// If the instructor hides the earlier test or makes it cost no points, SameMistakeAs can be cleared or name
+	// another test (see batch/grade_latent.go).
 	SameMistakeAs string `json:"sameMistakeAs,omitempty"`
 
 	// Waived is the failure that doesn't count, because the test named in SameMistakeAs already lost points for the
@@ -246,9 +262,9 @@ type TestResult struct {
 	// absent if SameMistakeAs is absent.
 	Waived *Failure `json:"waived,omitempty"`
 
-	// Races lists the data races in the test's first run, one per variable. By default they cost no points.
-	// [FindRaces] checks only a few tests, so an absent key means either that there was no race or that the test was
-	// not checked.
+	// Races lists the data races in the test's first run, one per variable and at most 30. By default they cost no
+	// points. [FindRaces] checks only a few tests, so an absent key means either that there was no race or that the
+	// test was not checked.
 	Races []Race `json:"races,omitempty"`
 }
 
@@ -282,26 +298,28 @@ type RunResult struct {
 	// Bytes is the total size of the requests and replies that the servers sent.
 	Bytes uint64 `json:"bytes"`
 
-	// Applied is the number of log entries that at least one server applied.
+	// Applied is the number of log entries that at least one server applied. It is 0 if the test has several Raft
+	// groups.
 	Applied uint64 `json:"applied"`
 
-	// Fuel is the computation that the student's code used, in loop iterations. It is absent for programs that don't
-	// run as WebAssembly.
+	// Fuel measures the computation that the student's code used. One unit is roughly one loop iteration. Fuel is
+	// absent for programs that don't run as WebAssembly.
 	Fuel uint64 `json:"fuel,omitempty"`
 
 	// Budgets lists the quantities that the test measured, such as a number of RPCs, each with its limit and unit. It
 	// is absent if there are none.
 	Budgets []script.Measurement `json:"budgets,omitempty"`
 
-	// Output is the number of bytes that all servers and clients printed. It is absent if it is 0.
+	// Output is the number of bytes that all servers and clients printed. Only the first 256 KiB count after each
+	// start of a server or client. Output is absent if it is 0.
 	Output uint64 `json:"output,omitempty"`
 
 	// Undecided lists the keys in a key/value store whose histories were too long to check for linearizability. It is
 	// absent if there are none.
 	Undecided []string `json:"undecided,omitempty"`
 
-	// BusyLoops lists the loops that spun without waiting, as "file:line", and is absent if there are none. A busy
-	// loop fails only the tests that check for it.
+	// BusyLoops lists the loops that spun without waiting, as "file:line", and is absent if there are none. A loop in
+	// this list fails only the tests that check for busy loops.
 	BusyLoops []string `json:"busyLoops,omitempty"`
 
 	// Undeclared describes a mistake by the lab's author: the test used a feature, such as restarts, that its part of
@@ -316,9 +334,11 @@ type RunResult struct {
 	// if there are none, or if the run failed.
 	Harmless []HarmlessViolation `json:"harmless,omitempty"`
 
-	// If a run passes although a server did something that Raft forbids, the grader repeats the run and injects a
-	// fault, such as a crash, right after that action. If the repetition fails, Strike identifies the fault, and all
-	// other fields describe the repetition. Strike is absent in all other runs.
+	// Strike identifies the injected fault that made this run fail, and is absent in ordinary runs.
+	//
+	// If a run passes although a server did something that Raft forbids, the grader may repeat the run. It then
+	// injects a fault, such as a crash, right after that action. The repetition counts only if it ends in a safety
+	// violation or a panic. In that case, Strike is set, and all other fields describe the repetition.
 	Strike *script.Strike `json:"strike,omitempty"`
 
 	// Excused names a property whose violation ended the run early, but doesn't count. Some tests pause goroutines for
@@ -375,7 +395,8 @@ type Failure struct {
 	// Time is the virtual time of the violation, in nanoseconds.
 	Time sim.Time `json:"time"`
 
-	// Server is the ID of the node that violated the property, or -1 if no single node is responsible.
+	// Server is the ID of the node that violated the property, or -1 if no single node is responsible. It is also -1
+	// if the test failed only because of the setting enforce_advice.
 	Server int `json:"server"`
 
 	// Servers is the number of servers, and is absent if the test has no clients. It is needed to interpret the node
@@ -392,8 +413,8 @@ type Failure struct {
 	// Found is the behavior or value that the test observed. It is absent if Message is enough.
 	Found i18n.Text `json:"found,omitzero"`
 
-	// History is the smallest set of client operations that shows the failure, with their results, in the order of
-	// their calls. It is absent unless the failure is about the operations of a service.
+	// History is a minimal set of client operations that shows the failure, with their results, in the order of their
+	// calls. It is absent unless the failure is about the operations of a service.
 	History []check.Operation `json:"history,omitempty"`
 
 	// Test is the line that the test script had reached, such as "election.star:12". It is absent if no line applies,
@@ -415,7 +436,8 @@ type Failure struct {
 	// Code is the first frame in Stack that lies in the student's code, as "file:line". It is absent if there is none.
 	Code string `json:"code,omitempty"`
 
-	// Stack is the stack trace of a node that panicked or hung. It is absent for other failures.
+	// Stack is the stack trace of a node that panicked, hung or was stopped, for example for exceeding a limit. It is
+	// absent if there is no stack trace.
 	Stack string `json:"stack,omitempty"`
 
 	// Events lists the last relevant events up to the failure, oldest first. It is absent if there are none.
@@ -428,8 +450,12 @@ type Failure struct {
 	// Conclusion sums up the mistake that Steps or Cause shows. It is absent if the grader can draw no conclusion.
 	Conclusion i18n.Text `json:"conclusion,omitzero"`
 
-	// State lists the student's variables on each server at the time of the failure, as returned by [FindState]. The
-	// grade command sets it for the failure that the student should fix first. It is absent in other failures.
+	// State lists the student's variables on each server at the time of the failure. The grade command sets it only
+	// for the failure that the student should fix first. It calls [FindState], which skips violations of the property
+	// Work (too much computation).
+	//
+	// The command "grade batch" may set State in two failures: the one to fix first among MIT's tests, and the one to
+	// fix first among all tests.
 	State []StateRow `json:"state,omitempty"`
 
 	// Ended is true if the node named in Server exited, for example with a panic, and is absent otherwise. The field
@@ -579,8 +605,9 @@ func Version() string {
 	return "devel"
 }
 
-// WithoutLines returns a copy of t that doesn't reveal which source lines caused its failures and data races. It
-// implements the instructor's setting hide_lines.
+// WithoutLines returns a copy of t without the source lines that the grader blames for its failures and data races. It
+// implements the instructor's setting hide_lines. The copy keeps Failure.Code, Failure.Stack and each run's BusyLoops,
+// although they name source lines too.
 func (t *TestResult) WithoutLines() *TestResult {
 	out := *t
 	out.Runs = slices.Clone(t.Runs)

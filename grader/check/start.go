@@ -11,6 +11,10 @@ import (
 
 // This file tracks the calls of Raft's method Start, and checks the indexes and terms that they return.
 // Checker.Watch calls these checks with an event of the simulator (r) and the state of the server r.Node (s).
+//
+// The checks report violations with c.violate, whose third argument is a second server that is involved, or -1. They
+// also update c.causal, which tracks the servers that each command can have reached. From that, c.causal derives
+// commitBound, the highest index that a correct leader can have committed so far.
 
 // recordStartCall records a call of Start.
 func (c *Checker) recordStartCall(r *sim.Record) {
@@ -43,6 +47,8 @@ func (c *Checker) checkStartResult(r *sim.Record, s *server) {
 		return
 	}
 
+	// Terms should start at 1, but a leader in term 0 breaks nothing. Accept it if the lab tolerates harmless
+	// mistakes.
 	validTerm := int64(r.Term) >= 1 || (r.Term == 0 && c.toleratesHarmless())
 	if int64(r.Index) < 1 || !validTerm {
 		v := c.violate(r, StartContract, -1, i18n.Sprintf(
@@ -124,11 +130,14 @@ func (c *Checker) checkAppliedIndexes(r *sim.Record, cmd *commandHistory, cmdTex
 // abandonPendingStarts forgets the unanswered calls of Start on server n, which just stopped. Their commands may still
 // be committed.
 func (c *Checker) abandonPendingStarts(n int) {
-	// Assume that each pending call appended an entry at the next free index.
+	// The calls will never return their indexes, so assume that each one appended an entry at the next free index.
+	// Raise commitBound to cover these entries. Otherwise, a correct commit of one could be reported as a violation.
 	last := c.lastAssigned + uint64(len(c.pendingStarts))
 	for id, start := range c.pendingStarts {
 		if start.server == n {
-			delete(c.pendingStarts, id) // commandHistory.pending still counts the call
+			// Don't decrement commandHistory.pending. While it is positive, checkAppliedIndexes accepts the command at
+			// any index.
+			delete(c.pendingStarts, id)
 			c.lastAssigned = last
 			c.causal.commitBound = max(c.causal.commitBound, last)
 		}

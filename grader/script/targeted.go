@@ -219,9 +219,9 @@ func (r *runner) injectTargetedFault(cancelled func() bool) {
 // most this many of the occurrences.
 const stepsPerRule = 6
 
-// listTargetedFaults proposes faults to inject after the actions in this run that Raft forbids. The most dangerous
-// actions come first: those that leave a log entry missing on a majority of the servers. If one rule is broken more
-// than stepsPerRule times, it picks evenly spaced occurrences.
+// listTargetedFaults proposes faults to inject when this run is repeated. Each fault follows an action that broke a
+// rule of Raft. The most dangerous actions come first: those that leave a log entry missing on a majority of the
+// servers. If a rule was broken more than stepsPerRule times, the function picks evenly spaced occurrences.
 func (r *runner) listTargetedFaults() (list []Strike) {
 	countByRule := map[observer.Rule]int{}
 	for _, endangers := range []bool{true, false} {

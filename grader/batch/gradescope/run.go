@@ -161,8 +161,8 @@ func Run(ctx context.Context, o Options) error {
 		if err := course.Validate(file, lab); err != nil {
 			return err
 		}
-		// The self-test always grades the skeleton (starter code) of the built-in Raft lab. For other labs and for
-		// MIT's course years, a skeleton is either missing or doesn't build by itself.
+		// The self-test always grades the skeleton (starter code) of the built-in Raft lab, because another lab or
+		// course year may have no skeleton.
 		course = &batch.Course{Seeds: course.Seeds, Limits: course.Limits}
 		lab, err = batch.OpenLab("")
 		if err != nil {

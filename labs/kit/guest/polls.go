@@ -70,7 +70,7 @@ func (p *poll) delay(to int, now int64, resumed bool) time.Duration {
 	return time.Duration(p.hasty[to]-free) * slowerBy
 }
 
-// pace sleeps before an RPC if there were too many back-to-back calls. Call the result's method ended after the RPC.
+// pace sleeps if s.slowPolls is set and too many RPCs came back to back. After the RPC, call ended() on the result.
 func (s *server) pace(to int, method string) *poll {
 	if to < 0 || to >= s.peers { // there is no such server, so the host will reject the call
 		return new(poll)

@@ -173,7 +173,8 @@ export class ClusterController {
   }
 
   /**
-   * Turns the test's actions up to the playhead into the user's scenario, so that the learner can continue by hand.
+   * Lets the learner continue a test run by hand from the current playback time. The test's earlier actions become
+   * the learner's scenario.
    */
   forkFromTest(): Promise<void> {
     const until = Math.floor(this.time);

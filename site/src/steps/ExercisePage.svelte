@@ -119,7 +119,7 @@
       void moveFocus('body, .finale > .text', ':is(a, button).now');
   });
 
-  // Make the editor highlight the lines that the learner fills in (the gap) for the exercise that it shows.
+  // In the editor, highlight the gap of the displayed exercise: the lines for the learner to fill in.
   $effect(() => {
     if (!focusedExercise) return;
 

@@ -17,11 +17,17 @@ import (
 
 // A labWatch grades and displays a lab's tests for grade watch. It implements watchSubject for all folders except
 // exercise folders.
+//
+// The embedded session provides the output streams and language (s.c), the command's flags (s.f), the lab and the
+// selected tests (s.g), and the last result (s.last).
 type labWatch struct {
 	*watchSession
 	tracker progress.Tracker // remembers earlier results, to show the effect of each edit
 }
 
+// prepare sets up one grading, and returns a function that runs it. g describes only this grading, whereas s.g lasts
+// for the whole session. The parameter `retry` is true if g selects only the tests that failed before. s.last.retried
+// tells the same about the previous grading.
 func (s *labWatch) prepare(
 	g *grading, retry bool, run *report.LiveProgress,
 ) func(context.Context, explain.Options) watchResult {
@@ -39,6 +45,8 @@ func (s *labWatch) prepare(
 		g.showCause = s.showCause
 	}
 
+	// A short report may start with the failure that was already shown during the tests. Which failure that is depends
+	// on timing, so allow it only if the report goes to the same terminal or file as the progress messages.
 	verbose := s.f.show.Verbose
 	g.mayRepeat = s.c.sharesOutput() && !verbose
 
@@ -47,12 +55,13 @@ func (s *labWatch) prepare(
 		if r.err == nil {
 			r.explainable = r.res
 			r.err = g.explain(ctx, r.program, r.res, o, run)
-			r.defersWarnings = g.defersWarnings(r.res, verbose)
+			r.defersWarnings = g.defersWarnings(r.res, verbose) // whether to show the report before finding data races
 		}
 		return r
 	}
 }
 
+// compare sets r.change to the differences between r and earlier results.
 func (s *labWatch) compare(r *watchResult) {
 	if r.res == nil {
 		return
@@ -74,10 +83,11 @@ func (s *labWatch) revealHint() bool {
 	return true
 }
 
+// advance selects the next part of the lab, if the graded parts passed.
 func (s *labWatch) advance() error {
 	if part := s.nextPart(); part != "" {
 		s.g.spec.Parts = []string{part}
-		s.advances.Add(1)
+		s.advances.Add(1) // changing this counter triggers a grading, just as editing a file does
 	}
 	return nil
 }

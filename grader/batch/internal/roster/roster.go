@@ -85,7 +85,7 @@ type Student struct {
 	times       []timeReport  // the submission times from all spreadsheets, in ledger order
 	commits     []timeReport  // one for each Git commit that a spreadsheet names; its time may be unknown
 	usedTimes   []time.Time   // submission times already assigned to a submission, or overridden by another file
-	occurrences []*occurrence // the code submitted under the student's own name
+	occurrences []*occurrence // each appearance of a submission that is named after this student, not after a team
 }
 
 // builder is the state of Build.

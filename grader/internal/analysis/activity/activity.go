@@ -1,3 +1,7 @@
+// Package activity describes the behavior of a stuck server or client for the report of a liveness failure. [Paths]
+// returns the code paths that its goroutines take, and [Waits] returns the lines at which they are blocked. An
+// [Activity] holds both. The package knows nothing about Raft, and doesn't guess which statement is wrong.
+//
 // Paths come from the execution trace (package exectrace), a list of the statements that ran. The compiler merges and
 // reorders small statements, so the trace can't prove that a statement never ran, that a condition was true, or that a
 // goroutine is blocked. A [Path] therefore makes none of these claims, and blocked goroutines are found in stack dumps

@@ -13,7 +13,7 @@ type Kind uint8
 const (
 	Unknown Kind = iota
 	Vote
-	Poll // a pre-vote, or a request that might be one; granting it may not use up the server's vote
+	Poll // a pre-vote, or a request that might be one; a server that grants it might still be free to vote
 	Append
 	Snapshot
 )

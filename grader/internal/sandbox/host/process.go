@@ -207,7 +207,8 @@ func nilIfEmpty(b []byte) []byte {
 
 const truncationNotice = "\n[raftlab: more output than 256 KiB; the rest is not shown]\n"
 
-// print records output of the program. Consecutive writes to the same stream within a step become one effect.
+// print adds the program's output to p.fx, the list of what the program did while handling the current event.
+// Consecutive writes to the same stream are merged into one item of that list.
 func (p *process) print(stderr bool, b []byte) {
 	if stderr {
 		p.captureRuntimeError(b)
