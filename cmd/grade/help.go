@@ -65,7 +65,7 @@ const commandHelp = `{{if .Runnable}}{{.UseLine}}{{else}}{{.CommandPath}} COMMAN
 
 {{.Example}}{{end}}{{if .HasAvailableSubCommands}}
 {{range .Commands}}{{if .IsAvailableCommand}}
-  {{rpad .CommandPath 24}}{{.Short}}{{end}}{{end}}{{end}}{{if .HasAvailableLocalFlags}}
+  {{rpad .CommandPath 23}} {{.Short}}{{end}}{{end}}{{end}}{{if .HasAvailableLocalFlags}}
 
 {{flagUsages .LocalFlags | trimTrailingWhitespaces}}{{end}}{{if .HasAvailableInheritedFlags}}
 
