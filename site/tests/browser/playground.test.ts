@@ -205,7 +205,7 @@ test('settings change while it runs, and a property breaks without persistence',
     await waitForStatus(': off');
   }
   await page.getByRole('checkbox', { name: 'Random timeouts' }).setChecked(true);
-  await page.getByRole('slider', { name: 'Election timeout, least' }).fill('200');
+  await page.getByRole('slider', { name: 'Election timeout, min' }).fill('200');
   await waitForStatus('Election timeout: 200–300');
   await page.getByRole('slider', { name: 'Message loss' }).fill('0.1');
   await waitForStatus('Message loss: 0.1');

@@ -122,7 +122,7 @@ func init() {
       parseError(grader.api.open('{"lang":"en"}', new Uint8Array([1, 2, 3]))).error,
       /WebAssembly module/,
     );
-    assert.match(parseError(grader.api.open('nonsense', new Uint8Array())).error, /order/);
+    assert.match(parseError(grader.api.open('nonsense', new Uint8Array())).error, /request to open/);
     assert.equal(parseError(grader.api.plan('{}') as string).kind, 'usage');
     assert.match(parseError(grader.api.run(0) as string).error, /no module is open/);
     assert.match(parseError(grader.api.result('[]')).error, /no module is open/);
