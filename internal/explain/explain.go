@@ -39,7 +39,7 @@ type Options struct {
 	// Batch is set when a whole class is graded. The option Variables then respects the resource limits of batch
 	// grading.
 	Batch *Batch
-	// Work configures the runs that search for the point of no return.
+	// Work holds the options, such as the number of workers, for the extra runs that PointOfNoReturn requires.
 	Work grader.Options
 }
 

@@ -104,8 +104,9 @@ func hasBreakTarget(parents []ast.Node) bool {
 	return false
 }
 
-// addGuards takes the nodes that enclose a statement, such as a break. It adds the variables in their if conditions
-// and switch tags to the set `exits`, and reports whether the statement runs only conditionally.
+// addGuards reports whether a statement, such as a break, runs only conditionally. parents lists the syntax nodes that
+// enclose the statement. addGuards also collects in exits the variables that an enclosing if or switch tests. For
+// example, "if done { break }" adds the variable done.
 func (c *checker) addGuards(exits variables, parents []ast.Node) (guarded bool) {
 	for _, p := range parents {
 		switch p := p.(type) {

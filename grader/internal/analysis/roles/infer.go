@@ -129,8 +129,8 @@ func (all variables) confirm(percent int, lists ...[]sample) (confirmed, named v
 	return "", all.first()
 }
 
-// agree reports whether the predicate is true for at least the given percentage of the samples. The samples for which
-// it is true must also come from at least two different runs.
+// agree reports whether at least the given percentage of the samples match the predicate. The matching samples must
+// come from at least two different runs.
 func agree(list []sample, percent int, holds func(sample) bool) bool {
 	n := 0
 	runs := map[*exectrace.Trace]bool{}
