@@ -16,12 +16,12 @@ import (
 // the part of linearizability that breaks when, for example, a deposed leader answers a read.
 const FreshReads check.Property = "Fresh Reads"
 
-// A readChecker checks FreshReads for the clients' puts and gets, and reports the first get that is certainly stale.
-// If several puts wrote the same value, a get of that value is stale only if all of these puts were overwritten.
+// A readChecker checks FreshReads for the clients' operations, and reports the first get that is certainly stale. If
+// several writes stored the same value, a get of that value is stale only if all of these writes were overwritten.
 type readChecker struct {
 	servers  int
-	running  map[uint64]op     // the operations in progress, by ID
-	puts     map[string][]*put // all puts so far, by key
+	running  map[uint64]op       // the operations in progress, by ID
+	writes   map[string][]*write // all writes so far, by key
 	reported bool
 	pending  []sim.Record // violations that takeViolations has not returned yet
 }
@@ -32,19 +32,33 @@ type op struct {
 	verb    string
 	key     string
 	invoked sim.Time
-	put     *put // nil unless verb is "put"
+	write   *write // nil unless the operation changes a key
 }
 
-// A put is a write of one key. visibleAt is the earliest time by which the write is known to have taken effect: either
-// the put returned, or a get returned the written value. Until then, visibleAt is sim.Never.
-type put struct {
-	client             int
-	value              string
-	invoked, visibleAt sim.Time
+// A write is an operation that changes one key: "put", "add" or "write".
+type write struct {
+	client int
+	value  string
+	// valueKnownAt is the time from which the field value is valid. An add reveals its sum only when it returns, so a
+	// get that started before then may read any number.
+	valueKnownAt sim.Time
+	invoked      sim.Time
+	// visibleAt is the earliest time by which the write is known to have taken effect: either the operation succeeded,
+	// or a get returned the written value. Until then, visibleAt is sim.Never.
+	visibleAt sim.Time
+}
+
+// mayHaveStored reports whether w can be the source of the value that the get operation o returned.
+func (w *write) mayHaveStored(o *op, value string) bool {
+	if o.invoked < w.valueKnownAt {
+		_, err := strconv.Atoi(value)
+		return err == nil
+	}
+	return w.value == value
 }
 
 func newReadChecker(servers int) *readChecker {
-	return &readChecker{servers: servers, running: map[uint64]op{}, puts: map[string][]*put{}}
+	return &readChecker{servers: servers, running: map[uint64]op{}, writes: map[string][]*write{}}
 }
 
 // takeViolations returns the violations since the last call.
@@ -58,48 +72,80 @@ func (c *readChecker) takeViolations() []sim.Record {
 func (c *readChecker) Watch(r *sim.Record) {
 	switch r.Kind {
 	case sim.RecInvoke:
-		key, value, _ := strings.Cut(string(r.Data), " ")
-		o := op{client: r.Peer, verb: r.Name, key: key, invoked: r.T}
-		if o.verb == "put" {
-			o.put = &put{client: r.Peer, value: value, invoked: r.T, visibleAt: sim.Never}
-			c.puts[key] = append(c.puts[key], o.put)
-		}
-		c.running[r.ID] = o
+		c.onInvoke(r)
 	case sim.RecReturn:
-		o, ok := c.running[r.ID]
-		delete(c.running, r.ID)
-		switch {
-		case !ok:
-		case o.put != nil:
-			o.put.visibleAt = min(o.put.visibleAt, r.T)
-		case o.verb == "get":
-			c.checkGet(&o, string(r.Data), r.T)
+		c.onReturn(r)
+	}
+}
+
+// onInvoke records the start of an operation. labs/lessons/FORMAT.md lists the operations and their results.
+func (c *readChecker) onInvoke(r *sim.Record) {
+	first, rest, _ := strings.Cut(string(r.Data), " ")
+	o := op{client: r.Peer, verb: r.Name, key: first, invoked: r.T}
+	switch o.verb {
+	case "put":
+		o.write = &write{value: rest}
+	case "add":
+		o.write = &write{valueKnownAt: sim.Never}
+	case "write":
+		// "write VALUE" always sets the same key.
+		o.key = "file"
+		o.write = &write{value: first}
+	}
+	c.running[r.ID] = o
+
+	if w := o.write; w != nil {
+		w.client = o.client
+		w.invoked = o.invoked
+		w.visibleAt = sim.Never
+		c.writes[o.key] = append(c.writes[o.key], w)
+	}
+}
+
+// onReturn records the result of a write, or checks the result of a get.
+func (c *readChecker) onReturn(r *sim.Record) {
+	o := c.running[r.ID]
+	delete(c.running, r.ID)
+	result := string(r.Data)
+
+	switch o.verb {
+	case "get":
+		c.checkGet(&o, result, r.T)
+	case "add":
+		o.write.value = result
+		o.write.valueKnownAt = r.T
+		o.write.visibleAt = min(o.write.visibleAt, r.T)
+	case "put", "write":
+		// A refused write still counts as a possible source. If the servers don't detect retries, an earlier attempt
+		// may have succeeded.
+		if result != "refused" {
+			o.write.visibleAt = min(o.write.visibleAt, r.T)
 		}
 	}
 }
 
 // checkGet checks the get operation o, which returned the given value at time t.
 func (c *readChecker) checkGet(o *op, value string, t sim.Time) {
-	// Find the puts that could have written the value. Every key starts out empty, which counts as a put before time
+	// Find the writes that could have stored the value. Every key starts out empty, which counts as a write before time
 	// 0.
-	sources := []*put{{client: -1, invoked: -1, visibleAt: -1}}
+	sources := []*write{{client: -1, invoked: -1, visibleAt: -1}}
 	if value != "" {
 		sources = nil
 	}
-	for _, p := range c.puts[o.key] {
-		if p.value == value {
-			sources = append(sources, p)
+	for _, w := range c.writes[o.key] {
+		if w.mayHaveStored(o, value) {
+			sources = append(sources, w)
 		}
 	}
 
-	// The read is fresh if at least one of these puts may still have been current.
-	var newer *put
-	for _, p := range sources {
-		later := c.findOverwrite(o, p)
+	// The read is fresh if at least one of these writes may still have been current.
+	var newer *write
+	for _, w := range sources {
+		later := c.findOverwrite(o, w)
 		if later == nil {
-			if len(sources) == 1 && p.client >= 0 {
-				// Only this put can have written the value, so the put must have taken effect by now.
-				p.visibleAt = min(p.visibleAt, t)
+			if len(sources) == 1 && w.client >= 0 {
+				// Only this write can have stored the value, so it must have taken effect by now.
+				w.visibleAt = min(w.visibleAt, t)
 			}
 			return
 		}
@@ -118,11 +164,11 @@ func (c *readChecker) checkGet(o *op, value string, t sim.Time) {
 		Name: string(FreshReads)})
 }
 
-// findOverwrite returns a put that certainly overwrote the put p before the get operation o started. It returns nil if
+// findOverwrite returns a write that certainly overwrote `old` before the get operation o started. It returns nil if
 // there is none.
-func (c *readChecker) findOverwrite(o *op, p *put) *put {
-	for _, w := range c.puts[o.key] {
-		if p.visibleAt < w.invoked && w.visibleAt < o.invoked {
+func (c *readChecker) findOverwrite(o *op, old *write) *write {
+	for _, w := range c.writes[o.key] {
+		if old.visibleAt < w.invoked && w.visibleAt < o.invoked {
 			return w
 		}
 	}

@@ -26,8 +26,9 @@ import (
 // Section 4 of labs/lessons/FORMAT.md lists the actions and the names of nodes.
 const scriptHead = "raftlab-cluster 1"
 
-// Engine is the version of the simulation. It must change whenever an existing script may give a
-// different run.
+// Engine is the version of the simulation. It must change whenever an existing script may make the nodes behave
+// differently. Correcting a check needs no new version, which would put a warning on every shared link: the hash
+// already reveals the few runs whose violations change.
 const Engine = "4"
 
 // Script describes a session and all actions in it.
