@@ -31,8 +31,8 @@ export class StoryPlayer {
   private view = $state.raw<{ model: Model; show(t: number): void } | null>(null);
   private frameRequest = 0;
   /**
-   * If the learner ran the cluster past the story's end and then replayed a sentence, this is the time to return to
-   * afterward. Otherwise it is 0.
+   * If the learner reached the story's end and then replayed a sentence, this is the time to return to afterward.
+   * Otherwise it is 0.
    */
   private bookmark = 0;
 
@@ -180,7 +180,9 @@ export class StoryPlayer {
   private jump(t: number): void {
     this.pause();
     this.hasNavigated = true;
-    if (this.time > this.end) this.bookmark = this.time;
+    // The cluster may already be running while the playhead is still exactly at the story's end. That position needs a
+    // bookmark too, or the learner's next action would not resume the cluster.
+    if (this.time >= this.end && t < this.time) this.bookmark = this.time;
     this.show(t);
   }
 

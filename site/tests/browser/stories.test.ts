@@ -154,6 +154,23 @@ test('a learner takes over in the middle of a story, returns, and solves the tas
   await waitForTaskEnd(page, 'figure-eight');
 });
 
+test('an action resumes the cluster after a replay that began right at the end of the story', async (t) => {
+  const page = await open(t, FIGURE_8);
+  await playStory(page);
+  // Start the task and replay a sentence in the same callback, so that the playhead can't advance in between.
+  await page.getByRole('button', { name: 'Yes.', exact: true }).evaluate((choice: HTMLElement) => {
+    choice.click();
+    document.querySelectorAll<HTMLElement>('.open .sentence')[5]!.click();
+  });
+  await page.waitForSelector('[data-name=S0]:not(.down)');
+  await page.click('.scenes .next');
+  await page.waitForSelector('[data-name=S0].down');
+
+  await setPace(page, '1');
+  for (const action of ['Restart', 'Time out', 'Time out']) await act(page, 'S4', action);
+  await waitForTaskEnd(page, 'figure-eight');
+});
+
 test('a learner who lets the moment for the first action pass is told so', async (t) => {
   const page = await open(t, '10-divergence/#task-keep-the-unknown');
   await press(page, 'It keeps the entry.');
