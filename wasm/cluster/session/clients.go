@@ -116,8 +116,8 @@ func (c *readChecker) onReturn(r *sim.Record) {
 		o.write.valueKnownAt = r.T
 		o.write.visibleAt = min(o.write.visibleAt, r.T)
 	case "put", "write":
-		// A refused write still counts as a possible source. If the servers don't detect retries, an earlier attempt
-		// may have succeeded.
+		// A refused write doesn't make older values stale. It stays in c.writes, though: if the servers don't detect
+		// retries, an earlier attempt may have stored its value.
 		if result != "refused" {
 			o.write.visibleAt = min(o.write.visibleAt, r.T)
 		}
