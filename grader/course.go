@@ -90,11 +90,7 @@ func (l *Lab) ForEdition(edition string) *Lab {
 
 // InCourse reports whether MIT's course has a counterpart of t in the given year, such as "6.5840-2024".
 func (l *Lab) InCourse(t *script.Test, edition string) bool {
-	// Editions()[0] stands for raftlab's own starter code, and is not a year of MIT's course.
-	if !slices.Contains(submission.Editions()[1:], edition) {
-		return false
-	}
-	if !t.ExistsIn(edition) {
+	if !isCourseYear(edition) || !t.ExistsIn(edition) {
 		return false
 	}
 
@@ -108,6 +104,10 @@ func (l *Lab) InCourse(t *script.Test, edition string) bool {
 	return (listed || t.CourseTest != "") && !newyear.Listed(entry.Except, edition) &&
 		!newyear.Listed(l.course[p.Name].Except, edition)
 }
+
+// isCourseYear reports whether an edition is a year of MIT's course. The first edition stands for raftlab's own starter
+// code, and is not.
+func isCourseYear(edition string) bool { return slices.Contains(submission.Editions()[1:], edition) }
 
 // courseTests returns the set of raftlab's tests that have a counterpart in the student's course. The set is empty if
 // the submission is not a copy of a course's repository.

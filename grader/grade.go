@@ -9,10 +9,13 @@ import (
 	"fmt"
 	"math"
 	"runtime"
+	"slices"
 	"time"
 
 	"github.com/raftlab/raftlab/grader/build"
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/internal/floor"
+	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
@@ -159,12 +162,49 @@ func (p *Program) verdict(pl *plan, outcomes []*Outcome) (*Result, error) {
 		if len(inCourse) > 0 {
 			test.InCourse = new(inCourse[t.Test])
 		}
+		test.SetsFloor = p.setsFloor(t.Test)
 		part := &res.Parts[t.part]
 		part.Tests = append(part.Tests, *test)
 	}
 
+	if judged == len(pl.tests) {
+		p.raiseToFloors(res)
+	}
 	res.sum()
 	return res, nil
+}
+
+// setsFloor reports whether t counts toward the floor of its part's points (see package floor). Unlike
+// TestResult.InCourse, this ignores the student's _test.go files, because deleting a test there must not earn points.
+func (p *Program) setsFloor(t *script.Test) bool {
+	if !t.OnlyHarm {
+		return false
+	}
+	if isCourseYear(p.edition.Name) {
+		return p.lab.InCourse(t, p.edition.Name)
+	}
+	return t.CourseTest != ""
+}
+
+// raiseToFloors raises the points of each part of res to its floor. It skips parts of which only some tests ran.
+func (p *Program) raiseToFloors(res *Result) {
+	for _, part := range res.Parts {
+		isWhole := func(declared *script.Part) bool {
+			return declared.Name == part.Name && len(declared.Tests) == len(part.Tests)
+		}
+		if !slices.ContainsFunc(p.lab.Parts, isWhole) {
+			continue
+		}
+
+		var tests []floor.Test
+		for _, t := range part.Tests {
+			tests = append(tests, floor.Test{Points: t.Points, Max: t.Max, InCourse: t.SetsFloor})
+		}
+		for i, raise := range floor.Raises(tests) {
+			part.Tests[i].FloorPoints = raise
+			part.Tests[i].Points += raise
+		}
+	}
 }
 
 // testResult returns the verdict on pl.tests[i]. A test earns its points only if all its runs pass.

@@ -227,8 +227,17 @@ type TestResult struct {
 	//   - With full_marks, a test is "passed" even if its runs failed.
 	Status Status `json:"status"`
 
-	// Points is Max if the test passed, and 0 otherwise.
+	// Points is Max if the test passed, and FloorPoints otherwise.
 	Points float64 `json:"points"`
+
+	// FloorPoints are points that an extra test earns although it failed, and are absent if they are 0. A part earns at
+	// least three quarters of what the tests with SetsFloor would earn if they alone shared its points. The points that
+	// the part lacks for this floor are spread over its failed extra tests. The floor applies only if the whole part ran.
+	FloorPoints float64 `json:"floorPoints,omitempty"`
+
+	// SetsFloor is true if the test counts toward its part's floor, because MIT's course has the test too. It is absent
+	// otherwise, and in labs without the setting only_harm.
+	SetsFloor bool `json:"setsFloor,omitempty"`
 
 	// Max is the number of points that the test is worth.
 	Max float64 `json:"max"`

@@ -102,6 +102,8 @@ type TestGrade struct {
 	// FullMarks means that the test failed, but the course gives its points to everyone.
 	FullMarks bool `json:"fullMarks,omitempty"`
 
+	floorPoints float64 // the share of Points that comes from the part's floor
+
 	result *grader.TestResult // nil if the test did not run, or if FullMarks is set
 	record *Record            // the stored grading that contains this test's result
 }
@@ -128,6 +130,7 @@ func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 		if len(r.Spec.Parts) > 0 && !slices.Contains(r.Spec.Parts, p.Name) {
 			continue
 		}
+		var grades []TestGrade
 		points := c.pointsOf(lab, p)
 		for i, t := range p.Tests {
 			if matchesTest(c.Tests.Drop, t) {
@@ -154,7 +157,7 @@ func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 				tg.Status = res.Status
 				tg.result = res
 				if res.Max > 0 {
-					tg.Points = points[i] * res.Points / res.Max
+					tg.Points = points[i] * (res.Points - res.FloorPoints) / res.Max
 				} else if res.Status == grader.Passed {
 					tg.Points = points[i]
 				}
@@ -166,10 +169,15 @@ func (c *Course) score(lab *grader.Lab, e Entry, r *Record) *Grade {
 				}
 			}
 
+			grades = append(grades, tg)
+		}
+
+		c.raiseToFloor(p, grades, results)
+		for _, tg := range grades {
 			g.Points += tg.Points
 			g.Max += tg.Max
-			g.Tests = append(g.Tests, tg)
 		}
+		g.Tests = append(g.Tests, grades...)
 	}
 
 	g.Points = round(g.Points)

@@ -164,7 +164,12 @@ func (c *Course) Apply(lab *grader.Lab, res *grader.Result, now time.Time) (*gra
 	hideTests := c.hidesTestsAt(now)
 	shown, hidden := g.visibleResult(hideTests)
 
-	tests := slices.DeleteFunc(g.Tests, func(t TestGrade) bool { return hideTests && t.Hidden })
+	var tests []TestGrade
+	for _, t := range g.Tests {
+		if !hideTests || !t.Hidden {
+			tests = append(tests, g.visibleTest(t, hideTests))
+		}
+	}
 	for i := range shown.Parts {
 		p := &shown.Parts[i]
 		if points, caps := c.cappedPoints(tests, []string{p.Name}); caps != nil {
@@ -189,7 +194,7 @@ func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 
 	grades := make(map[string]TestGrade, len(g.Tests))
 	for _, t := range g.Tests {
-		grades[t.Part+"/"+t.Name] = t
+		grades[t.Part+"/"+t.Name] = g.visibleTest(t, hideTests)
 	}
 
 	hidden := 0
@@ -228,6 +233,7 @@ func (g *Grade) visibleResult(hideTests bool) (*grader.Result, int) {
 			}
 
 			t.Points = tg.Points
+			t.FloorPoints = tg.floorPoints
 			t.Max = tg.Max
 			t.InCourse = inCourse
 			part.Points = part.Points + t.Points

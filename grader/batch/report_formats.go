@@ -95,7 +95,7 @@ func (g *Grade) sheet(title string, v view) *export.Sheet {
 			x = export.TestOf(t.result, o)
 		}
 		x.Status = t.Status
-		x.Points = round(t.Points)
+		x.Points = round(g.visibleTest(t, v.hideTests).Points)
 		x.Max = round(t.Max)
 		x.Hidden = t.Hidden
 		s.Tests = append(s.Tests, x)

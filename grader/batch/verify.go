@@ -274,6 +274,8 @@ func (v *Verification) compareResult(was, all *grader.Result) {
 	})
 	if was.Further != nil && v.lab != nil {
 		is = v.compareExtraTests(was, is)
+	} else {
+		is = withFloorsOf(was, is)
 	}
 	v.Was, v.Is = was.Hash, is.Hash
 

@@ -13,7 +13,8 @@ import (
 )
 
 // Tally returns two counts of passed tests as text: one for the tests that the MIT course also has, and one for
-// raftlab's extra tests. It returns "" if the code is not a checkout of MIT's repository, or if tests were skipped.
+// raftlab's extra tests. The counts are omitted if the code is not a checkout of MIT's repository. A sentence follows
+// if the floor has raised the points of a part. Tally returns "" if tests were skipped.
 func Tally(res *grader.Result, lang string) string {
 	if countTests(res.Parts...).skipped > 0 {
 		return ""
@@ -49,7 +50,26 @@ func Tally(res *grader.Result, lang string) string {
 	if extra.all > 0 {
 		fmt.Fprintf(&b, m.extraTests, extra.passed, extra.all)
 	}
-	return strings.TrimSpace(b.String())
+	return strings.TrimSpace(b.String() + " " + m.describeFloors(res))
+}
+
+// describeFloors returns a sentence that names the parts whose points were raised to their floor, or "".
+func (m *messages) describeFloors(res *grader.Result) string {
+	var raised []string
+	for _, p := range res.Parts {
+		added := 0.0
+		for _, t := range p.Tests {
+			added += t.FloorPoints
+		}
+		if added > 0 {
+			raised = append(raised, fmt.Sprintf(m.floorPart, formatNumber(added), sanitize(p.Name)))
+		}
+	}
+
+	if len(raised) == 0 {
+		return ""
+	}
+	return fmt.Sprintf(m.floor, strings.Join(raised, m.comma))
 }
 
 // writeTally writes the text that Tally returns, unless it is empty.

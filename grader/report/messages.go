@@ -87,6 +87,8 @@ type messages struct {
 	alsoSee                  string // args: source position, function, the line's role in the mistake
 	sameMistake              string // args: name of the test that lost points
 	sameMistakeCount         string // args: names of the tests that lost points, number of tests that kept their points
+	floor                    string // args: a list of floorPart
+	floorPart                string // args: added points, part
 	postponed                string // args: number of skipped tests, part
 	undecided                string // args: number of runs, description of the first run
 	testAndSeed              string // args: test, seed
@@ -210,6 +212,8 @@ var english = messages{
 		"Wait with time.Sleep, a channel or a sync.Cond.",
 	undecided:     "Linearizability was not checked in %d runs, because a history was too long. The first one: %s",
 	testAndSeed:   "%s, seed %d",
+	floor:         "A part earns at least three quarters of what MIT's tests alone would earn, which adds %s.",
+	floorPart:     "%s points to %s",
 	postponed:     "%d tests were skipped, because they need code from part 2C or 3C. To run them: grade %s",
 	builtWith:     "Built with %s, module %s",
 	seedAndHashes: "Seed %d, tests %s, all runs %s",
@@ -322,6 +326,8 @@ var chinese = messages{
 	busyLoop:         "忙循环：%s。它反复运行，从不等待，占满一个处理器核心。请用 time.Sleep、通道或 sync.Cond 等待。",
 	undecided:        "有 %d 次运行没有检查线性一致性，因为操作历史太长。第一次：%s",
 	testAndSeed:      "%s，种子 %d",
+	floor:            "每个部分至少得到只按 MIT 的测试计分时的四分之三，因此%s。",
+	floorPart:        "%[2]s 加了 %[1]s 分",
 	postponed:        "跳过了 %d 项测试，因为它们需要 2C 或 3C 部分的代码。要运行它们：grade %s",
 	builtWith:        "由 %s 构建，模块 %s",
 	seedAndHashes:    "种子 %d，测试 %s，全部运行 %s",
