@@ -55,6 +55,11 @@
 // test fails only if that leads to a safety violation or a panic. Correct programs need no such repetitions, and tests
 // that mirror one of MIT's tests get none.
 //
+// A test that mirrors one of MIT's tests fails only for something that MIT's tester would report. Our checks see more,
+// such as the contents of RPCs. A violation that only they can see costs points in the extra tests alone (see
+// coursetester.go), and a part earns at least three quarters of what its course tests alone would earn (see
+// [TestResult.FloorPoints]).
+//
 // One mistake should fail one test. For example, some leaders repair a follower only after the next call of Start, and
 // only the test agreement/lossy_link takes points for that. For the same reason, a mistake that is unrelated to a
 // test's subject, and so shows up in many tests, can cost only a limited number of points (see [LatentMistake]).

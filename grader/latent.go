@@ -5,7 +5,6 @@ package grader
 // occurs.
 
 import (
-	"context"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/script"
@@ -16,32 +15,15 @@ import (
 //
 //   - A server broke a rule of Raft, for example by granting a vote without saving it. The run failed only when the
 //     grader repeated it and injected a fault, such as a crash, right after that action.
-//   - A snapshot rolled the service back to an older state, but the later entries were then applied again in order.
+//   - A server violated a property in a way that the tester of MIT's course cannot see, and the run passed when it
+//     was allowed to continue. For example, a deposed leader sent one more heartbeat, or a snapshot rolled the service
+//     back to an older state.
 //
 // Such a mistake is unrelated to what the test is meant to check. For example, a server that saves twice for each
 // snapshot can be crashed between the two saves in every test that takes a snapshot.
 type LatentMistake struct {
-	Kind   string    `json:"kind"`   // the broken rule, such as "vote-unsaved", or else "rollback"
-	Passed RunResult `json:"passed"` // the same run without the injected fault, or with the rollback allowed
-}
-
-// markLatentRollback checks whether a run failed only because a snapshot rolled the service back to an older state. It
-// repeats the run with rollbacks allowed, and sets failed.Latent if that run passes. It returns `failed`.
-func (p *Program) markLatentRollback(
-	ctx context.Context, t *script.Test, seed uint64, o runOptions, failed *Outcome,
-) (*Outcome, error) {
-	if !failed.rollback || !t.OnlyHarm {
-		return failed, nil
-	}
-
-	allowed, err := p.runOnce(ctx, t, seed, runOptions{fuel: o.fuel, noPauses: o.noPauses, allowRollback: true})
-	if err != nil {
-		return nil, err
-	}
-	if allowed.Failure == nil {
-		failed.Latent = &LatentMistake{Kind: "rollback", Passed: allowed.Run}
-	}
-	return failed, nil
+	Kind   string    `json:"kind"`   // the broken rule, such as "vote-unsaved", or the check, such as "rollback"
+	Passed RunResult `json:"passed"` // the same run without the injected fault, or without that check
 }
 
 // These fractions of the lab's points limit what a student loses for one kind of LatentMistake. In a lab with 100

@@ -145,8 +145,9 @@ func (r *Reproducer) rebuild(ctx context.Context, lab *Lab, cacheDir string) (*P
 }
 
 // withLegacyBehavior returns a variant of p that behaves like an earlier release, if that is needed to reproduce the
-// run saved in r. Otherwise it returns p. Earlier releases differed in two ways:
+// run saved in r. Otherwise it returns p. Earlier releases differed in three ways:
 //
+//   - A violation failed the counterparts of MIT's tests even if the course's tester could not see it.
 //   - No test allowed a snapshot to reset the service to an older state. Today, the counterparts of MIT's tests do.
 //   - RPCs were interpreted by their names alone. Today, the grader learns their meaning (the message schema) by
 //     running the program. Tests time their faults by that meaning, so a program with unusual names got other faults.
@@ -167,8 +168,13 @@ func (r *Reproducer) withLegacyBehavior(ctx context.Context, p *Program) *Progra
 		return p
 	}
 
-	// First try the old rule for snapshots alone. It reported a rollback as a violation of ApplyOrder.
 	strict := *p
+	strict.ignoresCourseTester = true
+	if repeats(&strict) {
+		return &strict
+	}
+
+	// Add the old rule for snapshots. It reported a rollback as a violation of ApplyOrder.
 	strict.forbidsRollback = true
 	if r.Property == string(check.ApplyOrder) && repeats(&strict) {
 		return &strict

@@ -7,6 +7,8 @@ package grader
 //   - A passing run may contain an action that Raft forbids (a WrongStep), such as granting a vote without saving it.
 //     The run is then repeated with a fault right after that action, such as a restart of the voter, to see whether a
 //     violation follows. This is a "targeted fault", or a Strike in package script.
+//   - A run may fail for a violation that the tester of MIT's course cannot see. It is then repeated without such
+//     checks (coursetester.go).
 
 import (
 	"cmp"
@@ -20,6 +22,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 	"github.com/raftlab/raftlab/grader/internal/analysis/timeline"
 	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
+	"github.com/raftlab/raftlab/grader/internal/protocol/tester"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 )
@@ -63,7 +66,8 @@ type Outcome struct {
 	// if the simulation continued past its violation, so that repeating it with `strict` would end earlier.
 	strict, needsStrict bool
 
-	rollback       bool            // the violation is a snapshot that reset the service to an older state
+	failedCheck    tester.Check    // the check that found the violation, or "" if all of the course's testers have it
+	tolerated      []tester.Check  // copy of runOptions.tolerate
 	targetedStep   *WrongStep      // the forbidden action after which the grader injected a fault, or nil
 	targetedFaults []script.Strike // faults that might turn this run's forbidden actions into a violation
 	messageSchema  *schema.Schema  // the inferred meaning of the program's RPCs and their fields
@@ -102,7 +106,7 @@ type runOptions struct {
 	targetedFault *script.Strike // fault to inject right after an action that Raft forbids, or nil
 	noPauses      bool           // ignore the test's requests to pause goroutines
 
-	allowRollback bool // tolerate a snapshot that resets the service to an older state
+	tolerate []tester.Check // checks whose violations don't end the run
 
 	adjust func(*script.RunConfig) // changes the configuration after the options above are applied; may be nil
 }
@@ -112,6 +116,7 @@ func (o runOptions) forRepeat(before *Outcome) runOptions {
 	o.strict = before.strict
 	o.targetedFault = before.Run.Strike
 	o.noPauses = before.Run.NoHolds
+	o.tolerate = before.tolerated
 	return o
 }
 
@@ -120,7 +125,8 @@ func (o runOptions) forRepeat(before *Outcome) runOptions {
 //   - without goroutine pauses, if a violation was ignored because the pauses might have caused it
 //   - with an extra fault, such as a restart, right after a server did something that Raft forbids
 //
-// If a repetition fails, its outcome is returned instead.
+// If a repetition fails, its outcome is returned instead. A failure that needs no extra fault is then passed to
+// judgeAsCourse.
 func (p *Program) run(ctx context.Context, t *script.Test, seed uint64, o runOptions) (*Outcome, error) {
 	// A recorder can follow only one simulation. So first find out which simulation decides the outcome, and then
 	// repeat it with the recorder.
@@ -137,7 +143,7 @@ func (p *Program) run(ctx context.Context, t *script.Test, seed uint64, o runOpt
 		return nil, err
 	}
 	if out.Failure != nil {
-		return p.markLatentRollback(ctx, t, seed, o, out)
+		return p.judgeAsCourse(ctx, t, seed, o, out)
 	}
 
 	// Excused names a violation that was ignored because goroutine pauses might have caused it, so retry without
@@ -149,7 +155,7 @@ func (p *Program) run(ctx context.Context, t *script.Test, seed uint64, o runOpt
 			return nil, err
 		}
 		if unpaused.Failure != nil {
-			return p.markLatentRollback(ctx, t, seed, o, unpaused)
+			return p.judgeAsCourse(ctx, t, seed, o, unpaused)
 		}
 	}
 
@@ -201,7 +207,7 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 
 	out := p.runTest(t, o.adjustConfig(script.RunConfig{
 		Seed: seed, Factory: factory, Watch: watch, Strict: o.strict, Strike: o.targetedFault, NoHolds: o.noPauses,
-		AllowRollback: o.allowRollback, Reference: p.kind == "core", Cancelled: func() bool { return ctx.Err() != nil },
+		Tolerate: o.tolerate, Reference: p.kind == "core", Cancelled: func() bool { return ctx.Err() != nil },
 	}))
 
 	var mistake *script.Error
@@ -215,7 +221,8 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 	}
 
 	res := &Outcome{
-		strict: o.strict, needsStrict: out.Earlier, messageSchema: p.messageSchema(), Deadlines: out.Deadlines,
+		strict: o.strict, needsStrict: out.Earlier, tolerated: o.tolerate,
+		messageSchema: p.messageSchema(), Deadlines: out.Deadlines,
 		Run: RunResult{
 			Seed: seed, Status: Passed, Hash: rec.Hash().String(), Behavior: behavior.String(),
 			Virtual: out.Virtual, Steps: out.Steps, Records: rec.Records(),
@@ -238,7 +245,7 @@ func (p *Program) runOnce(ctx context.Context, t *script.Test, seed uint64, o ru
 		res.Run.Harmless = p.harmlessViolations(out.Harmless)
 	} else {
 		out.Violation = p.blameUnshared(out.Violation)
-		res.rollback = out.Violation.Rollback
+		res.failedCheck = out.Violation.Check
 		res.targetedStep = out.Struck
 		res.Run.Status = Failed
 		res.Work.Seen = events.Seen()
@@ -276,10 +283,7 @@ func (o runOptions) adjustConfig(c script.RunConfig) script.RunConfig {
 // include the meaning of the program's RPCs (the message schema), by which tests time their faults.
 func (p *Program) runTest(t *script.Test, c script.RunConfig) *script.Outcome {
 	c.LeaderTerm = p.leaderTerm
-	// MIT's tests tolerate a snapshot that resets the service to an older state, so their counterparts here must too.
-	if t.CourseTest != "" && !p.forbidsRollback {
-		c.AllowRollback = true
-	}
+	c.Tolerate = slices.Concat(c.Tolerate, p.advisoryChecks(t))
 	if c.OwnPanic == nil {
 		c.OwnPanic = p.isOwnPanic
 	}
@@ -342,7 +346,7 @@ func (p *Program) decisiveVariant(ctx context.Context, t *script.Test, seed uint
 	if err != nil {
 		return runOptions{}, err
 	}
-	return runOptions{targetedFault: out.Run.Strike, noPauses: out.Run.NoHolds}, nil
+	return runOptions{targetedFault: out.Run.Strike, noPauses: out.Run.NoHolds, tolerate: out.tolerated}, nil
 }
 
 // targetedFaultNote explains to the student why the run contains faults that are not in the test.

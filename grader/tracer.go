@@ -158,12 +158,15 @@ func (p *Program) watch(
 	ctx context.Context, t *script.Test, run *RunResult, factory sim.Factory, see func(*sim.Record), enough func() bool,
 ) {
 	w := &watcher{see: see, enough: enough}
-	p.runTest(t, script.RunConfig{
+	config := script.RunConfig{
 		Seed: run.Seed, Strike: run.Strike, NoHolds: run.NoHolds, Factory: factory, Watch: []sim.Watcher{w},
-		// If the original run passed, don't fail the repetition for rolling back to an older snapshot.
-		AllowRollback: run.Status == Passed,
-		Cancelled:     func() bool { return enough() || ctx.Err() != nil },
-	})
+		Cancelled: func() bool { return enough() || ctx.Err() != nil },
+	}
+	// A run that passed may have continued past violations that the course's tester cannot see.
+	if run.Status == Passed {
+		config.Tolerate = p.unseenChecks(t)
+	}
+	p.runTest(t, config)
 }
 
 type watcher struct {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/protocol/tester"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -14,16 +15,17 @@ import (
 
 // checkApply checks a command that a server applied.
 func (c *Checker) checkApply(r *sim.Record, s *server) {
-	cmdText := wire.CommandText(r.Data)
-	if r.Index != s.applied+1 {
-		v := c.violate(r, ApplyOrder, -1, i18n.Sprintf(
-			"server %d applied index %d right after index %d",
-			"服务器 %d 在应用索引 %[3]d 之后直接应用了索引 %[2]d", r.Node, int64(r.Index), s.applied))
-		v.Expected = i18n.Sprintf(
-			"index %d: each index once, in order, without gaps",
-			"索引 %d：每个索引一次，按顺序，没有间隔", s.applied+1)
-		v.Found = i18n.Sprintf("index %d (%s)", "索引 %d（%s）", int64(r.Index), cmdText)
+	cmdText := commandText(r.Data)
+	if r.Index == 0 && c.starts[string(r.Data)] == nil {
+		c.reportPlaceholder(r)
 		return
+	}
+	if r.Index != s.applied+1 {
+		v := c.reportOutOfOrder(r, s)
+		// A server that may skip entries after a restart continues from this one. A repeated entry changes nothing.
+		if v.Check != tester.NoReplay || !c.tolerates(v.Check) {
+			return
+		}
 	}
 	s.applied = r.Index
 	s.lastAppliedEntry = r.Index
@@ -33,8 +35,8 @@ func (c *Checker) checkApply(r *sim.Record, s *server) {
 			v := c.violate(r, StateMachineSafety, e.appliedBy, i18n.Sprintf(
 				"two servers applied different commands at index %d: server %d applied %s, server %d applied %s",
 				"两台服务器在索引 %d 处应用了不同的命令：服务器 %d 应用了 %s，服务器 %d 应用了 %s",
-				r.Index, e.appliedBy, wire.CommandText(e.cmd), r.Node, cmdText))
-			v.Expected = i18n.Verbatim(wire.CommandText(e.cmd))
+				r.Index, e.appliedBy, commandText(e.cmd), r.Node, cmdText))
+			v.Expected = i18n.Verbatim(commandText(e.cmd))
 			v.Found = i18n.Verbatim(cmdText)
 		}
 		return
@@ -53,7 +55,7 @@ func (c *Checker) checkApply(r *sim.Record, s *server) {
 		return
 	}
 	if cmd == nil {
-		v := c.violate(r, ApplyIntegrity, -1, i18n.Sprintf(
+		v := c.violateCheck(tester.UnstartedCommand, r, ApplyIntegrity, -1, i18n.Sprintf(
 			"server %d applied %s at index %d, but that command was never passed to Start",
 			"服务器 %d 在索引 %[3]d 处应用了 %[2]s，但这条命令从未传给 Start", r.Node, cmdText, r.Index))
 		v.Expected = i18n.New("a command that was passed to Start", "传给过 Start 的命令")
@@ -63,7 +65,7 @@ func (c *Checker) checkApply(r *sim.Record, s *server) {
 
 	cmd.applied = append(cmd.applied, r.Index)
 	if accepted := cmd.started - cmd.rejected; len(cmd.applied) > accepted {
-		v := c.violate(r, ApplyIntegrity, -1, i18n.Sprintf(
+		v := c.violateCheck(tester.UnstartedCommand, r, ApplyIntegrity, -1, i18n.Sprintf(
 			"%s was applied at indexes %v, but Start accepted it only %d times",
 			"%s 在索引 %v 处被应用，但 Start 只接受了它 %d 次", cmdText, cmd.applied, accepted))
 		v.Expected = i18n.New("each accepted command at one index", "每条被接受的命令只占一个索引")
@@ -74,7 +76,7 @@ func (c *Checker) checkApply(r *sim.Record, s *server) {
 
 	majority := c.groupSize/2 + 1
 	if know, tracked := c.causal.knownCopies(string(r.Data), r.Node); tracked && know < majority {
-		v := c.violate(r, CommitWithoutMajority, -1, i18n.Sprintf(
+		v := c.violateCheck(tester.Copies, r, CommitWithoutMajority, -1, i18n.Sprintf(
 			"server %d applied %s at index %d, but it can know of at most %d of %d servers that have it",
 			"服务器 %d 在索引 %[3]d 处应用了 %[2]s，但它最多只能确认 %[5]d 台服务器中的 %[4]d 台有这个条目",
 			r.Node, cmdText, r.Index, know, c.groupSize))
@@ -88,6 +90,39 @@ func (c *Checker) checkApply(r *sim.Record, s *server) {
 		c.causal.markCommitted(string(r.Data))
 	}
 	c.checkCommit(r, cmdText)
+}
+
+// reportPlaceholder reports a server that applies the unused entry with which many logs begin.
+func (c *Checker) reportPlaceholder(r *sim.Record) {
+	v := c.violateCheck(tester.Placeholder, r, ApplyOrder, -1, i18n.Sprintf(
+		"server %d sent the placeholder at index 0 on applyCh",
+		"服务器 %d 把索引 0 处的占位条目发送到了 applyCh", r.Node))
+	v.Expected = i18n.New(
+		"the first command has index 1, and the tests with snapshots fail if index 0 is applied",
+		"第一条命令的索引是 1；如果应用了索引 0，快照测试会失败")
+	v.Found = i18n.Sprintf("index 0 (%s)", "索引 0（%s）", commandText(r.Data))
+}
+
+// reportOutOfOrder reports and returns the violation for a command whose index is not the next one.
+func (c *Checker) reportOutOfOrder(r *sim.Record, s *server) *Violation {
+	// Every tester reports an index that the server has never reached, or a repeated index with another command.
+	var check tester.Check
+	known, committed := c.Value(r.Index)
+	switch {
+	case r.Index <= s.applied && committed && bytes.Equal(known, r.Data):
+		check = tester.RepeatedEntry
+	case r.Index > s.applied && r.Index-1 <= min(s.appliedBefore, c.Committed()):
+		check = tester.NoReplay
+	}
+
+	v := c.violateCheck(check, r, ApplyOrder, -1, i18n.Sprintf(
+		"server %d applied index %d right after index %d",
+		"服务器 %d 在应用索引 %[3]d 之后直接应用了索引 %[2]d", r.Node, int64(r.Index), s.applied))
+	v.Expected = i18n.Sprintf(
+		"index %d: each index once, in order, without gaps",
+		"索引 %d：每个索引一次，按顺序，没有间隔", s.applied+1)
+	v.Found = i18n.Sprintf("index %d (%s)", "索引 %d（%s）", int64(r.Index), commandText(r.Data))
+	return v
 }
 
 // updateCommitBound recomputes the highest index that a correct leader could have committed so far. It is called when
@@ -159,7 +194,7 @@ func (c *Checker) checkSnapshot(r *sim.Record, s *server) {
 // reportRollback reports a snapshot that is older than the state of the server's service.
 func (c *Checker) reportRollback(r *sim.Record, s *server) {
 	v := &Violation{
-		Property: ApplyOrder, Time: r.T, Server: r.Node, Peer: -1, Rollback: true,
+		Property: ApplyOrder, Check: tester.Rollback, Time: r.T, Server: r.Node, Peer: -1, Rollback: true,
 		Message: i18n.Sprintf(
 			"server %d delivered a snapshot up to index %d after it had applied index %d: the service would go "+
 				"back in time",
@@ -168,10 +203,8 @@ func (c *Checker) reportRollback(r *sim.Record, s *server) {
 		Found:    i18n.Sprintf("index %d", "索引 %d", r.Index),
 	}
 
-	if !c.settings.AllowRollback || !c.toleratesHarmless() {
-		c.Report(v)
-		return
+	c.Report(v)
+	if c.tolerates(tester.Rollback) {
+		s.applied = r.Index
 	}
-	c.settings.Harmless(v)
-	s.applied = r.Index
 }

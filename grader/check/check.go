@@ -1,8 +1,11 @@
 package check
 
 import (
+	"slices"
+
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/protocol/request"
+	"github.com/raftlab/raftlab/grader/internal/protocol/tester"
 	"github.com/raftlab/raftlab/grader/internal/sandbox/limits"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
@@ -37,6 +40,9 @@ type Settings struct {
 	// violation goes to the callback Harmless, and the server must apply the entries after the snapshot again, in
 	// order. AllowRollback has no effect if that callback is nil.
 	AllowRollback bool
+	// Tolerate lists checks whose violations go to the callback Harmless, and let the run continue. It has no effect if
+	// that callback is nil.
+	Tolerate []tester.Check
 	// GroupSize is the number of servers in each Raft group, or 0 if all servers form one group. Each group is checked
 	// separately.
 	GroupSize int
@@ -118,6 +124,7 @@ type server struct {
 	ledBefore        uint64   // the value of ledTerm at the last boot
 	applied          uint64   // last index in the service's state, from an entry or a snapshot
 	lastAppliedEntry uint64   // last index applied in this incarnation, not counting snapshots
+	appliedBefore    uint64   // highest index in the service's state in any earlier incarnation
 	snapshotIndex    uint64   // last index covered by the saved snapshot
 	wrappedIndex     uint64   // like snapshotIndex, for a snapshot that the student's Raft wrapped in its own data
 	applyPaused      bool     // the test keeps the service from reading applyCh
@@ -139,6 +146,10 @@ func New(n int, set Settings, onFirst func(*Violation)) *Checker {
 	}
 	if set.Pause == 0 {
 		set.Pause = 50 * sim.Millisecond
+	}
+
+	if set.AllowRollback {
+		set.Tolerate = append(slices.Clip(set.Tolerate), tester.Rollback)
 	}
 
 	size := n
@@ -176,8 +187,12 @@ func newChecker(n, size int, set Settings, onFirst func(*Violation)) *Checker {
 // Violation returns the first violation, or nil.
 func (c *Checker) Violation() *Violation { return c.first }
 
-// Report records a violation, unless there was one before.
+// Report records a violation, unless there was one before, or Settings.Tolerate lists its check.
 func (c *Checker) Report(v *Violation) {
+	if c.tolerates(v.Check) {
+		c.settings.Harmless(v)
+		return
+	}
 	if c.first != nil {
 		return
 	}
@@ -209,7 +224,7 @@ func (c *Checker) BrokenRule() *Violation {
 // breakRule records an action that no correct server takes. Unless Settings.Strict is set, the run continues so that
 // the consequences can show, and BrokenRule returns the violation later.
 func (c *Checker) breakRule(v *Violation) {
-	if c.settings.Strict {
+	if c.settings.Strict || c.tolerates(v.Check) {
 		c.Report(v)
 	} else if c.brokenRule == nil {
 		c.brokenRule = v
@@ -219,7 +234,13 @@ func (c *Checker) breakRule(v *Violation) {
 // violate reports a violation by server r.Node, and returns it so that the caller can add details. peer is another
 // server that is involved, or -1.
 func (c *Checker) violate(r *sim.Record, p Property, peer int, message i18n.Text) *Violation {
-	v := &Violation{Property: p, Time: r.T, Server: r.Node, Peer: peer, Message: message}
+	return c.violateCheck("", r, p, peer, message)
+}
+
+// violateCheck is like violate, for a check that Settings.Tolerate may list. The run may therefore continue, so the
+// caller must leave the Checker in a consistent state.
+func (c *Checker) violateCheck(check tester.Check, r *sim.Record, p Property, peer int, message i18n.Text) *Violation {
+	v := &Violation{Property: p, Check: check, Time: r.T, Server: r.Node, Peer: peer, Message: message}
 	c.Report(v)
 	return v
 }
@@ -315,6 +336,7 @@ func (c *Checker) Watch(r *sim.Record) {
 			snapshotIndex: s.snapshotIndex,
 			wrappedIndex:  s.wrappedIndex,
 			applied:       s.snapshotIndex,
+			appliedBefore: max(s.appliedBefore, s.applied),
 			restarted:     r.ID > 1, // r.ID counts the server's boots
 		}
 		c.votes.boot(r.Node)

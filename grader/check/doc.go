@@ -20,6 +20,9 @@
 //   - A harmless violation does not affect the service by itself, such as a term that decreases. If the lab sets
 //     [Settings.Harmless], that callback receives the violation, and the run continues.
 //
+// The tester of MIT's course lacks some of these checks (see package tester). [Settings.Tolerate] treats their
+// violations as harmless, to find out whether that tester would pass the run.
+//
 // # Checks that infer a server's knowledge
 //
 // Two checks follow the paths of messages to find an upper bound on a server's knowledge. A new leader must have been

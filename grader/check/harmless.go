@@ -5,15 +5,22 @@ package check
 
 import (
 	"bytes"
+	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/protocol/tester"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
 // toleratesHarmless reports whether the run continues after a harmless violation.
 func (c *Checker) toleratesHarmless() bool { return c.settings.Harmless != nil }
+
+// tolerates reports whether the run continues after a violation that the given check has found.
+func (c *Checker) tolerates(check tester.Check) bool {
+	return c.toleratesHarmless() && slices.Contains(c.settings.Tolerate, check)
+}
 
 // reportHarmless passes a violation to Settings.Harmless, or reports it as a normal violation if that callback is nil.
 // It returns the violation so that the caller can add details.
@@ -83,7 +90,7 @@ func (c *Checker) tolerateEmptyEntry(r *sim.Record) bool {
 	c.hidden.found = true
 	v := c.reportHarmless(r, NoEmptyEntry, i18n.Sprintf(
 		"server %d applied the empty entry %s at index %d, which the service had to skip",
-		"服务器 %d 在索引 %[3]d 处应用了空条目 %[2]s，服务只能跳过它", r.Node, truncate(wire.CommandText(r.Data)), r.Index))
+		"服务器 %d 在索引 %[3]d 处应用了空条目 %[2]s，服务只能跳过它", r.Node, commandText(r.Data), r.Index))
 	v.Expected = i18n.New("only commands that were passed to Start", "只有传给过 Start 的命令")
 	return true
 }
@@ -100,6 +107,10 @@ func (c *Checker) isPlaceholder(command []byte) bool {
 	}
 	return bytes.Equal(c.placeholder, command)
 }
+
+// commandText formats an encoded command for a message. Some tests use commands of several kilobytes, but each begins
+// with a unique number.
+func commandText(command []byte) string { return truncate(wire.CommandText(command)) }
 
 // truncate shortens a text from a student's program to 80 bytes. That keeps the grading results small, because they
 // may store the text once for every run.

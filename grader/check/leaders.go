@@ -2,6 +2,7 @@ package check
 
 import (
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/protocol/tester"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
@@ -25,7 +26,7 @@ func (c *Checker) checkSecondLeader(r *sim.Record, s *server) {
 	term, ok := c.settings.LeaderTerm(r.Name, r.Data)
 	if leader, known := c.leaders[term]; ok && known && leader != r.Node {
 		c.secondLeader = &Violation{
-			Property: ElectionSafety, Time: r.T, Server: r.Node, Peer: leader,
+			Property: ElectionSafety, Check: tester.Usurper, Time: r.T, Server: r.Node, Peer: leader,
 			Message: i18n.Sprintf(
 				"server %d sent %s in term %d, although the leader of that term is server %d",
 				"服务器 %d 在任期 %[3]d 发送了 %[2]s，但该任期的领导者是服务器 %[4]d", r.Node, r.Name, term, leader),
@@ -108,7 +109,7 @@ func (c *Checker) checkVoteMajority(r *sim.Record, s *server) {
 		since = i18n.New(" since its restart", "（从它重启时算起）")
 	}
 	c.breakRule(&Violation{
-		Property: ElectionSafety, Time: r.T, Server: r.Node, Peer: -1,
+		Property: ElectionSafety, Check: tester.Votes, Time: r.T, Server: r.Node, Peer: -1,
 		Message: i18n.Sprintf(
 			"server %d became leader of term %d, but at most %d of %d servers could have sent it a vote in that term%v",
 			"服务器 %d 成为任期 %d 的领导者，但在该任期内，它最多只可能收到 %[4]d 台服务器中 %[3]d 台的选票%[5]v",
@@ -122,7 +123,7 @@ func (c *Checker) checkVoteMajority(r *sim.Record, s *server) {
 // leader.
 func (c *Checker) recordLeader(r *sim.Record, s *server, term uint64) {
 	if other, ok := c.leaders[term]; ok && other != r.Node {
-		v := c.violate(r, ElectionSafety, other, i18n.Sprintf(
+		v := c.violateCheck(tester.TwoLeaders, r, ElectionSafety, other, i18n.Sprintf(
 			"term %d has two leaders: server %d and server %d",
 			"任期 %d 有两个领导者：服务器 %d 和服务器 %d", term, other, r.Node))
 		v.Expected = i18n.New("at most one leader per term", "每个任期最多一个领导者")

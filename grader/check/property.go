@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/protocol/tester"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
@@ -130,6 +131,9 @@ type Violation struct {
 	// Rollback means that Raft delivered a snapshot that is older than the service's current state. With
 	// Settings.AllowRollback, the run can continue after such a violation.
 	Rollback bool
+	// Check names the check that found the violation, if some of the course's testers lack that check. Otherwise it is
+	// "". With Settings.Tolerate, the run can continue after such a violation.
+	Check tester.Check
 	// History is the smallest set of client operations that shows the violation, in the
 	// order of their calls.
 	History []Operation

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/protocol/tester"
 	"github.com/raftlab/raftlab/grader/sim"
-	"github.com/raftlab/raftlab/labs/kit/wire"
 )
 
 // This file tracks the calls of Raft's method Start, and checks the indexes and terms that they return.
@@ -41,7 +41,7 @@ func (c *Checker) checkStartResult(r *sim.Record, s *server) {
 	delete(c.pendingStarts, r.ID)
 	cmd := c.starts[start.cmd]
 	cmd.pending--
-	cmdText := wire.CommandText([]byte(start.cmd))
+	cmdText := commandText([]byte(start.cmd))
 	if !r.Flag { // Start returned isLeader = false
 		cmd.rejected++
 		return
@@ -51,7 +51,12 @@ func (c *Checker) checkStartResult(r *sim.Record, s *server) {
 	// mistakes.
 	validTerm := int64(r.Term) >= 1 || (r.Term == 0 && c.toleratesHarmless())
 	if int64(r.Index) < 1 || !validTerm {
-		v := c.violate(r, StartContract, -1, i18n.Sprintf(
+		var check tester.Check
+		if int64(r.Index) >= 1 {
+			check = tester.StartTerm
+			c.recordIndexAlone(r, cmd)
+		}
+		v := c.violateCheck(check, r, StartContract, -1, i18n.Sprintf(
 			"Start(%s) on server %d returned index %d and term %d, but both start at 1",
 			"服务器 %[2]d 上的 Start(%[1]s) 返回索引 %[3]d、任期 %[4]d，但两者都从 1 开始",
 			cmdText, r.Node, int64(r.Index), int64(r.Term)))
@@ -64,7 +69,8 @@ func (c *Checker) checkStartResult(r *sim.Record, s *server) {
 	// Check whether Start claimed a term that another server leads. If GetState makes the same claim, there really are
 	// two leaders, which recordLeader reports below. Otherwise, only the result of Start is wrong.
 	if l, ok := c.leaders[r.Term]; ok && l != r.Node && !(s.leader && s.term == r.Term) {
-		v := c.violate(r, StartContract, l, i18n.Sprintf(
+		c.recordIndexAlone(r, cmd)
+		v := c.violateCheck(tester.StartTerm, r, StartContract, l, i18n.Sprintf(
 			"Start(%s) on server %d returned isLeader = true for term %d, but the leader of that term is server %d",
 			"服务器 %[2]d 上的 Start(%[1]s) 对任期 %[3]d 返回 isLeader = true，但该任期的领导者是服务器 %[4]d",
 			cmdText, r.Node, r.Term, l))
@@ -79,7 +85,7 @@ func (c *Checker) checkStartResult(r *sim.Record, s *server) {
 		v := c.violate(r, StartContract, -1, i18n.Sprintf(
 			"Start returned index %d in term %d for two commands: %s and %s",
 			"在任期 %[2]d，Start 为两条命令返回了同一个索引 %[1]d：%[3]s 和 %[4]s",
-			r.Index, r.Term, wire.CommandText([]byte(other)), cmdText))
+			r.Index, r.Term, commandText([]byte(other)), cmdText))
 		v.Expected = i18n.New("a new index for each command", "每条命令都有新的索引")
 		v.Found = i18n.Sprintf("index %d twice", "索引 %d 出现两次", r.Index)
 		return
@@ -95,7 +101,7 @@ func (c *Checker) checkStartResult(r *sim.Record, s *server) {
 		// The index is already committed. A deposed leader may not know that, but a leader that was elected after the
 		// commit must have the entry.
 		if e := &c.log[r.Index-1]; !bytes.Equal(e.cmd, []byte(start.cmd)) && r.Term > e.term {
-			committed := wire.CommandText(e.cmd)
+			committed := commandText(e.cmd)
 			v := c.violate(r, LeaderCompleteness, e.appliedBy, i18n.Sprintf(
 				"server %d, the leader of term %d, assigned index %d to %s, but %s had been committed there "+
 					"before that term",
@@ -108,6 +114,14 @@ func (c *Checker) checkStartResult(r *sim.Record, s *server) {
 		}
 	}
 	c.checkAppliedIndexes(r, cmd, cmdText)
+}
+
+// recordIndexAlone records the index from a result of Start whose term is wrong, in case the run continues. Without
+// the term, we can't tell when the entry may be committed, so we assume that it is.
+func (c *Checker) recordIndexAlone(r *sim.Record, cmd *commandHistory) {
+	cmd.returned = append(cmd.returned, r.Index)
+	c.lastAssigned = max(c.lastAssigned, r.Index)
+	c.causal.commitBound = max(c.causal.commitBound, r.Index)
 }
 
 // checkAppliedIndexes checks that a command was applied only at indexes that Start returned for it.

@@ -24,6 +24,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/protocol/observer"
 	"github.com/raftlab/raftlab/grader/internal/protocol/request"
 	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
+	"github.com/raftlab/raftlab/grader/internal/protocol/tester"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/labs/kit/wire"
 )
@@ -47,6 +48,8 @@ type RunConfig struct {
 	// AllowRollback lets a server apply a snapshot that is older than the state of its service. It takes effect only
 	// if Test.OnlyHarm is set.
 	AllowRollback bool
+	// Tolerate lists checks whose violations are only advice in this run. It takes effect only if Test.OnlyHarm is set.
+	Tolerate []tester.Check
 	// OwnPanic takes the stack trace of a panic, and reports whether the student's code panicked on purpose. A
 	// deliberate panic does not fail a run in which the test paused goroutines, because the student's code may have
 	// mistaken a pause for a deadlock. If OwnPanic is nil, every panic fails the run.
@@ -322,6 +325,7 @@ func (l *Lab) Run(t *Test, options RunConfig) *Outcome {
 	if t.OnlyHarm {
 		config.SlowPolls = true
 		settings.AllowRollback = options.AllowRollback
+		settings.Tolerate = options.Tolerate
 		settings.Harmless = func(v *check.Violation) {
 			r.advise(v)
 			r.addFaultTarget(v)

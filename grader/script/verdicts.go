@@ -187,7 +187,9 @@ func (r *runner) mNoUsurper(a call) (starlark.Value, error) {
 	}
 	if v := r.checker.Usurper(); v != nil {
 		r.checker.Report(v)
-		return nil, errEnded
+		if r.checker.Violation() != nil { // otherwise, RunConfig.Tolerate lists the check
+			return nil, errEnded
+		}
 	}
 	return starlark.None, nil
 }

@@ -434,6 +434,9 @@ var statements = []statement{
 			})
 			return i >= 0 && secondsText(c.records[i].T) == c.words[1]
 		}),
+	newStatement("the course's tester cannot see this violation, but it can see the failure that follows: ANY",
+		// That failure is in another run. TestACourseTestFailsForTheConsequence checks it.
+		func(c *traceChecker) bool { return c.words[0] != "" }),
 	newStatement("grade paused a goroutine of N at ANY, from ANY s to ANY s.", func(c *traceChecker) bool {
 		return c.hasRecord(sim.RecNote, c.number(0), func(r *sim.Record) bool {
 			return secondsText(r.T) == c.words[2] && strings.Contains(string(r.Data)+" ", "/"+path.Base(c.words[1])+" ")

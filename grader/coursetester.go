@@ -1,0 +1,105 @@
+package grader
+
+// This file judges violations that the tester of MIT's course cannot see, such as a heartbeat from a deposed leader.
+//
+// Each run first ends at its first violation, because that moment explains the bug best. If the course's tester lacks
+// the check that ended the run, the run is repeated, and continues past all violations that this tester would miss.
+//
+//   - If the repetition fails too, the test fails. The report shows the first run.
+//   - If it passes, a test with `like` passes with a remark. An extra test fails, but only as a [LatentMistake], whose
+//     cost is capped.
+
+import (
+	"context"
+	"errors"
+	"math"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/newyear"
+	"github.com/raftlab/raftlab/grader/internal/protocol/tester"
+	"github.com/raftlab/raftlab/grader/script"
+)
+
+// unseenChecks returns the checks that the course's tester lacks in a test like t.
+func (p *Program) unseenChecks(t *script.Test) []tester.Check {
+	if !t.OnlyHarm {
+		return nil
+	}
+	if p.ignoresCourseTester || !p.lab.mirrorsCourse() {
+		return []tester.Check{tester.Rollback} // only_harm caps the cost of a rollback in every lab
+	}
+
+	suite := tester.Raft
+	switch {
+	case p.lab.Service.Model != "":
+		suite = tester.Service
+	case t.Config.SnapshotEvery > 0 || slices.Contains(t.Part.Requires, "Snapshot"):
+		suite = tester.RaftSnapshots
+	}
+
+	// A saved failure doesn't store its course year. The newest tester is the strictest, so the failure repeats.
+	if p.edition.Name == "" {
+		return suite.Lacks(math.MaxInt)
+	}
+	return suite.Lacks(newyear.YearOfTests(p.edition.Name))
+}
+
+// mirrorsCourse reports whether any test of the lab has `like`.
+func (l *Lab) mirrorsCourse() bool {
+	return slices.ContainsFunc(l.Parts, func(p *script.Part) bool {
+		return slices.ContainsFunc(p.Tests, func(t *script.Test) bool { return t.CourseTest != "" })
+	})
+}
+
+// advisoryChecks returns the checks that don't even end the first run of t.
+func (p *Program) advisoryChecks(t *script.Test) (checks []tester.Check) {
+	// Applying the entry at index 0 is harmless until there are snapshots, so not even the extra tests charge for it.
+	if slices.Contains(p.unseenChecks(t), tester.Placeholder) {
+		checks = append(checks, tester.Placeholder)
+	}
+	// After a rollback, the server applies the same entries again. That explains no later failure.
+	if t.CourseTest != "" && !p.forbidsRollback {
+		checks = append(checks, tester.Rollback)
+	}
+	return checks
+}
+
+// judgeAsCourse returns the outcome that counts for a failed run. That is `failed`, unless the test has `like` and
+// passes without the checks that the course's tester lacks. It may set failed.Latent, or add evidence to the failure.
+func (p *Program) judgeAsCourse(
+	ctx context.Context, t *script.Test, seed uint64, o runOptions, failed *Outcome,
+) (*Outcome, error) {
+	o.tolerate = p.unseenChecks(t)
+	if !slices.Contains(o.tolerate, failed.failedCheck) {
+		return failed, nil
+	}
+
+	continued, err := p.runToFailure(ctx, t, seed, o)
+	if _, ok := errors.AsType[*script.Error](err); ok {
+		// The test's script relied on the violated property, and cannot go on without it.
+		return failed, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	mirrors := t.CourseTest != ""
+	switch passes := continued.Failure == nil; {
+	case passes && mirrors:
+		return continued, nil
+	case passes:
+		failed.Latent = &LatentMistake{Kind: string(failed.failedCheck), Passed: continued.Run}
+	case mirrors:
+		failed.Failure.Evidence = append(failed.Failure.Evidence, consequenceNote(continued.Failure))
+	}
+	return failed, nil
+}
+
+// consequenceNote explains why a test with `like` fails, although its report shows a violation that the course's
+// tester cannot see. f is the failure that follows when the run continues.
+func consequenceNote(f *Failure) i18n.Text {
+	return i18n.Sprintf(
+		"the course's tester cannot see this violation, but it can see the failure that follows: %v",
+		"课程的测试程序看不到这次违规，但能看到随后出现的失败：%v", f.Message)
+}

@@ -1,0 +1,94 @@
+// Package tester describes which mistakes the tester of MIT's course can report, in each lab, part and year.
+//
+// Students read the verdict of a test with `like` as a prediction of "go test", so such a test may fail only for
+// something that the course's tester would report. It is enough that the tester could report it with luckier timing.
+// For example, it fails two servers that lead the same term, but only if it calls GetState at the right moment.
+//
+// Every tester observes crashes, elapsed time, the number and size of RPCs, and the size of the saved state. The
+// testers of Raft also compare the commands on applyCh with each other and with the indexes that Start returned. The
+// testers of services check the clients' results. All of this needs no entry here. Package check sees more, and a
+// [Check] names each of its other checks.
+//
+// The table `testers` lists the Checks that each tester has too.
+package tester
+
+import (
+	"math"
+	"slices"
+)
+
+// A Check is a check of package check that some or all of the course's testers lack. Its value is stored in results,
+// as the kind of a latent mistake, so it must not change.
+type Check string
+
+// Checks that some of the course's testers have.
+const (
+	// TwoLeaders detects two servers whose GetState claims the same term.
+	TwoLeaders Check = "two-leaders"
+	// Placeholder detects a server that applies the unused entry at index 0 of its log.
+	Placeholder Check = "placeholder"
+	// RepeatedEntry detects a server that applies an entry again, without a restart.
+	RepeatedEntry Check = "repeated-entry"
+	// NoReplay detects a restarted server that skips entries which it had applied before its crash.
+	NoReplay Check = "no-replay"
+)
+
+// Checks that none of the course's testers has.
+const (
+	// Votes detects a leader that cannot have received a majority of votes in its term.
+	Votes Check = "votes"
+	// Usurper detects a server that sends a leader's RPC, such as AppendEntries, in another leader's term.
+	Usurper Check = "usurper"
+	// Copies detects a server that applies an entry before it can know that a majority has it.
+	Copies Check = "copies"
+	// StartTerm detects a call of Start that returns a term which the server does not lead.
+	StartTerm Check = "start-term"
+	// UnstartedCommand detects a command that is applied more often than Start has accepted it.
+	UnstartedCommand Check = "unstarted-command"
+	// Rollback detects a snapshot that is older than the state of the server's service.
+	Rollback Check = "rollback"
+)
+
+var allChecks = []Check{
+	TwoLeaders, Placeholder, RepeatedEntry, NoReplay, Votes, Usurper, Copies, StartTerm, UnstartedCommand, Rollback,
+}
+
+// A Suite is a group of the course's tests that observe servers in the same way.
+type Suite int
+
+const (
+	// Raft is the first three parts of the Raft lab, which take no snapshots.
+	Raft Suite = iota
+	// RaftSnapshots is the last part of the Raft lab.
+	RaftSnapshots
+	// Service is any lab with clients, such as kvraft or shardkv.
+	Service
+)
+
+// testers lists the Checks of each suite's tester. The first row applies whose suite and years match.
+var testers = []struct {
+	suite    Suite
+	lastYear int
+	has      []Check
+}{
+	// This tester remembers each server's applied commands across restarts. It requires only that the server has
+	// applied the previous index at some time, and doesn't require even that up to index 1.
+	{Raft, 2024, []Check{TwoLeaders}},
+	// Since 2025, it forgets a server's applied commands when the server restarts.
+	{Raft, math.MaxInt, []Check{TwoLeaders, NoReplay}},
+	// This tester requires each index to be exactly one more than the last. In 2021, it skipped the indexes that it had
+	// already seen. The kit does the same in that year, so package check never sees those entries.
+	{RaftSnapshots, math.MaxInt, []Check{TwoLeaders, NoReplay, RepeatedEntry, Placeholder}},
+	// This tester doesn't read applyCh, and calls GetState only to find some leader.
+	{Service, math.MaxInt, nil},
+}
+
+// Lacks returns the Checks that the suite's tester doesn't have in a course year, such as 2024.
+func (s Suite) Lacks(year int) []Check {
+	for _, t := range testers {
+		if t.suite == s && year <= t.lastYear {
+			return slices.DeleteFunc(slices.Clone(allChecks), func(c Check) bool { return slices.Contains(t.has, c) })
+		}
+	}
+	return nil
+}
