@@ -139,10 +139,10 @@ func TestSlowClerkIsNoLabError(t *testing.T) {
 	checkFailsWith(t, withDelay("time.Sleep(time.Hour)"), "10s")
 }
 
-// This server saves lastApplied, and continues from that index after a restart. raftlab fails it, although MIT's tests
-// of 2020 accept it. docs/students/mit-labs.md lists this difference.
+// This server saves lastApplied, and continues from that index after a restart. An extra test fails it, although MIT's
+// tests of 2020 accept it. docs/students/mit-labs.md lists this difference.
 func TestSavedAppliedIndexFails(t *testing.T) {
-	checkFailsWith(t, setup{Dir: writeCase(t, "saves-applied"), Match: regexp.MustCompile("^persistence/all_restart$")}, "right after index 0")
+	checkFailsWith(t, setup{Dir: writeCase(t, "saves-applied"), Match: regexp.MustCompile("^persistence/crash_points$")}, "right after index 0")
 }
 
 // The grader calls the student's functions from glue code in the lab (the adapter). If the adapter doesn't compile
