@@ -9,11 +9,23 @@ ifeq ($(shell command -v $(GO)),)
 $(error Install Go 1.26 or newer: https://go.dev/dl)
 endif
 
-# SEEDS is the number of seeds to try, starting at FIRST. SHARE=2/12 runs the second of twelve shards of the cases.
+# SEEDS is the number of seeds to try, starting at FIRST. SHARE=2/5 runs the second of five shares of the tests.
 # BUGS=vote,snapshot selects the programs whose names contain one of these words.
 SEEDS ?= 1000
 SHARE ?= 1/1
 FIRST ?= 1
+
+# The length of a test's name decides its share: 2/5 has the names with 2, 7, 12, ... characters. So every test is in
+# exactly one share, and adding a test moves no other. IN_SHARE is a regular expression for these names.
+SHARE_INDEX = $(word 1,$(subst /, ,$(SHARE)))
+SHARE_COUNT = $(word 2,$(subst /, ,$(SHARE)))
+ALL_SHARES := $(shell seq 1 $(or $(SHARE_COUNT),0))
+ifeq ($(filter $(SHARE_INDEX),$(ALL_SHARES)),)
+$(error SHARE must be a share such as 2/5, not "$(SHARE)")
+endif
+OTHER_SHARES = $(filter-out $(SHARE_INDEX),$(ALL_SHARES))
+names_in_share = ^(.{$(SHARE_COUNT)})*.{$1}$$
+IN_SHARE = $(if $(OTHER_SHARES),$(call names_in_share,$(SHARE_INDEX)))
 
 export GOTOOLCHAIN = local
 # With -trimpath, clones in different folders share Go's build cache.
@@ -122,8 +134,8 @@ timings: ## list the 30 slowest quick Go tests, with their seconds
 ## Thorough tests: every deterministic case once
 
 .PHONY: test-all
-test-all: bin/wazero/go.work ## run the linters, the type check, and every deterministic test once
-	+@$(IN_PAIRS) test-verdicts lint test-types hostile test-site test-grader test-cmd test-batch test-go-all
+test-all: bin/wazero/go.work ## run the linters, the type check, and every deterministic test once; SHARE=2/5 runs a fifth of the tests
+	+@$(IN_PAIRS) lint test-types test-go-all test-site test-verdicts hostile test-batch test-cmd test-grader
 
 # internal/changed/table.go maps changed files to targets.
 .PHONY: test-changed
@@ -163,20 +175,26 @@ RENAMED = TestRenamedDesignsAreNotAccused
 TOOLCHAINS = TestASavedFailureIsTheSameRunAfterARebuild|TestGoInstall|TestReleaseArchive|TestGoTestsMatchNativeGo
 
 .PHONY: test-verdicts
-test-verdicts: ## check the results in grader/testdata/verdicts.txt; narrow with BUGS=words, TESTS=regexp, QUICK=1 or SHARE=2/12
+test-verdicts: ## check the results in grader/testdata/verdicts.txt; narrow with BUGS=words, TESTS=regexp, QUICK=1 or SHARE=2/5
 	$(TABLE) -share $(SHARE)
 
 .PHONY: hostile
 hostile: ## grade the submissions that attack the grader; ATTACKS=regexp selects some, and shows their CPU time and memory
-	$(GO_TEST) ./grader/batch -run '^TestHostile$$' $(if $(ATTACKS),-v -attacks '$(ATTACKS)')
+	$(GO_TEST) ./grader/batch -run '^TestHostile$$' $(if $(ATTACKS),-v) -attacks '$(or $(ATTACKS),$(IN_SHARE))'
 
 .PHONY: test-grader
 test-grader: ## run the other acceptance tests: course years, clinic cases, handouts, held-out bugs; takes RUN=regexp
-	$(ACCEPTANCE) -run '$(value RUN)' -skip '^(TestVerdicts|$(RENAMED))$$'
+	$(ACCEPTANCE) -run '$(or $(value RUN),$(IN_SHARE))' -skip '^(TestVerdicts|$(RENAMED))$$'
+
+# TestScripts is too long for one share. It runs in all of them, and skips the scripts of the other shares.
+empty =
+space = $(empty) $(empty)
+CMD_IN_SHARE = $(if $(IN_SHARE),^TestScripts$$|$(IN_SHARE))
+OTHER_SCRIPTS = $(subst $(space),,$(foreach i,$(OTHER_SHARES),|^TestScripts$$/$(call names_in_share,$i)))
 
 .PHONY: test-cmd
 test-cmd: ## test the grade command: scripts, semesters, guides, the queue, the exercises; takes RUN=regexp
-	$(GO_TEST) -run '$(value RUN)' -skip '^($(TOOLCHAINS))$$' ./cmd/...
+	$(GO_TEST) -run '$(or $(value RUN),$(CMD_IN_SHARE))' -skip '^($(TOOLCHAINS))$$$(OTHER_SCRIPTS)' ./cmd/...
 
 .PHONY: test-docs
 test-docs: ## check the commands, examples and links in the guides (test-grader checks the differences from MIT's tests)
@@ -184,11 +202,11 @@ test-docs: ## check the commands, examples and links in the guides (test-grader 
 
 .PHONY: test-batch
 test-batch: ## test batch grading, except for the hostile submissions
-	$(GO_TEST) -skip '^TestHostile$$' ./grader/batch/...
+	$(GO_TEST) -run '$(IN_SHARE)' -skip '^TestHostile$$' ./grader/batch/...
 
 .PHONY: test-go-all
 test-go-all: ## test all remaining Go packages
-	$(GO_TEST) -skip '^($(TOOLCHAINS))$$' $$($(GO) list ./... | grep -v -e '/acceptance$$' -e /grader/batch -e /cmd/)
+	$(GO_TEST) -run '$(IN_SHARE)' -skip '^($(TOOLCHAINS))$$' $$($(GO) list ./... | grep -v -e '/acceptance$$' -e /grader/batch -e /cmd/)
 
 .PHONY: test-packages
 test-packages: ## run the quick and the long tests of PACKAGES='./grader/sim ./labs/...'
@@ -203,7 +221,8 @@ test-types: site ## type-check the website, after a build that generates Astro's
 test-site: edge ## test the website in Node.js, Chromium and workerd (Cloudflare's runtime)
 	sh .ci/chromium
 	sh .ci/nginx
-	cd site && npm test
+	cd site && files=$$(ls tests/browser/*.test.ts tests/edge/*.test.ts tests/unit/*.test.ts | grep -E '$(or $(IN_SHARE),.)') && \
+		npm run test:files -- $$files
 test-pages: test-site
 test-coding: test-site
 

@@ -11,7 +11,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
-          fetch-depth: 0 # .ci/run counts the commits
+          fetch-depth: 0 # .ci/run looks up when .ci/turn last changed
       - uses: actions/setup-go@v7
         with:
           go-version: "1.26"

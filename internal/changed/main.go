@@ -47,13 +47,20 @@ func main() {
 	}
 	commands := p.commands()
 	fmt.Println(strings.Join(commands, "\n"))
-	if *dry {
-		return
+
+	var failed []string
+	if !*dry {
+		failed = runAll(commands)
+		fmt.Println()
 	}
-	if failed := runAll(commands); len(failed) > 0 {
-		log.Fatalf("\nThese commands failed:\n%s", strings.Join(failed, "\n"))
+	// The reminder comes after the tests, so that their output doesn't hide it.
+	fmt.Print(turnReminder(".", *base))
+	if len(failed) > 0 {
+		log.Fatalf("These commands failed:\n%s", strings.Join(failed, "\n"))
 	}
-	fmt.Println("\nAll commands passed.")
+	if !*dry {
+		fmt.Println("All commands passed.")
+	}
 }
 
 // runAll runs shell commands in their order, and continues after a failure. It returns the commands that failed.

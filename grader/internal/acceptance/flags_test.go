@@ -51,8 +51,7 @@ func soakOnly(t *testing.T) {
 	}
 }
 
-// selectByFlags filters a list by the flags -bugs and -share, and may modify the input slice. "-share 2/4" takes every
-// fourth element, starting with the second, so that the four shares take about equally long.
+// selectByFlags filters a list by the flags -bugs and -share, and may modify the input slice.
 func selectByFlags[T any](t *testing.T, all []T, name func(T) string) (list []T) {
 	t.Helper()
 	if *bugsFlag != "" {
@@ -69,13 +68,39 @@ func selectByFlags[T any](t *testing.T, all []T, name func(T) string) (list []T)
 	if k, _ := fmt.Sscanf(*shareFlag, "%d/%d", &part, &of); k != 2 || part < 1 || part > of {
 		t.Fatalf("-share: want a share such as 2/4, got %q", *shareFlag)
 	}
-	for i := part - 1; i < len(all); i += of {
-		list = append(list, all[i])
+	for _, x := range all {
+		if inShare(name(x), part, of) {
+			list = append(list, x)
+		}
 	}
 	return list
+}
+
+// inShare reports whether a name belongs to a share such as 2/5. As in the Makefile, its length decides, so that adding
+// a program moves no other program to another share.
+func inShare(name string, part, of int) bool {
+	return len(name)%of == part%of
 }
 
 func selectBugs(t *testing.T, bugs []corpus.Bug) []corpus.Bug {
 	t.Helper()
 	return selectByFlags(t, bugs, func(b corpus.Bug) string { return b.Name })
+}
+
+func TestEveryProgramIsInOneShare(t *testing.T) {
+	const shares = 5
+	all := fixtures(t)
+	count := make(map[string]int)
+	for part := 1; part <= shares; part++ {
+		for _, f := range all {
+			if inShare(f.name, part, shares) {
+				count[f.name]++
+			}
+		}
+	}
+	for _, f := range all {
+		if count[f.name] != 1 {
+			t.Errorf("%s is in %d shares", f.name, count[f.name])
+		}
+	}
 }
