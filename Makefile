@@ -137,7 +137,7 @@ timings: ## list the 30 slowest quick Go tests, with their seconds
 test-all: bin/wazero/go.work ## run the linters, the type check, and every deterministic test once; SHARE=2/5 runs a fifth of the tests
 	+@$(IN_PAIRS) lint test-types test-go-all test-site test-verdicts hostile test-batch test-cmd test-grader
 
-# internal/changed/table.go maps changed files to targets.
+# table.go and acceptance.go in internal/changed map changed files to targets.
 .PHONY: test-changed
 test-changed: ## run the tests affected by the changes since BASE=main; DRY=1 only prints the commands
 	@$(GO) run ./internal/changed -base '$(or $(BASE),main)' -n=$(or $(DRY),0)
@@ -182,13 +182,18 @@ test-verdicts: ## check the results in grader/testdata/verdicts.txt; narrow with
 hostile: ## grade the submissions that attack the grader; ATTACKS=regexp selects some, and shows their CPU time and memory
 	$(GO_TEST) ./grader/batch -run '^TestHostile$$' $(if $(ATTACKS),-v) -attacks '$(or $(ATTACKS),$(IN_SHARE))'
 
-.PHONY: test-grader
-test-grader: ## run the other acceptance tests: course years, clinic cases, handouts, held-out bugs; takes RUN=regexp
-	$(ACCEPTANCE) -run '$(or $(value RUN),$(IN_SHARE))' -skip '^(TestVerdicts|$(RENAMED))$$'
-
-# TestScripts is too long for one share. It runs in all of them, and skips the scripts of the other shares.
 empty =
 space = $(empty) $(empty)
+# IN_FILES is a regular expression for the acceptance tests in FILES. For example, "stalls" means stalls_test.go.
+acceptance_file = $(or $(wildcard grader/internal/acceptance/$1_test.go),$(error There is no acceptance file $1_test.go))
+FILES_TESTS = $(shell grep -ho '^func Test[[:alnum:]_]*' $(foreach f,$(FILES),$(call acceptance_file,$f)) | cut -c6-)
+IN_FILES = $(if $(FILES),^($(subst $(space),|,$(FILES_TESTS)))$$)
+
+.PHONY: test-grader
+test-grader: ## run the other acceptance tests: course years, clinic cases, handouts, held-out bugs; takes FILES='stalls race' or RUN=regexp
+	$(ACCEPTANCE) -run '$(or $(value RUN),$(IN_FILES),$(IN_SHARE))' -skip '^(TestVerdicts|$(RENAMED))$$'
+
+# TestScripts is too long for one share. It runs in all of them, and skips the scripts of the other shares.
 CMD_IN_SHARE = $(if $(IN_SHARE),^TestScripts$$|$(IN_SHARE))
 OTHER_SCRIPTS = $(subst $(space),,$(foreach i,$(OTHER_SHARES),|^TestScripts$$/$(call names_in_share,$i)))
 

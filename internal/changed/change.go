@@ -75,6 +75,8 @@ func (c *change) expand(value, separator, file string) ([]string, error) {
 		return []string{strings.TrimSuffix(path.Base(file), path.Ext(file))}, nil
 	case "{tests}":
 		return testsOf(c.tree, file)
+	case "{checks}":
+		return acceptanceFilesFor(file), nil
 	case "{rows}":
 		programs, _ := c.changedRows(file)
 		return programs, nil

@@ -22,8 +22,10 @@ func mustRun(t *testing.T, dir, program string, args ...string) string {
 	return out
 }
 
-func TestEachKindOfChangeCounts(t *testing.T) {
-	dir := t.TempDir()
+// newRepository returns a new Git repository with the branch main, after running a shell script in it.
+func newRepository(t *testing.T, script string) (dir string) {
+	t.Helper()
+	dir = t.TempDir()
 	// Inside a git hook, the GIT_ variables would point git at raftlab's own repository.
 	for _, variable := range os.Environ() {
 		if name, _, _ := strings.Cut(variable, "="); strings.HasPrefix(name, "GIT_") {
@@ -33,8 +35,28 @@ func TestEachKindOfChangeCounts(t *testing.T) {
 	}
 	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
 
-	mustRun(t, dir, "sh", "-ec", `
-		git init -qb main; git config user.name Ada; git config user.email ada@example.org
+	mustRun(t, dir, "sh", "-ec", "git init -qb main; git config user.name Ada; git config user.email ada@example.org")
+	mustRun(t, dir, "sh", "-ec", script)
+	return dir
+}
+
+func TestReminderToAdvanceTheTurn(t *testing.T) {
+	for _, c := range []struct{ script, want string }{
+		{"true", "echo 8 >.ci/turn"},
+		{"echo 8 >.ci/turn", ""},
+		{"echo 12 >.ci/turn", "echo 8 >.ci/turn"},
+		// Another branch was merged first.
+		{"echo 8 >.ci/turn; git commit -qam other; git checkout -qb topic HEAD~; echo 8 >.ci/turn", "echo 9 >.ci/turn"},
+	} {
+		dir := newRepository(t, "mkdir .ci; echo 7 >.ci/turn; git add .; git commit -qm base; "+c.script)
+		if got := turnReminder(dir, "main"); (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
+			t.Errorf("after %s: want %q, got %q", c.script, c.want, got)
+		}
+	}
+}
+
+func TestEachKindOfChangeCounts(t *testing.T) {
+	dir := newRepository(t, `
 		for f in same committed edited deleted old-name; do echo $f >$f; done; echo ignored >.gitignore
 		git add .; git commit -qm base; git branch topic
 		touch only-on-main; git add .; git commit -qm later
@@ -121,8 +143,14 @@ func TestCommandsForAChange(t *testing.T) {
 		{"docs/testing.md README.md", "make -j2 -k lint-text test-go test-docs"},
 		{"labs/kv/put.star labs/kv/get.star", `
 			make -j2 -k lint-text test-go
-			make test-verdicts TESTS='^kv/put/|^kv/get/'
-			make test-grader RUN=Handouts`},
+			make test-grader FILES=handouts
+			make test-verdicts TESTS='^kv/put/|^kv/get/'`},
+		{"grader/interview.go grader/vet/vet.go .ci/turn", `
+			make -j2 -k lint-go lint-text test-go test-tour
+			make test-grader FILES='clinic grade shardkv interview submission vet_noise'
+			make test-verdicts QUICK=1
+			make test-packages PACKAGES=./grader
+			make test-cmd RUN=Scripts`},
 		{"labs/lessons/03-majority/lesson.json", `
 			make -j2 -k lint-text test-go test-tour
 			make test-browser FILES=lessons`},
@@ -169,11 +197,9 @@ func TestAFailureStopsNoCommand(t *testing.T) {
 	}
 }
 
-// Every path, make target and test name in table.go must exist. A misspelled or outdated name would silently cause
-// tests to be skipped.
-func TestTableNamesWhatExists(t *testing.T) {
-	t.Chdir("../..")
-	var files []string
+// repositoryFiles returns the files and folders below the current folder, except for build output and dependencies.
+func repositoryFiles(t *testing.T) (files []string) {
+	t.Helper()
 	err := filepath.WalkDir(".", func(name string, e fs.DirEntry, err error) error {
 		if err == nil && slices.Contains([]string{".git", "bin", "node_modules"}, e.Name()) && e.IsDir() {
 			return fs.SkipDir
@@ -184,7 +210,14 @@ func TestTableNamesWhatExists(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	return files
+}
 
+// Every path, make target and test name in table.go must exist. A misspelled or outdated name would silently cause
+// tests to be skipped.
+func TestTableNamesWhatExists(t *testing.T) {
+	t.Chdir("../..")
+	files := repositoryFiles(t)
 	text := func(pattern string) (all string) {
 		for _, file := range files {
 			if matches(pattern, file) && (file == pattern || strings.HasSuffix(file, "_test.go")) {
@@ -195,14 +228,15 @@ func TestTableNamesWhatExists(t *testing.T) {
 		return all
 	}
 	makefile := text("Makefile")
-	testsIn := map[string]string{"test-grader": text("grader/internal/acceptance/*.go"), "test-cmd": text("cmd")}
+	cmdTests := text("cmd")
 
 	exists := func(target, setting, value string) bool {
 		switch {
 		case strings.HasPrefix(value, "{"):
 			return true
 		case setting == "RUN":
-			return regexp.MustCompile(`\nfunc Test\w*` + value).MatchString(testsIn[target])
+			// Acceptance tests are selected by their file.
+			return target == "test-cmd" && regexp.MustCompile(`\nfunc Test\w*`+value).MatchString(cmdTests)
 		case setting == "FILES":
 			return slices.Contains(files, "site/tests/browser/"+value+".test.ts")
 		case setting == "PACKAGES":

@@ -1,7 +1,8 @@
 // The command changed runs the tests that a change can affect. It is the program behind "make test-changed".
 //
-// It asks git which files differ from a base revision, looks each of them up in the table in table.go, prints the
-// commands, and runs them. It keeps no state, so it chooses the same commands on every machine.
+// It asks git which files differ from a base revision, looks each of them up in the tables in table.go and
+// acceptance.go, prints the commands, and runs them. It keeps no state, so it chooses the same commands on every
+// machine.
 //
 // Usage, in the repository's root:
 //

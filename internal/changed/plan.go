@@ -57,13 +57,16 @@ func makePlan(c *change) (*plan, error) {
 // targetsFor returns the targets of the first row of the table that matches a file.
 func targetsFor(file string) string {
 	for _, r := range table {
-		for pattern := range strings.FieldsSeq(r.paths) {
-			if matches(pattern, file) {
-				return r.targets
-			}
+		if matchesAny(r.paths, file) {
+			return r.targets
 		}
 	}
 	return fallbackTarget
+}
+
+// matchesAny reports whether a file matches one of the patterns, which are separated by spaces.
+func matchesAny(patterns, file string) bool {
+	return slices.ContainsFunc(strings.Fields(patterns), func(pattern string) bool { return matches(pattern, file) })
 }
 
 // matches reports whether a file matches a pattern. The comment on tableRow.paths describes the syntax.

@@ -13,11 +13,12 @@ type tableRow struct {
 	//	{tests}    the lab tests that the .star file declares, or that load it
 	//	{rows}     the changed rows of verdicts.txt, except for hostile submissions
 	//	{attacks}  the changed rows of hostile submissions
+	//	{checks}   the files of acceptance tests that acceptanceTable lists for the file
 	targets string
 }
 
 // commonTargets run for every change. A changed Go file or CI workflow also selects lint-go.
-const commonTargets = "lint-text; test-go"
+const commonTargets = "lint-text; test-go; test-grader FILES={checks}"
 
 // fallbackTarget runs if a changed file matches no row of the table.
 const fallbackTarget = "test-all"
@@ -26,17 +27,15 @@ const (
 	ownTests = "test-packages PACKAGES={package}"
 	// engineTests are the targets for code that takes part in every simulated run. Grading all test programs in
 	// verdicts.txt would take too long, so QUICK=1 grades a sample.
-	engineTests = "test-tour; test-verdicts QUICK=1; test-grader RUN=ClinicRuns|SameHash; " + ownTests
-	// labTests are the targets for a changed lab test. They also check the handouts, which list each test's limits.
-	labTests = "test-verdicts TESTS={tests}; test-grader RUN=Handouts"
+	engineTests = "test-tour; test-verdicts QUICK=1; " + ownTests
 )
 
-// table selects the targets for a changed file. The first matching row wins.
+// table selects the targets for a changed file. The first matching row wins. To select only some of the
+// acceptance tests, use acceptanceTable.
 var table = []tableRow{
 	// Documents.
-	{"docs/students/mit-*.md labs/*/handout", "test-docs; test-grader RUN=Differences|Handouts"},
 	{"docs/instructors/*/* .github", "test-cmd"},
-	{"docs *.md site/README.md grader/testdata/*.md LICENSE", "test-docs"},
+	{"docs *.md labs/*/handout site/README.md grader/testdata/*.md LICENSE", "test-docs"},
 
 	// Tests and fixtures. The rest of grader/testdata, such as the correct solutions, is used by all kinds of tests,
 	// so a change there runs everything.
@@ -51,28 +50,24 @@ var table = []tableRow{
 	// The website, and the labs.
 	{"site wasm internal/action labs/lessons/toys", "test-types; test-site; " + ownTests},
 	{"labs/lessons", "test-tour; test-browser FILES=lessons"},
-	{"labs/steps labs/clinic cmd/grade/internal/steps internal/blame", "test-cmd; test-site; test-grader RUN=Clinic|InSteps"},
-	{"labs/raft/*.star", labTests + "; test-grader RUN=Situations; test-cmd RUN=ChaptersPassTheirExams"},
-	{"labs/*/*.star", labTests},
+	{"labs/steps labs/clinic cmd/grade/internal/steps internal/blame", "test-cmd; test-site"},
+	{"labs/raft/*.star", "test-verdicts TESTS={tests}; test-cmd RUN=ChaptersPassTheirExams"},
+	{"labs/*/*.star", "test-verdicts TESTS={tests}"},
 	{"labs/*/hints.json", "test-docs; test-cmd RUN=Scripts"},
 	{"labs/kit", engineTests + "; test-packages PACKAGES=./labs/..."},
 	{"labs grader/submission", engineTests + "; test-grader"},
 
 	// The command and the grader.
 	{"cmd grader/report internal/progress", "test-tour; test-cmd; " + ownTests},
-	{"grader/latent.go grader/batch/grade_latent.go", "test-batch; test-grader RUN=Latent; " + ownTests},
+	{"grader/latent.go grader/batch/grade_latent.go", "test-batch; " + ownTests},
 	{"grader/batch internal/coursefile", "test-batch; hostile; test-packages PACKAGES=./cmd/grade"},
 	{"grader/debug grader/editor grader/live grader/vet", "test-tour; test-cmd RUN=Scripts; " + ownTests},
+	{"grader/race grader/races.go grader/internal/analysis/racedetector", "test-cmd RUN=Scripts; " + ownTests},
 	{
-		"grader/race grader/races.go grader/internal/analysis/racedetector",
-		"test-grader RUN=Race; test-cmd RUN=Scripts; " + ownTests,
-	},
-	{
-		// These packages explain failures, but don't affect runs. A few tests on correct servers check for false
-		// positives.
-		"grader/internal/analysis/activity grader/internal/analysis/diagnosis grader/internal/analysis/roles grader/internal/analysis/exectrace grader/internal/analysis/timeline internal/explain",
+		// A few tests on correct servers check for false positives.
+		explainers,
 		"test-verdicts BUGS=bugs,ruler/; test-verdicts BUGS=correct/,designs/ TESTS=walk|duels|old_leader|outdated; " +
-			"test-grader RUN=Reports|Sentences|Explanations|AdviceNames; " + ownTests,
+			ownTests,
 	},
 	{
 		"grader/build grader/internal/sandbox/host grader/internal/sandbox/goruntime",
