@@ -32,9 +32,9 @@ export GOTOOLCHAIN = local
 export GOFLAGS += -trimpath
 export GOROOT := $(shell $(GO) env GOROOT)
 
-SITE_TESTS = test-tour test-types test-site test-browser test-edge test-page-long
+SITE_TESTS = test-tour test-types test-site test-browser test-page-long
 GO_TESTS = test-go test-docs test-cmd test-go-all test-packages test-grader test-batch test-verdicts test-renamed \
-	test-toolchains timings verdicts hostile golden seeds power rates renamed hunts mutants combinations
+	test-toolchains verdicts hostile golden seeds power rates renamed hunts mutants combinations
 
 # These targets use our patched copy of wazero, the WebAssembly runtime, which generates faster machine code. The lint
 # targets are included so that they reuse the same compiled packages.
@@ -125,11 +125,6 @@ $(SITE_TESTS): export GOFLAGS += -buildvcs=false
 test-tour: site ## run only the website's quick tests, including its smoke test
 	sh .ci/chromium
 	cd site && npm run --silent test:quick
-
-.PHONY: timings
-timings: ## list the 30 slowest quick Go tests, with their seconds
-	$(GO_TEST) -short -p 1 -parallel 1 -v ./... >bin/timings.log
-	@sed -n 's/^ *--- PASS: \(.*\) (\(.*\)s)$$/\2 \1/p' bin/timings.log | sort -rn | head -n 30
 
 ## Thorough tests: every deterministic case once
 
@@ -222,14 +217,12 @@ test-types: site ## type-check the website, after a build that generates Astro's
 	@rm -rf site/.svelte-check # this cache keeps stale copies of moved components
 	cd site && npm run --silent check
 
-.PHONY: test-site test-pages test-coding
+.PHONY: test-site
 test-site: edge ## test the website in Node.js, Chromium and workerd (Cloudflare's runtime)
 	sh .ci/chromium
 	sh .ci/nginx
 	cd site && files=$$(ls tests/browser/*.test.ts tests/edge/*.test.ts tests/unit/*.test.ts | grep -E '$(or $(IN_SHARE),.)') && \
 		npm run test:files -- $$files
-test-pages: test-site
-test-coding: test-site
 
 .PHONY: test-browser
 test-browser: site ## run only the website's tests in Chromium; FILES='lessons home' selects some
@@ -238,11 +231,6 @@ ifeq ($(filter nginx,$(or $(FILES),nginx)),nginx)
 	sh .ci/nginx
 endif
 	cd site && npm run $(if $(FILES),test:files -- $(FILES:%=tests/browser/%.test.ts),test:browser)
-
-.PHONY: test-edge
-test-edge: edge ## test only the Cloudflare Worker, in workerd and Chromium
-	sh .ci/chromium
-	cd site && npm run test:edge
 
 ## The matrix: known cases in other configurations
 
@@ -267,10 +255,6 @@ test-page-long: edge ## run the website's slow tests: both languages, planted bu
 	sh .ci/chromium
 	sh .ci/firefox
 	cd site && SHARE=$(SHARE) npm run test:long
-
-.PHONY: edge-hostile
-edge-hostile: edge ## send 1000 hostile requests to a local Cloudflare Worker
-	cd site && npm run --silent edge:hostile
 
 .PHONY: cross
 cross: ## compile and vet the command for other systems
@@ -363,16 +347,6 @@ serve: site ## build the website and serve it on this machine
 edge: site ## build the Cloudflare Worker and the website for deployment, in bin/edge
 	cd site && npm run edge
 
-# bin/replay is the native build of the website's simulator. The website's scripts use it to prepare runs.
-.PHONY: replay
-replay:
-	$(GO) build -o bin/ ./wasm/cluster/replay
-
-.PHONY: screenshots
-screenshots: site replay ## take pictures of the pages, on desktop and phone, light and dark: bin/screenshots
-	sh .ci/chromium
-	cd site && npm run --silent screenshots
-
 .PHONY: edge-dev
 edge-dev: edge ## run the Cloudflare Worker and the website locally in workerd
 	cd site && npm run edge:dev
@@ -404,11 +378,6 @@ pictures: build site ## retake the screenshots for the README, the manual and li
 	sh .ci/chromium
 	cd site && npm run --silent pictures
 
-.PHONY: figure16
-figure16: ## reproduce the Raft paper's Figure 16 in virtual time, as tables and bin/figure16.svg
-	@mkdir -p bin
-	$(GO) run ./raft/figure16 -o bin/figure16.svg
-
 .PHONY: release
 SYSTEMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 release: ## build an archive of grade for each of SYSTEMS, in bin/release
@@ -432,34 +401,6 @@ clean: ## remove everything that was built
 bench: ## compare the speed of gradings with BASE=REVISION: correct servers of three labs, and planted bugs
 	@sh .ci/bench $(BASE)
 
-.PHONY: bench-batch
-bench-batch: ## grade 200 submissions: rate, growth, memory; MINUTES=10 stops early, the next run continues
-	$(GO) test -count=1 -timeout 0 -v -run '^TestBenchBatch$$' ./grader/batch -folder '$(CURDIR)/bin/bench-batch' -minutes $(or $(MINUTES),600)
-
 .PHONY: bench-core
 bench-core: ## compare package raft with etcd/raft and hashicorp/raft, and measure simulation speed
 	cd raft/bench && $(GO) run .
-
-.PHONY: bench-page
-bench-page: site replay ## measure the coding pages: downloads, time to a verdict and to a type error, the live cluster
-	sh .ci/chromium
-	cd site && npm run --silent bench:page
-
-.PHONY: bench-edge
-bench-edge: edge replay ## compare the Cloudflare Worker's latency and size with a hello-world Worker
-	cd site && npm run --silent bench:edge
-
-.PHONY: measure-page
-measure-page: site replay ## measure the website's size, frame rate and simulation speed
-	sh .ci/chromium
-	cd site && npm run measure
-
-.PHONY: lighthouse
-lighthouse: site ## print the website's Lighthouse scores (npx fetches Lighthouse)
-	sh .ci/chromium
-	cd site && npm run lighthouse
-
-.PHONY: cover-core
-cover-core: ## check that the tests cover at least 95 % of package raft
-	@$(GO) test -count=1 -cover -coverprofile=/dev/null ./raft | tee /dev/stderr | \
-		awk '/coverage:/ { sub("%", "", $$5); if ($$5 < 95) { print "below 95 %"; exit 1 }; found = 1 } END { if (!found) exit 1 }'

@@ -63,11 +63,13 @@ var (
 	benchMinutes = flag.Float64("minutes", 600, "stop the measurement after `N` minutes")
 )
 
-// TestBenchBatch implements "make bench-batch". It runs all tests with the default seeds on 200 submissions.
+// TestBenchBatch measures a batch. It runs all tests with the default seeds on 200 submissions:
+//
+//	go test -timeout 0 -v -run TestBenchBatch ./grader/batch -folder DIR
 func TestBenchBatch(t *testing.T) {
 	dir := *benchDir
 	if dir == "" {
-		t.Skip("a measurement: make bench-batch")
+		t.Skip("a measurement: needs -folder")
 	}
 
 	const n, cores = 200, 2

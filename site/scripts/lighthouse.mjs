@@ -1,6 +1,6 @@
-// Prints the Lighthouse scores of a few pages, for a desktop and for a phone. Run it with `make lighthouse`. Only this
-// script needs Lighthouse, so npx downloads it on demand. The browser is $CHROMIUM, or else the Chromium that
-// .ci/chromium installs.
+// Prints the Lighthouse scores of a few pages, for a desktop and for a phone. Run it with `npm run lighthouse`, after
+// `make site`. Only this script needs Lighthouse, so npx downloads it on demand. The browser is $CHROMIUM, or else the
+// Chromium that .ci/chromium installs.
 //
 // Lighthouse rates the machine's CPU with a "benchmark index", which is printed in the column "speed". To emulate a
 // phone, Lighthouse slows the CPU down by a factor of 4. That factor assumes an index of at least 1500, so this script

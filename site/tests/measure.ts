@@ -1,4 +1,4 @@
-// Prints the website's download sizes, load times, frame rate and simulation speed. Run it with `make measure-page`.
+// Prints the website's download sizes, load times, frame rate and simulation speed. Run it with `npm run measure`.
 // Exceeding a budget doesn't fail this script, but separate tests enforce the size budgets.
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

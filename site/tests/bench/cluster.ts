@@ -1,6 +1,6 @@
 // Benchmarks the live cluster in headless Chromium. The live cluster runs the learner's code next to the editor. This
 // script measures how fast it responds to actions and edits, its memory use and its frame rate. Run the script with
-// `make bench-page`.
+// `npm run bench:page`.
 import { readFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { openSite } from '../browser/browser.ts';

@@ -1,5 +1,5 @@
 // Benchmarks the coding pages in headless Chromium: download sizes, and the time to a verdict or a type error. Run it
-// with `make bench-page`. Wall times are meaningful only on an idle machine, so each printed row includes the
+// with `npm run bench:page`. Wall times are meaningful only on an idle machine, so each printed row includes the
 // machine's load average.
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { cpus, loadavg, tmpdir } from 'node:os';

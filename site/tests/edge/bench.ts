@@ -1,5 +1,5 @@
 // Compares the latency of the Cloudflare Worker's routes with the latency of a hello-world Worker in Go. Run it with
-// `make bench-edge`.
+// `npm run bench:edge`, after `make edge`.
 //
 // Each round requests every route once. Times are compared only within a round, so that other load on the machine
 // affects both Workers equally.

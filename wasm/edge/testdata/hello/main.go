@@ -1,4 +1,4 @@
-// Command hello is the smallest Worker in Go: what make bench-edge compares with.
+// Command hello is the smallest Worker in Go. It is the baseline for site/tests/edge/bench.ts.
 package main
 
 import (
