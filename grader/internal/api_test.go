@@ -12,13 +12,15 @@ import (
 	"golang.org/x/tools/go/packages"
 )
 
-var addAPI = flag.Bool("add", false, "add new names to testdata/api.txt, before a release")
+var addAPI = flag.Bool("add", false, "add new names to testdata/api.txt")
 
 // publicPackages contains the patterns of the packages that other modules may import.
 var publicPackages = []string{"raft", "labs/...", "grader", "grader/..."}
 
 // Other modules may depend on any exported name that was ever released. testdata/api.txt lists these names with their
 // types. Lines may be added, but never removed or changed. To rename something, keep the old name as an alias.
+//
+// Any commit on main can become a release, so the change that exports a name must also record it.
 func TestReleasedAPI(t *testing.T) {
 	const file = "testdata/api.txt"
 	b, err := os.ReadFile(file)
@@ -34,10 +36,15 @@ func TestReleasedAPI(t *testing.T) {
 		}
 	}
 
-	if *addAPI && !t.Failed() {
+	added := slices.DeleteFunc(slices.Clone(current), func(name string) bool { return slices.Contains(released, name) })
+	switch {
+	case *addAPI && !t.Failed():
 		if err := os.WriteFile(file, []byte(strings.Join(current, "\n")+"\n"), 0o666); err != nil {
 			t.Fatal(err)
 		}
+	case len(added) > 0:
+		t.Errorf("exported, but not in %s:\n%s\nExported names are permanent. Unexport these, or record them:\n"+
+			"\tgo test -run TestReleasedAPI ./grader/internal -add", file, strings.Join(added, "\n"))
 	}
 }
 
