@@ -128,9 +128,11 @@ test-tour: site ## run only the website's quick tests, including its smoke test
 
 ## Thorough tests: every deterministic case once
 
+# The website's tests run last and alone, because their timeouts are in wall time. They also run after a failure.
 .PHONY: test-all
 test-all: bin/wazero/go.work ## run the linters, the type check, and every deterministic test once; SHARE=2/5 runs a fifth of the tests
-	+@$(IN_PAIRS) lint test-types test-go-all test-site test-verdicts hostile test-batch test-cmd test-grader
+	+@$(IN_PAIRS) test-verdicts lint test-types hostile test-grader test-cmd test-batch test-go-all; code=$$?; \
+		$(MAKE) --no-print-directory test-site && exit $$code
 
 # table.go and acceptance.go in internal/changed map changed files to targets.
 .PHONY: test-changed
