@@ -151,7 +151,9 @@ func checkEachNameInOneShare(t *testing.T, what string, selects func(share int, 
 
 func TestEveryTestIsInOneShare(t *testing.T) {
 	commands := make(map[string][]string)
-	for _, target := range []string{"test-go-all", "test-site", "test-verdicts", "hostile", "test-batch", "test-cmd", "test-grader"} {
+	for _, target := range []string{
+		"test-verdicts", "hostile", "test-grader", "test-cmd", "test-batch", "test-go-all", "test-site",
+	} {
 		for share := range shares {
 			commands[target] = append(commands[target], dryRun(t, target, fmt.Sprintf("SHARE=%d/%d", share+1, shares)))
 		}
