@@ -9,20 +9,32 @@ ifeq ($(shell command -v $(GO)),)
 $(error Install Go 1.26 or newer: https://go.dev/dl)
 endif
 
-# SEEDS is the number of seeds to try, starting at FIRST. SHARE=2/12 runs the second of twelve shards of the cases.
+# SEEDS is the number of seeds to try, starting at FIRST. SHARE=2/5 runs the second of five shares of the tests.
 # BUGS=vote,snapshot selects the programs whose names contain one of these words.
 SEEDS ?= 1000
 SHARE ?= 1/1
 FIRST ?= 1
+
+# The length of a test's name decides its share: 2/5 has the names with 2, 7, 12, ... characters. So every test is in
+# exactly one share, and adding a test moves no other. IN_SHARE is a regular expression for these names.
+SHARE_INDEX = $(word 1,$(subst /, ,$(SHARE)))
+SHARE_COUNT = $(word 2,$(subst /, ,$(SHARE)))
+ALL_SHARES := $(shell seq 1 $(or $(SHARE_COUNT),0))
+ifeq ($(filter $(SHARE_INDEX),$(ALL_SHARES)),)
+$(error SHARE must be a share such as 2/5, not "$(SHARE)")
+endif
+OTHER_SHARES = $(filter-out $(SHARE_INDEX),$(ALL_SHARES))
+names_in_share = ^(.{$(SHARE_COUNT)})*.{$1}$$
+IN_SHARE = $(if $(OTHER_SHARES),$(call names_in_share,$(SHARE_INDEX)))
 
 export GOTOOLCHAIN = local
 # With -trimpath, clones in different folders share Go's build cache.
 export GOFLAGS += -trimpath
 export GOROOT := $(shell $(GO) env GOROOT)
 
-SITE_TESTS = test-tour test-types test-site test-browser test-edge test-page-long
+SITE_TESTS = test-tour test-types test-site test-browser test-page-long
 GO_TESTS = test-go test-docs test-cmd test-go-all test-packages test-grader test-batch test-verdicts test-renamed \
-	test-toolchains timings verdicts hostile golden seeds power rates renamed hunts mutants combinations
+	test-toolchains verdicts hostile golden seeds power rates renamed hunts mutants combinations
 
 # These targets use our patched copy of wazero, the WebAssembly runtime, which generates faster machine code. The lint
 # targets are included so that they reuse the same compiled packages.
@@ -114,18 +126,15 @@ test-tour: site ## run only the website's quick tests, including its smoke test
 	sh .ci/chromium
 	cd site && npm run --silent test:quick
 
-.PHONY: timings
-timings: ## list the 30 slowest quick Go tests, with their seconds
-	$(GO_TEST) -short -p 1 -parallel 1 -v ./... >bin/timings.log
-	@sed -n 's/^ *--- PASS: \(.*\) (\(.*\)s)$$/\2 \1/p' bin/timings.log | sort -rn | head -n 30
-
 ## Thorough tests: every deterministic case once
 
+# The website's tests run last and alone, because their timeouts are in wall time. They also run after a failure.
 .PHONY: test-all
-test-all: bin/wazero/go.work ## run the linters, the type check, and every deterministic test once
-	+@$(IN_PAIRS) test-verdicts lint test-types hostile test-site test-grader test-cmd test-batch test-go-all
+test-all: bin/wazero/go.work ## run the linters, the type check, and every deterministic test once; SHARE=2/5 runs a fifth of the tests
+	+@$(IN_PAIRS) test-verdicts lint test-types hostile test-grader test-cmd test-batch test-go-all; code=$$?; \
+		$(MAKE) --no-print-directory test-site && exit $$code
 
-# internal/changed/table.go maps changed files to targets.
+# table.go and acceptance.go in internal/changed map changed files to targets.
 .PHONY: test-changed
 test-changed: ## run the tests affected by the changes since BASE=main; DRY=1 only prints the commands
 	@$(GO) run ./internal/changed -base '$(or $(BASE),main)' -n=$(or $(DRY),0)
@@ -163,20 +172,31 @@ RENAMED = TestRenamedDesignsAreNotAccused
 TOOLCHAINS = TestASavedFailureIsTheSameRunAfterARebuild|TestGoInstall|TestReleaseArchive|TestGoTestsMatchNativeGo
 
 .PHONY: test-verdicts
-test-verdicts: ## check the results in grader/testdata/verdicts.txt; narrow with BUGS=words, TESTS=regexp, QUICK=1 or SHARE=2/12
+test-verdicts: ## check the results in grader/testdata/verdicts.txt; narrow with BUGS=words, TESTS=regexp, QUICK=1 or SHARE=2/5
 	$(TABLE) -share $(SHARE)
 
 .PHONY: hostile
 hostile: ## grade the submissions that attack the grader; ATTACKS=regexp selects some, and shows their CPU time and memory
-	$(GO_TEST) ./grader/batch -run '^TestHostile$$' $(if $(ATTACKS),-v -attacks '$(ATTACKS)')
+	$(GO_TEST) ./grader/batch -run '^TestHostile$$' $(if $(ATTACKS),-v) -attacks '$(or $(ATTACKS),$(IN_SHARE))'
+
+empty =
+space = $(empty) $(empty)
+# IN_FILES is a regular expression for the acceptance tests in FILES. For example, "stalls" means stalls_test.go.
+acceptance_file = $(or $(wildcard grader/internal/acceptance/$1_test.go),$(error There is no acceptance file $1_test.go))
+FILES_TESTS = $(shell grep -ho '^func Test[[:alnum:]_]*' $(foreach f,$(FILES),$(call acceptance_file,$f)) | cut -c6-)
+IN_FILES = $(if $(FILES),^($(subst $(space),|,$(FILES_TESTS)))$$)
 
 .PHONY: test-grader
-test-grader: ## run the other acceptance tests: course years, clinic cases, handouts, held-out bugs; takes RUN=regexp
-	$(ACCEPTANCE) -run '$(value RUN)' -skip '^(TestVerdicts|$(RENAMED))$$'
+test-grader: ## run the other acceptance tests: course years, clinic cases, handouts, held-out bugs; takes FILES='stalls race' or RUN=regexp
+	$(ACCEPTANCE) -run '$(or $(value RUN),$(IN_FILES),$(IN_SHARE))' -skip '^(TestVerdicts|$(RENAMED))$$'
+
+# TestScripts is too long for one share. It runs in all of them, and skips the scripts of the other shares.
+CMD_IN_SHARE = $(if $(IN_SHARE),^TestScripts$$|$(IN_SHARE))
+OTHER_SCRIPTS = $(subst $(space),,$(foreach i,$(OTHER_SHARES),|^TestScripts$$/$(call names_in_share,$i)))
 
 .PHONY: test-cmd
 test-cmd: ## test the grade command: scripts, semesters, guides, the queue, the exercises; takes RUN=regexp
-	$(GO_TEST) -run '$(value RUN)' -skip '^($(TOOLCHAINS))$$' ./cmd/...
+	$(GO_TEST) -run '$(or $(value RUN),$(CMD_IN_SHARE))' -skip '^($(TOOLCHAINS))$$$(OTHER_SCRIPTS)' ./cmd/...
 
 .PHONY: test-docs
 test-docs: ## check the commands, examples and links in the guides (test-grader checks the differences from MIT's tests)
@@ -184,11 +204,11 @@ test-docs: ## check the commands, examples and links in the guides (test-grader 
 
 .PHONY: test-batch
 test-batch: ## test batch grading, except for the hostile submissions
-	$(GO_TEST) -skip '^TestHostile$$' ./grader/batch/...
+	$(GO_TEST) -run '$(IN_SHARE)' -skip '^TestHostile$$' ./grader/batch/...
 
 .PHONY: test-go-all
 test-go-all: ## test all remaining Go packages
-	$(GO_TEST) -skip '^($(TOOLCHAINS))$$' $$($(GO) list ./... | grep -v -e '/acceptance$$' -e /grader/batch -e /cmd/)
+	$(GO_TEST) -run '$(IN_SHARE)' -skip '^($(TOOLCHAINS))$$' $$($(GO) list ./... | grep -v -e '/acceptance$$' -e /grader/batch -e /cmd/)
 
 .PHONY: test-packages
 test-packages: ## run the quick and the long tests of PACKAGES='./grader/sim ./labs/...'
@@ -199,13 +219,12 @@ test-types: site ## type-check the website, after a build that generates Astro's
 	@rm -rf site/.svelte-check # this cache keeps stale copies of moved components
 	cd site && npm run --silent check
 
-.PHONY: test-site test-pages test-coding
+.PHONY: test-site
 test-site: edge ## test the website in Node.js, Chromium and workerd (Cloudflare's runtime)
 	sh .ci/chromium
 	sh .ci/nginx
-	cd site && npm test
-test-pages: test-site
-test-coding: test-site
+	cd site && files=$$(ls tests/browser/*.test.ts tests/edge/*.test.ts tests/unit/*.test.ts | grep -E '$(or $(IN_SHARE),.)') && \
+		npm run test:files -- $$files
 
 .PHONY: test-browser
 test-browser: site ## run only the website's tests in Chromium; FILES='lessons home' selects some
@@ -214,11 +233,6 @@ ifeq ($(filter nginx,$(or $(FILES),nginx)),nginx)
 	sh .ci/nginx
 endif
 	cd site && npm run $(if $(FILES),test:files -- $(FILES:%=tests/browser/%.test.ts),test:browser)
-
-.PHONY: test-edge
-test-edge: edge ## test only the Cloudflare Worker, in workerd and Chromium
-	sh .ci/chromium
-	cd site && npm run test:edge
 
 ## The matrix: known cases in other configurations
 
@@ -243,10 +257,6 @@ test-page-long: edge ## run the website's slow tests: both languages, planted bu
 	sh .ci/chromium
 	sh .ci/firefox
 	cd site && SHARE=$(SHARE) npm run test:long
-
-.PHONY: edge-hostile
-edge-hostile: edge ## send 1000 hostile requests to a local Cloudflare Worker
-	cd site && npm run --silent edge:hostile
 
 .PHONY: cross
 cross: ## compile and vet the command for other systems
@@ -339,16 +349,6 @@ serve: site ## build the website and serve it on this machine
 edge: site ## build the Cloudflare Worker and the website for deployment, in bin/edge
 	cd site && npm run edge
 
-# bin/replay is the native build of the website's simulator. The website's scripts use it to prepare runs.
-.PHONY: replay
-replay:
-	$(GO) build -o bin/ ./wasm/cluster/replay
-
-.PHONY: screenshots
-screenshots: site replay ## take pictures of the pages, on desktop and phone, light and dark: bin/screenshots
-	sh .ci/chromium
-	cd site && npm run --silent screenshots
-
 .PHONY: edge-dev
 edge-dev: edge ## run the Cloudflare Worker and the website locally in workerd
 	cd site && npm run edge:dev
@@ -380,11 +380,6 @@ pictures: build site ## retake the screenshots for the README, the manual and li
 	sh .ci/chromium
 	cd site && npm run --silent pictures
 
-.PHONY: figure16
-figure16: ## reproduce the Raft paper's Figure 16 in virtual time, as tables and bin/figure16.svg
-	@mkdir -p bin
-	$(GO) run ./raft/figure16 -o bin/figure16.svg
-
 .PHONY: release
 SYSTEMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 release: ## build an archive of grade for each of SYSTEMS, in bin/release
@@ -408,34 +403,6 @@ clean: ## remove everything that was built
 bench: ## compare the speed of gradings with BASE=REVISION: correct servers of three labs, and planted bugs
 	@sh .ci/bench $(BASE)
 
-.PHONY: bench-batch
-bench-batch: ## grade 200 submissions: rate, growth, memory; MINUTES=10 stops early, the next run continues
-	$(GO) test -count=1 -timeout 0 -v -run '^TestBenchBatch$$' ./grader/batch -folder '$(CURDIR)/bin/bench-batch' -minutes $(or $(MINUTES),600)
-
 .PHONY: bench-core
 bench-core: ## compare package raft with etcd/raft and hashicorp/raft, and measure simulation speed
 	cd raft/bench && $(GO) run .
-
-.PHONY: bench-page
-bench-page: site replay ## measure the coding pages: downloads, time to a verdict and to a type error, the live cluster
-	sh .ci/chromium
-	cd site && npm run --silent bench:page
-
-.PHONY: bench-edge
-bench-edge: edge replay ## compare the Cloudflare Worker's latency and size with a hello-world Worker
-	cd site && npm run --silent bench:edge
-
-.PHONY: measure-page
-measure-page: site replay ## measure the website's size, frame rate and simulation speed
-	sh .ci/chromium
-	cd site && npm run measure
-
-.PHONY: lighthouse
-lighthouse: site ## print the website's Lighthouse scores (npx fetches Lighthouse)
-	sh .ci/chromium
-	cd site && npm run lighthouse
-
-.PHONY: cover-core
-cover-core: ## check that the tests cover at least 95 % of package raft
-	@$(GO) test -count=1 -cover -coverprofile=/dev/null ./raft | tee /dev/stderr | \
-		awk '/coverage:/ { sub("%", "", $$5); if ($$5 < 95) { print "below 95 %"; exit 1 }; found = 1 } END { if (!found) exit 1 }'

@@ -1,7 +1,8 @@
 // The command changed runs the tests that a change can affect. It is the program behind "make test-changed".
 //
-// It asks git which files differ from a base revision, looks each of them up in the table in table.go, prints the
-// commands, and runs them. It keeps no state, so it chooses the same commands on every machine.
+// It asks git which files differ from a base revision, looks each of them up in the tables in table.go and
+// acceptance.go, prints the commands, and runs them. It keeps no state, so it chooses the same commands on every
+// machine.
 //
 // Usage, in the repository's root:
 //
@@ -47,13 +48,20 @@ func main() {
 	}
 	commands := p.commands()
 	fmt.Println(strings.Join(commands, "\n"))
-	if *dry {
-		return
+
+	var failed []string
+	if !*dry {
+		failed = runAll(commands)
+		fmt.Println()
 	}
-	if failed := runAll(commands); len(failed) > 0 {
-		log.Fatalf("\nThese commands failed:\n%s", strings.Join(failed, "\n"))
+	// The reminder comes after the tests, so that their output doesn't hide it.
+	fmt.Print(turnReminder(".", *base))
+	if len(failed) > 0 {
+		log.Fatalf("These commands failed:\n%s", strings.Join(failed, "\n"))
 	}
-	fmt.Println("\nAll commands passed.")
+	if !*dry {
+		fmt.Println("All commands passed.")
+	}
 }
 
 // runAll runs shell commands in their order, and continues after a failure. It returns the commands that failed.
