@@ -3,6 +3,7 @@ import starlight from '@astrojs/starlight';
 import svelte from '@astrojs/svelte';
 import { defineConfig } from 'astro/config';
 import headers from './scripts/headers.mjs';
+import keepStyles from './scripts/keep-styles.mjs';
 import offline from './scripts/offline.mjs';
 
 // The website works on any static host. To serve it from a subfolder, set SITE_BASE:
@@ -24,6 +25,7 @@ export default defineConfig({
   base,
   trailingSlash: 'always',
   devToolbar: { enabled: false },
+  vite: { plugins: [keepStyles()] },
   integrations: [
     starlight({
       title: 'raftlab',
