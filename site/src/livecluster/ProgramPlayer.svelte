@@ -510,11 +510,7 @@
     margin: 0;
     font-size: var(--s1);
   }
-  .program-stage :global(.tools .menu) {
-    position: static;
-  }
   .program-stage :global(.tools .menu .sheet) {
-    max-inline-size: 100%;
     max-block-size: 17rem;
   }
 </style>

@@ -158,9 +158,6 @@
 </details>
 
 <style>
-  .menu {
-    position: relative;
-  }
   .menu > summary {
     display: grid;
     place-items: center;
@@ -175,6 +172,7 @@
   .menu > summary::-webkit-details-marker {
     display: none;
   }
+  /* The sheet starts at the edge of the toolbar. If it started at its button, it would leave a narrow window. */
   .sheet {
     position: absolute;
     z-index: 5;
@@ -182,7 +180,7 @@
     inset-inline-start: 0;
     display: grid;
     gap: 0.5rem;
-    inline-size: min(36rem, 90vw);
+    inline-size: min(36rem, 100%);
     max-block-size: 60vh;
     overflow: auto;
     padding: 0.8rem;

@@ -176,14 +176,24 @@
   }
   .setting {
     display: grid;
-    grid-template-columns: minmax(9rem, 13rem) 1fr 1fr;
+    grid-template-columns: minmax(9rem, 13rem) minmax(0, 1fr) 4rem;
     gap: 0.3rem 0.8rem;
     align-items: center;
   }
+  /* Each end of a range gets a whole row, because a task may ask for 150 ms on a scale that goes up to 2000. */
   .setting label {
-    display: flex;
-    gap: 0.4rem;
+    display: grid;
+    grid-column: 1 / -1;
+    grid-template-columns: 2.2rem minmax(0, 1fr) 4rem;
+    gap: 0.8rem;
     align-items: center;
+    white-space: nowrap;
+  }
+  select {
+    grid-column: span 2;
+  }
+  output {
+    text-align: end;
     white-space: nowrap;
   }
   .setting input[type="range"] {
@@ -205,7 +215,10 @@
   }
   @container (max-width: 40rem) {
     .setting {
-      grid-template-columns: 1fr;
+      grid-template-columns: minmax(0, 1fr) 4rem;
+    }
+    .setting > span {
+      grid-column: 1 / -1;
     }
   }
 </style>

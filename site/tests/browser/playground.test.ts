@@ -485,6 +485,17 @@ test('a long log scrolls inside its panel', async () => {
   assert.equal(await findOverflow(page), '');
 });
 
+test('the settings fit on a phone, and the timeout’s slider is wide enough to aim with', async () => {
+  for (const size of [PHONE, { width: 1280, height: 900 }]) {
+    await page.setViewportSize(size);
+    await toggleMenu('Settings');
+    const slider = await page.getByRole('slider', { name: 'Election timeout, max' }).boundingBox();
+    assert.ok(slider!.width >= 200, `${slider!.width} pixels in a window of ${size.width}`);
+    assert.equal(await findOverflow(page), '');
+    await toggleMenu('');
+  }
+});
+
 test('offline after the first visit', async () => {
   const cachedSite = await openSite();
   try {
