@@ -23,6 +23,9 @@
 // calls that code, the marker is "//from NAME EARLIER". From exercise EARLIER until exercise NAME, the code is then
 // kept in a separate file, later.go.
 //
+// A learner's files are only appended to, so a change to the provided code doesn't reach the folders that already
+// contain that code. The tests must judge those folders correctly too.
+//
 // # Recorded runs
 //
 // Recording a run needs a compilation, so the recordings are checked in. "make test-site" repeats each run, and fails

@@ -257,6 +257,33 @@ def confirm(c): # rf.confirm must update matchIndex and nextIndex, and never low
     # The reply to an empty heartbeat must not cause another request, or the leader would send nonstop.
     case(leader(log = [3, 3], commitIndex = 2, matchIndex = [0, 2, 2]), 2, asks = [], also = floods)
 
+    # The leader may take a snapshot before the reply arrives. It may then ignore the reply, but it must not crash.
+    case(leader(snapshotIndex = 10, log = [3], nextIndex = [12, 12, 4], matchIndex = [0, 10, 3]), 7, sets = dict(matchIndex = None, nextIndex = None))
+    repeats_snapshot(c)
+
+def repeats_snapshot(c):
+    """Fails if a late refusal makes the leader send its snapshot forever.
+
+    That takes three things: sendEntries moves nextIndex back to confirmed entries, confirm ignores a reply with nothing
+    new, and sendSnapshot leaves nextIndex to confirm. Each is correct by itself, so only the combination fails. The
+    provided sendSnapshot moves nextIndex itself, except in folders that reached the last exercise in an earlier release.
+    """
+
+    def needs_snapshot(got):
+        next = got["rf.nextIndex"].split(",")[2:]
+        return "missing" not in got and "crash" not in got and next and int(next[0]) <= 10
+
+    for match in [10, 12]:
+        repaired = leader(snapshotIndex = 10, log = [2] * (match - 10) + [3], commitIndex = match, matchIndex = [0, 0, match], nextIndex = [match + 1] * 3)
+        refused = [2, dict(Term = 3, PrevLogIndex = match, PrevLogTerm = 2 if match > 10 else 1)]
+        set_back = dict(repaired, nextIndex = [match + 1, match + 1, 4])
+        got = run(c, "sendSnapshot", set_back, [2, dict(Term = 3, LastIncludedIndex = 10, LastIncludedTerm = 1)], {"reply.Term": 3})
+        if needs_snapshot(got) and needs_snapshot(run(c, "sendEntries", repaired, refused, {"reply.Term": 3, "reply.ConflictIndex": 4})):
+            c.fail("Agreement", text(
+                "S2 has confirmed the entries up to index %d. Then a late refusal moves rf.nextIndex[2] back to 4, so the leader sends its snapshot, and S2 confirms index 10. rf.confirm should set rf.nextIndex[2] to %d, although rf.matchIndex[2] doesn't rise. But it doesn't, so the leader sends this snapshot forever",
+                "S2 已确认到索引 %d。随后一个迟到的拒绝把 rf.nextIndex[2] 退回到 4，于是领导者发送快照，S2 确认到索引 10。虽然 rf.matchIndex[2] 没有增加，rf.confirm 仍应把 rf.nextIndex[2] 设为 %d。实际却没有，所以领导者会永远重发这个快照",
+                match, match + 1))
+
 def with_copies(state):
     copies = [str(n) for i, n in enumerate(state["matchIndex"]) if i != state["me"]]
     return sentences(with_log(state), text("The other %d servers have confirmed it up to index %v.", "其他 %d 台服务器分别确认到了索引 %v。", len(copies), joined(copies)))
@@ -294,9 +321,10 @@ def learn(c): # AppendEntries must raise commitIndex to LeaderCommit, but not be
         (0, [1, 1], 0, 2, [], 2), (0, [1, 1], 0, 2, [], 1), (0, [1, 1], 0, 2, [3, 3], 4), (0, [1, 1], 0, 2, [3, 3], 3), (0, [1, 1], 0, 2, [3], 5),
         (0, [1, 2, 2], 0, 1, [], 3), (0, [1, 1], 2, 2, [], 1), (0, [1, 1], 2, 1, [], 2), (10, [2], 10, 11, [3], 12),
         (0, [1, 1, 2], 0, 1, [1], 3), (0, [], 0, 0, [2, 3], 1), (0, [1], 0, 0, [], 1), (10, [], 10, 10, [3, 3], 14),
+        (10, [2], 10, 4, [1, 1], 5), # a late request, whose entries the snapshot already covers
     ]:
         state = server(snapshotIndex = covered, log = log, commitIndex = done)
-        prev_term = ([min(covered, 1)] + log)[prev - covered]
+        prev_term = ([min(covered, 1)] + log)[max(prev - covered, 0)]
 
         def log_with(n):
             """Returns the follower's log after it stores the request's first n entries, which it may already have."""
@@ -305,7 +333,7 @@ def learn(c): # AppendEntries must raise commitIndex to LeaderCommit, but not be
         def excused(state, _):
             faults = [persist_fault(c, state), prev > covered and fault_of(c, "has", state, [prev, prev_term], returns = [True])]
             for i, term in enumerate(new):
-                faults.append(fault_of(c, "store", dict(state, log = log_with(i)), stored(prev + 1 + i, term), sets = dict(log = log_with(i + 1))))
+                faults.append(prev + i >= covered and fault_of(c, "store", dict(state, log = log_with(i)), stored(prev + 1 + i, term), sets = dict(log = log_with(i + 1))))
             return any(faults)
 
         checker(c, "Commit Without Majority", "AppendEntries", excused, told = ["commitIndex"]).case(

@@ -48,7 +48,7 @@ def others(state):
     return [i for i in range(state["servers"]) if i != state["me"]]
 
 # These methods are called without the lock. The empty name stands for a trial that only calls Make.
-UNLOCKED = ["RequestVote", "AppendEntries", "Start", "Snapshot", "sendEntries", ""]
+UNLOCKED = ["RequestVote", "AppendEntries", "Start", "Snapshot", "sendEntries", "sendSnapshot", ""]
 
 FIELDS = [
     "mu", "committed", "dead", "currentTerm", "votedFor", "log", "snapshotIndex", "snapshot", "role", "deadline", "votes",
@@ -207,6 +207,10 @@ def misuses_lock(method, got):
         return text("The request should be built while rf.mu is locked, but a new goroutine builds it without the lock", "请求应在 rf.mu 锁着时构造，实际却是新的 goroutine 在不持有锁时构造的")
     if "shared" in got:
         return text("args.Entries should be a copy, but it changes when rf.log changes", "args.Entries 应是一份副本，实际却会随 rf.log 一起改变")
+    if "overwritten" in got:
+        return text(
+            "The old snapshot's bytes should stay as they are, because the service or a request may still read them without the lock. But they are overwritten. Assign another slice to rf.snapshot instead",
+            "旧快照的字节应保持不变，因为服务或某个请求可能还在不持有锁的情况下读取它们。实际却被覆盖了。请改为给 rf.snapshot 赋一个别的切片")
     return lets_go(method, got)
 
 PERSISTENT = ["currentTerm", "votedFor", "log", "snapshotIndex", "snapshot"]

@@ -48,9 +48,14 @@ func selectVersions(p guest.Program) {
 // compileVersions builds the finished program with several versions of each exercise. The function `codes` returns the
 // source code of an exercise's versions.
 func compileVersions(t *testing.T, codes func(Exercise) []string) *versions {
+	return compileVersionsOf(t, Folder(len(All()), "en"), "", codes)
+}
+
+// compileVersionsOf is like compileVersions, but for the given finished folder. It appends the Starlark code moreTests
+// to the part "steps".
+func compileVersionsOf(t *testing.T, files Files, moreTests string, codes func(Exercise) []string) *versions {
 	tier.Long(t)
 	v := new(versions)
-	files := Folder(len(All()), "en")
 	files["raft/versions.go"] = fmt.Sprintf("package raft\n\nvar Versions [%d]int\n", len(All()))
 	files["raft/apply.go"] = strings.Replace(files["raft/apply.go"],
 		"import ", "import \"time\"\nimport ", 1) + "var _ time.Time\n"
@@ -71,6 +76,7 @@ func compileVersions(t *testing.T, codes func(Exercise) []string) *versions {
 		}
 		return nil
 	})
+	checks["steps.star"].Data = append(checks["steps.star"].Data, moreTests...)
 	adapter := checks["adapter/main.go.txt"]
 	adapter.Data = []byte(strings.Replace(string(adapter.Data), "guest.Main(", "selectVersions(", 1) + selectVersions)
 
