@@ -37,10 +37,10 @@ func withLimits(lim Limits, cmd string, args []string) (string, []string) {
 	limits := fmt.Sprintf("'-c 0' '-t %d'", int64(lim.CPU/time.Second))
 
 	// Limit writable memory (-d, in KiB) instead of address space, because the Go runtime reserves 750 MB of address
-	// space at startup without using it. macOS supports neither kind of memory limit. Also limit each file (-f) to
-	// eight times the largest allowed module. That limit is in blocks of 512 bytes, or 1024 in some shells.
+	// space at startup without using it. macOS supports neither kind of memory limit. Also limit the size of each
+	// file (-f). That limit is in blocks of 512 bytes, or 1024 in some shells.
 	if runtime.GOOS == "linux" {
-		limits += fmt.Sprintf(" '-d %d' '-f %d'", lim.Memory>>10, 8*lim.ModuleSize>>9)
+		limits += fmt.Sprintf(" '-d %d' '-f %d'", lim.Memory>>10, lim.fileSize()>>9)
 	}
 	return shell, append([]string{"-c", fmt.Sprintf(limitedCommand, limits), cmd}, args...)
 }
