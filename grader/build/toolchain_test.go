@@ -158,7 +158,7 @@ func TestLimits(t *testing.T) {
 		kind       submission.Kind
 		text       string
 	}{
-		{"time", "", Limits{Time: time.Millisecond}, submission.TooSlow, "took longer than 1ms"},
+		{"time", "", Limits{Time: time.Millisecond}, submission.Internal, "took longer than 1ms"},
 		{"module size", big.String(), Limits{ModuleSize: 1 << 20}, submission.Refused, "the limit is 1048576"},
 		{"array", "package raft\n\nvar Huge = [1 << 30]int{1<<30 - 1: 1}\n", Limits{}, submission.Compile, ""},
 		{"shift", "package raft\n\nconst c = 1 << (1 << 40)\n", Limits{}, submission.Compile, "raft/more.go:3"},
