@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/confine"
 )
@@ -31,13 +30,16 @@ func TestBenchFolder(t *testing.T) {
 	commands := strings.Split(*benchCommands, ",")
 	dir := t.TempDir()
 	run := func(command, out string, args ...string) ResourceUsage {
-		cmd := exec.Command(command, append([]string{"batch", "--course", "grade.toml", "--player=false", "--out", out}, args...)...)
+		cmd := exec.CommandContext(t.Context(), command,
+			append([]string{"batch", "--course", "grade.toml", "--player=false", "--out", out}, args...)...)
 		cmd.Dir = dir
-		begin := time.Now()
-		if said, err := cmd.CombinedOutput(); err != nil {
-			t.Fatalf("%v\n%s", err, said)
+		var said strings.Builder
+		cmd.Stdout, cmd.Stderr = &said, &said
+		usage, err := confine.Run(cmd)
+		if err != nil {
+			t.Fatalf("%v\n%s", err, &said)
 		}
-		return confine.UsageOf(cmd.ProcessState, time.Since(begin))
+		return usage
 	}
 
 	writeFile(t, filepath.Join(dir, "grade.toml"), []byte(`parts = ["election"]`))

@@ -64,6 +64,7 @@
 //	run_add_input.go          stores the submissions and builds the command's ledger entry
 //	run_announce.go           tells the instructor how each file was interpreted
 //	run_process.go            grades one submission in a child process
+//	run_machine.go            keeps a fault of the machine from costing points
 //	run_lab.go                opens and packs labs
 //
 // Storing the results:

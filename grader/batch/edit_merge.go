@@ -235,11 +235,11 @@ func (s *Store) copyFiles(from *Store, wanted map[string]bool) (int, error) {
 				if err != nil || theirs.Key != key {
 					continue // a damaged record counts as missing
 				}
-				if ours := s.Record(key); ours != nil && ours.Verdict.Final() {
+				if ours := s.Record(key); ours.certainty() >= max(theirs.certainty(), onThisMachine) {
 					// All unreadable uploads of a student store their result under the same key. So the two results
 					// may be about different uploads, and give different reasons for the rejection.
 					mayDiffer := ours.Verdict == Unreadable || ours.Verdict == TooBig
-					if theirs.Verdict.Final() && !mayDiffer && !bytes.Equal(ours.JSON(), theirs.JSON()) {
+					if theirs.certainty() == onEveryMachine && !mayDiffer && !bytes.Equal(ours.JSON(), theirs.JSON()) {
 						return n, i18n.Errorf(
 							"the records of %s in %s and %s contradict each other. Run grade batch verify on both",
 							"%s 在 %s 和 %s 中的记录互相矛盾。请对两者运行 grade batch verify", key, s.dir, from.dir)
@@ -254,6 +254,7 @@ func (s *Store) copyFiles(from *Store, wanted map[string]bool) (int, error) {
 			if err := disk.Write(to, b); err != nil {
 				return n, err
 			}
+			s.forget(key)
 		}
 	}
 	return n, nil

@@ -65,6 +65,12 @@ func (f *folder) finalGrade(s *roster.Student, attempts []*Grade) *Grade {
 	if r := f.exceptions[s]; last.record.Unrecognized && r != nil && r.Points != nil {
 		last.Verdict = Nothing
 	}
+	// A submission that takes down every machine may never get a verdict. Points that are set by hand don't need one.
+	for _, a := range attempts {
+		if r := f.exceptions[s]; a.Verdict == Ungraded && a.record.MachineDependent && r != nil && r.Points != nil {
+			a.Verdict = Crashed
+		}
+	}
 
 	groups := f.deadlineGroups(s, attempts)
 	for k, a := range attempts {

@@ -128,7 +128,8 @@ func (g *Grade) explainRejectedAttempt(v view) []byte {
 // explainNoResult explains why the tests did not run, for example with the compiler's errors.
 func (g *Grade) explainNoResult(v view) []byte {
 	var b bytes.Buffer
-	if len(g.record.Problems) > 0 {
+	machineFailed := g.record.Verdict == Ungraded && !g.record.Unrecognized
+	if len(g.record.Problems) > 0 && !machineFailed {
 		kind := submission.Compile
 		problems := g.record.Problems
 		switch {

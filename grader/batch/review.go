@@ -55,6 +55,7 @@ func (s *Store) review(b *GradeBook, uploads *uploader, lab *grader.Lab, past *p
 	r.checkSettings(lab, now)
 	r.checkPeople()
 	r.checkUnreadable()
+	r.checkMachine()
 	r.checkAttempts()
 	r.checkTimes()
 	r.checkClones()

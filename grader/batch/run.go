@@ -104,6 +104,9 @@ func Run(ctx context.Context, o Options) (*Summary, error) {
 	}
 	defer unlock()
 	o.Store = store
+	if o.Regrade == PreviewRegrade {
+		defer store.endPreview()
+	}
 
 	b := &batchRun{o: &o, byKey: make(map[string]*grading), submissions: make(map[string]*Rejection)}
 	if err := b.openResults(); err != nil {
@@ -145,10 +148,15 @@ func Run(ctx context.Context, o Options) (*Summary, error) {
 		}
 	}
 
+	// A regrade can overwrite stored results, so note the old grades first.
+	var before *pastBook
+	if o.Regrade != KeepResults && b.old.spec != nil {
+		before = b.old.gradeBook(o.Lab).asPastBook()
+	}
 	if err := b.gradeAll(ctx, todo); err != nil {
 		return nil, err
 	}
-	return b.saveAndSummarize(todo)
+	return b.saveAndSummarize(todo, before)
 }
 
 // batchRun is the state of one Run.
@@ -316,7 +324,7 @@ func (b *batchRun) plan() (todo []*grading, err error) {
 			continue
 		}
 
-		if r := o.Store.Record(g.key); r != nil && r.Verdict.Final() {
+		if b.canReuse(o.Store.Record(g.key)) {
 			b.reused++
 		} else if o.Shards == 0 || position%o.Shards == o.Shard-1 {
 			todo = append(todo, g)
@@ -389,34 +397,23 @@ func (b *batchRun) grade(ctx context.Context, g *grading) (*Reply, error) {
 	return Attempt(ctx, b.o.Command, j)
 }
 
-// Attempt grades a job in a new process. The given command must start a program that calls Serve. If the grading fails
-// in a way that may be the machine's fault, it is retried once. The function returns an error only if ctx ends, or
-// because of a bug in this program.
-func Attempt(ctx context.Context, command []string, j *Job) (*Reply, error) {
-	for try := 1; ; try++ {
-		r, err := runInChild(ctx, command, j)
-		if err != nil {
-			return nil, err
-		}
-		rec, err := ParseRecord(r.Record)
-		if err != nil {
-			return nil, err
-		}
-		mayBeMachine := (rec.Verdict == Crashed || rec.Verdict == Ungraded) && !rec.Unrecognized
-		if !mayBeMachine || try == 2 {
-			return r, nil
-		}
-	}
-}
-
 // storeReply stores a reply and reports progress.
 func (b *batchRun) storeReply(g *grading, r *Reply) error {
 	rec, err := ParseRecord(r.Record)
 	if err != nil {
 		return err
 	}
-	if err := b.o.Store.Put(g.key, r); err != nil {
-		return fmt.Errorf("cannot write into the results folder: %w", err)
+
+	// A regrade repeats a machine-dependent verdict under the same key, so the stored result may be in use.
+	switch stored := b.o.Store.Record(g.key).certainty(); {
+	case rec.certainty() < stored:
+		// The repetition failed, so the stored result stays.
+	case b.o.Regrade == PreviewRegrade && stored != noVerdict:
+		b.o.Store.preview(rec)
+	default:
+		if err := b.o.Store.Put(g.key, r); err != nil {
+			return fmt.Errorf("cannot write into the results folder: %w", err)
+		}
 	}
 
 	b.mu.Lock()
@@ -443,8 +440,9 @@ func (b *batchRun) notify(t i18n.Text) {
 	}
 }
 
-// saveAndSummarize saves the batch, unless it is a preview of a regrade, and returns its summary.
-func (b *batchRun) saveAndSummarize(graded []*grading) (*Summary, error) {
+// saveAndSummarize saves the batch, unless it is a preview of a regrade, and returns its summary. `before` has the
+// grades before a regrade, and is nil for other batches.
+func (b *batchRun) saveAndSummarize(graded []*grading, before *pastBook) (*Summary, error) {
 	o := b.o
 	f := b.updated
 	for _, g := range graded {
@@ -454,12 +452,13 @@ func (b *batchRun) saveAndSummarize(graded []*grading) (*Summary, error) {
 	}
 
 	var changes []Change
-	if o.Regrade != KeepResults && b.old.spec != nil {
-		changes = f.gradeBook(o.Lab).changesSince(b.old.gradeBook(o.Lab).asPastBook())
+	if before != nil {
+		changes = f.gradeBook(o.Lab).changesSince(before)
 	}
 
 	if o.Regrade == PreviewRegrade && b.old.spec != nil {
 		f = b.old
+		o.Store.endPreview()
 	} else if err := f.save(); err != nil {
 		return nil, err
 	} else if err := b.acceptRequestedReductions(); err != nil {

@@ -269,14 +269,11 @@ func runInChild(ctx context.Context, command []string, j *Job) (*Reply, error) {
 	cmd.Dir = tmp
 	cmd.Env = confine.Environment(tmp, lim)
 	cmd.WaitDelay = exitGracePeriod
-	confine.KillTree(cmd)
 
 	// The kernel kills the child when the thread that started it exits, so keep that thread until the child is done.
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
-	begin := time.Now()
-	err = cmd.Run()
-	usage := confine.UsageOf(cmd.ProcessState, time.Since(begin))
+	usage, err := confine.Run(cmd)
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
@@ -292,7 +289,7 @@ func runInChild(ctx context.Context, command []string, j *Job) (*Reply, error) {
 	}
 
 	// The child died or sent an invalid reply.
-	v, reason := confine.Died(err, timed.Err() != nil, cmd.ProcessState, errs.buf.String(), lim)
+	v, reason := confine.Death{Err: err, TimedOut: timed.Err() != nil, Stderr: errs.buf.String(), Usage: usage}.Verdict(lim)
 	r := failureReply(j, v, reason)
 	r.Usage = usage
 	return r, nil
@@ -314,13 +311,16 @@ func (j *Job) Abandon(reason, advice i18n.Text) *Reply {
 	rec.Verdict = Ungraded
 	rec.Reason = reason
 	rec.Advice = advice
+	rec.MachineDependent = true
 	return &Reply{Record: rec.JSON()}
 }
 
+// failureReply returns the reply for a grading process that died or could not start.
 func failureReply(j *Job, v Verdict, reason i18n.Text) *Reply {
 	rec := newRecord(&j.Spec, j.Submission)
 	rec.Verdict = v
 	rec.Reason = reason
+	rec.MachineDependent = true
 	return &Reply{Record: rec.JSON()}
 }
 

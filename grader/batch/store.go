@@ -196,11 +196,22 @@ func (s *Store) Put(key string, r *Reply) error {
 		}
 	}
 
-	if s.records != nil {
-		defer s.records.Delete(key)
-	}
+	defer s.forget(key)
 	return disk.Write(s.path("records", key, ".json"), r.Record)
 }
+
+// forget removes a result from the cache, after its file was replaced.
+func (s *Store) forget(key string) {
+	if s.records != nil {
+		s.records.Delete(key)
+	}
+}
+
+// preview makes s.Record return r instead of the stored result with the same key, until endPreview. It changes only
+// the cache, so s must be locked.
+func (s *Store) preview(r *Record) { s.records.Store(r.Key, r) }
+
+func (s *Store) endPreview() { s.records.Clear() }
 
 // A storedTrace is the content of traces/KEY.json: the failing run that the student should look at first, and the run
 // and questions for an oral exam.

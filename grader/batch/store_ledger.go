@@ -179,14 +179,20 @@ func enrolledStudents(r *roster.Roster) []*roster.Student {
 }
 
 // finalRecord returns the stored result that counts for the submission with the given hash, or nil. A grading that
-// could not be completed (verdict Ungraded) never counts.
+// could not be completed (verdict Ungraded) never counts. A regrade whose verdict is MachineDependent doesn't replace
+// earlier test results. In earlier releases it did, and their records lack that field, so their grades stay the same.
 func (f *folder) finalRecord(submission string) *Record {
+	var fallback *Record
 	for _, key := range f.recordKeys[submission] {
-		if r := f.store.Record(key); r != nil && r.Verdict.Final() {
+		switch r := f.store.Record(key); {
+		case r.certainty() == noVerdict:
+		case r.Verdict == Graded, fallback == nil && !r.MachineDependent:
 			return r
+		case fallback == nil:
+			fallback = r
 		}
 	}
-	return nil
+	return fallback
 }
 
 // entry returns two things for a student's attempt: its Entry for the file batch.json, and its stored result. The

@@ -156,6 +156,18 @@ func (r *Record) upgrade() {
 	}
 }
 
+// wasMachineDependent recognizes a verdict that depends on the machine in a record of a release that didn't store
+// Record.MachineDependent. Those releases marked a killed compiler only by the reason, which they all worded alike.
+func (r *Record) wasMachineDependent() bool {
+	switch r.Verdict {
+	case SlowBuild, TooSlow, OutOfSpace, Crashed:
+		return true
+	case NoBuild:
+		return strings.HasPrefix(r.Reason.En, "the Go compiler gave up on this code: ")
+	}
+	return false
+}
+
 // currentRaft returns today's name for the Raft in a Spec. Format 1 called the reference Raft "core".
 func currentRaft(r grader.Raft) grader.Raft {
 	if r == "core" {

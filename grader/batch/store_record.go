@@ -21,7 +21,7 @@ import (
 const RecordFormat = 2
 
 // Record is the stored result of grading one submission. It depends only on the submission and the Spec, not on the
-// machine, unless a limit on time or memory ended the grading.
+// machine, unless MachineDependent is set.
 type Record struct {
 	Format     int                  `json:"format"`
 	Key        string               `json:"key"`        // Spec.Key(Submission)
@@ -36,6 +36,9 @@ type Record struct {
 	// Unrecognized reports that the verdict is Ungraded because the grader could not tell which of the submitted code
 	// to grade. Retrying with the same grader and Spec won't help.
 	Unrecognized bool `json:"unrecognized,omitempty"`
+	// MachineDependent reports that the grading ended early in a way that can depend on the machine, for example at a
+	// limit on time or memory. Without evidence against the code, the verdict is then Ungraded.
+	MachineDependent bool `json:"machineDependent,omitempty"`
 	// Functions describes the functions in the student's code, for copy detection.
 	Functions []Function `json:"functions,omitempty"`
 }
@@ -125,6 +128,9 @@ func (r *Record) setOutcome(res *grader.Result, err error) *Record {
 			r.Verdict = Ungraded
 			r.Unrecognized = be.Unrecognized
 		}
+		// A compile error has a Cause only if the compiler was stopped or gave up, without finding a mistake.
+		gaveUp := r.Verdict == SlowBuild || (r.Verdict == NoBuild && be.Cause != nil)
+		r.MachineDependent = gaveUp || (r.Verdict == Ungraded && !r.Unrecognized)
 		r.Problems = be.Problems
 		r.More = be.More
 		r.Reason = be.Problems[0].Reason
@@ -132,9 +138,11 @@ func (r *Record) setOutcome(res *grader.Result, err error) *Record {
 	case errors.Is(err, context.Canceled), errors.Is(err, context.DeadlineExceeded):
 		r.Verdict = Ungraded
 		r.Reason = i18n.New("the grading was interrupted", "评分被中断")
+		r.MachineDependent = true
 	default:
 		r.Verdict = Ungraded
 		r.Reason = i18n.Verbatim(err.Error())
+		r.MachineDependent = true
 	}
 	return r
 }

@@ -11,6 +11,7 @@
 //	                                subject raftlab.work.GRADER.KEY
 //	object store RAFTLAB_inputs     the objects submission/HASH and lab/HASH
 //	object store RAFTLAB_results    a batch.Reply for each finished job, named KEY
+//	                                or provisional/KEY
 //	subject raftlab.done.GRADER     workers announce the KEY of each finished job
 //	subject raftlab.ping            senders ask which workers are alive
 //
@@ -24,8 +25,9 @@
 // job that is neither queued nor finished.
 //
 // A worker acknowledges a job after it stores the result. If the worker goes silent before that, the server delivers
-// the job to another worker. Grading is deterministic, so both workers store the same result if the first one was only
-// slow.
+// the job to another worker. If the first worker was only paused, both store a result. Completed gradings are
+// deterministic, and so are equal. Any other result, such as a timeout, is stored as provisional/KEY. It counts only if
+// there is no completed grading, and a later batch doesn't reuse it.
 //
 // Workers give up on a job after [MaxTries] deliveries. JetStream could enforce this maximum too, but it would notify
 // nobody, so the sender would wait forever. The job's result is then "not graded" instead of zero points, because a

@@ -86,22 +86,19 @@ func (g *senderState) run(ctx context.Context, keys []string) error {
 		}
 	}
 
-	// Reuse the results that an earlier batch left in the queue. Delete a "not graded" result instead, so that the job
-	// is tried again.
+	// Reuse the completed gradings that an earlier batch left in the queue. Delete a provisional result instead, so
+	// that the job is tried again.
 	for _, key := range keys {
-		r, rec, err := g.getResult(ctx, key)
+		r, err := g.getResult(ctx, key)
 		switch {
 		case err != nil:
-			return err
-		case r == nil:
-		case rec.Verdict.Final():
-			if err := g.deliver(key, r); err != nil {
-				return err
-			}
+		case r != nil:
+			err = g.deliver(key, r)
 		default:
-			if err := g.remove(ctx, g.results, key); err != nil {
-				return err
-			}
+			err = g.remove(ctx, g.results, provisionalName(key))
+		}
+		if err != nil {
+			return err
 		}
 	}
 
@@ -155,7 +152,12 @@ func (g *senderState) fetchResult(ctx context.Context, key string) error {
 	if _, wanted := g.pending[key]; !wanted {
 		return nil
 	}
-	b, err := g.get(ctx, g.results, key)
+	name := key
+	b, err := g.get(ctx, g.results, name)
+	if err == nil && b == nil {
+		name = provisionalName(key)
+		b, err = g.get(ctx, g.results, name)
+	}
 	if err != nil || b == nil {
 		return err
 	}
@@ -171,7 +173,7 @@ func (g *senderState) fetchResult(ctx context.Context, key string) error {
 	g.notify(Event{Kind: Damaged, Key: key, Err: err})
 	g.unreadable[key]++
 	if g.unreadable[key] < maxUnreadable {
-		return g.remove(ctx, g.results, key) // g.reconcile will resend the job
+		return g.remove(ctx, g.results, name) // g.reconcile will resend the job
 	}
 
 	j, jobErr := g.job(key)

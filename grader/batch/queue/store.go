@@ -135,25 +135,36 @@ func (q *client) remove(ctx context.Context, bucket jetstream.ObjectStore, name 
 	})
 }
 
-// getResult returns the stored result of a job, or nil if there is none. It deletes an unreadable result, and treats
-// it as missing.
-func (q *client) getResult(ctx context.Context, key string) (*batch.Reply, *batch.Record, error) {
+// provisionalName returns the name of the object for a result that another try may improve on: one that is "not
+// graded", or that depends on the machine. A completed grading is stored under the job's key instead. With two names, a
+// worker that resumes after a long pause can't overwrite the result that another worker completed in the meantime.
+func provisionalName(key string) string { return "provisional/" + key }
+
+// resultName returns the name of the object for a result.
+func resultName(rec *batch.Record) string {
+	if rec.MachineDependent || !rec.Verdict.Final() {
+		return provisionalName(rec.Key)
+	}
+	return rec.Key
+}
+
+// getResult returns the completed grading of a job, or nil if there is none. It deletes an unreadable result, and
+// treats it as missing.
+func (q *client) getResult(ctx context.Context, key string) (*batch.Reply, error) {
 	b, err := q.get(ctx, q.results, key)
 	if b == nil || err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 
 	var r batch.Reply
-	err = json.Unmarshal(b, &r)
-	var rec *batch.Record
-	if err == nil {
-		rec, err = r.Check(key)
+	if err = json.Unmarshal(b, &r); err == nil {
+		_, err = r.Check(key)
 	}
 	if err != nil {
 		q.notify(Event{Kind: Damaged, Key: key, Err: err})
-		return nil, nil, q.remove(ctx, q.results, key)
+		return nil, q.remove(ctx, q.results, key)
 	}
-	return &r, rec, nil
+	return &r, nil
 }
 
 // A workOrder is the message for one job in the work stream. It refers to the job's inputs by their hashes.

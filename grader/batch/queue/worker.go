@@ -45,6 +45,7 @@ type workerState struct {
 	consumer jetstream.Consumer
 
 	busy     atomic.Int32 // the number of jobs in progress
+	sick     atomic.Int32 // the number of slots that wait in awaitRecovery
 	gradings atomic.Int64 // the number of jobs that this worker graded
 	lastWork atomic.Int64 // when the worker started or last finished a job, in Unix nanoseconds
 }
@@ -75,7 +76,13 @@ func (w *Worker) Work(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if _, err := q.nc.Subscribe(pingSubject, func(m *nats.Msg) { m.Respond(hello) }); err != nil {
+	answer := func(m *nats.Msg) {
+		// Stay silent if no slot can grade, so that a batch without other workers ends instead of waiting forever.
+		if int(k.sick.Load()) < max(1, w.Slots) {
+			m.Respond(hello)
+		}
+	}
+	if _, err := q.nc.Subscribe(pingSubject, answer); err != nil {
 		return err
 	}
 
@@ -141,9 +148,32 @@ func (k *workerState) runSlot(ctx context.Context) error {
 		failures++
 		if ok {
 			failures = 0
-		} else {
-			sleep(ctx, min(time.Duration(failures)*2*time.Second, time.Minute))
+			continue
 		}
+		sleep(ctx, min(time.Duration(failures)*2*time.Second, time.Minute))
+		if err := k.awaitRecovery(ctx); err != nil {
+			return err
+		}
+	}
+	return context.Cause(ctx)
+}
+
+// recoveryInterval is how often a worker that can't grade checks its machine again.
+const recoveryInterval = 5 * time.Second
+
+// awaitRecovery waits until this machine passes the check that a worker starts with. A worker that can't run the go
+// command would otherwise take the job that it just returned, and use up all its tries.
+func (k *workerState) awaitRecovery(ctx context.Context) error {
+	k.sick.Add(1)
+	defer k.sick.Add(-1)
+	for ctx.Err() == nil {
+		if _, err := batch.Prepare(ctx, k.w.Command, k.w.GoCache, true); err == nil {
+			return nil
+		}
+		if err := k.checkIdle(ctx); err != nil {
+			return err
+		}
+		sleep(ctx, recoveryInterval)
 	}
 	return context.Cause(ctx)
 }
@@ -254,11 +284,11 @@ func (k *workerState) handle(ctx context.Context, m jetstream.Msg) (ok bool, err
 	go k.keepAlive(alive, m)
 
 	// An earlier worker may have stored the result without acknowledging the message.
-	_, rec, err := k.getResult(ctx, order.Key)
+	stored, err := k.getResult(ctx, order.Key)
 	if err != nil {
 		return false, err
 	}
-	if rec != nil && rec.Verdict.Final() {
+	if stored != nil {
 		return true, k.finish(ctx, m, order, nil)
 	}
 
@@ -290,7 +320,7 @@ func (k *workerState) handle(ctx context.Context, m jetstream.Msg) (ok bool, err
 		k.nc.FlushTimeout(time.Second)
 		return false, err
 	}
-	rec, err = r.Check(order.Key)
+	rec, err := r.Check(order.Key)
 	if err != nil {
 		return false, err
 	}
@@ -325,11 +355,15 @@ func (k *workerState) keepAlive(ctx context.Context, m jetstream.Msg) {
 // finish stores the result r unless it is nil, announces that the job is done, and removes the job from the queue.
 func (k *workerState) finish(ctx context.Context, m jetstream.Msg, order *workOrder, r *batch.Reply) error {
 	if r != nil {
+		rec, err := r.Check(order.Key)
+		if err != nil {
+			return err
+		}
 		b, err := json.Marshal(r)
 		if err != nil {
 			return err
 		}
-		if err := k.put(ctx, k.results, order.Key, b, false); err != nil {
+		if err := k.put(ctx, k.results, resultName(rec), b, false); err != nil {
 			return err
 		}
 	}

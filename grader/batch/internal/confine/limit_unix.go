@@ -3,11 +3,10 @@
 package confine
 
 import (
-	"os"
+	"errors"
 	"os/exec"
 	"runtime"
 	"syscall"
-	"time"
 
 	"golang.org/x/sys/unix"
 )
@@ -42,52 +41,16 @@ func confine(lim Limits) error {
 	return set(unix.RLIMIT_DATA, uint64(lim.Memory))
 }
 
-// KillTree configures c to run in a new process group, which is killed when c's context ends. Call it before starting
+// killTree configures c to run in a new process group, which is killed when c's context ends. Call it before starting
 // c.
-func KillTree(c *exec.Cmd) {
+func killTree(c *exec.Cmd) {
 	c.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	dieWithParent(c.SysProcAttr)
 	c.Cancel = func() error { return syscall.Kill(-c.Process.Pid, syscall.SIGKILL) }
 }
 
-// overCPU reports whether a process was killed for exceeding lim.CPU. The kernel measures CPU time in clock ticks, and
-// on a busy machine it may kill a process too early. So a SIGKILL counts once the process has used three quarters of
-// lim.CPU.
-func overCPU(state *os.ProcessState, lim Limits) bool {
-	if state == nil {
-		return false
-	}
-	ws, ok := state.Sys().(syscall.WaitStatus)
-	if !ok || !ws.Signaled() {
-		return false
-	}
-
-	nearLimit := state.UserTime()+state.SystemTime() >= time.Duration(lim.CPU)*time.Second*3/4
-	killedAtLimit := ws.Signal() == syscall.SIGKILL && nearLimit
-	return ws.Signal() == syscall.SIGXCPU || killedAtLimit
-}
-
-func signalled(state *os.ProcessState) bool {
-	if state == nil {
-		return false
-	}
-	ws, ok := state.Sys().(syscall.WaitStatus)
-	return ok && ws.Signaled()
-}
-
-// UsageOf returns the resource usage of a finished process. state may be nil.
-func UsageOf(state *os.ProcessState, wall time.Duration) ResourceUsage {
-	usage := ResourceUsage{Wall: wall.Seconds()}
-	if state == nil {
-		return usage
-	}
-
-	usage.CPU = (state.UserTime() + state.SystemTime()).Seconds()
-	if u, ok := state.SysUsage().(*syscall.Rusage); ok {
-		usage.Memory = int64(u.Maxrss)
-		if runtime.GOOS != "darwin" { // Maxrss is in bytes on macOS, and in KiB elsewhere
-			usage.Memory <<= 10
-		}
-	}
-	return usage
+// signalled reports whether err is the error of a process that a signal killed.
+func signalled(err error) bool {
+	var exit *exec.ExitError
+	return errors.As(err, &exit) && !exit.Exited()
 }

@@ -13,10 +13,10 @@ func Unlimited() (memory, cpu bool) { return lacksMemory, lacksCPU }
 
 const watchInterval = 250 * time.Millisecond
 
-// If a process exceeds its memory or CPU limit, startWatchdog prints one of these messages and exits. The function
-// Died recognizes them in the process's stderr.
+// If a process exceeds its memory or CPU limit, startWatchdog prints one of these messages and exits. Death.Verdict
+// recognizes them in the process's stderr.
 const (
-	outOfMemoryMessage = "fatal error: out of memory"
+	outOfMemoryMessage = "fatal error: over the limit on memory"
 	outOfCPUMessage    = "fatal error: out of processor time"
 )
 

@@ -11,7 +11,7 @@ import (
 )
 
 // The watchdog polls the use of memory and processor time. It must stop at the first reading that exceeds its limit,
-// and the function Died must turn the watchdog's message into the right verdict.
+// and Death.Verdict must turn the watchdog's message into the right verdict.
 func TestWatchdog(t *testing.T) {
 	lim := Limits{CPU: 300, Memory: 2 << 30}
 	for _, c := range []struct {
@@ -41,7 +41,7 @@ func TestWatchdog(t *testing.T) {
 
 		stderr := ""
 		watch(lim, 0, meter(c.memory, true), meter(c.cpu, c.memory == nil), func(message string) { stderr = message })
-		got, reason := Died(os.ErrProcessDone, false, nil, stderr, lim)
+		got, reason := Death{Err: os.ErrProcessDone, Stderr: stderr}.Verdict(lim)
 		if got != c.want || looks != c.looks || !strings.Contains(reason.En, "the limit") {
 			t.Errorf("%s: after %d looks %q: %s, %s; expected %s after %d", c.name, looks, stderr, got, reason, c.want, c.looks)
 		}

@@ -1,0 +1,74 @@
+package batch
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+)
+
+// descendants returns the IDs of all processes below the given one.
+func descendants(pid int) (all []int) {
+	lists, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", pid))
+	for _, list := range lists {
+		b, _ := os.ReadFile(list)
+		for field := range strings.FieldsSeq(string(b)) {
+			child, _ := strconv.Atoi(field)
+			all = append(append(all, child), descendants(child)...)
+		}
+	}
+	return all
+}
+
+// killLinkers kills the linkers below the grading processes that have the argument `mark`, as the kernel does when
+// memory is short. It returns after n kills, or when ctx ends.
+func killLinkers(ctx context.Context, mark string, n int) (kills int) {
+	hasArguments := func(pid int, text string) bool {
+		b, _ := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", pid))
+		return strings.Contains(string(b), text)
+	}
+	killed := make(map[int]bool)
+	for ; len(killed) < n && ctx.Err() == nil; time.Sleep(5 * time.Millisecond) {
+		for _, grading := range descendants(os.Getpid()) {
+			if !hasArguments(grading, mark) {
+				continue
+			}
+			for _, pid := range descendants(grading) {
+				if hasArguments(pid, "/link\x00-o\x00") && syscall.Kill(pid, syscall.SIGKILL) == nil {
+					killed[pid] = true
+				}
+			}
+		}
+	}
+	return len(killed)
+}
+
+// A killed linker costs no points. The batch makes up for one kill itself, and the next batch for more.
+func TestKilledLinker(t *testing.T) {
+	if _, err := os.Stat("/proc/thread-self/children"); err != nil {
+		t.Skip("this kernel doesn't list child processes")
+	}
+	dir := filepath.Join(t.TempDir(), "ada")
+	o := options(t, []Student{{ID: "ada", Path: dir}}, t.TempDir())
+	o.Command = append(o.Command, "without-cache", t.Name())
+	writeServer(t, dir)
+
+	for _, step := range []struct {
+		kills int
+		want  Verdict
+	}{{2, Ungraded}, {1, Graded}} {
+		ctx, stop := context.WithCancel(t.Context())
+		kills := make(chan int, 1)
+		go func() { kills <- killLinkers(ctx, t.Name(), step.kills) }()
+		s, err := Run(t.Context(), o)
+		stop()
+		if n := <-kills; err != nil || n != step.kills || s.Verdicts[step.want] != 1 {
+			t.Fatalf("%+v: %d kills, %+v, %v", step, n, s, err)
+		}
+	}
+}
