@@ -167,9 +167,7 @@ func (p *Program) verdict(pl *plan, outcomes []*Outcome) (*Result, error) {
 		part.Tests = append(part.Tests, *test)
 	}
 
-	if judged == len(pl.tests) {
-		p.raiseToFloors(res)
-	}
+	p.raiseToFloors(res)
 	res.sum()
 	return res, nil
 }
@@ -192,7 +190,8 @@ func (p *Program) raiseToFloors(res *Result) {
 		isWhole := func(declared *script.Part) bool {
 			return declared.Name == part.Name && len(declared.Tests) == len(part.Tests)
 		}
-		if !slices.ContainsFunc(p.lab.Parts, isWhole) {
+		isSkipped := func(t TestResult) bool { return t.Status == Skipped }
+		if !slices.ContainsFunc(p.lab.Parts, isWhole) || slices.ContainsFunc(part.Tests, isSkipped) {
 			continue
 		}
 

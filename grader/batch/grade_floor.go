@@ -25,7 +25,9 @@ func (c *Course) raiseToFloor(p *script.Part, grades []TestGrade, results map[st
 		if res == nil || res.Status == grader.Skipped {
 			return // the floor is unknown unless the whole part ran
 		}
-		tests = append(tests, floor.Test{Points: g.Points, Max: g.Max, InCourse: res.SetsFloor})
+		// A test that passes only through full_marks says nothing about the program. If it counted as passed, an empty
+		// skeleton would earn a floor.
+		tests = append(tests, floor.Test{Points: g.Points, Max: g.Max, InCourse: res.SetsFloor && !g.FullMarks})
 	}
 
 	for i, raise := range floor.Raises(tests) {
@@ -62,7 +64,7 @@ func withFloorsOf(was, is *grader.Result) *grader.Result {
 		raised[t.Part] = raised[t.Part] || t.FloorPoints > 0
 	}
 
-	// Only passes a copy of each test to the callback, so change the tests of a first copy, and add them up again.
+	// Result.Only passes a copy of each test to the callback. So change a copy, and then add it up again.
 	all := func(*grader.TestResult) bool { return true }
 	res := is.Only(all)
 	for _, p := range res.Parts {

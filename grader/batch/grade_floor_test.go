@@ -85,6 +85,22 @@ func TestTheFloorFollowsTheCourseFile(t *testing.T) {
 	}
 }
 
+func TestFullMarksEarnNoFloor(t *testing.T) {
+	p := floorProgram(t, "only_harm = True")
+	res := beforeTheFloor(mustGrade(t, p, grader.Spec{}))
+	for i := range 2 {
+		failed := &res.Parts[0].Tests[i]
+		failed.SetsFloor = true
+		failed.Status = grader.Failed
+		failed.Points = 0
+	}
+
+	course := Course{Tests: TestRules{FullMarks: []string{"p/a", "p/b"}}}
+	if got, _ := course.Apply(p.Lab(), res, time.Time{}); got.Points != 2 {
+		t.Errorf("got %g points, want 2", got.Points)
+	}
+}
+
 func TestVerifyChecksTheFloor(t *testing.T) {
 	p := floorProgram(t, "only_harm = True")
 	forged := mustGrade(t, p, grader.Spec{})

@@ -74,6 +74,7 @@ func WriteClassroom50(w io.Writer, s *Sheet, getenv func(string) string, committ
 	}
 
 	sum := 0.0
+	owed := 0.0 // points of failed tests that no score includes yet, because scores are whole numbers
 	for i := range s.Tests {
 		t := &s.Tests[i]
 		sum += t.Max
@@ -83,7 +84,9 @@ func WriteClassroom50(w io.Writer, s *Sheet, getenv func(string) string, committ
 			x.Score = x.MaxScore
 			x.Output = ""
 		} else {
-			x.Score = min(int(t.Points), x.MaxScore)
+			owed += t.Points
+			x.Score = min(int(owed), x.MaxScore)
+			owed -= float64(x.Score)
 		}
 		if i == 0 && s.Why != "" {
 			x.Output = safeBlock(s.Why)
