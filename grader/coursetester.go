@@ -58,7 +58,7 @@ func (p *Program) advisoryChecks(t *script.Test) (checks []tester.Check) {
 	if slices.Contains(p.unseenChecks(t), tester.Placeholder) {
 		checks = append(checks, tester.Placeholder)
 	}
-	// After a rollback, the server applies the same entries again. That explains no later failure.
+	// A rollback doesn't cause later failures, so a test with `like` gains nothing by stopping there.
 	if t.CourseTest != "" && !p.forbidsRollback {
 		checks = append(checks, tester.Rollback)
 	}
@@ -84,7 +84,8 @@ func (p *Program) judgeAsCourse(
 		return nil, err
 	}
 
-	mirrors := t.CourseTest != ""
+	// A failure that an earlier release saved must stay a failure.
+	mirrors := t.CourseTest != "" && !p.ignoresCourseTester
 	switch passes := continued.Failure == nil; {
 	case passes && mirrors:
 		return continued, nil

@@ -78,6 +78,12 @@ func (c *Checker) checkStartResult(r *sim.Record, s *server) {
 		v.Found = i18n.Verbatim("isLeader = true")
 		return
 	}
+	// If the run tolerates wrong terms from Start, trust only a term that GetState confirms. A wrong one would later look
+	// like a second leader, or like an index that was assigned twice.
+	if c.tolerates(tester.StartTerm) && s.term != r.Term {
+		c.recordIndexAlone(r, cmd)
+		return
+	}
 	c.recordLeader(r, s, r.Term)
 
 	position := logPosition{r.Term, r.Index}
@@ -133,7 +139,12 @@ func (c *Checker) checkAppliedIndexes(r *sim.Record, cmd *commandHistory, cmdTex
 		if slices.Contains(cmd.returned, i) {
 			continue
 		}
-		v := c.violate(r, StartContract, -1, i18n.Sprintf(
+		// The index may belong to a call that Start rejected, or to a second copy of the command.
+		var check tester.Check
+		if cmd.rejected > 0 || len(cmd.applied) > cmd.started {
+			check = tester.UnstartedCommand
+		}
+		v := c.violateCheck(check, r, StartContract, -1, i18n.Sprintf(
 			"%s was applied at index %d, but Start had not returned that index for it",
 			"%s 在索引 %d 处被应用，但 Start 没有为它返回过这个索引", cmdText, i))
 		v.Expected = i18n.Sprintf("index %v, as Start returned", "索引 %v，与 Start 的返回值一致", cmd.returned)

@@ -65,14 +65,14 @@ const (
 	Service
 )
 
-// testers lists the Checks of each suite's tester. The first row applies whose suite and years match.
+// testers lists the Checks of each suite's tester. Lacks uses the first row that matches the suite and year.
 var testers = []struct {
 	suite    Suite
 	lastYear int
 	has      []Check
 }{
 	// This tester remembers each server's applied commands across restarts. It requires only that the server has
-	// applied the previous index at some time, and doesn't require even that up to index 1.
+	// applied the previous index at some time, and makes no such check for the indexes 0 and 1.
 	{Raft, 2024, []Check{TwoLeaders}},
 	// Since 2025, it forgets a server's applied commands when the server restarts.
 	{Raft, math.MaxInt, []Check{TwoLeaders, NoReplay}},
