@@ -148,6 +148,9 @@ func GoMinor(v string) int {
 	return n
 }
 
+// languageVersion returns the language version of a Go release, such as "1.26" for "go1.26.3".
+func languageVersion(v string) string { return "1." + strconv.Itoa(GoMinor(v)) }
+
 // releaseTags returns the build tags of a Go release: go1.1 to go1.N.
 func releaseTags(v string) []string {
 	var tags []string

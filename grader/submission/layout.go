@@ -157,7 +157,9 @@ func (l *layout) findModule(f *folder, src *Source, imports []string) error {
 	case l.main.dir == f.base || !slices.Contains(usualDirs(l.main.name), path.Base(l.main.dir)):
 		l.root = l.main.dir
 	}
-	l.goLine = "1.22" // the version that MIT's course used in 2025
+	// The installed Go compiles such code with its own language version, both with GO111MODULE=off and after "go mod
+	// init". In particular, each iteration of a loop gets its own variables, however old the code is.
+	l.goLine = languageVersion(f.goVersion)
 	l.edition.Module = "lab"
 	for _, p := range imports {
 		if framework[path.Base(p)] != "" && path.Dir(p) != "." && validImport(path.Dir(p)) {

@@ -6,6 +6,7 @@ import (
 	"go/parser"
 	"go/token"
 	gotypes "go/types"
+	"runtime"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -114,6 +115,10 @@ func (r *typeRun) check(importPath string) (*gotypes.Package, error) {
 	other := r.t.otherModules[importPath]
 	if other != nil {
 		goLine = other.GoLine
+	}
+	// The installed Go may be newer than the release that built the grader, whose go/types rejects later versions.
+	if needsNewerGo(goLine, runtime.Version()) {
+		goLine = languageVersion(runtime.Version())
 	}
 	for _, name := range sources.Files {
 		byStudent := other == nil && r.t.parsedFiles[name] != nil

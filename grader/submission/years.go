@@ -261,12 +261,6 @@ func (l *layout) chooseYear(f *folder, src *Source, imports []string) error {
 		edition.Lacks = append(edition.Lacks, persisterType)
 	}
 	edition.Why = i18n.Sprintf("%v, %v%v", "%v，%v%v", where, module, why)
-
-	if l.year.classic && edition.GoMod == "" {
-		// Code without a go.mod predates Go 1.22, and may rely on a loop variable being shared by all iterations. Go
-		// 1.21 is the newest language version with that behavior.
-		l.goLine = "1.21"
-	}
 	return nil
 }
 
