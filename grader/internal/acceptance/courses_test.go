@@ -71,6 +71,32 @@ func TestDescendantsOfMIT(t *testing.T) {
 	}
 }
 
+// The example lab has the same rules for points as the built-in lab. For example, an election timeout that is drawn
+// only once is harmless.
+func TestExampleLabOnlyChargesHarm(t *testing.T) {
+	t.Parallel()
+	example, builtIn := setup{Lab: otherCourse}.lab(t), labNamed(t, "raft")
+	if example.OnlyHarm != builtIn.OnlyHarm || example.NoUsurper != builtIn.NoUsurper ||
+		example.StrikeFile != "raft/"+builtIn.StrikeFile {
+		t.Error("only_harm, no_usurper and strikes must be the same as in the Raft lab")
+	}
+
+	files := folder("other-course").with(
+		`deadline +time.Time`, "deadline time.Time; timeout int",
+		`rf.deadline = .*rand.Intn.*`, "if rf.timeout == 0 { rf.timeout = 400 + rand.Intn(300) }; "+
+			"rf.deadline = time.Now().Add(time.Duration(rf.timeout) * time.Millisecond)",
+		`50\+rand.Int63n\(300\)`, "5")
+	r := grade(t, setup{Dir: ".", Files: files(t), Lab: otherCourse, Match: regexp.MustCompile("^election/timeouts$")})
+	checkAllPass(t, r)
+}
+
+// Without a go.mod, each iteration of a loop has its own variable, as with the installed Go.
+func TestLoopVariablesWithoutGoMod(t *testing.T) {
+	t.Parallel()
+	files := checkout("y2020").with(`\t\tpeer := peer\n`, "")
+	checkAllPass(t, grade(t, setup{Dir: ".", Files: files(t), Match: regexp.MustCompile("^election/initial$"), Seeds: 1}))
+}
+
 // The grader must find the student's Raft in various folder layouts. If it doesn't recognize the layout, it must leave
 // the submission ungraded instead of giving 0 points.
 func TestLayouts(t *testing.T) {
