@@ -65,6 +65,9 @@ func (c *Commands) chooseLab(args []string, run, edition string) (*labChoice, er
 			choice.name = chosen.Name
 		}
 		choice.note = co.noteOnSkeletonLabs(chosen)
+		if why := co.outdatedPart(append(slices.Clone(words), run)); !why.IsZero() && chosen == co.raft() {
+			choice.note = why
+		}
 	} else if i := slices.IndexFunc(co.labs, func(l *checkoutLab) bool { return l.Name == c.Lab }); i >= 0 {
 		chosen = co.labs[i]
 	} else {
@@ -116,8 +119,35 @@ func (co *checkout) labFor(words []string, run string) (*checkoutLab, []string, 
 		selectors = append(selectors, selector{text: run, isRun: true})
 	}
 
+	// If the checkout has this year's lab 2, a student who asks for 2A more likely means that lab than Raft.
+	if why := co.outdatedPart(append(slices.Clone(words), run)); !why.IsZero() && co.has(co.labNamed("kvsrv")) {
+		return nil, nil, co.errWithLabs(why)
+	}
+
 	l, err := co.labWith(selectors)
 	return l, words, err
+}
+
+// outdatedPart looks for one of the names 2A to 2D in a checkout of 2025 or later, where lab 2 is the key/value server
+// and has no parts. It returns an explanation, or the zero Text if words contains no such name.
+func (co *checkout) outdatedPart(words []string) i18n.Text {
+	i := slices.IndexFunc(words, func(w string) bool {
+		return strings.HasPrefix(w, "2") && partNamed(co.raft().Lab, w) != nil
+	})
+	if i < 0 {
+		return i18n.Text{}
+	}
+
+	year := co.year()
+	newestFirst := submission.Editions()
+	if year == nil || slices.Index(newestFirst, year.Name) >= slices.Index(newestFirst, "6.5840-2024") {
+		return i18n.Text{}
+	}
+	old := strings.ToUpper(words[i])
+	return i18n.Sprintf(
+		"%s has no part %s. Its lab 2 is the key/value server, and Raft's former part %[2]s is now %s",
+		"%s 没有 %s 部分。这一年的实验 2 是键值服务器，Raft 原来的 %[2]s 部分现在是 %s",
+		year.Name, old, year.Number+old[1:])
 }
 
 // labNamed returns the lab that has the given name, package name or folder name, or nil. It prefers labs whose code is
