@@ -34,6 +34,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/protocol/observer"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/grader/submission"
 )
 
 // ResultFormat is the version of the Result's JSON form.
@@ -97,6 +98,10 @@ type Result struct {
 
 	// SkippedFiles lists the files of the submission that were not compiled. It is absent if there are none.
 	SkippedFiles []SkippedFile `json:"skippedFiles,omitempty"`
+
+	// GoTestProblems lists the errors that keep "go test" from building the tests in a checkout of MIT's course. They
+	// cost no points. [Grade] doesn't look for them: the grade command calls [submission.GoTestProblems].
+	GoTestProblems []submission.Problem `json:"-"`
 
 	// Seed is the seed of each test's first run. Later runs use Seed+1, Seed+2 and so on.
 	Seed uint64 `json:"seed"`

@@ -14,6 +14,8 @@ import (
 
 // Tally returns two counts of passed tests as text: one for the tests that the MIT course also has, and one for
 // raftlab's extra tests. It returns "" if the code is not a checkout of MIT's repository, or if tests were skipped.
+//
+// Students read the first count as a prediction of "go test". If that can't build, Tally says so instead.
 func Tally(res *grader.Result, lang string) string {
 	if countTests(res.Parts...).skipped > 0 {
 		return ""
@@ -43,7 +45,9 @@ func Tally(res *grader.Result, lang string) string {
 
 	m := messagesIn(lang)
 	var b strings.Builder
-	if course.all > 0 {
+	if len(res.GoTestProblems) > 0 {
+		fmt.Fprintf(&b, m.courseTestsBroken, sanitize(res.GoTestProblems[0].Pos()))
+	} else if course.all > 0 {
 		fmt.Fprintf(&b, m.courseTests, course.passed, course.all)
 	}
 	if extra.all > 0 {
@@ -56,6 +60,28 @@ func Tally(res *grader.Result, lang string) string {
 func (r *Report) writeTally(res *grader.Result) {
 	if s := Tally(res, r.opts.Lang); s != "" {
 		r.writeText("  ", s, r.style.plain)
+	}
+}
+
+// maxGoTestProblems limits how many errors of "go test" a report lists. A verbose report has no limit.
+const maxGoTestProblems = 3
+
+// writeGoTestProblems lists the errors that keep "go test" from building the course's tests.
+func (r *Report) writeGoTestProblems(res *grader.Result) {
+	if len(res.GoTestProblems) == 0 {
+		return
+	}
+
+	r.writeSection(r.msg.goTestHead, "")
+	for i, p := range res.GoTestProblems {
+		if i == maxGoTestProblems && !r.opts.Verbose {
+			r.writeText("    ", r.msg.moreGoTestProblems, r.style.dim)
+			break
+		}
+		r.writeText("    ", sanitize(p.Pos())+": "+r.localize(p.Reason), r.style.plain)
+		if !p.Advice.IsZero() {
+			r.writeText("      ", r.localize(p.Advice), r.style.plain)
+		}
 	}
 }
 

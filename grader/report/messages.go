@@ -71,6 +71,9 @@ type messages struct {
 	counts                     string // args: failed tests, total tests, counts by kind of failure
 	showAll                    string // args: failed tests, total tests
 	courseTests, extraTests    string // args: passed tests, total tests
+	courseTestsBroken          string // args: the position of the first error
+	goTestHead                 string
+	moreGoTestProblems         string
 	stopped                    string // args: tests that ran, total tests
 	stoppedWhy                 string
 	partsDone                  string // args: list of passed parts, next part
@@ -206,6 +209,11 @@ var english = messages{
 	extraHead:        "Advice from extra tests (costs no points)",
 	extraLine:        "%s: %s: %s.",
 	partsDone:        "Done: %s. Next: %s.",
+
+	courseTestsBroken:  "Your course's tests can't run: go test won't build (%s). ",
+	goTestHead:         "go test won't build (costs no points here)",
+	moreGoTestProblems: "Run go test to see the other errors.",
+
 	busyLoop: "Busy loop: %s. It runs again and again without waiting, and takes a whole processor core. " +
 		"Wait with time.Sleep, a channel or a sync.Cond.",
 	undecided:     "Linearizability was not checked in %d runs, because a history was too long. The first one: %s",
@@ -319,12 +327,17 @@ var chinese = messages{
 	extraHead:        "来自额外测试的建议（不扣分）",
 	extraLine:        "%s：%s：%s。",
 	partsDone:        "已完成：%s。下一部分：%s。",
-	busyLoop:         "忙循环：%s。它反复运行，从不等待，占满一个处理器核心。请用 time.Sleep、通道或 sync.Cond 等待。",
-	undecided:        "有 %d 次运行没有检查线性一致性，因为操作历史太长。第一次：%s",
-	testAndSeed:      "%s，种子 %d",
-	postponed:        "跳过了 %d 项测试，因为它们需要 2C 或 3C 部分的代码。要运行它们：grade %s",
-	builtWith:        "由 %s 构建，模块 %s",
-	seedAndHashes:    "种子 %d，测试 %s，全部运行 %s",
+
+	courseTestsBroken:  "你的课程的测试无法运行：go test 无法编译（%s）。",
+	goTestHead:         "go test 无法编译（在这里不扣分）",
+	moreGoTestProblems: "其他错误请运行 go test 查看。",
+
+	busyLoop:      "忙循环：%s。它反复运行，从不等待，占满一个处理器核心。请用 time.Sleep、通道或 sync.Cond 等待。",
+	undecided:     "有 %d 次运行没有检查线性一致性，因为操作历史太长。第一次：%s",
+	testAndSeed:   "%s，种子 %d",
+	postponed:     "跳过了 %d 项测试，因为它们需要 2C 或 3C 部分的代码。要运行它们：grade %s",
+	builtWith:     "由 %s 构建，模块 %s",
+	seedAndHashes: "种子 %d，测试 %s，全部运行 %s",
 
 	budgets: "限额", budgetName: "度量", used: "实际", limit: "上限", noBudgets: "没有测试度量限额",
 

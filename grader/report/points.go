@@ -86,6 +86,7 @@ func (r *Report) writeRemarks(res *grader.Result) {
 	r.writePostponedTests(res)
 	r.writeUndecided(res)
 	r.writeBusyLoops(res)
+	r.writeGoTestProblems(res)
 }
 
 // writePartsDone writes a line such as "Done: election. Next: agreement." if any part passed before the first failing

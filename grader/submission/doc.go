@@ -39,7 +39,8 @@
 //
 // The nearest go.mod above the package defines the module. A go.mod outside the student's folder counts only if the
 // package imports from that module, and never if Source.Confine is set. Without a go.mod, the module path is inferred
-// from the imports. The go line of go.mod is kept, because it selects the language version.
+// from the imports. The go line of go.mod is kept, because it selects the language version. Code without a go.mod gets
+// the version of the installed Go, as it does from the go command.
 //
 // # Compiled files
 //
@@ -58,6 +59,9 @@
 //   - Loops that may be endless let virtual time pass.
 //   - Package variables that serve as counters are shared between nodes that the course runs in one process.
 //   - Code that uses os.Args[0] or flag.Parse sees a program named "server" without arguments.
+//
+// The course's "go test" compiles other files than the tree has, and may fail although the tree builds.
+// [GoTestProblems] looks for such errors in a complete checkout.
 //
 // # Refused code
 //

@@ -4,15 +4,20 @@ package acceptance
 // a checkout (a copy of the course's repository) of each year, and checks that the grader handles all of them.
 
 import (
+	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
+	"os/exec"
 	"path"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
+	"testing/fstest"
 
 	"golang.org/x/tools/txtar"
 
@@ -359,6 +364,129 @@ func TestNoiseOfACheckout(t *testing.T) {
 			}
 			if f.Property != c.property || !strings.Contains(f.Message.En, c.message) || !strings.Contains(f.Stack, c.stack) {
 				t.Errorf("%s: %s\n%s", f.Property, f.Message, f.Stack)
+			}
+		})
+	}
+}
+
+// The checkouts of all years build with Go, so the grader must find no problem in them.
+func TestGoTestBuildsEveryYear(t *testing.T) {
+	for base, lab := range map[string]string{
+		"y2020": "raft", "y2021": "raft", "y2022": "raft", "y2023": "raft", "y2024": "raft", "y2025": "raft",
+		"y2026": "raft", "kvraft2024": "kvraft",
+	} {
+		src := submission.Source{Files: checkout(base)(t), Lab: labNamed(t, lab).Submission()}
+		if found := submission.GoTestProblems(src); len(found) > 0 {
+			t.Errorf("%s: %v", base, found)
+		}
+	}
+}
+
+// The tests of a service don't include the tests of the packages that it imports.
+func TestGoTestOfAService(t *testing.T) {
+	for file, want := range map[string]int{"src/kvraft/mine_test.go": 1, "src/raft/mine_test.go": 0} {
+		files := overlay(t, checkout("kvraft2024")(t), fstest.MapFS{file: {Data: []byte("package {")}})
+		found := submission.GoTestProblems(submission.Source{Files: files, Lab: labNamed(t, "kvraft").Submission()})
+		if len(found) != want {
+			t.Errorf("with a syntax error in %s: expected %d problems, found %v", file, want, found)
+		}
+	}
+}
+
+// The grader replaces the course's packages and skips its tests, so it accepts code that "go test" can't build. It
+// must report such code, and no other. The installed Go confirms each case.
+func TestGoTestProblems(t *testing.T) {
+	const mine, test, raft = "src/raft1/mine.go", "src/raft1/mine_test.go", "package raft; "
+	type files = map[string]string
+
+	// MIT's package tester needs the module porcupine, so every checkout gets a stub of it.
+	const goMod = "module 6.5840\ngo 1.22\nrequire github.com/anishathalye/porcupine v0.0.0\n" +
+		"replace github.com/anishathalye/porcupine => ../porcupine\n"
+	common := files{
+		"src/go.mod":        goMod,
+		"porcupine/go.mod":  "module github.com/anishathalye/porcupine\ngo 1.22\n",
+		"porcupine/stub.go": "package porcupine; type Annotation struct{}",
+	}
+
+	for _, c := range []struct {
+		name  string
+		files files  // added to the checkout of 2025
+		want  string // a file that the problems must name, or "" if Go builds the checkout
+	}{
+		{"import of the skeleton", files{mine: raft + `import _ "raftlab.example/lab/raftapi"`}, mine},
+		{"tester for tester1", files{mine: raft + `import _ "6.5840/tester"`}, mine},
+		{"import of another year", files{mine: raft + `import _ "6.824/labgob"`}, mine},
+		{"import without the module", files{mine: raft + `import _ "labrpc"`}, mine},
+		{"name of the harness", files{mine: raft + `type Test int`}, mine},
+		{"name of a test's import", files{mine: raft + `var testing bool`}, mine},
+		{"function of the kit", files{mine: raft + `import "6.5840/labgob"; var _ = labgob.Marshal`}, mine},
+		{"syntax error in a test", files{test: raft + `func {`}, test},
+		{"renamed field in a test", files{test: raft + `var _ = new(Raft).gone`}, test},
+		{"unused import in a test", files{test: raft + `import "fmt"`}, test},
+		{"unused variable in a test", files{test: raft + `func f() { x := 1 }`}, test},
+		{"test of another package", files{test: `package kvraft`}, test},
+		{"error in labrpc", files{"src/labrpc/log.go": `package labrpc; var _ = debug`}, "src/labrpc/log.go"},
+		{"only for WebAssembly", files{"src/raft1/x_wasm.go": raft + `var x int`, mine: raft + `var _ = x`}, mine},
+
+		{"external test", files{test: `package raft_test; import "6.5840/raft1"; var _ = raft.Make`}, ""},
+		{"ignored file", files{test: "//go:build ignore\n\npackage main; func {"}, ""},
+		{"broken other lab", files{"src/kvraft1/mine.go": `package kvraft; func {`}, ""},
+		{"broken test of labrpc", files{"src/labrpc/mine_test.go": `package labrpc; func {`}, ""},
+		{"import with a version", files{test: raft + `import "math/rand/v2"; var _ = rand.Int()`}, ""},
+		{"dot import", files{test: raft + `import . "fmt"; var _ = Sprint()`}, ""},
+		{"types of the standard library", files{test: raft + `import ("io"; "net/url"; "sync"; "strconv")
+			type T struct{ sync.Mutex }
+			type R interface{ io.Reader }
+			func must[V any](v V, _ error) V { return v }
+			func f(t *T, r R, b url.URL) url.Values {
+				t.Lock()
+				r.Read(nil)
+				n := must(strconv.Atoi("1"))
+				return url.Values{b.Path[n:]: {"a"}}
+			}`}, ""},
+		{"other module", files{
+			"src/go.mod":              goMod + "require a.example/m v0.0.0\nreplace a.example/m => ../m\n",
+			"m/go.mod":                "module a.example/m\ngo 1.22\n",
+			"m/labgob/labgob.go":      "package labgob",
+			"m/go-colors/colors.go":   "package colors; var Red int",
+			"src/raft1/color_test.go": raft + `import (_ "a.example/m/labgob"; "a.example/m/go-colors"); var _ = colors.Red`,
+		}, ""},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			root := writeBase(t, "y2025")
+			all := maps.Clone(common)
+			maps.Copy(all, c.files)
+			for name, text := range all {
+				file := filepath.Join(root, filepath.FromSlash(name))
+				if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o777), os.WriteFile(file, []byte(text), 0o666)); err != nil {
+					t.Fatal(err)
+				}
+			}
+
+			src := submission.Source{Dir: root, Lab: labNamed(t, "raft").Submission()}
+			if _, err := submission.Prepare(src); err != nil {
+				t.Fatalf("the grader must accept the code: %v", err)
+			}
+			found := submission.GoTestProblems(src)
+			named := slices.ContainsFunc(found, func(p submission.Problem) bool { return p.File == c.want })
+			if (c.want == "" && len(found) > 0) || (c.want != "" && !named) {
+				t.Errorf("expected problems in %q, found %v", c.want, found)
+			}
+
+			// This command compiles the tests, but saves the time for linking them.
+			cmd := exec.Command("go", "list", "-export", "-test", "./raft1")
+			cmd.Dir = filepath.Join(root, "src")
+			cmd.Env = append(os.Environ(), "GOWORK=off", "GOPROXY=off")
+			if out, err := cmd.CombinedOutput(); (err == nil) != (c.want == "") {
+				t.Errorf("Go disagrees: %v\n%s", err, out)
+			}
+
+			// An upload without the course's packages is not meant to build by itself.
+			if err := os.RemoveAll(filepath.Join(root, "src", "labrpc")); err != nil {
+				t.Fatal(err)
+			}
+			if found := submission.GoTestProblems(src); len(found) > 0 {
+				t.Errorf("without labrpc: %v", found)
 			}
 		})
 	}

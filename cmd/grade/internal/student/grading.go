@@ -133,6 +133,12 @@ func (g *grading) grade(ctx context.Context, run *report.LiveProgress) (*grader.
 		program.Close()
 		return nil, nil, err
 	}
+
+	if !g.reference {
+		src := g.source
+		src.Lab = g.lab.Submission()
+		res.GoTestProblems = submission.GoTestProblems(src)
+	}
 	return program, res, nil
 }
 
