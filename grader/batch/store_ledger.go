@@ -186,7 +186,7 @@ func (f *folder) finalRecord(submission string) *Record {
 	for _, key := range f.recordKeys[submission] {
 		switch r := f.store.Record(key); {
 		case r.certainty() == noVerdict:
-		case r.Verdict == Graded, fallback == nil && !r.MachineDependent:
+		case r.Verdict == Graded, r.certainty() == onEveryMachine, fallback == nil && !r.MachineDependent:
 			return r
 		case fallback == nil:
 			fallback = r
