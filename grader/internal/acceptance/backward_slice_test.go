@@ -22,7 +22,7 @@ func TestTrailLeadsToTheMistake(t *testing.T) {
 		{"cut-log-panics-later", "agreement/reordered", "entry-dropped", 0, "rf.log = append(rf.log[:prev+1-rf.baseIndex]"},
 		{"heartbeat-timer-used-up", "election/split_votes", "silent-leader", 0, "<-rf.beat.C"},
 		{"vote-is-a-number", "election/many", "second-vote", 0, "reply.VoteGranted = 1"},
-		{"start-applies-at-once", "agreement/basic", "applied-early", 0, "rf.applyCh <- "},
+		{"start-applies-at-once", "agreement/follower_fails", "uncommitted", 0, "rf.applyCh <- "},
 		{"unlock-deferred-in-loop", "election/initial", "locked-twice", 0, "defer rf.mu.Unlock()"},
 		{"applies-from-zero", "compaction/all_crash", "stopped", 2, "rf.baseIndex = base"},
 		{"heartbeat-commits-nothing", "agreement/basic", "commit-ignored", 0, "if len(args.Entries) > 0 && "},

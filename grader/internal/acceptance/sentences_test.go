@@ -370,7 +370,7 @@ func TestSentencesOfCases(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ name, test, rule, words string }{
 		{"appends-twice", "agreement/basic", "wrong-command", "the same command"},
-		{"applies-whole-log", "agreement/backup", "uncommitted", "before any leader"},
+		{"applies-whole-log", "agreement/steady_load", "uncommitted", "before any leader"},
 		{"follower-keeps-term", "election/reelection", "term-ignored", "handles server"},
 		{"installs-any-snapshot", "compaction/late_snapshots", "old-snapshot", "start of its log back"},
 		{"only-start-sends-entries", "agreement/rejoin", "not-sent", "without entries"},
