@@ -25,8 +25,8 @@ import (
 )
 
 // Attempt grades a job in a new process. The given command must start a program that calls Serve. If the grading fails
-// in a way that may be the machine's fault, it is retried once. The function returns an error only if ctx ends, or
-// because of a bug in this program.
+// in a way that may be the machine's fault, it is retried once, unless it was too slow. The function returns an error
+// only if ctx ends, or because of a bug in this program.
 func Attempt(ctx context.Context, command []string, j *Job) (*Reply, error) {
 	for try := 1; ; try++ {
 		r, err := runInChild(ctx, command, j)
@@ -37,7 +37,9 @@ func Attempt(ctx context.Context, command []string, j *Job) (*Reply, error) {
 		if err != nil {
 			return nil, err
 		}
-		if !rec.MachineDependent || try == 2 {
+		// A slow grading has used up its time. A second one could exceed the caller's own limit, such as Gradescope's.
+		wasSlow := rec.Verdict == TooSlow || rec.Verdict == SlowBuild
+		if !rec.MachineDependent || wasSlow || try == 2 {
 			return r, nil
 		}
 	}
