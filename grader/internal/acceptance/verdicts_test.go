@@ -192,9 +192,13 @@ func (f fixture) gradeRuns(t *testing.T, p *grader.Program, s grader.Spec) verdi
 		}
 		got.Points[part.Name] = part.Points
 
-		// A part of the lab that isn't implemented should earn at most a tenth of its points. If it earns more in a
-		// full grading, every passing test must be a known exception (f.passesAnyway).
-		if s.Match == nil && slices.Contains(f.missingParts, part.Name) && part.Points > part.Max/10 {
+		// In a part of the lab that isn't implemented, the passing tests should earn at most a tenth of the points. If
+		// they earn more in a full grading, each must be a known exception (f.passesAnyway).
+		earned := 0.0
+		for _, test := range part.Tests {
+			earned += test.Points - test.FloorPoints
+		}
+		if s.Match == nil && slices.Contains(f.missingParts, part.Name) && earned > part.Max/10 {
 			for _, test := range part.Tests {
 				if test.Failure == nil && !slices.Contains(f.passesAnyway, test.Part+"/"+test.Name) {
 					t.Errorf("%s/%s passes without the work: %.4g of %.4g points", test.Part, test.Name, part.Points, part.Max)
