@@ -119,8 +119,9 @@ func (co *checkout) labFor(words []string, run string) (*checkoutLab, []string, 
 		selectors = append(selectors, selector{text: run, isRun: true})
 	}
 
-	// If the checkout has this year's lab 2, a student who asks for 2A more likely means that lab than Raft.
-	if why := co.outdatedPart(append(slices.Clone(words), run)); !why.IsZero() && co.has(co.labNamed("kvsrv")) {
+	// If the checkout has other labs than Raft, a student who asks for 2A may mean this year's lab 2.
+	why := co.outdatedPart(append(slices.Clone(words), run))
+	if !why.IsZero() && slices.ContainsFunc(co.labs[1:], co.has) {
 		return nil, nil, co.errWithLabs(why)
 	}
 
