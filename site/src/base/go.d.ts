@@ -295,6 +295,8 @@ export interface TestResult {
   title: Text;
   status: 'passed' | 'failed' | 'skipped' | 'absent' | 'not graded';
   points: number;
+  floorPoints?: number;
+  setsFloor?: boolean;
   max: number;
   runs: RunResult[];
   skippedRuns?: number;
