@@ -40,7 +40,7 @@ func (p *Program) newFailure(
 	f := &Failure{
 		Kind: check.KindOf(v.Property), Property: string(v.Property), Section: h.Section, Seed: seed,
 		Time: v.Time, Server: v.Server, Message: withRound(v.Message, out.RoundText),
-		Expected: v.Expected, Found: v.Found, History: v.History,
+		Expected: v.Expected, Found: v.Found, Logs: v.Logs, History: v.History,
 		Test: out.Line, Source: out.Source, Events: events.Log(v, messages),
 		Replay: replayCommand(t.Part.Name, t.Name, seed) + p.raft().Flag(),
 	}

@@ -434,6 +434,10 @@ type Failure struct {
 	// Found is the behavior or value that the test observed. It is absent if Message is enough.
 	Found i18n.Text `json:"found,omitzero"`
 
+	// Logs repeats Message as data if the test compared a server's log with the log that it expected. Otherwise it is
+	// absent.
+	Logs *check.LogComparison `json:"logs,omitempty"`
+
 	// History is a minimal set of client operations that shows the failure, with their results, in the order of their
 	// calls. It is absent unless the failure is about the operations of a service.
 	History []check.Operation `json:"history,omitempty"`

@@ -125,6 +125,8 @@ type Violation struct {
 	Expected i18n.Text
 	Found    i18n.Text
 	Stack    string // stack trace of the server that crashed or hangs
+	// Logs is set if the test compared a server's log with the log that it expected.
+	Logs *LogComparison
 	// Period is set for an exceeded budget, such as too many RPCs. The usage was measured from Time-Period to Time.
 	// Period is 0 if that interval is unknown.
 	Period sim.Time

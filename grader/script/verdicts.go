@@ -199,6 +199,7 @@ type failedCheck struct {
 	property                 string
 	message, expected, found textValue
 	server                   int
+	logs                     logsValue
 }
 
 func (b *failedCheck) violate(r *runner) error {
@@ -208,14 +209,14 @@ func (b *failedCheck) violate(r *runner) error {
 	}
 	return r.violate(&check.Violation{
 		Property: p, Server: b.server, Peer: -1,
-		Message: b.message.Text, Expected: b.expected.Text, Found: b.found.Text,
+		Message: b.message.Text, Expected: b.expected.Text, Found: b.found.Text, Logs: b.logs.comparison,
 	})
 }
 
 func (r *runner) mFail(a call) (starlark.Value, error) {
 	failure := failedCheck{server: -1}
 	err := a.unpack("property", &failure.property, "message", &failure.message, "server?", &failure.server,
-		"expected?", &failure.expected, "found?", &failure.found)
+		"expected?", &failure.expected, "found?", &failure.found, "logs?", &failure.logs)
 	if err != nil {
 		return nil, err
 	}

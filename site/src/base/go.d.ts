@@ -26,6 +26,18 @@ export interface Text {
   zh: string;
 }
 
+export interface LogTerms {
+  first: number;
+  terms: number[];
+}
+
+export interface LogComparison {
+  event: Text;
+  before: LogTerms;
+  expected: LogTerms;
+  found: LogTerms;
+}
+
 export interface ClientOperation {
   id: number;
   client: string;
@@ -159,6 +171,7 @@ export interface Failure {
   message: Text;
   expected?: Text;
   found?: Text;
+  logs?: LogComparison;
   history?: ClientOperation[];
   test?: string;
   source?: string;
