@@ -1,7 +1,8 @@
 # This file checks one case of an exercise's unit test: a prepared server state, a call of the learner's method, and the
 # expected effects. The notes at the end of this file define its terms, such as trial, fault and rival.
 
-load("trial.star", "PERSISTENT", "UNLOCKED", "encoded", "joined", "judge", "method_name", "role_name", "run", "sentences", "server", "shown")
+load("trial.star", "PERSISTENT", "UNLOCKED", "compared_logs", "encoded", "joined", "judge", "method_name", "role_name", "run", "sentences", "server",
+     "shown", "wanted_state")
 
 def outcome(got, ignored = None):
     """Returns the deterministic part of a trial's answer `got`, without the Raft field that `ignored` names."""
@@ -84,17 +85,22 @@ def checker(c, property, method, excused = None, judge = judge, told = []):
     mistake. `told` lists the Raft fields whose values the description of each case already gives.
     """
 
-    def fail(got, *words):
-        c.fail("No Deadlock" if "stuck" in got else property, sentences(*words))
+    def fail(got, words, logs = None):
+        c.fail("No Deadlock" if "stuck" in got else property, sentences(*words), logs = logs)
 
     def counts(fault, state, args):
         return fault and not (excused and excused(state, args))
 
     def report(situation, got, fault, state = server(), args = []):
         if counts(fault, state, args):
-            fail(got, situation, fault)
+            fail(got, [situation, fault])
 
-    def case(situation, state, args = [], more = {}, **wants): # `situation` describes the case to the learner.
+    def case(situation, state, args = [], more = {}, event = None, before = None, **wants):
+        """`situation` describes the case to the learner.
+
+        If the log ends up wrong, the website draws it, and shows `event` instead: the situation without the log's
+        contents. `before` is the state whose log it draws first, by default `state`.
+        """
         got = run(c, method, state, args, more)
         if "missing" in got and method:
             c.fail(property, text("The folder should have the method %s by this step, but it doesn't", "到这一步时文件夹里应有方法 %s，实际却没有", method))
@@ -102,7 +108,9 @@ def checker(c, property, method, excused = None, judge = judge, told = []):
         if counts(fault, state, args):
             repeatable = method and got.get("took", "0") == "0" and "stuck" not in got and "raced" not in got and "how" not in more
             read = fields_read(c, method, state, args, more, got) if repeatable else []
-            fail(got, situation, *(old_values(state, [name for name in read if name not in told], [situation, fault]) + [fault]))
+            values = old_values(state, [name for name in read if name not in told], [situation, fault])
+            logs = compared_logs(event and sentences(event, *values), before or state, wanted_state(state, wants.get("sets", {})), got, fault)
+            fail(got, [situation] + values + [fault], logs)
         if fault:
             return
 

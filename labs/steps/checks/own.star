@@ -4,7 +4,7 @@
 # read a test.
 
 load("checker.star", "checker")
-load("trial.star", "LONGEST", "afterwards", "changes_wrongly", "command", "differs", "each_save", "entries", "entries_differ", "fault_of",
+load("trial.star", "LONGEST", "afterwards", "changes_wrongly", "command", "differs", "discarded", "each_save", "entries", "entries_differ", "fault_of",
      "first_of", "its_log", "joined", "leader", "lets_go", "log_differs", "misuses_lock", "others", "role_name", "run", "sentences", "server",
      "shown", "some_entries", "unfinished", "whole_log", "wrong_requests", "wrong_state")
 
@@ -26,8 +26,14 @@ def persist_is_wrong(c): # Returns a function that makes a checker ignore mistak
 def in_term(state):
     return text("S%d is %v in term %d.", "S%d 是%v，任期为 %d。", state["me"], role_name(state["role"]), state["currentTerm"])
 
-def with_log(state):
-    return sentences(in_term(state), its_log(state))
+def with_log(state, knows_snapshots = False):
+    return sentences(in_term(state), its_log(state, knows_snapshots))
+
+def log_case(check, state, event, args, knows_snapshots = False, **wants): # Checks a case in which the log may change.
+    drawn = [in_term(state), event]
+    if state["snapshotIndex"] and not knows_snapshots:
+        drawn.insert(1, discarded(state))
+    check.case(sentences(with_log(state, knows_snapshots), event), state, args, event = sentences(*drawn), **wants)
 
 def its_vote(state):
     return text("It hasn't voted.", "它还没有投票。") if state["votedFor"] == NOBODY else text("It has voted for S%d.", "它已投票给 S%d。", state["votedFor"])
@@ -192,8 +198,8 @@ def start(c): # Start must take the lock. Only a leader appends the entry, saves
 
     for state in [leader(), leader(me = 2, log = [1, 3]), leader(servers = 5, **USED)]:
         index = state["snapshotIndex"] + len(state["log"]) + 1
-        check.case(sentences(with_log(state), calls), state, [command(index, 3)],
-                   returns = [index, 3, True], sets = dict(log = state["log"] + [3]), saves = True, also = lambda got: dawdles(state, got))
+        log_case(check, state, calls, [command(index, 3)],
+                 returns = [index, 3, True], sets = dict(log = state["log"] + [3]), saves = True, also = lambda got: dawdles(state, got))
     for state in [server(), server(role = "candidate", votedFor = 0)]:
         check.case(sentences(in_term(state), calls), state, [command(1, 3)], returns = [None, 3, False], timer = False, asks = [])
     for state in [leader(), server()]:
@@ -228,8 +234,8 @@ def send(c): # rf.replicate must build the request from nextIndex.
             sentences(with_log(state), text("S2 needs the entries from index %d on.", "S2 需要从索引 %d 开始的条目。", next)),
             state, [2], asks = [2], also = wrong)
 
-def gets_entry(state, index, term):
-    return sentences(with_log(state), text("It gets an entry of term %d for index %d.", "它收到一个任期为 %d、索引为 %d 的条目。", term, index))
+def gets_entry(index, term):
+    return text("It gets an entry of term %d for index %d.", "它收到一个任期为 %d、索引为 %d 的条目。", term, index)
 
 def stored(index, term): # Returns the arguments of rf.store for an entry.
     return [index, dict(Term = term, Command = command(index, term))]
@@ -238,7 +244,7 @@ def store(c): # rf.store must append a new entry, and leave the log alone if it 
     for covered, log, index, term in [(0, [], 1, 2), (0, [1, 2], 3, 2), (0, [1, 2], 2, 2), (0, [1, 2, 2], 1, 1), (10, [2], 12, 3), (10, [2, 3], 12, 3), (10, [2, 3], 11, 2)]:
         state = server(snapshotIndex = covered, log = log)
         want = log + [term] if index > covered + len(log) else log
-        checker(c, "Log Matching", "store").case(gets_entry(state, index, term), state, stored(index, term), sets = dict(log = want))
+        log_case(checker(c, "Log Matching", "store"), state, gets_entry(index, term), stored(index, term), sets = dict(log = want))
 
 def confirm(c): # rf.confirm must update matchIndex and nextIndex, and never lower matchIndex for a late reply.
     def case(state, index, **wants):
@@ -336,11 +342,11 @@ def learn(c): # AppendEntries must raise commitIndex to LeaderCommit, but not be
                 faults.append(prev + i >= covered and fault_of(c, "store", dict(state, log = log_with(i)), stored(prev + 1 + i, term), sets = dict(log = log_with(i + 1))))
             return any(faults)
 
-        checker(c, "Commit Without Majority", "AppendEntries", excused, told = ["commitIndex"]).case(
-            sentences(with_log(state), text(
+        log_case(
+            checker(c, "Commit Without Majority", "AppendEntries", excused, told = ["commitIndex"]), state, text(
                 "It has committed up to index %d. A request brings %v, after index %d. Its LeaderCommit is %d.",
-                "它已提交到索引 %d。一个请求带来 %v，接在索引 %d 之后，LeaderCommit 为 %d。", done, some_entries(new), prev, leader_commit)),
-            state, [dict(Term = 3, PrevLogIndex = prev, PrevLogTerm = prev_term, Entries = entries(prev + 1, new), LeaderCommit = leader_commit), {}],
+                "它已提交到索引 %d。一个请求带来 %v，接在索引 %d 之后，LeaderCommit 为 %d。", done, some_entries(new), prev, leader_commit),
+            [dict(Term = 3, PrevLogIndex = prev, PrevLogTerm = prev_term, Entries = entries(prev + 1, new), LeaderCommit = leader_commit), {}],
             also = lambda got: differs("reply.Success", True, got["args.Success"]),
             sets = dict(log = log_with(len(new)), commitIndex = max(done, min(leader_commit, prev + len(new)))))
 
@@ -409,7 +415,7 @@ def conflict(c): # rf.store must truncate the log at a conflicting entry, but no
     for covered in [0, 10]:
         for position, term, want in [(3, 3, [1, 2, 3]), (2, 3, [1, 3]), (2, 1, [1, 1]), (1, 3, [3]), (1, 1, [1, 2, 2]), (2, 2, [1, 2, 2]), (3, 2, [1, 2, 2]), (4, 3, [1, 2, 2, 3])]:
             state, index = server(snapshotIndex = covered, log = [1, 2, 2]), covered + position
-            checker(c, "Log Matching", "store").case(gets_entry(state, index, term), state, stored(index, term), sets = dict(log = want))
+            log_case(checker(c, "Log Matching", "store"), state, gets_entry(index, term), stored(index, term), sets = dict(log = want))
 
 def restrict(c): # upToDate must compare the last terms first, and then the last indexes (§5.4.1).
     def around(index, term):
@@ -433,7 +439,7 @@ DURABLE = [ # the server states for the tests `save` and `restore`
 ]
 
 def with_vote(state):
-    return sentences(in_term(state), its_vote(state), its_log(state))
+    return sentences(in_term(state), its_vote(state), its_log(state, knows_snapshots = True))
 
 def wrong_disk(state, save):
     if save.get("readable") != "true":
@@ -471,6 +477,7 @@ def restore(c): # Make must restore the persistent state, and must not mark the 
         checker(c, "Durable Term", "").case(
             sentences(with_vote(state), text("It saves all that, crashes, and restarts.", "它保存了这些状态，然后崩溃并重启。")),
             server(me = state["me"], currentTerm = 0), more = saved_state(state), also = skips_commands,
+            event = sentences(in_term(state), text("It saves its state, crashes, and restarts.", "它保存了自己的状态，然后崩溃并重启。")), before = state,
             sets = dict(restored, placeholder = min(covered, 1), commitIndex = None, lastApplied = None))
 
 def figure8(c): # advanceCommit must count replicas only for entries of the current term (§5.4.2).
@@ -502,9 +509,9 @@ def snapshot(c): # Snapshot must trim the log and save, unless the current snaps
         (server, 0, 4, 2), (leader, 0, 2, 1), (server, 0, 4, 4), (server, 10, 11, 11), (leader, 10, 13, 13), (server, 10, 14, 10), (server, 10, 14, 7),
     ]:
         state = role(snapshotIndex = covered, log = log, commitIndex = min(applied + 1, covered + 4), lastApplied = applied)
-        situation = sentences(with_log(state), text("The service gives it a snapshot up to index %d.", "服务交给它一个到索引 %d 为止的快照。", index))
+        event = text("The service gives it a snapshot up to index %d.", "服务交给它一个到索引 %d 为止的快照。", index)
         if index <= covered:
-            check.case(situation, state, [index, "new"])
+            log_case(check, state, event, [index, "new"], knows_snapshots = True)
             continue
 
         def wrong(got):
@@ -514,18 +521,18 @@ def snapshot(c): # Snapshot must trim the log and save, unless the current snaps
             return fault
 
         sets = dict(snapshotIndex = index, snapshot = "new", placeholder = log[index - covered - 1], log = log[index - covered:])
-        check.case(situation, state, [index, "new"], sets = sets, also = wrong, saves = True)
+        log_case(check, state, event, [index, "new"], knows_snapshots = True, sets = sets, also = wrong, saves = True)
 
 def install(c): # rf.install must ignore a snapshot of committed entries, and keep later entries if the log matches.
     check = checker(c, "Snapshot Integrity", "install", told = ["commitIndex"])
     for covered, more in [(0, [(6, 3, []), (3, 1, [])]), (10, [(0, 1, None), (-3, 1, None)])]:
         for position, term, kept in [(7, 4, []), (3, 2, [2, 3]), (4, 2, [3]), (5, 3, []), (3, 4, []), (2, 1, None), (1, 1, None)] + more:
             state, index = server(currentTerm = 5, votedFor = 1, snapshotIndex = covered, log = [1, 1, 2, 2, 3], commitIndex = covered + 2), covered + position
-            situation = sentences(with_log(state), text(
+            event = text(
                 "It has committed up to index %d. It gets a snapshot that ends with index %d and term %d.",
-                "它已提交到索引 %d。它收到一个快照，其最后的索引为 %d、任期为 %d。", covered + 2, index, term))
+                "它已提交到索引 %d。它收到一个快照，其最后的索引为 %d、任期为 %d。", covered + 2, index, term)
             sets = {} if kept == None else dict(snapshotIndex = index, snapshot = "new", placeholder = term, log = kept, commitIndex = index)
-            check.case(situation, state, [index, term, "new"], sets = sets, saves = kept != None)
+            log_case(check, state, event, [index, term, "new"], knows_snapshots = True, sets = sets, saves = kept != None)
 
 def own(check, title): # Declares the unit test of one exercise.
     test(check, title = title, component = "raft", servers = 1, seeds = 1, preempt = 0, within = LONGEST)

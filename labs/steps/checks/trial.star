@@ -110,10 +110,18 @@ def some_entries(terms):
         return text("%d entries, all of term %v", "%d 个条目，任期都是 %v", len(terms), terms[0])
     return text("%d entries, of terms %v", "%d 个条目，任期依次为 %v", len(terms), joined(terms))
 
-def its_log(state):
+def discarded(state): # Describes a snapshot to a learner who hasn't met snapshots yet, but must allow for them.
+    return text(
+        "To save space, it has discarded its entries up to index %d, as a later step will do. So use rf.lastIndex() and rf.entry(index), not len(rf.log) and rf.log[index].",
+        "为了节省空间，它丢弃了索引 %d 及之前的条目（后面的步骤会这样做）。所以要用 rf.lastIndex() 和 rf.entry(index)，不能用 len(rf.log) 和 rf.log[index]。",
+        state["snapshotIndex"])
+
+def its_log(state, knows_snapshots = False):
     n, terms = state["snapshotIndex"], state["log"]
     if not n:
         return text("Its log has %v.", "它的日志里有 %v。", some_entries(terms))
+    if not knows_snapshots:
+        return sentences(discarded(state), text("From index %d on, its log has %v.", "从索引 %d 起，它的日志里有 %v。", n + 1, some_entries(terms)))
     return text(
         "A snapshot has replaced its entries up to index %d, so an entry's index is not its position in rf.log. After that, its log has %v.",
         "索引 %d 及之前的条目已被快照取代，所以条目的索引不等于它在 rf.log 中的位置。快照之后，日志里有 %v。",
@@ -223,14 +231,28 @@ def wrong_field(name, state, want, found):
         return first_of([changes_wrongly("rf.%s[%d]" % (name, i), state[name][i], want[name][i], numbers[i]) for i in others(state)])
     return changes_wrongly("rf." + name, state[name], want[name], found)
 
+def wanted_state(state, sets):
+    want = dict(state, placeholder = min(state["snapshotIndex"], 1))
+    want.update(sets)
+    return want
+
+def compared_logs(event, before, want, got, fault):
+    """Returns the argument `logs` of c.fail if the fault is that rf.log has the wrong entries, and otherwise None."""
+    if not event or want["log"] == None or not got["rf.log"]:
+        return None
+    found = [int(term) for term in terms_of(got["rf.log"])[1:]]
+    if found == want["log"] or str(fault) != str(wrong_field("log", before, want, got["rf.log"])):
+        return None
+    first = want["snapshotIndex"] + 1
+    return (event, (before["snapshotIndex"] + 1, before["log"]), (first, want["log"]), (first, found))
+
 def wrong_state(state, sets, got):
     """Returns the first fault in the state, or None.
 
     The dict `sets` has the expected values, where None allows any value. Other fields must not change.
     The key "placeholder" stands for the term of rf.log[0].
     """
-    want = dict(state, placeholder = min(state["snapshotIndex"], 1))
-    want.update(sets)
+    want = wanted_state(state, sets)
     if want["role"] != "candidate":
         want["votes"] = None
     for name in ["role", "currentTerm", "votedFor", "votes", "snapshotIndex", "log", "snapshot", "matchIndex", "nextIndex", "commitIndex", "lastApplied"]:
