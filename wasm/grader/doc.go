@@ -18,7 +18,8 @@
 //  2. check() validates the learner's folder and type-checks it.
 //  3. plan() returns the compiler and linker commands that build the folder. The go command can't do the build,
 //     because a browser has no processes. Another web worker runs the commands with wasm/toolchain/toolchain.mjs.
-//  4. open() loads the compiled module and lists the runs. A run is one test with one seed.
+//  4. open() loads the compiled module and lists the runs. A run is one test with one seed. Opening the same
+//     module again only selects other tests.
 //  5. run() executes one run. Up to six web workers open the same module and divide the runs among themselves.
 //     Between its runs, the first web worker calls cause() to analyze the failure that is on the screen.
 //  6. result() combines the outcomes of all runs into the verdict.

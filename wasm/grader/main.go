@@ -14,6 +14,7 @@ import (
 	"fmt"
 	"go/format"
 	"go/scanner"
+	"maps"
 	"regexp"
 	"syscall/js"
 
@@ -43,6 +44,7 @@ type app struct {
 	tree  *submission.Tree       // the same files, laid out for the build; nil if the folder was rejected
 
 	program  *grader.Program // the module that a.open loaded, or nil
+	opened   openRequest     // the request that loaded it
 	spec     grader.Spec     // the selected tests and seeds
 	runs     []grader.Run    // one run per selected test and seed; JavaScript refers to them by index
 	progress trackers
@@ -324,7 +326,7 @@ func (a *app) explain(args []js.Value) (any, error) {
 // An openRequest is the first argument of the JavaScript function open(). It describes the compiled module and selects
 // the tests to run.
 type openRequest struct {
-	Hash  string            `json:"hash"`  // the module's hash; unused
+	Hash  string            `json:"hash"`  // the module's SHA-256, or "" if the caller doesn't know it
 	Lab   string            `json:"lab"`   // the lab's name, or "" for the Raft lab
 	Raft  string            `json:"raft"`  // the Raft below a service: "reference", or "" for the learner's
 	Go    string            `json:"go"`    // the Go release that built the module
@@ -339,14 +341,41 @@ type openRequest struct {
 	Stage    bool   `json:"stage"` // whether to open the module as a live cluster
 }
 
-// open implements the JavaScript function open(request, module). It closes the previous module and loads a new one for
-// grading. It returns the module's hash, the list of runs, and the order in which to start them.
+// sameProgram reports whether two requests differ at most in the tests that they select.
+func (o openRequest) sameProgram(other openRequest) bool {
+	return o.Hash != "" && o.Hash == other.Hash && o.Lab == other.Lab && o.Raft == other.Raft &&
+		o.Scenario == other.Scenario && o.Stage == other.Stage && maps.Equal(o.Files, other.Files)
+}
+
+// open implements the JavaScript function open(request, module). It loads a module for grading, and selects its tests.
+// It returns the module's hash, the list of runs, and the order in which to start them.
+//
+// If the module is already loaded, only the selection changes. The program then keeps what it has learned by
+// experiment, such as the meaning of its messages.
 func (a *app) open(args []js.Value) (any, error) {
 	var o openRequest
 	if err := json.Unmarshal([]byte(args[0].String()), &o); err != nil {
 		return nil, fmt.Errorf("the request to open a module: %w", err)
 	}
 
+	if o.Stage || !o.sameProgram(a.opened) {
+		a.closeProgram()
+	}
+	order, err := a.loadAndSelect(o, args[1])
+	if err != nil {
+		a.closeProgram()
+		return nil, err
+	}
+
+	a.opened = o
+	return toJSON(struct {
+		Module string       `json:"module"`
+		Runs   []grader.Run `json:"runs"`
+		Order  []int        `json:"order"`
+	}{a.program.ModuleHash(), a.runs, order}), nil
+}
+
+func (a *app) closeProgram() {
 	if a.liveHandler != nil {
 		a.closeLive()
 		a.liveHandler, a.closeLive = nil, nil
@@ -355,19 +384,29 @@ func (a *app) open(args []js.Value) (any, error) {
 		a.program.Close()
 		a.program = nil
 	}
+}
 
-	m := build.NewModule(bytesFromJS(args[1]), o.Go)
-	if o.Files != nil {
-		files, err := json.Marshal(o.Files)
-		if err != nil {
+// loadAndSelect sets a.spec and a.runs, and returns the order in which to start the runs. It loads the module `wasm`
+// unless a.program is set.
+func (a *app) loadAndSelect(o openRequest, wasm js.Value) (order []int, err error) {
+	lab, err := a.selectTests(o)
+	if err != nil {
+		return nil, err
+	}
+	if a.program == nil {
+		if a.program, err = a.load(o, lab, bytesFromJS(wasm)); err != nil {
 			return nil, err
 		}
-		if err := a.prepare(string(files), o.Lab, o.Raft); err != nil {
-			return nil, err
-		}
-		m.Describe(a.tree)
 	}
 
+	if a.runs, err = a.program.Runs(a.spec); err != nil {
+		return nil, err
+	}
+	return a.program.RunOrder(a.spec)
+}
+
+// selectTests sets a.spec, and returns the lab that contains the selected tests.
+func (a *app) selectTests(o openRequest) (*grader.Lab, error) {
 	lab, err := a.openLab(o.Lab)
 	if err != nil {
 		return nil, err
@@ -379,6 +418,7 @@ func (a *app) open(args []js.Value) (any, error) {
 			return nil, err
 		}
 	}
+
 	if o.Scenario != "" {
 		r, err := grader.ReadScenario("scenario", []byte(o.Scenario))
 		if err != nil {
@@ -390,36 +430,29 @@ func (a *app) open(args []js.Value) (any, error) {
 		}
 		a.spec = grader.Spec{Seed: r.Seed, Seeds: 1}
 	}
-	if err := a.spec.Check(lab); err != nil {
-		return nil, err
+	return lab, a.spec.Check(lab)
+}
+
+func (a *app) load(o openRequest, lab *grader.Lab, wasm []byte) (*grader.Program, error) {
+	m := &build.Module{Wasm: wasm, Hash: o.Hash, Go: o.Go}
+	if o.Hash == "" {
+		m = build.NewModule(wasm, o.Go)
+	}
+	if o.Files != nil {
+		files, err := json.Marshal(o.Files)
+		if err != nil {
+			return nil, err
+		}
+		if err := a.prepare(string(files), o.Lab, o.Raft); err != nil {
+			return nil, err
+		}
+		m.Describe(a.tree)
 	}
 
-	var program *grader.Program
 	if o.Stage {
-		program, err = a.openLiveCluster(lab, m)
-	} else {
-		program, err = grader.Load(context.Background(), lab, m, "")
+		return a.openLiveCluster(lab, m)
 	}
-	if err != nil {
-		return nil, err
-	}
-
-	var startOrder []int
-	a.runs, err = program.Runs(a.spec)
-	if err == nil {
-		startOrder, err = program.RunOrder(a.spec)
-	}
-	if err != nil {
-		program.Close()
-		return nil, err
-	}
-
-	a.program = program
-	return toJSON(struct {
-		Module string       `json:"module"`
-		Runs   []grader.Run `json:"runs"`
-		Order  []int        `json:"order"`
-	}{m.Hash, a.runs, startOrder}), nil
+	return grader.Load(context.Background(), lab, m, "")
 }
 
 var errNotOpen = errors.New("no module is open")

@@ -130,6 +130,8 @@ export interface ErrorResponse {
 export interface GradingOptions {
   /** The Go release that compiled the program. */
   go: string;
+  /** The program's SHA-256, if it is known. The grader then doesn't compute it, and doesn't load a program twice. */
+  hash?: string;
   /** The lab's name. The default is the Raft lab. */
   lab?: string;
   /**
