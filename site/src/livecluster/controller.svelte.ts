@@ -105,6 +105,8 @@ export class ClusterController {
   private variableAssignments = loadVariableAssignments();
   /** Resolves when the last queued change has finished. */
   private queueTail: Promise<void> = Promise.resolve();
+  /** Resolves when a guided scenario may continue; see holdScenario. */
+  private scenarioReleased: Promise<void> = Promise.resolve();
 
   /** The controller takes ownership of `worker`, and terminates it in `close`. */
   constructor(worker: GraderWorker, lang: Lang) {
@@ -142,6 +144,27 @@ export class ClusterController {
     void this.enqueueChange(async () => {
       this.userScenario = undefined;
       if (this.latestProgram?.options.files === files) await this.replayScenario();
+    });
+  }
+
+  /** Stops simulating a guided scenario that is not shown yet, until the returned function is called. */
+  holdScenario(): () => void {
+    let release!: () => void;
+    this.scenarioReleased = new Promise((resolve) => (release = resolve));
+    return release;
+  }
+
+  /** Takes the active run off the screen. No run is shown until the next call of loadProgram or showTest. */
+  clear(): void {
+    const shownRun = this.activeRun;
+    this.activeRun = undefined;
+    this.latestProgram = undefined;
+    this.error = '';
+    void this.enqueueChange(async () => {
+      await shownRun?.session.close();
+      // A change that was already queued may have shown another run meanwhile.
+      await this.activeRun?.session.close();
+      this.activeRun = undefined;
     });
   }
 
@@ -248,6 +271,7 @@ export class ClusterController {
    * since the user's scenario last ran, the run opens near the first event that differs.
    */
   private async replayScenario(): Promise<void> {
+    if (this.scenarioRequest) await this.scenarioReleased;
     const program = this.latestProgram;
     if (!program) return;
     await this.openProgram(program);
@@ -283,10 +307,16 @@ export class ClusterController {
    * If the cluster never reaches an expected state, playback starts at the first action that has a prompt. If the
    * scenario did not get that far, playback starts at time 0.
    */
-  private async runGuidedScenario(
-    program: CompiledProgram,
-    { scenario, interactive }: ScenarioRequest,
-  ): Promise<void> {
+  private async runGuidedScenario(program: CompiledProgram, request: ScenarioRequest): Promise<void> {
+    const { scenario, interactive } = request;
+    const waitForTurn = async (): Promise<void> => {
+      await this.scenarioReleased;
+      // The change that plays the newer request or program is already queued.
+      if (request !== this.scenarioRequest || program !== this.latestProgram)
+        throw new CancelledError('replaced');
+    };
+
+    await waitForTurn();
     const story = await callLiveCluster<Story>(this.worker, {
       op: 'new',
       servers: scenario.servers,
@@ -297,7 +327,8 @@ export class ClusterController {
     const runner = new ScenarioRunner(scenario, interactive, plainRun.session, plainRun.model);
     const clusterRun = { ...plainRun, runner };
     this.userScenario = { story, clusterRun };
-    await runner.run();
+    await runner.run(waitForTurn);
+    await waitForTurn();
 
     if (scenario.autoplay) return this.activate(clusterRun);
     const missed = runner.state === 'missed';

@@ -126,8 +126,11 @@ export class ScenarioRunner {
     return resolveAliases(text, this.serverMapping);
   }
 
-  /** Executes instructions until it reaches a prompt, a wait times out, or the scenario ends. */
-  async run(): Promise<void> {
+  /**
+   * Executes instructions until it reaches a prompt, a wait times out, or the scenario ends. `beforeWork` is awaited
+   * before each piece of simulation, so it can delay the scenario, or end it by throwing.
+   */
+  async run(beforeWork?: () => Promise<void>): Promise<void> {
     this.state = 'running';
     for (; ; this.nextInstruction++) {
       const instruction = this.scenario.instructions[this.nextInstruction];
@@ -136,9 +139,10 @@ export class ScenarioRunner {
       if ('do' in instruction) {
         if (instruction.ask) this.firstPromptTime ??= this.now;
         if (instruction.ask && this.interactive) return this.pause('asking');
+        await beforeWork?.();
         await this.act(this.resolveAliases(instruction.do));
       } else {
-        const reached = await this.waitFor(instruction);
+        const reached = await this.waitFor(instruction, beforeWork);
         if (!reached) return this.pause('missed');
       }
     }
@@ -192,7 +196,10 @@ export class ScenarioRunner {
    * Advances this.now from record to record until the instruction's condition holds. Returns false if the condition
    * still doesn't hold after MAX_WAIT_NS.
    */
-  private async waitFor(instruction: Exclude<Instruction, { do: string }>): Promise<boolean> {
+  private async waitFor(
+    instruction: Exclude<Instruction, { do: string }>,
+    beforeWork?: () => Promise<void>,
+  ): Promise<boolean> {
     const { model, session } = this;
     const since = this.now;
     for (;;) {
@@ -200,8 +207,10 @@ export class ScenarioRunner {
       const satisfied = this.evaluate(instruction, this.buildState(model.stateAfter(at), since));
       if (satisfied) return true;
 
-      while (at === model.count && model.end < since + MAX_WAIT_NS && !session.ended)
+      while (at === model.count && model.end < since + MAX_WAIT_NS && !session.ended) {
+        await beforeWork?.();
         await session.runTo(model.end + ADVANCE_INTERVAL_NS);
+      }
       const t = model.record(at)?.t ?? Infinity;
       if (t > since + MAX_WAIT_NS) return false;
       this.now = t;

@@ -30,8 +30,11 @@
     showRetry?: boolean;
     /** The buttons to show when the learner finishes a guided scenario. */
     nextButtons?: Snippet | undefined;
-    /** A scenario, and the URL of a recorded run of it. The recording plays until the learner's code is ready. */
-    preview?: { scenario: GuidedScenario; url: string } | undefined;
+    /**
+     * A scenario, and the URL of a recorded run of it. The recording plays until the learner's code is ready. While
+     * `onrun` is set, the code is not compiled, and a button that calls `onrun` offers to run it.
+     */
+    preview?: { scenario: GuidedScenario; url: string; onrun?: (() => void) | undefined } | undefined;
     /** Whether the learner already fixed the problem that the preview shows. This changes the preview's label. */
     fixed?: boolean | undefined;
   }
@@ -40,6 +43,7 @@
   const { controller, downloads, checker } = $derived(workbench);
   const m = $derived(codeMessages(lang));
   const activeRun = $derived(controller?.activeRun);
+  const previewUrl = $derived(preview?.url);
   let player: ProgramPlayer | undefined = $state();
   /** The source that was compiled last, even if the compilation failed. */
   let compiledSource = $state.raw<SourceSnapshot>();
@@ -47,6 +51,8 @@
 
   /** The current source if it passed the type check and is not compiled yet. Otherwise undefined. */
   const sourceToCompile = $derived.by(() => {
+    if (preview?.onrun) return undefined;
+
     const { lastValidSource } = checker;
     const isCompiled =
       lastValidSource?.files === compiledSource?.files &&
@@ -60,10 +66,12 @@
     untrack(() => void compile(source));
   });
 
-  /** Playback pauses while the compiler or the tests need the CPU. */
+  /** Playback and the simulation of a guided scenario pause while the compiler or the tests need the CPU. */
   const shouldPause = $derived(compiling || suspended);
   $effect(() => {
-    if (shouldPause) untrack(() => player?.pause());
+    if (!shouldPause) return;
+    untrack(() => player?.pause());
+    return controller?.holdScenario();
   });
 
   /** Compiles the source and loads it into the cluster. The result is dropped if the learner edits meanwhile. */
@@ -74,7 +82,8 @@
       if (source.files !== files) return;
 
       compiledSource = source;
-      await controller!.loadProgram(program);
+      // Don't wait for the scenario. It can take seconds, and the next edit makes it obsolete.
+      void controller!.loadProgram(program);
     } catch (e) {
       if (e instanceof CancelledError || source.files !== files) return;
 
@@ -137,8 +146,8 @@
       />
     {/key}
   {:else if preview}
-    {#key preview}
-      {#await fetchRecording(preview.url) then recording}
+    {#key previewUrl}
+      {#await fetchRecording(previewUrl!) then recording}
         <RecordingPlayer {lang} scenario={preview.scenario} {recording} tools={previewNote} />
       {:catch}
         {@render placeholder()}
@@ -156,11 +165,19 @@
   <p class="preview">
     <b>{fixed ? m.beforeFix : m.recording}</b>
     {#if downloads.compilerDeferred && !downloads.compilerReady}
-      <button type="button" onclick={() => workbench.fetchCompiler()}>
+      <button
+        type="button"
+        onclick={() => {
+          workbench.fetchCompiler();
+          preview?.onrun?.();
+        }}
+      >
         {m.runOwn(downloads.sizes!.tools)}
       </button>
+    {:else if preview?.onrun && downloads.compilerReady}
+      <button type="button" onclick={preview.onrun}>{m.runOwnNow}</button>
     {:else if workbench.missingFeatures.length === 0 && !downloads.error}
-      {workbench.downloadStatus || status || m.ownSoon}
+      {workbench.downloadStatus || status || (preview?.onrun ? '' : m.ownSoon)}
     {/if}
   </p>
 {/snippet}

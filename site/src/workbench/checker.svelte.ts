@@ -1,6 +1,6 @@
 // Checks the code in the background while the learner types. After a short pause in typing, the Checker runs the type
 // checker. If there are no errors and the pause continues, the Checker runs the grader's static analysis (`grade vet`)
-// and precompiles the code.
+// and reports the pause, which the page can use to compile the code.
 
 import type { Files, Finding, Fix, Problem } from '../grader/api.ts';
 import { CancelledError } from '../grader/workerClient.ts';
@@ -39,6 +39,8 @@ export class Checker {
   private readonly onChange: () => void;
   /** Called if the type checker itself fails. */
   private readonly onError: (e: unknown) => void;
+  /** Called when the learner has paused, and the code has no errors. */
+  private readonly onPause: () => void;
   /** Whether to run `grade vet`. Only pages that show warnings need it. */
   private readonly vetEnabled: boolean;
   private timer: ReturnType<typeof setTimeout> | undefined;
@@ -51,8 +53,10 @@ export class Checker {
     source: () => SourceSnapshot,
     onChange: () => void,
     onError: (e: unknown) => void,
+    onPause: () => void,
     vetEnabled: boolean,
   ) {
+    this.onPause = onPause;
     this.vetEnabled = vetEnabled;
     this.source = source;
     this.onChange = onChange;
@@ -105,7 +109,7 @@ export class Checker {
     }
   }
 
-  /** Updates the warnings, and then precompiles the code so that the next test run starts sooner. */
+  /** Updates the warnings, and then reports the pause. */
   private async vet(): Promise<void> {
     const { files, version, lab, raft } = this.source();
     const findings = this.vetEnabled ? await this.workerPool!.vet(files, lab, raft).catch(() => []) : [];
@@ -113,6 +117,6 @@ export class Checker {
 
     this.findings = findings;
     this.onChange();
-    void this.workerPool!.precompile(files, lab, raft);
+    this.onPause();
   }
 }

@@ -15,7 +15,7 @@
 // shows the editor with its run button and the result, and LiveCluster shows the cluster.
 
 import type { Lang } from '../base/lang.ts';
-import { type Edit, GraderError } from '../grader/api.ts';
+import { type Edit, type Files, GraderError } from '../grader/api.ts';
 import { formatMegabytes, missingBrowserFeatures } from '../grader/load.ts';
 import { ClusterController } from '../livecluster/controller.svelte.ts';
 import type { CodeHighlight } from '../livecluster/model.ts';
@@ -46,6 +46,8 @@ export interface WorkbenchHost {
   applyEdits?(edits: readonly Edit[]): void;
   /** Called once the type checker is loaded. */
   onReady?(workerPool: WorkerPool): Promise<void>;
+  /** Prepares the next test run during a pause in typing. The default is the method Workbench.precompile. */
+  onPause?(): void;
   /** Whether the page shows a live cluster. */
   hasLiveCluster?: boolean;
   /** Whether to show the warnings of the static analysis `grade vet`. The warnings assume a complete program. */
@@ -71,6 +73,8 @@ export class Workbench {
   private readonly m: CodeMessages;
   /** The most recent highlight, and the version of the files for which its line numbers are valid. */
   private lastHighlight: { highlight: CodeHighlight | undefined; version: number } | undefined;
+  /** The last input and output of gofmt for each file. */
+  private readonly lastFormatted = new Map<string, { text: string; formatted: string }>();
 
   constructor(host: WorkbenchHost) {
     this.host = host;
@@ -79,6 +83,7 @@ export class Workbench {
       host.source,
       () => this.updateDiagnostics(),
       (e) => host.showError(String(e)),
+      host.onPause ?? (() => this.precompile()),
       host.showsWarnings ?? false,
     );
   }
@@ -159,6 +164,12 @@ export class Workbench {
     else this.editor.setHighlight(undefined);
   }
 
+  /** Compiles the page's files, so that the next test run starts sooner. */
+  precompile(): void {
+    const { files, lab, raft } = this.host.source();
+    void this.downloads.workerPool!.precompile(files, lab, raft);
+  }
+
   /** Runs the selected tests on `input`, by default the page's files. Returns false if the learner cancels. */
   async grade(
     selection: TestSelection,
@@ -197,12 +208,29 @@ export class Workbench {
     }
   }
 
-  /** Runs gofmt on the given files. Files with syntax errors are skipped, because the compiler reports the errors. */
+  /** Returns a copy of the page's files as the method `formatFiles` would leave them. */
+  async formattedCopy(names: string[]): Promise<Files> {
+    const files = { ...this.host.source().files };
+    for (const name of names) files[name] = await this.formatted(name, files[name]!);
+    return files;
+  }
+
+  /** Returns a file's text after gofmt. A text with syntax errors stays as it is, because the compiler reports them. */
+  private async formatted(file: string, text: string): Promise<string> {
+    const last = this.lastFormatted.get(file);
+    if (last && (last.text === text || last.formatted === text)) return last.formatted;
+
+    const formatted = await this.downloads.workerPool!.format(text).catch(() => text);
+    this.lastFormatted.set(file, { text, formatted });
+    return formatted;
+  }
+
+  /** Runs gofmt on the given files. */
   async formatFiles(files: string[]): Promise<void> {
     const { host } = this;
     for (const file of files) {
       const text = host.source().files[file]!;
-      const formatted = await this.downloads.workerPool!.format(text).catch(() => text);
+      const formatted = await this.formatted(file, text);
       if (formatted === text || host.source().files[file] !== text) continue;
 
       if (file === this.activeFile) this.editor.replace(formatted);

@@ -10,11 +10,13 @@
 // 4. Review. On a lab page, one more worker then searches for the causes of all failures, and compares them with the
 //    causes in earlier gradings. This worker has a copy of the results, so it can't change them, and the next grading
 //    doesn't wait for it.
+//
+// builder.ts implements the first two phases, and runs.ts the third. The exercises also grade in the background, so
+// several gradings can be unfinished at a time. jobQueue.ts decides which of them uses the grader workers.
 
 import {
   type BlameAnswer,
   type BlameQuestion,
-  type BuildCommand,
   type CompiledProgram,
   type Counterexample,
   type EditorResponses,
@@ -33,17 +35,12 @@ import {
   type Run,
 } from '../grader/api.ts';
 import { GraderWorker } from '../grader/grader.ts';
-import {
-  type CompilerAssets,
-  type EditorAssets,
-  loadCompilerAssets,
-  loadDocs,
-  loadEditorAssets,
-  loadPack,
-  type ProgressCallback,
-} from '../grader/load.ts';
-import { CancelledError, CompileError, WorkerClient } from '../grader/workerClient.ts';
+import { type EditorAssets, loadDocs, loadEditorAssets, type ProgressCallback } from '../grader/load.ts';
+import { CancelledError } from '../grader/workerClient.ts';
+import { type Build, Builder } from './builder.ts';
+import { JobQueue, type Urgency } from './jobQueue.ts';
 import { codeMessages } from './messages.ts';
+import { executeRuns, type RunResponse, type StartedRuns } from './runs.ts';
 
 /** Receives progress reports during a grading. */
 export interface GradingListener {
@@ -66,11 +63,18 @@ export type EarlyCauseFinder = (run: number) => Promise<Failure | undefined> | u
 /** How many failures may be searched for a cause while tests are still running. Each search slows the tests down. */
 const MAX_EARLY_SEARCHES = 2;
 
-const silentListener = { onPhase: () => undefined, onProgress: () => undefined };
+const ignore = (): void => undefined;
+const silentListener: GradingListener = {
+  onPhase: ignore,
+  onProgress: ignore,
+  onRuns: ignore,
+  onOutcome: ignore,
+};
 
 /** The result of a finished grading, with methods that start the slower analyses on demand. */
 export interface Verdict extends CompiledProgram {
   result: Result;
+  runs: Run[];
   outcomes: Outcome[];
   /** Returns a run's failure with its cause, which is found by repeating the run. Never rejects. */
   withCause(run: number): Promise<Failure | undefined>;
@@ -80,8 +84,11 @@ export interface Verdict extends CompiledProgram {
   races(): Promise<RaceCheck>;
 }
 
-/** The code to grade: source files, or a module that was already compiled with `grade build`. */
-export type GradingInput = { files: Files } | { wasm: Uint8Array };
+/**
+ * The code to grade: source files, or a module that was already compiled with `grade build`. With `reusesRuns`, a run
+ * that another such grading has executed on the same files is not repeated.
+ */
+export type GradingInput = { files: Files; reusesRuns?: boolean } | { wasm: Uint8Array };
 
 export type TestSelection = Pick<
   GradingOptions,
@@ -99,15 +106,18 @@ export interface HuntResult {
 /** The time after which a hunt stops starting new scenarios. */
 const HUNT_DURATION_MS = 60_000;
 
+/** A program that is ready to be loaded, and the runs that need not be started again. */
+interface BuiltProgram extends CompiledProgram {
+  started: StartedRuns;
+}
+
 /** A program that is loaded in the first grader worker, with everything needed to load it in other workers. */
-interface LoadedProgram {
-  wasm: Uint8Array;
-  options: GradingOptions;
+interface LoadedProgram extends BuiltProgram {
   hash: string;
   module: WebAssembly.Module;
   runs: Run[];
-  /** The indexes of the runs that are not started yet. Runs that fail most often come first. */
-  queue: number[];
+  /** The indexes of the runs, in the order in which to start them. Runs that fail most often come first. */
+  order: number[];
 }
 
 export class WorkerPool {
@@ -125,21 +135,18 @@ export class WorkerPool {
   /** The worker that runs the race detector. If it is still busy when a new grading starts, it is terminated. */
   private raceWorker: GraderWorker | undefined;
   private findingRaces = false;
-  private compiler: WorkerClient | undefined;
-  private compilerAssets: Promise<CompilerAssets> | undefined;
-  /** The packs (archives of precompiled packages) that were downloaded on demand, by name. */
-  private readonly extraPacks = new Map<string, Uint8Array>();
-  private compilerReady: Promise<unknown> = Promise.resolve();
-  /** Whether a grading or a hunt is in progress. */
+  private readonly builder: Builder;
+  private readonly jobs = new JobQueue();
+  private readonly startedRuns = new WeakMap<Build, StartedRuns>();
+  /** Whether the learner is waiting for a grading or a hunt. */
   private running = false;
-  /** The number of calls to `cancel`. If it changes while a compilation is waiting, that compilation stops. */
-  private cancelCount = 0;
   /** The maximum number of workers that run tests in parallel. */
   private readonly maxGraders: number;
 
   private constructor(assets: EditorAssets) {
     this.assets = assets;
     this.editorWorker = new GraderWorker(assets, assets);
+    this.builder = new Builder(assets, this.editorWorker);
     this.maxGraders = Math.max(1, Math.min(navigator.hardwareConcurrency || 2, 6));
   }
 
@@ -217,10 +224,8 @@ export class WorkerPool {
 
   /** Compiles the files without progress reports, and returns a program that the live cluster can load. */
   async build(files: Files, lab: string, raft: string, lang: string): Promise<CompiledProgram> {
-    return {
-      wasm: await this.compile(files, lab, raft, silentListener),
-      options: { go: this.goVersion, files, lab, raft, lang },
-    };
+    const { wasm, options } = await this.buildProgram({ files }, { lab, raft, lang }, silentListener);
+    return { wasm, options };
   }
 
   /** Formats Go source with gofmt. Throws a GraderError with the error's position if the text does not parse. */
@@ -229,83 +234,46 @@ export class WorkerPool {
   }
 
   /** Downloads the compiler and the linker. Later calls reuse the download, unless it failed. */
-  loadCompiler(progress: ProgressCallback): Promise<CompilerAssets> {
-    this.compilerAssets ??= loadCompilerAssets(this.assets, progress).catch((e: unknown) => {
-      this.compilerAssets = undefined;
-      throw e;
-    });
-    return this.compilerAssets;
-  }
-
-  private async startCompiler(tools: CompilerAssets): Promise<WorkerClient> {
-    if (!this.compiler) {
-      this.compiler = new WorkerClient(
-        new Worker(new URL('./compiler-worker.ts', import.meta.url), { type: 'module', name: 'compiler' }),
-      );
-      const packs = { ...tools.packs, ...Object.fromEntries(this.extraPacks) };
-      this.compilerReady = this.compiler.call({
-        op: 'start',
-        manifest: this.assets.manifest,
-        tools: tools.tools,
-        packs,
-      });
-    }
-
-    await this.compilerReady;
-    return this.compiler;
-  }
-
-  /**
-   * Compiles the files for a lab, and returns the WebAssembly module. If `raft` is "reference", a service is built on
-   * the grader's Raft instead of the learner's. Throws a GraderError with the errors if the code does not compile.
-   */
-  async compile(
-    files: Files,
-    lab: string,
-    raft: string,
-    listener: Pick<GradingListener, 'onPhase' | 'onProgress'>,
-  ): Promise<Uint8Array> {
-    const { cancelCount } = this;
-    listener.onPhase('download');
-    const tools = await this.loadCompiler(listener.onProgress);
-
-    listener.onPhase('check');
-    const { commands } = await this.editorWorker.callObject<{ commands: BuildCommand[] }>(
-      'plan',
-      JSON.stringify(files),
-      lab,
-      raft,
-    );
-    if (cancelCount !== this.cancelCount) throw new CancelledError('ended');
-
-    const compiler = await this.startCompiler(tools);
-    // Rarely used Go packages are in separate archives, called packs. Download the missing packs that the last
-    // command, the linker, needs.
-    for (const importPath of commands.at(-1)!.imports) {
-      const pack = this.assets.manifest.objects[importPath]?.file;
-      if (pack && !(pack in tools.packs) && !this.extraPacks.has(pack)) {
-        listener.onPhase('download');
-        const bytes = await loadPack(this.assets, pack, listener.onProgress);
-        this.extraPacks.set(pack, bytes);
-        await compiler.call({ op: 'pack', name: pack, bytes });
-      }
-    }
-
-    listener.onPhase('compile');
-    try {
-      return await compiler.call<Uint8Array>({ op: 'build', commands }, (p) =>
-        listener.onProgress(p.done, p.total),
-      );
-    } catch (e) {
-      // The 'explain' call parses the compiler's output, and throws a GraderError with the errors' positions.
-      if (e instanceof CompileError) await this.editorWorker.callJson('explain', e.output);
-      throw e;
-    }
+  async loadCompiler(progress: ProgressCallback): Promise<void> {
+    await this.builder.loadCompiler(progress);
   }
 
   /** Compiles the input if necessary, and runs the selected tests. */
   grade(input: GradingInput, selection: TestSelection, listener: GradingListener): Promise<Verdict> {
-    return this.runExclusively(() => this.doGrade(input, selection, listener));
+    return this.runInForeground(async (turn) =>
+      this.doGrade(await this.buildProgram(input, selection, listener), 'foreground', listener, turn),
+    );
+  }
+
+  /**
+   * Runs the selected tests whenever no newer grading needs the workers. Aborting `signal` rejects the promise with a
+   * CancelledError.
+   */
+  async gradeInBackground(
+    files: Files,
+    selection: TestSelection,
+    signal: AbortSignal,
+    onProgress: ProgressCallback,
+  ): Promise<Verdict> {
+    const program = await this.buildProgram({ files, reusesRuns: true }, selection, silentListener);
+    const listener = { ...silentListener, onProgress };
+    return this.jobs.run('background', (turn) => this.doGrade(program, 'background', listener, turn), signal);
+  }
+
+  /**
+   * Runs the selected tests ahead of time, so that a later grading with `reusesRuns` finds their outcomes. Errors are
+   * ignored, because that grading reports them.
+   */
+  async rehearse(files: Files, selection: TestSelection, signal: AbortSignal): Promise<void> {
+    await this.buildProgram({ files, reusesRuns: true }, selection, silentListener)
+      .then((program) =>
+        this.jobs.run(
+          'speculative',
+          (turn) => this.doGrade(program, 'speculative', silentListener, turn),
+          signal,
+        ),
+      )
+      .catch(ignore);
   }
 
   /** Runs random scenarios until one fails or a minute passes. `from` is the number of the first scenario. */
@@ -315,43 +283,45 @@ export class WorkerPool {
     from: number,
     listener: Pick<GradingListener, 'onPhase' | 'onProgress'>,
   ): Promise<HuntResult> {
-    return this.runExclusively(() => this.doHunt(input, selection, from, listener));
+    return this.runInForeground(() => this.doHunt(input, selection, from, listener));
   }
 
-  /** Runs a grading or a hunt. Throws if another one is already in progress. */
-  private async runExclusively<T>(work: () => Promise<T>): Promise<T> {
+  /** Runs a grading or a hunt for which the learner waits. Throws if another one is already in progress. */
+  private async runInForeground<T>(work: (turn: AbortSignal) => Promise<T>): Promise<T> {
     if (this.running) throw new Error('grading is already in progress');
 
     this.running = true;
-    if (this.findingRaces) this.terminateRaceWorker();
+    this.stopFindingRaces();
+    // Create the first worker now, so that it starts up while the compiler is running.
+    this.grader(0);
     try {
-      return await work();
+      return await this.jobs.run('foreground', work);
     } finally {
       this.running = false;
     }
   }
 
-  /** Compiles the input if necessary, and loads it in the first grader worker. */
-  private async loadProgram(
+  /** Compiles the input if necessary. */
+  private async buildProgram(
     input: GradingInput,
     selection: TestSelection,
     listener: Pick<GradingListener, 'onPhase' | 'onProgress'>,
-  ): Promise<LoadedProgram> {
-    // Create the worker first, so that it starts up while the compiler is running.
-    const first = this.grader(0);
-    const wasm =
-      'wasm' in input
-        ? input.wasm
-        : await this.compile(input.files, selection.lab ?? '', selection.raft ?? '', listener);
+  ): Promise<BuiltProgram> {
+    if ('wasm' in input) return { wasm: input.wasm, options: { ...selection, go: '' }, started: new Map() };
 
-    listener.onPhase('prepare');
-    const options: GradingOptions = {
-      ...selection,
-      go: 'files' in input ? this.goVersion : '',
-      ...('files' in input ? { files: input.files } : {}),
-    };
-    const { module: hash, runs, order: queue, compiled: module } = await first.open(options, wasm);
-    return { wasm, options, hash, module, runs, queue };
+    const { files, reusesRuns } = input;
+    const build = await this.builder.build(files, selection.lab ?? '', selection.raft ?? '', listener);
+    const options = { ...selection, go: this.goVersion, files, hash: build.hash ?? '' };
+    if (!reusesRuns) return { wasm: build.wasm, options, started: new Map() };
+
+    if (!this.startedRuns.has(build)) this.startedRuns.set(build, new Map());
+    return { wasm: build.wasm, options, started: this.startedRuns.get(build)! };
+  }
+
+  /** Loads the program in the first grader worker. */
+  private async loadProgram(program: BuiltProgram): Promise<LoadedProgram> {
+    const { module: hash, runs, order, compiled } = await this.grader(0).open(program.options, program.wasm);
+    return { ...program, hash, module: compiled, runs, order };
   }
 
   /** Loads the program in grader worker n, and returns the worker. Worker 0 already has it from `loadProgram`. */
@@ -370,7 +340,9 @@ export class WorkerPool {
     from: number,
     listener: Pick<GradingListener, 'onPhase' | 'onProgress'>,
   ): Promise<HuntResult> {
-    const program = await this.loadProgram(input, selection, listener);
+    const built = await this.buildProgram(input, selection, listener);
+    listener.onPhase('prepare');
+    const program = await this.loadProgram(built);
     listener.onPhase('hunt');
 
     const deadline = performance.now() + HUNT_DURATION_MS;
@@ -400,11 +372,15 @@ export class WorkerPool {
   }
 
   private async doGrade(
-    input: GradingInput,
-    selection: TestSelection,
+    built: BuiltProgram,
+    urgency: Urgency,
     listener: GradingListener,
+    turn: AbortSignal,
   ): Promise<Verdict> {
-    const program = await this.loadProgram(input, selection, listener);
+    turn.throwIfAborted();
+    listener.onPhase('prepare');
+    const program = await this.loadProgram(built);
+    turn.throwIfAborted();
     listener.onRuns(program.runs);
     listener.onPhase('run');
 
@@ -412,15 +388,12 @@ export class WorkerPool {
     // seed, because seeds can exceed JavaScript's safe integers.
     const rawOutcomes: string[] = [];
     const outcomes: Outcome[] = new Array<Outcome>(program.runs.length);
-    const first = this.grader(0);
 
-    // Worker 0 searches for the cause of a failed run, unless it has loaded another program since. The results are
-    // cached by run index.
+    // The causes of failed runs are cached by run index.
     const causes = new Map<number, Promise<Failure | undefined>>();
-    const findCause = async (i: number): Promise<Failure | undefined> =>
-      first.options === program.options ? first.callJson<Failure>('cause', i, rawOutcomes[i]) : undefined;
     const withCause = (i: number): Promise<Failure | undefined> => {
-      const cause = causes.get(i) ?? findCause(i).catch(() => undefined);
+      const cause =
+        causes.get(i) ?? this.findCause(program, urgency, i, rawOutcomes[i]!).catch(() => undefined);
       causes.set(i, cause);
       return cause;
     };
@@ -433,26 +406,29 @@ export class WorkerPool {
 
     let done = 0;
     listener.onProgress(0, program.runs.length);
-    const work = async (n: number): Promise<void> => {
-      const worker = await this.prepareGrader(n, program);
-      for (let i = program.queue.shift(); i !== undefined; i = program.queue.shift()) {
-        const response = await worker.callObject<{ outcome: string; trace?: Uint8Array }>('run', i);
-        rawOutcomes[i] = response.outcome;
-        const outcome = JSON.parse(response.outcome) as Outcome;
-        outcomes[i] = outcome;
-        listener.onOutcome(i, outcome, response.trace);
-        done++;
-        listener.onProgress(done, outcomes.length);
-      }
+    const onResponse = (i: number, response: RunResponse): void => {
+      rawOutcomes[i] = response.outcome;
+      const outcome = JSON.parse(response.outcome) as Outcome;
+      outcomes[i] = outcome;
+      listener.onOutcome(i, outcome, response.trace);
+      done++;
+      listener.onProgress(done, outcomes.length);
     };
-    const workerCount = Math.min(this.maxGraders, outcomes.length);
-    await Promise.all(Array.from({ length: workerCount }, (_, n) => work(n)));
+    const prepareWorker = async (n: number) => {
+      const worker = await this.prepareGrader(n, program);
+      return (i: number) => worker.callObject<RunResponse>('run', i);
+    };
+    // During a speculative grading, the learner may resume typing, so leave the other cores to the editor.
+    const maxWorkers = urgency === 'speculative' ? 1 : this.maxGraders;
+    await executeRuns({ ...program, maxWorkers, prepareWorker, onResponse }, turn);
 
+    turn.throwIfAborted();
     const result = await this.grader(0).callJson<Result>('result', `[${rawOutcomes.join()}]`);
     let review: Promise<Review | undefined> | undefined;
     let races: Promise<RaceCheck> | undefined;
     return {
       result,
+      runs: program.runs,
       outcomes,
       review: () => (review ??= this.review(program, `[${rawOutcomes.join()}]`)),
       races: () => (races ??= this.findRaces(program, `[${rawOutcomes.join()}]`)),
@@ -460,6 +436,26 @@ export class WorkerPool {
       wasm: program.wasm,
       options: program.options,
     };
+  }
+
+  /** Searches for the cause of a failed run in worker 0. `outcome` is the JSON of the run's outcome. */
+  private async findCause(
+    program: LoadedProgram,
+    urgency: Urgency,
+    run: number,
+    outcome: string,
+  ): Promise<Failure | undefined> {
+    const search = (): Promise<Failure> => this.grader(0).callJson<Failure>('cause', run, outcome);
+    if (this.graders[0]?.options === program.options) return search();
+
+    // The worker has loaded another program. After a grading in the foreground, this means that the verdict is out of
+    // date. After a grading in the background, an older grading may have resumed.
+    if (urgency === 'foreground') return undefined;
+    return this.jobs.run(urgency, async (turn) => {
+      await this.loadProgram(program);
+      turn.throwIfAborted();
+      return search();
+    });
   }
 
   /**
@@ -505,6 +501,11 @@ export class WorkerPool {
     }
   }
 
+  /** Abandons the search for data races, if one is running. */
+  stopFindingRaces(): void {
+    if (this.findingRaces) this.terminateRaceWorker();
+  }
+
   private terminateRaceWorker(): void {
     this.raceWorker?.client.terminate();
     this.raceWorker = undefined;
@@ -522,7 +523,7 @@ export class WorkerPool {
   async warmUp(files: Files, lab: string, raft: string, lang: string): Promise<void> {
     try {
       const { wasm, options } = await this.build(files, lab, raft, lang);
-      if (!this.running) await this.grader(0).open({ ...options, seeds: 1 }, wasm);
+      if (this.jobs.idle) await this.grader(0).open({ ...options, seeds: 1 }, wasm);
     } catch (e) {
       if (!(e instanceof CancelledError || e instanceof GraderError)) throw e;
     }
@@ -533,22 +534,21 @@ export class WorkerPool {
    * started yet.
    */
   async precompile(files: Files, lab: string, raft: string): Promise<void> {
-    if (!this.compiler || this.running) return;
+    if (!this.builder.started || this.running) return;
 
     // Errors are ignored here, because the learner sees them when running the tests.
-    await this.compile(files, lab, raft, silentListener).catch(() => undefined);
+    await this.builder.build(files, lab, raft).catch(ignore);
   }
 
   /** Cancels the running compilation and tests by terminating their workers. Pending calls throw CancelledError. */
   cancel(): void {
-    this.cancelCount++;
     for (const worker of this.graders) worker.client.terminate();
     this.graders.length = 0;
-    this.compiler?.terminate();
-    this.compiler = undefined;
+    this.builder.cancel();
   }
 
   close(): void {
+    this.jobs.cancelAll();
     this.cancel();
     this.editorWorker.client.terminate();
     this.reviewWorker?.client.terminate();

@@ -1,0 +1,165 @@
+// Compiles the learner's files to WebAssembly. The editor's worker plans the commands, and the compiler's worker runs
+// them.
+
+import type { BuildCommand, Files } from '../grader/api.ts';
+import type { GraderWorker } from '../grader/grader.ts';
+import {
+  type CompilerAssets,
+  type EditorAssets,
+  loadCompilerAssets,
+  loadPack,
+  type ProgressCallback,
+} from '../grader/load.ts';
+import { CancelledError, CompileError, WorkerClient } from '../grader/workerClient.ts';
+
+export interface BuildListener {
+  onPhase(phase: 'download' | 'check' | 'compile'): void;
+  onProgress(done: number, total: number): void;
+}
+
+/** A compiled program. `hash` is its SHA-256, which is absent if the browser doesn't offer to compute it. */
+export interface Build {
+  wasm: Uint8Array;
+  hash?: string;
+}
+
+/** The number of builds to keep. Two allow for the code as typed, and the same code after gofmt. */
+const KEPT_BUILDS = 2;
+
+export class Builder {
+  private readonly assets: EditorAssets;
+  private readonly editorWorker: GraderWorker;
+  private compiler: WorkerClient | undefined;
+  private compilerAssets: Promise<CompilerAssets> | undefined;
+  /** The packs (archives of precompiled packages) that were downloaded on demand, by name. */
+  private readonly extraPacks = new Map<string, Uint8Array>();
+  private compilerReady: Promise<unknown> = Promise.resolve();
+  /** The number of calls to `cancel`. If it changes while a compilation is waiting, that compilation stops. */
+  private cancelCount = 0;
+  /** The most recent builds, oldest first, including unfinished ones. `source` is the JSON of a build's input. */
+  private recent: { source: string; build: Promise<Build>; listener: BuildListener | undefined }[] = [];
+
+  constructor(assets: EditorAssets, editorWorker: GraderWorker) {
+    this.assets = assets;
+    this.editorWorker = editorWorker;
+  }
+
+  /** Whether the compiler's worker exists. */
+  get started(): boolean {
+    return this.compiler !== undefined;
+  }
+
+  /** Downloads the compiler and the linker. Later calls reuse the download, unless it failed. */
+  loadCompiler(progress: ProgressCallback): Promise<CompilerAssets> {
+    this.compilerAssets ??= loadCompilerAssets(this.assets, progress).catch((e: unknown) => {
+      this.compilerAssets = undefined;
+      throw e;
+    });
+    return this.compilerAssets;
+  }
+
+  /**
+   * Compiles the files for a lab. If `raft` is "reference", a service is built on the grader's Raft instead of the
+   * learner's. Throws a GraderError with the errors if the code does not compile.
+   *
+   * The tests and the live cluster ask for the same code, so a call may share the build of an earlier call.
+   */
+  build(files: Files, lab: string, raft: string, listener?: BuildListener): Promise<Build> {
+    const source = JSON.stringify([files, lab, raft]);
+    const earlier = this.recent.find((entry) => entry.source === source);
+    if (earlier) {
+      earlier.listener = listener ?? earlier.listener;
+      listener?.onPhase('compile');
+      return earlier.build;
+    }
+
+    const currentListener = (): BuildListener | undefined =>
+      this.recent.find((entry) => entry.source === source)?.listener ?? listener;
+    const build = this.compile(files, lab, raft, {
+      onPhase: (phase) => currentListener()?.onPhase(phase),
+      onProgress: (done, total) => currentListener()?.onProgress(done, total),
+    }).then(withHash);
+
+    this.recent = [...this.recent, { source, build, listener }].slice(-KEPT_BUILDS);
+    build.catch(() => (this.recent = this.recent.filter((entry) => entry.build !== build)));
+    return build;
+  }
+
+  /** Terminates the compiler's worker. Unfinished builds throw CancelledError. */
+  cancel(): void {
+    this.cancelCount++;
+    this.recent = [];
+    this.compiler?.terminate();
+    this.compiler = undefined;
+  }
+
+  private async startCompiler(tools: CompilerAssets): Promise<WorkerClient> {
+    if (!this.compiler) {
+      this.compiler = new WorkerClient(
+        new Worker(new URL('./compiler-worker.ts', import.meta.url), { type: 'module', name: 'compiler' }),
+      );
+      const packs = { ...tools.packs, ...Object.fromEntries(this.extraPacks) };
+      this.compilerReady = this.compiler.call({
+        op: 'start',
+        manifest: this.assets.manifest,
+        tools: tools.tools,
+        packs,
+      });
+    }
+
+    await this.compilerReady;
+    return this.compiler;
+  }
+
+  private async compile(
+    files: Files,
+    lab: string,
+    raft: string,
+    listener: BuildListener,
+  ): Promise<Uint8Array> {
+    const { cancelCount } = this;
+    listener.onPhase('download');
+    const tools = await this.loadCompiler(listener.onProgress);
+
+    listener.onPhase('check');
+    const { commands } = await this.editorWorker.callObject<{ commands: BuildCommand[] }>(
+      'plan',
+      JSON.stringify(files),
+      lab,
+      raft,
+    );
+    if (cancelCount !== this.cancelCount) throw new CancelledError('ended');
+
+    const compiler = await this.startCompiler(tools);
+    // Rarely used Go packages are in separate archives, called packs. Download the missing packs that the last
+    // command, the linker, needs.
+    for (const importPath of commands.at(-1)!.imports) {
+      const pack = this.assets.manifest.objects[importPath]?.file;
+      if (pack && !(pack in tools.packs) && !this.extraPacks.has(pack)) {
+        listener.onPhase('download');
+        const bytes = await loadPack(this.assets, pack, listener.onProgress);
+        this.extraPacks.set(pack, bytes);
+        await compiler.call({ op: 'pack', name: pack, bytes });
+      }
+    }
+
+    listener.onPhase('compile');
+    try {
+      return await compiler.call<Uint8Array>({ op: 'build', commands }, (p) =>
+        listener.onProgress(p.done, p.total),
+      );
+    } catch (e) {
+      // The 'explain' call parses the compiler's output, and throws a GraderError with the errors' positions.
+      if (e instanceof CompileError) await this.editorWorker.callJson('explain', e.output);
+      throw e;
+    }
+  }
+}
+
+/** Hashes a module with the browser's native code, which is much faster than the grader's. That requires HTTPS. */
+async function withHash(wasm: Uint8Array): Promise<Build> {
+  if (!crypto.subtle) return { wasm };
+
+  const sum = new Uint8Array(await crypto.subtle.digest('SHA-256', wasm as Uint8Array<ArrayBuffer>));
+  return { wasm, hash: Array.from(sum, (b) => b.toString(16).padStart(2, '0')).join('') };
+}
