@@ -18,6 +18,7 @@
   import { codeMessages } from '../workbench/messages.ts';
   import Races from '../workbench/Races.svelte';
   import DraftMenu from './DraftMenu.svelte';
+  import EarlierTests from './EarlierTests.svelte';
   import ExamSummary from './ExamSummary.svelte';
   import ExerciseText from './ExerciseText.svelte';
   import ExerciseVerdict from './ExerciseVerdict.svelte';
@@ -101,7 +102,7 @@
   // After a passed check, the cluster plays a scenario that shows the fix. The race detector would delay that
   // scenario, so start the detector only once the scenario is loaded.
   $effect(() => {
-    if (passed && (pageState.interactiveRunner || noSuccessScenario))
+    if (passed && lastCheck?.result && (pageState.interactiveRunner || noSuccessScenario))
       untrack(() => grading.findRaces(grading.verdict!));
   });
 
@@ -329,6 +330,7 @@
       {#if pageState.notice}
         <p class="told">{pageState.notice}</p>
       {/if}
+      <EarlierTests {lang} {pageState} />
       {#if lastCheck?.blamed}
         {@const { blamed } = lastCheck}
         <ExerciseVerdict
