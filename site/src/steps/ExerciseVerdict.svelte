@@ -5,7 +5,9 @@
   import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
   import { simplifyMessage } from '../player/simplifyMessage.ts';
   import type { Blame } from './blame.ts';
+  import { checkMessages } from './checkMessages.ts';
   import type { Exercise } from './exercises.ts';
+  import FailureMessage from './FailureMessage.svelte';
   import { exerciseMessages } from './messages.ts';
 
   interface Props {
@@ -43,6 +45,7 @@
   );
   const blamedExercises = $derived([exercise, alternative].filter((s) => s !== undefined));
   const headline = $derived.by(() => {
+    if (blamed.provisional && !unwritten) return checkMessages(lang).ownTestFails(currentNumber);
     if (!exercise && suspects[0]) return t.lookAt(suspects[0].number);
     if (!exercise) return searching ? t.searching : t.fails;
     if (unwritten) return t.unwritten(exercise.number);
@@ -52,11 +55,6 @@
   });
   /** Whether the failure comes from a unit test of a single function, rather than from a running cluster. */
   const fromUnitTest = $derived(kind === 'wrong' || blamed.shared);
-  /**
-   * The description of the failure's cause. It is shown only if the grader identified a faulty line. Without a line,
-   * the description may be about code that is correct.
-   */
-  const cause = $derived(lines.length > 0 ? failure.cause?.what : undefined);
   /** The failure's hints. They assume a complete Raft, so they are offered only in exams. */
   const hints = $derived(currentNumber === 0 && !fromUnitTest && !unwritten ? (failure.hints ?? []) : []);
   let shownHintCount = $state(0);
@@ -72,10 +70,7 @@
   {#if unwritten}
     <p>{t.writeIt(exercise!.number)}</p>
   {:else}
-    <p>
-      {fromUnitTest ? t.tried : ''}{simplifyMessage(failure.message[lang])}
-      {cause ? simplifyMessage(cause[lang]) : ''}
-    </p>
+    <FailureMessage {lang} {blamed} />
   {/if}
   {#if lines.length > 0 && !stale}
     <p class="line">
@@ -104,7 +99,7 @@
         <b>{alternative ? t.ruleOf(s.number) : t.rule}</b>{@html renderInlineMarkdown(s.rule)}
       </p>
     {/each}
-  {:else if !exercise && !searching}
+  {:else if !exercise && !searching && !blamed.provisional}
     <p class="rule">{currentNumber === 0 ? t.unsureInExam : t.unsure}</p>
   {/if}
   {#each hints.slice(0, shownHintCount) as hint, i (i)}

@@ -6,9 +6,8 @@
 // Each request includes the exercises, so that the grader's WebAssembly module doesn't have to contain the exercises
 // and their solutions.
 import type { BlameAnswer, BlameQuestion, Failure, Files } from '../grader/api.ts';
-import { simplifyMessage } from '../player/simplifyMessage.ts';
+import type { Verdict } from '../workbench/workerPool.ts';
 import type { Exercise, ExerciseSet } from './exercises.ts';
-import { exerciseMessages } from './messages.ts';
 
 /** A failed run of a test. */
 export interface FailedRun {
@@ -32,8 +31,10 @@ export interface Blame {
   exercise?: Exercise;
   /** Whether the exercise is not written yet, certainly wrong, or only probably wrong. */
   kind: BlameAnswer['kind'];
-  /** Set if a unit test failed in a function that contains the code of two exercises. */
-  shared?: true;
+  /** If a unit test failed in a function that contains the code of two exercises, the numbers of both. */
+  shared?: [number, number];
+  /** Set until the earlier exercises' tests have run. They may reveal that the mistake is in one of those exercises. */
+  provisional?: true;
   /** The lines of the exercise's code that the failure points to. */
   lines: BlameAnswer['lines'];
 }
@@ -50,6 +51,11 @@ export interface FailedCheck {
    */
   explained?: Failure;
 }
+
+export const failedRuns = ({ runs, outcomes }: Verdict): FailedRun[] =>
+  outcomes.flatMap(({ failure }, index) =>
+    failure ? [{ index, failure, test: `${runs[index]!.part}/${runs[index]!.test}` }] : [],
+  );
 
 /** Drops a failure's events and hints, which are long and don't help to identify the exercise. */
 const trimFailure = ({ message, code, cause }: Failure) => ({ message, code, cause });
@@ -69,21 +75,14 @@ export function fromBlameAnswer({ steps, failed, explained }: FailedCheck, answe
   const { kind, lines, shared } = answer;
   const exercise = steps[answer.step - 1];
   const failure = answer.byCause ? explained! : failed[answer.shown]!.failure;
-  const blamed = {
+  return {
     failure,
     cluster: failed[answer.cluster],
     kind,
     lines,
     ...(exercise && { exercise: exercise }),
+    ...(shared && { shared }),
   };
-  if (!shared) return blamed;
-
-  // Two exercises share the failing function, so the message asks the learner to check both.
-  const message = {
-    en: exerciseMessages('en').checkBoth(simplifyMessage(failure.message.en), ...shared),
-    zh: exerciseMessages('zh').checkBoth(simplifyMessage(failure.message.zh), ...shared),
-  };
-  return { ...blamed, failure: { ...failure, message }, shared: true };
 }
 
 /**

@@ -4,8 +4,9 @@
 // - An exercise (a "step" to learners) asks for the code in one gap: the lines between "// STEP n:" and "// END n".
 //   exercises.ts defines the data, folder.ts assembles the files, and gapExtension.ts adapts the editor.
 // - An exam follows each chapter of exercises, and runs the Raft lab's tests. An item is an exercise or an exam.
-// - A check runs the tests of the open item and of all earlier exercises. If it fails, blame.ts determines which
-//   exercise contains the mistake.
+// - A check runs the tests of the open item and of all earlier exercises. An exercise's own tests give a first
+//   verdict, and the others follow in the background (backgroundTests.svelte.ts). If a check fails, blame.ts
+//   determines which exercise contains the mistake.
 // - A draft is one stored copy of the learner's files.
 // - A scenario (scenarios.ts) is a script for the live cluster. An exercise opens with a scenario that shows its
 //   problem. After a passed check, the learner plays the success scenario, in which the same situation ends well.
@@ -29,10 +30,13 @@ import { Drafts } from '../workbench/drafts.svelte.ts';
 import { FolderError, fromZip, toZip } from '../workbench/folder.ts';
 import { codeMessages } from '../workbench/messages.ts';
 import { Workbench } from '../workbench/workbench.svelte.ts';
+import type { Verdict } from '../workbench/workerPool.ts';
+import { BackgroundTests, selectTests } from './backgroundTests.svelte.ts';
 import {
   type Blame,
   type FailedCheck,
   type FailedRun,
+  failedRuns,
   findSuspects,
   fromBlameAnswer,
   toBlameQuestion,
@@ -52,8 +56,20 @@ import { EXAM_SCENARIOS, EXERCISE_SCENARIOS, FINALE_SCENARIO, IDLE_SCENARIO } fr
 
 /** The callbacks with which ExercisePageState brings parts of the page into view. */
 export interface Layout {
-  showPane(pane: 'text' | 'cluster'): void;
+  showPane(pane: 'text' | 'write' | 'cluster'): void;
   showResult(): void;
+}
+
+/** The URL's fragment that leads to the next lesson once the open exercise's pass is recorded. */
+const LESSON_FRAGMENT = 'next-lesson';
+
+/** The item and the code at the start of a check. */
+interface CheckedCode {
+  item: CourseItem;
+  exercise: Exercise;
+  files: Files;
+  /** Whether the code comes from a share link. Checking such code finishes no exercise. */
+  isShared: boolean;
 }
 
 /** The result of a check. */
@@ -64,13 +80,14 @@ interface CheckResult {
   blamed?: Blame;
   /** Whether the search for the failure's cause is still running. */
   searching?: boolean;
-  /** The grader's result. It is set only if the check passed. */
+  /** The grader's result. It is set only when all of the check's tests have passed. */
   result?: Result;
 }
 
 export class ExercisePageState {
   readonly drafts: Drafts;
   readonly workbench: Workbench;
+  readonly background: BackgroundTests;
   /** The exercises and exams, in order. */
   readonly items: CourseItem[];
   readonly lastItem: CourseItem;
@@ -90,6 +107,8 @@ export class ExercisePageState {
   /** The result of the most recent check of the open item. */
   lastCheck = $state.raw<CheckResult>();
 
+  /** Whether the cluster pane plays the exercise's recording, and leaves the learner's code uncompiled. */
+  private staysOnRecording = $state(false);
   private readonly lang: Lang;
   private readonly t: ReturnType<typeof exerciseMessages>;
   private readonly exerciseSet: ExerciseSet;
@@ -120,8 +139,14 @@ export class ExercisePageState {
       showError: (text) => (this.notice = text),
       goTo: (file, line, focus) => this.goTo(file, line, focus),
       applyEdits: (edits) => this.applyEdits(edits),
+      onPause: () => void this.prepareCheck(),
       hasLiveCluster: true,
     });
+    this.background = new BackgroundTests(
+      lang,
+      exerciseSet.steps,
+      () => this.workbench.downloads.workerPool!,
+    );
   }
 
   // The open exercise or exam
@@ -151,8 +176,11 @@ export class ExercisePageState {
     if (item === this.lastItem) return { label: this.t.finale, href: '#finale' };
 
     const following = curriculum[curriculum.indexOf(item) + 1];
-    if (following?.kind === 'lesson' && nextItem(curriculum, this.doneIds, item) === following)
-      return following;
+    // Opening a lesson unloads this page. That would end the tests which must pass before the exercise is recorded.
+    const mustWait = this.passed && this.background.pending.length > 0;
+    const doneIds = mustWait ? new Set([...this.doneIds, ...item.ids]) : this.doneIds;
+    if (following?.kind === 'lesson' && nextItem(curriculum, doneIds, item) === following)
+      return mustWait ? { label: following.label, href: `#${LESSON_FRAGMENT}` } : following;
 
     const { label, name } = items[items.indexOf(item) + 1]!;
     return { label, href: `#${name}` };
@@ -225,9 +253,12 @@ export class ExercisePageState {
     this.isExam ? IDLE_SCENARIO : EXERCISE_SCENARIOS[this.item.name]!.problem,
   );
   /** The recording to play until the learner's code is compiled. Exams have none. */
-  readonly preview = $derived.by(() =>
-    this.isExam ? undefined : { scenario: this.problemScenario, url: recordingUrl(this.item.name) },
-  );
+  readonly preview = $derived.by(() => {
+    if (this.isExam) return undefined;
+
+    const onrun = this.staysOnRecording ? () => (this.staysOnRecording = false) : undefined;
+    return { scenario: this.problemScenario, url: recordingUrl(this.item.name), onrun };
+  });
   /** The scenario that plays after a passed check. The last exam has none. */
   private readonly successScenario = $derived.by(() =>
     this.isExam ? EXAM_SCENARIOS[this.item.name] : EXERCISE_SCENARIOS[this.item.name]!.repaired,
@@ -303,6 +334,8 @@ export class ExercisePageState {
 
     this.notice = this.drafts.sharedFiles ? this.t.added : '';
     this.drafts.write(file, text);
+    this.staysOnRecording = false;
+    this.stopOutdatedWork();
   }
 
   /** Applies a quick fix. If the fix edits several files, only the first file is changed. */
@@ -343,6 +376,7 @@ export class ExercisePageState {
   /** Opens the item that the URL's fragment names, or the shared code that the fragment contains. */
   async openFromUrl(): Promise<void> {
     const hash = location.hash.slice(1);
+    if (hash === LESSON_FRAGMENT && this.passed) return this.openNextLesson();
     this.openNamed(hash);
 
     try {
@@ -355,6 +389,16 @@ export class ExercisePageState {
       const tooLarge = e instanceof FolderError && e.code === 'too-large';
       this.notice = tooLarge ? this.t.largeLink(LINK_LIMIT) : this.t.badLink;
     }
+  }
+
+  private async openNextLesson(): Promise<void> {
+    const { item } = this;
+    history.replaceState(null, '', `#${item.name}`);
+    await this.background.waitBeforeLeaving();
+    // The check records its pass in a callback of the same verdict, so let all such callbacks run first.
+    setTimeout(() => {
+      if (item === this.item && this.lastCheck?.result) location.assign(this.nextLink.href);
+    });
   }
 
   /** Opens the item with the given name, or the finale. An unknown name opens the learner's next unfinished item. */
@@ -376,6 +420,11 @@ export class ExercisePageState {
     this.readDraft();
     workbench.highlight(undefined, false);
     this.showGap(exercise);
+
+    // An exercise opens with its recording, which needs no build. The learner's code replaces it after the first edit.
+    this.stopOutdatedWork();
+    this.staysOnRecording = !this.isExam && isUntouched(exercise, drafts.files);
+    if (!this.isExam) workbench.controller?.clear();
 
     const repaired = (this.isDone(item) || drafts.sharedFiles) && !isUntouched(exercise, drafts.files);
     this.scenarioRequest =
@@ -479,55 +528,123 @@ export class ExercisePageState {
       : [],
   );
 
+  /** The files that a check formats. Code from a share link has none, because an edit would make it a new draft. */
+  private readonly filesToFormat = $derived.by(() => {
+    const { files, sharedFiles } = this.drafts;
+    const written = sharedFiles ? [] : this.exercisesSoFar.filter((s) => !isUntouched(s, files));
+    return [...new Set(written.map((s) => s.file))];
+  });
+
+  /** Does the first part of the next check in advance, while the learner pauses. */
+  private async prepareCheck(): Promise<void> {
+    const { workbench, drafts, exercise } = this;
+    if (this.isExam) return workbench.precompile();
+    if (this.staysOnRecording || !workbench.downloads.compilerReady) return;
+
+    const { files } = drafts;
+    const formatted = await workbench.formattedCopy(this.filesToFormat);
+    const isChecked = workbench.grading.phase !== '' || this.checkIsCurrent;
+    if (files === drafts.files && !isChecked) this.background.rehearse(exercise, formatted);
+  }
+
+  private stopOutdatedWork(): void {
+    this.background.stopOutdated();
+    this.workbench.downloads.workerPool?.stopFindingRaces();
+  }
+
   /** Handles the "Check" button: formats the learner's code, runs the tests and shows the result. */
   private async check(): Promise<void> {
     const { workbench, drafts } = this;
     const { grading } = workbench;
     if (!workbench.downloads.workerPool || grading.phase) return;
 
-    // Don't format code from a share link, because any edit would save that code as a new draft.
-    const written = drafts.sharedFiles
-      ? []
-      : this.exercisesSoFar.filter((s) => !isUntouched(s, drafts.files));
-    await workbench.formatFiles([...new Set(written.map((s) => s.file))]);
+    this.staysOnRecording = false;
+    await workbench.formatFiles(this.filesToFormat);
     if (grading.phase) return;
 
     // Remember the files and the item, because the learner may edit or open another item while the tests run.
-    const { files, sharedFiles } = drafts;
-    const { item } = this;
+    const { item, exercise, isExam } = this;
+    const checked = { item, exercise, files: drafts.files, isShared: drafts.sharedFiles !== undefined };
     this.notice = '';
     this.lastCheck = undefined;
-    await this.runTests(files);
+    this.background.lateFailure = undefined;
+    this.background.stopOutdated();
+    await this.runTests(checked.files);
 
-    const { verdict, runs } = grading;
+    const { verdict } = grading;
     if (!verdict) return;
 
-    if (verdict.result.status === 'passed') {
-      if (!sharedFiles) this.savePass(item);
-      if (item === this.item && !this.showingFinale) await this.showPass(files, verdict.result);
-    } else if (item === this.item) {
-      const failed = verdict.outcomes.flatMap(({ failure }, index) =>
-        failure ? [{ index, failure, test: `${runs[index]!.part}/${runs[index]!.test}` }] : [],
-      );
-      const check = { files, steps: this.exerciseSet.steps, upTo: this.exercise.number, failed };
-      await this.showFailure(check).catch((e) => (this.notice = String(e)));
-    }
+    const concluded =
+      isExam || exercise.number === 1
+        ? this.conclude(checked, verdict)
+        : this.checkEarlierExercises(checked, verdict);
+    await concluded.catch((e) => (this.notice = String(e)));
   }
 
+  /** Runs the tests for which the learner waits: an exercise's own tests, or all tests of an exam. */
   private async runTests(files: Files): Promise<void> {
     const { workbench, lang, isExam, parts } = this;
 
     // An exam runs the exercises' unit tests first, because only a unit test identifies the faulty exercise for sure.
-    const tests = this.exercisesSoFar.flatMap((s) => s.tests).filter((test) => !isExam || isUnitTest(test));
-    await workbench.grade({ lang, seed: 1, lab: EXERCISE_LAB, run: `^(${tests.join('|')})$` }, { files });
+    const tests = isExam
+      ? this.exercisesSoFar.flatMap((s) => s.tests).filter(isUnitTest)
+      : this.exercise.tests;
+    await workbench.grade(selectTests(lang, tests), { files, reusesRuns: true });
 
     if (isExam && workbench.grading.verdict?.result.status === 'passed')
       await workbench.grade({ lang, seed: 1, lab: 'raft', parts }, { files });
   }
 
-  private async showPass(files: Files, result: Result): Promise<void> {
-    this.lastCheck = { files, result };
-    if (!this.checkIsCurrent) return;
+  /** Whether the page still shows the checked item. For an exercise, the code must be unchanged too. */
+  private shows({ item, files }: CheckedCode): boolean {
+    return item === this.item && !this.showingFinale && (this.isExam || files === this.drafts.files);
+  }
+
+  /** Shows the verdict of an exercise's own tests, and concludes the check when the earlier tests have run too. */
+  private async checkEarlierExercises(checked: CheckedCode, ownVerdict: Verdict): Promise<void> {
+    const { exercise, files } = checked;
+    const { grading } = this.workbench;
+    const ownTestsPassed = ownVerdict.result.status === 'passed';
+    if (!ownTestsPassed && !this.shows(checked)) return;
+
+    const finished = this.background.finishCheck(exercise, files, ownTestsPassed);
+    const shown = ownTestsPassed ? this.showPass(checked) : this.showFailure(checked, ownVerdict, true);
+    const [verdict] = await Promise.all([finished, shown]).catch((e: unknown) => {
+      if (grading.verdict === ownVerdict) this.lastCheck = undefined;
+      throw e;
+    });
+    if (!verdict) return;
+
+    // If the learner has started another check meanwhile, that check keeps the screen.
+    if (grading.verdict === ownVerdict) grading.verdict = verdict;
+    if (verdict.result.status !== 'passed' && verdict === grading.verdict && this.shows(checked))
+      this.lastCheck = ownTestsPassed ? undefined : { ...this.lastCheck!, searching: true };
+    if (ownTestsPassed && verdict.result.status !== 'passed') {
+      const blamed = await this.blame(this.failedCheck(checked, verdict));
+      this.background.lateFailure = { exercise, files, blamed };
+      if (this.shows(checked)) this.layout.showPane('write');
+    }
+    await this.conclude(checked, verdict);
+  }
+
+  /** Records and shows the verdict of all of a check's tests. */
+  private async conclude(checked: CheckedCode, verdict: Verdict): Promise<void> {
+    if (verdict.result.status !== 'passed') return this.showFailure(checked, verdict);
+
+    if (!checked.isShared) {
+      this.savePass(checked.item);
+      this.background.stopCovered(checked.exercise.number);
+    }
+    if (verdict === this.workbench.grading.verdict) await this.showPass(checked, verdict.result);
+  }
+
+  /** Shows a passed check. Without `result`, only the exercise's own tests have passed so far. */
+  private async showPass(checked: CheckedCode, result?: Result): Promise<void> {
+    if (!this.shows(checked)) return;
+
+    const wasShown = this.passed;
+    this.lastCheck = { files: checked.files, ...(result && { result }) };
+    if (wasShown || !this.checkIsCurrent) return;
 
     this.workbench.highlight(undefined, false);
     if (this.successScenario) {
@@ -541,36 +658,43 @@ export class ExercisePageState {
 
   /**
    * Shows a failed check and the exercise to blame. The result appears immediately, and is refined when the search for
-   * the cause ends.
+   * the cause ends. If `provisional` is set, only the exercise's own tests have run, and the search waits for the rest.
    */
-  private async showFailure(check: FailedCheck): Promise<void> {
-    const { files } = check;
-    const { item } = this;
-    const { verdict } = this.workbench.grading;
-    const blamed = await this.blame(check);
+  private async showFailure(checked: CheckedCode, verdict: Verdict, provisional = false): Promise<void> {
+    const { files } = checked;
+    const check = this.failedCheck(checked, verdict);
+    const blamed: Blame = { ...(await this.blame(check)), ...(provisional && { provisional }) };
     // Meanwhile, the learner may have opened another item or started another check.
-    if (this.showingFinale || item !== this.item || verdict !== this.workbench.grading.verdict) return;
+    if (!this.shows(checked) || verdict !== this.workbench.grading.verdict) return;
 
     if (this.scenarioRequest?.interactive)
       this.scenarioRequest = { scenario: this.problemScenario, interactive: false };
 
-    const run = blamed.cluster;
+    const run = provisional ? undefined : blamed.cluster;
+    const shownBefore = this.lastCheck?.blamed;
     const preliminary = { files, blamed, searching: run !== undefined };
     this.lastCheck = preliminary;
     // The result card takes space from the editor, so wait for the new layout before scrolling to the mistake.
     await tick();
     if (this.lastCheck !== preliminary) return;
 
-    this.markMistake(blamed);
-    this.layout.showResult();
+    // Leave the cursor alone if the provisional verdict has already put it there.
+    if (!shownBefore || shownBefore.exercise !== blamed.exercise) {
+      this.markMistake(blamed);
+      this.layout.showResult();
+    }
     if (!run) return;
 
-    const explained = (await verdict!.withCause(run.index)) ?? run.failure;
+    const explained = (await verdict.withCause(run.index)) ?? run.failure;
     const withCause = await this.blame({ ...check, explained });
     if (this.lastCheck !== preliminary) return;
 
     this.lastCheck = { files, blamed: withCause };
     if (withCause.lines.length > 0) this.markMistake(withCause);
+  }
+
+  private failedCheck({ exercise, files }: CheckedCode, verdict: Verdict): FailedCheck {
+    return { files, steps: this.exerciseSet.steps, upTo: exercise.number, failed: failedRuns(verdict) };
   }
 
   private async blame(check: FailedCheck): Promise<Blame> {

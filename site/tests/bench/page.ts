@@ -7,7 +7,7 @@ import { type BrowserContext, chromium, type Page } from 'playwright-core';
 import { serve } from '../../scripts/serve.mjs';
 import { EXECUTABLE, FLAGS } from '../browser/browser.ts';
 import { readFolder, root, storeFolder, waitForCompiler } from '../browser/coding.ts';
-import { recordFirstMovement } from '../browser/steps.ts';
+import { exercisePage, recordFirstMovement } from '../browser/steps.ts';
 
 const correct = readFolder(`${root}grader/testdata/correct`);
 const lines = Object.entries(correct)
@@ -73,7 +73,7 @@ await visit(emptyProfile, 'allow', async (page) => {
   const moved = await page.locator('html[data-moved]').getAttribute('data-moved');
   printRow('step 1, first visit: the recording moves', s(Number(moved) / 1000), 'at most 2 s');
 
-  await page.locator('.program-stage').waitFor();
+  await exercisePage(page).scene();
   printRow(
     'step 1, first visit: the learner’s code runs',
     s((await page.evaluate(() => performance.now())) / 1000),

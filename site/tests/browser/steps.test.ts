@@ -254,6 +254,75 @@ describe('a learner on a laptop', () => {
       .waitFor();
   });
 
+  test('an exercise stays on its recording until the first edit', async () => {
+    await steps.write(ownSolution);
+    await steps.scene();
+    await steps.open('timer');
+    await page.locator('.recorded-stage').getByRole('button', { name: 'Run your code' }).waitFor();
+    assert.equal(await page.locator('.live').getAttribute('data-busy'), 'false');
+
+    await steps.write('// soon');
+    await page.locator('.live[data-current=true] .program-stage').waitFor();
+  });
+
+  test('the learner can go on after the first verdict, and the pass or a late failure follows', async () => {
+    const { steps: all } = await loadExercises('en', true);
+    const ticks = page.locator('.stops option', { hasText: '✓' });
+    /** Checks step 7, and opens step 8 as soon as the first verdict appears. */
+    async function checkAndGoOn(): Promise<void> {
+      await steps.open('late');
+      await steps.press('Check');
+      await page.waitForFunction(() => {
+        if (!document.querySelector('.stepper:has(.earlier-tests) .passed')) return false;
+        location.hash = 'heartbeat';
+        return true;
+      });
+    }
+
+    await steps.open('late');
+    await steps.fromWorkingCode();
+    await steps.write(all[6]!.solution);
+    await steps.open('term');
+    await steps.write(
+      all[3]!.solution.replace('rf.votedFor = nobody', 'rf.votedFor = nobody; rf.resetTimer()'),
+    );
+    await checkAndGoOn();
+    assert.match(
+      await page.locator('.late').innerText(),
+      /Step 7 isn’t finished after all.*timer should run on/s,
+    );
+    assert.equal(await ticks.count(), 0);
+
+    await page
+      .locator('.late')
+      .getByRole('link', { name: /step 4/i })
+      .click();
+    await page.locator('.cm-gap', { hasText: 'STEP 4' }).waitFor();
+    await steps.write(all[3]!.solution);
+    await page.locator('.late').waitFor({ state: 'detached' });
+
+    // A check of the unwritten step 8 interrupts the earlier tests of step 7, but must not lose the pass.
+    await checkAndGoOn();
+    await page.locator('.cm-gap', { hasText: 'STEP 8' }).waitFor();
+    await steps.check();
+    assert.equal(await verdict(), 'Step 8 isn’t written yet');
+    assert.equal(await ticks.count(), 7);
+  });
+
+  test('a wrong log is drawn in three rows', async () => {
+    await steps.open('conflict');
+    await steps.fromWorkingCode();
+    await steps.write('if index <= rf.lastIndex() {\nrf.deleteFrom(index)\n}');
+    await steps.check();
+    const rows = await page.locator('.failed .log-rows tbody tr').all();
+    assert.deepEqual(await Promise.all(rows.map((row) => row.locator('th, .sr').allTextContents())), [
+      ['Before', 'term 1', 'term 2', 'term 2'],
+      ['Expected', 'term 1', 'term 2', 'term 2'],
+      ['Yours', 'term 1', 'no entry, wrong', 'no entry, wrong'],
+    ]);
+    assert.deepEqual(await findAxeViolations(page), []);
+  });
+
   async function waitForGapInView(step: number): Promise<void> {
     for (const mark of [`STEP ${step}`, `END ${step}`])
       await page.waitForFunction((text) => {

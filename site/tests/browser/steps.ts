@@ -3,6 +3,9 @@ import type { Page } from 'playwright-core';
 import { fromZip } from '../../src/workbench/folder.ts';
 import { captureDownload } from './browser.ts';
 
+/** Matches the card with a check's verdict, once no test is running and the failure's cause is known. */
+export const FINAL_VERDICT = '.stepper:not(:has(.earlier-tests)) :is(.passed, .failed[aria-busy=false])';
+
 export function exercisePage(page: Page) {
   const press = (name: string) => page.getByRole('button', { name, exact: true }).last().click();
   const menu = () => page.getByLabel('Drafts and files').click();
@@ -25,11 +28,12 @@ export function exercisePage(page: Page) {
       await (code ? page.keyboard.insertText(code.trimEnd()) : page.keyboard.press('Delete'));
     },
 
+    /** Presses "Check", and waits until the tests of the earlier exercises have run too. */
     async check(): Promise<void> {
       const ended = await page.locator('.stepper').getAttribute('data-ended');
       await press('Check');
       await page.locator(`.stepper:not([data-ended="${ended}"])`).waitFor();
-      await page.locator('.passed, .failed[aria-busy=false]').waitFor();
+      await page.locator(FINAL_VERDICT).waitFor();
     },
 
     /**
@@ -37,8 +41,14 @@ export function exercisePage(page: Page) {
      * scripted faults and requests). For example, 'done' means that the scenario reached its end, and 'missed' means
      * that the cluster did not behave as the scenario expects.
      */
-    scene: () =>
-      page.locator('.live[data-busy=false][data-current=true] .program-stage').getAttribute('data-scene'),
+    async scene(): Promise<string | null> {
+      const stage = page.locator('.live[data-busy=false][data-current=true] .program-stage');
+      // An exercise that isn't edited yet stays on its recording.
+      const run = page.getByRole('button', { name: 'Run your code', exact: true });
+      await stage.or(run).waitFor();
+      if (await run.isVisible()) await run.click();
+      return stage.getAttribute('data-scene');
+    },
 
     /** Accepts each action that the scenario prompts for, and returns the headline of the success banner. */
     async act(): Promise<string> {

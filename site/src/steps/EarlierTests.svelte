@@ -1,0 +1,66 @@
+<script lang="ts">
+  // Shows that the tests of the earlier exercises are still running, or that one of them failed. Both can concern an
+  // exercise that the learner has already left.
+  import type { Lang } from '../base/lang.ts';
+  import { checkMessages } from './checkMessages.ts';
+  import FailureMessage from './FailureMessage.svelte';
+  import { exerciseMessages } from './messages.ts';
+  import type { ExercisePageState } from './pageState.svelte.ts';
+
+  let { lang, pageState }: { lang: Lang; pageState: ExercisePageState } = $props();
+
+  const m = $derived(checkMessages(lang));
+  const { background, drafts, item, lastCheck } = $derived(pageState);
+  const running = $derived(background.pending.at(-1));
+  const late = $derived(background.lateFailureOf(drafts.files));
+</script>
+
+{#if late}
+  {@const { exercise, blamed } = late}
+  {#if item.name === exercise.name && lastCheck?.blamed}
+    <p class="told bad late"><b>{m.failedLate(exercise.number)}</b><br>{m.earlierTestFails}</p>
+  {:else}
+    <div class="card wrong late">
+      <h2>{m.failedLate(exercise.number)}</h2>
+      <p>{m.earlierTestFails}</p>
+      <FailureMessage {lang} {blamed} />
+      <p class="links">
+        {#if blamed.exercise && blamed.exercise !== exercise}
+          {@const { name, number, title } = blamed.exercise}
+          <a href="#{name}">{exerciseMessages(lang).openStep(number, title)}</a>
+        {/if}
+        {#if item.name !== exercise.name}
+          <a href="#{exercise.name}">{m.checkAgain(exercise.number)}</a>
+        {/if}
+      </p>
+    </div>
+  {/if}
+{/if}
+{#if running}
+  <p class="earlier-tests">
+    <!-- The surrounding element is a live region, which would announce each change of the progress. -->
+    <progress value={background.progress} aria-hidden="true"></progress>
+    <span>{m.checkingEarlier(running.exercise.number)} {background.leaving ? m.leavingSoon : ''}</span>
+  </p>
+{/if}
+
+<style>
+  .earlier-tests,
+  .links {
+    display: flex;
+    gap: 0.3rem 0.8rem;
+    align-items: center;
+    font-size: var(--s1);
+  }
+  .links {
+    flex-wrap: wrap;
+  }
+  .earlier-tests {
+    margin: 0.3rem 0;
+  }
+  progress {
+    flex: none;
+    inline-size: 4rem;
+    accent-color: var(--ink);
+  }
+</style>
