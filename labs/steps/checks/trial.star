@@ -112,8 +112,8 @@ def some_entries(terms):
 
 def discarded(state): # Describes a snapshot to a learner who hasn't met snapshots yet, but must allow for them.
     return text(
-        "To save space, it has discarded its entries up to index %d, as a later step will do. So use rf.lastIndex() and rf.entry(index), not len(rf.log) and rf.log[index].",
-        "为了节省空间，它丢弃了索引 %d 及之前的条目（后面的步骤会这样做）。所以要用 rf.lastIndex() 和 rf.entry(index)，不能用 len(rf.log) 和 rf.log[index]。",
+        "To save space, it has discarded its entries up to index %d, as a later step will do. rf.lastIndex() and rf.entry(index) allow for that, but len(rf.log) and rf.log[index] don't.",
+        "为了节省空间，它丢弃了索引 %d 及之前的条目（后面的步骤会这样做）。rf.lastIndex() 和 rf.entry(index) 考虑到了这一点，len(rf.log) 和 rf.log[index] 则没有。",
         state["snapshotIndex"])
 
 def its_log(state, knows_snapshots = False):
