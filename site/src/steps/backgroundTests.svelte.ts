@@ -112,10 +112,16 @@ export class BackgroundTests {
 
   /** Returns the late failure, unless the learner has changed one of the checked exercises since. */
   lateFailureOf(files: Files): LateFailure | undefined {
-    const failure = this.lateFailure;
-    if (!failure) return undefined;
+    return this.lateFailure && this.isCurrent(this.lateFailure, files) ? this.lateFailure : undefined;
+  }
 
+  /** Stores a late failure, unless it is already out of date for the learner's current files. */
+  reportLateFailure(failure: LateFailure, files: Files): void {
+    if (this.isCurrent(failure, files)) this.lateFailure = failure;
+  }
+
+  private isCurrent(failure: LateFailure, files: Files): boolean {
     const isUnchanged = (s: Exercise): boolean => findGap(s, files)?.code === findGap(s, failure.files)?.code;
-    return this.exercises.slice(0, failure.exercise.number).every(isUnchanged) ? failure : undefined;
+    return this.exercises.slice(0, failure.exercise.number).every(isUnchanged);
   }
 }

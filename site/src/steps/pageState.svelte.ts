@@ -4,9 +4,8 @@
 // - An exercise (a "step" to learners) asks for the code in one gap: the lines between "// STEP n:" and "// END n".
 //   exercises.ts defines the data, folder.ts assembles the files, and gapExtension.ts adapts the editor.
 // - An exam follows each chapter of exercises, and runs the Raft lab's tests. An item is an exercise or an exam.
-// - A check runs the tests of the open item and of all earlier exercises. An exercise's own tests give a first
-//   verdict, and the others follow in the background (backgroundTests.svelte.ts). If a check fails, blame.ts
-//   determines which exercise contains the mistake.
+// - A check runs the tests of the open item and of all earlier exercises. checkRunner.svelte.ts describes its
+//   stages. If it fails, blame.ts determines which exercise contains the mistake.
 // - A draft is one stored copy of the learner's files.
 // - A scenario (scenarios.ts) is a script for the live cluster. An exercise opens with a scenario that shows its
 //   problem. After a passed check, the learner plays the success scenario, in which the same situation ends well.
@@ -30,24 +29,10 @@ import { Drafts } from '../workbench/drafts.svelte.ts';
 import { FolderError, fromZip, toZip } from '../workbench/folder.ts';
 import { codeMessages } from '../workbench/messages.ts';
 import { Workbench } from '../workbench/workbench.svelte.ts';
-import type { Verdict } from '../workbench/workerPool.ts';
-import { BackgroundTests, selectTests } from './backgroundTests.svelte.ts';
-import {
-  type Blame,
-  type FailedCheck,
-  type FailedRun,
-  failedRuns,
-  findSuspects,
-  fromBlameAnswer,
-  toBlameQuestion,
-} from './blame.ts';
-import {
-  CURRENT_EXERCISE_FILE,
-  EXERCISE_LAB,
-  type Exercise,
-  type ExerciseSet,
-  isUnitTest,
-} from './exercises.ts';
+import { BackgroundTests } from './backgroundTests.svelte.ts';
+import { type Blame, type FailedRun, findSuspects } from './blame.ts';
+import { CheckRunner } from './checkRunner.svelte.ts';
+import { CURRENT_EXERCISE_FILE, EXERCISE_LAB, type Exercise, type ExerciseSet } from './exercises.ts';
 import { addCodeUpTo, findGap, isUntouched, padEmptyGaps, STUBS_FILE, solvedFolder } from './folder.ts';
 import { decodeFolderLink, LINK_LIMIT } from './link.ts';
 import { exerciseMessages } from './messages.ts';
@@ -56,21 +41,12 @@ import { EXAM_SCENARIOS, EXERCISE_SCENARIOS, FINALE_SCENARIO, IDLE_SCENARIO } fr
 
 /** The callbacks with which ExercisePageState brings parts of the page into view. */
 export interface Layout {
-  showPane(pane: 'text' | 'write' | 'cluster'): void;
+  showPane(pane: 'text' | 'cluster'): void;
   showResult(): void;
 }
 
 /** The URL's fragment that leads to the next lesson once the open exercise's pass is recorded. */
 const LESSON_FRAGMENT = 'next-lesson';
-
-/** The item and the code at the start of a check. */
-interface CheckedCode {
-  item: CourseItem;
-  exercise: Exercise;
-  files: Files;
-  /** Whether the code comes from a share link. Checking such code finishes no exercise. */
-  isShared: boolean;
-}
 
 /** The result of a check. */
 interface CheckResult {
@@ -88,6 +64,7 @@ export class ExercisePageState {
   readonly drafts: Drafts;
   readonly workbench: Workbench;
   readonly background: BackgroundTests;
+  readonly exerciseSet: ExerciseSet;
   /** The exercises and exams, in order. */
   readonly items: CourseItem[];
   readonly lastItem: CourseItem;
@@ -106,12 +83,12 @@ export class ExercisePageState {
   scenarioRequest = $state.raw<ScenarioRequest>();
   /** The result of the most recent check of the open item. */
   lastCheck = $state.raw<CheckResult>();
-
   /** Whether the cluster pane plays the exercise's recording, and leaves the learner's code uncompiled. */
-  private staysOnRecording = $state(false);
+  staysOnRecording = $state(false);
+
   private readonly lang: Lang;
   private readonly t: ReturnType<typeof exerciseMessages>;
-  private readonly exerciseSet: ExerciseSet;
+  private readonly checks: CheckRunner;
   /** All lessons, exercises and exams, in order. */
   private readonly curriculum: CourseItem[];
   private readonly layout: Layout;
@@ -135,13 +112,14 @@ export class ExercisePageState {
       lang,
       source: () => ({ files: this.drafts.files, version: this.drafts.version, lab: EXERCISE_LAB, raft: '' }),
       write: (file, text) => this.write(file, text),
-      run: () => void this.check(),
+      run: () => void this.checks.run(),
       showError: (text) => (this.notice = text),
       goTo: (file, line, focus) => this.goTo(file, line, focus),
       applyEdits: (edits) => this.applyEdits(edits),
-      onPause: () => void this.prepareCheck(),
+      onPause: () => void this.checks.prepare(),
       hasLiveCluster: true,
     });
+    this.checks = new CheckRunner(this, lang, layout);
     this.background = new BackgroundTests(
       lang,
       exerciseSet.steps,
@@ -165,7 +143,7 @@ export class ExercisePageState {
     ),
   );
   /** All exercises up to and including `exercise`. */
-  private readonly exercisesSoFar = $derived.by(() => this.exerciseSet.steps.slice(0, this.exercise.number));
+  readonly exercisesSoFar = $derived.by(() => this.exerciseSet.steps.slice(0, this.exercise.number));
 
   /**
    * The label and the target of the "Next" button. The button leads to a lesson only if the learner finished the
@@ -214,7 +192,7 @@ export class ExercisePageState {
    * Records an exercise or exam as passed. The earlier exercises are recorded too, because the check also ran their
    * tests. Passing the last exam also passes the earlier exams.
    */
-  private savePass(item: CourseItem): void {
+  savePass(item: CourseItem): void {
     const { items, progress } = this;
     const upTo = items.slice(0, items.indexOf(item) + 1);
     const covered = upTo.filter((s) => s.kind === 'step' || s === item || item === this.lastItem);
@@ -249,7 +227,7 @@ export class ExercisePageState {
   // The cluster
 
   /** The scenario that the cluster plays until the learner passes the open exercise or exam. */
-  private readonly problemScenario = $derived.by(() =>
+  readonly problemScenario = $derived.by(() =>
     this.isExam ? IDLE_SCENARIO : EXERCISE_SCENARIOS[this.item.name]!.problem,
   );
   /** The recording to play until the learner's code is compiled. Exams have none. */
@@ -260,7 +238,7 @@ export class ExercisePageState {
     return { scenario: this.problemScenario, url: recordingUrl(this.item.name), onrun };
   });
   /** The scenario that plays after a passed check. The last exam has none. */
-  private readonly successScenario = $derived.by(() =>
+  readonly successScenario = $derived.by(() =>
     this.isExam ? EXAM_SCENARIOS[this.item.name] : EXERCISE_SCENARIOS[this.item.name]!.repaired,
   );
 
@@ -335,7 +313,7 @@ export class ExercisePageState {
     this.notice = this.drafts.sharedFiles ? this.t.added : '';
     this.drafts.write(file, text);
     this.staysOnRecording = false;
-    this.stopOutdatedWork();
+    this.checks.stopOutdatedWork();
   }
 
   /** Applies a quick fix. If the fix edits several files, only the first file is changed. */
@@ -422,7 +400,7 @@ export class ExercisePageState {
     this.showGap(exercise);
 
     // An exercise opens with its recording, which needs no build. The learner's code replaces it after the first edit.
-    this.stopOutdatedWork();
+    this.checks.stopOutdatedWork();
     this.staysOnRecording = !this.isExam && isUntouched(exercise, drafts.files);
     if (!this.isExam) workbench.controller?.clear();
 
@@ -527,187 +505,4 @@ export class ExercisePageState {
       ? findSuspects(this.exerciseSet, this.exercise.number, this.lastCheck.blamed)
       : [],
   );
-
-  /** The files that a check formats. Code from a share link has none, because an edit would make it a new draft. */
-  private readonly filesToFormat = $derived.by(() => {
-    const { files, sharedFiles } = this.drafts;
-    const written = sharedFiles ? [] : this.exercisesSoFar.filter((s) => !isUntouched(s, files));
-    return [...new Set(written.map((s) => s.file))];
-  });
-
-  /** Does the first part of the next check in advance, while the learner pauses. */
-  private async prepareCheck(): Promise<void> {
-    const { workbench, drafts, exercise } = this;
-    if (this.isExam) return workbench.precompile();
-    if (this.staysOnRecording || !workbench.downloads.compilerReady) return;
-
-    const { files } = drafts;
-    const formatted = await workbench.formattedCopy(this.filesToFormat);
-    const isChecked = workbench.grading.phase !== '' || this.checkIsCurrent;
-    if (files === drafts.files && !isChecked) this.background.rehearse(exercise, formatted);
-  }
-
-  private stopOutdatedWork(): void {
-    this.background.stopOutdated();
-    this.workbench.downloads.workerPool?.stopFindingRaces();
-  }
-
-  /** Handles the "Check" button: formats the learner's code, runs the tests and shows the result. */
-  private async check(): Promise<void> {
-    const { workbench, drafts } = this;
-    const { grading } = workbench;
-    if (!workbench.downloads.workerPool || grading.phase) return;
-
-    this.staysOnRecording = false;
-    await workbench.formatFiles(this.filesToFormat);
-    if (grading.phase) return;
-
-    // Remember the files and the item, because the learner may edit or open another item while the tests run.
-    const { item, exercise, isExam } = this;
-    const checked = { item, exercise, files: drafts.files, isShared: drafts.sharedFiles !== undefined };
-    this.notice = '';
-    this.lastCheck = undefined;
-    this.background.lateFailure = undefined;
-    this.background.stopOutdated();
-    await this.runTests(checked.files);
-
-    const { verdict } = grading;
-    if (!verdict) return;
-
-    const concluded =
-      isExam || exercise.number === 1
-        ? this.conclude(checked, verdict)
-        : this.checkEarlierExercises(checked, verdict);
-    await concluded.catch((e) => (this.notice = String(e)));
-  }
-
-  /** Runs the tests for which the learner waits: an exercise's own tests, or all tests of an exam. */
-  private async runTests(files: Files): Promise<void> {
-    const { workbench, lang, isExam, parts } = this;
-
-    // An exam runs the exercises' unit tests first, because only a unit test identifies the faulty exercise for sure.
-    const tests = isExam
-      ? this.exercisesSoFar.flatMap((s) => s.tests).filter(isUnitTest)
-      : this.exercise.tests;
-    await workbench.grade(selectTests(lang, tests), { files, reusesRuns: true });
-
-    if (isExam && workbench.grading.verdict?.result.status === 'passed')
-      await workbench.grade({ lang, seed: 1, lab: 'raft', parts }, { files });
-  }
-
-  /** Whether the page still shows the checked item. For an exercise, the code must be unchanged too. */
-  private shows({ item, files }: CheckedCode): boolean {
-    return item === this.item && !this.showingFinale && (this.isExam || files === this.drafts.files);
-  }
-
-  /** Shows the verdict of an exercise's own tests, and concludes the check when the earlier tests have run too. */
-  private async checkEarlierExercises(checked: CheckedCode, ownVerdict: Verdict): Promise<void> {
-    const { exercise, files } = checked;
-    const { grading } = this.workbench;
-    const ownTestsPassed = ownVerdict.result.status === 'passed';
-    if (!ownTestsPassed && !this.shows(checked)) return;
-
-    const finished = this.background.finishCheck(exercise, files, ownTestsPassed);
-    const shown = ownTestsPassed ? this.showPass(checked) : this.showFailure(checked, ownVerdict, true);
-    const [verdict] = await Promise.all([finished, shown]).catch((e: unknown) => {
-      if (grading.verdict === ownVerdict) this.lastCheck = undefined;
-      throw e;
-    });
-    if (!verdict) return;
-
-    // If the learner has started another check meanwhile, that check keeps the screen.
-    if (grading.verdict === ownVerdict) grading.verdict = verdict;
-    if (verdict.result.status !== 'passed' && verdict === grading.verdict && this.shows(checked))
-      this.lastCheck = ownTestsPassed ? undefined : { ...this.lastCheck!, searching: true };
-    if (ownTestsPassed && verdict.result.status !== 'passed') {
-      const blamed = await this.blame(this.failedCheck(checked, verdict));
-      this.background.lateFailure = { exercise, files, blamed };
-      if (this.shows(checked)) this.layout.showPane('write');
-    }
-    await this.conclude(checked, verdict);
-  }
-
-  /** Records and shows the verdict of all of a check's tests. */
-  private async conclude(checked: CheckedCode, verdict: Verdict): Promise<void> {
-    if (verdict.result.status !== 'passed') return this.showFailure(checked, verdict);
-
-    if (!checked.isShared) {
-      this.savePass(checked.item);
-      this.background.stopCovered(checked.exercise.number);
-    }
-    if (verdict === this.workbench.grading.verdict) await this.showPass(checked, verdict.result);
-  }
-
-  /** Shows a passed check. Without `result`, only the exercise's own tests have passed so far. */
-  private async showPass(checked: CheckedCode, result?: Result): Promise<void> {
-    if (!this.shows(checked)) return;
-
-    const wasShown = this.passed;
-    this.lastCheck = { files: checked.files, ...(result && { result }) };
-    if (wasShown || !this.checkIsCurrent) return;
-
-    this.workbench.highlight(undefined, false);
-    if (this.successScenario) {
-      this.scenarioRequest = { scenario: this.successScenario, interactive: true };
-      this.layout.showPane('cluster');
-    } else {
-      await tick();
-      this.layout.showResult();
-    }
-  }
-
-  /**
-   * Shows a failed check and the exercise to blame. The result appears immediately, and is refined when the search for
-   * the cause ends. If `provisional` is set, only the exercise's own tests have run, and the search waits for the rest.
-   */
-  private async showFailure(checked: CheckedCode, verdict: Verdict, provisional = false): Promise<void> {
-    const { files } = checked;
-    const check = this.failedCheck(checked, verdict);
-    const blamed: Blame = { ...(await this.blame(check)), ...(provisional && { provisional }) };
-    // Meanwhile, the learner may have opened another item or started another check.
-    if (!this.shows(checked) || verdict !== this.workbench.grading.verdict) return;
-
-    if (this.scenarioRequest?.interactive)
-      this.scenarioRequest = { scenario: this.problemScenario, interactive: false };
-
-    const run = provisional ? undefined : blamed.cluster;
-    const shownBefore = this.lastCheck?.blamed;
-    const preliminary = { files, blamed, searching: run !== undefined };
-    this.lastCheck = preliminary;
-    // The result card takes space from the editor, so wait for the new layout before scrolling to the mistake.
-    await tick();
-    if (this.lastCheck !== preliminary) return;
-
-    // Leave the cursor alone if the provisional verdict has already put it there.
-    if (!shownBefore || shownBefore.exercise !== blamed.exercise) {
-      this.markMistake(blamed);
-      this.layout.showResult();
-    }
-    if (!run) return;
-
-    const explained = (await verdict.withCause(run.index)) ?? run.failure;
-    const withCause = await this.blame({ ...check, explained });
-    if (this.lastCheck !== preliminary) return;
-
-    this.lastCheck = { files, blamed: withCause };
-    if (withCause.lines.length > 0) this.markMistake(withCause);
-  }
-
-  private failedCheck({ exercise, files }: CheckedCode, verdict: Verdict): FailedCheck {
-    return { files, steps: this.exerciseSet.steps, upTo: exercise.number, failed: failedRuns(verdict) };
-  }
-
-  private async blame(check: FailedCheck): Promise<Blame> {
-    return fromBlameAnswer(check, await this.workbench.downloads.workerPool!.blame(toBlameQuestion(check)));
-  }
-
-  /** Opens the blamed or most likely exercise in the editor, and highlights the lines that the failure points to. */
-  private markMistake(blamed: Blame): void {
-    const exercise = blamed.exercise ?? this.suspects[0];
-    if (!exercise || !this.checkIsCurrent) return;
-
-    const spans = blamed.lines.map(({ line }) => ({ file: exercise.file, from: line, to: line }));
-    this.workbench.highlight(spans[0] && { spans, notes: [], main: spans[0], isError: true }, false);
-    this.showGap(exercise, false, spans[0]?.from);
-  }
 }

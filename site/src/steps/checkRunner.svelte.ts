@@ -1,0 +1,229 @@
+// Runs the checks of the exercise page, and shows their results. The check of an exercise has two stages:
+//
+// 1. The exercise's own tests run while the learner waits. Their verdict appears at once.
+// 2. The tests of all earlier exercises run in the background, and the learner may go on meanwhile. Their end decides
+//    the check: it records the pass, or determines which exercise contains the mistake.
+//
+// The check of an exam has only one stage, which runs all of its tests.
+
+import { tick } from 'svelte';
+import type { Lang } from '../base/lang.ts';
+import type { Files, Result } from '../grader/api.ts';
+import type { CourseItem } from '../lesson/curriculum.ts';
+import type { Verdict } from '../workbench/workerPool.ts';
+import { selectTests } from './backgroundTests.svelte.ts';
+import { type Blame, type FailedCheck, failedRuns, fromBlameAnswer, toBlameQuestion } from './blame.ts';
+import { type Exercise, isUnitTest } from './exercises.ts';
+import { isUntouched } from './folder.ts';
+import type { ExercisePageState, Layout } from './pageState.svelte.ts';
+
+/** The item and the code at the start of a check. */
+interface CheckedCode {
+  item: CourseItem;
+  exercise: Exercise;
+  files: Files;
+  /** Whether the code comes from a share link. Checking such code finishes no exercise. */
+  isShared: boolean;
+}
+
+export class CheckRunner {
+  private readonly page: ExercisePageState;
+  private readonly lang: Lang;
+  private readonly layout: Layout;
+
+  constructor(page: ExercisePageState, lang: Lang, layout: Layout) {
+    this.page = page;
+    this.lang = lang;
+    this.layout = layout;
+  }
+
+  /** The files that a check formats. Code from a share link has none, because an edit would make it a new draft. */
+  private readonly filesToFormat = $derived.by(() => {
+    const { files, sharedFiles } = this.page.drafts;
+    const written = sharedFiles ? [] : this.page.exercisesSoFar.filter((s) => !isUntouched(s, files));
+    return [...new Set(written.map((s) => s.file))];
+  });
+
+  /** Does the first part of the next check in advance, while the learner pauses. */
+  async prepare(): Promise<void> {
+    const { workbench, drafts, exercise } = this.page;
+    if (this.page.isExam) return workbench.precompile();
+    if (this.page.staysOnRecording || !workbench.downloads.compilerReady) return;
+
+    const { files } = drafts;
+    const formatted = await workbench.formattedCopy(this.filesToFormat);
+    const isChecked = workbench.grading.phase !== '' || this.page.checkIsCurrent;
+    if (files === drafts.files && !isChecked) this.page.background.rehearse(exercise, formatted);
+  }
+
+  stopOutdatedWork(): void {
+    this.page.background.stopOutdated();
+    this.page.workbench.downloads.workerPool?.stopFindingRaces();
+  }
+
+  /** Handles the "Check" button: formats the learner's code, runs the tests and shows the result. */
+  async run(): Promise<void> {
+    const { workbench, drafts } = this.page;
+    const { grading } = workbench;
+    if (!workbench.downloads.workerPool || grading.phase) return;
+
+    this.page.staysOnRecording = false;
+    await workbench.formatFiles(this.filesToFormat);
+    if (grading.phase) return;
+
+    // Remember the files and the item, because the learner may edit or open another item while the tests run.
+    const { item, exercise, isExam } = this.page;
+    const checked = { item, exercise, files: drafts.files, isShared: drafts.sharedFiles !== undefined };
+    this.page.notice = '';
+    this.page.lastCheck = undefined;
+    this.page.background.lateFailure = undefined;
+    this.page.background.stopOutdated();
+    await this.runTests(checked.files);
+
+    const { verdict } = grading;
+    if (!verdict) return;
+
+    const concluded =
+      isExam || exercise.number === 1
+        ? this.conclude(checked, verdict)
+        : this.checkEarlierExercises(checked, verdict);
+    await concluded.catch((e) => (this.page.notice = String(e)));
+  }
+
+  /** Runs the tests for which the learner waits: an exercise's own tests, or all tests of an exam. */
+  private async runTests(files: Files): Promise<void> {
+    const { lang } = this;
+    const { workbench, isExam, parts } = this.page;
+
+    // An exam runs the exercises' unit tests first, because only a unit test identifies the faulty exercise for sure.
+    const tests = isExam
+      ? this.page.exercisesSoFar.flatMap((s) => s.tests).filter(isUnitTest)
+      : this.page.exercise.tests;
+    await workbench.grade(selectTests(lang, tests), { files, reusesRuns: true });
+
+    if (isExam && workbench.grading.verdict?.result.status === 'passed')
+      await workbench.grade({ lang, seed: 1, lab: 'raft', parts }, { files });
+  }
+
+  /** Whether the page still shows the checked item. For an exercise, the code must be unchanged too. */
+  private shows({ item, files }: CheckedCode): boolean {
+    return (
+      item === this.page.item &&
+      !this.page.showingFinale &&
+      (this.page.isExam || files === this.page.drafts.files)
+    );
+  }
+
+  /** Shows the verdict of an exercise's own tests, and concludes the check when the earlier tests have run too. */
+  private async checkEarlierExercises(checked: CheckedCode, ownVerdict: Verdict): Promise<void> {
+    const { exercise, files } = checked;
+    const { grading } = this.page.workbench;
+    const ownTestsPassed = ownVerdict.result.status === 'passed';
+    if (!ownTestsPassed && !this.shows(checked)) return;
+
+    const finished = this.page.background.finishCheck(exercise, files, ownTestsPassed);
+    const shown = ownTestsPassed ? this.showPass(checked) : this.showFailure(checked, ownVerdict, true);
+    const [verdict] = await Promise.all([finished, shown]).catch((e: unknown) => {
+      if (grading.verdict === ownVerdict) this.page.lastCheck = undefined;
+      throw e;
+    });
+    if (!verdict) return;
+
+    // If the learner has started another check meanwhile, that check keeps the screen.
+    if (grading.verdict === ownVerdict) grading.verdict = verdict;
+    if (verdict.result.status !== 'passed' && verdict === grading.verdict && this.shows(checked))
+      this.page.lastCheck = ownTestsPassed ? undefined : { ...this.page.lastCheck!, searching: true };
+    if (ownTestsPassed && verdict.result.status !== 'passed') {
+      const blamed = await this.blame(this.failedCheck(checked, verdict));
+      this.page.background.reportLateFailure({ exercise, files, blamed }, this.page.drafts.files);
+    }
+    await this.conclude(checked, verdict);
+  }
+
+  /** Records and shows the verdict of all of a check's tests. */
+  private async conclude(checked: CheckedCode, verdict: Verdict): Promise<void> {
+    if (verdict.result.status !== 'passed') return this.showFailure(checked, verdict);
+
+    if (!checked.isShared) {
+      this.page.savePass(checked.item);
+      this.page.background.stopCovered(checked.exercise.number);
+    }
+    if (verdict === this.page.workbench.grading.verdict) await this.showPass(checked, verdict.result);
+  }
+
+  /** Shows a passed check. Without `result`, only the exercise's own tests have passed so far. */
+  private async showPass(checked: CheckedCode, result?: Result): Promise<void> {
+    if (!this.shows(checked)) return;
+
+    const wasShown = this.page.passed;
+    this.page.lastCheck = { files: checked.files, ...(result && { result }) };
+    if (wasShown || !this.page.checkIsCurrent) return;
+
+    this.page.workbench.highlight(undefined, false);
+    if (this.page.successScenario) {
+      this.page.scenarioRequest = { scenario: this.page.successScenario, interactive: true };
+      this.layout.showPane('cluster');
+    } else {
+      await tick();
+      this.layout.showResult();
+    }
+  }
+
+  /**
+   * Shows a failed check and the exercise to blame. The result appears immediately, and is refined when the search for
+   * the cause ends. If `provisional` is set, only the exercise's own tests have run, and the search waits for the rest.
+   */
+  private async showFailure(checked: CheckedCode, verdict: Verdict, provisional = false): Promise<void> {
+    const { files } = checked;
+    const check = this.failedCheck(checked, verdict);
+    const blamed: Blame = { ...(await this.blame(check)), ...(provisional && { provisional }) };
+    // Meanwhile, the learner may have opened another item or started another check.
+    if (!this.shows(checked) || verdict !== this.page.workbench.grading.verdict) return;
+
+    if (this.page.scenarioRequest?.interactive)
+      this.page.scenarioRequest = { scenario: this.page.problemScenario, interactive: false };
+
+    const run = provisional ? undefined : blamed.cluster;
+    const shownBefore = this.page.lastCheck?.blamed;
+    const preliminary = { files, blamed, searching: run !== undefined };
+    this.page.lastCheck = preliminary;
+    // The result card takes space from the editor, so wait for the new layout before scrolling to the mistake.
+    await tick();
+    if (this.page.lastCheck !== preliminary) return;
+
+    // Leave the cursor alone if the provisional verdict has already put it there.
+    if (!shownBefore || shownBefore.exercise !== blamed.exercise) {
+      this.markMistake(blamed);
+      this.layout.showResult();
+    }
+    if (!run) return;
+
+    const explained = (await verdict.withCause(run.index)) ?? run.failure;
+    const withCause = await this.blame({ ...check, explained });
+    if (this.page.lastCheck !== preliminary) return;
+
+    this.page.lastCheck = { files, blamed: withCause };
+    if (withCause.lines.length > 0) this.markMistake(withCause);
+  }
+
+  private failedCheck({ exercise, files }: CheckedCode, verdict: Verdict): FailedCheck {
+    return { files, steps: this.page.exerciseSet.steps, upTo: exercise.number, failed: failedRuns(verdict) };
+  }
+
+  private async blame(check: FailedCheck): Promise<Blame> {
+    return fromBlameAnswer(
+      check,
+      await this.page.workbench.downloads.workerPool!.blame(toBlameQuestion(check)),
+    );
+  }
+
+  /** Opens the blamed or most likely exercise in the editor, and highlights the lines that the failure points to. */
+  private markMistake(blamed: Blame): void {
+    const exercise = blamed.exercise ?? this.page.suspects[0];
+    if (!exercise || !this.page.checkIsCurrent) return;
+
+    const spans = blamed.lines.map(({ line }) => ({ file: exercise.file, from: line, to: line }));
+    this.page.workbench.highlight(spans[0] && { spans, notes: [], main: spans[0], isError: true }, false);
+    this.page.showGap(exercise, false, spans[0]?.from);
+  }
+}
