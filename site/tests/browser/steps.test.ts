@@ -9,11 +9,13 @@ import { afterEach, beforeEach, describe, test } from 'node:test';
 import type { Page } from 'playwright-core';
 import { encodeCodeLink } from '../../src/cluster/share.ts';
 import { nextItem } from '../../src/lesson/curriculum.ts';
+import { ProgressStore } from '../../src/lesson/progress.ts';
 import { addCodeUpTo, solvedFolder } from '../../src/steps/folder.ts';
 import { encodeFolderLink } from '../../src/steps/link.ts';
 import { loadExercises } from '../../src/steps/load.ts';
 import { fromZip, toZip } from '../../src/workbench/folder.ts';
 import { GRADE } from '../tools.ts';
+import { memoryStorage } from '../unit/memoryStorage.ts';
 import { findAxeViolations } from './accessibility.ts';
 import { openSite, type Site } from './browser.ts';
 import { readFolder, stepTo, TOOLCHAIN } from './coding.ts';
@@ -307,6 +309,29 @@ describe('a learner on a laptop', () => {
     await steps.check();
     assert.equal(await verdict(), 'Step 8 isn’t written yet');
     assert.equal(await ticks.count(), 7);
+  });
+
+  test('the next lesson opens only after the pass is recorded', async () => {
+    // Finish lesson 7, so that lesson 8 follows step 5. The page's source lists the lesson's IDs.
+    const storage = memoryStorage();
+    new ProgressStore(() => storage).add(new Set((await page.content()).match(/07-timeouts\/[\w-]+/g)));
+    await page.evaluate(
+      (entries) => void Object.assign(localStorage, entries),
+      Object.fromEntries(storage.texts),
+    );
+    await page.reload();
+
+    await steps.open('count');
+    await steps.fromWorkingCode();
+    await steps.write((await loadExercises('en', true)).steps[4]!.solution);
+    await steps.press('Check');
+    await page.waitForFunction(() => {
+      const next = document.querySelector<HTMLElement>('.stepper:has(.earlier-tests) .passed .next');
+      next?.click();
+      return next;
+    });
+    await page.waitForURL(/lessons\/08/);
+    assert.match(await page.evaluate(() => localStorage.getItem('raftlab-progress')!), /count/);
   });
 
   test('a wrong log is drawn in three rows', async () => {
