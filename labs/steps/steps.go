@@ -21,7 +21,7 @@
 //
 // The code after "//from NAME" is added to the learner's file when exercise NAME begins. If an earlier exercise already
 // calls that code, the marker is "//from NAME EARLIER". From exercise EARLIER until exercise NAME, the code is then
-// kept in a separate file, later.go.
+// kept in a separate file, later.go. Lines that start with "//+" are code that only later.go contains.
 //
 // A learner's files are only appended to, so a change to the provided code doesn't reach the folders that already
 // contain that code. The tests must judge those folders correctly too.

@@ -45,6 +45,8 @@ interface Piece {
    * then, it is kept in the generated file raft/later.go in the meantime.
    */
   needed: number;
+  /** The text that replaces `code` in raft/later.go, if the two differ. */
+  stub?: string;
 }
 
 export interface ExerciseSet {

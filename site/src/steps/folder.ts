@@ -37,7 +37,7 @@ export function addCodeUpTo(exerciseSet: ExerciseSet, old: Files, number: number
     // Skip provided code that the learner's files already contain.
     if (declaredNames(piece.code).some((name) => names.includes(name))) continue;
     if (piece.from <= upTo) files[piece.file] = (files[piece.file] || piece.head) + piece.code;
-    else if (piece.needed <= upTo) stubs += piece.code;
+    else if (piece.needed <= upTo) stubs += piece.stub ?? piece.code;
   }
 
   const imports = ['time', 'raftlab.example/lab/raftapi']

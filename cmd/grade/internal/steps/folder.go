@@ -37,9 +37,15 @@ type Piece struct {
 	Code   string `json:"code"`
 	From   int    `json:"from"`   // number of the exercise that appends Code to File
 	Needed int    `json:"needed"` // number of the first exercise in which other code calls Code
+
+	// Stub replaces Code in raft/later.go. It is empty if that file contains Code itself.
+	Stub string `json:"stub,omitempty"`
 }
 
 var declaration = regexp.MustCompile(`(?m)^\s*(?:func|type)\s+(?:\(.*?\)\s*)?(\w+)`)
+
+// stubLine matches a line of the finished program that only raft/later.go contains.
+var stubLine = regexp.MustCompile(`(?m)^(\t+)//\+(.*\n)`)
 
 // declaredNames returns the names of the functions, methods and types that code declares.
 func declaredNames(code string) (names []string) {
@@ -67,13 +73,17 @@ func Pieces(lang string) (all []Piece) {
 		for _, part := range parts[1:] {
 			line, code, _ := strings.Cut(part, "\n")
 			from, needed, _ := strings.Cut(line, " ")
-			all = append(all, Piece{
+			piece := Piece{
 				File:   file,
 				Head:   parts[0],
-				Code:   code,
+				Code:   stubLine.ReplaceAllString(code, ""),
 				From:   findByName(All(), from).Number,
 				Needed: findByName(All(), cmp.Or(needed, from)).Number,
-			})
+			}
+			if piece.Code != code {
+				piece.Stub = stubLine.ReplaceAllString(code, "$1$2")
+			}
+			all = append(all, piece)
 		}
 	}
 	return all
@@ -107,7 +117,7 @@ func (files Files) grow(n int, lang string) {
 		case p.From <= n:
 			files[p.File] = cmp.Or(files[p.File], p.Head) + p.Code
 		case p.Needed <= n:
-			later += p.Code
+			later += cmp.Or(p.Stub, p.Code)
 		}
 	}
 

@@ -238,3 +238,17 @@ func TestFolderGrowsAroundTheLearnersCode(t *testing.T) {
 		t.Error("the last step keeps", laterFile)
 	}
 }
+
+// The checks of earlier exercises need code in persist to see its calls. The learner must never get that code.
+func TestOnlyTheGeneratedFileHasScaffolding(t *testing.T) {
+	const scaffolding = "rf.applyCh == nil"
+	save := findByName(All(), "save")
+	for solved := range len(All()) + 1 {
+		for name, code := range Folder(solved, "en") {
+			want := name == laterFile && solved+1 < save.Number
+			if got := strings.Contains(code, scaffolding); got != want {
+				t.Errorf("after %d steps, %s has the scaffolding: %v", solved, name, got)
+			}
+		}
+	}
+}
