@@ -37,6 +37,7 @@ import {
   fromBlameAnswer,
   toBlameQuestion,
 } from './blame.ts';
+import { ExamState } from './examState.svelte.ts';
 import {
   CURRENT_EXERCISE_FILE,
   EXERCISE_LAB,
@@ -71,6 +72,7 @@ interface CheckResult {
 export class ExercisePageState {
   readonly drafts: Drafts;
   readonly workbench: Workbench;
+  readonly exam: ExamState;
   /** The exercises and exams, in order. */
   readonly items: CourseItem[];
   readonly lastItem: CourseItem;
@@ -112,11 +114,12 @@ export class ExercisePageState {
     this.item = $state.raw(this.items[0]!);
 
     this.drafts = new Drafts(solvedFolder(exerciseSet, 0));
+    this.exam = new ExamState(this, lang, layout);
     this.workbench = new Workbench({
       lang,
       source: () => ({ files: this.drafts.files, version: this.drafts.version, lab: EXERCISE_LAB, raft: '' }),
       write: (file, text) => this.write(file, text),
-      run: () => void this.check(),
+      run: () => void (this.exam.isOpen ? this.exam.check() : this.check()),
       showError: (text) => (this.notice = text),
       goTo: (file, line, focus) => this.goTo(file, line, focus),
       applyEdits: (edits) => this.applyEdits(edits),
@@ -186,7 +189,7 @@ export class ExercisePageState {
    * Records an exercise or exam as passed. The earlier exercises are recorded too, because the check also ran their
    * tests. Passing the last exam also passes the earlier exams.
    */
-  private savePass(item: CourseItem): void {
+  savePass(item: CourseItem): void {
     const { items, progress } = this;
     const upTo = items.slice(0, items.indexOf(item) + 1);
     const covered = upTo.filter((s) => s.kind === 'step' || s === item || item === this.lastItem);
@@ -365,6 +368,7 @@ export class ExercisePageState {
   }
 
   private open(item: CourseItem): void {
+    this.exam.close();
     this.item = item;
     this.notice = '';
     this.lastCheck = undefined;
@@ -438,7 +442,7 @@ export class ExercisePageState {
     this.chooseDraft(this.drafts.activeIndex, nextItem(this.items, this.doneIds));
   }
 
-  private addDraft(files: Files, item: CourseItem): void {
+  addDraft(files: Files, item: CourseItem): void {
     this.drafts.add(files);
     this.openDraft(item);
     if (this.drafts.activeIndex > 0) this.notice = this.t.added;
@@ -463,7 +467,7 @@ export class ExercisePageState {
   }
 
   saveZip(): void {
-    const files = { ...this.drafts.files, [CURRENT_EXERCISE_FILE]: `${this.exercise.number}\n` };
+    const files = { ...this.drafts.whole, [CURRENT_EXERCISE_FILE]: `${this.exercise.number}\n` };
     download('raft.zip', toZip(files), 'application/zip');
   }
 
