@@ -5,9 +5,13 @@
 //
 //   - order.txt, with one line per exercise: its name, its lesson and its tests. If the line names a whole part of the
 //     Raft lab, such as "election", that part is an exam after the exercise.
+//   - exams.txt, with one line per exam: the exercise before it, and the methods that the learner writes again in a
+//     copy of the code. They must have no results, because the copy has them with empty bodies. A method with a
+//     leading "-" is a helper that only those methods call, and the copy lacks it.
+//   - callers.txt, with one line per exercise whose task refers to a caller: the exercise, and the calling method.
 //   - suspects.txt, with one line per property. The line lists the exercises in which a mistake can violate the
 //     property, the likeliest first. The report of a failed exam names them.
-//   - en.md and zh.md, with the instructions for each exercise.
+//   - en.md and zh.md, with the instructions for each exercise and exam.
 //   - program, the finished Raft, from which the code of each exercise is derived.
 //   - checks, which extends the Raft lab with tests for unfinished servers. The test own/NAME calls the method of
 //     exercise NAME directly, on prepared server states.
@@ -51,10 +55,10 @@ import (
 	"io/fs"
 )
 
-// Files contains the list of exercises, their instructions, the finished program, and suspects.txt, which maps each
-// violated property to the exercises that may be at fault.
+// Files contains the lists of exercises, exams and callers, the instructions, the finished program, and suspects.txt,
+// which maps each violated property to the exercises that may be at fault.
 //
-//go:embed order.txt suspects.txt en.md zh.md program
+//go:embed order.txt exams.txt callers.txt suspects.txt en.md zh.md program
 var Files embed.FS
 
 // checks is embedded separately from Files, so that the website's grader can contain the tests without the solutions.

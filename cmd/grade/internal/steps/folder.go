@@ -144,11 +144,14 @@ func (files Files) LacksCode(n int) bool {
 }
 
 // Read returns the Go files in dir/raft.
-func Read(dir string) (Files, error) {
+func Read(dir string) (Files, error) { return readMatching(dir, "raft/*.go") }
+
+// readMatching returns the files in dir whose paths match the pattern.
+func readMatching(dir, pattern string) (Files, error) {
 	files := Files{}
 	folder := os.DirFS(dir)
-	for _, name := range must(fs.Glob(folder, "raft/*.go")) {
-		if strings.HasPrefix(name, "raft/.") {
+	for _, name := range must(fs.Glob(folder, pattern)) {
+		if strings.HasPrefix(path.Base(name), ".") {
 			continue // a hidden file, such as an editor's lock file
 		}
 		code, err := fs.ReadFile(folder, name)

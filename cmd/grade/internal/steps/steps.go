@@ -9,7 +9,10 @@
 //
 //   - An exercise's own check, named "own/NAME", calls the exercise's function on prepared states.
 //   - Cluster tests run whole servers, so a mistake in any exercise can make them fail.
-//   - An exam is a whole part of the Raft lab, such as "election". It must pass after a group of exercises.
+//   - An exam is a whole part of the Raft lab, such as "election". It must pass after a group of exercises. The
+//     learner takes it by writing whole methods again in a copy of the code ([Rewrite]), or with the exercises' code.
+//
+// A [Course] converts the finished Raft to the layout of one year of MIT's course.
 package steps
 
 import (
@@ -30,9 +33,12 @@ type Exercise struct {
 	Name, Lesson string
 	Tests        []string // the tests that check the exercise, as "part/test"
 	Exam         []string // the parts of the Raft lab that start to pass with this exercise
+	Rewrite      *Rewrite // the task of that exam, or nil
 
 	File            string // the file to edit, relative to the learner's folder
 	Given, Solution string // the initial code of the lines to write, and the correct code
+	Method          string // the method that contains those lines
+	Caller          string // the method that calls Method, if the task refers to it
 
 	en, zh Text
 }
@@ -119,12 +125,25 @@ var All = sync.OnceValue(func() (all []Exercise) {
 		all = append(all, s)
 	}
 
+	for line := range strings.Lines(read("exams.txt")) {
+		f := strings.Fields(line)
+		s := findByName(all, f[0])
+		s.Rewrite = newRewrite(s.Exam[0], f[1:])
+	}
+	for line := range strings.Lines(read("callers.txt")) {
+		f := strings.Fields(line)
+		findByName(all, f[0]).Caller = f[1]
+	}
+
 	// Find each exercise's code in the finished program. Lines that start with "//-" are the initial code that the
 	// learner gets. The other lines are the solution.
 	for file, code := range readProgram() {
 		for _, m := range gapPattern.FindAllStringSubmatch(code, -1) {
 			s := findByName(all, m[2])
 			s.File = file
+			before, _, _ := strings.Cut(code, m[0])
+			names := declaredNames(before)
+			s.Method = names[len(names)-1]
 			for line := range strings.Lines(m[3]) {
 				if indent, given, ok := strings.Cut(line, "//-"); ok {
 					s.Given += indent + given

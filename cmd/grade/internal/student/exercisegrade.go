@@ -21,7 +21,7 @@ import (
 // still reflects the whole lab.
 //
 // If it returns false, the caller must grade the folder in the ordinary way. That happens if the folder has no
-// exercises, a flag asks for the whole lab's result, an error occurs, or the Raft is finished.
+// exercises, a flag asks for the whole lab's result, or an error occurs.
 func (c *Commands) gradeExerciseFolder(ctx context.Context, g *grading, f *gradeFlags, hints int) (done bool, _ error) {
 	wantsLab := c.JSON || f.html != "" || f.save != "" || f.show.Verbose || f.show.Budgets || f.show.State
 	if wantsLab || g.source.OnReference {
@@ -66,7 +66,14 @@ func (c *Commands) gradeExerciseFolder(ctx context.Context, g *grading, f *grade
 	// A finished Raft gets the ordinary report, which includes the data races.
 	if solved == len(steps.All()) {
 		fmt.Fprintln(c.Stdout)
-		return false, nil
+		if err := c.grade(ctx, g, f, nil, nil); err != nil {
+			return true, err
+		}
+		r.writeText(c.Stdout, c.Tr("Your Raft is complete. %s has the last exam, and then saves your code for your year of "+
+			"MIT's course.", "你的 Raft 完成了。%s 里有最后一场测验，之后可以按 MIT 课程的年份保存你的代码。",
+			g.withFolder("grade watch")))
+		r.writeStartAgain(c.Stdout)
+		return true, nil
 	}
 
 	if err := grader.FindRaces(ctx, program, res, check.options(run)); err != nil {

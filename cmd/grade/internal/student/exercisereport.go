@@ -95,6 +95,13 @@ func (r *exerciseReport) writePassed(w io.Writer) {
 	r.writeText(w, r.c.Tr("PASSED. %s", "通过。%s", r.exercise.In(r.c.Lang).Rule))
 }
 
+// writeStartAgain suggests what to do after the last exercise.
+func (r *exerciseReport) writeStartAgain(w io.Writer) {
+	r.writeText(w, r.c.Tr("To make it all your own, write Raft again from the empty skeleton, with the same tests:",
+		"想让它完全属于你，可以从空的代码骨架开始再写一遍 Raft，测试还是这些："))
+	fmt.Fprint(w, "\n    grade init mylab\n")
+}
+
 // writeRaces writes the data races in res. It does nothing if res is nil.
 func (r *exerciseReport) writeRaces(w io.Writer, res *grader.Result) {
 	if res == nil {
@@ -132,6 +139,9 @@ func (r *exerciseReport) writeUnsolved(w io.Writer) {
 	}
 
 	r.writeText(w, text.Task)
+	if place := r.files.CallPlace(ex); place != "" {
+		r.writeText(w, c.Tr("`%s` calls `%s` at %s.", "`%s` 在 %[3]s 调用 `%[2]s`。", ex.Caller, ex.Method, place))
+	}
 	if unwritten {
 		r.writeText(w, c.Tr("Write your code at %s, between STEP %d and END %[2]d, replacing any code there. "+
 			"Each step adds code, so reload the file if it is open.",

@@ -40,7 +40,7 @@ In a terminal, the report scrolls with the arrow keys and Space, and these keys 
 
   h  show the next hint            b  open the failing run in the browser
   d  show or hide the details      n  go to the next part or step, after a pass
-  q  quit`,
+  q  quit                          p  go back one step`,
 			`为文件夹评分，之后每当 Go 文件有改动就重新评分。上次失败的测试先运行。保存文件会取消正在
 进行的评分。
 
@@ -48,7 +48,7 @@ In a terminal, the report scrolls with the arrow keys and Space, and these keys 
 
   h  显示下一条提示                b  在浏览器中打开失败的运行
   d  显示或隐藏细节                n  通过之后，进入下一部分或下一步
-  q  退出`),
+  q  退出                          p  返回上一步`),
 		Example: c.Tr(`  grade watch                   watch the current folder
   grade watch election          run only one part
   grade watch --until-pass 3A   stop when everything passes`,
@@ -82,8 +82,7 @@ func (c *Commands) watch(ctx context.Context, g *grading, args []string, f *grad
 	defer quit()
 	s := &watchSession{c: c, g: g, f: f, stdout: c.Stdout}
 	defer s.close()
-	var err error
-	s.subject, err = newWatchSubject(s, hintLevel)
+	exercises, err := s.chooseSubject(hintLevel)
 	if err != nil {
 		return err
 	}
@@ -91,9 +90,8 @@ func (c *Commands) watch(ctx context.Context, g *grading, args []string, f *grad
 	if !c.JSON && cli.IsTerminal(c.Stdout) && cli.IsTerminal(os.Stdin) {
 		s.takeTerminal(ctx, quit)
 	}
-	exercise, isExercise := s.subject.(*exerciseWatch)
-	if isExercise && s.screen == nil && !c.JSON {
-		exercise.readLines(ctx)
+	if exercises != nil && s.screen == nil && !c.JSON {
+		exercises.readLines(ctx)
 	}
 
 	w := &watcher{
@@ -104,7 +102,7 @@ func (c *Commands) watch(ctx context.Context, g *grading, args []string, f *grad
 		notify:       s.printEvent,
 		untilPass:    until,
 		alwaysRunAll: s.screen != nil,
-		skipRetry:    isExercise,
+		skipRetry:    exercises != nil,
 	}
 	return w.run(ctx)
 }

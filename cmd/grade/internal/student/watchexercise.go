@@ -1,54 +1,29 @@
 package student
 
 import (
-	"bufio"
 	"context"
-	"fmt"
-	"os"
 	"strings"
 
-	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/cmd/grade/internal/screen"
 	"github.com/raftlab/raftlab/cmd/grade/internal/steps"
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/explain"
 )
 
-// An exerciseWatch implements watchSubject for an exercise folder, in which a learner builds Raft a few lines at a
-// time. With it, "grade watch" shows the current exercise, and advances to the next exercise on request. Messages call
-// an exercise a "step".
+// An exerciseWatch implements watchSubject for one exercise of an exercise folder, in which a learner builds Raft a few
+// lines at a time. Messages call an exercise a "step".
 type exerciseWatch struct {
-	*watchSession
-	exercise     int         // the number of the current exercise
-	hintLevel    int         // 1 shows the hints, 2 also the pseudocode, 3 also the solution
-	helpRequests map[int]int // maps an exercise's number to how often the learner asked for more help
-	readsLines   bool        // there is no full-screen display, so the learner types n and Enter to advance
-}
-
-// newWatchSubject returns an exerciseWatch for an exercise folder, and a labWatch otherwise. It adds any missing code
-// for the current exercise to the folder.
-func newWatchSubject(session *watchSession, hintLevel int) (watchSubject, error) {
-	g := session.g
-	n, err := g.currentExercise()
-	if err != nil || n == 0 {
-		return &labWatch{watchSession: session}, err
-	}
-
-	if err := g.selectExercise(n); err != nil {
-		return nil, err
-	}
-	s := &exerciseWatch{watchSession: session, exercise: n, hintLevel: hintLevel, helpRequests: map[int]int{}}
-	return s, steps.Grow(g.source.Dir, n, s.c.Lang)
+	*stepsWatch
+	exercise int // the exercise's number
 }
 
 func (s *exerciseWatch) prepare(
 	g *grading, _ bool, run *report.LiveProgress,
 ) func(context.Context, explain.Options) watchResult {
-	r := watchResult{exercise: s.exercise, defersWarnings: true}
+	r := watchResult{defersWarnings: true}
 	return func(ctx context.Context, o explain.Options) watchResult {
-		r.program, r.res, r.err = g.gradeExercise(ctx, r.exercise, run)
+		r.program, r.res, r.err = g.gradeExercise(ctx, s.exercise, run)
 		if r.err == nil {
 			r.explainable = clusterFailure(r.res)
 			r.err = explain.Failures(ctx, r.program, r.explainable, o)
@@ -74,7 +49,7 @@ func (s *exerciseWatch) revealHint() bool {
 
 // currentResult returns the result of the current exercise, or nil if it wasn't graded yet.
 func (s *exerciseWatch) currentResult() *grader.Result {
-	if s.last.exercise != s.exercise {
+	if s.last.subject != s {
 		return nil
 	}
 	return s.last.res
@@ -96,19 +71,19 @@ func (s *exerciseWatch) page() screen.Page {
 	c := s.c
 	r := s.newReport()
 	var b strings.Builder
-	var keys []string
+	var moves, keys []string
 
 	if s.hasPassed() {
 		r.writePassed(&b)
-		if s.exercise == len(steps.All()) {
-			r.writeText(&b, c.Tr("Your Raft is complete. Now run all tests: %s",
-				"你的 Raft 完成了。现在运行全部测试：%s", s.g.withFolder("grade")))
+		if r.exercise.Rewrite == nil {
+			moves = append(moves, c.Tr("n next step", "n 下一步"))
 		} else {
-			keys = append(keys, c.Tr("n next step", "n 下一步"))
-			if r.exercise.Exam != nil {
-				r.writeText(&b, c.Tr("This chapter's exam: %s", "本章测验：%s", s.g.withFolder("grade")))
-			}
+			r.writeText(&b, c.Tr("This chapter ends with an exam.", "这一章以一场测验结束。"))
+			moves = append(moves, c.Tr("n exam", "n 测验"))
 		}
+	} else if s.last.subject != s {
+		r.writeUnsolved(&b)
+		keys = s.helpKeys(r)
 	} else {
 		if s.last.err != nil {
 			b.WriteString("\n")
@@ -119,78 +94,37 @@ func (s *exerciseWatch) page() screen.Page {
 			report.New(&b, s.options()).Failure(failed)
 		}
 		r.writeUnsolved(&b)
-		if _, rest := r.helpPieces(); len(rest) > 0 {
-			keys = append(keys, "h "+rest[0].name)
-		}
+		keys = s.helpKeys(r)
 		if failed != nil {
 			keys = append(keys, c.Tr("d details", "d 细节"), c.Tr("b browser", "b 浏览器"))
 		}
 	}
 
 	r.writeRaces(&b, s.currentResult())
-	if s.screen == nil && s.hasPassed() && s.exercise < len(steps.All()) {
-		if s.readsLines {
-			r.writeText(&b, c.Tr("For the next step, type n and press Enter.", "要进入下一步，请输入 n 并按回车。"))
-		} else {
-			r.writeText(&b, c.Tr("For the next step, run grade watch in a terminal and press n.",
-				"要进入下一步，请在终端里运行 grade watch 并按 n。"))
-		}
+	if s.exercise > 1 {
+		moves = append(moves, c.Tr("p back", "p 返回"))
 	}
-
-	keys = append(keys, c.Tr("q quit", "q 退出"))
-	return screen.Page{
-		Head: r.headline(),
-		Body: b.String(),
-		Keys: strings.Join(keys, "   "),
-		More: c.Tr("Space more", "空格 更多"),
-	}
+	return s.newPage(r.headline(), b.String(), moves, keys)
 }
 
-// advance moves to the next exercise and adds its code to the folder, if the current exercise passed.
-func (s *exerciseWatch) advance() error {
-	if !s.hasPassed() || s.exercise == len(steps.All()) {
-		return nil
-	}
-
-	if err := steps.Grow(s.g.source.Dir, s.exercise+1, s.c.Lang); err != nil {
-		return err
-	}
-	if err := writeExerciseNumber(s.g.source.Dir, s.exercise+1); err != nil {
-		return err
-	}
-
-	s.exercise++
-	s.g.spec.Match = matchExactly(steps.TestsUpTo(s.exercise))
-	s.advances.Add(1)
-	if s.screen != nil {
-		s.screen.Show(s.page(), screen.Top)
+// helpKeys returns the key that reveals more help, unless all of it is shown.
+func (s *exerciseWatch) helpKeys(r *exerciseReport) []string {
+	if _, rest := r.helpPieces(); len(rest) > 0 {
+		return []string{"h " + rest[0].name}
 	}
 	return nil
 }
 
-// readLines starts a goroutine that advances to the next exercise when the learner enters the line "n". This is for
-// consoles that can't deliver single keys, as in some editors.
-//
-// If the input is a terminal but the output is redirected, readLines does nothing. The command may then be a
-// background job, and a background job is suspended when it reads from the terminal.
-func (s *exerciseWatch) readLines(ctx context.Context) {
-	info, err := os.Stdin.Stat()
-	piped := err == nil && info.Mode()&(os.ModeNamedPipe|os.ModeSocket) != 0
-	s.readsLines = piped || (cli.IsTerminal(os.Stdin) && cli.IsTerminal(s.stdout))
-	if !s.readsLines {
-		return
+// navigate handles the key p, which goes back, and the key n. After a pass, n leads to the exam if one follows, and
+// otherwise to the next exercise.
+func (s *exerciseWatch) navigate(key rune) error {
+	switch exercise := steps.All()[s.exercise-1]; {
+	case key == 'p' && s.exercise > 1:
+		return s.moveTo(s.exercise - 1)
+	case key == 'n' && s.hasPassed() && exercise.Rewrite != nil:
+		return s.openExam(exercise, true)
+	case key == 'n' && s.hasPassed():
+		return s.moveTo(s.exercise + 1)
 	}
-
-	go func() {
-		for lines := bufio.NewScanner(os.Stdin); lines.Scan() && ctx.Err() == nil; {
-			if strings.TrimSpace(lines.Text()) != "n" {
-				continue
-			}
-			s.mu.Lock()
-			if err := s.advance(); err != nil {
-				fmt.Fprintln(s.c.Stderr, cli.Printable(i18n.Message(err).In(s.c.Lang)))
-			}
-			s.mu.Unlock()
-		}
-	}()
+	return nil
 }

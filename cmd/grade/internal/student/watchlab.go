@@ -83,9 +83,9 @@ func (s *labWatch) revealHint() bool {
 	return true
 }
 
-// advance selects the next part of the lab, if the graded parts passed.
-func (s *labWatch) advance() error {
-	if part := s.nextPart(); part != "" {
+// navigate handles the key n, which selects the next part of the lab if the graded parts passed.
+func (s *labWatch) navigate(key rune) error {
+	if part := s.nextPart(); key == 'n' && part != "" {
 		s.g.spec.Parts = []string{part}
 		s.advances.Add(1) // changing this counter triggers a grading, just as editing a file does
 	}

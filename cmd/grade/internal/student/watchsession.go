@@ -27,7 +27,7 @@ type watchSession struct {
 	c              *Commands
 	stdout, stderr io.Writer      // the original streams, saved while the output goes to the full-screen display
 	screen         *screen.Screen // nil without a terminal
-	advances       atomic.Uint64  // how often the student advanced to the next part or exercise
+	advances       atomic.Uint64  // how often the student moved to another part or exercise
 
 	mu      sync.Mutex // guards the fields below, which handleKey also uses
 	g       *grading
@@ -39,8 +39,8 @@ type watchSession struct {
 	firstCause *grader.TestResult
 }
 
-// A watchSubject contains the behavior that differs between watching a lab (labWatch) and watching an exercise
-// (exerciseWatch). Its methods are called with watchSession.mu held.
+// A watchSubject contains the behavior that differs between watching a lab (labWatch) and watching the stages
+// of an exercise folder (watchsteps.go). Its methods are called with watchSession.mu held.
 type watchSubject interface {
 	// prepare adjusts g and returns a function that does the grading. That function is called without the lock. The
 	// parameter `retry` is true if g selects only the previously failed tests.
@@ -57,8 +57,8 @@ type watchSubject interface {
 
 	// revealHint makes one more hint visible, and reports whether the screen needs an update.
 	revealHint() bool
-	// advance moves to the next part or exercise if the last result passed.
-	advance() error
+	// navigate handles any other key, such as n, which moves on if the last result passed.
+	navigate(key rune) error
 }
 
 // A watchResult is the outcome of one grading. The zero value means that nothing was graded yet.
@@ -67,7 +67,7 @@ type watchResult struct {
 	program        *grader.Program
 	res            *grader.Result
 	explainable    *grader.Result     // the tests of res whose failures can be analyzed and replayed
-	exercise       int                // the number of the graded exercise; 0 for a lab
+	subject        watchSubject       // the subject that was graded, which the learner may have left since
 	repeated       *grader.TestResult // the failure to show first, because the student saw it during the grading; or nil
 	retried        bool               // res contains only the previously failed tests
 	change         progress.Change    // the differences from the results of earlier code
@@ -134,7 +134,8 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 	g := *s.g
 	g.spec.Match = cmp.Or(only, g.spec.Match)
 	run := c.Report(s.stdout, report.Options{}).Start(c.Stderr, s.screen != nil || cli.IsTerminal(c.Stderr))
-	grade := s.subject.prepare(&g, only != nil, run)
+	subject := s.subject
+	grade := subject.prepare(&g, only != nil, run)
 	o := explain.Options{Variables: true, PointOfNoReturn: s.f.show.Verbose, Work: g.options(run)}
 	s.mu.Unlock()
 
@@ -143,6 +144,7 @@ func (s *watchSession) grade(ctx context.Context, only *regexp.Regexp) (*grader.
 		r.program.Close()
 		r = watchResult{err: r.err}
 	}
+	r.subject = subject
 	r.retried = only != nil
 	r.repeated = g.repeated
 
@@ -185,7 +187,7 @@ func (s *watchSession) show(r watchResult) {
 
 	c := s.c
 	err := r.err
-	s.subject.compare(&r)
+	r.subject.compare(&r)
 	s.setLast(r)
 	switch {
 	case s.screen != nil:
@@ -232,7 +234,7 @@ func (s *watchSession) options() report.Options {
 	return o
 }
 
-// handleKey handles the keys h (hint), d (details), b (browser) and n (next), and a resized terminal.
+// handleKey handles the keys h (hint), d (details) and b (browser), and a resized terminal. The subject handles the rest.
 func (s *watchSession) handleKey(ctx context.Context, key rune) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -263,8 +265,8 @@ func (s *watchSession) handleKey(ctx context.Context, key rune) {
 		if err == nil {
 			err = s.c.showPage(p, "")
 		}
-	case key == 'n':
-		err = s.subject.advance()
+	default:
+		err = s.subject.navigate(key)
 	}
 
 	if err != nil {

@@ -14,9 +14,10 @@ import (
 )
 
 type siteData struct {
-	Steps    []exercise    `json:"steps"`
-	Pieces   []steps.Piece `json:"pieces"`
-	Skeleton steps.Files   `json:"skeleton"`
+	Steps    []exercise     `json:"steps"`
+	Pieces   []steps.Piece  `json:"pieces"`
+	Skeleton steps.Files    `json:"skeleton"`
+	Courses  []steps.Course `json:"courses"`
 
 	// Suspects maps a property, such as "Election Safety", to the numbers of the exercises that can violate it.
 	Suspects map[string][]int `json:"suspects"`
@@ -38,9 +39,31 @@ type exercise struct {
 	File       string   `json:"file"`
 	Given      string   `json:"given"`
 	Solution   string   `json:"solution"`
+	Method     string   `json:"method"`
+	Caller     string   `json:"caller"`
+	Rewrite    *rewrite `json:"rewrite,omitempty"`
 
 	// SameFunction is the number of an earlier exercise whose code is further down in the same function, or 0.
 	SameFunction int `json:"sameFunction"`
+}
+
+// A rewrite is a steps.Rewrite with its texts in one language.
+type rewrite struct {
+	Folder  string   `json:"folder"`
+	Methods []string `json:"methods"`
+	Removed []string `json:"removed"`
+	Body    string   `json:"body"`
+	Task    string   `json:"task"`
+}
+
+func newRewrite(r *steps.Rewrite, lang string) *rewrite {
+	if r == nil {
+		return nil
+	}
+	return &rewrite{
+		Folder: r.Folder, Methods: r.Methods, Removed: append([]string{}, r.Removed...),
+		Body: steps.EmptyBody(lang), Task: r.In(lang).Task,
+	}
 }
 
 func main() {
@@ -48,7 +71,10 @@ func main() {
 	solutions := flag.Bool("solutions", true, "include the solutions")
 	flag.Parse()
 
-	p := siteData{Pieces: steps.Pieces(*lang), Skeleton: steps.Skeleton(), Suspects: steps.Suspects(len(steps.All()))}
+	p := siteData{
+		Pieces: steps.Pieces(*lang), Skeleton: steps.Skeleton(), Courses: steps.Courses(),
+		Suspects: steps.Suspects(len(steps.All())),
+	}
 	for _, s := range steps.All() {
 		text := s.In(*lang)
 		if !*solutions {
@@ -60,6 +86,7 @@ func main() {
 			Title: text.Title, Problem: text.Problem, Task: text.Task, Rule: text.Rule,
 			Hints: text.Hints, Pseudocode: text.Pseudocode,
 			File: s.File, Given: s.Given, Solution: s.Solution,
+			Method: s.Method, Caller: s.Caller, Rewrite: newRewrite(s.Rewrite, *lang),
 			SameFunction: steps.SameFunction(s),
 		})
 	}

@@ -1,0 +1,146 @@
+package steps
+
+import (
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"golang.org/x/tools/txtar"
+
+	"github.com/raftlab/raftlab/grader"
+)
+
+// exams returns the exercises that an exam follows.
+func exams() []Exercise {
+	return slices.DeleteFunc(slices.Clone(All()), func(s Exercise) bool { return s.Exam == nil })
+}
+
+func takeExam(t *testing.T, s Exercise, files Files) (failed []string) {
+	spec := grader.Spec{Parts: s.Exam, FailFast: true}
+	failed, _ = failures(must(grader.Grade(t.Context(), compile(t, "raft", files), spec, grader.Options{})))
+	return failed
+}
+
+// An exam must need each of its methods. TestChaptersPassTheirExams shows that it passes with all of them.
+func TestEachEmptiedMethodFailsItsExam(t *testing.T) {
+	for _, s := range exams() {
+		for _, name := range s.Rewrite.Methods {
+			t.Run(name, func(t *testing.T) {
+				only := Rewrite{Methods: []string{name}}
+				if takeExam(t, s, only.emptied(Folder(s.Number, "en"), "en")) == nil {
+					t.Error("the exam passes")
+				}
+			})
+		}
+	}
+}
+
+func TestOtherDesignsPassTheExams(t *testing.T) {
+	designs := must(txtar.FS(must(txtar.ParseFile("testdata/rewrites.txtar"))))
+	field := regexp.MustCompile(`(?m)^//field (.*\n)`)
+	const head = `package raft
+import ("bytes"; "raftlab.example/lab/labgob"; "raftlab.example/lab/raftapi")
+var _, _, _ = bytes.NewReader, labgob.NewDecoder, raftapi.ApplyMsg{}
+`
+
+	for _, s := range exams() {
+		for _, design := range []string{"alone", "short"} {
+			name := design + "/" + s.Exam[0]
+			t.Run(name, func(t *testing.T) {
+				code := string(must(fs.ReadFile(designs, name)))
+				without := Rewrite{Removed: slices.Concat(s.Rewrite.Methods, s.Rewrite.Removed)}
+				files := without.emptied(Folder(s.Number, "en"), "en")
+				files["raft/exam.go"] = head + code
+				for _, m := range field.FindAllStringSubmatch(code, -1) {
+					const open = "type Raft struct {\n"
+					files["raft/raft.go"] = strings.Replace(files["raft/raft.go"], open, open+m[1], 1)
+				}
+
+				if failed := takeExam(t, s, files); failed != nil {
+					t.Errorf("%q", failed)
+				}
+			})
+		}
+	}
+}
+
+func TestExamWorksOnACopy(t *testing.T) {
+	for _, s := range exams() {
+		r := s.Rewrite
+		own := Folder(s.Number, "en")
+		for name, code := range own {
+			own[name] = "\ufeff" + strings.ReplaceAll(code, "\n", "\r\n")
+		}
+		dir := write(t, own)
+		before := must(Read(dir))
+		if err := r.Begin(dir, "zh"); err != nil {
+			t.Fatal(err)
+		}
+
+		copied := must(r.Read(dir))
+		if got := r.Unwritten(copied); !slices.Equal(got, r.Methods) || len(copied) != len(before) {
+			t.Errorf("%s has %d of %d files, and these empty methods: %v", r.Folder, len(copied), len(before), got)
+		}
+		for _, helper := range r.Removed {
+			calls := func(code string) bool { return strings.Contains(code, "."+helper+"(") }
+			if before.MethodPlace(helper) == "" || copied.MethodPlace(helper) != "" ||
+				slices.ContainsFunc(slices.Collect(maps.Values(copied)), calls) {
+				t.Errorf("%s doesn't remove the helper %s and its calls", r.Folder, helper)
+			}
+		}
+		if !maps.Equal(must(Read(dir)), before) || r.Unwritten(before) != nil {
+			t.Errorf("%s changes the exercises' code", r.Folder)
+		}
+
+		// Opening the exam again keeps the learner's work.
+		file := filepath.Join(dir, r.Folder, "raft.go")
+		if err := os.WriteFile(file, []byte("mine"), 0o666); err != nil {
+			t.Fatal(err)
+		}
+		if err := r.Begin(dir, "en"); err != nil || string(must(os.ReadFile(file))) != "mine" {
+			t.Errorf("%s was overwritten, or: %v", r.Folder, err)
+		}
+	}
+}
+
+func TestCopyDropsOnlyTheImportsOfEmptiedMethods(t *testing.T) {
+	const code = "package raft\n\nimport (\n\t\"fmt\"\n\t\"log\"\n\t\"time\"\n)\n\nvar _ time.Time\n\n" +
+		"func (o other) f() { g() }\n\nfunc (r *Raft) f() { fmt.Print(\"}\", time.Now()) }\n"
+	const want = "package raft\n\nimport (\n\t\"log\"\n\t\"time\"\n)\n\nvar _ time.Time\n\n" +
+		"func (o other) f() { g() }\n\nfunc (r *Raft) f() "
+	r := Rewrite{Methods: []string{"f", "renamed"}}
+	if got := r.emptied(Files{"raft/a.go": code}, "en")["raft/a.go"]; got != want+EmptyBody("en")+"\n" {
+		t.Errorf("got:\n%s", got)
+	}
+}
+
+// The website turns the list of an exam's task into buttons for the methods.
+func TestExamTasksListTheirMethods(t *testing.T) {
+	item := regexp.MustCompile("(?m)^- `(\\w+)`")
+	for _, s := range exams() {
+		for _, lang := range []string{"en", "zh"} {
+			text := s.Rewrite.In(lang)
+			var listed []string
+			for _, m := range item.FindAllStringSubmatch(text.Task, -1) {
+				listed = append(listed, m[1])
+			}
+			slices.Sort(listed)
+			if text.Title == "" || !slices.Equal(listed, slices.Sorted(slices.Values(s.Rewrite.Methods))) {
+				t.Errorf("%s in %s has the title %q, and lists %v", s.Rewrite.Folder, lang, text.Title, listed)
+			}
+		}
+	}
+}
+
+func TestCallersCallTheirExercises(t *testing.T) {
+	for _, s := range All() {
+		if place := Folder(s.Number-1, "en").CallPlace(s); s.Caller != "" && (place == "" || strings.HasPrefix(place, laterFile)) {
+			t.Errorf("%s calls %s at %q", s.Caller, s.Method, place)
+		}
+	}
+}
