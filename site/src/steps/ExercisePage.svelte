@@ -4,7 +4,8 @@
   //
   // An exam, which runs the Raft lab's tests, follows each chapter of exercises. The finale is the closing view, in
   // which the learner tries to break the finished cluster. This component renders the exercises, the exams and the
-  // finale, and manages the keyboard focus. The state and the logic are in pageState.svelte.ts.
+  // finale, and manages the keyboard focus. The state and the logic are in pageState.svelte.ts, and for an exam's
+  // rewrite in examState.svelte.ts.
   import { onMount, tick, untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import type { CourseItem } from '../lesson/curriculum.ts';
@@ -17,6 +18,7 @@
   import { PART_TITLES } from '../workbench/labs.ts';
   import { codeMessages } from '../workbench/messages.ts';
   import Races from '../workbench/Races.svelte';
+  import CallerView from './CallerView.svelte';
   import DraftMenu from './DraftMenu.svelte';
   import ExamSummary from './ExamSummary.svelte';
   import ExerciseText from './ExerciseText.svelte';
@@ -27,6 +29,8 @@
   import { gapExtension } from './gapExtension.ts';
   import { exerciseMessages } from './messages.ts';
   import { ExercisePageState } from './pageState.svelte.ts';
+  import RewriteTask from './RewriteTask.svelte';
+  import RewriteVerdict from './RewriteVerdict.svelte';
 
   let { lang, exerciseSet, curriculum }: { lang: Lang; exerciseSet: ExerciseSet; curriculum: CourseItem[] } =
     $props();
@@ -41,7 +45,7 @@
     showPane: (pane) => layout.showPane(pane),
     showResult: () => result.scrollIntoView({ block: 'nearest' }),
   });
-  const { workbench, drafts, items, lastItem } = pageState;
+  const { workbench, drafts, items, lastItem, exam } = pageState;
   const { downloads, grading } = workbench;
   const {
     item,
@@ -54,9 +58,10 @@
     hasFinale,
     focusedExercise,
   } = $derived(pageState);
-  const { lastCheck, checkIsCurrent, passed, suspects, scenarioRequest, pausedRunner, noSuccessScenario } =
+  const { lastCheck, checkIsCurrent, suspects, scenarioRequest, pausedRunner, noSuccessScenario } =
     $derived(pageState);
   const { number } = $derived(exercise);
+  const passed = $derived(exam.isOpen ? exam.passed : pageState.passed);
 
   /**
    * Starts a new copy of the code in which the earlier exercises are solved. Undefined in the first exercise, and if
@@ -91,6 +96,11 @@
   onMount(() => {
     pageState.migrateLabProgress();
     void pageState.openFromUrl();
+  });
+
+  // Each item opens on the exercises' code. An exam then switches to its copy.
+  $effect(() => {
+    if (exam.openedCount > 0) untrack(() => exam.openIfWanted());
   });
 
   // Phones normally postpone the compiler's download. The finale needs a running cluster, so download it now.
@@ -217,6 +227,15 @@
   <p class="former">{t.before}{@html renderInlineMarkdown(target.problem)}</p>
 {/snippet}
 
+{#snippet examParts()}
+  <p class="kind">{t.examParts}</p>
+  {#each pageState.parts as part (part)}
+    <p>
+      <a href="../code/{part}/" target="_blank" rel="noopener" title={t.newTab}>{PART_TITLES[part]![lang]}</a>
+    </p>
+  {/each}
+{/snippet}
+
 {#snippet task()}
   <p class="kind">
     {isExam ? item.label : t.stepOf(number, exerciseSet.steps.length)}{pageState.isDone(item) ? ' ✓' : ''}
@@ -230,7 +249,15 @@
       {/if}
     </p>
   {/if}
-  {#if isExam && focusedExercise && (suspects.length > 0 || lastCheck?.blamed?.exercise)}
+  {#if exam.isOpen}
+    {#if passed}
+      <p>{t.examOver}</p>
+    {:else if item === lastItem && hasFinale}
+      <p>{@render nextButton()}</p>
+    {/if}
+    <RewriteTask {lang} {exam} />
+    {@render examParts()}
+  {:else if isExam && focusedExercise && (suspects.length > 0 || lastCheck?.blamed?.exercise)}
     <h3>{focusedExercise.number}. {focusedExercise.title}</h3>
     {@render formerProblem(focusedExercise)}
     {#key focusedExercise}
@@ -243,16 +270,12 @@
       <p>{t.examTask}</p>
       <p>{@render nextButton()}</p>
     {:else}
-      <p><b>{t.examProblem}</b>{t.examTask}</p>
+      <p>{t.examTask}</p>
     {/if}
-    <p class="kind">{t.examParts}</p>
-    {#each pageState.parts as part (part)}
-      <p>
-        <a href="../code/{part}/" target="_blank" rel="noopener" title={t.newTab}
-          >{PART_TITLES[part]![lang]}</a
-        >
-      </p>
-    {/each}
+    {#if exam.isAvailable}
+      <p><button type="button" class="link" onclick={() => exam.choose(true)}>{t.doRewrite}</button></p>
+    {/if}
+    {@render examParts()}
   {:else}
     {#if scenarioRequest?.interactive}
       {@render formerProblem(exercise)}
@@ -264,15 +287,17 @@
     {/key}
   {/if}
   {#if earlierExercises.length > 0}
-    <details class="rules">
+    <details class="rules" open={exam.isOpen}>
       <summary>{t.rules}</summary>
       <ol>
         {#each earlierExercises as s (s.name)}
           <li>
             {@html renderInlineMarkdown(s.rule)}
-            <button type="button" class="link" onclick={() => pageState.showGap(s, true)}>
-              {s.file.replace('raft/', '')}
-            </button>
+            {#if !exam.isOpen}
+              <button type="button" class="link" onclick={() => pageState.showGap(s, true)}>
+                {s.file.replace('raft/', '')}
+              </button>
+            {/if}
           </li>
         {/each}
       </ol>
@@ -285,7 +310,7 @@
   <EditorPane {workbench} label={passed ? '' : t.check}>
     {#snippet origin({ file = '', line = 0 })}
       {@const target = findExerciseAt(exerciseSet.steps, drafts.files, file, line)}
-      {#if target && (isExam || target !== exercise)}
+      {#if target && !exam.isOpen && (isExam || target !== exercise)}
         <a class="origin" href="#{target.name}">{t.errorIn(target.number, target.title)}</a>
       {/if}
     {/snippet}
@@ -306,7 +331,11 @@
           {t.back(number)}
         </button>
       {/if}
-      <label class="aside"><input type="checkbox" bind:checked={pageState.wholeFile}> {t.whole}</label>
+      {#if exam.isOpen}
+        <span class="aside">{t.examCopy}</span>
+      {:else}
+        <label class="aside"><input type="checkbox" bind:checked={pageState.wholeFile}> {t.whole}</label>
+      {/if}
       <DraftMenu
         {lang}
         {drafts}
@@ -329,7 +358,16 @@
       {#if pageState.notice}
         <p class="told">{pageState.notice}</p>
       {/if}
-      {#if lastCheck?.blamed}
+      {#if exam.lastCheck?.failed}
+        {@const { failed } = exam.lastCheck}
+        <RewriteVerdict
+          {lang}
+          {failed}
+          stale={!exam.checkIsCurrent}
+          ongo={(file, line) => pageState.showLine(file, line)}
+          onwatch={() => pageState.showFailedRun(failed)}
+        />
+      {:else if lastCheck?.blamed}
         {@const { blamed } = lastCheck}
         <ExerciseVerdict
           {lang}
@@ -353,13 +391,18 @@
             {/if}
           </p>
           {#if isExam}
-            <ExamSummary {lang} result={lastCheck!.result!} />
+            <ExamSummary {lang} result={(exam.lastCheck ?? lastCheck)!.result!} />
           {/if}
         </div>
         <Races {lang} check={grading.races} ongo={(file, line) => pageState.showLine(file, line)} />
       {/if}
     </div>
   </EditorPane>
+  {#if !isExam && !passed && !pageState.wholeFile && focusedExercise === exercise}
+    {#key exercise}
+      <CallerView {lang} {exercise} files={drafts.files} />
+    {/key}
+  {/if}
 {/snippet}
 
 <style>

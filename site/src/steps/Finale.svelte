@@ -1,11 +1,13 @@
 <script lang="ts">
   // The text pane of the finale, which follows the last exercise. In the finale, a guided scenario asks the user to
   // crash the leader, split the network and cut the power. This pane checks off these three trials, and offers to
-  // share or download the code. A visitor who opens a share link sees the finale too, with different texts.
+  // share the code, to take it to a course, or to write it again. A visitor who opens a share link sees the finale
+  // too, with different texts.
   import type { Lang } from '../base/lang.ts';
   import type { Files } from '../grader/api.ts';
   import type { CourseItem } from '../lesson/curriculum.ts';
   import type { ScenarioRunner } from '../livecluster/guidedScenario.svelte.ts';
+  import CourseDownload from './CourseDownload.svelte';
   import type { ExerciseSet } from './exercises.ts';
   import { findGap } from './folder.ts';
   import { encodeFolderLink } from './link.ts';
@@ -118,6 +120,14 @@
     </p>
   {/if}
 </div>
+{#if !isShared}
+  <div class="card">
+    <h3>{t.fromScratch}</h3>
+    <p>{t.emptySkeleton}</p>
+    <p class="row"><a class="btn" href="../code/election/">{t.toRaftLab}</a></p>
+  </div>
+  <CourseDownload {lang} courses={exerciseSet.courses} {files} />
+{/if}
 {#each isShared ? [] : openExams as exam (exam.name)}
   <p>{t.openExam}<a href="#{exam.name}">{exam.title}</a></p>
 {/each}

@@ -30,6 +30,40 @@ export interface Exercise {
   solution: string;
   /** The number of an earlier exercise whose gap is further down in the same function, or 0 if there is none. */
   sameFunction: number;
+  /** The name of the method that contains the gap. */
+  method: string;
+  /** The name of the method that calls `method`, or '' if the task doesn't refer to a caller. */
+  caller: string;
+  /** The task of the exam that follows this exercise, if any. */
+  rewrite?: Rewrite;
+}
+
+/** The task of an exam: to write whole methods again, in a copy of the learner's package raft. */
+export interface Rewrite {
+  /** The folder in which a draft stores the copy, such as "exams/election". */
+  folder: string;
+  /** The methods whose bodies are empty in a new copy. */
+  methods: string[];
+  /** The helpers that a new copy lacks. */
+  removed: string[];
+  /** The empty body, with its braces. */
+  body: string;
+  /** The task in Markdown: a paragraph, and a list with one item for each of the methods. */
+  task: string;
+}
+
+/** The differences between the exercises' program and the Raft lab of one year of MIT's course. */
+export interface Course {
+  /** The course's number and year, such as "6.5840-2025". */
+  name: string;
+  /** The folder of package raft in a checkout. */
+  folder: string;
+  /** The text to put at the top of each file. */
+  header: string;
+  /** Pairs of old and new text, which are replaced in this order. */
+  replacements: [string, string][];
+  /** The declarations to append to raft.go. */
+  added: string;
 }
 
 /** A group of provided Go declarations, which is appended to a file when the learner reaches a certain exercise. */
@@ -54,6 +88,8 @@ export interface ExerciseSet {
   pieces: Piece[];
   /** The files that the learner starts with. They don't include the Raft program, which is built from `pieces`. */
   skeleton: Files;
+  /** The years of MIT's course, newest first. */
+  courses: Course[];
   /**
    * Maps the name of a property to the numbers of the exercises whose code can violate it, most likely first. The
    * lists come from labs/steps/suspects.txt.

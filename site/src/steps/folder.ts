@@ -6,6 +6,7 @@
 // editor doesn't have to wait for WebAssembly to load.
 import type { Files } from '../grader/api.ts';
 import type { Exercise, ExerciseSet } from './exercises.ts';
+import { isRaftFile } from './source.ts';
 
 /**
  * The path of a generated file. The program sometimes refers to declarations that only a later exercise introduces,
@@ -28,9 +29,7 @@ export function addCodeUpTo(exerciseSet: ExerciseSet, old: Files, number: number
 
   // The first line of the stubs file records the furthest exercise reached, which may be later than `number`.
   const upTo = Math.max(number, Number(/^.* steps after (\d+)/.exec(oldStubs)?.[1] ?? 0));
-  const names = Object.keys(files).flatMap((f) =>
-    /^raft\/[^/]+\.go$/.test(f) ? declaredNames(files[f]!) : [],
-  );
+  const names = Object.keys(files).flatMap((f) => (isRaftFile(f) ? declaredNames(files[f]!) : []));
 
   let stubs = '';
   for (const piece of exerciseSet.pieces) {

@@ -15,9 +15,16 @@ const en = {
   solution: 'Solution',
   explained: (lesson: number) => `Optional: lesson ${lesson}`,
   newTab: 'Opens in a new tab',
-  examProblem: 'There is nothing new to write. ',
   examTask:
-    'Press “Check” to run the lab’s own tests on your code. They are harder than the checks so far, and may find a mistake in any step.',
+    'Press “Check” to run the lab’s own tests on the code of your steps. They are harder than the checks so far, and may find a mistake in any step.',
+  onCopy:
+    'You work on a copy, and only the lab’s tests judge it. Use the helpers, or add your own fields and helpers. The steps continue from your earlier code.',
+  skipRewrite: 'Skip the rewrite, and test my steps',
+  doRewrite: 'Write this chapter’s functions yourself',
+  rewriteAgain: 'Start the rewrite again',
+  examCopy: 'Exam’s copy',
+  stillEmpty: (names: string[]) => `Not written yet: ${names.join(', ')}`,
+  testFails: (test: string) => `The test ${test} fails`,
   examOver: 'Your code has passed the lab’s own tests for this chapter.',
   examParts: 'The lab describes the tests:',
   skipped: 'This needs code that you haven’t written yet:',
@@ -28,6 +35,8 @@ const en = {
   hidden: (n: number) => `⋯ ${n} more lines`,
   back: (n: number) => `Back to step ${n}`,
   errorIn: (n: number, title: string) => `This error is in step ${n}: ${title}`,
+  calledBy: (caller: string, method: string, file: string) =>
+    `\`${caller}\` in ${file} calls \`${method}\` (read-only)`,
   onlyGap: 'Write between the STEP and END lines. To edit other code, turn on “Whole file”.',
   keepMarks: 'The STEP and END lines have to stay.',
   noMarks: (n: number, file: string) =>
@@ -99,6 +108,17 @@ const en = {
   buildOn: 'Next: build a database on it',
   keyValue: 'Turn your Raft into a key/value store that survives the same failures. Your code comes along.',
   toLab: 'Open the key/value lab',
+  fromScratch: 'Write it again, on your own',
+  emptySkeleton:
+    'The Raft lab has the same tests, and starts from an empty skeleton. If it shows earlier code, choose “Start over” in its menu.',
+  toRaftLab: 'Open the Raft lab',
+  toCourse: 'Take it to MIT’s course',
+  mayForbid:
+    'A course may forbid handing in code from a tutorial, and we wrote most of this code. Ask your instructor first.',
+  courseYear: 'Course year',
+  downloadForYear: 'Download for this year',
+  unpack: (folder: string) =>
+    `Unpack the zip at the top of your checkout, where it replaces ${folder}/raft.go. It needs Go 1.22 or newer.`,
   openExam: 'You haven’t passed this exam yet: ',
   yourTurn: 'You can build this too',
   invitation: (steps: number) =>
@@ -133,8 +153,16 @@ const zh: typeof en = {
   solution: '答案',
   explained: (lesson) => `选读：第 ${lesson} 课`,
   newTab: '在新标签页中打开',
-  examProblem: '这里不用写新代码。',
-  examTask: '点击“检查”，用实验本身的测试检验你的代码。它们比之前的检查更严格，可能发现任何一步里的错误。',
+  examTask:
+    '点击“检查”，用实验本身的测试检验你在各步里写的代码。它们比之前的检查更严格，可能发现任何一步里的错误。',
+  onCopy:
+    '你改的是一份副本，只有实验的测试评判它。可以使用现有的辅助函数，也可以添加自己的字段和函数。之后的步骤仍然使用你原来的代码。',
+  skipRewrite: '跳过重写，测试我在各步里写的代码',
+  doRewrite: '自己写出这一章的函数',
+  rewriteAgain: '重新开始重写',
+  examCopy: '测验副本',
+  stillEmpty: (names) => `还没有写：${names.join('、')}`,
+  testFails: (test) => `测试 ${test} 未通过`,
   examOver: '你的代码通过了实验里这一章的测试。',
   examParts: '测试的说明见：',
   skipped: '这里要用到你还没写的代码：',
@@ -145,6 +173,7 @@ const zh: typeof en = {
   hidden: (n) => `⋯ 另有 ${n} 行`,
   back: (n) => `回到第 ${n} 步`,
   errorIn: (n, title) => `这个错误在第 ${n} 步：${title}`,
+  calledBy: (caller, method, file) => `${file} 里的 \`${caller}\` 调用 \`${method}\`（只读）`,
   onlyGap: '请写在 STEP 和 END 两行之间。要改其他代码，请打开“整个文件”。',
   keepMarks: 'STEP 和 END 这两行不能删除。',
   noMarks: (n, file) => `${file} 里缺少“// STEP ${n}:”或“// END ${n}”。请把这两行放回这一步代码的前后。`,
@@ -209,6 +238,16 @@ const zh: typeof en = {
   buildOn: '接下来：用它搭一个数据库',
   keyValue: '把你的 Raft 变成一个同样不怕故障的键值存储。你的代码会一起带过去。',
   toLab: '打开键值服务实验',
+  fromScratch: '自己从头再写一遍',
+  emptySkeleton:
+    'Raft 实验的测试还是这些，但从空的代码骨架开始。如果那里显示的是以前的代码，请在菜单里选择“重新开始”。',
+  toRaftLab: '打开 Raft 实验',
+  toCourse: '带到 MIT 的课程里',
+  mayForbid: '课程可能禁止提交来自教程的代码，而这份代码大部分是我们写的。请先问问你的老师。',
+  courseYear: '课程年份',
+  downloadForYear: '下载这一年的版本',
+  unpack: (folder) =>
+    `请把 zip 解压到课程仓库的根目录，它会替换 ${folder}/raft.go。需要 Go 1.22 或更新的版本。`,
   openExam: '这场测验你还没有通过：',
   yourTurn: '你也能写出来',
   invitation: (steps) => `一共 ${steps} 步，每步几行代码，不用安装任何东西。`,

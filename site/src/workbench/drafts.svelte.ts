@@ -1,9 +1,34 @@
 // Stores the learner's code for the exercises in localStorage. A draft is one complete set of files. Code from
 // elsewhere, such as a zip or a share link, always becomes a new draft, so that no work is overwritten.
+//
+// A draft may also contain copies of its package raft, in which the learner takes the exams. For example,
+// exams/election/raft.go is a copy of raft/raft.go. The editor and the grader see either the package or one copy, and
+// always under the name raft.
 import type { Files } from '../grader/api.ts';
 
 /** The storage key of the active draft's index. Draft n is stored as JSON under the key "raftlab-steps/n". */
 const KEY = 'raftlab-steps';
+
+/** An exam's copy of package raft. */
+interface Copy {
+  /** The folder in which the draft stores the copy, such as "exams/election". */
+  folder: string;
+  /** Derives a new copy from the draft's own files. */
+  create(files: Files): Files;
+}
+
+/** Returns the files that are in a folder (`inside` is true) or outside it. */
+const select = (files: Files, folder: string, inside: boolean): Files =>
+  Object.fromEntries(Object.entries(files).filter(([name]) => name.startsWith(`${folder}/`) === inside));
+
+/** Returns the files of the folder `from`, moved to the folder `to`. */
+const moved = (files: Files, from: string, to: string): Files =>
+  Object.fromEntries(
+    Object.entries(select(files, from, true)).map(([name, text]) => [to + name.slice(from.length), text]),
+  );
+
+/** The folder of a draft that contains all copies. */
+const COPIES = 'exams';
 
 export class Drafts {
   /** The stored drafts, oldest first. */
@@ -14,6 +39,10 @@ export class Drafts {
    * only at the next edit. So a learner can look at a later exercise without changing the stored draft.
    */
   files = $state.raw<Files>({});
+  /** The open draft with all its copies. */
+  whole = $state.raw<Files>({});
+  /** The copy that `files` contains instead of package raft. A new copy is stored only at its first edit. */
+  copy = $state.raw<Copy>();
   /** Code from a share link, which is shown instead of the active draft. The first edit saves it as a new draft. */
   sharedFiles = $state.raw<Files>();
   /** A counter that increases whenever the files may have changed. */
@@ -37,8 +66,34 @@ export class Drafts {
    * transforms the files first. Nothing is written to localStorage.
    */
   open(prepare: (files: Files) => Files): void {
-    this.files = prepare(this.sharedFiles ?? this.all[this.activeIndex] ?? this.initialFiles);
+    this.show(prepare(this.sharedFiles ?? this.all[this.activeIndex] ?? this.initialFiles));
+  }
+
+  /** Puts a copy into the editor's files. Passing undefined puts the draft's own package back. */
+  showCopy(copy: Copy | undefined): void {
+    this.copy = copy;
+    this.show(this.whole);
+  }
+
+  hasCopy(folder: string): boolean {
+    return Object.keys(select(this.whole, folder, true)).length > 0;
+  }
+
+  /** Returns the open draft without one of its copies. */
+  withoutCopy(folder: string): Files {
+    return select(this.whole, folder, false);
+  }
+
+  /** Makes `whole` the open draft, and derives the editor's files from it. */
+  private show(whole: Files): void {
+    const { copy } = this;
+    const own = select(whole, COPIES, false);
+    this.whole = whole;
     this.version++;
+
+    if (!copy) this.files = own;
+    else if (!this.hasCopy(copy.folder)) this.files = copy.create(own);
+    else this.files = { ...select(own, 'raft', false), ...moved(whole, copy.folder, 'raft') };
   }
 
   /** Reports whether a localStorage key belongs to a draft. */
@@ -78,9 +133,12 @@ export class Drafts {
   /** Stores the new text of a file. If code from a share link is open, this creates a new draft. */
   write(file: string, text: string): void {
     if (this.files[file] === text) return;
-    const files = { ...this.files, [file]: text };
-    if (this.sharedFiles) this.add(files);
-    else this.saveActive(files);
+    let files = { ...this.files, [file]: text };
+    if (this.copy) files = { ...select(files, 'raft', false), ...moved(files, 'raft', this.copy.folder) };
+
+    const whole = { ...this.whole, ...files };
+    if (this.sharedFiles) this.add(whole);
+    else this.saveActive(whole);
   }
 
   /** Stores the files as a new draft, and makes that draft active. */
@@ -101,9 +159,8 @@ export class Drafts {
   }
 
   private saveActive(files: Files): void {
-    this.files = files;
+    this.show(files);
     this.all = Object.assign([...this.all], { [this.activeIndex]: files });
-    this.version++;
     this.tryStorage(() => localStorage.setItem(`${KEY}/${this.activeIndex}`, JSON.stringify(files)));
   }
 

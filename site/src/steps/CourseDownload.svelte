@@ -1,0 +1,50 @@
+<script lang="ts">
+  // The finale's card that downloads the finished Raft in the layout of one year of MIT's course.
+  import { download } from '../base/download.ts';
+  import type { Lang } from '../base/lang.ts';
+  import type { Files } from '../grader/api.ts';
+  import { toZip } from '../workbench/folder.ts';
+  import { convertForCourse } from './course.ts';
+  import type { Course } from './exercises.ts';
+  import { exerciseMessages } from './messages.ts';
+
+  let { lang, courses, files }: { lang: Lang; courses: Course[]; files: Files } = $props();
+
+  const t = $derived(exerciseMessages(lang));
+  let chosen = $state(0);
+  const course = $derived(courses[chosen]!);
+
+  function save(): void {
+    download(`raft-${course.name}.zip`, toZip(convertForCourse(course, files)), 'application/zip');
+  }
+</script>
+
+<div class="card">
+  <h3>{t.toCourse}</h3>
+  <p>{t.mayForbid}</p>
+  <p class="row">
+    <select aria-label={t.courseYear} bind:value={chosen}>
+      {#each courses as { name }, i (name)}
+        <option value={i}>{name}</option>
+      {/each}
+    </select>
+    <button type="button" class="btn" onclick={save}>{t.downloadForYear}</button>
+  </p>
+  <p class="how">{t.unpack(course.folder)}</p>
+</div>
+
+<style>
+  h3 {
+    font-size: var(--s3);
+  }
+  .row {
+    display: flex;
+    flex-wrap: wrap;
+    gap: 0.5rem;
+    align-items: center;
+    padding-block: 0.3rem;
+  }
+  .how {
+    font-size: var(--s1);
+  }
+</style>

@@ -1,0 +1,52 @@
+<script lang="ts">
+  // The task of an exam's rewrite: the functions to write, with buttons that jump to them.
+  import type { Lang } from '../base/lang.ts';
+  import { renderInlineMarkdown } from '../lesson/inlineMarkdown.ts';
+  import type { ExamState } from './examState.svelte.ts';
+  import { exerciseMessages } from './messages.ts';
+
+  let { lang, exam }: { lang: Lang; exam: ExamState } = $props();
+
+  const t = $derived(exerciseMessages(lang));
+  /** The task is a paragraph and a list. Each item of the list starts with a method's name. */
+  const [intro = '', ...items] = $derived(exam.rewrite.task.split(/\n+- /));
+</script>
+
+<p><b>{@html renderInlineMarkdown(intro)}</b></p>
+<ul>
+  {#each items as item (item)}
+    {@const [, name = '', rest = ''] = /^`(\w+)`(.*)/.exec(item) ?? []}
+    <li>
+      <button type="button" class="link" onclick={() => exam.showMethod(name, true)}>
+        <code>{name}</code>
+      </button>{@html renderInlineMarkdown(rest)}
+    </li>
+  {/each}
+</ul>
+<p>{t.onCopy}</p>
+<p class="choices">
+  <button type="button" class="link" onclick={() => exam.choose(false)}>{t.skipRewrite}</button>
+  {#if exam.isBegun}
+    <button type="button" class="link" onclick={() => exam.startAgain()}>{t.rewriteAgain}</button>
+  {/if}
+</p>
+
+<style>
+  p,
+  ul {
+    margin: 0 0 0.7rem;
+  }
+  ul {
+    padding-inline-start: 1.1rem;
+  }
+  li {
+    margin: 0 0 0.3rem;
+  }
+  .choices {
+    display: grid;
+    font-size: var(--s1);
+  }
+  .choices button {
+    min-block-size: 24px;
+  }
+</style>

@@ -1,0 +1,176 @@
+// The state of an exam's rewrite. In a rewrite, the learner writes whole functions again, in a copy of the code that is
+// stored with the draft. Only the Raft lab's tests judge the copy, and the exercises never read it. A learner who skips
+// the rewrite takes the exam with the exercises' code, which pageState.svelte.ts handles.
+import { tick } from 'svelte';
+import type { Lang } from '../base/lang.ts';
+import type { Failure, Files, Result } from '../grader/api.ts';
+import type { FailedRun } from './blame.ts';
+import { isUntouched, STUBS_FILE } from './folder.ts';
+import type { ExercisePageState, Layout } from './pageState.svelte.ts';
+import { emptied, findUnwritten } from './rewrite.ts';
+import { EXAM_SCENARIOS, IDLE_SCENARIO } from './scenarios.ts';
+import { findMethod, isRaftFile, lineAt } from './source.ts';
+
+/** The first failed run of a rewrite's check. */
+export interface RewriteFailure extends FailedRun {
+  /** The exam's methods that were still empty. */
+  unwritten: string[];
+  /** Whether the search for the failure's cause is still running. */
+  searching: boolean;
+}
+
+export class ExamState {
+  /** Counts how often the page opened an item. Afterwards, the page must call `openIfWanted`. */
+  openedCount = $state(0);
+  /** The most recent check of the copy. It has a result if it passed, and a failure otherwise. */
+  lastCheck = $state.raw<{ files: Files; result?: Result; failed?: RewriteFailure }>();
+
+  private readonly page: ExercisePageState;
+  private readonly lang: Lang;
+  private readonly layout: Layout;
+  /** Whether the learner asked for the rewrite or skipped it, by the exam's name. */
+  private readonly choices = new Map<string, boolean>();
+
+  constructor(page: ExercisePageState, lang: Lang, layout: Layout) {
+    this.page = page;
+    this.lang = lang;
+    this.layout = layout;
+  }
+
+  /** Whether the editor shows the copy. */
+  readonly isOpen = $derived.by(() => this.page.drafts.copy !== undefined);
+  /** The task of the open exam. It is defined only while an exam is open. */
+  readonly rewrite = $derived.by(() => this.page.exercise.rewrite!);
+  /** Whether the open item is an exam whose copy exists, or can be made because all its exercises are written. */
+  readonly isAvailable = $derived.by(() => {
+    const { isExam, showingFinale, drafts, earlierExercises } = this.page;
+    if (!isExam || showingFinale || drafts.sharedFiles) return false;
+    return this.isBegun || !earlierExercises.some((s) => isUntouched(s, drafts.files));
+  });
+  /** Whether the draft contains the open exam's copy, which is stored at the first edit. */
+  readonly isBegun = $derived.by(() => this.page.drafts.hasCopy(this.rewrite.folder));
+  readonly checkIsCurrent = $derived.by(() => this.lastCheck?.files === this.page.drafts.files);
+  readonly passed = $derived.by(() => this.checkIsCurrent && this.lastCheck?.result !== undefined);
+
+  /** Returns to the exercises' code. The page calls this before it opens an item. */
+  close(): void {
+    const { drafts, workbench } = this.page;
+    // The copy's files have the same names. Without this, "undo" could bring the copy's text into the exercises' code.
+    if (this.isOpen) workbench.editor.retainFiles({});
+    drafts.showCopy(undefined);
+    this.lastCheck = undefined;
+    this.openedCount++;
+  }
+
+  /** Opens the copy, unless the learner skipped the rewrite or already passed the exam without it. */
+  openIfWanted(): void {
+    const { page } = this;
+    if (this.isOpen || !this.isAvailable) return;
+    if (!(this.choices.get(page.item.name) ?? (this.isBegun || !page.isDone(page.item)))) return;
+
+    const { rewrite } = this;
+    const { drafts, workbench } = page;
+    workbench.editor.retainFiles({});
+    workbench.editor.setExtension([]);
+    page.focusedExercise = undefined;
+    drafts.showCopy({ folder: rewrite.folder, create: (files) => emptied(rewrite, files) });
+
+    workbench.showFile(workbench.activeFile);
+    this.showMethod(findUnwritten(rewrite, drafts.files)[0] ?? rewrite.methods[0]!, false);
+    page.scenarioRequest = { scenario: IDLE_SCENARIO, interactive: false };
+    workbench.checker.schedule(0);
+  }
+
+  /** Switches between the rewrite and the exercises' code. */
+  choose(rewrites: boolean): void {
+    this.choices.set(this.page.item.name, rewrites);
+    this.page.openNamed(this.page.item.name);
+  }
+
+  /** Makes a new copy of the exercises' code. That happens in a new draft, so the old copy isn't lost. */
+  startAgain(): void {
+    const { page } = this;
+    this.choices.set(page.item.name, true);
+    page.addDraft(page.drafts.withoutCopy(this.rewrite.folder), page.item);
+  }
+
+  /** Moves the editor's cursor into one of the exam's methods. */
+  showMethod(name: string, focus: boolean): void {
+    const { drafts, workbench } = this.page;
+    const method = findMethod(drafts.files, name);
+    if (!method) return;
+
+    // The last line of the body is blank in a new copy.
+    workbench.showFile(method.file);
+    workbench.editor.goToLine(lineAt(drafts.files[method.file]!, method.end) - 1, focus, 'end');
+  }
+
+  /** Handles the "Check" button: formats the copy, runs the lab's tests and shows the result. */
+  async check(): Promise<void> {
+    const { page, lang } = this;
+    const { workbench, drafts } = page;
+    const { grading } = workbench;
+    if (!workbench.downloads.workerPool || grading.phase) return;
+
+    const { copy } = drafts;
+    const { item, parts } = page;
+    // Formatting is an edit, which would store a copy that the learner hasn't begun.
+    if (this.isBegun && isRaftFile(workbench.activeFile) && workbench.activeFile !== STUBS_FILE)
+      await workbench.formatFiles([workbench.activeFile]);
+    if (grading.phase || drafts.copy !== copy) return;
+
+    const { files } = drafts;
+    page.notice = '';
+    this.lastCheck = undefined;
+    await workbench.grade({ lang, seed: 1, lab: 'raft', parts }, { files });
+
+    const { verdict, runs } = grading;
+    if (!verdict) return;
+    if (verdict.result.status === 'passed') page.savePass(item);
+    // The learner may have opened another item while the tests ran.
+    if (drafts.copy !== copy) return;
+
+    const index = verdict.outcomes.findIndex((outcome) => outcome.failure);
+    if (verdict.result.status === 'passed') await this.showPass(files, verdict.result);
+    else if (index >= 0) {
+      const test = `${runs[index]!.part}/${runs[index]!.test}`;
+      const run = { index, test, failure: verdict.outcomes[index]!.failure! };
+      await this.showFailure(files, run, () => verdict.withCause(index));
+    }
+  }
+
+  private async showPass(files: Files, result: Result): Promise<void> {
+    this.lastCheck = { files, result };
+    if (!this.checkIsCurrent) return;
+
+    const scenario = EXAM_SCENARIOS[this.page.item.name];
+    if (scenario) {
+      this.page.scenarioRequest = { scenario, interactive: true };
+      this.layout.showPane('cluster');
+    } else {
+      await tick();
+      this.layout.showResult();
+    }
+  }
+
+  /** Shows a failure at once, and adds its cause later. An empty method is cause enough. */
+  private async showFailure(
+    files: Files,
+    run: FailedRun,
+    withCause: () => Promise<Failure | undefined>,
+  ): Promise<void> {
+    if (this.page.scenarioRequest?.interactive)
+      this.page.scenarioRequest = { scenario: IDLE_SCENARIO, interactive: false };
+
+    const unwritten = findUnwritten(this.rewrite, files);
+    const preliminary = { files, failed: { ...run, unwritten, searching: unwritten.length === 0 } };
+    this.lastCheck = preliminary;
+    await tick();
+    this.layout.showResult();
+    if (!preliminary.failed.searching) return;
+
+    const failure = (await withCause()) ?? run.failure;
+    if (this.lastCheck === preliminary)
+      this.lastCheck = { files, failed: { ...run, failure, unwritten, searching: false } };
+  }
+}
