@@ -58,10 +58,9 @@
     hasFinale,
     focusedExercise,
   } = $derived(pageState);
-  const { lastCheck, checkIsCurrent, suspects, scenarioRequest, pausedRunner, noSuccessScenario } =
+  const { lastCheck, checkIsCurrent, passed, suspects, scenarioRequest, pausedRunner, noSuccessScenario } =
     $derived(pageState);
   const { number } = $derived(exercise);
-  const passed = $derived(exam.isOpen ? exam.passed : pageState.passed);
 
   /**
    * Starts a new copy of the code in which the earlier exercises are solved. Undefined in the first exercise, and if
@@ -358,16 +357,7 @@
       {#if pageState.notice}
         <p class="told">{pageState.notice}</p>
       {/if}
-      {#if exam.lastCheck?.failed}
-        {@const { failed } = exam.lastCheck}
-        <RewriteVerdict
-          {lang}
-          {failed}
-          stale={!exam.checkIsCurrent}
-          ongo={(file, line) => pageState.showLine(file, line)}
-          onwatch={() => pageState.showFailedRun(failed)}
-        />
-      {:else if lastCheck?.blamed}
+      {#if lastCheck?.blamed}
         {@const { blamed } = lastCheck}
         <ExerciseVerdict
           {lang}
@@ -381,6 +371,15 @@
           ongo={(target, line) => pageState.showGap(target, true, line)}
           onwatch={blamed.cluster && (() => pageState.showFailedRun(blamed.cluster!))}
         />
+      {:else if exam.failed}
+        {@const { failed } = exam}
+        <RewriteVerdict
+          {lang}
+          {failed}
+          stale={failed.files !== drafts.files}
+          ongo={(file, line) => pageState.showLine(file, line)}
+          onwatch={() => pageState.showFailedRun(failed)}
+        />
       {:else if passed}
         <div class="card passed">
           <h2>{drafts.sharedFiles ? t.receivedPassed : isExam ? t.examPassed : t.passed(number)}</h2>
@@ -391,7 +390,7 @@
             {/if}
           </p>
           {#if isExam}
-            <ExamSummary {lang} result={(exam.lastCheck ?? lastCheck)!.result!} />
+            <ExamSummary {lang} result={lastCheck!.result!} />
           {/if}
         </div>
         <Races {lang} check={grading.races} ongo={(file, line) => pageState.showLine(file, line)} />

@@ -13,6 +13,8 @@ import { findMethod, isRaftFile, lineAt } from './source.ts';
 
 /** The first failed run of a rewrite's check. */
 export interface RewriteFailure extends FailedRun {
+  /** The files that were checked. */
+  files: Files;
   /** The exam's methods that were still empty. */
   unwritten: string[];
   /** Whether the search for the failure's cause is still running. */
@@ -22,8 +24,8 @@ export interface RewriteFailure extends FailedRun {
 export class ExamState {
   /** Counts how often the page opened an item. Afterwards, the page must call `openIfWanted`. */
   openedCount = $state(0);
-  /** The most recent check of the copy. It has a result if it passed, and a failure otherwise. */
-  lastCheck = $state.raw<{ files: Files; result?: Result; failed?: RewriteFailure }>();
+  /** The failure of the copy's most recent check. A pass is recorded in the page's `lastCheck`, as for any item. */
+  failed = $state.raw<RewriteFailure>();
 
   private readonly page: ExercisePageState;
   private readonly lang: Lang;
@@ -49,8 +51,6 @@ export class ExamState {
   });
   /** Whether the draft contains the open exam's copy, which is stored at the first edit. */
   readonly isBegun = $derived.by(() => this.page.drafts.hasCopy(this.rewrite.folder));
-  readonly checkIsCurrent = $derived.by(() => this.lastCheck?.files === this.page.drafts.files);
-  readonly passed = $derived.by(() => this.checkIsCurrent && this.lastCheck?.result !== undefined);
 
   /** Returns to the exercises' code. The page calls this before it opens an item. */
   close(): void {
@@ -58,7 +58,7 @@ export class ExamState {
     // The copy's files have the same names. Without this, "undo" could bring the copy's text into the exercises' code.
     if (this.isOpen) workbench.editor.retainFiles({});
     drafts.showCopy(undefined);
-    this.lastCheck = undefined;
+    this.failed = undefined;
     this.openedCount++;
   }
 
@@ -121,7 +121,8 @@ export class ExamState {
 
     const { files } = drafts;
     page.notice = '';
-    this.lastCheck = undefined;
+    page.lastCheck = undefined;
+    this.failed = undefined;
     await workbench.grade({ lang, seed: 1, lab: 'raft', parts }, { files });
 
     const { verdict, runs } = grading;
@@ -140,8 +141,8 @@ export class ExamState {
   }
 
   private async showPass(files: Files, result: Result): Promise<void> {
-    this.lastCheck = { files, result };
-    if (!this.checkIsCurrent) return;
+    this.page.lastCheck = { files, result };
+    if (!this.page.passed) return;
 
     const scenario = EXAM_SCENARIOS[this.page.item.name];
     if (scenario) {
@@ -163,14 +164,13 @@ export class ExamState {
       this.page.scenarioRequest = { scenario: IDLE_SCENARIO, interactive: false };
 
     const unwritten = findUnwritten(this.rewrite, files);
-    const preliminary = { files, failed: { ...run, unwritten, searching: unwritten.length === 0 } };
-    this.lastCheck = preliminary;
+    const preliminary = { ...run, files, unwritten, searching: unwritten.length === 0 };
+    this.failed = preliminary;
     await tick();
     this.layout.showResult();
-    if (!preliminary.failed.searching) return;
+    if (!preliminary.searching) return;
 
     const failure = (await withCause()) ?? run.failure;
-    if (this.lastCheck === preliminary)
-      this.lastCheck = { files, failed: { ...run, failure, unwritten, searching: false } };
+    if (this.failed === preliminary) this.failed = { ...preliminary, failure, searching: false };
   }
 }

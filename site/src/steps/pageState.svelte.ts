@@ -71,8 +71,8 @@ interface CheckResult {
 
 export class ExercisePageState {
   readonly drafts: Drafts;
-  readonly workbench: Workbench;
   readonly exam: ExamState;
+  readonly workbench: Workbench;
   /** The exercises and exams, in order. */
   readonly items: CourseItem[];
   readonly lastItem: CourseItem;

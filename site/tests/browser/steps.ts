@@ -12,6 +12,7 @@ export function exercisePage(page: Page) {
     open: (name: string) => page.getByLabel('Step', { exact: true }).selectOption(name),
     draft: (n: number) => menu().then(() => page.getByLabel('Draft', { exact: true }).selectOption(`${n}`)),
     fromWorkingCode: () => fromMenu('Start here from working code'),
+    skipRewrite: () => press('Skip the rewrite, and test my steps'),
     files: async () => fromZip((await captureDownload(page, () => fromMenu('Save as zip'))).bytes),
     /** Returns the localStorage entries of the drafts, by key. */
     stored: (): Promise<Record<string, string>> =>

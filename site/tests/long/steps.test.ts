@@ -65,6 +65,7 @@ test('a failed exam opens the likeliest exercise, and offers hints', async () =>
   // Plant a bug at log index 45. Only the exam's logs grow that long, so the exercise's own check still passes.
   await steps.write(`if msg.CommandIndex == 45 { return }\n${exerciseSet.steps[15]!.solution}`);
   await steps.open('exam-agreement');
+  await steps.skipRewrite();
   await steps.check();
   assert.match(await page.locator('.suspects [aria-pressed=true]').innerText(), /^16\. /);
   assert.match(await page.locator('.cm-gap').first().innerText(), /STEP 16/);
@@ -99,7 +100,7 @@ test('after a chapter’s exam, the home page continues with the next chapter', 
   await steps.write(exerciseSet.steps[8]!.solution);
   await steps.check();
   await page.locator('.passed').getByRole('link', { name: 'Next: Exam' }).click();
-  await page.getByText('There is nothing new to write').waitFor();
+  await steps.skipRewrite();
   await steps.check();
   assert.match(await page.locator('.passed').innerText(), /You passed the exam.*split votes.*\d+ tests/s);
 
@@ -118,6 +119,7 @@ test('after a chapter’s exam, the home page continues with the next chapter', 
 test('the finished Raft survives everything, and its link runs the same code', async () => {
   await steps.open('exam-compaction');
   await steps.fromWorkingCode();
+  await steps.skipRewrite();
   await steps.check();
   assert.equal(await page.locator('.stops option', { hasText: '✓' }).count(), 30, 'all steps and exams');
   assert.equal(await page.locator('.passed li').count(), 5, 'the open exams have run too');

@@ -1,0 +1,123 @@
+// Tests the exams' rewrites and the finale's downloads on the exercise page (steps/).
+import assert from 'node:assert/strict';
+import { afterEach, beforeEach, test } from 'node:test';
+import type { Page } from 'playwright-core';
+import { convertForCourse } from '../../src/steps/course.ts';
+import { solvedFolder } from '../../src/steps/folder.ts';
+import { loadExercises } from '../../src/steps/load.ts';
+import { fromZip, toZip } from '../../src/workbench/folder.ts';
+import { findAxeViolations } from './accessibility.ts';
+import { captureDownload, openSite, type Site } from './browser.ts';
+import { exercisePage } from './steps.ts';
+
+const exerciseSet = await loadExercises('en', true);
+const ANSWER = `rf.mu.Lock(); defer rf.mu.Unlock(); rf.seeTerm(args.Term); reply.Term = rf.currentTerm
+if args.Term < rf.currentTerm || (rf.votedFor != nobody && rf.votedFor != args.CandidateId) { return }
+rf.votedFor = args.CandidateId; rf.resetTimer(); `;
+
+let site: Site;
+let page: Page;
+let errors: string[];
+let steps: ReturnType<typeof exercisePage>;
+
+beforeEach(async () => {
+  site = await openSite({ serviceWorkers: 'block', viewport: { width: 1366, height: 768 } });
+  ({ page, errors } = await site.open('steps/#exam-election'));
+  steps = exercisePage(page);
+});
+afterEach(async () => {
+  await site.close();
+  assert.deepEqual(errors, []);
+});
+
+const editorShows = (text: string) => page.locator('.cm-content', { hasText: text }).waitFor();
+
+/** Types at the end of RequestVote in the exam's copy. */
+async function type(code: string): Promise<void> {
+  await steps.press('RequestVote');
+  await page.keyboard.insertText(code);
+}
+
+test('a rewrite fails until it is right, survives a reload, and leaves the steps’ code alone', async () => {
+  await steps.fromWorkingCode();
+  await editorShows('EXAM: Write this function');
+  const before = await steps.files();
+  await steps.check();
+  assert.equal(await page.locator('.failed h2').innerText(), 'Not written yet: RequestVote');
+  assert.deepEqual(await findAxeViolations(page), []);
+
+  await type(ANSWER);
+  await steps.check();
+  assert.match(await page.locator('.failed h2').innerText(), /^The test election\/\w+ fails/);
+
+  await page.reload();
+  await type('\nreply.VoteGranted = true');
+  await steps.check();
+  assert.match(await page.locator('.passed').innerText(), /You passed the exam/);
+  assert.equal(await steps.act(), 'Your cluster survives two crashes');
+
+  // Step 9 is in a file of the same name, but undo must not bring the exam's code there.
+  await steps.open('follow');
+  await editorShows('STEP 9');
+  await page.locator('.cm-content').press('ControlOrMeta+z');
+  const after = await steps.files();
+  assert.equal(after['raft/election.go'], before['raft/election.go']);
+  assert.match(
+    after['exams/election/election.go']!,
+    /rf\.seeTerm\(args\.Term\)[^}]*\}[^}]*VoteGranted = true/,
+  );
+});
+
+test('a rewrite can be skipped or begun again, and comes back from a zip', async () => {
+  await steps.fromWorkingCode();
+  await type('// my attempt');
+  const saved = await steps.files();
+
+  await steps.skipRewrite();
+  await editorShows('STEP 9');
+  await steps.press('Write this chapter’s functions yourself');
+  await editorShows('my attempt');
+
+  await steps.press('Start the rewrite again');
+  await page.getByText('This is a new draft').waitFor();
+  assert.ok(!('exams/election/election.go' in (await steps.files())));
+  await steps.draft(0);
+  await editorShows('my attempt');
+
+  const buffer = Buffer.from(toZip(saved));
+  await page
+    .locator('input[type=file]')
+    .setInputFiles({ name: 'raft.zip', mimeType: 'application/zip', buffer });
+  await editorShows('STEP 9');
+  await steps.open('exam-election');
+  await editorShows('my attempt');
+});
+
+test('a task’s caller is shown with the call marked', async () => {
+  await steps.open('late');
+  assert.match(await page.locator('.caller mark').innerText(), /rf\.still\(candidate/);
+  assert.deepEqual(await findAxeViolations(page), []);
+});
+
+test('the finale downloads the steps’ code for a year, and leads to the Raft lab', async () => {
+  const own = solvedFolder(exerciseSet, exerciseSet.steps.length);
+  const draft = JSON.stringify({ ...own, 'exams/compaction/raft.go': 'package raft\n' });
+  await page.evaluate((text) => {
+    const done = ['steps/install', 'code/compaction'];
+    localStorage.setItem('raftlab-progress', JSON.stringify({ raftlab: 'progress', version: 1, done }));
+    localStorage.setItem('raftlab-steps/0', text);
+    history.replaceState(null, '', '#finale');
+  }, draft);
+  await page.reload();
+
+  await page.getByText('A course may forbid handing in code from a tutorial').waitFor();
+  const course = exerciseSet.courses.find((c) => c.name === '6.824-2021')!;
+  await page.getByLabel('Course year').selectOption({ label: course.name });
+  const { bytes } = await captureDownload(page, () => steps.press('Download for this year'));
+  // Importing a zip strips its top folder.
+  const files = Object.entries(fromZip(bytes)).map(([name, code]) => [`src/${name}`, code]);
+  assert.deepEqual(Object.fromEntries(files), convertForCourse(course, own));
+
+  await page.getByRole('link', { name: 'Open the Raft lab' }).click();
+  await page.waitForURL(/code\/election/);
+});
