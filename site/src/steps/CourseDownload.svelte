@@ -44,6 +44,15 @@
     align-items: center;
     padding-block: 0.3rem;
   }
+  select {
+    min-block-size: 44px;
+    padding-inline: 0.5rem;
+    color: var(--ink);
+    background: var(--plate);
+    border: 1px solid var(--edge);
+    border-radius: 8px;
+    font: inherit;
+  }
   .how {
     font-size: var(--s1);
   }

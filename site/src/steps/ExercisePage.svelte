@@ -271,7 +271,8 @@
     {:else}
       <p>{t.examTask}</p>
     {/if}
-    {#if exam.isAvailable}
+    <!-- During a check of the exercises' code, its result would appear next to the copy. -->
+    {#if exam.isAvailable && !grading.phase}
       <p><button type="button" class="link" onclick={() => exam.choose(true)}>{t.doRewrite}</button></p>
     {/if}
     {@render examParts()}
