@@ -82,7 +82,7 @@ func (files Files) CallPlace(s Exercise) string {
 }
 
 // importLine matches a line that imports a package under its own name, with the empty line after "import". The
-// submatches are the package's path in an import of its own, and in a group.
+// submatches are the package's path in a single import, and in a group of imports.
 var importLine = regexp.MustCompile(`(?m)^import "([\w./]+)"\r?\n(?:\r?\n)?|^\t"([\w./]+)"\r?\n`)
 
 // dropUnusedImports returns the edited code without the imports that only the old code used.
