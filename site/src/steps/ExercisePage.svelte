@@ -20,6 +20,7 @@
   import Races from '../workbench/Races.svelte';
   import CallerView from './CallerView.svelte';
   import DraftMenu from './DraftMenu.svelte';
+  import EarlierTests from './EarlierTests.svelte';
   import ExamSummary from './ExamSummary.svelte';
   import ExerciseText from './ExerciseText.svelte';
   import ExerciseVerdict from './ExerciseVerdict.svelte';
@@ -110,7 +111,7 @@
   // After a passed check, the cluster plays a scenario that shows the fix. The race detector would delay that
   // scenario, so start the detector only once the scenario is loaded.
   $effect(() => {
-    if (passed && (pageState.interactiveRunner || noSuccessScenario))
+    if (passed && lastCheck?.result && (pageState.interactiveRunner || noSuccessScenario))
       untrack(() => grading.findRaces(grading.verdict!));
   });
 
@@ -358,6 +359,7 @@
       {#if pageState.notice}
         <p class="told">{pageState.notice}</p>
       {/if}
+      <EarlierTests {lang} {pageState} />
       {#if lastCheck?.blamed}
         {@const { blamed } = lastCheck}
         <ExerciseVerdict

@@ -4,8 +4,8 @@
 // - An exercise (a "step" to learners) asks for the code in one gap: the lines between "// STEP n:" and "// END n".
 //   exercises.ts defines the data, folder.ts assembles the files, and gapExtension.ts adapts the editor.
 // - An exam follows each chapter of exercises, and runs the Raft lab's tests. An item is an exercise or an exam.
-// - A check runs the tests of the open item and of all earlier exercises. If it fails, blame.ts determines which
-//   exercise contains the mistake.
+// - A check runs the tests of the open item and of all earlier exercises. checkRunner.svelte.ts describes its
+//   stages. If it fails, blame.ts determines which exercise contains the mistake.
 // - A draft is one stored copy of the learner's files.
 // - A scenario (scenarios.ts) is a script for the live cluster. An exercise opens with a scenario that shows its
 //   problem. After a passed check, the learner plays the success scenario, in which the same situation ends well.
@@ -29,22 +29,11 @@ import { Drafts } from '../workbench/drafts.svelte.ts';
 import { FolderError, fromZip, toZip } from '../workbench/folder.ts';
 import { codeMessages } from '../workbench/messages.ts';
 import { Workbench } from '../workbench/workbench.svelte.ts';
-import {
-  type Blame,
-  type FailedCheck,
-  type FailedRun,
-  findSuspects,
-  fromBlameAnswer,
-  toBlameQuestion,
-} from './blame.ts';
+import { BackgroundTests } from './backgroundTests.svelte.ts';
+import { type Blame, type FailedRun, findSuspects } from './blame.ts';
+import { CheckRunner } from './checkRunner.svelte.ts';
 import { ExamState } from './examState.svelte.ts';
-import {
-  CURRENT_EXERCISE_FILE,
-  EXERCISE_LAB,
-  type Exercise,
-  type ExerciseSet,
-  isUnitTest,
-} from './exercises.ts';
+import { CURRENT_EXERCISE_FILE, EXERCISE_LAB, type Exercise, type ExerciseSet } from './exercises.ts';
 import { addCodeUpTo, findGap, isUntouched, padEmptyGaps, STUBS_FILE, solvedFolder } from './folder.ts';
 import { decodeFolderLink, LINK_LIMIT } from './link.ts';
 import { exerciseMessages } from './messages.ts';
@@ -57,6 +46,9 @@ export interface Layout {
   showResult(): void;
 }
 
+/** The URL's fragment that leads to the next lesson once the open exercise's pass is recorded. */
+const LESSON_FRAGMENT = 'next-lesson';
+
 /** The result of a check. */
 interface CheckResult {
   /** The files that were checked. */
@@ -65,7 +57,7 @@ interface CheckResult {
   blamed?: Blame;
   /** Whether the search for the failure's cause is still running. */
   searching?: boolean;
-  /** The grader's result. It is set only if the check passed. */
+  /** The grader's result. It is set only when all of the check's tests have passed. */
   result?: Result;
 }
 
@@ -73,6 +65,8 @@ export class ExercisePageState {
   readonly drafts: Drafts;
   readonly exam: ExamState;
   readonly workbench: Workbench;
+  readonly background: BackgroundTests;
+  readonly exerciseSet: ExerciseSet;
   /** The exercises and exams, in order. */
   readonly items: CourseItem[];
   readonly lastItem: CourseItem;
@@ -91,10 +85,12 @@ export class ExercisePageState {
   scenarioRequest = $state.raw<ScenarioRequest>();
   /** The result of the most recent check of the open item. */
   lastCheck = $state.raw<CheckResult>();
+  /** Whether the cluster pane plays the exercise's recording, and leaves the learner's code uncompiled. */
+  staysOnRecording = $state(false);
 
   private readonly lang: Lang;
   private readonly t: ReturnType<typeof exerciseMessages>;
-  private readonly exerciseSet: ExerciseSet;
+  private readonly checks: CheckRunner;
   /** All lessons, exercises and exams, in order. */
   private readonly curriculum: CourseItem[];
   private readonly layout: Layout;
@@ -119,12 +115,19 @@ export class ExercisePageState {
       lang,
       source: () => ({ files: this.drafts.files, version: this.drafts.version, lab: EXERCISE_LAB, raft: '' }),
       write: (file, text) => this.write(file, text),
-      run: () => void (this.exam.isOpen ? this.exam.check() : this.check()),
+      run: () => void (this.exam.isOpen ? this.exam.check() : this.checks.run()),
       showError: (text) => (this.notice = text),
       goTo: (file, line, focus) => this.goTo(file, line, focus),
       applyEdits: (edits) => this.applyEdits(edits),
+      onPause: () => void this.checks.prepare(),
       hasLiveCluster: true,
     });
+    this.checks = new CheckRunner(this, lang, layout);
+    this.background = new BackgroundTests(
+      lang,
+      exerciseSet.steps,
+      () => this.workbench.downloads.workerPool!,
+    );
   }
 
   // The open exercise or exam
@@ -143,7 +146,7 @@ export class ExercisePageState {
     ),
   );
   /** All exercises up to and including `exercise`. */
-  private readonly exercisesSoFar = $derived.by(() => this.exerciseSet.steps.slice(0, this.exercise.number));
+  readonly exercisesSoFar = $derived.by(() => this.exerciseSet.steps.slice(0, this.exercise.number));
 
   /**
    * The label and the target of the "Next" button. The button leads to a lesson only if the learner finished the
@@ -154,8 +157,11 @@ export class ExercisePageState {
     if (item === this.lastItem) return { label: this.t.finale, href: '#finale' };
 
     const following = curriculum[curriculum.indexOf(item) + 1];
-    if (following?.kind === 'lesson' && nextItem(curriculum, this.doneIds, item) === following)
-      return following;
+    // Opening a lesson unloads this page. That would end the tests which must pass before the exercise is recorded.
+    const mustWait = this.passed && this.background.pending.length > 0;
+    const doneIds = mustWait ? new Set([...this.doneIds, ...item.ids]) : this.doneIds;
+    if (following?.kind === 'lesson' && nextItem(curriculum, doneIds, item) === following)
+      return mustWait ? { label: following.label, href: `#${LESSON_FRAGMENT}` } : following;
 
     const { label, name } = items[items.indexOf(item) + 1]!;
     return { label, href: `#${name}` };
@@ -224,15 +230,18 @@ export class ExercisePageState {
   // The cluster
 
   /** The scenario that the cluster plays until the learner passes the open exercise or exam. */
-  private readonly problemScenario = $derived.by(() =>
+  readonly problemScenario = $derived.by(() =>
     this.isExam ? IDLE_SCENARIO : EXERCISE_SCENARIOS[this.item.name]!.problem,
   );
   /** The recording to play until the learner's code is compiled. Exams have none. */
-  readonly preview = $derived.by(() =>
-    this.isExam ? undefined : { scenario: this.problemScenario, url: recordingUrl(this.item.name) },
-  );
+  readonly preview = $derived.by(() => {
+    if (this.isExam) return undefined;
+
+    const onrun = this.staysOnRecording ? () => (this.staysOnRecording = false) : undefined;
+    return { scenario: this.problemScenario, url: recordingUrl(this.item.name), onrun };
+  });
   /** The scenario that plays after a passed check. The last exam has none. */
-  private readonly successScenario = $derived.by(() =>
+  readonly successScenario = $derived.by(() =>
     this.isExam ? EXAM_SCENARIOS[this.item.name] : EXERCISE_SCENARIOS[this.item.name]!.repaired,
   );
 
@@ -306,6 +315,8 @@ export class ExercisePageState {
 
     this.notice = this.drafts.sharedFiles ? this.t.added : '';
     this.drafts.write(file, text);
+    this.staysOnRecording = false;
+    this.checks.stopOutdatedWork();
   }
 
   /** Applies a quick fix. If the fix edits several files, only the first file is changed. */
@@ -346,6 +357,7 @@ export class ExercisePageState {
   /** Opens the item that the URL's fragment names, or the shared code that the fragment contains. */
   async openFromUrl(): Promise<void> {
     const hash = location.hash.slice(1);
+    if (hash === LESSON_FRAGMENT && this.passed) return this.openNextLesson();
     this.openNamed(hash);
 
     try {
@@ -358,6 +370,16 @@ export class ExercisePageState {
       const tooLarge = e instanceof FolderError && e.code === 'too-large';
       this.notice = tooLarge ? this.t.largeLink(LINK_LIMIT) : this.t.badLink;
     }
+  }
+
+  private async openNextLesson(): Promise<void> {
+    const { item } = this;
+    history.replaceState(null, '', `#${item.name}`);
+    await this.background.waitBeforeLeaving();
+    // The check records its pass in a callback of the same verdict, so let all such callbacks run first.
+    setTimeout(() => {
+      if (item === this.item && this.lastCheck?.result) location.assign(this.nextLink.href);
+    });
   }
 
   /** Opens the item with the given name, or the finale. An unknown name opens the learner's next unfinished item. */
@@ -380,6 +402,11 @@ export class ExercisePageState {
     this.readDraft();
     workbench.highlight(undefined, false);
     this.showGap(exercise);
+
+    // An exercise opens with its recording, which needs no build. The learner's code replaces it after the first edit.
+    this.checks.stopOutdatedWork();
+    this.staysOnRecording = !this.isExam && isUntouched(exercise, drafts.files);
+    if (!this.isExam) workbench.controller?.clear();
 
     const repaired = (this.isDone(item) || drafts.sharedFiles) && !isUntouched(exercise, drafts.files);
     this.scenarioRequest =
@@ -482,112 +509,4 @@ export class ExercisePageState {
       ? findSuspects(this.exerciseSet, this.exercise.number, this.lastCheck.blamed)
       : [],
   );
-
-  /** Handles the "Check" button: formats the learner's code, runs the tests and shows the result. */
-  private async check(): Promise<void> {
-    const { workbench, drafts } = this;
-    const { grading } = workbench;
-    if (!workbench.downloads.workerPool || grading.phase) return;
-
-    // Don't format code from a share link, because any edit would save that code as a new draft.
-    const written = drafts.sharedFiles
-      ? []
-      : this.exercisesSoFar.filter((s) => !isUntouched(s, drafts.files));
-    await workbench.formatFiles([...new Set(written.map((s) => s.file))]);
-    if (grading.phase) return;
-
-    // Remember the files and the item, because the learner may edit or open another item while the tests run.
-    const { files, sharedFiles } = drafts;
-    const { item } = this;
-    this.notice = '';
-    this.lastCheck = undefined;
-    await this.runTests(files);
-
-    const { verdict, runs } = grading;
-    if (!verdict) return;
-
-    if (verdict.result.status === 'passed') {
-      if (!sharedFiles) this.savePass(item);
-      if (item === this.item && !this.showingFinale) await this.showPass(files, verdict.result);
-    } else if (item === this.item) {
-      const failed = verdict.outcomes.flatMap(({ failure }, index) =>
-        failure ? [{ index, failure, test: `${runs[index]!.part}/${runs[index]!.test}` }] : [],
-      );
-      const check = { files, steps: this.exerciseSet.steps, upTo: this.exercise.number, failed };
-      await this.showFailure(check).catch((e) => (this.notice = String(e)));
-    }
-  }
-
-  private async runTests(files: Files): Promise<void> {
-    const { workbench, lang, isExam, parts } = this;
-
-    // An exam runs the exercises' unit tests first, because only a unit test identifies the faulty exercise for sure.
-    const tests = this.exercisesSoFar.flatMap((s) => s.tests).filter((test) => !isExam || isUnitTest(test));
-    await workbench.grade({ lang, seed: 1, lab: EXERCISE_LAB, run: `^(${tests.join('|')})$` }, { files });
-
-    if (isExam && workbench.grading.verdict?.result.status === 'passed')
-      await workbench.grade({ lang, seed: 1, lab: 'raft', parts }, { files });
-  }
-
-  private async showPass(files: Files, result: Result): Promise<void> {
-    this.lastCheck = { files, result };
-    if (!this.checkIsCurrent) return;
-
-    this.workbench.highlight(undefined, false);
-    if (this.successScenario) {
-      this.scenarioRequest = { scenario: this.successScenario, interactive: true };
-      this.layout.showPane('cluster');
-    } else {
-      await tick();
-      this.layout.showResult();
-    }
-  }
-
-  /**
-   * Shows a failed check and the exercise to blame. The result appears immediately, and is refined when the search for
-   * the cause ends.
-   */
-  private async showFailure(check: FailedCheck): Promise<void> {
-    const { files } = check;
-    const { item } = this;
-    const { verdict } = this.workbench.grading;
-    const blamed = await this.blame(check);
-    // Meanwhile, the learner may have opened another item or started another check.
-    if (this.showingFinale || item !== this.item || verdict !== this.workbench.grading.verdict) return;
-
-    if (this.scenarioRequest?.interactive)
-      this.scenarioRequest = { scenario: this.problemScenario, interactive: false };
-
-    const run = blamed.cluster;
-    const preliminary = { files, blamed, searching: run !== undefined };
-    this.lastCheck = preliminary;
-    // The result card takes space from the editor, so wait for the new layout before scrolling to the mistake.
-    await tick();
-    if (this.lastCheck !== preliminary) return;
-
-    this.markMistake(blamed);
-    this.layout.showResult();
-    if (!run) return;
-
-    const explained = (await verdict!.withCause(run.index)) ?? run.failure;
-    const withCause = await this.blame({ ...check, explained });
-    if (this.lastCheck !== preliminary) return;
-
-    this.lastCheck = { files, blamed: withCause };
-    if (withCause.lines.length > 0) this.markMistake(withCause);
-  }
-
-  private async blame(check: FailedCheck): Promise<Blame> {
-    return fromBlameAnswer(check, await this.workbench.downloads.workerPool!.blame(toBlameQuestion(check)));
-  }
-
-  /** Opens the blamed or most likely exercise in the editor, and highlights the lines that the failure points to. */
-  private markMistake(blamed: Blame): void {
-    const exercise = blamed.exercise ?? this.suspects[0];
-    if (!exercise || !this.checkIsCurrent) return;
-
-    const spans = blamed.lines.map(({ line }) => ({ file: exercise.file, from: line, to: line }));
-    this.workbench.highlight(spans[0] && { spans, notes: [], main: spans[0], isError: true }, false);
-    this.showGap(exercise, false, spans[0]?.from);
-  }
 }
