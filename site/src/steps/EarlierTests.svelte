@@ -12,7 +12,7 @@
   const m = $derived(checkMessages(lang));
   const { background, drafts, item, lastCheck } = $derived(pageState);
   const running = $derived(background.pending.at(-1));
-  const late = $derived(background.lateFailureOf(drafts.files));
+  const late = $derived(background.lateFailureOf(drafts.whole));
 </script>
 
 {#if late}

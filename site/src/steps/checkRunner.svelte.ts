@@ -135,7 +135,7 @@ export class CheckRunner {
       this.page.lastCheck = ownTestsPassed ? undefined : { ...this.page.lastCheck!, searching: true };
     if (ownTestsPassed && verdict.result.status !== 'passed') {
       const blamed = await this.blame(this.failedCheck(checked, verdict));
-      this.page.background.reportLateFailure({ exercise, files, blamed }, this.page.drafts.files);
+      this.page.background.reportLateFailure({ exercise, files, blamed }, this.page.drafts.whole);
     }
     await this.conclude(checked, verdict);
   }
