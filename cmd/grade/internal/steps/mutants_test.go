@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
@@ -59,7 +60,7 @@ func TestLearnersIdeasGetTheirVerdicts(t *testing.T) {
 	right := solutionsIn(t, "right.txt")
 	wrong := solutionsIn(t, "wrong.txt")
 	v := compileVersions(t, func(s Exercise) []string {
-		codes := []string{s.Solution, s.Given}
+		codes := []string{s.Solution, unsolved()[s.Name]}
 		for _, m := range slices.Concat(right, wrong) {
 			if m.step.Number == s.Number {
 				codes = append(codes, m.code)
@@ -103,12 +104,26 @@ func ownFailure(t *testing.T, p *grader.Program, s Exercise) *grader.Failure {
 	return out.Failure
 }
 
+// unsolved maps an exercise's name to the code that runs during the earlier exercises: its initial code, after any
+// lines of its function that only raft/later.go contains.
+var unsolved = sync.OnceValue(func() map[string]string {
+	codes := map[string]string{}
+	for _, s := range All() {
+		before, _, _ := strings.Cut(readProgram()[s.File], "//gap "+s.Name+"\n")
+		for _, m := range stubLine.FindAllStringSubmatch(before[strings.LastIndex(before, "\nfunc "):], -1) {
+			codes[s.Name] += m[1] + m[2]
+		}
+		codes[s.Name] += s.Given
+	}
+	return codes
+})
+
 // solvedUpTo returns a function that chooses each exercise's code, for the method versions.with. The first n exercises
 // get the given solution, and the rest keep their initial code.
 func solvedUpTo(n int, solution func(Exercise) string) func(Exercise) string {
 	return func(s Exercise) string {
 		if s.Number > n {
-			return s.Given
+			return unsolved()[s.Name]
 		}
 		return solution(s)
 	}
@@ -157,7 +172,7 @@ func TestEveryMutantFailsInItsOwnStep(t *testing.T) {
 		return slices.DeleteFunc(slices.Clone(mutants), func(m mutant) bool { return m.step.Number != s.Number })
 	}
 	v := compileVersions(t, func(s Exercise) []string {
-		codes := []string{s.Solution, s.Given, panickingCode}
+		codes := []string{s.Solution, unsolved()[s.Name], panickingCode}
 		for _, m := range of(s) {
 			codes = append(codes, m.code)
 		}
@@ -239,8 +254,8 @@ func TestOtherStylesPassEachStep(t *testing.T) {
 		styles[name] = func(s Exercise) string { return string(must(fs.ReadFile(files, s.Name))) }
 	}
 
-	// In folders created by an earlier release, the exercise "save" has no initial code, so Raft's method persist is
-	// empty. The exercises before "save" must pass in these folders too.
+	// Raft's method persist is empty when the exercise "save" begins, and even before in the folders of an earlier
+	// release. The exercises before "save" must pass in these folders too.
 	released := func(s Exercise) string {
 		if s.Name == "save" {
 			return ""
@@ -248,7 +263,7 @@ func TestOtherStylesPassEachStep(t *testing.T) {
 		return solvedUpTo(findByName(All(), "save").Number, styles["ours"])(s)
 	}
 	v := compileVersions(t, func(s Exercise) []string {
-		return []string{s.Given, s.Solution, styles["second"](s), styles["third"](s), released(s)}
+		return []string{unsolved()[s.Name], s.Solution, styles["second"](s), styles["third"](s), released(s)}
 	})
 	for _, s := range All()[:findByName(All(), "save").Number-1] {
 		if f := ownFailure(t, v.with(released), s); f != nil {
