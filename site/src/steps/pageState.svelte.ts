@@ -32,6 +32,7 @@ import { Workbench } from '../workbench/workbench.svelte.ts';
 import { BackgroundTests } from './backgroundTests.svelte.ts';
 import { type Blame, type FailedRun, findSuspects } from './blame.ts';
 import { CheckRunner } from './checkRunner.svelte.ts';
+import { ExamState } from './examState.svelte.ts';
 import { CURRENT_EXERCISE_FILE, EXERCISE_LAB, type Exercise, type ExerciseSet } from './exercises.ts';
 import { addCodeUpTo, findGap, isUntouched, padEmptyGaps, STUBS_FILE, solvedFolder } from './folder.ts';
 import { decodeFolderLink, LINK_LIMIT } from './link.ts';
@@ -62,6 +63,7 @@ interface CheckResult {
 
 export class ExercisePageState {
   readonly drafts: Drafts;
+  readonly exam: ExamState;
   readonly workbench: Workbench;
   readonly background: BackgroundTests;
   readonly exerciseSet: ExerciseSet;
@@ -108,11 +110,12 @@ export class ExercisePageState {
     this.item = $state.raw(this.items[0]!);
 
     this.drafts = new Drafts(solvedFolder(exerciseSet, 0));
+    this.exam = new ExamState(this, lang, layout);
     this.workbench = new Workbench({
       lang,
       source: () => ({ files: this.drafts.files, version: this.drafts.version, lab: EXERCISE_LAB, raft: '' }),
       write: (file, text) => this.write(file, text),
-      run: () => void this.checks.run(),
+      run: () => void (this.exam.isOpen ? this.exam.check() : this.checks.run()),
       showError: (text) => (this.notice = text),
       goTo: (file, line, focus) => this.goTo(file, line, focus),
       applyEdits: (edits) => this.applyEdits(edits),
@@ -387,6 +390,7 @@ export class ExercisePageState {
   }
 
   private open(item: CourseItem): void {
+    this.exam.close();
     this.item = item;
     this.notice = '';
     this.lastCheck = undefined;
@@ -465,7 +469,7 @@ export class ExercisePageState {
     this.chooseDraft(this.drafts.activeIndex, nextItem(this.items, this.doneIds));
   }
 
-  private addDraft(files: Files, item: CourseItem): void {
+  addDraft(files: Files, item: CourseItem): void {
     this.drafts.add(files);
     this.openDraft(item);
     if (this.drafts.activeIndex > 0) this.notice = this.t.added;
@@ -490,7 +494,7 @@ export class ExercisePageState {
   }
 
   saveZip(): void {
-    const files = { ...this.drafts.files, [CURRENT_EXERCISE_FILE]: `${this.exercise.number}\n` };
+    const files = { ...this.drafts.whole, [CURRENT_EXERCISE_FILE]: `${this.exercise.number}\n` };
     download('raft.zip', toZip(files), 'application/zip');
   }
 
