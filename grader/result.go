@@ -33,6 +33,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/keyhistory"
 	"github.com/raftlab/raftlab/grader/internal/analysis/timeline"
 	"github.com/raftlab/raftlab/grader/internal/protocol/observer"
+	"github.com/raftlab/raftlab/grader/internal/wronglog"
 	"github.com/raftlab/raftlab/grader/script"
 	"github.com/raftlab/raftlab/grader/sim"
 	"github.com/raftlab/raftlab/grader/submission"
@@ -436,7 +437,7 @@ type Failure struct {
 
 	// Logs repeats Message as data if the test compared a server's log with the log that it expected. Otherwise it is
 	// absent.
-	Logs *check.LogComparison `json:"logs,omitempty"`
+	Logs *wronglog.LogComparison `json:"logs,omitempty"`
 
 	// History is a minimal set of client operations that shows the failure, with their results, in the order of their
 	// calls. It is absent unless the failure is about the operations of a service.

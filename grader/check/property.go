@@ -5,6 +5,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/protocol/tester"
+	"github.com/raftlab/raftlab/grader/internal/wronglog"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
@@ -126,7 +127,7 @@ type Violation struct {
 	Found    i18n.Text
 	Stack    string // stack trace of the server that crashed or hangs
 	// Logs is set if the test compared a server's log with the log that it expected.
-	Logs *LogComparison
+	Logs *wronglog.LogComparison
 	// Period is set for an exceeded budget, such as too many RPCs. The usage was measured from Time-Period to Time.
 	// Period is 0 if that interval is unknown.
 	Period sim.Time

@@ -5,11 +5,11 @@ import (
 
 	"go.starlark.net/starlark"
 
-	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/internal/wronglog"
 )
 
 // logsValue is the argument "logs" of c.fail: None, or a tuple (event, before, expected, found).
-type logsValue struct{ comparison *check.LogComparison }
+type logsValue struct{ comparison *wronglog.LogComparison }
 
 // Unpack implements starlark.Unpacker.
 func (l *logsValue) Unpack(v starlark.Value) error {
@@ -26,14 +26,17 @@ func (l *logsValue) Unpack(v starlark.Value) error {
 	if err := starlark.UnpackPositionalArgs("logs", tuple, nil, 4, &event, &before, &expected, &found); err != nil {
 		return err
 	}
-	l.comparison = &check.LogComparison{
-		Event: event.Text, Before: check.LogTerms(before), Expected: check.LogTerms(expected), Found: check.LogTerms(found),
+	l.comparison = &wronglog.LogComparison{
+		Event:    event.Text,
+		Before:   wronglog.LogTerms(before),
+		Expected: wronglog.LogTerms(expected),
+		Found:    wronglog.LogTerms(found),
 	}
 	return nil
 }
 
 // logValue is one log of a logsValue: a tuple of the first entry's index and the list of the entries' terms.
-type logValue check.LogTerms
+type logValue wronglog.LogTerms
 
 // Unpack implements starlark.Unpacker.
 func (l *logValue) Unpack(v starlark.Value) error {

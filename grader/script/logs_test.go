@@ -7,22 +7,22 @@ import (
 	"go.starlark.net/starlark"
 	"go.starlark.net/syntax"
 
-	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/wronglog"
 )
 
 func TestLogsArgument(t *testing.T) {
 	for _, c := range []struct {
 		source  string
-		want    *check.LogComparison
+		want    *wronglog.LogComparison
 		invalid bool
 	}{
 		{source: `None`},
-		{source: `("it restarts", (1, [1, 2]), (3, [2]), (1, []))`, want: &check.LogComparison{
+		{source: `("it restarts", (1, [1, 2]), (3, [2]), (1, []))`, want: &wronglog.LogComparison{
 			Event:    i18n.Verbatim("it restarts"),
-			Before:   check.LogTerms{First: 1, Terms: []int{1, 2}},
-			Expected: check.LogTerms{First: 3, Terms: []int{2}},
-			Found:    check.LogTerms{First: 1, Terms: []int{}},
+			Before:   wronglog.LogTerms{First: 1, Terms: []int{1, 2}},
+			Expected: wronglog.LogTerms{First: 3, Terms: []int{2}},
+			Found:    wronglog.LogTerms{First: 1, Terms: []int{}},
 		}},
 		{source: `"1, 2"`, invalid: true},
 		{source: `("", (1, []), (1, []))`, invalid: true},

@@ -1,4 +1,5 @@
-package check
+// Package wronglog describes a wrong log as data, which the coding steps draw.
+package wronglog
 
 import "github.com/raftlab/raftlab/grader/i18n"
 
