@@ -109,7 +109,7 @@ def checker(c, property, method, excused = None, judge = judge, told = []):
             repeatable = method and got.get("took", "0") == "0" and "stuck" not in got and "raced" not in got and "how" not in more
             read = fields_read(c, method, state, args, more, got) if repeatable else []
             values = old_values(state, [name for name in read if name not in told], [situation, fault])
-            logs = compared_logs(event and sentences(event, *values), before or state, wanted_state(state, wants.get("sets", {})), got, fault)
+            logs = compared_logs(event and sentences(event, *values), before or state, wanted_state(state, wants.get("sets", {})), got)
             fail(got, [situation] + values + [fault], logs)
         if fault:
             return

@@ -236,12 +236,12 @@ def wanted_state(state, sets):
     want.update(sets)
     return want
 
-def compared_logs(event, before, want, got, fault):
-    """Returns the argument `logs` of c.fail if the fault is that rf.log has the wrong entries, and otherwise None."""
-    if not event or want["log"] == None or not got["rf.log"]:
+def compared_logs(event, before, want, got):
+    """Returns the argument `logs` of c.fail if the judge found that rf.log has the wrong entries, and otherwise None."""
+    if not event or got.get("wrongField") != "log" or not got["rf.log"]:
         return None
     found = [int(term) for term in terms_of(got["rf.log"])[1:]]
-    if found == want["log"] or str(fault) != str(wrong_field("log", before, want, got["rf.log"])):
+    if found == want["log"]: # Only the placeholder or a command is wrong, and the drawing shows neither.
         return None
     first = want["snapshotIndex"] + 1
     return (event, (before["snapshotIndex"] + 1, before["log"]), (first, want["log"]), (first, found))
@@ -251,6 +251,7 @@ def wrong_state(state, sets, got):
 
     The dict `sets` has the expected values, where None allows any value. Other fields must not change.
     The key "placeholder" stands for the term of rf.log[0].
+    If the fault is a field's value, the field's name is stored in got["wrongField"].
     """
     want = wanted_state(state, sets)
     if want["role"] != "candidate":
@@ -258,6 +259,7 @@ def wrong_state(state, sets, got):
     for name in ["role", "currentTerm", "votedFor", "votes", "snapshotIndex", "log", "snapshot", "matchIndex", "nextIndex", "commitIndex", "lastApplied"]:
         fault = want.get(name) != None and wrong_field(name, state, want, got["rf." + name])
         if fault:
+            got["wrongField"] = name
             return fault
     if (sets.get("commitIndex") or 0) > state["commitIndex"] and "woken" not in got:
         return text("The applier should wake up when rf.commitIndex rises, but it doesn't. rf.commitUpTo would wake it", "rf.commitIndex 增加时 applier 应被唤醒，实际却没有。rf.commitUpTo 会唤醒它")
