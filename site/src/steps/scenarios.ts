@@ -498,7 +498,7 @@ export const EXERCISE_SCENARIOS: Record<string, ReturnType<typeof exercise>> = {
   conflict: exercise({
     setup: [
       ...electLeader,
-      ask(isolate('A'), '$A leads. Cut it off from the others.', '$A 是领导者。把它和其他服务器隔开。'),
+      ask(isolate('A'), '$A leads. Cut it off from the others.', '$A 是领导者。隔离它。'),
       ask(
         propose('A', 'a'),
         '$A doesn’t know that it is alone. Give it a command.',
