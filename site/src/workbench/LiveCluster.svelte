@@ -23,6 +23,8 @@
     files: Files;
     /** Pauses playback and postpones compilation, for example while tests are running. */
     suspended: boolean;
+    /** Postpones compilation and the simulation of a guided scenario. Whatever is on the screen keeps playing. */
+    postponed?: boolean;
     /**
      * Whether to show a retry button after a failed download. It is needed only while the editor pane is hidden,
      * because that pane has the same button.
@@ -38,7 +40,17 @@
     /** Whether the learner already fixed the problem that the preview shows. This changes the preview's label. */
     fixed?: boolean | undefined;
   }
-  let { lang, workbench, files, suspended, showRetry = false, nextButtons, preview, fixed }: Props = $props();
+  let {
+    lang,
+    workbench,
+    files,
+    suspended,
+    postponed = false,
+    showRetry = false,
+    nextButtons,
+    preview,
+    fixed,
+  }: Props = $props();
 
   const { controller, downloads, checker } = $derived(workbench);
   const m = $derived(codeMessages(lang));
@@ -62,23 +74,36 @@
   });
   $effect(() => {
     const source = sourceToCompile;
-    if (!source || !controller || !downloads.compilerReady || suspended || compiling) return;
+    if (!source || !controller || !downloads.compilerReady || suspended || postponed || compiling) return;
     untrack(() => void compile(source));
   });
 
-  /** Playback and the simulation of a guided scenario pause while the compiler or the tests need the CPU. */
+  /** Playback pauses while the compiler or the tests need the CPU. */
   const shouldPause = $derived(compiling || suspended);
   $effect(() => {
-    if (!shouldPause) return;
-    untrack(() => player?.pause());
-    return controller?.holdScenario();
+    if (shouldPause) untrack(() => player?.pause());
+  });
+  const holdsScenario = $derived(shouldPause || postponed);
+  $effect(() => (holdsScenario ? controller?.holdScenario() : undefined));
+
+  /** The most recent build. An edit aborts it, so that a check doesn't wait for a build of outdated code. */
+  let build: { files: Files; stop: AbortController } | undefined;
+  $effect(() => {
+    if (files !== build?.files) build?.stop.abort();
   });
 
   /** Compiles the source and loads it into the cluster. The result is dropped if the learner edits meanwhile. */
   async function compile(source: SourceSnapshot): Promise<void> {
     compiling = true;
+    build = { files: source.files, stop: new AbortController() };
     try {
-      const program = await downloads.workerPool!.build(source.files, source.lab, source.raft, lang);
+      const program = await downloads.workerPool!.build(
+        source.files,
+        source.lab,
+        source.raft,
+        lang,
+        build.stop.signal,
+      );
       if (source.files !== files) return;
 
       compiledSource = source;

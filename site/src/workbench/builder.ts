@@ -1,5 +1,6 @@
 // Compiles the learner's files to WebAssembly. The editor's worker plans the commands, and the compiler's worker runs
-// them.
+// them. The compiler can't be interrupted, so builds wait here for their turn. A build that nobody needs any more when
+// its turn comes is dropped.
 
 import type { BuildCommand, Files } from '../grader/api.ts';
 import type { GraderWorker } from '../grader/grader.ts';
@@ -23,7 +24,21 @@ export interface Build {
   hash?: string;
 }
 
-/** The number of builds to keep. Two allow for the code as typed, and the same code after gofmt. */
+/** One call of Builder.build. Aborting `signal` means that the caller no longer needs the build. */
+interface Caller {
+  listener?: BuildListener | undefined;
+  signal?: AbortSignal | undefined;
+}
+
+/** A build with all calls that share it. `source` is the JSON of its input. */
+interface SharedBuild {
+  source: string;
+  callers: Caller[];
+  result: Promise<Build>;
+  finished: boolean;
+}
+
+/** The number of finished builds to keep. Two allow for the code as typed, and the same code after gofmt. */
 const KEPT_BUILDS = 2;
 
 export class Builder {
@@ -36,8 +51,10 @@ export class Builder {
   private compilerReady: Promise<unknown> = Promise.resolve();
   /** The number of calls to `cancel`. If it changes while a compilation is waiting, that compilation stops. */
   private cancelCount = 0;
-  /** The most recent builds, oldest first, including unfinished ones. `source` is the JSON of a build's input. */
-  private recent: { source: string; build: Promise<Build>; listener: BuildListener | undefined }[] = [];
+  /** The unfinished builds and the kept ones. The build that was asked for last comes last. */
+  private recent: SharedBuild[] = [];
+  /** Resolves when the last queued build has ended. */
+  private queueTail: Promise<unknown> = Promise.resolve();
 
   constructor(assets: EditorAssets, editorWorker: GraderWorker) {
     this.assets = assets;
@@ -62,27 +79,54 @@ export class Builder {
    * Compiles the files for a lab. If `raft` is "reference", a service is built on the grader's Raft instead of the
    * learner's. Throws a GraderError with the errors if the code does not compile.
    *
-   * The tests and the live cluster ask for the same code, so a call may share the build of an earlier call.
+   * The tests and the live cluster ask for the same code, so a call may share the build of an earlier call. If all
+   * callers abort before the compiler starts, they get a CancelledError.
    */
-  build(files: Files, lab: string, raft: string, listener?: BuildListener): Promise<Build> {
+  build(files: Files, lab: string, raft: string, caller: Caller = {}): Promise<Build> {
     const source = JSON.stringify([files, lab, raft]);
-    const earlier = this.recent.find((entry) => entry.source === source);
-    if (earlier) {
-      earlier.listener = listener ?? earlier.listener;
-      listener?.onPhase('compile');
-      return earlier.build;
-    }
+    const shared =
+      this.recent.find((other) => other.source === source) ?? this.enqueue(source, files, lab, raft);
+    this.recent = [...this.recent.filter((other) => other !== shared), shared];
 
-    const currentListener = (): BuildListener | undefined =>
-      this.recent.find((entry) => entry.source === source)?.listener ?? listener;
-    const build = this.compile(files, lab, raft, {
-      onPhase: (phase) => currentListener()?.onPhase(phase),
-      onProgress: (done, total) => currentListener()?.onProgress(done, total),
-    }).then(withHash);
+    if (!shared.finished) shared.callers.push(caller);
+    caller.listener?.onPhase(this.started ? 'compile' : 'download');
+    return shared.result;
+  }
 
-    this.recent = [...this.recent, { source, build, listener }].slice(-KEPT_BUILDS);
-    build.catch(() => (this.recent = this.recent.filter((entry) => entry.build !== build)));
-    return build;
+  private enqueue(source: string, files: Files, lab: string, raft: string): SharedBuild {
+    const { cancelCount } = this;
+    const callers: Caller[] = [];
+    const listener: BuildListener = {
+      onPhase: (phase) => {
+        for (const caller of callers) caller.listener?.onPhase(phase);
+      },
+      onProgress: (done, total) => {
+        for (const caller of callers) caller.listener?.onProgress(done, total);
+      },
+    };
+    const forget = (): void => {
+      this.recent = this.recent.filter((other) => other !== shared);
+    };
+    const throwIfUnwanted = (): void => {
+      if (cancelCount === this.cancelCount && callers.some(({ signal }) => !signal?.aborted)) return;
+      // Forget the build at once, so that no new caller joins it.
+      forget();
+      throw new CancelledError('ended');
+    };
+
+    const result = this.queueTail
+      .then(() => this.compile(files, lab, raft, listener, throwIfUnwanted))
+      .then(withHash);
+    const shared = { source, callers, result, finished: false };
+    this.queueTail = result.then(() => this.keep(shared), forget);
+    return shared;
+  }
+
+  /** Marks a build as finished, and forgets the finished builds that were asked for longest ago. */
+  private keep(shared: SharedBuild): void {
+    shared.finished = true;
+    const surplus = this.recent.filter((other) => other.finished).slice(0, -KEPT_BUILDS);
+    this.recent = this.recent.filter((other) => !surplus.includes(other));
   }
 
   /** Terminates the compiler's worker. Unfinished builds throw CancelledError. */
@@ -116,8 +160,9 @@ export class Builder {
     lab: string,
     raft: string,
     listener: BuildListener,
+    throwIfUnwanted: () => void,
   ): Promise<Uint8Array> {
-    const { cancelCount } = this;
+    throwIfUnwanted();
     listener.onPhase('download');
     const tools = await this.loadCompiler(listener.onProgress);
 
@@ -128,7 +173,7 @@ export class Builder {
       lab,
       raft,
     );
-    if (cancelCount !== this.cancelCount) throw new CancelledError('ended');
+    throwIfUnwanted();
 
     const compiler = await this.startCompiler(tools);
     // Rarely used Go packages are in separate archives, called packs. Download the missing packs that the last

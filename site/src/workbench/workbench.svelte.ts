@@ -46,7 +46,7 @@ export interface WorkbenchHost {
   applyEdits?(edits: readonly Edit[]): void;
   /** Called once the type checker is loaded. */
   onReady?(workerPool: WorkerPool): Promise<void>;
-  /** Prepares the next test run during a pause in typing. The default is the method Workbench.precompile. */
+  /** Prepares the next test run during a pause in typing. The default is the method Workbench.rehearse. */
   onPause?(): void;
   /** Whether the page shows a live cluster. */
   hasLiveCluster?: boolean;
@@ -75,6 +75,7 @@ export class Workbench {
   private lastHighlight: { highlight: CodeHighlight | undefined; version: number } | undefined;
   /** The last input and output of gofmt for each file. */
   private readonly lastFormatted = new Map<string, { text: string; formatted: string }>();
+  private rehearsal: AbortController | undefined;
 
   constructor(host: WorkbenchHost) {
     this.host = host;
@@ -83,7 +84,7 @@ export class Workbench {
       host.source,
       () => this.updateDiagnostics(),
       (e) => host.showError(String(e)),
-      host.onPause ?? (() => this.precompile()),
+      host.onPause ?? (() => this.rehearse()),
       host.showsWarnings ?? false,
     );
   }
@@ -102,6 +103,7 @@ export class Workbench {
     this.editor = new Editor(parent, this.m.editor, {
       changed: (file, text) => {
         host.write(file, text);
+        this.stopRehearsal();
         this.checker.schedule();
       },
       format: () => void this.format(),
@@ -164,10 +166,22 @@ export class Workbench {
     else this.editor.setHighlight(undefined);
   }
 
-  /** Compiles the page's files, so that the next test run starts sooner. */
-  precompile(): void {
-    const { files, lab, raft } = this.host.source();
-    void this.downloads.workerPool!.precompile(files, lab, raft);
+  /**
+   * Does the work of the next grading in advance, until the next edit. It compiles the files, by default the page's,
+   * and runs each selection of tests in turn until one fails. No result is shown.
+   */
+  rehearse(selections: TestSelection[] = [], files = this.host.source().files): void {
+    this.stopRehearsal();
+    this.rehearsal = new AbortController();
+    void this.downloads.workerPool!.rehearse(
+      { ...this.host.source(), files },
+      selections,
+      this.rehearsal.signal,
+    );
+  }
+
+  stopRehearsal(): void {
+    this.rehearsal?.abort();
   }
 
   /** Runs the selected tests on `input`, by default the page's files. Returns false if the learner cancels. */
@@ -176,6 +190,8 @@ export class Workbench {
     input: GradingInput = { files: this.host.source().files },
   ): Promise<boolean> {
     const { grading, downloads } = this;
+    // The grading takes over the rehearsal's build and runs if it can use them.
+    this.stopRehearsal();
     const completed = await grading.run(downloads.workerPool!, input, selection, this.host.source().version);
 
     // Grading source files downloads the compiler if necessary, so the compiler is available now.

@@ -63,6 +63,9 @@ export type EarlyCauseFinder = (run: number) => Promise<Failure | undefined> | u
 /** How many failures may be searched for a cause while tests are still running. Each search slows the tests down. */
 const MAX_EARLY_SEARCHES = 2;
 
+/** The maximum number of workers that run tests in parallel on any machine. */
+const MAX_GRADERS = 6;
+
 const ignore = (): void => undefined;
 const silentListener: GradingListener = {
   onPhase: ignore,
@@ -140,6 +143,8 @@ export class WorkerPool {
   private readonly startedRuns = new WeakMap<Build, StartedRuns>();
   /** Whether the learner is waiting for a grading or a hunt. */
   private running = false;
+  /** The number of gradings and hunts that have started in the foreground. */
+  private foregroundCount = 0;
   /** The maximum number of workers that run tests in parallel. */
   private readonly maxGraders: number;
 
@@ -147,7 +152,7 @@ export class WorkerPool {
     this.assets = assets;
     this.editorWorker = new GraderWorker(assets, assets);
     this.builder = new Builder(assets, this.editorWorker);
-    this.maxGraders = Math.max(1, Math.min(navigator.hardwareConcurrency || 2, 6));
+    this.maxGraders = Math.max(1, Math.min(navigator.hardwareConcurrency || 2, MAX_GRADERS));
   }
 
   /** Downloads the grader and creates a pool. The compiler is downloaded separately, by `loadCompiler`. */
@@ -162,6 +167,11 @@ export class WorkerPool {
 
   get goVersion(): string {
     return this.assets.manifest.go;
+  }
+
+  /** Whether a core stays free for other work while all grader workers are busy. */
+  get hasSpareCore(): boolean {
+    return navigator.hardwareConcurrency > this.maxGraders;
   }
 
   /** Returns the description of a lab, including its parts and tests. */
@@ -222,9 +232,18 @@ export class WorkerPool {
     return new GraderWorker(this.assets, this.assets);
   }
 
-  /** Compiles the files without progress reports, and returns a program that the live cluster can load. */
-  async build(files: Files, lab: string, raft: string, lang: string): Promise<CompiledProgram> {
-    const { wasm, options } = await this.buildProgram({ files }, { lab, raft, lang }, silentListener);
+  /**
+   * Compiles the files without progress reports, and returns a program that the live cluster can load. Aborting
+   * `signal` drops the build unless the compiler has started it.
+   */
+  async build(
+    files: Files,
+    lab: string,
+    raft: string,
+    lang: string,
+    signal?: AbortSignal,
+  ): Promise<CompiledProgram> {
+    const { wasm, options } = await this.buildProgram({ files }, { lab, raft, lang }, silentListener, signal);
     return { wasm, options };
   }
 
@@ -255,25 +274,42 @@ export class WorkerPool {
     signal: AbortSignal,
     onProgress: ProgressCallback,
   ): Promise<Verdict> {
-    const program = await this.buildProgram({ files, reusesRuns: true }, selection, silentListener);
+    const program = await this.buildProgram({ files, reusesRuns: true }, selection, silentListener, signal);
     const listener = { ...silentListener, onProgress };
     return this.jobs.run('background', (turn) => this.doGrade(program, 'background', listener, turn), signal);
   }
 
   /**
-   * Runs the selected tests ahead of time, so that a later grading with `reusesRuns` finds their outcomes. Errors are
-   * ignored, because that grading reports them.
+   * Compiles the files ahead of time, and runs each selection of tests in turn until one fails. A later grading finds
+   * the build ready, and with `reusesRuns` the outcomes too. Errors are ignored, because that grading reports them.
+   *
+   * Does nothing while the learner waits for a grading, or if the compiler is not started yet.
    */
-  async rehearse(files: Files, selection: TestSelection, signal: AbortSignal): Promise<void> {
-    await this.buildProgram({ files, reusesRuns: true }, selection, silentListener)
-      .then((program) =>
-        this.jobs.run(
+  async rehearse(
+    { files, lab, raft }: { files: Files; lab: string; raft: string },
+    selections: TestSelection[],
+    signal: AbortSignal,
+  ): Promise<void> {
+    if (!this.builder.started || this.running) return;
+
+    const work = async (): Promise<void> => {
+      await this.builder.build(files, lab, raft, { signal });
+      for (const selection of selections) {
+        const program = await this.buildProgram(
+          { files, reusesRuns: true },
+          selection,
+          silentListener,
+          signal,
+        );
+        const { result } = await this.jobs.run(
           'speculative',
           (turn) => this.doGrade(program, 'speculative', silentListener, turn),
           signal,
-        ),
-      )
-      .catch(ignore);
+        );
+        if (result.status !== 'passed') return;
+      }
+    };
+    await work().catch(ignore);
   }
 
   /** Runs random scenarios until one fails or a minute passes. `from` is the number of the first scenario. */
@@ -291,6 +327,7 @@ export class WorkerPool {
     if (this.running) throw new Error('grading is already in progress');
 
     this.running = true;
+    this.foregroundCount++;
     this.stopFindingRaces();
     // Create the first worker now, so that it starts up while the compiler is running.
     this.grader(0);
@@ -306,11 +343,15 @@ export class WorkerPool {
     input: GradingInput,
     selection: TestSelection,
     listener: Pick<GradingListener, 'onPhase' | 'onProgress'>,
+    signal?: AbortSignal,
   ): Promise<BuiltProgram> {
     if ('wasm' in input) return { wasm: input.wasm, options: { ...selection, go: '' }, started: new Map() };
 
     const { files, reusesRuns } = input;
-    const build = await this.builder.build(files, selection.lab ?? '', selection.raft ?? '', listener);
+    const build = await this.builder.build(files, selection.lab ?? '', selection.raft ?? '', {
+      listener,
+      signal,
+    });
     const options = { ...selection, go: this.goVersion, files, hash: build.hash ?? '' };
     if (!reusesRuns) return { wasm: build.wasm, options, started: new Map() };
 
@@ -390,10 +431,12 @@ export class WorkerPool {
     const outcomes: Outcome[] = new Array<Outcome>(program.runs.length);
 
     // The causes of failed runs are cached by run index.
+    const { foregroundCount } = this;
+    const isOutdated = (): boolean => foregroundCount !== this.foregroundCount;
     const causes = new Map<number, Promise<Failure | undefined>>();
     const withCause = (i: number): Promise<Failure | undefined> => {
       const cause =
-        causes.get(i) ?? this.findCause(program, urgency, i, rawOutcomes[i]!).catch(() => undefined);
+        causes.get(i) ?? this.findCause(program, i, rawOutcomes[i]!, isOutdated).catch(() => undefined);
       causes.set(i, cause);
       return cause;
     };
@@ -441,17 +484,18 @@ export class WorkerPool {
   /** Searches for the cause of a failed run in worker 0. `outcome` is the JSON of the run's outcome. */
   private async findCause(
     program: LoadedProgram,
-    urgency: Urgency,
     run: number,
     outcome: string,
+    isOutdated: () => boolean,
   ): Promise<Failure | undefined> {
     const search = (): Promise<Failure> => this.grader(0).callJson<Failure>('cause', run, outcome);
     if (this.graders[0]?.options === program.options) return search();
 
-    // The worker has loaded another program. After a grading in the foreground, this means that the verdict is out of
-    // date. After a grading in the background, an older grading may have resumed.
-    if (urgency === 'foreground') return undefined;
-    return this.jobs.run(urgency, async (turn) => {
+    // The worker has loaded another program, for example because an older grading resumed in the background. The
+    // cause is still wanted, unless the learner has started a newer grading.
+    if (isOutdated()) return undefined;
+    return this.jobs.run('background', async (turn) => {
+      if (isOutdated()) return undefined;
       await this.loadProgram(program);
       turn.throwIfAborted();
       return search();
@@ -527,17 +571,6 @@ export class WorkerPool {
     } catch (e) {
       if (!(e instanceof CancelledError || e instanceof GraderError)) throw e;
     }
-  }
-
-  /**
-   * Compiles the files ahead of time to fill the build cache. Does nothing during a grading, or if the compiler is not
-   * started yet.
-   */
-  async precompile(files: Files, lab: string, raft: string): Promise<void> {
-    if (!this.builder.started || this.running) return;
-
-    // Errors are ignored here, because the learner sees them when running the tests.
-    await this.builder.build(files, lab, raft).catch(ignore);
   }
 
   /** Cancels the running compilation and tests by terminating their workers. Pending calls throw CancelledError. */
