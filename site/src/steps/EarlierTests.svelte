@@ -3,6 +3,7 @@
   // exercise that the learner has already left.
   import type { Lang } from '../base/lang.ts';
   import { checkMessages } from './checkMessages.ts';
+  import type { Exercise } from './exercises.ts';
   import FailureMessage from './FailureMessage.svelte';
   import { exerciseMessages } from './messages.ts';
   import type { ExercisePageState } from './pageState.svelte.ts';
@@ -13,21 +14,32 @@
   const { background, drafts, item, lastCheck } = $derived(pageState);
   const running = $derived(background.pending.at(-1));
   const late = $derived(background.lateFailureOf(drafts.whole));
+  const t = $derived(exerciseMessages(lang));
+
+  /** An earlier check of other code may have earned the exercise its tick, even while this check was running. */
+  function headline({ name, number }: Exercise): string {
+    const isDone = pageState.items.some((s) => s.name === name && pageState.isDone(s));
+    return isDone ? m.brokenLate(number) : m.failedLate(number);
+  }
 </script>
 
 {#if late}
   {@const { exercise, blamed } = late}
   {#if item.name === exercise.name && lastCheck?.blamed}
-    <p class="told bad late"><b>{m.failedLate(exercise.number)}</b><br>{m.earlierTestFails}</p>
+    <p class="told bad late"><b>{headline(exercise)}</b><br>{m.earlierTestFails}</p>
   {:else}
     <div class="card wrong late">
-      <h2>{m.failedLate(exercise.number)}</h2>
+      <h2>{headline(exercise)}</h2>
       <p>{m.earlierTestFails}</p>
-      <FailureMessage {lang} {blamed} />
+      {#if blamed.kind === 'unwritten'}
+        <p>{t.unwritten(blamed.exercise!.number)}{t.stop}</p>
+      {:else}
+        <FailureMessage {lang} {blamed} />
+      {/if}
       <p class="links">
         {#if blamed.exercise && blamed.exercise !== exercise}
           {@const { name, number, title } = blamed.exercise}
-          <a href="#{name}">{exerciseMessages(lang).openStep(number, title)}</a>
+          <a href="#{name}">{t.openStep(number, title)}</a>
         {/if}
         {#if item.name !== exercise.name}
           <a href="#{exercise.name}">{m.checkAgain(exercise.number)}</a>

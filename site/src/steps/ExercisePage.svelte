@@ -157,6 +157,9 @@
 </svelte:head>
 <svelte:window
   onhashchange={() => pageState.openFromUrl()}
+  onbeforeunload={(e) => {
+    if (pageState.background.mayEarnPass) e.preventDefault();
+  }}
   onstorage={(e) => {
     if (Drafts.ownsKey(e.key)) pageState.reloadDrafts();
   }}
@@ -181,6 +184,7 @@
       {workbench}
       files={drafts.files}
       suspended={grading.phase !== ''}
+      postponed={pageState.clusterWaits}
       showRetry={showingFinale}
       preview={pageState.preview}
       fixed={scenarioRequest?.interactive}
@@ -193,7 +197,11 @@
   {#if showingFinale}
     <button type="button" onclick={() => pageState.playFinale()}>{t.again}</button>
   {:else}
-    <a class="btn next" class:now={!pageState.hasPendingPrompts} href={nextLink.href}
+    <a
+      class="btn next"
+      class:now={!pageState.hasPendingPrompts}
+      href={nextLink.href}
+      onclick={(e) => pageState.followNextLink(e)}
       >{t.next(nextLink.label)}</a
     >
   {/if}

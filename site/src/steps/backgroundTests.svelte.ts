@@ -1,7 +1,5 @@
-// The tests of an exercise that run while the learner works. The learner waits only for the open exercise's own tests.
-//
-// - Before a check, a rehearsal runs those tests during a pause in typing. The check then finds their outcomes ready.
-// - After the check's first verdict, the tests of the earlier exercises run. Only their end decides the check.
+// The second stage of a check: the tests of the earlier exercises. They run after the check's first verdict, while the
+// learner goes on working, and only their end decides the check.
 
 import type { Lang } from '../base/lang.ts';
 import type { Files } from '../grader/api.ts';
@@ -9,7 +7,7 @@ import { CancelledError } from '../grader/workerClient.ts';
 import type { TestSelection, Verdict, WorkerPool } from '../workbench/workerPool.ts';
 import type { Blame } from './blame.ts';
 import { EXERCISE_LAB, type Exercise } from './exercises.ts';
-import { findGap } from './folder.ts';
+import { findGap, isUntouched, STUBS_FILE } from './folder.ts';
 
 export const selectTests = (lang: Lang, tests: string[]): TestSelection => ({
   lang,
@@ -33,7 +31,7 @@ export interface LateFailure {
   blamed: Blame;
 }
 
-type Pool = Pick<WorkerPool, 'gradeInBackground' | 'rehearse'>;
+type Pool = Pick<WorkerPool, 'gradeInBackground'>;
 
 export class BackgroundTests {
   /** The unfinished checks, oldest first. The newest one runs first. */
@@ -43,11 +41,12 @@ export class BackgroundTests {
   lateFailure = $state.raw<LateFailure>();
   /** Whether the page will open a lesson when the pending checks end. */
   leaving = $state(false);
+  /** Whether the learner has asked to watch a run since the last check. The cluster then doesn't wait for the tests. */
+  learnerWatches = $state(false);
 
   private readonly lang: Lang;
   private readonly exercises: Exercise[];
   private readonly pool: () => Pool;
-  private rehearsal: AbortController | undefined;
 
   constructor(lang: Lang, exercises: Exercise[], pool: () => Pool) {
     this.lang = lang;
@@ -55,19 +54,17 @@ export class BackgroundTests {
     this.pool = pool;
   }
 
-  /** Runs an exercise's own tests ahead of a check. Their result is not shown. */
-  rehearse(exercise: Exercise, files: Files): void {
-    this.rehearsal?.abort();
-    this.rehearsal = new AbortController();
-    void this.pool().rehearse(files, selectTests(this.lang, exercise.tests), this.rehearsal.signal);
+  /** Whether a pending check may still record a pass, which unloading the page would lose. */
+  get mayEarnPass(): boolean {
+    return this.pending.some((check) => check.ownTestsPassed);
   }
 
   /**
    * Stops the tests that only matter for the code on the screen. Call it when that code changes, or a new check starts.
-   * A check whose own tests passed goes on, because it may still earn the learner a pass.
+   * The page then no longer opens a lesson. A check whose own tests passed goes on, because it may earn a pass.
    */
   stopOutdated(): void {
-    this.rehearsal?.abort();
+    this.leaving = false;
     for (const check of this.pending) if (!check.ownTestsPassed) check.stop.abort();
   }
 
@@ -87,6 +84,7 @@ export class BackgroundTests {
 
     const check = { exercise, ownTestsPassed, stop, verdict };
     this.progress = 0;
+    this.learnerWatches = false;
     this.pending = [...this.pending, check];
     try {
       return await verdict;
@@ -103,14 +101,19 @@ export class BackgroundTests {
     for (const check of this.pending) if (check.exercise.number <= upTo) check.stop.abort();
   }
 
-  /** Resolves when the checks that are pending now have ended. */
-  async waitBeforeLeaving(): Promise<void> {
+  /** Waits until the checks that are pending now have ended. Returns false if the learner did something else since. */
+  async waitBeforeLeaving(): Promise<boolean> {
     this.leaving = true;
     await Promise.allSettled(this.pending.map((check) => check.verdict));
+    // A check records its pass in a callback of the same verdict, so let all such callbacks run first.
+    await new Promise((resolve) => setTimeout(resolve));
+
+    const { leaving } = this;
     this.leaving = false;
+    return leaving;
   }
 
-  /** Returns the late failure, unless the learner has changed one of the checked exercises since. */
+  /** Returns the late failure, unless the learner has changed the checked code since. */
   lateFailureOf(files: Files): LateFailure | undefined {
     return this.lateFailure && this.isCurrent(this.lateFailure, files) ? this.lateFailure : undefined;
   }
@@ -120,8 +123,37 @@ export class BackgroundTests {
     if (this.isCurrent(failure, files)) this.lateFailure = failure;
   }
 
-  private isCurrent(failure: LateFailure, files: Files): boolean {
-    const isUnchanged = (s: Exercise): boolean => findGap(s, files)?.code === findGap(s, failure.files)?.code;
-    return this.exercises.slice(0, failure.exercise.number).every(isUnchanged);
+  /** Drops the late failure if the final verdict of a check of other files, up to `exercise`, replaces it. */
+  replaceLateFailure(exercise: Exercise, files: Files): void {
+    const late = this.lateFailure;
+    if (late && late.files !== files && late.exercise.number <= exercise.number) this.lateFailure = undefined;
   }
+
+  /**
+   * Reports whether the files still contain the code that failed. Going on with later exercises doesn't count as a
+   * change: the learner may fill their gaps, and opening them appends code to the files.
+   */
+  private isCurrent(failure: LateFailure, files: Files): boolean {
+    const unwritten = this.exercises
+      .slice(failure.exercise.number)
+      .filter((s) => isUntouched(s, failure.files));
+    const checked = withoutGaps(unwritten, failure.files);
+    const current = withoutGaps(unwritten, files);
+    return Object.entries(checked).every(
+      ([name, text]) => name === STUBS_FILE || current[name]?.startsWith(text),
+    );
+  }
+}
+
+/** Returns a copy of the files in which the gaps of the given exercises are empty. */
+function withoutGaps(exercises: Exercise[], old: Files): Files {
+  const files = { ...old };
+  for (const exercise of exercises) {
+    const gap = findGap(exercise, files);
+    if (!gap) continue;
+
+    const lines = files[exercise.file]!.split('\n');
+    files[exercise.file] = [...lines.slice(0, gap.first), ...lines.slice(gap.last - 1)].join('\n');
+  }
+  return files;
 }

@@ -4,7 +4,8 @@
 // 2. The tests of all earlier exercises run in the background, and the learner may go on meanwhile. Their end decides
 //    the check: it records the pass, or determines which exercise contains the mistake.
 //
-// The check of an exam has only one stage, which runs all of its tests.
+// The check of an exam has only one stage, which runs all of its tests. So has the check of an exercise if an earlier
+// test is bound to fail, because a first verdict that the exercise works would mislead.
 
 import { tick } from 'svelte';
 import type { Lang } from '../base/lang.ts';
@@ -44,20 +45,27 @@ export class CheckRunner {
     return [...new Set(written.map((s) => s.file))];
   });
 
-  /** Does the first part of the next check in advance, while the learner pauses. */
+  /** Does the work of the next check in advance, while the learner pauses. */
   async prepare(): Promise<void> {
-    const { workbench, drafts, exercise } = this.page;
-    if (this.page.isExam) return workbench.precompile();
+    const { workbench, drafts, exercise, exercisesSoFar } = this.page;
+    if (this.page.isExam) return workbench.rehearse();
     if (this.page.staysOnRecording || !workbench.downloads.compilerReady) return;
 
     const { files } = drafts;
     const formatted = await workbench.formattedCopy(this.filesToFormat);
     const isChecked = workbench.grading.phase !== '' || this.page.checkIsCurrent;
-    if (files === drafts.files && !isChecked) this.page.background.rehearse(exercise, formatted);
+    if (files !== drafts.files || isChecked) return;
+
+    const stages = [exercise.tests, exercisesSoFar.flatMap((s) => s.tests)];
+    workbench.rehearse(
+      stages.map((tests) => selectTests(this.lang, tests)),
+      formatted,
+    );
   }
 
   stopOutdatedWork(): void {
     this.page.background.stopOutdated();
+    this.page.workbench.stopRehearsal();
     this.page.workbench.downloads.workerPool?.stopFindingRaces();
   }
 
@@ -72,33 +80,40 @@ export class CheckRunner {
     if (grading.phase) return;
 
     // Remember the files and the item, because the learner may edit or open another item while the tests run.
-    const { item, exercise, isExam } = this.page;
+    const { item, exercise } = this.page;
     const checked = { item, exercise, files: drafts.files, isShared: drafts.sharedFiles !== undefined };
     this.page.notice = '';
     this.page.lastCheck = undefined;
-    this.page.background.lateFailure = undefined;
     this.page.background.stopOutdated();
-    await this.runTests(checked.files);
+    const hasTwoStages = this.hasTwoStages();
+    await this.runTests(checked.files, hasTwoStages);
 
     const { verdict } = grading;
     if (!verdict) return;
 
-    const concluded =
-      isExam || exercise.number === 1
-        ? this.conclude(checked, verdict)
-        : this.checkEarlierExercises(checked, verdict);
+    const concluded = hasTwoStages
+      ? this.checkEarlierExercises(checked, verdict)
+      : this.conclude(checked, verdict);
     await concluded.catch((e) => (this.page.notice = String(e)));
   }
 
-  /** Runs the tests for which the learner waits: an exercise's own tests, or all tests of an exam. */
-  private async runTests(files: Files): Promise<void> {
+  private hasTwoStages(): boolean {
+    const { isExam, exercise, earlierExercises, drafts, background } = this.page;
+    if (isExam || earlierExercises.length === 0) return false;
+
+    const late = background.lateFailureOf(drafts.whole);
+    if (late && late.exercise.number <= exercise.number) return false;
+    return !earlierExercises.some((s) => isUntouched(s, drafts.files));
+  }
+
+  /** Runs the tests for which the learner waits: those of the check's first or only stage. */
+  private async runTests(files: Files, hasTwoStages: boolean): Promise<void> {
     const { lang } = this;
-    const { workbench, isExam, parts } = this.page;
+    const { workbench, isExam, parts, exercise, exercisesSoFar } = this.page;
+    const stage = (hasTwoStages ? [exercise] : exercisesSoFar).flatMap((s) => s.tests);
 
     // An exam runs the exercises' unit tests first, because only a unit test identifies the faulty exercise for sure.
-    const tests = isExam
-      ? this.page.exercisesSoFar.flatMap((s) => s.tests).filter(isUnitTest)
-      : this.page.exercise.tests;
+    const tests = isExam ? stage.filter(isUnitTest) : stage;
     await workbench.grade(selectTests(lang, tests), { files, reusesRuns: true });
 
     if (isExam && workbench.grading.verdict?.result.status === 'passed')
@@ -142,13 +157,18 @@ export class CheckRunner {
 
   /** Records and shows the verdict of all of a check's tests. */
   private async conclude(checked: CheckedCode, verdict: Verdict): Promise<void> {
+    const { background, workbench } = this.page;
+    // An exam runs only some of the exercises' tests, so its verdict doesn't replace that of an exercise's check.
+    const isExercise = checked.item.kind !== 'exam';
+    const isShown = verdict === workbench.grading.verdict && this.shows(checked);
+    if (isExercise && isShown) background.replaceLateFailure(checked.exercise, checked.files);
     if (verdict.result.status !== 'passed') return this.showFailure(checked, verdict);
 
     if (!checked.isShared) {
       this.page.savePass(checked.item);
-      this.page.background.stopCovered(checked.exercise.number);
+      if (isExercise) background.stopCovered(checked.exercise.number);
     }
-    if (verdict === this.page.workbench.grading.verdict) await this.showPass(checked, verdict.result);
+    if (isShown) await this.showPass(checked, verdict.result);
   }
 
   /** Shows a passed check. Without `result`, only the exercise's own tests have passed so far. */
@@ -185,7 +205,7 @@ export class CheckRunner {
 
     const run = provisional ? undefined : blamed.cluster;
     const shownBefore = this.page.lastCheck?.blamed;
-    const preliminary = { files, blamed, searching: run !== undefined };
+    const preliminary = { files, blamed, verdict, searching: run !== undefined };
     this.page.lastCheck = preliminary;
     // The result card takes space from the editor, so wait for the new layout before scrolling to the mistake.
     await tick();
@@ -202,7 +222,7 @@ export class CheckRunner {
     const withCause = await this.blame({ ...check, explained });
     if (this.page.lastCheck !== preliminary) return;
 
-    this.page.lastCheck = { files, blamed: withCause };
+    this.page.lastCheck = { files, blamed: withCause, verdict };
     if (withCause.lines.length > 0) this.markMistake(withCause);
   }
 

@@ -29,6 +29,7 @@ import { Drafts } from '../workbench/drafts.svelte.ts';
 import { FolderError, fromZip, toZip } from '../workbench/folder.ts';
 import { codeMessages } from '../workbench/messages.ts';
 import { Workbench } from '../workbench/workbench.svelte.ts';
+import type { Verdict } from '../workbench/workerPool.ts';
 import { BackgroundTests } from './backgroundTests.svelte.ts';
 import { type Blame, type FailedRun, findSuspects } from './blame.ts';
 import { CheckRunner } from './checkRunner.svelte.ts';
@@ -46,15 +47,14 @@ export interface Layout {
   showResult(): void;
 }
 
-/** The URL's fragment that leads to the next lesson once the open exercise's pass is recorded. */
-const LESSON_FRAGMENT = 'next-lesson';
-
 /** The result of a check. */
 interface CheckResult {
   /** The files that were checked. */
   files: Files;
   /** The failure and the exercise that it is attributed to. It is absent if the check passed. */
   blamed?: Blame;
+  /** The grading whose runs `blamed` refers to. */
+  verdict?: Verdict;
   /** Whether the search for the failure's cause is still running. */
   searching?: boolean;
   /** The grader's result. It is set only when all of the check's tests have passed. */
@@ -157,11 +157,10 @@ export class ExercisePageState {
     if (item === this.lastItem) return { label: this.t.finale, href: '#finale' };
 
     const following = curriculum[curriculum.indexOf(item) + 1];
-    // Opening a lesson unloads this page. That would end the tests which must pass before the exercise is recorded.
-    const mustWait = this.passed && this.background.pending.length > 0;
-    const doneIds = mustWait ? new Set([...this.doneIds, ...item.ids]) : this.doneIds;
-    if (following?.kind === 'lesson' && nextItem(curriculum, doneIds, item) === following)
-      return mustWait ? { label: following.label, href: `#${LESSON_FRAGMENT}` } : following;
+    // The pass isn't recorded until the earlier tests end, but the link must not change then.
+    const expectsPass = this.passed && this.background.mayEarnPass;
+    const doneIds = expectsPass ? new Set([...this.doneIds, ...item.ids]) : this.doneIds;
+    if (following?.kind === 'lesson' && nextItem(curriculum, doneIds, item) === following) return following;
 
     const { label, name } = items[items.indexOf(item) + 1]!;
     return { label, href: `#${name}` };
@@ -289,9 +288,21 @@ export class ExercisePageState {
     this.scenarioRequest = { scenario: FINALE_SCENARIO, interactive: true };
   }
 
+  /**
+   * Whether the cluster leaves the cores to the earlier exercises' tests. A success scenario doesn't wait, because the
+   * learner is about to play it.
+   */
+  readonly clusterWaits = $derived.by(() => {
+    const { pending, learnerWatches } = this.background;
+    if (pending.length === 0 || learnerWatches || this.scenarioRequest?.interactive) return false;
+    return !this.workbench.downloads.workerPool!.hasSpareCore;
+  });
+
   /** Shows a failed run of the last check in the cluster pane. */
   showFailedRun({ index, test }: FailedRun): void {
-    const verdict = this.workbench.grading.verdict!;
+    // A check's second stage replaces the grading's verdict, and numbers the runs differently.
+    const verdict = this.lastCheck?.verdict ?? this.workbench.grading.verdict!;
+    this.background.learnerWatches = true;
     void this.workbench.controller?.showTest(verdict, {
       name: test,
       index,
@@ -357,7 +368,6 @@ export class ExercisePageState {
   /** Opens the item that the URL's fragment names, or the shared code that the fragment contains. */
   async openFromUrl(): Promise<void> {
     const hash = location.hash.slice(1);
-    if (hash === LESSON_FRAGMENT && this.passed) return this.openNextLesson();
     this.openNamed(hash);
 
     try {
@@ -372,14 +382,20 @@ export class ExercisePageState {
     }
   }
 
-  private async openNextLesson(): Promise<void> {
-    const { item } = this;
-    history.replaceState(null, '', `#${item.name}`);
-    await this.background.waitBeforeLeaving();
-    // The check records its pass in a callback of the same verdict, so let all such callbacks run first.
-    setTimeout(() => {
-      if (item === this.item && this.lastCheck?.result) location.assign(this.nextLink.href);
-    });
+  /**
+   * Handles a click on the "Next" button. Opening a lesson unloads this page, which would end the tests that must pass
+   * before the exercise is recorded. So the lesson opens only after them.
+   */
+  async followNextLink(event: MouseEvent): Promise<void> {
+    const { href } = this.nextLink;
+    const opensElsewhere = event.ctrlKey || event.metaKey || event.shiftKey || event.altKey;
+    if (href.startsWith('#') || opensElsewhere || !this.background.mayEarnPass) return;
+
+    event.preventDefault();
+    const { passed } = this;
+    const stillWanted = await this.background.waitBeforeLeaving();
+    // If the open exercise failed after all, stay and show the failure.
+    if (stillWanted && passed === this.passed) location.assign(href);
   }
 
   /** Opens the item with the given name, or the finale. An unknown name opens the learner's next unfinished item. */
@@ -449,6 +465,7 @@ export class ExercisePageState {
   reloadDrafts(): void {
     this.drafts.read();
     this.readDraft();
+    this.checks.stopOutdatedWork();
     this.workbench.showFile(this.workbench.activeFile);
     this.workbench.checker.schedule();
   }

@@ -325,11 +325,14 @@ describe('a learner on a laptop', () => {
     await steps.fromWorkingCode();
     await steps.write((await loadExercises('en', true)).steps[4]!.solution);
     await steps.press('Check');
-    await page.waitForFunction(() => {
-      const next = document.querySelector<HTMLElement>('.stepper:has(.earlier-tests) .passed .next');
-      next?.click();
-      return next;
+    const clicked = await page.waitForFunction(() => {
+      const next = document.querySelector<HTMLAnchorElement>('.stepper:has(.earlier-tests) .passed .next');
+      if (!next) return false;
+      const warnsOfUnload = !dispatchEvent(new Event('beforeunload', { cancelable: true }));
+      next.click();
+      return `${next.pathname} ${warnsOfUnload}`;
     });
+    assert.match(String(clicked), /lessons\/08.* true$/);
     await page.waitForURL(/lessons\/08/);
     assert.match(await page.evaluate(() => localStorage.getItem('raftlab-progress')!), /count/);
   });
@@ -345,6 +348,7 @@ describe('a learner on a laptop', () => {
       ['Expected', 'term 1', 'term 2', 'term 2'],
       ['Yours', 'term 1', 'no entry, wrong', 'no entry, wrong'],
     ]);
+    assert.match(await page.locator('.log-rows figcaption').innerText(), /without the placeholder/);
     assert.deepEqual(await findAxeViolations(page), []);
   });
 
