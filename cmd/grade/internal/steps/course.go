@@ -8,6 +8,7 @@ import (
 	"bytes"
 	"maps"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -23,9 +24,12 @@ type Course struct {
 	Added        string      `json:"added"`        // the declarations to append to raft.go
 }
 
-// newerGo lets a file use min, any and a variable for each iteration of a loop, although the checkout's go.mod is
-// missing or says "go 1.15".
-const newerGo = "//go:build go1.22\n\n"
+// newerGo gives a file the language version of the exercises' go.mod. The checkout's go.mod is missing, or says
+// "go 1.15" or "go 1.22".
+const newerGo = "//go:build go1.24\n\n"
+
+// debugNames matches the names that the course's util.go declares. No other file of the course needs them.
+var debugNames = regexp.MustCompile(`\b(?:Debug|DPrintf)\b`)
 
 // Through 2024, the course declares ApplyMsg in raft.go, which the learner's file replaces.
 const (
@@ -72,7 +76,7 @@ func (ps *Persister) SaveStateAndSnapshot(state, snapshot []byte) {
 func Courses() []Course {
 	const module = `"raftlab.example/lab/`
 	modern := func(name string) Course {
-		return Course{Name: name, Folder: "src/raft1", Replacements: [][2]string{
+		return Course{Name: name, Folder: "src/raft1", Header: newerGo, Replacements: [][2]string{
 			{module + `tester"`, `tester "6.5840/tester1"`},
 			{module, `"6.5840/`},
 		}}
@@ -109,6 +113,7 @@ func Courses() []Course {
 }
 
 // Convert returns the learner's package raft as files of a checkout of the course. It omits the learner's tests.
+// If the learner has a Debug or DPrintf of their own, an empty util.go replaces the course's, which declares both.
 func (c Course) Convert(own Files) Files {
 	files := Files{}
 	for name, old := range own {
@@ -125,6 +130,11 @@ func (c Course) Convert(own Files) Files {
 			code += c.Added
 		}
 		files[path.Join(c.Folder, path.Base(name))] = c.Header + dropUnusedImports(old, code)
+	}
+
+	util := path.Join(c.Folder, "util.go")
+	if files[util] == "" && slices.ContainsFunc(slices.Collect(maps.Values(files)), debugNames.MatchString) {
+		files[util] = "package raft\n"
 	}
 	return files
 }

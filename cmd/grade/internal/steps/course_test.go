@@ -58,6 +58,32 @@ func (ps *Persister) ReadSnapshot() []byte  { return ps.snapshot }
 func (ps *Persister) RaftStateSize() int    { return len(ps.raftstate) }
 `
 
+// util stands in for the course's util.go.
+const util = "package raft\n\nconst Debug = false\n\nfunc DPrintf(format string, a ...interface{}) {}\n"
+
+// extras is code that a learner may add in the exercises' module.
+const extras = `package raft
+
+import (
+    "slices"
+    "raftlab.example/lab/raftapi" // for raftapi.ApplyMsg
+)
+
+const Debug = true
+
+func DPrintf(messages []raftapi.ApplyMsg) {
+	for range slices.Backward(messages) {
+	}
+}
+`
+
+func TestHeaderHasTheExercisesGoVersion(t *testing.T) {
+	version := strings.TrimSpace(strings.TrimPrefix(newerGo, "//go:build go"))
+	if goMod := Skeleton()["go.mod"]; !strings.Contains(goMod, "\ngo "+version+"\n") {
+		t.Errorf("the header says %s, but go.mod is:\n%s", version, goMod)
+	}
+}
+
 // persisterSaves returns the methods with which the Persister of a year saves.
 func persisterSaves(year string) string {
 	const both = "(state, snapshot []byte) { ps.raftstate, ps.snapshot = state, snapshot }\n"
@@ -75,7 +101,10 @@ func persisterSaves(year string) string {
 func TestConvertedCodeWorksInItsYear(t *testing.T) {
 	for _, c := range Courses() {
 		t.Run(c.Name, func(t *testing.T) {
-			files := c.Convert(Folder(len(All()), "en"))
+			own := Folder(len(All()), "en")
+			own["raft/extras.go"] = extras
+			files := Files{c.Folder + "/util.go": util}
+			maps.Copy(files, c.Convert(own))
 			module, year, _ := strings.Cut(c.Name, "-")
 			if year >= "2025" {
 				files["src/go.mod"] = "module " + module + "\n\ngo 1.22\n"

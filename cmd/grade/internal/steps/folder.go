@@ -131,6 +131,22 @@ func (files Files) grow(n int, lang string) {
 	}
 }
 
+// Reached returns the number of the furthest exercise that the learner has opened.
+func (files Files) Reached() (n int) {
+	if later, ok := files[laterFile]; ok {
+		fmt.Sscanf(later, laterHead, &n)
+		return n
+	}
+
+	// A complete folder keeps no record, so take the exercise after the last one with code.
+	for _, s := range All() {
+		if files.writtenCode(s) != "" {
+			n = s.Number
+		}
+	}
+	return min(n+1, len(All()))
+}
+
 // LacksCode reports whether Grow would append code to the learner's files for the first n exercises.
 func (files Files) LacksCode(n int) bool {
 	grown := maps.Clone(files)

@@ -4,9 +4,14 @@ package steps
 // the same for the website, and a zip from there has the copies in the same folders.
 
 import (
+	"go/parser"
+	"go/token"
 	"maps"
+	"os"
 	"path"
+	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -50,7 +55,28 @@ func EmptyBody(lang string) string {
 
 var emptyBody = regexp.MustCompile(`^\{(?:\s|//.*\n)*\}$`)
 
-// emptied returns the files without the code that the exam asks for. It skips a method that the learner has renamed.
+// generatedNote matches the first line of raft/later.go. Nothing overwrites that file in a copy, so it may be edited.
+var generatedNote = regexp.MustCompile(`// Code generated for the steps .*\s*`)
+
+// obstacle returns the reason why no copy of the files can be made, or nil. Without this check, a copy could keep the
+// code that the exam asks for.
+func (r *Rewrite) obstacle(own Files) error {
+	for _, file := range slices.Sorted(maps.Keys(own)) {
+		if _, err := parser.ParseFile(token.NewFileSet(), file, own[file], parser.SkipObjectResolution); err != nil {
+			return i18n.Errorf("The rewrite can't start, because %s has a syntax error.",
+				"无法开始重写，因为 %s 有语法错误。", file)
+		}
+	}
+	for _, name := range slices.Concat(r.Methods, r.Removed) {
+		if _, ok := own.findMethod(name); !ok {
+			return i18n.Errorf("The rewrite can't start, because your Raft has no method %s. If you renamed it, change the name back.",
+				"无法开始重写，因为你的 Raft 没有方法 %s。如果你改了它的名字，请改回来。", name)
+		}
+	}
+	return nil
+}
+
+// emptied returns the files without the code that the exam asks for. The caller must check for an obstacle first.
 func (r *Rewrite) emptied(old Files, lang string) Files {
 	files := maps.Clone(old)
 	for _, name := range r.Methods {
@@ -69,6 +95,9 @@ func (r *Rewrite) emptied(old Files, lang string) Files {
 	for name, code := range files {
 		files[name] = dropUnusedImports(old[name], code)
 	}
+	if code, ok := files[laterFile]; ok {
+		files[laterFile] = generatedNote.ReplaceAllString(code, "")
+	}
 	return files
 }
 
@@ -82,6 +111,9 @@ func (r *Rewrite) Begin(dir, lang string) error {
 	}
 	own, err := Read(dir)
 	if err != nil {
+		return err
+	}
+	if err := r.obstacle(own); err != nil {
 		return err
 	}
 
@@ -100,4 +132,73 @@ func (r *Rewrite) Unwritten(copied Files) (names []string) {
 		}
 	}
 	return names
+}
+
+// IsBegun reports whether the learner has written any of the exam's methods in the copy in the folder dir.
+func (r *Rewrite) IsBegun(dir string) bool {
+	copied, _ := r.Read(dir)
+	return len(copied) > 0 && len(r.Unwritten(copied)) < len(r.Methods)
+}
+
+// readBoth returns the exercises' code and the copy, both with paths such as "raft/raft.go".
+func (r *Rewrite) readBoth(dir string) (own, copied Files, err error) {
+	stored, err := r.Read(dir)
+	if err != nil {
+		return nil, nil, err
+	}
+	copied = Files{}
+	for name, code := range stored {
+		copied["raft/"+path.Base(name)] = code
+	}
+	own, err = Read(dir)
+	return own, copied, err
+}
+
+// Differing returns the exercises that the exam keeps, and whose code differs between the learner's package and the
+// copy. That happens if the learner corrects an exercise after the copy was made. Spacing doesn't count.
+func (r *Rewrite) Differing(dir string) (differing []Exercise) {
+	own, copied, err := r.readBoth(dir)
+	if err != nil {
+		return nil // the build reports unreadable files
+	}
+
+	for _, s := range All() {
+		a, b := own.writtenCode(s), copied.writtenCode(s)
+		if a != "" && b != "" && a != b && !slices.Contains(slices.Concat(r.Methods, r.Removed), s.Method) {
+			differing = append(differing, s)
+		}
+	}
+	return differing
+}
+
+// writtenCode returns an exercise's code without spacing. It is "" if the exercise is unwritten or lacks a marker.
+func (files Files) writtenCode(s Exercise) string {
+	if files.blameFolder().Untouched(s.Number) {
+		return ""
+	}
+	from, to := files.span(s)
+	return strings.Join(strings.Fields(files[s.File][from:to]), "")
+}
+
+// TakeOver replaces the code of the differing exercises in the copy with their current code. The rest of the copy
+// stays as it is.
+func (r *Rewrite) TakeOver(dir string) error {
+	own, copied, err := r.readBoth(dir)
+	if err != nil {
+		return err
+	}
+
+	for _, s := range r.Differing(dir) {
+		old := copied[s.File]
+		from, to := own.span(s)
+		snippet := own[s.File][from:to]
+		copied.fill(s, snippet)
+		copied[s.File] = addImports(dropUnusedImports(old, copied[s.File]), snippet, own[s.File])
+
+		file := filepath.Join(dir, r.Folder, path.Base(s.File))
+		if err := os.WriteFile(file, []byte(copied[s.File]), 0o666); err != nil {
+			return err
+		}
+	}
+	return nil
 }

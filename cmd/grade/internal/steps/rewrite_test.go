@@ -108,14 +108,68 @@ func TestExamWorksOnACopy(t *testing.T) {
 	}
 }
 
-func TestCopyDropsOnlyTheImportsOfEmptiedMethods(t *testing.T) {
-	const code = "package raft\n\nimport (\n\t\"fmt\"\n\t\"log\"\n\t\"time\"\n)\n\nvar _ time.Time\n\n" +
-		"func (o other) f() { g() }\n\nfunc (r *Raft) f() { fmt.Print(\"}\", time.Now()) }\n"
-	const want = "package raft\n\nimport (\n\t\"log\"\n\t\"time\"\n)\n\nvar _ time.Time\n\n" +
-		"func (o other) f() { g() }\n\nfunc (r *Raft) f() "
-	r := Rewrite{Methods: []string{"f", "renamed"}}
-	if got := r.emptied(Files{"raft/a.go": code}, "en")["raft/a.go"]; got != want+EmptyBody("en")+"\n" {
-		t.Errorf("got:\n%s", got)
+func TestCopyTakesOverACorrectedStep(t *testing.T) {
+	exam, count := exams()[0], All()[4]
+	r := exam.Rewrite
+	own := Folder(exam.Number, "en")
+	dir := write(t, own)
+	save := func(name, code string) {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(code), 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := r.Begin(dir, "en"); err != nil || r.IsBegun(dir) || r.Differing(dir) != nil {
+		t.Fatalf("a new copy is begun or differs, or: %v", err)
+	}
+	file := r.Folder + "/election.go"
+	save(file, strings.Replace(must(r.Read(dir))[file], "// EXAM:", "mine() //", 1))
+
+	// Neither spacing nor a step inside RequestVote counts.
+	own.fill(count, strings.ReplaceAll(count.Solution, "\t", "  "))
+	own.fill(All()[5], "other()\n")
+	save(count.File, own[count.File])
+	if got := r.Differing(dir); got != nil || !r.IsBegun(dir) {
+		t.Fatalf("the copy isn't begun, or %d steps differ", len(got))
+	}
+
+	own.fill(count, "log.Print()\n")
+	save(count.File, strings.Replace(own[count.File], "package raft\n", "package raft\n\nimport \"log\"\n", 1))
+	if got := r.Differing(dir); len(got) != 1 || got[0].Number != count.Number {
+		t.Fatalf("%d steps differ, want only step %d", len(got), count.Number)
+	}
+	if err := r.TakeOver(dir); err != nil || r.Differing(dir) != nil {
+		t.Fatalf("a step still differs, or: %v", err)
+	}
+	for _, want := range []string{"mine()", "log.Print()", `import "log"`} {
+		if !strings.Contains(must(r.Read(dir))[file], want) {
+			t.Errorf("the copy lacks %s", want)
+		}
+	}
+}
+
+func TestFolderKnowsItsFurthestExercise(t *testing.T) {
+	for solved := range len(All()) + 1 {
+		if got, want := Folder(solved, "en").Reached(), min(solved+1, len(All())); got != want {
+			t.Errorf("with %d solved exercises, got %d, want %d", solved, got, want)
+		}
+	}
+}
+
+// A rewrite that follows its task must work with the rest of the program.
+func TestExamTasksNameWhatTheProgramExpects(t *testing.T) {
+	expected := map[string][]string{
+		"exams/agreement":   {"rf.commitUpTo(index)"},
+		"exams/persistence": {"rf.persister.Save(state, rf.snapshot)", "encode", "decode", "savedState", "labgob"},
+		"exams/compaction":  {"rf.commitUpTo(index)", "rf.log[0].Term"},
+	}
+	for _, s := range exams() {
+		for _, lang := range []string{"en", "zh"} {
+			for _, name := range expected[s.Rewrite.Folder] {
+				if !strings.Contains(s.Rewrite.In(lang).Task, "`"+name+"`") {
+					t.Errorf("%s in %s doesn't name %s", s.Rewrite.Folder, lang, name)
+				}
+			}
+		}
 	}
 }
 

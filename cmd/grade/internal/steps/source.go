@@ -4,6 +4,7 @@ package steps
 // website.
 
 import (
+	"cmp"
 	"fmt"
 	"go/ast"
 	"go/parser"
@@ -81,18 +82,45 @@ func (files Files) CallPlace(s Exercise) string {
 	return files.placeAt(m.file, m.body+call)
 }
 
-// importLine matches a line that imports a package under its own name, with the empty line after "import". The
-// submatches are the package's path in a single import, and in a group of imports.
-var importLine = regexp.MustCompile(`(?m)^import "([\w./]+)"\r?\n(?:\r?\n)?|^\t"([\w./]+)"\r?\n`)
+// importLine matches a line with one import, and the empty line after an import that isn't in a group. The submatches
+// are the name and the path of a single import, and then those of an import in a group.
+var importLine = regexp.MustCompile(`(?m)^[ \t]*(?:import[ \t]*` + importSpec + `(?:\r?\n)?|` + importSpec + `)`)
+
+const importSpec = `(?:(\w+)[ \t]+)?"([\w./-]+)"[ \t;]*(?://.*|/\*.*\*/[ \t]*)?\r?\n`
+
+var (
+	majorVersion     = regexp.MustCompile(`/v\d+$`)
+	commentOrLiteral = regexp.MustCompile(`//.*|/\*(?s:.*?)\*/|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|` + "`[^`]*`")
+)
+
+// usesImport reports whether code refers to the package that a match of importLine imports.
+func usesImport(code, line string) bool {
+	m := importLine.FindStringSubmatch(line)
+	name := cmp.Or(m[1]+m[3], path.Base(majorVersion.ReplaceAllString(m[2]+m[4], "")))
+	use := regexp.MustCompile(`\b` + regexp.QuoteMeta(name) + `\.[A-Z]`)
+	return use.MatchString(commentOrLiteral.ReplaceAllString(code, " "))
+}
 
 // dropUnusedImports returns the edited code without the imports that only the old code used.
 func dropUnusedImports(old, edited string) string {
 	return importLine.ReplaceAllStringFunc(edited, func(line string) string {
-		m := importLine.FindStringSubmatch(line)
-		use := regexp.MustCompile(`\b` + regexp.QuoteMeta(path.Base(m[1]+m[2])) + `\.[A-Z]`)
-		if use.MatchString(old) && !use.MatchString(edited) {
+		if usesImport(old, line) && !usesImport(edited, line) {
 			return ""
 		}
 		return line
 	})
+}
+
+var packageClause = regexp.MustCompile(`(?m)^\x{feff}?package .*\n`)
+
+// addImports returns code with the imports that it lacks for a snippet, which was taken from the file `origin`.
+func addImports(code, snippet, origin string) string {
+	for _, m := range importLine.FindAllStringSubmatch(origin, -1) {
+		quoted := `"` + m[2] + m[4] + `"`
+		if usesImport(snippet, m[0]) && !strings.Contains(code, quoted) {
+			spec := strings.TrimSpace(m[1] + m[3] + " " + quoted)
+			code = packageClause.ReplaceAllString(code, "${0}\nimport "+spec+"\n")
+		}
+	}
+	return code
 }
