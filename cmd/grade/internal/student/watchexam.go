@@ -9,6 +9,7 @@ import (
 	"github.com/raftlab/raftlab/cmd/grade/internal/screen"
 	"github.com/raftlab/raftlab/cmd/grade/internal/steps"
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/explain"
 )
@@ -20,6 +21,7 @@ type examWatch struct {
 	steps    *stepsWatch
 	after    steps.Exercise // the last exercise before the exam
 	rewrites bool           // the exam tests the learner's copy, and not the exercises' code
+	refusal  error          // the reason why no copy could be made, or nil
 }
 
 func (s *examWatch) prepare(
@@ -61,12 +63,14 @@ func (s *examWatch) hasPassed() bool {
 	return s.last.subject == s && s.last.res != nil && s.last.res.Status == grader.Passed
 }
 
+// mayAdvance reports whether the key n works. A learner who went back doesn't have to pass again.
+func (s *examWatch) mayAdvance() bool {
+	return s.hasPassed() || examStage(s.after.Number) < s.steps.furthest
+}
+
 func (s *examWatch) isLast() bool { return s.after.Number == len(steps.All()) }
 
-func (s *examWatch) text() string {
-	p := s.page()
-	return p.Head + "\n" + p.Body
-}
+func (s *examWatch) text() string { return pageText(s.page()) }
 
 // page returns the screen's content: the exam's result, its task, and the available keys.
 func (s *examWatch) page() screen.Page {
@@ -75,20 +79,28 @@ func (s *examWatch) page() screen.Page {
 	var b strings.Builder
 	var moves, others []string
 
+	if s.refusal != nil {
+		r.writeText(&b, i18n.Message(s.refusal).In(c.Lang))
+	}
+	differs := s.writeDifferences(&b, r)
 	if s.hasPassed() {
 		r.writeText(&b, c.Tr("PASSED. Your code has passed the lab's own tests for this chapter.",
 			"通过。你的代码通过了实验里这一章的测试。"))
 		r.writeRaces(&b, s.last.res)
-		if s.isLast() {
-			moves = append(moves, c.Tr("n finale", "n 终章"))
-		} else {
-			moves = append(moves, c.Tr("n next step", "n 下一步"))
-		}
 	} else {
 		others = s.writeFailure(&b)
 		s.writeTask(&b, r)
 	}
 
+	switch {
+	case s.mayAdvance() && s.isLast():
+		moves = append(moves, c.Tr("n finale", "n 终章"))
+	case s.mayAdvance():
+		moves = append(moves, c.Tr("n next step", "n 下一步"))
+	}
+	if differs {
+		moves = append(moves, c.Tr("t take over", "t 同步"))
+	}
 	if !s.rewrites {
 		moves = append(moves, c.Tr("r rewrite", "r 重写"))
 	} else if !s.hasPassed() {
@@ -96,6 +108,20 @@ func (s *examWatch) page() screen.Page {
 	}
 	moves = append(moves, c.Tr("p back", "p 返回"))
 	return s.steps.newPage(c.Tr("Exam: %s", "测验：%s", s.after.Rewrite.In(c.Lang).Title), b.String(), moves, others)
+}
+
+// writeDifferences names the exercises whose code differs from the copy, and reports whether there are any.
+func (s *examWatch) writeDifferences(b *strings.Builder, r *exerciseReport) bool {
+	if !s.rewrites {
+		return false
+	}
+	differing := s.after.Rewrite.Differing(s.g.source.Dir)
+	for _, exercise := range differing {
+		r.writeText(b, s.c.Tr("Step %d differs from your copy. The key t replaces that step's lines in the copy, "+
+			"and keeps your rewrite.", "第 %d 步的代码与你的副本不同。按 t 会替换副本里这一步的几行，你重写的函数不受影响。",
+			exercise.Number))
+	}
+	return len(differing) > 0
 }
 
 // writeFailure writes the report of the last grading, if it is worth reading. It returns the keys that act on it.
@@ -146,19 +172,21 @@ func (s *examWatch) writeTask(b *strings.Builder, r *exerciseReport) {
 	}
 }
 
-// navigate handles the keys n (next), p (back), s (skip the rewrite) and r (rewrite).
+// navigate handles the keys n (next), p (back), s (skip the rewrite), r (rewrite) and t (take over).
 func (s *examWatch) navigate(key rune) error {
 	switch {
-	case key == 'n' && s.hasPassed() && s.isLast():
+	case key == 'n' && s.mayAdvance() && s.isLast():
 		s.steps.openFinale()
-	case key == 'n' && s.hasPassed():
+	case key == 'n' && s.mayAdvance():
 		return s.steps.moveTo(s.after.Number + 1)
 	case key == 'n':
 		s.c.Print("This exam isn't passed yet.\n", "这场测验还没有通过。\n")
 	case key == 'p':
 		return s.steps.openExercise(s.after.Number)
 	case key == 's' && s.rewrites, key == 'r' && !s.rewrites:
-		return s.steps.openExam(s.after, !s.rewrites)
+		s.steps.openExam(s.after, !s.rewrites)
+	case key == 't' && s.rewrites:
+		return s.after.Rewrite.TakeOver(s.g.source.Dir) // the changed files trigger a grading
 	}
 	return nil
 }

@@ -35,10 +35,7 @@ func (s *exerciseWatch) prepare(
 // compare does nothing. An exercise only passes or fails, so there is no partial progress to show.
 func (s *exerciseWatch) compare(*watchResult) {}
 
-func (s *exerciseWatch) text() string {
-	p := s.page()
-	return p.Head + "\n" + p.Body
-}
+func (s *exerciseWatch) text() string { return pageText(s.page()) }
 
 func (s *exerciseWatch) printRaces(res *grader.Result) { s.newReport().writeRaces(s.c.Stdout, res) }
 
@@ -60,6 +57,11 @@ func (s *exerciseWatch) hasPassed() bool {
 	return res != nil && res.Status == grader.Passed
 }
 
+// mayAdvance reports whether the key n works. A learner who went back doesn't have to pass again.
+func (s *exerciseWatch) mayAdvance() bool {
+	return s.hasPassed() || exerciseStage(s.exercise) < s.furthest
+}
+
 func (s *exerciseWatch) newReport() *exerciseReport {
 	r := s.c.newExerciseReport(s.g.source.Dir, s.exercise, s.currentResult(), s.options(), s.hintLevel)
 	r.helpRequests = s.helpRequests
@@ -75,11 +77,8 @@ func (s *exerciseWatch) page() screen.Page {
 
 	if s.hasPassed() {
 		r.writePassed(&b)
-		if r.exercise.Rewrite == nil {
-			moves = append(moves, c.Tr("n next step", "n 下一步"))
-		} else {
+		if r.exercise.Rewrite != nil {
 			r.writeText(&b, c.Tr("This chapter ends with an exam.", "这一章以一场测验结束。"))
-			moves = append(moves, c.Tr("n exam", "n 测验"))
 		}
 	} else if s.last.subject != s {
 		r.writeUnsolved(&b)
@@ -101,6 +100,12 @@ func (s *exerciseWatch) page() screen.Page {
 	}
 
 	r.writeRaces(&b, s.currentResult())
+	switch {
+	case s.mayAdvance() && r.exercise.Rewrite != nil:
+		moves = append(moves, c.Tr("n exam", "n 测验"))
+	case s.mayAdvance():
+		moves = append(moves, c.Tr("n next step", "n 下一步"))
+	}
 	if s.exercise > 1 {
 		moves = append(moves, c.Tr("p back", "p 返回"))
 	}
@@ -115,15 +120,15 @@ func (s *exerciseWatch) helpKeys(r *exerciseReport) []string {
 	return nil
 }
 
-// navigate handles the key p, which goes back, and the key n. After a pass, n leads to the exam if one follows, and
+// navigate handles the key p, which goes back, and the key n. The key n leads to the exam if one follows, and
 // otherwise to the next exercise.
 func (s *exerciseWatch) navigate(key rune) error {
 	switch exercise := steps.All()[s.exercise-1]; {
 	case key == 'p' && s.exercise > 1:
 		return s.moveTo(s.exercise - 1)
-	case key == 'n' && s.hasPassed() && exercise.Rewrite != nil:
-		return s.openExam(exercise, true)
-	case key == 'n' && s.hasPassed():
+	case key == 'n' && s.mayAdvance() && exercise.Rewrite != nil:
+		s.openExam(exercise, true)
+	case key == 'n' && s.mayAdvance():
 		return s.moveTo(s.exercise + 1)
 	}
 	return nil

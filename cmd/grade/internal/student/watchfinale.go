@@ -3,8 +3,10 @@ package student
 import (
 	"context"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/cmd/grade/internal/screen"
@@ -30,9 +32,16 @@ func (s *finaleWatch) prepare(
 	return grade
 }
 
-func (s *finaleWatch) text() string {
-	p := s.page()
-	return p.Head + "\n" + p.Body
+func (s *finaleWatch) text() string { return pageText(s.page()) }
+
+func (s *finaleWatch) hasPassed() bool {
+	return s.last.subject == s && s.last.res != nil && s.last.res.Status == grader.Passed
+}
+
+// warning is shown with each offer of code that hasn't passed. A passed rewrite proves nothing about that code.
+func (s *finaleWatch) warning() string {
+	return s.c.Tr("The code of your steps hasn't passed all of the lab's tests, so it may have mistakes.",
+		"你在各步里写的代码还没有通过实验的全部测试，所以可能有错误。")
 }
 
 func (s *finaleWatch) page() screen.Page {
@@ -40,12 +49,15 @@ func (s *finaleWatch) page() screen.Page {
 	r := c.newExerciseReport(s.g.source.Dir, len(steps.All()), nil, s.options(), 0)
 	var b strings.Builder
 
-	switch {
-	case s.last.subject != s:
-	case s.last.res != nil && s.last.res.Status == grader.Passed:
+	head := c.Tr("Finale", "终章")
+	if s.hasPassed() {
+		head = c.Tr("You have built Raft", "你实现了 Raft")
 		r.writeText(&b, s.headline())
-	default:
-		b.WriteString("\n" + s.labWatch.text())
+	} else {
+		if s.last.subject == s {
+			b.WriteString("\n" + s.labWatch.text())
+		}
+		r.writeText(&b, s.warning())
 	}
 
 	if s.saved != "" {
@@ -61,7 +73,7 @@ func (s *finaleWatch) page() screen.Page {
 	r.writeStartAgain(&b)
 
 	moves := []string{c.Tr("1-%d save for a year", "1-%d 按年份保存", len(steps.Courses())), c.Tr("p back", "p 返回")}
-	return s.steps.newPage(c.Tr("You have built Raft", "你实现了 Raft"), b.String(), moves, nil)
+	return s.steps.newPage(head, b.String(), moves, nil)
 }
 
 // navigate handles the key p (back), and the digits that choose a year.
@@ -83,16 +95,23 @@ func (s *finaleWatch) save(course steps.Course) error {
 		return err
 	}
 	file := filepath.Join(s.g.source.Dir, "raft-"+course.Name+".zip")
-	if err := os.WriteFile(file, course.Convert(own).Zip(), 0o666); err != nil {
+	files := course.Convert(own)
+	if err := os.WriteFile(file, files.Zip(), 0o666); err != nil {
 		return err
 	}
 
-	s.saved = s.c.Tr("Saved %s. Unpack it at the top of your checkout, where it replaces %s/raft.go. It needs Go 1.22 or newer.",
-		"已保存 %s。请把它解压到课程仓库的根目录，它会替换 %s/raft.go。需要 Go 1.22 或更新的版本。", file, course.Folder)
+	s.saved = s.c.Tr("Saved %s. Unpack it at the top of your checkout, where it writes %s. It overwrites files with "+
+		"these names, so use a fresh checkout, or commit your work first. It needs Go 1.24 or newer.",
+		"已保存 %s。请把它解压到课程仓库的根目录，它会写入 %s。同名文件会被覆盖，所以请使用新克隆的仓库，或者先提交你的改动。"+
+			"需要 Go 1.24 或更新的版本。",
+		file, strings.Join(slices.Sorted(maps.Keys(files)), s.c.Tr(", ", "、")))
 	if s.screen != nil {
 		s.screen.Show(s.page(), screen.Top)
 	} else {
 		fmt.Fprintln(s.c.Stdout, s.saved)
+		if !s.hasPassed() {
+			fmt.Fprintln(s.c.Stdout, s.warning())
+		}
 	}
 	return nil
 }

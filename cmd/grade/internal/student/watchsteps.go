@@ -24,29 +24,39 @@ type stepsWatch struct {
 	*watchSession
 	raftLab      *grader.Lab
 	raftLabName  string      // the value of --lab in suggested commands for raftLab
+	furthest     stage       // the furthest stage that the learner has opened
 	hintLevel    int         // 1 shows the hints, 2 also the pseudocode, 3 also the solution
 	helpRequests map[int]int // maps an exercise's number to how often the learner asked for more help
 	readsLines   bool        // there is no full-screen display, so the learner types a key and Enter
 }
 
+// A stage is a position in the sequence of exercises and exams. The finale counts as the exercise after the last.
+type stage int
+
+func exerciseStage(n int) stage { return stage(2 * n) }
+func examStage(after int) stage { return exerciseStage(after) + 1 }
+
 // chooseSubject sets the session's first subject. For an exercise folder, it adds any missing code for the current
 // exercise, and returns the shared state. For other folders, it returns nil.
-func (s *watchSession) chooseSubject(hintLevel int) (*stepsWatch, error) {
+//
+// If resumesExam is false, the subject is never an exam. Scripts rely on getting the current exercise's result.
+func (s *watchSession) chooseSubject(hintLevel int, resumesExam bool) (*stepsWatch, error) {
 	n, err := s.g.currentExercise()
 	if err != nil || n == 0 {
 		s.subject = &labWatch{watchSession: s}
 		return nil, err
 	}
 
+	own, _ := steps.Read(s.g.source.Dir) // opening the exercise reports unreadable files
 	w := &stepsWatch{
 		watchSession: s, raftLab: s.g.lab, raftLabName: s.g.labName,
-		hintLevel: hintLevel, helpRequests: map[int]int{},
+		furthest: exerciseStage(own.Reached()), hintLevel: hintLevel, helpRequests: map[int]int{},
 	}
-	// The exam's copy shows that the learner got past the exercise itself.
-	if exercise := steps.All()[n-1]; exercise.Rewrite != nil {
-		if copied, _ := exercise.Rewrite.Read(s.g.source.Dir); len(copied) > 0 {
-			return w, w.openExam(exercise, true)
-		}
+
+	// A learner who skipped the rewrite has a copy too, but has written nothing in it.
+	if exercise := steps.All()[n-1]; resumesExam && exercise.Rewrite != nil && exercise.Rewrite.IsBegun(s.g.source.Dir) {
+		w.openExam(exercise, true)
+		return w, nil
 	}
 	return w, w.openExercise(n)
 }
@@ -68,32 +78,35 @@ func (w *stepsWatch) openExercise(n int) error {
 	if err := w.g.selectExercise(n); err != nil {
 		return err
 	}
-	w.open(&exerciseWatch{stepsWatch: w, exercise: n})
+	w.open(&exerciseWatch{stepsWatch: w, exercise: n}, exerciseStage(n))
 	return nil
 }
 
 // openExam opens the exam after an exercise. If `rewrites` is true, the exam tests the learner's copy, which is created
-// on first use. Otherwise it tests the exercises' code.
-func (w *stepsWatch) openExam(after steps.Exercise, rewrites bool) error {
-	folder := ""
+// on first use. Otherwise, or if no copy can be made, it tests the exercises' code.
+func (w *stepsWatch) openExam(after steps.Exercise, rewrites bool) {
+	exam := &examWatch{labWatch: labWatch{watchSession: w.watchSession}, steps: w, after: after}
 	if rewrites {
-		if err := after.Rewrite.Begin(w.g.source.Dir, w.c.Lang); err != nil {
-			return err
-		}
+		exam.refusal = after.Rewrite.Begin(w.g.source.Dir, w.c.Lang)
+		exam.rewrites = exam.refusal == nil
+	}
+
+	folder := ""
+	if exam.rewrites {
 		folder = after.Rewrite.Folder
 	}
 	w.selectLab(after.Exam, folder)
-	w.open(&examWatch{labWatch: labWatch{watchSession: w.watchSession}, steps: w, after: after, rewrites: rewrites})
-	return nil
+	w.open(exam, examStage(after.Number))
 }
 
 func (w *stepsWatch) openFinale() {
 	w.selectLab(nil, "")
-	w.open(&finaleWatch{labWatch: labWatch{watchSession: w.watchSession}, steps: w})
+	w.open(&finaleWatch{labWatch: labWatch{watchSession: w.watchSession}, steps: w}, exerciseStage(len(steps.All())+1))
 }
 
 // selectLab makes the next gradings run parts of the Raft lab, or all of it if parts is nil. They test the package in
-// the given subfolder, or the exercises' code if that is "".
+// the given subfolder, or the exercises' code if that is "". No course file competes for these settings, because
+// grade watch reads none.
 func (w *stepsWatch) selectLab(parts []string, folder string) {
 	g := w.g
 	g.lab = w.raftLab
@@ -108,7 +121,8 @@ func (w *stepsWatch) selectLab(parts []string, folder string) {
 }
 
 // open shows a subject, and triggers its grading.
-func (w *stepsWatch) open(subject watchSubject) {
+func (w *stepsWatch) open(subject watchSubject, at stage) {
+	w.furthest = max(w.furthest, at)
 	w.subject = subject
 	w.advances.Add(1)
 	if w.screen != nil {
@@ -131,6 +145,9 @@ func (w *stepsWatch) newPage(head, body string, moves, others []string) screen.P
 	keys := append(append(moves, others...), c.Tr("q quit", "q 退出"))
 	return screen.Page{Head: head, Body: body, Keys: strings.Join(keys, "   "), More: c.Tr("Space more", "空格 更多")}
 }
+
+// pageText formats a page for output without the full-screen display.
+func pageText(p screen.Page) string { return p.Head + "\n" + p.Body }
 
 // readLines starts a goroutine that treats a line with a single character, such as "n", like that key. This is for
 // consoles that can't deliver single keys, as in some editors.
