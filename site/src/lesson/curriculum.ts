@@ -2,11 +2,13 @@
 // the recommended order of lessons, coding exercises and exams; home/loadCurriculum.ts builds it.
 //
 // The stored progress is a set of IDs, such as "steps/start". The finished items are derived from these IDs on every
-// read, so all pages agree that a passed exercise or exam also finishes the exercises before it.
+// read, so all pages agree on which exercises a pass finishes.
 //
-// An exam runs the tests of a part of the Raft lab on the code from the exercises. The learner can also pass the same
-// tests on the lab's page, with separate code. Both ways store the same ID, such as "code/election", so several
-// functions below have to tell the two apart.
+// An exam runs the tests of a part of the Raft lab. The learner can pass these tests with three kinds of code:
+//
+// - The exercises' code. This stores the exam's ID, such as "code/election", and finishes the earlier exercises.
+// - A rewrite, which is a copy of that code. This stores only "rewrite/code/election", and finishes no exercise.
+// - Separate code on the lab's page. This stores the exam's ID too, so several functions below have to tell it apart.
 import type { CompletedIds, ProgressData } from './progress.ts';
 
 /** A unit of work for the learner, such as a lesson or a coding exercise. */
@@ -35,9 +37,23 @@ type TrackedItem = Pick<CourseItem, 'kind' | 'ids'>;
  */
 export const passedInLabId = (id: string): string => `lab/${id}`;
 
+/** Returns the extra ID that marks a lab part as passed with the exercises' code, after it was passed in the lab. */
+const passedInBothId = (id: string): string => `both/${id}`;
+
+/** Returns the IDs to add to the progress when the learner passes an exam's rewrite. */
+export const idsForPassedRewrite = (exam: TrackedItem): CompletedIds =>
+  new Set(exam.ids.map((id) => `rewrite/${id}`));
+
+export const isPassedRewrite = (item: TrackedItem, done: CompletedIds): boolean =>
+  item.kind === 'exam' && [...idsForPassedRewrite(item)].every((id) => done.has(id));
+
+/** Reports whether the exercises' own code has passed an exam, and not only a rewrite or the lab page's code. */
+export const isPassedWithExercises = (exam: TrackedItem, done: CompletedIds): boolean =>
+  exam.ids.every((id) => done.has(id) && (!done.has(passedInLabId(id)) || done.has(passedInBothId(id))));
+
 /**
- * Returns the finished items. Passing an exercise or exam also finishes all earlier exercises, because its tests run
- * their code too.
+ * Returns the finished items. Passing an exercise, or an exam with the exercises' code, also finishes all earlier
+ * exercises, because its tests run their code too.
  *
  * An exam shares its IDs with parts of the Raft lab. If no exercise is done, those IDs probably come from the lab, so
  * the exam doesn't count as finished.
@@ -47,10 +63,12 @@ export function finishedItems<T extends TrackedItem>(items: readonly T[], done: 
   const anyExerciseDone = items.some((item) => item.kind === 'step' && hasAllIds(item));
   const isPassed = (item: T): boolean => hasAllIds(item) && (item.kind !== 'exam' || anyExerciseDone);
   const coversExercises = (item: T): boolean =>
-    item.kind === 'step' || (item.kind === 'exam' && !item.ids.some((id) => done.has(passedInLabId(id))));
+    item.kind === 'step' || (item.kind === 'exam' && isPassedWithExercises(item, done));
 
   const furthest = items.findLastIndex((item) => coversExercises(item) && isPassed(item));
-  return new Set(items.filter((item, i) => (item.kind === 'step' ? i <= furthest : isPassed(item))));
+  const isFinished = (item: T, i: number): boolean =>
+    item.kind === 'step' ? i <= furthest : isPassed(item) || isPassedRewrite(item, done);
+  return new Set(items.filter(isFinished));
 }
 
 /** Returns the IDs to add to the progress when the learner passes a part of a lab. */
@@ -69,7 +87,9 @@ export function idsForPassedItems(
   // Earlier releases didn't mark whether an exam's ID was earned in the lab. If no exercise is stored yet, the stored
   // exam IDs must come from the lab. Mark them now: once an exercise is stored, they would look like passed exams.
   const labPartIds = storedIds('step').length === 0 ? storedIds('exam') : [];
-  return new Set([...passed.flatMap((item) => item.ids), ...labPartIds.map(passedInLabId)]);
+  const passedIds = passed.flatMap((item) => item.ids);
+  const inBoth = passedIds.filter((id) => labPartIds.includes(id) || done.has(passedInLabId(id)));
+  return new Set([...passedIds, ...labPartIds.map(passedInLabId), ...inBoth.map(passedInBothId)]);
 }
 
 /**

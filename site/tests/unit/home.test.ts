@@ -8,6 +8,8 @@ import {
   finishedItems,
   idsForPassedItems,
   idsForPassedPart,
+  idsForPassedRewrite,
+  isPassedWithExercises,
 } from '../../src/lesson/curriculum.ts';
 import { emptyProgress, type ProgressData } from '../../src/lesson/progress.ts';
 
@@ -79,6 +81,23 @@ test('an exercise finishes the earlier exercises, and a lab finishes no exam', (
   assert.deepEqual(names('l1 s2'), ['s1', 's2']);
   assert.deepEqual(names('p1'), []);
   assert.deepEqual(names('s3 p1'), ['s1', 's2', 's3', 'e1']);
+});
+
+test('a rewrite finishes only its exam, and proves nothing about the exercises’ code', () => {
+  const exam = curriculum.find((s) => s.name === 'e1')!;
+  const done = new Set(['s1', ...idsForPassedRewrite(exam)]);
+  assert.deepEqual(
+    [...finishedItems(curriculum, done)].map((s) => s.name),
+    ['s1', 'e1'],
+  );
+  assert.equal(isPassedWithExercises(exam, done), false);
+
+  const inLab = new Set([...done, ...idsForPassedPart('p1', done)]);
+  assert.equal(isPassedWithExercises(exam, inLab), false);
+  for (const before of [done, inLab])
+    assert.ok(
+      isPassedWithExercises(exam, new Set([...before, ...idsForPassedItems([exam], curriculum, before)])),
+    );
 });
 
 test('an exam finishes the exercises before it, but the same part of a lab does not', () => {
