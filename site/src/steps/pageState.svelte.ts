@@ -20,6 +20,9 @@ import {
   type CourseItem,
   finishedItems,
   idsForPassedItems,
+  idsForPassedRewrite,
+  isPassedRewrite,
+  isPassedWithExercises,
   nextItem,
   passedInLabId,
 } from '../lesson/curriculum.ts';
@@ -167,9 +170,10 @@ export class ExercisePageState {
     return { label, href: `#${name}` };
   });
 
-  /** The lab parts that the open exam tests. The last exam also covers every earlier exam that isn't passed yet. */
+  /** The lab parts that the open exam tests. On the exercises' code, the last exam also covers `unprovenExams`. */
   readonly parts = $derived.by(() => {
-    const exams = this.item === this.lastItem ? [...this.openExams, this.item] : [this.item];
+    const coversAll = this.item === this.lastItem && !this.exam.isOpen;
+    const exams = coversAll ? [...this.unprovenExams, this.item] : [this.item];
     return [...new Set(exams)].flatMap((s) => this.exerciseOf(s).exam);
   });
 
@@ -182,9 +186,16 @@ export class ExercisePageState {
   private readonly doneItems = $derived.by(() => finishedItems(this.curriculum, this.doneIds));
   /** The exams that are not passed yet. */
   readonly openExams = $derived.by(() => this.items.filter((s) => s.kind === 'exam' && !this.isDone(s)));
-  /** Whether the finale is available. That requires code from a share link, or passing the last exercise and exam. */
+  /** The exams that the exercises' own code hasn't passed. A passed rewrite proves nothing about that code. */
+  readonly unprovenExams = $derived.by(() =>
+    this.items.filter((s) => s.kind === 'exam' && !isPassedWithExercises(s, this.doneIds)),
+  );
+  /** Whether the finale is available: for a share link, after the last rewrite, or after the last exercise and exam. */
   readonly hasFinale = $derived.by(
-    () => this.drafts.sharedFiles !== undefined || this.items.slice(-2).every((s) => this.isDone(s)),
+    () =>
+      this.drafts.sharedFiles !== undefined ||
+      isPassedRewrite(this.lastItem, this.doneIds) ||
+      this.items.slice(-2).every((s) => this.isDone(s)),
   );
 
   isDone(item: CourseItem): boolean {
@@ -203,6 +214,13 @@ export class ExercisePageState {
     progress.load();
     progress.add(idsForPassedItems(covered, items, progress.all.done));
     this.doneIds = progress.all.done;
+    requestPersistentStorage();
+  }
+
+  /** Records an exam's rewrite as passed. That finishes no exercise, because only the copy was tested. */
+  saveRewritePass(item: CourseItem): void {
+    this.progress.add(idsForPassedRewrite(item));
+    this.doneIds = this.progress.all.done;
     requestPersistentStorage();
   }
 
@@ -305,7 +323,7 @@ export class ExercisePageState {
   private write(file: string, text: string): void {
     if (text === this.drafts.files[file]) return;
 
-    if (file === STUBS_FILE) {
+    if (file === STUBS_FILE && !this.exam.isOpen) {
       // This file is generated, so the learner must not edit it. Restore its text once the editor's current update is
       // over.
       this.notice = this.t.later;
