@@ -1,5 +1,5 @@
 <script lang="ts">
-  // The finale's card that downloads the finished Raft in the layout of one year of MIT's course.
+  // The finale's card that downloads the learner's Raft in the layout of one year of MIT's course.
   import { download } from '../base/download.ts';
   import type { Lang } from '../base/lang.ts';
   import type { Files } from '../grader/api.ts';
@@ -8,20 +8,31 @@
   import type { Course } from './exercises.ts';
   import { exerciseMessages } from './messages.ts';
 
-  let { lang, courses, files }: { lang: Lang; courses: Course[]; files: Files } = $props();
+  interface Props {
+    lang: Lang;
+    courses: Course[];
+    files: Files;
+    /** Whether the code has passed all exams. */
+    isProven: boolean;
+  }
+  let { lang, courses, files, isProven }: Props = $props();
 
   const t = $derived(exerciseMessages(lang));
   let chosen = $state(0);
   const course = $derived(courses[chosen]!);
+  const converted = $derived(convertForCourse(course, files));
 
   function save(): void {
-    download(`raft-${course.name}.zip`, toZip(convertForCourse(course, files)), 'application/zip');
+    download(`raft-${course.name}.zip`, toZip(converted), 'application/zip');
   }
 </script>
 
 <div class="card">
   <h3>{t.toCourse}</h3>
   <p>{t.mayForbid}</p>
+  {#if !isProven}
+    <p><b>{t.unproven}</b></p>
+  {/if}
   <p class="row">
     <select aria-label={t.courseYear} bind:value={chosen}>
       {#each courses as { name }, i (name)}
@@ -30,7 +41,7 @@
     </select>
     <button type="button" class="btn" onclick={save}>{t.downloadForYear}</button>
   </p>
-  <p class="how">{t.unpack(course.folder)}</p>
+  <p class="how">{t.unpack(Object.keys(converted).sort())}</p>
 </div>
 
 <style>

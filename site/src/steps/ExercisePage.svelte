@@ -62,6 +62,7 @@
   const { lastCheck, checkIsCurrent, passed, suspects, scenarioRequest, pausedRunner, noSuccessScenario } =
     $derived(pageState);
   const { number } = $derived(exercise);
+  const isProven = $derived(pageState.unprovenExams.length === 0);
 
   /**
    * Starts a new copy of the code in which the earlier exercises are solved. Undefined in the first exercise, and if
@@ -153,7 +154,9 @@
 </script>
 
 <svelte:head>
-  <title>{showingFinale ? (drafts.sharedFiles ? t.theirRaft : t.built) : t.title} | raftlab</title>
+  <title>
+    {showingFinale ? (drafts.sharedFiles ? t.theirRaft : isProven ? t.built : t.finale) : t.title} | raftlab
+  </title>
 </svelte:head>
 <svelte:window
   onhashchange={() => pageState.openFromUrl()}
@@ -212,6 +215,8 @@
       isShared={drafts.sharedFiles !== undefined}
       {pausedRunner}
       openExams={pageState.openExams}
+      {isProven}
+      ontest={() => exam.choose(false)}
       codeHref="#{items[0]!.name}"
       onsave={() => pageState.saveZip()}
       onown={() => pageState.openOwnDraft()}
@@ -272,6 +277,9 @@
     {:else}
       <p>{t.examTask}</p>
     {/if}
+    {#if exam.obstacle}
+      <p class="skipped">{t.noCopy[exam.obstacle.kind](exam.obstacle.name)}</p>
+    {/if}
     <!-- During a check of the exercises' code, its result would appear next to the copy. -->
     {#if exam.isAvailable && !grading.phase}
       <p><button type="button" class="link" onclick={() => exam.choose(true)}>{t.doRewrite}</button></p>
@@ -322,7 +330,7 @@
         onchange={(e) => workbench.showFile(e.currentTarget.value)}
       >
         {#each Object.keys(drafts.files).filter(
-          (f) => f === workbench.activeFile || (!isProvidedFile(f) && f !== STUBS_FILE),
+          (f) => f === workbench.activeFile || (!isProvidedFile(f) && (exam.isOpen || f !== STUBS_FILE)),
         ) as file (file)}
           <option value={file}>{file.replace('raft/', '')}</option>
         {/each}

@@ -26,6 +26,10 @@
     pausedRunner: ScenarioRunner | undefined;
     /** The exams that the learner still has to pass. */
     openExams: CourseItem[];
+    /** Whether the exercises' own code has passed all exams. */
+    isProven: boolean;
+    /** Opens the exam that tests the exercises' code. */
+    ontest: () => void;
     /** The URL that opens the code in the editor. */
     codeHref: string;
     /** Downloads the code as a zip. */
@@ -33,8 +37,20 @@
     /** Closes the shared code, so that the visitor can write their own Raft. */
     onown: () => void;
   }
-  let { lang, exerciseSet, files, draft, isShared, pausedRunner, openExams, codeHref, onsave, onown }: Props =
-    $props();
+  let {
+    lang,
+    exerciseSet,
+    files,
+    draft,
+    isShared,
+    pausedRunner,
+    openExams,
+    isProven,
+    ontest,
+    codeHref,
+    onsave,
+    onown,
+  }: Props = $props();
 
   const t = $derived(exerciseMessages(lang));
   /** The number of non-blank lines that the learner wrote in all exercises. */
@@ -80,9 +96,15 @@
 
 <header>
   <p class="kind">{isShared ? t.fromLink : t.finale}</p>
-  <h2>{isShared ? t.theirRaft : t.built}</h2>
+  <h2>{isShared ? t.theirRaft : isProven ? t.built : t.almostBuilt}</h2>
   <p>{isShared ? t.whatRaftIs : t.underFire(lineCount)}</p>
 </header>
+{#if !isShared && !isProven}
+  <div class="card wrong">
+    <p>{t.unproven} {t.onlyCopyTested}</p>
+    <p class="row"><button type="button" class="btn" onclick={ontest}>{t.testSteps}</button></p>
+  </div>
+{/if}
 <ol class="trials">
   {#each t.trials as trial, i (trial)}
     <li class:survived={i < survivedCount} aria-current={i === survivedCount ? 'step' : undefined}>
@@ -126,7 +148,7 @@
     <p>{t.emptySkeleton}</p>
     <p class="row"><a class="btn" href="../code/election/">{t.toRaftLab}</a></p>
   </div>
-  <CourseDownload {lang} courses={exerciseSet.courses} {files} />
+  <CourseDownload {lang} courses={exerciseSet.courses} {files} {isProven} />
 {/if}
 {#each isShared ? [] : openExams as exam (exam.name)}
   <p>{t.openExam}<a href="#{exam.name}">{exam.title}</a></p>

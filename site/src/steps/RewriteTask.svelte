@@ -12,6 +12,14 @@
   const [intro = '', ...items] = $derived(exam.rewrite.task.split(/\n+- /));
 </script>
 
+{#each exam.differing as exercise (exercise.name)}
+  <p class="differs">
+    {t.differs(exercise.number)}
+    <button type="button" class="link" onclick={() => exam.takeOver(exercise)}>
+      {t.takeOver(exercise.number)}
+    </button>
+  </p>
+{/each}
 <p><b>{@html renderInlineMarkdown(intro)}</b></p>
 <ul>
   {#each items as item (item)}
@@ -41,6 +49,12 @@
   }
   li {
     margin: 0 0 0.3rem;
+  }
+  .differs {
+    padding: 0.5rem 0.7rem;
+    background: var(--now-soft);
+    border-radius: 8px;
+    font-size: var(--s1);
   }
   .choices {
     display: grid;

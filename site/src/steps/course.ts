@@ -4,7 +4,13 @@ import type { Files } from '../grader/api.ts';
 import type { Course } from './exercises.ts';
 import { dropUnusedImports, isRaftFile } from './source.ts';
 
-/** Returns the learner's package raft as files of a checkout of the course. It omits the learner's tests. */
+/** Matches the names that the course's util.go declares. No other file of the course needs them. */
+const DEBUG_NAMES = /\b(?:Debug|DPrintf)\b/;
+
+/**
+ * Returns the learner's package raft as files of a checkout of the course. It omits the learner's tests. If the learner
+ * has a Debug or DPrintf of their own, an empty util.go replaces the course's, which declares both.
+ */
 export function convertForCourse(course: Course, own: Files): Files {
   const files: Files = {};
   for (const [name, old] of Object.entries(own)) {
@@ -16,5 +22,8 @@ export function convertForCourse(course: Course, own: Files): Files {
     if (name === 'raft/raft.go') code += course.added;
     files[name.replace('raft', course.folder)] = course.header + dropUnusedImports(old, code);
   }
+
+  if (Object.values(files).some((code) => DEBUG_NAMES.test(code)))
+    files[`${course.folder}/util.go`] ??= 'package raft\n';
   return files;
 }

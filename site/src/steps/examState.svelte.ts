@@ -5,9 +5,10 @@ import { tick } from 'svelte';
 import type { Lang } from '../base/lang.ts';
 import type { Failure, Files, Result } from '../grader/api.ts';
 import type { FailedRun } from './blame.ts';
-import { isUntouched, STUBS_FILE } from './folder.ts';
+import type { Exercise } from './exercises.ts';
+import { isUntouched } from './folder.ts';
 import type { ExercisePageState, Layout } from './pageState.svelte.ts';
-import { emptied, findUnwritten } from './rewrite.ts';
+import { emptied, findDiffering, findObstacle, findUnwritten, type Obstacle, takenOver } from './rewrite.ts';
 import { EXAM_SCENARIOS, IDLE_SCENARIO } from './scenarios.ts';
 import { findMethod, isRaftFile, lineAt } from './source.ts';
 
@@ -26,6 +27,8 @@ export class ExamState {
   openedCount = $state(0);
   /** The failure of the copy's most recent check. A pass is recorded in the page's `lastCheck`, as for any item. */
   failed = $state.raw<RewriteFailure>();
+  /** The reason why the open exam shows the exercises' code although the learner wants the rewrite. */
+  obstacle = $state.raw<Obstacle>();
 
   private readonly page: ExercisePageState;
   private readonly lang: Lang;
@@ -51,6 +54,11 @@ export class ExamState {
   });
   /** Whether the draft contains the open exam's copy, which is stored at the first edit. */
   readonly isBegun = $derived.by(() => this.page.drafts.hasCopy(this.rewrite.folder));
+  /** The exercises whose code differs from the open copy. */
+  readonly differing = $derived.by(() => {
+    const { exerciseSet, drafts } = this.page;
+    return this.isOpen ? findDiffering(this.rewrite, exerciseSet.steps, drafts.whole, drafts.files) : [];
+  });
 
   /** Returns to the exercises' code. The page calls this before it opens an item. */
   close(): void {
@@ -59,6 +67,7 @@ export class ExamState {
     if (this.isOpen) workbench.editor.retainFiles({});
     drafts.showCopy(undefined);
     this.failed = undefined;
+    this.obstacle = undefined;
     this.openedCount++;
   }
 
@@ -70,6 +79,9 @@ export class ExamState {
 
     const { rewrite } = this;
     const { drafts, workbench } = page;
+    this.obstacle = this.isBegun ? undefined : findObstacle(rewrite, drafts.files);
+    if (this.obstacle) return;
+
     workbench.editor.retainFiles({});
     workbench.editor.setExtension([]);
     page.focusedExercise = undefined;
@@ -94,6 +106,14 @@ export class ExamState {
     page.addDraft(page.drafts.withoutCopy(this.rewrite.folder), page.item);
   }
 
+  /** Replaces a differing exercise's code in the copy with its current code. The rest of the copy stays as it is. */
+  takeOver(exercise: Exercise): void {
+    const { drafts, workbench } = this.page;
+    drafts.write(exercise.file, takenOver(exercise, drafts.whole, drafts.files));
+    workbench.showFile(exercise.file);
+    workbench.checker.schedule(0);
+  }
+
   /** Moves the editor's cursor into one of the exam's methods. */
   showMethod(name: string, focus: boolean): void {
     const { drafts, workbench } = this.page;
@@ -115,8 +135,7 @@ export class ExamState {
     const { copy } = drafts;
     const { item, parts } = page;
     // Formatting is an edit, which would store a copy that the learner hasn't begun.
-    if (this.isBegun && isRaftFile(workbench.activeFile) && workbench.activeFile !== STUBS_FILE)
-      await workbench.formatFiles([workbench.activeFile]);
+    if (this.isBegun && isRaftFile(workbench.activeFile)) await workbench.formatFiles([workbench.activeFile]);
     if (grading.phase || drafts.copy !== copy) return;
 
     const { files } = drafts;
@@ -127,7 +146,7 @@ export class ExamState {
 
     const { verdict, runs } = grading;
     if (!verdict) return;
-    if (verdict.result.status === 'passed') page.savePass(item);
+    if (verdict.result.status === 'passed') page.saveRewritePass(item);
     // The learner may have opened another item while the tests ran.
     if (drafts.copy !== copy) return;
 

@@ -66,16 +66,19 @@ function findGapOffsets({ number }: Exercise, text: string): { from: number; to:
   return { from, to };
 }
 
+/** Returns a file's text with new code in an exercise's gap. The text must have both markers. */
+export function fillGap(exercise: Exercise, text: string, code: string): string {
+  const { from, to } = findGapOffsets(exercise, text)!;
+  return text.slice(0, from) + code + text.slice(to);
+}
+
 /**
  * Returns a folder in which the first `solvedCount` exercises are solved, and the next one is ready to be written.
  */
 export function solvedFolder(exerciseSet: ExerciseSet, solvedCount: number): Files {
   const files = addCodeUpTo(exerciseSet, { ...exerciseSet.skeleton, [STUBS_FILE]: '' }, solvedCount + 1);
-  for (const exercise of exerciseSet.steps.slice(0, solvedCount)) {
-    const text = files[exercise.file]!;
-    const { from, to } = findGapOffsets(exercise, text)!;
-    files[exercise.file] = text.slice(0, from) + exercise.solution + text.slice(to);
-  }
+  for (const exercise of exerciseSet.steps.slice(0, solvedCount))
+    files[exercise.file] = fillGap(exercise, files[exercise.file]!, exercise.solution);
   return files;
 }
 

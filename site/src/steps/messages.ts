@@ -23,6 +23,14 @@ const en = {
   doRewrite: 'Write this chapter’s functions yourself',
   rewriteAgain: 'Start the rewrite again',
   examCopy: 'Exam’s copy',
+  differs: (n: number) =>
+    `Step ${n} differs from your copy. Taking it over replaces only that step’s lines in the copy.`,
+  takeOver: (n: number) => `Take over step ${n}`,
+  noCopy: {
+    syntax: (file: string) => `The rewrite can’t start, because ${file} has a syntax error.`,
+    method: (name: string) =>
+      `The rewrite can’t start, because your Raft has no method ${name}. If you renamed it, change the name back.`,
+  },
   stillEmpty: (names: string[]) => `Not written yet: ${names.join(', ')}`,
   testFails: (test: string) => `The test ${test} fails`,
   examOver: 'Your code has passed the lab’s own tests for this chapter.',
@@ -97,6 +105,10 @@ const en = {
   finale: 'Finale',
   noFinale: 'The finale needs the code of all steps. Open your finished draft or its zip.',
   built: 'You have built Raft',
+  almostBuilt: 'Your Raft needs one more check',
+  unproven: 'The code of your steps hasn’t passed all of the lab’s tests, so it may have mistakes.',
+  onlyCopyTested: 'This page runs and offers that code. A rewrite tests only its own copy.',
+  testSteps: 'Test my steps',
   underFire: (lines: number) =>
     `You wrote ${lines} lines of Go, and five servers are running your code. Try to break the cluster.`,
   theirRaft: 'Can you break this Raft?',
@@ -117,8 +129,8 @@ const en = {
     'A course may forbid handing in code from a tutorial, and we wrote most of this code. Ask your instructor first.',
   courseYear: 'Course year',
   downloadForYear: 'Download for this year',
-  unpack: (folder: string) =>
-    `Unpack the zip at the top of your checkout, where it replaces ${folder}/raft.go. It needs Go 1.22 or newer.`,
+  unpack: (files: string[]) =>
+    `Unpack the zip at the top of your checkout, where it writes ${files.join(', ')}. It overwrites files with these names, so use a fresh checkout, or commit your work first. It needs Go 1.24 or newer.`,
   openExam: 'You haven’t passed this exam yet: ',
   yourTurn: 'You can build this too',
   invitation: (steps: number) =>
@@ -161,6 +173,12 @@ const zh: typeof en = {
   doRewrite: '自己写出这一章的函数',
   rewriteAgain: '重新开始重写',
   examCopy: '测验副本',
+  differs: (n) => `第 ${n} 步的代码与你的副本不同。同步只会替换副本里这一步的几行。`,
+  takeOver: (n) => `同步第 ${n} 步`,
+  noCopy: {
+    syntax: (file) => `无法开始重写，因为 ${file} 有语法错误。`,
+    method: (name) => `无法开始重写，因为你的 Raft 没有方法 ${name}。如果你改了它的名字，请改回来。`,
+  },
   stillEmpty: (names) => `还没有写：${names.join('、')}`,
   testFails: (test) => `测试 ${test} 未通过`,
   examOver: '你的代码通过了实验里这一章的测试。',
@@ -228,6 +246,10 @@ const zh: typeof en = {
   finale: '终章',
   noFinale: '终章需要全部步骤的代码。请打开已完成的草稿或它的 zip。',
   built: '你实现了 Raft',
+  almostBuilt: '你的 Raft 还差一次检查',
+  unproven: '你在各步里写的代码还没有通过实验的全部测试，所以可能有错误。',
+  onlyCopyTested: '本页运行和提供的正是这份代码，而重写只测试它自己的副本。',
+  testSteps: '测试我在各步里写的代码',
   underFire: (lines) => `你写了 ${lines} 行 Go，此刻有五台服务器正在运行你的代码。试试能不能弄垮这个集群。`,
   theirRaft: '你能弄垮这个 Raft 吗？',
   whatRaftIs:
@@ -246,8 +268,8 @@ const zh: typeof en = {
   mayForbid: '课程可能禁止提交来自教程的代码，而这份代码大部分是我们写的。请先问问你的老师。',
   courseYear: '课程年份',
   downloadForYear: '下载这一年的版本',
-  unpack: (folder) =>
-    `请把 zip 解压到课程仓库的根目录，它会替换 ${folder}/raft.go。需要 Go 1.22 或更新的版本。`,
+  unpack: (files) =>
+    `请把 zip 解压到课程仓库的根目录，它会写入 ${files.join('、')}。同名文件会被覆盖，所以请使用新克隆的仓库，或者先提交你的改动。需要 Go 1.24 或更新的版本。`,
   openExam: '这场测验你还没有通过：',
   yourTurn: '你也能写出来',
   invitation: (steps) => `一共 ${steps} 步，每步几行代码，不用安装任何东西。`,

@@ -1,10 +1,28 @@
 // Creates and inspects the copy of the learner's code in which the learner takes an exam.
 // cmd/grade/internal/steps/rewrite.go does the same for the terminal.
 import type { Files } from '../grader/api.ts';
-import type { Rewrite } from './exercises.ts';
-import { dropUnusedImports, findMethod } from './source.ts';
+import type { Exercise, Rewrite } from './exercises.ts';
+import { fillGap, findGap, isUntouched, STUBS_FILE } from './folder.ts';
+import { addImports, dropUnusedImports, findMethod, hasUnmatchedBrackets, isRaftFile } from './source.ts';
 
-/** Returns the files without the code that the exam asks for. It skips a method that the learner has renamed. */
+/** The reason why no copy can be made: a file whose brackets do not match, or a method that is missing. */
+export interface Obstacle {
+  kind: 'syntax' | 'method';
+  name: string;
+}
+
+/** Checks that a copy of the files can be made. Without this check, a copy could keep the code that the exam asks for. */
+export function findObstacle(rewrite: Rewrite, files: Files): Obstacle | undefined {
+  const broken = Object.keys(files)
+    .sort()
+    .find((file) => isRaftFile(file) && hasUnmatchedBrackets(files[file]!));
+  if (broken) return { kind: 'syntax', name: broken };
+
+  const missing = [...rewrite.methods, ...rewrite.removed].find((name) => !findMethod(files, name));
+  return missing ? { kind: 'method', name: missing } : undefined;
+}
+
+/** Returns the files without the code that the exam asks for. The caller must check for an obstacle first. */
 export function emptied(rewrite: Rewrite, old: Files): Files {
   const files = { ...old };
   for (const name of rewrite.methods) {
@@ -22,6 +40,10 @@ export function emptied(rewrite: Rewrite, old: Files): Files {
 
   for (const [name, text] of Object.entries(files))
     if (text !== old[name]) files[name] = dropUnusedImports(old[name]!, text);
+
+  // Nothing overwrites this file in a copy, so it may be edited.
+  const stubs = files[STUBS_FILE];
+  if (stubs) files[STUBS_FILE] = stubs.replace(/\/\/ Code generated for the steps .*\s*/, '');
   return files;
 }
 
@@ -36,4 +58,25 @@ export function findUnwritten(rewrite: Rewrite, files: Files): string[] {
         .trim()
     );
   });
+}
+
+/**
+ * Returns the exercises that the exam keeps, and whose code differs between the learner's own files and the copy. That
+ * happens if the learner corrects an exercise after the copy was made. Spacing doesn't count.
+ */
+export function findDiffering(rewrite: Rewrite, exercises: Exercise[], own: Files, copy: Files): Exercise[] {
+  const rewritten = [...rewrite.methods, ...rewrite.removed];
+  return exercises.filter((s) => {
+    const [a, b] = [own, copy].map(
+      (files) => !isUntouched(s, files) && findGap(s, files)?.code.replace(/\s/g, ''),
+    );
+    return a && b && a !== b && !rewritten.includes(s.method);
+  });
+}
+
+/** Returns the text of a differing exercise's file in the copy, with the exercise's current code in its gap. */
+export function takenOver(exercise: Exercise, own: Files, copy: Files): string {
+  const old = copy[exercise.file]!;
+  const { code } = findGap(exercise, own)!;
+  return addImports(dropUnusedImports(old, fillGap(exercise, old, code)), code, own[exercise.file]!);
 }

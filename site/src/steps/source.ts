@@ -1,6 +1,5 @@
 // Finds and edits declarations in the learner's Go source. cmd/grade/internal/steps/source.go does the same for the
 // terminal.
-import { goLanguage } from '@codemirror/lang-go';
 import type { Files } from '../grader/api.ts';
 
 /** The position of a method's declaration. The offsets count UTF-16 code units. */
@@ -30,28 +29,90 @@ function docCommentStart(text: string, offset: number): number {
   return start;
 }
 
-/** Returns the position of the named method of type Raft. */
+const COMMENT_OR_LITERAL = /\/\/.*|\/\*[\s\S]*?\*\/|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|`[^`]*`/g;
+
+/**
+ * Replaces comments and literals with spaces, so that the remaining brackets and names are code. The editor's parser is
+ * no alternative, because it reports errors in valid code, such as `for range n`.
+ */
+const blankedOut = (text: string): string =>
+  text.replace(COMMENT_OR_LITERAL, (found) => found.replace(/[^\n]/g, ' '));
+
+const CLOSING: Record<string, string> = { '(': ')', '[': ']', '{': '}' };
+
+/** Returns the offset after the bracket that closes the one at `start`, or -1 if the brackets don't match. */
+function skipBrackets(code: string, start: number): number {
+  const expected: string[] = [];
+  for (const { 0: bracket, index } of code.slice(start).matchAll(/[()[\]{}]/g)) {
+    if (bracket in CLOSING) expected.push(CLOSING[bracket]!);
+    else if (expected.pop() !== bracket) return -1;
+    if (expected.length === 0) return start + index + 1;
+  }
+  return -1;
+}
+
+/** Reports whether Go source has the kind of syntax error that hides where its functions end. */
+export function hasUnmatchedBrackets(text: string): boolean {
+  const code = `(${blankedOut(text)})`;
+  return skipBrackets(code, 0) !== code.length;
+}
+
+/** Returns the position of the named method of type Raft. It skips a method whose brackets don't match. */
 export function findMethod(files: Files, name: string): Method | undefined {
-  // Parsing is slow, so parse only a file that seems to declare the method.
-  const declaration = new RegExp(`\\bRaft\\s*\\)\\s*${name}\\(`);
+  const declaration = new RegExp(`\\bfunc\\s*\\([^()]*\\bRaft\\s*\\)\\s*${name}\\s*\\(`);
   for (const file of Object.keys(files).filter(isRaftFile).sort()) {
     const text = files[file]!;
     if (!declaration.test(text)) continue;
 
-    for (const node of goLanguage.parser.parse(text).topNode.getChildren('MethodDecl')) {
-      const block = node.getChild('Block');
-      if (block && declaration.test(text.slice(node.from, block.from)))
-        return { file, start: docCommentStart(text, node.from), body: block.from, end: block.to };
-    }
+    const code = blankedOut(text);
+    const found = declaration.exec(code);
+    const results = found ? skipBrackets(code, found.index + found[0].length - 1) : -1;
+    if (!found || results < 0) continue;
+
+    // The braces of a result type, such as interface{}, are not the body.
+    const body = results + code.slice(results).search(/(?<!\b(?:interface|struct)\s*)\{/);
+    const end = body < results ? -1 : skipBrackets(code, body);
+    if (end >= 0) return { file, start: docCommentStart(text, found.index), body, end };
   }
   return undefined;
 }
 
+const IMPORT_SPEC = String.raw`(?:(\w+)[ \t]+)?"([\w./-]+)"[ \t;]*(?://.*|/\*.*\*/[ \t]*)?\r?\n`;
+/**
+ * Matches a line with one import, and the empty line after an import that isn't in a group. The groups are the name
+ * and the path of a single import, and then those of an import in a group.
+ */
+const IMPORT_LINE = new RegExp(
+  String.raw`^[ \t]*(?:import[ \t]*${IMPORT_SPEC}(?:\r?\n)?|${IMPORT_SPEC})`,
+  'gm',
+);
+
+interface Import {
+  /** The name before the path, or ''. */
+  alias: string;
+  path: string;
+}
+
+const findImports = (code: string): Import[] =>
+  [...code.matchAll(IMPORT_LINE)].map((m) => ({ alias: m[1] ?? m[3] ?? '', path: m[2] ?? m[4]! }));
+
+function usesImport(code: string, { alias, path }: Import): boolean {
+  const name = alias || path.replace(/\/v\d+$/, '').replace(/.*\//, '');
+  return new RegExp(`\\b${name}\\.[A-Z]`).test(blankedOut(code));
+}
+
 /** Returns the edited code without the imports that only the old code used. */
 export function dropUnusedImports(old: string, edited: string): string {
-  const importLine = /^import "([\w./]+)"\r?\n(?:\r?\n)?|^\t"([\w./]+)"\r?\n/gm;
-  return edited.replace(importLine, (line, alone?: string, grouped?: string) => {
-    const use = new RegExp(`\\b${(alone ?? grouped!).split('/').at(-1)}\\.[A-Z]`);
-    return use.test(old) && !use.test(edited) ? '' : line;
+  return edited.replace(IMPORT_LINE, (line) => {
+    const imported = findImports(line)[0]!;
+    return usesImport(old, imported) && !usesImport(edited, imported) ? '' : line;
   });
+}
+
+/** Returns code with the imports that it lacks for a snippet, which was taken from the file `origin`. */
+export function addImports(code: string, snippet: string, origin: string): string {
+  const lines = findImports(origin)
+    .filter((imported) => usesImport(snippet, imported) && !code.includes(`"${imported.path}"`))
+    .map(({ alias, path }) => `\nimport ${alias && `${alias} `}"${path}"\n`);
+  return code.replace(/^\ufeff?package .*\r?\n/m, (clause) => clause + lines.join(''));
 }

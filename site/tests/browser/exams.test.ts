@@ -54,6 +54,7 @@ test('a rewrite fails until it is right, survives a reload, and leaves the steps
   await type('\nreply.VoteGranted = true');
   await steps.check();
   assert.match(await page.locator('.passed').innerText(), /You passed the exam/);
+  assert.equal(await page.locator('.stops option', { hasText: '✓' }).count(), 1, 'only the exam');
   assert.equal(await steps.act(), 'Your cluster survives two crashes');
 
   // Step 9 is in a file of the same name, but undo must not bring the exam's code there.
@@ -93,6 +94,36 @@ test('a rewrite can be skipped or begun again, and comes back from a zip', async
   await editorShows('my attempt');
 });
 
+test('a copy takes over a corrected step, and its later.go can be edited', async () => {
+  await steps.fromWorkingCode();
+  await type('// my attempt');
+  await steps.open('count');
+  await steps.write(`${exerciseSet.steps[4]!.solution}_ = "corrected"`);
+  await steps.open('exam-election');
+  await page.getByText('Step 5 differs from your copy').waitFor();
+  await steps.press('Take over step 5');
+  await page.getByText('Step 5 differs from your copy').waitFor({ state: 'detached' });
+  await type(' goes on');
+
+  await page.getByLabel('File', { exact: true }).selectOption('raft/later.go');
+  await page.locator('.cm-content').press('ControlOrMeta+End');
+  await page.keyboard.insertText('// my edit');
+  const files = await steps.files();
+  assert.match(files['exams/election/election.go']!, /corrected/);
+  assert.match(files['exams/election/election.go']!, /my attempt goes on/);
+  assert.match(files['exams/election/later.go']!, /my edit/);
+  assert.doesNotMatch(files['raft/later.go']!, /my edit/);
+});
+
+test('code with a syntax error is not copied', async () => {
+  await steps.fromWorkingCode();
+  await steps.open('count');
+  await steps.write('if true {');
+  await steps.open('exam-election');
+  await page.getByText('because raft/election.go has a syntax error').waitFor();
+  await editorShows('STEP 9');
+});
+
 test('a task’s caller is shown with the call marked', async () => {
   await steps.open('late');
   assert.match(await page.locator('.caller mark').innerText(), /rf\.still\(candidate/);
@@ -103,7 +134,7 @@ test('the finale downloads the steps’ code for a year, and leads to the Raft l
   const own = solvedFolder(exerciseSet, exerciseSet.steps.length);
   const draft = JSON.stringify({ ...own, 'exams/compaction/raft.go': 'package raft\n' });
   await page.evaluate((text) => {
-    const done = ['steps/install', 'code/compaction'];
+    const done = ['rewrite/code/compaction'];
     localStorage.setItem('raftlab-progress', JSON.stringify({ raftlab: 'progress', version: 1, done }));
     localStorage.setItem('raftlab-steps/0', text);
     history.replaceState(null, '', '#finale');
@@ -111,12 +142,21 @@ test('the finale downloads the steps’ code for a year, and leads to the Raft l
   await page.reload();
 
   await page.getByText('A course may forbid handing in code from a tutorial').waitFor();
+  await page.getByRole('heading', { name: 'Your Raft needs one more check' }).waitFor();
+  assert.equal(await page.getByText('so it may have mistakes').count(), 2);
+  await page.getByText(/src\/raft1\/apply\.go, .*commit your work first/).waitFor();
   const course = exerciseSet.courses.find((c) => c.name === '6.824-2021')!;
   await page.getByLabel('Course year').selectOption({ label: course.name });
   const { bytes } = await captureDownload(page, () => steps.press('Download for this year'));
   // Importing a zip strips its top folder.
   const files = Object.entries(fromZip(bytes)).map(([name, code]) => [`src/${name}`, code]);
   assert.deepEqual(Object.fromEntries(files), convertForCourse(course, own));
+
+  // The last exam then runs all five parts on the steps' code.
+  await steps.press('Test my steps');
+  await editorShows('STEP 26');
+  assert.equal(await page.locator('.text p > a[href^="../code/"]').count(), 5);
+  await steps.open('finale');
 
   await page.getByRole('link', { name: 'Open the Raft lab' }).click();
   await page.waitForURL(/code\/election/);

@@ -1,12 +1,14 @@
 // Tests the exams' copies, the callers that tasks refer to, and the conversion for a year of MIT's course.
 import './svelte.ts';
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import type { Files } from '../../src/grader/api.ts';
 import { findCaller } from '../../src/steps/caller.ts';
 import { convertForCourse } from '../../src/steps/course.ts';
-import { solvedFolder } from '../../src/steps/folder.ts';
+import { fillGap, solvedFolder } from '../../src/steps/folder.ts';
 import { loadExercises } from '../../src/steps/load.ts';
-import { emptied, findUnwritten } from '../../src/steps/rewrite.ts';
+import { emptied, findDiffering, findObstacle, findUnwritten, takenOver } from '../../src/steps/rewrite.ts';
 import { findMethod } from '../../src/steps/source.ts';
 import { loadGraderApi } from './graders.ts';
 
@@ -21,6 +23,7 @@ test('each exam’s copy compiles, and lacks exactly its methods', () => {
   for (const { number, rewrite } of exams)
     for (const solved of [number, steps.length]) {
       const own = solvedFolder(exerciseSet, solved);
+      assert.equal(findObstacle(rewrite!, own), undefined);
       const copy = emptied(rewrite!, own);
       assert.deepEqual(findUnwritten(rewrite!, own), []);
       assert.deepEqual(findUnwritten(rewrite!, copy), rewrite!.methods);
@@ -29,13 +32,51 @@ test('each exam’s copy compiles, and lacks exactly its methods', () => {
     }
 });
 
-test('a copy drops only the imports of its emptied methods', () => {
-  const rest = '\t"log"\n\t"time"\n)\n\nvar _ time.Time\n\nfunc (o other) f() { g() }\n\nfunc (r *Raft) f() ';
-  const code = `package raft\n\nimport (\n\t"fmt"\n${rest}{ fmt.Print("}", time.Now()) }\n`;
-  const rewrite = { folder: '', methods: ['f', 'renamed'], removed: [], body: '{}', task: '' };
-  assert.deepEqual(emptied(rewrite, { 'raft/a.go': code }), {
-    'raft/a.go': `package raft\n\nimport (\n${rest}{}\n`,
-  });
+test('copies and downloads are the same as in the terminal', () => {
+  // The fixture explains its format. TestSourceEdits runs it through the Go code.
+  const fixture = new URL('../../../cmd/grade/internal/steps/testdata/source.txtar', import.meta.url);
+  const folders: Record<string, Files> = {};
+  for (const section of readFileSync(fixture, 'utf8').split(/^-- /m).slice(1)) {
+    const [, folder, name, code] = /^([^/]+\/[^/]+)\/(\S+) --\n(.*)/s.exec(section)!;
+    folders[folder!] = { ...folders[folder!], [name!]: code! };
+  }
+
+  const rewrite = { ...steps[8]!.rewrite!, methods: ['f'], removed: ['helper'] };
+  const apply = (edit: string, own: Files): Files => {
+    if (edit !== 'copy') return convertForCourse(courses.find((c) => c.name === edit)!, own);
+    return findObstacle(rewrite, own) ? { refused: '' } : emptied(rewrite, own);
+  };
+  const mapCode = (files: Files, change: (code: string) => string): Files =>
+    Object.fromEntries(Object.entries(files).map(([name, code]) => [name, change(code)]));
+  const toWindows = (code: string) => `\ufeff${code.replaceAll('\n', '\r\n')}`;
+  const normalize = (code: string) => code.replace(/[\ufeff\r]/g, '').replaceAll('\n\t\n', '\n');
+
+  assert.ok('imports/copy' in folders);
+  for (const [folder, want] of Object.entries(folders)) {
+    const [name, edit] = folder.split('/');
+    if (edit === 'own') continue;
+    const own = folders[`${name}/own`]!;
+    for (const files of [own, mapCode(own, toWindows)])
+      assert.deepEqual(mapCode(apply(edit!, files), normalize), want, folder);
+  }
+});
+
+test('a copy takes over a corrected step, and keeps the rewrite', () => {
+  const [count, vote, rewrite] = [steps[4]!, steps[5]!, steps[8]!.rewrite!];
+  const { file } = count;
+  const own = solvedFolder(exerciseSet, 9);
+  const copy = emptied(rewrite, own);
+  copy[file] = copy[file]!.replace('// EXAM:', 'mine() //');
+
+  // Neither spacing nor a step inside RequestVote counts.
+  own[file] = fillGap(vote, fillGap(count, own[file]!, count.solution.replaceAll('\t', '  ')), 'other()\n');
+  assert.deepEqual(findDiffering(rewrite, steps, own, copy), []);
+
+  own[file] = fillGap(count, own[file], 'log.Print()\n').replace('package raft\n', '$&\nimport "log"\n');
+  assert.deepEqual(findDiffering(rewrite, steps, own, copy), [count]);
+  copy[file] = takenOver(count, own, copy);
+  assert.deepEqual(findDiffering(rewrite, steps, own, copy), []);
+  for (const want of ['mine()', 'log.Print()', 'import "log"']) assert.ok(copy[file].includes(want), want);
 });
 
 test('a draft stores a copy at its first edit, and keeps it apart from its own code', (t) => {
