@@ -208,9 +208,8 @@ func differingKeys(prefix string, a, b map[string]any) (keys []string) {
 func (s *Store) copyFiles(from *Store, wanted map[string]bool) (int, error) {
 	n := 0
 	// Copy the records last, so that a record exists only if the files that belong to it do.
-	for _, kind := range []string{"submissions", "traces", "costs", "labs", "records"} {
-		dir := filepath.Join(from.dir, kind)
-		entries, err := os.ReadDir(dir)
+	for _, kind := range []string{"submissions", "labs", "records"} {
+		entries, err := os.ReadDir(filepath.Join(from.dir, kind))
 		if errors.Is(err, fs.ErrNotExist) {
 			continue // older versions of raftlab didn't create the folder "labs"
 		}
@@ -224,38 +223,87 @@ func (s *Store) copyFiles(from *Store, wanted map[string]bool) (int, error) {
 			if !isKey(key) || !e.Type().IsRegular() || !needed {
 				continue
 			}
-			b, err := os.ReadFile(filepath.Join(dir, e.Name()))
+
+			copied := false
+			if kind == "records" {
+				copied, err = s.copyResult(from, key)
+			} else {
+				err = s.copyIfMissing(from, kind, key, "."+ext)
+			}
 			if err != nil {
 				return n, err
 			}
-
-			to := s.path(kind, key, "."+ext)
-			if kind == "records" {
-				theirs, err := ParseRecord(b)
-				if err != nil || theirs.Key != key {
-					continue // a damaged record counts as missing
-				}
-				if ours := s.Record(key); ours.certainty() >= max(theirs.certainty(), onThisMachine) {
-					// All unreadable uploads of a student store their result under the same key. So the two results
-					// may be about different uploads, and give different reasons for the rejection.
-					mayDiffer := ours.Verdict == Unreadable || ours.Verdict == TooBig
-					if theirs.certainty() == onEveryMachine && !mayDiffer && !bytes.Equal(ours.JSON(), theirs.JSON()) {
-						return n, i18n.Errorf(
-							"the records of %s in %s and %s contradict each other. Run grade batch verify on both",
-							"%s 在 %s 和 %s 中的记录互相矛盾。请对两者运行 grade batch verify", key, s.dir, from.dir)
-					}
-					continue
-				}
+			if copied {
 				n++
-			} else if _, err := os.Stat(to); err == nil {
-				continue
 			}
-
-			if err := disk.Write(to, b); err != nil {
-				return n, err
-			}
-			s.forget(key)
 		}
 	}
 	return n, nil
+}
+
+// copyResult copies a record from another folder, with its trace and its cost, unless s has a result that is at least
+// as certain. It reports whether it copied the record.
+func (s *Store) copyResult(from *Store, key string) (bool, error) {
+	b, err := readRegular(from.path("records", key, ".json"))
+	if err != nil {
+		return false, err
+	}
+	theirs, err := ParseRecord(b)
+	if err != nil || theirs.Key != key {
+		return false, nil // a damaged record counts as missing
+	}
+
+	ours := s.Record(key)
+	replace := ours.certainty() < max(theirs.certainty(), onThisMachine)
+	if !replace && !bytes.Equal(ours.JSON(), theirs.JSON()) {
+		// All unreadable uploads of a student store their result under the same key. So the two results may be about
+		// different uploads, and give different reasons for the rejection.
+		mayDiffer := ours.Verdict == Unreadable || ours.Verdict == TooBig
+		if theirs.certainty() == onEveryMachine && !mayDiffer {
+			return false, i18n.Errorf(
+				"the records of %s in %s and %s contradict each other. Run grade batch verify on both",
+				"%s 在 %s 和 %s 中的记录互相矛盾。请对两者运行 grade batch verify", key, s.dir, from.dir)
+		}
+		return false, nil
+	}
+
+	if replace {
+		if err := s.removeDetails(key); err != nil {
+			return false, err
+		}
+	}
+	// If both folders have the same record, only the other one may have the trace, because of --player=false.
+	for _, kind := range detailFolders {
+		if err := s.copyIfMissing(from, kind, key, ".json"); err != nil {
+			return false, err
+		}
+	}
+	if !replace {
+		return false, nil
+	}
+	defer s.forget(key)
+	return true, disk.Write(s.path("records", key, ".json"), b)
+}
+
+// copyIfMissing copies a stored file from another folder, if only that folder has it.
+func (s *Store) copyIfMissing(from *Store, kind, key, ext string) error {
+	to := s.path(kind, key, ext)
+	if _, err := os.Stat(to); err == nil {
+		return nil
+	}
+	b, err := readRegular(from.path(kind, key, ext))
+	if err != nil || b == nil {
+		return err
+	}
+	return disk.Write(to, b)
+}
+
+// readRegular reads a file of another results folder. It returns nil if the file is missing, or is not a regular file.
+// A symbolic link could point to any file of this machine.
+func readRegular(name string) ([]byte, error) {
+	info, err := os.Lstat(name)
+	if errors.Is(err, fs.ErrNotExist) || (err == nil && !info.Mode().IsRegular()) {
+		return nil, nil
+	}
+	return os.ReadFile(name)
 }

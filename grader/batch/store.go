@@ -175,6 +175,9 @@ func (s *Store) Put(key string, r *Reply) error {
 	if !isKey(key) {
 		return fmt.Errorf("%q is not a record key", key)
 	}
+	if err := s.removeDetails(key); err != nil {
+		return err
+	}
 
 	if r.Trace != nil || r.Interview != nil {
 		b, err := json.Marshal(storedTrace{r.TraceTest, r.TraceSeed, r.Trace, r.Variables, r.Interview})
@@ -198,6 +201,19 @@ func (s *Store) Put(key string, r *Reply) error {
 
 	defer s.forget(key)
 	return disk.Write(s.path("records", key, ".json"), r.Record)
+}
+
+// detailFolders are the folders whose files describe the same grading as the record with their key.
+var detailFolders = []string{"traces", "costs"}
+
+// removeDetails removes the trace and the cost of a grading whose record is about to be replaced.
+func (s *Store) removeDetails(key string) error {
+	for _, kind := range detailFolders {
+		if err := disk.Remove(s.path(kind, key, ".json")); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // forget removes a result from the cache, after its file was replaced.
