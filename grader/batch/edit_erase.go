@@ -31,6 +31,14 @@ import (
 // teammates is kept. Erase fails if another student's grade would change. It also deletes the class-wide reports, so
 // call [Report] next.
 func (s *Store) Erase(name string, lab *grader.Lab, ask func(warning i18n.Text) bool) error {
+	return s.EraseWithQueue(name, lab, ask, nil)
+}
+
+// EraseWithQueue is like [Store.Erase], but first calls eraseInQueue, unless it is nil, with the hashes of the
+// submissions that no other student has. If that fails, the folder stays unchanged, so the command can be repeated.
+func (s *Store) EraseWithQueue(
+	name string, lab *grader.Lab, ask func(warning i18n.Text) bool, eraseInQueue func(submissions []string) error,
+) error {
 	s, unlock, err := s.Lock(context.Background(), nil)
 	if err != nil {
 		return err
@@ -58,8 +66,14 @@ func (s *Store) Erase(name string, lab *grader.Lab, ask func(warning i18n.Text) 
 		return err
 	}
 
-	if !ask(e.warning()) {
+	if !ask(e.warning(eraseInQueue != nil)) {
 		return &InputError{i18n.New("nothing was erased, because the answer was not yes", "回答不是 yes，所以没有抹除任何内容")}
+	}
+
+	if eraseInQueue != nil {
+		if err := eraseInQueue(e.erasedSubmissions(now)); err != nil {
+			return err
+		}
 	}
 
 	// Save the ledger last. If the command is interrupted before that, a retry still finds the student.
@@ -265,6 +279,19 @@ func (e *eraser) ownSubmissions() map[string]bool {
 	return own
 }
 
+// erasedSubmissions returns the hashes of the submissions that `now`, the folder after the erasure, no longer refers to.
+// They include code that is stored but not in the ledger, because it was only passed to the preview of a regrade.
+func (e *eraser) erasedSubmissions(now *folder) []string {
+	all := e.ownSubmissions()
+	files, _ := os.ReadDir(filepath.Join(e.store.dir, "submissions")) // removeFiles reports an unreadable folder
+	for _, file := range files {
+		all[strings.TrimSuffix(file.Name(), ".zip")] = true
+	}
+
+	needed := referencedHashes(now.log, now.spec)
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(all)), func(hash string) bool { return needed[hash] || !isKey(hash) })
+}
+
 // removeFromInput removes the student from the submissions and tables of a ledger entry. `index` is the entry's index
 // in the ledger. If the student submitted an attempt for a team, a teammate becomes its author.
 func (e *eraser) removeFromInput(entry *ledger.Entry, index int) {
@@ -358,7 +385,7 @@ func (e *eraser) checkOtherGrades(now *folder, lab *grader.Lab) error {
 	return now.ambiguityError()
 }
 
-func (e *eraser) warning() i18n.Text {
+func (e *eraser) warning(withQueue bool) i18n.Text {
 	who := e.student.ID
 	if detail := cmp.Or(e.student.Email, e.student.Number); detail != "" {
 		who += " (" + detail + ")"
@@ -373,7 +400,15 @@ func (e *eraser) warning() i18n.Text {
 			" Code that also counts for others stays, even if it contains the name.",
 			"别人也在使用的代码会保留，即使其中写有该学生的名字。"))
 	}
-	return text
+
+	if withQueue {
+		return text.Add(i18n.New(
+			" The student's code and results are also erased from the queue's server.",
+			"该学生的代码和结果也会从队列的服务器上抹除。"))
+	}
+	return text.Add(i18n.New(
+		" If you graded with a queue, the student's code and results stay on its server for 30 days. To erase them too, answer no and add --queue.",
+		"如果评分时用过队列，该学生的代码和结果会在队列的服务器上保留 30 天。要一并抹除，请回答 no，然后加上 --queue。"))
 }
 
 // removePastGrades removes the student from the files that remember earlier grades: highest.json, grades.json and

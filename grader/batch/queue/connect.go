@@ -1,14 +1,12 @@
 package queue
 
 // This file connects to the NATS server that holds the queue of grading jobs, and retries failed requests. It also
-// defines the events and errors of both sides: senders, which add jobs, and workers, which grade them.
+// defines the events of both sides: senders, which add jobs, and workers, which grade them.
 
 import (
+	"cmp"
 	"context"
-	"crypto/tls"
-	"crypto/x509"
 	"errors"
-	"fmt"
 	"net/url"
 	"os"
 	"slices"
@@ -18,6 +16,8 @@ import (
 
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/raftlab/raftlab/grader/i18n"
 )
 
 // Options configures the connection to the queue's NATS server.
@@ -43,7 +43,7 @@ const DefaultPatience = 10 * time.Minute
 type Event struct {
 	Kind   EventKind
 	Server string // the server's URL, without credentials
-	Err    error  // the cause, for Lost, Damaged, and a Finished job that will be retried
+	Err    error  // the cause, for Lost, Damaged, Failed, Sick, and a Finished job that will be retried
 	// In an event of the kind Crew, Workers is the number of live workers. Others counts the live workers that run a
 	// different version of the grader.
 	Workers, Others int
@@ -51,6 +51,7 @@ type Event struct {
 	Key             string // for Took, Finished and Damaged: the job's key
 	Tries           int    // for Took: how often the job was handed to a worker, including this time
 	Verdict         string // for Finished: the job's verdict
+	Machine         string // for Failed, Sick and Recovered: the worker's host name
 }
 
 // EventKind is the kind of an event.
@@ -58,55 +59,16 @@ type EventKind string
 
 const (
 	Connected EventKind = "connected"
-	Lost      EventKind = "lost"    // the server does not answer, and the client retries
+	Lost      EventKind = "lost"    // the server does not answer or is full, and the client retries
 	Crew      EventKind = "crew"    // the number of workers changed
 	Took      EventKind = "took"    // a worker started a job
 	Finished  EventKind = "done"    // a worker finished a job
 	Damaged   EventKind = "damaged" // a job, input or result in the queue is unreadable and will be recreated
+
+	Failed    EventKind = "failed"    // a worker could not finish a job
+	Sick      EventKind = "sick"      // a worker fails its self-test, and takes no jobs
+	Recovered EventKind = "recovered" // a sick worker has passed its self-test
 )
-
-// Kind is the reason why a queue can't be used.
-type Kind string
-
-const (
-	BadAddress    Kind = "bad address"
-	Unreachable   Kind = "unreachable"    // the server didn't answer within Options.Patience
-	Denied        Kind = "denied"         // authentication failed, or the user lacks a permission
-	NoJetStream   Kind = "no jetstream"   // the server runs without JetStream
-	WrongSettings Kind = "wrong settings" // the NATS stream for the jobs exists, but with unsuitable settings
-	OtherGrader   Kind = "other grader"   // all queued jobs need a different version than this worker's
-	NoWorkers     Kind = "no workers"     // no worker answered within Options.Patience
-	OnlyOthers    Kind = "other workers"  // only workers of a different version answered
-)
-
-// Error explains why a queue can't be used.
-type Error struct {
-	Kind   Kind
-	Server string        // the server's URL, without credentials
-	Waited time.Duration // for Unreachable, NoWorkers and OnlyOthers: the time spent waiting
-	Ours   string        // for OtherGrader and OnlyOthers: the version of this process
-	Theirs string        // for OtherGrader and OnlyOthers: the version of the other side
-	Err    error         // the cause, if there is one
-}
-
-func (e *Error) Unwrap() error { return e.Err }
-
-func (e *Error) Error() string {
-	s := map[Kind]string{
-		BadAddress:    "expected the queue's address as nats://HOST:PORT or tls://HOST:PORT, with user:password@ or token@ before the host if needed",
-		Unreachable:   fmt.Sprintf("the queue at %s did not answer for %v", e.Server, e.Waited),
-		Denied:        fmt.Sprintf("the queue at %s refuses the connection", e.Server),
-		NoJetStream:   fmt.Sprintf("the server at %s runs without JetStream: start it with nats-server -js", e.Server),
-		WrongSettings: fmt.Sprintf("the queue at %s has unexpected settings", e.Server),
-		OtherGrader:   fmt.Sprintf("all work in the queue at %s is for %s; this worker is %s: install the same grader and Go on both", e.Server, e.Theirs, e.Ours),
-		NoWorkers:     fmt.Sprintf("no worker answered at %s for %v: start some with grade batch worker", e.Server, e.Waited),
-		OnlyOthers:    fmt.Sprintf("only workers of a different version answered at %s for %v: they are %s, this batch needs %s", e.Server, e.Waited, e.Theirs, e.Ours),
-	}[e.Kind]
-	if e.Err != nil {
-		s += ": " + e.Err.Error()
-	}
-	return s
-}
 
 // Address checks a queue's URL and returns it without the user, the password and the token.
 func Address(urls string) (shown string, err error) {
@@ -125,7 +87,9 @@ func Address(urls string) (shown string, err error) {
 // isServerURL reports whether u has a scheme that NATS supports, a host, and no path.
 func isServerURL(u *url.URL) bool {
 	knownScheme := slices.Contains([]string{"nats", "tls", "ws", "wss"}, u.Scheme)
-	return knownScheme && u.Host != "" && strings.Trim(u.Path, "/") == ""
+	// In nats://ann:12#3@host, the # is part of the password, but url.Parse finds the host ann:12.
+	cutsPassword := strings.Contains(u.RawQuery+u.Fragment, "@")
+	return knownScheme && u.Host != "" && strings.Trim(u.Path, "/") == "" && !cutsPassword
 }
 
 // A client is a connection to the queue that survives restarts of the server.
@@ -135,6 +99,7 @@ type client struct {
 	nc      *nats.Conn
 	js      jetstream.JetStream
 	denied  atomic.Pointer[error] // the latest permission error, which the server reports asynchronously
+	onFull  func(error)           // if not nil, it is called when a request has to wait for room on the server
 
 	ready           bool // the fields below are set
 	work            jetstream.Stream
@@ -168,22 +133,11 @@ func connect(ctx context.Context, o Options) (*client, error) {
 			}
 		}),
 	}
-	for _, f := range []struct {
-		name string
-		opt  func() nats.Option
-	}{
-		{o.Creds, func() nats.Option { return nats.UserCredentials(o.Creds) }},
-		{o.CA, func() nats.Option { return nats.RootCAs(o.CA) }},
-		{o.Cert, func() nats.Option { return nats.ClientCert(o.Cert, o.Key) }},
-	} {
-		if f.name == "" {
-			continue
-		}
-		if _, err := os.Stat(f.name); err != nil {
-			return nil, &Error{Kind: Denied, Server: server, Err: err}
-		}
-		opts = append(opts, f.opt())
+	fromFiles, err := o.readFiles(server)
+	if err != nil {
+		return nil, err
 	}
+	opts = append(opts, fromFiles...)
 
 	err = q.retry(ctx, func(context.Context) error {
 		nc, err := nats.Connect(o.URL, opts...)
@@ -211,6 +165,38 @@ func connect(ctx context.Context, o Options) (*client, error) {
 	q.ready = true
 	q.notify(Event{Kind: Connected})
 	return q, nil
+}
+
+// readFiles returns the NATS options for the credentials and certificates. It fails if a file is unusable.
+func (o Options) readFiles(server string) (opts []nats.Option, _ error) {
+	for _, f := range []struct {
+		name     string
+		option   nats.Option
+		expected i18n.Text
+	}{
+		{o.Creds, nats.UserCredentials(o.Creds), i18n.New(
+			"--queue-creds: expected a .creds file with a user's JWT and seed",
+			"--queue-creds：应为含有用户 JWT 和种子的 .creds 文件")},
+		{o.CA, nats.RootCAs(o.CA), i18n.New(
+			"--queue-ca: expected a file with certificates in PEM format",
+			"--queue-ca：应为 PEM 格式的证书文件")},
+		{o.Cert, nats.ClientCert(o.Cert, o.Key), i18n.New(
+			"--queue-cert and --queue-key: expected a certificate and its private key, in PEM format",
+			"--queue-cert 和 --queue-key：应为 PEM 格式的证书及其私钥")},
+	} {
+		if f.name == "" {
+			continue
+		}
+		_, err := os.Stat(f.name)
+		if err == nil {
+			err = f.option(new(nats.Options)) // an option parses its file when it is applied
+		}
+		if err != nil {
+			return nil, &Error{Kind: Denied, Server: server, Err: err, text: i18n.Sprintf("%v: %v", "%v：%v", f.expected, err)}
+		}
+		opts = append(opts, f.option)
+	}
+	return opts, nil
 }
 
 func (q *client) notify(e Event) {
@@ -262,12 +248,15 @@ func (q *client) retryWithTimeout(ctx context.Context, timeout time.Duration, f 
 		case !temporary:
 			return &Error{Kind: kind, Server: q.server, Err: err}
 		case waited >= q.options.Patience:
-			if kind == "" {
-				kind = Unreachable
-			}
-			return &Error{Kind: kind, Server: q.server, Waited: waited.Round(time.Second), Err: err}
+			return &Error{Kind: cmp.Or(kind, Unreachable), Server: q.server, Waited: waited.Round(time.Second), Err: err}
 		}
 
+		if try == 2 && kind == Full {
+			err = &Error{Kind: Full, Server: q.server, Err: err}
+			if q.onFull != nil {
+				q.onFull(err)
+			}
+		}
 		if try == 2 {
 			q.notify(Event{Kind: Lost, Err: err})
 		}
@@ -278,40 +267,4 @@ func (q *client) retryWithTimeout(ctx context.Context, timeout time.Duration, f 
 		}
 		pause = min(2*pause, 5*time.Second)
 	}
-}
-
-// classifyError returns the Kind of err, or "" if no Kind fits, and reports whether a retry may succeed.
-func classifyError(err error) (kind Kind, temporary bool) {
-	var cert *tls.CertificateVerificationError
-	var authority x509.UnknownAuthorityError
-	var host x509.HostnameError
-	var record tls.RecordHeaderError
-	var api *jetstream.APIError
-
-	switch {
-	case errors.Is(err, nats.ErrAuthorization), errors.Is(err, nats.ErrAuthExpired), errors.Is(err, nats.ErrAuthRevoked),
-		errors.Is(err, nats.ErrPermissionViolation), errors.Is(err, nats.ErrNkeysNotSupported),
-		errors.Is(err, nats.ErrNoUserCB),
-		errors.As(err, &cert), errors.As(err, &authority), errors.As(err, &host), errors.As(err, &record),
-		errors.Is(err, nats.ErrSecureConnRequired), errors.Is(err, nats.ErrSecureConnWanted),
-		strings.Contains(err.Error(), "tls: "), strings.Contains(err.Error(), "nkeys: "):
-		return Denied, false
-	case errors.Is(err, jetstream.ErrJetStreamNotEnabled), errors.Is(err, jetstream.ErrJetStreamNotEnabledForAccount):
-		return NoJetStream, false
-	case errors.Is(err, nats.ErrConnectionClosed):
-		// The connection is closed permanently. nats.go stops reconnecting after two failed logins.
-		return Unreachable, false
-	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, os.ErrDeadlineExceeded),
-		errors.Is(err, nats.ErrTimeout), errors.Is(err, nats.ErrNoServers),
-		errors.Is(err, nats.ErrNoResponders), errors.Is(err, nats.ErrDisconnected),
-		errors.Is(err, nats.ErrReconnectBufExceeded), errors.Is(err, nats.ErrStaleConnection),
-		errors.Is(err, jetstream.ErrNoStreamResponse), errors.Is(err, nats.ErrNoStreamResponse),
-		errors.Is(err, jetstream.ErrNoHeartbeat), errors.Is(err, nats.ErrConnectionReconnecting):
-		return "", true
-	case errors.As(err, &api):
-		return "", api.Code == 503 || api.Code == 404
-	}
-
-	var syscallErr *os.SyscallError
-	return "", errors.As(err, &syscallErr) || strings.Contains(err.Error(), "EOF") || strings.Contains(err.Error(), "digest")
 }

@@ -13,7 +13,8 @@
 //	object store RAFTLAB_results    a batch.Reply for each finished job, named KEY
 //	                                or provisional/KEY
 //	subject raftlab.done.GRADER     workers announce the KEY of each finished job
-//	subject raftlab.ping            senders ask which workers are alive
+//	subject raftlab.failed.GRADER   workers report why they couldn't finish a job
+//	subject raftlab.ping            senders ask which workers are alive and healthy
 //
 // KEY identifies a job by its submission and its settings. GRADER is a hash of the grader's version and the Go
 // release, so a worker never takes a job for another version.
@@ -28,6 +29,9 @@
 // the job to another worker. If the first worker was only paused, both store a result. Completed gradings are
 // deterministic, and so are equal. Any other result, such as a timeout, is stored as provisional/KEY. It counts only if
 // there is no completed grading, and a later batch doesn't reuse it.
+//
+// A worker whose grading fails twice in a row returns the job, and grades a known program as a self-test. It takes no
+// jobs until that succeeds, so a broken machine costs a job only one of its tries.
 //
 // Workers give up on a job after [MaxTries] deliveries. JetStream could enforce this maximum too, but it would notify
 // nobody, so the sender would wait forever. The job's result is then "not graded" instead of zero points, because a

@@ -3,6 +3,8 @@ package queue
 import (
 	"context"
 	"encoding/json"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -36,6 +38,7 @@ type senderState struct {
 	lastSeen      map[string]time.Time  // the time of each worker's last answer, by ID
 	lastActivity  time.Time             // the last time that a result arrived or a worker of our version was alive
 	lastCrewEvent Event                 // the last reported number of workers, to report only changes
+	reported      map[workerInfo]bool   // the failures that the user already knows about
 	unreadable    map[string]int        // the number of unreadable results, by job key
 }
 
@@ -57,7 +60,7 @@ func (s *Sender) Grade(
 	g := &senderState{
 		client: q, job: job, done: done, pending: make(map[string]*workOrder, len(keys)),
 		workers: make(map[string]workerInfo), lastSeen: make(map[string]time.Time),
-		unreadable: make(map[string]int), lastActivity: time.Now(),
+		reported: make(map[workerInfo]bool), unreadable: make(map[string]int), lastActivity: time.Now(),
 	}
 	for _, key := range keys {
 		g.pending[key] = nil
@@ -77,10 +80,13 @@ func (s *Sender) Grade(
 func (g *senderState) run(ctx context.Context, keys []string) error {
 	finished := make(chan *nats.Msg, 1024)
 	answers := make(chan *nats.Msg, 1024)
+	failures := make(chan *nats.Msg, 1024)
 	inbox := nats.NewInbox()
-	// Subscribe to the workers' "job done" messages and to their answers to pings. Both subscriptions survive a
+	// Subscribe to the workers' "job done" messages, failures and answers to pings. The subscriptions survive a
 	// reconnection. If a "job done" message is lost in between, g.reconcile finds the result later.
-	for subject, to := range map[string]chan *nats.Msg{doneSubjects + "." + g.grader: finished, inbox: answers} {
+	for subject, to := range map[string]chan *nats.Msg{
+		doneSubjects + "." + g.grader: finished, failSubjects + "." + g.grader: failures, inbox: answers,
+	} {
 		if _, err := g.nc.ChanSubscribe(subject, to); err != nil {
 			return err
 		}
@@ -121,11 +127,9 @@ func (g *senderState) run(ctx context.Context, keys []string) error {
 				return err
 			}
 		case m := <-answers:
-			var p workerInfo
-			if json.Unmarshal(m.Data, &p) == nil && p.ID != "" {
-				g.workers[p.ID] = p
-				g.lastSeen[p.ID] = time.Now()
-			}
+			g.noteAnswer(m)
+		case m := <-failures:
+			g.noteFailure(m)
 		case <-pingTicker.C:
 			g.pingWorkers(inbox)
 			if err := g.checkWorkers(); err != nil {
@@ -227,24 +231,56 @@ func (g *senderState) reconcile(ctx context.Context, fetchResults bool) error {
 
 // pingWorkers asks all workers to send their workerInfo to the given NATS subject.
 func (g *senderState) pingWorkers(inbox string) {
-	g.nc.PublishRequest(pingSubject, inbox, nil) // errors are ignored, because the ping repeats
+	g.nc.PublishRequest(pingSubject, inbox, []byte(g.name)) // errors are ignored, because the ping repeats
+}
+
+// noteAnswer records a worker's answer to a ping, and tells the user if the worker fell sick or recovered.
+func (g *senderState) noteAnswer(m *nats.Msg) {
+	var p workerInfo
+	if json.Unmarshal(m.Data, &p) != nil || p.ID == "" {
+		return
+	}
+	wasSick := g.workers[p.ID].Sick
+	g.workers[p.ID] = p
+	g.lastSeen[p.ID] = time.Now()
+
+	switch {
+	case p.Sick && !wasSick:
+		g.notify(Event{Kind: Sick, Machine: p.Machine, Err: textError(p.Problem)})
+	case wasSick && !p.Sick:
+		g.notify(Event{Kind: Recovered, Machine: p.Machine})
+	}
+}
+
+// noteFailure tells the user why a worker could not finish a job, once for each worker and cause.
+func (g *senderState) noteFailure(m *nats.Msg) {
+	var p workerInfo
+	if json.Unmarshal(m.Data, &p) == nil && !g.reported[p] {
+		g.reported[p] = true
+		g.notify(Event{Kind: Failed, Machine: p.Machine, Err: textError(p.Problem)})
+	}
 }
 
 // checkWorkers counts the workers that recently answered a ping, and tells the user if the count changed. It returns
-// an error if Options.Patience has passed without any sign of a worker that has our grader version.
+// an error if Options.Patience has passed without any sign of a healthy worker that has our grader version.
 func (g *senderState) checkWorkers() error {
 	e := Event{Kind: Crew}
-	for id, p := range g.workers {
+	var sick *workerInfo
+	for _, id := range slices.Sorted(maps.Keys(g.workers)) {
+		p := g.workers[id]
 		if time.Since(g.lastSeen[id]) > 5*pingInterval {
 			delete(g.workers, id)
 			delete(g.lastSeen, id)
 			continue
 		}
-		if graderID(p.Grader, p.Go) == g.grader {
-			g.lastActivity = time.Now()
-		} else {
+		switch {
+		case graderID(p.Grader, p.Go) != g.grader:
 			e.Others++
 			e.Other = graderName(p.Grader, p.Go)
+		case p.Sick:
+			sick = &p
+		default:
+			g.lastActivity = time.Now()
 		}
 		e.Workers++
 	}
@@ -256,7 +292,12 @@ func (g *senderState) checkWorkers() error {
 
 	if waited := time.Since(g.lastActivity); waited > g.options.Patience {
 		err := &Error{Kind: NoWorkers, Server: g.server, Waited: waited.Round(time.Second), Ours: g.name}
-		if e.Others > 0 {
+		if sick != nil {
+			err.text = i18n.Sprintf(
+				"no worker at %s could grade for %v. The worker on %s fails its self-test: %v\nRepair that machine, or start a worker on another one.",
+				"%s 上 %v 没有能评分的 worker。%s 上的 worker 没有通过自检：%v\n请修复那台机器，或在别的机器上启动 worker。",
+				g.server, err.Waited, sick.Machine, sick.Problem)
+		} else if e.Others > 0 {
 			err.Kind = OnlyOthers
 			err.Theirs = e.Other
 		}

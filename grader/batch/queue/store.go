@@ -17,12 +17,14 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/raftlab/raftlab/grader/batch"
+	"github.com/raftlab/raftlab/grader/i18n"
 )
 
 // The names that raftlab uses on the NATS server: for the stream of jobs, for the subjects of messages, and for the
 // two object stores (buckets).
 const (
 	workStream   = "RAFTLAB_WORK"
+	failSubjects = "raftlab.failed"
 	workSubjects = "raftlab.work"
 	doneSubjects = "raftlab.done"
 	pingSubject  = "raftlab.ping"
@@ -33,8 +35,6 @@ const (
 	retention = 30 * 24 * time.Hour
 	// maxObject limits the size of an object, in bytes.
 	maxObject = 256 << 20
-	// storeFailed is the server's error code for a message that it couldn't store, for any reason.
-	storeFailed = 10077
 )
 
 // setUp opens the work stream and the two buckets, and creates any that are missing. It checks only the essential
@@ -61,9 +61,7 @@ func (q *client) setUp(ctx context.Context) (work jetstream.Stream, inputs, resu
 	}
 	c := work.CachedInfo().Config
 	if c.Retention != jetstream.WorkQueuePolicy || c.MaxMsgsPerSubject != 1 || !c.DiscardNewPerSubject {
-		return fail(&Error{Kind: WrongSettings, Server: q.server, Err: fmt.Errorf(
-			"expected the stream %s with work queue retention and at most one message per subject, discarding new ones",
-			workStream)})
+		return fail(errWrongStream)
 	}
 
 	bucket := func(name, description string) (b jetstream.ObjectStore, err error) {
@@ -86,11 +84,35 @@ func (q *client) setUp(ctx context.Context) (work jetstream.Stream, inputs, resu
 	return work, inputs, results, nil
 }
 
+// stat describes an object. The error is jetstream.ErrObjectNotFound if the object doesn't exist, or if a part of its
+// data is missing. That happens when a full server rejects the data, but accepts the smaller description that follows.
+// Reading such an object would hang.
+func (q *client) stat(ctx context.Context, bucket jetstream.ObjectStore, name string) (*jetstream.ObjectInfo, error) {
+	info, err := bucket.GetInfo(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+
+	stream, err := q.js.Stream(ctx, "OBJ_"+info.Bucket)
+	if err != nil {
+		return nil, err
+	}
+	chunks := "$O." + info.Bucket + ".C." + info.NUID
+	stored, err := stream.Info(ctx, jetstream.WithSubjectFilter(chunks))
+	if err != nil {
+		return nil, err
+	}
+	if stored.State.Subjects[chunks] < uint64(info.Chunks) {
+		return nil, jetstream.ErrObjectNotFound
+	}
+	return info, nil
+}
+
 // put stores an object atomically. If keepExisting is true, it doesn't overwrite an object of the same name.
 func (q *client) put(ctx context.Context, bucket jetstream.ObjectStore, name string, data []byte, keepExisting bool) error {
 	return q.retryWithTimeout(ctx, objectTimeout, func(ctx context.Context) error {
 		if keepExisting {
-			if _, err := bucket.GetInfo(ctx, name); err == nil || !errors.Is(err, jetstream.ErrObjectNotFound) {
+			if _, err := q.stat(ctx, bucket, name); !errors.Is(err, jetstream.ErrObjectNotFound) {
 				return err
 			}
 		}
@@ -110,7 +132,7 @@ func (q *client) get(ctx context.Context, bucket jetstream.ObjectStore, name str
 		defer cancel()
 		timeout = min(2*timeout, objectTimeout)
 
-		info, err := bucket.GetInfo(ctx, name)
+		info, err := q.stat(ctx, bucket, name)
 		if err == nil && info.Size > maxObject {
 			return fmt.Errorf("%s in the queue has %d bytes; the limit is %d", name, info.Size, maxObject)
 		}
@@ -134,6 +156,9 @@ func (q *client) remove(ctx context.Context, bucket jetstream.ObjectStore, name 
 		return nil
 	})
 }
+
+// submissionName returns the name of the object for the submission with the given hash.
+func submissionName(hash string) string { return "submission/" + hash }
 
 // provisionalName returns the name of the object for a result that another try may improve on: one that is "not
 // graded", or that depends on the machine. A completed grading is stored under the job's key instead. With two names, a
@@ -189,7 +214,7 @@ func hashOf(b []byte) string {
 // object store.
 func orderFor(j *batch.Job) (o *workOrder, inputs map[string][]byte) {
 	o = &workOrder{Format: orderFormat, Key: j.Key, Submission: j.Submission, Spec: j.Spec, Player: j.Player}
-	inputs = map[string][]byte{"submission/" + j.Submission: j.Zip}
+	inputs = map[string][]byte{submissionName(j.Submission): j.Zip}
 	if len(j.Lab) > 0 {
 		o.Lab = hashOf(j.Lab)
 		inputs["lab/"+o.Lab] = j.Lab
@@ -217,7 +242,7 @@ func readOrder(b []byte) (*workOrder, error) {
 func (q *client) loadJob(ctx context.Context, o *workOrder) (*batch.Job, error) {
 	j := &batch.Job{Key: o.Key, Submission: o.Submission, Spec: o.Spec, Player: o.Player}
 	var err error
-	j.Zip, err = q.get(ctx, q.inputs, "submission/"+o.Submission)
+	j.Zip, err = q.get(ctx, q.inputs, submissionName(o.Submission))
 	if err != nil || j.Zip == nil {
 		return nil, err
 	}
@@ -254,18 +279,21 @@ func (q *client) queuedSubjects(ctx context.Context, pattern string) (map[string
 	return info.State.Subjects, nil
 }
 
-// workerInfo is a worker's answer to a ping.
+// workerInfo is a worker's answer to a ping, and its report of a failure. All releases exchange pings, so fields can be
+// added but not changed.
 type workerInfo struct {
-	ID     string `json:"id"`
-	Grader string `json:"grader"`
-	Go     string `json:"go"`
+	ID      string    `json:"id"`
+	Grader  string    `json:"grader"`
+	Go      string    `json:"go"`
+	Machine string    `json:"machine,omitempty"` // the host name
+	Sick    bool      `json:"sick,omitempty"`    // the worker fails its self-test
+	Problem i18n.Text `json:"problem,omitzero"`  // why the self-test or a job failed
 }
 
 // isAlreadyQueued reports whether a publish failed because the subject already has a message. A full disk gives the
 // same error code, so the description must be checked too.
 func isAlreadyQueued(err error) bool {
-	var api *jetstream.APIError
-	return errors.As(err, &api) && api.ErrorCode == storeFailed && strings.Contains(api.Description, "per subject")
+	return errorCode(err) == storeFailed && strings.Contains(err.Error(), "per subject")
 }
 
 // send adds a job to the queue, unless the job is already there.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"os"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -40,12 +41,15 @@ const MaxTries = 5
 type workerState struct {
 	*client
 	w        *Worker
-	id       string
-	grader   string // a hash of this worker's raftlab version and Go release
+	info     workerInfo // identifies this worker in its messages
+	grader   string     // a hash of this worker's raftlab version and Go release
 	consumer jetstream.Consumer
 
+	health     sync.RWMutex              // locked from a failed job until the self-test passes
+	sickness   atomic.Pointer[i18n.Text] // why the self-test fails, or nil
+	otherBatch atomic.Pointer[string]    // the content of a new ping from a batch of another version, or nil
+
 	busy     atomic.Int32 // the number of jobs in progress
-	sick     atomic.Int32 // the number of slots that wait in awaitRecovery
 	gradings atomic.Int64 // the number of jobs that this worker graded
 	lastWork atomic.Int64 // when the worker started or last finished a job, in Unix nanoseconds
 }
@@ -62,7 +66,10 @@ func (w *Worker) Work(ctx context.Context) error {
 	if w.AckWait <= 0 {
 		w.AckWait = DefaultAckWait
 	}
-	k := &workerState{client: q, w: w, id: nats.NewInbox(), grader: graderID(batch.Version(), w.GoRelease)}
+	k := &workerState{client: q, w: w, grader: graderID(batch.Version(), w.GoRelease)}
+	k.info = workerInfo{ID: nats.NewInbox(), Grader: batch.Version(), Go: w.GoRelease}
+	k.info.Machine, _ = os.Hostname() // the name is only for messages
+	q.onFull = k.reportFailure
 	k.lastWork.Store(time.Now().UnixNano())
 	err = q.retry(ctx, func(ctx context.Context) (err error) {
 		k.consumer, err = k.subscribe(ctx)
@@ -72,17 +79,7 @@ func (w *Worker) Work(ctx context.Context) error {
 		return err
 	}
 
-	hello, err := json.Marshal(workerInfo{ID: k.id, Grader: batch.Version(), Go: w.GoRelease})
-	if err != nil {
-		return err
-	}
-	answer := func(m *nats.Msg) {
-		// Stay silent if no slot can grade, so that a batch without other workers ends instead of waiting forever.
-		if int(k.sick.Load()) < max(1, w.Slots) {
-			m.Respond(hello)
-		}
-	}
-	if _, err := q.nc.Subscribe(pingSubject, answer); err != nil {
+	if _, err := q.nc.Subscribe(pingSubject, k.answerPing); err != nil {
 		return err
 	}
 
@@ -98,17 +95,55 @@ func (w *Worker) Work(ctx context.Context) error {
 	}
 	wg.Wait()
 
-	if err := context.Cause(ctx); !errors.Is(err, errIdle) {
-		return err
+	err = context.Cause(ctx)
+	if errors.Is(err, errIdle) {
+		return nil
 	}
-	return nil
+	if _, ok := errors.AsType[*Error](err); ok {
+		k.reportFailure(err) // otherwise, the batch would see only that a worker is gone
+	}
+	return err
 }
+
+// name returns this worker's version as it appears in messages and pings.
+func (k *workerState) name() string { return graderName(batch.Version(), k.w.GoRelease) }
+
+// answerPing tells a batch that this worker is alive, and whether it can grade. A ping contains the version that the
+// batch needs. Earlier releases send an empty ping.
+func (k *workerState) answerPing(m *nats.Msg) {
+	if needed := string(m.Data); needed != k.name() {
+		k.otherBatch.Store(&needed)
+	}
+
+	info := k.info
+	if cause := k.sickness.Load(); cause != nil {
+		info.Sick = true
+		info.Problem = *cause
+	}
+	if b, err := json.Marshal(info); err == nil {
+		m.Respond(b) // errors are ignored, because the ping repeats
+	}
+}
+
+// reportFailure tells the running batches why this machine could not finish a job. The report only serves the
+// instructor, so it may get lost.
+func (k *workerState) reportFailure(cause error) {
+	info := k.info
+	info.Problem = i18n.Message(cause)
+	if b, err := json.Marshal(info); err == nil {
+		k.nc.Publish(failSubjects+"."+k.grader, b)
+		k.nc.FlushTimeout(time.Second)
+	}
+}
+
+// consumerName returns the name of the consumer that k.subscribe creates.
+func (k *workerState) consumerName() string { return "grader-" + k.grader }
 
 // subscribe creates the JetStream consumer from which the jobs are fetched. All workers with the same raftlab version
 // and Go release share that consumer.
 func (k *workerState) subscribe(ctx context.Context) (jetstream.Consumer, error) {
 	return k.js.CreateOrUpdateConsumer(ctx, workStream, jetstream.ConsumerConfig{
-		Durable: "grader-" + k.grader, Description: graderName(batch.Version(), k.w.GoRelease),
+		Durable: k.consumerName(), Description: k.name(),
 		FilterSubject: workSubjects + "." + k.grader + ".*", AckPolicy: jetstream.AckExplicitPolicy, AckWait: k.w.AckWait,
 		// Let the server redeliver without a limit. If it gave up, the message would silently stay in the stream.
 		// Instead, a worker gives up after MaxTries and stores a result that says so.
@@ -125,6 +160,7 @@ const fetchTimeout = 2 * time.Second
 func (k *workerState) runSlot(ctx context.Context) error {
 	failures := 0
 	for ctx.Err() == nil {
+		k.awaitHealth()
 		m, err := k.nextMessage(ctx)
 		if err != nil {
 			return err
@@ -144,36 +180,18 @@ func (k *workerState) runSlot(ctx context.Context) error {
 			return err
 		}
 
-		// If this machine keeps failing, back off and leave the jobs to other workers.
-		failures++
 		if ok {
 			failures = 0
 			continue
 		}
+
+		// This machine failed. Even if it passes the self-test, it may be too small for the job, so back off and give
+		// other workers a chance to take it.
+		failures++
+		if err := k.checkHealth(ctx); err != nil {
+			return err
+		}
 		sleep(ctx, min(time.Duration(failures)*2*time.Second, time.Minute))
-		if err := k.awaitRecovery(ctx); err != nil {
-			return err
-		}
-	}
-	return context.Cause(ctx)
-}
-
-// recoveryInterval is how often a worker that can't grade checks its machine again.
-const recoveryInterval = 5 * time.Second
-
-// awaitRecovery waits until this machine passes the check that a worker starts with. A worker that can't run the go
-// command would otherwise take the job that it just returned, and use up all its tries.
-func (k *workerState) awaitRecovery(ctx context.Context) error {
-	k.sick.Add(1)
-	defer k.sick.Add(-1)
-	for ctx.Err() == nil {
-		if _, err := batch.Prepare(ctx, k.w.Command, k.w.GoCache, true); err == nil {
-			return nil
-		}
-		if err := k.checkIdle(ctx); err != nil {
-			return err
-		}
-		sleep(ctx, recoveryInterval)
 	}
 	return context.Cause(ctx)
 }
@@ -196,13 +214,14 @@ func (k *workerState) nextMessage(ctx context.Context) (jetstream.Msg, error) {
 			err = fetched.Error()
 		}
 
-		// A fetch also comes back empty while the connection is down. That must not be mistaken for an empty queue.
-		noWork := err == nil && k.nc.IsConnected()
-		if m != nil || noWork {
+		if m != nil {
 			return nil
 		}
 		if err == nil {
-			return nats.ErrDisconnected
+			err = k.checkEmptyFetch(ctx)
+		}
+		if err == nil {
+			return nil
 		}
 		if _, subscribeErr := k.subscribe(ctx); subscribeErr == nil && !errors.Is(err, nats.ErrTimeout) {
 			// The server may have lost the consumer, which k.subscribe just recreated. Return a temporary error, so
@@ -214,10 +233,25 @@ func (k *workerState) nextMessage(ctx context.Context) (jetstream.Msg, error) {
 	return m, err
 }
 
+// checkEmptyFetch returns an error if a fetch came back empty for another reason than an empty queue. A fetch also gets
+// no answer while the connection is down, if the user lacks the permission, and if a server older than 2.10.26 has lost
+// the consumer.
+func (k *workerState) checkEmptyFetch(ctx context.Context) error {
+	if !k.nc.IsConnected() {
+		return nats.ErrDisconnected
+	}
+	if refused := k.denied.Load(); refused != nil && errors.Is(*refused, nats.ErrPermissionViolation) {
+		return *refused
+	}
+	_, err := k.js.Consumer(ctx, workStream, k.consumerName())
+	return err
+}
+
 // checkIdle is called when a fetch finds no job. It ends the worker, by returning an error, in two cases:
 //
 //   - The worker was idle for longer than Worker.Idle.
-//   - The worker never graded anything, and all queued jobs need another version of raftlab or Go.
+//   - The worker never graded anything and has no jobs, while a running batch needs another version of raftlab or Go.
+//     Jobs that an interrupted batch left in the queue don't count, because they may stay there for weeks.
 func (k *workerState) checkIdle(ctx context.Context) error {
 	if k.busy.Load() > 0 {
 		return nil
@@ -226,45 +260,15 @@ func (k *workerState) checkIdle(ctx context.Context) error {
 		return errIdle
 	}
 
-	if k.gradings.Load() > 0 {
+	needed := k.otherBatch.Swap(nil)
+	if needed == nil || k.gradings.Load() > 0 {
 		return nil
 	}
-	waiting, err := k.queuedSubjects(ctx, workSubjects+".*.*")
-	if err != nil {
+	waiting, err := k.queuedSubjects(ctx, workSubjects+"."+k.grader+".*")
+	if err != nil || len(waiting) > 0 {
 		return err
 	}
-	for subject := range waiting {
-		// A job's subject is raftlab.work.GRADER.KEY. If GRADER equals k.grader, this worker can grade the job, so
-		// keep running.
-		if len(subject) > len(workSubjects)+len(k.grader) && subject[len(workSubjects)+1:][:len(k.grader)] == k.grader {
-			return nil
-		}
-	}
-
-	// Any queued jobs need a different version. Read one of them to name that version in the error.
-	for subject := range waiting {
-		var m *jetstream.RawStreamMsg
-		err := k.retry(ctx, func(ctx context.Context) (err error) {
-			m, err = k.work.GetLastMsgForSubject(ctx, subject)
-			if errors.Is(err, jetstream.ErrMsgNotFound) {
-				m, err = nil, nil // another worker just finished the job
-			}
-			return err
-		})
-		if err != nil {
-			return err
-		}
-		if m == nil {
-			continue
-		}
-		if order, err := readOrder(m.Data); err == nil {
-			return &Error{
-				Kind: OtherGrader, Server: k.server,
-				Ours: graderName(batch.Version(), k.w.GoRelease), Theirs: graderName(order.Spec.Grader, order.Spec.Go),
-			}
-		}
-	}
-	return nil
+	return &Error{Kind: OtherGrader, Server: k.server, Ours: k.name(), Theirs: *needed}
 }
 
 // handle grades the job in a message. ok is false if the grading failed because of this machine.
@@ -329,9 +333,12 @@ func (k *workerState) handle(ctx context.Context, m jetstream.Msg) (ok bool, err
 	// If it is unclear which code in the submission to grade (Unrecognized), any other machine would fail too, so
 	// don't retry.
 	settled := rec.Verdict.Final() || rec.Unrecognized
+	if !settled {
+		k.reportFailure(textError(rec.Reason))
+	}
 	if !settled && tries < MaxTries {
 		// This machine failed, not the submission. Another machine may succeed.
-		k.notify(Event{Kind: Finished, Key: order.Key, Verdict: string(rec.Verdict), Err: errors.New(rec.Reason.En)})
+		k.notify(Event{Kind: Finished, Key: order.Key, Verdict: string(rec.Verdict), Err: textError(rec.Reason)})
 		return false, k.retry(ctx, func(context.Context) error { return m.NakWithDelay(2 * time.Second) })
 	}
 	k.notify(Event{Kind: Finished, Key: order.Key, Verdict: string(rec.Verdict)})
@@ -364,6 +371,9 @@ func (k *workerState) finish(ctx context.Context, m jetstream.Msg, order *workOr
 			return err
 		}
 		if err := k.put(ctx, k.results, resultName(rec), b, false); err != nil {
+			return err
+		}
+		if err := k.removeIfErased(ctx, rec); err != nil {
 			return err
 		}
 	}

@@ -144,8 +144,8 @@ shows which grades would change. To use the new grades, run it with --regrade=ac
 	fl.StringArrayVar(&f.withdraw, "withdraw", nil,
 		c.Tr("withdraw a `FILE` or merged folder that an earlier command added (its path, or its ID in inputs.csv); can be repeated",
 			"撤回之前的命令给出的文件 `FILE` 或合并的文件夹（路径，或 inputs.csv 里的 ID）；可以重复使用"))
-	fl.StringVar(&f.erase, "erase", "", c.Tr("erase `STUDENT` from every file of the results folder, after asking",
-		"确认后，从结果文件夹的所有文件里抹除学生 `STUDENT`"))
+	fl.StringVar(&f.erase, "erase", "", c.Tr("erase `STUDENT` from every file of the results folder, and from the --queue, after asking",
+		"确认后，从结果文件夹的所有文件和 --queue 的队列里抹除学生 `STUDENT`"))
 	c.addQueueFlags(cmd, &f.queue)
 	fl.SortFlags = false
 	return cmd
@@ -212,8 +212,13 @@ func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) erro
 		return err
 	}
 
+	progress := newBatchProgress(c, c.Stderr)
+	sender, err := c.queueSender(f, progress)
+	if err != nil {
+		return err
+	}
 	if f.erase != "" {
-		if err := r.store.Erase(f.erase, r.lab, c.askYes); err != nil {
+		if err := c.erase(ctx, r, f.erase, sender); err != nil {
 			return err
 		}
 		// Erasing a student also changes the stored course file, so load it again.
@@ -227,7 +232,6 @@ func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) erro
 		return cli.NoVerdict(err)
 	}
 	regrade := batch.Regrade(f.regrade)
-	progress := newBatchProgress(c, c.Stderr)
 	o := batch.Options{
 		Class:      class,
 		Course:     r.course,
@@ -248,17 +252,8 @@ func (c *Commands) batch(ctx context.Context, f *batchFlags, args []string) erro
 		Tell:       func(m i18n.Text) { progress.printLine(cli.Printable(m.In(c.Lang))) },
 	}
 
-	if f.queue.url != "" {
-		if f.workers != 0 {
-			return i18n.Errorf("%s can't be combined with --queue, because the queue workers do the grading",
-				"%s 不能与 --queue 一起使用，因为由 worker 评分", "--workers")
-		}
-		onEvent := func(e queue.Event) { progress.printLine(c.formatQueueEvent(e, f.queue.patience)) }
-		options, err := c.queueOptions(&f.queue, onEvent)
-		if err != nil {
-			return err
-		}
-		o.Executor = &queue.Sender{Options: options}
+	if sender != nil {
+		o.Executor = sender
 	}
 	if memory, _ := batch.Unlimited(); memory && o.Executor == nil {
 		progress.printLine(c.noMemoryLimitWarning())

@@ -62,7 +62,7 @@ func (c *Commands) queueOptions(f *queueFlags, onEvent func(queue.Event)) (queue
 
 	switch _, err := queue.Address(url); {
 	case err != nil:
-		return queue.Options{}, errBadAddress()
+		return queue.Options{}, i18n.Errorf("--queue: %v", "--queue：%v", err)
 	case (f.cert == "") != (f.key == ""):
 		return queue.Options{}, i18n.Errorf("--queue-cert and --queue-key must be used together",
 			"--queue-cert 和 --queue-key 必须同时给出")
@@ -76,6 +76,38 @@ func (c *Commands) queueOptions(f *queueFlags, onEvent func(queue.Event)) (queue
 	}, nil
 }
 
+// queueSender returns the sender for the queue that the flags of grade batch name, or nil if they name none.
+func (c *Commands) queueSender(f *batchFlags, progress *batchProgress) (*queue.Sender, error) {
+	if f.queue.url == "" {
+		return nil, nil
+	}
+	if f.workers != 0 {
+		return nil, i18n.Errorf("%s can't be combined with --queue, because the queue workers do the grading",
+			"%s 不能与 --queue 一起使用，因为由 worker 评分", "--workers")
+	}
+	onEvent := func(e queue.Event) { progress.printLine(c.formatQueueEvent(e, f.queue.patience)) }
+	options, err := c.queueOptions(&f.queue, onEvent)
+	if err != nil {
+		return nil, err
+	}
+	return &queue.Sender{Options: options}, nil
+}
+
+// erase implements --erase. If sender is not nil, it also erases the student's data from the queue.
+func (c *Commands) erase(ctx context.Context, r *resultsFolder, student string, sender *queue.Sender) error {
+	if sender == nil {
+		return r.store.Erase(student, r.lab, c.askYes)
+	}
+	return r.store.EraseWithQueue(student, r.lab, c.askYes, func(submissions []string) error {
+		if err := sender.Erase(ctx, submissions); err != nil {
+			c.Note("The results folder is unchanged. Run the same command again when the queue works.\n",
+				"结果文件夹没有改变。队列恢复后，请再运行同一条命令。\n")
+			return c.queueError(err)
+		}
+		return nil
+	})
+}
+
 // formatQueueEvent formats an event as a line, or returns "" if there is nothing to print.
 func (c *Commands) formatQueueEvent(e queue.Event, patience time.Duration) string {
 	verdict := batch.Verdict(e.Verdict).Text().In(c.Lang)
@@ -86,6 +118,17 @@ func (c *Commands) formatQueueEvent(e queue.Event, patience time.Duration) strin
 	case queue.Lost:
 		line = c.Tr("%s does not answer (%v). Retrying for up to %v",
 			"%s 没有应答（%v），最多重试 %v", e.Server, e.Err, patience)
+		if full, ok := errors.AsType[*queue.Error](e.Err); ok {
+			line = c.Tr("%s Retrying for up to %v", "%s最多重试 %v", c.oneLine(full), patience)
+		}
+	case queue.Failed:
+		line = c.Tr("the worker on %s could not finish a submission: %s",
+			"%s 上的 worker 没能评完一份提交：%s", e.Machine, c.oneLine(e.Err))
+	case queue.Sick:
+		line = c.Tr("the worker on %s takes no submissions until it passes its self-test: %s",
+			"%s 上的 worker 在通过自检之前不再接收提交：%s", e.Machine, c.oneLine(e.Err))
+	case queue.Recovered:
+		line = c.Tr("the worker on %s has passed its self-test", "%s 上的 worker 已通过自检", e.Machine)
 	case queue.Damaged:
 		line = c.Tr("the queue contains unreadable data, which is sent again: %v",
 			"队列里有无法读取的数据，将重新发送：%v", e.Err)
@@ -103,16 +146,21 @@ func (c *Commands) formatQueueEvent(e queue.Event, patience time.Duration) strin
 	case queue.Took:
 		line = c.Tr("%.12s: started", "%.12s：开始", e.Key)
 		if e.Tries > 1 {
-			line = c.Tr("%.12s: started (attempt %d, because a worker was lost)",
-				"%.12s：开始（第 %d 次，因为丢失了 worker）", e.Key, e.Tries)
+			line = c.Tr("%.12s: started (attempt %d, because a worker failed or was lost)",
+				"%.12s：开始（第 %d 次，因为有 worker 失败或丢失）", e.Key, e.Tries)
 		}
 	case queue.Finished:
 		line = c.Tr("%.12s: %s", "%.12s：%s", e.Key, verdict)
 		if e.Err != nil {
-			line = c.Tr("%.12s: left to another worker: %v", "%.12s：留给别的 worker：%v", e.Key, e.Err)
+			line = c.Tr("%.12s: left to another worker: %s", "%.12s：留给别的 worker：%s", e.Key, c.oneLine(e.Err))
 		}
 	}
 	return cli.Printable(line)
+}
+
+// oneLine returns an error's message in the user's language, without line breaks.
+func (c *Commands) oneLine(err error) string {
+	return strings.ReplaceAll(i18n.Message(err).In(c.Lang), "\n", " ")
 }
 
 // queueError explains why the queue can't be used, and returns the error that ends the command. It prints the
@@ -124,34 +172,12 @@ func (c *Commands) queueError(err error) error {
 		return cli.NoVerdict(err)
 	}
 
-	message := ""
-	switch e.Kind {
-	case queue.BadAddress:
-		return errBadAddress()
-	case queue.Unreachable:
-		message = c.Tr("the queue at %s did not answer for %v", "%s 的队列 %v 没有应答", e.Server, e.Waited)
-	case queue.Denied:
-		message = c.Tr("the queue at %s refuses the connection", "%s 的队列拒绝连接", e.Server)
-	case queue.NoJetStream:
-		message = c.Tr("the server at %s runs without JetStream: start it with nats-server -js",
-			"%s 的服务器没有 JetStream：请用 nats-server -js 启动", e.Server)
-	case queue.WrongSettings:
-		message = c.Tr("the queue at %s has unexpected settings", "%s 的队列的设置与预期不同", e.Server)
-	case queue.OtherGrader:
-		message = c.Tr("the queue at %s has only work for %s, and this worker is %s.\nInstall the same versions of grade and Go everywhere.",
-			"%s 的队列里只有 %s 的工作，而这个 worker 是 %s。\n请在各处安装相同版本的 grade 和 Go。",
-			e.Server, e.Theirs, e.Ours)
-	case queue.NoWorkers:
-		message = c.Tr("no worker answered at %s for %v. Start some: grade batch worker --queue URL",
-			"%s 上 %v 没有 worker 应答。请启动：grade batch worker --queue URL", e.Server, e.Waited)
-	case queue.OnlyOthers:
-		message = c.Tr("only workers of another version answered at %s for %v: they are %s, and this batch needs %s.\nInstall the same versions of grade and Go everywhere.",
-			"%s 上 %v 只有其他版本的 worker 应答：它们是 %s，而这个批次需要 %s。\n请在各处安装相同版本的 grade 和 Go。",
-			e.Server, e.Waited, e.Theirs, e.Ours)
+	// The message may quote text from another machine.
+	lines := strings.Split(e.Message().In(c.Lang), "\n")
+	for i, line := range lines {
+		lines[i] = cli.Printable(line)
 	}
-	if e.Err != nil && e.Kind != queue.NoJetStream {
-		message += ": " + e.Err.Error()
-	}
+	message := strings.Join(lines, "\n")
 
 	if c.JSON {
 		return cli.NoVerdict(errors.New(message))
@@ -171,17 +197,19 @@ func (c *Commands) WorkerCommand() *cobra.Command {
 		Long: c.Tr(`Grade the submissions that grade batch --queue sends to a NATS server with
 JetStream (nats-server -js). Run as many workers on as many machines as you like.
 If a worker dies, another one takes over its submission. No result is lost or
-counted twice.
+counted twice. A worker whose machine fails takes no more submissions until it passes
+a self-test.
 
-The batch and its workers need the same version of grade and of Go. A worker that
-finds only work for another version exits with an error. Anyone who can write to the
-queue can write grades, so protect it with users and TLS.`,
+The batch and its workers need the same version of grade and of Go. A new worker exits
+with an error if only a batch of another version is running. Anyone who can write to
+the queue can write grades, so protect it with users and TLS.`,
 			`为 grade batch --queue 送到 NATS 服务器的提交评分。服务器需要启用 JetStream
 （nats-server -js）。可以在任意多台机器上运行任意多个 worker。某个 worker 停止工作时，
-它的提交由别的 worker 接手，结果不会丢失，也不会重复。
+它的提交由别的 worker 接手，结果不会丢失，也不会重复。机器出故障的 worker 在通过自检之前
+不再接收提交。
 
-批次和 worker 的 grade 版本与 Go 版本必须相同。如果队列里只有别的版本的工作，worker 会
-说明原因并退出。能写队列的人就能写成绩，所以请用用户和 TLS 保护它。`),
+批次和 worker 的 grade 版本与 Go 版本必须相同。如果正在运行的只有别的版本的批次，新的 worker
+会说明原因并退出。能写队列的人就能写成绩，所以请用用户和 TLS 保护它。`),
 		Example: c.Tr(`  grade batch worker --queue nats://10.0.0.5:4222
   QUEUE=tls://user:password@host:4222 grade batch worker --queue env:QUEUE --idle 10m`,
 			`  grade batch worker --queue nats://10.0.0.5:4222
@@ -283,11 +311,6 @@ func (l *lineWriter) printLine(s string) {
 	if s != "" {
 		fmt.Fprintln(l.w, s)
 	}
-}
-
-func errBadAddress() error {
-	return i18n.Errorf("--queue: expected nats://HOST:PORT or tls://HOST:PORT, if necessary with user:password@ or token@ before the host",
-		"--queue：应为 nats://HOST:PORT 或 tls://HOST:PORT，需要时在主机前加上 user:password@ 或 token@")
 }
 
 func errBadDuration(flag string, least, found time.Duration) error {

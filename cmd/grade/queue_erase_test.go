@@ -1,0 +1,78 @@
+//go:build unix
+
+package main
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
+	"github.com/raftlab/raftlab/grader/batch/queue/natstest"
+	"github.com/raftlab/raftlab/internal/tier"
+)
+
+// With --queue, --erase also removes a student's code and results from the NATS server, unless another student has the
+// same code. Without --queue, it says that they stay.
+func TestEraseFromQueue(t *testing.T) {
+	tier.Long(t)
+	dir := t.TempDir()
+	for student, text := range map[string]string{"ana": "shared", "ben": "shared", "cyd": "own"} {
+		if err := os.CopyFS(filepath.Join(dir, "class", student), os.DirFS("testdata/machine/server")); err != nil {
+			t.Fatal(err)
+		}
+		write(t, filepath.Join(dir, "class", student, "raft", "broken.go"), "package raft // "+text+"\nfunc (")
+	}
+	write(t, filepath.Join(dir, "other.toml"), "[seeds]\ncount = 1\n")
+
+	server := natstest.Start(t)
+	queue := "--queue=" + server.URL()
+	startProcess(t, "batch", "worker", queue).waitFor(t, "connected to ")
+	nc, err := nats.Connect(server.URL())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer nc.Close()
+	js, err := jetstream.New(nc)
+	if err != nil {
+		t.Fatal(err)
+	}
+	count := func(bucket string) int {
+		store, err := js.ObjectStore(t.Context(), bucket)
+		if err != nil {
+			t.Fatal(err)
+		}
+		objects, _ := store.List(t.Context()) // an empty store is an error
+		return len(objects)
+	}
+
+	for _, step := range []struct {
+		args, answer    string
+		exit            int
+		says            string
+		inputs, results int // the inputs include the lab
+	}{
+		{"class " + queue, "", cli.ExitPassed, "3 students", 3, 2},
+		{"--regrade --course other.toml " + queue, "", cli.ExitPassed, "Changed grades: 0", 3, 4},
+		{"--erase cyd", "no", cli.ExitUsage, "stay on its server for 30 days", 3, 4},
+		{"--erase cyd " + queue, "no", cli.ExitUsage, "also erased from the queue's server", 3, 4},
+		{"--erase cyd --patience 1s --queue " + natstest.New(t).URL(), "yes", cli.ExitInternal, "folder is unchanged", 3, 4},
+		{"--erase cyd " + queue, "yes", cli.ExitPassed, "2 students", 2, 2},
+		{"--erase ana " + queue, "yes", cli.ExitPassed, "also counts for others stays", 2, 2},
+	} {
+		cmd := exec.Command("grade", strings.Fields("batch --out results "+step.args)...)
+		cmd.Dir = dir
+		cmd.Stdin = strings.NewReader(step.answer)
+		out, _ := cmd.CombinedOutput()
+		inputs, results := count("RAFTLAB_inputs"), count("RAFTLAB_results")
+		if cmd.ProcessState.ExitCode() != step.exit || !strings.Contains(string(out), step.says) ||
+			inputs != step.inputs || results != step.results {
+			t.Fatalf("%+v: %v, %d inputs and %d results\n%s", step, cmd.ProcessState, inputs, results, out)
+		}
+	}
+}

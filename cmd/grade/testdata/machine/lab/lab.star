@@ -1,0 +1,1 @@
+lab(name = "raft", title = "Raft", parts = ["one.star"])

@@ -1,0 +1,200 @@
+package queue
+
+// This file explains why a queue can't be used, and what to change.
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// Kind is the reason why a queue can't be used.
+type Kind string
+
+const (
+	BadAddress    Kind = "bad address"
+	Unreachable   Kind = "unreachable"    // the server didn't answer within Options.Patience
+	Denied        Kind = "denied"         // authentication failed, or the user lacks a permission
+	NoJetStream   Kind = "no jetstream"   // the server runs without JetStream
+	WrongSettings Kind = "wrong settings" // the server, the account or the stream for the jobs has unsuitable settings
+	Full          Kind = "full"           // the server had no room for more data within Options.Patience
+	OtherGrader   Kind = "other grader"   // a running batch needs a different version than this worker's
+	NoWorkers     Kind = "no workers"     // no worker that can grade answered within Options.Patience
+	OnlyOthers    Kind = "other workers"  // only workers of a different version answered
+)
+
+// Error explains why a queue can't be used.
+type Error struct {
+	Kind   Kind
+	Server string        // the server's URL, without credentials
+	Waited time.Duration // for Unreachable, NoWorkers and OnlyOthers: the time spent waiting
+	Ours   string        // for OtherGrader and OnlyOthers: the version of this process
+	Theirs string        // for OtherGrader and OnlyOthers: the version of the other side, or "" if it is unknown
+	Err    error         // the cause, if there is one
+
+	text i18n.Text // if not empty, it replaces the general message for the Kind
+}
+
+func (e *Error) Unwrap() error { return e.Err }
+
+func (e *Error) Error() string { return e.Message().En }
+
+// Message says what failed and what to change.
+func (e *Error) Message() i18n.Text {
+	if e.text.En != "" {
+		return e.text
+	}
+
+	var cause i18n.Text
+	if e.Err != nil {
+		cause = i18n.Message(e.Err)
+	}
+
+	switch e.Kind {
+	case BadAddress:
+		return i18n.Text{
+			En: "expected nats://HOST:PORT or tls://HOST:PORT, if necessary with user:password@ or token@ before the host. " +
+				"Percent-encode the special characters of a password, such as %2F for /, %2C for a comma and %25 for %",
+			Zh: "应为 nats://HOST:PORT 或 tls://HOST:PORT，需要时在主机前加上 user:password@ 或 token@。" +
+				"密码里的特殊字符要用百分号编码，例如 / 写成 %2F，逗号写成 %2C，% 写成 %25",
+		}
+	case Unreachable:
+		return i18n.Sprintf("the queue at %s did not answer for %v: %v", "%s 的队列 %v 没有应答：%v", e.Server, e.Waited, cause)
+	case Denied:
+		return i18n.Sprintf("the queue at %s refuses the connection: %v", "%s 的队列拒绝连接：%v", e.Server, cause)
+	case NoJetStream:
+		return i18n.Sprintf(
+			"the server at %s runs without JetStream: start it with nats-server -js. A server also turns JetStream off if its disk is full",
+			"%s 的服务器没有 JetStream：请用 nats-server -js 启动。磁盘已满时，服务器也会关闭 JetStream", e.Server)
+	case WrongSettings:
+		return i18n.Sprintf("the queue at %s has unexpected settings: %v.\n%v", "%s 的队列的设置与预期不同：%v。\n%v",
+			e.Server, cause, settingsAdvice(e.Err))
+	case Full:
+		return i18n.Sprintf(
+			"the queue at %s is full: %v.\nFree space on the server's disk, or raise the limit: max_file_store of the server, max_file of the account, or max_bytes of the RAFTLAB streams.",
+			"%s 的队列已满：%v。\n请腾出服务器的磁盘空间，或提高限额：服务器的 max_file_store、账户的 max_file，或 RAFTLAB 各个流的 max_bytes。",
+			e.Server, cause)
+	case OtherGrader:
+		theirs := i18n.Verbatim(e.Theirs)
+		if e.Theirs == "" {
+			theirs = i18n.New("an earlier release", "更早的版本")
+		}
+		return i18n.Sprintf(
+			"the queue at %s has only work for %v, and this worker is %s.\nInstall the same versions of grade and Go everywhere.",
+			"%s 的队列里只有 %v 的工作，而这个 worker 是 %s。\n请在各处安装相同版本的 grade 和 Go。", e.Server, theirs, e.Ours)
+	case NoWorkers:
+		return i18n.Sprintf("no worker answered at %s for %v. Start some: grade batch worker --queue URL",
+			"%s 上 %v 没有 worker 应答。请启动：grade batch worker --queue URL", e.Server, e.Waited)
+	case OnlyOthers:
+		return i18n.Sprintf(
+			"only workers of another version answered at %s for %v: they are %s, and this batch needs %s.\nInstall the same versions of grade and Go everywhere.",
+			"%s 上 %v 只有其他版本的 worker 应答：它们是 %s，而这个批次需要 %s。\n请在各处安装相同版本的 grade 和 Go。",
+			e.Server, e.Waited, e.Theirs, e.Ours)
+	}
+	return i18n.Verbatim(string(e.Kind))
+}
+
+// textError returns an error with the given message.
+func textError(t i18n.Text) error { return i18n.Errorf("%v", "%v", t) }
+
+// The NATS server's error codes.
+const (
+	accountFull      = 10002
+	serverFull       = 10023
+	noRoomForStream  = 10047
+	storeFailed      = 10077 // the server couldn't store a message, for any reason
+	maxBytesRequired = 10113
+)
+
+// errorCode returns the NATS server's code for err, or 0 if the error doesn't come from the server.
+func errorCode(err error) jetstream.ErrorCode {
+	if api, ok := errors.AsType[*jetstream.APIError](err); ok {
+		return api.ErrorCode
+	}
+	return 0
+}
+
+// errWrongStream is the cause of the error for an existing stream with unsuitable settings.
+var errWrongStream = i18n.Errorf(
+	"expected the stream %s with work queue retention and at most one message per subject, discarding new ones",
+	"流 %s 应当使用 work queue 保留策略，每个主题最多一条消息，并丢弃新消息", workStream)
+
+// settingsAdvice says which setting to change after an error of the kind WrongSettings.
+func settingsAdvice(err error) i18n.Text {
+	switch {
+	case errors.Is(err, errWrongStream):
+		return i18n.New("Delete that stream, so that grade creates it again, and use nats-server 2.9.10 or newer.",
+			"请删除这个流，让 grade 重新创建，并使用 nats-server 2.9.10 或更新的版本。")
+	case errors.Is(err, nats.ErrMaxPayload):
+		return i18n.New("Set max_payload to at least 256KB in the server's configuration.",
+			"请在服务器的配置里把 max_payload 设为至少 256KB。")
+	case errorCode(err) == maxBytesRequired:
+		return i18n.Sprintf(
+			"Turn off max_bytes_required for this account, or create the stream %s and the object stores %s and %s yourself, each with a size limit.",
+			"请关闭这个账户的 max_bytes_required，或自己创建流 %s 以及对象存储 %s 和 %s，并分别设置大小上限。",
+			workStream, inputBucket, resultBucket)
+	}
+	return i18n.New(
+		"Raise the JetStream limits of the server and of this account. grade needs three streams, and a few consumers for each worker.",
+		"请提高服务器和这个账户的 JetStream 限额。grade 需要三个流，每个 worker 还需要几个消费者。")
+}
+
+// isFull reports whether the server rejected data for lack of room.
+func isFull(err error) bool {
+	switch errorCode(err) {
+	case accountFull, serverFull, noRoomForStream:
+		return true
+	case storeFailed: // only the description tells the reasons apart
+		return strings.Contains(err.Error(), "exceeded") || strings.Contains(err.Error(), "no space left")
+	}
+	return false
+}
+
+// classifyError returns the Kind of err, or "" if no Kind fits, and reports whether a retry may succeed.
+func classifyError(err error) (kind Kind, temporary bool) {
+	var cert *tls.CertificateVerificationError
+	var authority x509.UnknownAuthorityError
+	var host x509.HostnameError
+	var record tls.RecordHeaderError
+	var api *jetstream.APIError
+
+	switch {
+	case errors.Is(err, nats.ErrAuthorization), errors.Is(err, nats.ErrAuthExpired), errors.Is(err, nats.ErrAuthRevoked),
+		errors.Is(err, nats.ErrPermissionViolation), errors.Is(err, nats.ErrNkeysNotSupported),
+		errors.Is(err, nats.ErrNoUserCB),
+		errors.As(err, &cert), errors.As(err, &authority), errors.As(err, &host), errors.As(err, &record),
+		errors.Is(err, nats.ErrSecureConnRequired), errors.Is(err, nats.ErrSecureConnWanted),
+		strings.Contains(err.Error(), "tls: "), strings.Contains(err.Error(), "nkeys: "):
+		return Denied, false
+	case errors.Is(err, jetstream.ErrJetStreamNotEnabled), errors.Is(err, jetstream.ErrJetStreamNotEnabledForAccount):
+		return NoJetStream, false
+	case errors.Is(err, nats.ErrConnectionClosed):
+		// The connection is closed permanently. nats.go stops reconnecting after two failed logins.
+		return Unreachable, false
+	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, os.ErrDeadlineExceeded),
+		errors.Is(err, nats.ErrTimeout), errors.Is(err, nats.ErrNoServers),
+		errors.Is(err, nats.ErrNoResponders), errors.Is(err, nats.ErrDisconnected),
+		errors.Is(err, nats.ErrReconnectBufExceeded), errors.Is(err, nats.ErrStaleConnection),
+		errors.Is(err, jetstream.ErrNoStreamResponse), errors.Is(err, nats.ErrNoStreamResponse),
+		errors.Is(err, jetstream.ErrNoHeartbeat), errors.Is(err, nats.ErrConnectionReconnecting):
+		return "", true
+	case isFull(err):
+		return Full, true // finished jobs and expired results make room
+	case errors.As(err, &api) && (api.Code == 503 || api.Code == 404):
+		return "", true
+	case errors.As(err, &api), errors.Is(err, nats.ErrMaxPayload), errors.Is(err, errWrongStream):
+		return WrongSettings, false
+	}
+
+	var syscallErr *os.SyscallError
+	return "", errors.As(err, &syscallErr) || strings.Contains(err.Error(), "EOF") || strings.Contains(err.Error(), "digest")
+}

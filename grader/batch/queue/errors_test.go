@@ -1,0 +1,81 @@
+package queue
+
+import (
+	"crypto/rand"
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/batch"
+	"github.com/raftlab/raftlab/grader/batch/queue/natstest"
+)
+
+// startConfigured starts a server with the given configuration file, and waits until it accepts connections.
+func startConfigured(t *testing.T, text string) *natstest.Server {
+	t.Helper()
+	conf := filepath.Join(t.TempDir(), "nats.conf")
+	if err := os.WriteFile(conf, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	s := natstest.Start(t, "-c", conf)
+	if q, err := connect(t.Context(), Options{URL: s.URL(), Patience: time.Minute}); err == nil {
+		q.nc.Close()
+	}
+	return s
+}
+
+// If a server's limits don't suit the queue, the error names the setting to change, in both languages.
+func TestLimitsOfTheServer(t *testing.T) {
+	t.Parallel()
+	account := func(limits string) string {
+		return "accounts { A { users: [{user: a, password: p}], jetstream: {" + limits + "} } }\nno_auth_user: a\n"
+	}
+	for _, c := range []struct {
+		config  string
+		kind    Kind
+		setting string
+	}{
+		{"max_payload: 64KB", WrongSettings, "max_payload"},
+		{account("max_bytes_required: true"), WrongSettings, "max_bytes_required"},
+		{account("max_streams: 2"), WrongSettings, "JetStream"},
+		{account("max_file: 100KB"), Full, "max_file"},
+		{"jetstream { max_file_store: 100KB }", Full, "max_file_store"},
+	} {
+		t.Run(c.setting, func(t *testing.T) {
+			t.Parallel()
+			o := Options{URL: startConfigured(t, c.config).URL(), Patience: 2 * time.Second}
+			j := emptyJob(t, batch.Version())
+			j.Zip = make([]byte, 1<<20)
+			rand.Read(j.Zip)
+
+			_, err := send(t.Context(), o, j)
+			e, ok := errors.AsType[*Error](err)
+			if !ok || e.Kind != c.kind || !strings.Contains(e.Message().En, c.setting) || !strings.Contains(e.Message().Zh, c.setting) {
+				t.Errorf("%v", err)
+			}
+			t.Log(err)
+		})
+	}
+}
+
+// A password with special characters works if it is percent-encoded, as the error for a bad address advises.
+func TestEncodedPassword(t *testing.T) {
+	t.Parallel()
+	s := natstest.Start(t, "--user", "ann", "--pass", "a/b,c%d")
+	open(t, Options{URL: strings.Replace(s.URL(), "//", "//ann:a%2Fb%2Cc%25d@", 1), Patience: time.Minute})
+}
+
+// A worker that may not fetch jobs gets no answer from the server. It must not mistake that for an empty queue.
+func TestWorkerMayNotFetch(t *testing.T) {
+	t.Parallel()
+	s := startConfigured(t, `authorization { users = [
+	{ user: a, password: p, permissions: { publish: { deny: ["$JS.API.CONSUMER.MSG.NEXT.>"] } } }
+] }`)
+	err := <-startWorker(t, newWorker(t, Options{URL: strings.Replace(s.URL(), "//", "//a:p@", 1), Patience: time.Minute}))
+	if e, ok := errors.AsType[*Error](err); !ok || e.Kind != Denied {
+		t.Error(err)
+	}
+}
