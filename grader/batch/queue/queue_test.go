@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 
 	"github.com/raftlab/raftlab/grader/batch"
@@ -206,8 +207,25 @@ func TestFullStream(t *testing.T) {
 	}
 }
 
-// If all queued jobs need a different grader version, a new worker exits with an error that names both versions.
+// A new worker exits if a running batch needs a different grader version. The error names both versions.
 func TestOtherGraderIsRefused(t *testing.T) {
+	t.Parallel()
+	o := Options{URL: natstest.Start(t).URL(), Patience: time.Minute}
+	j := emptyJob(t, "v0.0.0-other")
+	var batches sync.WaitGroup
+	t.Cleanup(batches.Wait)
+	batches.Go(func() { send(t.Context(), o, j) })
+
+	err := <-startWorker(t, newWorker(t, o))
+	var e *Error
+	if !errors.As(err, &e) || e.Kind != OtherGrader || !strings.Contains(err.Error(), "work for grader v0.0.0-other, go1.") || !strings.Contains(err.Error(), "this worker is grader "+batch.Version()) {
+		t.Errorf("worker: %v", err)
+	}
+}
+
+// Jobs that an interrupted batch of an earlier release left behind don't stop a new worker. A running batch of that
+// release does, and can read the worker's answer.
+func TestJobsOfAnEarlierRelease(t *testing.T) {
 	t.Parallel()
 	o := Options{URL: natstest.Start(t).URL(), Patience: time.Minute}
 	q := open(t, o)
@@ -216,10 +234,24 @@ func TestOtherGraderIsRefused(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	err := <-startWorker(t, newWorker(t, o))
-	var e *Error
-	if !errors.As(err, &e) || e.Kind != OtherGrader || !strings.Contains(err.Error(), "is for grader v0.0.0-other, go1.") || !strings.Contains(err.Error(), "this worker is grader "+batch.Version()) {
-		t.Errorf("worker: %v", err)
+	w := newWorker(t, o)
+	w.Idle = 2 * fetchTimeout
+	if err := <-startWorker(t, w); err != nil {
+		t.Fatalf("without a batch: %v", err)
+	}
+
+	ended := startWorker(t, newWorker(t, o))
+	var answer *nats.Msg
+	err := q.retry(t.Context(), func(ctx context.Context) (err error) {
+		answer, err = q.nc.RequestWithContext(ctx, pingSubject, nil) // the ping of earlier releases
+		return err
+	})
+	var released struct{ ID, Grader, Go string }
+	if err != nil || json.Unmarshal(answer.Data, &released) != nil || released.ID == "" || released.Grader != batch.Version() {
+		t.Fatalf("the answer is %+v, %v", released, err)
+	}
+	if err := <-ended; err == nil || !strings.Contains(err.Error(), "only work for an earlier release") {
+		t.Errorf("with a batch: %v", err)
 	}
 }
 
@@ -401,6 +433,13 @@ func TestUnusableServers(t *testing.T) {
 		{"no address", Options{URL: "127.0.0.1:4222"}, BadAddress, "nats://HOST:PORT"},
 		{"http", Options{URL: "http://ann:s3cret@host"}, BadAddress, "nats://HOST:PORT"},
 		{"a password with a #", Options{URL: "nats://ann:s3cret#x@host"}, BadAddress, "nats://HOST:PORT"},
+		{"a number and a #", Options{URL: "nats://ann:12#s3cret@host"}, BadAddress, "Percent-encode"},
+		{"a password with a /", Options{URL: "nats://ann:s3cret/x@host"}, BadAddress, "%2F for /"},
+		{"a password with a comma", Options{URL: "nats://ann:s3cret,x@host"}, BadAddress, "%2C for a comma"},
+		{"a password with a %", Options{URL: "nats://ann:s3cret%x@host"}, BadAddress, "%25 for %"},
+		{"no authority", Options{URL: protected.URL(), CA: "doc.go"}, Denied, "--queue-ca: expected"},
+		{"no credentials", Options{URL: protected.URL(), Creds: dir}, Denied, "--queue-creds: expected"},
+		{"no certificate", Options{URL: protected.URL(), Cert: "doc.go", Key: "doc.go"}, Denied, "--queue-key: expected"},
 		{"a port that is none", Options{URL: "nats://ann:s3cret@host:port"}, BadAddress, "nats://HOST:PORT"},
 	} {
 		var told []string
