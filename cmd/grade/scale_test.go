@@ -13,6 +13,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"syscall"
 	"testing"
@@ -30,7 +31,8 @@ type scaleFolder struct {
 	dir, scratch, csv string
 }
 
-// newScaleFolder writes and grades nine submissions. They contain no code, so grading them is fast.
+// newScaleFolder writes and grades ten submissions. Nine contain no code, so grading them is fast. The tenth has two
+// candidates for the lab's folder, so it is "not graded", and its batch exits with an error on every try.
 func newScaleFolder(t *testing.T) *scaleFolder {
 	t.Helper()
 	c := &scaleFolder{dir: t.TempDir(), scratch: t.TempDir()}
@@ -40,6 +42,11 @@ func newScaleFolder(t *testing.T) *scaleFolder {
 			t.Fatal(err)
 		}
 		if err := os.WriteFile(filepath.Join(dir, fmt.Sprintf("note%d.txt", i)), nil, 0o666); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for _, lab := range []string{"lab2", "lab3"} {
+		if err := os.CopyFS(filepath.Join(c.dir, "submissions", "unclear", lab), os.DirFS("testdata/machine/server")); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -55,21 +62,53 @@ func newScaleFolder(t *testing.T) *scaleFolder {
 
 	c.run(t, nil, "grade", "batch", "submissions/", "--course", "grade.toml", "--out", "alone")
 	c.csv = c.takeGrades(t, "alone")
-	if n := strings.Count(c.csv, "nothing to grade"); n != 9 {
-		t.Fatalf("%d results, expected 9:\n%s", n, c.csv)
+	if n := strings.Count(c.csv, "nothing to grade"); n != 9 || !strings.Contains(c.csv, "not graded") {
+		t.Fatalf("%d empty submissions, expected 9 and an unclear one:\n%s", n, c.csv)
 	}
 	return c
 }
 
-// run runs a command in the folder.
+// run runs a command in the folder. The command must succeed, or report that a submission is "not graded".
 func (c *scaleFolder) run(t *testing.T, env []string, name string, args ...string) {
+	t.Helper()
+	if code, out := c.try(t, env, name, args...); code != cli.ExitPassed && code != cli.ExitInternal {
+		t.Fatalf("%s %q: exit code %d\n%s", name, args, code, out)
+	}
+}
+
+// try runs a command in the folder, and returns its exit code and output.
+func (c *scaleFolder) try(t *testing.T, env []string, name string, args ...string) (int, string) {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), name, args...)
 	cmd.Dir = c.dir
 	cmd.Env = append(append(os.Environ(), "TMPDIR="+c.scratch), env...)
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("%s %q: %v\n%s", name, args, err, out)
+	out, err := cmd.CombinedOutput()
+	if cmd.ProcessState == nil {
+		t.Fatal(err)
 	}
+	return cmd.ProcessState.ExitCode(), string(out)
+}
+
+// checkMerge runs an example's command for the merge twice. With all shards, it must deliver the expected grades.
+// Without one shard, it must deliver the other grades, and fail with a message.
+func (c *scaleFolder) checkMerge(t *testing.T, env []string, lostShard string, command ...string) {
+	t.Helper()
+	const lost = "a share was lost"
+	if code, out := c.try(t, env, command[0], command[1:]...); code != cli.ExitInternal || strings.Contains(out, lost) {
+		t.Errorf("with all shards: exit code %d\n%s", code, out)
+	}
+	if csv := c.takeGrades(t, "results"); csv != c.csv {
+		t.Errorf("grades.csv:\n%s\nexpected\n%s", csv, c.csv)
+	}
+
+	c.takeGrades(t, lostShard)
+	if code, out := c.try(t, env, command[0], command[1:]...); code != 1 || !strings.Contains(out, lost) {
+		t.Errorf("without a shard: exit code %d\n%s", code, out)
+	}
+	if csv := c.takeGrades(t, "results"); !strings.Contains(csv, "nothing to grade") {
+		t.Errorf("without a shard, grades.csv is\n%s", csv)
+	}
+	c.removeShards(t)
 }
 
 // takeGrades returns the content of grades.csv in the given results folder, and removes that folder.
@@ -85,12 +124,16 @@ func (c *scaleFolder) takeGrades(t *testing.T, out string) string {
 	return string(b)
 }
 
-// check compares an example's grades with the expected grades, and removes the example's output.
+// check compares an example's grades with the expected grades, and removes the results folder.
 func (c *scaleFolder) check(t *testing.T) {
 	t.Helper()
 	if csv := c.takeGrades(t, "results"); csv != c.csv {
 		t.Errorf("grades.csv:\n%s\nexpected\n%s", csv, c.csv)
 	}
+}
+
+func (c *scaleFolder) removeShards(t *testing.T) {
+	t.Helper()
 	shards, err := filepath.Glob(filepath.Join(c.dir, "shard*"))
 	if err != nil {
 		t.Fatal(err)
@@ -169,6 +212,14 @@ func (n node) text() string {
 	return s
 }
 
+// expect checks that the value is the given text.
+func (n node) expect(want string) {
+	n.t.Helper()
+	if got := n.text(); got != want {
+		n.t.Errorf("%s: expected %q, found %q", n.path, want, got)
+	}
+}
+
 func (n node) number() int {
 	n.t.Helper()
 	i, ok := n.v.(int)
@@ -226,8 +277,15 @@ func TestScaleFilesWork(t *testing.T) {
 			c.run(t, []string{fmt.Sprintf("SHARD=%d", s.number()), fmt.Sprintf("SHARDS=%d", len(shards))},
 				"bash", "-eo", "pipefail", "-c", share.step("grade"))
 		}
-		c.run(t, nil, "bash", "-eo", "pipefail", "-c", jobs.at("merge").step("merge"))
-		c.check(t)
+		merge := jobs.at("merge")
+		c.checkMerge(t, nil, "shard-2", "bash", "-eo", "pipefail", "-c", merge.step("merge"))
+
+		// By default, GitHub skips a job or a step after a failure.
+		merge.at("if").expect("${{ !cancelled() }}")
+		for _, job := range []node{share, merge} {
+			steps := job.at("steps").list()
+			steps[len(steps)-1].at("if").expect("always()")
+		}
 	})
 
 	t.Run("gitlab", func(t *testing.T) {
@@ -237,8 +295,11 @@ func TestScaleFilesWork(t *testing.T) {
 			c.run(t, []string{fmt.Sprintf("CI_NODE_INDEX=%d", i), fmt.Sprintf("CI_NODE_TOTAL=%d", n)}, "sh", "-ec",
 				strings.Join(f.at("share", "script").words(), "\n"))
 		}
-		c.run(t, nil, "sh", "-ec", strings.Join(f.at("merge", "script").words(), "\n"))
-		c.check(t)
+		c.checkMerge(t, nil, "shard-2", "sh", "-ec", strings.Join(f.at("merge", "script").words(), "\n"))
+
+		f.at("merge", "when").expect("always")
+		f.at("merge", "artifacts", "when").expect("always")
+		f.at("share", "artifacts", "when").expect("always")
 	})
 
 	t.Run("slurm", func(t *testing.T) {
@@ -253,16 +314,16 @@ set -eu
 array=
 while :; do case $1 in
 	--array=1-*) array=${1#--array=1-} ;;
-	--dependency=afterok:*) [ "${1#*:}" = 42 ] || exit 9 ;;
+	--dependency=*) [ "${1#*=}" = afterany:42 ] || exit 9 ;;
 	--*) ;;
 	*) break ;;
 esac; shift; done
 export SLURM_JOB_ID=42 SLURM_CPUS_PER_TASK=2
 if [ -n "$array" ]; then
 	export SLURM_ARRAY_TASK_COUNT=$array SLURM_ARRAY_TASK_MIN=1
-	for i in $(seq 1 "$array"); do SLURM_ARRAY_TASK_ID=$i sh "$@" >&2; done
+	for i in $(seq 1 "$array"); do SLURM_ARRAY_TASK_ID=$i sh "$@" >&2 || true; done
 else
-	sh "$@" >&2
+	sh "$@" >&2 || true
 fi
 echo '42;cluster'
 `
@@ -272,6 +333,7 @@ echo '42;cluster'
 		c.run(t, []string{"PATH=" + bin + string(os.PathListSeparator) + os.Getenv("PATH"), "SLURM_JOB_ID="}, "sh",
 			script, "3")
 		c.check(t)
+		c.checkMerge(t, []string{"SLURM_JOB_ID=43"}, "shards/2", "sh", script, "merge")
 	})
 
 	t.Run("kubernetes shards", func(t *testing.T) {
@@ -284,9 +346,13 @@ echo '42;cluster'
 		for i := range f[0].at("spec", "completions").number() {
 			c.run(t, []string{fmt.Sprintf("JOB_COMPLETION_INDEX=%d", i)}, words[0], words[1:]...)
 		}
-		words = container(f[1])
-		c.run(t, nil, words[0], words[1:]...)
-		c.check(t)
+		c.checkMerge(t, nil, "shards/2", container(f[1])...)
+
+		// The command that waits for the shares must also end if their Job fails.
+		wait := regexp.MustCompile(`#\t(until .*)`).FindStringSubmatch(repositoryFile(t, "docs/instructors/scale/kubernetes-shards.yaml"))
+		for _, conditions := range []string{"SuccessCriteriaMet Complete", "FailureTarget Failed"} {
+			c.run(t, nil, "sh", "-c", "kubectl() { echo "+conditions+"; }; sleep() { exit 9; }; "+wait[1])
+		}
 	})
 
 	t.Run("kubernetes queue", func(t *testing.T) {

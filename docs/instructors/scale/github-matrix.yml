@@ -37,8 +37,10 @@ jobs:
         with:
           name: shard-${{ matrix.shard }}
           path: shard-${{ matrix.shard }}
+          overwrite: true
   merge:
     needs: share
+    if: ${{ !cancelled() }} # a share also fails if one of its submissions is "not graded"
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v7
@@ -53,8 +55,16 @@ jobs:
           pattern: shard-*
           path: .
       - name: merge
-        run: grade batch merge --out results --course grade.toml shard-*/
+        run: |
+          grade batch merge --out results --course grade.toml shard-*/ || code=$?
+          case $(grade batch merge --out results --json) in *'"missing":'*)
+            echo "The results are incomplete, because a share was lost. Run it again." >&2
+            exit 1
+          esac
+          exit "${code:-0}" # 4 if a submission is "not graded"
       - uses: actions/upload-artifact@v7
+        if: always()
         with:
           name: results
           path: results
+          overwrite: true

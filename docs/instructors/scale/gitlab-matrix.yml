@@ -27,9 +27,17 @@ share:
 merge:
   extends: .grade
   needs: [share]
+  when: always # a share also fails if one of its submissions is "not graded"
   script:
-    - grade batch merge --out results --course grade.toml shard-*/
+    - |
+      grade batch merge --out results --course grade.toml shard-*/ || code=$?
+      case $(grade batch merge --out results --json) in *'"missing":'*)
+        echo "The results are incomplete, because a share was lost. Run it again." >&2
+        exit 1
+      esac
+      exit "${code:-0}" # 4 if a submission is "not graded"
   artifacts:
+    when: always
     access: developer
     paths:
       - results/

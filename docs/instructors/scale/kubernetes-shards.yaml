@@ -3,8 +3,11 @@
 # submissions/ and grade.toml. The image needs Go and grade.
 #
 #	kubectl apply -f kubernetes-shards.yaml -l step=share
-#	kubectl wait --for=condition=complete --timeout=4h job/grade-share
+#	until kubectl get job/grade-share -o jsonpath='{.status.conditions[*].type}' | grep -qE 'Complete|Failed'; do sleep 30; done
 #	kubectl apply -f kubernetes-shards.yaml -l step=merge
+#	kubectl logs --follow --pod-running-timeout=10m job/grade-merge
+#
+# Merge even if the first Job failed. It also fails if one submission is "not graded".
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -54,6 +57,8 @@ metadata:
   labels: {step: merge}
 spec:
   backoffLimit: 2
+  podFailurePolicy: # another try can't supply missing grades
+    rules: [{action: FailJob, onExitCodes: {operator: In, values: [1, 4]}}]
   template:
     metadata:
       labels: {app: grade}
@@ -68,7 +73,12 @@ spec:
           command: ["sh", "-euc"]
           args:
             - |
-              exec grade batch merge --out results --course grade.toml shards/*/
+              grade batch merge --out results --course grade.toml shards/*/ || code=$?
+              case $(grade batch merge --out results --json) in *'"missing":'*)
+                echo "The results are incomplete, because a share was lost. Run it again." >&2
+                exit 1
+              esac
+              exit "${code:-0}" # 4 if a submission is "not graded"
           env:
             - {name: TMPDIR, value: /scratch}
             - {name: HOME, value: /scratch}

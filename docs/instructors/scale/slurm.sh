@@ -16,9 +16,15 @@ set -eu
 if [ -z "${SLURM_JOB_ID:-}" ]; then # on the login node
 	tasks=${1:?expected the number of tasks: sh slurm.sh 16}
 	job=$(sbatch --parsable --array="1-$tasks" "$0")
-	sbatch --dependency="afterok:${job%%;*}" --cpus-per-task=1 --output=grade-merge-%j.log "$0" merge
+	# Merge after failed tasks too. A task also fails if one of its submissions is "not graded".
+	sbatch --dependency="afterany:${job%%;*}" --cpus-per-task=1 --output=grade-merge-%j.log "$0" merge
 elif [ "${1:-}" = merge ]; then
-	grade batch merge --out results --course grade.toml shards/*/
+	grade batch merge --out results --course grade.toml shards/*/ || code=$?
+	case $(grade batch merge --out results --json) in *'"missing":'*)
+		echo "The results are incomplete, because a share was lost. Run it again." >&2
+		exit 1
+	esac
+	exit "${code:-0}" # 4 if a submission is "not graded"
 else
 	# Shares start at 1, but the array may start anywhere.
 	share=$((SLURM_ARRAY_TASK_ID - SLURM_ARRAY_TASK_MIN + 1))
