@@ -5,7 +5,7 @@ on:
   workflow_call:
     inputs:
       directory:
-        description: The folder to grade.
+        description: The folder to grade. The course file is grade.toml in this folder or in the root, if it exists.
         type: string
         default: .
       parts:
@@ -21,9 +21,9 @@ on:
         type: string
         default: en
       hints:
-        description: How many hints to show.
+        description: How many hints to show. With -1, the course file decides, and without a course file it is 2.
         type: number
-        default: 2
+        default: -1
       fail-on-error:
         description: Fail the job if a test fails.
         type: boolean
@@ -59,6 +59,24 @@ jobs:
           ref: ${{ inputs.grader-ref }}
           path: raftlab
           persist-credentials: false
+      # The action would look for the course file in the root of the workspace, but the repository is in submission/.
+      - id: settings
+        env:
+          DIRECTORY: ${{ inputs.directory }}
+          HINTS: ${{ inputs.hints }}
+        run: |
+          course=
+          for file in "submission/$DIRECTORY/grade.toml" submission/grade.toml; do
+            if [ -z "$course" ] && [ -f "$file" ]; then
+              course=$file
+            fi
+          done
+          echo "course=$course" >>"$GITHUB_OUTPUT"
+          if [ "$HINTS" != -1 ]; then
+            echo "hints=$HINTS" >>"$GITHUB_OUTPUT"
+          elif [ -z "$course" ]; then
+            echo "hints=2" >>"$GITHUB_OUTPUT"
+          fi
       - id: grade
         uses: ./raftlab/.github/actions/grade
         with:
@@ -66,11 +84,12 @@ jobs:
           parts: ${{ inputs.parts }}
           seeds: ${{ inputs.seeds }}
           lang: ${{ inputs.lang }}
-          hints: ${{ inputs.hints }}
+          course: ${{ steps.settings.outputs.course }}
+          hints: ${{ steps.settings.outputs.hints }}
           fail-on-error: ${{ inputs.fail-on-error }}
           junit: ${{ runner.temp }}/junit.xml
       - if: always()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v7
         with:
           name: grade
           path: ${{ runner.temp }}/junit.xml
