@@ -207,7 +207,12 @@ func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *R
 		return nil, err
 	}
 
-	findings := explain.FindingsIn(ctx, lab, src, buildOptions)
+	// If the machine kills the go command here, the grading must fail. Otherwise, it would silently lack vet's findings.
+	goRoot, goRelease, err := build.FindGo(ctx, buildOptions)
+	if err != nil {
+		return nil, err
+	}
+	findings := explain.FindingsWithGo(lab, src, goRoot, goRelease)
 	explainOptions := explain.Options{Causes: true, Vet: findings, Variables: true, Batch: new(explain.Batch)}
 	if j.Player {
 		explainOptions.Batch.Keep = reply.keepTrace

@@ -37,6 +37,16 @@ func FindingsIn(ctx context.Context, lab *grader.Lab, src submission.Source, o b
 	})
 }
 
+// FindingsWithGo is like FindingsIn, but takes the results of build.FindGo. It starts no process, so the findings don't
+// depend on the health of the machine.
+func FindingsWithGo(lab *grader.Lab, src submission.Source, root, version string) Findings {
+	return sync.OnceValue(func() []vet.Finding {
+		src.Lab = lab.Submission()
+		_, found, _ := vetWithGo(&src, root, version)
+		return found
+	})
+}
+
 // addMatchingFinding looks for a vet finding that may explain the failure f, and puts the first match at the front of
 // f.Evidence. If the failure has a known cause, the finding must be near one of the cause's source lines.
 func addMatchingFinding(f *grader.Failure, findings Findings) {
@@ -89,7 +99,10 @@ func Vet(ctx context.Context, src *submission.Source, o build.Options) (*submiss
 	if err != nil {
 		return nil, nil, err
 	}
+	return vetWithGo(src, root, version)
+}
 
+func vetWithGo(src *submission.Source, root, version string) (*submission.Tree, []vet.Finding, error) {
 	src.GoVersion = version
 	tree, err := submission.Prepare(*src)
 	if err != nil {
