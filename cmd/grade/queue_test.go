@@ -153,8 +153,13 @@ func (p *process) output() string {
 // startProcess starts grade with args. The process is killed when the test ends.
 func startProcess(t *testing.T, args ...string) *process {
 	t.Helper()
-	p := &process{ended: make(chan struct{})}
-	p.cmd = exec.Command("grade", args...)
+	return startCommand(t, exec.Command("grade", args...))
+}
+
+// startCommand is like startProcess, but takes a prepared command.
+func startCommand(t *testing.T, cmd *exec.Cmd) *process {
+	t.Helper()
+	p := &process{cmd: cmd, ended: make(chan struct{})}
 	p.cmd.Stdout, p.cmd.Stderr = p, p
 	p.cmd.WaitDelay = time.Second
 	if err := p.cmd.Start(); err != nil {
