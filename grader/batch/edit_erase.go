@@ -279,7 +279,7 @@ func (e *eraser) ownSubmissions() map[string]bool {
 	return own
 }
 
-// erasedSubmissions returns the hashes of the submissions that `now`, the folder after the erasure, no longer refers to.
+// erasedSubmissions returns the hashes of the submissions that `now`, the folder after the erasure, no longer needs.
 // They include code that is stored but not in the ledger, because it was only passed to the preview of a regrade.
 func (e *eraser) erasedSubmissions(now *folder) []string {
 	all := e.ownSubmissions()

@@ -207,7 +207,7 @@ func (j *Job) grade(ctx context.Context, lab *grader.Lab, files *Files, reply *R
 		return nil, err
 	}
 
-	// If the machine kills the go command here, the grading must fail. Otherwise, it would silently lack vet's findings.
+	// If the machine kills the go command here, the grading must fail instead of silently lacking vet's findings.
 	goRoot, goRelease, err := build.FindGo(ctx, buildOptions)
 	if err != nil {
 		return nil, err
