@@ -62,7 +62,8 @@ func TestEraseFromQueue(t *testing.T) {
 		{"--erase cyd", "no", cli.ExitUsage, "stay on its server for 30 days", 3, 4},
 		{"--erase cyd " + queue, "no", cli.ExitUsage, "also erased from the queue's server", 3, 4},
 		{"--erase cyd --patience 1s --queue " + natstest.New(t).URL(), "yes", cli.ExitInternal, "folder is unchanged", 3, 4},
-		{"--erase cyd " + queue, "yes", cli.ExitPassed, "2 students", 2, 2},
+		{"--erase cyd --queue " + natstest.Start(t).URL(), "yes", cli.ExitInternal, "has no queue", 3, 4},
+		{"--erase cyd " + queue, "yes", cli.ExitPassed, "(code, jobs and results): 3\n", 2, 2},
 		{"--erase ana " + queue, "yes", cli.ExitPassed, "also counts for others stays", 2, 2},
 	} {
 		cmd := exec.Command("grade", strings.Fields("batch --out results "+step.args)...)

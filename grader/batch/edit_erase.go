@@ -31,13 +31,14 @@ import (
 // teammates is kept. Erase fails if another student's grade would change. It also deletes the class-wide reports, so
 // call [Report] next.
 func (s *Store) Erase(name string, lab *grader.Lab, ask func(warning i18n.Text) bool) error {
-	return s.EraseWithQueue(name, lab, ask, nil)
+	return s.EraseEverywhere(name, lab, ask, nil)
 }
 
-// EraseWithQueue is like [Store.Erase], but first calls eraseInQueue, unless it is nil, with the hashes of the
-// submissions that no other student has. If that fails, the folder stays unchanged, so the command can be repeated.
-func (s *Store) EraseWithQueue(
-	name string, lab *grader.Lab, ask func(warning i18n.Text) bool, eraseInQueue func(submissions []string) error,
+// EraseEverywhere is like [Store.Erase], but also erases the copies that an [Executor] keeps. It first calls
+// eraseCopies, unless it is nil, with the hashes of the submissions that the folder is about to forget. If that fails,
+// the folder stays unchanged, so the command can be repeated.
+func (s *Store) EraseEverywhere(
+	name string, lab *grader.Lab, ask func(warning i18n.Text) bool, eraseCopies func(submissions []string) error,
 ) error {
 	s, unlock, err := s.Lock(context.Background(), nil)
 	if err != nil {
@@ -66,12 +67,12 @@ func (s *Store) EraseWithQueue(
 		return err
 	}
 
-	if !ask(e.warning(eraseInQueue != nil)) {
+	if !ask(e.warning()) {
 		return &InputError{i18n.New("nothing was erased, because the answer was not yes", "回答不是 yes，所以没有抹除任何内容")}
 	}
 
-	if eraseInQueue != nil {
-		if err := eraseInQueue(e.erasedSubmissions(now)); err != nil {
+	if eraseCopies != nil {
+		if err := eraseCopies(e.erasedSubmissions(now)); err != nil {
 			return err
 		}
 	}
@@ -280,7 +281,8 @@ func (e *eraser) ownSubmissions() map[string]bool {
 }
 
 // erasedSubmissions returns the hashes of the submissions that `now`, the folder after the erasure, no longer needs.
-// They include code that is stored but not in the ledger, because it was only passed to the preview of a regrade.
+// Besides the student's own, they include all stored code that no ledger entry refers to, whoever wrote it. Such code
+// was only passed to the preview of a regrade, so its author is unknown, and removeFiles deletes it too.
 func (e *eraser) erasedSubmissions(now *folder) []string {
 	all := e.ownSubmissions()
 	files, _ := os.ReadDir(filepath.Join(e.store.dir, "submissions")) // removeFiles reports an unreadable folder
@@ -385,7 +387,7 @@ func (e *eraser) checkOtherGrades(now *folder, lab *grader.Lab) error {
 	return now.ambiguityError()
 }
 
-func (e *eraser) warning(withQueue bool) i18n.Text {
+func (e *eraser) warning() i18n.Text {
 	who := e.student.ID
 	if detail := cmp.Or(e.student.Email, e.student.Number); detail != "" {
 		who += " (" + detail + ")"
@@ -400,15 +402,7 @@ func (e *eraser) warning(withQueue bool) i18n.Text {
 			" Code that also counts for others stays, even if it contains the name.",
 			"别人也在使用的代码会保留，即使其中写有该学生的名字。"))
 	}
-
-	if withQueue {
-		return text.Add(i18n.New(
-			" The student's code and results are also erased from the queue's server.",
-			"该学生的代码和结果也会从队列的服务器上抹除。"))
-	}
-	return text.Add(i18n.New(
-		" If you graded with a queue, the student's code and results stay on its server for 30 days. To erase them too, answer no and add --queue.",
-		"如果评分时用过队列，该学生的代码和结果会在队列的服务器上保留 30 天。要一并抹除，请回答 no，然后加上 --queue。"))
+	return text
 }
 
 // removePastGrades removes the student from the files that remember earlier grades: highest.json, grades.json and

@@ -43,7 +43,9 @@ const DefaultPatience = 10 * time.Minute
 type Event struct {
 	Kind   EventKind
 	Server string // the server's URL, without credentials
-	Err    error  // the cause, for Lost, Damaged, Failed, Sick, and a Finished job that will be retried
+	// Err is the cause, for Lost, Damaged, and a Finished job that will be retried. An event whose Kind has no exported
+	// name is a notice about a worker, and Err is the whole message.
+	Err error
 	// In an event of the kind Crew, Workers is the number of live workers. Others counts the live workers that run a
 	// different version of the grader.
 	Workers, Others int
@@ -51,7 +53,6 @@ type Event struct {
 	Key             string // for Took, Finished and Damaged: the job's key
 	Tries           int    // for Took: how often the job was handed to a worker, including this time
 	Verdict         string // for Finished: the job's verdict
-	Machine         string // for Failed, Sick and Recovered: the worker's host name
 }
 
 // EventKind is the kind of an event.
@@ -65,10 +66,25 @@ const (
 	Finished  EventKind = "done"    // a worker finished a job
 	Damaged   EventKind = "damaged" // a job, input or result in the queue is unreadable and will be recreated
 
-	Failed    EventKind = "failed"    // a worker could not finish a job
-	Sick      EventKind = "sick"      // a worker fails its self-test, and takes no jobs
-	Recovered EventKind = "recovered" // a sick worker has passed its self-test
+	workerFailed    EventKind = "failed"    // a worker could not finish a job
+	workerSick      EventKind = "sick"      // a worker fails its self-test, and takes no jobs
+	workerRecovered EventKind = "recovered" // a sick worker has passed its self-test
 )
+
+func failedEvent(w workerInfo) Event {
+	return Event{Kind: workerFailed, Err: i18n.Errorf("the worker on %s could not finish a submission: %v",
+		"%s 上的 worker 没能评完一份提交：%v", w.Machine, w.Problem)}
+}
+
+func sickEvent(w workerInfo) Event {
+	return Event{Kind: workerSick, Err: i18n.Errorf("the worker on %s takes no submissions until it passes its self-test: %v",
+		"%s 上的 worker 在通过自检之前不再接收提交：%v", w.Machine, w.Problem)}
+}
+
+func recoveredEvent(w workerInfo) Event {
+	return Event{Kind: workerRecovered, Err: i18n.Errorf("the worker on %s has passed its self-test",
+		"%s 上的 worker 已通过自检", w.Machine)}
+}
 
 // Address checks a queue's URL and returns it without the user, the password and the token.
 func Address(urls string) (shown string, err error) {
@@ -99,8 +115,10 @@ type client struct {
 	nc      *nats.Conn
 	js      jetstream.JetStream
 	denied  atomic.Pointer[error] // the latest permission error, which the server reports asynchronously
+	removed atomic.Int64          // the number of objects and jobs that this client has deleted
 	onFull  func(error)           // if not nil, it is called when a request has to wait for room on the server
 
+	mayCreate       bool // whether to create missing streams and buckets
 	ready           bool // the fields below are set
 	work            jetstream.Stream
 	inputs, results jetstream.ObjectStore
@@ -113,7 +131,10 @@ const (
 )
 
 // connect waits for the server and creates missing streams and buckets.
-func connect(ctx context.Context, o Options) (*client, error) {
+func connect(ctx context.Context, o Options) (*client, error) { return dial(ctx, o, true) }
+
+// dial waits for the server and opens the queue. Unless mayCreate is true, the queue must exist.
+func dial(ctx context.Context, o Options, mayCreate bool) (*client, error) {
 	server, err := Address(o.URL)
 	if err != nil {
 		return nil, err
@@ -122,7 +143,7 @@ func connect(ctx context.Context, o Options) (*client, error) {
 		o.Patience = DefaultPatience
 	}
 
-	q := &client{options: o, server: server}
+	q := &client{options: o, server: server, mayCreate: mayCreate}
 	opts := []nats.Option{
 		nats.Name("raftlab"), nats.Timeout(requestTimeout),
 		nats.MaxReconnects(-1), nats.ReconnectWait(500 * time.Millisecond),
@@ -251,8 +272,8 @@ func (q *client) retryWithTimeout(ctx context.Context, timeout time.Duration, f 
 			return &Error{Kind: cmp.Or(kind, Unreachable), Server: q.server, Waited: waited.Round(time.Second), Err: err}
 		}
 
-		if try == 2 && kind == Full {
-			err = &Error{Kind: Full, Server: q.server, Err: err}
+		if try == 2 && kind == full {
+			err = &Error{Kind: full, Server: q.server, Err: err}
 			if q.onFull != nil {
 				q.onFull(err)
 			}

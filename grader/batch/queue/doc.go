@@ -31,7 +31,8 @@
 // there is no completed grading, and a later batch doesn't reuse it.
 //
 // A worker whose grading fails twice in a row returns the job, and grades a known program as a self-test. It takes no
-// jobs until that succeeds, so a broken machine costs a job only one of its tries.
+// jobs until that succeeds. A machine may pass the self-test and still be too small for the job, so the worker also
+// backs off, for longer after each failure in a row. It can take the same job again if no other worker is free by then.
 //
 // Workers give up on a job after [MaxTries] deliveries. JetStream could enforce this maximum too, but it would notify
 // nobody, so the sender would wait forever. The job's result is then "not graded" instead of zero points, because a

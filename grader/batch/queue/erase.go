@@ -15,14 +15,21 @@ import (
 
 // Erase removes the submissions with the given hashes from the queue, with all their jobs and results. That includes
 // those of other versions and settings. It is safe to repeat, and harmless for a running batch that has the same code:
-// that batch sends its job again.
-func (s *Sender) Erase(ctx context.Context, submissions []string) error {
-	q, err := connect(ctx, s.Options)
+// that batch sends its job again. It returns the number of removed objects and jobs.
+//
+// Erase fails if the server has no queue. Otherwise, a wrong address would look like a successful erasure.
+func (s *Sender) Erase(ctx context.Context, submissions []string) (removed int, err error) {
+	q, err := dial(ctx, s.Options, false)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	defer q.nc.Close()
 
+	err = q.erase(ctx, submissions)
+	return int(q.removed.Load()), err
+}
+
+func (q *client) erase(ctx context.Context, submissions []string) error {
 	// Remove the code before the results. A worker that stores a result later then notices the erasure
 	// (removeIfErased).
 	for _, hash := range submissions {
@@ -58,7 +65,11 @@ func (q *client) eraseJobs(ctx context.Context, submissions []string) error {
 			if err != nil || !isAbout(m.Data, submissions) {
 				return err
 			}
-			return q.work.Purge(ctx, jetstream.WithPurgeSubject(subject))
+			if err := q.work.Purge(ctx, jetstream.WithPurgeSubject(subject)); err != nil {
+				return err
+			}
+			q.removed.Add(1)
+			return nil
 		})
 		if err != nil {
 			return err
@@ -83,14 +94,14 @@ func (q *client) eraseResults(ctx context.Context, submissions []string) error {
 	}
 
 	for _, object := range all {
-		data, err := q.get(ctx, q.results, object.Name)
+		data, err := q.get(ctx, q.results, object.Name, errTooLarge, jetstream.ErrDigestMismatch)
 		if err != nil {
 			return err
 		}
 		var r struct {
 			Record []byte `json:"record"`
 		}
-		// An incomplete or unreadable result is of no use, and may be the student's.
+		// An incomplete, oversized or damaged result is of no use, and may be the student's.
 		if json.Unmarshal(data, &r) == nil && !isAbout(r.Record, submissions) {
 			continue
 		}

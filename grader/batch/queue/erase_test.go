@@ -2,7 +2,9 @@ package queue
 
 import (
 	"encoding/json"
+	"errors"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -55,8 +57,10 @@ func TestErase(t *testing.T) {
 	m, err := consumer.Next(jetstream.FetchMaxWait(20 * time.Second))
 	must(err)
 
-	for range 2 {
-		must((&Sender{o}).Erase(t.Context(), []string{"erased", "never sent"}))
+	for _, want := range []int{1 + 2 + 4, 0} { // the code, the jobs and the results
+		if removed, err := (&Sender{o}).Erase(t.Context(), []string{"erased", "never sent"}); err != nil || removed != want {
+			t.Fatalf("removed %d objects, expected %d: %v", removed, want, err)
+		}
 	}
 	order, _ := orderFor(last)
 	must(busy.finish(t.Context(), m, order, last.Abandon(i18n.Text{}, i18n.Text{})))
@@ -74,5 +78,56 @@ func TestErase(t *testing.T) {
 	}
 	if jobs, err := q.queuedSubjects(t.Context(), workSubjects+".*.*"); err != nil || len(jobs) != 1 || jobs[keptJob] != 1 {
 		t.Errorf("the jobs are %v, %v", jobs, err)
+	}
+}
+
+// Neither a full store nor another student's unreadable result blocks an erasure.
+func TestEraseDespiteDamage(t *testing.T) {
+	t.Parallel()
+	o := Options{URL: natstest.Start(t).URL(), Patience: time.Minute}
+	q := open(t, o)
+	must := func(_ any, err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	for name, damage := range map[string]func(*jetstream.ObjectInfo){
+		"oversized": func(info *jetstream.ObjectInfo) { info.Size = maxObject + 1 },
+		"damaged":   func(info *jetstream.ObjectInfo) { info.Digest = "SHA-256=AAAA" },
+	} {
+		info, err := q.results.PutString(t.Context(), name, "{}")
+		must(info, err)
+		damage(info)
+		meta, _ := json.Marshal(info)
+		must(q.js.Publish(t.Context(), metaSubject(info), meta))
+	}
+
+	// After "large" is purged, there is room for its marker. After "small", there is none.
+	must(q.inputs.PutBytes(t.Context(), submissionName("large"), make([]byte, 10000)))
+	must(q.inputs.PutBytes(t.Context(), submissionName("small"), []byte("x")))
+	stream, err := q.js.Stream(t.Context(), "OBJ_"+inputBucket)
+	must(stream, err)
+	config := stream.CachedInfo().Config
+	config.MaxBytes = int64(stream.CachedInfo().State.Bytes)
+	must(q.js.UpdateStream(t.Context(), config))
+
+	if removed, err := (&Sender{o}).Erase(t.Context(), []string{"small", "large"}); err != nil || removed != 4 {
+		t.Fatalf("removed %d objects: %v", removed, err)
+	}
+	if left, err := stream.Info(t.Context()); err != nil || left.State.Msgs != 1 {
+		t.Errorf("expected only one marker, found %+v, %v", left, err)
+	}
+}
+
+// An erasure at the wrong server fails, and creates no queue that would make the next try succeed.
+func TestEraseWithoutQueue(t *testing.T) {
+	t.Parallel()
+	s := &Sender{Options{URL: natstest.Start(t).URL(), Patience: time.Minute}}
+	for range 2 {
+		_, err := s.Erase(t.Context(), []string{"code"})
+		if _, ok := errors.AsType[*Error](err); !ok || !strings.Contains(err.Error(), "has no queue") {
+			t.Fatal(err)
+		}
 	}
 }

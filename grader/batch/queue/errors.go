@@ -8,6 +8,7 @@ import (
 	"crypto/x509"
 	"errors"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -25,11 +26,12 @@ const (
 	Unreachable   Kind = "unreachable"    // the server didn't answer within Options.Patience
 	Denied        Kind = "denied"         // authentication failed, or the user lacks a permission
 	NoJetStream   Kind = "no jetstream"   // the server runs without JetStream
-	WrongSettings Kind = "wrong settings" // the server, the account or the stream for the jobs has unsuitable settings
-	Full          Kind = "full"           // the server had no room for more data within Options.Patience
+	WrongSettings Kind = "wrong settings" // the server rejects a request, usually because of its settings
 	OtherGrader   Kind = "other grader"   // a running batch needs a different version than this worker's
 	NoWorkers     Kind = "no workers"     // no worker that can grade answered within Options.Patience
 	OnlyOthers    Kind = "other workers"  // only workers of a different version answered
+
+	full Kind = "full" // the server had no room for more data within Options.Patience
 )
 
 // Error explains why a queue can't be used.
@@ -44,12 +46,20 @@ type Error struct {
 	text i18n.Text // if not empty, it replaces the general message for the Kind
 }
 
-func (e *Error) Unwrap() error { return e.Err }
+// Unwrap returns an error that wraps e.Err, and in which i18n.Message finds the translation of e.
+func (e *Error) Unwrap() error { return translation{e} }
 
-func (e *Error) Error() string { return e.Message().En }
+func (e *Error) Error() string { return e.message().En }
 
-// Message says what failed and what to change.
-func (e *Error) Message() i18n.Text {
+// A translation supplies an Error's message in both languages.
+type translation struct{ of *Error }
+
+func (t translation) Error() string      { return t.of.Error() }
+func (t translation) Message() i18n.Text { return t.of.message() }
+func (t translation) Unwrap() error      { return t.of.Err }
+
+// message says what failed and what to change.
+func (e *Error) message() i18n.Text {
 	if e.text.En != "" {
 		return e.text
 	}
@@ -76,9 +86,13 @@ func (e *Error) Message() i18n.Text {
 			"the server at %s runs without JetStream: start it with nats-server -js. A server also turns JetStream off if its disk is full",
 			"%s 的服务器没有 JetStream：请用 nats-server -js 启动。磁盘已满时，服务器也会关闭 JetStream", e.Server)
 	case WrongSettings:
-		return i18n.Sprintf("the queue at %s has unexpected settings: %v.\n%v", "%s 的队列的设置与预期不同：%v。\n%v",
-			e.Server, cause, settingsAdvice(e.Err))
-	case Full:
+		if advice := settingsAdvice(e.Err); !advice.IsZero() {
+			return i18n.Sprintf("the queue at %s has unexpected settings: %v.\n%v", "%s 的队列的设置与预期不同：%v。\n%v",
+				e.Server, cause, advice)
+		}
+		return i18n.Sprintf("the queue at %s rejects a request: %v.\nLook for the cause in the server's log.",
+			"%s 的队列拒绝了请求：%v。\n请在服务器的日志里查找原因。", e.Server, cause)
+	case full:
 		return i18n.Sprintf(
 			"the queue at %s is full: %v.\nFree space on the server's disk, or raise the limit: max_file_store of the server, max_file of the account, or max_bytes of the RAFTLAB streams.",
 			"%s 的队列已满：%v。\n请腾出服务器的磁盘空间，或提高限额：服务器的 max_file_store、账户的 max_file，或 RAFTLAB 各个流的 max_bytes。",
@@ -89,8 +103,8 @@ func (e *Error) Message() i18n.Text {
 			theirs = i18n.New("an earlier release", "更早的版本")
 		}
 		return i18n.Sprintf(
-			"the queue at %s has only work for %v, and this worker is %s.\nInstall the same versions of grade and Go everywhere.",
-			"%s 的队列里只有 %v 的工作，而这个 worker 是 %s。\n请在各处安装相同版本的 grade 和 Go。", e.Server, theirs, e.Ours)
+			"the batch that is running at %s has work for %v, and this worker is %s.\nInstall the same versions of grade and Go everywhere.",
+			"%s 上正在运行的批次需要 %v，而这个 worker 是 %s。\n请在各处安装相同版本的 grade 和 Go。", e.Server, theirs, e.Ours)
 	case NoWorkers:
 		return i18n.Sprintf("no worker answered at %s for %v. Start some: grade batch worker --queue URL",
 			"%s 上 %v 没有 worker 应答。请启动：grade batch worker --queue URL", e.Server, e.Waited)
@@ -115,6 +129,19 @@ const (
 	maxBytesRequired = 10113
 )
 
+// limitCodes are the codes for JetStream's other limits.
+var limitCodes = []jetstream.ErrorCode{
+	10026, // the number of consumers
+	10027, // the number of streams
+	10028, // memory
+	10054, // the size of a message
+	10120, // the account has no limits for this number of replicas
+	10121, // a consumer's unacknowledged messages
+	10122, // the size of a stream
+	10125, // the size of a fetch
+	10153, // the lifetime of an unused consumer
+}
+
 // errorCode returns the NATS server's code for err, or 0 if the error doesn't come from the server.
 func errorCode(err error) jetstream.ErrorCode {
 	if api, ok := errors.AsType[*jetstream.APIError](err); ok {
@@ -128,7 +155,15 @@ var errWrongStream = i18n.Errorf(
 	"expected the stream %s with work queue retention and at most one message per subject, discarding new ones",
 	"流 %s 应当使用 work queue 保留策略，每个主题最多一条消息，并丢弃新消息", workStream)
 
-// settingsAdvice says which setting to change after an error of the kind WrongSettings.
+// errNoQueue is the error for a server that lacks one of the queue's streams, if the client may not create it.
+func errNoQueue(server, missing string) error {
+	return &Error{Kind: WrongSettings, Server: server, text: i18n.Sprintf(
+		"the server at %s has no queue of grade: %s is missing.\nCheck the address and the account. If the server has lost all its data, leave out --queue.",
+		"%s 的服务器上没有 grade 的队列：缺少 %s。\n请检查地址和账户。如果服务器的数据已全部丢失，请去掉 --queue。", server, missing)}
+}
+
+// settingsAdvice says which setting to change after an error of the kind WrongSettings. The text is empty if that is
+// unknown.
 func settingsAdvice(err error) i18n.Text {
 	switch {
 	case errors.Is(err, errWrongStream):
@@ -142,10 +177,12 @@ func settingsAdvice(err error) i18n.Text {
 			"Turn off max_bytes_required for this account, or create the stream %s and the object stores %s and %s yourself, each with a size limit.",
 			"请关闭这个账户的 max_bytes_required，或自己创建流 %s 以及对象存储 %s 和 %s，并分别设置大小上限。",
 			workStream, inputBucket, resultBucket)
+	case slices.Contains(limitCodes, errorCode(err)):
+		return i18n.New(
+			"Raise the JetStream limits of the server and of this account. grade needs three streams, and a few consumers for each worker.",
+			"请提高服务器和这个账户的 JetStream 限额。grade 需要三个流，每个 worker 还需要几个消费者。")
 	}
-	return i18n.New(
-		"Raise the JetStream limits of the server and of this account. grade needs three streams, and a few consumers for each worker.",
-		"请提高服务器和这个账户的 JetStream 限额。grade 需要三个流，每个 worker 还需要几个消费者。")
+	return i18n.Text{}
 }
 
 // isFull reports whether the server rejected data for lack of room.
@@ -188,7 +225,7 @@ func classifyError(err error) (kind Kind, temporary bool) {
 		errors.Is(err, jetstream.ErrNoHeartbeat), errors.Is(err, nats.ErrConnectionReconnecting):
 		return "", true
 	case isFull(err):
-		return Full, true // finished jobs and expired results make room
+		return full, true // the operator may make room in the meantime
 	case errors.As(err, &api) && (api.Code == 503 || api.Code == 404):
 		return "", true
 	case errors.As(err, &api), errors.Is(err, nats.ErrMaxPayload), errors.Is(err, errWrongStream):

@@ -9,8 +9,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nats-io/nats.go/jetstream"
+
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/batch/queue/natstest"
+	"github.com/raftlab/raftlab/grader/i18n"
 )
 
 // startConfigured starts a server with the given configuration file, and waits until it accepts connections.
@@ -41,8 +44,8 @@ func TestLimitsOfTheServer(t *testing.T) {
 		{"max_payload: 64KB", WrongSettings, "max_payload"},
 		{account("max_bytes_required: true"), WrongSettings, "max_bytes_required"},
 		{account("max_streams: 2"), WrongSettings, "JetStream"},
-		{account("max_file: 100KB"), Full, "max_file"},
-		{"jetstream { max_file_store: 100KB }", Full, "max_file_store"},
+		{account("max_file: 100KB"), full, "max_file"},
+		{"jetstream { max_file_store: 100KB }", full, "max_file_store"},
 	} {
 		t.Run(c.setting, func(t *testing.T) {
 			t.Parallel()
@@ -53,11 +56,22 @@ func TestLimitsOfTheServer(t *testing.T) {
 
 			_, err := send(t.Context(), o, j)
 			e, ok := errors.AsType[*Error](err)
-			if !ok || e.Kind != c.kind || !strings.Contains(e.Message().En, c.setting) || !strings.Contains(e.Message().Zh, c.setting) {
+			if !ok || e.Kind != c.kind || !strings.Contains(e.Error(), c.setting) || !strings.Contains(i18n.Message(e).Zh, c.setting) {
 				t.Errorf("%v", err)
 			}
 			t.Log(err)
 		})
+	}
+}
+
+// Only an error about a limit advises to raise the limits.
+func TestAdviceForServerErrors(t *testing.T) {
+	for code, advice := range map[jetstream.ErrorCode]string{10026: "Raise", 10049: "server's log", storeFailed: "server's log"} {
+		cause := &jetstream.APIError{Code: 500, ErrorCode: code, Description: "permission denied"}
+		kind, _ := classifyError(cause)
+		if err := error(&Error{Kind: kind, Err: cause}); !strings.Contains(err.Error(), advice) || !errors.Is(err, cause) {
+			t.Errorf("%d: %v", code, err)
+		}
 	}
 }
 

@@ -8,6 +8,9 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch"
@@ -15,40 +18,123 @@ import (
 	"github.com/raftlab/raftlab/labs"
 )
 
-// checkHealth repeats the self-test until it passes. Meanwhile, the worker's other slots wait in awaitHealth.
-func (k *workerState) checkHealth(ctx context.Context) error {
-	k.health.Lock()
-	defer k.health.Unlock()
+// selfTestTimeLimit is the time for one self-test, which normally takes a few seconds.
+const selfTestTimeLimit = 2 * time.Minute
 
-	for pause := 2 * time.Second; ; pause = min(2*pause, 30*time.Second) {
-		err := k.w.selfTest(ctx)
+// health is the state of a worker's self-tests.
+type health struct {
+	timeLimit time.Duration
+	testing   sync.RWMutex              // locked from a failed job until the self-test passes
+	passedAt  time.Time                 // when a self-test last passed; guarded by testing
+	sickness  atomic.Pointer[i18n.Text] // why the self-test fails, or nil
+}
+
+// The shortest back-off exceeds returnDelay, so that the other workers get the first chance at a returned job.
+const (
+	minBackoff = returnDelay + time.Second
+	maxBackoff = time.Minute
+)
+
+// A backoff keeps all slots of a worker from taking new jobs after a failure. Running jobs continue.
+type backoff struct {
+	mu    sync.Mutex
+	pause time.Duration // doubles with each failure in a row
+	until time.Time
+}
+
+// extend starts a longer pause, after a failed job.
+func (b *backoff) extend() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.pause = min(max(2*b.pause, minBackoff), maxBackoff)
+	b.until = time.Now().Add(b.pause)
+}
+
+// reset makes the next pause short again, after a finished job.
+func (b *backoff) reset() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.pause = 0
+}
+
+func (b *backoff) remaining() time.Duration {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return time.Until(b.until)
+}
+
+// awaitTurn waits until the worker has passed its self-test and its back-off is over. It returns false if ctx ends.
+func (k *workerState) awaitTurn(ctx context.Context) bool {
+	for {
+		k.health.testing.RLock()
+		pause := k.backoff.remaining()
+		k.health.testing.RUnlock()
+		if pause <= 0 || ctx.Err() != nil {
+			return ctx.Err() == nil
+		}
+		sleep(ctx, pause)
+	}
+}
+
+// checkHealth repeats the self-test until it passes, unless one has passed since a job failed at the given time.
+// Meanwhile, the other slots wait in awaitTurn. If the worker gives up, checkHealth stops it before they can take a job.
+func (k *workerState) checkHealth(ctx context.Context, failedAt time.Time) {
+	k.health.testing.Lock()
+	defer k.health.testing.Unlock()
+	if k.health.passedAt.After(failedAt) {
+		return
+	}
+
+	for pause := 2 * time.Second; !k.passesSelfTest(ctx); pause = min(2*pause, 30*time.Second) {
 		if ctx.Err() != nil {
-			return context.Cause(ctx)
+			return
 		}
-		if err == nil {
-			break
+		err := k.checkIdle(ctx)
+		if errors.Is(err, errIdle) {
+			err = &Error{Kind: NoWorkers, Server: k.server, text: i18n.Sprintf(
+				"this worker gives up, because it fails its self-test: %v\nRepair this machine, and start the worker again.",
+				"这个 worker 没有通过自检，所以退出：%v\n请修复这台机器，然后重新启动 worker。", k.status().Problem)}
 		}
-
-		cause := i18n.Message(err)
-		if k.sickness.Swap(&cause) == nil {
-			k.notify(Event{Kind: Sick, Machine: k.info.Machine, Err: err})
-		}
-		if err := k.checkIdle(ctx); err != nil {
-			return err
+		if err != nil {
+			k.stop(err)
+			return
 		}
 		sleep(ctx, pause)
 	}
 
-	if k.sickness.Swap(nil) != nil {
-		k.notify(Event{Kind: Recovered, Machine: k.info.Machine})
+	k.health.passedAt = time.Now()
+	if k.health.sickness.Swap(nil) != nil {
+		k.notify(recoveredEvent(k.info))
 	}
-	return nil
 }
 
-// awaitHealth waits while another slot is in checkHealth.
-func (k *workerState) awaitHealth() {
-	k.health.RLock()
-	defer k.health.RUnlock()
+// passesSelfTest runs one self-test. A failure marks the worker as sick, unless ctx has ended.
+func (k *workerState) passesSelfTest(ctx context.Context) bool {
+	timed, cancel := context.WithTimeout(ctx, k.health.timeLimit)
+	defer cancel()
+	ended := make(chan error, 1)
+	go func() { ended <- k.w.selfTest(timed) }()
+
+	var err error
+	select {
+	case err = <-ended:
+	case <-timed.Done():
+		// On a stalled disk, the self-test can't even be killed. Mark the worker as sick first, and wait afterwards.
+		defer func() { <-ended }()
+		err = timed.Err()
+	}
+	if err == nil || ctx.Err() != nil {
+		return err == nil
+	}
+
+	cause := i18n.Message(err)
+	if timed.Err() != nil {
+		cause = i18n.Sprintf("a trivial submission was not graded within %v", "一份极简的提交在 %v 内没有评完", k.health.timeLimit)
+	}
+	if k.health.sickness.Swap(&cause) == nil {
+		k.notify(sickEvent(k.status()))
+	}
+	return false
 }
 
 // selfTest grades the skeleton of the built-in lab like any other job. That needs everything that a grading needs from

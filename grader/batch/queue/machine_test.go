@@ -1,11 +1,14 @@
 package queue
 
 import (
-	"errors"
+	"cmp"
+	"context"
+	"encoding/json"
 	"os"
 	"path/filepath"
 	"runtime"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -74,45 +77,201 @@ func collect(o *Options, kind EventKind) chan Event {
 	return events
 }
 
+// receive returns the next value of a channel. It fails if the test hangs.
+func receive[T any](t *testing.T, c chan T, what string) (v T) {
+	t.Helper()
+	select {
+	case v = <-c:
+	case <-time.After(5 * time.Minute):
+		t.Fatalf("still waiting for %s", what)
+	}
+	return v
+}
+
+// sendLater starts a batch with one job, and returns a channel for its record, which is nil after an error.
+func sendLater(t *testing.T, o Options, j *batch.Job) chan *batch.Record {
+	result := make(chan *batch.Record, 1)
+	var wg sync.WaitGroup
+	t.Cleanup(wg.Wait)
+	wg.Go(func() {
+		rec, err := send(t.Context(), o, j)
+		if err != nil && t.Context().Err() == nil {
+			t.Error(err)
+		}
+		result <- rec
+	})
+	return result
+}
+
 // A worker that has lost its temporary folder doesn't use up a job's tries, although it has several slots. The batch
 // names the machine and the cause. The worker continues when the folder is back.
 func TestSickWorker(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("Windows ignores TMPDIR")
 	}
-	o := Options{URL: natstest.Start(t).URL(), Patience: time.Minute}
+	o := Options{URL: natstest.Start(t).URL()}
 	j := emptyJob(t, batch.Version())
 	w := newWorker(t, o)
 	w.Slots = MaxTries + 1
-	took, recovered := collect(&w.Options, Took), collect(&w.Options, Recovered)
+	took, recovered := collect(&w.Options, Took), collect(&w.Options, workerRecovered)
 	tmp := filepath.Join(t.TempDir(), "lost")
 	t.Setenv("TMPDIR", tmp)
 	startWorker(t, w)
 
-	impatient := o
-	impatient.Patience = 5 * time.Second
-	failed, sick := collect(&impatient, Failed), collect(&impatient, Sick)
-	rec, err := send(t.Context(), impatient, j)
-	var e *Error
-	if !errors.As(err, &e) || e.Kind != NoWorkers || len(took) > 2 || len(failed) == 0 || len(sick) != 1 {
-		t.Fatalf("%d tries, %d failures and %d sick workers gave %+v, %v", len(took), len(failed), len(sick), rec, err)
-	}
+	failed, sick := collect(&o, workerFailed), collect(&o, workerSick)
+	result := sendLater(t, o, j)
 	host, _ := os.Hostname()
-	for _, event := range []Event{<-failed, <-sick} {
-		if event.Machine != host || !strings.Contains(event.Err.Error(), tmp) {
+	for _, event := range []Event{receive(t, failed, "the failure"), receive(t, sick, "the failed self-test")} {
+		if text := event.Err.Error(); !strings.Contains(text, "on "+host) || !strings.Contains(text, tmp) {
 			t.Errorf("%+v", event)
 		}
-	}
-	if !strings.Contains(err.Error(), "on "+host+" fails its self-test: can't create a temporary folder") {
-		t.Error(err)
 	}
 
 	if err := os.Mkdir(tmp, 0o777); err != nil {
 		t.Fatal(err)
 	}
-	<-recovered
-	if rec, err := send(t.Context(), o, j); err != nil || rec.Verdict != batch.Nothing {
-		t.Errorf("%+v, %v", rec, err)
+	receive(t, recovered, "the recovery")
+	if rec := receive(t, result, "the result"); rec == nil || rec.Verdict != batch.Nothing || len(took) != 2 {
+		t.Errorf("%+v after %d tries", rec, len(took))
+	}
+}
+
+// A worker that is idle because it is sick ends with the cause, and takes no other job on its way out. The batch still
+// names the cause when the worker is gone.
+func TestSickWorkerGivesUp(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("needs a shell")
+	}
+	t.Parallel()
+	const cause = "no space left on device"
+	o := Options{URL: natstest.Start(t).URL(), Patience: time.Minute}
+	q := open(t, o)
+	w := newWorker(t, o)
+	w.Command = []string{"sh", "-c", "echo " + cause + " >&2; exit 1"}
+	w.Idle = 2 * minBackoff
+	took := collect(&w.Options, Took)
+
+	j := emptyJob(t, batch.Version())
+	order, inputs := orderFor(j)
+	reports, err := q.nc.SubscribeSync(failSubjects + ".*")
+	name := submissionName(j.Submission)
+	if err := cmp.Or(err, q.put(t.Context(), q.inputs, name, inputs[name], true), q.send(t.Context(), order)); err != nil {
+		t.Fatal(err)
+	}
+	err = receive(t, startWorker(t, w), "the worker's exit")
+	if err == nil || !strings.Contains(err.Error(), "fails its self-test: "+cause) || len(took) != 1 {
+		t.Fatalf("%v after %d tries", err, len(took))
+	}
+
+	g := newTestSender(q, graderID(j.Spec.Grader, j.Spec.Go))
+	for range 2 { // the failed job and the exit
+		m, err := reports.NextMsg(time.Minute)
+		if err != nil {
+			t.Fatal(err)
+		}
+		g.noteFailure(m)
+	}
+	clear(g.lastSeen) // long ago
+	if err := g.checkWorkers(); err == nil || !strings.Contains(err.Error(), "fails its self-test: "+cause) {
+		t.Error(err)
+	}
+}
+
+// newTestSender returns the state of a batch whose patience has run out.
+func newTestSender(q *client, grader string) *senderState {
+	return &senderState{
+		client: q, grader: grader,
+		workers: make(map[string]workerInfo), lastSeen: make(map[string]time.Time), reported: make(map[string]bool),
+	}
+}
+
+// The batch reports a cause once, although each try has another temporary folder.
+func TestFailureIsReportedOnce(t *testing.T) {
+	q := new(client)
+	failed := collect(&q.options, workerFailed)
+	g := newTestSender(q, "")
+	for _, cause := range []string{"can't write /tmp/raftlab-batch-12", "can't write /tmp/raftlab-batch-345", "killed"} {
+		data, _ := json.Marshal(workerInfo{ID: "a", Problem: i18n.Verbatim(cause)})
+		g.noteFailure(&nats.Msg{Data: data})
+	}
+	if len(failed) != 2 {
+		t.Errorf("%d reports", len(failed))
+	}
+}
+
+// A worker that passes the self-test may be too small for a job. Its slots must not take that job one after the other
+// while the healthy workers are busy.
+func TestSmallWorkerBacksOff(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("needs a shell")
+	}
+	t.Parallel()
+	o := Options{URL: natstest.Start(t).URL()}
+	j := emptyJob(t, batch.Version())
+
+	// The healthy worker is busy with another job until a file appears.
+	free := filepath.Join(t.TempDir(), "free")
+	healthy := newWorker(t, o)
+	healthy.Command = append([]string{"sh", "-c", `until [ -e "$0" ]; do sleep 0.1; done; exec "$@"`, free}, healthy.Command...)
+	busy := collect(&healthy.Options, Took)
+	startWorker(t, healthy)
+	other := *j
+	other.Spec.Seed++
+	other.Key = other.Spec.Key(other.Submission)
+	sendLater(t, o, &other)
+	receive(t, busy, "the healthy worker")
+
+	// The small worker fails only on j.
+	small := newWorker(t, o)
+	small.Slots = 8
+	script := `cat >job; if grep -q "$0" job; then echo too small >&2; exit 1; fi; exec "$@" <job`
+	small.Command = append([]string{"sh", "-c", script, j.Key}, small.Command...)
+	took := make(chan time.Time, 100)
+	small.Tell = func(e Event) {
+		if e.Kind == Took {
+			took <- time.Now()
+		}
+	}
+	startWorker(t, small)
+	result := sendLater(t, o, j)
+
+	// A slow machine only makes the pauses longer.
+	last := receive(t, took, "the first try")
+	for _, least := range []time.Duration{minBackoff, 2 * minBackoff} {
+		next := receive(t, took, "another try")
+		if next.Sub(last) < least {
+			t.Fatalf("the job was taken again after %v, expected at least %v", next.Sub(last), least)
+		}
+		last = next
+	}
+	if err := os.WriteFile(free, nil, 0o666); err != nil {
+		t.Fatal(err)
+	}
+	if rec := receive(t, result, "the result"); rec == nil || rec.Verdict != batch.Nothing {
+		t.Errorf("%+v", rec)
+	}
+}
+
+// A self-test that hangs makes the worker sick. Slots that failed before a self-test passed need no other one.
+func TestSelfTestIsLimited(t *testing.T) {
+	if runtime.GOOS == "windows" {
+		t.Skip("needs a shell")
+	}
+	t.Parallel()
+	k := &workerState{client: new(client), w: &Worker{Command: []string{"sh", "-c", "exec sleep 600"}}}
+	k.health.timeLimit = 100 * time.Millisecond
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	k.options.Tell = func(Event) { cancel() } // end after the first failed self-test
+
+	k.health.passedAt = time.Now()
+	k.checkHealth(ctx, k.health.passedAt.Add(-time.Second))
+	if k.status().Sick {
+		t.Fatal("the self-test was repeated")
+	}
+	k.checkHealth(ctx, k.health.passedAt.Add(time.Second))
+	if status := k.status(); !status.Sick || !strings.Contains(status.Problem.En, "within 100ms") {
+		t.Errorf("%+v", status)
 	}
 }
 
@@ -130,7 +289,7 @@ func TestHealthyWorkerTakesOver(t *testing.T) {
 
 	healthy := newWorker(t, o)
 	o.Tell = func(e Event) {
-		if e.Kind == Sick && e.Err.Error() == "no space left on device" {
+		if e.Kind == workerSick && strings.HasSuffix(e.Err.Error(), ": no space left on device") {
 			startWorker(t, healthy)
 		}
 	}

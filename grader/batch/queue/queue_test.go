@@ -250,7 +250,7 @@ func TestJobsOfAnEarlierRelease(t *testing.T) {
 	if err != nil || json.Unmarshal(answer.Data, &released) != nil || released.ID == "" || released.Grader != batch.Version() {
 		t.Fatalf("the answer is %+v, %v", released, err)
 	}
-	if err := <-ended; err == nil || !strings.Contains(err.Error(), "only work for an earlier release") {
+	if err := <-ended; err == nil || !strings.Contains(err.Error(), "work for an earlier release") {
 		t.Errorf("with a batch: %v", err)
 	}
 }

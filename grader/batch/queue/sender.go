@@ -5,7 +5,9 @@ import (
 	"encoding/json"
 	"maps"
 	"slices"
+	"strings"
 	"time"
+	"unicode"
 
 	"github.com/nats-io/nats.go"
 
@@ -38,7 +40,8 @@ type senderState struct {
 	lastSeen      map[string]time.Time  // the time of each worker's last answer, by ID
 	lastActivity  time.Time             // the last time that a result arrived or a worker of our version was alive
 	lastCrewEvent Event                 // the last reported number of workers, to report only changes
-	reported      map[workerInfo]bool   // the failures that the user already knows about
+	lastSick      *workerInfo           // the last worker of our version that failed its self-test, even if it has exited since
+	reported      map[string]bool       // the failures that the user already knows about
 	unreadable    map[string]int        // the number of unreadable results, by job key
 }
 
@@ -60,7 +63,7 @@ func (s *Sender) Grade(
 	g := &senderState{
 		client: q, job: job, done: done, pending: make(map[string]*workOrder, len(keys)),
 		workers: make(map[string]workerInfo), lastSeen: make(map[string]time.Time),
-		reported: make(map[workerInfo]bool), unreadable: make(map[string]int), lastActivity: time.Now(),
+		reported: make(map[string]bool), unreadable: make(map[string]int), lastActivity: time.Now(),
 	}
 	for _, key := range keys {
 		g.pending[key] = nil
@@ -234,30 +237,51 @@ func (g *senderState) pingWorkers(inbox string) {
 	g.nc.PublishRequest(pingSubject, inbox, []byte(g.name)) // errors are ignored, because the ping repeats
 }
 
-// noteAnswer records a worker's answer to a ping, and tells the user if the worker fell sick or recovered.
+// noteAnswer records a worker's answer to a ping.
 func (g *senderState) noteAnswer(m *nats.Msg) {
 	var p workerInfo
-	if json.Unmarshal(m.Data, &p) != nil || p.ID == "" {
-		return
+	if json.Unmarshal(m.Data, &p) == nil && p.ID != "" {
+		g.noteStatus(p)
 	}
+}
+
+// noteStatus records that a worker is alive, and tells the user if the worker fell sick or recovered.
+func (g *senderState) noteStatus(p workerInfo) {
 	wasSick := g.workers[p.ID].Sick
 	g.workers[p.ID] = p
 	g.lastSeen[p.ID] = time.Now()
 
 	switch {
+	case p.Sick && graderID(p.Grader, p.Go) == g.grader:
+		g.lastSick = &p
+	case g.lastSick != nil && g.lastSick.ID == p.ID:
+		g.lastSick = nil
+	}
+
+	switch {
 	case p.Sick && !wasSick:
-		g.notify(Event{Kind: Sick, Machine: p.Machine, Err: textError(p.Problem)})
+		g.notify(sickEvent(p))
 	case wasSick && !p.Sick:
-		g.notify(Event{Kind: Recovered, Machine: p.Machine})
+		g.notify(recoveredEvent(p))
 	}
 }
 
-// noteFailure tells the user why a worker could not finish a job, once for each worker and cause.
+// noteFailure tells the user why a worker could not finish a job, once for each worker and cause. Causes that differ
+// only in digits count as one, because each try has its own temporary folder, such as /tmp/raftlab-batch-1234.
 func (g *senderState) noteFailure(m *nats.Msg) {
 	var p workerInfo
-	if json.Unmarshal(m.Data, &p) == nil && !g.reported[p] {
-		g.reported[p] = true
-		g.notify(Event{Kind: Failed, Machine: p.Machine, Err: textError(p.Problem)})
+	if json.Unmarshal(m.Data, &p) != nil {
+		return
+	}
+	if p.Sick {
+		g.noteStatus(p) // the worker may exit before the next ping
+		return
+	}
+
+	key := p.ID + " " + strings.Join(strings.FieldsFunc(p.Problem.En, unicode.IsDigit), "")
+	if !g.reported[key] {
+		g.reported[key] = true
+		g.notify(failedEvent(p))
 	}
 }
 
@@ -265,7 +289,6 @@ func (g *senderState) noteFailure(m *nats.Msg) {
 // an error if Options.Patience has passed without any sign of a healthy worker that has our grader version.
 func (g *senderState) checkWorkers() error {
 	e := Event{Kind: Crew}
-	var sick *workerInfo
 	for _, id := range slices.Sorted(maps.Keys(g.workers)) {
 		p := g.workers[id]
 		if time.Since(g.lastSeen[id]) > 5*pingInterval {
@@ -277,9 +300,7 @@ func (g *senderState) checkWorkers() error {
 		case graderID(p.Grader, p.Go) != g.grader:
 			e.Others++
 			e.Other = graderName(p.Grader, p.Go)
-		case p.Sick:
-			sick = &p
-		default:
+		case !p.Sick:
 			g.lastActivity = time.Now()
 		}
 		e.Workers++
@@ -292,7 +313,7 @@ func (g *senderState) checkWorkers() error {
 
 	if waited := time.Since(g.lastActivity); waited > g.options.Patience {
 		err := &Error{Kind: NoWorkers, Server: g.server, Waited: waited.Round(time.Second), Ours: g.name}
-		if sick != nil {
+		if sick := g.lastSick; sick != nil {
 			err.text = i18n.Sprintf(
 				"no worker at %s could grade for %v. The worker on %s fails its self-test: %v\nRepair that machine, or start a worker on another one.",
 				"%s 上 %v 没有能评分的 worker。%s 上的 worker 没有通过自检：%v\n请修复那台机器，或在别的机器上启动 worker。",

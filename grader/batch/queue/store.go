@@ -6,10 +6,12 @@ package queue
 import (
 	"context"
 	"crypto/sha256"
+	"encoding/base64"
 	"encoding/hex"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -37,8 +39,8 @@ const (
 	maxObject = 256 << 20
 )
 
-// setUp opens the work stream and the two buckets, and creates any that are missing. It checks only the essential
-// settings of an existing stream, because an operator may want to change others, such as the number of replicas.
+// setUp opens the work stream and the two buckets, and creates any that are missing if q.mayCreate. It checks only the
+// essential settings of an existing stream, because an operator may want to change others, such as the replicas.
 func (q *client) setUp(ctx context.Context) (work jetstream.Stream, inputs, results jetstream.ObjectStore, err error) {
 	fail := func(err error) (jetstream.Stream, jetstream.ObjectStore, jetstream.ObjectStore, error) {
 		return nil, nil, nil, err
@@ -49,6 +51,9 @@ func (q *client) setUp(ctx context.Context) (work jetstream.Stream, inputs, resu
 
 	work, err = q.js.Stream(ctx, workStream)
 	if errors.Is(err, jetstream.ErrStreamNotFound) {
+		if !q.mayCreate {
+			return fail(errNoQueue(q.server, workStream))
+		}
 		work, err = q.js.CreateStream(ctx, jetstream.StreamConfig{
 			Name: workStream, Description: "raftlab: gradings to be done", Subjects: []string{workSubjects + ".*.*"},
 			Retention: jetstream.WorkQueuePolicy, MaxAge: retention,
@@ -67,6 +72,9 @@ func (q *client) setUp(ctx context.Context) (work jetstream.Stream, inputs, resu
 	bucket := func(name, description string) (b jetstream.ObjectStore, err error) {
 		b, err = q.js.ObjectStore(ctx, name)
 		if errors.Is(err, jetstream.ErrBucketNotFound) {
+			if !q.mayCreate {
+				return nil, errNoQueue(q.server, name)
+			}
 			b, err = q.js.CreateObjectStore(ctx, jetstream.ObjectStoreConfig{
 				Bucket: name, Description: description, TTL: retention,
 			})
@@ -84,6 +92,14 @@ func (q *client) setUp(ctx context.Context) (work jetstream.Stream, inputs, resu
 	return work, inputs, results, nil
 }
 
+// chunkSubject returns the subject of the messages that hold an object's data.
+func chunkSubject(info *jetstream.ObjectInfo) string { return "$O." + info.Bucket + ".C." + info.NUID }
+
+// metaSubject returns the subject of the message that describes an object.
+func metaSubject(info *jetstream.ObjectInfo) string {
+	return "$O." + info.Bucket + ".M." + base64.URLEncoding.EncodeToString([]byte(info.Name))
+}
+
 // stat describes an object. The error is jetstream.ErrObjectNotFound if the object doesn't exist, or if a part of its
 // data is missing. That happens when a full server rejects the data, but accepts the smaller description that follows.
 // Reading such an object would hang.
@@ -97,7 +113,7 @@ func (q *client) stat(ctx context.Context, bucket jetstream.ObjectStore, name st
 	if err != nil {
 		return nil, err
 	}
-	chunks := "$O." + info.Bucket + ".C." + info.NUID
+	chunks := chunkSubject(info)
 	stored, err := stream.Info(ctx, jetstream.WithSubjectFilter(chunks))
 	if err != nil {
 		return nil, err
@@ -121,8 +137,10 @@ func (q *client) put(ctx context.Context, bucket jetstream.ObjectStore, name str
 	})
 }
 
-// get returns an object, or nil if it does not exist.
-func (q *client) get(ctx context.Context, bucket jetstream.ObjectStore, name string) ([]byte, error) {
+var errTooLarge = errors.New("the object is too large")
+
+// get returns an object, or nil if it does not exist or if reading it fails with one of the errors in asMissing.
+func (q *client) get(ctx context.Context, bucket jetstream.ObjectStore, name string, asMissing ...error) ([]byte, error) {
 	var data []byte
 	timeout := requestTimeout
 	err := q.retryWithTimeout(ctx, objectTimeout, func(ctx context.Context) error {
@@ -134,12 +152,13 @@ func (q *client) get(ctx context.Context, bucket jetstream.ObjectStore, name str
 
 		info, err := q.stat(ctx, bucket, name)
 		if err == nil && info.Size > maxObject {
-			return fmt.Errorf("%s in the queue has %d bytes; the limit is %d", name, info.Size, maxObject)
+			err = fmt.Errorf("%w: %s in the queue has %d bytes; the limit is %d", errTooLarge, name, info.Size, maxObject)
 		}
 		if err == nil {
 			data, err = bucket.GetBytes(ctx, name)
 		}
-		if errors.Is(err, jetstream.ErrObjectNotFound) {
+		matches := func(target error) bool { return errors.Is(err, target) }
+		if matches(jetstream.ErrObjectNotFound) || slices.ContainsFunc(asMissing, matches) {
 			data, err = nil, nil
 		}
 		return err
@@ -147,13 +166,37 @@ func (q *client) get(ctx context.Context, bucket jetstream.ObjectStore, name str
 	return data, err
 }
 
-// remove deletes an object if it exists.
+// remove deletes an object if it exists, even if the server is full.
 func (q *client) remove(ctx context.Context, bucket jetstream.ObjectStore, name string) error {
 	return q.retry(ctx, func(ctx context.Context) error {
-		if err := bucket.Delete(ctx, name); !errors.Is(err, jetstream.ErrObjectNotFound) {
+		info, err := bucket.GetInfo(ctx, name)
+		if errors.Is(err, jetstream.ErrObjectNotFound) {
+			return nil
+		}
+		if err != nil {
 			return err
 		}
-		return nil
+		stream, err := q.js.Stream(ctx, "OBJ_"+info.Bucket)
+		if err != nil {
+			return err
+		}
+
+		// Delete stores a marker before it frees any space, so purge the data first. If there is still no room, do
+		// without the marker.
+		if err := stream.Purge(ctx, jetstream.WithPurgeSubject(chunkSubject(info))); err != nil {
+			return err
+		}
+		err = bucket.Delete(ctx, name)
+		if isFull(err) {
+			err = stream.Purge(ctx, jetstream.WithPurgeSubject(metaSubject(info)))
+		}
+		if err == nil {
+			q.removed.Add(1)
+		}
+		if errors.Is(err, jetstream.ErrObjectNotFound) {
+			return nil
+		}
+		return err
 	})
 }
 

@@ -44,10 +44,11 @@ type workerState struct {
 	info     workerInfo // identifies this worker in its messages
 	grader   string     // a hash of this worker's raftlab version and Go release
 	consumer jetstream.Consumer
+	stop     context.CancelCauseFunc // ends all slots
 
-	health     sync.RWMutex              // locked from a failed job until the self-test passes
-	sickness   atomic.Pointer[i18n.Text] // why the self-test fails, or nil
-	otherBatch atomic.Pointer[string]    // the content of a new ping from a batch of another version, or nil
+	health     health
+	backoff    backoff
+	otherBatch atomic.Pointer[string] // the content of a new ping from a batch of another version, or nil
 
 	busy     atomic.Int32 // the number of jobs in progress
 	gradings atomic.Int64 // the number of jobs that this worker graded
@@ -55,7 +56,8 @@ type workerState struct {
 }
 
 // Work grades jobs until ctx ends, or until the worker has had no job for the duration w.Idle. When ctx ends,
-// unfinished jobs go to another worker immediately.
+// unfinished jobs go to another worker immediately. If the worker is idle because it fails its self-test, Work returns
+// the cause.
 func (w *Worker) Work(ctx context.Context) error {
 	q, err := connect(ctx, w.Options)
 	if err != nil {
@@ -67,6 +69,7 @@ func (w *Worker) Work(ctx context.Context) error {
 		w.AckWait = DefaultAckWait
 	}
 	k := &workerState{client: q, w: w, grader: graderID(batch.Version(), w.GoRelease)}
+	k.health.timeLimit = selfTestTimeLimit
 	k.info = workerInfo{ID: nats.NewInbox(), Grader: batch.Version(), Go: w.GoRelease}
 	k.info.Machine, _ = os.Hostname() // the name is only for messages
 	q.onFull = k.reportFailure
@@ -83,13 +86,13 @@ func (w *Worker) Work(ctx context.Context) error {
 		return err
 	}
 
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
+	ctx, k.stop = context.WithCancelCause(ctx)
+	defer k.stop(nil)
 	var wg sync.WaitGroup
 	for range max(1, w.Slots) {
 		wg.Go(func() {
 			if err := k.runSlot(ctx); err != nil {
-				cancel(err)
+				k.stop(err)
 			}
 		})
 	}
@@ -115,21 +118,28 @@ func (k *workerState) answerPing(m *nats.Msg) {
 		k.otherBatch.Store(&needed)
 	}
 
+	if b, err := json.Marshal(k.status()); err == nil {
+		m.Respond(b) // errors are ignored, because the ping repeats
+	}
+}
+
+// status identifies this worker, and tells why it fails its self-test, if it does.
+func (k *workerState) status() workerInfo {
 	info := k.info
-	if cause := k.sickness.Load(); cause != nil {
+	if cause := k.health.sickness.Load(); cause != nil {
 		info.Sick = true
 		info.Problem = *cause
 	}
-	if b, err := json.Marshal(info); err == nil {
-		m.Respond(b) // errors are ignored, because the ping repeats
-	}
+	return info
 }
 
 // reportFailure tells the running batches why this machine could not finish a job. The report only serves the
 // instructor, so it may get lost.
 func (k *workerState) reportFailure(cause error) {
-	info := k.info
-	info.Problem = i18n.Message(cause)
+	info := k.status()
+	if !info.Sick {
+		info.Problem = i18n.Message(cause)
+	}
 	if b, err := json.Marshal(info); err == nil {
 		k.nc.Publish(failSubjects+"."+k.grader, b)
 		k.nc.FlushTimeout(time.Second)
@@ -156,11 +166,13 @@ var errIdle = errors.New("no work for as long as was asked for")
 // fetchTimeout is how long a worker's goroutine waits for a job before checking whether the worker should exit.
 const fetchTimeout = 2 * time.Second
 
+// returnDelay is how long the server holds back a job that a worker has returned. It exceeds fetchTimeout, so that the
+// job doesn't go to a slot of the same worker that was already waiting.
+const returnDelay = fetchTimeout + time.Second
+
 // runSlot grades one job after another. Worker.Slots goroutines run this loop in parallel.
 func (k *workerState) runSlot(ctx context.Context) error {
-	failures := 0
-	for ctx.Err() == nil {
-		k.awaitHealth()
+	for k.awaitTurn(ctx) {
 		m, err := k.nextMessage(ctx)
 		if err != nil {
 			return err
@@ -181,17 +193,14 @@ func (k *workerState) runSlot(ctx context.Context) error {
 		}
 
 		if ok {
-			failures = 0
+			k.backoff.reset()
 			continue
 		}
 
 		// This machine failed. Even if it passes the self-test, it may be too small for the job, so back off and give
 		// other workers a chance to take it.
-		failures++
-		if err := k.checkHealth(ctx); err != nil {
-			return err
-		}
-		sleep(ctx, min(time.Duration(failures)*2*time.Second, time.Minute))
+		k.backoff.extend()
+		k.checkHealth(ctx, time.Now())
 	}
 	return context.Cause(ctx)
 }
@@ -339,7 +348,7 @@ func (k *workerState) handle(ctx context.Context, m jetstream.Msg) (ok bool, err
 	if !settled && tries < MaxTries {
 		// This machine failed, not the submission. Another machine may succeed.
 		k.notify(Event{Kind: Finished, Key: order.Key, Verdict: string(rec.Verdict), Err: textError(rec.Reason)})
-		return false, k.retry(ctx, func(context.Context) error { return m.NakWithDelay(2 * time.Second) })
+		return false, k.retry(ctx, func(context.Context) error { return m.NakWithDelay(returnDelay) })
 	}
 	k.notify(Event{Kind: Finished, Key: order.Key, Verdict: string(rec.Verdict)})
 	return settled, k.finish(ctx, m, order, r)

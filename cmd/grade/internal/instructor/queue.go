@@ -95,15 +95,26 @@ func (c *Commands) queueSender(f *batchFlags, progress *batchProgress) (*queue.S
 
 // erase implements --erase. If sender is not nil, it also erases the student's data from the queue.
 func (c *Commands) erase(ctx context.Context, r *resultsFolder, student string, sender *queue.Sender) error {
-	if sender == nil {
-		return r.store.Erase(student, r.lab, c.askYes)
+	askWith := func(note i18n.Text) func(i18n.Text) bool {
+		return func(warning i18n.Text) bool { return c.askYes(warning.Add(note)) }
 	}
-	return r.store.EraseWithQueue(student, r.lab, c.askYes, func(submissions []string) error {
-		if err := sender.Erase(ctx, submissions); err != nil {
-			c.Note("The results folder is unchanged. Run the same command again when the queue works.\n",
-				"结果文件夹没有改变。队列恢复后，请再运行同一条命令。\n")
+	if sender == nil {
+		return r.store.Erase(student, r.lab, askWith(i18n.New(
+			" If you graded with a queue, the student's code and results stay on its server for 30 days. To erase them too, answer no and add --queue.",
+			"如果评分时用过队列，该学生的代码和结果会在队列的服务器上保留 30 天。要一并抹除，请回答 no，然后加上 --queue。")))
+	}
+
+	ask := askWith(i18n.New(" The student's code and results are also erased from the queue's server.",
+		"该学生的代码和结果也会从队列的服务器上抹除。"))
+	return r.store.EraseEverywhere(student, r.lab, ask, func(submissions []string) error {
+		removed, err := sender.Erase(ctx, submissions)
+		if err != nil {
+			c.Note("The results folder is unchanged. Run the command again when the queue works.\n",
+				"结果文件夹没有改变。队列恢复后，请再运行这条命令。\n")
 			return c.queueError(err)
 		}
+		c.Note("Objects removed from the queue's server (code, jobs and results): %d\n",
+			"已从队列的服务器上删除的对象（代码、任务和结果）：%d\n", removed)
 		return nil
 	})
 }
@@ -121,14 +132,6 @@ func (c *Commands) formatQueueEvent(e queue.Event, patience time.Duration) strin
 		if full, ok := errors.AsType[*queue.Error](e.Err); ok {
 			line = c.Tr("%s Retrying for up to %v", "%s最多重试 %v", c.oneLine(full), patience)
 		}
-	case queue.Failed:
-		line = c.Tr("the worker on %s could not finish a submission: %s",
-			"%s 上的 worker 没能评完一份提交：%s", e.Machine, c.oneLine(e.Err))
-	case queue.Sick:
-		line = c.Tr("the worker on %s takes no submissions until it passes its self-test: %s",
-			"%s 上的 worker 在通过自检之前不再接收提交：%s", e.Machine, c.oneLine(e.Err))
-	case queue.Recovered:
-		line = c.Tr("the worker on %s has passed its self-test", "%s 上的 worker 已通过自检", e.Machine)
 	case queue.Damaged:
 		line = c.Tr("the queue contains unreadable data, which is sent again: %v",
 			"队列里有无法读取的数据，将重新发送：%v", e.Err)
@@ -154,6 +157,10 @@ func (c *Commands) formatQueueEvent(e queue.Event, patience time.Duration) strin
 		if e.Err != nil {
 			line = c.Tr("%.12s: left to another worker: %s", "%.12s：留给别的 worker：%s", e.Key, c.oneLine(e.Err))
 		}
+	default: // a notice about a worker
+		if e.Err != nil {
+			line = c.oneLine(e.Err)
+		}
 	}
 	return cli.Printable(line)
 }
@@ -173,7 +180,7 @@ func (c *Commands) queueError(err error) error {
 	}
 
 	// The message may quote text from another machine.
-	lines := strings.Split(e.Message().In(c.Lang), "\n")
+	lines := strings.Split(i18n.Message(e).In(c.Lang), "\n")
 	for i, line := range lines {
 		lines[i] = cli.Printable(line)
 	}
