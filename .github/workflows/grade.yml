@@ -21,9 +21,9 @@ on:
         type: string
         default: en
       hints:
-        description: How many hints to show. With -1, the course file decides, and without a course file it is 2.
+        description: How many hints to show. This overrides the course file.
         type: number
-        default: -1
+        default: 2
       fail-on-error:
         description: Fail the job if a test fails.
         type: boolean
@@ -63,7 +63,6 @@ jobs:
       - id: settings
         env:
           DIRECTORY: ${{ inputs.directory }}
-          HINTS: ${{ inputs.hints }}
         run: |
           course=
           for file in "submission/$DIRECTORY/grade.toml" submission/grade.toml; do
@@ -72,11 +71,6 @@ jobs:
             fi
           done
           echo "course=$course" >>"$GITHUB_OUTPUT"
-          if [ "$HINTS" != -1 ]; then
-            echo "hints=$HINTS" >>"$GITHUB_OUTPUT"
-          elif [ -z "$course" ]; then
-            echo "hints=2" >>"$GITHUB_OUTPUT"
-          fi
       - id: grade
         uses: ./raftlab/.github/actions/grade
         with:
@@ -85,7 +79,7 @@ jobs:
           seeds: ${{ inputs.seeds }}
           lang: ${{ inputs.lang }}
           course: ${{ steps.settings.outputs.course }}
-          hints: ${{ steps.settings.outputs.hints }}
+          hints: ${{ inputs.hints }}
           fail-on-error: ${{ inputs.fail-on-error }}
           junit: ${{ runner.temp }}/junit.xml
       - if: always()

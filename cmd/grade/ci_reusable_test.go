@@ -8,8 +8,7 @@ import (
 	"testing"
 )
 
-// The reusable workflow checks the repository out into a subfolder, so it must find the course file for the action. It
-// overrides the number of hints in that file only if the caller asks for it.
+// The reusable workflow checks the repository out into a subfolder, so it must find the course file for the action.
 func TestReusableWorkflowFindsTheCourseFile(t *testing.T) {
 	if _, err := exec.LookPath("bash"); err != nil {
 		t.Skip("no bash here")
@@ -19,29 +18,29 @@ func TestReusableWorkflowFindsTheCourseFile(t *testing.T) {
 	for _, step := range lookup(workflow, "jobs", "grade", "steps").([]any) {
 		steps[lookup(step, "id")] = step
 	}
-	for _, input := range []string{"course", "hints"} {
-		if got := lookup(steps["grade"], "with", input); got != "${{ steps.settings.outputs."+input+" }}" {
+	for input, want := range map[string]string{"course": "${{ steps.settings.outputs.course }}", "hints": "${{ inputs.hints }}"} {
+		if got := lookup(steps["grade"], "with", input); got != want {
 			t.Errorf("the action's input %s is %v", input, got)
 		}
 	}
-	if got := lookup(workflow, "on", "workflow_call", "inputs", "hints", "default"); got != -1 {
-		t.Errorf("the default for hints is %v", got)
+	if got := lookup(workflow, "on", "workflow_call", "inputs", "hints", "default"); got != 2 {
+		t.Errorf("the default for hints is %v, but it was released as 2", got)
 	}
 
 	dir := t.TempDir()
 	if err := os.MkdirAll(filepath.Join(dir, "submission", "lab"), 0o777); err != nil {
 		t.Fatal(err)
 	}
-	for _, step := range []struct{ added, hints, want string }{
-		{"lab/raft.go", "-1", "course= hints=2"},
-		{"grade.toml", "-1", "course=submission/grade.toml"},
-		{"lab/grade.toml", "0", "course=submission/lab/grade.toml hints=0"},
+	for _, step := range []struct{ added, want string }{
+		{"lab/raft.go", "course="},
+		{"grade.toml", "course=submission/grade.toml"},
+		{"lab/grade.toml", "course=submission/lab/grade.toml"},
 	} {
 		write(t, filepath.Join(dir, "submission", step.added), "")
 		output := filepath.Join(t.TempDir(), "output")
 		cmd := exec.Command("bash", "-ec", lookup(steps["settings"], "run").(string))
 		cmd.Dir = dir
-		cmd.Env = append(os.Environ(), "DIRECTORY=lab", "HINTS="+step.hints, "GITHUB_OUTPUT="+output)
+		cmd.Env = append(os.Environ(), "DIRECTORY=lab", "GITHUB_OUTPUT="+output)
 		if out, err := cmd.CombinedOutput(); err != nil {
 			t.Fatalf("%v\n%s", err, out)
 		}
