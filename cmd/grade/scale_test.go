@@ -60,7 +60,7 @@ func newScaleFolder(t *testing.T) *scaleFolder {
 		t.Fatal(err)
 	}
 
-	c.run(t, nil, "grade", "batch", "submissions/", "--course", "grade.toml", "--out", "alone")
+	c.run(t, cli.ExitInternal, nil, "grade", "batch", "submissions/", "--course", "grade.toml", "--out", "alone")
 	c.csv = c.takeGrades(t, "alone")
 	if n := strings.Count(c.csv, "nothing to grade"); n != 9 || !strings.Contains(c.csv, "not graded") {
 		t.Fatalf("%d empty submissions, expected 9 and an unclear one:\n%s", n, c.csv)
@@ -68,12 +68,47 @@ func newScaleFolder(t *testing.T) *scaleFolder {
 	return c
 }
 
-// run runs a command in the folder. The command must succeed, or report that a submission is "not graded".
-func (c *scaleFolder) run(t *testing.T, env []string, name string, args ...string) {
+// run runs a command in the folder, and checks its exit code.
+func (c *scaleFolder) run(t *testing.T, want int, env []string, name string, args ...string) {
 	t.Helper()
-	if code, out := c.try(t, env, name, args...); code != cli.ExitPassed && code != cli.ExitInternal {
-		t.Fatalf("%s %q: exit code %d\n%s", name, args, code, out)
+	if code, out := c.try(t, env, name, args...); code != want {
+		t.Fatalf("%s %q: exit code %d, expected %d\n%s", name, args, code, want, out)
 	}
+}
+
+// runShards runs an example's command for each shard, with the environment for a number from 1 to n. Only the shard
+// with the unclear submission may fail.
+func (c *scaleFolder) runShards(t *testing.T, n int, env func(shard int) []string, command ...string) {
+	t.Helper()
+	failed := 0
+	for shard := 1; shard <= n; shard++ {
+		code, out := c.try(t, env(shard), command[0], command[1:]...)
+		if code == cli.ExitInternal && strings.Contains(out, "not graded") {
+			failed++
+		} else if code != cli.ExitPassed {
+			t.Fatalf("shard %d: exit code %d\n%s", shard, code, out)
+		}
+	}
+	if failed != 1 {
+		t.Fatalf("%d shards failed, expected 1", failed)
+	}
+}
+
+// killShard starts a shard in the folder `out`, and kills it when it calls the given subcommand of go.
+func (c *scaleFolder) killShard(t *testing.T, out, subcommand string) {
+	t.Helper()
+	bin := t.TempDir()
+	goCommand, err := exec.LookPath("go")
+	if err != nil {
+		t.Fatal(err)
+	}
+	// Without GOROOT in the answer to "go env", grade uses this script for all commands.
+	script := fmt.Sprintf("#!/bin/sh\n[ $1 = %s ] && kill -KILL $(cat %q) && exit 1\nexec %q env -json GOVERSION\n",
+		subcommand, filepath.Join(bin, "pid"), goCommand)
+	const killed = -1
+	c.run(t, killed, []string{"PATH=" + bin + ":" + os.Getenv("PATH")}, "sh", "-ec",
+		`printf %s "$1" >"$0/go"; chmod +x "$0/go"; echo $$ >"$0/pid"
+		exec grade batch submissions/ --course grade.toml --shard 2/3 --out "$2" --cache "$0/cache"`, bin, script, out)
 }
 
 // try runs a command in the folder, and returns its exit code and output.
@@ -89,8 +124,8 @@ func (c *scaleFolder) try(t *testing.T, env []string, name string, args ...strin
 	return cmd.ProcessState.ExitCode(), string(out)
 }
 
-// checkMerge runs an example's command for the merge twice. With all shards, it must deliver the expected grades.
-// Without one shard, it must deliver the other grades, and fail with a message.
+// checkMerge runs an example's command for the merge. With all shards, it must deliver the expected grades. If one
+// shard is lost or was killed early, it must deliver the other grades, and fail with a message.
 func (c *scaleFolder) checkMerge(t *testing.T, env []string, lostShard string, command ...string) {
 	t.Helper()
 	const lost = "a share was lost"
@@ -101,12 +136,25 @@ func (c *scaleFolder) checkMerge(t *testing.T, env []string, lostShard string, c
 		t.Errorf("grades.csv:\n%s\nexpected\n%s", csv, c.csv)
 	}
 
-	c.takeGrades(t, lostShard)
-	if code, out := c.try(t, env, command[0], command[1:]...); code != 1 || !strings.Contains(out, lost) {
-		t.Errorf("without a shard: exit code %d\n%s", code, out)
-	}
-	if csv := c.takeGrades(t, "results"); !strings.Contains(csv, "nothing to grade") {
-		t.Errorf("without a shard, grades.csv is\n%s", csv)
+	for _, loss := range []struct {
+		killedAt string // "" if the whole folder is lost
+		saved    bool
+	}{{"", false}, {"env", false}, {"build", true}} {
+		if err := os.RemoveAll(filepath.Join(c.dir, lostShard)); err != nil {
+			t.Fatal(err)
+		}
+		if loss.killedAt != "" {
+			c.killShard(t, lostShard, loss.killedAt)
+		}
+		if _, err := os.Stat(filepath.Join(c.dir, lostShard, "batch.json")); (err == nil) != loss.saved {
+			t.Errorf("%+v: batch.json: %v", loss, err)
+		}
+		if code, out := c.try(t, env, command[0], command[1:]...); code != 1 || !strings.Contains(out, lost) {
+			t.Errorf("%+v: exit code %d\n%s", loss, code, out)
+		}
+		if csv := c.takeGrades(t, "results"); !strings.Contains(csv, "nothing to grade") {
+			t.Errorf("%+v: grades.csv is\n%s", loss, csv)
+		}
 	}
 	c.removeShards(t)
 }
@@ -273,12 +321,17 @@ func TestScaleFilesWork(t *testing.T) {
 		jobs := readScaleFile(t, "github-matrix.yml")[0].at("jobs")
 		share := jobs.at("share")
 		shards := share.at("strategy", "matrix", "shard").list()
-		for _, s := range shards {
-			c.run(t, []string{fmt.Sprintf("SHARD=%d", s.number()), fmt.Sprintf("SHARDS=%d", len(shards))},
-				"bash", "-eo", "pipefail", "-c", share.step("grade"))
-		}
+		c.runShards(t, len(shards), func(i int) []string {
+			return []string{fmt.Sprintf("SHARD=%d", shards[i-1].number()), fmt.Sprintf("SHARDS=%d", len(shards))}
+		}, "bash", "-eo", "pipefail", "-c", share.step("grade"))
 		merge := jobs.at("merge")
 		c.checkMerge(t, nil, "shard-2", "bash", "-eo", "pipefail", "-c", merge.step("merge"))
+
+		// A single artifact is extracted without a folder of its own, so each must contain its shard's folder.
+		share.at("steps", 4, "with", "path").expect("shard-*")
+		if merge.at("steps", 3, "with", "merge-multiple").v != true {
+			t.Error("the artifacts are not extracted into one folder")
+		}
 
 		// By default, GitHub skips a job or a step after a failure.
 		merge.at("if").expect("${{ !cancelled() }}")
@@ -291,10 +344,9 @@ func TestScaleFilesWork(t *testing.T) {
 	t.Run("gitlab", func(t *testing.T) {
 		f := readScaleFile(t, "gitlab-matrix.yml")[0]
 		n := f.at("share", "parallel").number()
-		for i := 1; i <= n; i++ {
-			c.run(t, []string{fmt.Sprintf("CI_NODE_INDEX=%d", i), fmt.Sprintf("CI_NODE_TOTAL=%d", n)}, "sh", "-ec",
-				strings.Join(f.at("share", "script").words(), "\n"))
-		}
+		c.runShards(t, n, func(i int) []string {
+			return []string{fmt.Sprintf("CI_NODE_INDEX=%d", i), fmt.Sprintf("CI_NODE_TOTAL=%d", n)}
+		}, "sh", "-ec", strings.Join(f.at("share", "script").words(), "\n"))
 		c.checkMerge(t, nil, "shard-2", "sh", "-ec", strings.Join(f.at("merge", "script").words(), "\n"))
 
 		f.at("merge", "when").expect("always")
@@ -330,7 +382,7 @@ echo '42;cluster'
 		if err := os.WriteFile(filepath.Join(bin, "sbatch"), []byte(sbatch), 0o777); err != nil {
 			t.Fatal(err)
 		}
-		c.run(t, []string{"PATH=" + bin + string(os.PathListSeparator) + os.Getenv("PATH"), "SLURM_JOB_ID="}, "sh",
+		c.run(t, 0, []string{"PATH=" + bin + string(os.PathListSeparator) + os.Getenv("PATH"), "SLURM_JOB_ID="}, "sh",
 			script, "3")
 		c.check(t)
 		c.checkMerge(t, []string{"SLURM_JOB_ID=43"}, "shards/2", "sh", script, "merge")
@@ -342,16 +394,20 @@ echo '42;cluster'
 			box := job.at("spec", "template", "spec", "containers", 0)
 			return append(box.at("command").words(), box.at("args").words()...)
 		}
-		words := container(f[0])
-		for i := range f[0].at("spec", "completions").number() {
-			c.run(t, []string{fmt.Sprintf("JOB_COMPLETION_INDEX=%d", i)}, words[0], words[1:]...)
-		}
+		c.runShards(t, f[0].at("spec", "completions").number(), func(i int) []string {
+			return []string{fmt.Sprintf("JOB_COMPLETION_INDEX=%d", i-1)}
+		}, container(f[0])...)
 		c.checkMerge(t, nil, "shards/2", container(f[1])...)
 
-		// The command that waits for the shares must also end if their Job fails.
-		wait := regexp.MustCompile(`#\t(until .*)`).FindStringSubmatch(repositoryFile(t, "docs/instructors/scale/kubernetes-shards.yaml"))
-		for _, conditions := range []string{"SuccessCriteriaMet Complete", "FailureTarget Failed"} {
-			c.run(t, nil, "sh", "-c", "kubectl() { echo "+conditions+"; }; sleep() { exit 9; }; "+wait[1])
+		// The commands that wait for the two Jobs must also end if a Job fails.
+		waits := regexp.MustCompile(`until kubectl .*`).FindAllString(repositoryFile(t, "docs/instructors/scale/kubernetes-shards.yaml"), -1)
+		if len(waits) != 2 {
+			t.Errorf("expected a command for each Job, found %q", waits)
+		}
+		for _, wait := range waits {
+			for _, conditions := range []string{"SuccessCriteriaMet Complete", "FailureTarget Failed"} {
+				c.run(t, 0, nil, "sh", "-c", "kubectl() { echo "+conditions+"; }; sleep() { exit 9; }; "+wait)
+			}
 		}
 	})
 
@@ -380,7 +436,7 @@ echo '42;cluster'
 				t.Setenv("QUEUE", strings.Replace(nats.URL(), "//", "//grade:s3cret@", 1))
 				box := d.at("spec", "template", "spec", "containers", 0)
 				w := startProcess(t, words(box.at("args"))...)
-				c.run(t, nil, "grade", "batch", "submissions/", "--course", "grade.toml", "--out", "results/",
+				c.run(t, cli.ExitInternal, nil, "grade", "batch", "submissions/", "--course", "grade.toml", "--out", "results/",
 					"--queue", "env:QUEUE")
 				w.cmd.Process.Signal(syscall.SIGTERM)
 				<-w.ended

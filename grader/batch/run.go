@@ -135,15 +135,16 @@ func Run(ctx context.Context, o Options) (*Summary, error) {
 	}
 	b.announceKeptResults()
 
-	if o.Executor == nil && len(todo) > 0 {
-		b.progress(Progress{Stage: "prepare"})
-		if _, err := Prepare(ctx, o.Command, o.GoCache, true); err != nil {
+	// Save the input before the slow steps, so that the folder of a killed shard can be merged. A regrade must take
+	// effect only when it is complete.
+	if o.Regrade == KeepResults && len(todo) > 0 {
+		if err := b.updated.save(); err != nil {
 			return nil, err
 		}
 	}
-	// Save the input before the grading starts, except in a regrade, which must take effect only when it is complete.
-	if o.Regrade == KeepResults && len(todo) > 0 {
-		if err := b.updated.save(); err != nil {
+	if o.Executor == nil && len(todo) > 0 {
+		b.progress(Progress{Stage: "prepare"})
+		if _, err := Prepare(ctx, o.Command, o.GoCache, true); err != nil {
 			return nil, err
 		}
 	}

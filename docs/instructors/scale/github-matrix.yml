@@ -36,7 +36,7 @@ jobs:
         if: always() # so that nothing is graded twice
         with:
           name: shard-${{ matrix.shard }}
-          path: shard-${{ matrix.shard }}
+          path: shard-* # with a wildcard, the artifact includes the folder's name
           overwrite: true
   merge:
     needs: share
@@ -54,9 +54,12 @@ jobs:
         with:
           pattern: shard-*
           path: .
+          merge-multiple: true
       - name: merge
         run: |
-          grade batch merge --out results --course grade.toml shard-*/ || code=$?
+          # A share that died at its start has no batch.json.
+          shares=$(for file in shard-*/batch.json; do dirname "$file"; done)
+          grade batch merge --out results --course grade.toml $shares || code=$?
           case $(grade batch merge --out results --json) in *'"missing":'*)
             echo "The results are incomplete, because a share was lost. Run it again." >&2
             exit 1

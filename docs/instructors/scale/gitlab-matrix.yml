@@ -30,7 +30,9 @@ merge:
   when: always # a share also fails if one of its submissions is "not graded"
   script:
     - |
-      grade batch merge --out results --course grade.toml shard-*/ || code=$?
+      # A share that died at its start has no batch.json.
+      shares=$(for file in shard-*/batch.json; do dirname "$file"; done)
+      grade batch merge --out results --course grade.toml $shares || code=$?
       case $(grade batch merge --out results --json) in *'"missing":'*)
         echo "The results are incomplete, because a share was lost. Run it again." >&2
         exit 1

@@ -5,9 +5,13 @@
 #	kubectl apply -f kubernetes-shards.yaml -l step=share
 #	until kubectl get job/grade-share -o jsonpath='{.status.conditions[*].type}' | grep -qE 'Complete|Failed'; do sleep 30; done
 #	kubectl apply -f kubernetes-shards.yaml -l step=merge
-#	kubectl logs --follow --pod-running-timeout=10m job/grade-merge
+#	until kubectl get job/grade-merge -o jsonpath='{.status.conditions[*].type}' | grep -qE 'Complete|Failed'; do sleep 5; done
+#	kubectl logs job/grade-merge
 #
 # Merge even if the first Job failed. It also fails if one submission is "not graded".
+# To run a lost share again, delete both Jobs and repeat all commands. Nothing is graded twice.
+#
+#	kubectl delete job grade-share grade-merge
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -73,7 +77,9 @@ spec:
           command: ["sh", "-euc"]
           args:
             - |
-              grade batch merge --out results --course grade.toml shards/*/ || code=$?
+              # A share that died at its start has no batch.json.
+              shares=$(for file in shards/*/batch.json; do dirname "$file"; done)
+              grade batch merge --out results --course grade.toml $shares || code=$?
               case $(grade batch merge --out results --json) in *'"missing":'*)
                 echo "The results are incomplete, because a share was lost. Run it again." >&2
                 exit 1

@@ -19,7 +19,9 @@ if [ -z "${SLURM_JOB_ID:-}" ]; then # on the login node
 	# Merge after failed tasks too. A task also fails if one of its submissions is "not graded".
 	sbatch --dependency="afterany:${job%%;*}" --cpus-per-task=1 --output=grade-merge-%j.log "$0" merge
 elif [ "${1:-}" = merge ]; then
-	grade batch merge --out results --course grade.toml shards/*/ || code=$?
+	# A share that died at its start has no batch.json.
+	shares=$(for file in shards/*/batch.json; do dirname "$file"; done)
+	grade batch merge --out results --course grade.toml $shares || code=$?
 	case $(grade batch merge --out results --json) in *'"missing":'*)
 		echo "The results are incomplete, because a share was lost. Run it again." >&2
 		exit 1
