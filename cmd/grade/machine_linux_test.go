@@ -19,6 +19,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader/batch"
 	"github.com/raftlab/raftlab/grader/batch/queue/natstest"
 	"github.com/raftlab/raftlab/internal/tier"
@@ -52,13 +53,20 @@ const (
 type phase string
 
 const (
+	preparing phase = "before the first grading"
 	atStart   phase = "at the start"
 	compiling phase = "while compiling"
 	linking   phase = "while linking"
 	testRuns  phase = "during the tests"
 )
 
-// A disturbance harms a batch. It reports whether it took effect: a short phase can end between two looks at /proc.
+// gates names the gate of testdata/machine/go.sh that keeps a phase from ending before the test has seen it.
+var gates = map[phase]string{preparing: "prepare", atStart: "compile", compiling: "compile", linking: "link", testRuns: "vet"}
+
+// hangsAfter is when a process counts as hanging. It only replaces the timeout of go test, which shows no output.
+const hangsAfter = 8 * time.Minute
+
+// A disturbance harms a batch. It reports whether it took effect.
 type disturbance struct {
 	name string
 	harm func(*trial) bool
@@ -112,17 +120,14 @@ func TestFailingMachineChangesNoGrade(t *testing.T) {
 		for _, d := range mode.all {
 			t.Run(mode.name+"/"+d.name, func(t *testing.T) {
 				t.Parallel()
-				for range 5 {
-					tr := newTrial(t, mode.viaQueue)
-					tookEffect := d.harm(tr)
-					if got := tr.result(); got != want {
-						t.Fatalf("the result is\n%s\nexpected\n%s\n%s", got, want, tr.output())
-					}
-					if tookEffect {
-						return
-					}
+				tr := newTrial(t, mode.viaQueue)
+				if !d.harm(tr) {
+					t.Errorf("the disturbance took no effect\n%s", tr.output())
 				}
-				t.Error("the disturbance never took effect")
+				tr.openGate()
+				if got := tr.result(); got != want {
+					t.Errorf("the result is\n%s\nexpected\n%s\n%s", got, want, tr.output())
+				}
 			})
 		}
 	}
@@ -132,6 +137,7 @@ func TestFailingMachineChangesNoGrade(t *testing.T) {
 // is started again.
 func kill(victim role, when phase, times int) disturbance {
 	return disturbance{fmt.Sprintf("kill the %s %s, %dx", victim, when, times), func(tr *trial) bool {
+		tr.closeGate(when)
 		tr.start()
 		for range times {
 			processes := tr.await(when)
@@ -149,6 +155,7 @@ func kill(victim role, when phase, times int) disturbance {
 			case !sendSignal(processes[victim], syscall.SIGKILL):
 				return false
 			}
+			tr.letPass()
 		}
 		return true
 	}}
@@ -168,9 +175,7 @@ case $TMPDIR in */raftlab-batch-*)
 esac
 exec %q "$@"
 `, n, goCommand)
-		// A file that this process writes can be "busy" when it is executed, because a parallel test may fork while the
-		// file is open. So let a child process write it.
-		tr.must(exec.Command("sh", "-c", `printf %s "$1" >"$0" && chmod +x "$0"`, filepath.Join(bin, "go"), script).Run())
+		tr.writeScript(filepath.Join(bin, "go"), script)
 
 		tr.env = append(tr.env, "PATH="+bin+":"+os.Getenv("PATH"))
 		tr.start()
@@ -203,6 +208,7 @@ func (s shortage) impose(pid int) bool {
 // starve takes a resource away from one running process.
 func starve(victim role, when phase, s shortage) disturbance {
 	return disturbance{fmt.Sprintf("leave the %s %s %s", victim, s.name, when), func(tr *trial) bool {
+		tr.closeGate(when)
 		tr.start()
 		return s.impose(tr.await(when)[victim])
 	}}
@@ -213,8 +219,10 @@ func starve(victim role, when phase, s shortage) disturbance {
 func smallMachine(s shortage) disturbance {
 	return disturbance{"a machine with " + s.name, func(tr *trial) bool {
 		if tr.nats == nil {
+			tr.closeGate(preparing)
 			tr.start()
 			s.impose(tr.batch.cmd.Process.Pid)
+			tr.openGate()
 			<-tr.batch.ended
 			return tr.batch.status != nil
 		}
@@ -227,20 +235,33 @@ func smallMachine(s shortage) disturbance {
 		for !hasEnded(tr.batch) && !hasEnded(small) && !strings.Contains(tr.batch.output(), "could not finish") {
 			time.Sleep(10 * time.Millisecond)
 		}
+		tookEffect := !hasEnded(tr.batch)
 		tr.startWorker()
-		return !hasEnded(tr.batch)
+		return tookEffect
 	}}
 }
 
-// pauseCompiler stops the compiler until the grading's time is up.
+// pauseCompiler holds the compiler until the time is up, which must leave the submission "not graded". The second run
+// has the default limit, so that it needn't be fast.
 func pauseCompiler(tr *trial) bool {
-	write(tr.t, filepath.Join(tr.dir, "grade.toml"), "[limits]\ntime = \"45s\"\n")
+	course := filepath.Join(tr.dir, "grade.toml")
+	write(tr.t, course, "[limits]\ntime = \"15s\"\n")
+	tr.closeGate(compiling)
 	tr.start()
-	return sendSignal(tr.await(compiling)[roleCompile], syscall.SIGSTOP)
+	<-tr.batch.ended
+	if tr.batch.cmd.ProcessState.ExitCode() != cli.ExitInternal || !strings.Contains(tr.batch.output(), "not graded") {
+		tr.t.Errorf("expected no grade: %v\n%s", tr.batch.status, tr.output())
+	}
+
+	tr.openGate()
+	write(tr.t, course, "")
+	tr.startBatch("--regrade=accept")
+	return true
 }
 
 // pauseWorker stops a worker with its children until another worker has done the job.
 func pauseWorker(tr *trial) bool {
+	tr.closeGate(compiling)
 	tr.start()
 	processes := tr.await(compiling)
 	if processes == nil {
@@ -251,6 +272,7 @@ func pauseWorker(tr *trial) bool {
 	for _, pid := range processes {
 		sendSignal(pid, syscall.SIGSTOP)
 	}
+	tr.openGate()
 	tr.startWorker()
 	<-tr.batch.ended
 	for _, pid := range processes {
@@ -284,11 +306,13 @@ type trial struct {
 	nats          *natstest.Server // nil without a queue
 	batch, worker *process         // the newest ones
 	started       []*process
-	lastGrading   int // the process ID of the grading that await returned last
+	lastGrading   int    // the process ID of the grading that await returned last
+	lastFolder    string // the name of that grading's temporary folder
+	gateDir       string // the folder of the files that control testdata/machine/go.sh
 }
 
 func newTrial(t *testing.T, viaQueue bool) *trial {
-	tr := &trial{t: t, dir: t.TempDir(), env: append(os.Environ(), "TMPDIR="+t.TempDir())}
+	tr := &trial{t: t, dir: t.TempDir(), gateDir: t.TempDir(), env: append(os.Environ(), "TMPDIR="+t.TempDir())}
 	if viaQueue {
 		tr.nats = natstest.Start(t)
 	}
@@ -310,6 +334,37 @@ func (tr *trial) must(err error) {
 	}
 }
 
+// writeScript writes an executable file. A file that this process writes can be "busy" when it is executed, because a
+// parallel test may fork while the file is open. So a child process writes it.
+func (tr *trial) writeScript(name, text string) {
+	tr.must(exec.Command("sh", "-c", `printf %s "$1" >"$0" && chmod +x "$0"`, name, text).Run())
+}
+
+// closeGate makes the gradings wait in a phase. It must precede the start of the processes. grade prefers the go
+// command in GOROOT, so the script with the gates gets a GOROOT of its own.
+func (tr *trial) closeGate(when phase) {
+	out, err := exec.Command("go", "env", "GOROOT").Output()
+	tr.must(err)
+	goRoot := strings.TrimSpace(string(out))
+	tr.must(os.Symlink(goRoot, filepath.Join(tr.gateDir, "real")))
+	for _, name := range []string{"src", "pkg", "lib", "VERSION"} {
+		tr.must(os.Symlink(filepath.Join(goRoot, name), filepath.Join(tr.gateDir, name)))
+	}
+
+	bin := filepath.Join(tr.gateDir, "bin")
+	tr.must(os.Mkdir(bin, 0o777))
+	tr.writeScript(filepath.Join(bin, "go"), repositoryFile(tr.t, "cmd/grade/testdata/machine/go.sh"))
+	tr.env = append(tr.env, "PATH="+bin+":"+os.Getenv("PATH"))
+	tr.must(os.Mkdir(filepath.Join(tr.gateDir, "closed"), 0o777))
+	write(tr.t, filepath.Join(tr.gateDir, "closed", gates[when]), "")
+}
+
+// letPass opens the gate only for the grading that await returned last.
+func (tr *trial) letPass() { write(tr.t, filepath.Join(tr.gateDir, "pass-"+tr.lastFolder), "") }
+
+// openGate opens the gate for all gradings.
+func (tr *trial) openGate() { tr.must(os.RemoveAll(filepath.Join(tr.gateDir, "closed"))) }
+
 func (tr *trial) startGrade(args ...string) *process {
 	cmd := exec.Command("grade", args...)
 	if tr.nats != nil {
@@ -318,6 +373,13 @@ func (tr *trial) startGrade(args ...string) *process {
 	cmd.Dir, cmd.Env = tr.dir, tr.env
 	p := startCommand(tr.t, cmd)
 	tr.started = append(tr.started, p)
+
+	// Killing the process ends every wait for it.
+	watchdog := time.AfterFunc(hangsAfter, func() {
+		tr.t.Errorf("%s still runs after %v:\n%s", cmd, hangsAfter, p.output())
+		cmd.Process.Kill()
+	})
+	tr.t.Cleanup(func() { watchdog.Stop() })
 	return p
 }
 
@@ -325,8 +387,9 @@ func (tr *trial) startWorker() {
 	tr.worker = tr.startGrade("batch", "worker", "--workers", "1", "--ack-wait", "3s")
 }
 
-func (tr *trial) startBatch() {
-	tr.batch = tr.startGrade("batch", "class", "--lab", "lab", "--course", "grade.toml", "--out", "out", "--player=false")
+func (tr *trial) startBatch(more ...string) {
+	args := []string{"batch", "class", "--lab", "lab", "--course", "grade.toml", "--out", "out", "--player=false"}
+	tr.batch = tr.startGrade(append(args, more...)...)
 }
 
 // start starts the batch, and a worker if there is a queue.
@@ -374,22 +437,22 @@ func (tr *trial) result() string {
 }
 
 // await waits until a grading that it has not returned before is in the given phase, and returns the IDs of that
-// grading's processes. It returns nil if the batch ends first.
+// grading's processes. It returns nil if the batch ends first. The phase's gate must be closed.
 func (tr *trial) await(when phase) map[role]int {
 	parent := tr.batch
 	if tr.nats != nil {
 		parent = tr.worker
 	}
 
-	linked := false
 	for ; !hasEnded(tr.batch); time.Sleep(5 * time.Millisecond) {
+		_, err := os.Stat(filepath.Join(tr.gateDir, "linked"))
+		linked := err == nil
 		found := make(map[role]int)
 		findProcesses(parent.cmd.Process.Pid, roleBatch, found)
 		if found[roleGrading] == 0 || found[roleGrading] == tr.lastGrading {
 			continue
 		}
 
-		linked = linked || found[roleLink] != 0
 		reached := map[phase]bool{
 			atStart:   true,
 			compiling: found[roleCompile] != 0,
@@ -398,6 +461,9 @@ func (tr *trial) await(when phase) map[role]int {
 		}
 		if reached[when] {
 			tr.lastGrading = found[roleGrading]
+			folder, err := os.Readlink(fmt.Sprintf("/proc/%d/cwd", tr.lastGrading))
+			tr.must(err)
+			tr.lastFolder = filepath.Base(folder)
 			return found
 		}
 	}
@@ -423,10 +489,13 @@ func findProcesses(parent int, parentRole role, found map[role]int) {
 func roleOf(args []string, parent role) role {
 	program := filepath.Base(args[0])
 	serves := slices.Contains(args, "batch-grading")
+	runsTool := func(name string) bool { // a tool that waits at a gate already has its final process ID
+		return slices.Contains(args, "-o") && slices.ContainsFunc(args, func(arg string) bool { return filepath.Base(arg) == name })
+	}
 	switch {
 	case parent == roleBatch && serves:
 		return roleGrading
-	case parent == roleGrading && program == "sh":
+	case parent == roleGrading && program == "sh" && slices.Contains(args, "-c"):
 		return roleShell
 	case parent == roleShell && program == "sh":
 		return roleWatcher
@@ -434,9 +503,9 @@ func roleOf(args []string, parent role) role {
 		return roleGoBuild
 	case parent == roleGoBuild && serves:
 		return roleCache
-	case parent == roleGoBuild && program == "compile" && slices.Contains(args, "-o"):
+	case parent == roleGoBuild && runsTool("compile"):
 		return roleCompile
-	case parent == roleGoBuild && program == "link" && slices.Contains(args, "-o"):
+	case parent == roleGoBuild && runsTool("link"):
 		return roleLink
 	}
 	return ""
