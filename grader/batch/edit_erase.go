@@ -283,6 +283,7 @@ func (e *eraser) removeFromInput(entry *ledger.Entry, index int) {
 		in.Attempts = slices.Insert(in.Attempts, 0, ledger.Attempt{
 			Person: teammate.Ref, Source: a.Source, Submission: a.Submission,
 			Submitted: a.When(), Late: a.Late, Path: erasedMarker,
+			Commit: a.Commit, Commits: a.Commits, // the other members may share the attempt through its commit
 		})
 		// If the teammate was removed from the class, a new attempt under their name would enroll them again. So
 		// repeat the removal.

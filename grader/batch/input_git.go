@@ -111,9 +111,16 @@ func (r *review) checkClones() {
 	r.noteAssumption("unread-commit",
 		i18n.New("A table names a submitted commit that was not found, so other code is graded",
 			"没有找到表格里写的提交（commit），所以评的是别的代码"),
-		i18n.New("Pass the table together with clones that have this commit or tag",
-			"请把表格和含有这个 commit 或标签的克隆一起给出"),
+		i18n.New("Pass the table together with clones that have this commit or tag. If it is in a teammate's clone, add a roster with the columns student and team",
+			"请把表格和含有这个 commit 或标签的克隆一起给出。如果它在队友的克隆里，请再加上含有 student、team 两列的学生名单"),
 		rosterAssumption(roster.UnreadCommit))
+
+	r.noteAssumption("disputed-commit",
+		i18n.New("A team's commit counts for a student whom only some of the tables name for it",
+			"小组的一次提交（commit）计入了某名学生的成绩，但只有部分表格把它记在这名学生名下"),
+		i18n.New(`If the student was not in the team then, list its members under [students.NAME] in the course file: team.ID = ["ada", "bob"], with the attempt's ID`,
+			`如果该学生当时不在小组里，请在课程文件的 [students.NAME] 下列出小组成员：team.ID = ["ada", "bob"]，ID 是这次提交的编号`),
+		countedAttemptsWhere(func(g *Grade, a *roster.Attempt) bool { return a.IsDisputed(g.student) }))
 
 	r.noteAssumption("newer-than-time",
 		i18n.New("The graded code was committed after the deadline, and later than its submission time",

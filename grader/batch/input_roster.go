@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"net/url"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -115,7 +116,7 @@ func studentsInRoster(t *table.Table, dir string) ([]Student, error) {
 		// A row with a commit but no path refers to a repository that the instructor passes separately. Leave the
 		// commit out of the key, so that all of the student's commits are collected in one Student.
 		if s.Path == "" && s.Commit != "" {
-			s.commits = []ledger.Commit{{Name: s.Commit, Submitted: s.stamp()}}
+			s.commits = []ledger.Commit{{Name: s.Commit, Submitted: s.stamp(), Repository: repositoryIn(t.Get(r, "review"))}}
 			key = [3]string{p.Key()}
 		}
 
@@ -141,6 +142,20 @@ func studentsInRoster(t *table.Table, dir string) ([]Student, error) {
 		}
 	}
 	return all, rows.report(t)
+}
+
+// repositoryIn returns the ledger.RepositoryKey for a link such as https://github.com/OWNER/REPOSITORY/commit/HASH, or
+// "" for any other text.
+func repositoryIn(link string) string {
+	u, err := url.Parse(link)
+	if err != nil || u.Host == "" {
+		return ""
+	}
+	parts := strings.Split(strings.Trim(u.Path, "/"), "/")
+	if len(parts) < 2 {
+		return ""
+	}
+	return ledger.RepositoryKey(parts[1])
 }
 
 // mixesZones reports whether the first submission time lacks a time zone and the second has one. The two can't be

@@ -54,6 +54,7 @@ func (s *Store) review(b *GradeBook, uploads *uploader, lab *grader.Lab, past *p
 	r.checkUploads(uploads)
 	r.checkSettings(lab, now)
 	r.checkPeople()
+	r.checkMissingCode()
 	r.checkUnreadable()
 	r.checkMachine()
 	r.checkAttempts()
@@ -69,17 +70,23 @@ func (r *review) confirms(id string) bool {
 	return r.confirmedIDs[id] || slices.Contains(r.folder.course.Confirm, everyone)
 }
 
+// isConfirmed reports whether the instructor accepted a warning, now or earlier. Unlike updateConfirmation, it records
+// nothing.
+func (r *review) isConfirmed(studentID, noteID, subject string) bool {
+	accepted, shown := r.storedStates[studentID].Notes[noteKey(noteID, subject)]
+	return accepted || (shown && r.confirms(studentID))
+}
+
 // updateConfirmation records that the warning noteID applies to a student, and reports whether the instructor accepted
 // it, now or earlier. `subject` names what the warning is about, such as "teams.csv". The flag --confirm accepts only
 // warnings that an earlier command showed, so that none is accepted unseen.
 func (r *review) updateConfirmation(studentID, noteID, subject string) bool {
 	key := noteKey(noteID, subject)
 	state := r.states[studentID]
-	accepted, shown := r.storedStates[studentID].Notes[key]
 	if state.Notes == nil {
 		state.Notes = make(map[string]bool)
 	}
-	state.Notes[key] = accepted || (shown && r.confirms(studentID))
+	state.Notes[key] = r.isConfirmed(studentID, noteID, subject)
 	r.states[studentID] = state
 	return state.Notes[key]
 }

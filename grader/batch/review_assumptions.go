@@ -147,6 +147,25 @@ func (r *review) checkPeople() {
 		}))
 }
 
+// checkMissingCode lists the students who submitted according to a table or a download, but whose code is missing.
+func (r *review) checkMissingCode() {
+	r.noteAssumption("missing-code",
+		i18n.New("A file shows a submission, but its code was not found", "文件里记录了一次提交，但没有找到它的代码"),
+		i18n.New("Pass the download that has the code together with its table. If a teammate submitted it, add a roster with the columns student and team",
+			"请把含有这些代码的下载文件和对应的表格一起给出。如果是队友提交的，请再加上含有 student、team 两列的学生名单"),
+		func(g *Grade) string {
+			s := g.student
+			// Two other notes can be about the same submission, and the instructor needs to confirm only one.
+			covered := s.Assumptions[roster.Outdated] != "" ||
+				r.isConfirmed(g.ID, "stray-time", s.Assumptions[roster.UnmatchedTime])
+			addedToTeam := slices.ContainsFunc(s.Attempts, func(a *roster.Attempt) bool { return a.TeamSet })
+			if covered || addedToTeam || r.folder.setsPoints(g) {
+				return ""
+			}
+			return s.Assumptions[roster.MissingCode]
+		})
+}
+
 // checkUnreadable lists the submissions in which no code could be found.
 func (r *review) checkUnreadable() {
 	f := r.folder

@@ -46,6 +46,9 @@ func TestSources(t *testing.T) {
 	playHistories(t, "testdata/sources.txtar")
 }
 
+// TestCorrections runs scripts in which teams, submissions or uploads change after the first batch.
+func TestCorrections(t *testing.T) { playHistories(t, "testdata/corrections.txtar") }
+
 func playHistories(t *testing.T, file string) {
 	t.Parallel()
 	all, err := txtar.ParseFile(file)
@@ -264,6 +267,7 @@ var abbreviations = strings.NewReplacer(" | ", "\n", "@@", "2026-10-",
 	"LATE", "time_zone = 'UTC'\ndue = 2026-10-10T12:00:00\nlate.per_day = 10",
 	"PARTS", "time_zone = 'UTC'\ndeadlines = {a = 2026-10-01T12:00:00, b = 2026-10-15T12:00:00}\nlate.per_day = 20",
 	"BOOK", "Student,ID,SIS User ID,SIS Login ID,Section,Raft (7)\nPoints Possible,,,,,100",
+	"GROUPSCORES", "username,datetime,submission_tag,review_url", "URL/", "https://example.org/course/",
 	"SCORES", "username,datetime,submission_tag,score",
 	"WORKSHEET", "Identifier,Full name,Email address,Grade,Last modified (submission),Status")
 

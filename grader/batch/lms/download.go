@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"io"
 	"io/fs"
+	"maps"
 	"path"
 	"regexp"
 	"slices"
@@ -196,6 +197,16 @@ func readFolder(fsys fs.FS, dir, name string) (*Download, error) {
 				unnamed = append(unnamed, e.Name())
 			}
 			d.add(fsys, p, e.IsDir(), name, notCanvas)
+		}
+	}
+
+	// A student whose folder is missing from a Gradescope export has still submitted, and gets a submission without
+	// files.
+	if d.Recognised() {
+		for _, folder := range slices.Sorted(maps.Keys(meta)) {
+			if !slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() == folder }) {
+				d.Submissions = append(d.Submissions, meta[folder]...)
+			}
 		}
 	}
 

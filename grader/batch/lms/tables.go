@@ -70,6 +70,7 @@ var ClassList = &table.Kind{
 		{Key: "role", Names: []string{"role", "roles"}},
 		{Key: "path", Names: []string{"path"}},
 		{Key: "commit", Names: []string{"commit", "submission_tag"}},
+		{Key: "review", Names: []string{"review_url"}},
 		{Key: "folder", Names: []string{"folder"}},
 		{Key: "submitted", Names: []string{"submitted", "submission time", "submission_timestamp", "datetime",
 			"submitted_at", "提交时间"}, Times: true},

@@ -46,7 +46,7 @@ func noteColumns(t *table.Table) {
 // standardColumns lists, for each known export format, the columns that the grader ignores without telling the
 // instructor. The first column of each list identifies the format.
 var standardColumns = [][]string{
-	{"submission_tag", "section", "score", "max_score", "submitted_by", "review_url", "late", "override"}, // Classroom 50
+	{"submission_tag", "section", "score", "max_score", "submitted_by", "late", "override"}, // Classroom 50
 	{"github_id", "section"}, // the rosters of Classroom 50 and GitHub Classroom
 	{"student_repository_url", "student_repository_name", "assignment_name", "assignment_url", "starter_code_url",
 		"points_awarded", "points_available"}, // GitHub Classroom

@@ -245,7 +245,13 @@ type Row struct {
 type Commit struct {
 	Name      string `json:"name"`
 	Submitted Stamp  `json:"submitted,omitzero"`
+	// Repository is the RepositoryKey of the repository that has the commit, or "" if the table doesn't name it.
+	Repository string `json:"repository,omitempty"`
 }
+
+// RepositoryKey identifies a repository by its name. It is a hash, because the name contains the login of the
+// repository's founder, which must not remain in the teammates' rows after the founder's data is erased.
+func RepositoryKey(name string) string { return Hash([]byte(strings.ToLower(name)))[:16] }
 
 // Extensions returns all extensions in the row.
 func (r *Row) Extensions() []Stamp {

@@ -47,6 +47,9 @@ const (
 	// UnreadCommit applies if a table names a Git commit that wasn't found. It assumes that the student's other
 	// attempts count instead.
 	UnreadCommit
+	// MissingCode applies if a table or a download shows that a student submitted, but the code wasn't found. It
+	// assumes that nothing was submitted.
+	MissingCode
 )
 
 // assume records an assumption about the student. `about` names the file, group or attempt concerned.
@@ -152,6 +155,25 @@ func (b *builder) markSameNameRosters() {
 				}
 			}
 		}
+	}
+}
+
+// markMissingCode records MissingCode if the student submitted according to some file, but has no attempt. It also
+// does so if a download lists the student without files, and no download since then has their code.
+func (s *Student) markMissingCode() {
+	if reports := slices.Concat(s.commits, s.times); len(s.Attempts) == 0 && len(reports) > 0 {
+		latest := slices.MaxFunc(reports, func(x, y timeReport) int { return x.at.Compare(y.at) })
+		about := filepath.Base(latest.source)
+		if latest.isKnown() {
+			about += ", " + latest.at.Format("2006-01-02 15:04")
+		}
+		s.assume(MissingCode, about)
+	}
+
+	if n := len(s.uploads); n > 0 && !slices.ContainsFunc(s.Attempts, func(a *Attempt) bool {
+		return a.occurrences[len(a.occurrences)-1].entry >= s.uploads[n-1].entry
+	}) {
+		s.assume(MissingCode, filepath.Base(s.uploads[n-1].source))
 	}
 }
 

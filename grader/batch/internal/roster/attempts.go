@@ -32,6 +32,11 @@ type occurrence struct {
 	group         *group     // the submitter's group at that time; nil if there is none or it is ambiguous
 	reported      timeReport // the submission time according to the files of the same command
 	misreadHashes []string   // hashes of wrongly read copies of this submission, which dropMisread removed
+
+	// These fields are nil unless a table names the repository that the code was read from.
+	credits  []credit   // the submitted commits of the repository, according to all tables
+	credited []*Student // the author, and the students who submitted this code according to any table
+	disputed []*Student // the credited students whom another command's table doesn't name for this code
 }
 
 // findCanvasFileID returns the highest Canvas file ID among the files of an attempt, or 0 if there is none. In
@@ -138,6 +143,7 @@ func (b *builder) buildAttempts() {
 		o.author.InLast = o.author.InLast || o.entry == b.lastInput
 	}
 
+	b.creditCommits()
 	b.listCommits()
 	b.dropMisread()
 	versions := b.groupByCode()
@@ -174,6 +180,8 @@ func (b *builder) buildAttempts() {
 
 	for _, s := range b.Students {
 		s.sortAttempts()
+		s.joinRepositoryTeam()
+		s.markMissingCode()
 		b.markUnmatchedTimes(s)
 		s.markUnreadCommits()
 		b.markTeam(s, groups)
@@ -298,6 +306,8 @@ func (b *builder) assignToTeam(a *Attempt) {
 	a.Team = a.team()
 	if a.group != nil && a.group.isTeam {
 		a.TeamName = a.group.name
+	} else if len(a.Team) > 1 && a.hasRepositoryTeam() {
+		a.TeamName = a.ID
 	}
 
 	owners := a.Team

@@ -29,9 +29,15 @@ func (o *occurrence) submitters() []*Student {
 func (o *occurrence) namedCommits() (all []timeReport) {
 	for _, s := range o.submitters() {
 		for _, st := range s.commits {
-			if st.entry == o.entry {
+			if st.entry == o.entry && (st.repository == "" || o.credits == nil) {
 				all = append(all, st)
 			}
+		}
+	}
+	// If the repository is known, its commits count no matter whose rows name them.
+	for _, c := range o.credits {
+		if c.entry == o.entry {
+			all = append(all, c.timeReport)
 		}
 	}
 	slices.SortStableFunc(all, func(x, y timeReport) int { return x.at.Compare(y.at) })

@@ -10,7 +10,7 @@
 //
 //  1. Decide which names refer to the same student (identity.go), and who was removed (removals.go).
 //  2. Collect each student's times and extensions from the tables (tables.go).
-//  3. Decide which groups are teams (teams.go).
+//  3. Decide which groups are teams (teams.go), and who shares a Git repository (repositories.go).
 //  4. Match times to code (times.go, commits.go), and combine repeated code into attempts (attempts.go).
 //  5. Record the conclusions that the files don't prove (assumptions.go).
 //
@@ -23,6 +23,8 @@
 //     family name first or last. If a name fits several students, Roster.Questions reports it and the command stops.
 //   - A file belongs to a team if it has the name of a group, and not that of a student. If several groups fit, the
 //     command stops.
+//   - If a table names the repository of each commit, as Classroom 50's does, a commit counts for all students whose
+//     rows name it, unless a roster file puts the repository's owner into a team.
 //   - An attempt is new if it has different code, a new file ID in Canvas, or a later time. Each commit that a table
 //     names is an attempt with its own time, unless it changes only files such as a README.
 //   - An attempt that Moodle shows as reopened has no time. An upload without Go code replaces no code; package batch
@@ -45,6 +47,7 @@
 //
 //   - A student who is missing from a newer grade book of their section is still in the class.
 //   - A change of teams doesn't apply to earlier attempts.
+//   - If tables disagree about who submitted a commit, it counts for everyone whom one of them names.
 //   - The instructor's teams count, even if Canvas names a file after another group or member.
 //   - A time from a separate command belongs to the only attempt that it fits. This needs no confirmation if a roster
 //     file directly follows a download from Canvas or a single student's file.

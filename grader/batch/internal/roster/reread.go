@@ -11,7 +11,8 @@ import (
 // occurrence represents one reading of a submission.
 
 // dropMisread removes the incorrect reading of a submission if the same submission was also read correctly. Otherwise
-// the student would seem to have submitted twice, and the submission time would go to the incorrect reading.
+// the student would seem to have submitted twice, and the submission time would go to the incorrect reading. It
+// also removes the clones in which nothing was submitted, if their owners submitted elsewhere.
 func (b *builder) dropMisread() {
 	byID := make(map[string][]*occurrence) // the occurrences that may replace others, by submitter ID
 	for _, o := range b.occurrences {
@@ -20,7 +21,7 @@ func (b *builder) dropMisread() {
 		}
 	}
 
-	misread := make(map[*occurrence]bool)
+	misread := b.findAbandonedClones()
 	for _, o := range b.occurrences {
 		if byID[o.ID] == nil {
 			continue

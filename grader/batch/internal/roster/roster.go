@@ -84,6 +84,7 @@ type Student struct {
 	memberships []membership  // the groups that the student has been in, in ledger order
 	times       []timeReport  // the submission times from all spreadsheets, in ledger order
 	commits     []timeReport  // one for each Git commit that a spreadsheet names; its time may be unknown
+	uploads     []timeReport  // one for each download whose metadata lists the student, without a time
 	usedTimes   []time.Time   // submission times already assigned to a submission, or overridden by another file
 	occurrences []*occurrence // each appearance of a submission that is named after this student, not after a team
 }
@@ -106,6 +107,7 @@ type builder struct {
 	contentsByPath map[string][]string    // the latest content hashes, by pathKey (for code, also by submitter)
 	origins        map[string]int         // by File.Contents, the index of the first entry with this code download
 	teamNames      map[string]bool        // the result of findTeamNames
+	teamClones     map[string]bool        // the result of findTeamClones
 }
 
 // A command summarizes the input files that the instructor passed to one command.
@@ -133,6 +135,7 @@ func build(log ledger.Log, o Options) *Roster {
 		knownCode:      make(map[string]bool),
 		contentsByPath: make(map[string][]string),
 		teamNames:      findTeamNames(log),
+		teamClones:     findTeamClones(log),
 	}
 
 	for i, e := range log {
@@ -210,7 +213,7 @@ func (b *builder) readInput(e *ledger.Entry) (named []*mention) {
 		}
 
 		// A submission that is named after a team must not create a student. buildAttempts finds the members later.
-		if !a.MemberCopy && b.teamNames[table.Fold(a.ID)] {
+		if b.isNamedAfterTeam(a) {
 			continue
 		}
 

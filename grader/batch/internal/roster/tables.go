@@ -173,6 +173,7 @@ func (b *builder) applyTable(t *inputTable) {
 		for _, commit := range row.Commits {
 			named := b.newTimeReport(commit.Submitted, t.Source, t.entry)
 			named.commit = commit.Name
+			named.repository = commit.Repository
 			named.entry = t.entry
 			named.fromRoster = true
 			named.stale = !t.fresh
@@ -194,6 +195,9 @@ func (b *builder) applyTable(t *inputTable) {
 			c.latestTime = reported.at
 		}
 
+		if isFromDownload(t.Table, &row) {
+			s.uploads = append(s.uploads, timeReport{source: t.Source, entry: t.entry})
+		}
 		if t.fresh && t.Book != nil {
 			s.draft = row.Draft
 		}
@@ -229,6 +233,13 @@ func (b *builder) applyTable(t *inputTable) {
 			x.InLast = x.Hash() == t.Hash()
 		}
 	}
+}
+
+// isFromDownload reports whether a row stands for a submission in a download, as opposed to a line of a spreadsheet.
+// Such a row exists even if the submission's files are missing.
+func isFromDownload(t *ledger.Table, row *ledger.Row) bool {
+	// Ledger format 1 doesn't mark roster files, but the rows of a roster file have no system other than Canvas.
+	return t.Book == nil && t.Source != "" && row.System != lms.Plain && row.System != lms.Canvas
 }
 
 // listedExtensions returns each student's extended deadlines in a roster file, where a student may have several rows.

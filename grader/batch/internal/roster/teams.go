@@ -215,6 +215,8 @@ func (b *builder) primaryOccurrence(occurrences []*occurrence) *occurrence {
 // named after a group, o.author is nil. If several groups could be meant, o.group and the result are nil too.
 func (o *occurrence) team() []*Student {
 	switch {
+	case o.hasRepositoryTeam():
+		return o.credited
 	case o.author == nil && o.group == nil:
 		return nil
 	case o.author == nil:
@@ -230,6 +232,7 @@ func (o *occurrence) team() []*Student {
 func (b *builder) findTeams(groups map[string][]*group, versions []*codeVersion) (all []*group) {
 	for _, v := range versions {
 		switch o := b.primaryOccurrence(v.occurrences); {
+		case o.group == nil && o.hasRepositoryTeam(): // there is no group to classify
 		case o.author == nil && o.group == nil:
 			b.Questions = append(b.Questions, i18n.Sprintf(
 				"%s is named after a group, but %d groups have that name. Pass it with one roster that lists all members of the group",

@@ -31,6 +31,7 @@ type timeReport struct {
 	earlierSource string       // a file that gave the same Canvas upload an earlier time, or ""
 	number        string       // the LMS user number in the same row, or ""
 	commit        string       // the Git commit that was submitted at this time, or ""
+	repository    string       // the ledger.RepositoryKey of the commit's repository, or ""
 	entry         int          // the index of the ledger entry that contains the source file
 	originEntry   int          // the index of the entry that introduced or corrected this time
 	fromRoster    bool         // the source is a roster file
@@ -123,6 +124,7 @@ func (b *builder) assignTimes() {
 		entry  int
 		author *Student
 		group  *group
+		clone  string // the name of a team's clone, if no roster names that team
 	}
 
 	// Group the submissions by command and submitter. Wrap each in a temporary Attempt, which sortBySubmission needs.
@@ -132,6 +134,9 @@ func (b *builder) assignTimes() {
 		k := key{entry: o.entry, author: o.author}
 		if o.author == nil {
 			k.group = o.group
+		}
+		if o.author == nil && o.group == nil {
+			k.clone = o.ID
 		}
 		if o.Failed || o.team() == nil {
 			continue
