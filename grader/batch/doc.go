@@ -100,6 +100,7 @@
 //	review_canvas.go          compares Canvas's file names with the deadlines and teams
 //	review_lowered.go         lists lowered grades
 //	review_settings.go        lists settings that have no effect
+//	review_tables.go          lists tables that have no effect
 //
 // Writing the output:
 //
@@ -112,6 +113,7 @@
 //	report_lists.go           writes attempts.csv, inputs.csv and unresolved.txt
 //	upload_grades.go          fills in the grade books of Canvas and Moodle
 //	upload_history.go         recognizes grades that were edited in the LMS
+//	upload_unmatched.go       handles students who are in no grade book
 //	upload_feedback.go        packs the feedback for Canvas and Moodle
 //
 // Other files:

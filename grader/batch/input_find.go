@@ -288,7 +288,7 @@ func (c *Class) addTable(name string) error {
 		if len(book.People()) == 0 {
 			return fail(empty)
 		}
-		c.addGradeBook(book, absolutePath(name))
+		c.addGradeBook(book, t, absolutePath(name))
 		return nil
 	}
 
@@ -306,6 +306,7 @@ func (c *Class) addTable(name string) error {
 // addRoster adds the students who were parsed from the roster t. source is the roster's absolute path.
 func (c *Class) addRoster(t *table.Table, all []Student, source string) {
 	list := ledger.Table{Source: source, List: true}
+	list.UnusedColumns, list.UnusedExtensions = lms.UnusedColumns(t)
 	// Choose the column that identifies a student. If the roster has several of these columns, the last in this list
 	// wins.
 	for _, key := range []string{"email", "number", "login", "student"} {
@@ -333,9 +334,10 @@ func (c *Class) addRoster(t *table.Table, all []Student, source string) {
 	c.tables = slices.Insert(c.tables, len(c.tables)-len(c.Books), list)
 }
 
-// addGradeBook adds the students of a grade book.
-func (c *Class) addGradeBook(book *lms.GradeBook, source string) {
+// addGradeBook adds the students of a grade book, which was read from `cells`.
+func (c *Class) addGradeBook(book *lms.GradeBook, cells *table.Table, source string) {
 	t, unknown := bookTable(book)
+	t.UnusedColumns, t.UnusedExtensions = lms.UnusedColumns(cells)
 	t.Source = source
 	c.Books = append(c.Books, book)
 	c.tables = append(c.tables, t)

@@ -84,7 +84,7 @@ func TestTablesNameWhatIsNotUsed(t *testing.T) {
 	)
 	for table, want := range map[string]string{
 		"student,team,submitted,notes\nana,red,-,\nben,red,,-\n,,,\n": "",
-		"student,extension\nana,2026-10-05 23:59":                     `columns not used: "extension". Extensions need a class list with the column "extended until"`,
+		"student,extension\nana,2026-10-05 23:59":                     `columns not used: "extension". Extensions need a roster with the column "extended until"`,
 		"student,extended untill\nana,2026-10-05 23:59":               `unknown column "extended untill". Did you mean "extended until"?`,
 		"student,team,group,\nana,red,A,x":                            `columns not used: "group", #4`,
 		"Autumn\n\nstudent,team\nana,\nstudent,team\nTotal,1":         "lines 1, 5-6: not used, because it looks like a title or a total",

@@ -33,9 +33,33 @@ const wholeClass = ""
 // stores each student's best grade and the warnings that the instructor accepted. `past` is the previous grade book,
 // or nil.
 func (s *Store) review(b *GradeBook, uploads *uploader, lab *grader.Lab, past *pastBook, now time.Time) error {
-	old, err := s.readReviewStates()
+	r, err := s.newReview(b)
 	if err != nil {
 		return err
+	}
+
+	r.checkLoweredGrades(past)
+	r.checkUploads(uploads)
+	r.checkUnmatched(uploads)
+	r.checkSettings(lab, now)
+	r.checkTables()
+	r.checkPeople()
+	r.checkMissingCode()
+	r.checkUnreadable()
+	r.checkMachine()
+	r.checkAttempts()
+	r.checkTimes()
+	r.checkClones()
+	r.checkParts()
+
+	return s.writeReviewStates(r.states)
+}
+
+// newReview starts a review with the stored confirmations, and those of this command.
+func (s *Store) newReview(b *GradeBook) (*review, error) {
+	old, err := s.readReviewStates()
+	if err != nil {
+		return nil, err
 	}
 
 	r := &review{
@@ -49,20 +73,7 @@ func (s *Store) review(b *GradeBook, uploads *uploader, lab *grader.Lab, past *p
 			r.confirmedIDs[student.ID] = true
 		}
 	}
-
-	r.checkLoweredGrades(past)
-	r.checkUploads(uploads)
-	r.checkSettings(lab, now)
-	r.checkPeople()
-	r.checkMissingCode()
-	r.checkUnreadable()
-	r.checkMachine()
-	r.checkAttempts()
-	r.checkTimes()
-	r.checkClones()
-	r.checkParts()
-
-	return s.writeReviewStates(r.states)
+	return r, nil
 }
 
 // confirms reports whether this command's --confirm covers the student with the given ID.
@@ -154,9 +165,9 @@ func (r *review) noteFinding(f coursefile.Finding) {
 	}
 }
 
-func (r *review) addUnresolved(note i18n.Text) {
-	r.Notes = append(r.Notes, note)
-	r.Unresolved = append(r.Unresolved, note)
+func (b *GradeBook) addUnresolved(note i18n.Text) {
+	b.Notes = append(b.Notes, note)
+	b.Unresolved = append(b.Unresolved, note)
 }
 
 // noteGrades adds informational notes, which need no confirmation.

@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -68,6 +69,12 @@ var (
 	pairFilesRemedy = i18n.New(
 		"Pass each download together with its own table, or --withdraw the wrong file",
 		"请把每份下载文件和对应的表格一起给出，或用 --withdraw 撤回给错的文件")
+	renameFilesRemedy = i18n.New(
+		"If they are from different students, --withdraw them, name each file after its student, and pass them again",
+		"如果它们来自不同的学生，请用 --withdraw 撤回，把每个文件改成学生的名称，再给出一次")
+	joinedClassMessage = i18n.New(
+		"The file names join a whole download into one student, because they look like names from Canvas with the same user ID",
+		"这些文件名看起来像 Canvas 的命名，而且用户编号相同，所以整份下载文件都算作同一名学生的")
 	chooseAttemptRemedy = i18n.New(
 		`To choose the attempt that counts, copy its ID from attempts.csv into the course file: attempt = "ID" under [students.NAME], or attempts.election = "ID" for a part such as election`,
 		`要指定计分的提交，请把 attempts.csv 里它的 ID 写进课程文件的 [students.NAME] 下：attempt = "ID"；只针对 election 等单个部分时写 attempts.election = "ID"`)
@@ -85,9 +92,8 @@ func (r *review) checkPeople() {
 	r.noteAssumption("shared-number",
 		i18n.New("Files count for one student, because their names have the same number, which looks like a user ID in Canvas",
 			"文件名里有相同的数字，看起来像 Canvas 的用户编号，所以这些文件算作同一名学生的"),
-		i18n.New("If they are from different students, --withdraw them, name each file after its student, and pass them again",
-			"如果它们来自不同的学生，请用 --withdraw 撤回，把每个文件改成学生的名称，再给出一次"),
-		rosterAssumption(roster.SharedNumber))
+		renameFilesRemedy, rosterAssumption(roster.SharedNumber))
+	r.noteAssumption(joinedClassNote, joinedClassMessage, renameFilesRemedy, rosterAssumption(roster.JoinedClass))
 
 	gone := findDropouts(r.folder.Roster)
 	r.noteAssumption("dropout",
@@ -147,6 +153,15 @@ func (r *review) checkPeople() {
 		}))
 }
 
+const joinedClassNote = "joined-class"
+
+// mayBeWholeClass reports whether the student's files may be those of many students. They then can't be graded as one
+// submission, and asking the student for another one would be the wrong advice.
+func (r *review) mayBeWholeClass(g *Grade) bool {
+	files := g.student.Assumptions[roster.JoinedClass]
+	return files != "" && !r.isConfirmed(g.ID, joinedClassNote, files)
+}
+
 // checkMissingCode lists the students who submitted according to a table or a download, but whose code is missing.
 func (r *review) checkMissingCode() {
 	r.noteAssumption("missing-code",
@@ -171,7 +186,7 @@ func (r *review) checkUnreadable() {
 	f := r.folder
 	var unrecognized []i18n.Text
 	for _, g := range r.Students {
-		if g.Verdict == Ungraded && g.record.Unrecognized {
+		if g.Verdict == Ungraded && g.record.Unrecognized && !r.mayBeWholeClass(g) {
 			unrecognized = append(unrecognized, i18n.Sprintf("%s (%s)", "%s（%s）", formatStudents(g.student), g.Reason))
 		}
 	}
@@ -200,10 +215,10 @@ func (r *review) checkUnreadable() {
 	r.noteAssumption("unreadable-submission",
 		i18n.New("A submission earns no points, because it is unreadable, is too big or has no Go code",
 			"提交无法读取、太大或没有 Go 代码，所以没有得分"),
-		i18n.New("Pack its code as a zip or ask for a new one, name the file after the student, and pass it",
-			"请把其中的代码重新打包成 zip 或让学生重交，以学生的名称命名后给出"),
+		i18n.New("Pack its code as a zip or ask for a new one, name the file after the student, and pass it. With a deadline, also pass a table with its submission time",
+			"请把其中的代码重新打包成 zip 或让学生重交，以学生的名称命名后给出。如果有截止时间，请同时给出写有其提交时间的表格"),
 		attemptsWhere(func(g *Grade, a *roster.Attempt) bool {
-			if f.setsPoints(g) || !slices.Contains(f.candidates(g.student), a) || oneOfSeveral(g, a) {
+			if f.setsPoints(g) || r.mayBeWholeClass(g) || !slices.Contains(f.candidates(g.student), a) || oneOfSeveral(g, a) {
 				return false
 			}
 			_, record := f.entry(g.student, a)
@@ -241,6 +256,11 @@ func (r *review) checkAttempts() {
 			return n > 1 && a == all[n-1] && roster.UnknownOrder(all[n-2], a) && !f.choosesAttempt(g)
 		}))
 
+	r.noteAssumption("inactive-attempt",
+		i18n.New("An export from Gradescope has the first of these attempts as the active submission, but the second is later and counts",
+			"Gradescope 的一份导出文件以前一次提交为有效提交，但后一次更晚，所以计分的是后一次"),
+		chooseAttemptRemedy, f.overruledActiveAttempt)
+
 	r.noteAssumption("draft",
 		i18n.New("Graded, although it is only a draft", "只是草稿，但仍然评了分"),
 		i18n.New("To leave it out, write team.ID = [] under [students.NAME] in the course file, with the attempt's ID",
@@ -259,6 +279,29 @@ func (r *review) checkAttempts() {
 		i18n.New("If a table came with the wrong download, --withdraw the table. Then pass it with its own download",
 			"如果表格配错了下载文件，请用 --withdraw 撤回表格，再和对应的下载文件一起给出"),
 		func(g *Grade) string { return g.student.Redated() })
+}
+
+// overruledActiveAttempt returns a text such as "999a3b1e → 34128557" if the student may have activated the first
+// of these attempts in Gradescope, but the second one is later and counts. It returns "" if the course file decides
+// which attempt counts.
+func (f *folder) overruledActiveAttempt(g *Grade) string {
+	s := g.student
+	if len(s.Active) == 0 || f.course.Attempts == bestAttempt || f.setsPoints(g) {
+		return ""
+	}
+
+	for _, p := range g.lab.Parts {
+		counted := cmp.Or(g.countedFor(p).attempt, g.attempt)
+		if counted == nil || counted.System != lms.Gradescope || f.chosenAttemptForPart(s, p) != nil {
+			continue
+		}
+		for _, active := range s.Active {
+			if i := slices.Index(s.Attempts, active); i >= 0 && i < slices.Index(s.Attempts, counted) {
+				return active.Label + " → " + counted.Label
+			}
+		}
+	}
+	return ""
 }
 
 // checkTimes lists the submission times that are missing or doubtful.

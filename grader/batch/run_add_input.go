@@ -68,7 +68,7 @@ func (b *batchRun) addInput(ctx context.Context) error {
 		switch {
 		case slices.Contains(byName, s) || hasPerson(o.Class.removed, s.Ref):
 			b.entry.Removed = append(b.entry.Removed, s.Refs()...)
-		case s.Restored || slices.Contains(gone, s):
+		case s.Restored || slices.Contains(gone, s) || b.old.changesActive(s):
 			changesFolder = true
 		case !s.Removed && !s.InLast && len(o.Class.Students) > 0:
 			b.keptStudents++
@@ -101,6 +101,14 @@ func (b *batchRun) addInput(ctx context.Context) error {
 		announceNewTeams(b.old, b.updated, b.notify)
 	}
 	return nil
+}
+
+// changesActive reports whether s, who is from another roster, has other active submissions than in this folder. That
+// happens if the instructor goes back to an earlier export from Gradescope.
+func (f *folder) changesActive(s *roster.Student) bool {
+	before := f.StudentOf(&s.Ref)
+	sameLabel := func(x, y *roster.Attempt) bool { return x.Label == y.Label }
+	return before != nil && !slices.EqualFunc(before.Active, s.Active, sameLabel)
 }
 
 func hasPerson(all []ledger.Person, p ledger.Person) bool {

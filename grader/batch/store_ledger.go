@@ -140,13 +140,23 @@ func (s *Store) openGraded(c *Course) (*folder, error) {
 
 // derive computes the state of the results folder from the given log of inputs, which need not be saved yet.
 func (s *Store) derive(log ledger.Log, c *Course) (*folder, error) {
-	f := &folder{Roster: c.buildRoster(log), store: s, course: c, hasCodeCache: make(map[string]bool)}
+	f := &folder{store: s, course: c, hasCodeCache: make(map[string]bool)}
+	err := f.setLog(log)
+
+	options := c.rosterOptions()
+	options.Unusable = f.isUnusable
+	f.Roster = roster.Build(log, options)
 	f.findExceptions()
-	return f, f.setLog(log)
+	return f, err
 }
 
-// buildRoster derives the students, teams and attempts from a ledger, using the course's settings.
+// buildRoster derives the students, teams and attempts from a ledger, using the course's settings. It doesn't know the
+// submissions' contents, so unlike Store.derive, it recognizes no repacked copies.
 func (c *Course) buildRoster(log ledger.Log) *roster.Roster {
+	return roster.Build(log, c.rosterOptions())
+}
+
+func (c *Course) rosterOptions() roster.Options {
 	var same [][2]string
 	for _, name := range slices.Sorted(maps.Keys(c.Students)) {
 		if other := c.Students[name].SameAs; other != "" {
@@ -154,10 +164,10 @@ func (c *Course) buildRoster(log ledger.Log) *roster.Roster {
 		}
 	}
 
-	return roster.Build(log, roster.Options{Groups: c.Groups, Same: same, Time: func(s ledger.Stamp) time.Time {
+	return roster.Options{Groups: c.Groups, Same: same, Time: func(s ledger.Stamp) time.Time {
 		at, _ := c.resolveTime(s)
 		return at
-	}})
+	}}
 }
 
 // setLog replaces the ledger and updates f.recordKeys and f.spec. It does not rebuild the roster, so the new ledger
@@ -274,6 +284,17 @@ func (f *folder) hasCode(submission string) bool {
 
 	f.hasCodeCache[submission] = has
 	return has
+}
+
+// isUnusable reports whether a submission couldn't be opened, has no Go code, or leaves open which code to grade.
+func (f *folder) isUnusable(submission string) bool {
+	if !f.store.hasSubmission(submission) || !f.hasCode(submission) {
+		return true
+	}
+	return f.finalRecord(submission) == nil && slices.ContainsFunc(f.recordKeys[submission], func(key string) bool {
+		r := f.store.Record(key)
+		return r != nil && r.Unrecognized
+	})
 }
 
 func isGoFile(name string) bool {

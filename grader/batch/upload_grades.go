@@ -206,59 +206,6 @@ func sectionsOf(b *lms.GradeBook) map[string]string {
 	return all
 }
 
-// findUnmatched returns the IDs of the students who submitted but are in no exported grade book. It also returns an
-// error if one of them may be listed in a grade book under another name. The row with that name has no submission, so
-// the student would wrongly get 0 points.
-func findUnmatched(r *roster.Roster) (names []string, err error) {
-	found := make(map[*roster.Student]bool)
-	exported := make(map[lms.System]bool)
-	type person struct {
-		*roster.Student
-		system lms.System
-	}
-	var withoutSubmission []person
-	for _, system := range uploadSystems {
-		for _, b := range booksOf(r, system) {
-			exported[system] = true
-			for _, s := range b.students {
-				if s != nil && len(s.Attempts) > 0 {
-					found[s] = true
-				} else if s != nil && !s.Removed {
-					withoutSubmission = append(withoutSubmission, person{s, system})
-				}
-			}
-		}
-	}
-
-	for _, s := range enrolledStudents(r) {
-		// If the instructor exported no grade book from the student's LMS, a new one is created, so the student can't
-		// be missing from it.
-		elsewhere := slices.Contains(uploadSystems, s.System) && !exported[s.System]
-		needsRow := len(exported) > 0 && len(s.Attempts) > 0 && !elsewhere
-		if !needsRow || found[s] {
-			continue
-		}
-		names = append(names, s.ID)
-
-		i := slices.IndexFunc(withoutSubmission, func(p person) bool {
-			numbered := s.Numbers[p.system] != "" && p.Numbers[p.system] != ""
-			sameName := func(name string) bool { return roster.SameName(name, p.Name) }
-			// Different user IDs normally mean different people. But if no submission matches the grade book at all,
-			// the IDs may not be comparable.
-			toldApart := numbered && len(found) > 0
-			return !toldApart || sameName(s.Name) || sameName(s.ID)
-		})
-		if i >= 0 && err == nil {
-			err = i18n.Errorf(
-				"%s submitted, but is not in the grade book of %s. It could be %s, who would get 0. Export the grade book again, "+
-					"or also pass a roster with both names. If the student has left the course: --remove %q",
-				"%s 提交了作业，但不在 %s 的成绩册里。可能就是 %s，而后者会得到 0 分。请重新导出成绩册，或同时给出含有两个名称的学生名单。如果该学生已退课：--remove %q",
-				s.ID, withoutSubmission[i].system, cmp.Or(withoutSubmission[i].Name, withoutSubmission[i].ID), s.ID)
-		}
-	}
-	return names, err
-}
-
 // An uploader builds the CSV files with grades for an LMS. It lives for one call of the function Report.
 type uploader struct {
 	*GradeBook
@@ -275,19 +222,25 @@ type uploader struct {
 	// assumedColumns lists the Canvas assignments that receive the grades, although their names only partly match the
 	// expected name.
 	assumedColumns []string
+
+	unmatched []unmatchedStudent // the students who submitted, but have no row to fill in
+	// mayHaveSubmitted is the set of students without a submission who could be one of the unmatched students.
+	mayHaveSubmitted map[*roster.Student]bool
+	failed           []lms.System // the systems for which an upload file could not be built
 }
 
 // writeUploads writes the upload files for Canvas and Moodle, sets b.Uploads, and deletes outdated upload files. It
 // returns the uploader, so that review.checkUploads can report the problems that were found.
 func (s *Store) writeUploads(b *GradeBook, past *pastBook, v view, now time.Time) (*uploader, error) {
-	histories, err := s.uploadHistories(b.folder, past)
+	r, err := s.newReview(b)
 	if err != nil {
 		return nil, err
 	}
 
 	u := &uploader{
-		GradeBook: b, view: v, now: now, histories: histories,
-		grades: make(map[*roster.Student]*Grade), selected: make(map[*roster.Student]bool),
+		GradeBook: b, view: v, now: now, histories: s.uploadHistories(b.folder, r.storedStates, past),
+		mayHaveSubmitted: make(map[*roster.Student]bool),
+		grades:           make(map[*roster.Student]*Grade), selected: make(map[*roster.Student]bool),
 		edited: make(map[*roster.Student]string), overwritten: make(map[*roster.Student]string),
 	}
 	for _, g := range b.Students {
@@ -302,11 +255,16 @@ func (s *Store) writeUploads(b *GradeBook, past *pastBook, v view, now time.Time
 		}
 	}
 
-	names, matchErr := findUnmatched(b.folder.Roster)
-	if len(names) > 0 && matchErr == nil {
-		b.Notes = append(b.Notes, i18n.Sprintf(
-			"These students submitted, but are not in the grade book: %s",
-			"这些学生提交了作业，但不在成绩册里：%s", joinFirstTen(names)))
+	unmatched, matchErr := findUnmatched(b.folder.Roster)
+	if matchErr == nil {
+		u.unmatched = unmatched
+	}
+	for _, missing := range u.unmatched {
+		for _, row := range missing.possibleRows {
+			if !r.isConfirmed(missing.ID, unmatchedNote, missing.subject()) {
+				u.mayHaveSubmitted[row.Student] = true
+			}
+		}
 	}
 	for _, system := range uploadSystems {
 		u.addUploads(system, matchErr)
@@ -319,14 +277,34 @@ func (s *Store) writeUploads(b *GradeBook, past *pastBook, v view, now time.Time
 		}
 	}
 
+	return u, s.removeOutdatedUploads(u)
+}
+
+// removeOutdatedUploads deletes the upload files that this command didn't write. If a file for an LMS could not be
+// built, the earlier files for that LMS stay, and a warning names them.
+func (s *Store) removeOutdatedUploads(u *uploader) error {
 	entries, err := os.ReadDir(s.dir)
+	var kept []string
 	for _, e := range entries {
-		if isUpload(e.Name()) && !slices.Contains(b.Files, e.Name()) {
+		failed := func(system lms.System) bool { return strings.HasPrefix(e.Name(), uploadStem(system)) }
+		switch {
+		case !isUpload(e.Name()) || slices.Contains(u.Files, e.Name()):
+		case slices.ContainsFunc(u.failed, failed):
+			kept = append(kept, e.Name())
+		default:
 			err = cmp.Or(err, disk.Remove(filepath.Join(s.dir, e.Name())))
 		}
 	}
-	return u, err
+
+	if kept != nil {
+		u.addUnresolved(i18n.Sprintf("An earlier command wrote %s, so its grades may be out of date",
+			"%s 是之前的命令写出的，其中的成绩可能已经过时", strings.Join(kept, ", ")))
+	}
+	return err
 }
+
+// uploadStem returns the start of the names of all upload files for an LMS.
+func uploadStem(system lms.System) string { return "grades-" + strings.ToLower(string(system)) }
 
 var isUpload = regexp.MustCompile(`^grades-(canvas|moodle)(-selected)?(-book\d+)?\.csv$`).MatchString
 
@@ -334,29 +312,13 @@ var isUpload = regexp.MustCompile(`^grades-(canvas|moodle)(-selected)?(-book\d+)
 // name, and would wrongly get 0 points. The instructor then gets a note instead of the files.
 func (u *uploader) addUploads(system lms.System, matchErr error) {
 	c := u.folder.course
-	stem := "grades-" + strings.ToLower(string(system))
+	stem := uploadStem(system)
 	books := booksOf(u.folder.Roster, system)
 	exported := books != nil
 	if !exported {
-		// Create a grade book for the students who submitted through this LMS.
-		var b lmsBook
-		var people []lms.Person
-		for _, g := range u.Students {
-			if g.System == system && g.Number != "" {
-				people = append(people, lms.Person{ID: g.ID, Name: g.Name, Email: g.Email, Number: g.Number})
-			}
-		}
-		if len(people) == 0 {
+		b := u.createBook(system)
+		if b.students == nil {
 			return
-		}
-
-		b.GradeBook = lms.NewGradeBook(system, cmp.Or(c.Assignment, c.Title, u.Lab), people)
-		for _, p := range b.People() {
-			i := slices.IndexFunc(u.Students, func(g *Grade) bool { return g.Number == p.Number && g.System == system })
-			b.students = append(b.students, nil)
-			if i >= 0 {
-				b.students[len(b.students)-1] = u.Students[i].student
-			}
 		}
 		books = []lmsBook{b}
 	}
@@ -367,11 +329,14 @@ func (u *uploader) addUploads(system lms.System, matchErr error) {
 	for _, b := range books {
 		file, err := u.fill(b, unknownGroups)
 		err = cmp.Or(err, matchErr)
+		if err != nil {
+			u.failed = append(u.failed, system)
+		}
 		if err != nil && all == nil {
-			u.Notes = append(u.Notes, i18n.Sprintf("%s was not written: %v", "没有写出 %s：%v", stem+".csv", err))
+			u.addUnresolved(i18n.Sprintf("%s was not written: %v", "没有写出 %s：%v", stem+".csv", err))
 			return
 		} else if err != nil {
-			u.Notes = append(u.Notes, i18n.Sprintf("%s lacks the students of an older grade book, such as %s: %v",
+			u.addUnresolved(i18n.Sprintf("%s lacks the students of an older grade book, such as %s: %v",
 				"%s 缺少较早的成绩册里的学生，例如 %s：%v", stem+".csv", b.students[0].ID, err))
 			continue
 		}
@@ -400,6 +365,29 @@ func (u *uploader) addUploads(system lms.System, matchErr error) {
 	}
 	u.notePoints(all[0], exported)
 	u.Uploads = slices.Concat(u.Uploads, all, selected)
+}
+
+// createBook returns a new grade book with the students who submitted through an LMS. It has no students if the LMS
+// was not used, or if the download contains no user IDs.
+func (u *uploader) createBook(system lms.System) (b lmsBook) {
+	var people []lms.Person
+	byNumber := make(map[string]*roster.Student)
+	for _, g := range u.Students {
+		// The attempt that counts may be an emailed or repacked file, so also look at the others.
+		usedSystem := g.System == system ||
+			slices.ContainsFunc(g.student.Attempts, func(a *roster.Attempt) bool { return a.System == system })
+		if number := g.student.Numbers[system]; usedSystem && number != "" {
+			people = append(people, lms.Person{ID: g.ID, Name: g.Name, Email: g.Email, Number: number})
+			byNumber[number] = cmp.Or(byNumber[number], g.student)
+		}
+	}
+
+	c := u.folder.course
+	b.GradeBook = lms.NewGradeBook(system, cmp.Or(c.Assignment, c.Title, u.Lab), people)
+	for _, p := range b.People() {
+		b.students = append(b.students, byNumber[p.Number])
+	}
+	return b
 }
 
 // addUpload adds `file` to a list of upload files. If a listed file has the same header, the new rows are merged into
@@ -435,14 +423,10 @@ func (u *uploader) fill(b lmsBook, unknownGroups bool) (*Upload, error) {
 		if g == nil || g.Verdict == Ungraded {
 			continue
 		}
-		earned := g.Path != "" || g.hasPersonalPoints() // an empty Path means that nothing was submitted
-		// Upload no zero for a student who may have submitted with a group, or who still has time.
-		if !earned && (unknownGroups || u.now.Before(g.Extension)) {
-			continue
-		}
-		grades[i] = &lms.Grade{Points: lms.Points{Points: g.Final, Max: g.Max}, Submitted: earned,
-			Number: s.Numbers[b.System], Replace: u.selected[s] || u.replaceAll}
-		if b.System == lms.Moodle && g.Path != "" {
+		// Submitted makes the old grade replaceable. The second loop clears it where necessary.
+		grades[i] = &lms.Grade{Points: lms.Points{Points: g.Final, Max: g.Max}, Submitted: true, Number: s.Numbers[b.System]}
+		// The comment of an earlier upload would explain points that the student no longer has.
+		if b.System == lms.Moodle && (g.Path != "" || u.histories[s.ID].hasPoints(b.System)) {
 			grades[i].Comment = string(g.feedbackText(u.view))
 		}
 	}
@@ -454,8 +438,18 @@ func (u *uploader) fill(b lmsBook, unknownGroups bool) (*Upload, error) {
 		return nil, err
 	}
 	for i, change := range out.Changes {
-		if change.Outcome == lms.Kept && !change.Final {
-			grades[i].Replace = u.decideReplacement(b, b.students[i], change)
+		s := b.students[i]
+		differs := change.Outcome == lms.Kept && !change.Final
+		switch {
+		case grades[i] == nil:
+		case u.grades[s].hasWork() || (differs && u.mayReplaceWithZero(b, s, change)):
+			grades[i].Replace = differs && u.decideReplacement(b, s, change)
+		case unknownGroups || u.mayHaveSubmitted[s] || u.now.Before(u.grades[s].Extension):
+			// Upload no zero for a student who may have submitted with a group or under another name, or who still has
+			// time.
+			grades[i] = nil
+		default:
+			grades[i].Submitted = false
 		}
 	}
 
@@ -468,7 +462,7 @@ func (u *uploader) fill(b lmsBook, unknownGroups bool) (*Upload, error) {
 	for i, change := range out.Changes {
 		if change.Outcome != "" {
 			file.Students = append(file.Students, StudentChange{
-				ID: b.students[i].ID, Change: change, Nothing: !grades[i].Submitted,
+				ID: b.students[i].ID, Change: change, Nothing: !u.grades[b.students[i]].hasWork(),
 			})
 		}
 	}
@@ -476,10 +470,32 @@ func (u *uploader) fill(b lmsBook, unknownGroups bool) (*Upload, error) {
 	return file, nil
 }
 
-// decideReplacement reports whether the upload replaces a student's existing grade in the LMS. It is called only for
-// students who are not in Course.ReplaceOnly. If the grade may have been entered by hand, it adds the student to
-// u.edited or u.overwritten.
+// hasWork reports whether the student submitted something, or has points from the course file.
+func (g *Grade) hasWork() bool { return g.Path != "" || g.hasPersonalPoints() }
+
+// mayReplaceWithZero reports whether the upload may replace the grade in the LMS of a student who has no submission.
+// Such a grade was usually entered by hand, for example after an oral exam, so even --replace-grades=all keeps it. The
+// exceptions are a student whom the instructor names, and a grade that an earlier upload file contained, for example
+// because the student was in the wrong team.
+func (u *uploader) mayReplaceWithZero(b lmsBook, s *roster.Student, change lms.Change) bool {
+	h := u.histories[s.ID]
+	if u.selected[s] || h.contains(b.System, change.Old) {
+		return true
+	}
+	if h.hasPoints(b.System) {
+		u.edited[s] = change.Old + " ≠ " + change.New
+	}
+	return false
+}
+
+// decideReplacement reports whether the upload replaces a student's existing grade in the LMS. If the grade may have
+// been entered by hand, and Course.ReplaceOnly doesn't cover the student, it adds the student to u.edited or
+// u.overwritten.
 func (u *uploader) decideReplacement(b lmsBook, s *roster.Student, change lms.Change) bool {
+	if u.selected[s] || u.replaceAll {
+		return true
+	}
+
 	replace := u.folder.course.ReplaceGrades
 	switch from := u.histories[s.ID].provenance(b, change.Old); {
 	case from == editedInLMS:

@@ -1,11 +1,14 @@
 package batch
 
 import (
+	"maps"
 	"math"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
+	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/batch/table"
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -50,10 +53,20 @@ func (h uploadHistory) provenance(b lmsBook, cell string) provenance {
 	switch {
 	case slices.ContainsFunc(all[h.lastBefore(b):], matches):
 		return fromUpload
-	case slices.ContainsFunc(all, filledEarlierExport) && !slices.ContainsFunc(all, matches):
+	case slices.ContainsFunc(all, filledEarlierExport) && !h.contains(b.System, cell):
 		return editedInLMS
 	}
 	return uncertain
+}
+
+// contains reports whether any upload file had the grade that a cell of the grade book shows.
+func (h uploadHistory) contains(system lms.System, cell string) bool {
+	return slices.ContainsFunc(h[system], func(w writtenGrade) bool { return cellEquals(system, cell, w.Points) })
+}
+
+// hasPoints reports whether any upload file had a grade other than 0.
+func (h uploadHistory) hasPoints(system lms.System) bool {
+	return slices.ContainsFunc(h[system], func(w writtenGrade) bool { return w.Points != 0 })
 }
 
 // lastBefore returns the index in h[b.System] of the last grade that predates the exported grade book b, or 0 if there
@@ -107,29 +120,55 @@ func cellEquals(system lms.System, cell string, points float64) bool {
 	return ok && math.Round(value*scale) == math.Round(points*scale)
 }
 
-// uploadHistories maps each student's ID to the grades that were written for upload so far. No history is nil. Older
-// results folders store no histories, so these are then rebuilt with `past`, the previous grade book, which may be
-// nil.
-func (s *Store) uploadHistories(f *folder, past *pastBook) (map[string]uploadHistory, error) {
-	states, err := s.readReviewStates()
-	if err != nil {
-		return nil, err
-	}
-
+// uploadHistories maps each student's ID to the grades that were written for upload so far. No history is nil. The
+// result also has the histories of students who vanished with a withdrawn file, because their grades are still in the
+// LMS. Older results folders store no histories, so these are then rebuilt with `past`, the previous grade book, which
+// may be nil.
+func (s *Store) uploadHistories(f *folder, states map[string]reviewState, past *pastBook) map[string]uploadHistory {
 	all := make(map[string]uploadHistory)
-	stored := false
 	for _, student := range f.Students {
 		all[student.ID] = uploadHistory{}
-		if h := states[student.ID].Uploads; h != nil {
+	}
+
+	stored := false
+	findRenamed := f.renamedStudents()
+	for _, id := range slices.Sorted(maps.Keys(states)) {
+		h := states[id].Uploads
+		if h == nil {
+			continue
+		}
+		stored = true
+
+		if all[id] != nil {
+			all[id] = h
+		} else if student := findRenamed(id); student == nil {
+			all[id] = h
+		} else if len(all[student.ID]) == 0 {
 			all[student.ID] = h
-			stored = true
 		}
 	}
 	if !stored && past != nil && past.uploads != nil {
 		importUploads(all, s.readPastBook("grades.previous.json"))
 		importUploads(all, past)
 	}
-	return all, nil
+	return all
+}
+
+// renamedStudents returns a function that finds the student who had an ID that is no longer in use, or nil. An ID comes
+// from the first file that names the student, so it can change if the instructor withdraws or corrects that file.
+func (f *folder) renamedStudents() func(id string) *roster.Student {
+	everyone := sync.OnceValue(func() *roster.Roster { return f.course.buildRoster(f.log.Everything()) })
+	return func(id string) *roster.Student {
+		// A name that fits several students finds nobody.
+		if former, _ := everyone().Find(id); former != nil {
+			for _, p := range everyone().Persons(former) {
+				if s := f.StudentOf(&p); s != nil {
+					return s
+				}
+			}
+		}
+		return nil
+	}
 }
 
 // checkUploads warns the instructor about the upload files: grades that were edited by hand, and assignment columns
@@ -144,7 +183,7 @@ func (r *review) checkUploads(u *uploader) {
 	}
 
 	edited := func(g *Grade) string { return u.edited[g.student] }
-	if r.folder.course.ReplaceGrades {
+	if r.folder.course.ReplaceGrades || u.replaceAll {
 		r.noteAssumption("edited-in-lms",
 			i18n.New("Edited in the grade book since an upload, so the edited grade stays", "上传之后在成绩册里被改过，所以保留改过的成绩"),
 			i18n.New("To replace it, also add --replace-grades=STUDENTS. To use it here too, set the student's points in the course file",
@@ -159,6 +198,10 @@ func (r *review) checkUploads(u *uploader) {
 			"要保留某个成绩，请在课程文件里设置该学生的 points，或只列出其他学生：--replace-grades=STUDENTS"),
 		func(g *Grade) string { return u.overwritten[g.student] })
 
+	for _, system := range uploadSystems {
+		r.checkOmittedGrades(u, system)
+	}
+
 	for _, column := range u.assumedColumns {
 		if !r.updateConfirmation(wholeClass, "guessed-column", column) {
 			r.addUnresolved(i18n.Sprintf(
@@ -166,4 +209,50 @@ func (r *review) checkUploads(u *uploader) {
 				"成绩会写入作业 %q，但这只是假设。要自己指定，请在课程文件里把 assignment 设为作业的全名", column).Add(confirmHint))
 		}
 	}
+}
+
+// checkOmittedGrades lists two kinds of students for whom the upload files of an LMS have no grade: those who lost their
+// submission after an upload gave them points, and those whose files in the download have no user ID.
+func (r *review) checkOmittedGrades(u *uploader, system lms.System) {
+	if slices.Contains(u.failed, system) {
+		return // another note says that the whole file is missing
+	}
+	uploaded := make(map[string]bool)
+	for _, file := range r.Uploads {
+		for _, s := range file.Students {
+			uploaded[s.ID] = uploaded[s.ID] || file.System == system
+		}
+	}
+
+	students := make(map[string]*roster.Student)
+	for _, s := range r.folder.Students {
+		students[s.ID] = s
+	}
+	var stale []string
+	for _, id := range slices.Sorted(maps.Keys(u.histories)) {
+		written := u.histories[id][system]
+		s := students[id]
+		hasNothing := s == nil || (!s.Removed && len(s.Attempts) == 0 && u.edited[s] == "")
+		if uploaded[id] || !hasNothing || len(written) == 0 || written[len(written)-1].Points == 0 {
+			continue
+		}
+		if text := id + " (" + formatNumber(written[len(written)-1].Points) + ")"; !r.updateConfirmation(id, "stale-upload", text) {
+			stale = append(stale, text)
+		}
+	}
+	if stale != nil {
+		r.addUnresolved(i18n.Sprintf(
+			"An earlier file for %s gave points to students who now have no submission: %s. If you uploaded it, export the grade book, and pass it with --replace-grades",
+			"之前为 %s 写出的文件给了这些学生分数，但他们现在没有提交：%s。如果已经上传，请导出成绩册，加上 --replace-grades 给出",
+			system, strings.Join(stale, ", ")).Add(confirmHint))
+	}
+
+	if len(r.folder.Books) > 0 {
+		return // checkUnmatched lists the students who are in no exported grade book
+	}
+	r.noteAssumption("no-user-id",
+		i18n.Sprintf("No upload file has these grades, because the download from %s has no user IDs for them",
+			"%s 的下载文件里没有这些学生的用户编号，所以上传文件里没有他们的成绩", system),
+		i18n.New("Pass the exported grade book", "请给出导出的成绩册"),
+		countedAttemptsWhere(func(g *Grade, a *roster.Attempt) bool { return a.System == system && !uploaded[g.ID] }))
 }

@@ -17,10 +17,9 @@ import (
 // likeExtension matches a column header that suggests deadline extensions. Normalize the header with table.Fold first.
 var likeExtension = regexp.MustCompile(`exten|due|deadline|延期|截止`)
 
-// noteColumns adds a note that lists the nonempty columns that the grader doesn't read.
-func noteColumns(t *table.Table) {
-	var names []string
-	extensions := false
+// UnusedColumns returns the nonempty columns that the grader doesn't read. Each is a quoted header, or a number such as
+// #4 if there is no header. It also reports whether one of them seems to hold the table's extensions.
+func UnusedColumns(t *table.Table) (names []string, extensions bool) {
 	for col, name := range t.Header {
 		filled := slices.ContainsFunc(t.Rows, func(r table.Row) bool { return table.Fold(r.Cells[col]) != "" })
 		switch {
@@ -32,13 +31,19 @@ func noteColumns(t *table.Table) {
 			extensions = extensions || likeExtension.MatchString(table.Fold(name))
 		}
 	}
+	return names, extensions && t.Column("extension") < 0
+}
+
+// noteColumns adds a note that lists the unused columns.
+func noteColumns(t *table.Table) {
+	names, extensions := UnusedColumns(t)
 	if names == nil {
 		return
 	}
 
 	note := i18n.Sprintf("columns not used: %s", "没有使用的列：%s", strings.Join(names, ", "))
-	if extensions && t.Column("extension") < 0 {
-		note = i18n.Sprintf("%s. Extensions need a class list with the column %q", "%s。延期要写在学生名单的 %q 列里", note, "extended until")
+	if extensions {
+		note = i18n.Sprintf("%s. Extensions need a roster with the column %q", "%s。延期要写在学生名单的 %q 列里", note, "extended until")
 	}
 	t.Notes = append(t.Notes, note)
 }

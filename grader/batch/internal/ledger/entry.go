@@ -182,17 +182,23 @@ type Table struct {
 	UploadOnly bool `json:"uploadOnly,omitempty"`
 	// List means that Source is a roster file, which the instructor can correct by passing an edited version.
 	List bool `json:"list,omitempty"`
+	// UnusedColumns names the columns whose data was ignored. UnusedExtensions means that one of them seems to contain
+	// extensions.
+	UnusedColumns    []string `json:"unusedColumns,omitempty"`
+	UnusedExtensions bool     `json:"unusedExtensions,omitempty"`
 
 	hash string // caches Hash; "" before the first call
 }
 
-// Hash returns a hash of the table's contents, ignoring Source and List. The result is cached, so the table must not
-// change afterwards.
+// Hash returns a hash of the table's contents, ignoring Source, List and the unused columns. The result is cached, so
+// the table must not change afterwards.
 func (t *Table) Hash() string {
 	if t.hash == "" {
 		contents := *t
 		contents.Source = ""
 		contents.List = false
+		contents.UnusedColumns = nil
+		contents.UnusedExtensions = false
 		t.hash = Hash(encode(contents))
 	}
 	return t.hash

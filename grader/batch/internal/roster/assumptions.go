@@ -1,6 +1,7 @@
 package roster
 
 import (
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -50,6 +51,9 @@ const (
 	// MissingCode applies if a table or a download shows that a student submitted, but the code wasn't found. It
 	// assumes that nothing was submitted.
 	MissingCode
+	// JoinedClass applies if a download has several archives whose names seem to come from Canvas, but all have the
+	// same user ID, as hw_3_1041_ana.zip and hw_3_1042_ben.zip do. It assumes that they belong to one student.
+	JoinedClass
 )
 
 // assume records an assumption about the student. `about` names the file, group or attempt concerned.
@@ -212,15 +216,7 @@ func (b *builder) markTeam(s *Student, groups map[string][]*group) {
 // markSharedNumbers records SharedNumber for the students whose files may come from several people. Only a number in
 // the file names connects these files, and no table confirms that it is a Canvas user ID.
 func (b *builder) markSharedNumbers() {
-	users := make(map[string]bool)
-	for _, t := range b.inputTables {
-		for _, row := range t.Rows {
-			if row.System == lms.Canvas {
-				users[row.Number] = true
-			}
-		}
-	}
-
+	users := b.listedCanvasUsers()
 	for _, s := range b.Students {
 		for i, o := range s.occurrences {
 			if o.canvasFileID == 0 || users[o.Number] {
@@ -235,6 +231,50 @@ func (b *builder) markSharedNumbers() {
 					s.assume(SharedNumber, old.FileName()+", "+o.FileName())
 				}
 			}
+		}
+	}
+}
+
+// listedCanvasUsers returns the set of Canvas user IDs in all tables.
+func (b *builder) listedCanvasUsers() map[string]bool {
+	users := make(map[string]bool)
+	for _, t := range b.inputTables {
+		for _, row := range t.Rows {
+			if row.System == lms.Canvas {
+				users[row.Number] = true
+			}
+		}
+	}
+	return users
+}
+
+// markJoinedClasses records JoinedClass for a student who has several archives or folders in one download, if that
+// download has no other Canvas user, and no table confirms the user ID.
+func (b *builder) markJoinedClasses() {
+	listed := b.listedCanvasUsers()
+	users := make(map[string][]string) // the Canvas user IDs in each download
+	for _, o := range b.occurrences {
+		if o.System == lms.Canvas && !slices.Contains(users[o.download], o.Number) {
+			users[o.download] = append(users[o.download], o.Number)
+		}
+	}
+
+	for _, o := range b.occurrences {
+		if o.author == nil || o.canvasFileID == 0 || listed[o.Number] || len(users[o.download]) > 1 {
+			continue
+		}
+		var names []string
+		for _, file := range o.Files {
+			// Single cuts off the extension of any archive, even in a format that can't be opened.
+			if lms.Single(file.Name).ID != file.Name || path.Ext(file.Name) == "" {
+				names = append(names, path.Base(file.Path))
+			}
+		}
+		if len(names) > 2 {
+			names = append(names[:2], "…")
+		}
+		if len(names) > 1 {
+			o.author.assume(JoinedClass, strings.Join(names, ", "))
 		}
 	}
 }

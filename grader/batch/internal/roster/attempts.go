@@ -85,6 +85,7 @@ type Attempt struct {
 	occurrences []*occurrence // all appearances of the code in the input, oldest first
 	firstEntry  int           // the ledger index of the first command whose input contains the attempt
 	submitTime  timeReport    // zero if the time is unknown
+	original    *Attempt      // the unusable upload that this attempt is a repacked copy of, or nil
 }
 
 // When returns the time of the submission, which is zero if it is unknown.
@@ -175,7 +176,9 @@ func (b *builder) buildAttempts() {
 
 	b.setMates(all)
 	for _, s := range b.Students {
+		b.dateRepackedCopies(s)
 		b.matchRemainingTimes(s)
+		b.dateRepackedCopies(s) // the original may have received its time only now
 	}
 
 	for _, s := range b.Students {
@@ -202,6 +205,7 @@ func (s *Student) sortAttempts() {
 	}
 	slices.SortStableFunc(s.Attempts, func(x, y *Attempt) int { return cmp.Or(x.firstEntry-y.firstEntry, own(x)-own(y)) })
 	s.Attempts = sortBySubmission(s.Attempts)
+	s.sortCopiesLast()
 }
 
 // groupByCode groups the submissions in all input files by author and code. It skips those that could not be read.

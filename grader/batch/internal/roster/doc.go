@@ -35,7 +35,7 @@
 //     later. The table's teams apply from that download on.
 //   - A time from the course file overrides a time from a roster file, which overrides a time from the LMS. A
 //     teammate's row can provide the time of the team's code. A time from a table applies to at most one version of a
-//     student's code.
+//     student's code, except that a repacked copy shares the time of an upload that can't be graded (repacked.go).
 //   - A removed student returns if a later file names them. Merging another results folder restores nobody.
 //
 // # Assumptions
@@ -55,6 +55,7 @@
 //   - If a second table gives the same Canvas upload a later time, the later time counts.
 //   - The instructor's times and deadlines count, even if Git's dates or Canvas's LATE mark disagree.
 //   - If the order of two attempts is unknown, the student's own attempt is later than a teammate's.
+//   - The latest submission from Gradescope counts, even if another export has an earlier one as active (active.go).
 //   - An archive that can't be opened is an attempt.
 //   - An extension moves one deadline for one team, and remains valid after the next submission.
 //   - An attempt without a time is on time. This assumption can't be confirmed.

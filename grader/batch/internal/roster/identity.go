@@ -379,6 +379,12 @@ func (r *Roster) Persons(s *Student) (all []ledger.Person) {
 	return all
 }
 
+// ListedApart reports whether a roster file lists two different students in separate rows, which shows that they are
+// two people.
+func ListedApart(x, y *Student) bool {
+	return slices.ContainsFunc(x.lists, func(hash string) bool { return slices.Contains(y.lists, hash) })
+}
+
 // Resembles reports whether a text, such as the name of a file, begins with a person's name.
 func Resembles(text, name string) bool {
 	text = table.Fold(text)

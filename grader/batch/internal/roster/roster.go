@@ -30,6 +30,8 @@ type Options struct {
 	Time   func(ledger.Stamp) time.Time // converts a timestamp, which may lack a time zone, to an absolute time
 	// Same lists pairs of names that refer to one student. Pairs with an unknown name are ignored.
 	Same [][2]string
+	// Unusable reports whether the submission with the given hash has no code that can be graded. It may be nil.
+	Unusable func(submission string) bool
 }
 
 // A Roster lists the students of a class, with their teams and submissions.
@@ -74,6 +76,9 @@ type Student struct {
 	Mates      []*Student  // the members of the current team, always including the student
 	Attempts   []*Attempt  // the oldest first
 	Extensions []Extension // deadline extensions, in the order of the spreadsheets that grant them
+	// Active lists the attempts that may be the student's active submission in Gradescope: at most two, and none for
+	// other systems.
+	Active []*Attempt
 	// Assumptions lists what the grader had to assume about the student. Each value names what the assumption is
 	// about, such as a file, a group or a submission.
 	Assumptions map[Assumption]string
@@ -81,6 +86,7 @@ type Student struct {
 	sharesErasedName bool // the name alone is ambiguous: a student whose data was erased had it too
 	draft            bool // the newest grade book shows the submission as a draft
 
+	lists       []string      // the hashes of the roster files that name the student
 	memberships []membership  // the groups that the student has been in, in ledger order
 	times       []timeReport  // the submission times from all spreadsheets, in ledger order
 	commits     []timeReport  // one for each Git commit that a spreadsheet names; its time may be unknown
@@ -163,10 +169,12 @@ func build(log ledger.Log, o Options) *Roster {
 	b.applyTables()
 	b.buildAttempts()
 
+	b.markActiveAttempts()
 	b.markUnmatchedRows()
 	b.markOtherAssignments()
 	b.markSameNameRosters()
 	b.markSharedNumbers()
+	b.markJoinedClasses()
 	return b.Roster
 }
 

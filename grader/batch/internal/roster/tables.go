@@ -168,6 +168,9 @@ func (b *builder) applyTable(t *inputTable) {
 			continue
 		}
 		s.InLast = s.InLast || t.entry == b.lastInput
+		if t.List {
+			s.lists = append(s.lists, t.Hash())
+		}
 
 		reported := b.newTimeReport(row.Submitted, t.Source, t.entry)
 		for _, commit := range row.Commits {

@@ -1,0 +1,44 @@
+package roster
+
+import (
+	"slices"
+	"time"
+
+	"github.com/raftlab/raftlab/grader/batch/lms"
+)
+
+// This file finds Gradescope's active submissions. A student can activate an earlier submission, and an export has only
+// the active one. An export doesn't say when it was made, so it is unclear which of several exports is the newest: the
+// one that the instructor passed last, or the one with the latest submission of anyone.
+
+// markActiveAttempts sets Student.Active.
+func (b *builder) markActiveAttempts() {
+	latest := make(map[string]time.Time) // the latest submission in each export, by occurrence.download
+	for _, o := range b.occurrences {
+		if o.System == lms.Gradescope && o.Submitted.Time.After(latest[o.download]) {
+			latest[o.download] = o.Submitted.Time
+		}
+	}
+
+	for _, s := range b.Students {
+		var passedLast, newest *occurrence
+		for _, o := range s.occurrences {
+			if o.System != lms.Gradescope {
+				continue
+			}
+			if newest == nil || !latest[o.download].Before(latest[newest.download]) {
+				newest = o
+			}
+			// Of several exports in one command, none was passed later than the others.
+			if passedLast == nil || o.entry > passedLast.entry || o == newest {
+				passedLast = o
+			}
+		}
+
+		for _, a := range s.Attempts {
+			if slices.Contains(a.occurrences, passedLast) || slices.Contains(a.occurrences, newest) {
+				s.Active = append(s.Active, a)
+			}
+		}
+	}
+}
