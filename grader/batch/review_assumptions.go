@@ -153,7 +153,11 @@ func (r *review) checkPeople() {
 		}))
 }
 
-const joinedClassNote = "joined-class"
+// The IDs of the notes that other checks refer to.
+const (
+	joinedClassNote = "joined-class"
+	strayTimeNote   = "stray-time"
+)
 
 // mayBeWholeClass reports whether the student's files may be those of many students. They then can't be graded as one
 // submission, and asking the student for another one would be the wrong advice.
@@ -172,7 +176,7 @@ func (r *review) checkMissingCode() {
 			s := g.student
 			// Two other notes can be about the same submission, and the instructor needs to confirm only one.
 			covered := s.Assumptions[roster.Outdated] != "" ||
-				r.isConfirmed(g.ID, "stray-time", s.Assumptions[roster.UnmatchedTime])
+				r.isConfirmed(g.ID, strayTimeNote, s.Assumptions[roster.UnmatchedTime])
 			addedToTeam := slices.ContainsFunc(s.Attempts, func(a *roster.Attempt) bool { return a.TeamSet })
 			if covered || addedToTeam || r.folder.setsPoints(g) {
 				return ""
@@ -330,7 +334,7 @@ func (r *review) checkTimes() {
 			return a.When().IsZero() && mayBeLate && !f.setsPoints(g)
 		}))
 
-	r.noteAssumption("stray-time",
+	r.noteAssumption(strayTimeNote,
 		i18n.New("A table has a time that matches no attempt, so it is not used", "表格里的时间与任何一次提交都对不上，所以没有使用"),
 		pairFilesRemedy.Add(i18n.New(
 			". If a team is named, it has no code: correct its roster, and pass that again",
