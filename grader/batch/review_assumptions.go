@@ -341,6 +341,19 @@ func (r *review) checkTimes() {
 			"。如果列出了小组，说明它没有代码：请改正它的名单，再给出一次")), rosterAssumption(roster.UnmatchedTime))
 	r.checkSeparateTimes()
 
+	r.noteAssumption("repacked",
+		i18n.New("New code has the time of an earlier upload that couldn't be graded, because the table is unchanged",
+			"表格没有变，所以新代码沿用了之前那次无法评分的上传的提交时间"),
+		i18n.New("If it was submitted later, pass it together with a table that has its time",
+			"如果它是后来才提交的，请把它和写有其提交时间的表格一起给出"),
+		func(g *Grade) string {
+			label, _, _ := strings.Cut(g.student.Assumptions[roster.Repacked], ",")
+			if a := g.student.Attempt(label); a == nil || g.partsOf(a) == nil || a.TimeSource() == courseFileSource {
+				return ""
+			}
+			return g.student.Assumptions[roster.Repacked]
+		})
+
 	r.noteAssumption("late-before-deadline",
 		i18n.New("Marked as late, but the time in the roster is before the deadline", "标记为迟交，但学生名单里的时间早于截止时间"),
 		i18n.New("Correct the time or the deadline, and pass that file again", "请改正提交时间或截止时间，再给出一次该文件"),

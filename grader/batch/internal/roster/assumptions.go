@@ -54,6 +54,9 @@ const (
 	// JoinedClass applies if a download has several archives whose names seem to come from Canvas, but all have the
 	// same user ID, as hw_3_1041_ana.zip and hw_3_1042_ben.zip do. It assumes that they belong to one student.
 	JoinedClass
+	// Repacked applies if a student's file follows an upload that can't be graded, and comes with the same unchanged
+	// table. It assumes that the file is a repacked copy with the upload's time, and not a later submission.
+	Repacked
 )
 
 // assume records an assumption about the student. `about` names the file, group or attempt concerned.

@@ -1,6 +1,7 @@
 package roster
 
 import (
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -30,8 +31,14 @@ func (b *builder) dateRepackedCopies(s *Student) {
 			if repacked.submitTime.isKnown() {
 				dated, undated = repacked, original
 			}
-			if b.shareTime(dated, undated) {
-				repacked.original = original
+			if !b.shareTime(dated, undated) {
+				continue
+			}
+			repacked.original = original
+
+			// The instructor may have forgotten to update the table for a new submission.
+			if st := repacked.submitTime; st.stale && st.source == original.submitTime.source && repacked.System == lms.Plain {
+				s.assume(Repacked, repacked.Label+", "+filepath.Base(st.source))
 			}
 		}
 	}
