@@ -73,6 +73,9 @@ func (s *Store) newReview(b *GradeBook) (*review, error) {
 			r.confirmedIDs[student.ID] = true
 		}
 	}
+	for _, id := range b.folder.confirmedVanished {
+		r.confirmedIDs[id] = true
+	}
 	return r, nil
 }
 

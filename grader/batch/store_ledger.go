@@ -116,6 +116,8 @@ type folder struct {
 	exceptions   map[*roster.Student]*StudentRules // from the course file, without removed students
 	partChoices  map[*roster.Student][]partChoice  // the attempts that the instructor chose for single parts
 	unknownNames []string                          // names in the course file that match no student
+
+	confirmedVanished []string // the IDs after --confirm that only the history of uploads still has
 }
 
 // open computes the state of the results folder from its stored log of inputs.
@@ -147,7 +149,30 @@ func (s *Store) derive(log ledger.Log, c *Course) (*folder, error) {
 	options.Unusable = f.isUnusable
 	f.Roster = roster.Build(log, options)
 	f.findExceptions()
+	f.separateVanished()
 	return f, err
+}
+
+// separateVanished moves the IDs of students who vanished with a withdrawn file from Course.Confirm to
+// f.confirmedVanished. A note can still name such a student, but all other names must be in the roster.
+func (f *folder) separateVanished() {
+	if len(f.course.Confirm) == 0 {
+		return
+	}
+
+	states, _ := f.store.readReviewStates() // newReview reports the error
+	course := *f.course                     // the caller's course must not change
+	course.Confirm = nil
+	for _, name := range f.course.Confirm {
+		if s, _ := f.Find(name); s == nil && name != everyone && states[name].Uploads != nil {
+			f.confirmedVanished = append(f.confirmedVanished, name)
+		} else {
+			course.Confirm = append(course.Confirm, name)
+		}
+	}
+	if f.confirmedVanished != nil {
+		f.course = &course
+	}
 }
 
 // buildRoster derives the students, teams and attempts from a ledger, using the course's settings. It doesn't know the

@@ -234,9 +234,9 @@ func importUploads(histories map[string]uploadHistory, past *pastBook) {
 			}
 			// The instructor already agreed to replace the old grade, so don't treat it as a manual edit.
 			if s.Outcome == lms.Changed {
-				h.add(b, lms.Change{New: s.Old})
+				h.add(b, "", lms.Change{New: s.Old})
 			}
-			h.add(b, s.Change)
+			h.add(b, "", s.Change)
 		}
 	}
 }

@@ -219,6 +219,8 @@ type uploader struct {
 	// These two maps describe the grades that someone may have entered in the LMS by hand. The upload keeps the grades
 	// in `edited` ("85 ≠ 80"), and replaces the grades in `overwritten` ("85 → 80").
 	edited, overwritten map[*roster.Student]string
+	// keptPoints has the points from earlier uploads that stay in the LMS, although the student now has no submission.
+	keptPoints map[bookRow]float64
 	// assumedColumns lists the Canvas assignments that receive the grades, although their names only partly match the
 	// expected name.
 	assumedColumns []string
@@ -239,8 +241,8 @@ func (s *Store) writeUploads(b *GradeBook, past *pastBook, v view, now time.Time
 
 	u := &uploader{
 		GradeBook: b, view: v, now: now, histories: s.uploadHistories(b.folder, r.storedStates, past),
-		mayHaveSubmitted: make(map[*roster.Student]bool),
-		grades:           make(map[*roster.Student]*Grade), selected: make(map[*roster.Student]bool),
+		mayHaveSubmitted: make(map[*roster.Student]bool), keptPoints: make(map[bookRow]float64),
+		grades: make(map[*roster.Student]*Grade), selected: make(map[*roster.Student]bool),
 		edited: make(map[*roster.Student]string), overwritten: make(map[*roster.Student]string),
 	}
 	for _, g := range b.Students {
@@ -439,17 +441,12 @@ func (u *uploader) fill(b lmsBook, unknownGroups bool) (*Upload, error) {
 	}
 	for i, change := range out.Changes {
 		s := b.students[i]
-		differs := change.Outcome == lms.Kept && !change.Final
 		switch {
 		case grades[i] == nil:
-		case u.grades[s].hasWork() || (differs && u.mayReplaceWithZero(b, s, change)):
-			grades[i].Replace = differs && u.decideReplacement(b, s, change)
-		case unknownGroups || u.mayHaveSubmitted[s] || u.now.Before(u.grades[s].Extension):
-			// Upload no zero for a student who may have submitted with a group or under another name, or who still has
-			// time.
-			grades[i] = nil
-		default:
-			grades[i].Submitted = false
+		case !u.grades[s].hasWork():
+			grades[i] = u.decideZero(b, s, grades[i], oldGrade{change, assignmentKey(b.System, out.Assignment, s)}, unknownGroups)
+		case change.Outcome == lms.Kept && !change.Final:
+			grades[i].Replace = u.decideReplacement(b, s, oldGrade{change, assignmentKey(b.System, out.Assignment, s)})
 		}
 	}
 
@@ -473,17 +470,45 @@ func (u *uploader) fill(b lmsBook, unknownGroups bool) (*Upload, error) {
 // hasWork reports whether the student submitted something, or has points from the course file.
 func (g *Grade) hasWork() bool { return g.Path != "" || g.hasPersonalPoints() }
 
+// An oldGrade describes a student's cell in an exported grade book.
+type oldGrade struct {
+	lms.Change
+	assignment string // the result of assignmentKey
+}
+
+// decideZero returns the grade to upload for a student who has no submission: a version of `zero`, or nil. If the LMS
+// keeps points from an earlier upload, it adds them to u.keptPoints.
+func (u *uploader) decideZero(b lmsBook, s *roster.Student, zero *lms.Grade, old oldGrade, unknownGroups bool) *lms.Grade {
+	// The student may have submitted with a group, or under another name.
+	mayHaveSubmitted := unknownGroups || u.mayHaveSubmitted[s]
+	if old.Outcome == lms.Kept && !old.Final && !mayHaveSubmitted && u.mayReplaceWithZero(b, s, old) {
+		zero.Replace = u.decideReplacement(b, s, old)
+		if zero.Replace && !u.selected[s] && u.histories[s.ID].provenance(b, old.assignment, old.Old) != fromUpload {
+			u.overwritten[s] = old.Old + " → " + old.New // even with --replace-grades=all
+		}
+	} else if mayHaveSubmitted || u.now.Before(u.grades[s].Extension) {
+		zero = nil
+	} else {
+		zero.Submitted = false
+	}
+
+	if old.Outcome == lms.Kept && (zero == nil || !zero.Replace) {
+		u.keptPoints[bookRow{s, b.System}] = u.histories[s.ID].pointsInLMS(b, old.Old)
+	}
+	return zero
+}
+
 // mayReplaceWithZero reports whether the upload may replace the grade in the LMS of a student who has no submission.
 // Such a grade was usually entered by hand, for example after an oral exam, so even --replace-grades=all keeps it. The
-// exceptions are a student whom the instructor names, and a grade that an earlier upload file contained, for example
-// because the student was in the wrong team.
-func (u *uploader) mayReplaceWithZero(b lmsBook, s *roster.Student, change lms.Change) bool {
+// exceptions are a student whom the instructor names, and a grade from a recent upload file, for example because the
+// student was in the wrong team.
+func (u *uploader) mayReplaceWithZero(b lmsBook, s *roster.Student, old oldGrade) bool {
 	h := u.histories[s.ID]
-	if u.selected[s] || h.contains(b.System, change.Old) {
+	if u.selected[s] || h.wroteRecently(b, old.assignment, old.Old) {
 		return true
 	}
-	if h.hasPoints(b.System) {
-		u.edited[s] = change.Old + " ≠ " + change.New
+	if h.hasPoints(b.System) && h.pointsInLMS(b, old.Old) == 0 {
+		u.edited[s] = old.Old + " ≠ " + old.New
 	}
 	return false
 }
@@ -491,13 +516,13 @@ func (u *uploader) mayReplaceWithZero(b lmsBook, s *roster.Student, change lms.C
 // decideReplacement reports whether the upload replaces a student's existing grade in the LMS. If the grade may have
 // been entered by hand, and Course.ReplaceOnly doesn't cover the student, it adds the student to u.edited or
 // u.overwritten.
-func (u *uploader) decideReplacement(b lmsBook, s *roster.Student, change lms.Change) bool {
+func (u *uploader) decideReplacement(b lmsBook, s *roster.Student, change oldGrade) bool {
 	if u.selected[s] || u.replaceAll {
 		return true
 	}
 
 	replace := u.folder.course.ReplaceGrades
-	switch from := u.histories[s.ID].provenance(b, change.Old); {
+	switch from := u.histories[s.ID].provenance(b, change.assignment, change.Old); {
 	case from == editedInLMS:
 		u.edited[s] = change.Old + " ≠ " + change.New
 		return false
@@ -514,8 +539,14 @@ func (u *uploader) addToHistories(b lmsBook, file *Upload) (refilled bool) {
 	filled := slices.ContainsFunc(file.Students, func(s StudentChange) bool {
 		return slices.ContainsFunc(u.histories[s.ID][b.System], func(w writtenGrade) bool { return w.Export == b.exportID })
 	})
+	byID := make(map[string]*roster.Student)
+	for _, s := range b.students {
+		if s != nil {
+			byID[s.ID] = s
+		}
+	}
 	for _, s := range file.Students {
-		differs := u.histories[s.ID].add(b, s.Change)
+		differs := u.histories[s.ID].add(b, assignmentKey(b.System, file.Assignment, byID[s.ID]), s.Change)
 		refilled = refilled || (filled && differs)
 	}
 	return refilled

@@ -3,6 +3,7 @@ package batch
 import (
 	"maps"
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -24,6 +25,41 @@ type writtenGrade struct {
 	Points float64 `json:"points"` // scaled to the assignment's maximum in the LMS
 	// Export is a hash of the exported grade book that the upload file was based on, or "" if there was no export.
 	Export string `json:"export,omitempty"`
+	// Assignment is the result of assignmentKey. It is "" in the histories of earlier releases.
+	Assignment string `json:"assignment,omitempty"`
+}
+
+// assignmentKey identifies the assignment that receives a student's grade. In Canvas, it is the column's header. Moodle's
+// header is always the same, but a student has another participant number in each assignment.
+func assignmentKey(system lms.System, column string, s *roster.Student) string {
+	if system == lms.Moodle {
+		return s.Numbers[system]
+	}
+	return column
+}
+
+// numberedColumn matches a header such as "Raft lab (77)", and captures the name and the number.
+var numberedColumn = regexp.MustCompile(`^(.*)[(（](\d+)[)）]$`)
+
+// isFor reports whether the grade is known to have been written for the given assignment. An assignment in Canvas keeps
+// its number when it is renamed, but has none in the upload file that creates it.
+func (w writtenGrade) isFor(assignment string) bool {
+	written := numberedColumn.FindStringSubmatch(w.Assignment)
+	wanted := numberedColumn.FindStringSubmatch(assignment)
+	switch {
+	case w.Assignment == "":
+		return false
+	case written != nil && wanted != nil:
+		return written[2] == wanted[2]
+	case wanted != nil:
+		return table.Fold(w.Assignment) == table.Fold(wanted[1])
+	}
+	return w.Assignment == assignment
+}
+
+// mayBeFor is like isFor, but also accepts a grade whose assignment is unknown.
+func (w writtenGrade) mayBeFor(assignment string) bool {
+	return w.Assignment == "" || w.isFor(assignment)
 }
 
 // An uploadHistory lists the grades that were written for one student, for each LMS, from oldest to newest.
@@ -45,9 +81,9 @@ const (
 
 // provenance determines the likely origin of the student's grade in the exported grade book b. The parameter `cell` is
 // the text of that grade.
-func (h uploadHistory) provenance(b lmsBook, cell string) provenance {
+func (h uploadHistory) provenance(b lmsBook, assignment, cell string) provenance {
 	all := h[b.System]
-	matches := func(w writtenGrade) bool { return cellEquals(b.System, cell, w.Points) }
+	matches := func(w writtenGrade) bool { return w.mayBeFor(assignment) && cellEquals(b.System, cell, w.Points) }
 	filledEarlierExport := func(w writtenGrade) bool { return w.Export != "" && w.Export != b.exportID }
 
 	switch {
@@ -57,6 +93,34 @@ func (h uploadHistory) provenance(b lmsBook, cell string) provenance {
 		return editedInLMS
 	}
 	return uncertain
+}
+
+// wroteRecently reports whether a cell of the export b shows a grade that an upload file had for this very assignment.
+// The file must be based on b or on the export before it. All files from that export count, because nothing shows which
+// of them the instructor uploaded.
+func (h uploadHistory) wroteRecently(b lmsBook, assignment, cell string) bool {
+	all := h[b.System]
+	i := h.lastBefore(b)
+	for i > 0 && all[i-1].Export == all[i].Export {
+		i--
+	}
+	return slices.ContainsFunc(all[i:], func(w writtenGrade) bool {
+		return w.isFor(assignment) && cellEquals(b.System, cell, w.Points)
+	})
+}
+
+// pointsInLMS returns the points from an upload file that the LMS may still have, or 0. `cell` is the student's grade
+// in the export b.
+func (h uploadHistory) pointsInLMS(b lmsBook, cell string) float64 {
+	all := h[b.System]
+	if i := slices.IndexFunc(all, func(w writtenGrade) bool { return cellEquals(b.System, cell, w.Points) }); i >= 0 {
+		return all[i].Points
+	}
+	// An export can't show a grade that was written into it.
+	if n := len(all); n > 0 && all[n-1].Export == b.exportID {
+		return all[n-1].Points
+	}
+	return 0
 }
 
 // contains reports whether any upload file had the grade that a cell of the grade book shows.
@@ -82,9 +146,9 @@ func (h uploadHistory) lastBefore(b lmsBook) int {
 
 // add records a grade in an upload file that is based on the exported grade book b. It reports whether the grade
 // differs from the previous one in the history.
-func (h uploadHistory) add(b lmsBook, change lms.Change) (differs bool) {
+func (h uploadHistory) add(b lmsBook, assignment string, change lms.Change) (differs bool) {
 	all := h[b.System]
-	if i := h.lastBefore(b); i > 0 && cellEquals(b.System, change.Old, all[i].Points) {
+	if i := h.lastBefore(b); i > 0 && all[i].mayBeFor(assignment) && cellEquals(b.System, change.Old, all[i].Points) {
 		// The export contains the grade all[i], so that grade was uploaded. Forget the older grades. If an older value
 		// such as 0 reappears later, someone entered it by hand.
 		all = all[i:]
@@ -93,7 +157,7 @@ func (h uploadHistory) add(b lmsBook, change lms.Change) (differs bool) {
 	points, err := strconv.ParseFloat(change.New, 64)
 	if err == nil && change.Outcome != lms.Kept {
 		differs = len(all) == 0 || all[len(all)-1].Points != points
-		all = slices.Compact(append(all, writtenGrade{points, b.exportID}))
+		all = slices.Compact(append(all, writtenGrade{points, b.exportID, assignment}))
 	}
 	if all != nil {
 		h[b.System] = all
@@ -211,8 +275,8 @@ func (r *review) checkUploads(u *uploader) {
 	}
 }
 
-// checkOmittedGrades lists two kinds of students for whom the upload files of an LMS have no grade: those who lost their
-// submission after an upload gave them points, and those whose files in the download have no user ID.
+// checkOmittedGrades lists two kinds of students for whom the upload files of an LMS have no new grade: those who lost
+// their submission after an upload gave them points, and those whose files in the download have no user ID.
 func (r *review) checkOmittedGrades(u *uploader, system lms.System) {
 	if slices.Contains(u.failed, system) {
 		return // another note says that the whole file is missing
@@ -233,17 +297,20 @@ func (r *review) checkOmittedGrades(u *uploader, system lms.System) {
 		written := u.histories[id][system]
 		s := students[id]
 		hasNothing := s == nil || (!s.Removed && len(s.Attempts) == 0 && u.edited[s] == "")
-		if uploaded[id] || !hasNothing || len(written) == 0 || written[len(written)-1].Points == 0 {
-			continue
+		points := u.keptPoints[bookRow{s, system}]
+		if points == 0 && !uploaded[id] && hasNothing && len(written) > 0 {
+			points = written[len(written)-1].Points
 		}
-		if text := id + " (" + formatNumber(written[len(written)-1].Points) + ")"; !r.updateConfirmation(id, "stale-upload", text) {
+		if text := id + " (" + formatNumber(points) + ")"; points != 0 && !r.updateConfirmation(id, "stale-upload", text) {
 			stale = append(stale, text)
 		}
 	}
 	if stale != nil {
 		r.addUnresolved(i18n.Sprintf(
-			"An earlier file for %s gave points to students who now have no submission: %s. If you uploaded it, export the grade book, and pass it with --replace-grades",
-			"之前为 %s 写出的文件给了这些学生分数，但他们现在没有提交：%s。如果已经上传，请导出成绩册，加上 --replace-grades 给出",
+			"An earlier file for %s gave points to students who now have no submission: %s. If you uploaded it, export the grade book, and pass it with --replace-grades. "+
+				"If the grade stays even then, it may have been entered by hand. To replace it anyway: --replace-grades=STUDENTS",
+			"之前为 %s 写出的文件给了这些学生分数，但他们现在没有提交：%s。如果已经上传，请导出成绩册，加上 --replace-grades 给出。"+
+				"如果成绩仍然保留，它可能是手工录入的。要一并替换：--replace-grades=STUDENTS",
 			system, strings.Join(stale, ", ")).Add(confirmHint))
 	}
 
