@@ -5,12 +5,14 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/intake"
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/internal/roster"
 	"github.com/raftlab/raftlab/grader/batch/lms"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/script"
 )
 
 // This file handles submissions that are Git clones. A student can push after submitting, so the checked-out files may
@@ -122,6 +124,21 @@ func (r *review) checkClones() {
 			`如果该学生当时不在小组里，请在课程文件的 [students.NAME] 下列出小组成员：team.ID = ["ada", "bob"]，ID 是这次提交的编号`),
 		countedAttemptsWhere(func(g *Grade, a *roster.Attempt) bool { return a.IsDisputed(g.student) }))
 
+	r.noteAssumption("other-repository",
+		i18n.New("A student has attempts in several repositories, and this one counts instead of those in another",
+			"学生在多个仓库里都有提交，计分的是这一次，而不是另一个仓库里的"),
+		chooseAttemptRemedy, countedAttemptsWhere(r.displacesRepository))
+
+	r.noteAssumption("late-joiner",
+		i18n.New("A student has the team's earlier submission time, although the student's own rows have a later one",
+			"学生沿用了小组较早的提交时间，但该学生自己的行里的时间更晚"),
+		i18n.New("To deduct points from this student alone, set adjust under [students.NAME] in the course file",
+			"如果只想给这名学生扣分，请在课程文件的 [students.NAME] 下设置 adjust"),
+		countedAttemptsWhere(func(g *Grade, a *roster.Attempt) bool {
+			return r.folder.course.needsTimes() && !g.hasPersonalPoints() &&
+				r.lateDaysDiffer(g, a, a.OwnTime(g.student), func(byTeam, own int) bool { return own > byTeam })
+		}))
+
 	r.noteAssumption("newer-than-time",
 		i18n.New("The graded code was committed after the deadline, and later than its submission time",
 			"评分用的代码是截止之后才 commit 的，而且晚于它的提交时间"),
@@ -138,24 +155,39 @@ func (r *review) checkClones() {
 		}))
 }
 
-// compareLateDays returns a function that lists the submissions for which applies(...) is true. That callback compares
-// two counts of late days: byTable comes from the recorded submission time, and byGit from the commit date. Deadlines
-// can differ between the lab's parts, so it is called for each part whose points come from the submission.
-func (r *review) compareLateDays(applies func(a *roster.Attempt, byTable, byGit int) bool) subjectFunc {
-	c := r.folder.course
-	return countedAttemptsWhere(func(g *Grade, a *roster.Attempt) bool {
-		submitted, _ := c.resolveTime(a.When(), g.deadlines...)
-		if submitted.IsZero() || a.LastChange().IsZero() || a.TimeSource() == courseFileSource {
-			return false
-		}
-
-		for _, p := range g.lab.Parts {
-			due := r.folder.attemptDeadline(g.student, a, p)
-			if g.countedFor(p).attempt == a &&
-				applies(a, c.latePolicy().Days(due, submitted), c.latePolicy().Days(due, a.LastChange())) {
-				return true
-			}
-		}
+// displacesRepository reports whether the student also has attempts in another repository than that of the counted
+// attempt a, of which none counts. It returns false if the course file decides.
+func (r *review) displacesRepository(g *Grade, a *roster.Attempt) bool {
+	if r.folder.choosesAttempt(g) || r.folder.setsPoints(g) {
 		return false
+	}
+	all := g.student.Attempts
+	return slices.ContainsFunc(all, func(other *roster.Attempt) bool {
+		countsForIt := func(x *roster.Attempt) bool { return g.partsOf(x) != nil && !roster.InOtherRepositories(x, other) }
+		return roster.InOtherRepositories(a, other) && !slices.ContainsFunc(all, countsForIt)
+	})
+}
+
+// compareLateDays returns a function that lists the submissions for which applies(...) is true. That callback compares
+// two counts of late days: byTable comes from the recorded submission time, and byGit from the commit date.
+func (r *review) compareLateDays(applies func(a *roster.Attempt, byTable, byGit int) bool) subjectFunc {
+	return countedAttemptsWhere(func(g *Grade, a *roster.Attempt) bool {
+		return r.lateDaysDiffer(g, a, a.LastChange(), func(byTable, byGit int) bool { return applies(a, byTable, byGit) })
+	})
+}
+
+// lateDaysDiffer passes the late days of an attempt's submission time and those of another time to a comparison.
+// Deadlines can differ between the lab's parts, so it tries each part whose points come from the attempt. It returns
+// false if a time is unknown, or if the course file sets the submission time.
+func (r *review) lateDaysDiffer(g *Grade, a *roster.Attempt, other time.Time, differ func(days, otherDays int) bool) bool {
+	c := r.folder.course
+	submitted, _ := c.resolveTime(a.When(), g.deadlines...)
+	if submitted.IsZero() || other.IsZero() || a.TimeSource() == courseFileSource {
+		return false
+	}
+
+	return slices.ContainsFunc(g.lab.Parts, func(p *script.Part) bool {
+		due := r.folder.attemptDeadline(g.student, a, p)
+		return g.countedFor(p).attempt == a && differ(c.latePolicy().Days(due, submitted), c.latePolicy().Days(due, other))
 	})
 }

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/url"
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -116,7 +117,12 @@ func studentsInRoster(t *table.Table, dir string) ([]Student, error) {
 		// A row with a commit but no path refers to a repository that the instructor passes separately. Leave the
 		// commit out of the key, so that all of the student's commits are collected in one Student.
 		if s.Path == "" && s.Commit != "" {
-			s.commits = []ledger.Commit{{Name: s.Commit, Submitted: s.stamp(), Repository: repositoryIn(t.Get(r, "review"))}}
+			commit := ledger.Commit{Name: s.Commit, Submitted: s.stamp()}
+			if address := repositoryIn(t.Get(r, "review")); address != "" {
+				commit.Repository = ledger.RepositoryKey(address)
+				commit.Clone = ledger.RepositoryKey(path.Base(address))
+			}
+			s.commits = []ledger.Commit{commit}
 			key = [3]string{p.Key()}
 		}
 
@@ -144,18 +150,21 @@ func studentsInRoster(t *table.Table, dir string) ([]Student, error) {
 	return all, rows.report(t)
 }
 
-// repositoryIn returns the ledger.RepositoryKey for a link such as https://github.com/OWNER/REPOSITORY/commit/HASH, or
-// "" for any other text.
+// repositoryPage matches the path of a page in a repository on GitHub or GitLab, and captures the repository's path.
+var repositoryPage = regexp.MustCompile(`^((?:/[^/]+){2,}?)/(?:-|commits?|compare|pull|releases|tree)/`)
+
+// repositoryIn returns "HOST/OWNER/REPOSITORY" for a link such as https://HOST/OWNER/REPOSITORY/commit/HASH. It returns
+// "" for any other text, because unrelated students can share the start of other links.
 func repositoryIn(link string) string {
 	u, err := url.Parse(link)
 	if err != nil || u.Host == "" {
 		return ""
 	}
-	parts := strings.Split(strings.Trim(u.Path, "/"), "/")
-	if len(parts) < 2 {
+	match := repositoryPage.FindStringSubmatch(u.Path)
+	if match == nil {
 		return ""
 	}
-	return ledger.RepositoryKey(parts[1])
+	return u.Host + match[1]
 }
 
 // mixesZones reports whether the first submission time lacks a time zone and the second has one. The two can't be

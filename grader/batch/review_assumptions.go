@@ -2,6 +2,7 @@ package batch
 
 import (
 	"cmp"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -342,16 +343,18 @@ func (r *review) checkTimes() {
 	r.checkSeparateTimes()
 
 	r.noteAssumption("repacked",
-		i18n.New("New code has the time of an earlier upload that couldn't be graded, because the table is unchanged",
-			"表格没有变，所以新代码沿用了之前那次无法评分的上传的提交时间"),
+		i18n.New("New code has the time of an earlier upload that couldn't be graded, because the student's row is unchanged",
+			"表格里该学生的那一行没有变，所以新代码沿用了之前那次无法评分的上传的提交时间"),
 		i18n.New("If it was submitted later, pass it together with a table that has its time",
 			"如果它是后来才提交的，请把它和写有其提交时间的表格一起给出"),
 		func(g *Grade) string {
-			label, _, _ := strings.Cut(g.student.Assumptions[roster.Repacked], ",")
-			if a := g.student.Attempt(label); a == nil || g.partsOf(a) == nil || a.TimeSource() == courseFileSource {
-				return ""
+			var copies []string
+			for _, a := range g.student.Attempts {
+				if a.Repacked && g.partsOf(a) != nil {
+					copies = append(copies, a.Label+", "+filepath.Base(a.TimeSource()))
+				}
 			}
-			return g.student.Assumptions[roster.Repacked]
+			return strings.Join(copies, "; ")
 		})
 
 	r.noteAssumption("late-before-deadline",

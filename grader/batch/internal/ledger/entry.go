@@ -251,11 +251,13 @@ type Row struct {
 type Commit struct {
 	Name      string `json:"name"`
 	Submitted Stamp  `json:"submitted,omitzero"`
-	// Repository is the RepositoryKey of the repository that has the commit, or "" if the table doesn't name it.
+	// Repository is the RepositoryKey of the host and path of the commit's repository, or "" if the table doesn't name
+	// it. Clone is the RepositoryKey of the path's last element, after which a clone is normally named.
 	Repository string `json:"repository,omitempty"`
+	Clone      string `json:"clone,omitempty"`
 }
 
-// RepositoryKey identifies a repository by its name. It is a hash, because the name contains the login of the
+// RepositoryKey stands for a repository's address or name. It is a hash, because these contain the login of the
 // repository's founder, which must not remain in the teammates' rows after the founder's data is erased.
 func RepositoryKey(name string) string { return Hash([]byte(strings.ToLower(name)))[:16] }
 

@@ -2,6 +2,7 @@ package roster
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/lms"
@@ -21,7 +22,8 @@ func (b *builder) markActiveAttempts() {
 	}
 
 	for _, s := range b.Students {
-		var passedLast, newest *occurrence
+		var newest *occurrence
+		lastEntry := 0
 		for _, o := range s.occurrences {
 			if o.System != lms.Gradescope {
 				continue
@@ -29,16 +31,18 @@ func (b *builder) markActiveAttempts() {
 			if newest == nil || !latest[o.download].Before(latest[newest.download]) {
 				newest = o
 			}
-			// Of several exports in one command, none was passed later than the others.
-			if passedLast == nil || o.entry > passedLast.entry || o == newest {
-				passedLast = o
-			}
+			lastEntry = max(lastEntry, o.entry)
 		}
 
+		// Of several exports in one command, each may be the newest.
+		mayBeActive := func(o *occurrence) bool {
+			return o == newest || (o.System == lms.Gradescope && o.author == s && o.entry == lastEntry)
+		}
 		for _, a := range s.Attempts {
-			if slices.Contains(a.occurrences, passedLast) || slices.Contains(a.occurrences, newest) {
+			if slices.ContainsFunc(a.occurrences, mayBeActive) {
 				s.Active = append(s.Active, a)
 			}
 		}
+		slices.SortFunc(s.Active, func(x, y *Attempt) int { return strings.Compare(x.Label, y.Label) })
 	}
 }

@@ -54,9 +54,6 @@ const (
 	// JoinedClass applies if a download has several archives whose names seem to come from Canvas, but all have the
 	// same user ID, as hw_3_1041_ana.zip and hw_3_1042_ben.zip do. It assumes that they belong to one student.
 	JoinedClass
-	// Repacked applies if a student's file follows an upload that can't be graded, and comes with the same unchanged
-	// table. It assumes that the file is a repacked copy with the upload's time, and not a later submission.
-	Repacked
 )
 
 // assume records an assumption about the student. `about` names the file, group or attempt concerned.
@@ -93,6 +90,11 @@ func (b *builder) markUnmatchedRows() {
 		}
 	}
 
+	hasFiles := make(map[*Student]bool) // a submission is named after the student, even if dropMisread removed it
+	for _, m := range b.authors {
+		hasFiles[m.root().student] = true
+	}
+
 	for _, t := range b.inputTables {
 		if !t.List {
 			continue
@@ -115,7 +117,7 @@ func (b *builder) markUnmatchedRows() {
 			idleExtension := !t.Rows[i].Extension.IsZero() && s.Attempts == nil
 			outside := knowsClass && !enrolled[s]
 			suspect := len(lists[s]) == 1 && (idleExtension || lacksSomeone || otherNames)
-			if s.occurrences == nil && (outside || suspect) {
+			if !hasFiles[s] && (outside || suspect) {
 				s.assume(UnmatchedRow, filepath.Base(t.Source))
 			}
 		}
@@ -175,6 +177,8 @@ func (s *Student) markMissingCode() {
 			about += ", " + latest.at.Format("2006-01-02 15:04")
 		}
 		s.assume(MissingCode, about)
+	} else if len(s.Attempts) == 0 && s.submittedIn != "" {
+		s.assume(MissingCode, filepath.Base(s.submittedIn))
 	}
 
 	if n := len(s.uploads); n > 0 && !slices.ContainsFunc(s.Attempts, func(a *Attempt) bool {

@@ -33,10 +33,11 @@ type occurrence struct {
 	reported      timeReport // the submission time according to the files of the same command
 	misreadHashes []string   // hashes of wrongly read copies of this submission, which dropMisread removed
 
-	// These fields are nil unless a table names the repository that the code was read from.
-	credits  []credit   // the submitted commits of the repository, according to all tables
-	credited []*Student // the author, and the students who submitted this code according to any table
-	disputed []*Student // the credited students whom another command's table doesn't name for this code
+	// These fields are empty unless a table names the repository that the code was read from.
+	repository string     // as in ledger.Commit
+	credits    []credit   // the submitted commits of the repository, according to all tables
+	credited   []*Student // the students who submitted this code according to any table
+	disputed   []*Student // the credited students whom another command's table doesn't name for this code
 }
 
 // findCanvasFileID returns the highest Canvas file ID among the files of an attempt, or 0 if there is none. In
@@ -81,6 +82,9 @@ type Attempt struct {
 	// FollowedUp marks the expected case of TimeApart. The code came from a source without times (Canvas, or a single
 	// student's file), and the instructor's very next input was a roster file with the time.
 	FollowedUp bool
+	// Repacked means that the attempt has the time of an upload that can't be graded, because the student's row in the
+	// same table is unchanged. This assumes that it is a repacked copy, and not a later submission.
+	Repacked bool
 
 	occurrences []*occurrence // all appearances of the code in the input, oldest first
 	firstEntry  int           // the ledger index of the first command whose input contains the attempt
@@ -400,6 +404,7 @@ func (a *Attempt) SetTime(t time.Time, source string) {
 		x := s.Attempts[i]
 		x.submitTime = timeReport{stamp: ledger.Stamp{Time: t}, at: t, source: source, fromCourse: true}
 		x.TimeApart = false
+		x.Repacked = false
 		s.Attempts = sortBySubmission(s.Attempts)
 		delete(s.Assumptions, UnmatchedTime)
 	})

@@ -29,7 +29,7 @@ func (o *occurrence) submitters() []*Student {
 func (o *occurrence) namedCommits() (all []timeReport) {
 	for _, s := range o.submitters() {
 		for _, st := range s.commits {
-			if st.entry == o.entry && (st.repository == "" || o.credits == nil) {
+			if st.entry == o.entry && (st.repository == "" || (o.credits == nil && !st.cloned)) {
 				all = append(all, st)
 			}
 		}
@@ -89,18 +89,16 @@ func (a *Attempt) LastChange() (t time.Time) {
 // markUnreadCommits adds the note UnreadCommit if an input file lists a commit as submitted, but that commit's code
 // was never read. It skips a student who has no code at all.
 func (s *Student) markUnreadCommits() {
-	if s.commits == nil || s.Attempts == nil {
+	if len(s.commits) == 0 || len(s.Attempts) == 0 {
 		return
 	}
 
-	seen := make(map[string]bool)
-	for _, a := range s.Attempts {
-		for _, o := range a.occurrences {
-			seen[o.Commit] = true
-			for _, name := range o.Commits {
-				seen[name] = true
-			}
-		}
+	isRead := func(st timeReport) bool {
+		return slices.ContainsFunc(s.Attempts, func(a *Attempt) bool {
+			return slices.ContainsFunc(a.occurrences, func(o *occurrence) bool {
+				return (o.Commit == st.commit || slices.Contains(o.Commits, st.commit)) && !st.isForOtherRepository(o)
+			})
+		})
 	}
 
 	var unread []string
@@ -108,9 +106,9 @@ func (s *Student) markUnreadCommits() {
 		// The instructor may have corrected a wrong commit, by passing a later file that lists another commit for the
 		// same time.
 		corrected := slices.ContainsFunc(s.commits, func(x timeReport) bool {
-			return x.entry > st.entry && x.at.Equal(st.at) && seen[x.commit]
+			return x.entry > st.entry && x.at.Equal(st.at) && isRead(x)
 		})
-		if !seen[st.commit] && !corrected && !slices.Contains(unread, st.commit) {
+		if !isRead(st) && !corrected && !slices.Contains(unread, st.commit) {
 			unread = append(unread, st.commit)
 		}
 	}

@@ -48,6 +48,9 @@
 //   - A student who is missing from a newer grade book of their section is still in the class.
 //   - A change of teams doesn't apply to earlier attempts.
 //   - If tables disagree about who submitted a commit, it counts for everyone whom one of them names.
+//   - A student who submitted in several repositories has the attempts of all of them.
+//   - A student who joins a repository shares the time at which its code was first submitted.
+//   - Code that follows an unusable upload with an unchanged row of times is a repacked copy (repacked.go).
 //   - The instructor's teams count, even if Canvas names a file after another group or member.
 //   - A time from a separate command belongs to the only attempt that it fits. This needs no confirmation if a roster
 //     file directly follows a download from Canvas or a single student's file.

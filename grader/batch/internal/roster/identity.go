@@ -382,7 +382,7 @@ func (r *Roster) Persons(s *Student) (all []ledger.Person) {
 // ListedApart reports whether a roster file lists two different students in separate rows, which shows that they are
 // two people.
 func ListedApart(x, y *Student) bool {
-	return slices.ContainsFunc(x.lists, func(hash string) bool { return slices.Contains(y.lists, hash) })
+	return slices.ContainsFunc(x.lists, func(list string) bool { return slices.Contains(y.lists, list) })
 }
 
 // Resembles reports whether a text, such as the name of a file, begins with a person's name.

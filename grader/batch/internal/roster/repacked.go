@@ -1,7 +1,6 @@
 package roster
 
 import (
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -37,9 +36,9 @@ func (b *builder) dateRepackedCopies(s *Student) {
 			repacked.original = original
 
 			// The instructor may have forgotten to update the table for a new submission.
-			if st := repacked.submitTime; st.stale && st.source == original.submitTime.source && repacked.System == lms.Plain {
-				s.assume(Repacked, repacked.Label+", "+filepath.Base(st.source))
-			}
+			st := repacked.submitTime
+			oldExport := st.stale && !st.fromRoster
+			repacked.Repacked = oldExport || st.source == original.submitTime.source
 		}
 	}
 }

@@ -2,7 +2,9 @@ package roster
 
 import (
 	"cmp"
+	"maps"
 	"slices"
+	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/table"
@@ -19,22 +21,54 @@ type credit struct {
 	student *Student
 }
 
+// findRepositories maps the ledger.RepositoryKey of a clone's name to the repository that the tables list under that
+// name. It omits ambiguous names: those of several repositories, such as ana/raft and ben/raft, or of several
+// students' clones in one command.
+func findRepositories(log ledger.Log) map[string]string {
+	repositories := make(map[string]string)
+	ambiguous := make(map[string]bool)
+	for _, e := range log {
+		if e.Input == nil {
+			continue
+		}
+		for _, t := range e.Input.Tables {
+			for _, row := range t.Rows {
+				for _, commit := range row.Commits {
+					repositories[commit.Clone] = cmp.Or(repositories[commit.Clone], commit.Repository)
+					ambiguous[commit.Clone] = ambiguous[commit.Clone] || repositories[commit.Clone] != commit.Repository
+				}
+			}
+		}
+
+		owners := make(map[string]string)
+		for _, a := range e.Input.Attempts {
+			name := ledger.RepositoryKey(a.FileName())
+			owners[name] = cmp.Or(owners[name], a.ID)
+			ambiguous[name] = ambiguous[name] || owners[name] != a.ID
+		}
+	}
+
+	maps.DeleteFunc(repositories, func(name, _ string) bool { return ambiguous[name] })
+	return repositories
+}
+
+// repositoryOf returns the repository that a clone is named after, or "".
+func (b *builder) repositoryOf(a *ledger.Attempt) string {
+	return b.repositories[ledger.RepositoryKey(a.FileName())]
+}
+
 // findTeamClones returns the IDs of the clones that a table names as a repository, and that are named after no
 // student, such as "group-1". Such a clone must not create a student.
-func findTeamClones(log ledger.Log) map[string]bool {
-	repositories := make(map[string]bool)
+func (b *builder) findTeamClones() map[string]bool {
 	people := make(map[string]bool)
 	var attempts []*ledger.Attempt
-	for _, e := range log {
+	for _, e := range b.log {
 		for _, file := range e.Input.Files() {
 			attempts = append(attempts, file.Attempts...)
 			for _, t := range file.Tables {
 				for _, row := range t.Rows {
 					for _, name := range append([]string{row.ID}, row.Names...) {
 						people[idKey(name)] = true
-					}
-					for _, commit := range row.Commits {
-						repositories[commit.Repository] = true
 					}
 				}
 			}
@@ -43,7 +77,7 @@ func findTeamClones(log ledger.Log) map[string]bool {
 
 	clones := make(map[string]bool)
 	for _, a := range attempts {
-		if !people[idKey(a.ID)] && repositories[ledger.RepositoryKey(a.FileName())] {
+		if !people[idKey(a.ID)] && b.repositoryOf(a) != "" {
 			clones[a.ID] = true
 		}
 	}
@@ -55,31 +89,51 @@ func (b *builder) isNamedAfterTeam(a *ledger.Attempt) bool {
 	return !a.MemberCopy && (b.teamNames[table.Fold(a.ID)] || b.teamClones[a.ID])
 }
 
-// creditCommits sets the fields credits, credited and disputed of each occurrence.
+// creditCommits sets the fields repository, credits, credited and disputed of each occurrence.
 func (b *builder) creditCommits() {
+	cloned := make(map[int][]string) // by ledger entry, the repositories that a clone is named after
+	for _, o := range b.occurrences {
+		if o.repository = b.repositoryOf(o.Attempt); o.repository != "" {
+			cloned[o.entry] = append(cloned[o.entry], o.repository)
+		}
+	}
+
 	byRepository := make(map[string][]credit)
 	for _, s := range b.Students {
-		for _, st := range s.commits {
+		for i, st := range s.commits {
 			if st.repository != "" {
+				s.commits[i].cloned = slices.Contains(cloned[st.entry], st.repository)
 				byRepository[st.repository] = append(byRepository[st.repository], credit{st, s})
 			}
 		}
 	}
 
 	for _, o := range b.occurrences {
-		o.credits = byRepository[ledger.RepositoryKey(o.FileName())]
-		// The instructor may have renamed the clone. The author's row of the same commit then names the repository.
-		if o.credits == nil && o.author != nil {
-			if i := slices.IndexFunc(o.author.commits, func(st timeReport) bool {
-				return st.commit == o.Commit && st.repository != ""
-			}); i >= 0 {
-				o.credits = byRepository[o.author.commits[i].repository]
-			}
+		if o.repository == "" {
+			o.repository = o.repositoryInAuthorRows(cloned[o.entry])
 		}
-		if o.credits != nil {
+		if o.credits = byRepository[o.repository]; o.credits != nil {
 			o.findCredited()
 		}
 	}
+}
+
+// repositoryInAuthorRows finds the repository of a clone that the instructor renamed, in the author's rows of the same
+// commit. It returns "" unless they name exactly one repository that is not among those with a clone of their own.
+func (o *occurrence) repositoryInAuthorRows(cloned []string) (repository string) {
+	if o.author == nil {
+		return ""
+	}
+	for _, st := range o.author.commits {
+		if st.commit != o.Commit || st.repository == "" || slices.Contains(cloned, st.repository) {
+			continue
+		}
+		if repository != "" && repository != st.repository {
+			return ""
+		}
+		repository = st.repository
+	}
+	return repository
 }
 
 // findCredited sets o.credited and o.disputed. If the code is not from a listed commit, such as the clone's checked-out
@@ -91,9 +145,6 @@ func (o *occurrence) findCredited() {
 		commits = []string{latest.commit}
 	}
 
-	if o.author != nil {
-		o.credited = []*Student{o.author}
-	}
 	named := make(map[int][]*Student) // by ledger entry
 	for _, c := range o.credits {
 		if slices.Contains(commits, c.commit) {
@@ -106,9 +157,18 @@ func (o *occurrence) findCredited() {
 
 	for _, students := range named {
 		for _, s := range o.credited {
-			if s != o.author && !slices.Contains(students, s) {
+			if !slices.Contains(students, s) {
 				o.disputed = append(o.disputed, s)
 			}
+		}
+	}
+
+	// The clone keeps its founder's name after the founder has moved to another team. So the name counts only if the
+	// founder has no rows, or if a row has the commit without naming a repository.
+	if o.author != nil && !slices.Contains(o.credited, o.author) {
+		unlinked := func(st timeReport) bool { return st.repository == "" && slices.Contains(commits, st.commit) }
+		if len(o.author.commits) == 0 || slices.ContainsFunc(o.author.commits, unlinked) {
+			o.credited = slices.Insert(o.credited, 0, o.author)
 		}
 	}
 }
@@ -156,4 +216,32 @@ func (s *Student) joinRepositoryTeam() {
 // another command names it only for others. That happens if the student joined or left the repository in between.
 func (a *Attempt) IsDisputed(s *Student) bool {
 	return !a.TeamSet && a.hasRepositoryTeam() && slices.Contains(a.disputed, s)
+}
+
+// OwnTime returns the first time at which the student's own rows name the attempt's code, or zero if the team doesn't
+// come from such rows. It is later than the attempt's time if the student joined after the code was first submitted.
+func (a *Attempt) OwnTime(s *Student) (first time.Time) {
+	if a.TeamSet || !a.hasRepositoryTeam() {
+		return first
+	}
+	for _, o := range a.occurrences {
+		for _, c := range o.credits {
+			own := c.student == s && c.isKnown() && slices.Contains(o.Commits, c.commit)
+			if own && (first.IsZero() || c.at.Before(first)) {
+				first = c.at
+			}
+		}
+	}
+	return first
+}
+
+// InOtherRepositories reports whether two attempts come from different Git repositories, of which a table names at
+// least one.
+func InOtherRepositories(x, y *Attempt) bool {
+	if x.repository != "" && y.repository != "" && x.repository != y.repository {
+		return true
+	}
+	isClone := func(a *Attempt) bool { return a.Commit != "" || !a.LastChange().IsZero() }
+	named := x.repository != "" || y.repository != ""
+	return named && isClone(x) && isClone(y) && x.ID != y.ID && x.Submission != y.Submission
 }

@@ -76,17 +76,18 @@ type Student struct {
 	Mates      []*Student  // the members of the current team, always including the student
 	Attempts   []*Attempt  // the oldest first
 	Extensions []Extension // deadline extensions, in the order of the spreadsheets that grant them
-	// Active lists the attempts that may be the student's active submission in Gradescope: at most two, and none for
-	// other systems.
+	// Active lists the attempts that may be the student's active submission in Gradescope, sorted by label. It
+	// doesn't depend on Options.Unusable, so rosters that were built with and without that option can be compared.
 	Active []*Attempt
 	// Assumptions lists what the grader had to assume about the student. Each value names what the assumption is
 	// about, such as a file, a group or a submission.
 	Assumptions map[Assumption]string
 
-	sharesErasedName bool // the name alone is ambiguous: a student whose data was erased had it too
-	draft            bool // the newest grade book shows the submission as a draft
+	sharesErasedName bool   // the name alone is ambiguous: a student whose data was erased had it too
+	draft            bool   // the newest grade book shows the submission as a draft
+	submittedIn      string // the path of the newest worksheet from Moodle, if it has the status "Submitted" for the student
 
-	lists       []string      // the hashes of the roster files that name the student
+	lists       []string      // the pathKeys of the current roster files without times that name the student
 	memberships []membership  // the groups that the student has been in, in ledger order
 	times       []timeReport  // the submission times from all spreadsheets, in ledger order
 	commits     []timeReport  // one for each Git commit that a spreadsheet names; its time may be unknown
@@ -114,6 +115,7 @@ type builder struct {
 	origins        map[string]int         // by File.Contents, the index of the first entry with this code download
 	teamNames      map[string]bool        // the result of findTeamNames
 	teamClones     map[string]bool        // the result of findTeamClones
+	repositories   map[string]string      // the result of findRepositories
 }
 
 // A command summarizes the input files that the instructor passed to one command.
@@ -141,8 +143,9 @@ func build(log ledger.Log, o Options) *Roster {
 		knownCode:      make(map[string]bool),
 		contentsByPath: make(map[string][]string),
 		teamNames:      findTeamNames(log),
-		teamClones:     findTeamClones(log),
+		repositories:   findRepositories(log),
 	}
+	b.teamClones = b.findTeamClones()
 
 	for i, e := range log {
 		if e.Input != nil {
@@ -167,6 +170,7 @@ func build(log ledger.Log, o Options) *Roster {
 	b.Questions = b.people.questions()
 
 	b.applyTables()
+	b.recordLists()
 	b.buildAttempts()
 
 	b.markActiveAttempts()

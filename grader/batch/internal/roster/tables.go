@@ -2,10 +2,12 @@ package roster
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/raftlab/raftlab/grader/batch/internal/ledger"
 	"github.com/raftlab/raftlab/grader/batch/lms"
+	"github.com/raftlab/raftlab/grader/batch/table"
 )
 
 // This file copies submission times, commits and deadline extensions from the input tables to the students. A table is
@@ -102,6 +104,44 @@ func (b *builder) applyTables() {
 	}
 }
 
+// recordLists sets Student.lists. It skips old versions of a roster file, because the instructor may have corrected
+// them. It also skips tables of times, which list submissions and can have one student under two names.
+func (b *builder) recordLists() {
+	seen := make(map[string]bool)
+	for _, t := range slices.Backward(b.inputTables) {
+		pathID := pathKey(b.log[t.entry], t.Source)
+		if !seen[pathID] && t.List && !t.HasTimes() {
+			for s := range t.students() {
+				s.lists = append(s.lists, pathID)
+			}
+		}
+		seen[pathID] = true
+	}
+}
+
+// markedAsSubmitted maps the participant numbers with the status "Submitted" in a Moodle worksheet to its path. It
+// returns nil for other tables.
+func (t *inputTable) markedAsSubmitted() map[string]string {
+	if t.Book == nil || t.Book.System != lms.Moodle || len(t.Book.Rows) == 0 {
+		return nil
+	}
+
+	header := t.Book.Rows[0]
+	status := slices.IndexFunc(header, func(name string) bool { return strings.EqualFold(name, "Status") })
+	marked := lms.GradeBook{System: lms.Moodle, Rows: [][]string{header}}
+	for _, row := range t.Book.Rows[1:] {
+		if status >= 0 && status < len(row) && strings.HasPrefix(table.Clean(row[status]), "Submitted") {
+			marked.Rows = append(marked.Rows, row)
+		}
+	}
+
+	sources := make(map[string]string)
+	for _, p := range marked.People() {
+		sources[p.Number] = t.Source
+	}
+	return sources
+}
+
 func (t *inputTable) students() map[*Student]bool {
 	all := make(map[*Student]bool)
 	for _, m := range t.rows {
@@ -161,6 +201,7 @@ func (b *builder) applyTable(t *inputTable) {
 	}
 
 	listed := t.listedExtensions()
+	submitted := t.markedAsSubmitted()
 	for i, row := range withoutReopenings(t.Table) {
 		s := t.rows[i].root().student
 		book.Students[i] = s
@@ -168,9 +209,6 @@ func (b *builder) applyTable(t *inputTable) {
 			continue
 		}
 		s.InLast = s.InLast || t.entry == b.lastInput
-		if t.List {
-			s.lists = append(s.lists, t.Hash())
-		}
 
 		reported := b.newTimeReport(row.Submitted, t.Source, t.entry)
 		for _, commit := range row.Commits {
@@ -184,6 +222,7 @@ func (b *builder) applyTable(t *inputTable) {
 			s.commits = append(s.commits, named)
 			if reported.isKnown() && reported.at.Equal(named.at) {
 				reported.commit = commit.Name
+				reported.repository = commit.Repository
 			}
 		}
 
@@ -203,6 +242,9 @@ func (b *builder) applyTable(t *inputTable) {
 		}
 		if t.fresh && t.Book != nil {
 			s.draft = row.Draft
+		}
+		if t.fresh && t.Book != nil && t.Book.System == lms.Moodle {
+			s.submittedIn = submitted[row.Number]
 		}
 		if t.fresh {
 			e := Extension{From: from, Legacy: b.log[t.entry].Legacy(), All: listed[s], submitted: reported.at}

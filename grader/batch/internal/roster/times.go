@@ -31,7 +31,8 @@ type timeReport struct {
 	earlierSource string       // a file that gave the same Canvas upload an earlier time, or ""
 	number        string       // the LMS user number in the same row, or ""
 	commit        string       // the Git commit that was submitted at this time, or ""
-	repository    string       // the ledger.RepositoryKey of the commit's repository, or ""
+	repository    string       // the commit's ledger.Commit.Repository
+	cloned        bool         // a clone in the same command has the repository's name
 	entry         int          // the index of the ledger entry that contains the source file
 	originEntry   int          // the index of the entry that introduced or corrected this time
 	fromRoster    bool         // the source is a roster file
@@ -66,9 +67,14 @@ func (s timeReport) isForOtherAssignment(o *occurrence) bool {
 }
 
 // mayApplyTo reports whether s can be the time of the submission o. It can't if the two refer to different Git
-// commits.
+// commits or repositories.
 func (s timeReport) mayApplyTo(o *occurrence) bool {
-	return s.commit == "" || !o.isPinned() || s.commit == o.Commit
+	return (s.commit == "" || !o.isPinned() || s.commit == o.Commit) && !s.isForOtherRepository(o)
+}
+
+// isForOtherRepository reports whether s is known to be about another repository than the one that o was read from.
+func (s timeReport) isForOtherRepository(o *occurrence) bool {
+	return s.repository != "" && o.repository != "" && s.repository != o.repository
 }
 
 // corrects reports whether s should replace an attempt's old submission time.
@@ -108,7 +114,7 @@ func (s *Student) reportedTime(entry int, number string) (best timeReport) {
 	for _, st := range all {
 		// The instructor may pass last week's spreadsheet again, together with this week's. Last week's time must not
 		// be applied to the new code.
-		aboutEarlierCode := st.stale && s.occurrences != nil && s.occurrences[0].entry <= st.originEntry
+		aboutEarlierCode := st.stale && len(s.occurrences) > 0 && s.occurrences[0].entry <= st.originEntry
 		if !(anyFresh && aboutEarlierCode) && st.takesPrecedence(best) {
 			best = st
 		}
