@@ -14,6 +14,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -83,6 +84,7 @@ func (p *historyRunner) play(line string) {
 		if got := p.run(words[1:]); got != right && !(strings.HasPrefix(right, "error: ") && strings.HasPrefix(got, "error: ") && strings.Contains(got, right[7:])) {
 			p.Fatalf("%s\ngot %s\n%s", line, got, p.output)
 		}
+		p.repeatIfShared(strings.Fields(left)[1:], right)
 	case "?", "!": // the output or a file must match a regular expression (?), or must not (!)
 		text := p.output
 		if len(words) > 1 {
@@ -119,6 +121,23 @@ func (p *historyRunner) play(line string) {
 		} else {
 			writeFile(p.T, p.path(left), []byte(p.expand(right)))
 		}
+	}
+}
+
+// repeatIfShared runs a command again if it passed a table with links to repositories. Neither the grades nor
+// unresolved.txt may change.
+func (p *historyRunner) repeatIfShared(args []string, want string) {
+	hasLinks := func(name string) bool {
+		data, _ := os.ReadFile(p.path(name)) // a folder or a flag reads as empty
+		return bytes.Contains(data, []byte("review_url"))
+	}
+	if !slices.ContainsFunc(args, hasLinks) {
+		return
+	}
+
+	before := p.read("unresolved.txt")
+	if got := p.run(slices.Clone(args)); got != want || p.read("unresolved.txt") != before {
+		p.Fatalf("%s, repeated: got %s, want %s\n%s\nwas:\n%s", args, got, want, p.read("unresolved.txt"), before)
 	}
 }
 
