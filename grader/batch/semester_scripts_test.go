@@ -84,7 +84,7 @@ func (p *historyRunner) play(line string) {
 		if got := p.run(words[1:]); got != right && !(strings.HasPrefix(right, "error: ") && strings.HasPrefix(got, "error: ") && strings.Contains(got, right[7:])) {
 			p.Fatalf("%s\ngot %s\n%s", line, got, p.output)
 		}
-		p.repeatIfShared(strings.Fields(left)[1:], right)
+		p.repeatIfCommits(strings.Fields(left)[1:], right)
 	case "?", "!": // the output or a file must match a regular expression (?), or must not (!)
 		text := p.output
 		if len(words) > 1 {
@@ -124,21 +124,23 @@ func (p *historyRunner) play(line string) {
 	}
 }
 
-// repeatIfShared runs a command again if it passed a table with links to repositories. Neither the grades nor
-// unresolved.txt may change.
-func (p *historyRunner) repeatIfShared(args []string, want string) {
-	hasLinks := func(name string) bool {
+// repeatIfCommits runs a command again if it passed a table from Classroom 50. Neither the grades nor unresolved.txt may
+// change.
+func (p *historyRunner) repeatIfCommits(args []string, want string) {
+	namesCommits := func(name string) bool {
 		data, _ := os.ReadFile(p.path(name)) // a folder or a flag reads as empty
-		return bytes.Contains(data, []byte("review_url"))
+		return bytes.Contains(data, []byte("submission_tag"))
 	}
-	if !slices.ContainsFunc(args, hasLinks) {
+	if !slices.ContainsFunc(args, namesCommits) {
 		return
 	}
 
 	before := p.read("unresolved.txt")
+	output := p.output
 	if got := p.run(slices.Clone(args)); got != want || p.read("unresolved.txt") != before {
 		p.Fatalf("%s, repeated: got %s, want %s\n%s\nwas:\n%s", args, got, want, p.read("unresolved.txt"), before)
 	}
+	p.output = output
 }
 
 // run runs a command, and returns the grades or the error.
