@@ -1,6 +1,8 @@
 package batch
 
 import (
+	"cmp"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -68,6 +70,12 @@ var (
 	pairFilesRemedy = i18n.New(
 		"Pass each download together with its own table, or --withdraw the wrong file",
 		"请把每份下载文件和对应的表格一起给出，或用 --withdraw 撤回给错的文件")
+	renameFilesRemedy = i18n.New(
+		"If they are from different students, --withdraw them, name each file after its student, and pass them again",
+		"如果它们来自不同的学生，请用 --withdraw 撤回，把每个文件改成学生的名称，再给出一次")
+	joinedClassMessage = i18n.New(
+		"The file names join a whole download into one student, because they look like names from Canvas with the same user ID",
+		"这些文件名看起来像 Canvas 的命名，而且用户编号相同，所以整份下载文件都算作同一名学生的")
 	chooseAttemptRemedy = i18n.New(
 		`To choose the attempt that counts, copy its ID from attempts.csv into the course file: attempt = "ID" under [students.NAME], or attempts.election = "ID" for a part such as election`,
 		`要指定计分的提交，请把 attempts.csv 里它的 ID 写进课程文件的 [students.NAME] 下：attempt = "ID"；只针对 election 等单个部分时写 attempts.election = "ID"`)
@@ -85,9 +93,8 @@ func (r *review) checkPeople() {
 	r.noteAssumption("shared-number",
 		i18n.New("Files count for one student, because their names have the same number, which looks like a user ID in Canvas",
 			"文件名里有相同的数字，看起来像 Canvas 的用户编号，所以这些文件算作同一名学生的"),
-		i18n.New("If they are from different students, --withdraw them, name each file after its student, and pass them again",
-			"如果它们来自不同的学生，请用 --withdraw 撤回，把每个文件改成学生的名称，再给出一次"),
-		rosterAssumption(roster.SharedNumber))
+		renameFilesRemedy, rosterAssumption(roster.SharedNumber))
+	r.noteAssumption(joinedClassNote, joinedClassMessage, renameFilesRemedy, rosterAssumption(roster.JoinedClass))
 
 	gone := findDropouts(r.folder.Roster)
 	r.noteAssumption("dropout",
@@ -147,12 +154,44 @@ func (r *review) checkPeople() {
 		}))
 }
 
+// The IDs of the notes that other checks refer to.
+const (
+	joinedClassNote = "joined-class"
+	strayTimeNote   = "stray-time"
+)
+
+// mayBeWholeClass reports whether the student's files may be those of many students. They then can't be graded as one
+// submission, and asking the student for another one would be the wrong advice.
+func (r *review) mayBeWholeClass(g *Grade) bool {
+	files := g.student.Assumptions[roster.JoinedClass]
+	return files != "" && !r.isConfirmed(g.ID, joinedClassNote, files)
+}
+
+// checkMissingCode lists the students who submitted according to a table or a download, but whose code is missing.
+func (r *review) checkMissingCode() {
+	r.noteAssumption("missing-code",
+		i18n.New("A file shows a submission, but its code was not found", "文件里记录了一次提交，但没有找到它的代码"),
+		i18n.New("Pass the download that has the code together with its table. If a teammate submitted it, add a roster with the columns student and team",
+			"请把含有这些代码的下载文件和对应的表格一起给出。如果是队友提交的，请再加上含有 student、team 两列的学生名单"),
+		func(g *Grade) string {
+			s := g.student
+			// Two other notes can be about the same submission, and the instructor needs to confirm only one.
+			covered := s.Assumptions[roster.Outdated] != "" ||
+				r.isConfirmed(g.ID, strayTimeNote, s.Assumptions[roster.UnmatchedTime])
+			addedToTeam := slices.ContainsFunc(s.Attempts, func(a *roster.Attempt) bool { return a.TeamSet })
+			if covered || addedToTeam || r.folder.setsPoints(g) {
+				return ""
+			}
+			return s.Assumptions[roster.MissingCode]
+		})
+}
+
 // checkUnreadable lists the submissions in which no code could be found.
 func (r *review) checkUnreadable() {
 	f := r.folder
 	var unrecognized []i18n.Text
 	for _, g := range r.Students {
-		if g.Verdict == Ungraded && g.record.Unrecognized {
+		if g.Verdict == Ungraded && g.record.Unrecognized && !r.mayBeWholeClass(g) {
 			unrecognized = append(unrecognized, i18n.Sprintf("%s (%s)", "%s（%s）", formatStudents(g.student), g.Reason))
 		}
 	}
@@ -181,10 +220,10 @@ func (r *review) checkUnreadable() {
 	r.noteAssumption("unreadable-submission",
 		i18n.New("A submission earns no points, because it is unreadable, is too big or has no Go code",
 			"提交无法读取、太大或没有 Go 代码，所以没有得分"),
-		i18n.New("Pack its code as a zip or ask for a new one, name the file after the student, and pass it",
-			"请把其中的代码重新打包成 zip 或让学生重交，以学生的名称命名后给出"),
+		i18n.New("Pack its code as a zip or ask for a new one, name the file after the student, and pass it. With a deadline, also pass a table with its submission time",
+			"请把其中的代码重新打包成 zip 或让学生重交，以学生的名称命名后给出。如果有截止时间，请同时给出写有其提交时间的表格"),
 		attemptsWhere(func(g *Grade, a *roster.Attempt) bool {
-			if f.setsPoints(g) || !slices.Contains(f.candidates(g.student), a) || oneOfSeveral(g, a) {
+			if f.setsPoints(g) || r.mayBeWholeClass(g) || !slices.Contains(f.candidates(g.student), a) || oneOfSeveral(g, a) {
 				return false
 			}
 			_, record := f.entry(g.student, a)
@@ -222,6 +261,11 @@ func (r *review) checkAttempts() {
 			return n > 1 && a == all[n-1] && roster.UnknownOrder(all[n-2], a) && !f.choosesAttempt(g)
 		}))
 
+	r.noteAssumption("inactive-attempt",
+		i18n.New("An export from Gradescope has the first of these attempts as the active submission, but the second is later and counts",
+			"Gradescope 的一份导出文件以前一次提交为有效提交，但后一次更晚，所以计分的是后一次"),
+		chooseAttemptRemedy, f.overruledActiveAttempt)
+
 	r.noteAssumption("draft",
 		i18n.New("Graded, although it is only a draft", "只是草稿，但仍然评了分"),
 		i18n.New("To leave it out, write team.ID = [] under [students.NAME] in the course file, with the attempt's ID",
@@ -240,6 +284,29 @@ func (r *review) checkAttempts() {
 		i18n.New("If a table came with the wrong download, --withdraw the table. Then pass it with its own download",
 			"如果表格配错了下载文件，请用 --withdraw 撤回表格，再和对应的下载文件一起给出"),
 		func(g *Grade) string { return g.student.Redated() })
+}
+
+// overruledActiveAttempt returns a text such as "999a3b1e → 34128557" if the student may have activated the first
+// of these attempts in Gradescope, but the second one is later and counts. It returns "" if the course file decides
+// which attempt counts.
+func (f *folder) overruledActiveAttempt(g *Grade) string {
+	s := g.student
+	if len(s.Active) == 0 || f.course.Attempts == bestAttempt || f.setsPoints(g) {
+		return ""
+	}
+
+	for _, p := range g.lab.Parts {
+		counted := cmp.Or(g.countedFor(p).attempt, g.attempt)
+		if counted == nil || counted.System != lms.Gradescope || f.chosenAttemptForPart(s, p) != nil {
+			continue
+		}
+		for _, active := range s.Active {
+			if i := slices.Index(s.Attempts, active); i >= 0 && i < slices.Index(s.Attempts, counted) {
+				return active.Label + " → " + counted.Label
+			}
+		}
+	}
+	return ""
 }
 
 // checkTimes lists the submission times that are missing or doubtful.
@@ -268,12 +335,27 @@ func (r *review) checkTimes() {
 			return a.When().IsZero() && mayBeLate && !f.setsPoints(g)
 		}))
 
-	r.noteAssumption("stray-time",
+	r.noteAssumption(strayTimeNote,
 		i18n.New("A table has a time that matches no attempt, so it is not used", "表格里的时间与任何一次提交都对不上，所以没有使用"),
 		pairFilesRemedy.Add(i18n.New(
 			". If a team is named, it has no code: correct its roster, and pass that again",
 			"。如果列出了小组，说明它没有代码：请改正它的名单，再给出一次")), rosterAssumption(roster.UnmatchedTime))
 	r.checkSeparateTimes()
+
+	r.noteAssumption("repacked",
+		i18n.New("New code has the time of an earlier upload that couldn't be graded, because the student's row is unchanged",
+			"表格里该学生的那一行没有变，所以新代码沿用了之前那次无法评分的上传的提交时间"),
+		i18n.New("If it was submitted later, pass it together with a table that has its time",
+			"如果它是后来才提交的，请把它和写有其提交时间的表格一起给出"),
+		func(g *Grade) string {
+			var copies []string
+			for _, a := range g.student.Attempts {
+				if a.Repacked && g.partsOf(a) != nil {
+					copies = append(copies, a.Label+", "+filepath.Base(a.TimeSource()))
+				}
+			}
+			return strings.Join(copies, "; ")
+		})
 
 	r.noteAssumption("late-before-deadline",
 		i18n.New("Marked as late, but the time in the roster is before the deadline", "标记为迟交，但学生名单里的时间早于截止时间"),

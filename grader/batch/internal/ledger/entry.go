@@ -182,17 +182,23 @@ type Table struct {
 	UploadOnly bool `json:"uploadOnly,omitempty"`
 	// List means that Source is a roster file, which the instructor can correct by passing an edited version.
 	List bool `json:"list,omitempty"`
+	// UnusedColumns names the columns whose data was ignored. UnusedExtensions means that one of them seems to contain
+	// extensions.
+	UnusedColumns    []string `json:"unusedColumns,omitempty"`
+	UnusedExtensions bool     `json:"unusedExtensions,omitempty"`
 
 	hash string // caches Hash; "" before the first call
 }
 
-// Hash returns a hash of the table's contents, ignoring Source and List. The result is cached, so the table must not
-// change afterwards.
+// Hash returns a hash of the table's contents, ignoring Source, List and the unused columns. The result is cached, so
+// the table must not change afterwards.
 func (t *Table) Hash() string {
 	if t.hash == "" {
 		contents := *t
 		contents.Source = ""
 		contents.List = false
+		contents.UnusedColumns = nil
+		contents.UnusedExtensions = false
 		t.hash = Hash(encode(contents))
 	}
 	return t.hash
@@ -245,7 +251,15 @@ type Row struct {
 type Commit struct {
 	Name      string `json:"name"`
 	Submitted Stamp  `json:"submitted,omitzero"`
+	// Repository is the RepositoryKey of the host and path of the commit's repository, or "" if the table doesn't name
+	// it. Clone is the RepositoryKey of the path's last element, after which a clone is normally named.
+	Repository string `json:"repository,omitempty"`
+	Clone      string `json:"clone,omitempty"`
 }
+
+// RepositoryKey stands for a repository's address or name. It is a hash, because these contain the login of the
+// repository's founder, which must not remain in the teammates' rows after the founder's data is erased.
+func RepositoryKey(name string) string { return Hash([]byte(strings.ToLower(name)))[:16] }
 
 // Extensions returns all extensions in the row.
 func (r *Row) Extensions() []Stamp {

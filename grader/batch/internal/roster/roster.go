@@ -30,6 +30,8 @@ type Options struct {
 	Time   func(ledger.Stamp) time.Time // converts a timestamp, which may lack a time zone, to an absolute time
 	// Same lists pairs of names that refer to one student. Pairs with an unknown name are ignored.
 	Same [][2]string
+	// Unusable reports whether the submission with the given hash has no code that can be graded. It may be nil.
+	Unusable func(submission string) bool
 }
 
 // A Roster lists the students of a class, with their teams and submissions.
@@ -74,16 +76,22 @@ type Student struct {
 	Mates      []*Student  // the members of the current team, always including the student
 	Attempts   []*Attempt  // the oldest first
 	Extensions []Extension // deadline extensions, in the order of the spreadsheets that grant them
+	// Active lists the attempts that may be the student's active submission in Gradescope, sorted by label. It
+	// doesn't depend on Options.Unusable, so rosters that were built with and without that option can be compared.
+	Active []*Attempt
 	// Assumptions lists what the grader had to assume about the student. Each value names what the assumption is
 	// about, such as a file, a group or a submission.
 	Assumptions map[Assumption]string
 
-	sharesErasedName bool // the name alone is ambiguous: a student whose data was erased had it too
-	draft            bool // the newest grade book shows the submission as a draft
+	sharesErasedName bool   // the name alone is ambiguous: a student whose data was erased had it too
+	draft            bool   // the newest grade book shows the submission as a draft
+	submittedIn      string // the path of the newest worksheet from Moodle, if it has the status "Submitted" for the student
 
+	lists       []string      // the pathKeys of the current roster files without times that name the student
 	memberships []membership  // the groups that the student has been in, in ledger order
 	times       []timeReport  // the submission times from all spreadsheets, in ledger order
 	commits     []timeReport  // one for each Git commit that a spreadsheet names; its time may be unknown
+	uploads     []timeReport  // one for each download whose metadata lists the student, without a time
 	usedTimes   []time.Time   // submission times already assigned to a submission, or overridden by another file
 	occurrences []*occurrence // each appearance of a submission that is named after this student, not after a team
 }
@@ -106,6 +114,8 @@ type builder struct {
 	contentsByPath map[string][]string    // the latest content hashes, by pathKey (for code, also by submitter)
 	origins        map[string]int         // by File.Contents, the index of the first entry with this code download
 	teamNames      map[string]bool        // the result of findTeamNames
+	teamClones     map[string]bool        // the result of findTeamClones
+	repositories   map[string]string      // the result of findRepositories
 }
 
 // A command summarizes the input files that the instructor passed to one command.
@@ -133,7 +143,9 @@ func build(log ledger.Log, o Options) *Roster {
 		knownCode:      make(map[string]bool),
 		contentsByPath: make(map[string][]string),
 		teamNames:      findTeamNames(log),
+		repositories:   findRepositories(log),
 	}
+	b.teamClones = b.findTeamClones()
 
 	for i, e := range log {
 		if e.Input != nil {
@@ -158,12 +170,15 @@ func build(log ledger.Log, o Options) *Roster {
 	b.Questions = b.people.questions()
 
 	b.applyTables()
+	b.recordLists()
 	b.buildAttempts()
 
+	b.markActiveAttempts()
 	b.markUnmatchedRows()
 	b.markOtherAssignments()
 	b.markSameNameRosters()
 	b.markSharedNumbers()
+	b.markJoinedClasses()
 	return b.Roster
 }
 
@@ -210,7 +225,7 @@ func (b *builder) readInput(e *ledger.Entry) (named []*mention) {
 		}
 
 		// A submission that is named after a team must not create a student. buildAttempts finds the members later.
-		if !a.MemberCopy && b.teamNames[table.Fold(a.ID)] {
+		if b.isNamedAfterTeam(a) {
 			continue
 		}
 
