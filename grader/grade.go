@@ -45,6 +45,10 @@ type Progress struct {
 	Done  int // number of finished runs
 	Total int // number of planned runs, or 0 if unknown
 
+	// Tests is the number of planned tests, and TestsDone is the number of tests that have failed or finished all their
+	// runs. Only [Grade] sets these fields, during StageTest.
+	Tests, TestsDone int
+
 	// Actions is the number of faults and requests that remain in the scenario being shrunk. It is set only during
 	// StageShrink.
 	Actions int

@@ -20,7 +20,7 @@ import (
 // might never have started.
 func (p *Program) runAll(ctx context.Context, pl *plan, outcomes []*Outcome, o Options) error {
 	s := newSchedule(pl, outcomes, o)
-	o.progress(Progress{Stage: StageTest, Done: s.done, Total: len(pl.runs)})
+	o.progress(s.progress())
 
 	inParallel(o.workers(), len(s.order), func(n int) error {
 		needed, stop := context.WithCancel(ctx)
@@ -59,6 +59,7 @@ type schedule struct {
 	begun    int            // the runs in order[begun:] have not started yet
 	running  map[int]func() // cancel function of each run in progress
 	done     int            // number of finished runs, including cached runs
+	runsLeft []int          // indexed by test: the number of its runs that have not finished
 	failed   map[int]bool   // set of tests with a failed run
 	lastRun  map[int]int    // maps a test to its last needed run, if a failure or an error ended the test
 	tests    int            // the verdict needs only plan.tests[:tests]
@@ -66,9 +67,15 @@ type schedule struct {
 
 func newSchedule(pl *plan, outcomes []*Outcome, o Options) *schedule {
 	order := slices.DeleteFunc(pl.order(), func(i int) bool { return outcomes[i] != nil })
+	runsLeft := make([]int, len(pl.tests))
+	for _, run := range order {
+		runsLeft[pl.runs[run].test]++
+	}
+
 	return &schedule{
 		plan: pl, options: o, outcomes: outcomes, order: order, done: len(pl.runs) - len(order), tests: len(pl.tests),
 		errs: make([]error, len(pl.runs)), running: map[int]func(){}, failed: map[int]bool{}, lastRun: map[int]int{},
+		runsLeft: runsLeft,
 	}
 }
 
@@ -105,8 +112,9 @@ func (s *schedule) end(run int, out *Outcome, err error) {
 	s.outcomes[run] = out
 	s.errs[run] = err
 	s.done++
+	s.runsLeft[s.plan.runs[run].test]--
 
-	progress := Progress{Stage: StageTest, Done: s.done, Total: len(s.plan.runs)}
+	var failed *TestResult
 	switch {
 	case s.isUnneeded(run):
 	case err != nil:
@@ -114,7 +122,7 @@ func (s *schedule) end(run int, out *Outcome, err error) {
 	case out != nil && out.Failure != nil && out.Latent == nil:
 		// This case excludes a run with out.Latent, whose mistake did no damage in the test as written. Such a failure
 		// is not announced yet, because the test may still keep its points.
-		progress.Failed = s.noteFailure(run, out)
+		failed = s.noteFailure(run, out)
 	}
 
 	s.tests = min(s.plan.testsToRun(s.outcomes), s.testsUntilError())
@@ -123,7 +131,21 @@ func (s *schedule) end(run int, out *Outcome, err error) {
 			stop()
 		}
 	}
+
+	progress := s.progress()
+	progress.Failed = failed
 	s.options.progress(progress)
+}
+
+// progress counts the finished runs and tests.
+func (s *schedule) progress() Progress {
+	p := Progress{Stage: StageTest, Done: s.done, Total: len(s.plan.runs), Tests: len(s.plan.tests)}
+	for test, left := range s.runsLeft {
+		if left == 0 || s.failed[test] {
+			p.TestsDone++
+		}
+	}
+	return p
 }
 
 // testsUntilError finds the first test that can't get a verdict because one of its runs returned an error. It returns
