@@ -109,9 +109,9 @@ func (c *Checker) checkStartResult(r *sim.Record, s *server) {
 		if e := &c.log[r.Index-1]; !bytes.Equal(e.cmd, []byte(start.cmd)) && r.Term > e.term {
 			committed := commandText(e.cmd)
 			v := c.violate(r, LeaderCompleteness, e.appliedBy, i18n.Sprintf(
-				"server %d, the leader of term %d, assigned index %d to %s, but %s had been committed there "+
+				"server %d, the leader of term %d, gave index %d to the command %s, but %s had been committed there "+
 					"before that term",
-				"服务器 %d（任期 %d 的领导者）把索引 %d 分配给 %s，但在该任期之前，那里已经提交了 %s",
+				"服务器 %d（任期 %d 的领导者）把索引 %d 分配给了命令 %s，但在该任期之前，那里已经提交了 %s",
 				r.Node, r.Term, r.Index, cmdText, committed))
 			v.Expected = i18n.Sprintf(
 				"every later leader has %s at index %d",

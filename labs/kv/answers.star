@@ -27,8 +27,8 @@ def expect_put(c, servers, key, version, want, rule):
 
 def expect_missing(c, key):
     g = c.get(0, key)
-    c.expect(g.value == "", "Linearizability", text("Get of a missing key must return an empty value", "对不存在的键，Get 必须返回空值"), expected = text("an empty value", "空值"), found = g.value)
-    c.expect(not c.versions or g.err == "ErrNoKey", "Linearizability", text("Get of a missing key must return ErrNoKey", "对不存在的键，Get 必须返回 ErrNoKey"), expected = "ErrNoKey", found = g.err)
+    c.expect(g.value == "", "Linearizability", text("Get of a missing key returned a value", "对不存在的键，Get 却返回了值"), expected = text("an empty value", "空值"), found = g.value)
+    c.expect(not c.versions or g.err == "ErrNoKey", "Linearizability", text("Get of a missing key did not return ErrNoKey", "对不存在的键，Get 没有返回 ErrNoKey"), expected = "ErrNoKey", found = g.err)
 
 def check_answers(c, servers):
     """Lets client 0 try every operation on missing and existing keys, with old, current and future versions.
@@ -39,21 +39,21 @@ def check_answers(c, servers):
         let_first_server_lead(c, servers)
     expect_missing(c, "a")
     if c.versions:
-        expect_put(c, servers, "a", 0, "OK", text("Put with version 0 must create a missing key", "版本为 0 的 Put 必须创建不存在的键"))
-        expect_put(c, servers, "a", 0, "ErrVersion", text("Put with an old version must return ErrVersion. ErrMaybe is only for a Put that was retried", "版本过旧的 Put 必须返回 ErrVersion。ErrMaybe 只用于重试过的 Put"))
-        expect_put(c, servers, "a", 2, "ErrVersion", text("Put with a version above the key's must return ErrVersion", "版本高于键的当前版本时，Put 必须返回 ErrVersion"))
+        expect_put(c, servers, "a", 0, "OK", text("Put of a missing key with version 0 did not return OK", "对不存在的键，版本为 0 的 Put 没有返回 OK"))
+        expect_put(c, servers, "a", 0, "ErrVersion", text("Put with an old version did not return ErrVersion. ErrMaybe is only for a Put that was retried", "版本过旧的 Put 没有返回 ErrVersion。ErrMaybe 只用于重试过的 Put"))
+        expect_put(c, servers, "a", 2, "ErrVersion", text("Put with a version above the key's did not return ErrVersion", "版本高于键的当前版本，Put 却没有返回 ErrVersion"))
     else:
         c.put(0, "a", "x")
 
     g = c.get(0, "a")
     c.expect(g.value == "x", "Lost Update", text("a Put had returned, but a later Get doesn't show it", "Put 已经返回，但之后的 Get 看不到它"), expected = "x", found = g.value)
-    c.expect(not c.versions or g.version == 1, "Linearizability", text("a new key must have version 1", "新键的版本必须是 1"), expected = "1", found = str(g.version))
+    c.expect(not c.versions or g.version == 1, "Linearizability", text("a new key doesn't have version 1", "新键的版本不是 1"), expected = "1", found = str(g.version))
     c.append(0, "a", "z")
     g = c.get(0, "a")
     c.expect(g.value == "xz", "Lost Update", text("an Append had returned, but a later Get doesn't show it", "Append 已经返回，但之后的 Get 看不到它"), expected = "xz", found = g.value)
 
     if c.versions:
-        expect_put(c, servers, "b", 1, "ErrNoKey", text("Put of a missing key with a version above 0 must return ErrNoKey", "对不存在的键，版本大于 0 的 Put 必须返回 ErrNoKey"))
+        expect_put(c, servers, "b", 1, "ErrNoKey", text("Put of a missing key with a version above 0 did not return ErrNoKey", "对不存在的键，版本大于 0 的 Put 没有返回 ErrNoKey"))
         expect_missing(c, "b")
     else:
         # Append must create a missing key, and Put must replace a value. The linearizability check verifies both.

@@ -59,14 +59,14 @@ def heartbeats_keep_leader(c):
         return leader
 
     demand_lasting_leader(c, any_leader, text(
-        "heartbeats keep no leader in place: %d times in a row, the leader was deposed or stepped down, although nothing failed",
-        "心跳没能让领导者保持在位：没有发生故障，领导者却接连 %d 次被取代或退位",
+        "no leader stays in office: %d times in a row, the leader was replaced or stepped down, although nothing failed",
+        "领导者总是保不住位置：没有发生故障，领导者却接连 %d 次被取代或退位",
         TRIES,
     ))
     replace_leader(c, any_leader())
     demand_lasting_leader(c, returning_leader, text(
-        "heartbeats keep no leader in place that has led before: %d times, such a leader was deposed or stepped down, although nothing failed during its term",
-        "心跳没能让再次当选的领导者保持在位：这样的领导者有 %d 次被取代或退位，而它的任期内并没有发生故障",
+        "a server that is elected again doesn't stay leader: %d times, it was replaced or stepped down, although nothing failed during its term",
+        "再次当选的服务器保不住领导者的位置：它有 %d 次被取代或退位，而任期内并没有发生故障",
         TRIES,
     ))
 

@@ -41,7 +41,7 @@ def move_every_shard(c, low, high, boundary):
         c.expect(
             before.shards[shard] == gid or config.num > before.num,
             "Shard Assignment",
-            text("Move must make a new configuration with a higher number", "Move 必须产生一个编号更大的新配置"),
+            text("Move did not create a new configuration with a higher number", "Move 没有产生编号更大的新配置"),
             expected = text("a number above %d", "大于 %d 的编号", before.num),
             found = str(config.num),
         )

@@ -89,7 +89,7 @@ func TestSkeletonsOfServices(t *testing.T) {
 		message   string  // a substring of that failure's message
 	}{
 		{"kv alone", "kv", nil, "Leader Elected", "no server sent an RPC"},
-		{"kv on a Raft", "kv", []fs.FS{raft}, "Linearizability", "Get of a missing key must return ErrNoKey and version 0"},
+		{"kv on a Raft", "kv", []fs.FS{raft}, "Linearizability", "Get of a missing key did not return ErrNoKey, an empty value and version 0"},
 		{"lock without a server", "kvlock", nil, "Mutual Exclusion",
 			"the client has not asked the key/value server for anything"},
 		{"lock on a server", "kvlock", []fs.FS{course("kvsrv")}, "Mutual Exclusion",
