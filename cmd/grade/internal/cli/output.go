@@ -36,7 +36,7 @@ func (c *Session) WithStyle(w io.Writer, o report.Options) report.Options {
 	o.Color = c.usesColor(w)
 	o.ASCII = !supportsUnicode()
 	if c.Code != nil {
-		o.Code = c.Code.FS()
+		o.Code = c.Code
 	}
 	return o
 }

@@ -10,7 +10,6 @@ package cli
 import (
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strings"
 
@@ -26,7 +25,7 @@ type Session struct {
 	Checks       []func() error // validate the flags before the command runs
 	CommandNames []string       // the visible subcommands, used to suggest corrections for typos
 	printedNotes []string       // the texts that NoteOnce has printed
-	Code         *os.Root       // the student's folder, from which reports quote code; may be nil
+	Code         *Code          // the student's folder, from which reports quote code; may be nil
 }
 
 // NewSession returns the session for the command line args. The language comes from --lang, or else from the system's

@@ -92,7 +92,7 @@ func (c *Commands) writeOutputs(list []output, g *grading, show report.Options, 
 
 	o := report.Options{Lang: c.Lang, Width: 100, Verbose: true, Hints: show.Hints, Replay: show.Replay}
 	if c.Code != nil {
-		o.Code = c.Code.FS()
+		o.Code = c.Code
 	}
 	var s *export.Sheet
 	if res != nil {

@@ -3,7 +3,6 @@ package student
 import (
 	"cmp"
 	"context"
-	"os"
 	"strconv"
 	"strings"
 	"sync"
@@ -95,7 +94,7 @@ func (c *Commands) readArgs(g *grading, args []string) (err error) {
 		Edition:     g.edition,
 		OnReference: grader.Raft(g.raft).IsReference(),
 	}
-	c.Code, _ = os.OpenRoot(g.source.Dir) // if this fails, reports just don't quote any code
+	c.Code = cli.OpenCode(g.source.Dir)
 	return nil
 }
 
