@@ -22,7 +22,6 @@ func (r *Report) writeCause(f *grader.Failure) {
 		return
 	}
 
-	r.writeLockHolder(f.Cause)
 	r.writeCauseHeading(f.Cause)
 	for _, l := range f.Cause.Lines {
 		function := cmp.Or(sanitize(l.Function), "package")
@@ -31,15 +30,8 @@ func (r *Report) writeCause(f *grader.Failure) {
 		r.writeNumberedLine(l.Line, sanitize(l.Text))
 	}
 	r.writeOtherPlaces(f.Cause)
+	r.writeLockHolder(f.Cause, f.Cause.Lines)
 	r.writeCausePrints(f)
-}
-
-// writeLockHolder writes the stack of the goroutine that holds the lock in a deadlock.
-func (r *Report) writeLockHolder(c *grader.Cause) {
-	if c != nil && c.Stack != "" {
-		r.writeSection(r.msg.lockHolder, "")
-		r.writeBlock(c.Stack, maxFullStackLines, false)
-	}
 }
 
 // writeOtherPlaces lists the other source lines that made the same mistake as c in the same run.
@@ -89,9 +81,9 @@ func (r *Report) writeBriefCause(f *grader.Failure, d detail) {
 
 // FirstCause briefly writes the cause of t's failure, so that the student can read it while other tests still run.
 func (r *Report) FirstCause(t *grader.TestResult) {
-	r.writeText("", fmt.Sprintf(r.msg.firstCause, t.Part+"/"+t.Name), r.style.bad)
+	r.writeText("", fmt.Sprintf(r.msg.firstCause, fullName(t)), r.style.bad)
 	if c := t.Failure.Cause; c == nil || c.What.IsZero() {
-		r.writeText("  ", r.describeFailure(t), r.style.plain)
+		r.writeText("  ", r.formatMessage(t.Failure), r.style.plain)
 	}
 
 	d := r.fullDetail(t.Failure)
@@ -151,57 +143,10 @@ func (r *Report) writeFollowingPanic(tests []*grader.TestResult) {
 		f := t.Failure
 		isPanic := f.Property == string(check.NoPanic)
 		if isPanic && hasWrongStep(f) && f.Code != "" && f.Code != Place(f) {
-			r.writeText("    ", sanitize(fmt.Sprintf(r.msg.panicAfter, t.Part+"/"+t.Name, f.Code)), r.style.plain)
+			r.writeText("    ", sanitize(fmt.Sprintf(r.msg.panicAfter, fullName(t), f.Code)), r.style.plain)
 			return
 		}
 	}
-}
-
-// writeOtherCauses briefly describes the failures other than the main one, groups[0]. Each group holds the tests that
-// fail for the same cause. It shows d.others groups, and then the number of omitted groups.
-func (r *Report) writeOtherCauses(groups [][]*grader.TestResult, d detail) {
-	if d.others == 0 {
-		return
-	}
-
-	r.writeSection(r.msg.others, "")
-	shown := groups[1 : 1+d.others]
-	column := 0
-	for _, tests := range shown {
-		column = max(column, width(placeOrName(tests)))
-	}
-
-	for _, tests := range shown {
-		f := tests[0].Failure
-		place := placeOrName(tests)
-		what := r.describeFailure(tests[0])
-		if d.sources && f.Cause != nil && len(f.Cause.Lines) > 0 {
-			r.writeSourceLine(place, sanitize(f.Cause.Lines[0].Text), "", false)
-			r.writeText("      ", what, r.style.plain)
-		} else {
-			r.writeLabeled(pad(place, column), what)
-		}
-	}
-
-	if more := len(groups) - 1 - d.others; more > 0 {
-		r.writeText("    ", fmt.Sprintf(r.msg.moreCauses, more), r.style.dim)
-	}
-}
-
-// placeOrName returns the label for a group of failing tests: the source position of their cause or, if that is
-// unknown, the name of the first test.
-func placeOrName(tests []*grader.TestResult) string {
-	return sanitize(cmp.Or(Place(tests[0].Failure), fullNames(tests)[0]))
-}
-
-// describeFailure returns a description of the cause of t's failure. If the analysis has no description, it returns
-// the violated property and the failure's message.
-func (r *Report) describeFailure(t *grader.TestResult) string {
-	f := t.Failure
-	if f.Cause != nil && !f.Cause.What.IsZero() {
-		return r.localize(f.Cause.What)
-	}
-	return f.Property + ": " + truncate(strings.ReplaceAll(r.localize(f.Message), "\n", " "), maxTextWidth)
 }
 
 // writeLabeled writes a paragraph that begins with a highlighted label. Continuation lines are indented.

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
@@ -79,7 +80,8 @@ func (r *Report) writeBuildError(e *submission.Error) {
 	}[e.Kind]
 	r.writeHeadline(head)
 
-	for _, p := range e.Problems {
+	for _, same := range groupProblems(e.Problems) {
+		p := same[0]
 		r.printf("\n")
 		if pos := p.Pos(); pos != "" {
 			r.printf("  %s\n", r.style.accent(sanitize(pos)))
@@ -89,6 +91,7 @@ func (r *Report) writeBuildError(e *submission.Error) {
 		if !p.Advice.IsZero() {
 			r.writeText("    ", r.localize(p.Advice), r.style.plain)
 		}
+		r.writeRepetitions("    ", same[1:])
 	}
 
 	if e.More > 0 {
@@ -97,6 +100,33 @@ func (r *Report) writeBuildError(e *submission.Error) {
 	if e.Kind == submission.Internal {
 		r.printf("\n")
 		r.writeText("  ", r.msg.engineAdvice, r.style.plain)
+	}
+}
+
+// groupProblems groups the problems that differ only in their source positions. For example, a missing type causes the
+// same compiler error at each of its uses.
+func groupProblems(problems []submission.Problem) (groups [][]submission.Problem) {
+	for _, p := range problems {
+		i := slices.IndexFunc(groups, func(g []submission.Problem) bool {
+			return p.File != "" && g[0].File != "" && p.Reason == g[0].Reason && p.Advice == g[0].Advice
+		})
+		if i < 0 {
+			groups = append(groups, []submission.Problem{p})
+		} else {
+			groups[i] = append(groups[i], p)
+		}
+	}
+	return groups
+}
+
+// writeRepetitions lists the other source positions of a problem that the report has just explained.
+func (r *Report) writeRepetitions(indent string, others []submission.Problem) {
+	var places []string
+	for _, p := range others {
+		places = append(places, sanitize(p.Pos()))
+	}
+	if places != nil {
+		r.writeText(indent, fmt.Sprintf(r.msg.sameProblem, strings.Join(places, r.msg.comma)), r.style.plain)
 	}
 }
 

@@ -93,7 +93,8 @@ func (r *Report) writeGoTestProblems(res *grader.Result) {
 	}
 
 	r.writeSection(r.msg.goTestHead, "")
-	for i, p := range res.GoTestProblems {
+	for i, same := range groupProblems(res.GoTestProblems) {
+		p := same[0]
 		if i == maxGoTestProblems && !r.opts.Verbose {
 			r.writeText("    ", r.msg.moreGoTestProblems, r.style.dim)
 			break
@@ -102,6 +103,7 @@ func (r *Report) writeGoTestProblems(res *grader.Result) {
 		if !p.Advice.IsZero() {
 			r.writeText("      ", r.localize(p.Advice), r.style.plain)
 		}
+		r.writeRepetitions("      ", same[1:])
 	}
 }
 
@@ -133,7 +135,7 @@ func (r *Report) describeExtraFailure(tests []*grader.TestResult) string {
 	if place := Place(f); place != "" {
 		message += " (" + place + ")"
 	}
-	return sanitize(fmt.Sprintf(r.msg.extraLine, TestNames(fullNames(tests), r.opts.Lang), formatProperty(f), message))
+	return sanitize(fmt.Sprintf(r.msg.extraLine, strings.Join(fullNames(tests), r.msg.comma), message))
 }
 
 // maxExtraFailures limits how many distinct failures of extra tests a report lists. A verbose report has no limit.

@@ -6,7 +6,6 @@ package report
 import (
 	"bufio"
 	"fmt"
-	"io/fs"
 	"path"
 	"slices"
 	"strconv"
@@ -52,27 +51,19 @@ func (r *Report) Failure(t *grader.TestResult) {
 		}
 	}
 	r.writeCode(f)
-	r.writeStack(f)
+	r.writeStack(f, causeLines(f))
 	r.writeOutput(f, maxOutputLines)
 
 	r.writeEvidence(f)
 	r.writeHints(f)
+
+	r.printf("\n")
+	r.writeProperty(f)
 	if again := r.replayCommand(t); again != "" {
-		r.writeSection(r.msg.reproduce, "")
+		r.printf("  %s\n", r.style.bold(r.msg.reproduce))
 		r.printf("    %s\n", r.style.command(again))
 	}
 	r.writeDebugCommand(t, true)
-}
-
-func (r *Report) writeStack(f *grader.Failure) {
-	lines := maxStackLines
-	if f.Property == string(check.NoPanic) {
-		lines = maxFullStackLines
-	}
-	if f.Stack != "" {
-		r.writeSection(r.msg.stack, "")
-		r.writeBlock(f.Stack, lines, false)
-	}
 }
 
 func (r *Report) writeEvidence(f *grader.Failure) {
@@ -84,26 +75,40 @@ func (r *Report) writeEvidence(f *grader.Failure) {
 	}
 }
 
-// writeFailureHeading writes the name of the test, the violated property and the failure's message.
+// writeFailureHeading writes the name of the test, and the failure's message as the heading.
 func (r *Report) writeFailureHeading(t *grader.TestResult) {
 	f := t.Failure
-	kind, meaning, style := r.describeKind(f.Kind)
-	head := " " + t.Part + "/" + t.Name + " "
+	kind, style := r.describeKind(f.Kind)
+	head := " " + fullName(t) + " "
 	tail := ""
 	if r.opts.Verbose {
 		tail = " " + kind + " "
 	}
 	fill := r.opts.Width - 2 - width(head) - width(tail) - 2
-	r.printf("\n%s%s%s%s%s\n\n", r.style.dim(strings.Repeat(r.glyph.rule, 2)), r.style.bold(head),
+	r.printf("\n%s%s%s%s%s\n", r.style.dim(strings.Repeat(r.glyph.rule, 2)), r.style.bold(head),
 		r.style.dim(strings.Repeat(r.glyph.rule, max(2, fill))), style(tail), r.style.dim(strings.Repeat(r.glyph.rule, 2)))
+	r.writeText("  ", r.localize(f.Message), style)
 
-	if f.Property == string(check.NoSharedVariable) {
-		// The program shares a package variable between nodes, which the sandbox doesn't support. The usual text for
-		// f.Kind says that the program exceeded a resource limit, which would mislead here.
-		meaning = r.msg.unprovenMeans
+	switch {
+	case f.Kind == check.Engine:
+		r.writeText("  ", r.msg.engineMeans, r.style.plain)
+	case f.Property == string(check.NoSharedVariable):
+		// The program shares a package variable between nodes, which the sandbox doesn't support.
+		r.writeText("  ", r.msg.unprovenMeans, r.style.plain)
 	}
-	r.printf("  %s  %s\n", style(formatProperty(f)), r.style.dim("("+meaning+")"))
-	r.writeText("  ", r.localize(f.Message), r.style.plain)
+}
+
+// writeProperty writes the name of the violated property. It belongs at the end of an explanation, because a name such
+// as "No Panic" states the opposite of what happened.
+func (r *Report) writeProperty(f *grader.Failure) {
+	name := Property(f)
+	if name != f.Property {
+		name += r.msg.ofThePaper
+	}
+	if f.Property == string(check.Linearizability) {
+		name += fmt.Sprintf(r.msg.inParentheses, r.msg.linearizabilityMeans)
+	}
+	r.writeText("  ", r.msg.property+sanitize(name), r.style.dim)
 }
 
 // writeFailedRuns writes the seed, the time and the node of t's failure, and lists the failing seeds.
@@ -439,7 +444,7 @@ func (r *Report) writeNumberedLine(n int, source string) {
 func (r *Report) writeExcerpt(pos string) {
 	file, _, _ := strings.Cut(pos, ":")
 	at := lineOf(pos)
-	if r.opts.Code == nil || at < 1 || path.Ext(file) != ".go" || !fs.ValidPath(file) {
+	if r.opts.Code == nil || at < 1 || path.Ext(file) != ".go" {
 		return
 	}
 
@@ -470,25 +475,33 @@ func (r *Report) writeExcerpt(pos string) {
 	}
 }
 
-// writeHints writes as many of f's hints as Options.Hints allows. If f has more, it explains how to get the next one.
+// writeHints writes as many of f's hints as Options.Hints allows. If f has more, the last one ends with the flag that
+// shows the next hint.
 func (r *Report) writeHints(f *grader.Failure) {
 	n := min(max(r.opts.Hints, 0), len(f.Hints))
-	if len(f.Hints) == 0 {
+	if n == 0 {
 		return
 	}
 
 	r.printf("\n")
 	for i, h := range f.Hints[:n] {
 		label := fmt.Sprintf(r.msg.hint, i+1)
-		for k, l := range wrap(h.In(r.opts.Lang), r.opts.Width-4-width(label)) {
-			if k > 0 {
-				label = strings.Repeat(" ", width(label))
-			}
-			r.printf("  %s  %s\n", r.style.hint(label), l)
-		}
-	}
+		room := r.opts.Width - 4 - width(label)
+		lines := wrap(h.In(r.opts.Lang), room)
 
-	if n < len(f.Hints) {
-		r.printf("  %s\n", r.style.dim(fmt.Sprintf(r.msg.moreHints, n+1)))
+		if i == n-1 && n < len(f.Hints) {
+			// Wrapping must not separate the flag from its value.
+			more := fmt.Sprintf(r.msg.moreHints, n+1)
+			if last := &lines[len(lines)-1]; width(*last+" "+more) <= room {
+				*last += " " + r.style.dim(more)
+			} else {
+				lines = append(lines, r.style.dim(more))
+			}
+		}
+
+		for _, l := range lines {
+			r.printf("  %s  %s\n", r.style.hint(label), l)
+			label = strings.Repeat(" ", width(label))
+		}
 	}
 }

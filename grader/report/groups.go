@@ -172,6 +172,8 @@ func TestNames(names []string, lang string) string {
 }
 
 // SameReason returns a sentence that states that the named tests fail for the same reason.
+//
+// Deprecated: The sentence names at most three tests, whereas reports name all of them.
 func SameReason(names []string, lang string) string {
 	return fmt.Sprintf(messagesIn(lang).sameReason, len(names), TestNames(names, lang))
 }
@@ -179,7 +181,9 @@ func SameReason(names []string, lang string) string {
 func fullNames(tests []*grader.TestResult) []string {
 	names := make([]string, len(tests))
 	for i, t := range tests {
-		names[i] = t.Part + "/" + t.Name
+		names[i] = fullName(t)
 	}
 	return names
 }
+
+func fullName(t *grader.TestResult) string { return t.Part + "/" + t.Name }

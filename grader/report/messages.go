@@ -3,8 +3,10 @@ package report
 // messages holds the texts of this package in one language. For a format string, the comment lists its arguments after
 // "args:". A test checks that no text is missing and that both languages use the same arguments.
 type messages struct {
-	comma  string // separates the items of a list
-	period string // separates sentences
+	comma         string // separates the items of a list
+	semicolon     string // separates lists
+	period        string // separates sentences
+	inParentheses string // args: a remark to append to a text
 
 	server, client string // the word before a node's number, as in "server 1"
 	possessive     string // joins a node and its variable, as in "server 1's log"
@@ -16,7 +18,8 @@ type messages struct {
 	phaseCause  string // args: verdict
 	libraryNote string
 	failedSoFar string // args: number of failed tests
-	interrupted string // args: finished runs, total runs
+	interrupted string // args: finished tests, total tests
+	seenSoFar   string // the title of the failures before an interruption
 
 	// The status of a test and its runs.
 	ok, fail, skip, ungraded string
@@ -25,14 +28,21 @@ type messages struct {
 	runsFail                 string // args: failed runs, total runs
 	skippedRuns              string // args: number of skipped runs
 
-	// The name of each kind of failure, and a short explanation of it.
-	safety, liveness, budget, fault, engine                          string
-	safetyMeans, livenessMeans, budgetMeans, faultMeans, engineMeans string
-	unprovenMeans                                                    string
+	// The name of each kind of failure, and notes on failures for which the student may not be responsible.
+	safety, liveness, budget, fault, engine string
+	engineMeans, unprovenMeans              string
+
+	// The line that names the violated property.
+	property, ofThePaper, linearizabilityMeans string
+
+	// The list of failing tests.
+	testsFailed                     string // args: failed tests, total tests
+	evenFirst                       string // args: test name
+	explainedAbove, similar, others string
 
 	// The titles of a failure's sections.
 	timeline, history, events, testLine, yourCode, stack, output string
-	evidence, unread, reproduce, lockHolder, others, variables   string
+	evidence, unread, reproduce, lockHolder, variables           string
 
 	// The details of a failure.
 	at              string // args: time
@@ -70,7 +80,6 @@ type messages struct {
 	allPassed, someFailed      string // args: points, maximum points
 	notGraded                  string
 	counts                     string // args: failed tests, total tests, counts by kind of failure
-	showAll                    string // args: failed tests, total tests
 	courseTests, extraTests    string // args: passed tests, total tests
 	courseTestsBroken          string // args: the position of the first error
 	goTestHead                 string
@@ -84,7 +93,7 @@ type messages struct {
 	// Advice and other remarks that cost no points.
 	adviceHead, extraHead    string
 	adviceLine               string // args: name of the measurement, value, unit, limit
-	extraLine                string // args: list of test names, property, message
+	extraLine                string // args: list of test names, message
 	harmlessStep, harmlessAt string // args: description, time
 	harmlessExpected         string // args: expected behavior
 	nextSentence             string // args: a sentence to append to another
@@ -115,10 +124,12 @@ type messages struct {
 	// Errors that prevent a result.
 	buildUsage, buildRefused, buildCompile, buildSlow, buildToolchain, buildDetector, buildInternal string
 	labBroken, noTests, engineFailed, cancelled, moreProblems, engineAdvice                         string
+
+	sameProblem string // args: list of source positions
 }
 
 var english = messages{
-	comma: ", ", period: ". ",
+	comma: ", ", semicolon: "; ", period: ". ", inParentheses: " (%s)",
 	server: "server", client: "client", possessive: "'s ",
 
 	phaseCheck:    "reading your files",
@@ -144,11 +155,14 @@ var english = messages{
 	skippedRuns: "; %d more were skipped, because they can't change the result",
 
 	safety: "safety", liveness: "liveness", budget: "budget", fault: "fault", engine: "grader",
-	safetyMeans:   "safety violation",
-	livenessMeans: "took too long",
-	budgetMeans:   "used more than allowed",
-	faultMeans:    "crashed or got stuck",
-	engineMeans:   "the grader failed, not your code",
+	engineMeans:   "The grader failed, not your code.",
+	unprovenMeans: "This wrong answer may not be your fault.",
+
+	property: "Violated property: ", ofThePaper: " of the Raft paper",
+	linearizabilityMeans: "clients must get the results that a single server would give",
+
+	testsFailed: "%d of %d tests failed", evenFirst: ", even the part's first test, %s",
+	explainedAbove: "Explained above", similar: "Similar: ", others: "Other failures:",
 
 	at:     "at %s of virtual time",
 	seedAt: "seed %d, at %s of virtual time", onNode: "on %s",
@@ -163,7 +177,7 @@ var english = messages{
 	certainAlways: "The failure was certain from the start: it also happens with %d other network schedules.",
 	certainLate:   "The failure was not certain until the end: after %s, it happens with only %d of %d other network schedules.",
 	reproduce:     "Reproduce",
-	hint:          "Hint %d", moreHints: "For another hint, add --hints %d",
+	hint:          "Hint %d", moreHints: "(more: --hints %d)",
 	moreLines:      "… lines left out: %d (--verbose shows them)",
 	omittedRows:    "… rows left out: %d",
 	nothingPrinted: "nothing",
@@ -185,15 +199,14 @@ var english = messages{
 	stoppedWhy:       "The tests so far took a lot of work. Add --all to run the rest and see your points.",
 	skippedTests:     "%d left out",
 	firstCause:       "%s fails. The other tests are still running.",
-	showAll:          "%d of %d tests failed. Run with --verbose to see every failure.",
 	labOf:            "Lab %s of %s",
 	sameReason:       "%d tests fail in the same way: %s",
 	andMore:          "%s and %d more",
 	moreDetails:      "More details:",
-	others:           "Other failures",
 	variables:        "Your variables",
 	ended:            "%s as it was before its last step, because its program has ended",
-	interrupted:      "Interrupted after %d of %d runs, so there is no result.",
+	interrupted:      "Interrupted after %d of %d tests, so there is no result.",
+	seenSoFar:        "Tests that failed so far",
 	detected:         "Detected %s",
 	onReference:      "Graded on the reference Raft, not on the submitted one",
 	skippedFile:      "Skipped %s: %s",
@@ -201,7 +214,6 @@ var english = messages{
 	adviceHead:       "Advice (costs no points)",
 	sameMistake:      "This test shows the same mistake as %s, which already lost points for it.",
 	sameMistakeCount: "A mistake costs points only once, so %[2]d of the tests kept their points despite the same mistake as %[1]s. Each fails if you run it alone.",
-	unprovenMeans:    "a wrong answer that may not be your fault",
 	harmlessStep:     "%s That happened at %s. It breaks a rule of Raft, although it caused no failure in this run.",
 	adviceLine:       "%s: %s %s. Aim for at most %s.",
 	harmlessAt:       "%s (at %s).",
@@ -209,9 +221,9 @@ var english = messages{
 	nextSentence:     " %s",
 	alsoSee:          " Also see %s, in %s (%s).",
 	courseTests:      "Your course's tests: %d of %d. ",
-	extraTests:       "Further tests: %d of %d.",
+	extraTests:       "Extra tests: %d of %d.",
 	extraHead:        "Advice from extra tests (costs no points)",
-	extraLine:        "%s: %s: %s.",
+	extraLine:        "%s: %s.",
 	partsDone:        "Done: %s. Next: %s.",
 
 	courseTestsBroken:  "Your course's tests can't run: go test won't build (%s). ",
@@ -220,7 +232,7 @@ var english = messages{
 
 	busyLoop: "Busy loop: %s. It runs again and again without waiting, and takes a whole processor core. " +
 		"Wait with time.Sleep, a channel or a sync.Cond.",
-	undecided:     "Linearizability was not checked in %d runs, because a history was too long. The first one: %s",
+	undecided:     "The clients' results were not checked in %d runs: too many operations. The first one: %s",
 	testAndSeed:   "%s, seed %d",
 	floor:         "A part earns at least three quarters of what MIT's tests alone would earn, which adds %s.",
 	floorPart:     "%s points to %s",
@@ -244,11 +256,12 @@ var english = messages{
 	engineFailed:   "The grader failed",
 	cancelled:      "Interrupted",
 	moreProblems:   "and %d more",
+	sameProblem:    "Also at %s",
 	engineAdvice:   "This is not your fault, and you lose no points. Try again. If it happens again, report it with your command and this message.",
 }
 
 var chinese = messages{
-	comma: "，", period: "。",
+	comma: "，", semicolon: "；", period: "。", inParentheses: "（%s）",
 	server: "服务器", client: "客户端", possessive: " 的 ",
 
 	phaseCheck:    "读取代码",
@@ -269,11 +282,14 @@ var chinese = messages{
 	skippedRuns: "；其余 %d 次不影响结果，没有运行",
 
 	safety: "安全性", liveness: "活性", budget: "限额", fault: "故障", engine: "评分器",
-	safetyMeans:   "违反安全性",
-	livenessMeans: "未能按时完成",
-	budgetMeans:   "超出限额",
-	faultMeans:    "崩溃或卡死",
-	engineMeans:   "评分器出错，不是你的代码有问题",
+	engineMeans:   "评分器出错，不是你的代码有问题。",
+	unprovenMeans: "回答有误，但不一定是你的问题。",
+
+	property: "被破坏的性质：", ofThePaper: "（Raft 论文）",
+	linearizabilityMeans: "线性一致性：客户端得到的结果必须像是只有一台服务器在回答",
+
+	testsFailed: "%[2]d 项测试中 %[1]d 项失败", evenFirst: "，连该部分的第一项测试 %s 也没有通过",
+	explainedAbove: "见上文", similar: "类似的失败：", others: "其他失败：",
 
 	at:     "虚拟时间 %s",
 	seedAt: "种子 %d，虚拟时间 %s", onNode: "位于%s",
@@ -285,7 +301,7 @@ var chinese = messages{
 	certain:       "失败在 %s 已成定局：此后换用另外 %d 种网络调度，每次都失败。从 %s 起换用，只有 %d 种失败。",
 	certainAlways: "失败从一开始就已成定局：换用另外 %d 种网络调度，每次都失败。",
 	certainLate:   "直到最后，失败都未成定局：从 %s 起换用另外 %[3]d 种网络调度，只有 %[2]d 种失败。", reproduce: "重现",
-	hint: "提示 %d", moreHints: "再看一条提示：--hints %d", moreLines: "…… 省略 %d 行（--verbose 可显示）",
+	hint: "提示 %d", moreHints: "（更多：--hints %d）", moreLines: "…… 省略 %d 行（--verbose 可显示）",
 	omittedRows:    "…… 省略 %d 条记录",
 	nothingPrinted: "无",
 
@@ -306,15 +322,14 @@ var chinese = messages{
 	stoppedWhy:       "到目前为止的测试计算量很大。加上 --all 可以运行其余测试并查看得分。",
 	skippedTests:     "略过 %d 项",
 	firstCause:       "%s 未通过。其他测试仍在运行。",
-	showAll:          "%[2]d 项测试中 %[1]d 项失败。查看所有失败：加上 --verbose",
 	labOf:            "%[2]s 的实验 %[1]s",
 	sameReason:       "%d 项测试以同样的方式失败：%s",
 	andMore:          "%s，另有 %d 项",
 	moreDetails:      "查看详情：",
-	others:           "其他失败",
 	variables:        "你的变量",
 	ended:            "%s 的程序已结束，这里显示的是它最后一步之前的值",
-	interrupted:      "已中断：共 %[2]d 次运行，只完成 %[1]d 次，没有结果。",
+	interrupted:      "已中断：共 %[2]d 项测试，完成了 %[1]d 项，没有结果。",
+	seenSoFar:        "到目前为止失败的测试",
 	detected:         "识别为 %s",
 	onReference:      "使用参考 Raft 评分，而不是提交的 Raft",
 	skippedFile:      "跳过 %s：%s",
@@ -322,7 +337,6 @@ var chinese = messages{
 	adviceHead:       "建议（不扣分）",
 	sameMistake:      "这个测试暴露的错误与 %s 相同，那个测试已经为此扣分。",
 	sameMistakeCount: "同一个错误只扣一次分。另有 %[2]d 个测试暴露了与 %[1]s 相同的错误，它们不再扣分；单独运行时，它们仍会失败。",
-	unprovenMeans:    "回答有误，但不一定是你的问题",
 	harmlessStep:     "%s这发生在 %s。这违反了 Raft 的规则，只是这次运行没有造成后果。",
 	adviceLine:       "%s：%s %s。建议不超过 %s。",
 	harmlessAt:       "%s（%s）。",
@@ -332,7 +346,7 @@ var chinese = messages{
 	courseTests:      "你的课程也有的测试：通过 %d/%d 项。",
 	extraTests:       "额外测试：通过 %d/%d 项。",
 	extraHead:        "来自额外测试的建议（不扣分）",
-	extraLine:        "%s：%s：%s。",
+	extraLine:        "%s：%s。",
 	partsDone:        "已完成：%s。下一部分：%s。",
 
 	courseTestsBroken:  "你的课程的测试无法运行：go test 无法编译（%s）。",
@@ -340,7 +354,7 @@ var chinese = messages{
 	moreGoTestProblems: "其他错误请运行 go test 查看。",
 
 	busyLoop:      "忙循环：%s。它反复运行，从不等待，占满一个处理器核心。请用 time.Sleep、通道或 sync.Cond 等待。",
-	undecided:     "有 %d 次运行没有检查线性一致性，因为操作历史太长。第一次：%s",
+	undecided:     "有 %d 次运行没有检查客户端得到的结果，因为操作太多。第一次：%s",
 	testAndSeed:   "%s，种子 %d",
 	postponed:     "跳过了 %d 项测试，因为它们需要 2C 或 3C 部分的代码。要运行它们：grade %s",
 	builtWith:     "由 %s 构建，模块 %s",
@@ -364,6 +378,7 @@ var chinese = messages{
 	engineFailed:   "评分器出错",
 	cancelled:      "已中断",
 	moreProblems:   "还有 %d 处",
+	sameProblem:    "同样的错误还在：%s",
 	engineAdvice:   "这不是你的问题，也不会扣分。请重试；如果再次出现，请把命令和这条信息一起报告给我们。",
 }
 

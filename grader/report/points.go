@@ -15,8 +15,8 @@ import (
 	"github.com/raftlab/raftlab/grader/script"
 )
 
-// Result writes the report of a grading. It explains the failure to fix first, and briefly lists other causes of
-// failure. A verbose report lists all tests and explains all failures.
+// Result writes the report of a grading. It explains the failure to fix first, and names all failing
+// tests. A verbose report lists all tests and explains all failures.
 func (r *Report) Result(res *grader.Result) {
 	tests := 0
 	for i := range res.Parts {
@@ -352,8 +352,6 @@ func (r *Report) writeVerdict(res *grader.Result) {
 	}
 	if r.opts.Verbose {
 		r.writeText("  ", fmt.Sprintf(r.msg.counts, len(failed), tests.ran, r.formatKindCounts(failed)), r.style.plain)
-	} else {
-		r.writeText("  ", fmt.Sprintf(r.msg.showAll, len(failed), tests.ran), r.style.plain)
 	}
 }
 
@@ -368,7 +366,7 @@ func (r *Report) formatKindCounts(failed []*grader.TestResult) string {
 	var out []string
 	for _, k := range order {
 		if count[k] > 0 {
-			word, _, _ := r.describeKind(k)
+			word, _ := r.describeKind(k)
 			out = append(out, fmt.Sprintf("%d %s", count[k], word))
 		}
 	}

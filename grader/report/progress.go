@@ -23,13 +23,14 @@ type LiveProgress struct {
 
 	mu           sync.Mutex // guards the field `redraws` and the fields below
 	current      grader.Progress
-	phaseStart   time.Time // when the current phase (current.Stage) began
-	failed       int       // the number of tests that failed so far
-	failureShown bool      // a failure was already printed above the status line
-	lineVisible  bool      // the status line is on the terminal, and must be erased before other output
-	tick         int       // the frame number of the spinner
-	logging      bool      // print a new line every logInterval instead of redrawing
-	lastLog      time.Time // when the last line was logged, or when the phase began
+	phaseStart   time.Time           // when the current phase (current.Stage) began
+	tests        grader.Progress     // the latest report of the phase grader.StageTest
+	failed       []grader.TestResult // the tests that failed so far
+	failureShown bool                // a failure was already printed above the status line
+	lineVisible  bool                // the status line is on the terminal, and must be erased before other output
+	tick         int                 // the frame number of the spinner
+	logging      bool                // print a new line every logInterval instead of redrawing
+	lastLog      time.Time           // when the last line was logged, or when the phase began
 }
 
 // Start begins to show a grading's progress on the writer `status`. If `live` is true, the writer must be a terminal,
@@ -86,15 +87,17 @@ func (u *LiveProgress) Progress(p grader.Progress) {
 	}
 
 	u.current = p
+	if p.Stage == grader.StageTest {
+		u.tests = p
+	}
 	if t := p.Failed; t != nil {
-		u.failed++
+		u.failed = append(u.failed, *t)
 		// Show the first failure right away, because the full report may take several more seconds. Skip failures due
 		// to unwritten code: the tests of parts that the student hasn't begun may be the first to fail.
 		if u.redraws && !u.failureShown && !t.Failure.Unfinished {
 			u.failureShown = true
 			u.erase()
-			message := strings.Join(strings.Fields(u.report.localize(t.Failure.Message)), " ")
-			line := fmt.Sprintf("%s  %s/%s  %s: %s", u.report.msg.fail, t.Part, t.Name, t.Failure.Property, message)
+			line := fmt.Sprintf("%s  %s  %s", u.report.msg.fail, fullName(t), u.report.formatMessage(t.Failure))
 			fmt.Fprintln(u.status, truncate(line, u.report.opts.Width-2))
 		}
 	}
@@ -145,14 +148,16 @@ func (u *LiveProgress) draw() {
 func (u *LiveProgress) formatLine() string {
 	line := u.report.phaseName(u.current)
 	switch {
+	case u.current.Tests > 0:
+		line += fmt.Sprintf("  %d/%d", u.current.TestsDone, u.current.Tests)
 	case u.current.Total > 0:
 		line += fmt.Sprintf("  %d/%d", u.current.Done, u.current.Total)
 	case u.current.Done > 0:
 		line += fmt.Sprintf("  %d", u.current.Done)
 	}
 
-	if u.failed > 0 {
-		line += "  " + fmt.Sprintf(u.report.msg.failedSoFar, u.failed)
+	if len(u.failed) > 0 {
+		line += "  " + fmt.Sprintf(u.report.msg.failedSoFar, len(u.failed))
 	}
 	if d := time.Since(u.phaseStart); d >= time.Second {
 		line += fmt.Sprintf("  %.0f s", d.Seconds())
@@ -206,8 +211,20 @@ func (u *LiveProgress) Result(res *grader.Result) {
 	u.report.Result(res)
 }
 
-// Interrupted stops the progress display, and writes how many runs finished before the user interrupted the grading.
+// Interrupted stops the progress display. It writes how many tests finished before the user interrupted the grading,
+// and lists the failures so far.
 func (u *LiveProgress) Interrupted() {
 	u.Stop()
-	fmt.Fprintln(u.status, fmt.Sprintf(u.report.msg.interrupted, u.current.Done, u.current.Total))
+	o := u.report.opts
+	o.Color = false // the option applies to the report's writer, and u.status may be a file
+	r := New(u.status, o)
+	r.printf(r.msg.interrupted+"\n", u.tests.TestsDone, u.tests.Tests)
+
+	groups := groupFailures(&grader.Result{Parts: []grader.PartResult{{Tests: u.failed}}})
+	if len(groups) > 0 {
+		r.writeSection(r.msg.seenSoFar, "")
+	}
+	for _, tests := range groups {
+		r.writeGroup(tests, r.describeFailureAndPlace(tests[0]))
+	}
 }

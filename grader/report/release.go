@@ -13,7 +13,7 @@ func isStored(res *grader.Result) bool { return res.Timing.Total == 0 }
 func (r *Report) writeGoRelease(res *grader.Result) {
 	if isStored(res) && res.Go != "" && res.Status == grader.Failed && !r.opts.HideSeeds {
 		r.writeText("  ", r.localize(i18n.Sprintf(
-			"Graded with %s. With a different Go release, the same seed gives a different run.",
-			"评分使用的是 %s。换用其他 Go 版本时，同一个种子会得到不同的运行。", res.Go)), r.style.dim)
+			"Graded with %s. With a different Go release, the same command gives a different run.",
+			"评分使用的是 %s。换用其他 Go 版本时，同一条命令会得到不同的运行。", res.Go)), r.style.dim)
 	}
 }

@@ -25,7 +25,7 @@ type Options struct {
 	Hints   int  // how many hints to show
 
 	// WholeParts means that the user selected whole parts of the lab, not individual tests. Only then may the report
-	// say that a passing part is done.
+	// say that a passing part is done, or that the first test of a part failed.
 	WholeParts bool
 	// First, if not nil, is a failing test that was already shown to the student while the grading ran. The short
 	// report then explains First instead of the test that [FixFirst] chooses. The caller must make sure that both
@@ -34,7 +34,8 @@ type Options struct {
 	// HideSeeds leaves out everything that would let a reader repeat the run: seeds,
 	// hashes, and the command.
 	HideSeeds bool
-	// Code, if not nil, holds the student's folder, to quote lines from.
+	// Code, if not nil, holds the student's folder, to quote lines from. If that folder is only a part of the student's
+	// module, the report also tries to open names such as "../client.go".
 	Code fs.FS
 	// Replay, if not nil, returns the command that repeats a test's first failing run.
 	// Otherwise, the report shows the command in the Failure.
@@ -150,31 +151,33 @@ var (
 	}
 )
 
-// describeKind returns the name of a kind of failure ("liveness"), its explanation ("took too long") and its style.
-func (r *Report) describeKind(k check.Kind) (word, meaning string, style func(...any) string) {
+// describeKind returns the name of a kind of failure, such as "liveness", and its style.
+func (r *Report) describeKind(k check.Kind) (word string, style func(...any) string) {
 	switch k {
 	case check.Safety:
-		return r.msg.safety, r.msg.safetyMeans, r.style.safety
+		return r.msg.safety, r.style.safety
 	case check.Liveness:
-		return r.msg.liveness, r.msg.livenessMeans, r.style.liveness
+		return r.msg.liveness, r.style.liveness
 	case check.Budget:
-		return r.msg.budget, r.msg.budgetMeans, r.style.budget
+		return r.msg.budget, r.style.budget
 	case check.Fault:
-		return r.msg.fault, r.msg.faultMeans, r.style.fault
+		return r.msg.fault, r.style.fault
 	}
-	return r.msg.engine, r.msg.engineMeans, r.style.engine
+	return r.msg.engine, r.style.engine
 }
 
-// formatProperty returns the name of the violated property with its section in the Raft paper, if it has one.
-func formatProperty(f *grader.Failure) string {
-	if f.Section == "" {
+// Property returns the name of the violated property with its section in the Raft paper, such as "Election Safety,
+// §5.2". It omits the section where the paper can't help: for a fault such as a panic or a deadlock, and for a service
+// with a single server, which has no Raft.
+func Property(f *grader.Failure) string {
+	if f.Section == "" || f.Kind == check.Fault || f.Servers == 1 {
 		return f.Property
 	}
 	return f.Property + ", " + f.Section
 }
 
-// Test writes a line with the status, name and points of a finished test. If the test failed, the violated property
-// and the message follow.
+// Test writes a line with the status, name and points of a finished test. If the test failed, the failure's
+// message follows.
 func (r *Report) Test(t *grader.TestResult) {
 	word, style := r.msg.ok, r.style.good
 	switch t.Status {
@@ -202,17 +205,7 @@ func (r *Report) Test(t *grader.TestResult) {
 	r.printf("  %s%s %s%s\n", style(pad(word, 6)), r.style.plain(name), r.style.dim(title), points)
 
 	if f := t.Failure; f != nil {
-		kind, _, kindStyle := r.describeKind(f.Kind)
-		head := kind + "  " + formatProperty(f)
-		message := strings.ReplaceAll(r.localize(f.Message), "\n", " ")
-		r.printf("        %s  %s", kindStyle(kind), r.style.bold(formatProperty(f)))
-		if 8+width(head)+2+width(message) <= r.opts.Width {
-			r.printf("  %s\n", message)
-			return
-		}
-
-		// The message doesn't fit next to the property, so it starts on a new line.
-		r.printf("\n")
-		r.writeText(strings.Repeat(" ", 8+width(kind)+2), message, r.style.plain)
+		_, kindStyle := r.describeKind(f.Kind)
+		r.writeText("        ", r.formatMessage(f), kindStyle)
 	}
 }

@@ -37,13 +37,13 @@ const oneRPCEvents = 3
 // That is enough to see how a run gets stuck.
 const twoRPCEvents = 5
 
-// maxOtherCauses is the number of additional causes that a summary lists after it explains the first cause.
+// maxOtherCauses is the number of additional causes that a summary describes after it explains the first cause.
 const maxOtherCauses = 3
 
 // A detail value selects the optional sections of a summary. The failure's message and cause, the command that repeats
 // the run, and the points are always shown.
 type detail struct {
-	names        bool // list the tests that have the same cause
+	similar      bool // name all tests of each cause, and not only the first one
 	variables    bool // show the servers' variables
 	advice       bool // show the remarks that cost no points
 	difference   bool // show the expected and the actual outcome
@@ -55,21 +55,22 @@ type detail struct {
 	keyHistory   bool // show the history of the failing key, which replaces the timeline
 	debugCommand bool // suggest a debugger command
 	roles        bool // annotate each source line of the cause, even if that takes an extra line
-	sources      bool // quote a source line for each of the other causes
 
 	events int // the number of timeline events to show from Failure.Steps
 	hints  int // the number of hints to show
-	others int // the number of other causes to list
+	others int // the number of other causes to describe
 	lines  int // the number of the cause's source lines to show
 }
 
 // withRoomForPaths returns a copy of d without some sections, to make room for the statements that stuck nodes
 // execute.
-func (d detail) withRoomForPaths() detail {
+func (d detail) withRoomForPaths(f *grader.Failure) detail {
 	d.events = 0
 	d.keyHistory = false
 	d.variables = false
-	d.difference = false
+	if hasReason := f.Cause != nil && !f.Cause.What.IsZero(); hasReason || len(f.History) > 0 {
+		d.difference = false
+	}
 	return d
 }
 
@@ -98,16 +99,21 @@ func needsDifference(f *grader.Failure) bool {
 	return !hasReason || len(f.History) > 0 || f.Kind == check.Budget
 }
 
+// messageHasFound reports whether f's message already contains f.Found, as the message about an exceeded limit does.
+func messageHasFound(f *grader.Failure) bool {
+	return len(f.History) == 0 && !f.Found.IsZero() && strings.Contains(f.Message.En, f.Found.En)
+}
+
 // listCuts returns functions that each remove some detail from d. The least important detail is removed first.
-func listCuts(d *detail, f *grader.Failure) []func() {
+// "Expected" and "Found" may be the only lines that explain the failure, so they stay unless they repeat other lines.
+func listCuts(d *detail, f *grader.Failure, l failureList) []func() {
 	list := []func(){
 		func() { d.variables = false },
 		func() { d.advice = false },
-		func() { d.difference = d.difference && len(f.History) > 0 },
+		func() { d.difference = d.difference && !messageHasFound(f) },
 		func() { d.hints = min(d.hints, 1) },
 		func() { d.prints = false },
-		func() { d.sources = false },
-		func() { d.difference = d.difference && d.events == 0 }, // the timeline shows the same client operations
+		func() { d.difference = d.difference && (len(f.History) == 0 || d.events == 0) }, // the events repeat the history
 		func() {
 			if hasLines(f) && len(f.History) == 0 {
 				d.events = min(d.events, oneRPCEvents)
@@ -124,7 +130,7 @@ func listCuts(d *detail, f *grader.Failure) []func() {
 				d.events = 0
 			}
 		},
-		func() { d.others = 0 },
+		func() { d.others = l.required },
 		func() { d.roles = false },
 	)
 
@@ -157,7 +163,7 @@ func listCuts(d *detail, f *grader.Failure) []func() {
 func (r *Report) fullDetail(f *grader.Failure) detail {
 	d := detail{
 		variables: true, advice: true, difference: true, prints: true, evidence: true, stack: true,
-		roles: true, sources: true, events: len(f.Steps), hints: r.opts.Hints,
+		roles: true, events: len(f.Steps), hints: r.opts.Hints,
 		paths: needsPaths(f), waits: true, debugCommand: true,
 	}
 	if f.Cause != nil {
@@ -180,15 +186,18 @@ func (r *Report) fullDetail(f *grader.Failure) detail {
 // one cause. The report explains the first cause, and omits details until it fits on a screen.
 //
 // Some sections are added afterwards and may exceed the screen: a key's history, a stack trace, the blocked goroutines
-// after a deadlock or a violation of Raft's rules, the debugger command, and the sections that the student requested
-// with options.
+// after a deadlock or a violation of Raft's rules, the debugger command, the names of similar tests, and the sections
+// that the student requested with options.
 func (r *Report) writeSummary(res *grader.Result, groups [][]*grader.TestResult) {
-	if !isStored(res) {
-		groups = groupsInFirstPart(res, groups)
+	if first := r.opts.First; first != nil {
+		// First is a copy of one of the failing tests, possibly with another run.
+		for i, tests := range groups {
+			groups[i] = slices.DeleteFunc(tests, func(t *grader.TestResult) bool { return fullName(t) == fullName(first) })
+		}
+		groups[0] = slices.Insert(groups[0], 0, first)
+		groups = slices.DeleteFunc(groups, func(tests []*grader.TestResult) bool { return len(tests) == 0 })
 	}
-	if r.opts.First != nil {
-		groups[0] = append([]*grader.TestResult{r.opts.First}, groups[0]...)
-	}
+	list := newFailureList(res, groups)
 	f := r.withRelevantEvents(groups[0][0].Failure)
 
 	// Measure the length without the sections that are added afterwards.
@@ -204,55 +213,67 @@ func (r *Report) writeSummary(res *grader.Result, groups [][]*grader.TestResult)
 	d.keyHistory = false
 	d.variables = d.variables && !hasLines(f) && !f.Unfinished
 	d.difference = d.difference && needsDifference(f)
-	d.others = min(len(groups)-1, maxOtherCauses)
+	d.others = min(list.relevant, maxOtherCauses)
 	if !needsEvents(f) {
 		d.events = 0
 	}
 
 	// Prefer to show the statements that stuck nodes execute, if d.paths asks for them and they fit. Otherwise, show
 	// the timeline.
-	withPaths := d.withRoomForPaths()
+	withPaths := d.withRoomForPaths(f)
 	withPaths.waits = true
 	withPaths.debugCommand = true
 	withPaths.hints = min(d.hints, 1)
-	if d.paths && draft.shorten(res, groups, &withPaths, listCuts(&withPaths, f), screenLines+extraLinesForPaths) {
+	if d.paths && draft.shorten(res, list, &withPaths, listCuts(&withPaths, f, list), screenLines+extraLinesForPaths) {
 		d = withPaths
 	} else {
 		d.paths = false
-		draft.shorten(res, groups, &d, listCuts(&d, f), screenLines)
-		if isStall(f) {
-			// Shorten again to make room for the table of blocked goroutines. With d.waits set, listCuts leaves out
-			// its most drastic cuts.
-			d.waits = true
-			draft.shorten(res, groups, &d, listCuts(&d, f), screenLines)
-		}
+		draft.shortenWithEvents(res, list, &d, f)
 	}
 
 	d.keyHistory = f.KeyHistory != nil && !d.paths
 	d.stack = true
 	d.debugCommand = true
 	d.waits = true
+	d.similar = true
 	d.variables = d.variables || r.opts.State
 	if r.opts.Hints > maxReducibleHints {
 		d.hints = r.opts.Hints
 	}
 	if isStored(res) {
 		// This is feedback from an instructor who graded the class. The student lost points for every cause and can't
-		// request a verbose report, so list all causes.
-		d.others = len(groups) - 1
-		d.names = true
+		// request a verbose report, so describe all causes.
+		d.others = len(list.groups) - 1
 	}
-	r.writeSummaryAt(res, groups, d)
+	r.writeSummaryAt(res, list, d)
+}
+
+// shortenWithEvents removes detail from d until a summary that explains f with its timeline fits on a screen.
+func (r *Report) shortenWithEvents(res *grader.Result, list failureList, d *detail, f *grader.Failure) {
+	if !isStall(f) {
+		r.shorten(res, list, d, listCuts(d, f, list), screenLines)
+		return
+	}
+
+	// A stall needs its first events as well as "Expected", "Found" and the table of blocked goroutines. So add those
+	// sections only for a second round. With d.waits set, listCuts leaves out its most drastic cuts.
+	addsDifference := d.difference && len(f.History) == 0
+	d.difference = d.difference && !addsDifference
+	r.shorten(res, list, d, listCuts(d, f, list), screenLines)
+
+	d.difference = d.difference || addsDifference
+	d.waits = true
+	r.shorten(res, list, d, listCuts(d, f, list), screenLines)
 }
 
 // shorten calls the functions in `cuts`, each of which removes some detail from d, until the summary fits into the
 // given number of lines. It reports whether the summary fits in the end.
-func (r *Report) shorten(res *grader.Result, groups [][]*grader.TestResult, d *detail, cuts []func(), lines int) bool {
+func (r *Report) shorten(res *grader.Result, list failureList, d *detail, cuts []func(), lines int) bool {
 	fits := func() bool {
 		var b strings.Builder
 		draft := *r
 		draft.w = &b
-		draft.writeSummaryAt(res, groups, *d)
+		draft.writeSummaryAt(res, list, *d)
 		return strings.Count(b.String(), "\n") <= lines-raceNoteLines
 	}
 
@@ -265,30 +286,23 @@ func (r *Report) shorten(res *grader.Result, groups [][]*grader.TestResult, d *d
 	return fits()
 }
 
-// groupsInFirstPart finds the first part of the lab with a failure, and drops the groups that have no test in that
-// part. It always keeps groups[0]. Later parts mostly fail as a consequence, or because the student hasn't begun them.
-func groupsInFirstPart(res *grader.Result, groups [][]*grader.TestResult) [][]*grader.TestResult {
-	part := failingTests(res)[0].Part
-	kept := [][]*grader.TestResult{groups[0]}
-	for _, tests := range groups[1:] {
-		if slices.ContainsFunc(tests, func(t *grader.TestResult) bool { return t.Part == part }) {
-			kept = append(kept, tests)
-		}
-	}
-	return kept
-}
-
 // writeSummaryAt writes the summary at the level of detail d, regardless of its length.
-func (r *Report) writeSummaryAt(res *grader.Result, groups [][]*grader.TestResult, d detail) {
-	r.writeBrief(groups[0], d)
-	r.writeOtherCauses(groups, d)
+func (r *Report) writeSummaryAt(res *grader.Result, list failureList, d detail) {
+	r.writeBrief(list.groups[0], d)
+	r.writeFailureList(res, list, d)
 	if r.opts.Budgets {
 		r.writeBudgets(res)
 	}
 	if d.advice {
 		r.writeAdvice(res)
 	}
-	r.writePoints(res)
+	if len(res.Parts) > 1 {
+		r.writePoints(res)
+	} else if Tally(res, r.opts.Lang) != "" {
+		// A table with one row would only repeat the number of failed tests and the verdict.
+		r.printf("\n")
+		r.writeTally(res)
+	}
 	r.writeRemarks(res)
 	r.writeVerdict(res)
 	r.writeGoRelease(res)
@@ -296,9 +310,10 @@ func (r *Report) writeSummaryAt(res *grader.Result, groups [][]*grader.TestResul
 
 // Brief writes a short explanation of a test's failure, about one screen long.
 func (r *Report) Brief(t *grader.TestResult) {
-	d := r.fullDetail(t.Failure)
+	f := t.Failure
+	d := r.fullDetail(f)
 	if d.paths {
-		d = d.withRoomForPaths()
+		d = d.withRoomForPaths(f)
 	}
 	r.writeBrief([]*grader.TestResult{t}, d)
 }
@@ -309,29 +324,24 @@ func (r *Report) writeBrief(tests []*grader.TestResult, d detail) {
 	f := r.withRelevantEvents(t.Failure)
 
 	r.writeFailureHeading(t)
-	if d.names && len(tests) > 1 {
-		r.writeText("  ", SameReason(fullNames(tests), r.opts.Lang), r.style.plain)
+	r.writeBriefCause(f, d)
+	r.writeFollowingPanic(tests)
+	quoted := causeLines(f)[:d.lines]
+	if d.stack {
+		r.writeLockHolder(f.Cause, quoted)
 	}
-	if again := r.replayCommand(t); again != "" {
-		r.printf("  %s %s\n", r.style.dim(r.msg.moreDetails), r.style.command(again))
+	if d.stack && f.Property == string(check.NoPanic) {
+		r.writeStack(f, quoted)
 	}
 
-	if d.stack {
-		r.writeLockHolder(f.Cause)
+	if d.difference {
+		r.writeDifference(f)
 	}
-	r.writeBriefCause(f, d)
 	if d.paths {
 		r.writePaths(f)
 	}
 	if d.waits {
 		r.writeWaits(f)
-	}
-	r.writeFollowingPanic(tests)
-	if d.stack && f.Property == string(check.NoPanic) {
-		r.writeStack(f)
-	}
-	if d.difference {
-		r.writeDifference(f)
 	}
 
 	d.events = min(d.events, len(f.Steps))
@@ -370,6 +380,12 @@ func (r *Report) writeBrief(tests []*grader.TestResult, d detail) {
 		f.Hints = f.Hints[:min(d.hints, len(f.Hints))]
 	}
 	fewer.writeHints(f)
+
+	r.printf("\n")
+	r.writeProperty(f)
+	if again := r.replayCommand(t); again != "" {
+		r.printf("  %s %s\n", r.style.dim(r.msg.moreDetails), r.style.command(again))
+	}
 	if d.debugCommand {
 		r.writeDebugCommand(t, d.paths)
 	}

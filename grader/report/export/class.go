@@ -218,7 +218,7 @@ func (s *Sheet) firstProblem() string {
 	}
 	for i := range s.Tests {
 		if t := &s.Tests[i]; t.Status == grader.Failed {
-			return t.ID() + ": " + t.Property
+			return t.ID() + ": " + truncate(safeLine(t.Message), 200)
 		}
 	}
 	return ""
@@ -279,7 +279,7 @@ func (c *Class) overview() string {
 		fmt.Fprintf(&b, "\n## %s\n\n", t.Mistakes)
 		b.WriteString(tableRow(t.Mistake, t.Students) + tableRow(":--", ":--"))
 		for _, m := range c.Mistakes[:min(10, len(c.Mistakes))] {
-			mistake := escapeMarkdown(m.Property + ": " + truncate(safeLine(m.Message), 150))
+			mistake := escapeMarkdown(truncate(safeLine(m.Message), 150) + " (" + m.Property + ")")
 			b.WriteString(tableRow(mistake,
 				fmt.Sprintf("%d: %s", len(m.Students), escapeMarkdown(listStudents(m.Students)))))
 		}

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/report"
 )
 
 // maxMarkdown is the maximum size of one student's feedback, in bytes.
@@ -48,18 +47,17 @@ func (s *Sheet) writeMarkdown(w io.Writer, room int) error {
 	failures := s.failures()
 	if len(failures) > 0 {
 		first := failures[0][0]
-		p.put("\n## " + escapeMarkdown(first.ID()+": "+first.Property) + "\n\n")
-		if names := testIDs(failures[0]); len(names) > 1 {
-			p.put(escapeMarkdown(report.SameReason(names, s.Lang)) + "\n\n")
-		}
+		p.put("\n## " + escapeMarkdown(first.ID()+": "+first.Message) + "\n\n")
 		p.put(first.formatFailure())
+		if n := len(failures[0]); n > 1 {
+			p.put("\n" + fmt.Sprintf(m.sameWay, n, formatTestList(failures[0])) + "\n")
+		}
 	}
 	if len(failures) > 1 {
 		p.put("\n## " + m.others + "\n\n" + tableRow(m.failure, m.tests) + tableRow(":--", ":--"))
 		for _, tests := range failures[1:] {
-			summary := safeLine(tests[0].Property + ": " + tests[0].Message)
-			names := report.TestNames(testIDs(tests), s.Lang)
-			p.put(tableRow(escapeMarkdown(truncate(summary, 200)), escapeMarkdown(names)))
+			summary := escapeMarkdown(truncate(safeLine(tests[0].Message), 200))
+			p.put(tableRow(summary, formatTestList(tests)))
 		}
 	}
 
@@ -82,16 +80,13 @@ func (s *Sheet) writeMarkdown(w io.Writer, room int) error {
 }
 
 // formatFailure returns the explanation of t's failure (t.Story) as Markdown. It drops the explanation's title line,
-// because the caller writes a heading. It adds t.Message unless the explanation already contains that message.
+// because the caller writes a heading.
 func (t *Test) formatFailure() string {
 	story := strings.TrimLeft(t.Story, "\n")
 	if head, rest, _ := strings.Cut(story, "\n"); strings.Contains(head, " "+t.ID()+" ") {
 		story = strings.TrimLeft(rest, "\n")
 	}
-	if strings.Contains(strings.Join(strings.Fields(story), " "), strings.Join(strings.Fields(t.Message), " ")) {
-		return codeBlock(story)
-	}
-	return escapeMarkdown(t.Message) + "\n\n" + codeBlock(story)
+	return codeBlock(story)
 }
 
 // writeParts writes a table with the points for each part of the lab. Below it come the remarks that cost no points,
@@ -145,12 +140,13 @@ func (s *Sheet) writeParts(p *limitedPage, m *messages) {
 	}
 }
 
-func testIDs(tests []*Test) []string {
-	out := make([]string, len(tests))
+// formatTestList names all the tests, as Markdown.
+func formatTestList(tests []*Test) string {
+	names := make([]string, len(tests))
 	for i, t := range tests {
-		out[i] = t.ID()
+		names[i] = escapeMarkdown(t.ID())
 	}
-	return out
+	return strings.Join(names, ", ")
 }
 
 // tableRow returns a row of a Markdown table. The cells must already be escaped.

@@ -237,10 +237,7 @@ func TestOf(t *grader.TestResult, o report.Options) Test {
 	}
 
 	x.Kind = f.Kind
-	x.Property = f.Property
-	if f.Section != "" {
-		x.Property += ", " + f.Section
-	}
+	x.Property = report.Property(f)
 	x.Message = f.Message.In(o.Lang)
 	x.Cause = report.Reason(f)
 	for _, h := range f.Hints {

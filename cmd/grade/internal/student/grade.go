@@ -74,23 +74,18 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 	program, res, err := g.grade(ctx, run)
 	if err != nil {
 		run.Stop()
-		cause := report.CauseOf(err)
-		if cause == report.Interrupt && !c.JSON {
-			run.Interrupted()
-			return cli.ExitWith(cli.ExitInterrupted)
-		}
-		if cause != report.Interrupt && cause != report.Usage {
+		if cause := report.CauseOf(err); cause != report.Interrupt && cause != report.Usage {
 			if err := c.writeOutputs(outs, g, f.show, nil, err); err != nil {
 				return err
 			}
 		}
-		return cli.NoVerdict(err)
+		return c.endWithoutVerdict(run, err)
 	}
 	defer program.Close()
 
 	details := explain.Options{Variables: true, PointOfNoReturn: f.show.Verbose}
 	if err := g.explain(ctx, program, res, details, run); err != nil {
-		return cli.NoVerdict(err)
+		return c.endWithoutVerdict(run, err)
 	}
 
 	res, hidden, err := c.showResult(ctx, g, program, res, f.show, run)
@@ -118,6 +113,16 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 		c.noteUngraded(g.choice)
 	}
 	return exitStatus(res)
+}
+
+// endWithoutVerdict returns the error with which a grading ends before its report. If the user interrupted the grading,
+// it first lists the failures so far.
+func (c *Commands) endWithoutVerdict(run *report.LiveProgress, err error) error {
+	if report.CauseOf(err) == report.Interrupt && !c.JSON {
+		run.Interrupted()
+		return cli.ExitWith(cli.ExitInterrupted)
+	}
+	return cli.NoVerdict(err)
 }
 
 // mayStopEarly reports whether the grader may skip the remaining tests when a failing server makes them slow. It

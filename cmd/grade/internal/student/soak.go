@@ -136,11 +136,11 @@ func (c *Commands) printFailureRates(res *grader.FailureRates, stopped bool, g *
 
 		for _, s := range bad {
 			for _, p := range slices.Sorted(maps.Keys(s.Properties)) {
-				fmt.Fprintf(c.Stdout, "  %s: %s (%d)", s.Part+"/"+s.Name, p, s.Properties[p])
+				fmt.Fprintf(c.Stdout, "  %s: ", s.Part+"/"+s.Name)
 				if s.First != nil && s.First.Property == p {
-					fmt.Fprintf(c.Stdout, ": %s", s.First.Message.In(c.Lang))
+					fmt.Fprint(c.Stdout, s.First.Message.In(c.Lang), c.Tr("; ", "；"))
 				}
-				fmt.Fprintln(c.Stdout)
+				c.Print("runs that violate %s: %d\n", "违反 %s 的运行：%d 次\n", p, s.Properties[p])
 			}
 		}
 		fmt.Fprintln(c.Stdout)

@@ -1,0 +1,113 @@
+package report_test
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/analysis/activity"
+	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/grader/submission"
+)
+
+func TestTheProblemComesFirstAndThePropertyLast(t *testing.T) {
+	order := regexp.MustCompile(`── part0/test0 ─+ (safety ── )?symptom 0 .*raft/a.go:7.* Hint 1 .* ` +
+		`Violated property: State Machine Safety, §5.4.3 of the Raft paper (More details:|Reproduce) grade --run`)
+	for _, o := range []report.Options{{Hints: 1}, {Hints: 1, Verbose: true}} {
+		for _, res := range []*grader.Result{withTests(7), withTests(7, 7)} {
+			if out := renderUnwrapped(o, res); !order.MatchString(out) {
+				t.Errorf("want %s in:\n%s", order, out)
+			}
+		}
+	}
+}
+
+func TestThePaperIsCitedOnlyWhereItHelps(t *testing.T) {
+	for want, f := range map[string]grader.Failure{
+		"Exactly Once, §8": {Kind: check.Safety, Property: "Exactly Once", Section: "§8", Servers: 3},
+		"Exactly Once":     {Kind: check.Safety, Property: "Exactly Once", Section: "§8", Servers: 1},
+		"No Deadlock":      {Kind: check.Fault, Property: "No Deadlock", Section: "§5"},
+	} {
+		if got := report.Property(&f); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestAStackAppearsOnlyIfItAddsSomething(t *testing.T) {
+	const (
+		head    = "panic: no\n\ngoroutine 7 [running]:\n"
+		library = "lab/labgob.Encode(...)\n\tlab/labgob/labgob.go:9\n"
+		quoted  = "lab/raft.apply(...)\n\traft/a.go:7\n"
+		caller  = "lab/raft.loop(...)\n\traft/a.go:70\n"
+	)
+	for stack, want := range map[string]bool{
+		head + quoted:                          false,
+		head + library + quoted:                false,
+		head + quoted + "created by " + caller: false,
+		head + quoted + caller:                 true,
+		head + caller:                          true,
+		"panic: two\nlines\n\ngoroutine 7 [running]:\n" + quoted: true,
+	} {
+		for _, res := range []*grader.Result{withTests(7), withTests(7, 7)} {
+			f := res.Parts[0].Tests[0].Failure
+			f.Property, f.Stack = string(check.NoPanic), stack
+			if out := renderUnwrapped(report.Options{}, res); strings.Contains(out, "Stack") != want {
+				t.Errorf("want a stack: %t, for\n%s\ngot:\n%s", want, stack, out)
+			}
+			if out := renderUnwrapped(report.Options{Verbose: true}, res); !strings.Contains(out, "Stack") {
+				t.Errorf("want every stack in a verbose report:\n%s", out)
+			}
+		}
+	}
+}
+
+func TestASleepAppearsOnlyIfTheCauseNamesIt(t *testing.T) {
+	res := withTests(7, 7)
+	wait := func(function string, line int, text string) activity.Wait {
+		return activity.Wait{Count: 1, Function: function, At: activity.SourceLine{File: "raft/a.go", Line: line, Text: text}}
+	}
+	f := res.Parts[0].Tests[0].Failure
+	f.Activity = []grader.Activity{{Waits: []activity.Wait{
+		wait("ticker", 3, "time.Sleep(wait)"), wait("holder", 7, "time.Sleep(time.Hour)"), wait("reader", 9, "<-ch"),
+	}}}
+
+	out := renderUnwrapped(report.Options{}, res)
+	if strings.Contains(out, "ticker") || !strings.Contains(out, "holder") || !strings.Contains(out, "reader") {
+		t.Errorf("want the holder and the reader, but not the ticker:\n%s", out)
+	}
+	if f.Activity[0].Waits[0].Function != "ticker" {
+		t.Error("the report has changed the result")
+	}
+}
+
+func TestEventsNeverDisplaceExpectedAndFound(t *testing.T) {
+	res := withTests(0, 0)
+	step := grader.TimelineEvent{What: i18n.Verbatim(strings.Repeat("a long event ", 10))}
+	res.Parts[0].Tests[0].Failure.Steps = slices.Repeat([]grader.TimelineEvent{step}, 30)
+
+	out := renderUnwrapped(report.Options{Hints: 1}, res)
+	if !strings.Contains(out, `Expected "x3" at index 5 Found "x7" at index 5 What happened`) {
+		t.Errorf("want Expected and Found, and then some events:\n%s", out)
+	}
+}
+
+func TestARepeatedBuildErrorIsExplainedOnce(t *testing.T) {
+	problem := func(line int, reason string) submission.Problem {
+		return submission.Problem{File: "raft/apply.go", Line: line, Reason: i18n.Verbatim(reason)}
+	}
+	var b strings.Builder
+	report.New(&b, report.Options{Code: sampleCode}).Error(&submission.Error{Kind: submission.Compile, Problems: []submission.Problem{
+		problem(3, "undefined: n"), problem(4, "missing return"), problem(8, "undefined: n"), problem(9, "undefined: n"),
+	}})
+
+	out := b.String()
+	if strings.Count(out, "undefined: n") != 1 || !strings.Contains(out, "Also at raft/apply.go:8, raft/apply.go:9\n") ||
+		!strings.Contains(out, "missing return") || !strings.Contains(out, "if rf.lastApplied < n") {
+		t.Errorf("want each error once, with its source line and its other positions:\n%s", out)
+	}
+}
