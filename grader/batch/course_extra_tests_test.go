@@ -131,7 +131,7 @@ func TestAdviceKeepsSecrets(t *testing.T) {
 		t.Fatal(err)
 	}
 	g := course.score(lab, Entry{}, &Record{Verdict: Graded, Result: resultFailing(lab, "agreement/half", "election/duels")})
-	tally := regexp.MustCompile(`Your course's tests: 28 of 28\. Further tests: \d+ of \d+\.`)
+	tally := regexp.MustCompile(`Your course's tests: 28 of 28\. Extra tests: \d+ of \d+\.`)
 
 	for _, secret := range []bool{true, false} {
 		now := course.Due.Add(time.Hour)

@@ -220,15 +220,15 @@ func TestLiveLine(t *testing.T) {
 	run := report.New(&out, report.Options{}).Start(&out, true)
 	run.Progress(grader.Progress{Stage: "standard library"})
 	run.Progress(grader.Progress{Stage: "go build"})
-	run.Progress(grader.Progress{Stage: "test", Total: 12})
+	run.Progress(grader.Progress{Stage: "test", Total: 30, Tests: 12})
 	res := sampleResult()
-	run.Progress(grader.Progress{Stage: "test", Done: 2, Total: 12, Failed: &res.Parts[1].Tests[1]})
+	run.Progress(grader.Progress{Stage: "test", Done: 5, Total: 30, TestsDone: 2, Tests: 12, Failed: &res.Parts[1].Tests[1]})
 	run.Interrupted()
 	run.Stop()
 
 	got := out.String()
 	for _, want := range []string{
-		"standard library", "compiling your code", "FAIL  ", "testing  2/12  1 failed", "Interrupted after 2 of 12 runs",
+		"standard library", "compiling your code", "FAIL  ", "testing  2/12  1 failed", "Interrupted after 2 of 12 tests",
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("expected %q in\n%q", want, got)

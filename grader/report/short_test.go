@@ -56,15 +56,15 @@ func TestEventsNeverDisplaceTheHintOrTheTable(t *testing.T) {
 	report.FixFirst(res).Failure.Steps = slices.Repeat([]grader.TimelineEvent{step}, 12)
 
 	out := renderUnwrapped(report.Options{Hints: 1}, res)
-	if !strings.Contains(out, "Hint 1") || !strings.Contains(out, "total 2/6") || strings.Contains(out, "Other failures and") {
-		t.Errorf("want the hint, the table, and no list that begins with \"and\":\n%s", out)
+	if !strings.Contains(out, "Hint 1") || !strings.Contains(out, "total 2/6") {
+		t.Errorf("want the hint and the table:\n%s", out)
 	}
 }
 
-func TestLaterPartsAppearOnlyInStoredResults(t *testing.T) {
+func TestLaterPartsAreDescribedOnlyInStoredResults(t *testing.T) {
 	res := withCauses(1, 2)
 	if out := renderUnwrapped(report.Options{}, res); strings.Contains(out, "a.go:2") {
-		t.Errorf("want nothing about the later part:\n%s", out)
+		t.Errorf("want no cause from the later part:\n%s", out)
 	}
 
 	// Without timings, the report assumes that the result was stored when an instructor graded a whole class. It then

@@ -69,8 +69,8 @@ func TestDefaultReportFitsOnAScreen(t *testing.T) {
 
 func TestFailuresAreGroupedByCause(t *testing.T) {
 	out := string(render(report.Options{}, inOnePart(withCauses(7, 8, 7, 0, 8))))
-	first, others, _ := strings.Cut(out, "Other failures\n")
-	if !strings.Contains(first, "raft/a.go:7  rf.commit = n") || !strings.HasPrefix(others, "    raft/a.go:8  ") || strings.Count(others, "raft/a.go") != 1 {
+	first, others, _ := strings.Cut(out, "tests failed\n")
+	if !strings.Contains(first, "raft/a.go:7  rf.commit = n") || !strings.Contains(others, "(raft/a.go:8)") || strings.Count(others, "raft/a.go") != 1 {
 		t.Errorf("want line 7 in full, and line 8 once:\n%s", out)
 	}
 }
@@ -86,7 +86,7 @@ func TestTextIsWrappedAndNotCut(t *testing.T) {
 	res.Parts[0].Tests[0].Failure.Cause.Lines[0].Text = condition
 
 	out := renderUnwrapped(report.Options{Hints: 2}, res)
-	sentence := strings.TrimSpace(strings.Repeat("It commits. ", 10))
+	sentence := strings.TrimSuffix(strings.Repeat("It commits. ", 10), ". ")
 	if !strings.Contains(out, condition) || strings.Count(out, sentence) != 3 {
 		t.Errorf("want the whole condition and three whole sentences:\n%s", out)
 	}
@@ -100,8 +100,8 @@ func TestTextIsWrappedAndNotCut(t *testing.T) {
 
 func TestMoreHintsHideNoCause(t *testing.T) {
 	res := inOnePart(withCauses(1, 2, 3, 4, 5))
-	_, want, _ := strings.Cut(renderUnwrapped(report.Options{Hints: 2}, res), "Other failures")
-	first, got, _ := strings.Cut(renderUnwrapped(report.Options{Hints: 3}, res), "Other failures")
+	_, want, _ := strings.Cut(renderUnwrapped(report.Options{Hints: 2}, res), "tests failed")
+	first, got, _ := strings.Cut(renderUnwrapped(report.Options{Hints: 3}, res), "tests failed")
 	if got != want || !strings.Contains(first, "Hint 3") {
 		t.Errorf("want three hints and then %q, got:\n%s\n%s", want, first, got)
 	}

@@ -17,7 +17,7 @@ func TestUndecidedHistoriesAreTold(t *testing.T) {
 	}
 
 	firstRun := map[string]string{"en": `service/many, seed 2: ["k"]`, "zh": `service/many，种子 2: ["k"]`}
-	for lang, want := range map[string]string{"en": `Linearizability was not checked in 1 runs`, "zh": `有 1 次运行没有检查线性一致性`} {
+	for lang, want := range map[string]string{"en": `The clients' results were not checked in 1 runs`, "zh": `有 1 次运行没有检查客户端得到的结果`} {
 		var b strings.Builder
 		New(&b, Options{Lang: lang, Width: 200}).Result(result("k"))
 		if got := b.String(); !strings.Contains(got, want) || !strings.Contains(got, firstRun[lang]) {

@@ -17,9 +17,10 @@ func TestReportsPutCausesInOrder(t *testing.T) {
 		want           []string // substrings of the report, in this order
 	}{
 		{"held-lock-and-cut-log", "agreement/(unread|late_requests)", []string{
-			"Leader Completeness", "doesn't conflict with the leader's log.",
+			"doesn't conflict with the leader's log.",
 			"if index > rf.commitIndex || rf.entry(index).Term != e.Term {",
-			"Other failures", "raft/apply.go:39", "is stuck while its service doesn't read applyCh", "has not returned after",
+			"Leader Completeness", "tests failed",
+			"is stuck while its service doesn't read applyCh", "has not returned after", "raft/apply.go:39",
 		}},
 		{"cut-log-panics", "agreement/(reordered|late_requests)", []string{
 			"First wrong step", "raft/replication.go:63 rf.log = append(", "raft/raft.go:186",

@@ -620,8 +620,8 @@ func TestMarkdownIsShort(t *testing.T) {
 		t.Errorf("the page has %d lines", n)
 	}
 	for text, want := range map[string]int{
-		"## a/test0: Election Safety": 1, "69 tests fail in the same way: a/test0, a/test1, a/test2 and 66 more": 1,
-		"server 2 says so": 1, message: 0, "──": 0, "| Leader Elected: too late | a/last |": 1, "the other story": 0,
+		"## a/test0: " + message: 1, "69 tests fail in the same way: a/test0, a/test1, ": 1, ", a/test68\n": 1,
+		"```text": 1, "──": 0, "| too late | a/last |": 1, "the other story": 0,
 	} {
 		if n := strings.Count(page, text); n != want {
 			t.Errorf("%q stands %d times on the page, expected %d:\n%s", text, n, want, page)
