@@ -138,8 +138,8 @@
 {/snippet}
 
 <style>
-  /* While the full report is closed, hide the details. They start at the name of the violated property (.kind). */
-  .brief :global(.failure > :is(.kind, .kind ~ *, details)) {
+  /* While the full report is closed, hide the details. */
+  .brief :global(.failure > :is(.evidence, details)) {
     display: none;
   }
   /* While the full report is closed, the cause's title takes a whole line, and the timestamp after it is hidden. */

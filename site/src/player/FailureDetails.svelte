@@ -1,6 +1,6 @@
 <script lang="ts">
-  // Explains why a run failed: the message, the diagnosed cause, hints, the run itself, and further evidence. The HTML
-  // replay and the coding pages use it.
+  // Explains why a run failed: the message, the diagnosed cause, hints, the run itself, further evidence, and the
+  // violated property. The HTML replay and the coding pages use it.
   import type { Snippet } from 'svelte';
   import type { Lang } from '../base/lang.ts';
   import type { Failure } from './decodedRun.ts';
@@ -18,7 +18,7 @@
     run?: Snippet | undefined;
     /** Renders the events that led to the failure. Omit this prop if the snippet `run` already shows the events. */
     timeline?: Snippet | undefined;
-    /** Shown after the run and the hints. */
+    /** Shown last, after the name of the violated property. */
     footer?: Snippet | undefined;
     /** Opens a line of the student's code. */
     ongo?: ((file: string, line: number) => void) | undefined;
@@ -64,6 +64,8 @@
    * search may end up pointing to a different server.
    */
   const activity = $derived(searching ? [] : (f.activity ?? []).filter((a) => a.paths || a.waits));
+  /** The section of the Raft paper. The paper doesn't help with a panic or a deadlock, or with a single server. */
+  const section = $derived(f.kind === 'fault' || f.servers === 1 ? '' : f.section);
   const fileAndLine = $derived(/^(.+):(\d+)$/.exec(sourcePosition ?? ''));
 </script>
 
@@ -124,84 +126,84 @@
   {#if f.conclusion && !f.cause?.what}
     <p>{f.conclusion[lang]}</p>
   {/if}
-  <p class="kind">
-    {m.violatedProperty}<b>{m.properties[f.property] ?? f.property}{f.section ? ` · ${f.section}` : ''}</b>
-    · {texts.kinds[f.kind]} · {texts.atTime(formatSeconds(f.time))}{f.server >= 0
-      ? ` · ${nodeName(f.server)}`
-      : ''}
-  </p>
-  {#if f.keyHistory || timeline || activity.length > 0}
-    <div class="columns">
-      {#if f.keyHistory}
-        <KeyHistory {lang} history={f.keyHistory} {onmoment} {sourceLink} />
-      {:else if timeline}
-        <div>{@render timeline()}</div>
-      {/if}
-      {#each activity as a (a.node)}
-        <GoroutineActivity
-          {lang}
-          activity={a}
-          name={nodeName(a.node)}
-          open={f.cause?.kind !== 'wrong'}
-          {sourceLink}
-        />
-      {/each}
-    </div>
-  {/if}
-  {#if run}
-    {@render run()}
-  {:else}
-    {#if !f.keyHistory}
-      <ol>
-        {#each f.steps ?? [] as s, i (i)}
-          <li><small>{formatSeconds(s.time)} s</small> <TimelineEventText {lang} step={s} /></li>
+  <div class="evidence">
+    {#if f.keyHistory || timeline || activity.length > 0}
+      <div class="columns">
+        {#if f.keyHistory}
+          <KeyHistory {lang} history={f.keyHistory} {onmoment} {sourceLink} />
+        {:else if timeline}
+          <div>{@render timeline()}</div>
+        {/if}
+        {#each activity as a (a.node)}
+          <GoroutineActivity
+            {lang}
+            activity={a}
+            name={nodeName(a.node)}
+            open={f.cause?.kind !== 'wrong'}
+            {sourceLink}
+          />
         {/each}
-      </ol>
+      </div>
     {/if}
-    {#if f.history}
-      <ViolatingOperations {m} history={f.history} />
-    {/if}
-    {#if f.test}
-      <p>{texts.testLine}: <code>{f.test}</code> <code class="quiet">{f.source}</code></p>
-    {/if}
-  {/if}
-
-  {@render footer?.()}
-  {#if f.expected || f.found}
-    <dl>
-      {#if f.expected}
-        <dt>{texts.expected}</dt>
-        <dd>{f.expected[lang]}</dd>
+    {#if run}
+      {@render run()}
+    {:else}
+      {#if !f.keyHistory}
+        <ol>
+          {#each f.steps ?? [] as s, i (i)}
+            <li><small>{formatSeconds(s.time)} s</small> <TimelineEventText {lang} step={s} /></li>
+          {/each}
+        </ol>
       {/if}
-      {#if f.found && !f.history}
-        <dt>{texts.found}</dt>
-        <dd>{f.found[lang]}</dd>
+      {#if f.history}
+        <ViolatingOperations {m} history={f.history} />
       {/if}
-    </dl>
-  {/if}
+      {#if f.test}
+        <p>{texts.testLine}: <code>{f.test}</code> <code class="quiet">{f.source}</code></p>
+      {/if}
+    {/if}
 
-  {#each f.evidence ?? [] as e, i (i)}
-    <p>{texts.evidence}: {e[lang]}</p>
-  {/each}
-  {#if f.cause?.prints}
-    <details>
-      <summary>{texts.printedBy(nodeName(f.cause.server))}</summary>
-      <pre>{f.cause.prints.join('\n')}</pre>
-    </details>
-  {/if}
-  {#if f.stack}
-    <details open={f.property === 'No Panic'}>
-      <summary>{texts.stack}</summary>
-      <pre>{f.stack}</pre>
-    </details>
-  {/if}
-  {#if f.prints?.length}
-    <details>
-      <summary>{texts.prints}</summary>
-      <pre
-      >{f.prints.map((p) => `${formatSeconds(p.time)} s  ${nodeName(p.server)}  ${p.text}`).join('\n')}</pre>
-    </details>
-  {/if}
+    {#if f.expected || f.found}
+      <dl>
+        {#if f.expected}
+          <dt>{texts.expected}</dt>
+          <dd>{f.expected[lang]}</dd>
+        {/if}
+        {#if f.found && !f.history}
+          <dt>{texts.found}</dt>
+          <dd>{f.found[lang]}</dd>
+        {/if}
+      </dl>
+    {/if}
+
+    {#each f.evidence ?? [] as e, i (i)}
+      <p>{texts.evidence}: {e[lang]}</p>
+    {/each}
+    {#if f.cause?.prints}
+      <details>
+        <summary>{texts.printedBy(nodeName(f.cause.server))}</summary>
+        <pre>{f.cause.prints.join('\n')}</pre>
+      </details>
+    {/if}
+    {#if f.stack}
+      <details open={f.property === 'No Panic' && !f.cause?.lines}>
+        <summary>{texts.stack}</summary>
+        <pre>{f.stack}</pre>
+      </details>
+    {/if}
+    {#if f.prints?.length}
+      <details>
+        <summary>{texts.prints}</summary>
+        <pre
+        >{f.prints.map((p) => `${formatSeconds(p.time)} s  ${nodeName(p.server)}  ${p.text}`).join('\n')}</pre>
+      </details>
+    {/if}
+    <p class="kind">
+      {m.violatedProperty}<b>{m.properties[f.property] ?? f.property}{section ? ` · ${section}` : ''}</b>
+      · {texts.atTime(formatSeconds(f.time))}{f.server >= 0 ? ` · ${nodeName(f.server)}` : ''}
+    </p>
+    {@render footer?.()}
+  </div>
 </div>
 
 {#snippet sourceLink(file: string, n: number)}

@@ -5,13 +5,6 @@ import type { Lang } from '../base/lang.ts';
 const en = {
   passed: 'passed',
   failed: 'failed',
-  kinds: {
-    safety: 'safety',
-    liveness: 'liveness',
-    budget: 'budget',
-    fault: 'fault',
-    engine: "the grader's failure",
-  } as Record<string, string>,
   seed: 'seed',
   expected: 'Expected',
   found: 'Found',
@@ -82,7 +75,6 @@ export type ReportMessages = typeof en;
 const zh: ReportMessages = {
   passed: '通过',
   failed: '未通过',
-  kinds: { safety: '安全性', liveness: '活性', budget: '开销', fault: '故障', engine: '评分程序自身的故障' },
   seed: '种子',
   expected: '期望',
   found: '实际',
