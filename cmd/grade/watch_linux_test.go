@@ -102,7 +102,7 @@ func TestWatchKeysForFailure(t *testing.T) {
 
 	term := startInTerminal(t, "watch", "--hints", "0", "election/initial", "persistence/one_vote", link)
 	term.awaitGrading("FAILED  tests: 1/2", "rf.votedFor = args.CandidateID")
-	term.press(strings.Repeat("j", 60), "--verbose") // scroll down
+	term.press(strings.Repeat("j", 60), "FAILED  1.54 of") // scroll down to the verdict
 	term.press("h", "Hint 1")
 	term.press("b", "in your browser")
 
