@@ -9,8 +9,9 @@
 //
 // A path ends when the goroutine blocks, unless it only waits for a lock. Each statement of a loop appears once, with
 // the values of its first execution. A path shows the values of the RPC request's fields. Once the server's
-// constructor (Make) has returned, a path also shows the numbers and booleans in the server's struct. It shows no
-// values for local variables, or for the server's maps and strings.
+// constructor (Make) has returned, a path also shows the numbers, booleans and strings in the server's struct. It
+// shows no values for local variables, or for the server's maps. Of a switch or a select, it shows only the case that
+// was taken, and only if the trace has evidence for that.
 package activity
 
 import (
@@ -60,6 +61,8 @@ type SourceLine struct {
 	Text string `json:"text"`
 	// Values lists the known operands and changes, such as "args.Term=2 rf.role: candidate→follower".
 	Values string `json:"values,omitempty"`
+	// IsDetail is set for a statement that only Query.Detailed includes.
+	IsDetail bool `json:"-"`
 }
 
 // A Wait is a source line at which one or more goroutines are blocked. A Wait can also report that a background

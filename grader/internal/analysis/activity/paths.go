@@ -41,10 +41,12 @@ type Query struct {
 type reader struct {
 	*exectrace.Trace
 	Query
-	importance map[*exectrace.Statement]importance
-	constants  Constants
-	boots      []int                    // the indexes in the execution trace at which the node starts or restarts
-	decoded    map[string]payload.Value // cache of decoded messages, by their bytes
+	importance    map[*exectrace.Statement]importance
+	returnsResult map[*exectrace.Statement]bool
+	cases         exectrace.Cases
+	constants     Constants
+	boots         []int                    // the indexes in the execution trace at which the node starts or restarts
+	decoded       map[string]payload.Value // cache of decoded messages, by their bytes
 }
 
 // A group summarizes the repeated executions of one code path. Each execution is a `segment`.
@@ -89,7 +91,7 @@ func (g *group) varyingPeers() (peers []int) {
 func Paths(t *exectrace.Trace, q Query) (withPeer, others []Path) {
 	r := &reader{
 		Trace: t, Query: q, importance: rateStatements(t.Code), constants: FindConstants(t.Code), boots: bootsOf(t, q.Node),
-		decoded: map[string]payload.Value{},
+		returnsResult: findResults(t.Code), cases: t.FindCases(), decoded: map[string]payload.Value{},
 	}
 	for _, g := range r.groupSegments() {
 		if g.last.involves(q.Peer) {
@@ -112,7 +114,7 @@ func (r *reader) groupSegments() (groups []*group) {
 		if seg.positions[0] >= to || (earlier && !(r.Idle && r.stillWaits(seg))) {
 			continue
 		}
-		shown := r.shownPositions(seg, major)
+		shown := r.shownRows(seg, major)
 		if shown == nil && seg.sentMessage == nil && seg.returnedCall == nil {
 			continue
 		}
@@ -128,7 +130,7 @@ func (r *reader) groupSegments() (groups []*group) {
 		byKey[key].last = seg
 		byKey[key].at = seg.positions[0]
 		if shown != nil {
-			byKey[key].at = shown[0]
+			byKey[key].at = shown[0].at
 		}
 	}
 
@@ -146,30 +148,12 @@ func (r *reader) stillWaits(seg *segment) bool {
 	return seg.isLast && blocks && !r.Exited[seg.goroutine] && seg.positions[0] > r.lastBoot(len(r.Marks))
 }
 
-// shownPositions selects the statements of seg that a report shows: those with an importance of at least minLevel. It
-// returns their indexes in the execution trace. A statement in a loop is included only once.
-func (r *reader) shownPositions(seg *segment, minLevel importance) (positions []int) {
-	seen := map[*exectrace.Statement]bool{}
-	for i, at := range seg.positions {
-		s := r.Statement(at)
-		// Skip the first statement of seg if it is the one in which the goroutine was blocked, or the go statement
-		// that started the goroutine. It is already shown with the code that ran before.
-		continues := s == seg.waitedAt || (seg.isFirst && is[*ast.GoStmt](s))
-		repeated := i == 0 && len(seg.positions) > 1 && !s.Tests && continues
-		if !repeated && !seen[s] && r.importance[s] >= minLevel {
-			seen[s] = true
-			positions = append(positions, at)
-		}
-	}
-	return positions
-}
-
 // pathKey returns a key for grouping. Two segments get the same key if the report would show the same statements for
 // them, and their messages have the same methods and outcomes.
-func (r *reader) pathKey(seg *segment, shown []int) string {
+func (r *reader) pathKey(seg *segment, shown []row) string {
 	var b strings.Builder
-	for _, at := range shown {
-		fmt.Fprint(&b, r.Statement(at).Node.Pos(), " ")
+	for _, row := range shown {
+		fmt.Fprint(&b, row.statement.Node.Pos(), " ")
 	}
 	fmt.Fprintln(&b, seg.involves(r.Peer),
 		r.outcomeKey(seg.returnedCall), r.outcomeKey(seg.reply), r.outcomeKey(seg.sentMessage))
@@ -202,11 +186,12 @@ func (r *reader) buildPath(g *group) Path {
 	}
 
 	p := Path{Count: g.count, Time: r.Time(g.at), Title: r.title(seg), Lines: []SourceLine{}}
-	for _, at := range r.shownPositions(seg, minLevel) {
-		line := sourceLine(r.Code, r.Statement(at).Node.Pos())
-		line.Values = shorten(r.formatValues(seg, at))
+	for _, row := range r.shownRows(seg, minLevel) {
+		line := sourceLine(r.Code, row.statement.Node.Pos())
+		line.Values = shorten(r.formatValues(seg, row.reads))
+		line.IsDetail = r.importanceAt(row.statement, row.at) < major
 		p.Lines = append(p.Lines, line)
-		for _, s := range r.mergedWrites(seg, at) {
+		for _, s := range r.mergedWrites(seg, row) {
 			p.Lines = append(p.Lines, sourceLine(r.Code, s.Node.Pos()))
 		}
 	}
@@ -232,19 +217,19 @@ func (r *reader) buildPath(g *group) Path {
 	return p
 }
 
-// mergedWrites returns the assignments that ran right after r.Statement(at), but are missing from the execution trace.
+// mergedWrites returns the assignments that ran right after a row's statement, but are missing from the execution trace.
 // They are missing because the compiler merges neighboring stores, as in `reply.Value = ""; reply.Err = ErrNoKey`, and
 // keeps only the line number of the first.
-func (r *reader) mergedWrites(seg *segment, at int) (writes []*exectrace.Statement) {
+func (r *reader) mergedWrites(seg *segment, after row) (writes []*exectrace.Statement) {
 	// The first assignment could have panicked. The following assignments certainly ran only if the goroutine went on
 	// to another basic block or sent a message.
 	goesOn := seg.sentMessage != nil ||
-		slices.ContainsFunc(seg.positions, func(later int) bool { return later > at && !r.Marks[later].InBlock })
-	if !goesOn || !isPlainWrite(r.Statement(at)) {
+		slices.ContainsFunc(seg.positions, func(later int) bool { return later > after.at && !r.Marks[later].InBlock })
+	if !goesOn || !isPlainWrite(after.statement) {
 		return nil
 	}
 
-	for s := r.Statement(at).Next(); s != nil && isPlainWrite(s); s = s.Next() {
+	for s := after.statement.Next(); s != nil && isPlainWrite(s); s = s.Next() {
 		if slices.ContainsFunc(seg.positions, func(other int) bool { return r.Statement(other) == s }) {
 			break
 		}

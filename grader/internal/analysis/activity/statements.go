@@ -84,7 +84,7 @@ func rateStatements(code *exectrace.Code) map[*exectrace.Statement]importance {
 	for _, s := range code.Statements {
 		declared[s.Function.Name.Name] = true
 		for _, name := range s.Names {
-			if s.Tests {
+			if s.Tests || is[*ast.SwitchStmt](s) {
 				tested[localName{s.Function, name}] = true
 			}
 		}
@@ -112,15 +112,13 @@ func importanceOf(code *exectrace.Code, s *exectrace.Statement, declared map[str
 	switch {
 	case isBoilerplate(s):
 		return hidden
-	case s.Tests, writesField(s), mayWait(code, s), is[*ast.GoStmt](s), s.Call("Start", "Submit") != nil:
+	case s.Tests, s.HasCases(), s.IsCase():
+		return major
+	case writesField(s), mayWait(code, s), is[*ast.GoStmt](s), s.Call("Start", "Submit") != nil:
 		return major
 	}
 
-	switch n := s.Node.(type) {
-	case *ast.SwitchStmt:
-		if n.Tag != nil {
-			return major
-		}
+	switch s.Node.(type) {
 	case *ast.ExprStmt:
 		// A call of one of the student's functions is minor, because the report shows the callee's statements anyway.
 		if s.Calls == nil || declared[exectrace.Callee(s.Calls[0])] || s.Call("Encode") != nil {
@@ -139,6 +137,22 @@ func importanceOf(code *exectrace.Code, s *exectrace.Statement, declared map[str
 		return minor
 	}
 	return hidden
+}
+
+// findResults returns the set of statements that return a value from a function that sends an RPC, directly or through
+// other functions. It omits a statement such as "return ck.send(args)", which the trace lists before it has a value.
+func findResults(code *exectrace.Code) map[*exectrace.Statement]bool {
+	senders := code.FunctionsReaching(func(s *exectrace.Statement) bool { return s.Call("Call") != nil })
+	sends := func(c *ast.CallExpr) bool { return exectrace.Callee(c) == "Call" || senders[exectrace.Callee(c)] }
+
+	results := map[*exectrace.Statement]bool{}
+	for _, s := range code.Statements {
+		n, ok := s.Node.(*ast.ReturnStmt)
+		if ok && n.Results != nil && senders[s.Function.Name.Name] && !slices.ContainsFunc(s.Calls, sends) {
+			results[s] = true
+		}
+	}
+	return results
 }
 
 // isBoilerplate reports whether a statement only locks, prints, or checks whether the server was killed.

@@ -15,21 +15,22 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// formatValues returns the values of the fields that a statement reads or changes, as in "args.Term=2 rf.term: 1→2".
-// The parameter `at` is the statement's index in the execution trace.
-func (r *reader) formatValues(seg *segment, at int) string {
+// formatValues returns the values of the fields that statements read or change, as in "args.Term=2 rf.term: 1→2".
+func (r *reader) formatValues(seg *segment, reads []read) string {
 	var texts []string
-	r.Statement(at).Inspect(func(n ast.Node) {
-		e, ok := n.(*ast.SelectorExpr)
-		if !ok {
-			return
-		}
-		for _, text := range []string{r.formatServerField(e, at), r.formatRequestField(seg, e, at)} {
-			if text != "" && !slices.Contains(texts, text) {
-				texts = append(texts, text)
+	for _, read := range reads {
+		read.statement.Inspect(func(n ast.Node) {
+			e, ok := n.(*ast.SelectorExpr)
+			if !ok {
+				return
 			}
-		}
-	})
+			for _, text := range []string{r.formatServerField(e, read.at), r.formatRequestField(seg, e, read.at)} {
+				if text != "" && !slices.Contains(texts, text) {
+					texts = append(texts, text)
+				}
+			}
+		})
+	}
 	return strings.Join(texts, " ")
 }
 

@@ -38,7 +38,7 @@ func (r *replay) returnsCopy(f *ast.FuncDecl) bool {
 // The called function must contain a statement that matches `target`, possibly in a helper. That is checked in the
 // source instead of the trace, because the compiler may have removed the statement as dead code.
 func (r *replay) showIgnoredCopy(server, from, to int, target filter) []Line {
-	leads := r.functionsReaching(target)
+	leads := r.FunctionsReaching(target)
 	copies := map[string]bool{}
 	for _, s := range r.Statements {
 		name := s.Function.Name.Name

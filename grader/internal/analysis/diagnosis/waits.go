@@ -13,31 +13,6 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 )
 
-// functionsReaching finds the statements for which `target` returns true. It returns the names of the functions that
-// contain them, and of all direct and indirect callers.
-func (r *replay) functionsReaching(target filter) map[string]bool {
-	callers := map[string][]string{}
-	var todo []string
-	for _, s := range r.Statements {
-		name := s.Function.Name.Name
-		for _, c := range s.Calls {
-			callers[exectrace.Callee(c)] = append(callers[exectrace.Callee(c)], name)
-		}
-		if target(s) {
-			todo = append(todo, name)
-		}
-	}
-
-	leads := map[string]bool{}
-	for i := 0; i < len(todo); i++ {
-		if name := todo[i]; !leads[name] {
-			leads[name] = true
-			todo = append(todo, callers[name]...)
-		}
-	}
-	return leads
-}
-
 // findWait looks for a blocked goroutine that could otherwise go on to a statement that matches `target`. It returns
 // the index of the blocking statement in the execution trace, or -1. Of several such goroutines, it picks the newest.
 //
@@ -45,7 +20,7 @@ func (r *replay) functionsReaching(target filter) map[string]bool {
 // indexes `from` and `to`, and last longer than the short pauses that the simulator injects. Waiting for an RPC
 // doesn't count.
 func (r *replay) findWait(server, from, to int, target filter) int {
-	functions := r.functionsReaching(target)
+	functions := r.FunctionsReaching(target)
 	found := -1
 	for _, w := range activity.Waits(r.Code, r.Stacks[server]) {
 		waits := r.At(w.At.File, w.At.Line)

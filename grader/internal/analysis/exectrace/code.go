@@ -179,6 +179,31 @@ func (c *Code) Breakpoint(s *Statement) int {
 	return line
 }
 
+// FunctionsReaching finds the statements for which `target` returns true. It returns the names of the functions that
+// contain them, and of all direct and indirect callers.
+func (c *Code) FunctionsReaching(target func(*Statement) bool) map[string]bool {
+	callers := map[string][]string{}
+	var todo []string
+	for _, s := range c.Statements {
+		name := s.Function.Name.Name
+		for _, call := range s.Calls {
+			callers[Callee(call)] = append(callers[Callee(call)], name)
+		}
+		if target(s) {
+			todo = append(todo, name)
+		}
+	}
+
+	leads := map[string]bool{}
+	for i := 0; i < len(todo); i++ {
+		if name := todo[i]; !leads[name] {
+			leads[name] = true
+			todo = append(todo, callers[name]...)
+		}
+	}
+	return leads
+}
+
 // A scope is the context in which statements are added to a Code: their file, function and enclosing statement.
 type scope struct {
 	*Code

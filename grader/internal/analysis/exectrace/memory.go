@@ -96,9 +96,12 @@ type cell struct {
 	size       uint64
 	// optional is set for a pointer such as *int. A nil pointer is read as 0.
 	optional bool
+	// isText is set for a string that isn't in a slice. A byte slice has the same kind, but holds no text.
+	isText bool
 
 	value []int64 // never modified in place, because the Trace shares its elements
 	raw   []byte  // the slice's bytes at the last reading
+	text  string  // the beginning of the string, if isText is set
 }
 
 // A cellFinder looks for the variables of a server.
@@ -133,6 +136,7 @@ func (f *cellFinder) walk(t uint64, c cell, depth int) {
 	c.kind = f.kind(t)
 	c.size = f.word(t)
 	inList := c.listRoute != nil
+	c.isText = c.kind == reflect.String && !inList
 
 	switch k := c.kind; {
 	case reflect.Bool <= k && k <= reflect.Uint64, k == reflect.String, k == reflect.Interface && inList:
@@ -213,8 +217,11 @@ func Checksum(text []byte) int64 {
 	return int64(crc32.ChecksumIEEE(text[:min(checksumBytes, len(text))]))
 }
 
-func (m memory) textChecksum(at uint64) int64 {
-	return Checksum(m.readBytes(m.word(at), min(checksumBytes, m.word(at+wordSize))))
+func (m memory) textChecksum(at uint64) int64 { return Checksum(m.textPrefix(at)) }
+
+// textPrefix returns the first checksumBytes bytes of the string or byte slice at an address.
+func (m memory) textPrefix(at uint64) []byte {
+	return m.readBytes(m.word(at), min(checksumBytes, m.word(at+wordSize)))
 }
 
 // update rereads the variable. It reports whether the value changed, and how many numbers it had to store.
@@ -254,6 +261,9 @@ func (c *cell) update(m memory, server uint64) (changed bool, cost int) {
 		c.value = nil
 	}
 	c.value = append(c.value, tail...)
+	if c.isText {
+		c.text = string(m.textPrefix(m.follow(server, c.valueRoute)))
+	}
 	return true, len(tail)
 }
 

@@ -47,6 +47,7 @@ type Recorder struct {
 type write struct {
 	name  Variable
 	value []int64
+	text  string
 }
 
 // Costs, in the units of Recorder.Cost.
@@ -61,6 +62,7 @@ func NewRecorder(code *Code, servers int, until sim.Time, limit int) *Recorder {
 	t := Trace{
 		Code: code, Servers: servers, Stacks: map[int]string{}, Exited: map[int32]bool{}, ServerTypes: map[int]string{},
 		history: map[variableKey][]Version{}, kinds: map[Variable]reflect.Kind{}, optional: map[Variable]bool{},
+		isText: map[Variable]bool{},
 	}
 	return &Recorder{trace: t, until: until, limit: limit, running: map[int]sim.Server{}}
 }
@@ -186,7 +188,7 @@ func (r *Recorder) flush() (goroutine int32) {
 		case Wrote:
 			w := r.writes[m.index]
 			key := variableKey{int(m.Server), w.name}
-			t.history[key] = append(t.history[key], Version{At: len(t.Marks), Value: w.value})
+			t.history[key] = append(t.history[key], Version{At: len(t.Marks), Value: w.value, text: w.text})
 		}
 		t.Marks = append(t.Marks, m)
 	}
@@ -299,6 +301,7 @@ func (s *tracedServer) findCells(m memory, at uint64) {
 		s.declare(c.name)
 		s.r.trace.kinds[c.name] = c.kind
 		s.r.trace.optional[c.name] = c.optional
+		s.r.trace.isText[c.name] = c.isText
 		c.update(m, s.address)
 		s.markWrite(c)
 	}
@@ -324,5 +327,5 @@ func (s *tracedServer) readCells(m memory) {
 
 func (s *tracedServer) markWrite(c *cell) {
 	s.mark(Wrote, int32(len(s.r.writes)))
-	s.r.writes = append(s.r.writes, write{c.name, c.value})
+	s.r.writes = append(s.r.writes, write{c.name, c.value, c.text})
 }

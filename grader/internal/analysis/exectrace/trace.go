@@ -5,6 +5,7 @@ import (
 	"sort"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/raftlab/raftlab/grader/sim"
 )
@@ -40,6 +41,7 @@ type Trace struct {
 	records  []record
 	states   []State
 	optional map[Variable]bool // variables of a type such as *int, for which 0 may mean nil
+	isText   map[Variable]bool // variables of a string type, whose versions have a text
 	kinds    map[Variable]reflect.Kind
 	history  map[variableKey][]Version
 }
@@ -106,6 +108,7 @@ type variableKey struct {
 type Version struct {
 	At    int
 	Value []int64
+	text  string // the beginning of a string, whose Value is only a checksum
 }
 
 // Element returns v.Value[i], or 0 if i is out of range.
@@ -207,9 +210,13 @@ func (t *Trace) First(from int, ok func(rec *sim.Record, at int) bool) int {
 // largeNumber is the threshold above which values aren't shown, because they are usually times or random IDs.
 const largeNumber = 1_000_000
 
-// Format formats an integer, a bool, or a short slice of either. It returns "" for other types, for very large
-// numbers, and for a pointer that may be nil.
+// Format formats a string, an integer, a bool, or a short slice of integers or bools. It returns "" for other types,
+// for very large numbers, and for a pointer that may be nil.
 func (t *Trace) Format(v Variable, version Version) string {
+	if t.isText[v] && len(version.Value) > 0 && (version.text != "" || !t.optional[v]) {
+		return quoteShort(version.text)
+	}
+
 	const longest = 9 // elements
 	kind := t.kinds[v]
 	if kind < reflect.Bool || kind > reflect.Uint64 || len(version.Value) == 0 || len(version.Value) > longest {
@@ -234,11 +241,25 @@ func (t *Trace) Format(v Variable, version Version) string {
 	return texts[0]
 }
 
+// quoteShort quotes an untrusted string in Go's syntax. It cuts a long one, and then adds "…" after the closing quote.
+func quoteShort(text string) string {
+	const maxBytes = 24 // less than checksumBytes, the length at which the recorder cuts the string
+	if len(text) <= maxBytes {
+		return strconv.Quote(text)
+	}
+
+	end := maxBytes
+	for end > maxBytes-utf8.UTFMax && !utf8.RuneStart(text[end]) {
+		end--
+	}
+	return strconv.Quote(text[:end]) + "…"
+}
+
 // Difference describes the first difference between two values of v. name is the part that differs, such as "term",
 // "log[3].Term" or "log.len".
 //
-// All results are "" if only strings, interfaces or very large numbers differ. The trace stores only checksums of
-// strings, and very large numbers are usually times.
+// All results are "" if only strings, interfaces or very large numbers differ. Strings are compared by their checksums,
+// and very large numbers are usually times.
 func (t *Trace) Difference(v Variable, a, b Version) (name, before, after string) {
 	if len(a.Value) != len(b.Value) && t.kinds[v] != reflect.Map {
 		return string(v.List()) + ".len", strconv.Itoa(len(a.Value)), strconv.Itoa(len(b.Value))

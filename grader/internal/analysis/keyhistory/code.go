@@ -56,10 +56,12 @@ func (r *run) find(ran []int, ok func(*statement) bool) int {
 }
 
 // pick returns up to n positions of different statements that are accepted by `ok`, in the order of the source code.
+// It skips the cases of a switch that didn't match.
 func (r *run) pick(ran []int, n int, ok func(*statement) bool) (picked []int) {
 	for _, at := range ran {
 		s := r.Statement(at)
-		if len(picked) < n && ok(s) && r.find(picked, func(other *statement) bool { return other == s }) < 0 {
+		isNew := r.find(picked, func(other *statement) bool { return other == s }) < 0
+		if len(picked) < n && isNew && ok(s) && !r.cases.OnlyCompared(at) {
 			picked = append(picked, at)
 		}
 	}

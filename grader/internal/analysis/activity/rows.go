@@ -1,0 +1,96 @@
+package activity
+
+// This file turns the statements of a segment into the rows of a path. Most rows are statements from the execution
+// trace. For a switch or a select, the rows are its first line and the case that the goroutine took.
+
+import (
+	"go/ast"
+	"slices"
+
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+)
+
+// A row is one statement of a path.
+type row struct {
+	statement *exectrace.Statement
+	at        int // the position in the execution trace from which the row was derived
+	// reads lists the code whose values are shown next to the statement. That is usually the statement itself. A switch
+	// also has the values of the cases that didn't match, because those have no rows.
+	reads []read
+}
+
+// A read is a statement, and the position in the execution trace at which it reads its operands.
+type read struct {
+	statement *exectrace.Statement
+	at        int
+}
+
+// shownRows returns the rows of seg that have an importance of at least minLevel. A statement in a loop is included
+// only once.
+func (r *reader) shownRows(seg *segment, minLevel importance) (rows []row) {
+	seen := map[*exectrace.Statement]bool{}
+	add := func(s *exectrace.Statement, at int, reads ...read) {
+		if !seen[s] && r.importanceAt(s, at) >= minLevel {
+			seen[s] = true
+			rows = append(rows, row{s, at, reads})
+		}
+	}
+
+	for i, at := range seg.positions {
+		s := r.Statement(at)
+		if taken := r.cases.Taken(at); taken != nil {
+			add(taken, at)
+		}
+
+		// Skip the first statement of seg if it is the one in which the goroutine was blocked, or the go statement
+		// that started the goroutine. It is already shown with the code that ran before.
+		continues := s == seg.waitedAt || (seg.isFirst && is[*ast.GoStmt](s))
+		repeated := i == 0 && len(seg.positions) > 1 && !s.Tests && continues
+		switch {
+		case repeated:
+		case r.cases.OnlyCompared(at):
+			// The compiler usually leaves no code on the first line of a switch, so the trace lacks that line.
+			add(s.Parent, at, read{s.Parent, at})
+			addComparison(rows, read{s, at})
+		case s.IsCase() && !isTagless(s.Parent):
+			add(s.Parent, at, read{s.Parent, at})
+			add(s, at, read{s, at})
+		case !isTagless(s): // a bare "switch {" says nothing without the values of a comparison
+			add(s, at, read{s, at})
+		}
+	}
+	return rows
+}
+
+// addComparison adds the values of a case that didn't match to the row of its switch. It does nothing in later
+// iterations of a loop, because the row has the values of the first one.
+func addComparison(rows []row, comparison read) {
+	head := comparison.statement.Parent
+	for i := range slices.Backward(rows) {
+		row := &rows[i]
+		if row.statement.Function != head.Function {
+			continue // an earlier case called that function
+		}
+		isKnown := slices.ContainsFunc(row.reads, func(other read) bool { return other.statement == comparison.statement })
+		if row.statement == head && !isKnown {
+			row.reads = append(row.reads, comparison)
+		}
+		return
+	}
+}
+
+func isTagless(s *exectrace.Statement) bool {
+	n, ok := s.Node.(*ast.SwitchStmt)
+	return ok && n.Tag == nil && n.Init == nil
+}
+
+// importanceAt returns the importance of a statement that runs at a position.
+//
+// In a client, the result of a clerk's method decides what its caller does, and it can differ from the server's reply:
+// Put may turn ErrVersion into ErrMaybe. So the return statement is shown. It certainly ran if it begins a basic block.
+func (r *reader) importanceAt(s *exectrace.Statement, at int) importance {
+	if r.Node >= r.Query.Servers && r.returnsResult[s] && !r.Marks[at].InBlock {
+		return major
+	}
+	return r.importance[s]
+}

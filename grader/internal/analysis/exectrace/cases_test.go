@@ -1,0 +1,80 @@
+package exectrace
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+const choices = `package kv
+func apply() {
+	switch op {
+	case "Put":
+		store()
+	case "Get":
+		n = 1
+	default:
+		fail()
+	}
+	done()
+}
+func wait() {
+	x := 0
+	select {
+	case <-bell:
+	case <-timeout:
+		elect()
+	}
+	done()
+}
+func poll() {
+	select {
+	case <-bell:
+	default:
+	}
+	done()
+}
+`
+
+func TestFindCases(t *testing.T) {
+	code := Parse([]File{{Path: "kv.go", Data: []byte(choices)}})
+	for _, c := range []struct {
+		name     string
+		ran      string // line numbers; "+" marks a statement in the same basic block as the previous one
+		taken    []int  // the lines of the cases that were taken
+		compared []int  // the lines of the cases that were only compared
+	}{
+		{"first case", "4 5 11", []int{4}, nil},
+		{"second case", "4 6 7 11", []int{6}, []int{4}},
+		{"default", "4 6 9 11", []int{8}, []int{4, 6}},
+		{"no evidence", "4 6 11", nil, []int{4, 6}},
+		{"body computed in advance", "6 +7 4 5 11", []int{4}, []int{6}},
+		{"case with a body", "15 18 20", []int{17}, nil},
+		{"the only empty case", "15 20", []int{16}, nil},
+		{"assignment listed again", "15 14 +15 18 20", []int{17}, nil},
+		{"still blocked", "14 15", nil, nil},
+		{"two empty cases", "23 27", nil, nil},
+	} {
+		trace := &Trace{Code: code}
+		for _, word := range strings.Fields(c.ran) {
+			line, _ := strconv.Atoi(word)
+			trace.Marks = append(trace.Marks, Mark{Kind: Ran, InBlock: word[0] == '+', index: code.At("kv.go", line).number})
+		}
+
+		lineOf := func(s *Statement) int { _, line := code.Position(s.Node.Pos()); return line }
+		var taken, compared []int
+		cases := trace.FindCases()
+		for at := range trace.Marks {
+			if s := cases.Taken(at); s != nil {
+				taken = append(taken, lineOf(s))
+			}
+			if cases.OnlyCompared(at) {
+				compared = append(compared, lineOf(trace.Statement(at)))
+			}
+		}
+		if !slices.Equal(taken, c.taken) || !slices.Equal(compared, c.compared) {
+			t.Errorf("%s: took %v and only compared %v, want %v and %v", c.name, taken, compared, c.taken, c.compared)
+		}
+	}
+}
