@@ -199,12 +199,13 @@ func (x *explainer) explainStall() {
 	from := min(findLast(x.events, isFault)+1, x.startOfLast(2*sim.Second))
 
 	aboutLeaders := x.violation.Property == check.LeaderElected || x.violation.Property == check.LeaderStability
-	server, leader := -1, -1
+	server := -1
+	var accepted *event
 	if start, behind := x.findUnappliedCommand(from); start >= 0 && !aboutLeaders {
 		x.addAccepted(x.events[start].data, x.events[start].index, start+1)
 		from = max(from, start)
 		server = behind
-		leader = x.events[start].node
+		accepted = &x.events[start]
 	}
 
 	// Show the last election of the period. In a RecObserve event, flag means that the node became leader.
@@ -212,7 +213,7 @@ func (x *explainer) explainStall() {
 		x.addRow(won, "%v becomes leader of term %d", "%v 成为任期 %d 的领导者", x.node(x.events[won].node), x.events[won].term)
 	}
 
-	x.out.Stuck = x.stuckServer(leader, server, from)
+	x.out.Stuck = x.stuckServer(accepted, server, from)
 	x.addServerCalls(server, from)
 }
 

@@ -6,13 +6,15 @@ package timeline
 import (
 	"slices"
 
+	"github.com/raftlab/raftlab/grader/internal/protocol/payload"
+	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
 // Stuck identifies the nodes to examine after a liveness violation.
 type Stuck struct {
 	Server, Client int      // node IDs; each is -1 if there is no such node
-	Peer           int      // the client or the follower that waits for Server, or -1
+	Peer           int      // the other node of the stall: a client, or a follower or leader; -1 for none
 	Since          sim.Time // the beginning of the period to examine
 	// Leader is the leader of Server's group. It is set only if Server is a follower in a group that serves shards.
 	// Such a follower may reject requests because its leader is missing a configuration or a shard.
@@ -25,7 +27,7 @@ const stallWindow = 2 * sim.Second
 
 // stuckOperation returns the client of a stalled operation, and the last server that this client reached. If the
 // client recently reached several servers, it prefers servers that store shards to the shard controller (group 0), and
-// then leaders to followers.
+// then leaders to followers. If that server does its job, only the client is stuck.
 func (x *explainer) stuckOperation(o operation) Stuck {
 	invoke := &x.events[o.invoked]
 	stuck := Stuck{Server: -1, Client: invoke.node, Peer: invoke.node, Since: max(invoke.t, x.violation.Time-stallWindow)}
@@ -48,12 +50,30 @@ func (x *explainer) stuckOperation(o operation) Stuck {
 	tries = prefer(tries, x.reachesLeader)
 
 	call := &x.events[tries[len(tries)-1].sent]
-	stuck.Server = call.peer
 	stuck.Since = min(stuck.Since, call.t)
+	if !slices.ContainsFunc(tries, x.lacksResult) {
+		// An example is a lock's Acquire that reads the key again and again.
+		return Stuck{Server: -1, Client: stuck.Client, Peer: -1, Since: stuck.Since}
+	}
+
+	stuck.Server = call.peer
 	if group := x.groupOf(call.peer); group > 0 && !x.nodes[call.peer].leads {
 		stuck.Leader = x.finalLeader(group)
 	}
 	return stuck
+}
+
+// lacksResult reports whether a server failed to answer a client's RPC with the result of a Get or a Put. A reply such as
+// ErrWrongLeader is no result.
+func (x *explainer) lacksResult(c exchange) bool {
+	if c.replied < 0 {
+		return true
+	}
+	isResult := func(f payload.Field) bool {
+		return f.Name == "Err" && slices.Contains([]string{`"OK"`, `"ErrNoKey"`, `"ErrVersion"`}, f.Value.Text)
+	}
+	reply := x.messages.decode(&x.events[c.replied])
+	return reply == nil || !slices.ContainsFunc(reply.Fields, isResult)
 }
 
 // finalLeader returns the leader with the highest term in a group at the end of the run, or nil.
@@ -77,10 +97,11 @@ func prefer(list []exchange, ok func(exchange) bool) []exchange {
 
 // stuckServer chooses the server to examine for a stall that began at x.events[from].
 //
-// If a command was never applied, `leader` is the server that accepted the command, and `behind` is the lagging
-// follower. stuckServer then chooses the leader, because the leader's activity also shows the follower's replies. If
-// `leader` is -1, it chooses the server that the violation names, or else the last server that sent a request.
-func (x *explainer) stuckServer(leader, behind, from int) Stuck {
+// If a command was never applied, `accepted` is the event at which the leader accepted it, and `behind` is the lagging
+// follower or -1. stuckServer chooses that follower if the leader has done its part. Otherwise it chooses the leader,
+// whose activity also shows the follower's replies. If `accepted` is nil, it chooses the server that the violation
+// names, or else the last server that sent a request.
+func (x *explainer) stuckServer(accepted *event, behind, from int) Stuck {
 	stuck := Stuck{Client: -1, Peer: behind}
 	if len(x.events) > 0 {
 		stuck.Since = x.events[min(from, len(x.events)-1)].t
@@ -88,14 +109,34 @@ func (x *explainer) stuckServer(leader, behind, from int) Stuck {
 
 	call := findLast(x.events, func(e *event) bool { return e.isCall() && e.node < x.servers })
 	switch {
-	case leader >= 0:
-		stuck.Server = leader
+	case accepted != nil && x.onlyLacksApply(behind, accepted, from):
+		stuck.Server, stuck.Peer = behind, accepted.node
+	case accepted != nil:
+		stuck.Server = accepted.node
 	case x.violation.Server >= 0:
 		stuck.Server = x.violation.Server
 	case call >= 0:
 		stuck.Server = x.events[call].node
 	}
 	return stuck
+}
+
+// onlyLacksApply reports whether the leader has applied the command that it accepted, and the follower has confirmed in
+// x.events[from:] that it has the entry.
+func (x *explainer) onlyLacksApply(follower int, accepted *event, from int) bool {
+	leader, index := accepted.node, accepted.index
+	applies := func(e *event) bool { return e.kind == sim.RecApply && e.node == leader && e.index >= index }
+	if findLast(x.events, applies) < 0 {
+		return false
+	}
+
+	calls := x.exchanges(from, len(x.events), func(e *event) bool { return e.node == leader && e.peer == follower })
+	return slices.ContainsFunc(calls[max(0, len(calls)-maxGrouped):], func(c exchange) bool {
+		call := &x.events[c.sent]
+		request := x.schema.Request(call.name, call.data)
+		hasEntry := request.Kind == schema.Append && request.End().Above(int64(index)-1)
+		return hasEntry && c.replied >= 0 && x.schema.Reply(request, x.events[c.replied].data).Answer == schema.Yes
+	})
 }
 
 // LastDisturbance returns the time from which nothing kept a stuck operation from returning. That is the operation's
