@@ -374,7 +374,21 @@ func ReadReproducer(b []byte) (*Reproducer, error) {
 	case r.Test != "" && r.files["lab/lab.star"] == nil:
 		return nil, fmt.Errorf("failure.json names the test %s, but there is no lab/lab.star", r.Test)
 	}
+
+	r.restoreModuleNames()
 	return r, nil
+}
+
+// restoreModuleNames gives each source file the name that it has in the compiled server. Without it, neither a stack
+// trace nor an execution trace leads to the file's statements.
+func (r *Reproducer) restoreModuleNames() {
+	names := map[string]string{} // by path
+	for _, name := range slices.Sorted(maps.Keys(r.Sources)) {
+		names[r.Sources[name]] = name
+	}
+	for i := range r.code {
+		r.code[i].Module = names[r.code[i].Path]
+	}
 }
 
 // readZipped unpacks f, and fails if it is larger than limit bytes.
