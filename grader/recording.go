@@ -239,6 +239,9 @@ func (r *Recording) FindLines(ctx context.Context) {
 	}
 }
 
+// HasSource reports whether the program's source code is known. Without it, FindLines and Activity find nothing.
+func (r *Recording) HasSource() bool { return len(r.program.Sources()) > 0 }
+
 // addLines sets Code and Source in each Change of step i to the last statement that wrote the variable.
 func (r *Recording) addLines(i int) {
 	for k := range r.Steps[i].Changes {

@@ -16,9 +16,12 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// maxPathLines limits the output of the command "paths". After this many lines, only the titles of the remaining code
-// paths are printed. The full output for a busy leader has several hundred lines.
-const maxPathLines = 120
+// Limits on the output of the command "paths", which should fit on a screen. The full output for a busy leader has
+// several hundred lines.
+const (
+	maxPathLines = 40 // the lines of the paths that are shown with their statements
+	maxTitles    = 3  // the number of further paths that are shown only by their titles
+)
 
 // paths implements "paths [NODE [TIME] [all]]". It shows the statements that a server or client executed from TIME up
 // to the failure. Without arguments, it shows the statements of the step at which the debugger stands.
@@ -53,10 +56,13 @@ func (d *Debugger) paths(args string) string {
 	if a == nil {
 		return d.notTracedMessage(end)
 	}
-	paths, complete := d.listPaths(a.Paths, all)
-	if !complete {
-		paths += d.formatLine("paths %s all shows the statements of every path.",
-			"paths %s all 会显示每条路径的语句。", args)
+
+	var paths string
+	if all || activity.Height(a.Paths) <= maxPathLines {
+		paths = d.listPaths(a.Paths)
+	} else {
+		paths = d.listPaths(abridge(a.Paths)) + d.formatLine("This is shortened. \"paths %s all\" shows every path and statement.",
+			"以上有删节。“paths %s all”会显示全部路径和语句。", args)
 	}
 	return a.PathsTitle(d.rec.Servers()).In(d.lang) + "\n" + paths + d.listWaits(a)
 }
@@ -70,8 +76,30 @@ func (d *Debugger) pathsOfStep() string {
 	if a == nil {
 		return d.notTracedMessage(end)
 	}
-	paths, _ := d.listPaths(a.Paths, true)
-	return paths
+	return d.listPaths(a.Paths)
+}
+
+// abridge shortens a list of paths, which has the most useful one first. It keeps the statements that a report would
+// show. A path that doesn't fit, or that has the same statements as an earlier one, keeps at most its title.
+func abridge(paths []activity.Path) (kept []activity.Path) {
+	samePlace := func(a, b activity.SourceLine) bool { return a.Place() == b.Place() }
+	height, titles := 0, 0
+	for _, p := range paths {
+		p.Lines = slices.DeleteFunc(slices.Clone(p.Lines), func(l activity.SourceLine) bool { return l.IsDetail })
+		repeats := slices.ContainsFunc(kept, func(earlier activity.Path) bool {
+			return slices.EqualFunc(earlier.Lines, p.Lines, samePlace)
+		})
+
+		switch {
+		case kept == nil, !repeats && height+p.Height() <= maxPathLines:
+			height += p.Height()
+			kept = append(kept, p)
+		case titles < maxTitles:
+			titles++
+			kept = append(kept, activity.Path{Count: p.Count, Time: p.Time, Title: p.Title})
+		}
+	}
+	return kept
 }
 
 // notTracedMessage explains that no executed statements were recorded for the requested time. `end` is the time at
@@ -80,6 +108,10 @@ func (d *Debugger) notTracedMessage(end sim.Time) string {
 	if end > 0 {
 		return d.formatLine("the execution trace reached its size limit at %s; jump to an earlier step, and type paths",
 			"执行轨迹在 %s 达到了大小上限；请用 jump 跳到更早的步骤，再输入 paths", formatTime(end))
+	}
+	if !d.rec.HasSource() {
+		return d.formatLine("paths needs the source code; add its folder to the command, as in grade debug FILE DIR",
+			"paths 需要源代码；请在命令中加上代码所在的文件夹，如 grade debug FILE DIR")
 	}
 	return d.formatLine("this run can't be traced line by line that far", "无法逐行跟踪这次运行到那么远")
 }
@@ -110,16 +142,13 @@ func (d *Debugger) parseNode(arg string) (int, bool) {
 	return d.rec.Servers() + n, err == nil && 0 <= n && n < d.rec.Clients()
 }
 
-// listPaths formats code paths with their statements. After about maxPathLines lines, it prints only the paths'
-// titles, unless the parameter `all` is set. The second result is false if any statements were omitted.
-func (d *Debugger) listPaths(paths []activity.Path, all bool) (text string, complete bool) {
+// listPaths formats code paths with their statements.
+func (d *Debugger) listPaths(paths []activity.Path) string {
 	if len(paths) == 0 {
-		return "  " + d.formatLine("no statement was recorded in that time", "这段时间里没有记录到语句"), true
+		return "  " + d.formatLine("no statement was recorded in that time", "这段时间里没有记录到语句")
 	}
 
 	var b strings.Builder
-	complete = true
-	height := 0
 	for _, p := range paths {
 		count := i18n.Verbatim(fmt.Sprintf("%d×", p.Count))
 		if p.Count == 0 {
@@ -128,11 +157,6 @@ func (d *Debugger) listPaths(paths []activity.Path, all bool) (text string, comp
 			count = i18n.New("earlier:", "更早：")
 		}
 		writeLine(&b, "  %s  %s  [%s]", count.In(d.lang), p.Title.In(d.lang), formatTime(p.Time))
-		if height > maxPathLines && !all {
-			complete = false
-			continue
-		}
-		height += p.Height()
 
 		column := 0
 		for _, l := range p.Lines {
@@ -145,7 +169,7 @@ func (d *Debugger) listPaths(paths []activity.Path, all bool) (text string, comp
 			writeLine(&b, "    %s", p.Sends.In(d.lang))
 		}
 	}
-	return b.String(), complete
+	return b.String()
 }
 
 // listWaits formats a table of the source lines at which a node's goroutines are blocked.

@@ -1,0 +1,57 @@
+package debug
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/internal/analysis/activity"
+)
+
+func TestAbridgeKeepsWhatFits(t *testing.T) {
+	// path returns a path with n statements from the given line on, and one more that is a detail.
+	path := func(first, n int) (p activity.Path) {
+		for i := range n + 1 {
+			p.Lines = append(p.Lines, activity.SourceLine{File: "a.go", Line: first + i, IsDetail: i == n})
+		}
+		return p
+	}
+	const long = maxPathLines
+	for name, c := range map[string]struct {
+		paths []activity.Path
+		want  []int // the number of statements in each remaining path
+	}{
+		"the first path is never cut":    {[]activity.Path{path(1, 2*long)}, []int{2 * long}},
+		"a short path follows a long":    {[]activity.Path{path(1, 5), path(10, long), path(90, 3)}, []int{5, 0, 3}},
+		"the same statements, only once": {[]activity.Path{path(1, 5), path(1, 5)}, []int{5, 0}},
+		"the titles have a limit":        {slices.Repeat([]activity.Path{path(1, 5)}, 20), []int{5, 0, 0, 0}},
+	} {
+		var got []int
+		for _, p := range abridge(c.paths) {
+			got = append(got, len(p.Lines))
+		}
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: got %v, want %v", name, got, c.want)
+		}
+	}
+}
+
+// The reference Raft has no source code, like a saved failure without the student's files.
+func TestPathsNeedTheSource(t *testing.T) {
+	lab, err := grader.OpenLab("raft")
+	if err != nil {
+		t.Fatal(err)
+	}
+	rec, err := grader.Reference(lab).RecordOnDemand(t.Context(), grader.Run{Part: "election", Test: "initial", Seed: 1})
+	if err != nil {
+		t.Fatal(err)
+	}
+	rec.FindLines(t.Context())
+
+	for _, command := range []string{"paths", "paths S1"} {
+		if out, _ := New(rec, "en", nil).Do(command); !strings.Contains(out, "needs the source") {
+			t.Errorf("%s: got %q", command, out)
+		}
+	}
+}
