@@ -139,39 +139,30 @@ func (r *Report) writeWaits(f *grader.Failure) {
 	}
 }
 
-// writeDebugCommand suggests a shell command that pipes a query into the debugger, such as "echo paths S1 | grade
-// debug ...". pathsShown is true if the report already showed the failure's code paths.
+// writeDebugCommand suggests a shell command that asks the debugger one question, such as `grade debug --do "paths S1"
+// ...`. pathsShown is true if the report already showed the failure's code paths.
+//
+// The command must work in sh, fish, PowerShell and cmd.exe. Double quotes are the only quoting that they share, and
+// they have no common way to continue a line, so the command is never wrapped.
 func (r *Report) writeDebugCommand(t *grader.TestResult, pathsShown bool) {
 	query := suggestQuery(t.Failure, pathsShown)
-	debugger := debugCommand(r.replayCommand(t))
-	if query == "" || debugger == "" {
+	run := debugArguments(r.replayCommand(t))
+	if query == "" || run == "" {
 		return
 	}
 
-	// With piped input, the debugger starts at the end of the run, so it must first jump to the cause. A run that
-	// stopped making progress needs no jump, because the query "paths" then gives the same answer at any point of the
-	// run.
-	if !isStall(t.Failure) {
-		query = "'jump cause; " + query + "'"
-	}
-
 	label := r.localize(i18n.New("Next:", "下一步："))
-	echo := "echo " + query + " |"
-	separator := " "
-	if width("  "+label+" "+echo+separator+debugger) > r.opts.Width {
-		separator = "\n    " // a shell continues a line that ends with a pipe
-	}
-	r.printf("  %s %s%s%s\n", r.style.dim(label), r.style.command(echo), separator, r.style.command(debugger))
+	r.printf("  %s %s\n", r.style.dim(label), r.style.command(`grade debug --do "`+query+`" `+run))
 }
 
-// debugCommand turns the command that repeats a run into the command that debugs the run. It returns "" for a command
-// such as "grade race", because the debugger can't select those runs.
-func debugCommand(replay string) string {
+// debugArguments turns the command that repeats a run into the arguments with which "grade debug" selects the run. It
+// returns "" for a command such as "grade race", because the debugger can't select those runs.
+func debugArguments(replay string) string {
 	if file, ok := strings.CutPrefix(replay, "grade replay "); ok {
-		return "grade debug " + file
+		return file
 	}
 	if selection, ok := strings.CutPrefix(replay, "grade --run "); ok {
-		return "grade debug --run " + selection
+		return "--run " + selection
 	}
 	return ""
 }
@@ -188,7 +179,9 @@ func suggestQuery(f *grader.Failure, pathsShown bool) string {
 	case f.Unfinished || f.Time == 0:
 		return ""
 	case isStall(f):
-		return "paths " + name(chooseNodeToInspect(f, pathsShown))
+		if node := chooseNodeToInspect(f, pathsShown); node >= 0 {
+			return "paths " + name(node)
+		}
 	case f.Property == string(check.NoDeadlock) && f.Server >= 0:
 		return "paths " + name(f.Server)
 	case hasLines(f) && fieldPath.MatchString(c.Variable):
@@ -202,27 +195,41 @@ func suggestQuery(f *grader.Failure, pathsShown bool) string {
 	return ""
 }
 
-// chooseNodeToInspect returns the node that the student should inspect next when a run stopped making progress. By
-// default, this is the first stuck node. pathsShown is true if the report already showed the code paths in f.
+// chooseNodeToInspect returns the node that the student should inspect next when a run stopped making progress. That is
+// the most suspicious node whose code paths the report didn't show in full, or -1 if there is none. pathsShown is true
+// if the report showed the code paths in f.
 func chooseNodeToInspect(f *grader.Failure, pathsShown bool) int {
 	first := f.Activity[0]
 	last := f.Activity[len(f.Activity)-1]
-	switch {
-	case last.Node != first.Node && last.Node < f.Servers:
-		// The stuck server is a follower, and the last item of f.Activity describes its leader.
-		return last.Node
-	case !pathsShown || len(first.Paths) == 0:
-		return first.Node
-	case last.Node != first.Node:
-		// The last item of f.Activity describes a stuck client. Suggest that client if the report had no room for the
-		// client's code paths.
-		if len(last.Paths) == 0 {
-			return last.Node
-		}
-	case hasLines(f) && slices.ContainsFunc(f.Cause.Lines, func(l diagnosis.Line) bool { return l.Server == first.Peer }):
-		// The student already saw the stuck server's code paths. One of the source lines that caused the failure ran
-		// on that server's peer, so suggest the peer.
-		return first.Peer
+
+	var suspects []int
+	if last.Node != first.Node && last.Node < f.Servers {
+		// The stuck server is a follower in a group that serves shards, and the last item of f.Activity describes its
+		// leader. The follower can only refuse requests until its leader makes progress.
+		suspects = append(suspects, last.Node)
 	}
-	return first.Node
+	if !pathsShown || len(first.Paths) == 0 {
+		suspects = append(suspects, first.Node)
+	}
+
+	// The student has seen the most relevant paths of the first node, so turn to the nodes without any.
+	for _, a := range f.Activity[1:] {
+		if len(a.Paths) == 0 {
+			suspects = append(suspects, a.Node)
+		}
+	}
+	if hasLines(f) && slices.ContainsFunc(f.Cause.Lines, func(l diagnosis.Line) bool { return l.Server == first.Peer }) {
+		suspects = append(suspects, first.Peer)
+	}
+	for _, a := range f.Activity {
+		suspects = append(suspects, a.Node)
+	}
+
+	for _, node := range suspects {
+		isComplete := func(a grader.Activity) bool { return a.Node == node && len(a.Paths) > 0 && a.MorePaths == 0 }
+		if !pathsShown || !slices.ContainsFunc(f.Activity, isComplete) {
+			return node
+		}
+	}
+	return -1
 }

@@ -1,6 +1,7 @@
 package report_test
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -22,7 +23,8 @@ func TestSummaryHasPathsOnlyIfTheyFit(t *testing.T) {
 		line := activity.SourceLine{File: "raft/a.go", Line: 1, Text: "if stuck {\x1b[2J"}
 		f.Cause = &grader.Cause{Kind: "stall"}
 		f.Activity = []grader.Activity{{
-			Node: 2, Peer: -1, Paths: []activity.Path{{Count: 9, Lines: slices.Repeat([]activity.SourceLine{line}, lines)}},
+			Node: 2, Peer: -1, MorePaths: 1,
+			Paths: []activity.Path{{Count: 9, Lines: slices.Repeat([]activity.SourceLine{line}, lines)}},
 			Waits: []activity.Wait{{Count: 3, Function: "ticker", At: line, State: i18n.Verbatim("sleeps")}},
 		}}
 
@@ -30,7 +32,7 @@ func TestSummaryHasPathsOnlyIfTheyFit(t *testing.T) {
 		if strings.Contains(out, "if stuck") != fits || strings.Contains(out, "\x1b") {
 			t.Errorf("%d lines: want paths %v, and no escape sequence:\n%s", lines, fits, out)
 		}
-		if !strings.Contains(out, "3× ticker raft/a.go:1 sleeps") || !strings.Contains(out, "echo paths S2 | grade debug --run") {
+		if !strings.Contains(out, "3× ticker raft/a.go:1 sleeps") || !strings.Contains(out, `grade debug --do "paths S2" --run`) {
 			t.Errorf("%d lines: want the waits and the command:\n%s", lines, out)
 		}
 		if out := renderUnwrapped(report.Options{HideSeeds: true}, res); strings.Contains(out, "grade debug") {
@@ -40,14 +42,14 @@ func TestSummaryHasPathsOnlyIfTheyFit(t *testing.T) {
 }
 
 func TestNextCommandHasOnlyPlainNames(t *testing.T) {
-	for variable, question := range map[string]string{"saved.term": "when S1.saved.term", "x'; date; '.term": "paths", "": "paths"} {
+	for variable, question := range map[string]string{"saved.term": "when S1.saved.term", `x"; date; "$.term`: "paths", "": "paths"} {
 		res := sampleResult()
 		report.FixFirst(res).Failure.Cause = &grader.Cause{
 			Server: 1, Variable: variable, Lines: []diagnosis.Line{{File: "raft/a.go", Line: 1}},
 		}
 
 		out := renderUnwrapped(report.Options{}, res)
-		want := "echo 'jump cause; " + question + "' | grade debug"
+		want := `grade debug --do "` + question + `" --run`
 		if !strings.Contains(out, want) {
 			t.Errorf("want %s in:\n%s", want, out)
 		}
@@ -61,8 +63,53 @@ func TestNextCommandAsksForTheLeaderOfAFollower(t *testing.T) {
 	// Server 6 is a stuck follower, node 9 is a client, and server 8 is the leader.
 	f.Activity = []grader.Activity{{Node: 6, Peer: 9}, {Node: 9, Peer: 6}, {Node: 8, Peer: -1}}
 
-	if out := renderUnwrapped(report.Options{}, res); !strings.Contains(out, "echo paths S8 |") {
+	if out := renderUnwrapped(report.Options{}, res); !strings.Contains(out, `--do "paths S8"`) {
 		t.Errorf("want the paths of server 8 as the next step:\n%s", out)
+	}
+}
+
+func TestNextCommandAddsToTheReport(t *testing.T) {
+	paths := []activity.Path{{Count: 9, Lines: []activity.SourceLine{{File: "raft/a.go", Line: 1, Text: "if stuck {"}}}}
+	const client = 3
+	for name, c := range map[string]struct {
+		activity []grader.Activity
+		want     string // "" for no command
+	}{
+		"all paths are shown":  {[]grader.Activity{{Node: 2, Peer: -1, Paths: paths}}, ""},
+		"some paths are shown": {[]grader.Activity{{Node: 2, Peer: -1, Paths: paths, MorePaths: 1}}, "paths S2"},
+		"no path is shown":     {[]grader.Activity{{Node: 2, Peer: -1}}, "paths S2"},
+		"only a client":        {[]grader.Activity{{Node: client, Peer: -1, Paths: paths, MorePaths: 1}}, "paths C0"},
+		"the client has no room": {
+			[]grader.Activity{{Node: 2, Peer: client, Paths: paths, MorePaths: 1}, {Node: client, Peer: 2, MorePaths: 4}},
+			"paths C0",
+		},
+		"both are shown": {
+			[]grader.Activity{{Node: 2, Peer: client, Paths: paths}, {Node: client, Peer: 2, Paths: paths}}, "",
+		},
+	} {
+		res := sampleResult()
+		f := report.FixFirst(res).Failure
+		f.Cause, f.Servers, f.Activity = &grader.Cause{Kind: "stall"}, 3, c.activity
+
+		_, command, _ := strings.Cut(renderUnwrapped(report.Options{}, res), `grade debug --do "`)
+		if got, _, _ := strings.Cut(command, `"`); got != c.want {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
+
+// The shells agree on double quotes around plain words, and on nothing else: PowerShell's echo prints one line for each
+// word, cmd.exe keeps single quotes, and each shell continues a line in its own way.
+func TestNextCommandWorksInEveryShell(t *testing.T) {
+	portable := regexp.MustCompile(`(?m)^  Next: grade debug --do "[\w. ]+" --run [\w/]+ --seed \d+ --seeds 1$`)
+	res := sampleResult()
+	failed := report.FixFirst(res)
+	failed.Failure.Cause = &grader.Cause{Server: 1, Variable: "votedFor", Lines: []diagnosis.Line{{File: "a.go", Line: 1}}}
+
+	var out strings.Builder
+	report.New(&out, report.Options{Width: 60}).Brief(failed)
+	if !portable.MatchString(out.String()) {
+		t.Errorf("want %s in:\n%s", portable, out.String())
 	}
 }
 

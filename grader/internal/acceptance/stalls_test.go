@@ -36,7 +36,7 @@ func TestStallsShowPathsAndWaits(t *testing.T) {
 		{"nil-channel-stops-timer", "raft", "election/initial", []string{
 			`1× clock raft/raft.go:174 sends on a nil channel`, `rf.role=follower`, `!random number|sets a timer|has ended`,
 			`leads := rf.GetState`, `!× GetState`, // show the student's calls of GetState, but not the grader's
-			`echo paths S0 \| grade debug --run election/initial --seed 1 --seeds 1$`,
+			`!grade debug`, // the report has all paths
 		}},
 		{"ticker-has-ended", "raft", "election/initial", []string{
 			`ticker raft/raft.go:\d+ was started here, and has ended`,

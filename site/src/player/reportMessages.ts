@@ -28,7 +28,8 @@ const en = {
   evidence: 'Also seen',
   stack: 'Stack',
   paths: (node: string, s: string) => `What ${node} does from ${s} s on, with the latest values`,
-  morePaths: (n: number, node: string) => `Paths not shown: ${n}. In grade debug, type: paths ${node}`,
+  morePaths: (n: number, node: string) =>
+    `Paths not shown: ${n}. To see them, run grade debug with --do "paths ${node} all"`,
   omittedRows: (n: number) => `… rows left out: ${n}`,
   waits: (node: string) => `Where ${node} waits at the end`,
   searching: 'Looking for the cause…',
@@ -99,7 +100,8 @@ const zh: ReportMessages = {
   evidence: '另外看到',
   stack: '调用栈',
   paths: (node, s) => `${node} 从 ${s} s 起做了什么，附最近一次的值`,
-  morePaths: (n, node) => `还有 ${n} 条路径没有显示。在 grade debug 中输入：paths ${node}`,
+  morePaths: (n, node) =>
+    `还有 ${n} 条路径没有显示。要查看它们，请运行 grade debug 并加上 --do "paths ${node} all"`,
   omittedRows: (n) => `…… 省略 ${n} 条记录`,
   waits: (node) => `${node} 最后在哪里等待`,
   searching: '正在查找原因…',

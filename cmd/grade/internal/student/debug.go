@@ -19,6 +19,7 @@ import (
 	"github.com/raftlab/raftlab/cmd/grade/internal/cli"
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/debug"
+	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
 	"github.com/raftlab/raftlab/internal/explain"
 )
@@ -28,6 +29,7 @@ func (c *Commands) DebugCommand() *cobra.Command {
 		selectFlags
 		editorFlags
 		print string
+		do    []string
 	}
 	cmd := &cobra.Command{
 		Use:   "debug [PART...|FILE] [DIR] [flags]",
@@ -35,7 +37,8 @@ func (c *Commands) DebugCommand() *cobra.Command {
 		Long: c.Tr(`Repeat a failing run and step through it, forward and backward. At every step you see
 what the server handled, which of your variables changed, and what it sent. It opens at
 the cause. If the run is stuck, "paths S1" shows what server 1 keeps doing, and where it
-waits. Commands from a pipe begin at the end of the run; "jump cause" goes to the cause.
+waits. With --do, debug runs your commands at the cause, prints their answers, and stops.
+Commands from a pipe begin at the end of the run; "jump cause" goes to the cause.
 
 Select tests and seeds as you do for grade, or name a file from grade --save, grade hunt
 or --shrink. If several tests fail, debug opens the failure to fix first. The run is
@@ -47,6 +50,7 @@ code then runs with all your permissions, so use this only for code you trust. I
 Delve and Go 1.26 or newer.`,
 			`重现一次失败的运行，可以前进也可以后退。每一步都显示服务器处理了什么、你的哪些变量变了、
 它发出了什么。调试器从原因所在的那一步开始。对于停滞，paths S1 显示服务器 1 反复做什么、在哪里等待。
+加上 --do，debug 会在原因处执行你给出的命令，输出结果后退出。
 来自管道的命令从运行的末尾开始，用 jump cause 可以跳到原因处。
 
 选择测试和种子的方式与 grade 相同，也可以给出 grade --save、grade hunt 或 --shrink 写出的文件。
@@ -60,17 +64,21 @@ Delve and Go 1.26 or newer.`,
   grade debug --run agreement/rejoin --seed 7 --seeds 1   debug one run
   grade debug --editor election/initial       set breakpoints in your editor
   grade debug hunt-1-42.star                  debug a failure from grade hunt
-  grade debug election/initial --print 'S1.currentTerm, S1.votedFor'
-  echo 'when S2.votedFor' | grade debug persistence/two_candidates`,
+  grade debug election/initial --print "S1.currentTerm, S1.votedFor"
+  grade debug persistence/two_candidates --do "when S2.votedFor"`,
 			`  grade debug                                 当前文件夹的第一个失败
   grade debug persistence/two_candidates mylab   某项测试
   grade debug --run agreement/rejoin --seed 7 --seeds 1   某一次运行
   grade debug --editor election/initial       在编辑器中设置断点
   grade debug hunt-1-42.star                  搜索发现的失败
-  grade debug election/initial --print 'S1.currentTerm, S1.votedFor'
-  echo 'when S2.votedFor' | grade debug persistence/two_candidates`),
+  grade debug election/initial --print "S1.currentTerm, S1.votedFor"
+  grade debug persistence/two_candidates --do "when S2.votedFor"`),
 		ValidArgsFunction: c.completeTests,
 		RunE: func(cmd *cobra.Command, args []string) error {
+			if f.do != nil && (f.enabled || f.print != "") {
+				return i18n.Errorf("--do can't be combined with --print or --editor. Leave out one of them",
+					"--do 不能与 --print 或 --editor 一起使用。请去掉其中一个")
+			}
 			if seed := cmd.Flag("seed"); seed.Changed && slices.ContainsFunc(args, isSavedRun) {
 				// Earlier releases accepted --seed together with a saved run, so it must not become an error.
 				c.Note("--seed is ignored, because the file has its own seed.\n", "文件里已经有种子，所以忽略 --seed。\n")
@@ -85,12 +93,15 @@ Delve and Go 1.26 or newer.`,
 			if f.enabled {
 				return c.debugInEditor(cmd.Context(), t, &f.editorFlags)
 			}
-			return c.debug(cmd.Context(), t, f.print)
+			return c.debug(cmd.Context(), t, f.print, f.do)
 		},
 	}
 
 	fl := cmd.Flags()
 	c.addSelectFlags(cmd, &f.selectFlags)
+	fl.StringArrayVar(&f.do, "do", nil, c.Tr("run the debugger's `COMMAND` at the cause, and stop; may be repeated",
+		"在原因处执行调试器命令 `COMMAND`，然后退出；可以重复使用"))
+	cli.CompleteFlag(cmd, "do", cobra.NoFileCompletions)
 	fl.StringVar(&f.print, "print", "", c.Tr("print the variables `VARS` at the end of the run, and stop",
 		"输出运行结束时的变量 `VARS`，然后退出"))
 	c.addEditorFlags(cmd, &f.editorFlags)
@@ -105,9 +116,9 @@ type debugTarget struct {
 	args         []string // the positional arguments other than the saved run
 }
 
-// debug records the target run and executes debugger commands from standard input. The last parameter is the value of
-// --print. If that flag is set, debug only prints the listed variables and returns.
-func (c *Commands) debug(ctx context.Context, t *debugTarget, print string) error {
+// debug records the target run and executes debugger commands from standard input. The last parameters are the values
+// of --print and --do. If one of them is set, debug only answers it and returns.
+func (c *Commands) debug(ctx context.Context, t *debugTarget, print string, do []string) error {
 	run := c.StartQuietly()
 	defer run.Stop()
 	program, rec, err := c.recordRun(ctx, t, run)
@@ -124,6 +135,16 @@ func (c *Commands) debug(ctx context.Context, t *debugTarget, print string) erro
 		return nil
 	}
 
+	// Show "Please wait" only on a terminal, so that redirected output doesn't depend on the machine's speed.
+	status := io.Discard
+	if cli.IsTerminal(c.Stderr) {
+		status = c.Stderr
+	}
+	if do != nil {
+		c.answerAtCause(d, do, status)
+		return nil
+	}
+
 	interactive := term.IsTerminal(int(os.Stdin.Fd()))
 	if interactive {
 		fmt.Fprint(c.Stdout, d.Open())
@@ -134,11 +155,6 @@ func (c *Commands) debug(ctx context.Context, t *debugTarget, print string) erro
 		return c.debugTerminal(d, os.Stdin, os.Stdout)
 	}
 
-	// Show "Please wait" only on a terminal, so that redirected output doesn't depend on the machine's speed.
-	status := io.Discard
-	if cli.IsTerminal(c.Stderr) {
-		status = c.Stderr
-	}
 	lines := bufio.NewScanner(os.Stdin)
 	for lines.Scan() {
 		fmt.Fprintf(c.Stdout, "%s%s\n", d.Prompt(), lines.Text())
@@ -149,6 +165,19 @@ func (c *Commands) debug(ctx context.Context, t *debugTarget, print string) erro
 		}
 	}
 	return lines.Err()
+}
+
+// answerAtCause executes commands, beginning at the step at which an interactive session opens. It prints nothing but
+// their answers, because the user has just read about the failure in a report.
+func (c *Commands) answerAtCause(d *debug.Debugger, commands []string, status io.Writer) {
+	d.Open()
+	for _, line := range commands {
+		out, quit := c.runDebugCommand(d, line, status)
+		fmt.Fprint(c.Stdout, out)
+		if quit {
+			return
+		}
+	}
 }
 
 // slowCommand is how long a command of the debugger may take before the user is asked to wait.

@@ -1,0 +1,89 @@
+package acceptance
+
+// This file follows a student from a report to the answer of its "Next" command. Together they must show the value or
+// the case that decides the faulty path.
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+)
+
+var nextCommand = regexp.MustCompile(`Next: grade debug --do "([^"]+)" --run (\w+)/(\w+) --seed 1 `)
+
+// maxAnswerLines is the length up to which the answer of a "Next" command counts as readable.
+const maxAnswerLines = 55
+
+func TestNextLeadsToTheFault(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		program, lab, test string
+		report, answer     []string // patterns for checkText; answer is nil if the report needs no command
+	}{
+		{
+			program: "ticker-switches-on-empty-string", lab: "raft", test: "election/initial",
+			report: []string{`switch rf.phase { // rf.phase=""`, `!case "`, `!grade debug`},
+		},
+		{
+			program: "only-the-leader-commits", lab: "raft", test: "agreement/basic",
+			report: []string{`Where server [12] waits`, `!Where server 0 waits`, `--do "paths S[12]"`},
+			answer: []string{`AppendEntries from server 0 .* Success:true`, `switch { // [^/]*rf.commitIndex=0`, `!case rf.`},
+		},
+		{
+			program: "submit-waits-one-second", lab: "kvraft", test: "rsm/leader_partition",
+			answer: []string{
+				`50× Submit \S+ s\] \S+ case <-time.After\(time.Second\): \S+ return rpc.ErrWrongLeader`, `!case r :=`,
+			},
+		},
+		{
+			program: "release-expects-ok", lab: "kvlock", test: "loss/one",
+			report: []string{`--do "paths C0"`},
+			answer: []string{`^What client 0 does [^×]* 1× Release[^×]* return rpc.ErrMaybe [^×]* panic\("cannot release"\)`},
+		},
+	} {
+		t.Run(c.program, func(t *testing.T) {
+			t.Parallel()
+			report := briefFailure(t, c.program, c.lab, c.test)
+			checkText(t, report, c.report...)
+			if c.answer == nil {
+				return
+			}
+
+			next := nextCommand.FindStringSubmatch(report)
+			if next == nil {
+				t.Fatalf("want a command in:\n%s", report)
+			}
+			_, do := openDebugger(t, c.program, c.lab, next[2], next[3])
+			answer := do(next[1])
+			checkText(t, answer, c.answer...)
+			if n := strings.Count(answer, "\n"); n > maxAnswerLines {
+				t.Errorf("the answer has %d lines, want at most %d:\n%s", n, maxAnswerLines, answer)
+			}
+		})
+	}
+}
+
+// The server answers each of this lock's requests, so only the client is stuck.
+func TestStuckLockShowsTheClient(t *testing.T) {
+	t.Parallel()
+	checkText(t, briefFailure(t, "bugs-kvlock/free-has-two-names", "kvlock", "mutex/one"),
+		`What client 0 does .* if holder == free`, `!What server|paths S`)
+}
+
+func TestPathsShowOnlyTheCaseTaken(t *testing.T) {
+	t.Parallel()
+	_, do := openDebugger(t, "takes-every-case", "raft", "election", "initial")
+
+	// Keep the paths of takeCases, and remove their line numbers.
+	paths := regexp.MustCompile(`(?m)^  .*×  takeCases.*\n(    .*\n)+`).FindAllString(do("paths S0 0s all"), -1)
+	text := regexp.MustCompile(`raft/cases.go:\d+`).ReplaceAllString(strings.Join(paths, ""), "")
+	checkText(t, text,
+		`switch op { case "Get": rf.applyCond.Signal`, `switch op { case "Append": rf.sendCond.Signal`,
+		`switch op { (for _|time.Sleep)`, // no case matches "Delete"
+		`switch value.\(type\) { case float64: rf.applyCond`,
+		`select { default: time.Sleep\(2`, `select { case <-alarm: time.Sleep\(3`,
+		`case <-time.After\(time.Millisecond\): rf.applyCond.Signal\(\) time.Sleep\(3`,
+		`!case "Put"|case int|case <-bell|Broadcast`,
+		regexp.QuoteMeta(`if rf.note == "" { // rf.note="\x1b[2J\n and a text that is"…`),
+	)
+}
