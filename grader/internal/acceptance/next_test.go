@@ -74,8 +74,8 @@ func TestPathsShowOnlyTheCaseTaken(t *testing.T) {
 	t.Parallel()
 	_, do := openDebugger(t, "takes-every-case", "raft", "election", "initial")
 
-	// Keep the paths of takeCases, and remove their line numbers.
-	paths := regexp.MustCompile(`(?m)^  .*×  takeCases.*\n(    .*\n)+`).FindAllString(do("paths S0 0s all"), -1)
+	// Keep the paths in cases.go, and remove their line numbers.
+	paths := regexp.MustCompile(`(?m)^  .*×  (takeCases|await).*\n(    .*\n)+`).FindAllString(do("paths S0 0s all"), -1)
 	text := regexp.MustCompile(`raft/cases.go:\d+`).ReplaceAllString(strings.Join(paths, ""), "")
 	checkText(t, text,
 		`switch op { case "Get": rf.applyCond.Signal`, `switch op { case "Append": rf.sendCond.Signal`,
