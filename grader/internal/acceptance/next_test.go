@@ -87,3 +87,10 @@ func TestPathsShowOnlyTheCaseTaken(t *testing.T) {
 		regexp.QuoteMeta(`if rf.note == "" { // rf.note="\x1b[2J\n and a text that is"…`),
 	)
 }
+
+// This clerk compares the kind of a Get with "put", and no case matches.
+func TestHistoryOmitsACaseThatDidNotMatch(t *testing.T) {
+	t.Parallel()
+	checkText(t, briefFailure(t, "kv-clerk-moves-only-for-writes", "kv", "faults/lossy"),
+		`History of key .* Get\("all"\) has been waiting .* do: if reply, ok :=`, `!case "`)
+}
