@@ -33,9 +33,9 @@ var (
 			"把上面的回复与客户端返回的条件对照一下。"),
 	}
 	adviceSlow = []i18n.Text{
-		i18n.New("The operations succeed, but each takes too long. Find out where one operation "+
+		i18n.New("The operations return, but each takes too long. Find out where one operation "+
 			"spends its time.",
-			"操作都能成功，但每次耗时太长。看看一次操作的时间花在了哪里。"),
+			"操作都能返回，但每次耗时太长。看看一次操作的时间花在了哪里。"),
 		i18n.New("An operation needs one round trip from the client to the leader and one from the leader to a "+
 			"majority. Everything else is waiting.",
 			"一次操作只需要客户端与领导者之间、领导者与多数派之间各一个来回。除此之外都是等待。"),

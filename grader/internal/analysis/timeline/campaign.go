@@ -86,6 +86,32 @@ func (x *explainer) addCampaign(c *campaign) {
 	x.addRow(c.wonAt, "%v becomes leader of term %d", "%v 成为任期 %d 的领导者", x.node(c.server), c.term)
 }
 
+// explainUsurper shows a request that only the leader of its term may send, and the election of that term. The term
+// comes from the request, because GetState may not have shown it on the sender yet.
+func (x *explainer) explainUsurper() {
+	v := x.violation
+	var election *campaign
+	sent := -1
+	eachCall(x.events, x.schema, func(at int, call *schema.Call) {
+		term, known := call.Request().Term.Get()
+		isSuspect := at == call.Sent && call.From == v.Server && x.events[at].t == v.Time
+		if election == nil && isSuspect && known && !call.Request().Kind.AsksForVotes() {
+			election, sent = x.findCampaign(v.Peer, uint64(term), at), at
+		}
+	})
+	if election == nil {
+		return
+	}
+
+	if led := findLast(x.events[:sent], func(e *event) bool {
+		return e.node == v.Server && e.kind == sim.RecObserve && e.flag
+	}); led >= 0 {
+		x.addRow(led, "%v becomes leader of term %d", "%v 成为任期 %d 的领导者", x.node(v.Server), x.events[led].term)
+	}
+	x.addCampaign(election)
+	x.addSend(sent)
+}
+
 // explainTwoLeaders shows the elections of two leaders in the same term, and any crashes of these leaders and their
 // voters.
 func (x *explainer) explainTwoLeaders() {

@@ -14,7 +14,7 @@ import (
 
 // findStalledOperation chooses the client operation to show when a run stops making progress. It prefers the
 // unfinished operation that x.violation refers to, and then the oldest unfinished one. If all have finished, it
-// returns the last operation.
+// returns the last operation of the node that x.violation names, or else the last of all.
 func (x *explainer) findStalledOperation(ops []operation) operation {
 	crashed := map[int]int{} // the event index of each node's last crash
 	for i := range x.events {
@@ -27,6 +27,10 @@ func (x *explainer) findStalledOperation(ops []operation) operation {
 		return o.returned >= 0 || crashed[x.events[o.invoked].node] > o.invoked
 	})
 	if len(open) == 0 {
+		own := slices.DeleteFunc(slices.Clone(ops), func(o operation) bool { return x.events[o.invoked].node != x.violation.Server })
+		if len(own) > 0 {
+			return own[len(own)-1]
+		}
 		return ops[len(ops)-1]
 	}
 

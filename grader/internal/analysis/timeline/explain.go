@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
+	"github.com/raftlab/raftlab/grader/internal/protocol/tester"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
@@ -61,6 +62,8 @@ func (tl *Timeline) Explain(v *check.Violation, m *Messages, messageSchema *sche
 	case kind == check.Fault:
 		x.explainFault()
 	case v.Server < 0 || kind == check.Budget:
+	case v.Check == tester.Usurper:
+		x.explainUsurper()
 	case v.Property == check.ElectionSafety:
 		x.explainTwoLeaders()
 	case v.Property == check.StateMachineSafety, v.Property == check.LeaderCompleteness:

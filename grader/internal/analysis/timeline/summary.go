@@ -21,6 +21,8 @@ type Summary struct {
 	Started bool // the test called Start
 	Applied bool // a server applied a command
 	Faults  bool // a node crashed or a link was cut
+	// LeaderRepeats is set if a leader sent a second request to the same server within its term, as heartbeats do.
+	LeaderRepeats bool
 	// Compacted is set if a server saved a snapshot, or if its saved state shrank to less than half, which suggests
 	// that it trimmed its log.
 	Compacted bool
@@ -109,6 +111,7 @@ func (tl *Timeline) Summarize(v *check.Violation, m *Messages) *Summary {
 	s := &Summary{
 		Seen: tl.Seen(), Operations: tl.summarizeOperations(events, m),
 		Compacted: tl.savedSnapshot || tl.stateShrank, LeftBehind: tl.isAnyServerLeftBehind(events),
+		LeaderRepeats: leaderRepeats(events),
 	}
 
 	known := map[Route]bool{}
@@ -204,6 +207,23 @@ func (o *Operation) finish(e *event, at int) {
 		return
 	}
 	o.Err, _, _ = strings.Cut(string(e.data), ",")
+}
+
+// leaderRepeats computes Summary.LeaderRepeats.
+func leaderRepeats(events []event) bool {
+	called := map[int][]int{} // by node: the peers that it has called since its term or its role last changed
+	for i := range events {
+		switch e := &events[i]; {
+		case e.kind == sim.RecObserve:
+			delete(called, e.node)
+		case e.isCall() && e.leads:
+			if slices.Contains(called[e.node], e.peer) {
+				return true
+			}
+			called[e.node] = append(called[e.node], e.peer)
+		}
+	}
+	return false
 }
 
 // isAnyServerLeftBehind computes Summary.LeftBehind.

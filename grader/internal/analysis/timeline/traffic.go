@@ -103,24 +103,25 @@ func (x *explainer) checkIgnoredReplies() {
 		}
 
 		client := x.events[o.invoked].node
-		n := 0
+		replies := map[int]int{} // by server
 		var reply *event
 		for i := o.invoked; i < len(x.events); i++ {
 			if e := &x.events[i]; e.node == client && e.kind == sim.RecReceive {
 				if m := x.sendEvent(e.id); m != nil && m.msg == sim.MsgReply && m.leads {
-					n++
 					reply = m
+					replies[m.node]++
 				}
 			}
 		}
-		if n < 3 { // a correct leader may refuse once or twice while it is being replaced
+		// A correct leader may refuse once or twice while it is being replaced.
+		if reply == nil || replies[reply.node] < 3 {
 			continue
 		}
 
 		x.conclude(conclusionInfo{method: reply.name, caller: true, advice: adviceIgnoredReply},
 			"So %v, the leader, replied %d times to %v's %s%s, but %s did not return.",
 			"可见领导者%v 已 %d 次回复%v 的 %s%s，但 %s 仍未返回。",
-			x.node(reply.node), n, x.node(client), reply.name, x.messageText(reply),
+			x.node(reply.node), replies[reply.node], x.node(client), reply.name, x.messageText(reply),
 			shorten(string(x.events[o.invoked].data), maxDetail))
 		return
 	}
@@ -144,6 +145,10 @@ func (x *explainer) checkSlowOperations() {
 		return refused || x.events[o.invoked].mayBlock()
 	}
 	if slices.ContainsFunc(ops, isRefusedOrBlocking) {
+		return
+	}
+
+	if x.isStuckAfter(ops[len(ops)-1], ops[0]) {
 		return
 	}
 
@@ -208,6 +213,13 @@ func (x *explainer) checkSlowOperations() {
 			"servers until a timer fired.",
 		"可见一次操作平均用时 %s。其中有 %s，%v 已经收到操作，却直到定时器触发才向其他服务器发送消息。",
 		formatMillis(total/sim.Time(n)), formatMillis(idle/sim.Time(n)), x.node(server))
+}
+
+// isStuckAfter reports whether the operation `last` has waited longer than all operations from `first` on took
+// together. These operations were then quick, and only the last one is stuck.
+func (x *explainer) isStuckAfter(last, first operation) bool {
+	began := x.events[last.invoked].t
+	return last.returned < 0 && x.violation.Time-began > began-x.events[first.invoked].t
 }
 
 // explainTrafficBudget explains a run that sent too many RPCs or bytes. It groups the RPCs by sender, receiver and
