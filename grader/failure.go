@@ -15,6 +15,7 @@ package grader
 import (
 	"cmp"
 	"fmt"
+	"io/fs"
 	"regexp"
 	"slices"
 	"strings"
@@ -120,6 +121,9 @@ func (p *Program) examineSource(
 	}
 	if s.Files == nil {
 		return nil
+	}
+	if p.lab.Adapters != nil {
+		s.Adapter, _ = fs.ReadFile(p.lab.Adapters, mainAdapter) // the built-in labs have none
 	}
 
 	run := diagnosis.NewFailedRun(s)

@@ -419,6 +419,9 @@ var statements = []statement{
 		return c.count(sim.RecReceive, c.number(2),
 			func(r *sim.Record) bool { return isReply(c.findSend(r.ID), c.words[3]) }) >= c.number(1)
 	}),
+	newStatement("So a leader answered # requests of N for a single ANY, which did not return.", func(c *traceChecker) bool {
+		return c.count(sim.RecReceive, c.number(1), func(*sim.Record) bool { return true }) >= c.number(0)
+	}),
 
 	// Items of Failure.Evidence.
 	newStatement("N printed: ANY", func(c *traceChecker) bool {

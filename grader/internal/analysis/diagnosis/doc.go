@@ -22,6 +22,9 @@
 //     function calls Save or Encode. This condition distinguishes missing code from code that a bug keeps from
 //     running.
 //
+// The call graph begins at the functions that the tests call, whose names a course can change (entry_points.go). If
+// such a function is unknown, nothing counts as missing from the code that it would reach.
+//
 // Neither condition depends on a test's name or on the starter code that students get. raftFeatureChecks and
 // serviceFeatureChecks list the features in the order in which students should write them. The first missing feature
 // becomes the cause, together with the functions to edit and a single hint, "Write this next".

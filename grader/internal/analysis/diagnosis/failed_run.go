@@ -30,6 +30,7 @@ type Setting struct {
 	Messages  *timeline.Messages
 	Schema    *schema.Schema
 	Files     []callgraph.File
+	Adapter   []byte // the source of the lab's own package main, or nil
 
 	Servers, Clients int
 	Service          bool // whether the lab tests a service instead of Raft itself
@@ -47,6 +48,8 @@ type FailedRun struct {
 	raft, rsm, lock, controller decls
 	clerk                       decls // the client library that the lab's test or package lock calls
 	group                       decls // package shardgrp, which exists since 2025
+
+	entry entryPoints // of package raft
 }
 
 // layers lists the names of the Go packages that students write in the built-in labs.
@@ -54,17 +57,45 @@ var layers = []string{
 	"raft", "rsm", "kv", "kvsrv", "kvraft", "raftkv", "lock", "shardkv", "shardgrp", "shardctrler", "shardmaster",
 }
 
+// parseProgram returns the call graph of the student's files.
+//
+// A package can have the name of a layer and yet be a helper. In the labs up to 2024, students may write a package rsm
+// with an API of their own, and may build the sharded service on their package kvraft.
+func parseProgram(files []callgraph.File) *callgraph.Graph {
+	code := callgraph.Parse(files, layers)
+
+	var helpers []string
+	if !hasPrescribedRSM(code) {
+		helpers = append(helpers, "rsm")
+	}
+	if code.Package("shardctrler", "shardmaster") != nil && code.Package("shardgrp") == nil {
+		helpers = append(helpers, "kvraft", "raftkv")
+	}
+
+	if code.Package(helpers...) != nil {
+		isHelper := func(name string) bool { return slices.Contains(helpers, name) }
+		code = callgraph.Parse(files, slices.DeleteFunc(slices.Clone(layers), isHelper))
+	}
+	return code
+}
+
+func hasPrescribedRSM(code *callgraph.Graph) bool { return code.Package("rsm").Named("MakeRSM") != nil }
+
 // NewFailedRun summarizes a run, and parses the student's code.
 func NewFailedRun(s Setting) *FailedRun {
-	code := callgraph.Parse(s.Files, layers)
+	code := parseProgram(s.Files)
 	r := &FailedRun{
 		Setting: s, Summary: s.Timeline.Summarize(s.Violation, s.Messages), code: code,
-		rsm: code.Package("rsm"), lock: code.Package("lock"), group: code.Package("shardgrp"),
+		lock: code.Package("lock"), group: code.Package("shardgrp"),
 		controller: code.Package("shardctrler", "shardmaster"),
 		clerk:      code.Package("shardkv", "kvraft", "raftkv", "kv", "kvsrv"),
 	}
 	if !s.Timeline.OnReference {
 		r.raft = code.Package("raft")
+		r.entry = findEntryPoints(r.raft, s.Adapter)
+	}
+	if hasPrescribedRSM(code) {
+		r.rsm = code.Package("rsm")
 	}
 	return r
 }
@@ -88,7 +119,7 @@ func (r *FailedRun) hasWrongAnswer() bool {
 func (r *FailedRun) testsRSM() bool { return r.rsm != nil && r.Clients == 0 }
 
 // hasErrMaybe reports whether the clerk's Put may return ErrMaybe, as in MIT's labs since 2025.
-func (r *FailedRun) hasErrMaybe() bool { return r.code.Package("rsm", "kvsrv") != nil }
+func (r *FailedRun) hasErrMaybe() bool { return r.rsm != nil || r.code.Package("kvsrv") != nil }
 
 // operationsNamed returns the operations with one of these names.
 func (r *FailedRun) operationsNamed(names ...string) (list []*operation) {

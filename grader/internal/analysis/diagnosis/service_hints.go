@@ -22,6 +22,9 @@ func (r *FailedRun) FitHints(x *timeline.Explanation) {
 	var hints []i18n.Text
 	switch {
 	case !x.First.IsZero(): // x.First is a hint about a warning from labgob, which takes priority
+	case r.floodingOperation() != nil:
+		r.showFlood(x, r.floodingOperation())
+		hints = []i18n.Text{hintEndlessRetries}
 	case r.hasKind(check.Fault):
 		if x.Advice == nil && !r.stoppedInRaft() {
 			hints = faultHints[r.Violation.Property]
@@ -48,6 +51,37 @@ func (r *FailedRun) FitHints(x *timeline.Explanation) {
 		x.Advice = hints
 		x.Method = ""
 	}
+}
+
+// minFlood is the number of answered requests from which a single operation counts as a flood. A correct clerk needs
+// about one for each change of leader.
+const minFlood = 100
+
+// answeredByLeader returns the RPCs of o for its key that a leader has answered.
+func (r *FailedRun) answeredByLeader(o *operation) []*timeline.Try {
+	return slices.DeleteFunc(r.triesForKey(o), func(t *timeline.Try) bool { return !t.AtLeader || !t.Heard })
+}
+
+// floodingOperation applies to a run that used up its computation. It returns a Get, Put or Append that its clerk keeps
+// sending although a leader answers, or nil. Raft then does most of the work, but is not at fault.
+func (r *FailedRun) floodingOperation() *operation {
+	if !r.violates(check.Work) {
+		return nil
+	}
+	for _, o := range r.operationsNamed(keyOperations...) {
+		if !o.Returned() && len(r.answeredByLeader(o)) >= minFlood {
+			return o
+		}
+	}
+	return nil
+}
+
+// showFlood makes x show the last answered request of the flooding operation o.
+func (r *FailedRun) showFlood(x *timeline.Explanation, o *operation) {
+	answered := r.answeredByLeader(o)
+	x.Steps = r.Timeline.Follow(r.Violation, r.Messages, o, answered[len(answered)-1])
+	x.Conclusion = i18n.Sprintf("So a leader answered %d requests of client %d for a single %s, which did not return.",
+		"可见客户端 %[2]d 的一次 %[3]s 已有 %[1]d 个请求得到领导者的回复，却仍未返回。", len(answered), o.Node-r.Servers, o.Name)
 }
 
 // raftFrame matches a function of package raft in a stack.
@@ -284,6 +318,10 @@ var (
 		"Only the leader can answer. If a call fails or the server isn't the leader, the clerk asks the next server, in a "+
 			"loop, until it has an answer.",
 		"只有领导者才能回答。如果调用失败，或者那台服务器不是领导者，clerk 就换下一台，如此循环，直到得到回答。")
+	hintEndlessRetries = i18n.New(
+		"Each retry makes work for the servers and for Raft. Compare the reply above with the condition under which "+
+			"the clerk returns: either the reply reports an error each time, or the clerk doesn't accept a good reply.",
+		"每次重试都会给服务器和 Raft 增加工作量。请把上面的回复与 clerk 返回的条件对照一下：要么每次回复都在报告错误，要么 clerk 不接受正确的回复。")
 	hintSetErr = i18n.New(
 		"An empty error is not OK. The server sets Err in every reply, also if the operation succeeds, and the clerk returns it.",
 		"空的错误值不等于 OK。服务器要在每个回复里设置 Err（操作成功时也一样），clerk 再把它返回。")

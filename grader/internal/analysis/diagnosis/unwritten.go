@@ -78,7 +78,7 @@ func (r *FailedRun) firstMissingFeature() *missingFeature {
 	// run needs Raft too.
 	awaitsLeader := r.Violation.Property == check.LeaderElected
 	needsRaft := !r.Service || awaitsLeader || r.testsRSM() || len(r.replicatedServices()) > 0
-	if r.raft != nil && r.Servers > 1 && needsRaft {
+	if r.entry.constructor != nil && r.Servers > 1 && needsRaft {
 		finders = slices.Concat(finders, raftFeatureChecks)
 	}
 

@@ -17,6 +17,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/analysis/timeline"
+	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
 	"github.com/raftlab/raftlab/grader/internal/source/callgraph"
 )
 
@@ -33,23 +34,31 @@ func (r *FailedRun) sawPart(part timeline.Parts) bool { return r.Seen&part != 0 
 func (r *FailedRun) raftMethod(names ...string) decls { return r.raft.Of("Raft").Named(names...) }
 
 // backgroundCode returns the code that Raft runs by itself, without a request or a call from its service.
-func (r *FailedRun) backgroundCode() decls { return r.raft.Named("Make").Reach() }
+func (r *FailedRun) backgroundCode() decls { return r.entry.startup.Reach() }
+
+// codeOutside returns the code that could have run without a request to the given handler. It includes the other
+// handlers, because a program may send its replies as requests.
+func (r *FailedRun) codeOutside(handler decls) decls {
+	return slices.Concat(r.entry.startup, r.entry.start, r.calledHandlers(r.raft).Without(handler)).Reach()
+}
+
+// constructorName returns the name of the function that creates a server, such as "Make".
+func (r *FailedRun) constructorName() string { return r.entry.constructor[0].Name }
 
 // deadCode returns Raft's code that can never run.
 func (r *FailedRun) deadCode() decls { return r.raft.Without(r.raft.Live()) }
 
 func (r *FailedRun) isVote(method string) bool { return r.Schema.KindOf(method).AsksForVotes() }
 
-// rpcsIn looks for RPC names such as "Raft.RequestVote" in the given code. It reports whether it found an RPC that
-// asks for votes, and whether it found any other Raft RPC.
+// rpcsIn looks for RPC names such as "Raft.RequestVote" in the given code. It reports whether the code may ask for
+// votes, and whether it may send any other Raft RPC. An RPC whose purpose is unknown, such as "Raft." + method, may be
+// either.
 func (r *FailedRun) rpcsIn(code decls) (votes, others bool) {
 	for _, l := range callgraph.Nodes[*ast.BasicLit](code) {
-		switch {
-		case !raftRPC.MatchString(l.Value):
-		case r.isVote(strings.Trim(l.Value, `"`)):
-			votes = true
-		default:
-			others = true
+		if raftRPC.MatchString(l.Value) {
+			kind := r.Schema.KindOf(strings.Trim(l.Value, `"`))
+			votes = votes || kind.AsksForVotes() || kind == schema.Unknown
+			others = others || !kind.AsksForVotes()
 		}
 	}
 	return votes, others
@@ -71,19 +80,22 @@ func lacksElections(r *FailedRun) *missingFeature {
 
 	// Sending some RPC doesn't prove that elections are written. Some students write the heartbeats first, while the
 	// function that asks for votes is still unused.
-	asks, _ := r.rpcsIn(r.backgroundCode())
+	background := r.backgroundCode()
+	asks, _ := r.rpcsIn(background)
 	unused, _ := r.rpcsIn(r.deadCode())
-	if r.backgroundCode().Mentions("Call") && (asks || !unused) {
+	sends := background.Mentions("Call") || r.entry.adapted // another course may have another RPC library
+	if background.Mentions("RequestVote") || (sends && asks) || (background.Mentions("Call") && !unused) {
 		return nil
 	}
 
 	return &missingFeature{
-		part: timeline.Elections, functions: firstOf(r.backgroundCode().Named("ticker"), r.raft.Named("Make")),
-		message: i18n.New("No server asks for votes yet: nothing that Make starts sends RequestVote.",
-			"还没有服务器请求投票：Make 启动的代码都不发送 RequestVote。"),
-		advice: i18n.New("Make starts a goroutine that waits for a random election timeout. If the server hears from no "+
+		part: timeline.Elections, functions: firstOf(background.Named("ticker"), r.entry.constructor),
+		message: i18n.Sprintf("No server asks for votes yet: nothing that %s starts sends RequestVote.",
+			"还没有服务器请求投票：%s 启动的代码都不发送 RequestVote。", r.constructorName()),
+		advice: i18n.Sprintf("%s starts a goroutine that waits for a random election timeout. If the server hears from no "+
 			"leader in that time, it starts a new term, votes for itself, and sends RequestVote to all other servers.",
-			"Make 启动一个 goroutine，等待随机的选举超时。如果这段时间里没有领导者的消息，服务器就进入新任期，投票给自己，并向其他所有服务器发送 RequestVote。"),
+			"%s 启动一个 goroutine，等待随机的选举超时。如果这段时间里没有领导者的消息，服务器就进入新任期，投票给自己，并向其他所有服务器发送 RequestVote。",
+			r.constructorName()),
 	}
 }
 
@@ -103,9 +115,10 @@ func lacksGetState(r *FailedRun) *missingFeature {
 		return nil
 	}
 	return &missingFeature{
-		functions: r.raftMethod("GetState").Where(func(d *decl) bool {
-			// LeavesUnset(i) means that result i, the term or isLeader, is only a placeholder.
-			return d.IsStub() || d.LeavesUnset(0) || d.LeavesUnset(1)
+		functions: r.entry.getState.Named("GetState").Where(func(d *decl) bool {
+			// LeavesUnset(i) means that result i, the term or isLeader, is only a placeholder. With other results than
+			// these two, their order is unknown.
+			return d.IsStub() || (d.Func.Type.Results.NumFields() == 2 && (d.LeavesUnset(0) || d.LeavesUnset(1)))
 		}),
 		message: i18n.New("The servers hold elections, but GetState still returns a constant instead of the server's term or role.",
 			"服务器在进行选举，但 GetState 返回的仍是常量，而不是服务器的任期或角色。"),
@@ -146,7 +159,10 @@ func lacksCounting(r *FailedRun) *missingFeature {
 
 	// Find the reply's boolean fields, such as VoteGranted.
 	answers, _ := r.fieldsOf(handler[0], 1, func(t ast.Expr) bool { return callgraph.Name(t) == "bool" })
-	if answers == nil || r.backgroundCode().Mentions(answers...) {
+	// The answer may also be in a field of another type, such as a status code.
+	fields, _ := r.fieldsOf(handler[0], 1, func(ast.Expr) bool { return true })
+	fields = slices.DeleteFunc(fields, func(name string) bool { return strings.HasSuffix(name, "Term") })
+	if answers == nil || r.codeOutside(handler).Mentions(slices.Concat(answers, fields)...) {
 		return nil
 	}
 
@@ -170,17 +186,23 @@ var (
 	leaderRole = regexp.MustCompile(`(?i)^"?(state|role)?_?leader"?$`)
 )
 
-// setsLeaderRole reports whether a statement looks like rf.state = Leader, or rf.state = "leader".
-func setsLeaderRole(a *ast.AssignStmt) bool {
-	if text, ok := a.Rhs[0].(*ast.BasicLit); ok {
-		return leaderRole.MatchString(text.Value)
+// setsLeaderRole reports whether a statement looks like rf.state = Leader, or rf.state = "leader". A variable with such
+// a name, as in rf.hint = args.Leader, holds a server's ID.
+func (r *FailedRun) setsLeaderRole(a *ast.AssignStmt) bool {
+	switch value := a.Rhs[0].(type) {
+	case *ast.BasicLit:
+		return leaderRole.MatchString(value.Value)
+	case *ast.Ident:
+		isGlobal := slices.ContainsFunc(r.raft, func(d *decl) bool { return d.Func == nil && d.Name == value.Name })
+		return isGlobal && leaderRole.MatchString(value.Name)
 	}
-	return leaderRole.MatchString(callgraph.Name(a.Rhs[0]))
+	return false
 }
 
 func lacksHeartbeats(r *FailedRun) *missingFeature {
 	sentMore := r.hasRoute(func(to timeline.Route) bool { return to.From != timeline.Clients && !r.isVote(to.Method) })
-	if !r.sawPart(timeline.Voting) || !r.hasKind(check.Liveness) || sentMore {
+	// A program may use a single RPC for everything. Its leader then keeps sending what looks like a request for votes.
+	if !r.sawPart(timeline.Voting) || !r.hasKind(check.Liveness) || sentMore || r.LeaderRepeats {
 		return nil
 	}
 
@@ -188,7 +210,7 @@ func lacksHeartbeats(r *FailedRun) *missingFeature {
 	var promotions []Line
 	for _, d := range r.backgroundCode() {
 		assignments := callgraph.Nodes[*ast.AssignStmt](decls{d})
-		i := slices.IndexFunc(assignments, setsLeaderRole)
+		i := slices.IndexFunc(assignments, r.setsLeaderRole)
 		if i >= 0 {
 			promotes = append(promotes, d)
 			promotions = append(promotions, r.showNode(d, assignments[i], i18n.New("becomes the leader", "成为领导者")))
@@ -210,7 +232,7 @@ func lacksHeartbeats(r *FailedRun) *missingFeature {
 	}
 
 	return &missingFeature{
-		functions: firstOf(promotes, r.raft.Named("Make")), lines: promotions, uncalled: unstarted,
+		functions: firstOf(promotes, r.entry.constructor), lines: promotions, uncalled: unstarted,
 		message: i18n.New("A server wins the election, but sends no heartbeats yet. All RPCs in this run ask for votes.",
 			"有服务器赢得了选举，但它还不发送心跳。这次运行中的所有 RPC 都是在请求投票。"),
 		advice: i18n.New("the leader sends heartbeats. It calls AppendEntries on all other servers as soon as it has won, and "+
@@ -231,32 +253,33 @@ func lacksHeartbeatHandler(r *FailedRun) *missingFeature {
 }
 
 func lacksStart(r *FailedRun) *missingFeature {
-	if !r.Started && !r.awaitsCommand() {
+	if r.entry.start == nil || (!r.Started && !r.awaitsCommand()) {
 		return nil
 	}
 
+	name := r.entry.start[0].Name
 	ignoresCommand := func(d *decl) bool {
 		params := d.Func.Type.Params.List
 		return len(params) == 1 && (params[0].Names == nil || !decls{d}.Mentions(params[0].Names[0].Name))
 	}
 	return &missingFeature{
 		part:      timeline.Commands,
-		functions: r.raftMethod("Start").Where(func(d *decl) bool { return d.IsStub() || ignoresCommand(d) }),
-		message:   i18n.New("Start doesn't add its command to the log yet.", "Start 还没有把命令加入日志。"),
-		advice: i18n.New("on the leader, Start adds the command to the log and returns its index, the term and true. On any "+
+		functions: r.entry.start.Where(func(d *decl) bool { return d.IsStub() || ignoresCommand(d) }),
+		message:   i18n.Sprintf("%s doesn't add its command to the log yet.", "%s 还没有把命令加入日志。", name),
+		advice: i18n.Sprintf("on the leader, %s adds the command to the log and returns its index, the term and true. On any "+
 			"other server, it returns false.",
-			"在领导者上，Start 把命令加入日志，返回它的索引、任期和 true。在其他服务器上，它返回 false。"),
+			"在领导者上，%s 把命令加入日志，返回它的索引、任期和 true。在其他服务器上，它返回 false。", name),
 	}
 }
 
-var scalarType = regexp.MustCompile(`^(u?int\d*|bool)$`)
+var scalarType = regexp.MustCompile(`^(u?int\d*|bool|string|Time|Duration)$`)
 
 func lacksReplication(r *FailedRun) *missingFeature {
 	handler := r.calledHandlers(r.raft).Named("AppendEntries")
-	if handler == nil || !r.awaitsCommand() {
+	if handler == nil || r.entry.start == nil || !r.awaitsCommand() {
 		return nil
 	}
-	// Any field of the request that is neither an integer nor a bool may hold the log entries.
+	// Any field of the request that isn't a single value may hold the log entries.
 	entries, known := r.fieldsOf(handler[0], 0, func(t ast.Expr) bool {
 		return !scalarType.MatchString(callgraph.Name(t))
 	})
@@ -267,11 +290,12 @@ func lacksReplication(r *FailedRun) *missingFeature {
 	// The program may use AppendEntries only for heartbeats, and send the entries in a separate RPC.
 	otherHandlers := r.raft.Where((*decl).IsHandler).
 		Without(r.raft.Named("AppendEntries", "RequestVote", "InstallSnapshot", "Snapshot"))
-	if entries == nil && otherHandlers != nil {
+	usesOther := slices.ContainsFunc(r.calledHandlers(r.raft), func(d *decl) bool { return slices.Contains(otherHandlers, d) })
+	if usesOther || (entries == nil && otherHandlers != nil) {
 		return nil
 	}
 
-	senders := r.raft.Named("Make", "Start").Reach()
+	senders := r.codeOutside(handler)
 	// A struct literal without keys sets the entries without naming their field.
 	fillsAllFields := callgraph.Has(senders, func(l *ast.CompositeLit) bool {
 		if l.Elts == nil || callgraph.Name(l.Type) != callgraph.Name(handler[0].Func.Type.Params.List[0].Type) {
@@ -328,7 +352,7 @@ func lacksCommit(r *FailedRun) *missingFeature {
 	const field = "commitIndex"
 	handler := r.calledHandlers(r.raft).Named("AppendEntries")
 	isField := callgraph.Has(r.raft, func(s *ast.SelectorExpr) bool { return s.Sel.Name == field })
-	if handler == nil || !isField || !r.awaitsCommand() || changesField(r.raft.Named("Make", "Start").Reach(), field) {
+	if handler == nil || r.entry.start == nil || !isField || !r.awaitsCommand() || changesField(r.codeOutside(handler), field) {
 		return nil
 	}
 
@@ -342,26 +366,29 @@ func lacksCommit(r *FailedRun) *missingFeature {
 }
 
 func lacksApplier(r *FailedRun) *missingFeature {
-	if !r.awaitsCommand() || r.raft.Live().Mentions("ApplyMsg", "CommandValid") {
+	message := r.entry.appliedType()
+	if message == "" || !r.awaitsCommand() || r.raft.Live().Mentions(message, "CommandValid") {
 		return nil
 	}
 	return &missingFeature{
-		functions: r.raft.Named("Make"), uncalled: r.raft.Mentioning("CommandValid"),
+		functions: r.entry.constructor, uncalled: r.raft.Mentioning("CommandValid"),
 		message: i18n.New("Raft sends nothing on applyCh yet.", "Raft 还没有向 applyCh 发送任何内容。"),
-		advice: i18n.New("Make starts a goroutine that sends each committed entry on applyCh, in order, as an ApplyMsg. An "+
+		advice: i18n.Sprintf("%s starts a goroutine that sends each committed entry on applyCh, in order, as a value of type %s. An "+
 			"entry is committed when the leader knows that a majority has it, and followers learn that from leaderCommit.",
-			"Make 启动一个 goroutine，把每个已提交的条目按顺序作为 ApplyMsg 发送到 applyCh。领导者得知多数派已有某个条目时，它就被提交；跟随者通过 leaderCommit 得知这一点。"),
+			"%s 启动一个 goroutine，把每个已提交的条目按顺序作为 %s 发送到 applyCh。领导者得知多数派已有某个条目时，它就被提交；跟随者通过 leaderCommit 得知这一点。",
+			r.constructorName(), message),
 	}
 }
 
+// lacksPersist and lacksReadPersist know only MIT's persister, so they say nothing about a course with its own API.
 func lacksPersist(r *FailedRun) *missingFeature {
 	saving := []string{"Save", "SaveRaftState", "SaveStateAndSnapshot", "Encode"}
-	if r.Restart == nil || r.sawPart(timeline.Persistence) || r.raft.Live().Mentions(saving...) {
+	if r.entry.adapted || r.Restart == nil || r.sawPart(timeline.Persistence) || r.raft.Live().Mentions(saving...) {
 		return nil
 	}
 
 	missing := &missingFeature{
-		part: timeline.Persistence, functions: firstOf(r.raftMethod("persist"), r.raft.Named("Make")), showsRestart: true,
+		part: timeline.Persistence, functions: firstOf(r.raftMethod("persist"), r.entry.constructor), showsRestart: true,
 		message: i18n.New("A server restarts, but Raft saves nothing yet.", "有服务器重启了，但 Raft 还没有保存任何内容。"),
 		advice: i18n.New("persist saves the term, the vote and the log. Call it whenever one of them changes. Make reads them "+
 			"back with readPersist.",
@@ -374,7 +401,7 @@ func lacksPersist(r *FailedRun) *missingFeature {
 }
 
 func lacksReadPersist(r *FailedRun) *missingFeature {
-	if r.Restart == nil || !r.sawPart(timeline.Persistence) {
+	if r.entry.adapted || r.Restart == nil || !r.sawPart(timeline.Persistence) {
 		return nil
 	}
 
@@ -389,7 +416,7 @@ func lacksReadPersist(r *FailedRun) *missingFeature {
 
 	switch live := r.raft.Live(); {
 	case !live.Mentions("ReadRaftState"):
-		missing.functions = firstOf(live.Named("readPersist").Stubs(), r.raft.Named("Make"))
+		missing.functions = firstOf(live.Named("readPersist").Stubs(), r.entry.constructor)
 	case !live.Mentions("Decode", "Unmarshal"):
 		missing.functions = live.Named("readPersist").Stubs()
 	}
@@ -432,8 +459,10 @@ func lacksSnapshotTransfer(r *FailedRun) *missingFeature {
 	sendsMore := callgraph.Has(live, func(l *ast.BasicLit) bool {
 		return raftRPC.MatchString(l.Value) && l.Value != `"Raft.RequestVote"` && l.Value != `"Raft.AppendEntries"`
 	})
-	mayUseAppendEntries := live.Mentions("SnapshotValid") && r.raftMethod("InstallSnapshot") == nil
-	if sendsMore || mayUseAppendEntries {
+	mayUseAppendEntries := appends.Reach().Mentions("InstallSnapshot") ||
+		(r.raftMethod("InstallSnapshot") == nil && (live.Mentions("SnapshotValid") || r.entry.adapted))
+	// Without any name of an RPC in the source, the program computes the names.
+	if sendsMore || mayUseAppendEntries || !live.Matches(raftRPC) {
 		return nil
 	}
 

@@ -161,8 +161,8 @@ func lacksHandler(r *FailedRun) *missingFeature {
 
 		missing := &missingFeature{
 			functions: stubs,
-			message: i18n.Sprintf("The clerk sends %s, but its handler is not written yet, so the reply has no result.",
-				"clerk 发送了 %s，但它的处理函数还没有写，所以回复里没有结果。", stubs[0].Name),
+			message: i18n.Sprintf("The clerk sends %s, but its handler is not written yet.",
+				"clerk 发送了 %s，但它的处理函数还没有写。", stubs[0].Name),
 			advice: r.handlerAdvice(pkg),
 		}
 		// If the failing node is a client, the empty reply can explain its panic. Clients are numbered after the
@@ -204,8 +204,7 @@ func lacksRetries(r *FailedRun) *missingFeature {
 	}
 
 	withoutRetry := r.serversOf(0).Of("Clerk").Named("Get", "Put").Where(func(d *decl) bool {
-		reached := decls{d}.Reach()
-		return d.Package == "kvsrv" && !reached.Loops() && !reached.Wakes()
+		return d.Package == "kvsrv" && callsAtMostOnce(d)
 	})
 	if !slices.ContainsFunc(withoutRetry, func(d *decl) bool { return lost["KVServer."+d.Name] }) {
 		return nil
@@ -219,6 +218,29 @@ func lacksRetries(r *FailedRun) *missingFeature {
 			"gets ErrVersion, the first one may have worked, so the clerk returns ErrMaybe.",
 			"只要 Call 返回 false，clerk 就稍等片刻再重发请求。如果重发的 Put 得到 ErrVersion，第一次可能已经成功，所以 clerk 要返回 ErrMaybe。"),
 	}
+}
+
+// callsAtMostOnce reports whether a method of a clerk can send only one request. A clerk can also retry without a
+// loop, by writing the call twice, or by calling a helper or a closure twice.
+func callsAtMostOnce(method *decl) bool {
+	reached := decls{method}.Reach()
+	own := reached.Where(func(d *decl) bool { return d.Package == method.Package })
+	if reached.Loops() || reached.Wakes() || callgraph.Nodes[*ast.FuncLit](own) != nil {
+		return false
+	}
+
+	senders := []string{"Call"}
+	for _, d := range reached {
+		if (decls{d}).Reach().Mentions("Call") {
+			senders = append(senders, d.Name)
+		}
+	}
+	return !slices.ContainsFunc(own, func(d *decl) bool {
+		sends := slices.DeleteFunc(callgraph.Nodes[*ast.CallExpr](decls{d}), func(c *ast.CallExpr) bool {
+			return !slices.Contains(senders, callgraph.Name(c.Fun))
+		})
+		return len(sends) > 1
+	})
 }
 
 // replicatedServices returns the packages that received RPCs from clients in this run. It leaves out services that
@@ -253,10 +275,27 @@ func applyReaders(pkg decls) decls {
 	return firstOf(pkg.Live().Mentioning("CommandValid"), pkg.Live().Mentioning("CommandIndex"), constructor(pkg))
 }
 
+// proposers returns the names of Raft's methods that may accept a command: Start, and any method with a parameter of
+// type any that the student has added.
+func (r *FailedRun) proposers() []string {
+	isAny := func(parameter *ast.Field) bool {
+		_, literal := parameter.Type.(*ast.InterfaceType)
+		return literal || callgraph.Name(parameter.Type) == "any"
+	}
+
+	names := []string{"Start"}
+	for _, d := range r.raft.Of("Raft") {
+		if ast.IsExported(d.Name) && slices.ContainsFunc(d.Func.Type.Params.List, isAny) {
+			names = append(names, d.Name)
+		}
+	}
+	return names
+}
+
 // lacksProposal detects a service that never passes its operations to Raft's Start.
 func lacksProposal(r *FailedRun) *missingFeature {
 	for _, pkg := range r.replicatedServices() {
-		if !pkg.Live().Mentions("Start", "Submit") {
+		if !pkg.Live().Mentions(append(r.proposers(), "Submit")...) {
 			return &missingFeature{
 				functions: r.calledHandlers(pkg), advice: r.handlerAdvice(pkg),
 				message: i18n.New("The handlers don't pass any operation to Raft yet.", "处理函数还没有把任何操作交给 Raft。"),
@@ -264,7 +303,7 @@ func lacksProposal(r *FailedRun) *missingFeature {
 		}
 	}
 
-	if r.raftCallers() == nil || r.rsm.Live().Mentions("Start") {
+	if r.raftCallers() == nil || r.rsm.Live().Mentions(r.proposers()...) {
 		return nil
 	}
 	return &missingFeature{
@@ -409,8 +448,9 @@ func lacksSnapshotTrigger(r *FailedRun) *missingFeature {
 	})
 	// Without snapshots, the run usually fails because the log is too large. But saving an ever-growing log can use up
 	// the allowed computation (check.Work) first.
-	if !r.violates(check.LogSize, check.Work) || r.sawPart(timeline.Compaction) || takesSnapshot ||
-		pkg.Live().Matches(logSize) {
+	// A clerk that retries without end fills the log too, and snapshots would not help it.
+	needed := r.violates(check.LogSize, check.Work) && r.floodingOperation() == nil
+	if !needed || r.sawPart(timeline.Compaction) || takesSnapshot || pkg.Live().Matches(logSize) {
 		return nil
 	}
 

@@ -71,11 +71,11 @@ var adviceChange = i18n.New("for each shard whose group changes, ChangeConfigTo 
 	"new group, and deletes it at the old one. Then it stores the new configuration, so that Query returns it.",
 	"对每个要换组的分片，ChangeConfigTo 先在旧组冻结它，把数据安装到新组，再从旧组删除。最后保存新配置，让 Query 能返回它。")
 
-// askedGroups reports whether the controller sent a replica group an RPC whose method matches the pattern.
-func (r *FailedRun) askedGroups(method *regexp.Regexp) bool {
+// askedGroups reports whether the controller sent a replica group an RPC for whose method ok returns true.
+func (r *FailedRun) askedGroups(ok func(method string) bool) bool {
 	return slices.ContainsFunc(r.configChanges(), func(o *operation) bool {
 		return slices.ContainsFunc(o.Tries, func(t *timeline.Try) bool {
-			return t.Group > 0 && method.MatchString(t.Method)
+			return t.Group > 0 && ok(t.Method)
 		})
 	})
 }
@@ -85,6 +85,7 @@ var (
 	freezeRPC  = regexp.MustCompile(`Freeze`)
 	installRPC = regexp.MustCompile(`Install`)
 	deleteRPC  = regexp.MustCompile(`Delete`)
+	phaseRPC   = regexp.MustCompile(`Freeze|Install|Delete`)
 )
 
 // lacksChange detects a ChangeConfigTo that is empty, moves no shards, or doesn't store the new configuration.
@@ -98,7 +99,7 @@ func lacksChange(r *FailedRun) *missingFeature {
 	case missing.functions.Stubs() != nil:
 		missing.message = i18n.New("The test changes the configuration, but ChangeConfigTo does nothing yet.",
 			"测试要变更配置，但 ChangeConfigTo 还什么都不做。")
-	case !r.askedGroups(anyRPC) && !r.controller.Live().Mentions("shardgrp", "Call"):
+	case !r.askedGroups(anyRPC.MatchString) && !r.controller.Live().Mentions("shardgrp", "Call"):
 		missing.message = i18n.New("ChangeConfigTo moves no shards yet: it sends nothing to the groups.",
 			"ChangeConfigTo 还不会移动分片：它不向各组发送任何请求。")
 	case notReaching(missing.functions, "Put", "Call") != nil:
@@ -139,10 +140,12 @@ func lacksMovePhase(r *FailedRun) *missingFeature {
 		phase = deleteRPC
 	}
 	method := r.group.Of("Clerk").Where(func(d *decl) bool { return phase.MatchString(d.Name) })
-	if method == nil || !r.askedGroups(freezeRPC) || r.askedGroups(phase) {
+	if method == nil || !r.askedGroups(freezeRPC.MatchString) || r.askedGroups(phase.MatchString) {
 		return nil
 	}
-	if r.controller.Live().Matches(phase) || r.group.Mentions(method[0].Name) {
+	// The student may have added an RPC with another name for the phase.
+	usesOwnRPC := r.askedGroups(func(method string) bool { return !phaseRPC.MatchString(method) })
+	if usesOwnRPC || r.controller.Live().Matches(phase) || r.group.Mentions(method[0].Name) {
 		return nil
 	}
 
@@ -180,11 +183,19 @@ func lacksPolling(r *FailedRun) *missingFeature {
 // lacksMigration detects replica groups that never send shards to each other. Only MIT's labs up to 2024 need that.
 func lacksMigration(r *FailedRun) *missingFeature {
 	moves := r.hasRoute(func(to timeline.Route) bool { return to.From > 0 && to.To > 0 && to.From != to.To })
-	if r.group != nil || !r.movesData() || moves || r.groupServer().Mentions("Call") || r.hasKind(check.Budget) {
+	server := r.groupServer()
+	if r.group != nil || !r.movesData() || moves || server.Mentions("Call") || r.hasKind(check.Budget) {
+		return nil
+	}
+
+	// A group may reach the other groups through methods that the student has added to the clerk.
+	clerk := r.serversOf(1).Of("Clerk")
+	added := clerk.Without(clerk.Named(keyOperations...)).Without(clerk.Named("PutAppend"))
+	if added.Where(func(d *decl) bool { return server.Mentions(d.Name) }).Reach().Mentions("Call") {
 		return nil
 	}
 	return &missingFeature{
-		functions: r.groupServer().Mentioning("Query"),
+		functions: server.Mentioning("Query"),
 		message: i18n.New("The configuration changes, but the groups send each other no shards yet.",
 			"配置变了，但各组之间还不会传送分片。"),
 		advice: i18n.New("an RPC between groups that transfers a shard's keys and its table of duplicates. The new group puts them "+
