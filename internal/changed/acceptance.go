@@ -60,8 +60,8 @@ var acceptanceTable = []acceptanceRow{
 	{
 		explainers + ` grader/cause.go grader/report grader/services.go grader/tracejobs.go grader/tracer.go
 		grader/internal/analysis/shards grader/internal/source/callgraph`,
-		`advice backward_slice causes evidence explanations keyhistory order origins pauses sentences stalls state
-		statements unfinished unwritten`,
+		`advice backward_slice causes evidence explanations false_sentences keyhistory order origins pauses sentences
+		stalls state statements unfinished unwritten`,
 	},
 	{"grader/debug grader/stalls.go", "stalls"},
 	{"grader/recorder.go grader/recording.go grader/variables.go", "evidence recording state"},

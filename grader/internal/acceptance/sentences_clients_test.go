@@ -186,7 +186,8 @@ var clientSentences = []causeSentence{
 	{"wrong-restore", "Server # restores a snapshot, but gets another state than the one in which the snapshot was made.",
 		(*claim).requireSavedSnapshot},
 	{"last-copy", "Server # removes the last copy of the key's value.", (*claim).requireStep},
-	{"late-write", "Server # writes to the key after its group has sent the shard away.", (*claim).requireStep},
+	{"late-write", "The group of server # hands the shard over, and then still writes to the key. Either the shard leaves " +
+		"too early, or the write comes too late.", (*claim).requireStep},
 	{"number-goes-back", "Server # goes back to an older configuration.", (*claim).requireStep},
 	{"one-replica", "Server # changes the replicated state on its own, outside of the log.", (*claim).requireStep},
 	{"older-config", "Client # replaces the current configuration by an older one.",

@@ -50,9 +50,9 @@ var serviceSentences = []causeSentence{
 			}
 		}
 	}},
-	{"apply-order", "Server # hands its service entry #, but the service is at index #.", func(c *claim, _, index, before int) {
-		c.requireServiceIndex(before, c.requireApply(index).position)
-		c.require(index != before+1, "the entry is out of order")
+	{"apply-order", "Server # sends index # on applyCh, but the next index must be #.", func(c *claim, _, index, next int) {
+		c.requireServiceIndex(next-1, c.requireApply(index).position)
+		c.require(index != next, "the entry is out of order")
 	}},
 	{"apply-order", "Server # hands its service a snapshot up to index #, but the service is already at index #.",
 		func(c *claim, _, index, before int) {

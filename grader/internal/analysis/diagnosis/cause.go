@@ -183,7 +183,7 @@ func Find(t *exectrace.Trace, known *roles.Roles, messages *schema.Schema, sympt
 	}
 
 	c := r.causeOf(f, kind, f.lines())
-	for _, l := range r.showWrongRestore(r.servers[f.server], f.at) {
+	for _, l := range r.showWrongRestore(f) {
 		if sure && c.Lines != nil && !c.hasLine(l) {
 			c.Lines = append(c.Lines, l)
 		}
@@ -204,22 +204,23 @@ func (r *replay) variableIn(c *Cause) (read string) {
 		}
 		for _, v := range r.Variables {
 			name := v.List()
-			versions := r.Versions(c.Server, v, len(r.Marks))
 			if !s.Uses(name.Field()) {
 				continue
 			}
 			if s.Assigns("."+name.Field()) != nil {
 				return string(name)
 			}
-			changes := slices.ContainsFunc(versions, func(x exectrace.Version) bool {
-				return !slices.Equal(x.Value, versions[0].Value)
-			})
-			if changes && read == "" {
+			if read == "" && hasChanged(r.Versions(c.Server, v, len(r.Marks))) {
 				read = string(name)
 			}
 		}
 	}
 	return read
+}
+
+// hasChanged reports whether the versions of a variable have different values.
+func hasChanged(versions []version) bool {
+	return slices.ContainsFunc(versions, func(x version) bool { return !slices.Equal(x.Value, versions[0].Value) })
 }
 
 // FindLinked is like Find, but returns nil instead of a cause that may be unrelated to the failure.

@@ -120,31 +120,63 @@ func (r *replay) findLastAssignment(server int, v variable, at int) int {
 	return w
 }
 
-// showWrongRestore looks for a persistent variable that server s saved with one value, but restored with another. It
-// returns the source line that restored the variable. It ignores a variable that has changed again by the index `at`
-// of the execution trace.
-func (r *replay) showWrongRestore(s *server, at int) []Line {
+// showWrongRestore returns the source line that restored a variable wrongly before the finding f, if there is one.
+func (r *replay) showWrongRestore(f *finding) []Line {
+	w := r.findWrongRestore(f)
+	if w == nil {
+		return nil
+	}
+	name, before, after := r.Difference(w.variable, w.saved, w.restored)
+	return r.show(i18n.Sprintf("after a restart, %s is %s; it was %s at the last save",
+		"重启后 %s 为 %s，而最后一次保存时是 %s", name, after, before),
+		r.Last(f.server, w.crash, w.restored.At, r.setting(w.variable)))
+}
+
+// A wrongRestore is a persistent variable that a server saved with one value, but restored with another.
+type wrongRestore struct {
+	variable        variable
+	saved, restored version
+	crash           int // a trace position
+}
+
+// findWrongRestore returns a wrong restore that can have led to the finding f, or nil. It ignores a variable that has
+// changed again by the time of f.
+func (r *replay) findWrongRestore(f *finding) *wrongRestore {
+	s := r.servers[f.server]
 	for _, crash := range slices.Backward(s.crashes) {
 		n, _ := slices.BinarySearch(s.saves, crash)
-		if crash > at || n == 0 {
+		// The trace can show a change only after the save that stores it. If the server crashes in between, the trace
+		// never shows the value that was saved.
+		if crash > f.at || n == 0 || r.StepEnd(s.saves[n-1]) > crash {
 			continue
 		}
+
+		save := s.saves[n-1]
 		for _, v := range r.Variables {
-			since := r.Versions(s.id, v, at)[len(r.Versions(s.id, v, crash)):]
-			saved := r.Version(s.id, v, s.saves[n-1])
+			since := r.Versions(s.id, v, f.at)[len(r.Versions(s.id, v, crash)):]
+			saved := r.Version(s.id, v, save)
 			// The trace records no values until Make returns, so a save inside Make cannot be compared.
-			if !r.Persistent(v) || len(since) == 0 || saved.At <= r.bootOf(s.saves[n-1]) {
+			if !r.Persistent(v) || !r.concerns(f, v) || len(since) == 0 || saved.At <= r.bootOf(save) {
 				continue
 			}
 
 			restored := since[0]
-			now := since[len(since)-1]
-			name, before, after := r.Difference(v, saved, restored)
-			if name != "" && saved.Element(0) != restored.Element(0) && now.Element(0) == restored.Element(0) {
-				return r.show(i18n.Sprintf("after a restart, %s is %s; it was %s at the last save",
-					"重启后 %s 为 %s，而最后一次保存时是 %s", name, after, before), r.Last(s.id, crash, restored.At, r.setting(v)))
+			isRestored := func(x version) bool { return x.Element(0) == restored.Element(0) }
+			fromSaveOn := r.Versions(s.id, v, crash)[len(r.Versions(s.id, v, save))-1:]
+			name, _, _ := r.Difference(v, saved, restored)
+			if name != "" && !slices.ContainsFunc(fromSaveOn, isRestored) && isRestored(since[len(since)-1]) {
+				return &wrongRestore{v, saved, restored, crash}
 			}
 		}
 	}
 	return nil
+}
+
+// concerns reports whether the persistent variable v can matter for the mistake in f. For example, the index of the
+// snapshot can't make a server forget its vote.
+func (r *replay) concerns(f *finding, v variable) bool {
+	if v == r.Named.Term || v == r.Named.Vote {
+		return f.topics&(terms|votes|leaderless|unstable) != 0
+	}
+	return f.topics&^(terms|votes) != 0
 }

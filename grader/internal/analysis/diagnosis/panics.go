@@ -2,6 +2,7 @@ package diagnosis
 
 import (
 	"cmp"
+	"go/ast"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/i18n"
@@ -40,20 +41,55 @@ func BadIndex(t *exectrace.Trace, known *roles.Roles, messageSchema *schema.Sche
 	return &c
 }
 
-// showLastJump looks at the numeric variables used by the panicking line and its caller, and returns the latest
-// assignment to any of them. It skips increments by one.
+// indexNames returns the names that a panicking line may have computed its bad index from: those between its square
+// brackets, and those in the arguments that its caller has passed. `lines` holds the line and its callers.
+func (r *replay) indexNames(lines []Line) (names []string) {
+	var operands []ast.Expr
+	for i, l := range firstLines(2, lines) {
+		s := r.At(l.File, l.Line)
+		if s == nil {
+			continue
+		}
+		s.Inspect(func(n ast.Node) {
+			if i == 0 {
+				operands = append(operands, indexesIn(n)...)
+			} else if c, ok := n.(*ast.CallExpr); ok && exectrace.Callee(c) == lines[0].Function {
+				operands = append(operands, c.Args...)
+			}
+		})
+	}
+
+	for _, e := range operands {
+		if e != nil {
+			names = append(names, exectrace.Names(e)...)
+		}
+	}
+	return names
+}
+
+// indexesIn returns the expressions between the square brackets of n. An omitted bound is nil.
+func indexesIn(n ast.Node) []ast.Expr {
+	switch n := n.(type) {
+	case *ast.IndexExpr:
+		return []ast.Expr{n.Index}
+	case *ast.SliceExpr:
+		return []ast.Expr{n.Low, n.High}
+	}
+	return nil
+}
+
+// showLastJump looks at the numeric variables from which a bad index may come, and returns the latest assignment to any
+// of them. It skips increments by one, and variables that never change, such as rf.me.
 func (r *replay) showLastJump(stop *Cause) []Line {
+	names := r.indexNames(stop.Lines)
 	var v variable
 	latest := version{At: -1}
 	for _, candidate := range r.Variables {
-		read := slices.ContainsFunc(firstLines(2, stop.Lines), func(l Line) bool {
-			return r.firstLineUses([]Line{l}, nameOf(candidate))
-		})
-		if !read || candidate.IsList() {
+		versions := r.Versions(stop.Server, candidate, r.now)
+		if !slices.Contains(names, "."+nameOf(candidate)) || candidate.IsList() || !hasChanged(versions) {
 			continue
 		}
 
-		versions := r.Versions(stop.Server, candidate, r.now)
 		for n := len(versions); n > 1 && versions[n-1].Element(0) == versions[n-2].Element(0)+1; n-- {
 			versions = versions[:n-1]
 		}

@@ -21,13 +21,16 @@ var noReturn = &rule{
 	name: "no-return", topics: blocked | leaderless, hint: hintReturn, vetChecks: []string{"missingunlock", "lockacross"},
 	onEnd: func(r ruleContext, s *server, _ struct{}) {
 		reportBlocked := func(function string, called int) {
+			// With an adapter, the student's function may have another name.
+			if !slices.ContainsFunc(r.Statements, inFunction(function)) {
+				return
+			}
 			r.report(s, called, func() []Line { return r.showStuckCall(s, function, called) },
 				"On server %d, %s has not returned after %d ms.",
 				"在服务器 %d 上，%s 过了 %d ms 仍未返回。", function, r.age(called)).isHarmless = never
 		}
 
-		// If the execution trace lists no statements, we can't tell whether Make returned, so don't report it.
-		if !s.initialized && len(r.Statements) > 0 && r.age(s.boot) > longWait {
+		if !s.initialized && r.age(s.boot) > longWait {
 			reportBlocked("Make", s.boot)
 		}
 
@@ -98,8 +101,8 @@ var applyOrder = &rule{
 				"Server %d hands its service a snapshot up to index %d, but the service is already at index %d.",
 				"服务器 %d 把截至索引 %d 的快照交给服务，但服务已经到了索引 %d。", m.index, s.applied)
 		case r.isOutOfOrder(s, m):
-			r.report(s, at, order, "Server %d hands its service entry %d, but the service is at index %d.",
-				"服务器 %d 把条目 %d 交给服务，但服务目前在索引 %d。", m.index, s.applied)
+			r.report(s, at, order, "Server %d sends index %d on applyCh, but the next index must be %d.",
+				"服务器 %d 向 applyCh 发送了索引 %d，但下一个索引应该是 %d。", m.index, s.applied+1)
 		}
 	},
 }

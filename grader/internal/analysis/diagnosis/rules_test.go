@@ -360,7 +360,7 @@ var ruleCases = []struct {
 			s.violate()
 		}
 	}},
-	{applyOrder, "Server 0 hands its service entry 3, but the service is at index 1.", func(s *script, wrong bool) {
+	{applyOrder, "Server 0 sends index 3 on applyCh, but the next index must be 2.", func(s *script, wrong bool) {
 		s.agree()
 		s.apply(0, either[int64](wrong, 3, 2), 7)
 		s.violate()

@@ -72,7 +72,7 @@ func snapshotOf(index int64) []byte { return wire.Digest{Index: uint64(index)}.A
 
 // newScript returns a script with three running servers. Its source code is a placeholder that never runs.
 func newScript() *script {
-	code := exectrace.Parse([]exectrace.File{{Path: "raft.go", Data: []byte("package raft\nfunc Make() {}")}})
+	code := exectrace.Parse([]exectrace.File{{Path: "raft.go", Data: []byte("package raft\nfunc Make() {}\nfunc Start() {}")}})
 	s := &script{Recorder: exectrace.NewRecorder(code, 3, sim.Never, 1_000_000)}
 	for n := range 3 {
 		s.disk[n].vote = -1

@@ -3,9 +3,11 @@ package diagnosis
 // This file turns the marked row in the history of a failing key into a cause. Package keyhistory finds the row.
 
 import (
+	"go/ast"
 	"slices"
 
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 	"github.com/raftlab/raftlab/grader/internal/analysis/keyhistory"
 	"github.com/raftlab/raftlab/grader/sim"
 )
@@ -33,8 +35,9 @@ var markRules = []*rule{
 			"whether it was meant for this configuration. If the new owner got the data, check that it stored it.",
 		"只有新的所有者应用了分片的数据之后，原来的组才能删除它。请检查这次删除因何而起，以及它是否针对当前这个配置。如果新的所有者收到过数据，请检查它是否保存了数据。")),
 	markRule("late-write", keyhistory.LateWrite, i18n.New(
-		"Server %d writes to the key after its group has sent the shard away.",
-		"服务器 %d 在它的组把分片发走之后，仍然写入了这个键。"), i18n.New(
+		"The group of server %d hands the shard over, and then still writes to the key. Either the shard leaves too "+
+			"early, or the write comes too late.",
+		"服务器 %d 所在的组交出了分片，之后却仍然写入这个键。要么分片交出得太早，要么写入来得太晚。"), i18n.New(
 		"A group stops serving a shard before it hands out the data. Either the data left too early, before the group "+
 			"had applied the change, or the write lacks a check of the shard at the time when it is applied.",
 		"组要先停止为分片提供服务，再交出数据。要么是数据交出得太早，组还没有应用这次变更；要么是应用写入时没有检查分片。")),
@@ -71,14 +74,50 @@ func markRule(name string, kind keyhistory.MistakeKind, what, hint i18n.Text) *r
 		if number >= r.symptom.Servers {
 			number -= r.symptom.Servers
 		}
-		f := r.newFinding(m.At, i18n.Sprintf(what.En, what.Zh, number), r.show(i18n.Text{}, m.Code...))
+		lines := r.show(i18n.Text{}, m.Code...)
+		if kind == keyhistory.WrongRestore {
+			lines = append(r.showOverwrite(m), lines...)
+		}
+		f := r.newFinding(m.At, i18n.Sprintf(what.En, what.Zh, number), lines)
 		f.server = m.Node
 		return f
 	}}
 }
 
-// IsMark reports whether a cause is the marked row in the history of a key, which shows the same lines. c may be nil.
-func IsMark(c *Cause) bool { return c != nil && slices.Contains(markRules, ruleNamed(c.Rule)) }
+// showOverwrite returns the line with which a starting server replaces a field that it has just restored, if there is
+// one. The code that restores the field is then not at fault.
+func (r *serviceRun) showOverwrite(m *keyhistory.Mistake) []Line {
+	if len(m.Code) == 0 || m.Code[0] > m.At {
+		return nil
+	}
+
+	restore := r.Statement(m.Code[0])
+	at := r.Last(m.Node, m.Code[0], m.At, func(s *statement) bool {
+		return s.Function != restore.Function && slices.ContainsFunc(restore.Names, func(name string) bool {
+			return name[0] == '.' && assignsEmpty(s, name)
+		})
+	})
+	return r.show(i18n.New("overwrites what was restored", "覆盖了恢复出的内容"), at)
+}
+
+// assignsEmpty reports whether s assigns a new, empty value to the named variable, as in kv.data = make(...).
+func assignsEmpty(s *statement, name string) bool {
+	switch value := s.Assigns(name).(type) {
+	case *ast.CompositeLit:
+		return value.Elts == nil
+	case *ast.CallExpr:
+		return exectrace.Callee(value) == "make"
+	}
+	return false
+}
+
+// IsMark reports whether a cause is the marked row in the history of a key, and that row shows the same lines. c may be
+// nil.
+func IsMark(c *Cause) bool {
+	// Only a line that the row lacks has a label.
+	hasLabel := func(l Line) bool { return !l.Role.IsZero() }
+	return c != nil && slices.Contains(markRules, ruleNamed(c.Rule)) && !slices.ContainsFunc(c.Lines, hasLabel)
+}
 
 // findSkippedSnapshot finds a service that restarts without reading its saved snapshot, or returns nil. Package
 // keyhistory needs a key to see that, and the tests of package rsm have none.

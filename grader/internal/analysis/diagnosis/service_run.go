@@ -59,7 +59,8 @@ func FindInService(t *exectrace.Trace, s ServiceSymptom) *Cause {
 			if s.Property == check.ClientProgress {
 				cause.setKind(kindStall)
 			}
-		case s.Property == check.ClientProgress && !(IsMark(cause) && s.Groups > 1): // a mark is about the stuck shard
+		case s.Property == check.ClientProgress && !(slices.Contains(markRules, rule) && s.Groups > 1):
+			// In a sharded service, a mark is about the stuck shard.
 			cause.setKind(kindUnrelated)
 		default:
 			cause.setKind(kindWrong)
