@@ -96,6 +96,10 @@ func (p *Program) newFailure(
 		x.Evidence = slices.Compact(x.Evidence) // several servers may report the same loop
 	}
 
+	if x.StackMisleads {
+		f.Code, f.Stack = "", ""
+	}
+
 	p.fillFailure(f, x, c)
 	if t.Config.Component != "" || (p.lab.Service.Model != "" && f.Kind == check.Fault) {
 		f.Section = "" // the Raft paper doesn't cover this failure of a service

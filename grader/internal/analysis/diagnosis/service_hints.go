@@ -55,11 +55,14 @@ func (r *FailedRun) FitHints(x *timeline.Explanation) {
 
 // minFlood is the number of answered requests from which a single operation counts as a flood. A correct clerk needs
 // about one for each change of leader.
-const minFlood = 100
+const minFlood = 30
 
-// answeredByLeader returns the RPCs of o for its key that a leader has answered.
+// answeredByLeader returns the RPCs of o for its key that a leader has answered. It leaves out ErrWrongGroup, after
+// which a correct clerk retries for as long as the shard moves.
 func (r *FailedRun) answeredByLeader(o *operation) []*timeline.Try {
-	return slices.DeleteFunc(r.triesForKey(o), func(t *timeline.Try) bool { return !t.AtLeader || !t.Heard })
+	return slices.DeleteFunc(r.triesForKey(o), func(t *timeline.Try) bool {
+		return !t.AtLeader || !t.Heard || t.Err() == "ErrWrongGroup"
+	})
 }
 
 // floodingOperation applies to a run that used up its computation. It returns a Get, Put or Append that its clerk keeps
@@ -80,6 +83,7 @@ func (r *FailedRun) floodingOperation() *operation {
 func (r *FailedRun) showFlood(x *timeline.Explanation, o *operation) {
 	answered := r.answeredByLeader(o)
 	x.Steps = r.Timeline.Follow(r.Violation, r.Messages, o, answered[len(answered)-1])
+	x.StackMisleads = true
 	x.Conclusion = i18n.Sprintf("So a leader answered %d requests of client %d for a single %s, which did not return.",
 		"可见客户端 %[2]d 的一次 %[3]s 已有 %[1]d 个请求得到领导者的回复，却仍未返回。", len(answered), o.Node-r.Servers, o.Name)
 }

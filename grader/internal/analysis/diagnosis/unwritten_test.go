@@ -266,8 +266,8 @@ func TestEndlessRetriesAreBlamedOnTheClerk(t *testing.T) {
 		checkMissing(t, r, either(floods, "", "takes no snapshots"))
 		var x timeline.Explanation
 		r.FitHints(&x)
-		want := either(floods, "So a leader answered 100 requests of client 0 for a single Put, which did not return.", "")
-		if x.Conclusion.En != want || (floods && x.Advice[0] != hintEndlessRetries) {
+		want := either(floods, "So a leader answered 30 requests of client 0 for a single Put, which did not return.", "")
+		if x.Conclusion.En != want || x.StackMisleads != floods || (floods && x.Advice[0] != hintEndlessRetries) {
 			t.Errorf("%d answers: got %q with the hints %v", answers, x.Conclusion.En, x.Advice)
 		}
 	}

@@ -35,6 +35,9 @@ type Explanation struct {
 	First i18n.Text
 	// Missing is the part of Raft that is not written yet, or 0. Package diagnosis sets it.
 	Missing Parts
+	// StackMisleads is set if the violation's stack trace shows code that only did what other code asked of it. Package
+	// diagnosis sets it.
+	StackMisleads bool
 	// Evidence lists suspicious observations that need not be related to this failure.
 	Evidence []i18n.Text
 	// Stuck identifies the nodes that make no progress. It is set only for a liveness violation.
