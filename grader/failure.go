@@ -15,6 +15,7 @@ package grader
 import (
 	"cmp"
 	"fmt"
+	"io/fs"
 	"regexp"
 	"slices"
 	"strings"
@@ -95,6 +96,10 @@ func (p *Program) newFailure(
 		x.Evidence = slices.Compact(x.Evidence) // several servers may report the same loop
 	}
 
+	if x.StackMisleads {
+		f.Code, f.Stack = "", ""
+	}
+
 	p.fillFailure(f, x, c)
 	if t.Config.Component != "" || (p.lab.Service.Model != "" && f.Kind == check.Fault) {
 		f.Section = "" // the Raft paper doesn't cover this failure of a service
@@ -120,6 +125,9 @@ func (p *Program) examineSource(
 	}
 	if s.Files == nil {
 		return nil
+	}
+	if p.lab.Adapters != nil {
+		s.Adapter, _ = fs.ReadFile(p.lab.Adapters, mainAdapter) // the built-in labs have none
 	}
 
 	run := diagnosis.NewFailedRun(s)
