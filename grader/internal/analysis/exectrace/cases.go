@@ -67,8 +67,8 @@ func (t *Trace) FindCases() Cases {
 		if ch := open[f]; ch != nil && s != ch.head && s.Parent != ch.head {
 			switch taken := s.caseOf(ch.head); {
 			case taken == nil:
-				if empty := emptyCases[ch.head]; empty != nil && !m.InBlock && s.mayFollow(ch.head) {
-					c.taken[at] = empty
+				if empty := emptyCases[ch.head]; c.isPossible(empty, ch) && !m.InBlock && s.mayFollow(ch.head) {
+					c.take(at, empty, ch)
 				}
 				delete(open, f)
 			case !m.InBlock || s.isAction() || s.Stores():
@@ -97,9 +97,20 @@ func (t *Trace) FindCases() Cases {
 func (c Cases) take(at int, taken *Statement, ch *choice) {
 	c.taken[at] = taken
 	// A loop may have reached the switch several times without evidence of a match. Only the last comparison matched.
-	if n := len(ch.compared); n > 0 && c.trace.Statement(ch.compared[n-1]) == taken {
-		c.matched[ch.compared[n-1]] = true
+	if c.comparedLast(taken, ch) {
+		c.matched[ch.compared[len(ch.compared)-1]] = true
 	}
+}
+
+func (c Cases) comparedLast(clause *Statement, ch *choice) bool {
+	n := len(ch.compared)
+	return n > 0 && c.trace.Statement(ch.compared[n-1]) == clause
+}
+
+// isPossible reports whether a choice can have ended with the given case, which may be nil.
+func (c Cases) isPossible(clause *Statement, ch *choice) bool {
+	_, inSelect := ch.head.Node.(*ast.SelectStmt)
+	return clause != nil && (inSelect || c.comparedLast(clause, ch))
 }
 
 // caseOf returns the case of a switch or a select that contains s, or nil.
@@ -112,9 +123,9 @@ func (s *Statement) caseOf(head *Statement) *Statement {
 	return nil
 }
 
-// mayFollow reports whether s proves that a goroutine has got past a select: s is below the select, or it begins the
-// next iteration of a loop around the select. A plain assignment above the select proves nothing, because the trace can
-// list it again while the select is running.
+// mayFollow reports whether s proves that a goroutine has got past a switch or a select: s is below it, or begins the
+// next iteration of a loop around it. A plain assignment above it proves nothing, because the trace can list that
+// assignment again while the choice is still open.
 func (s *Statement) mayFollow(head *Statement) bool {
 	if s.Node.Pos() >= head.Node.End() {
 		return true
@@ -127,7 +138,7 @@ func (s *Statement) mayFollow(head *Statement) bool {
 	return false
 }
 
-// isAction reports whether s is a call, a send or a receive, which the compiler can neither drop nor do in advance.
+// isAction reports whether s is a call, a send or a receive, which the compiler can't do in advance.
 func (s *Statement) isAction() bool {
 	switch s.Node.(type) {
 	case *ast.ExprStmt, *ast.GoStmt, *ast.SendStmt:
@@ -136,20 +147,27 @@ func (s *Statement) isAction() bool {
 	return false
 }
 
-// findEmptyCases maps a select to its only case that may leave nothing in the trace, such as "case <-rf.heartbeat:"
-// without a body. If a goroutine gets past that select without a trace of any case, it took this one.
+// findEmptyCases maps a switch or a select to its only case that may leave nothing in the trace, such as
+// "case <-rf.heartbeat:" without a body. If a goroutine gets past the choice without a trace of any case, it took this
+// one. That doesn't hold for a switch without a default case, in which no case need match.
 func (c *Code) findEmptyCases() map[*Statement]*Statement {
 	leavesTrace := map[*Statement]bool{} // by case
+	mustChoose := map[*Statement]bool{}  // by switch or select
 	for _, s := range c.Statements {
+		if clause, inSwitch := s.Node.(*ast.CaseClause); s.IsCase() && (!inSwitch || clause.List == nil) {
+			mustChoose[s.Parent] = true
+		}
+
+		// The line table lacks a call that the compiler has inlined, and the called function may be empty.
 		_, returns := s.Node.(*ast.ReturnStmt)
-		if s.Parent != nil && s.Parent.IsCase() && (returns || s.isAction()) {
+		if s.Parent != nil && s.Parent.IsCase() && s.isListed && (returns || s.isAction()) {
 			leavesTrace[s.Parent] = true
 		}
 	}
 
 	empty := map[*Statement]*Statement{}
 	for _, s := range c.Statements {
-		if _, inSelect := s.Node.(*ast.CommClause); !inSelect || leavesTrace[s] {
+		if !s.IsCase() || !mustChoose[s.Parent] || leavesTrace[s] {
 			continue
 		}
 		if _, ambiguous := empty[s.Parent]; ambiguous {

@@ -35,10 +35,34 @@ func poll() {
 	}
 	done()
 }
+func idle() {
+	select {
+	case <-bell:
+	case <-timeout:
+		inlined()
+	}
+	done()
+}
+func skip() {
+	switch op {
+	case "Put":
+		store()
+	case "Nop":
+	default:
+		fail()
+	}
+	switch op {
+	case "Nop":
+	}
+	done()
+}
 `
 
 func TestFindCases(t *testing.T) {
 	code := Parse([]File{{Path: "kv.go", Data: []byte(choices)}})
+	for _, s := range code.Statements {
+		s.isListed = s.Call("inlined") == nil
+	}
 	for _, c := range []struct {
 		name     string
 		ran      string // line numbers; "+" marks a statement in the same basic block as the previous one
@@ -48,13 +72,18 @@ func TestFindCases(t *testing.T) {
 		{"first case", "4 5 11", []int{4}, nil},
 		{"second case", "4 6 7 11", []int{6}, []int{4}},
 		{"default", "4 6 9 11", []int{8}, []int{4, 6}},
-		{"no evidence", "4 6 11", nil, []int{4, 6}},
+		{"body without code", "4 6 11", []int{6}, []int{4}},
+		{"no evidence", "4 6", nil, []int{4, 6}},
 		{"body computed in advance", "6 +7 4 5 11", []int{4}, []int{6}},
 		{"case with a body", "15 18 20", []int{17}, nil},
 		{"the only empty case", "15 20", []int{16}, nil},
 		{"assignment listed again", "15 14 +15 18 20", []int{17}, nil},
 		{"still blocked", "14 15", nil, nil},
 		{"two empty cases", "23 27", nil, nil},
+		{"a case whose only call is inlined", "30 35", nil, nil},
+		{"empty case of a switch", "39 41 48", []int{41}, []int{39}},
+		{"empty case that wasn't compared", "39 48", nil, []int{39}},
+		{"empty case, or no match", "46 48", nil, []int{46}},
 	} {
 		trace := &Trace{Code: code}
 		for _, word := range strings.Fields(c.ran) {

@@ -295,7 +295,10 @@ func (c *Code) SetBlocks(blocks []instrument.Block) {
 	listed := map[inFunction]bool{}
 	for _, b := range blocks {
 		for _, l := range b.Lines {
-			listed[inFunction{b.Function, find(b, l)}] = true
+			if s := find(b, l); s != nil {
+				listed[inFunction{b.Function, s}] = true
+				s.isListed = true
+			}
 		}
 	}
 

@@ -27,6 +27,7 @@ type Statement struct {
 	prev, next  *Statement // the neighbors within the same braces or case
 	hasBody     bool
 	isNoise     bool // the statement only prints or does nothing, so traces omit it
+	isListed    bool // the compiler's line table has the statement; set by Code.SetBlocks
 }
 
 type assignment struct {
