@@ -33,6 +33,7 @@ func (r *reader) shownRows(seg *segment, minLevel importance) (rows []row) {
 		if !seen[s] && r.importanceAt(s, at) >= minLevel {
 			seen[s] = true
 			rows = append(rows, row{s, at, reads})
+			moveHeadToCase(rows)
 		}
 	}
 
@@ -60,6 +61,23 @@ func (r *reader) shownRows(seg *segment, minLevel importance) (rows []row) {
 		}
 	}
 	return rows
+}
+
+// moveHeadToCase applies if the last row is the first case that a path shows of a switch or a select. It moves the row
+// of that switch or select directly before the case. The statements in between, such as those of an inlined function,
+// would look like a part of the switch.
+func moveHeadToCase(rows []row) {
+	last := len(rows) - 1
+	taken := rows[last].statement
+	head := slices.IndexFunc(rows, func(r row) bool { return r.statement == taken.Parent })
+	isSibling := func(r row) bool { return r.statement.Parent == taken.Parent }
+	if !taken.IsCase() || head < 0 || slices.ContainsFunc(rows[head:last], isSibling) {
+		return
+	}
+
+	moved := rows[head]
+	copy(rows[head:], rows[head+1:last])
+	rows[last-1] = moved
 }
 
 // addComparison adds the values of a case that didn't match to the row of its switch. It does nothing in later

@@ -1,0 +1,37 @@
+package activity
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
+)
+
+func TestASwitchStandsDirectlyBeforeItsCase(t *testing.T) {
+	code := exectrace.Parse([]exectrace.File{{Path: "a.go", Data: []byte(`package a
+		func f() {
+			switch role() {
+			case 1:
+				lead()
+			case 2:
+			}
+		}
+		func role() int {
+			return rf.role
+		}`)}})
+
+	for _, c := range []struct{ lines, want []int }{
+		{[]int{3, 10, 4}, []int{10, 3, 4}},
+		{[]int{3, 4, 5, 6}, []int{3, 4, 5, 6}}, // a later iteration of a loop takes another case
+		{[]int{10, 4}, []int{10, 4}},
+	} {
+		var rows []row
+		for _, line := range c.lines {
+			rows = append(rows, row{statement: code.At("a.go", line), at: line})
+			moveHeadToCase(rows)
+		}
+		if !slices.EqualFunc(rows, c.want, func(r row, line int) bool { return r.at == line }) {
+			t.Errorf("lines %v: got %v, want the lines %v", c.lines, rows, c.want)
+		}
+	}
+}
