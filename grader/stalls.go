@@ -45,6 +45,9 @@ func (p *Program) addWaits(f *Failure, stuck timeline.Stuck, dumps map[int]strin
 	if stuck.Client >= 0 {
 		f.Activity = append(f.Activity, Activity{Node: stuck.Client, Peer: stuck.Server, Since: stuck.Since})
 	}
+	if stuck.ClientFirst {
+		slices.Reverse(f.Activity)
+	}
 	if stuck.Leader != nil {
 		waits := activity.Waits(parseSources(sources), dumps[*stuck.Leader])
 		f.Activity = append(f.Activity, Activity{Node: *stuck.Leader, Peer: -1, Since: stuck.Since, Waits: waits})

@@ -203,7 +203,7 @@ func chooseNodeToInspect(f *grader.Failure, pathsShown bool) int {
 	last := f.Activity[len(f.Activity)-1]
 
 	var suspects []int
-	if last.Node != first.Node && last.Node < f.Servers {
+	if last.Node != first.Node && max(first.Node, last.Node) < f.Servers {
 		// The stuck server is a follower in a group that serves shards, and the last item of f.Activity describes its
 		// leader. The follower can only refuse requests until its leader makes progress.
 		suspects = append(suspects, last.Node)

@@ -78,7 +78,13 @@ func TestNextCommandAddsToTheReport(t *testing.T) {
 		"all paths are shown":  {[]grader.Activity{{Node: 2, Peer: -1, Paths: paths}}, ""},
 		"some paths are shown": {[]grader.Activity{{Node: 2, Peer: -1, Paths: paths, MorePaths: 1}}, "paths S2"},
 		"no path is shown":     {[]grader.Activity{{Node: 2, Peer: -1}}, "paths S2"},
-		"only a client":        {[]grader.Activity{{Node: client, Peer: -1, Paths: paths, MorePaths: 1}}, "paths C0"},
+		"a client before its server": {
+			[]grader.Activity{{Node: client, Peer: 2, Paths: paths}, {Node: 2, Peer: client, MorePaths: 2}}, "paths S2",
+		},
+		"a client without paths before its server": {
+			[]grader.Activity{{Node: client, Peer: 2, MorePaths: 9}, {Node: 2, Peer: client, MorePaths: 2}}, "paths C0",
+		},
+		"only a client": {[]grader.Activity{{Node: client, Peer: -1, Paths: paths, MorePaths: 1}}, "paths C0"},
 		"the client has no room": {
 			[]grader.Activity{{Node: 2, Peer: client, Paths: paths, MorePaths: 1}, {Node: client, Peer: 2, MorePaths: 4}},
 			"paths C0",

@@ -19,6 +19,9 @@ type Stuck struct {
 	// Leader is the leader of Server's group. It is set only if Server is a follower in a group that serves shards.
 	// Such a follower may reject requests because its leader is missing a configuration or a shard.
 	Leader *int
+	// ClientFirst is set if Server answers each request with a result. The client is then the first suspect, but the
+	// results may be wrong.
+	ClientFirst bool
 }
 
 // When a client's operation never returns, only the last stallWindow of the run is examined. That is long enough for a
@@ -27,7 +30,7 @@ const stallWindow = 2 * sim.Second
 
 // stuckOperation returns the client of a stalled operation, and the last server that this client reached. If the
 // client recently reached several servers, it prefers servers that store shards to the shard controller (group 0), and
-// then leaders to followers. If that server does its job, only the client is stuck.
+// then leaders to followers.
 func (x *explainer) stuckOperation(o operation) Stuck {
 	invoke := &x.events[o.invoked]
 	stuck := Stuck{Server: -1, Client: invoke.node, Peer: invoke.node, Since: max(invoke.t, x.violation.Time-stallWindow)}
@@ -51,12 +54,13 @@ func (x *explainer) stuckOperation(o operation) Stuck {
 
 	call := &x.events[tries[len(tries)-1].sent]
 	stuck.Since = min(stuck.Since, call.t)
+	stuck.Server = call.peer
 	if !slices.ContainsFunc(tries, x.lacksResult) {
 		// An example is a lock's Acquire that reads the key again and again.
-		return Stuck{Server: -1, Client: stuck.Client, Peer: -1, Since: stuck.Since}
+		stuck.ClientFirst = true
+		return stuck
 	}
 
-	stuck.Server = call.peer
 	if group := x.groupOf(call.peer); group > 0 && !x.nodes[call.peer].leads {
 		stuck.Leader = x.finalLeader(group)
 	}
@@ -66,14 +70,15 @@ func (x *explainer) stuckOperation(o operation) Stuck {
 // lacksResult reports whether a server failed to answer a client's RPC with the result of a Get or a Put. A reply such as
 // ErrWrongLeader is no result.
 func (x *explainer) lacksResult(c exchange) bool {
-	if c.replied < 0 {
-		return true
-	}
+	return c.replied < 0 || !hasResult(x.messages.decode(&x.events[c.replied]))
+}
+
+// hasResult reports whether a reply, which may be nil, has the result of a Get or a Put.
+func hasResult(reply *payload.Value) bool {
 	isResult := func(f payload.Field) bool {
 		return f.Name == "Err" && slices.Contains([]string{`"OK"`, `"ErrNoKey"`, `"ErrVersion"`}, f.Value.Text)
 	}
-	reply := x.messages.decode(&x.events[c.replied])
-	return reply == nil || !slices.ContainsFunc(reply.Fields, isResult)
+	return reply != nil && slices.ContainsFunc(reply.Fields, isResult)
 }
 
 // finalLeader returns the leader with the highest term in a group at the end of the run, or nil.
