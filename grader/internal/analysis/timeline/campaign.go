@@ -87,7 +87,8 @@ func (x *explainer) addCampaign(c *campaign) {
 }
 
 // explainUsurper shows a request that only the leader of its term may send, and the election of that term. The term
-// comes from the request, because GetState may not have shown it on the sender yet.
+// comes from the request, because GetState may not have shown it on the sender yet. Without such a request, it shows
+// the elections of the term that GetState has shown.
 func (x *explainer) explainUsurper() {
 	v := x.violation
 	var election *campaign
@@ -100,6 +101,7 @@ func (x *explainer) explainUsurper() {
 		}
 	})
 	if election == nil {
+		x.explainTwoLeaders()
 		return
 	}
 

@@ -46,6 +46,18 @@ func TestADeposedLeaderIsShownWithTheElectionOfItsNewTerm(t *testing.T) {
 	}
 }
 
+func TestWithoutTheUsurpersRequestTheElectionIsStillShown(t *testing.T) {
+	r := newRun(t, 3, 0)
+	r.at(1).elect(1, 2, 4)
+	r.at(2).observe(0, 4, sim.Follower)
+	v := r.violate(check.ElectionSafety, 0, 1)
+	v.Check = tester.Usurper
+
+	if got := stepsOf(r.tl.Explain(v, NewMessages(nil), nil)); !slices.Contains(got, "server 1 becomes leader of term 4") {
+		t.Errorf("got %q", got)
+	}
+}
+
 func TestAnOperationThatReturnedTooEarlyIsShownOnItsOwnServer(t *testing.T) {
 	r := newRun(t, 3, 0)
 	r.finish(2, r.invoke(2, "Submit(early)"), "ErrWrongLeader")
