@@ -31,13 +31,20 @@ func TestWrongRestoreNeedsEvidenceAndRelevance(t *testing.T) {
 		s.set(1, func(v *variables) { v.commit++ }) // ends the step in which the server has saved
 		s.restart(1, func(v *variables) { v.base = 0 })
 	}
+	losesTerm := func(s *script) {
+		s.set(1, func(v *variables) { v.commit++ })
+		s.restart(1, func(v *variables) { v.term = 0 })
+	}
 	for name, c := range map[string]struct {
 		play   func(*script)
 		topics topic // of the finding
 		want   variable
 	}{
-		"before a wrong log":  {losesBase, logs, "baseIndex"},
-		"before a wrong vote": {losesBase, votes, ""},
+		"before a wrong log":           {losesBase, logs, "baseIndex"},
+		"before a wrong vote":          {losesBase, votes, ""},
+		"a term before a wrong log":    {losesTerm, logs, "currentTerm"},
+		"a term before a stall":        {losesTerm, stuck, "currentTerm"},
+		"a term before an early apply": {losesTerm, committing, "currentTerm"},
 		"the change shows after its save": {func(s *script) {
 			s.save(1, nil)
 			s.set(1, func(v *variables) { v.base, v.log = 1, nil })

@@ -175,7 +175,10 @@ func (r *replay) findWrongRestore(f *finding) *wrongRestore {
 // concerns reports whether the persistent variable v can matter for the mistake in f. For example, the index of the
 // snapshot can't make a server forget its vote.
 func (r *replay) concerns(f *finding, v variable) bool {
-	if v == r.Named.Term || v == r.Named.Vote {
+	switch v {
+	case r.Named.Term: // every RPC and every new entry depends on the term
+		return true
+	case r.Named.Vote:
 		return f.topics&(terms|votes|leaderless|unstable) != 0
 	}
 	return f.topics&^(terms|votes) != 0
