@@ -132,6 +132,10 @@ func (r *replay) showLast(positions ...int) (lines []Line) {
 		if s := r.Statement(at); s != nil && is[*ast.BranchStmt](s) && r.Marks[at].InBlock {
 			at--
 		}
+		if r.onlyCompared(at) {
+			lines = append(lines, r.showPart(roleLast, at, r.Statement(at).Parent.Node.Pos()))
+			continue
+		}
 		lines = append(lines, r.show(roleLast, at)...)
 	}
 	return lines
@@ -484,3 +488,21 @@ func (r *replay) findNext(node, from int, ok filter) int {
 }
 
 func isBranch(s *statement) bool { return s.Tests && (is[*ast.IfStmt](s) || is[*ast.CaseClause](s)) }
+
+// onlyCompared reports whether the statement at a trace position is a case of a switch that may not have matched.
+// Quoting that line would suggest that its body ran.
+func (r *replay) onlyCompared(at int) bool {
+	s := r.Statement(at)
+	return s != nil && s.IsCase() && r.cases().OnlyCompared(at)
+}
+
+// findBranch is like Last, but returns only an "if", or a case that matched.
+func (r *replay) findBranch(node, from, to int, ok filter) int {
+	for {
+		at := r.Last(node, from, to, func(s *statement) bool { return isBranch(s) && ok(s) })
+		if !r.onlyCompared(at) {
+			return at
+		}
+		to = at - 1
+	}
+}

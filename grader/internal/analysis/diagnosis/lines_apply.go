@@ -153,6 +153,9 @@ func (r *replay) showMissedApply(s *server, c *call) []Line {
 	reads := func(st *statement) bool { return st.Uses(nameOf(applied)) }
 	applier := r.Last(s.id, s.boot, r.now, func(st *statement) bool { return (st.Tests && reads(st)) || r.isApply(st) })
 	last := r.findLatest(applier, r.now)
-	return slices.Concat(firstLines(1, r.showChange(s.id, commit, r.now)), r.showLast(last),
-		r.show(roleUses(applied), r.findOnServer(last, reads)))
+	lines := slices.Concat(firstLines(1, r.showChange(s.id, commit, r.now)), r.showLast(last))
+	if read := r.findOnServer(last, reads); !r.onlyCompared(read) {
+		lines = append(lines, r.show(roleUses(applied), read)...)
+	}
+	return lines
 }

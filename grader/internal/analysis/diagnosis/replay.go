@@ -6,6 +6,7 @@ package diagnosis
 
 import (
 	"slices"
+	"sync"
 
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 	"github.com/raftlab/raftlab/grader/internal/analysis/roles"
@@ -30,6 +31,7 @@ type replay struct {
 	// holds the current term, or "" if it is unknown. r.Named also includes guesses that are based on names alone.
 	*roles.Roles
 
+	cases    func() exectrace.Cases // computed on first use
 	rules    []*rule
 	schema   *schema.Schema
 	now      int // the index of the current event in the trace
@@ -91,7 +93,7 @@ const longestPause = 50
 
 func newReplay(t *exectrace.Trace, known *roles.Roles, messageSchema *schema.Schema, rules []*rule) *replay {
 	r := &replay{
-		Trace: t, Roles: known, rules: rules, schema: messageSchema,
+		Trace: t, Roles: known, rules: rules, schema: messageSchema, cases: sync.OnceValue(t.FindCases),
 		observer: observer.New(t.Servers, messageSchema), calls: schema.NewCalls(messageSchema), starts: roles.NewStarts(),
 		leaderships: map[int64]*leadership{}, committed: map[int64]int64{}, hasSnapshots: roles.HasSnapshots(t),
 		stateStruct: known.StateStruct(), stateType: stateTypeOf(t, known.StateStruct()),

@@ -44,10 +44,11 @@ func (r *serviceRun) findInOperation(o *clientOp, ok filter) int {
 	if end < 0 {
 		end = len(r.Marks) - 1
 	}
-	return r.Last(o.node, o.begin, end, func(s *statement) bool {
-		return ok(s) && (!o.isLockOp() || inFunction(o.name)(s))
-	})
+	return r.Last(o.node, o.begin, end, func(s *statement) bool { return ok(s) && o.includes(s) })
 }
+
+// includes reports whether s counts as code of the operation. For a lock, the code of its clerk doesn't.
+func (o *clientOp) includes(s *statement) bool { return !o.isLockOp() || inFunction(o.name)(s) }
 
 // showMapWrite returns the source line that made the given change to one of the service's maps.
 func (r *serviceRun) showMapWrite(change exectrace.Change) []Line {
@@ -58,7 +59,7 @@ func (r *serviceRun) showMapWrite(change exectrace.Change) []Line {
 // without a reply.
 func (r *serviceRun) showEarlyReturn(o *clientOp) []Line {
 	sent := o.tries[len(o.tries)-1].sent
-	last := r.Last(o.node, sent, o.end, isBranch)
+	last := r.findBranch(o.node, sent, o.end, anything)
 	first := r.Last(o.node, sent, max(last, sent), is[*ast.ReturnStmt])
 	return slices.Concat(r.show(roleCondition, last), r.show(roleReturns, first),
 		r.show(roleSends, r.findInGoroutine(sent, calling("Call"))))
@@ -242,9 +243,7 @@ func (r *serviceRun) showAnswerSource(o *clientOp, rpc *try) []Line {
 		}
 	}
 
-	decision := r.Last(rpc.Peer, rpc.arrived, until, func(s *statement) bool {
-		return applyFunctions[s.Function] && isBranch(s)
-	})
+	decision := r.findBranch(rpc.Peer, rpc.arrived, until, func(s *statement) bool { return applyFunctions[s.Function] })
 	sendAt := r.Last(rpc.Peer, rpc.arrived, until, is[*ast.SendStmt])
 	decided := r.show(roleCondition, decision)
 	// For a Get, the last write is more relevant than the condition, so it comes first.
@@ -307,7 +306,8 @@ func (r *serviceRun) showMakeLock(o *clientOp) []Line {
 // showStuckOperation returns the lines at which the client and the server of operation o are stuck at the end of the
 // run.
 func (r *serviceRun) showStuckOperation(o *clientOp) []Line {
-	decision := r.show(roleCondition, r.findInOperation(o, isBranch))
+	last := r.findInOperation(o, isBranch)
+	decision := r.show(roleCondition, r.findBranch(o.node, o.begin, last, o.includes))
 	if o.isLockOp() {
 		reads := r.show(i18n.New("reads the lock", "读取锁"), r.findInOperation(o, calling("Get")))
 		return slices.Concat(decision, r.showRelease(o), reads, r.showMakeLock(o))
