@@ -160,6 +160,10 @@ func costLimit(kind check.Kind, groups, i, symptoms, spent int) int {
 func (t *TestResult) symptomKey() string {
 	f := t.Failure
 	key := []string{f.Property, f.Code}
+	if f.Kind == check.Budget && f.Code == "" && !f.Conclusion.IsZero() {
+		// A clerk that retries without end is blamed without a line. It isn't like other failures that lack a line.
+		key[1] = "explained"
+	}
 	for _, step := range t.failingRun().WrongSteps {
 		key = append(key, string(step.Rule))
 	}

@@ -34,6 +34,16 @@ func TestEachSymptomComesBeforeAnyRepeat(t *testing.T) {
 	}
 }
 
+func TestAFloodOfRetriesIsASymptomOfItsOwn(t *testing.T) {
+	key := func(conclusion string) string {
+		f := &Failure{Kind: check.Budget, Property: string(check.Work), Conclusion: i18n.Verbatim(conclusion)}
+		return (&TestResult{Failure: f}).symptomKey()
+	}
+	if key("30 requests") != key("45 requests") || key("30 requests") == key("") {
+		t.Errorf("got the keys %q, %q and %q", key("30 requests"), key("45 requests"), key(""))
+	}
+}
+
 // To explain failures, the grader traces their runs, and all traces share the work budget causesCost. Even if the
 // first failure uses up that budget, each distinct kind of failure ("symptom") must still be traced, up to maxSymptoms
 // kinds. The total work must stay within twice the budget.

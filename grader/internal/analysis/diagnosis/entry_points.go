@@ -5,6 +5,7 @@ package diagnosis
 
 import (
 	"go/ast"
+	"slices"
 
 	"github.com/raftlab/raftlab/grader/internal/source/callgraph"
 )
@@ -16,6 +17,7 @@ type entryPoints struct {
 	constructor     decls // the function that returns the server, such as Make
 	start, getState decls // at most one function each
 	adapted         bool  // the lab's own adapter calls these functions, so the rest of the API is unknown too
+	hasPersister    bool  // the constructor gets MIT's persister
 }
 
 // findEntryPoints returns the entry points of package raft. `adapter` is the source of the lab's own package main, or
@@ -41,8 +43,20 @@ func findEntryPoints(raft decls, adapter []byte) entryPoints {
 	startup := calledBy("main")
 	e := entryPoints{start: method("Start"), getState: method("GetState"), adapted: startup != nil}
 	e.startup = firstOf(startup, raft.Named("Make"))
-	e.constructor = e.startup.Of("")
+	constructors := e.startup.Of("")
+	if e.adapted { // the adapter may also call functions such as DefaultConfig
+		constructors = constructors.Where(func(d *decl) bool { return hasType(d.Func.Type.Results, "Raft") })
+	}
+	if len(constructors) == 1 {
+		e.constructor = constructors
+		e.hasPersister = !e.adapted || (main.Mentions("Persister") && hasType(constructors[0].Func.Type.Params, "Persister"))
+	}
 	return e
+}
+
+// hasType reports whether one of a function's parameters or results has the named type, or points to it.
+func hasType(list *ast.FieldList, name string) bool {
+	return list != nil && slices.ContainsFunc(list.List, func(f *ast.Field) bool { return callgraph.Name(f.Type) == name })
 }
 
 // appliedType returns the name of the type of the messages that Raft sends to its service, such as "ApplyMsg". It

@@ -20,11 +20,15 @@ import (
 // FitHints stores more specific hints in x.Advice if the default hints for the violated property don't suit this run.
 func (r *FailedRun) FitHints(x *timeline.Explanation) {
 	var hints []i18n.Text
+	flood, unsure := r.floodingOperation(), r.panicAfterRepeatedPut()
 	switch {
 	case !x.First.IsZero(): // x.First is a hint about a warning from labgob, which takes priority
-	case r.floodingOperation() != nil:
-		r.showFlood(x, r.floodingOperation())
+	case flood != nil:
+		r.showFlood(x, flood)
 		hints = []i18n.Text{hintEndlessRetries}
+	case unsure != nil:
+		x.Steps = r.Timeline.Follow(r.Violation, r.Messages, unsure, unsure.Tries[len(unsure.Tries)-2:]...)
+		hints = []i18n.Text{hintLockMaybe}
 	case r.hasKind(check.Fault):
 		if x.Advice == nil && !r.stoppedInRaft() {
 			hints = faultHints[r.Violation.Property]
@@ -57,11 +61,11 @@ func (r *FailedRun) FitHints(x *timeline.Explanation) {
 // about one for each change of leader.
 const minFlood = 30
 
-// answeredByLeader returns the RPCs of o for its key that a leader has answered. It leaves out ErrWrongGroup, after
-// which a correct clerk retries for as long as the shard moves.
+// answeredByLeader returns the RPCs of o for its key that a leader has answered with a result. After any other reply, a
+// correct clerk retries too: for as long as the shard moves, or as a leader without a majority keeps timing out.
 func (r *FailedRun) answeredByLeader(o *operation) []*timeline.Try {
 	return slices.DeleteFunc(r.triesForKey(o), func(t *timeline.Try) bool {
-		return !t.AtLeader || !t.Heard || t.Err() == "ErrWrongGroup"
+		return !t.AtLeader || !t.Heard || !t.HasResult()
 	})
 }
 
@@ -86,6 +90,26 @@ func (r *FailedRun) showFlood(x *timeline.Explanation, o *operation) {
 	x.StackMisleads = true
 	x.Conclusion = i18n.Sprintf("So a leader answered %d requests of client %d for a single %s, which did not return.",
 		"可见客户端 %[2]d 的一次 %[3]s 已有 %[1]d 个请求得到领导者的回复，却仍未返回。", len(answered), o.Node-r.Servers, o.Name)
+}
+
+// clerkFrame matches a method of a clerk in a stack.
+var clerkFrame = regexp.MustCompile(`\bClerk\)?\.`)
+
+// panicAfterRepeatedPut returns the operation of a lock that panicked right after a Put whose result is ErrMaybe: the
+// clerk got no reply, sent the Put again, and got ErrVersion. It returns nil if there is no such operation.
+func (r *FailedRun) panicAfterRepeatedPut() *operation {
+	if !r.violates(check.NoPanic) || !r.hasErrMaybe() || clerkFrame.MatchString(r.Violation.Stack) {
+		return nil
+	}
+	for _, o := range r.operationsNamed("Acquire", "Release") {
+		if n := len(o.Tries); o.Node == r.Violation.Server && !o.Returned() && n >= 2 {
+			lost, last := o.Tries[n-2], o.Tries[n-1]
+			if lost.Method == last.Method && !lost.Heard && last.Heard && last.Err() == "ErrVersion" {
+				return o
+			}
+		}
+	}
+	return nil
 }
 
 // raftFrame matches a function of package raft in a stack.
@@ -323,9 +347,9 @@ var (
 			"loop, until it has an answer.",
 		"只有领导者才能回答。如果调用失败，或者那台服务器不是领导者，clerk 就换下一台，如此循环，直到得到回答。")
 	hintEndlessRetries = i18n.New(
-		"Each retry makes work for the servers and for Raft. Compare the reply above with the condition under which "+
-			"the clerk returns: either the reply reports an error each time, or the clerk doesn't accept a good reply.",
-		"每次重试都会给服务器和 Raft 增加工作量。请把上面的回复与 clerk 返回的条件对照一下：要么每次回复都在报告错误，要么 clerk 不接受正确的回复。")
+		"Each retry makes work for the servers. The reply above has a result, so compare it with the condition under "+
+			"which the clerk returns.",
+		"每次重试都会给服务器增加工作量。上面的回复里已经有结果，请把它与 clerk 返回的条件对照一下。")
 	hintSetErr = i18n.New(
 		"An empty error is not OK. The server sets Err in every reply, also if the operation succeeds, and the clerk returns it.",
 		"空的错误值不等于 OK。服务器要在每个回复里设置 Err（操作成功时也一样），clerk 再把它返回。")

@@ -36,6 +36,12 @@ func (r *FailedRun) raftMethod(names ...string) decls { return r.raft.Of("Raft")
 // backgroundCode returns the code that Raft runs by itself, without a request or a call from its service.
 func (r *FailedRun) backgroundCode() decls { return r.entry.startup.Reach() }
 
+// startsOnlyStubs reports whether the code that creates a server calls no function of Raft that does any work.
+func (r *FailedRun) startsOnlyStubs() bool {
+	called := r.backgroundCode().Without(r.entry.constructor).Where(func(d *decl) bool { return d.Func != nil })
+	return called.Without(called.Stubs()) == nil && callgraph.Nodes[*ast.FuncLit](r.entry.constructor) == nil
+}
+
 // codeOutside returns the code that could have run without a request to the given handler. It includes the other
 // handlers, because a program may send its replies as requests.
 func (r *FailedRun) codeOutside(handler decls) decls {
@@ -85,6 +91,10 @@ func lacksElections(r *FailedRun) *missingFeature {
 	unused, _ := r.rpcsIn(r.deadCode())
 	sends := background.Mentions("Call") || r.entry.adapted // another course may have another RPC library
 	if background.Mentions("RequestVote") || (sends && asks) || (background.Mentions("Call") && !unused) {
+		return nil
+	}
+	// With unknown names of RPCs, such as "Node.Vote", any code that runs in the background may ask for votes.
+	if r.entry.adapted && !r.raft.Matches(raftRPC) && !r.startsOnlyStubs() {
 		return nil
 	}
 
@@ -162,7 +172,10 @@ func lacksCounting(r *FailedRun) *missingFeature {
 	// The answer may also be in a field of another type, such as a status code.
 	fields, _ := r.fieldsOf(handler[0], 1, func(ast.Expr) bool { return true })
 	fields = slices.DeleteFunc(fields, func(name string) bool { return strings.HasSuffix(name, "Term") })
-	if answers == nil || r.codeOutside(handler).Mentions(slices.Concat(answers, fields)...) {
+	readsAnswer := func(s *ast.SelectorExpr) bool {
+		return slices.Contains(answers, s.Sel.Name) || slices.Contains(fields, s.Sel.Name)
+	}
+	if answers == nil || callgraph.Has(r.codeOutside(handler), readsAnswer) {
 		return nil
 	}
 
@@ -380,19 +393,19 @@ func lacksApplier(r *FailedRun) *missingFeature {
 	}
 }
 
-// lacksPersist and lacksReadPersist know only MIT's persister, so they say nothing about a course with its own API.
+// lacksPersist and lacksReadPersist know only MIT's persister, so they say nothing about a course with its own storage.
 func lacksPersist(r *FailedRun) *missingFeature {
 	saving := []string{"Save", "SaveRaftState", "SaveStateAndSnapshot", "Encode"}
-	if r.entry.adapted || r.Restart == nil || r.sawPart(timeline.Persistence) || r.raft.Live().Mentions(saving...) {
+	if !r.entry.hasPersister || r.Restart == nil || r.sawPart(timeline.Persistence) || r.raft.Live().Mentions(saving...) {
 		return nil
 	}
 
 	missing := &missingFeature{
 		part: timeline.Persistence, functions: firstOf(r.raftMethod("persist"), r.entry.constructor), showsRestart: true,
 		message: i18n.New("A server restarts, but Raft saves nothing yet.", "有服务器重启了，但 Raft 还没有保存任何内容。"),
-		advice: i18n.New("persist saves the term, the vote and the log. Call it whenever one of them changes. Make reads them "+
+		advice: i18n.Sprintf("persist saves the term, the vote and the log. Call it whenever one of them changes. %s reads them "+
 			"back with readPersist.",
-			"persist 保存任期、投票和日志。它们之中任何一个改变时都要调用它。Make 再用 readPersist 把它们读回来。"),
+			"persist 保存任期、投票和日志。它们之中任何一个改变时都要调用它。%s 再用 readPersist 把它们读回来。", r.constructorName()),
 	}
 	if missing.functions.Mentions(saving...) {
 		missing.message = i18n.New("A server restarts, but nothing calls persist yet.", "有服务器重启了，但还没有代码调用 persist。")
@@ -401,7 +414,7 @@ func lacksPersist(r *FailedRun) *missingFeature {
 }
 
 func lacksReadPersist(r *FailedRun) *missingFeature {
-	if r.entry.adapted || r.Restart == nil || !r.sawPart(timeline.Persistence) {
+	if !r.entry.hasPersister || r.Restart == nil || !r.sawPart(timeline.Persistence) {
 		return nil
 	}
 
@@ -409,9 +422,9 @@ func lacksReadPersist(r *FailedRun) *missingFeature {
 		part: timeline.Persistence, showsRestart: true,
 		message: i18n.New("A server restarts, but Raft doesn't read its saved state back yet.",
 			"有服务器重启了，但 Raft 还不会读回已保存的状态。"),
-		advice: i18n.New("Make passes the result of ReadRaftState to readPersist. That decodes the term, the vote and the log, "+
+		advice: i18n.Sprintf("%s passes the result of ReadRaftState to readPersist. That decodes the term, the vote and the log, "+
 			"in the order in which persist has encoded them.",
-			"Make 把 ReadRaftState 的结果传给 readPersist。后者按 persist 编码的顺序解码任期、投票和日志。"),
+			"%s 把 ReadRaftState 的结果传给 readPersist。后者按 persist 编码的顺序解码任期、投票和日志。", r.constructorName()),
 	}
 
 	switch live := r.raft.Live(); {

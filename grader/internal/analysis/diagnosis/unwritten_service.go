@@ -225,7 +225,7 @@ func lacksRetries(r *FailedRun) *missingFeature {
 func callsAtMostOnce(method *decl) bool {
 	reached := decls{method}.Reach()
 	own := reached.Where(func(d *decl) bool { return d.Package == method.Package })
-	if reached.Loops() || reached.Wakes() || callgraph.Nodes[*ast.FuncLit](own) != nil {
+	if reached.Loops() || reached.Wakes() {
 		return false
 	}
 
@@ -235,6 +235,18 @@ func callsAtMostOnce(method *decl) bool {
 			senders = append(senders, d.Name)
 		}
 	}
+	closureSends := func(f *ast.FuncLit) bool {
+		for n := range ast.Preorder(f) {
+			if id, ok := n.(*ast.Ident); ok && slices.Contains(senders, id.Name) {
+				return true
+			}
+		}
+		return false
+	}
+	if callgraph.Has(own, closureSends) {
+		return false
+	}
+
 	return !slices.ContainsFunc(own, func(d *decl) bool {
 		sends := slices.DeleteFunc(callgraph.Nodes[*ast.CallExpr](decls{d}), func(c *ast.CallExpr) bool {
 			return !slices.Contains(senders, callgraph.Name(c.Fun))

@@ -12,6 +12,7 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/timeline"
 	"github.com/raftlab/raftlab/grader/internal/source/callgraph"
 	"github.com/raftlab/raftlab/grader/sim"
+	"github.com/raftlab/raftlab/labs/kit/labgob"
 )
 
 // failedRun returns a run of three servers without events. A source in package main is the lab's adapter.
@@ -86,6 +87,7 @@ func TestMissingCodeInRaft(t *testing.T) {
 		noEntries = "Entries: rf.log|"
 		noCount   = "if reply.Granted|if rf.won"
 		noLead    = "; rf.lead()|"
+		otherRPCs = `Call("Raft.RequestVote"|Send("Node.Vote"|Call("Raft.AppendEntries"|Send("Node.Append"`
 		renamed   = "Make|NewPeer|Start|PutCommand|ApplyMsg|ApplyCommand"
 	)
 	alsoSends := func(stage func(*FailedRun), method string) func(*FailedRun) {
@@ -118,10 +120,20 @@ func TestMissingCodeInRaft(t *testing.T) {
 		{name: "the adapter starts the loop", edits: renamed + "|go rf.elect();|", added: "func (rf *Raft) Run() { rf.elect() }",
 			adapter: strings.Replace(otherAdapter, "serve(", "go rf.Run(); serve(", 1), stage: silent},
 
+		{name: "the adapter calls another function too", edits: "func Make|func Defaults() Config {}\nfunc NewPeer|go rf.elect();|",
+			adapter: strings.Replace(otherAdapter, "applyCh", "raft.Defaults()", 1), stage: silent, want: "nothing that NewPeer starts"},
+		{name: "two constructors", edits: renamed + "|go rf.elect();|", added: "func Restore() *Raft {}",
+			adapter: strings.Replace(otherAdapter, "applyCh", "raft.Restore()", 1), stage: silent},
+		{name: "another RPC library", edits: renamed + "|" + otherRPCs, adapter: otherAdapter, stage: silent},
+		{name: "another RPC library, no code", edits: renamed + "|" + otherRPCs + "|go rf.elect(); go rf.apply();|go rf.loop();",
+			added: "func (rf *Raft) loop() {}", adapter: otherAdapter, stage: silent, want: "nothing that NewPeer starts"},
+
 		{name: "computed name of an RPC", edits: `"Raft.RequestVote"|"Raft." + method`, stage: silent,
 			added: `func (rf *Raft) unused() { peer.Call("Raft.RequestVote") }`},
 
 		{name: "no counting", edits: noCount, stage: asking, want: "never read Granted"},
+		{name: "no counting, but a name like a field", edits: "if reply.Granted|if Id > 0|Granted bool|Granted bool; Id int",
+			stage: asking, want: "never read Granted"},
 		{name: "vote as a status", edits: "if reply.Granted|if reply.Status == yes|Granted bool|Granted bool; Status int", stage: asking},
 		{name: "vote as a request", edits: noCount, stage: alsoSends(asking, "Raft.Tally"),
 			added: "func (rf *Raft) Tally(args *VoteReply, _ *Empty) { rf.won = args.Granted }"},
@@ -143,6 +155,26 @@ func TestMissingCodeInRaft(t *testing.T) {
 			c.stage(r)
 			checkMissing(t, r, c.want)
 		})
+	}
+}
+
+func TestMissingPersistenceWithAnAdapter(t *testing.T) {
+	for _, c := range []struct {
+		parameter, argument string
+		seen                timeline.Parts
+		want                string
+	}{
+		{"p *tester.Persister", "e.Persister()", 0, "saves nothing yet"},
+		{"p *tester.Persister", "e.Persister()", timeline.Persistence, "doesn't read its saved state"},
+		{"s Storage", "storage{e.Persister()}", 0, ""},
+		{"p *Persister", "openDisk()", timeline.Persistence, ""},
+	} {
+		r := failedRun(check.DurableTerm, strings.Replace(sketchedRaft, "Make(", "Make("+c.parameter+", ", 1),
+			"package main\nfunc main() { serve(raft.Make("+c.argument+", applyCh)) }")
+		replicating(r)
+		r.Seen |= c.seen
+		r.Restart = new(timeline.TimelineEvent)
+		checkMissing(t, r, c.want)
 	}
 }
 
@@ -179,6 +211,7 @@ func TestAClerkThatRetriesWithoutALoop(t *testing.T) {
 		"if !ck.end.Call() { ck.end.Call() }":       "",
 		"if !ck.send() { ck.send() }":               "",
 		"try := func() { ck.send() }; try(); try()": "",
+		"defer func() { ck.n++ }(); ck.send()":      "doesn't retry yet",
 	} {
 		t.Run(body, func(t *testing.T) {
 			r := failedRun(check.Linearizability, `package kvsrv
@@ -245,7 +278,21 @@ func TestAControllerWithItsOwnRPCForAPhase(t *testing.T) {
 
 // A clerk that never accepts a reply makes Raft do the work, and fills its log.
 func TestEndlessRetriesAreBlamedOnTheClerk(t *testing.T) {
-	for answers, floods := range map[int]bool{2: false, minFlood: true} {
+	for _, c := range []struct {
+		answers int
+		err     string
+		floods  bool
+	}{
+		{2, "OK", false}, {minFlood, "OK", true}, {minFlood, "ErrVersion", true},
+		// A leader that is cut off from the majority gives these replies.
+		{minFlood, "ErrWrongLeader", false}, {minFlood, "ErrTimeout", false},
+	} {
+		answers, floods := c.answers, c.floods
+		data, err := labgob.Marshal(struct{ Err string }{c.err})
+		if err != nil {
+			t.Fatal(err)
+		}
+
 		events := timeline.New(3, 1)
 		watch := func(rec sim.Record) { events.Watch(&rec) }
 		watch(sim.Record{Kind: sim.RecObserve, Status: &sim.Status{Term: 1, Role: sim.Leader}})
@@ -254,7 +301,7 @@ func TestEndlessRetriesAreBlamedOnTheClerk(t *testing.T) {
 			request, reply := 2*i+2, 2*i+3
 			watch(sim.Record{Kind: sim.RecSend, Node: 3, ID: request, Term: uint64(sim.MsgCall), Name: "KV.Put"})
 			watch(sim.Record{Kind: sim.RecReceive, ID: request})
-			watch(sim.Record{Kind: sim.RecSend, Peer: 3, ID: reply, Call: request, Term: uint64(sim.MsgReply), Name: "KV.Put"})
+			watch(sim.Record{Kind: sim.RecSend, Peer: 3, ID: reply, Call: request, Term: uint64(sim.MsgReply), Name: "KV.Put", Data: data})
 			watch(sim.Record{Kind: sim.RecReceive, Node: 3, ID: reply})
 		}
 		r := NewFailedRun(Setting{
@@ -268,7 +315,7 @@ func TestEndlessRetriesAreBlamedOnTheClerk(t *testing.T) {
 		r.FitHints(&x)
 		want := either(floods, "So a leader answered 30 requests of client 0 for a single Put, which did not return.", "")
 		if x.Conclusion.En != want || x.StackMisleads != floods || (floods && x.Advice[0] != hintEndlessRetries) {
-			t.Errorf("%d answers: got %q with the hints %v", answers, x.Conclusion.En, x.Advice)
+			t.Errorf("%d times %s: got %q with the hints %v", answers, c.err, x.Conclusion.En, x.Advice)
 		}
 	}
 }

@@ -79,6 +79,9 @@ type Try struct {
 // Arrived reports whether the request reached the server.
 func (t *Try) Arrived() bool { return t.positions.arrived >= 0 }
 
+// HasResult reports whether the server replied with the result of a Get or a Put. A refusal or a timeout is no result.
+func (t *Try) HasResult() bool { return hasResult(t.messages.decode(t.reply)) }
+
 // Err returns the field Err of the reply, or "" if there is no such field or no reply.
 func (t *Try) Err() string { return strings.Trim(t.Field("Err"), `"`) }
 
