@@ -61,7 +61,8 @@ func (d *Debugger) paths(args string) string {
 	if all || activity.Height(a.Paths) <= maxPathLines {
 		paths = d.listPaths(a.Paths)
 	} else {
-		paths = d.listPaths(abridge(a.Paths)) + d.formatLine("This is shortened. \"paths %s all\" shows every path and statement.",
+		paths = d.listPaths(abridge(a.Paths, d.blamedPlaces()))
+		paths += d.formatLine("This is shortened. \"paths %s all\" shows every path and statement.",
 			"以上有删节。“paths %s all”会显示全部路径和语句。", args)
 	}
 	return a.PathsTitle(d.rec.Servers()).In(d.lang) + "\n" + paths + d.listWaits(a)
@@ -79,24 +80,57 @@ func (d *Debugger) pathsOfStep() string {
 	return d.listPaths(a.Paths)
 }
 
-// abridge shortens a list of paths, which has the most useful one first. It keeps the statements that a report would
-// show. A path that doesn't fit, or that has the same statements as an earlier one, keeps at most its title.
-func abridge(paths []activity.Path) (kept []activity.Path) {
+// blamedPlaces returns the source lines of the failure's cause, such as "raft/raft.go:42".
+func (d *Debugger) blamedPlaces() (places []string) {
+	if f := d.rec.Test.Failure; f != nil && f.Cause != nil {
+		for _, l := range f.Cause.Lines {
+			places = append(places, l.Place())
+		}
+	}
+	return places
+}
+
+// abridge shortens a list of paths, which has the most useful one first. A path that doesn't fit, or that has the same
+// statements as an earlier one, keeps at most its title. The blamed source lines are always kept.
+//
+// Details are the statements that a report would omit. They never displace another path. The first path keeps them
+// if it fits by itself, and the other paths keep them as far as there is room left.
+func abridge(paths []activity.Path, blamed []string) (kept []activity.Path) {
 	samePlace := func(a, b activity.SourceLine) bool { return a.Place() == b.Place() }
+	var shown []activity.Path        // the paths that keep statements, without their details
+	whole := map[int]activity.Path{} // by index in `kept`: the originals of the paths that lost details
 	height, titles := 0, 0
 	for _, p := range paths {
-		p.Lines = slices.DeleteFunc(slices.Clone(p.Lines), func(l activity.SourceLine) bool { return l.IsDetail })
-		repeats := slices.ContainsFunc(kept, func(earlier activity.Path) bool {
-			return slices.EqualFunc(earlier.Lines, p.Lines, samePlace)
+		brief := p
+		brief.Lines = slices.DeleteFunc(slices.Clone(p.Lines), func(l activity.SourceLine) bool {
+			return l.IsDetail && !slices.Contains(blamed, l.Place())
+		})
+		repeats := slices.ContainsFunc(shown, func(earlier activity.Path) bool {
+			return slices.EqualFunc(earlier.Lines, brief.Lines, samePlace)
+		})
+		addsBlamed := slices.ContainsFunc(blamed, func(place string) bool {
+			return p.Shows(place) && !slices.ContainsFunc(shown, func(earlier activity.Path) bool { return earlier.Shows(place) })
 		})
 
 		switch {
-		case kept == nil, !repeats && height+p.Height() <= maxPathLines:
-			height += p.Height()
+		case kept == nil, addsBlamed, !repeats && height+brief.Height() <= maxPathLines:
+			shown = append(shown, brief)
+			height += brief.Height()
+			if kept != nil || p.Height() > maxPathLines {
+				whole[len(kept)] = p
+				p = brief
+			}
 			kept = append(kept, p)
 		case titles < maxTitles:
 			titles++
 			kept = append(kept, activity.Path{Count: p.Count, Time: p.Time, Title: p.Title})
+		}
+	}
+
+	for i := range kept {
+		if p, ok := whole[i]; ok && height+p.Height()-kept[i].Height() <= maxPathLines {
+			height += p.Height() - kept[i].Height()
+			kept[i] = p
 		}
 	}
 	return kept

@@ -17,18 +17,20 @@ func TestAbridgeKeepsWhatFits(t *testing.T) {
 		}
 		return p
 	}
-	const long = maxPathLines
+	const long, blamed = maxPathLines, 500
 	for name, c := range map[string]struct {
 		paths []activity.Path
 		want  []int // the number of statements in each remaining path
 	}{
-		"the first path is never cut":    {[]activity.Path{path(1, 2*long)}, []int{2 * long}},
-		"a short path follows a long":    {[]activity.Path{path(1, 5), path(10, long), path(90, 3)}, []int{5, 0, 3}},
-		"the same statements, only once": {[]activity.Path{path(1, 5), path(1, 5)}, []int{5, 0}},
-		"the titles have a limit":        {slices.Repeat([]activity.Path{path(1, 5)}, 20), []int{5, 0, 0, 0}},
+		"the first path is never cut":      {[]activity.Path{path(1, 2*long)}, []int{2 * long}},
+		"a short path follows a long":      {[]activity.Path{path(1, 5), path(10, long), path(90, 3)}, []int{6, 0, 4}},
+		"the same statements, only once":   {[]activity.Path{path(1, 5), path(1, 5)}, []int{6, 0}},
+		"the titles have a limit":          {slices.Repeat([]activity.Path{path(1, 5)}, 20), []int{6, 0, 0, 0}},
+		"details only while there is room": {[]activity.Path{path(1, 5), path(10, long-7)}, []int{6, long - 7}},
+		"a blamed detail stays":            {[]activity.Path{path(1, 5), path(blamed-long, long)}, []int{6, long + 1}},
 	} {
 		var got []int
-		for _, p := range abridge(c.paths) {
+		for _, p := range abridge(c.paths, []string{"a.go:500"}) {
 			got = append(got, len(p.Lines))
 		}
 		if !slices.Equal(got, c.want) {
