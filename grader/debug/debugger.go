@@ -138,21 +138,53 @@ func (d *Debugger) Do(line string) (out string, quit bool) {
 	return out + more, quit
 }
 
+// Answer is like Do, but for a user who isn't at the prompt and can't see the current step. An unknown or empty command
+// is an error, and the statements of a step get a heading that names the step.
+func (d *Debugger) Answer(line string) (out string, quit bool, err error) {
+	first, rest := cutCommand(line, d.values)
+	name, args, _ := strings.Cut(strings.TrimSpace(first), " ")
+	c := findCommand(name)
+	if c == nil {
+		return "", false, i18n.Errorf("the debugger has no command %q. Its command help lists them",
+			"调试器没有命令 %q。它的 help 命令会列出所有命令", name)
+	}
+
+	out, quit = d.doOne(first)
+	if c.name == "paths" && args == "" && d.current > 0 {
+		heading, _, _ := strings.Cut(d.formatStep(), "\n")
+		out = heading + "\n" + out
+	}
+	if quit || strings.TrimSpace(rest) == "" {
+		return out, quit, nil
+	}
+	more, quit, err := d.Answer(rest)
+	return out + more, quit, err
+}
+
+// findCommand returns the command with a name or an abbreviation, or nil.
+func findCommand(name string) *command {
+	for i, c := range commands {
+		if strings.EqualFold(name, c.name) || strings.EqualFold(name, c.short) {
+			return &commands[i]
+		}
+	}
+	return nil
+}
+
 func (d *Debugger) doOne(line string) (out string, quit bool) {
 	name, args, _ := strings.Cut(strings.TrimSpace(line), " ")
 	if name == "" {
 		name = "next"
 	}
 
-	for _, c := range commands {
-		if strings.EqualFold(name, c.name) || strings.EqualFold(name, c.short) {
-			if c.run == nil {
-				return "", true
-			}
-			return c.run(d, strings.TrimSpace(args)), false
-		}
+	c := findCommand(name)
+	switch {
+	case c == nil:
+		return d.formatLine("there is no command %q; help lists them", "没有命令 %q；help 会列出命令", name), false
+	case c.run == nil:
+		return "", true
 	}
-	return d.formatLine("there is no command %q; help lists them", "没有命令 %q；help 会列出命令", name), false
+	return c.run(d, strings.TrimSpace(args)), false
 }
 
 // Prompt returns the input prompt, which shows the current step, the number of steps and the virtual time.

@@ -141,8 +141,7 @@ func (c *Commands) debug(ctx context.Context, t *debugTarget, print string, do [
 		status = c.Stderr
 	}
 	if do != nil {
-		c.answerAtCause(d, do, status)
-		return nil
+		return c.answerAtCause(d, do, status)
 	}
 
 	interactive := term.IsTerminal(int(os.Stdin.Fd()))
@@ -169,15 +168,18 @@ func (c *Commands) debug(ctx context.Context, t *debugTarget, print string, do [
 
 // answerAtCause executes commands, beginning at the step at which an interactive session opens. It prints nothing but
 // their answers, because the user has just read about the failure in a report.
-func (c *Commands) answerAtCause(d *debug.Debugger, commands []string, status io.Writer) {
+func (c *Commands) answerAtCause(d *debug.Debugger, commands []string, status io.Writer) error {
 	d.Open()
 	for _, line := range commands {
-		out, quit := c.runDebugCommand(d, line, status)
+		note := c.askToWaitLater(status)
+		out, quit, err := d.Answer(line)
+		note.Stop()
 		fmt.Fprint(c.Stdout, out)
-		if quit {
-			return
+		if quit || err != nil {
+			return err
 		}
 	}
+	return nil
 }
 
 // slowCommand is how long a command of the debugger may take before the user is asked to wait.
@@ -186,11 +188,15 @@ const slowCommand = 2 * time.Second
 // runDebugCommand executes one input line. If that takes longer than slowCommand, it prints "Please wait" to the given
 // writer.
 func (c *Commands) runDebugCommand(d *debug.Debugger, line string, status io.Writer) (out string, quit bool) {
-	note := time.AfterFunc(slowCommand, func() {
+	defer c.askToWaitLater(status).Stop()
+	return d.Do(line)
+}
+
+// askToWaitLater prints "Please wait" after slowCommand, unless the returned timer is stopped.
+func (c *Commands) askToWaitLater(status io.Writer) *time.Timer {
+	return time.AfterFunc(slowCommand, func() {
 		fmt.Fprint(status, c.Tr("Please wait: this command repeats the run.\n", "请稍候：这条命令需要重新执行这次运行。\n"))
 	})
-	defer note.Stop()
-	return d.Do(line)
 }
 
 // openForScript chooses and prints the debugger's initial step when the commands come from a pipe. A script starts at
