@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/raftlab/raftlab/grader"
 )
 
 var nextCommand = regexp.MustCompile(`Next: grade debug --do "([^"]+)" --run (\w+)/(\w+) --seed 1 `)
@@ -37,7 +39,7 @@ func TestNextLeadsToTheFault(t *testing.T) {
 		},
 		{
 			program: "release-expects-ok", lab: "kvlock", test: "loss/one",
-			report: []string{`--do "paths C0"`},
+			report: []string{`calls Release.* lost .*Err:"ErrVersion"`, `--do "paths C0"`},
 			answer: []string{`^What client 0 does [^×]* 1× Release[^×]* return rpc.ErrMaybe [^×]* panic\("cannot release"\)`},
 		},
 	} {
@@ -63,11 +65,31 @@ func TestNextLeadsToTheFault(t *testing.T) {
 	}
 }
 
-// The server answers each of this lock's requests, so only the client is stuck.
+func TestAPanicAfterARepeatedPutGetsTheHintAboutErrMaybe(t *testing.T) {
+	t.Parallel()
+	p := setup{Dir: ".", Files: programNamed(t, "release-expects-ok"), Lab: labNamed(t, "kvlock").Files()}.mustBuild(t)
+	failed := firstFailed(mustGrade(t, p, grader.Spec{Match: regexp.MustCompile("^loss/one$"), FailFast: true}))
+	if failed == nil || len(failed.Failure.Hints) == 0 {
+		t.Fatal("want a failure with a hint")
+	}
+	checkText(t, failed.Failure.Hints[0].En, `although it returns ErrMaybe`)
+}
+
+// The server answers each of this lock's requests, so the client comes first.
 func TestStuckLockShowsTheClient(t *testing.T) {
 	t.Parallel()
 	checkText(t, briefFailure(t, "bugs-kvlock/free-has-two-names", "kvlock", "mutex/one"),
-		`What client 0 does .* if holder == free`, `!What server|paths S`)
+		`What client 0 does .* if holder == free`, `!What server .* What client`)
+}
+
+// This server answers each request too, but with a wrong result. The report has no room for its Put.
+func TestStuckLockKeepsItsServer(t *testing.T) {
+	t.Parallel()
+	checkText(t, briefFailure(t, "put-never-creates-a-key", "kvlock", "mutex/one"),
+		`What client 0 does .* --do "paths S0"`)
+
+	_, do := openDebugger(t, "put-never-creates-a-key", "kvlock", "mutex", "one")
+	checkText(t, do("paths S0"), `Put from client 0 .* case !ok: .* reply.Err = rpc.ErrNoKey`)
 }
 
 func TestPathsShowOnlyTheCaseTaken(t *testing.T) {
@@ -75,7 +97,7 @@ func TestPathsShowOnlyTheCaseTaken(t *testing.T) {
 	_, do := openDebugger(t, "takes-every-case", "raft", "election", "initial")
 
 	// Keep the paths in cases.go, and remove their line numbers.
-	paths := regexp.MustCompile(`(?m)^  .*×  (takeCases|await).*\n(    .*\n)+`).FindAllString(do("paths S0 0s all"), -1)
+	paths := regexp.MustCompile(`(?m)^  .*×  (takeCases|await|idle|ignore).*\n(    .*\n)+`).FindAllString(do("paths S0 0s all"), -1)
 	text := regexp.MustCompile(`raft/cases.go:\d+`).ReplaceAllString(strings.Join(paths, ""), "")
 	checkText(t, text,
 		`switch op { case "Get": rf.applyCond.Signal`, `switch op { case "Append": rf.sendCond.Signal`,
@@ -83,7 +105,8 @@ func TestPathsShowOnlyTheCaseTaken(t *testing.T) {
 		`switch value.\(type\) { case float64: rf.applyCond`,
 		`select { default: time.Sleep\(2`, `select { case <-alarm: time.Sleep\(3`,
 		`case <-time.After\(time.Millisecond\): rf.applyCond.Signal\(\) time.Sleep\(3`,
-		`!case "Put"|case int|case <-bell|Broadcast`,
+		`time.Sleep\(4`, `switch op { case "Nop": time.Sleep\(5`,
+		`!case "Put"|case int|case <-bell|case <-knock|Broadcast`,
 		regexp.QuoteMeta(`if rf.note == "" { // rf.note="\x1b[2J\n and a text that is"…`),
 	)
 }
@@ -93,4 +116,10 @@ func TestHistoryOmitsACaseThatDidNotMatch(t *testing.T) {
 	t.Parallel()
 	checkText(t, briefFailure(t, "kv-clerk-moves-only-for-writes", "kv", "faults/lossy"),
 		`History of key .* Get\("all"\) has been waiting .* do: if reply, ok :=`, `!case "`)
+}
+
+func TestCauseOmitsACaseThatDidNotMatch(t *testing.T) {
+	t.Parallel()
+	checkText(t, briefFailure(t, "acquire-matches-no-case", "kvlock", "mutex/one"),
+		`Where progress stops.* switch holder {`, `!case "free"`)
 }
