@@ -16,9 +16,12 @@ import (
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
-// maxPathLines limits the output of the command "paths". After this many lines, only the titles of the remaining code
-// paths are printed. The full output for a busy leader has several hundred lines.
-const maxPathLines = 120
+// Limits on the output of the command "paths", which should fit on a screen. The full output for a busy leader has
+// several hundred lines.
+const (
+	maxPathLines = 40 // the lines of the paths that are shown with their statements
+	maxTitles    = 3  // the number of further paths that are shown only by their titles
+)
 
 // paths implements "paths [NODE [TIME] [all]]". It shows the statements that a server or client executed from TIME up
 // to the failure. Without arguments, it shows the statements of the step at which the debugger stands.
@@ -53,10 +56,14 @@ func (d *Debugger) paths(args string) string {
 	if a == nil {
 		return d.notTracedMessage(end)
 	}
-	paths, complete := d.listPaths(a.Paths, all)
-	if !complete {
-		paths += d.formatLine("paths %s all shows the statements of every path.",
-			"paths %s all 会显示每条路径的语句。", args)
+
+	var paths string
+	if all || activity.Height(a.Paths) <= maxPathLines {
+		paths = d.listPaths(a.Paths)
+	} else {
+		paths = d.listPaths(abridge(a.Paths, d.blamedPlaces()))
+		paths += d.formatLine("This is shortened. \"paths %s all\" shows every path and statement.",
+			"以上有删节。“paths %s all”会显示全部路径和语句。", args)
 	}
 	return a.PathsTitle(d.rec.Servers()).In(d.lang) + "\n" + paths + d.listWaits(a)
 }
@@ -70,8 +77,63 @@ func (d *Debugger) pathsOfStep() string {
 	if a == nil {
 		return d.notTracedMessage(end)
 	}
-	paths, _ := d.listPaths(a.Paths, true)
-	return paths
+	return d.listPaths(a.Paths)
+}
+
+// blamedPlaces returns the source lines of the failure's cause, such as "raft/raft.go:42".
+func (d *Debugger) blamedPlaces() (places []string) {
+	if f := d.rec.Test.Failure; f != nil && f.Cause != nil {
+		for _, l := range f.Cause.Lines {
+			places = append(places, l.Place())
+		}
+	}
+	return places
+}
+
+// abridge shortens a list of paths, which has the most useful one first. A path that doesn't fit, or that has the same
+// statements as an earlier one, keeps at most its title. The blamed source lines are always kept.
+//
+// Details are the statements that a report would omit. They never displace another path. The first path keeps them
+// if it fits by itself, and the other paths keep them as far as there is room left.
+func abridge(paths []activity.Path, blamed []string) (kept []activity.Path) {
+	samePlace := func(a, b activity.SourceLine) bool { return a.Place() == b.Place() }
+	var shown []activity.Path        // the paths that keep statements, without their details
+	whole := map[int]activity.Path{} // by index in `kept`: the originals of the paths that lost details
+	height, titles := 0, 0
+	for _, p := range paths {
+		brief := p
+		brief.Lines = slices.DeleteFunc(slices.Clone(p.Lines), func(l activity.SourceLine) bool {
+			return l.IsDetail && !slices.Contains(blamed, l.Place())
+		})
+		repeats := slices.ContainsFunc(shown, func(earlier activity.Path) bool {
+			return slices.EqualFunc(earlier.Lines, brief.Lines, samePlace)
+		})
+		addsBlamed := slices.ContainsFunc(blamed, func(place string) bool {
+			return p.Shows(place) && !slices.ContainsFunc(shown, func(earlier activity.Path) bool { return earlier.Shows(place) })
+		})
+
+		switch {
+		case kept == nil, addsBlamed, !repeats && height+brief.Height() <= maxPathLines:
+			shown = append(shown, brief)
+			height += brief.Height()
+			if kept != nil || p.Height() > maxPathLines {
+				whole[len(kept)] = p
+				p = brief
+			}
+			kept = append(kept, p)
+		case titles < maxTitles:
+			titles++
+			kept = append(kept, activity.Path{Count: p.Count, Time: p.Time, Title: p.Title})
+		}
+	}
+
+	for i := range kept {
+		if p, ok := whole[i]; ok && height+p.Height()-kept[i].Height() <= maxPathLines {
+			height += p.Height() - kept[i].Height()
+			kept[i] = p
+		}
+	}
+	return kept
 }
 
 // notTracedMessage explains that no executed statements were recorded for the requested time. `end` is the time at
@@ -80,6 +142,10 @@ func (d *Debugger) notTracedMessage(end sim.Time) string {
 	if end > 0 {
 		return d.formatLine("the execution trace reached its size limit at %s; jump to an earlier step, and type paths",
 			"执行轨迹在 %s 达到了大小上限；请用 jump 跳到更早的步骤，再输入 paths", formatTime(end))
+	}
+	if !d.rec.HasSource() {
+		return d.formatLine("paths needs the source code; add its folder to the command, as in grade debug FILE DIR",
+			"paths 需要源代码；请在命令中加上代码所在的文件夹，如 grade debug FILE DIR")
 	}
 	return d.formatLine("this run can't be traced line by line that far", "无法逐行跟踪这次运行到那么远")
 }
@@ -110,16 +176,13 @@ func (d *Debugger) parseNode(arg string) (int, bool) {
 	return d.rec.Servers() + n, err == nil && 0 <= n && n < d.rec.Clients()
 }
 
-// listPaths formats code paths with their statements. After about maxPathLines lines, it prints only the paths'
-// titles, unless the parameter `all` is set. The second result is false if any statements were omitted.
-func (d *Debugger) listPaths(paths []activity.Path, all bool) (text string, complete bool) {
+// listPaths formats code paths with their statements.
+func (d *Debugger) listPaths(paths []activity.Path) string {
 	if len(paths) == 0 {
-		return "  " + d.formatLine("no statement was recorded in that time", "这段时间里没有记录到语句"), true
+		return "  " + d.formatLine("no statement was recorded in that time", "这段时间里没有记录到语句")
 	}
 
 	var b strings.Builder
-	complete = true
-	height := 0
 	for _, p := range paths {
 		count := i18n.Verbatim(fmt.Sprintf("%d×", p.Count))
 		if p.Count == 0 {
@@ -128,11 +191,6 @@ func (d *Debugger) listPaths(paths []activity.Path, all bool) (text string, comp
 			count = i18n.New("earlier:", "更早：")
 		}
 		writeLine(&b, "  %s  %s  [%s]", count.In(d.lang), p.Title.In(d.lang), formatTime(p.Time))
-		if height > maxPathLines && !all {
-			complete = false
-			continue
-		}
-		height += p.Height()
 
 		column := 0
 		for _, l := range p.Lines {
@@ -145,7 +203,7 @@ func (d *Debugger) listPaths(paths []activity.Path, all bool) (text string, comp
 			writeLine(&b, "    %s", p.Sends.In(d.lang))
 		}
 	}
-	return b.String(), complete
+	return b.String()
 }
 
 // listWaits formats a table of the source lines at which a node's goroutines are blocked.
