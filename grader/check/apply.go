@@ -77,8 +77,9 @@ func (c *Checker) checkApply(r *sim.Record, s *server) {
 	majority := c.groupSize/2 + 1
 	if know, tracked := c.causal.knownCopies(string(r.Data), r.Node); tracked && know < majority {
 		v := c.violateCheck(tester.Copies, r, CommitWithoutMajority, -1, i18n.Sprintf(
-			"server %d applied %s at index %d, but it can know of at most %d of %d servers that have it",
-			"服务器 %d 在索引 %[3]d 处应用了 %[2]s，但它最多只能确认 %[5]d 台服务器中的 %[4]d 台有这个条目",
+			"server %d applied the command %s at index %d too early: it can only know that %d of %d servers have it, "+
+				"which is not a majority",
+			"服务器 %d 过早地应用了索引 %[3]d 处的命令 %[2]s：它最多只能确认 %[5]d 台服务器中的 %[4]d 台有这条命令，不到多数派",
 			r.Node, cmdText, r.Index, know, c.groupSize))
 		v.Expected = i18n.Sprintf(
 			"it knows that at least %d servers have the entry", "它已确认至少 %d 台服务器有这个条目", majority)

@@ -142,7 +142,7 @@ func TestMessageSaysWhatTheServerKnows(t *testing.T) {
 	}
 
 	s.apply("x", 1)
-	if v := s.Violation(); v == nil || !strings.HasSuffix(v.Message.En, "it can know of at most 2 of 4 servers that have it") {
+	if v := s.Violation(); v == nil || !strings.HasSuffix(v.Message.En, "2 of 4 servers have it, which is not a majority") {
 		t.Errorf("the violation is %+v", v)
 	}
 }

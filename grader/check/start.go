@@ -57,9 +57,8 @@ func (c *Checker) checkStartResult(r *sim.Record, s *server) {
 			c.recordIndexAlone(r, cmd)
 		}
 		v := c.violateCheck(check, r, StartContract, -1, i18n.Sprintf(
-			"Start(%s) on server %d returned index %d and term %d, but both start at 1",
-			"服务器 %[2]d 上的 Start(%[1]s) 返回索引 %[3]d、任期 %[4]d，但两者都从 1 开始",
-			cmdText, r.Node, int64(r.Index), int64(r.Term)))
+			"Start(%s) on server %d returned %v", "服务器 %[2]d 上的 Start(%[1]s) 返回%[3]v",
+			cmdText, r.Node, describeTooSmall(int64(r.Index), int64(r.Term), validTerm)))
 		v.Expected = i18n.New("index >= 1 and term >= 1, or isLeader = false", "索引 >= 1 且任期 >= 1，或 isLeader = false")
 		v.Found = i18n.Sprintf("index %d, term %d", "索引 %d，任期 %d", int64(r.Index), int64(r.Term))
 		return
@@ -167,4 +166,15 @@ func (c *Checker) abandonPendingStarts(n int) {
 			c.causal.commitBound = max(c.causal.commitBound, last)
 		}
 	}
+}
+
+// describeTooSmall names the results of Start that are below 1: the index, the term, or both.
+func describeTooSmall(index, term int64, validTerm bool) i18n.Text {
+	switch {
+	case validTerm:
+		return i18n.Sprintf("index %d, but the log's first index is 1", "索引 %d，但日志的索引从 1 开始", index)
+	case index >= 1:
+		return i18n.Sprintf("term %d, but a leader's term is at least 1", "任期 %d，但领导者的任期至少是 1", term)
+	}
+	return i18n.Sprintf("index %d and term %d, but both start at 1", "索引 %d、任期 %d，但两者都从 1 开始", index, term)
 }

@@ -30,7 +30,7 @@ def compete(c, contest, contestant, attempts):
         version = contestant.versions.get(key, 0)
         err = c.put(client, key, "<%d.%d>" % (client, version), version, within = contest.within)
         c.expect(err in contest.results, "Linearizability",
-            text("Put with version %d returned the wrong error", "版本为 %d 的 Put 返回了错误的结果", version),
+            text("Put with version %d returned %s instead of OK, ErrVersion or ErrMaybe", "版本为 %d 的 Put 返回了 %s，而不是 OK、ErrVersion 或 ErrMaybe", version, err),
             expected = text("OK, ErrVersion or ErrMaybe", "OK、ErrVersion 或 ErrMaybe"), found = err)
         contest.results[err] += 1
 

@@ -38,7 +38,7 @@ def check_speed(c):
         err = c.put(0, "k", str(k), k) if c.versions else c.append(0, "k", ",%d" % k)
         slowest = max(slowest, c.now - before)
         c.expect(err == "OK" or (err == "ErrMaybe" and not same_leader()), "Linearizability",
-            text("Put with version %d returned the wrong error", "版本为 %d 的 Put 返回了错误的结果", k),
+            text("Put with version %d returned %s instead of OK", "版本为 %d 的 Put 返回了 %s，而不是 OK", k, err),
             expected = "OK", found = err)
 
     c.budget("Client Progress", text("time for %d operations in a row", "依次执行 %d 次操作的时间", n), (c.now - start) // ms, n * 100 // 3, "ms")

@@ -44,7 +44,7 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 				`2 of 2 tests failed agreement/basic Explained above. Similar: follower_fails`,
 			`sleeps|took too long|--verbose`},
 		{"submit-waits-one-second", "kvraft", "rsm/(basic|leader_partition)",
-			`─ each Submit on the old leader gave up .*Expected Submit waits until .* Found the last one returned after 1000 ms`,
+			`─ Submit returned too early: .*Expected Submit waits until .* Found the last one returned after 1000 ms`,
 			`sleeps|took too long`},
 		{"shard-without-duplicates", "shardkv", "shards/(unreliable|static)",
 			`Fetch\{.*Last:\{\}.*Data\["\d"\] .* is in the value already`,

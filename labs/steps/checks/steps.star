@@ -30,7 +30,7 @@ def second_leader(c):
 
 def put(c, server, index, size = 0): # Starts a command, and checks that Start returns the given index.
     r = c.start(server, c.command(size = size))
-    c.expect(r.leader and r.index == index, "Start Contract", text("Start on the leader S%d must return index %d and true. It returned %d and %s", "领导者 S%d 的 Start 应返回索引 %d 和 true，实际返回 %d 和 %s", server, index, r.index, str(r.leader).lower()))
+    c.expect(r.leader and r.index == index, "Start Contract", text("Start on the leader S%d returned index %d and %s instead of index %d and true", "领导者 S%d 的 Start 返回了索引 %d 和 %s，而不是索引 %d 和 true", server, r.index, str(r.leader).lower(), index))
 
 def candidate(c): # A server that hears nobody must keep starting elections, but never win one.
     hold_all(c)
