@@ -49,7 +49,7 @@ func (d *Debugger) Open() string {
 
 func (d *Debugger) formatFailure() string {
 	f := d.rec.Test.Failure
-	return f.Property + ": " + strings.Map(spaceIfUnprintable, f.Message.In(d.lang)) + "\n"
+	return strings.Map(spaceIfUnprintable, f.Message.In(d.lang)) + "\n"
 }
 
 // formatCause returns a line about the failure's cause, or "".

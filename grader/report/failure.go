@@ -13,6 +13,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/report/internal/wording"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
@@ -99,10 +100,15 @@ func (r *Report) writeFailureHeading(t *grader.TestResult) {
 }
 
 // writeProperty writes the name of the violated property. It belongs at the end of an explanation, because a name such
-// as "No Panic" states the opposite of what happened.
+// as "No Panic" states the opposite of what happened. The label is neutral, because other names, such as "Stale Read",
+// state the mistake.
 func (r *Report) writeProperty(f *grader.Failure) {
-	name := Property(f)
-	if name != f.Property {
+	if f.Kind == check.Engine {
+		return // the student's code failed no check
+	}
+
+	name := wording.Property(f)
+	if wording.CitesPaper(f) {
 		name += r.msg.ofThePaper
 	}
 	if f.Property == string(check.Linearizability) {
@@ -492,8 +498,8 @@ func (r *Report) writeHints(f *grader.Failure) {
 		if i == n-1 && n < len(f.Hints) {
 			// Wrapping must not separate the flag from its value.
 			more := fmt.Sprintf(r.msg.moreHints, n+1)
-			if last := &lines[len(lines)-1]; width(*last+" "+more) <= room {
-				*last += " " + r.style.dim(more)
+			if last := &lines[len(lines)-1]; width(*last+fmt.Sprintf(r.msg.nextSentence, more)) <= room {
+				*last += fmt.Sprintf(r.msg.nextSentence, r.style.dim(more))
 			} else {
 				lines = append(lines, r.style.dim(more))
 			}

@@ -11,12 +11,13 @@ import (
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/analysis/activity"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/grader/report/internal/wording"
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
 func TestTheProblemComesFirstAndThePropertyLast(t *testing.T) {
 	order := regexp.MustCompile(`── part0/test0 ─+ (safety ── )?symptom 0 .*raft/a.go:7.* Hint 1 .* ` +
-		`Violated property: State Machine Safety, §5.4.3 of the Raft paper (More details:|Reproduce) grade --run`)
+		`Failed check: State Machine Safety, §5.4.3 of the Raft paper (More details:|Reproduce) grade --run`)
 	for _, o := range []report.Options{{Hints: 1}, {Hints: 1, Verbose: true}} {
 		for _, res := range []*grader.Result{withTests(7), withTests(7, 7)} {
 			if out := renderUnwrapped(o, res); !order.MatchString(out) {
@@ -32,7 +33,7 @@ func TestThePaperIsCitedOnlyWhereItHelps(t *testing.T) {
 		"Exactly Once":     {Kind: check.Safety, Property: "Exactly Once", Section: "§8", Servers: 1},
 		"No Deadlock":      {Kind: check.Fault, Property: "No Deadlock", Section: "§5"},
 	} {
-		if got := report.Property(&f); got != want {
+		if got := wording.Property(&f); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/report/internal/wording"
 )
 
 // GroupFailures groups failing tests that have the same reason. The callback `about` returns a test's lab part, its
@@ -175,7 +176,7 @@ func TestNames(names []string, lang string) string {
 //
 // Deprecated: The sentence names at most three tests, whereas reports name all of them.
 func SameReason(names []string, lang string) string {
-	return fmt.Sprintf(messagesIn(lang).sameReason, len(names), TestNames(names, lang))
+	return wording.SameWay(len(names), TestNames(names, lang)).In(lang)
 }
 
 func fullNames(tests []*grader.TestResult) []string {

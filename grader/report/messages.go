@@ -70,7 +70,6 @@ type messages struct {
 	seeLine    string // args: source position, function
 	sameStep   string // args: list of source positions
 	firstCause string // args: test name
-	sameReason string // args: number of tests, list of their names
 	andMore    string // args: list of test names, number of omitted names
 
 	// The table of points and the verdict.
@@ -158,7 +157,7 @@ var english = messages{
 	engineMeans:   "The grader failed, not your code.",
 	unprovenMeans: "This wrong answer may not be your fault.",
 
-	property: "Violated property: ", ofThePaper: " of the Raft paper",
+	property: "Failed check: ", ofThePaper: " of the Raft paper",
 	linearizabilityMeans: "clients must get the results that a single server would give",
 
 	testsFailed: "%d of %d tests failed", evenFirst: ", even the part's first test, %s",
@@ -200,7 +199,6 @@ var english = messages{
 	skippedTests:     "%d left out",
 	firstCause:       "%s fails. The other tests are still running.",
 	labOf:            "Lab %s of %s",
-	sameReason:       "%d tests fail in the same way: %s",
 	andMore:          "%s and %d more",
 	moreDetails:      "More details:",
 	variables:        "Your variables",
@@ -285,7 +283,7 @@ var chinese = messages{
 	engineMeans:   "评分器出错，不是你的代码有问题。",
 	unprovenMeans: "回答有误，但不一定是你的问题。",
 
-	property: "被破坏的性质：", ofThePaper: "（Raft 论文）",
+	property: "未通过的检查：", ofThePaper: "（Raft 论文）",
 	linearizabilityMeans: "线性一致性：客户端得到的结果必须像是只有一台服务器在回答",
 
 	testsFailed: "%[2]d 项测试中 %[1]d 项失败", evenFirst: "，连该部分的第一项测试 %s 也没有通过",
@@ -323,7 +321,6 @@ var chinese = messages{
 	skippedTests:     "略过 %d 项",
 	firstCause:       "%s 未通过。其他测试仍在运行。",
 	labOf:            "%[2]s 的实验 %[1]s",
-	sameReason:       "%d 项测试以同样的方式失败：%s",
 	andMore:          "%s，另有 %d 项",
 	moreDetails:      "查看详情：",
 	variables:        "你的变量",

@@ -166,16 +166,6 @@ func (r *Report) describeKind(k check.Kind) (word string, style func(...any) str
 	return r.msg.engine, r.style.engine
 }
 
-// Property returns the name of the violated property with its section in the Raft paper, such as "Election Safety,
-// §5.2". It omits the section where the paper can't help: for a fault such as a panic or a deadlock, and for a service
-// with a single server, which has no Raft.
-func Property(f *grader.Failure) string {
-	if f.Section == "" || f.Kind == check.Fault || f.Servers == 1 {
-		return f.Property
-	}
-	return f.Property + ", " + f.Section
-}
-
 // Test writes a line with the status, name and points of a finished test. If the test failed, the failure's
 // message follows.
 func (r *Report) Test(t *grader.TestResult) {

@@ -40,7 +40,7 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 		{"kv-repeat-not-answered", "kvraft", "service/one_key",
 			`server.go:71.*server.go:103.* client \d Append.* has been waiting .* requests without a reply`, `decides|never be committed|core\.`},
 		{"only-the-leader-commits", "raft", "agreement/(basic|follower)",
-			`^── agreement/basic ─+ only 1 of 3 servers applied .* Expected 3 servers .* Violated property: Agreement, .* ` +
+			`^── agreement/basic ─+ only 1 of 3 servers applied .* Expected 3 servers .* Failed check: Agreement, .* ` +
 				`2 of 2 tests failed agreement/basic Explained above. Similar: follower_fails`,
 			`sleeps|took too long|--verbose`},
 		{"submit-waits-one-second", "kvraft", "rsm/(basic|leader_partition)",

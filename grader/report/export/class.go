@@ -270,7 +270,7 @@ func (c *Class) overview() string {
 	if lecture := c.Lecture(); len(lecture) > 0 {
 		fmt.Fprintf(&b, "\n## %s\n\n", t.Lecture)
 		for _, m := range lecture {
-			fmt.Fprintf(&b, "- **%s** (%d): %s\n", escapeMarkdown(m.Property), len(m.Students),
+			fmt.Fprintf(&b, "- **%s** (%d): %s\n", escapeMarkdown(truncate(safeLine(m.Message), 150)), len(m.Students),
 				escapeMarkdown(strings.Join(m.Explain, " ")))
 		}
 	}

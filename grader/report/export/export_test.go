@@ -607,7 +607,7 @@ func TestMarkdownIsShort(t *testing.T) {
 		name := fmt.Sprintf("test%d", i)
 		s.Tests = append(s.Tests, Test{Part: "a", Name: name, Status: grader.Failed, Max: 1, Kind: check.Safety, Property: "Election Safety",
 			Message: message, Cause: "two leaders",
-			Story: "\n── a/" + name + " ──── safety ──\n\n  Election Safety, §5.2\n  two leaders in term 2: server 1, and now\n  server 2 says so\n"})
+			Story: "\n── a/" + name + " ──── safety ──\n  two leaders in term 2: server 1, and now\n  server 2 says so\n"})
 	}
 
 	var b strings.Builder
@@ -620,8 +620,8 @@ func TestMarkdownIsShort(t *testing.T) {
 		t.Errorf("the page has %d lines", n)
 	}
 	for text, want := range map[string]int{
-		"## a/test0: " + message: 1, "69 tests fail in the same way: a/test0, a/test1, ": 1, ", a/test68\n": 1,
-		"```text": 1, "──": 0, "| too late | a/last |": 1, "the other story": 0,
+		"## a/test0\n": 1, "69 tests fail in the same way: a/test0, a/test1, ": 1, ", a/test68\n": 1,
+		"server 2 says so": 1, message: 0, "──": 0, "| too late | a/last |": 1, "the other story": 0,
 	} {
 		if n := strings.Count(page, text); n != want {
 			t.Errorf("%q stands %d times on the page, expected %d:\n%s", text, n, want, page)

@@ -83,7 +83,7 @@ func (s *Sheet) annotations(dir string) []annotation {
 		if t.Status == grader.Passed || t.Status == grader.Skipped || (t.Hidden && s.Secret) {
 			continue
 		}
-		a := annotation{level: "error", title: t.ID() + ": " + t.Message, message: t.Message}
+		a := annotation{level: "error", title: t.ID(), message: t.Message}
 		if t.WrongStep != "" {
 			a.message += "\n" + t.WrongStep
 		}

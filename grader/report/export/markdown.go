@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/report/internal/wording"
 )
 
 // maxMarkdown is the maximum size of one student's feedback, in bytes.
@@ -47,17 +48,17 @@ func (s *Sheet) writeMarkdown(w io.Writer, room int) error {
 	failures := s.failures()
 	if len(failures) > 0 {
 		first := failures[0][0]
-		p.put("\n## " + escapeMarkdown(first.ID()+": "+first.Message) + "\n\n")
+		p.put("\n## " + escapeMarkdown(first.ID()) + "\n\n")
 		p.put(first.formatFailure())
 		if n := len(failures[0]); n > 1 {
-			p.put("\n" + fmt.Sprintf(m.sameWay, n, formatTestList(failures[0])) + "\n")
+			p.put("\n" + wording.SameWay(n, formatTestList(failures[0], m)).In(s.Lang) + "\n")
 		}
 	}
 	if len(failures) > 1 {
 		p.put("\n## " + m.others + "\n\n" + tableRow(m.failure, m.tests) + tableRow(":--", ":--"))
 		for _, tests := range failures[1:] {
 			summary := escapeMarkdown(truncate(safeLine(tests[0].Message), 200))
-			p.put(tableRow(summary, formatTestList(tests)))
+			p.put(tableRow(summary, formatTestList(tests, m)))
 		}
 	}
 
@@ -141,12 +142,12 @@ func (s *Sheet) writeParts(p *limitedPage, m *messages) {
 }
 
 // formatTestList names all the tests, as Markdown.
-func formatTestList(tests []*Test) string {
+func formatTestList(tests []*Test, m *messages) string {
 	names := make([]string, len(tests))
 	for i, t := range tests {
 		names[i] = escapeMarkdown(t.ID())
 	}
-	return strings.Join(names, ", ")
+	return strings.Join(names, m.comma)
 }
 
 // tableRow returns a row of a Markdown table. The cells must already be escaped.

@@ -3,6 +3,8 @@ package export
 // messages holds the texts of this package in one language. For a format string, the comment lists its arguments after
 // "args:".
 type messages struct {
+	comma string // separates the items of a list
+
 	graded, notGraded, notGradedWhy, notBuilt string
 
 	feedback                    string
@@ -12,7 +14,6 @@ type messages struct {
 	part, tests, pointsHead, ok string
 	extraHead                   string
 	others, failure             string
-	sameWay                     string // args: number of tests, list of their names
 	hidden                      string // args: number of hidden tests
 	hiddenTest                  string // args: the test's position among the hidden tests
 	allPassed                   string // args: number of tests, points, maximum points
@@ -26,13 +27,14 @@ type messages struct {
 }
 
 var english = messages{
+	comma: ", ",
+
 	graded: "graded", notGraded: "not graded", notBuilt: "does not build",
 	notGradedWhy: "The grader failed, not the submission. No points are lost. Grade again. If it happens again, tell your instructor.",
 
 	feedback: "Feedback", feedbackFor: "Feedback for %s", points: "%s / %s points",
 	part: "Part", tests: "Tests", pointsHead: "Points", ok: "ok",
 	others: "Other failures", failure: "Failure",
-	sameWay:    "%d tests fail in the same way: %s",
 	extraHead:  "Advice from extra tests (costs no points)",
 	hidden:     "%d tests are hidden until the deadline. Their points are already included.",
 	hiddenTest: "hidden test %d",
@@ -46,13 +48,14 @@ var english = messages{
 }
 
 var chinese = messages{
+	comma: "，",
+
 	graded: "已评分", notGraded: "未评分", notBuilt: "无法编译",
 	notGradedWhy: "评分器出错，不是提交的问题，不扣分。请重新评分；如果再次出现，请告诉教师。",
 
 	feedback: "评分反馈", feedbackFor: "%s 的评分反馈", points: "%s / %s 分",
 	part: "部分", tests: "测试", pointsHead: "分数", ok: "通过",
 	others: "其他失败", failure: "失败",
-	sameWay:    "%d 项测试以同样的方式失败：%s",
 	extraHead:  "来自额外测试的建议（不扣分）",
 	hidden:     "有 %d 项测试在截止时间之后才显示，分数已计入。",
 	hiddenTest: "隐藏的测试 %d",

@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/report"
+	"github.com/raftlab/raftlab/grader/report/internal/wording"
 	"github.com/raftlab/raftlab/grader/submission"
 )
 
@@ -237,7 +238,7 @@ func TestOf(t *grader.TestResult, o report.Options) Test {
 	}
 
 	x.Kind = f.Kind
-	x.Property = report.Property(f)
+	x.Property = wording.Property(f)
 	x.Message = f.Message.In(o.Lang)
 	x.Cause = report.Reason(f)
 	for _, h := range f.Hints {

@@ -167,7 +167,7 @@ const en = {
    */
   violated: (name: string) =>
     VIOLATION_HEADLINES[name]?.en ?? (name ? `“${name}” is violated` : 'A property is violated'),
-  violatedProperty: 'Violated property: ',
+  violatedProperty: 'Failed check: ',
   whichProperty: 'Which one?',
   brokenBanner: (headline: string, ms: number) => `${headline}, at ${ms} ms`,
   /** The names of the faults that stop a server, keyed by the kind of sim.Fault. */
@@ -449,7 +449,7 @@ const zh: PlayerMessages = {
   waitsToCrash: '即将崩溃',
   window: '时间跨度',
   violated: (name) => VIOLATION_HEADLINES[name]?.zh ?? (name ? `性质“${name}”被破坏` : '有一条性质被破坏'),
-  violatedProperty: '被破坏的性质：',
+  violatedProperty: '未通过的检查：',
   whichProperty: '是哪一条？',
   brokenBanner: (headline, ms) => `${ms} 毫秒：${headline}`,
   faults: {

@@ -208,9 +208,9 @@ func (c *Commands) openForScript(d *debug.Debugger, rec *grader.Recording) {
 	if n := lastClientStep(rec); n > 0 {
 		here, _ := d.Do("jump " + strconv.Itoa(n))
 		f := rec.Test.Failure
-		c.Print("%s: %v\n%d steps. In this one, your service deals with the client. Type help for the commands.\n\n%s",
-			"%s：%v\n共 %d 步。在这一步，你的服务在处理客户端的请求。输入 help 查看命令。\n\n%s",
-			f.Property, cli.Printable(f.Message.In(c.Lang)), len(rec.Steps), here)
+		c.Print("%v\n%d steps. In this one, your service deals with the client. Type help for the commands.\n\n%s",
+			"%v\n共 %d 步。在这一步，你的服务在处理客户端的请求。输入 help 查看命令。\n\n%s",
+			cli.Printable(f.Message.In(c.Lang)), len(rec.Steps), here)
 	} else {
 		c.Print("%d steps. This is the last one. Type help for the commands, or back to see what happened before.\n\n%s",
 			"共 %d 步，这是最后一步。输入 help 查看命令，输入 back 查看之前发生了什么。\n\n%s", len(rec.Steps), d.Here())

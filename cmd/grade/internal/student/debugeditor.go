@@ -137,7 +137,7 @@ func (c *Commands) debugInEditor(ctx context.Context, t *debugTarget, e *editorF
 // launch.json. sandboxCommand is the command that debugs the same run without an editor.
 func (c *Commands) printEditorInstructions(s *live.Session, r grader.Run, dir string, port int, sandboxCommand string) {
 	if f := s.Sandbox.Failure; f != nil {
-		fmt.Fprintf(c.Stdout, "%s/%s: %s\n%s\n\n", r.Part, r.Test, f.Property, f.Message.In(c.Lang))
+		fmt.Fprintf(c.Stdout, "%s/%s: %s\n\n", r.Part, r.Test, f.Message.In(c.Lang))
 		if w := f.Cause; w != nil && !w.What.IsZero() {
 			c.Print("%v: %v\n\n", "%v：%v\n\n", w.Title, w.What)
 		}

@@ -140,7 +140,7 @@ func (c *Commands) printFailureRates(res *grader.FailureRates, stopped bool, g *
 				if s.First != nil && s.First.Property == p {
 					fmt.Fprint(c.Stdout, s.First.Message.In(c.Lang), c.Tr("; ", "；"))
 				}
-				c.Print("runs that violate %s: %d\n", "违反 %s 的运行：%d 次\n", p, s.Properties[p])
+				c.Print("runs that fail the check %s: %d\n", "未通过 %s 检查的运行：%d 次\n", p, s.Properties[p])
 			}
 		}
 		fmt.Fprintln(c.Stdout)

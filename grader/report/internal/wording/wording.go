@@ -1,0 +1,28 @@
+// Package wording has the phrases that the terminal's report and the export formats share.
+package wording
+
+import (
+	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/i18n"
+)
+
+// CitesPaper reports whether a section of the Raft paper helps with f. It doesn't for a fault such as a panic or a
+// deadlock, or for a service with a single server, which has no Raft.
+func CitesPaper(f *grader.Failure) bool {
+	return f.Section != "" && f.Kind != check.Fault && f.Servers != 1
+}
+
+// Property returns the name of the violated property, with its section in the Raft paper if that helps. An example is
+// "Election Safety, §5.2".
+func Property(f *grader.Failure) string {
+	if CitesPaper(f) {
+		return f.Property + ", " + f.Section
+	}
+	return f.Property
+}
+
+// SameWay returns a sentence that says that n tests fail in the same way, and ends with the given list of their names.
+func SameWay(n int, names string) i18n.Text {
+	return i18n.Sprintf("%d tests fail in the same way: %s", "%d 项测试以同样的方式失败：%s", n, names)
+}
