@@ -10,6 +10,7 @@
   import { reportMessages } from './reportMessages.ts';
   import TimelineEventText from './TimelineEventText.svelte';
   import ViolatingOperations from './ViolatingOperations.svelte';
+  import { relevantWaits } from './waits.ts';
 
   interface Props {
     lang: Lang;
@@ -26,6 +27,8 @@
     onmoment?: ((time: number, server: number) => void) | undefined;
     /** Whether the search for the cause is still running. */
     searching?: boolean;
+    /** Whether the flag --hints would add hints to this failure. */
+    omitsHints?: boolean;
     /** A source position such as "raft/raft.go:12". It is shown if the failure itself contains no position. */
     line?: string | undefined;
     /** The source position of the last change to a variable. It is shown only if no other position is known. */
@@ -40,6 +43,7 @@
     ongo,
     onmoment,
     searching = false,
+    omitsHints = false,
     line,
     lastChangeLine,
   }: Props = $props();
@@ -63,7 +67,11 @@
    * The goroutine activity of the stuck nodes. It is hidden while the grader searches for the cause, because the
    * search may end up pointing to a different server.
    */
-  const activity = $derived(searching ? [] : (f.activity ?? []).filter((a) => a.paths || a.waits));
+  const activity = $derived(
+    (searching ? [] : (f.activity ?? []))
+      .map((a) => ({ ...a, waits: relevantWaits(f, a) }))
+      .filter((a) => a.paths || a.waits.length > 0),
+  );
   /** The section of the Raft paper. The paper doesn't help with a panic or a deadlock, or with a single server. */
   const section = $derived(f.kind === 'fault' || f.servers === 1 ? '' : f.section);
   const fileAndLine = $derived(/^(.+):(\d+)$/.exec(sourcePosition ?? ''));
@@ -107,7 +115,13 @@
     </details>
   {/if}
   {#each hints.slice(0, revealedHints) as h, i (i)}
-    <p class="hint"><strong>{texts.hint(i + 1)}.</strong> {h[lang]}</p>
+    <p class="hint">
+      <strong>{texts.hint(i + 1)}.</strong>
+      {h[lang]}
+      {#if omitsHints && i === hints.length - 1}
+        <span class="quiet">{texts.moreHints(i + 2)}</span>
+      {/if}
+    </p>
   {/each}
   <p class="actions">
     {#if fileAndLine}
@@ -199,8 +213,10 @@
       </details>
     {/if}
     <p class="kind">
-      {m.violatedProperty}<b>{m.properties[f.property] ?? f.property}{section ? ` · ${section}` : ''}</b>
-      · {texts.atTime(formatSeconds(f.time))}{f.server >= 0 ? ` · ${nodeName(f.server)}` : ''}
+      {#if f.kind !== 'engine'}
+        {m.violatedProperty}<b>{m.properties[f.property] ?? f.property}{section ? ` · ${section}` : ''}</b> ·
+      {/if}
+      {texts.atTime(formatSeconds(f.time))}{f.server >= 0 ? ` · ${nodeName(f.server)}` : ''}
     </p>
     {@render footer?.()}
   </div>

@@ -37,7 +37,7 @@
       {/each}
     </details>
   {/if}
-  {#if a.waits}
+  {#if a.waits?.length}
     <details {open}>
       <summary>{texts.waits(name)}</summary>
       {#each a.waits as wait (wait)}

@@ -145,7 +145,7 @@
       {failure}
       run={runPlayer}
       timeline={failure.steps ? timeline : undefined}
-      {footer}
+      omitsHints={!!info.moreHints}
       onmoment={(t, server) => player?.goToRecord(model.findRecordAt(t, server))}
     />
   {:else}
@@ -269,12 +269,6 @@
     {time}
     ongo={(s) => player?.goToRecord(model.findRecordAt(s.time, s.server))}
   />
-{/snippet}
-
-{#snippet footer()}
-  {#if info.moreHints}
-    <p><i>{texts.moreHints((failure?.hints?.length ?? 0) + 1)}</i></p>
-  {/if}
 {/snippet}
 
 <style>
