@@ -21,6 +21,10 @@ import (
 
 // Options control how the work is done. They never change a verdict.
 type Options struct {
+	// CountsTest, if not nil, selects the tests that Progress.Tests and Progress.TestsDone count. It receives each planned
+	// test as if it had passed.
+	CountsTest func(*TestResult) bool
+
 	Workers  int            // number of parallel runs; 0 means one per core
 	Progress func(Progress) // receives progress reports, never concurrently; may be nil
 
@@ -48,6 +52,9 @@ type Progress struct {
 	// Tests is the number of planned tests, and TestsDone is the number of tests that have failed or finished all their
 	// runs. Only [Grade] sets these fields, during StageTest.
 	Tests, TestsDone int
+
+	// FailedIndex is the position of the test Failed among the planned tests, which are in the lab's order.
+	FailedIndex int
 
 	// Actions is the number of faults and requests that remain in the scenario being shrunk. It is set only during
 	// StageShrink.

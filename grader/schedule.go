@@ -51,6 +51,7 @@ func (p *Program) runAll(ctx context.Context, pl *plan, outcomes []*Outcome, o O
 type schedule struct {
 	plan    *plan
 	options Options
+	counted []int // the tests that the progress counts
 
 	mu       sync.Mutex
 	outcomes []*Outcome     // indexed by run
@@ -72,10 +73,17 @@ func newSchedule(pl *plan, outcomes []*Outcome, o Options) *schedule {
 		runsLeft[pl.runs[run].test]++
 	}
 
+	var counted []int
+	for i, t := range pl.tests {
+		if o.CountsTest == nil || o.CountsTest(t.result(Passed)) {
+			counted = append(counted, i)
+		}
+	}
+
 	return &schedule{
 		plan: pl, options: o, outcomes: outcomes, order: order, done: len(pl.runs) - len(order), tests: len(pl.tests),
 		errs: make([]error, len(pl.runs)), running: map[int]func(){}, failed: map[int]bool{}, lastRun: map[int]int{},
-		runsLeft: runsLeft,
+		runsLeft: runsLeft, counted: counted,
 	}
 }
 
@@ -133,15 +141,18 @@ func (s *schedule) end(run int, out *Outcome, err error) {
 	}
 
 	progress := s.progress()
-	progress.Failed = failed
+	if failed != nil {
+		progress.Failed = failed
+		progress.FailedIndex = s.plan.runs[run].test
+	}
 	s.options.progress(progress)
 }
 
 // progress counts the finished runs and tests.
 func (s *schedule) progress() Progress {
-	p := Progress{Stage: StageTest, Done: s.done, Total: len(s.plan.runs), Tests: len(s.plan.tests)}
-	for test, left := range s.runsLeft {
-		if left == 0 || s.failed[test] {
+	p := Progress{Stage: StageTest, Done: s.done, Total: len(s.plan.runs), Tests: len(s.counted)}
+	for _, test := range s.counted {
+		if s.runsLeft[test] == 0 || s.failed[test] {
 			p.TestsDone++
 		}
 	}

@@ -89,8 +89,9 @@ func (g *Grade) feedbackText(v view) []byte {
 
 	o := v.options()
 	o.Verbose = false // one bug can fail 30 tests, so show each reason only once
-	r := report.New(&b, o)
 	shown, hidden := g.visibleResult(v.hideTests)
+	o.WholeParts = hidden == 0
+	r := report.New(&b, o)
 	r.Result(shown)
 	// List the data races only after a failure, because r.Result already lists them for a passing result.
 	if shown.Status == grader.Failed {

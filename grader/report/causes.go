@@ -152,6 +152,7 @@ func (r *Report) writeFollowingPanic(tests []*grader.TestResult) {
 // writeLabeled writes a paragraph that begins with a highlighted label. Continuation lines are indented.
 func (r *Report) writeLabeled(label, s string) {
 	for i, l := range wrap(label+"  "+s, r.opts.Width-6) {
+		l = strings.TrimRight(l, " ")
 		if rest, ok := strings.CutPrefix(l, label); ok && i == 0 {
 			r.printf("    %s%s\n", r.style.accent(label), rest)
 		} else {

@@ -9,8 +9,6 @@ import (
 	"strings"
 
 	"github.com/raftlab/raftlab/grader"
-	"github.com/raftlab/raftlab/grader/internal/analysis/activity"
-	"github.com/raftlab/raftlab/grader/internal/analysis/diagnosis"
 )
 
 // raftRPC matches the name of one of Raft's RPCs, such as Raft.AppendEntries, in English and Chinese texts alike.
@@ -20,7 +18,7 @@ var raftRPC = regexp.MustCompile(`\bRaft\.[A-Z]`)
 // blocked goroutines that would not help the student.
 func (r *Report) withRelevantEvents(failure *grader.Failure) *grader.Failure {
 	f := new(*failure)
-	if r.opts.Verbose {
+	if r.omitsNothing() {
 		return f
 	}
 
@@ -36,22 +34,10 @@ func (r *Report) withRelevantEvents(failure *grader.Failure) *grader.Failure {
 	}
 
 	f.Activity = slices.Clone(f.Activity)
-	isIdle := func(w activity.Wait) bool { return onlySleeps(failure, w) }
 	for i, a := range f.Activity {
-		f.Activity[i].Waits = slices.DeleteFunc(slices.Clone(a.Waits), isIdle)
+		f.Activity[i].Waits = relevantWaits(failure, a)
 	}
 	return f
-}
-
-// sleepCall matches a source line that calls time.Sleep.
-var sleepCall = regexp.MustCompile(`\bSleep\(`)
-
-// onlySleeps reports whether the goroutines of w sleep, and nothing connects them with the failure f. Every ticker
-// sleeps most of the time. A sleep matters only if the cause names its line, for example because it holds a lock.
-func onlySleeps(f *grader.Failure, w activity.Wait) bool {
-	hasEnded := w.Count == 0
-	isInCause := slices.ContainsFunc(causeLines(f), func(l diagnosis.Line) bool { return l.Place() == w.At.Place() })
-	return sleepCall.MatchString(w.At.Text) && !hasEnded && !isInCause
 }
 
 // repeatsMessage reports whether a timeline with this single event would add nothing to the failure's message. That is

@@ -21,9 +21,9 @@ import (
 type failureList struct {
 	groups [][]*grader.TestResult
 
-	// The list describes the causes of the groups that follow groups[0]: at least `required` of them, and at most
-	// `relevant`. For the remaining groups, it only names the tests.
-	required, relevant int
+	// relevant is the number of groups after groups[0] whose causes are worth describing. For the remaining groups, the
+	// list only names the tests.
+	relevant int
 }
 
 // newFailureList orders the groups of a failing result for the list. The groups with a test in the first failing part
@@ -63,7 +63,8 @@ func failedFirstTest(res *grader.Result) *grader.TestResult {
 	return nil
 }
 
-// require makes sure that the report describes the failure of t, which must be in a relevant group.
+// require makes sure that the report describes the failure of t, or one with the same cause and source line. t must be
+// in a relevant group.
 func (l *failureList) require(t *grader.TestResult) {
 	isT := func(other *grader.TestResult) bool { return fullName(other) == fullName(t) }
 	i := slices.IndexFunc(l.groups, func(tests []*grader.TestResult) bool { return slices.ContainsFunc(tests, isT) })
@@ -76,10 +77,8 @@ func (l *failureList) require(t *grader.TestResult) {
 		l.groups[i] = slices.DeleteFunc(slices.Clone(group), isT)
 		l.groups = slices.Insert(l.groups, 1, []*grader.TestResult{t})
 		l.relevant++
-		l.required = 1
 	} else if i > 0 {
 		l.groups = slices.Insert(slices.Delete(l.groups, i, i+1), 1, group)
-		l.required = 1
 	}
 }
 
@@ -99,47 +98,60 @@ func (r *Report) writeFailureList(res *grader.Result, l failureList, d detail) {
 		}
 	}
 
-	r.writeGroup(groups[0], r.msg.explainedAbove)
+	r.writeGroup(res, groups[0], r.msg.explainedAbove)
 	for _, tests := range groups[1 : 1+d.others] {
-		r.writeGroup(tests, r.describeFailureAndPlace(tests[0]))
+		r.writeGroup(res, tests, r.describeFailureAndPlace(tests[0]))
 	}
-
-	var rest []string
-	part := ""
-	for _, tests := range groups[1+d.others:] {
-		rest = append(rest, r.joinNames(tests, part))
-		part = tests[len(tests)-1].Part
-	}
-	if rest != nil {
-		r.writeLabeled(r.msg.others, strings.Join(rest, r.msg.semicolon))
+	if rest := slices.Concat(groups[1+d.others:]...); len(rest) > 0 {
+		r.writeLabeled(r.msg.others, r.joinNames(res, rest, nil))
 	}
 }
 
 // writeGroup writes the row of a group: the name of its first test, the description of that test's failure, and the
 // names of the other tests.
-func (r *Report) writeGroup(tests []*grader.TestResult, description string) {
+func (r *Report) writeGroup(res *grader.Result, tests []*grader.TestResult, description string) {
 	if similar := tests[1:]; len(similar) > 0 {
-		description += r.msg.period + r.msg.similar + r.joinNames(similar, tests[0].Part)
+		description += r.msg.period + r.msg.similar + r.joinNames(res, similar, tests[0])
 	}
 	r.writeLabeled(sanitize(fullName(tests[0])), description)
 }
 
-// joinNames lists the tests' names, as in "election/duels, many". It writes a part's name only when the part changes,
-// and then starts a new line. The parameter `part` is the part of the test that precedes the list, or "".
-func (r *Report) joinNames(tests []*grader.TestResult, part string) string {
+// minWholePart is the smallest number of names that a list replaces with a phrase such as "all 23 tests of agreement".
+const minWholePart = 4
+
+// joinNames lists the given tests of res in the lab's order, part by part. A part with several names starts a new
+// line, as in "election: duels, many". head is the test whose row contains the list, or nil.
+func (r *Report) joinNames(res *grader.Result, tests []*grader.TestResult, head *grader.TestResult) string {
+	listed := fullNames(tests)
 	var b strings.Builder
-	for i, t := range tests {
-		if i > 0 {
-			b.WriteString(r.msg.comma)
-		}
-		if t.Part != part {
-			if i > 0 {
-				b.WriteString("\n")
+	separator := ""
+	for _, p := range res.Parts {
+		var names []string
+		for i := range p.Tests {
+			if slices.Contains(listed, fullName(&p.Tests[i])) {
+				names = append(names, p.Tests[i].Name)
 			}
-			part = t.Part
-			b.WriteString(part + "/")
 		}
-		b.WriteString(t.Name)
+
+		hasHead := head != nil && head.Part == p.Name
+		canSummarize := r.opts.WholeParts && p.SkippedTests == 0 && len(names) >= minWholePart
+		switch {
+		case len(names) == 0:
+			continue
+		case canSummarize && len(names) == len(p.Tests):
+			b.WriteString(separator + fmt.Sprintf(r.msg.wholePart, len(names), p.Name))
+		case canSummarize && hasHead && len(names) == len(p.Tests)-1:
+			b.WriteString(separator + fmt.Sprintf(r.msg.restOfPart, len(names), p.Name))
+		case hasHead && len(names) == len(tests):
+			b.WriteString(strings.Join(names, r.msg.comma)) // the row already names the only part
+		case len(names) == 1:
+			b.WriteString(separator + p.Name + "/" + names[0])
+		default:
+			b.WriteString("\n" + fmt.Sprintf(r.msg.namesInPart, p.Name, strings.Join(names, r.msg.comma)))
+			separator = "\n"
+			continue
+		}
+		separator = r.msg.comma
 	}
 	return sanitize(b.String())
 }

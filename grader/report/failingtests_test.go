@@ -81,16 +81,16 @@ func TestSimilarTestsDontDisplaceTheExplanation(t *testing.T) {
 func TestAFailingFirstTestIsDescribed(t *testing.T) {
 	res := withTests(0, 1, 2, 3, 4, 5, 6)
 	out := renderUnwrapped(report.Options{Hints: 2, WholeParts: true}, res)
-	for _, want := range []string{"── part0/test1 ", "even the part's first test, part0/test0", "part0/test0 symptom 0"} {
+	for _, want := range []string{"── part0/test1 ", "even the part's first graded test, part0/test0", "part0/test0 symptom 0"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("want %q in:\n%s", want, out)
 		}
 	}
 
-	if out := renderUnwrapped(report.Options{}, res); strings.Contains(out, "first test") {
+	if out := renderUnwrapped(report.Options{}, res); strings.Contains(out, "first graded test") {
 		t.Errorf("the first selected test need not be the first of its part:\n%s", out)
 	}
-	if out := renderUnwrapped(report.Options{WholeParts: true}, sampleResult()); strings.Contains(out, "first test") {
+	if out := renderUnwrapped(report.Options{WholeParts: true}, sampleResult()); strings.Contains(out, "first graded test") {
 		t.Errorf("the part's first test passed:\n%s", out)
 	}
 }
@@ -102,8 +102,8 @@ func TestAnInterruptedGradingListsItsFailures(t *testing.T) {
 
 	var status bytes.Buffer
 	run := report.New(&status, report.Options{}).Start(&status, false)
-	for i := range tests {
-		run.Progress(grader.Progress{Stage: grader.StageTest, Done: 9, Total: 40, TestsDone: 4, Tests: 13, Failed: &tests[i]})
+	for _, i := range []int{1, 2, 0} { // the order in which the tests finish
+		run.Progress(grader.Progress{Stage: grader.StageTest, TestsDone: 4, Tests: 13, Failed: &tests[i], FailedIndex: i})
 	}
 	run.Interrupted()
 
@@ -115,5 +115,40 @@ func TestAnInterruptedGradingListsItsFailures(t *testing.T) {
 `
 	if got := status.String(); got != want {
 		t.Errorf("got:\n%s\nwant:\n%s", got, want)
+	}
+}
+
+func TestAnInterruptedBuildCountsNoTests(t *testing.T) {
+	var status bytes.Buffer
+	report.New(&status, report.Options{}).Start(&status, false).Interrupted()
+	if got, want := status.String(), "Interrupted, so there is no result.\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestAWholePartIsNamedInOnePhrase(t *testing.T) {
+	res := withTests(7, 7, 7, 7, 7, 7, 7, 7, 7)
+	tests := res.Parts[0].Tests
+	for i := range tests[5:] {
+		tests[5+i].Part = "later"
+	}
+	res.Parts = []grader.PartResult{{Name: "part0", Tests: tests[:5]}, {Name: "later", Tests: tests[5:]}}
+
+	for wholeParts, want := range map[bool]string{
+		true:  "Similar: the other 4 tests of part0, all 4 tests of later",
+		false: "Similar: part0: test1, test2, test3, test4 later: test5, test6, test7, test8",
+	} {
+		if out := renderUnwrapped(report.Options{WholeParts: wholeParts}, res); !strings.Contains(out, want) {
+			t.Errorf("want %q in:\n%s", want, out)
+		}
+	}
+}
+
+func TestALongReportStillDescribesOtherCauses(t *testing.T) {
+	res := withTests(1, 2, 3, 4, 5)
+	res.Parts[0].Tests[0].Failure.Message = i18n.Verbatim(strings.Repeat("a long message ", 200))
+	list := listIn(string(render(report.Options{Hints: 1}, res)))
+	if n := strings.Count(list, "(raft/a.go:"); n != 3 || !strings.Contains(list, "Other failures:  part0/test4") {
+		t.Errorf("want three more causes, and the name of the last test:\n%s", list)
 	}
 }

@@ -60,6 +60,9 @@ func TestAStackAppearsOnlyIfItAddsSomething(t *testing.T) {
 			if out := renderUnwrapped(report.Options{}, res); strings.Contains(out, "Stack") != want {
 				t.Errorf("want a stack: %t, for\n%s\ngot:\n%s", want, stack, out)
 			}
+			if out := exported(&res.Parts[0].Tests[0]); strings.Contains(out, "Stack") != want {
+				t.Errorf("want a stack in an export: %t, for\n%s\ngot:\n%s", want, stack, out)
+			}
 			if out := renderUnwrapped(report.Options{Verbose: true}, res); !strings.Contains(out, "Stack") {
 				t.Errorf("want every stack in a verbose report:\n%s", out)
 			}
@@ -67,22 +70,77 @@ func TestAStackAppearsOnlyIfItAddsSomething(t *testing.T) {
 	}
 }
 
-func TestASleepAppearsOnlyIfTheCauseNamesIt(t *testing.T) {
-	res := withTests(7, 7)
-	wait := func(function string, line int, text string) activity.Wait {
-		return activity.Wait{Count: 1, Function: function, At: activity.SourceLine{File: "raft/a.go", Line: line, Text: text}}
+func TestWaitsAppearOnlyIfTheyTellSomething(t *testing.T) {
+	wait := func(function string, line int, text, state string) activity.Wait {
+		at := activity.SourceLine{File: "raft/a.go", Line: line, Text: text}
+		return activity.Wait{Count: 1, Function: function, At: at, State: i18n.Verbatim(state)}
 	}
-	f := res.Parts[0].Tests[0].Failure
-	f.Activity = []grader.Activity{{Waits: []activity.Wait{
-		wait("ticker", 3, "time.Sleep(wait)"), wait("holder", 7, "time.Sleep(time.Hour)"), wait("reader", 9, "<-ch"),
-	}}}
+	var (
+		ticker  = wait("ticker", 3, "time.Sleep(wait)", "sleeps")
+		applier = wait("applier", 4, "rf.cond.Wait()", "waits in Cond.Wait")
+		reader  = wait("reader", 5, "for m := range ch {", "waits to receive from a channel")
+		unmade  = wait("unmade", 5, "for m := range ch {", "receives from a nil channel")
+		blamed  = wait("blamed", 7, "time.Sleep(time.Hour)", "sleeps")
+		submit  = wait("Submit", 8, "time.Sleep(poll)", "sleeps")
+		locker  = wait("locker", 9, "rf.mu.Lock()", "waits for a lock")
+	)
+	for _, c := range []struct {
+		node  int // node 3 is a client
+		waits []activity.Wait
+		want  string
+	}{
+		{0, []activity.Wait{ticker, applier, reader}, ""},
+		{0, []activity.Wait{ticker, applier, unmade}, "applier unmade"},
+		{0, []activity.Wait{ticker, blamed}, "blamed"},
+		{0, []activity.Wait{ticker, submit}, "Submit"},
+		{0, []activity.Wait{ticker, locker}, "ticker locker"},
+		{3, []activity.Wait{ticker}, "ticker"},
+	} {
+		res := withTests(7, 7)
+		test := &res.Parts[0].Tests[0]
+		test.Failure.Servers = 3
+		test.Failure.Activity = []grader.Activity{{Node: c.node, Waits: slices.Clone(c.waits)}}
 
-	out := renderUnwrapped(report.Options{}, res)
-	if strings.Contains(out, "ticker") || !strings.Contains(out, "holder") || !strings.Contains(out, "reader") {
-		t.Errorf("want the holder and the reader, but not the ticker:\n%s", out)
+		for _, out := range []string{string(render(report.Options{}, res)), exported(test)} {
+			var shown []string
+			for _, row := range regexp.MustCompile(`1× +(\w+)`).FindAllStringSubmatch(out, -1) {
+				shown = append(shown, row[1])
+			}
+			if strings.Join(shown, " ") != c.want || strings.Contains(out, "waits at the end") != (c.want != "") {
+				t.Errorf("want the waits %q in:\n%s", c.want, out)
+			}
+		}
+		if !slices.Equal(test.Failure.Activity[0].Waits, c.waits) {
+			t.Error("the report has changed the result")
+		}
 	}
-	if f.Activity[0].Waits[0].Function != "ticker" {
-		t.Error("the report has changed the result")
+}
+
+// exported returns the explanation of a failure as the export formats contain it.
+func exported(test *grader.TestResult) string {
+	var b strings.Builder
+	report.New(&b, report.Options{Verbose: true}).Brief(test)
+	return b.String()
+}
+
+func TestTheGradersOwnFailureNamesNoCheck(t *testing.T) {
+	test := &withTests(0).Parts[0].Tests[0]
+	test.Failure.Kind = check.Engine
+	if out := exported(test); strings.Contains(out, "Failed check") {
+		t.Errorf("want no check in:\n%s", out)
+	}
+}
+
+func TestPathsAppearIfTheTestNamesTheirServer(t *testing.T) {
+	for server, want := range map[int]bool{-1: false, 1: false, 2: true} {
+		res := withTests(0, 0)
+		f := res.Parts[0].Tests[0].Failure
+		f.Kind, f.Server = check.Liveness, server
+		fired := activity.SourceLine{File: "raft/a.go", Line: 3, Text: "case <-timeout:"}
+		f.Activity = []grader.Activity{{Node: 2, Paths: []activity.Path{{Count: 1, Lines: []activity.SourceLine{fired}}}}}
+		if out := renderUnwrapped(report.Options{}, res); strings.Contains(out, fired.Text) != want {
+			t.Errorf("server %d: want the path: %t, got:\n%s", server, want, out)
+		}
 	}
 }
 

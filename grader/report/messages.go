@@ -4,7 +4,6 @@ package report
 // "args:". A test checks that no text is missing and that both languages use the same arguments.
 type messages struct {
 	comma         string // separates the items of a list
-	semicolon     string // separates lists
 	period        string // separates sentences
 	inParentheses string // args: a remark to append to a text
 
@@ -14,12 +13,13 @@ type messages struct {
 	// The status line during a grading.
 	phaseCheck, phaseLibrary, phaseSelfTest, phaseBuild, phaseCompile, phaseTest, phaseHunt string
 
-	phaseShrink string // args: number of actions left in the scenario
-	phaseCause  string // args: verdict
-	libraryNote string
-	failedSoFar string // args: number of failed tests
-	interrupted string // args: finished tests, total tests
-	seenSoFar   string // the title of the failures before an interruption
+	phaseShrink      string // args: number of actions left in the scenario
+	phaseCause       string // args: verdict
+	libraryNote      string
+	failedSoFar      string // args: number of failed tests
+	interrupted      string // args: finished tests, total tests
+	interruptedEarly string // the first test had not begun
+	seenSoFar        string // the title of the failures before an interruption
 
 	// The status of a test and its runs.
 	ok, fail, skip, ungraded string
@@ -38,6 +38,8 @@ type messages struct {
 	// The list of failing tests.
 	testsFailed                     string // args: failed tests, total tests
 	evenFirst                       string // args: test name
+	wholePart, restOfPart           string // args: number of tests, part
+	namesInPart                     string // args: part, list of test names
 	explainedAbove, similar, others string
 
 	// The titles of a failure's sections.
@@ -128,7 +130,7 @@ type messages struct {
 }
 
 var english = messages{
-	comma: ", ", semicolon: "; ", period: ". ", inParentheses: " (%s)",
+	comma: ", ", period: ". ", inParentheses: " (%s)",
 	server: "server", client: "client", possessive: "'s ",
 
 	phaseCheck:    "reading your files",
@@ -160,8 +162,9 @@ var english = messages{
 	property: "Failed check: ", ofThePaper: " of the Raft paper",
 	linearizabilityMeans: "clients must get the results that a single server would give",
 
-	testsFailed: "%d of %d tests failed", evenFirst: ", even the part's first test, %s",
+	testsFailed: "%d of %d tests failed", evenFirst: ", even the part's first graded test, %s",
 	explainedAbove: "Explained above", similar: "Similar: ", others: "Other failures:",
+	wholePart: "all %d tests of %s", restOfPart: "the other %d tests of %s", namesInPart: "%s: %s",
 
 	at:     "at %s of virtual time",
 	seedAt: "seed %d, at %s of virtual time", onNode: "on %s",
@@ -204,6 +207,7 @@ var english = messages{
 	variables:        "Your variables",
 	ended:            "%s as it was before its last step, because its program has ended",
 	interrupted:      "Interrupted after %d of %d tests, so there is no result.",
+	interruptedEarly: "Interrupted, so there is no result.",
 	seenSoFar:        "Tests that failed so far",
 	detected:         "Detected %s",
 	onReference:      "Graded on the reference Raft, not on the submitted one",
@@ -259,7 +263,7 @@ var english = messages{
 }
 
 var chinese = messages{
-	comma: "，", semicolon: "；", period: "。", inParentheses: "（%s）",
+	comma: "，", period: "。", inParentheses: "（%s）",
 	server: "服务器", client: "客户端", possessive: " 的 ",
 
 	phaseCheck:    "读取代码",
@@ -286,8 +290,9 @@ var chinese = messages{
 	property: "未通过的检查：", ofThePaper: "（Raft 论文）",
 	linearizabilityMeans: "线性一致性：客户端得到的结果必须像是只有一台服务器在回答",
 
-	testsFailed: "%[2]d 项测试中 %[1]d 项失败", evenFirst: "，连该部分的第一项测试 %s 也没有通过",
+	testsFailed: "%[2]d 项测试中 %[1]d 项失败", evenFirst: "，连该部分参与评分的第一项测试 %s 也没有通过",
 	explainedAbove: "见上文", similar: "类似的失败：", others: "其他失败：",
+	wholePart: "%[2]s 的全部 %[1]d 项测试", restOfPart: "%[2]s 的其余 %[1]d 项测试", namesInPart: "%s：%s",
 
 	at:     "虚拟时间 %s",
 	seedAt: "种子 %d，虚拟时间 %s", onNode: "位于%s",
@@ -326,6 +331,7 @@ var chinese = messages{
 	variables:        "你的变量",
 	ended:            "%s 的程序已结束，这里显示的是它最后一步之前的值",
 	interrupted:      "已中断：共 %[2]d 项测试，完成了 %[1]d 项，没有结果。",
+	interruptedEarly: "已中断，没有结果。",
 	seenSoFar:        "到目前为止失败的测试",
 	detected:         "识别为 %s",
 	onReference:      "使用参考 Raft 评分，而不是提交的 Raft",

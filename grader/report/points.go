@@ -347,7 +347,7 @@ func (r *Report) writeVerdict(res *grader.Result) {
 	if len(failed) == 0 || tests.ran == 1 {
 		return
 	}
-	if r.opts.WholeParts {
+	if r.opts.WholeParts && !isStored(res) { // feedback on a submission doesn't suggest the next part
 		r.writePartsDone(res)
 	}
 	if r.opts.Verbose {

@@ -3,6 +3,7 @@ package report
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -23,14 +24,14 @@ type LiveProgress struct {
 
 	mu           sync.Mutex // guards the field `redraws` and the fields below
 	current      grader.Progress
-	phaseStart   time.Time           // when the current phase (current.Stage) began
-	tests        grader.Progress     // the latest report of the phase grader.StageTest
-	failed       []grader.TestResult // the tests that failed so far
-	failureShown bool                // a failure was already printed above the status line
-	lineVisible  bool                // the status line is on the terminal, and must be erased before other output
-	tick         int                 // the frame number of the spinner
-	logging      bool                // print a new line every logInterval instead of redrawing
-	lastLog      time.Time           // when the last line was logged, or when the phase began
+	phaseStart   time.Time         // when the current phase (current.Stage) began
+	tests        grader.Progress   // the latest report of the phase grader.StageTest
+	failed       []grader.Progress // the reports of the tests that failed so far
+	failureShown bool              // a failure was already printed above the status line
+	lineVisible  bool              // the status line is on the terminal, and must be erased before other output
+	tick         int               // the frame number of the spinner
+	logging      bool              // print a new line every logInterval instead of redrawing
+	lastLog      time.Time         // when the last line was logged, or when the phase began
 }
 
 // Start begins to show a grading's progress on the writer `status`. If `live` is true, the writer must be a terminal,
@@ -91,7 +92,7 @@ func (u *LiveProgress) Progress(p grader.Progress) {
 		u.tests = p
 	}
 	if t := p.Failed; t != nil {
-		u.failed = append(u.failed, *t)
+		u.failed = append(u.failed, p)
 		// Show the first failure right away, because the full report may take several more seconds. Skip failures due
 		// to unwritten code: the tests of parts that the student hasn't begun may be the first to fail.
 		if u.redraws && !u.failureShown && !t.Failure.Unfinished {
@@ -217,14 +218,37 @@ func (u *LiveProgress) Interrupted() {
 	u.Stop()
 	o := u.report.opts
 	o.Color = false // the option applies to the report's writer, and u.status may be a file
+	o.WholeParts = false
 	r := New(u.status, o)
-	r.printf(r.msg.interrupted+"\n", u.tests.TestsDone, u.tests.Tests)
+	if u.tests.Tests == 0 {
+		r.printf("%s\n", r.msg.interruptedEarly)
+	} else {
+		r.printf(r.msg.interrupted+"\n", u.tests.TestsDone, u.tests.Tests)
+	}
 
-	groups := groupFailures(&grader.Result{Parts: []grader.PartResult{{Tests: u.failed}}})
+	res := u.failuresSoFar()
+	groups := groupFailures(res)
 	if len(groups) > 0 {
 		r.writeSection(r.msg.seenSoFar, "")
 	}
 	for _, tests := range groups {
-		r.writeGroup(tests, r.describeFailureAndPlace(tests[0]))
+		r.writeGroup(res, tests, r.describeFailureAndPlace(tests[0]))
 	}
+}
+
+// failuresSoFar returns a result that has only the tests that have failed, in the lab's order.
+func (u *LiveProgress) failuresSoFar() *grader.Result {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	slices.SortStableFunc(u.failed, func(a, b grader.Progress) int { return a.FailedIndex - b.FailedIndex })
+
+	res := &grader.Result{}
+	for _, p := range u.failed {
+		if n := len(res.Parts); n == 0 || res.Parts[n-1].Name != p.Failed.Part {
+			res.Parts = append(res.Parts, grader.PartResult{Name: p.Failed.Part})
+		}
+		part := &res.Parts[len(res.Parts)-1]
+		part.Tests = append(part.Tests, *p.Failed)
+	}
+	return res
 }

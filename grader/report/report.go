@@ -52,7 +52,13 @@ type Report struct {
 	msg   *messages
 	style palette
 	glyph glyphs
+
+	// brief is set during [Report.Brief], which omits unhelpful stacks, events and waits even if opts.Verbose is set.
+	brief bool
 }
+
+// omitsNothing reports whether to show even the stacks, events and waits that would not help the student.
+func (r *Report) omitsNothing() bool { return r.opts.Verbose && !r.brief }
 
 // WithCode returns a copy of the Report that quotes source code from the given files. With nil, the copy quotes no
 // code.

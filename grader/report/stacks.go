@@ -30,7 +30,7 @@ func (r *Report) writeLockHolder(c *grader.Cause, shown []diagnosis.Line) {
 }
 
 func (r *Report) writeStackSection(title, stack string, lines int, shown []diagnosis.Line) {
-	if stack != "" && (r.opts.Verbose || !onlyRepeats(stack, shown)) {
+	if stack != "" && (r.omitsNothing() || !onlyRepeats(stack, shown)) {
 		r.writeSection(title, "")
 		r.writeBlock(stack, lines, false)
 	}

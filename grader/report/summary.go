@@ -86,10 +86,11 @@ func needsEvents(f *grader.Failure) bool {
 }
 
 // needsPaths reports whether the summary of f should show the statements that stuck nodes execute, instead of the
-// timeline. That requires a known cause, or a test with clients (f.Servers is 0 without clients). Otherwise the grader
-// could only guess which server is stuck.
+// timeline. That requires a known cause, a test with clients (f.Servers is 0 without clients), or a test that names
+// the server at fault. Otherwise the grader could only guess which server is stuck.
 func needsPaths(f *grader.Failure) bool {
-	return isStall(f) && hasPaths(f) && (f.Cause != nil || f.Servers > 0)
+	showsFaultyServer := func(a grader.Activity) bool { return a.Node == f.Server && len(a.Paths) > 0 }
+	return isStall(f) && hasPaths(f) && (f.Cause != nil || f.Servers > 0 || slices.ContainsFunc(f.Activity, showsFaultyServer))
 }
 
 // needsDifference reports whether the summary should show f.Expected and f.Found. They add little once the cause is
@@ -106,7 +107,7 @@ func messageHasFound(f *grader.Failure) bool {
 
 // listCuts returns functions that each remove some detail from d. The least important detail is removed first.
 // "Expected" and "Found" may be the only lines that explain the failure, so they stay unless they repeat other lines.
-func listCuts(d *detail, f *grader.Failure, l failureList) []func() {
+func listCuts(d *detail, f *grader.Failure) []func() {
 	list := []func(){
 		func() { d.variables = false },
 		func() { d.advice = false },
@@ -119,20 +120,13 @@ func listCuts(d *detail, f *grader.Failure, l failureList) []func() {
 				d.events = min(d.events, oneRPCEvents)
 			}
 		},
-	}
-
-	for n := d.others - 1; n > 0; n-- {
-		list = append(list, func() { d.others = n })
-	}
-	list = append(list,
 		func() {
 			if hasLines(f) && len(f.History) == 0 {
 				d.events = 0
 			}
 		},
-		func() { d.others = l.required },
 		func() { d.roles = false },
-	)
+	}
 
 	if len(f.History) > 0 {
 		// A client's wrong result only makes sense together with the earlier operations, so keep all events. Such
@@ -224,7 +218,7 @@ func (r *Report) writeSummary(res *grader.Result, groups [][]*grader.TestResult)
 	withPaths.waits = true
 	withPaths.debugCommand = true
 	withPaths.hints = min(d.hints, 1)
-	if d.paths && draft.shorten(res, list, &withPaths, listCuts(&withPaths, f, list), screenLines+extraLinesForPaths) {
+	if d.paths && draft.shorten(res, list, &withPaths, listCuts(&withPaths, f), screenLines+extraLinesForPaths) {
 		d = withPaths
 	} else {
 		d.paths = false
@@ -251,7 +245,7 @@ func (r *Report) writeSummary(res *grader.Result, groups [][]*grader.TestResult)
 // shortenWithEvents removes detail from d until a summary that explains f with its timeline fits on a screen.
 func (r *Report) shortenWithEvents(res *grader.Result, list failureList, d *detail, f *grader.Failure) {
 	if !isStall(f) {
-		r.shorten(res, list, d, listCuts(d, f, list), screenLines)
+		r.shorten(res, list, d, listCuts(d, f), screenLines)
 		return
 	}
 
@@ -259,11 +253,11 @@ func (r *Report) shortenWithEvents(res *grader.Result, list failureList, d *deta
 	// sections only for a second round. With d.waits set, listCuts leaves out its most drastic cuts.
 	addsDifference := d.difference && len(f.History) == 0
 	d.difference = d.difference && !addsDifference
-	r.shorten(res, list, d, listCuts(d, f, list), screenLines)
+	r.shorten(res, list, d, listCuts(d, f), screenLines)
 
 	d.difference = d.difference || addsDifference
 	d.waits = true
-	r.shorten(res, list, d, listCuts(d, f, list), screenLines)
+	r.shorten(res, list, d, listCuts(d, f), screenLines)
 }
 
 // shorten calls the functions in `cuts`, each of which removes some detail from d, until the summary fits into the
@@ -315,7 +309,10 @@ func (r *Report) Brief(t *grader.TestResult) {
 	if d.paths {
 		d = d.withRoomForPaths(f)
 	}
-	r.writeBrief([]*grader.TestResult{t}, d)
+
+	brief := *r
+	brief.brief = true
+	brief.writeBrief([]*grader.TestResult{t}, d)
 }
 
 // writeBrief explains the failure of tests[0] at the level of detail d. All tests must have the same cause.

@@ -85,6 +85,14 @@ func (g *grading) countsAsFailure(failed *grader.TestResult) bool {
 	return res.Status == grader.Failed
 }
 
+// isVisible reports whether the report will count t among its tests. A course file can instead drop the test, hide it,
+// or turn it into advice.
+func (g *grading) isVisible(t *grader.TestResult) bool {
+	part := grader.PartResult{Name: t.Part, Tests: []grader.TestResult{*t}}
+	res, _ := g.visibleResult(&grader.Result{Status: t.Status, Parts: []grader.PartResult{part}})
+	return len(res.Parts) > 0
+}
+
 // countedFailures returns a result with only the tests that the report will show as failures. The Failure values are
 // shared with res, so explaining them also updates res. If there is no course file, or if no failure counts, it
 // returns res itself.

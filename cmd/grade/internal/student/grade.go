@@ -60,7 +60,7 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 
 	f.show.Replay = g.replayCommand
 	f.show.WithFlags = g.withFlags
-	f.show.WholeParts = g.spec.Match == nil && !g.reference && (course == nil || len(course.Feedback.Hidden) == 0)
+	f.show.WholeParts = g.showsWholeParts()
 	g.spec.StopEarly = c.mayStopEarly(f) && len(formats) == 0 && course == nil && !g.reference
 
 	run := c.Start(f.show)
@@ -90,7 +90,7 @@ func (c *Commands) grade(ctx context.Context, g *grading, f *gradeFlags, formats
 
 	res, hidden, err := c.showResult(ctx, g, program, res, f.show, run)
 	if err != nil {
-		return cli.NoVerdict(err)
+		return err
 	}
 	if hidden > 0 {
 		fmt.Fprint(c.HumanOutput(), c.Tr("Tests that are hidden until the deadline: %d\n",

@@ -110,15 +110,24 @@ func (g *grading) build(ctx context.Context, run *report.LiveProgress) (*grader.
 }
 
 // options returns grader options that update the given progress display. The display omits failures that the course
-// file hides or doesn't count.
+// file hides or doesn't count, and the source lines that it hides.
 func (g *grading) options(run *report.LiveProgress) grader.Options {
 	progress := func(p grader.Progress) {
 		if p.Failed != nil && !g.countsAsFailure(p.Failed) {
 			p.Failed = nil
 		}
+		if p.Failed != nil && g.hidesLines() {
+			// This also copies the failure, to which the search for causes adds lines later.
+			p.Failed = p.Failed.WithoutLines()
+		}
 		run.Progress(p)
 	}
-	return grader.Options{Workers: g.workers, Progress: progress, PassedDir: cli.ModuleDir()}
+	return grader.Options{Workers: g.workers, Progress: progress, CountsTest: g.isVisible, PassedDir: cli.ModuleDir()}
+}
+
+// showsWholeParts reports whether the report covers all graded tests of each selected part.
+func (g *grading) showsWholeParts() bool {
+	return g.spec.Match == nil && !g.reference && (g.course == nil || len(g.course.Feedback.Hidden) == 0)
 }
 
 // grade builds the program and runs the tests. On success, the caller must close the program.

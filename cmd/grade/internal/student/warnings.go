@@ -38,7 +38,7 @@ func (g *grading) defersWarnings(res *grader.Result, verbose bool) bool {
 }
 
 // showResult finds the warnings and prints the report. It returns the result as the student may see it, and the number
-// of tests that the course file hides.
+// of tests that the course file hides. Its error sets the exit code.
 func (c *Commands) showResult(
 	ctx context.Context, g *grading, p *grader.Program, res *grader.Result, o report.Options, run *report.LiveProgress,
 ) (shown *grader.Result, hidden int, err error) {
@@ -55,8 +55,11 @@ func (c *Commands) showResult(
 
 	err = g.findWarnings(ctx, p, res, run)
 	run.Stop()
-	if err != nil {
-		return nil, 0, err
+	switch {
+	case err != nil && later:
+		return nil, 0, cli.NoVerdict(err) // the report has already named the failing tests
+	case err != nil:
+		return nil, 0, c.endWithoutVerdict(run, err)
 	}
 
 	shown, hidden = g.visibleResult(res)

@@ -227,7 +227,7 @@ func (s *watchSession) options() report.Options {
 	o := s.c.WithStyle(s.stdout, s.f.show)
 	o.Hints += s.last.extraHints
 	o.First = s.last.repeated
-	o.WholeParts = s.g.spec.Match == nil
+	o.WholeParts = s.g.showsWholeParts()
 	o.WithFlags = s.g.withFlags
 	return o
 }
