@@ -74,7 +74,12 @@ func (r *Report) writeBriefCause(f *grader.Failure, d detail) {
 		placeWidth = max(placeWidth, width(sanitize(l.Place())))
 	}
 	for _, l := range lines {
-		r.writeSourceLine(pad(sanitize(l.Place()), placeWidth), sanitize(l.Text), r.localize(l.Role), d.roles)
+		note := r.localize(l.Role)
+		if f.Property == string(check.NoPanic) && l.Function != "" && !hasWrongStep(f) {
+			// These lines replace the panic's stack, so they must name its functions.
+			note += fmt.Sprintf(r.msg.inFrame, sanitize(l.Function))
+		}
+		r.writeSourceLine(pad(sanitize(l.Place()), placeWidth), sanitize(l.Text), note, d.roles)
 	}
 	r.writeOtherPlaces(f.Cause)
 }

@@ -66,6 +66,7 @@ type messages struct {
 	causeAt    string // args: title, time in seconds
 	builtAt    string // args: source position
 	inFunction string // args: source position, function, the line's role in the mistake
+	inFrame    string // args: function
 	printedBy  string // args: node name
 	moreCauses string // args: number of omitted causes
 	panicAfter string // args: test name, source position
@@ -186,6 +187,7 @@ var english = messages{
 
 	causeAt: "%s, at %.3f s", inFunction: "%s, in %s: %s", printedBy: "Output of %s up to that step",
 	panicAfter: "In %s, this mistake is followed by a panic at %s.",
+	inFrame:    ", in %s",
 	seeLine:    " See %s, in %s.",
 	sameStep:   "The same mistake also occurs at %s.",
 	moreCauses: "and %d more", phaseCause: "%s. Looking for the cause",
@@ -310,6 +312,7 @@ var chinese = messages{
 
 	causeAt: "%s（%.3f s）", inFunction: "%s，%s 中：%s", printedBy: "%s 到这一步为止的输出",
 	panicAfter: "在 %s 中，这样的步骤之后，%s 处发生了 panic。",
+	inFrame:    "（%s 中）",
 	seeLine:    "请看 %s（%s 中）。",
 	sameStep:   "这次运行在 %s 也有这样的步骤。",
 	moreCauses: "另有 %d 个", phaseCause: "%s。正在查找原因",

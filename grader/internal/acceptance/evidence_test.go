@@ -30,7 +30,8 @@ func TestReportsShowTheirEvidence(t *testing.T) {
 		{"panic-waits-for-lock", "raft", "agreement/(basic|rejoin)$", `has panicked.* Stack .*sender.*replication.go:120.* No Panic`,
 			`eadlock|Where it stops`},
 		{"leader-calls-itself", "raft", "agreement/(basic|rejoin)$",
-			`rf.entry\(prev\).*rf.sendTo\(peer\).* server 0's .*nextIndex\[0\] \d→0 \(replication.go:171\)`, `snapshot|Stack`},
+			`in entry .*rf.entry\(prev\).* in sendTo .*rf.sendTo\(peer\).* in sendEntries.*` +
+				` server 0's .*nextIndex\[0\] \d→0 \(replication.go:171\)`, `snapshot|Stack`},
 		{"bugs/lock-held-while-applying", "raft", "compaction/(basic|install)$",
 			`rf.applyCh <- msg // waits to send on a channel .* // takes the lock`, `held since`},
 		{"entries-copied-into-nothing", "raft", "agreement/(basic|rejoin)$",

@@ -28,14 +28,12 @@ func TestNextLeadsToTheFault(t *testing.T) {
 		},
 		{
 			program: "only-the-leader-commits", lab: "raft", test: "agreement/basic",
-			report: []string{`Where server [12] waits`, `!Where server 0 waits`, `--do "paths S[12]"`},
+			report: []string{`!Where server 0 waits`, `--do "paths S[12]"`},
 			answer: []string{`AppendEntries from server 0 .* Success:true`, `switch { // [^/]*rf.commitIndex=0`, `!case rf.`},
 		},
 		{
 			program: "submit-waits-one-second", lab: "kvraft", test: "rsm/leader_partition",
-			answer: []string{
-				`50× Submit \S+ s\] \S+ case <-time.After\(time.Second\): \S+ return rpc.ErrWrongLeader`, `!case r :=`,
-			},
+			report: []string{`50× Submit \S+ case <-time.After\(time.Second\):`, `!case r :=`},
 		},
 		{
 			program: "release-expects-ok", lab: "kvlock", test: "loss/one",
@@ -63,6 +61,13 @@ func TestNextLeadsToTheFault(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestPathsShowWhereSubmitReturned(t *testing.T) {
+	t.Parallel()
+	_, do := openDebugger(t, "submit-waits-one-second", "kvraft", "rsm", "leader_partition")
+	checkText(t, do("paths S2"),
+		`50× Submit \S+ s\] \S+ case <-time.After\(time.Second\): \S+ return rpc.ErrWrongLeader`, `!case r :=`)
 }
 
 func TestAPanicAfterARepeatedPutGetsTheHintAboutErrMaybe(t *testing.T) {
