@@ -111,3 +111,18 @@ func checkClass(sheets ...*Sheet) error {
 // injectedHTML matches tags and attributes that the class report's template doesn't use. A match means that a
 // student's text was not escaped.
 var injectedHTML = regexp.MustCompile(`(?i)<(script|img|iframe|link|form|object|svg|details|testcase|h1>out)|<[a-z]+ ([^>]* )?(on[a-z]+=|src=|href="https?:)`)
+
+func TestTheLectureIsHeadedByWhatWentWrong(t *testing.T) {
+	c := &Class{Lang: "en", Graded: 2, Mistakes: []Mistake{
+		{Property: "No Panic", Message: "server 0 panicked", Explain: []string{"a hint"}, Students: make([]Row, 2)},
+	}}
+	var page strings.Builder
+	if err := WriteClass(&page, c); err != nil {
+		t.Fatal(err)
+	}
+	for text, want := range map[string]string{page.String(): "<li><b>server 0 panicked</b>", c.overview(): "- **server 0 panicked**"} {
+		if !strings.Contains(text, want) {
+			t.Errorf("want %q in:\n%s", want, text)
+		}
+	}
+}
