@@ -14,11 +14,11 @@ import (
 // raftRPC matches the name of one of Raft's RPCs, such as Raft.AppendEntries, in English and Chinese texts alike.
 var raftRPC = regexp.MustCompile(`\bRaft\.[A-Z]`)
 
-// withRelevantEvents returns a shallow copy of failure. Unless the report is verbose, the copy omits events that would
-// not help the student.
+// withRelevantEvents returns a shallow copy of failure. Unless the report is verbose, the copy omits the events and the
+// blocked goroutines that would not help the student.
 func (r *Report) withRelevantEvents(failure *grader.Failure) *grader.Failure {
 	f := new(*failure)
-	if r.opts.Verbose {
+	if r.omitsNothing() {
 		return f
 	}
 
@@ -31,6 +31,11 @@ func (r *Report) withRelevantEvents(failure *grader.Failure) *grader.Failure {
 
 	if len(f.Steps) == 1 && repeatsMessage(f.Steps[0]) {
 		f.Steps = nil
+	}
+
+	f.Activity = slices.Clone(f.Activity)
+	for i, a := range f.Activity {
+		f.Activity[i].Waits = relevantWaits(failure, a)
 	}
 	return f
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/report/internal/wording"
 )
 
 // GroupFailures groups failing tests that have the same reason. The callback `about` returns a test's lab part, its
@@ -172,14 +173,18 @@ func TestNames(names []string, lang string) string {
 }
 
 // SameReason returns a sentence that states that the named tests fail for the same reason.
+//
+// Deprecated: The sentence names at most three tests, whereas reports name all of them.
 func SameReason(names []string, lang string) string {
-	return fmt.Sprintf(messagesIn(lang).sameReason, len(names), TestNames(names, lang))
+	return wording.SameWay(len(names), TestNames(names, lang)).In(lang)
 }
 
 func fullNames(tests []*grader.TestResult) []string {
 	names := make([]string, len(tests))
 	for i, t := range tests {
-		names[i] = t.Part + "/" + t.Name
+		names[i] = fullName(t)
 	}
 	return names
 }
+
+func fullName(t *grader.TestResult) string { return t.Part + "/" + t.Name }

@@ -3,6 +3,8 @@ package export
 // messages holds the texts of this package in one language. For a format string, the comment lists its arguments after
 // "args:".
 type messages struct {
+	comma string // separates the items of a list
+
 	graded, notGraded, notGradedWhy, notBuilt string
 
 	feedback                    string
@@ -25,6 +27,8 @@ type messages struct {
 }
 
 var english = messages{
+	comma: ", ",
+
 	graded: "graded", notGraded: "not graded", notBuilt: "does not build",
 	notGradedWhy: "The grader failed, not the submission. No points are lost. Grade again. If it happens again, tell your instructor.",
 
@@ -44,6 +48,8 @@ var english = messages{
 }
 
 var chinese = messages{
+	comma: "，",
+
 	graded: "已评分", notGraded: "未评分", notBuilt: "无法编译",
 	notGradedWhy: "评分器出错，不是提交的问题，不扣分。请重新评分；如果再次出现，请告诉教师。",
 

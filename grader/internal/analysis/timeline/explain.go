@@ -13,6 +13,7 @@ import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 	"github.com/raftlab/raftlab/grader/internal/protocol/schema"
+	"github.com/raftlab/raftlab/grader/internal/protocol/tester"
 	"github.com/raftlab/raftlab/grader/sim"
 )
 
@@ -34,6 +35,9 @@ type Explanation struct {
 	First i18n.Text
 	// Missing is the part of Raft that is not written yet, or 0. Package diagnosis sets it.
 	Missing Parts
+	// StackMisleads is set if the violation's stack trace shows code that only did what other code asked of it. Package
+	// diagnosis sets it.
+	StackMisleads bool
 	// Evidence lists suspicious observations that need not be related to this failure.
 	Evidence []i18n.Text
 	// Stuck identifies the nodes that make no progress. It is set only for a liveness violation.
@@ -61,6 +65,8 @@ func (tl *Timeline) Explain(v *check.Violation, m *Messages, messageSchema *sche
 	case kind == check.Fault:
 		x.explainFault()
 	case v.Server < 0 || kind == check.Budget:
+	case v.Check == tester.Usurper:
+		x.explainUsurper()
 	case v.Property == check.ElectionSafety:
 		x.explainTwoLeaders()
 	case v.Property == check.StateMachineSafety, v.Property == check.LeaderCompleteness:
