@@ -91,16 +91,15 @@ type eraser struct {
 	student       *roster.Student // from the folder's roster if possible, otherwise from fullRoster
 	personKeys    map[string]bool // the student's Person.Key in each file that mentions them
 	names         *redactor
-	teamAttempts  []*roster.Attempt // the attempts that the student submitted for a team
+	teamAttempts  []*roster.Attempt // the attempts under the student's name that count for others
 	soloGroupKeys map[string]bool   // the attempts, by groupKey, that the student made as a group of one
 }
 
 func newEraser(f *folder, name string) (*eraser, error) {
 	e := &eraser{
-		folder:        f,
-		fullRoster:    f.course.buildRoster(f.log.Everything()),
-		personKeys:    make(map[string]bool),
-		soloGroupKeys: make(map[string]bool),
+		folder:     f,
+		fullRoster: f.course.buildRoster(f.log.Everything()),
+		personKeys: make(map[string]bool),
 	}
 	var err error
 	e.student, err = e.find(name)
@@ -124,30 +123,48 @@ func newEraser(f *folder, name string) (*eraser, error) {
 	}
 	e.names = newRedactor(e.student.ID, persons, f.store.dir)
 
-	for _, a := range e.student.Attempts {
-		forTeam := a.Author() == e.student && !a.MemberCopy && len(a.Team) > 1
-		// A team's attempt will be transferred to a teammate. That is unnecessary if the student appears only in
-		// withdrawn files, because the attempt then counts for nobody.
-		if forTeam && f.StudentOf(&e.student.Ref) == e.student {
-			e.teamAttempts = append(e.teamAttempts, a)
-		}
-	}
+	e.teamAttempts = e.findTeamAttempts()
+	e.soloGroupKeys = e.findSoloGroupKeys(attempts)
+	return e, nil
+}
 
-	// An attempt without an author was submitted under a group's name. It is erased unless it also counts for another
-	// student.
-	for _, a := range attempts {
-		if a.Author() == nil && len(a.Team) == 1 {
-			e.soloGroupKeys[groupKey(a.Attempt)] = true
-		}
-	}
-	for _, s := range f.Students {
+// findTeamAttempts returns the attempts that are filed under the student's name, and that count for others. They need
+// not count for the student, because a clone keeps its founder's name after the founder has moved to another team.
+func (e *eraser) findTeamAttempts() (all []*roster.Attempt) {
+	for _, s := range e.Students {
 		for _, a := range s.Attempts {
-			if s != e.student {
-				delete(e.soloGroupKeys, groupKey(a.Attempt))
+			if s != e.student && a.Author() == e.student && !a.MemberCopy && !slices.Contains(all, a) {
+				all = append(all, a)
 			}
 		}
 	}
-	return e, nil
+	return all
+}
+
+// findSoloGroupKeys takes the student's attempts, and returns the groupKey of those that are filed under another name,
+// but count for nobody else. That name is a group's, or that of the founder of a repository.
+func (e *eraser) findSoloGroupKeys(attempts []*roster.Attempt) map[string]bool {
+	keys := make(map[string]bool)
+	for _, a := range attempts {
+		founderLeft := !a.TeamSet && !slices.Contains(a.Team, a.Author())
+		if len(a.Team) != 1 || (a.Author() != nil && !founderLeft) {
+			continue
+		}
+		keys[groupKey(a.ID, a.Submission)] = true
+		// An earlier command may have read the clone's checked-out files. Without the commit, they would count again.
+		if a.WorkTree != "" {
+			keys[groupKey(a.ID, a.WorkTree)] = true
+		}
+	}
+
+	for _, s := range e.Students {
+		for _, a := range s.Attempts {
+			if s != e.student {
+				delete(keys, groupKey(a.ID, a.Submission))
+			}
+		}
+	}
+	return keys
 }
 
 // find looks up a student by name. It also finds removed students, and students who appear only in withdrawn or
@@ -174,11 +191,11 @@ func (e *eraser) find(name string) (*roster.Student, error) {
 }
 
 // groupKey returns a key that is equal for attempts with the same code and the same group name.
-func groupKey(a *ledger.Attempt) string { return table.Fold(a.ID) + "\x00" + a.Submission }
+func groupKey(name, submission string) string { return table.Fold(name) + "\x00" + submission }
 
 // owns reports whether an attempt was submitted under the erased student's name, or by a group with no other member.
 func (e *eraser) owns(a ledger.Attempt) bool {
-	return e.isStudent(&a.Person) || e.soloGroupKeys[groupKey(&a)]
+	return e.isStudent(&a.Person) || e.soloGroupKeys[groupKey(a.ID, a.Submission)]
 }
 
 func (e *eraser) isStudent(p *ledger.Person) bool { return e.personKeys[p.Key()] }
@@ -204,7 +221,7 @@ func (e *eraser) erasedFolder() (*folder, error) {
 	// to "Bob". Exceptions and file names refer to IDs, so record in the ledger every ID that would otherwise change.
 	namesakes := make(map[string]ledger.Person)
 	for _, s := range e.Students {
-		if after := now.StudentOf(&s.Ref); s != e.student && after != nil && after.ID != s.ID {
+		if after := e.studentAfter(now, s); s != e.student && after != nil && after.ID != s.ID {
 			namesakes[s.ID] = s.Ref
 		}
 	}
@@ -212,6 +229,20 @@ func (e *eraser) erasedFolder() (*folder, error) {
 		return now, nil
 	}
 	return e.rewrite(ledger.Entry{Namesakes: namesakes})
+}
+
+// studentAfter finds s in `now`, the folder after the erasure, or returns nil.
+func (e *eraser) studentAfter(now *folder, s *roster.Student) *roster.Student {
+	if after := now.StudentOf(&s.Ref); after != nil {
+		return after
+	}
+	// s.Ref may come from the name of a clone whose code counted only for the erased student.
+	for _, p := range e.Persons(s) {
+		if after := now.StudentOf(&p); after != nil {
+			return after
+		}
+	}
+	return nil
 }
 
 // rewrite removes the student from a copy of each ledger entry, appends the entry `next`, and returns the resulting
@@ -312,7 +343,8 @@ func (e *eraser) removeFromInput(entry *ledger.Entry, index int) {
 		in.Attempts = slices.Insert(in.Attempts, 0, ledger.Attempt{
 			Person: teammate.Ref, Source: a.Source, Submission: a.Submission,
 			Submitted: a.When(), Late: a.Late, Path: erasedMarker,
-			Commit: a.Commit, Commits: a.Commits, // the other members may share the attempt through its commit
+			// The other members may share the attempt through its repository and commit.
+			ClonedFrom: a.Repository(), Commit: a.Commit, Commits: a.Commits,
 		})
 		// If the teammate was removed from the class, a new attempt under their name would enroll them again. So
 		// repeat the removal.
@@ -376,7 +408,7 @@ func (e *eraser) checkOtherGrades(now *folder, lab *grader.Lab) error {
 	}
 	var changes []string
 	for _, g := range e.gradeBook(lab).Students {
-		if final := after[now.StudentOf(&g.student.Ref)]; g.student != e.student && final != g.Final {
+		if final := after[e.studentAfter(now, g.student)]; g.student != e.student && final != g.Final {
 			changes = append(changes, g.ID+" ("+formatNumber(g.Final)+" → "+formatNumber(final)+")")
 		}
 	}
@@ -398,7 +430,8 @@ func (e *eraser) warning() i18n.Text {
 		"即将从 %[2]s 的所有文件里抹除 %[1]s，无法撤销。你的下载文件、表格、课程文件和备份不会改变。", who, e.store.dir)
 
 	own := e.ownSubmissions()
-	if slices.ContainsFunc(e.student.Attempts, func(a *roster.Attempt) bool { return !own[a.Submission] }) {
+	isShared := func(a *roster.Attempt) bool { return !own[a.Submission] }
+	if e.teamAttempts != nil || slices.ContainsFunc(e.student.Attempts, isShared) {
 		text = text.Add(i18n.New(
 			" Code that also counts for others stays, even if it contains the name.",
 			"别人也在使用的代码会保留，即使其中写有该学生的名字。"))

@@ -106,8 +106,8 @@ func (r *redactor) redactSources(log ledger.Log, gone func(ledger.Attempt) bool)
 	return all
 }
 
-// redact removes the erased student's names from the paths in a ledger entry. It modifies the entry and its Input, so
-// both must be copies. `sources` maps each original path to its redacted form.
+// redact removes the erased student's names from the paths, tags and column names in a ledger entry. It modifies the
+// entry and its Input, so both must be copies. `sources` maps each original path to its redacted form.
 func (r *redactor) redact(entry *ledger.Entry, sources map[string]string) {
 	entry.Home = r.redactPath(entry.Home, "")
 	entry.From = slices.Clone(entry.From)
@@ -122,19 +122,44 @@ func (r *redactor) redact(entry *ledger.Entry, sources map[string]string) {
 	if entry.Input == nil {
 		return
 	}
-	for i, t := range entry.Input.Tables {
-		entry.Input.Tables[i].Source = sources[t.Source]
+	for i := range entry.Input.Tables {
+		t := &entry.Input.Tables[i]
+		t.Source = sources[t.Source]
+		t.UnusedColumns = r.redactAll(t.UnusedColumns)
+		for k, row := range t.Rows {
+			t.Rows[k].Commits = r.redactCommits(row.Commits)
+		}
 	}
 	for i := range entry.Input.Attempts {
 		a := &entry.Input.Attempts[i]
 		a.Source = sources[a.Source]
 		a.Path = r.redactPath(a.Path, a.ID)
 		a.Files = slices.Clone(a.Files)
-		a.Commit = r.redactPath(a.Commit, a.ID)
+		a.Commit = r.redactPath(a.Commit, "")
+		a.Commits = r.redactAll(a.Commits)
 		a.Folder = r.redactPath(a.Folder, a.ID)
 		for k, file := range a.Files {
 			a.Files[k].Path = r.redactPath(file.Path, a.ID)
 			a.Files[k].Name = r.redactPath(file.Name, a.ID)
 		}
 	}
+}
+
+// redactAll returns a copy of the texts without the erased student's names.
+func (r *redactor) redactAll(texts []string) []string {
+	texts = slices.Clone(texts)
+	for i, text := range texts {
+		texts[i] = r.redactPath(text, "")
+	}
+	return texts
+}
+
+// redactCommits returns a copy of a row's commits without the erased student's names in their tags. A tag links an
+// attempt to the rows of all teammates, so it must change in the same way everywhere, whoever the author is.
+func (r *redactor) redactCommits(commits []ledger.Commit) []ledger.Commit {
+	commits = slices.Clone(commits)
+	for i, c := range commits {
+		commits[i].Name = r.redactPath(c.Name, "")
+	}
+	return commits
 }

@@ -134,6 +134,9 @@ type Attempt struct {
 	Commits []string `json:"commits,omitempty"`
 	// WorkTree is the hash of the clone's checked-out files. It is set together with Commits.
 	WorkTree string `json:"workTree,omitempty"`
+	// ClonedFrom is the clone's repository, as in Commit.Repository. It is set only if the founder's data was erased,
+	// and with it the clone's name, which normally identifies the repository.
+	ClonedFrom string `json:"clonedFrom,omitempty"`
 	// Committed is when the Go code last changed according to Git, or zero. Students can forge it.
 	Committed time.Time `json:"committed,omitzero"`
 	// Unreadable is "" unless an earlier upload of this student couldn't be opened. It then holds the placeholder hash

@@ -93,7 +93,7 @@ func (b *builder) isNamedAfterTeam(a *ledger.Attempt) bool {
 func (b *builder) creditCommits() {
 	cloned := make(map[int][]string) // by ledger entry, the repositories that a clone is named after
 	for _, o := range b.occurrences {
-		if o.repository = b.repositoryOf(o.Attempt); o.repository != "" {
+		if o.repository = cmp.Or(o.ClonedFrom, b.repositoryOf(o.Attempt)); o.repository != "" {
 			cloned[o.entry] = append(cloned[o.entry], o.repository)
 		}
 	}
@@ -211,6 +211,9 @@ func (s *Student) joinRepositoryTeam() {
 		s.Mates = last.Team
 	}
 }
+
+// Repository returns the attempt's repository as in ledger.Commit, or "" if no table names it.
+func (a *Attempt) Repository() string { return a.repository }
 
 // IsDisputed reports whether the attempt counts for s because one table names its commit for s, although the table of
 // another command names it only for others. That happens if the student joined or left the repository in between.
