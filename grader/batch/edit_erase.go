@@ -98,7 +98,7 @@ type eraser struct {
 func newEraser(f *folder, name string) (*eraser, error) {
 	e := &eraser{
 		folder:     f,
-		fullRoster: f.course.buildRoster(f.log.Everything()),
+		fullRoster: f.course.buildRoster(f.log.Everything(), nil),
 		personKeys: make(map[string]bool),
 	}
 	var err error

@@ -91,7 +91,7 @@ func Merge(s *Store, dirs []string) (int, error) {
 	}
 
 	if empty {
-		removed := removedEverywhere(new(Course).buildRoster(log), others)
+		removed := removedEverywhere(new(Course).buildRoster(log, nil), others)
 		log = old.log.Embed(ledger.Entry{Home: home, Removed: removed}, imported, time.Now())
 	}
 	if err := log.Save(s.ledgerDir()); err != nil {

@@ -31,7 +31,7 @@ func (s *Store) Remove(class *Class, names []string, others bool) ([]string, err
 	}
 	course := s.courseOrEmpty()
 	// Build one roster from the earlier batches and the given class.
-	both := course.buildRoster(append(slices.Clip(log), class.trialEntry()))
+	both := course.buildRoster(append(slices.Clip(log), class.trialEntry()), nil)
 	gone, err := studentsToRemove(both, names, others)
 	if err != nil {
 		return nil, err

@@ -104,7 +104,7 @@ func FindStudents(args []string) (*Class, error) {
 
 	c.Students = []Student{}
 	c.originalStudents = []Student{}
-	r := new(Course).buildRoster(ledger.Log{c.trialEntry()})
+	r := new(Course).buildRoster(ledger.Log{c.trialEntry()}, nil)
 	if r.DuplicateErr != nil {
 		return nil, r.DuplicateErr
 	}

@@ -28,7 +28,7 @@ func (b *batchRun) readClones(ctx context.Context, log ledger.Log, in *ledger.In
 	var submitted map[string][]string
 	if slices.ContainsFunc(in.Tables, namesCommits) {
 		trial := *in // a copy, because an input must not change after a roster was built from it
-		submitted = b.o.Course.buildRoster(append(slices.Clip(log), &ledger.Entry{Input: &trial})).Commits
+		submitted = b.o.Course.buildRoster(append(slices.Clip(log), &ledger.Entry{Input: &trial}), nil).Commits
 	}
 
 	var all []ledger.Attempt

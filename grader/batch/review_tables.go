@@ -85,6 +85,6 @@ func (f *folder) identifiesStudents(file *ledger.File) bool {
 			}
 		}
 	}
-	without := f.course.buildRoster(append(slices.Clip(f.log), withdrawal))
+	without := f.course.buildRoster(append(slices.Clip(f.log), withdrawal), nil)
 	return len(without.Students) != len(f.Students) || len(without.Questions) > 0
 }

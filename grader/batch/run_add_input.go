@@ -54,7 +54,7 @@ func (b *batchRun) addInput(ctx context.Context) error {
 
 	// Preview the roster with the new input. The preview is needed to look up the names in Options.Remove, which may
 	// appear only in this input. It also shows whether the input changes anything. If not, the input isn't stored.
-	trial := o.Course.buildRoster(append(log, &ledger.Entry{Input: in}))
+	trial := o.Course.buildRoster(append(log, &ledger.Entry{Input: in}), b.old.isUnusable)
 	gone, err := studentsToRemove(trial, o.Remove, o.OnlyThese)
 	if err = cmp.Or(trial.DuplicateErr, err); err != nil {
 		return &InputError{i18n.Message(err)}

@@ -145,9 +145,7 @@ func (s *Store) derive(log ledger.Log, c *Course) (*folder, error) {
 	f := &folder{store: s, course: c, hasCodeCache: make(map[string]bool)}
 	err := f.setLog(log)
 
-	options := c.rosterOptions()
-	options.Unusable = f.isUnusable
-	f.Roster = roster.Build(log, options)
+	f.Roster = c.buildRoster(log, f.isUnusable)
 	f.findExceptions()
 	f.separateVanished()
 	return f, err
@@ -175,13 +173,9 @@ func (f *folder) separateVanished() {
 	}
 }
 
-// buildRoster derives the students, teams and attempts from a ledger, using the course's settings. It doesn't know the
-// submissions' contents, so unlike Store.derive, it recognizes no repacked copies.
-func (c *Course) buildRoster(log ledger.Log) *roster.Roster {
-	return roster.Build(log, c.rosterOptions())
-}
-
-func (c *Course) rosterOptions() roster.Options {
+// buildRoster derives the students, teams and attempts from a ledger, using the course's settings. `unusable` is
+// folder.isUnusable. It only affects the times and the order of repacked copies, and may be nil if these don't matter.
+func (c *Course) buildRoster(log ledger.Log, unusable func(submission string) bool) *roster.Roster {
 	var same [][2]string
 	for _, name := range slices.Sorted(maps.Keys(c.Students)) {
 		if other := c.Students[name].SameAs; other != "" {
@@ -189,10 +183,11 @@ func (c *Course) rosterOptions() roster.Options {
 		}
 	}
 
-	return roster.Options{Groups: c.Groups, Same: same, Time: func(s ledger.Stamp) time.Time {
+	resolve := func(s ledger.Stamp) time.Time {
 		at, _ := c.resolveTime(s)
 		return at
-	}}
+	}
+	return roster.Build(log, roster.Options{Groups: c.Groups, Same: same, Time: resolve, Unusable: unusable})
 }
 
 // setLog replaces the ledger and updates f.recordKeys and f.spec. It does not rebuild the roster, so the new ledger

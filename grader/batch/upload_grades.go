@@ -59,7 +59,7 @@ var uploadSystems = []lms.System{lms.Canvas, lms.Moodle}
 //
 // [Run] performs the same check, and also considers the files that were added to the results folder earlier.
 func (c *Class) CheckUpload(course *Course, lab *grader.Lab) (warning i18n.Text, err error) {
-	return checkUpload(course.buildRoster(ledger.Log{c.trialEntry()}), c.Books, course, lab)
+	return checkUpload(course.buildRoster(ledger.Log{c.trialEntry()}, nil), c.Books, course, lab)
 }
 
 // checkUpload implements CheckUpload. The slice `books` contains only the newly passed grade books, not those that the

@@ -221,7 +221,7 @@ func (s *Store) uploadHistories(f *folder, states map[string]reviewState, past *
 // renamedStudents returns a function that finds the student who had an ID that is no longer in use, or nil. An ID comes
 // from the first file that names the student, so it can change if the instructor withdraws or corrects that file.
 func (f *folder) renamedStudents() func(id string) *roster.Student {
-	everyone := sync.OnceValue(func() *roster.Roster { return f.course.buildRoster(f.log.Everything()) })
+	everyone := sync.OnceValue(func() *roster.Roster { return f.course.buildRoster(f.log.Everything(), nil) })
 	return func(id string) *roster.Student {
 		// A name that fits several students finds nobody.
 		if former, _ := everyone().Find(id); former != nil {
