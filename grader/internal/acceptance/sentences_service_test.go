@@ -31,6 +31,14 @@ var serviceSentences = []causeSentence{
 		})
 		c.require(!c.hasWon(server, term, c.answerTo(call).T), "it lacks a majority")
 	}},
+	{"not-leader", "On server #, Start returns true and term #, although the server has not won the election of that term.",
+		func(c *claim, server, term int) {
+			call := c.requireEvent(sim.RecRequest, "Start returns that term", func(e *runEvent) bool {
+				answer := c.answerTo(e)
+				return e.Name == "start" && answer != nil && answer.Flag && int(answer.Term) == term
+			})
+			c.require(!c.hasWon(server, term, c.answerTo(call).T), "it lacks a majority")
+		}},
 	{"start-result", "Server # puts a command at index # of its log, but Start returns index #.", func(c *claim, _, index, returned int) {
 		inLog := c.currentState().at(index).command
 		c.requireAcceptedCommand(func(call, answer *runEvent) bool {

@@ -198,16 +198,29 @@ var notLeader = &rule{
 	onCommand: func(r ruleContext, s *server, c *start) {
 		term := c.Term
 		log := r.stateAt(s.id, r.now).log
-		if i, ok := log.Find(c.Command); ok && !c.Repeated {
+		i, found := log.Find(c.Command)
+		located := found && !c.Repeated
+		if located {
 			term = log.Term(i)
 		}
-		if term >= c.Term && r.isUnelected(s, term) && !s.claimedTerms[term] {
-			r.report(s, c.Called, func() []Line {
-				return r.showDecision(r.findOnServer(c.Returned, func(st *statement) bool {
-					return inFunction("Start")(st) && st.Tests
-				}))
-			}, "Server %d accepts a command in term %d, although it has not won that election.",
-				"服务器 %d 在任期 %d 接受了命令，但它并没有赢得那次选举。", term)
+		if term < c.Term || !r.isUnelected(s, term) || s.claimedTerms[term] {
+			return
 		}
+
+		lines := func() []Line {
+			return r.showDecision(r.findOnServer(c.Returned, func(st *statement) bool {
+				return inFunction("Start")(st) && st.Tests
+			}))
+		}
+		if located {
+			r.report(s, c.Called, lines, "Server %d accepts a command in term %d, although it has not won that election.",
+				"服务器 %d 在任期 %d 接受了命令，但它并没有赢得那次选举。", term)
+			return
+		}
+		// Without the entry, only Start's result is known. The server may have accepted the command as the leader of an
+		// earlier term, and learned of the new term before Start returned.
+		r.report(s, c.Called, lines,
+			"On server %d, Start returns true and term %d, although the server has not won the election of that term.",
+			"在服务器 %d 上，Start 返回了 true 和任期 %d，但该服务器并没有赢得这个任期的选举。", term)
 	},
 }

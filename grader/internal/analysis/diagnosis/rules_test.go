@@ -99,6 +99,12 @@ var ruleCases = []struct {
 	{notLeader, "Server 2 accepts a command in term 1, although it has not won that election.", func(s *script, wrong bool) {
 		s.start(either(wrong, 2, 0), 0)
 	}},
+	{notLeader, "On server 0, Start returns true and term 2, although the server has not won the election of that term.",
+		func(s *script, wrong bool) {
+			id, index := s.callStart(0)
+			s.setAndSave(0, func(v *variables) { v.role, v.term = follower, 2 })
+			s.add(sim.Record{Kind: sim.RecRespond, Node: 0, ID: id, Flag: true, Index: uint64(index), Term: either[uint64](wrong, 2, 1)})
+		}},
 
 	{votesIgnored, "Server 1 has the votes of 2 of 3 servers in term 2, but it doesn't become leader.", func(s *script, wrong bool) {
 		s.call(1, 2, s.becomeCandidate(1, 2), votesFor(1, 2), true)
