@@ -116,9 +116,14 @@ func (c *Checker) reportOutOfOrder(r *sim.Record, s *server) *Violation {
 		check = tester.NoReplay
 	}
 
-	v := c.violateCheck(check, r, ApplyOrder, -1, i18n.Sprintf(
+	message := i18n.Sprintf(
 		"server %d applied index %d right after index %d",
-		"服务器 %d 在应用索引 %[3]d 之后直接应用了索引 %[2]d", r.Node, int64(r.Index), s.applied))
+		"服务器 %d 在应用索引 %[3]d 之后直接应用了索引 %[2]d", r.Node, int64(r.Index), s.applied)
+	if r.Index > 0 && r.Index == s.applied && r.Index == s.lastAppliedEntry { // neither came from a snapshot
+		message = i18n.Sprintf("server %d applied index %d twice", "服务器 %d 把索引 %d 应用了两次", r.Node, r.Index)
+	}
+
+	v := c.violateCheck(check, r, ApplyOrder, -1, message)
 	v.Expected = i18n.Sprintf(
 		"index %d: each index once, in order, without gaps",
 		"索引 %d：每个索引一次，按顺序，没有间隔", s.applied+1)

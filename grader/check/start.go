@@ -108,9 +108,9 @@ func (c *Checker) checkStartResult(r *sim.Record, s *server) {
 		if e := &c.log[r.Index-1]; !bytes.Equal(e.cmd, []byte(start.cmd)) && r.Term > e.term {
 			committed := commandText(e.cmd)
 			v := c.violate(r, LeaderCompleteness, e.appliedBy, i18n.Sprintf(
-				"server %d, the leader of term %d, gave index %d to the command %s, but %s had been committed there "+
-					"before that term",
-				"服务器 %d（任期 %d 的领导者）把索引 %d 分配给了命令 %s，但在该任期之前，那里已经提交了 %s",
+				"server %d, the leader of term %d, gave index %d to the new command %s, but the command %s was "+
+					"already committed at index %[3]d before term %[2]d",
+				"服务器 %d（任期 %d 的领导者）把索引 %d 分配给了新命令 %s，但命令 %s 早在任期 %[2]d 之前就已在索引 %[3]d 处提交",
 				r.Node, r.Term, r.Index, cmdText, committed))
 			v.Expected = i18n.Sprintf(
 				"every later leader has %s at index %d",

@@ -67,3 +67,14 @@ func TestARepeatedIndexWithAnotherCommandIsNeverTolerated(t *testing.T) {
 		t.Errorf("want a violation of Apply Order, got %v", v)
 	}
 }
+
+func TestTheMessageTellsARepeatedIndexFromAGap(t *testing.T) {
+	for want, indexes := range map[string][]int{
+		"server 0 applied index 1 twice":               {1, 1},
+		"server 0 applied index 3 right after index 1": {1, 3},
+	} {
+		if v, _ := applyIndexes(nil, indexes); v == nil || v.Message.En != want {
+			t.Errorf("%v: got %v, want %q", indexes, v, want)
+		}
+	}
+}
