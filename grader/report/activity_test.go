@@ -41,6 +41,21 @@ func TestSummaryHasPathsOnlyIfTheyFit(t *testing.T) {
 	}
 }
 
+func TestABackgroundLineIsNeverWhereProgressStops(t *testing.T) {
+	res := sampleResult()
+	f := report.FixFirst(res).Failure
+	f.Cause = &grader.Cause{Kind: "stall", Title: i18n.Verbatim("Where progress stops"), Lines: []diagnosis.Line{
+		{File: "a.go", Line: 9, Text: "if taken {"}, {File: "a.go", Line: 2, Text: "return made"},
+	}}
+	loop := activity.SourceLine{File: "a.go", Line: 9, Text: "if taken {"}
+	f.Activity = []grader.Activity{{Node: 2, Peer: -1, Paths: []activity.Path{{Count: 9, Lines: []activity.SourceLine{loop}}}}}
+
+	want := regexp.MustCompile(`Where progress stops, at \S+ s a.go:9 if taken { a.go:2 return made .* 9× .*a.go:9`)
+	if out := renderUnwrapped(report.Options{}, res); !want.MatchString(out) {
+		t.Errorf("want %s in:\n%s", want, out)
+	}
+}
+
 func TestNextCommandHasOnlyPlainNames(t *testing.T) {
 	for variable, question := range map[string]string{"saved.term": "when S1.saved.term", `x"; date; "$.term`: "paths", "": "paths"} {
 		res := sampleResult()

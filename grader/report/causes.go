@@ -64,7 +64,7 @@ func (r *Report) writeBriefCause(f *grader.Failure, d detail) {
 	lines := f.Cause.Lines[:d.lines]
 	placeWidth := 0
 	if d.paths {
-		lines = slices.DeleteFunc(slices.Clone(lines), func(l diagnosis.Line) bool { return isShownInPaths(f, l) })
+		lines = withoutLinesInPaths(f, lines)
 	}
 	if len(lines) > 0 || !f.Cause.What.IsZero() || !d.paths {
 		r.writeCauseHeading(f.Cause)
@@ -82,6 +82,17 @@ func (r *Report) writeBriefCause(f *grader.Failure, d detail) {
 		r.writeSourceLine(pad(sanitize(l.Place()), placeWidth), sanitize(l.Text), note, d.roles)
 	}
 	r.writeOtherPlaces(f.Cause)
+}
+
+// withoutLinesInPaths returns those of a cause's lines that the code paths of f don't show.
+func withoutLinesInPaths(f *grader.Failure, lines []diagnosis.Line) []diagnosis.Line {
+	rest := slices.DeleteFunc(slices.Clone(lines), func(l diagnosis.Line) bool { return isShownInPaths(f, l) })
+	if len(rest) > 0 && f.Cause.What.IsZero() && isShownInPaths(f, lines[0]) {
+		// Without a description, a heading such as "Where progress stops" is a statement about the first line. The
+		// other lines are only background, so none of them may take its place.
+		return slices.Insert(rest, 0, lines[0])
+	}
+	return rest
 }
 
 // FirstCause briefly writes the cause of t's failure, so that the student can read it while other tests still run.
