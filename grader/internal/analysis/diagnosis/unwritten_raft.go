@@ -462,9 +462,11 @@ func lacksSnapshotTransfer(r *FailedRun) *missingFeature {
 
 	// Without InstallSnapshot, the leader either gives up on the follower, or panics on an entry that it has
 	// discarded.
-	badIndex := r.violates(check.NoPanic) && timeline.IsBadIndex(r.Violation.Found.En)
 	appends := r.calledHandlers(r.raft).Named("AppendEntries")
-	if !r.Compacted || !r.LeftBehind || appends == nil || !(badIndex || r.hasKind(check.Liveness)) {
+	if !r.Compacted || !r.LeftBehind || appends == nil {
+		return nil
+	}
+	if !r.hasKind(check.Liveness) && !r.panicsOnDiscardedEntry(r.requestBuilders(appends[0])) {
 		return nil
 	}
 
@@ -487,4 +489,25 @@ func lacksSnapshotTransfer(r *FailedRun) *missingFeature {
 			"AppendEntries. The follower saves the snapshot, and sends it on applyCh (Figure 13).",
 			"如果跟随者的 nextIndex 已不在日志里，领导者就发送 InstallSnapshot，而不是 AppendEntries。跟随者保存快照，并把它发送到 applyCh（图 13）。"),
 	}
+}
+
+// negativeIndex matches Go's panics for an index or a slice bound below zero.
+var negativeIndex = regexp.MustCompile(`out of range \[:*-`)
+
+// panicsOnDiscardedEntry reports whether a server panicked on an index before the start of its log, in a function that
+// builds a request or calls such a builder. Sending a snapshot would not prevent any other panic, such as one from an
+// index that lacks the snapshot's offset.
+func (r *FailedRun) panicsOnDiscardedEntry(builders decls) bool {
+	if !r.violates(check.NoPanic) || !negativeIndex.MatchString(r.Violation.Found.En) {
+		return false
+	}
+
+	senders := slices.Clone(builders)
+	for _, d := range builders {
+		senders = append(senders, r.raft.Mentioning(d.Name)...)
+	}
+	return slices.ContainsFunc(senders, func(d *decl) bool {
+		// In a stack, a function's name is followed by its arguments, or by the name of a function literal.
+		return regexp.MustCompile(`\.` + regexp.QuoteMeta(d.Name) + `[(.]`).MatchString(r.Violation.Stack)
+	})
 }

@@ -204,6 +204,24 @@ func TestMissingSnapshotTransfer(t *testing.T) {
 	}
 }
 
+func TestMissingSnapshotTransferExplainsOnlyItsOwnPanic(t *testing.T) {
+	for _, c := range []struct{ panic, function, want string }{
+		{"index out of range [-1]", "lead", "sends no snapshots"},
+		{"slice bounds out of range [-2:]", "lead.func1", "sends no snapshots"},
+		{"index out of range [-1]", "elect", "sends no snapshots"}, // calls lead
+		{"index out of range [11] with length 3", "lead", ""},
+		{"index out of range [-1]", "apply", ""},
+		{"index out of range [-1]", "AppendEntries", ""},
+	} {
+		r := failedRun(check.NoPanic, sketchedRaft)
+		replicating(r)
+		r.Compacted, r.LeftBehind = true, true
+		r.Violation.Found.En = "panic: runtime error: " + c.panic
+		r.Violation.Stack = "goroutine 7 [running]:\nlab/raft.(*Raft)." + c.function + "(0x1)\n\t0.go:1\n"
+		checkMissing(t, r, c.want)
+	}
+}
+
 func TestAClerkThatRetriesWithoutALoop(t *testing.T) {
 	for body, want := range map[string]string{
 		"ck.end.Call()":                             "doesn't retry yet",
