@@ -2,6 +2,7 @@ package diagnosis
 
 import (
 	"fmt"
+	"go/ast"
 	"slices"
 	"strings"
 
@@ -49,7 +50,7 @@ type Cause struct {
 	Prints []string `json:"prints,omitempty"`
 	// Others lists occurrences of the same mistake in other functions during the same run.
 	Others []Cause `json:"others,omitempty"`
-	// Variable names a field of the server that the source lines set or read, such as matchIndex. It may be empty.
+	// Variable names a field of the server that the source lines depend on, such as matchIndex. It may be empty.
 	Variable string `json:"variable,omitempty"`
 
 	hint i18n.Text  // if not empty, replaces the rule's hint
@@ -194,28 +195,32 @@ func Find(t *exectrace.Trace, known *roles.Roles, messages *schema.Schema, sympt
 	return c
 }
 
-// variableIn returns the name of the first Raft variable that is assigned in c.Lines. If there is none, it returns the
-// first variable that is read there, skipping variables that never change, such as rf.me.
-func (r *replay) variableIn(c *Cause) (read string) {
+// variableIn returns the name of the first Raft variable whose history would add something to c.Lines, or "". Such a
+// variable decides a condition or an assigned value there. It is not one that the lines assign, because they already
+// show its change, nor one that never changes, such as rf.me.
+func (r *replay) variableIn(c *Cause) string {
+	var shown []*statement
 	for _, l := range c.Lines {
-		s := r.At(l.File, l.Line)
-		if s == nil || l.Server != c.Server {
-			continue
+		if s := r.At(l.File, l.Line); s != nil && l.Server == c.Server {
+			shown = append(shown, s)
 		}
+	}
+
+	for _, s := range shown {
 		for _, v := range r.Variables {
-			name := v.List()
-			if !s.Uses(name.Field()) {
-				continue
-			}
-			if s.Assigns("."+name.Field()) != nil {
+			if name := v.List(); isUnexplainedInput(name.Field(), s, shown) && hasChanged(r.Versions(c.Server, v, len(r.Marks))) {
 				return string(name)
-			}
-			if read == "" && hasChanged(r.Versions(c.Server, v, len(r.Marks))) {
-				read = string(name)
 			}
 		}
 	}
-	return read
+	return ""
+}
+
+// isUnexplainedInput reports whether s is a condition or an assignment that reads a field, and none of the shown
+// statements assigns that field.
+func isUnexplainedInput(field string, s *statement, shown []*statement) bool {
+	assigns := func(other *statement) bool { return other.Assigns("."+field) != nil }
+	return (s.Tests || is[*ast.AssignStmt](s)) && s.Uses(field) && !slices.ContainsFunc(shown, assigns)
 }
 
 // hasChanged reports whether the versions of a variable have different values.
