@@ -152,3 +152,19 @@ func TestALongReportStillDescribesOtherCauses(t *testing.T) {
 		t.Errorf("want three more causes, and the name of the last test:\n%s", list)
 	}
 }
+
+func TestAFloodIsNotSimilarToABusyLine(t *testing.T) {
+	res := withTests(7, 7, 7)
+	for i, test := range res.Parts[0].Tests {
+		f := test.Failure
+		f.Kind, f.Property = check.Budget, string(check.Work)
+		if i > 0 {
+			f.Cause, f.Conclusion = nil, i18n.Verbatim("A leader answered 40 requests for a single Get.")
+		}
+	}
+
+	want := regexp.MustCompile(`test0  Explained above\n.*test1  symptom 1. Similar: test2\n`)
+	if list := listIn(string(render(report.Options{}, res))); !want.MatchString(list) {
+		t.Errorf("want %s in:\n%s", want, list)
+	}
+}

@@ -151,7 +151,13 @@ func Reason(f *grader.Failure) string {
 
 // symptom returns the grouping key for a failure whose cause is unknown. It ignores the failure's message, so that
 // rewording a message can't change the groups.
-func symptom(f *grader.Failure) string { return f.Property }
+func symptom(f *grader.Failure) string {
+	if f.Property == string(check.Work) && f.Code == "" && !f.Conclusion.IsZero() {
+		// A clerk that retries without end is blamed without a line. It isn't like other code that computes too much.
+		return f.Property + " of a clerk"
+	}
+	return f.Property
+}
 
 // FixFirst returns the failing test that a report explains in detail, or nil if no test failed.
 func FixFirst(res *grader.Result) *grader.TestResult {
