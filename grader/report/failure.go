@@ -107,9 +107,9 @@ func (r *Report) writeProperty(f *grader.Failure) {
 		return // the student's code failed no check
 	}
 
-	name := wording.Property(f)
+	name := r.localize(wording.PropertyName(f.Property))
 	if wording.CitesPaper(f) {
-		name += r.msg.ofThePaper
+		name += fmt.Sprintf(r.msg.ofThePaper, f.Section)
 	}
 	if f.Property == string(check.Linearizability) {
 		name += fmt.Sprintf(r.msg.inParentheses, r.msg.linearizabilityMeans)

@@ -39,6 +39,20 @@ func TestThePaperIsCitedOnlyWhereItHelps(t *testing.T) {
 	}
 }
 
+func TestAChineseReportNamesTheCheckInBothLanguages(t *testing.T) {
+	for property, want := range map[string]string{
+		"Leader Completeness": "：领导者完整性（Leader Completeness），",
+		"Apply Order":         "：应用顺序（Apply Order），",
+		"A Lab's Own":         "：A Lab's Own，",
+	} {
+		res := sampleResult()
+		report.FixFirst(res).Failure.Property = property
+		if out := renderUnwrapped(report.Options{Lang: "zh"}, res); !strings.Contains(out, want) {
+			t.Errorf("want %s in:\n%s", want, out)
+		}
+	}
+}
+
 func TestAStackAppearsOnlyIfItAddsSomething(t *testing.T) {
 	const (
 		head    = "panic: no\n\ngoroutine 7 [running]:\n"

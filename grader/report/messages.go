@@ -160,7 +160,7 @@ var english = messages{
 	engineMeans:   "The grader failed, not your code.",
 	unprovenMeans: "This wrong answer may not be your fault.",
 
-	property: "Failed check: ", ofThePaper: " of the Raft paper",
+	property: "Failed check: ", ofThePaper: ", %s of the Raft paper",
 	linearizabilityMeans: "clients must get the results that a single server would give",
 
 	testsFailed: "%d of %d tests failed", evenFirst: ", even the part's first graded test, %s",
@@ -289,8 +289,8 @@ var chinese = messages{
 	engineMeans:   "评分器出错，不是你的代码有问题。",
 	unprovenMeans: "回答有误，但不一定是你的问题。",
 
-	property: "未通过的检查：", ofThePaper: "（Raft 论文）",
-	linearizabilityMeans: "线性一致性：客户端得到的结果必须像是只有一台服务器在回答",
+	property: "未通过的检查：", ofThePaper: "，见 Raft 论文 %s",
+	linearizabilityMeans: "客户端得到的结果必须像是只有一台服务器在回答",
 
 	testsFailed: "%[2]d 项测试中 %[1]d 项失败", evenFirst: "，连该部分参与评分的第一项测试 %s 也没有通过",
 	explainedAbove: "见上文", similar: "类似的失败：", others: "其他失败：",
