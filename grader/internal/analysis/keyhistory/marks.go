@@ -6,6 +6,7 @@ package keyhistory
 import (
 	"bytes"
 	"go/ast"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -227,7 +228,9 @@ func (b *builder) findLostValue() []finding {
 	var value string
 	var loss *row
 	holders := map[int]bool{} // the groups that have the value
-	outdated := false         // another group has received an older value, so the mistake is before the removal
+	// The mistake is before the removal if another group has received an older value, or if the value was written in a
+	// group that didn't own the shard.
+	wrongEarlier := false
 	writes := b.writes()
 	for _, r := range b.changes {
 		if slices.Contains(writes, r) {
@@ -236,7 +239,7 @@ func (b *builder) findLostValue() []finding {
 			}
 			value = r.change.stored()
 			clear(holders)
-			outdated = false
+			wrongEarlier = ownedByOthers(b.stores, b.shard, b.groupNumber(r.change.group), r.at)
 		}
 		if len(value) < minValueLength {
 			continue
@@ -247,11 +250,11 @@ func (b *builder) findLostValue() []finding {
 			loss = nil
 		} else if holders[r.change.group] {
 			delete(holders, r.change.group)
-			if len(holders) == 0 && r.change.stored() == "" && !outdated {
+			if len(holders) == 0 && r.change.stored() == "" && !wrongEarlier {
 				loss = r
 			}
 		} else if r.change.stored() != "" {
-			outdated = true
+			wrongEarlier = true
 		}
 	}
 	if loss == nil || !b.mayHaveCaused(loss) || b.mayKeepUnseen(loss.change) || b.keepsElsewhere(loss.change, value) {
@@ -259,6 +262,18 @@ func (b *builder) findLostValue() []finding {
 	}
 	return []finding{{LastCopy, loss, i18n.Sprintf("this was the last copy: no group has %s any more",
 		"这是最后一个副本：再也没有哪个组有 %s", quote(value))}}
+}
+
+// ownedByOthers reports whether the configurations that are stored at position `at` all give a shard to another group.
+// A controller may store several, such as the current and the next one. The result is false if none is known.
+func ownedByOthers(stores []*storedConfig, shard, group, at int) bool {
+	owners := map[string]int{} // by the key under which the configuration is stored
+	for _, s := range stores {
+		if s.accepted && s.row.at < at {
+			owners[s.key] = s.config.OwnerOf(shard)
+		}
+	}
+	return len(owners) > 0 && !slices.Contains(slices.Collect(maps.Values(owners)), group)
 }
 
 // holds reports whether a value is in some variable of the key or the shard, even in an encoded form.
