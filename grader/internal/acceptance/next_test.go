@@ -128,3 +128,9 @@ func TestCauseOmitsACaseThatDidNotMatch(t *testing.T) {
 	checkText(t, briefFailure(t, "acquire-matches-no-case", "kvlock", "mutex/one"),
 		`Where progress stops.* switch holder {`, `!case "free"`)
 }
+
+func TestCauseNamesANilChannel(t *testing.T) {
+	t.Parallel()
+	checkText(t, briefFailure(t, "apply-channel-not-kept", "raft", "agreement/basic"),
+		`Where progress stops.* // sends on a nil channel`, `!last recorded line`)
+}

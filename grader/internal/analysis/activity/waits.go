@@ -70,6 +70,15 @@ func framesOf(code *exectrace.Code, stack string) (frames []*exectrace.Statement
 	return frames
 }
 
+// The states of a goroutine that is blocked forever.
+var (
+	sendsOnNil      = i18n.New("sends on a nil channel", "向 nil channel 发送")
+	receivesFromNil = i18n.New("receives from a nil channel", "从 nil channel 接收")
+)
+
+// OnNilChannel reports whether the goroutines of a Wait are blocked on a nil channel.
+func OnNilChannel(w Wait) bool { return w.State == sendsOnNil || w.State == receivesFromNil }
+
 // describeState turns a goroutine's state in a stack dump, such as "chan send", into a phrase. s is the student's
 // innermost statement on the stack. The lab's support code (the kit) also sleeps and uses channels, for example to
 // pause a goroutine. So a sleep or a channel operation is reported only if s itself performs it.
@@ -77,9 +86,9 @@ func describeState(state string, s *exectrace.Statement) i18n.Text {
 	onChannel := usesChannel(s) || is[*ast.RangeStmt](s)
 	switch {
 	case state == "chan send (nil chan)":
-		return i18n.New("sends on a nil channel", "向 nil channel 发送")
+		return sendsOnNil
 	case state == "chan receive (nil chan)":
-		return i18n.New("receives from a nil channel", "从 nil channel 接收")
+		return receivesFromNil
 	case strings.HasPrefix(state, "sync.Mutex"), strings.HasPrefix(state, "sync.RWMutex"):
 		return i18n.New("waits for a lock", "等待锁")
 	case state == "sync.Cond.Wait", state == "sync.WaitGroup.Wait":

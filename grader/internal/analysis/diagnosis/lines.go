@@ -136,7 +136,7 @@ func (r *replay) showLast(positions ...int) (lines []Line) {
 			lines = append(lines, r.showPart(roleLast, at, r.Statement(at).Parent.Node.Pos()))
 			continue
 		}
-		lines = append(lines, r.show(roleLast, at)...)
+		lines = append(lines, r.show(r.describeWait(at, roleLast), at)...)
 	}
 	return lines
 }

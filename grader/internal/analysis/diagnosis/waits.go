@@ -35,6 +35,21 @@ func (r *replay) findWait(server, from, to int, target filter) int {
 	return found
 }
 
+// describeWait returns the label for a line at which a goroutine may be blocked. That is `usual`, unless the stack
+// traces at the end of the run show that the line uses a nil channel.
+func (r *replay) describeWait(at int, usual i18n.Text) i18n.Text {
+	s := r.Statement(at)
+	if s == nil {
+		return usual
+	}
+	for _, w := range activity.Waits(r.Code, r.Stacks[int(r.Marks[at].Server)]) {
+		if activity.OnNilChannel(w) && r.At(w.At.File, w.At.Line) == s {
+			return w.State
+		}
+	}
+	return usual
+}
+
 // showWait returns the line at which a goroutine is blocked, followed by related lines. For a wait on a field of the
 // server, such as a channel, it adds the last other use of that field. Otherwise, it adds the declarations of the
 // constants in the line, such as the duration of a sleep.
@@ -44,7 +59,7 @@ func (r *replay) showWait(at int) []Line {
 		return nil
 	}
 
-	lines := r.show(roleWaits, at)
+	lines := r.show(r.describeWait(at, roleWaits), at)
 	// In s.Names, fields start with a dot, as in ".applyCh".
 	i := slices.IndexFunc(s.Names, func(name string) bool { return name[0] == '.' && isServerField(s, name) })
 	if i < 0 || s.Call("Sleep") != nil {
