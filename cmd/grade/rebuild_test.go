@@ -63,7 +63,7 @@ func TestASavedFailureIsTheSameRunAfterARebuild(t *testing.T) {
 	// tests maps each planted bug to a test that finds it.
 	tests := map[string]string{
 		"vote-not-saved": "persistence/two_candidates", "snapshot-term-is-current": "compaction/snapshot_term",
-		"commit-without-followers": "agreement/basic",
+		"commit-without-followers": "agreement/lossy_link",
 	}
 
 	dir := t.TempDir()
