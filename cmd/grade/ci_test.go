@@ -388,7 +388,7 @@ func TestActionGrades(t *testing.T) {
 	}
 
 	write(t, filepath.Join(work, "grade.toml"), "[points]\npersistence = 7\n")
-	if _, out, _ := run("COURSE=grade.toml", "HINTS="); !strings.Contains(out, "/7") {
+	if _, out, _ := run("COURSE=grade.toml", "HINTS="); !strings.Contains(out, " of 7 points") {
 		t.Errorf("the course file gives 7 points:\n%s", out)
 	}
 
