@@ -54,7 +54,7 @@ func (b *batchRun) addInput(ctx context.Context) error {
 
 	// Preview the roster with the new input. The preview is needed to look up the names in Options.Remove, which may
 	// appear only in this input. It also shows whether the input changes anything. If not, the input isn't stored.
-	trial := o.Course.buildRoster(append(log, &ledger.Entry{Input: in}))
+	trial := o.Course.buildRoster(append(log, &ledger.Entry{Input: in}), b.old.isUnusable)
 	gone, err := studentsToRemove(trial, o.Remove, o.OnlyThese)
 	if err = cmp.Or(trial.DuplicateErr, err); err != nil {
 		return &InputError{i18n.Message(err)}
@@ -68,7 +68,7 @@ func (b *batchRun) addInput(ctx context.Context) error {
 		switch {
 		case slices.Contains(byName, s) || hasPerson(o.Class.removed, s.Ref):
 			b.entry.Removed = append(b.entry.Removed, s.Refs()...)
-		case s.Restored || slices.Contains(gone, s):
+		case s.Restored || slices.Contains(gone, s) || b.old.changesActive(s):
 			changesFolder = true
 		case !s.Removed && !s.InLast && len(o.Class.Students) > 0:
 			b.keptStudents++
@@ -101,6 +101,14 @@ func (b *batchRun) addInput(ctx context.Context) error {
 		announceNewTeams(b.old, b.updated, b.notify)
 	}
 	return nil
+}
+
+// changesActive reports whether s, who is from another roster, has other active submissions than in this folder. That
+// happens if the instructor goes back to an earlier export from Gradescope.
+func (f *folder) changesActive(s *roster.Student) bool {
+	before := f.StudentOf(&s.Ref)
+	sameLabel := func(x, y *roster.Attempt) bool { return x.Label == y.Label }
+	return before != nil && !slices.EqualFunc(before.Active, s.Active, sameLabel)
 }
 
 func hasPerson(all []ledger.Person, p ledger.Person) bool {

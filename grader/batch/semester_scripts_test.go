@@ -14,6 +14,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -45,6 +46,9 @@ func TestSources(t *testing.T) {
 	tier.Long(t)
 	playHistories(t, "testdata/sources.txtar")
 }
+
+// TestCorrections runs scripts in which teams, submissions or uploads change after the first batch.
+func TestCorrections(t *testing.T) { playHistories(t, "testdata/corrections.txtar") }
 
 func playHistories(t *testing.T, file string) {
 	t.Parallel()
@@ -80,6 +84,7 @@ func (p *historyRunner) play(line string) {
 		if got := p.run(words[1:]); got != right && !(strings.HasPrefix(right, "error: ") && strings.HasPrefix(got, "error: ") && strings.Contains(got, right[7:])) {
 			p.Fatalf("%s\ngot %s\n%s", line, got, p.output)
 		}
+		p.repeatIfCommits(strings.Fields(left)[1:], right)
 	case "?", "!": // the output or a file must match a regular expression (?), or must not (!)
 		text := p.output
 		if len(words) > 1 {
@@ -117,6 +122,25 @@ func (p *historyRunner) play(line string) {
 			writeFile(p.T, p.path(left), []byte(p.expand(right)))
 		}
 	}
+}
+
+// repeatIfCommits runs a command again if it passed a table from Classroom 50. Neither the grades nor unresolved.txt may
+// change.
+func (p *historyRunner) repeatIfCommits(args []string, want string) {
+	namesCommits := func(name string) bool {
+		data, _ := os.ReadFile(p.path(name)) // a folder or a flag reads as empty
+		return bytes.Contains(data, []byte("submission_tag"))
+	}
+	if !slices.ContainsFunc(args, namesCommits) {
+		return
+	}
+
+	before := p.read("unresolved.txt")
+	output := p.output
+	if got := p.run(slices.Clone(args)); got != want || p.read("unresolved.txt") != before {
+		p.Fatalf("%s, repeated: got %s, want %s\n%s\nwas:\n%s", args, got, want, p.read("unresolved.txt"), before)
+	}
+	p.output = output
 }
 
 // run runs a command, and returns the grades or the error.
@@ -264,6 +288,7 @@ var abbreviations = strings.NewReplacer(" | ", "\n", "@@", "2026-10-",
 	"LATE", "time_zone = 'UTC'\ndue = 2026-10-10T12:00:00\nlate.per_day = 10",
 	"PARTS", "time_zone = 'UTC'\ndeadlines = {a = 2026-10-01T12:00:00, b = 2026-10-15T12:00:00}\nlate.per_day = 20",
 	"BOOK", "Student,ID,SIS User ID,SIS Login ID,Section,Raft (7)\nPoints Possible,,,,,100",
+	"GROUPSCORES", "username,datetime,submission_tag,review_url", "URL/", "https://example.org/course/",
 	"SCORES", "username,datetime,submission_tag,score",
 	"WORKSHEET", "Identifier,Full name,Email address,Grade,Last modified (submission),Status")
 

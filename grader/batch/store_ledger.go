@@ -116,6 +116,8 @@ type folder struct {
 	exceptions   map[*roster.Student]*StudentRules // from the course file, without removed students
 	partChoices  map[*roster.Student][]partChoice  // the attempts that the instructor chose for single parts
 	unknownNames []string                          // names in the course file that match no student
+
+	confirmedVanished []string // the IDs after --confirm that only the history of uploads still has
 }
 
 // open computes the state of the results folder from its stored log of inputs.
@@ -140,13 +142,40 @@ func (s *Store) openGraded(c *Course) (*folder, error) {
 
 // derive computes the state of the results folder from the given log of inputs, which need not be saved yet.
 func (s *Store) derive(log ledger.Log, c *Course) (*folder, error) {
-	f := &folder{Roster: c.buildRoster(log), store: s, course: c, hasCodeCache: make(map[string]bool)}
+	f := &folder{store: s, course: c, hasCodeCache: make(map[string]bool)}
+	err := f.setLog(log)
+
+	f.Roster = c.buildRoster(log, f.isUnusable)
 	f.findExceptions()
-	return f, f.setLog(log)
+	f.separateVanished()
+	return f, err
 }
 
-// buildRoster derives the students, teams and attempts from a ledger, using the course's settings.
-func (c *Course) buildRoster(log ledger.Log) *roster.Roster {
+// separateVanished moves the IDs of students who vanished with a withdrawn file from Course.Confirm to
+// f.confirmedVanished. A note can still name such a student, but all other names must be in the roster.
+func (f *folder) separateVanished() {
+	if len(f.course.Confirm) == 0 {
+		return
+	}
+
+	states, _ := f.store.readReviewStates() // newReview reports the error
+	course := *f.course                     // the caller's course must not change
+	course.Confirm = nil
+	for _, name := range f.course.Confirm {
+		if s, _ := f.Find(name); s == nil && name != everyone && states[name].Uploads != nil {
+			f.confirmedVanished = append(f.confirmedVanished, name)
+		} else {
+			course.Confirm = append(course.Confirm, name)
+		}
+	}
+	if f.confirmedVanished != nil {
+		f.course = &course
+	}
+}
+
+// buildRoster derives the students, teams and attempts from a ledger, using the course's settings. `unusable` is
+// folder.isUnusable. It only affects the times and the order of repacked copies, and may be nil if these don't matter.
+func (c *Course) buildRoster(log ledger.Log, unusable func(submission string) bool) *roster.Roster {
 	var same [][2]string
 	for _, name := range slices.Sorted(maps.Keys(c.Students)) {
 		if other := c.Students[name].SameAs; other != "" {
@@ -154,10 +183,11 @@ func (c *Course) buildRoster(log ledger.Log) *roster.Roster {
 		}
 	}
 
-	return roster.Build(log, roster.Options{Groups: c.Groups, Same: same, Time: func(s ledger.Stamp) time.Time {
+	resolve := func(s ledger.Stamp) time.Time {
 		at, _ := c.resolveTime(s)
 		return at
-	}})
+	}
+	return roster.Build(log, roster.Options{Groups: c.Groups, Same: same, Time: resolve, Unusable: unusable})
 }
 
 // setLog replaces the ledger and updates f.recordKeys and f.spec. It does not rebuild the roster, so the new ledger
@@ -274,6 +304,17 @@ func (f *folder) hasCode(submission string) bool {
 
 	f.hasCodeCache[submission] = has
 	return has
+}
+
+// isUnusable reports whether a submission couldn't be opened, has no Go code, or leaves open which code to grade.
+func (f *folder) isUnusable(submission string) bool {
+	if !f.store.hasSubmission(submission) || !f.hasCode(submission) {
+		return true
+	}
+	return f.finalRecord(submission) == nil && slices.ContainsFunc(f.recordKeys[submission], func(key string) bool {
+		r := f.store.Record(key)
+		return r != nil && r.Unrecognized
+	})
 }
 
 func isGoFile(name string) bool {

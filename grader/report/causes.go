@@ -22,7 +22,6 @@ func (r *Report) writeCause(f *grader.Failure) {
 		return
 	}
 
-	r.writeLockHolder(f.Cause)
 	r.writeCauseHeading(f.Cause)
 	for _, l := range f.Cause.Lines {
 		function := cmp.Or(sanitize(l.Function), "package")
@@ -31,15 +30,8 @@ func (r *Report) writeCause(f *grader.Failure) {
 		r.writeNumberedLine(l.Line, sanitize(l.Text))
 	}
 	r.writeOtherPlaces(f.Cause)
+	r.writeLockHolder(f.Cause, f.Cause.Lines)
 	r.writeCausePrints(f)
-}
-
-// writeLockHolder writes the stack of the goroutine that holds the lock in a deadlock.
-func (r *Report) writeLockHolder(c *grader.Cause) {
-	if c != nil && c.Stack != "" {
-		r.writeSection(r.msg.lockHolder, "")
-		r.writeBlock(c.Stack, maxFullStackLines, false)
-	}
 }
 
 // writeOtherPlaces lists the other source lines that made the same mistake as c in the same run.
@@ -72,7 +64,7 @@ func (r *Report) writeBriefCause(f *grader.Failure, d detail) {
 	lines := f.Cause.Lines[:d.lines]
 	placeWidth := 0
 	if d.paths {
-		lines = slices.DeleteFunc(slices.Clone(lines), func(l diagnosis.Line) bool { return isShownInPaths(f, l) })
+		lines = withoutLinesInPaths(f, lines)
 	}
 	if len(lines) > 0 || !f.Cause.What.IsZero() || !d.paths {
 		r.writeCauseHeading(f.Cause)
@@ -82,16 +74,32 @@ func (r *Report) writeBriefCause(f *grader.Failure, d detail) {
 		placeWidth = max(placeWidth, width(sanitize(l.Place())))
 	}
 	for _, l := range lines {
-		r.writeSourceLine(pad(sanitize(l.Place()), placeWidth), sanitize(l.Text), r.localize(l.Role), d.roles)
+		note := r.localize(l.Role)
+		if f.Property == string(check.NoPanic) && l.Function != "" && !hasWrongStep(f) {
+			// These lines replace the panic's stack, so they must name its functions.
+			note += fmt.Sprintf(r.msg.inFrame, sanitize(l.Function))
+		}
+		r.writeSourceLine(pad(sanitize(l.Place()), placeWidth), sanitize(l.Text), note, d.roles)
 	}
 	r.writeOtherPlaces(f.Cause)
 }
 
+// withoutLinesInPaths returns those of a cause's lines that the code paths of f don't show.
+func withoutLinesInPaths(f *grader.Failure, lines []diagnosis.Line) []diagnosis.Line {
+	rest := slices.DeleteFunc(slices.Clone(lines), func(l diagnosis.Line) bool { return isShownInPaths(f, l) })
+	if len(rest) > 0 && f.Cause.What.IsZero() && isShownInPaths(f, lines[0]) {
+		// Without a description, a heading such as "Where progress stops" is a statement about the first line. The
+		// other lines are only background, so none of them may take its place.
+		return slices.Insert(rest, 0, lines[0])
+	}
+	return rest
+}
+
 // FirstCause briefly writes the cause of t's failure, so that the student can read it while other tests still run.
 func (r *Report) FirstCause(t *grader.TestResult) {
-	r.writeText("", fmt.Sprintf(r.msg.firstCause, t.Part+"/"+t.Name), r.style.bad)
+	r.writeText("", fmt.Sprintf(r.msg.firstCause, fullName(t)), r.style.bad)
 	if c := t.Failure.Cause; c == nil || c.What.IsZero() {
-		r.writeText("  ", r.describeFailure(t), r.style.plain)
+		r.writeText("  ", r.formatMessage(t.Failure), r.style.plain)
 	}
 
 	d := r.fullDetail(t.Failure)
@@ -151,62 +159,16 @@ func (r *Report) writeFollowingPanic(tests []*grader.TestResult) {
 		f := t.Failure
 		isPanic := f.Property == string(check.NoPanic)
 		if isPanic && hasWrongStep(f) && f.Code != "" && f.Code != Place(f) {
-			r.writeText("    ", sanitize(fmt.Sprintf(r.msg.panicAfter, t.Part+"/"+t.Name, f.Code)), r.style.plain)
+			r.writeText("    ", sanitize(fmt.Sprintf(r.msg.panicAfter, fullName(t), f.Code)), r.style.plain)
 			return
 		}
 	}
 }
 
-// writeOtherCauses briefly describes the failures other than the main one, groups[0]. Each group holds the tests that
-// fail for the same cause. It shows d.others groups, and then the number of omitted groups.
-func (r *Report) writeOtherCauses(groups [][]*grader.TestResult, d detail) {
-	if d.others == 0 {
-		return
-	}
-
-	r.writeSection(r.msg.others, "")
-	shown := groups[1 : 1+d.others]
-	column := 0
-	for _, tests := range shown {
-		column = max(column, width(placeOrName(tests)))
-	}
-
-	for _, tests := range shown {
-		f := tests[0].Failure
-		place := placeOrName(tests)
-		what := r.describeFailure(tests[0])
-		if d.sources && f.Cause != nil && len(f.Cause.Lines) > 0 {
-			r.writeSourceLine(place, sanitize(f.Cause.Lines[0].Text), "", false)
-			r.writeText("      ", what, r.style.plain)
-		} else {
-			r.writeLabeled(pad(place, column), what)
-		}
-	}
-
-	if more := len(groups) - 1 - d.others; more > 0 {
-		r.writeText("    ", fmt.Sprintf(r.msg.moreCauses, more), r.style.dim)
-	}
-}
-
-// placeOrName returns the label for a group of failing tests: the source position of their cause or, if that is
-// unknown, the name of the first test.
-func placeOrName(tests []*grader.TestResult) string {
-	return sanitize(cmp.Or(Place(tests[0].Failure), fullNames(tests)[0]))
-}
-
-// describeFailure returns a description of the cause of t's failure. If the analysis has no description, it returns
-// the violated property and the failure's message.
-func (r *Report) describeFailure(t *grader.TestResult) string {
-	f := t.Failure
-	if f.Cause != nil && !f.Cause.What.IsZero() {
-		return r.localize(f.Cause.What)
-	}
-	return f.Property + ": " + truncate(strings.ReplaceAll(r.localize(f.Message), "\n", " "), maxTextWidth)
-}
-
 // writeLabeled writes a paragraph that begins with a highlighted label. Continuation lines are indented.
 func (r *Report) writeLabeled(label, s string) {
 	for i, l := range wrap(label+"  "+s, r.opts.Width-6) {
+		l = strings.TrimRight(l, " ")
 		if rest, ok := strings.CutPrefix(l, label); ok && i == 0 {
 			r.printf("    %s%s\n", r.style.accent(label), rest)
 		} else {

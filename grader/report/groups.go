@@ -10,6 +10,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/report/internal/wording"
 )
 
 // GroupFailures groups failing tests that have the same reason. The callback `about` returns a test's lab part, its
@@ -150,7 +151,13 @@ func Reason(f *grader.Failure) string {
 
 // symptom returns the grouping key for a failure whose cause is unknown. It ignores the failure's message, so that
 // rewording a message can't change the groups.
-func symptom(f *grader.Failure) string { return f.Property }
+func symptom(f *grader.Failure) string {
+	if f.Property == string(check.Work) && f.Code == "" && !f.Conclusion.IsZero() {
+		// A clerk that retries without end is blamed without a line. It isn't like other code that computes too much.
+		return f.Property + " of a clerk"
+	}
+	return f.Property
+}
 
 // FixFirst returns the failing test that a report explains in detail, or nil if no test failed.
 func FixFirst(res *grader.Result) *grader.TestResult {
@@ -172,14 +179,18 @@ func TestNames(names []string, lang string) string {
 }
 
 // SameReason returns a sentence that states that the named tests fail for the same reason.
+//
+// Deprecated: The sentence names at most three tests, whereas reports name all of them.
 func SameReason(names []string, lang string) string {
-	return fmt.Sprintf(messagesIn(lang).sameReason, len(names), TestNames(names, lang))
+	return wording.SameWay(len(names), TestNames(names, lang)).In(lang)
 }
 
 func fullNames(tests []*grader.TestResult) []string {
 	names := make([]string, len(tests))
 	for i, t := range tests {
-		names[i] = t.Part + "/" + t.Name
+		names[i] = fullName(t)
 	}
 	return names
 }
+
+func fullName(t *grader.TestResult) string { return t.Part + "/" + t.Name }

@@ -36,9 +36,11 @@ jobs:
         if: always() # so that nothing is graded twice
         with:
           name: shard-${{ matrix.shard }}
-          path: shard-${{ matrix.shard }}
+          path: shard-* # with a wildcard, the artifact includes the folder's name
+          overwrite: true
   merge:
     needs: share
+    if: ${{ !cancelled() }} # a share also fails if one of its submissions is "not graded"
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v7
@@ -52,9 +54,20 @@ jobs:
         with:
           pattern: shard-*
           path: .
+          merge-multiple: true
       - name: merge
-        run: grade batch merge --out results --course grade.toml shard-*/
+        run: |
+          # A share that died at its start has no batch.json.
+          shares=$(for file in shard-*/batch.json; do dirname "$file"; done)
+          grade batch merge --out results --course grade.toml $shares || code=$?
+          case $(grade batch merge --out results --json) in *'"missing":'*)
+            echo "The results are incomplete, because a share was lost. Run it again." >&2
+            exit 1
+          esac
+          exit "${code:-0}" # 4 if a submission is "not graded"
       - uses: actions/upload-artifact@v7
+        if: always()
         with:
           name: results
           path: results
+          overwrite: true

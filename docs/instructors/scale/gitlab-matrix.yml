@@ -27,9 +27,19 @@ share:
 merge:
   extends: .grade
   needs: [share]
+  when: always # a share also fails if one of its submissions is "not graded"
   script:
-    - grade batch merge --out results --course grade.toml shard-*/
+    - |
+      # A share that died at its start has no batch.json.
+      shares=$(for file in shard-*/batch.json; do dirname "$file"; done)
+      grade batch merge --out results --course grade.toml $shares || code=$?
+      case $(grade batch merge --out results --json) in *'"missing":'*)
+        echo "The results are incomplete, because a share was lost. Run it again." >&2
+        exit 1
+      esac
+      exit "${code:-0}" # 4 if a submission is "not graded"
   artifacts:
+    when: always
     access: developer
     paths:
       - results/

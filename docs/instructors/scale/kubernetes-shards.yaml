@@ -3,8 +3,15 @@
 # submissions/ and grade.toml. The image needs Go and grade.
 #
 #	kubectl apply -f kubernetes-shards.yaml -l step=share
-#	kubectl wait --for=condition=complete --timeout=4h job/grade-share
+#	until kubectl get job/grade-share -o jsonpath='{.status.conditions[*].type}' | grep -qE 'Complete|Failed'; do sleep 30; done
 #	kubectl apply -f kubernetes-shards.yaml -l step=merge
+#	until kubectl get job/grade-merge -o jsonpath='{.status.conditions[*].type}' | grep -qE 'Complete|Failed'; do sleep 5; done
+#	kubectl logs job/grade-merge
+#
+# Merge even if the first Job failed. It also fails if one submission is "not graded".
+# To run a lost share again, delete both Jobs and repeat all commands. Nothing is graded twice.
+#
+#	kubectl delete job grade-share grade-merge
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -54,6 +61,8 @@ metadata:
   labels: {step: merge}
 spec:
   backoffLimit: 2
+  podFailurePolicy: # another try can't supply missing grades
+    rules: [{action: FailJob, onExitCodes: {operator: In, values: [1, 4]}}]
   template:
     metadata:
       labels: {app: grade}
@@ -68,7 +77,14 @@ spec:
           command: ["sh", "-euc"]
           args:
             - |
-              exec grade batch merge --out results --course grade.toml shards/*/
+              # A share that died at its start has no batch.json.
+              shares=$(for file in shards/*/batch.json; do dirname "$file"; done)
+              grade batch merge --out results --course grade.toml $shares || code=$?
+              case $(grade batch merge --out results --json) in *'"missing":'*)
+                echo "The results are incomplete, because a share was lost. Run it again." >&2
+                exit 1
+              esac
+              exit "${code:-0}" # 4 if a submission is "not graded"
           env:
             - {name: TMPDIR, value: /scratch}
             - {name: HOME, value: /scratch}

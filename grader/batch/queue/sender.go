@@ -3,7 +3,11 @@ package queue
 import (
 	"context"
 	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
 	"time"
+	"unicode"
 
 	"github.com/nats-io/nats.go"
 
@@ -36,6 +40,8 @@ type senderState struct {
 	lastSeen      map[string]time.Time  // the time of each worker's last answer, by ID
 	lastActivity  time.Time             // the last time that a result arrived or a worker of our version was alive
 	lastCrewEvent Event                 // the last reported number of workers, to report only changes
+	lastSick      *workerInfo           // the last worker of our version that failed its self-test, even if it has exited since
+	reported      map[string]bool       // the failures that the user already knows about
 	unreadable    map[string]int        // the number of unreadable results, by job key
 }
 
@@ -57,7 +63,7 @@ func (s *Sender) Grade(
 	g := &senderState{
 		client: q, job: job, done: done, pending: make(map[string]*workOrder, len(keys)),
 		workers: make(map[string]workerInfo), lastSeen: make(map[string]time.Time),
-		unreadable: make(map[string]int), lastActivity: time.Now(),
+		reported: make(map[string]bool), unreadable: make(map[string]int), lastActivity: time.Now(),
 	}
 	for _, key := range keys {
 		g.pending[key] = nil
@@ -77,10 +83,13 @@ func (s *Sender) Grade(
 func (g *senderState) run(ctx context.Context, keys []string) error {
 	finished := make(chan *nats.Msg, 1024)
 	answers := make(chan *nats.Msg, 1024)
+	failures := make(chan *nats.Msg, 1024)
 	inbox := nats.NewInbox()
-	// Subscribe to the workers' "job done" messages and to their answers to pings. Both subscriptions survive a
+	// Subscribe to the workers' "job done" messages, failures and answers to pings. The subscriptions survive a
 	// reconnection. If a "job done" message is lost in between, g.reconcile finds the result later.
-	for subject, to := range map[string]chan *nats.Msg{doneSubjects + "." + g.grader: finished, inbox: answers} {
+	for subject, to := range map[string]chan *nats.Msg{
+		doneSubjects + "." + g.grader: finished, failSubjects + "." + g.grader: failures, inbox: answers,
+	} {
 		if _, err := g.nc.ChanSubscribe(subject, to); err != nil {
 			return err
 		}
@@ -121,11 +130,9 @@ func (g *senderState) run(ctx context.Context, keys []string) error {
 				return err
 			}
 		case m := <-answers:
-			var p workerInfo
-			if json.Unmarshal(m.Data, &p) == nil && p.ID != "" {
-				g.workers[p.ID] = p
-				g.lastSeen[p.ID] = time.Now()
-			}
+			g.noteAnswer(m)
+		case m := <-failures:
+			g.noteFailure(m)
 		case <-pingTicker.C:
 			g.pingWorkers(inbox)
 			if err := g.checkWorkers(); err != nil {
@@ -227,24 +234,74 @@ func (g *senderState) reconcile(ctx context.Context, fetchResults bool) error {
 
 // pingWorkers asks all workers to send their workerInfo to the given NATS subject.
 func (g *senderState) pingWorkers(inbox string) {
-	g.nc.PublishRequest(pingSubject, inbox, nil) // errors are ignored, because the ping repeats
+	g.nc.PublishRequest(pingSubject, inbox, []byte(g.name)) // errors are ignored, because the ping repeats
+}
+
+// noteAnswer records a worker's answer to a ping.
+func (g *senderState) noteAnswer(m *nats.Msg) {
+	var p workerInfo
+	if json.Unmarshal(m.Data, &p) == nil && p.ID != "" {
+		g.noteStatus(p)
+	}
+}
+
+// noteStatus records that a worker is alive, and tells the user if the worker fell sick or recovered.
+func (g *senderState) noteStatus(p workerInfo) {
+	wasSick := g.workers[p.ID].Sick
+	g.workers[p.ID] = p
+	g.lastSeen[p.ID] = time.Now()
+
+	switch {
+	case p.Sick && graderID(p.Grader, p.Go) == g.grader:
+		g.lastSick = &p
+	case g.lastSick != nil && g.lastSick.ID == p.ID:
+		g.lastSick = nil
+	}
+
+	switch {
+	case p.Sick && !wasSick:
+		g.notify(sickEvent(p))
+	case wasSick && !p.Sick:
+		g.notify(recoveredEvent(p))
+	}
+}
+
+// noteFailure tells the user why a worker could not finish a job, once for each worker and cause. Causes that differ
+// only in digits count as one, because each try has its own temporary folder, such as /tmp/raftlab-batch-1234.
+func (g *senderState) noteFailure(m *nats.Msg) {
+	var p workerInfo
+	if json.Unmarshal(m.Data, &p) != nil {
+		return
+	}
+	if p.Sick {
+		g.noteStatus(p) // the worker may exit before the next ping
+		return
+	}
+
+	key := p.ID + " " + strings.Join(strings.FieldsFunc(p.Problem.En, unicode.IsDigit), "")
+	if !g.reported[key] {
+		g.reported[key] = true
+		g.notify(failedEvent(p))
+	}
 }
 
 // checkWorkers counts the workers that recently answered a ping, and tells the user if the count changed. It returns
-// an error if Options.Patience has passed without any sign of a worker that has our grader version.
+// an error if Options.Patience has passed without any sign of a healthy worker that has our grader version.
 func (g *senderState) checkWorkers() error {
 	e := Event{Kind: Crew}
-	for id, p := range g.workers {
+	for _, id := range slices.Sorted(maps.Keys(g.workers)) {
+		p := g.workers[id]
 		if time.Since(g.lastSeen[id]) > 5*pingInterval {
 			delete(g.workers, id)
 			delete(g.lastSeen, id)
 			continue
 		}
-		if graderID(p.Grader, p.Go) == g.grader {
-			g.lastActivity = time.Now()
-		} else {
+		switch {
+		case graderID(p.Grader, p.Go) != g.grader:
 			e.Others++
 			e.Other = graderName(p.Grader, p.Go)
+		case !p.Sick:
+			g.lastActivity = time.Now()
 		}
 		e.Workers++
 	}
@@ -256,7 +313,12 @@ func (g *senderState) checkWorkers() error {
 
 	if waited := time.Since(g.lastActivity); waited > g.options.Patience {
 		err := &Error{Kind: NoWorkers, Server: g.server, Waited: waited.Round(time.Second), Ours: g.name}
-		if e.Others > 0 {
+		if sick := g.lastSick; sick != nil {
+			err.text = i18n.Sprintf(
+				"no worker at %s could grade for %v. The worker on %s fails its self-test: %v\nRepair that machine, or start a worker on another one.",
+				"%s 上 %v 没有能评分的 worker。%s 上的 worker 没有通过自检：%v\n请修复那台机器，或在别的机器上启动 worker。",
+				g.server, err.Waited, sick.Machine, sick.Problem)
+		} else if e.Others > 0 {
 			err.Kind = OnlyOthers
 			err.Theirs = e.Other
 		}

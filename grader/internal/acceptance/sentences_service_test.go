@@ -31,6 +31,14 @@ var serviceSentences = []causeSentence{
 		})
 		c.require(!c.hasWon(server, term, c.answerTo(call).T), "it lacks a majority")
 	}},
+	{"not-leader", "On server #, Start returns true and term #, although the server has not won the election of that term.",
+		func(c *claim, server, term int) {
+			call := c.requireEvent(sim.RecRequest, "Start returns that term", func(e *runEvent) bool {
+				answer := c.answerTo(e)
+				return e.Name == "start" && answer != nil && answer.Flag && int(answer.Term) == term
+			})
+			c.require(!c.hasWon(server, term, c.answerTo(call).T), "it lacks a majority")
+		}},
 	{"start-result", "Server # puts a command at index # of its log, but Start returns index #.", func(c *claim, _, index, returned int) {
 		inLog := c.currentState().at(index).command
 		c.requireAcceptedCommand(func(call, answer *runEvent) bool {
@@ -50,9 +58,9 @@ var serviceSentences = []causeSentence{
 			}
 		}
 	}},
-	{"apply-order", "Server # hands its service entry #, but the service is at index #.", func(c *claim, _, index, before int) {
-		c.requireServiceIndex(before, c.requireApply(index).position)
-		c.require(index != before+1, "the entry is out of order")
+	{"apply-order", "Server # sends index # on applyCh, but the next index must be #.", func(c *claim, _, index, next int) {
+		c.requireServiceIndex(next-1, c.requireApply(index).position)
+		c.require(index != next, "the entry is out of order")
 	}},
 	{"apply-order", "Server # hands its service a snapshot up to index #, but the service is already at index #.",
 		func(c *claim, _, index, before int) {

@@ -32,6 +32,12 @@ type occurrence struct {
 	group         *group     // the submitter's group at that time; nil if there is none or it is ambiguous
 	reported      timeReport // the submission time according to the files of the same command
 	misreadHashes []string   // hashes of wrongly read copies of this submission, which dropMisread removed
+
+	// These fields are empty unless a table names the repository that the code was read from.
+	repository string     // as in ledger.Commit
+	credits    []credit   // the submitted commits of the repository, according to all tables
+	credited   []*Student // the students who submitted this code according to any table
+	disputed   []*Student // the credited students whom another command's table doesn't name for this code
 }
 
 // findCanvasFileID returns the highest Canvas file ID among the files of an attempt, or 0 if there is none. In
@@ -76,10 +82,14 @@ type Attempt struct {
 	// FollowedUp marks the expected case of TimeApart. The code came from a source without times (Canvas, or a single
 	// student's file), and the instructor's very next input was a roster file with the time.
 	FollowedUp bool
+	// Repacked means that the attempt has the time of an upload that can't be graded, because the student's row in the
+	// same table is unchanged. This assumes that it is a repacked copy, and not a later submission.
+	Repacked bool
 
 	occurrences []*occurrence // all appearances of the code in the input, oldest first
 	firstEntry  int           // the ledger index of the first command whose input contains the attempt
 	submitTime  timeReport    // zero if the time is unknown
+	original    *Attempt      // the unusable upload that this attempt is a repacked copy of, or nil
 }
 
 // When returns the time of the submission, which is zero if it is unknown.
@@ -138,6 +148,7 @@ func (b *builder) buildAttempts() {
 		o.author.InLast = o.author.InLast || o.entry == b.lastInput
 	}
 
+	b.creditCommits()
 	b.listCommits()
 	b.dropMisread()
 	versions := b.groupByCode()
@@ -169,11 +180,15 @@ func (b *builder) buildAttempts() {
 
 	b.setMates(all)
 	for _, s := range b.Students {
+		b.dateRepackedCopies(s)
 		b.matchRemainingTimes(s)
+		b.dateRepackedCopies(s) // the original may have received its time only now
 	}
 
 	for _, s := range b.Students {
 		s.sortAttempts()
+		s.joinRepositoryTeam()
+		s.markMissingCode()
 		b.markUnmatchedTimes(s)
 		s.markUnreadCommits()
 		b.markTeam(s, groups)
@@ -194,6 +209,7 @@ func (s *Student) sortAttempts() {
 	}
 	slices.SortStableFunc(s.Attempts, func(x, y *Attempt) int { return cmp.Or(x.firstEntry-y.firstEntry, own(x)-own(y)) })
 	s.Attempts = sortBySubmission(s.Attempts)
+	s.sortCopiesLast()
 }
 
 // groupByCode groups the submissions in all input files by author and code. It skips those that could not be read.
@@ -298,6 +314,8 @@ func (b *builder) assignToTeam(a *Attempt) {
 	a.Team = a.team()
 	if a.group != nil && a.group.isTeam {
 		a.TeamName = a.group.name
+	} else if len(a.Team) > 1 && a.hasRepositoryTeam() {
+		a.TeamName = a.ID
 	}
 
 	owners := a.Team
@@ -386,6 +404,7 @@ func (a *Attempt) SetTime(t time.Time, source string) {
 		x := s.Attempts[i]
 		x.submitTime = timeReport{stamp: ledger.Stamp{Time: t}, at: t, source: source, fromCourse: true}
 		x.TimeApart = false
+		x.Repacked = false
 		s.Attempts = sortBySubmission(s.Attempts)
 		delete(s.Assumptions, UnmatchedTime)
 	})

@@ -99,6 +99,12 @@ var ruleCases = []struct {
 	{notLeader, "Server 2 accepts a command in term 1, although it has not won that election.", func(s *script, wrong bool) {
 		s.start(either(wrong, 2, 0), 0)
 	}},
+	{notLeader, "On server 0, Start returns true and term 2, although the server has not won the election of that term.",
+		func(s *script, wrong bool) {
+			id, index := s.callStart(0)
+			s.setAndSave(0, func(v *variables) { v.role, v.term = follower, 2 })
+			s.add(sim.Record{Kind: sim.RecRespond, Node: 0, ID: id, Flag: true, Index: uint64(index), Term: either[uint64](wrong, 2, 1)})
+		}},
 
 	{votesIgnored, "Server 1 has the votes of 2 of 3 servers in term 2, but it doesn't become leader.", func(s *script, wrong bool) {
 		s.call(1, 2, s.becomeCandidate(1, 2), votesFor(1, 2), true)
@@ -360,7 +366,7 @@ var ruleCases = []struct {
 			s.violate()
 		}
 	}},
-	{applyOrder, "Server 0 hands its service entry 3, but the service is at index 1.", func(s *script, wrong bool) {
+	{applyOrder, "Server 0 sends index 3 on applyCh, but the next index must be 2.", func(s *script, wrong bool) {
 		s.agree()
 		s.apply(0, either[int64](wrong, 3, 2), 7)
 		s.violate()

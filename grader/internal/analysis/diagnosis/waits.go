@@ -13,31 +13,6 @@ import (
 	"github.com/raftlab/raftlab/grader/internal/analysis/exectrace"
 )
 
-// functionsReaching finds the statements for which `target` returns true. It returns the names of the functions that
-// contain them, and of all direct and indirect callers.
-func (r *replay) functionsReaching(target filter) map[string]bool {
-	callers := map[string][]string{}
-	var todo []string
-	for _, s := range r.Statements {
-		name := s.Function.Name.Name
-		for _, c := range s.Calls {
-			callers[exectrace.Callee(c)] = append(callers[exectrace.Callee(c)], name)
-		}
-		if target(s) {
-			todo = append(todo, name)
-		}
-	}
-
-	leads := map[string]bool{}
-	for i := 0; i < len(todo); i++ {
-		if name := todo[i]; !leads[name] {
-			leads[name] = true
-			todo = append(todo, callers[name]...)
-		}
-	}
-	return leads
-}
-
 // findWait looks for a blocked goroutine that could otherwise go on to a statement that matches `target`. It returns
 // the index of the blocking statement in the execution trace, or -1. Of several such goroutines, it picks the newest.
 //
@@ -45,7 +20,7 @@ func (r *replay) functionsReaching(target filter) map[string]bool {
 // indexes `from` and `to`, and last longer than the short pauses that the simulator injects. Waiting for an RPC
 // doesn't count.
 func (r *replay) findWait(server, from, to int, target filter) int {
-	functions := r.functionsReaching(target)
+	functions := r.FunctionsReaching(target)
 	found := -1
 	for _, w := range activity.Waits(r.Code, r.Stacks[server]) {
 		waits := r.At(w.At.File, w.At.Line)
@@ -60,6 +35,21 @@ func (r *replay) findWait(server, from, to int, target filter) int {
 	return found
 }
 
+// describeWait returns the label for a line at which a goroutine may be blocked. That is `usual`, unless the stack
+// traces at the end of the run show that the line uses a nil channel.
+func (r *replay) describeWait(at int, usual i18n.Text) i18n.Text {
+	s := r.Statement(at)
+	if s == nil {
+		return usual
+	}
+	for _, w := range activity.Waits(r.Code, r.Stacks[int(r.Marks[at].Server)]) {
+		if activity.OnNilChannel(w) && r.At(w.At.File, w.At.Line) == s {
+			return w.State
+		}
+	}
+	return usual
+}
+
 // showWait returns the line at which a goroutine is blocked, followed by related lines. For a wait on a field of the
 // server, such as a channel, it adds the last other use of that field. Otherwise, it adds the declarations of the
 // constants in the line, such as the duration of a sleep.
@@ -69,7 +59,7 @@ func (r *replay) showWait(at int) []Line {
 		return nil
 	}
 
-	lines := r.show(roleWaits, at)
+	lines := r.show(r.describeWait(at, roleWaits), at)
 	// In s.Names, fields start with a dot, as in ".applyCh".
 	i := slices.IndexFunc(s.Names, func(name string) bool { return name[0] == '.' && isServerField(s, name) })
 	if i < 0 || s.Call("Sleep") != nil {
