@@ -2,8 +2,8 @@
 // described by scripts, whose format is defined in wasm/cluster/session/script.go.
 import type { Lang } from '../base/lang.ts';
 
-/** The preset scenarios. Each one replays the solution of a task in a lesson. */
-export const SCENARIOS: { lesson: string; task: string; title: Record<Lang, string> }[] = [
+/** The preset scenarios. Each one replays a part of a lesson: the solution of a task, or a named script. */
+export const SCENARIOS: { lesson: string; task?: string; script?: string; title: Record<Lang, string> }[] = [
   { lesson: '08-split-votes', task: 'for-ever', title: { en: 'Split vote', zh: '选票分散' } },
   {
     lesson: '09-old-leader',
@@ -19,7 +19,7 @@ export const SCENARIOS: { lesson: string; task: string; title: Record<Lang, stri
   },
   {
     lesson: '14-membership',
-    task: 'two-new-servers',
+    script: 'growing',
     title: { en: 'Add two servers', zh: '增加两台服务器' },
   },
   {
@@ -30,7 +30,7 @@ export const SCENARIOS: { lesson: string; task: string; title: Record<Lang, stri
 ];
 
 /**
- * An entry of SCENARIOS, completed with the script and the actions of the lesson's task. The page playground.astro
+ * An entry of SCENARIOS, completed with the script and the actions from the lesson. The page playground.astro
  * looks them up at build time.
  */
 export interface PresetScenario {

@@ -200,7 +200,7 @@ test('dragging a server onto a client cuts their link', async () => {
 });
 
 test('the menu alone divides the network', async () => {
-  const { page, task } = await beginTask('03-majority', 'two-sides');
+  const { page, task } = await beginTask('03-majority', 'even-split');
   const leader = Number(await page.getAttribute('.node.leader', 'data-node'));
   await press(page, leader, 'Cut off');
   await task.locator('.setback', { hasText: 'under “Network”' }).getByRole('button').click();
@@ -212,7 +212,7 @@ test('the menu alone divides the network', async () => {
   for (const name of [`S${leader}`, leader === 0 ? 'S1' : 'S0'])
     await menu.getByRole('checkbox', { name }).check();
   await menu.getByRole('button', { name: 'Divide' }).click();
-  await task.locator('.steps .on', { hasText: 'second leader' }).waitFor();
+  await task.locator('.steps .on', { hasText: 'two and two' }).waitFor();
 });
 
 test('the menu changes the members', async () => {
@@ -259,11 +259,11 @@ test('a server’s long menu closes once its item is ticked', async () => {
 
 test('the learner’s own action stops the playback of a solution', async () => {
   const { page, errors } = await site.open('lessons/03-majority/');
-  const box = '[data-task="two-sides"]';
+  const box = '[data-task="even-split"]';
   await openPageWith(page, box);
   await page.locator(`${box} summary`).click();
   await page.locator(box).getByRole('button', { name: 'Show me' }).click();
-  await page.waitForSelector('[data-of="two-sides"][data-cluster=on] .node');
+  await page.waitForSelector('[data-of="even-split"][data-cluster=on] .node');
   await page.locator(`${box} .quiet`).waitFor();
   await page.getByText('The network is divided').waitFor();
 
