@@ -195,8 +195,8 @@ const zh: LessonMessages = {
     believes: '自认为',
     myLock: '持有锁',
     members: '成员',
-    oldMembers: '旧名单',
-    newMembers: '新名单',
+    oldMembers: '旧配置',
+    newMembers: '新配置',
   },
   back: '上一步',
   next: '下一步',
@@ -219,7 +219,7 @@ const zh: LessonMessages = {
   ourSolution: (score) => `我们的解法：${score}`,
   counts: { action: (n) => `${n} 步操作`, crash: (n) => `${n} 台崩溃`, cut: (n) => `切断 ${n} 条链路` },
   waited: (done, all) => `${done} / ${all} 秒`,
-  otherResult: (got, wanted) => `回答是“${got}”，但任务要求的是“${wanted}”。`,
+  otherResult: (got, wanted) => `回复是“${got}”，但任务要求的是“${wanted}”。`,
   stray: (action, item) => `你做的是“${action}”，但清单上写的是“${item}”。`,
   forbidden: (action) => `你做了“${action}”，这个挑战不允许这样做。`,
   partialCut: '还有链路没有改。拖动一次，只改变一条链路的一个方向。',
@@ -285,7 +285,7 @@ const zh: LessonMessages = {
   badRange: '请输入一个 4 到 5000 毫秒之间的新范围，较小的数在前。',
   tooManyRanges: '图中最多十个范围。请先移除一个你自己的。',
   figureNote:
-    '论文的数字是从它的图上读出的：每个范围 1000 次试验，150–150 是 100 次。论文测的是真实机器。这里一次请求需要 1 到 3 毫秒，一次回答连同写磁盘需要 5 到 12 毫秒，定时器最多迟 0.5 毫秒。随机性很少或没有时，选举结果由这些微小的延迟决定，所以前几行与论文相差最大。一次试验到 500 个超时就放弃。',
+    '论文的数字是从它的图上读出的：每个范围 1000 次试验，150–150 是 100 次。论文测的是真实机器。这里一次请求需要 1 到 3 毫秒，一次回复连同写磁盘需要 5 到 12 毫秒，定时器最多迟 0.5 毫秒。随机性很少或没有时，选举结果由这些微小的延迟决定，所以前几行与论文相差最大。一次试验到 500 个超时就放弃。',
 };
 
 export function lessonMessages(lang: Lang): LessonMessages {

@@ -4,7 +4,7 @@ import type { Lang } from '../base/lang.ts';
 
 /** The preset scenarios. Each one replays a part of a lesson: the solution of a task, or a named script. */
 export const SCENARIOS: { lesson: string; task?: string; script?: string; title: Record<Lang, string> }[] = [
-  { lesson: '08-split-votes', task: 'for-ever', title: { en: 'Split vote', zh: '选票分散' } },
+  { lesson: '08-split-votes', task: 'for-ever', title: { en: 'Split vote', zh: '选票瓜分' } },
   {
     lesson: '09-old-leader',
     task: 'king-without-land',
