@@ -92,10 +92,12 @@ test('the next page goes on with the learner’s run, and a challenge counts wha
 
   await page.locator('.scenes li a').nth(2).click();
   await page.waitForSelector('[data-of=challenge][data-cluster=on]');
-  for (const n of [0, 1]) await act(page.locator('.node:not(.leader, .client)').nth(n), 'Cut off');
+  const leader = await page.getAttribute('.node.leader', 'data-node');
+  for (const n of ['0', '1', '2'].filter((n) => n !== leader).slice(0, 2))
+    await act(page.locator(`[data-node="${n}"]`), 'Crash');
   await act(page.locator('.node.leader'), 'Crash');
   await page.getByText(/[\d.]+ of 5 s/).waitFor();
-  await page.getByText('Your solution: 1 crash').waitFor();
+  await page.getByText('Your solution: 3 crashes').waitFor();
   assert.equal(await page.locator('.solutions ol').first().locator('li').count(), 3);
   assert.doesNotMatch(await page.innerText('#task-challenge'), /help/);
   assert.deepEqual(errors, []);
