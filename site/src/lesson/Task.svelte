@@ -43,6 +43,7 @@
    * always includes them.
    */
   const unlocked = $derived(predictedChoice !== undefined || revealed || !task.expect || !ready);
+  const subgoals = $derived(active ? lessonState.subgoals : task.goal.steps);
   /** The number of completed checklist items, which is also the index of the current item. */
   const completed = $derived(active ? lessonState.completedSubgoals : done ? task.goal.steps.length : 0);
   const helped = $derived(ready && lessonState.helpedTasks.has(task.id));
@@ -64,7 +65,7 @@
   const mistake = $derived(
     active && !lessonState.showingSolution && !lessonState.goalReached ? lessonState.mistake : null,
   );
-  const explanation = $derived(mistake ? explainMistake(mistake, task.goal.steps[completed]!, lang) : '');
+  const explanation = $derived(mistake ? explainMistake(mistake, subgoals[completed]!, lang) : '');
 
   let box: HTMLElement;
   // Scroll to the message about a mistake, or else to the current checklist item. A phone shows only a few lines of
@@ -116,7 +117,7 @@
     <p>{@html renderRichText(task.text[lang])}</p>
     {#if !task.challenge}
       <ol class="steps">
-        {#each task.goal.steps as s, i (i)}
+        {#each subgoals as s, i (i)}
           <li
             class:on={i < completed}
             class:next={active && i === completed}

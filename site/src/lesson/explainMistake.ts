@@ -4,16 +4,16 @@ import type { Lang } from '../base/lang.ts';
 import { actionText, playgroundMessages } from '../playground/messages.ts';
 import type { Mistake } from './goals.ts';
 import { lessonMessages } from './messages.ts';
-import type { Task } from './scenarios.ts';
+import type { Subgoal } from './scenarios.ts';
 
 /** Returns a few sentences that explain a mistake. `subgoal` is the checklist item at which it happened. */
-export function explainMistake(mistake: Mistake, subgoal: Task['goal']['steps'][number], lang: Lang): string {
+export function explainMistake(mistake: Mistake, subgoal: Subgoal, lang: Lang): string {
   const m = lessonMessages(lang);
   const describeAction = (line: string): string => actionText(playgroundMessages(lang), line);
   const join = (...sentences: (string | undefined)[]): string =>
     sentences.filter(Boolean).join(lang === 'zh' ? '' : ' ');
 
-  const item = subgoal.say[lang];
+  const item = subgoal.say![lang];
   const advice = subgoal.advice?.[lang];
   const earlier =
     mistake.earlierUnlistedAction && m.earlierStray(describeAction(mistake.earlierUnlistedAction));

@@ -73,8 +73,9 @@ export class GoalChecker {
   subgoalStartedAt = 0;
   /** The number of actions that the learner has done. */
   actionCount = 0;
+  /** The goal's subgoals. Two actions that work in either order are listed in the order that the learner chose. */
+  subgoals: readonly Subgoal[];
 
-  private readonly subgoals: readonly Subgoal[];
   private readonly forbiddenKinds: readonly ActionKind[];
   private readonly tracker: ClusterTracker;
   /** The time at which the task's setup ended and the learner got control of the cluster. */
@@ -241,8 +242,28 @@ export class GoalChecker {
     return isSameSetting(line, pattern);
   }
 
+  /**
+   * Swaps the actions of the current and the next subgoal, if they work in either order and the learner does the next
+   * one. The other keys, such as `pause`, describe the time between the two actions, so they stay where they are.
+   */
+  private followLearnersOrder(line: string): void {
+    const i = this.subgoalIndex;
+    const [current, next] = [this.subgoals[i]!, this.subgoals[i + 1]];
+    const asksForLine = ({ do: pattern = '' }: Subgoal): boolean =>
+      changesLinks(pattern)
+        ? changesLinks(line)
+        : expandPattern(pattern, this.tracker).some((wanted) => matchesAction(line, wanted));
+    if (!next?.eitherOrder || asksForLine(current) || !asksForLine(next)) return;
+
+    this.subgoals = this.subgoals
+      .with(i, { ...current, do: next.do, say: next.say })
+      .with(i + 1, { ...next, do: current.do, say: current.say });
+    this.linkChanges = null;
+  }
+
   /** Checks an action against the checklist's current subgoal, and records either progress or a mistake. */
   private checkAction(line: string, t: number, actionsBefore: number): void {
+    this.followLearnersOrder(line);
     const { do: pattern = '', count = 1 } = this.currentSubgoal!;
     if (changesLinks(line) && changesLinks(pattern)) {
       this.linkChanges ??= { links: new LinkChangeMatcher(pattern, this.tracker), actionsBefore };

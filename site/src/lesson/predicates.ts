@@ -174,6 +174,8 @@ export function evaluateState(tracker: ClusterTracker, p: Predicate): string | n
       if (wanted.length === 0 || wanted.some((o) => o.result)) return null;
       return String(wanted.map((o) => o.id).sort());
     }
+    case 'lockHeld':
+      return toResult(tracker.lockHolders.has(tracker.nodeIndex(p.client!)));
     case 'lockHeldTwice':
       return toResult(tracker.lockHolders.size >= 2);
     case 'config': {

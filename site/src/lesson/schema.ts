@@ -96,6 +96,7 @@ export const STATE_KEYS: Record<string, string> = {
   allCompacted: '',
   majorityUncommitted: '',
   waiting: 'client',
+  lockHeld: 'client!',
   lockHeldTwice: '',
   config: 'name! atLeast atMost is',
 };
@@ -140,6 +141,8 @@ const subgoal = predicate
     do: z.string().regex(ACTION, 'expected an action').optional(),
     /** Pauses the cluster until the learner does the action. */
     pause: flag.optional(),
+    /** Lets the learner do this action before the action of the previous subgoal. */
+    eitherOrder: flag.optional(),
     /** Extra help that is shown if the learner makes a mistake at this subgoal. */
     advice: textSchema.optional(),
     /** How many times the event or action must happen. The default is 1. */
@@ -160,7 +163,7 @@ const subgoal = predicate
   .superRefine(checkSubgoalKeys)
   .refine((s) => !(s.count && s.state) && !(s.forMs && s.event), 'count is for events, forMs for states')
   .refine((s) => !s.pause || s.do, 'pause is for actions');
-export type Subgoal = Omit<z.infer<typeof subgoal>, 'say'>;
+export type Subgoal = Omit<z.infer<typeof subgoal>, 'say'> & { say?: Text | undefined };
 
 const actionKind = z.enum([
   'crash',
@@ -177,7 +180,11 @@ export type ActionKind = z.infer<typeof actionKind>;
 
 const goal = z
   .strictObject({ steps: z.array(subgoal).min(1), forbids: z.array(actionKind).optional() })
-  .refine(({ steps }) => steps[0]?.do || !steps.some((s) => s.do), 'a checklist begins with an action');
+  .refine(({ steps }) => steps[0]?.do || !steps.some((s) => s.do), 'a checklist begins with an action')
+  .refine(
+    ({ steps }) => steps.every((s, i) => !s.eitherOrder || (s.do && steps[i - 1]?.do)),
+    'eitherOrder is for the second of two actions',
+  );
 
 const nodeCardKind = z.enum(['start', 'vote', 'session', 'lease', 'members']);
 export type NodeCardKind = z.infer<typeof nodeCardKind>;

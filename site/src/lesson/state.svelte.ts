@@ -35,6 +35,7 @@ import {
   scriptOf,
   solutionActions,
   storyStartMs,
+  type Subgoal,
   type Task,
 } from './scenarios.ts';
 import type { Scenario } from './schema.ts';
@@ -60,6 +61,8 @@ class LessonState {
   task = $state.raw<Task | null>(null);
   /** Whether the task's solution is being played, after a press of "Show me". */
   showingSolution = $state(false);
+  /** The active task's subgoals, in the order in which the learner is completing them. */
+  subgoals = $state.raw<readonly Subgoal[]>([]);
   /** The number of the active task's subgoals that are complete in the current run. */
   completedSubgoals = $state(0);
   /** One of the actions that the current subgoal accepts, or ''. The control for this action gets the focus. */
@@ -274,6 +277,7 @@ class LessonState {
     this.solutionError = '';
 
     this.goal = null;
+    this.subgoals = task?.goal.steps ?? [];
     this.completedSubgoals = 0;
     this.acceptedAction = '';
     this.waitProgress = null;
@@ -457,7 +461,11 @@ class LessonState {
     if (!this.helpRequested && !this.helpedTasks.has(task.id)) return '';
     if (this.goal?.isWaiting || this.mistake?.final) return '';
 
-    const actions = solutionActions(task);
+    // If the learner swapped two actions of the checklist, swap them in the solution too.
+    const actions = solutionActions(task).map(({ at, line }) => ({
+      at,
+      line: this.subgoals[task.goal.steps.findIndex((s) => s.do === line)]?.do ?? line,
+    }));
     const completed = countCompletedActions(actions, learnerActions, session.model);
     const next = actions[completed];
     const previous = actions[completed - 1];
@@ -577,6 +585,7 @@ class LessonState {
     const advanced = completed > this.completedSubgoals;
     if (completed !== this.completedSubgoals)
       this.goalRestarted = !advanced && !startOver && !this.goal.isChecklist;
+    this.subgoals = this.goal.subgoals;
     this.completedSubgoals = completed;
 
     // Keep acceptedAction while it is valid, because every change moves the keyboard focus.

@@ -131,6 +131,10 @@ function rulesOut(item: string, was: string, is: string, leaders: string[]): boo
   return /leader|follower/.test(item) && (leaders.includes(was) || leaders.includes(is));
 }
 
+/** Returns the texts of the items that are not completed yet. The first one is the current item. */
+const openItems = ({ goal }: SimulatedLearner): string[] =>
+  goal.subgoals.slice(goal.completedSubgoals).map((s) => s.say!.en);
+
 for (const { name, lesson, task } of CHECKLISTS) {
   const open = (): Promise<SimulatedLearner> => SimulatedLearner.open(engine, lesson, task);
   const actions = solutionActions(task);
@@ -148,7 +152,7 @@ for (const { name, lesson, task } of CHECKLISTS) {
       const learner = await open();
       const { goal } = learner;
       await playUpTo(learner, task, i);
-      const item = goal.completedSubgoals;
+      const [item] = openItems(learner);
       for (const { at, line } of actions.slice(i + 1)) {
         await learner.runTo(at * 1e6);
         await learner.tryAction(line);
@@ -159,7 +163,7 @@ for (const { name, lesson, task } of CHECKLISTS) {
       // The solution may contain the omitted action a second time, which then completes the open item. In that case,
       // require only that the task as a whole stays unsolved.
       const repeated = actions.slice(i + 1).some((a) => a.line === left.line);
-      assert.ok(repeated ? !goal.solved : goal.completedSubgoals === item, report);
+      assert.ok(repeated ? !goal.solved : openItems(learner)[0] === item, report);
       assert.ok(goal.mistake || goal.acceptedActions.length > 0, `a silent dead end ${report}`);
     }
   });
@@ -168,8 +172,7 @@ for (const { name, lesson, task } of CHECKLISTS) {
     for (const [i, action] of actions.entries()) {
       const reference = await open();
       await playUpTo(reference, task, i);
-      const item = reference.goal.completedSubgoals;
-      const words = task.goal.steps[item]!.say.en;
+      const words = openItems(reference)[0]!;
       const leaders = ['leader', 'oldLeader'].map((role) => reference.resolveRoles(role));
 
       for (const { line, was, is } of swaps(reference.resolveRoles(action.line), reference)) {
@@ -178,7 +181,7 @@ for (const { name, lesson, task } of CHECKLISTS) {
         await playUpTo(learner, task, i);
         if (!(await learner.tryAction(line))) continue;
 
-        if (rulesOut(words, was, is, leaders)) assert.equal(goal.completedSubgoals, item, learner.report);
+        if (rulesOut(words, was, is, leaders)) assert.equal(openItems(learner)[0], words, learner.report);
         // A 'partialCut' means that only some of the requested links were changed so far, so the learner can go on.
         if (goal.mistake && goal.mistake.kind !== 'partialCut') {
           assert.ok(goal.mistake.actionsToKeep <= i, `going back keeps the mistake: ${learner.report}`);
@@ -311,4 +314,40 @@ test('the challenge of lesson 14 takes any two commands', { skip: SHORT }, async
   const actions = task.solution.map((a) => a.replace(/ [ab]$/, ' hello'));
   const { goal, report } = await playTask('14-membership: challenge', actions);
   assert.ok(goal.solved, report);
+});
+
+/** Runs that solve their task, although they do two actions in the other order than the checklist. */
+const OTHER_ORDERS: [string, string[]][] = [
+  ['06-terms-and-elections: two-candidates', ['500 timeOut S1', '500 timeOut S0']],
+  [
+    '02-split-brain: held-twice',
+    ['500 partition C1,S0/C2,S1', '1000 client C2 lock -', '3000 client C1 lock -'],
+  ],
+  [
+    '02-split-brain: three-servers',
+    ['2000 partition C1,leader/C2,rest', '2500 client C2 lock -', '5000 client C1 lock -', '8000 healAll'],
+  ],
+  ['10-divergence: three-histories', ['1750 healAll', '4000 restart S1']],
+];
+
+for (const [name, actions] of OTHER_ORDERS) {
+  test(`${name}: equivalent actions work in either order`, async () => {
+    const { goal, report } = await playTask(name, actions);
+    assert.ok(goal.solved, report);
+  });
+}
+
+test('an action that works in either order counts only once', async () => {
+  const { goal, report } = await playTask('06-terms-and-elections: two-candidates', [
+    '500 timeOut S1',
+    '500 timeOut S1',
+  ]);
+  assert.deepEqual([goal.completedSubgoals, goal.mistake?.kind], [1, 'stray'], report);
+});
+
+test('lost messages solve the challenge of lesson 7 too, so its success message names no cause', async () => {
+  const { task } = TASKS.find((t) => t.name === '07-timeouts: challenge')!;
+  const { goal, report } = await playTask('07-timeouts: challenge', ['2000 set loss 0.9']);
+  assert.ok(goal.solved, report);
+  assert.doesNotMatch(`${task.won.title.en} ${task.won.text.en}`, /slow|arrive|lost/i);
 });
