@@ -78,7 +78,11 @@
 
   onMount(() => {
     lessonState.open(name, lesson);
-    lessonState.playerControls = { undo: async () => player?.undo(), pauseAt: (t) => player?.pauseAt(t) };
+    lessonState.playerControls = {
+      act: async (line) => player?.act(line),
+      undo: async () => player?.undo(),
+      pauseAt: (t) => player?.pauseAt(t),
+    };
     ready = true;
     void import('../playground/InteractivePlayer.svelte').then((module) => {
       View = module.default;

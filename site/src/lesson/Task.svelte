@@ -14,7 +14,9 @@
   import { lessonMessages } from './messages.ts';
   import Prediction from './Prediction.svelte';
   import type { Task } from './scenarios.ts';
+  import { settingOf } from './settingScales.ts';
   import { lessonState } from './state.svelte.ts';
+  import TaskControl from './TaskControl.svelte';
 
   interface Props {
     /** The lesson's name. */
@@ -118,6 +120,7 @@
     {#if !task.challenge}
       <ol class="steps">
         {#each subgoals as s, i (i)}
+          {@const setting = settingOf(s)}
           <li
             class:on={i < completed}
             class:next={active && i === completed}
@@ -126,9 +129,17 @@
             <span class="sign" aria-hidden="true"
               >{i < completed ? '✓' : mistake?.final && i === completed ? '✕' : ''}</span
             >
-            <span>{@html renderRichText(s.say?.[lang] ?? '')}</span>
+            <span class="item">{@html renderRichText(s.say?.[lang] ?? '')}</span>
             {#if i < completed}
               <span class="sr">({m.stepDone})</span>
+            {/if}
+            {#if setting && active && lessonState.session}
+              <TaskControl
+                {setting}
+                value={lessonState.settings[setting] ?? ''}
+                servers={lessonState.session.model.servers}
+                {lang}
+              />
             {/if}
           </li>
         {/each}
@@ -152,7 +163,8 @@
       !revealed &&
       !lessonState.showingSolution &&
       !lessonState.minimalControls &&
-      !knowsControls}
+      !knowsControls &&
+      !settingOf(subgoals[0]!)}
       <p class="quiet">{m.howTo}</p>
     {/if}
     {#if active && lessonState.stuck && !mistake}
@@ -232,3 +244,13 @@
     <p role="alert">{m.solutionFailed(lessonState.solutionError)}</p>
   {/if}
 </section>
+
+<style>
+  /* A setting's control goes on a second line of its item. */
+  .steps li {
+    flex-wrap: wrap;
+  }
+  .item {
+    flex: 1;
+  }
+</style>

@@ -10,9 +10,9 @@ const MENU = '.lesson-stage .tools .menu';
 /** Returns the selector of the first control to press for an action, such as server S2 for "timeOut S2". */
 export function selectorForAction(action: string): string {
   if (action === 'healAll') return '.lesson-stage .tools > button:has(+ .menu)';
+  if (action.startsWith('set ')) return '.task.mine .control input';
 
-  // To act on a single node, the learner presses that node. Actions on settings or on several nodes are in the
-  // cluster's menu.
+  // To act on a single node, the learner presses that node. Actions on several nodes are in the cluster's menu.
   const [verb, ...words] = action.split(/[ ,/]/);
   const nodes = words.filter((word) => /^[SC]\d$/.test(word));
   const atNode = verb === 'client' || nodes.length === 1;

@@ -69,6 +69,8 @@ class LessonState {
   acceptedAction = $state('');
   /** The running cluster, or null while it is loading or if it failed to start. */
   session = $state.raw<LiveSession | null>(null);
+  /** The cluster's settings at the playhead, by name. For example, electionMs may be "600 1200". */
+  settings = $state<Record<string, string>>({});
   /** The IDs of the tasks that the learner skipped since the lesson was loaded. */
   skippedTasks = $state.raw<ReadonlySet<string>>(new Set());
   /** The scenario that sets up the current cluster. It is null until the first page opens. */
@@ -88,7 +90,11 @@ class LessonState {
   /** The learner's current mistake in the active task, or null. */
   mistake = $state.raw<Mistake | null>(null);
   /** Callbacks that control the player. LessonCluster.svelte sets them when it mounts. */
-  playerControls: { undo(): Promise<void>; pauseAt(t: number): void } | null = null;
+  playerControls: {
+    act(line: string): Promise<void>;
+    undo(): Promise<void>;
+    pauseAt(t: number): void;
+  } | null = null;
   /** Whether the learner went back in time and changed the cluster's setup. If so, the goal is no longer checked. */
   rewound = $state(false);
   /** Whether a goal without a checklist timed out and returned to its first subgoal. */
@@ -300,7 +306,12 @@ class LessonState {
     session.freezeActions();
     this.setupActionCount = session.actions.length;
     this.handoverTime = this.shownTime;
+    this.publishSettings(session);
     if (this.task) this.checkGoal(session, this.task, true);
+  }
+
+  private publishSettings(session: LiveSession): void {
+    for (const [name, values] of session.settings(this.shownTime)) this.settings[name] = values.join(' ');
   }
 
   /** Starts the cluster. Later calls do nothing, so that they don't override the learner's own pause. */
@@ -413,6 +424,7 @@ class LessonState {
     this.shownRecords = recordCount;
     this.shownTime = time;
     if (session) untrack(() => this.story?.setPlayhead(time));
+    if (session) this.publishSettings(session);
 
     if (!session || !task || this.rewound) return;
     this.checkGoal(session, task, false);

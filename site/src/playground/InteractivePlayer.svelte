@@ -187,7 +187,7 @@
   let pendingAction = '';
 
   /** Performs an action at the playhead. Any part of the run that was simulated beyond the playhead is discarded. */
-  async function act(line: string): Promise<void> {
+  export async function act(line: string): Promise<void> {
     if (locked || line === pendingAction) return;
 
     pendingAction = line;

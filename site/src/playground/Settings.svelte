@@ -38,6 +38,12 @@
   const textOf = (name: string, i = 0): string => settings.get(name)?.[i] ?? DEFAULTS[name]![i]!;
   const numberOf = (name: string, i = 0): number => Number(textOf(name, i));
 
+  /** The slider that is being dragged, and the value under its thumb. The value takes effect on release. */
+  let dragged = $state<{ name: string; i: number; value: number }>();
+  /** Returns the number to show next to a slider. */
+  const shownNumber = (name: string, i = 0): number =>
+    dragged?.name === name && dragged.i === i ? dragged.value : numberOf(name, i);
+
   const RANGES: { name: string; max: number; step: number; raftOnly: boolean }[] = [
     { name: 'electionMs', max: 2000, step: 5, raftOnly: true },
     { name: 'latencyMs', max: 500, step: 1, raftOnly: false },
@@ -58,7 +64,7 @@
   }
 </script>
 
-<div class="settings">
+<div class="settings" onchange={() => (dragged = undefined)}>
   {#each RANGES as r (r.name)}
     {#if kind === 'raft' || !r.raftOnly}
       <div class="setting">
@@ -74,9 +80,10 @@
               value={numberOf(r.name, i)}
               aria-label="{m.set[r.name]}, {end}"
               aria-valuetext="{numberOf(r.name, i)} {m.ms}"
+              oninput={(e) => (dragged = { name: r.name, i, value: e.currentTarget.valueAsNumber })}
               onchange={(e) => setRangeEnd(r.name, i, Number(e.currentTarget.value))}
             >
-            <output>{numberOf(r.name, i)} {m.ms}</output>
+            <output>{shownNumber(r.name, i)} {m.ms}</output>
           </label>
         {/each}
       </div>
@@ -91,9 +98,10 @@
         max={Math.min(5000, Math.max(2, numberOf('electionMs') - 1))}
         value={numberOf('heartbeatMs')}
         aria-valuetext="{numberOf('heartbeatMs')} {m.ms}"
+        oninput={(e) => (dragged = { name: 'heartbeatMs', i: 0, value: e.currentTarget.valueAsNumber })}
         onchange={(e) => onset(`set heartbeatMs ${e.currentTarget.value}`)}
       >
-      <output>{numberOf('heartbeatMs')} {m.ms}</output>
+      <output>{shownNumber('heartbeatMs')} {m.ms}</output>
     </label>
   {/if}
   <label class="setting">
@@ -105,9 +113,10 @@
       step="0.05"
       value={numberOf('loss')}
       aria-valuetext="{Math.round(numberOf('loss') * 100)} %"
+      oninput={(e) => (dragged = { name: 'loss', i: 0, value: e.currentTarget.valueAsNumber })}
       onchange={(e) => onset(`set loss ${e.currentTarget.value}`)}
     >
-    <output>{Math.round(numberOf('loss') * 100)} %</output>
+    <output>{Math.round(shownNumber('loss') * 100)} %</output>
   </label>
   {#if kind === 'raft'}
     <label class="setting">

@@ -226,6 +226,32 @@ test('the menu changes the members', async () => {
   await waitForTaskEnd(page, 'removed-and-angry');
 });
 
+test('a task’s slider shows its value during a drag, and acts on release', async () => {
+  const { page, task } = await beginTask('07-timeouts', 'too-nervous');
+  const slider = task.getByRole('slider', { name: 'Election timeout' });
+  await task.getByText('Election timeout: 600–1200 ms').waitFor();
+
+  await slider.hover();
+  await page.mouse.down();
+  await slider.hover({ position: { x: 2, y: 20 } });
+  await task.getByText('Election timeout: 110–220 ms').waitFor();
+  assert.equal(await task.locator('.steps .on').count(), 0);
+
+  await page.mouse.up();
+  await task.locator('.steps .on', { hasText: 'Election timeout: 110–220 ms' }).waitFor();
+});
+
+test('a task’s slider and checkbox work with the keyboard', async () => {
+  const members = await beginTask('14-membership', 'removed-in-peace');
+  await members.task.getByRole('slider', { name: 'Members' }).press('ArrowLeft');
+  await members.task.locator('.steps .on', { hasText: 'Members: 3' }).waitFor();
+  await members.page.close();
+
+  const { page, task } = await beginTask('08-split-votes', 'let-chance-decide');
+  await task.getByRole('checkbox', { name: 'Random timeouts' }).press('Space');
+  await waitForTaskEnd(page, 'let-chance-decide');
+});
+
 test('a learner solves a task with the keyboard alone, and the focus leads the way', async (t) => {
   // Use a fresh browser profile, because another test already solves this task in the shared profile.
   const fresh = await openSite({ serviceWorkers: 'block' });

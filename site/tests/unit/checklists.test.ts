@@ -8,8 +8,10 @@
 // that the challenge's text forbids.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { actionKind, changesLinks } from '../../src/lesson/actionPatterns.ts';
-import { solutionActions, type Task } from '../../src/lesson/scenarios.ts';
+import { parseScript } from '../../src/cluster/session.ts';
+import { actionKind, changesLinks, matchesAction } from '../../src/lesson/actionPatterns.ts';
+import { scenarioOf, scriptOf, solutionActions, type Task } from '../../src/lesson/scenarios.ts';
+import { scaleOf, settingOf } from '../../src/lesson/settingScales.ts';
 import { nodeName } from '../../src/player/describe.ts';
 import { computeLayout } from '../../src/player/layout.ts';
 import { SHORT } from '../tools.ts';
@@ -351,3 +353,27 @@ test('lost messages solve the challenge of lesson 7 too, so its success message 
   assert.ok(goal.solved, report);
   assert.doesNotMatch(`${task.won.title.en} ${task.won.text.en}`, /slow|arrive|lost/i);
 });
+
+for (const { name, lesson, task } of CHECKLISTS) {
+  const subgoal = task.goal.steps.find(settingOf);
+  if (!subgoal) continue;
+
+  test(`${name}: its control is easy to hit, and each accepted position solves it`, async () => {
+    const setting = settingOf(subgoal)!;
+    const { settings, servers } = parseScript(scriptOf(scenarioOf(lesson, task)));
+    assert.ok(settings.has(setting), 'the control has no first value');
+
+    const scale = scaleOf(setting, servers);
+    const accepted = (scale.length > 0 ? scale : ['true', 'false'])
+      .map((value) => `set ${setting} ${value}`)
+      .filter((line) => matchesAction(line, subgoal.do!));
+    assert.ok(accepted.length >= (subgoal.do!.includes('..') ? 3 : 1), String(accepted));
+
+    for (const line of accepted) {
+      const learner = await SimulatedLearner.open(engine, lesson, task);
+      await learner.act(line);
+      await followList(learner, SLOW);
+      assert.ok(learner.goal.solved, learner.report);
+    }
+  });
+}
