@@ -9,31 +9,32 @@
   import type { Lang } from '../base/lang.ts';
   import { isLectureModeEnabled } from './lectureMode.ts';
   import { lessonMessages } from './messages.ts';
-  import { findPageByHash, type Page } from './pages.ts';
+  import { findPageByHash, type LessonPage } from './pages.ts';
   import { BLOCK_SELECTOR, Presenter } from './presenter.ts';
   import StorageWarning from './StorageWarning.svelte';
   import { lessonState } from './state.svelte.ts';
 
   interface Props {
     lang: Lang;
-    /** The name of the lesson's folder. */
-    lesson: string;
-    pages: Page[];
+    pages: LessonPage[];
     /** The targets of "Back" on the first page and of "Next" on the last page. */
     previousHref: string;
     nextHref: string;
     /** The text that replaces "Next" on the last page. */
     nextLabel: string;
   }
-  let { lang, lesson, pages, previousHref, nextHref, nextLabel }: Props = $props();
+  let { lang, pages, previousHref, nextHref, nextLabel }: Props = $props();
 
   const m = $derived(lessonMessages(lang));
   let ready = $state(false);
   let pageIndex = $state(0);
   /** Element i is true if the learner left page i with "Next". This is not stored across reloads. */
   let pagesRead = $state<boolean[]>([]);
-  const requiredIds = $derived(pages.flatMap((s) => s.required));
-  const doneCount = $derived(ready ? requiredIds.filter((id) => lessonState.isDone(lesson, id)).length : 0);
+  /** Returns the IDs of a page's required tasks and questions that the learner has solved. */
+  const solvedOn = (page: LessonPage): string[] =>
+    page.required.filter((id) => lessonState.isDone(page.lesson, id));
+  const requiredCount = $derived(pages.flatMap((s) => s.required).length);
+  const doneCount = $derived(ready ? pages.flatMap(solvedOn).length : 0);
 
   const pageHash = (i: number): string => `#scene-${pages[i]!.anchors[0]}`;
   const storyUnfinished = $derived(ready && lessonState.story !== null && !lessonState.story.finished);
@@ -44,13 +45,13 @@
    */
   function isDone(i: number): boolean {
     if (!ready) return false;
-    const solved = (id: string): boolean => lessonState.isDone(lesson, id);
+    const solved = (id: string): boolean => lessonState.isDone(pages[i]!.lesson, id);
     const ids = [...pages[i]!.tasks, ...pages[i]!.questions];
     if (ids.length > 0) return ids.every(solved);
     return (
       pagesRead[i] === true ||
-      doneCount === requiredIds.length ||
-      pages.slice(i).some((s) => s.required.some(solved))
+      doneCount === requiredCount ||
+      pages.slice(i).some((s) => solvedOn(s).length > 0)
     );
   }
 
@@ -247,8 +248,8 @@
   /** Opens the page that the URL's fragment names. By default, a returning learner gets the first unfinished page. */
   function openFromUrl(): void {
     const linked = linkedPage();
-    const firstUnfinished = pages.findIndex((s) => s.required.some((id) => !lessonState.isDone(lesson, id)));
-    const hasProgress = requiredIds.some((id) => lessonState.isDone(lesson, id));
+    const firstUnfinished = pages.findIndex((s) => solvedOn(s).length < s.required.length);
+    const hasProgress = pages.some((s) => solvedOn(s).length > 0);
     const defaultPage = hasProgress ? Math.max(0, firstUnfinished) : 0;
     const linksToTask = pages[linked]?.tasks.some((id) => location.hash === `#task-${id}`);
     showPage(pages[linked] ? linked : defaultPage, linksToTask);

@@ -34,6 +34,11 @@ export interface Page {
   previousTask: string;
 }
 
+/** A page with the name of its lesson's folder. The pages of the short path come from several lessons. */
+export interface LessonPage extends Page {
+  lesson: string;
+}
+
 const DIRECTIVE = /^::([a-z0-9]+)(?:\{id=([a-z0-9-]+)\})?[ \t]*$/gm;
 /** Matches the numbered list after a ::story directive. Each item is one sentence. */
 const LIST = /^\s*(\d+\. .*\n)+/;
@@ -100,6 +105,10 @@ export function buildPages(lesson: Lesson, sections: Block[][], title: string): 
   }
   return pages;
 }
+
+/** Returns the sentences of each story in `blocks`. The keys are the same as in Lesson.scripts. */
+export const storiesIn = (blocks: readonly Block[]): Record<string, string[]> =>
+  Object.fromEntries(blocks.flatMap((b) => (b.kind === 'story' ? [[b.id, b.sentences]] : [])));
 
 /** Returns the index of the page to which a fragment such as #scene-3 or #task-two-sides leads, or -1. */
 export function findPageByHash(pages: readonly Page[], hash: string): number {

@@ -50,10 +50,13 @@ const chapterRows = async (page: Page): Promise<string[]> => {
   return (await page.locator('.chapters a').allInnerTexts()).map((t) => t.replace(/\s+/g, ' '));
 };
 
-test('a new visitor sees one start link, no progress and no review', async () => {
+test('a new visitor sees one start link and the short path, but no progress and no review', async () => {
   const page = await openWithStorage({});
   assert.equal(await continueHref(page), '/lessons/00-crash-the-leader/');
-  assert.equal(await page.locator('.hero a').count(), 1);
+  assert.deepEqual(await page.locator('.hero a').allInnerTexts(), [
+    'Crash your first leader →',
+    'Raft in 30 minutes →',
+  ]);
   assert.doesNotMatch(String(await chapterRows(page)), / of /);
   await page.waitForSelector('[data-due="0"]', { state: 'attached' });
   assert.equal(await page.getByRole('link', { name: 'Review' }).count(), 0);

@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseScript } from '../../src/cluster/session.ts';
 import { scenarioOf, scriptOf, solutionActions } from '../../src/lesson/scenarios.ts';
-import { TASKS } from './course.ts';
+import { Kind } from '../../src/player/trace.ts';
+import { readLabFile, TASKS } from './course.ts';
 import { Engine } from './engine.ts';
 import { SimulatedLearner } from './learner.ts';
 
@@ -20,7 +21,18 @@ for (const { name, lesson, task } of TASKS) {
     assert.ok(learner.goal.solved, learner.report);
   };
 
-  test(name, async () => solve(await SimulatedLearner.open(engine, lesson, task), 0));
+  test(name, async () => {
+    const learner = await SimulatedLearner.open(engine, lesson, task);
+    await solve(learner, 0);
+
+    // A banner names each property that breaks, so the lesson must have explained it. The banner of "Fresh Reads" is
+    // the exception: it describes the problem instead of naming the property.
+    const broken = learner.model.records.filter((r) => r.kind === Kind.Violation && r.name !== 'Fresh Reads');
+    for (const lang of ['en', 'zh']) {
+      const [before] = readLabFile(`lessons/${name.split(':')[0]}/${lang}.md`).split(`::task{id=${task.id}}`);
+      for (const { name: property } of broken) assert.ok(before!.includes(property), `${lang}: ${property}`);
+    }
+  });
 
   test(`${name}, by a reader who first waits a minute`, async () => {
     const learner = await SimulatedLearner.open(engine, lesson, task);
