@@ -32,10 +32,10 @@ import { type CompletedIds, emptyProgress, type ProgressData, ProgressStore } fr
 import {
   type Lesson,
   parseTimedAction,
+  type Subgoal,
   scriptOf,
   solutionActions,
   storyStartMs,
-  type Subgoal,
   type Task,
 } from './scenarios.ts';
 import type { Scenario } from './schema.ts';

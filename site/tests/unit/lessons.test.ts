@@ -13,6 +13,15 @@ const engine = await Engine.load();
 /** One minute of virtual time, in ms. */
 const MINUTE = 60_000;
 
+/** The properties of the Raft paper. The banners of other properties describe the problem instead of naming it. */
+const NAMED = [
+  'Election Safety',
+  'Leader Append-Only',
+  'Log Matching',
+  'Leader Completeness',
+  'State Machine Safety',
+];
+
 for (const { name, lesson, task } of TASKS) {
   const script = parseScript(scriptOf(scenarioOf(lesson, task)));
   const solve = async (learner: SimulatedLearner, late: number): Promise<void> => {
@@ -25,9 +34,8 @@ for (const { name, lesson, task } of TASKS) {
     const learner = await SimulatedLearner.open(engine, lesson, task);
     await solve(learner, 0);
 
-    // A banner names each property that breaks, so the lesson must have explained it. The banner of "Fresh Reads" is
-    // the exception: it describes the problem instead of naming the property.
-    const broken = learner.model.records.filter((r) => r.kind === Kind.Violation && r.name !== 'Fresh Reads');
+    // A banner names each of these properties when it breaks, so the lesson must have explained it by then.
+    const broken = learner.model.records.filter((r) => r.kind === Kind.Violation && NAMED.includes(r.name));
     for (const lang of ['en', 'zh']) {
       const [before] = readLabFile(`lessons/${name.split(':')[0]}/${lang}.md`).split(`::task{id=${task.id}}`);
       for (const { name: property } of broken) assert.ok(before!.includes(property), `${lang}: ${property}`);
