@@ -295,7 +295,7 @@
   >
     ← <span>{m.back}</span>
   </a>
-  <ol>
+  <ol class:crowded={pages.length > 9}>
     {#each pages as s, i (i)}
       <li>
         <a
@@ -339,3 +339,24 @@
   </p>
   <StorageWarning {lang} />
 </nav>
+
+<style>
+  /* Many markers get narrower, so that they fit into one row between "Back" and "Next". */
+  .crowded {
+    flex: 1 1 0;
+    flex-wrap: nowrap;
+    justify-content: center;
+    min-inline-size: 0;
+  }
+  .crowded li {
+    flex: 0 1 24px;
+    min-inline-size: 0;
+  }
+  .crowded a {
+    grid-template-columns: minmax(0, 1fr);
+    inline-size: auto;
+  }
+  .crowded a::before {
+    max-inline-size: calc(100% - 2px);
+  }
+</style>
