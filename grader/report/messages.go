@@ -287,10 +287,10 @@ var chinese = messages{
 
 	safety: "安全性", liveness: "活性", budget: "限额", fault: "故障", engine: "评分器",
 	engineMeans:   "评分器出错，不是你的代码有问题。",
-	unprovenMeans: "回答有误，但不一定是你的问题。",
+	unprovenMeans: "回复有误，但不一定是你的问题。",
 
 	property: "未通过的检查：", ofThePaper: "，见 Raft 论文 %s",
-	linearizabilityMeans: "客户端得到的结果必须像是只有一台服务器在回答",
+	linearizabilityMeans: "客户端得到的结果必须像是只有一台服务器在回复",
 
 	testsFailed: "%[2]d 项测试中 %[1]d 项失败", evenFirst: "，连该部分参与评分的第一项测试 %s 也没有通过",
 	explainedAbove: "见上文", similar: "类似的失败：", others: "其他失败：",

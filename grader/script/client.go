@@ -29,11 +29,11 @@ func (r *runner) describeExpectedAnswer(op string) i18n.Text {
 	case op == "acquire":
 		return i18n.New("the lock, as soon as nobody else holds it", "只要没有别人持有，就应得到锁")
 	case r.cluster.Servers() == 1:
-		return i18n.New("an answer as soon as the server can be reached", "只要能联系到服务器，就应得到回答")
+		return i18n.New("an answer as soon as the server can be reached", "只要能联系到服务器，就应得到回复")
 	}
 	return i18n.New(
 		"an answer as soon as a majority of the servers can be reached",
-		"只要能联系到多数派，就应得到回答")
+		"只要能联系到多数派，就应得到回复")
 }
 
 // invoke makes a client execute the operation o, with the given texts as arguments. It waits for the result, stores

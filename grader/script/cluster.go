@@ -486,7 +486,7 @@ func (r *runner) describeServers(ns []int) i18n.Text {
 		st := r.cluster.Status(n)
 		switch {
 		case !r.cluster.Up(n):
-			parts = append(parts, i18n.Sprintf("S%d is down", "S%d 已停机", n))
+			parts = append(parts, i18n.Sprintf("S%d is down", "S%d 已宕机", n))
 		case st.Role == sim.Leader:
 			parts = append(parts, i18n.Sprintf("S%d leads term %d", "S%d 是任期 %d 的领导者", n, st.Term))
 		case r.cluster.Servers() == 1 && st.Term == 0: // a single server without Raft has no term

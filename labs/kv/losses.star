@@ -55,7 +55,7 @@ def put_with_losses(c, key, servers, count = IN_A_ROW, may_give_up = False):
         return
 
     c.expect(not put.gave_up, "Client Progress",
-        text("Put gives up after attempt %d, although no server has answered", "还没有任何服务器回答，Put 就在第 %d 次尝试之后放弃了", put.lost),
+        text("Put gives up after attempt %d, although no server has answered", "还没有任何服务器回复，Put 就在第 %d 次尝试之后放弃了", put.lost),
         expected = text("a clerk that sends the request again until it gets a reply", "clerk 不断重发请求，直到收到回复"),
         found = text("Put returned", "Put 返回了") if not c.versions else put.result)
     found = c.get(0, key).value

@@ -90,7 +90,7 @@ def rejection(c):
         c.ask(client, "Redirect", gid(2), gid(1))
     expect_only_first_group(c, known, text(
         "the test sent all reads to group %d, but the keys that it answered for are not those of its shards",
-        "测试把所有读取都发给了组 %d，但它回答的键并不是它的分片里的键",
+        "测试把所有读取都发给了组 %d，但它返回的键并不是它的分片里的键",
         gid(1),
     ))
 

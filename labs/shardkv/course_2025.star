@@ -90,9 +90,9 @@ def read_while_down(c, number, readers):
     c.expect(
         len(returned) < len(readers),
         "Shard Assignment",
-        text("group %d is down, but a key of its shards could be read", "组 %d 已停机，它的分片里的键却能读到", gid(number)),
+        text("group %d is down, but a key of its shards could be read", "组 %d 已宕机，它的分片里的键却能读到", gid(number)),
         expected = text("a Get that waits for the group", "Get 等待这个组"),
-        found = text("answers for %s", "%s 都得到了回答", ", ".join(returned)),
+        found = text("answers for %s", "%s 都得到了回复", ", ".join(returned)),
     )
     start(c, number)
 
@@ -290,7 +290,7 @@ def change_while_down(c, number, downtime, do_change):
     c.expect(
         not finished,
         "Shard Assignment",
-        text("ChangeConfigTo has returned, although it needs group %d, which is down", "ChangeConfigTo 需要已停机的组 %d，却已经返回", gid(number)),
+        text("ChangeConfigTo has returned, although it needs group %d, which is down", "ChangeConfigTo 需要已宕机的组 %d，却已经返回", gid(number)),
     )
 
     # MIT's test allows a second for an election. A longer election is due to a split vote, so don't count the excess.

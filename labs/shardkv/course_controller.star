@@ -25,7 +25,7 @@ def expect_unchanged(c, before, after):
     c.expect(
         after == before,
         "Shard Assignment",
-        text("two calls of Query gave different answers for configuration %d", "两次 Query 对配置 %d 给出了不同的回答", before.num),
+        text("two calls of Query gave different answers for configuration %d", "两次 Query 对配置 %d 给出了不同的回复", before.num),
         expected = show(before),
         found = show(after),
     )

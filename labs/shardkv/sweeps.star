@@ -140,7 +140,7 @@ def sweep_outage(c): # Catches a controller that skips a group that doesn't answ
         stop(c, 1, 2)
         return lambda: start(c, 1, 2)
 
-    down = fault(text("is lost, because the groups go down", "因各组停机而丢失"), stop_groups, lambda requests: is_for_group(requests[-1]))
+    down = fault(text("is lost, because the groups go down", "因各组宕机而丢失"), stop_groups, lambda requests: is_for_group(requests[-1]))
     waits = event(text("%d s pass until they restart", "%d 秒之后各组才重启", OUTAGE // s), lambda: c.sleep(OUTAGE), within = OUTAGE)
 
     def setup(op):

@@ -189,7 +189,7 @@ const zh: PlaygroundMessages = {
   work: '让它自己操作',
   rest: '让它停下',
   everyMs: '间隔毫秒',
-  waits: (op) => `正在等待回答：${op}`,
+  waits: (op) => `正在等待回复：${op}`,
   network: '网络',
   healAll: '恢复所有链路',
   split: '分区',

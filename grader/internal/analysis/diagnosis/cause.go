@@ -77,7 +77,7 @@ var titles = map[string]i18n.Text{
 	kindUnrelated: i18n.New("A wrong step that may not be the cause", "一个错误步骤（未必是原因）"),
 	kindStall:     i18n.New("Where progress stops", "停滞之处"),
 	kindStop:      i18n.New("Where it stops", "停止之处"),
-	kindAnswer:    i18n.New("Where the answer comes from", "回答的来源"),
+	kindAnswer:    i18n.New("Where the answer comes from", "回复的来源"),
 	kindHarmless:  i18n.New("A wrong step that caused no failure", "一个没有造成后果的错误步骤"),
 	kindWaste:     i18n.New("A wasteful step", "一个造成浪费的步骤"),
 	kindUnwritten: i18n.New("The test needs code that is missing", "测试需要的代码还没有写"),

@@ -18,7 +18,7 @@ import (
 var clerkResult = &rule{name: "clerk-result", hint: i18n.New(
 	"A clerk retries until a server answers, and then returns that answer unchanged. Follow the reply from the call to "+
 		"the return statement.",
-	"clerk 要不断重试，直到有服务器回答，然后原样返回这个回答。请从调用处开始跟踪这个回复，直到 return 语句。")}
+	"clerk 要不断重试，直到有服务器回复，然后原样返回这个回复。请从调用处开始跟踪它，直到 return 语句。")}
 
 var missingMaybe = &rule{name: "missing-maybe", hint: i18n.New(
 	"ErrVersion promises that the Put has not happened. Once the clerk has sent a Put more than once, to whichever server, "+

@@ -345,7 +345,7 @@ var (
 	hintNextServer = i18n.New(
 		"Only the leader can answer. If a call fails or the server isn't the leader, the clerk asks the next server, in a "+
 			"loop, until it has an answer.",
-		"只有领导者才能回答。如果调用失败，或者那台服务器不是领导者，clerk 就换下一台，如此循环，直到得到回答。")
+		"只有领导者才能回复。如果调用失败，或者那台服务器不是领导者，clerk 就换下一台，如此循环，直到得到回复。")
 	hintEndlessRetries = i18n.New(
 		"Each retry makes work for the servers. The reply above has a result, so compare it with the condition under "+
 			"which the clerk returns.",
@@ -356,7 +356,7 @@ var (
 	hintWhenMaybe = i18n.New(
 		"The clerk repeats a Put until it gets an answer. It returns ErrMaybe only if that answer is ErrVersion, and it has "+
 			"sent this same Put before.",
-		"clerk 要重发 Put，直到得到回答。只有回答是 ErrVersion，而且同一个 Put 之前已经发送过，它才返回 ErrMaybe。")
+		"clerk 要重发 Put，直到得到回复。只有回复是 ErrVersion，而且同一个 Put 之前已经发送过，它才返回 ErrMaybe。")
 	hintVersions = i18n.New(
 		"A Put needs the key's current version, and adds 1 to it. With another version, it gets ErrVersion. Only version 0 "+
 			"creates a key; any other Put or Get of a missing key gets ErrNoKey. Get returns the value and the version.",
@@ -381,11 +381,11 @@ var (
 	hintQueryAgain = i18n.New(
 		"After ErrWrongGroup, the clerk of package shardkv reads the configuration again with Query, and asks the group that "+
 			"has the shard now. It repeats that until it has an answer.",
-		"遇到 ErrWrongGroup 后，shardkv 包的 clerk 要用 Query 重新读取配置，再询问现在拥有该分片的组，如此重复，直到得到回答。")
+		"遇到 ErrWrongGroup 后，shardkv 包的 clerk 要用 Query 重新读取配置，再询问现在拥有该分片的组，如此重复，直到得到回复。")
 	hintKnownLeader = i18n.New(
 		"The clerk of package shardkv keeps one clerk for each group, which GetClerk returns. That clerk's Leader returns the "+
 			"index of the server that has answered it last.",
-		"shardkv 包的 clerk 为每个组保留一个 clerk，由 GetClerk 返回。该 clerk 的 Leader 返回最近一次回答它的服务器的下标。")
+		"shardkv 包的 clerk 为每个组保留一个 clerk，由 GetClerk 返回。该 clerk 的 Leader 返回最近一次回复它的服务器的下标。")
 	hintFirstGroup = i18n.New(
 		"Nobody installs the shards of the first configuration. The group shardcfg.Gid1 must serve all shards from its start.",
 		"第一个配置里的分片不会由谁来安装。shardcfg.Gid1 这个组必须从启动起就负责所有分片。")
@@ -396,7 +396,7 @@ var (
 	hintGroupGone = i18n.New(
 		"A group's clerk tries each of its servers. But a group that has left may never answer, so it gives up after a while, "+
 			"and the clerk of package shardkv reads the configuration again.",
-		"组的 clerk 要尝试组里的每台服务器。但已经离开的组可能永远不再回答，所以过一会儿它要放弃，由 shardkv 包的 clerk 重新读取配置。")
+		"组的 clerk 要尝试组里的每台服务器。但已经离开的组可能永远不再回复，所以过一会儿它要放弃，由 shardkv 包的 clerk 重新读取配置。")
 	hintCurrentConfiguration = i18n.New(
 		"Query must return the configuration of the last change that was completed. A change that has begun must be "+
 			"completed exactly once, by whichever controller. Compare the stored configuration with the changes that the "+
@@ -405,7 +405,7 @@ var (
 	hintWaitForGroup = i18n.New(
 		"A group may be down for a while. ChangeConfigTo repeats each step until the group has done it, and gives up only if "+
 			"another controller has finished the change.",
-		"组可能会停机一段时间。ChangeConfigTo 要重复每一步，直到该组完成；只有别的控制器已经完成了这次变更，它才放弃。")
+		"组可能会宕机一段时间。ChangeConfigTo 要重复每一步，直到该组完成；只有别的控制器已经完成了这次变更，它才放弃。")
 	hintQuickOperations = i18n.New(
 		"All operations have returned, but too slowly. A clerk should remember each group's leader, and sleep only after it "+
 			"has tried all servers. A group keeps serving its other shards while one of them moves.",
@@ -413,5 +413,5 @@ var (
 	hintFollowShard = i18n.New(
 		"At any time, at most one group serves a shard, and it has every write to that shard. Follow the key's shard "+
 			"from the last correct answer, and find the step after which that is no longer true.",
-		"任何时刻，一个分片最多由一个组负责，而且该组拥有对这个分片的全部写入。请从最后一个正确的回答开始跟踪这个键所在的分片，找出从哪一步起不再如此。")
+		"任何时刻，一个分片最多由一个组负责，而且该组拥有对这个分片的全部写入。请从最后一个正确的回复开始跟踪这个键所在的分片，找出从哪一步起不再如此。")
 )

@@ -49,7 +49,7 @@ var raftSilent = &rule{
 	hint: i18n.New(
 		"A service can answer only after Raft has committed and applied its command. Grade the Raft lab, or run the "+
 			"service on the reference Raft with --raft reference.",
-		"只有 Raft 提交并应用了命令，服务才能回答。请为 Raft 实验评分，或者用 --raft reference 让服务运行在参考 Raft 上。"),
+		"只有 Raft 提交并应用了命令，服务才能回复。请为 Raft 实验评分，或者用 --raft reference 让服务运行在参考 Raft 上。"),
 	checkService: func(r serviceContext) *finding {
 		o := r.stuckOperation()
 		from := r.Since(r.End - minRaftSilence)
@@ -101,7 +101,7 @@ var noReply = &rule{
 	name: "no-reply",
 	hint: i18n.New(
 		"Without a reply, a clerk can't know whether its operation has happened. It keeps trying until a server answers.",
-		"没有收到回复，客户端就无法知道操作是否已经执行。它必须不断重试，直到有服务器回答。"),
+		"没有收到回复，客户端就无法知道操作是否已经执行。它必须不断重试，直到有服务器回复。"),
 	checkService: func(r serviceContext) *finding {
 		for _, o := range r.operations {
 			// o.tries lists the operation's RPCs. o.end is -1 if the operation never returned.
@@ -249,7 +249,7 @@ var sameNumbers = &rule{
 var hintThroughLog = i18n.New(
 	"Each operation goes through the log, even a Get. Answer when Raft has delivered this very operation, with the "+
 		"result that it had then.",
-	"每个操作都要经过日志，Get 也不例外。等 Raft 交付了这个操作本身再回答，并使用它当时的结果。")
+	"每个操作都要经过日志，Get 也不例外。等 Raft 交付了这个操作本身再回复，并使用它当时的结果。")
 
 // notStarted detects a server that answers a request without passing it to Raft.
 var notStarted = &rule{
@@ -264,7 +264,7 @@ var notStarted = &rule{
 			}
 			return r.newFinding(c.answered,
 				i18n.Sprintf("Server %d answers this request of client %d's %s without calling Start.",
-					"服务器 %d 没有调用 Start，就回答了客户端 %d 的 %s 的这个请求。", c.Peer, o.client, o.name), r.showReplySource(c))
+					"服务器 %d 没有调用 Start，就回复了客户端 %d 的 %s 的这个请求。", c.Peer, o.client, o.name), r.showReplySource(c))
 		}
 		return nil
 	},
@@ -281,7 +281,7 @@ var notAwaited = &rule{
 			if inRaft && r.findIdleApplier(c.Peer, c.arrived, c.answered) >= 0 {
 				return r.newFinding(c.answered,
 					i18n.Sprintf("Server %d calls Start, and answers client %d's %s before Raft has delivered anything more.",
-						"服务器 %d 调用 Start 之后，Raft 还没有交付任何新内容，它就回答了客户端 %d 的 %s。", c.Peer, o.client, o.name),
+						"服务器 %d 调用 Start 之后，Raft 还没有交付任何新内容，它就回复了客户端 %d 的 %s。", c.Peer, o.client, o.name),
 					r.showReplySource(c))
 			}
 		}

@@ -176,7 +176,7 @@ func lacksPolling(r *FailedRun) *missingFeature {
 		message:   i18n.New("The groups don't ask the controller for configurations yet.", "各组还不会向控制器查询配置。"),
 		advice: i18n.New("a goroutine asks the controller for the next configuration about every 100 ms, with Query, and puts it "+
 			"into Raft's log. A group answers ErrWrongGroup for the shards that it doesn't have.",
-			"一个 goroutine 大约每 100 毫秒用 Query 向控制器查询下一个配置，并把它写入 Raft 日志。对不属于自己的分片，组要回答 ErrWrongGroup。"),
+			"一个 goroutine 大约每 100 毫秒用 Query 向控制器查询下一个配置，并把它写入 Raft 日志。对不属于自己的分片，组要回复 ErrWrongGroup。"),
 	}
 }
 
@@ -216,10 +216,10 @@ func lacksOwnership(r *FailedRun) *missingFeature {
 	return &missingFeature{
 		functions: firstOf(server.Named("DoOp"), applyReaders(server)),
 		message: i18n.New("The configuration changes, but no group answers ErrWrongGroup yet.",
-			"配置变了，但还没有任何组会回答 ErrWrongGroup。"),
+			"配置变了，但还没有任何组会回复 ErrWrongGroup。"),
 		advice: i18n.New("each group records which shards it serves. When it executes an operation, it answers ErrWrongGroup if "+
 			"the key's shard is not among them, or is being moved away.",
-			"每个组记录自己负责哪些分片。执行操作时，如果键所在的分片不在其中，或者正在迁出，就回答 ErrWrongGroup。"),
+			"每个组记录自己负责哪些分片。执行操作时，如果键所在的分片不在其中，或者正在迁出，就回复 ErrWrongGroup。"),
 	}
 }
 

@@ -163,7 +163,7 @@ func (b *builder) addRestarts() {
 
 			if l.end < len(b.Marks) && b.countRunning(server, l.end) == majority-1 {
 				b.add(&row{at: l.end, node: server, who: b.nameOf(server), isRestart: true,
-					what: i18n.New("goes down: a majority of its servers has crashed", "停机：多数服务器已崩溃")})
+					what: i18n.New("goes down: a majority of its servers has crashed", "宕机：多数服务器已崩溃")})
 			}
 		}
 	}

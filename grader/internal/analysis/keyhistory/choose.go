@@ -311,7 +311,7 @@ func (b *builder) describeFinalState(group int) (notes []i18n.Text) {
 	name := b.nameOf(group * b.groupSize())
 	switch {
 	case len(states) == 0:
-		return []i18n.Text{i18n.Sprintf("At the end, %v is down.", "最后，%v：已停机。", name)}
+		return []i18n.Text{i18n.Sprintf("At the end, %v is down.", "最后，%v：已宕机。", name)}
 	case len(b.variables) == 0, len(states) == 1 && !b.isSharded():
 		return nil // the rows say it all
 	case len(states) == 1:

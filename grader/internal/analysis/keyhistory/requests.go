@@ -123,7 +123,7 @@ func (b *builder) seriesRow(s *series) *row {
 	first, last := s.calls[0], s.calls[len(s.calls)-1]
 	r := &row{at: first.sent, node: first.request.Node, who: b.nameOf(first.request.Node), code: b.findSender(first)}
 
-	outcome := i18n.New("gets no answer from a leader", "没有收到领导者的回答")
+	outcome := i18n.New("gets no answer from a leader", "没有收到领导者的回复")
 	if s.reply != "" {
 		r.at = first.arrived
 		outcome = b.formatWithValue(first.reply)
@@ -309,7 +309,7 @@ func (b *builder) describeTries(o *operation, answer *call) (details []i18n.Text
 	}
 
 	if answer != nil {
-		text := i18n.Sprintf("%v answered %s", "%v 回答 %s", b.serverName(answer.request.Peer), b.formatMessage(answer.reply))
+		text := i18n.Sprintf("%v answered %s", "%v 回复 %s", b.serverName(answer.request.Peer), b.formatMessage(answer.reply))
 		if equalReplies > 1 {
 			text = text.Add(i18n.Sprintf(" (%d×)", "（%d 次）", equalReplies))
 		}

@@ -66,7 +66,7 @@ func (l *learner) findLimitation(method string) i18n.Text {
 	case replied && !answered:
 		return i18n.Sprintf(
 			"We can't tell whether a reply to %s says yes or no, so we don't check the answers.",
-			"我们无法确定 %s 的回复是同意还是拒绝，所以不检查这些回答。", name)
+			"我们无法确定 %s 的回复是同意还是拒绝，所以不检查这些回复。", name)
 	case replied && !unqualified:
 		return i18n.Sprintf(
 			"We can't explain all fields in the replies to %s, so we don't check whether a server keeps the votes and entries that it acknowledges.",
