@@ -1,5 +1,5 @@
 // Divides a lesson's Markdown into pages, and decides what the cluster view shows on each. A page begins at a "##"
-// heading. Directives such as ::task{id=two-sides} place interactive blocks between its paragraphs.
+// heading. Directives such as ::task{id=even-split} place interactive blocks between its paragraphs.
 import type { Lesson } from './scenarios.ts';
 
 /** A piece of a page: either Markdown text or one directive. */
@@ -110,7 +110,7 @@ export function buildPages(lesson: Lesson, sections: Block[][], title: string): 
 export const storiesIn = (blocks: readonly Block[]): Record<string, string[]> =>
   Object.fromEntries(blocks.flatMap((b) => (b.kind === 'story' ? [[b.id, b.sentences]] : [])));
 
-/** Returns the index of the page to which a fragment such as #scene-3 or #task-two-sides leads, or -1. */
+/** Returns the index of the page to which a fragment such as #scene-3 or #task-even-split leads, or -1. */
 export function findPageByHash(pages: readonly Page[], hash: string): number {
   return pages.findIndex(
     ({ anchors, tasks, retired }) =>

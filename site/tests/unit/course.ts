@@ -15,7 +15,7 @@ export const readLesson = (name: string): Lesson =>
 /** Returns the distinct server and client names in a text, sorted, such as ['C1', 'S0']. */
 export const nodeNamesIn = (text: string): string[] => [...new Set(text.match(/\b[SC]\d\b/g))].sort();
 
-/** All tasks of all lessons. `name`, such as "03-majority: two-sides", serves as a test title. */
+/** All tasks of all lessons. `name`, such as "03-majority: even-split", serves as a test title. */
 export const TASKS = (lessonNames() as string[]).flatMap((name) => {
   const all = readLesson(name);
   return all.tasks.map((task) => ({ name: `${name}: ${task.id}`, lesson: all, task }));
