@@ -9,7 +9,7 @@
   import type { Lang } from '../base/lang.ts';
   import { isLectureModeEnabled } from './lectureMode.ts';
   import { lessonMessages } from './messages.ts';
-  import { findPageByHash, type LessonPage } from './pages.ts';
+  import { findPageByHash, findResumePage, type LessonPage } from './pages.ts';
   import { BLOCK_SELECTOR, Presenter } from './presenter.ts';
   import StorageWarning from './StorageWarning.svelte';
   import { lessonState } from './state.svelte.ts';
@@ -26,6 +26,8 @@
   let { lang, pages, previousHref, nextHref, nextLabel }: Props = $props();
 
   const m = $derived(lessonMessages(lang));
+  /** Whether there are too many page markers for the space between "Back" and "Next". */
+  const crowded = $derived(pages.length > 9);
   let ready = $state(false);
   let pageIndex = $state(0);
   /** Element i is true if the learner left page i with "Next". This is not stored across reloads. */
@@ -245,14 +247,11 @@
     return sections.findIndex((s) => [...s.querySelectorAll('h2, h3')].some(isLinked));
   }
 
-  /** Opens the page that the URL's fragment names. By default, a returning learner gets the first unfinished page. */
+  /** Opens the page that the URL's fragment names. By default, a returning learner continues where they stopped. */
   function openFromUrl(): void {
     const linked = linkedPage();
-    const firstUnfinished = pages.findIndex((s) => solvedOn(s).length < s.required.length);
-    const hasProgress = pages.some((s) => solvedOn(s).length > 0);
-    const defaultPage = hasProgress ? Math.max(0, firstUnfinished) : 0;
     const linksToTask = pages[linked]?.tasks.some((id) => location.hash === `#task-${id}`);
-    showPage(pages[linked] ? linked : defaultPage, linksToTask);
+    showPage(pages[linked] ? linked : findResumePage(pages, solvedOn), linksToTask);
   }
 
   function followLink(): void {
@@ -295,7 +294,7 @@
   >
     ← <span>{m.back}</span>
   </a>
-  <ol class:crowded={pages.length > 9}>
+  <ol class:crowded>
     {#each pages as s, i (i)}
       <li>
         <a
@@ -314,6 +313,11 @@
       </li>
     {/each}
   </ol>
+  {#if crowded}
+    <span class="page-number">
+      {pageIndex < pages.length - 1 ? m.pageNumber(pageIndex + 1, pages.length - 1) : m.summary}
+    </span>
+  {/if}
   <a
     class="step next"
     class:now={storyUnfinished && !reminder}
@@ -341,22 +345,26 @@
 </nav>
 
 <style>
-  /* Many markers get narrower, so that they fit into one row between "Back" and "Next". */
-  .crowded {
-    flex: 1 1 0;
-    flex-wrap: nowrap;
-    justify-content: center;
-    min-inline-size: 0;
+  .page-number {
+    display: none;
+    color: var(--quiet);
+    white-space: nowrap;
   }
-  .crowded li {
-    flex: 0 1 24px;
-    min-inline-size: 0;
+  /* Next to the cluster, the text column is narrow, so many markers get a row of their own. */
+  @media (min-width: 1001px) {
+    .crowded {
+      flex-basis: 100%;
+      justify-content: center;
+      order: -1;
+    }
   }
-  .crowded a {
-    grid-template-columns: minmax(0, 1fr);
-    inline-size: auto;
-  }
-  .crowded a::before {
-    max-inline-size: calc(100% - 2px);
+  /* On a phone, they would be too small to tap. */
+  @media (max-width: 600px) {
+    .crowded {
+      display: none;
+    }
+    .page-number {
+      display: block;
+    }
   }
 </style>

@@ -14,7 +14,7 @@
   import { lessonMessages } from './messages.ts';
   import Prediction from './Prediction.svelte';
   import type { Task } from './scenarios.ts';
-  import { settingOf } from './settingScales.ts';
+  import { defaultValueOf, hasControl, settingOf } from './settingScales.ts';
   import { lessonState } from './state.svelte.ts';
   import TaskControl from './TaskControl.svelte';
 
@@ -134,12 +134,17 @@
               <span class="sr">({m.stepDone})</span>
             {/if}
             {#if setting && active && lessonState.session}
-              <TaskControl
-                {setting}
-                value={lessonState.settings[setting] ?? ''}
-                servers={lessonState.session.model.servers}
-                {lang}
-              />
+              {@const { servers } = lessonState.session.model}
+              {#if hasControl(s, servers)}
+                <TaskControl
+                  {setting}
+                  value={lessonState.settings[setting] ?? defaultValueOf(setting, servers)}
+                  {servers}
+                  {lang}
+                />
+              {:else if i === completed}
+                <span class="quiet where">{m.settingsInMenu}</span>
+              {/if}
             {/if}
           </li>
         {/each}
@@ -252,5 +257,8 @@
   }
   .item {
     flex: 1;
+  }
+  .where {
+    flex-basis: 100%;
   }
 </style>

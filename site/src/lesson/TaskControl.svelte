@@ -23,6 +23,11 @@
   const shown = $derived(chosen ?? value);
   const text = $derived(settingText(m, `set ${setting} ${shown}`));
 
+  function preview(position: number): void {
+    // A drag that ends where it began fires no change event, so nothing would clear a value chosen at that position.
+    chosen = position === nearestPosition(scale, value) ? undefined : scale[position];
+  }
+
   async function apply(newValue: string): Promise<void> {
     chosen = newValue;
     await lessonState.playerControls?.act(`set ${setting} ${newValue}`);
@@ -40,10 +45,10 @@
       value={nearestPosition(scale, shown)}
       aria-label={m.set[setting]}
       aria-valuetext={text}
-      oninput={(e) => (chosen = scale[e.currentTarget.valueAsNumber])}
+      oninput={(e) => preview(e.currentTarget.valueAsNumber)}
       onchange={(e) => apply(scale[e.currentTarget.valueAsNumber]!)}
     >
-  {:else if value === 'true' || value === 'false'}
+  {:else}
     <input
       type="checkbox"
       checked={shown === 'true'}

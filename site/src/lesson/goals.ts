@@ -20,6 +20,7 @@ import {
 import { type ClusterEvent, ClusterTracker } from './clusterTracker.ts';
 import { evaluateState, matchesEvent } from './predicates.ts';
 import type { ActionKind, Predicate, Subgoal } from './schema.ts';
+import { defaultValueOf, isOnTheWay, settingOf } from './settingScales.ts';
 
 const MS = 1e6;
 
@@ -242,6 +243,17 @@ export class GoalChecker {
     return isSameSetting(line, pattern);
   }
 
+  /** Reports whether an action moves the current subgoal's slider toward the requested values. */
+  private approachesSetting(line: string): boolean {
+    const subgoal = this.currentSubgoal!;
+    const setting = settingOf(subgoal);
+    if (!setting) return false;
+
+    const { config, serverCount } = this.tracker;
+    const from = config.get(setting)?.join(' ') ?? defaultValueOf(setting, serverCount);
+    return isOnTheWay(line, from, subgoal, serverCount);
+  }
+
   /**
    * Swaps the actions of the current and the next subgoal, if they work in either order and the learner does the next
    * one. The other keys, such as `pause`, describe the time between the two actions, so they stay where they are.
@@ -286,10 +298,16 @@ export class GoalChecker {
       return;
     }
 
+    // With the keyboard, each position that the task's slider passes is an action of its own.
+    if (this.approachesSetting(line)) {
+      if (this.mistake?.kind === 'stray' && isSameSetting(this.mistake.line, line)) this.mistake = null;
+      return;
+    }
+
     // The checklist didn't ask for this action. An extra fault fails the task, because the text after the task
     // describes only the effects of the listed actions. Two kinds of actions are tolerated:
     // - an extra command, because it rarely changes those effects
-    // - a wrong value for the requested setting, because a slider passes through other values while it is dragged
+    // - a wrong value for the requested setting, because the learner can still choose the right one
     const final = !['propose', 'client'].includes(actionKind(line)) && !isSameSetting(line, pattern);
     this.mistake = {
       kind: 'stray',

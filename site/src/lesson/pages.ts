@@ -110,6 +110,18 @@ export function buildPages(lesson: Lesson, sections: Block[][], title: string): 
 export const storiesIn = (blocks: readonly Block[]): Record<string, string[]> =>
   Object.fromEntries(blocks.flatMap((b) => (b.kind === 'story' ? [[b.id, b.sentences]] : [])));
 
+/**
+ * Returns the index of the page on which a learner continues: the first unfinished page, or the first of the pages
+ * without tasks and questions that lead up to it. If every page is finished, the result is 0.
+ */
+export function findResumePage<P extends Page>(pages: readonly P[], solvedOn: (page: P) => string[]): number {
+  const firstUnfinished = pages.findIndex((p) => solvedOn(p).length < p.required.length);
+  if (firstUnfinished < 0) return 0;
+
+  const lastWorkedOn = pages.slice(0, firstUnfinished + 1).findLastIndex((p) => solvedOn(p).length > 0);
+  return Math.min(lastWorkedOn + 1, firstUnfinished);
+}
+
 /** Returns the index of the page to which a fragment such as #scene-3 or #task-even-split leads, or -1. */
 export function findPageByHash(pages: readonly Page[], hash: string): number {
   return pages.findIndex(

@@ -39,6 +39,7 @@ import {
   type Task,
 } from './scenarios.ts';
 import type { Scenario } from './schema.ts';
+import { hasControl, settingOf } from './settingScales.ts';
 import { prefersReducedMotion, StoryPlayer } from './storyPlayer.svelte.ts';
 
 /** A solution must reach its goal within this time after its last action. */
@@ -67,7 +68,10 @@ class LessonState {
   subgoals = $state.raw<readonly Subgoal[]>([]);
   /** The number of the active task's subgoals that are complete in the current run. */
   completedSubgoals = $state(0);
-  /** One of the actions that the current subgoal accepts, or ''. The control for this action gets the focus. */
+  /**
+   * One of the actions that the current subgoal accepts, or ''. The control for this action gets the focus. For a
+   * setting without a control in the checklist, it is only the verb "set", which leads to the cluster's menu.
+   */
   acceptedAction = $state('');
   /** The running cluster, or null while it is loading or if it failed to start. */
   session = $state.raw<LiveSession | null>(null);
@@ -324,6 +328,7 @@ class LessonState {
     session.freezeActions();
     this.setupActionCount = session.actions.length;
     this.handoverTime = this.shownTime;
+    this.settings = {};
     this.publishSettings(session);
     if (this.task) this.checkGoal(session, this.task, true);
   }
@@ -492,10 +497,10 @@ class LessonState {
     if (this.goal?.isWaiting || this.mistake?.final) return '';
 
     // If the learner swapped two actions of the checklist, swap them in the solution too.
-    const actions = solutionActions(task).map(({ at, line }) => ({
-      at,
-      line: this.subgoals[task.goal.steps.findIndex((s) => s.do === line)]?.do ?? line,
-    }));
+    const actions = solutionActions(task).map(({ at, line }) => {
+      const item = task.goal.steps.findIndex((s) => s.do === line);
+      return { at, line: item < 0 ? line : this.subgoals[item]!.do! };
+    });
     const completed = countCompletedActions(actions, learnerActions, session.model);
     const next = actions[completed];
     const previous = actions[completed - 1];
@@ -619,7 +624,9 @@ class LessonState {
     this.completedSubgoals = completed;
 
     // Keep acceptedAction while it is valid, because every change moves the keyboard focus.
-    const { acceptedActions } = this.goal;
+    const subgoal = this.goal.currentSubgoal;
+    const needsMenu = subgoal && settingOf(subgoal) && !hasControl(subgoal, model.servers);
+    const acceptedActions = needsMenu ? ['set'] : this.goal.acceptedActions;
     if (!acceptedActions.includes(this.acceptedAction)) this.acceptedAction = acceptedActions[0] ?? '';
     this.mistake = this.goal.mistake;
     if (advanced && !this.showingSolution) this.pauseOrResume(this.goal);

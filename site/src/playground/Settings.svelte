@@ -1,5 +1,6 @@
 <script lang="ts">
   // The settings section of ClusterMenu: sliders and switches that change the configuration of a running cluster.
+  import { DEFAULT_SETTINGS, SWITCHES } from './defaultSettings.ts';
   import type { PlaygroundMessages } from './messages.ts';
 
   interface Props {
@@ -15,31 +16,15 @@
   }
   let { m, kind, servers, clients, settings, onset }: Props = $props();
 
-  /**
-   * The default values, for settings that the cluster's script omits. They must match the Go function Default in
-   * labs/lessons/toys/settings.go.
-   */
-  const DEFAULTS: Record<string, string[]> = {
-    electionMs: ['150', '300'],
-    heartbeatMs: ['50'],
-    latencyMs: ['10', '20'],
-    loss: ['0'],
-    preVote: ['true'],
-    checkQuorum: ['true'],
-    persistence: ['true'],
-    commitRule: ['true'],
-    randomTimeouts: ['true'],
-    maxPending: ['0'],
-    reads: ['log'],
-    policy: ['waitForBoth'],
-    variant: ['mapreduce'],
-  };
   /** Returns the value of a setting. For a range, i selects the minimum (0) or the maximum (1). */
-  const textOf = (name: string, i = 0): string => settings.get(name)?.[i] ?? DEFAULTS[name]![i]!;
+  const textOf = (name: string, i = 0): string => settings.get(name)?.[i] ?? DEFAULT_SETTINGS[name]![i]!;
   const numberOf = (name: string, i = 0): number => Number(textOf(name, i));
 
   /** The slider that is being dragged, and the value under its thumb. The value takes effect on release. */
   let dragged = $state<{ name: string; i: number; value: number }>();
+  function endDrag(): void {
+    dragged = undefined;
+  }
   /** Returns the number to show next to a slider. */
   const shownNumber = (name: string, i = 0): number =>
     dragged?.name === name && dragged.i === i ? dragged.value : numberOf(name, i);
@@ -48,7 +33,6 @@
     { name: 'electionMs', max: 2000, step: 5, raftOnly: true },
     { name: 'latencyMs', max: 500, step: 1, raftOnly: false },
   ];
-  const SWITCHES = ['preVote', 'checkQuorum', 'persistence', 'commitRule', 'randomTimeouts'];
 
   /** Sets a range's minimum (i = 0) or maximum (i = 1) to v. The other end moves too if the two would cross. */
   function setRangeEnd(name: string, i: number, v: number): void {
@@ -64,7 +48,10 @@
   }
 </script>
 
-<div class="settings" onchange={() => (dragged = undefined)}>
+<!-- A drag that ends where it began fires no change event. -->
+<svelte:window onpointerup={endDrag} onpointercancel={endDrag} />
+
+<div class="settings" onchange={endDrag}>
   {#each RANGES as r (r.name)}
     {#if kind === 'raft' || !r.raftOnly}
       <div class="setting">

@@ -2,8 +2,11 @@
 // described by scripts, whose format is defined in wasm/cluster/session/script.go.
 import type { Lang } from '../base/lang.ts';
 
-/** The preset scenarios. Each one replays a part of a lesson: the solution of a task, or a named script. */
-export const SCENARIOS: { lesson: string; task?: string; script?: string; title: Record<Lang, string> }[] = [
+/** The part of a lesson that a preset scenario replays: the solution of a task, or a named script. */
+export type LessonPart = { lesson: string; task: string } | { lesson: string; script: string };
+
+/** The preset scenarios. */
+export const SCENARIOS: (LessonPart & { title: Record<Lang, string> })[] = [
   { lesson: '08-split-votes', task: 'for-ever', title: { en: 'Split vote', zh: '选票瓜分' } },
   {
     lesson: '09-old-leader',

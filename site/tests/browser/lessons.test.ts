@@ -226,6 +226,16 @@ test('the menu changes the members', async () => {
   await waitForTaskEnd(page, 'removed-and-angry');
 });
 
+/** Fires the events of a drag that ends where it began, which don't include a change event. */
+const dragAwayAndBack = (slider: Locator): Promise<void> =>
+  slider.evaluate((input: HTMLInputElement) => {
+    for (const value of [input.max, input.value]) {
+      input.value = value;
+      input.dispatchEvent(new Event('input', { bubbles: true }));
+    }
+    input.dispatchEvent(new PointerEvent('pointerup', { bubbles: true }));
+  });
+
 test('a task’s slider shows its value during a drag, and acts on release', async () => {
   const { page, task } = await beginTask('07-timeouts', 'too-nervous');
   const slider = task.getByRole('slider', { name: 'Election timeout' });
@@ -239,6 +249,21 @@ test('a task’s slider shows its value during a drag, and acts on release', asy
 
   await page.mouse.up();
   await task.locator('.steps .on', { hasText: 'Election timeout: 110–220 ms' }).waitFor();
+});
+
+test('a task’s slider follows the cluster after a drag that ends where it began', async () => {
+  const { page, task } = await beginTask('07-timeouts', 'too-nervous');
+  const slider = task.getByRole('slider', { name: 'Election timeout' });
+  await slider.press('ArrowLeft');
+  await task.getByText('Election timeout: 500–1000 ms').waitFor();
+  assert.equal(await task.locator('.setback').count(), 0);
+
+  await dragAwayAndBack(slider);
+  await page.locator('.lesson-stage .tools .menu > summary').click();
+  await page.locator('.lesson-stage .tools .menu').getByText('Settings', { exact: true }).click();
+  const shortest = page.getByRole('slider', { name: 'Election timeout, min' });
+  await shortest.fill('300');
+  await task.getByText('Election timeout: 300–1000 ms').waitFor();
 });
 
 test('a task’s slider and checkbox work with the keyboard', async () => {

@@ -23,6 +23,8 @@ for (const [path, theme, device] of [
   ['code/', 'dark', 'desktop'],
   ['zh/lessons/', 'light', 'phone'],
   ['lessons/03-majority/', 'dark', 'phone'],
+  ['lessons/short/', 'light', 'phone'],
+  ['zh/lessons/short/', 'dark', 'desktop'],
   ['zh/clinic/', 'dark', 'phone'],
   ['quiz/', 'dark', 'phone'],
   ['clinic/03-two-of-five/', 'light', 'desktop'],

@@ -5,6 +5,7 @@ import type { Page } from 'playwright-core';
 import { SHORT_PATH } from '../../src/lesson/shortPath.ts';
 import { openSite } from './browser.ts';
 import { playStory, waitForTaskEnd } from './lessons.ts';
+import { PHONE } from './pages.ts';
 import { setPace } from './playground.ts';
 
 const site = await openSite({ serviceWorkers: 'block', reducedMotion: 'reduce' });
@@ -45,6 +46,14 @@ test('“Back” returns to the previous lesson’s page, which a reload and the
   await page.getByRole('link', { name: '中文' }).click();
   await waitForPosition(page, '第 2 页');
   assert.deepEqual(errors, []);
+  await page.close();
+});
+
+test('a phone shows the page’s number instead of the markers', async () => {
+  const { page } = await site.open('lessons/short/#scene-3');
+  await page.setViewportSize(PHONE);
+  await page.locator('.scenes').getByText(`3 of ${COUNT}`).waitFor();
+  assert.equal(await page.locator('.scenes ol').isVisible(), false);
   await page.close();
 });
 

@@ -11,7 +11,7 @@ import { test } from 'node:test';
 import { parseScript } from '../../src/cluster/session.ts';
 import { actionKind, changesLinks, matchesAction } from '../../src/lesson/actionPatterns.ts';
 import { scenarioOf, scriptOf, solutionActions, type Task } from '../../src/lesson/scenarios.ts';
-import { scaleOf, settingOf } from '../../src/lesson/settingScales.ts';
+import { controlActions, hasControl, settingOf } from '../../src/lesson/settingScales.ts';
 import { nodeName } from '../../src/player/describe.ts';
 import { computeLayout } from '../../src/player/layout.ts';
 import { SHORT } from '../tools.ts';
@@ -359,14 +359,8 @@ for (const { name, lesson, task } of CHECKLISTS) {
   if (!subgoal) continue;
 
   test(`${name}: its control is easy to hit, and each accepted position solves it`, async () => {
-    const setting = settingOf(subgoal)!;
-    const { settings, servers } = parseScript(scriptOf(scenarioOf(lesson, task)));
-    assert.ok(settings.has(setting), 'the control has no first value');
-
-    const scale = scaleOf(setting, servers);
-    const accepted = (scale.length > 0 ? scale : ['true', 'false'])
-      .map((value) => `set ${setting} ${value}`)
-      .filter((line) => matchesAction(line, subgoal.do!));
+    const { servers } = parseScript(scriptOf(scenarioOf(lesson, task)));
+    const accepted = controlActions(subgoal, servers).filter((line) => matchesAction(line, subgoal.do!));
     assert.ok(accepted.length >= (subgoal.do!.includes('..') ? 3 : 1), String(accepted));
 
     for (const line of accepted) {
@@ -377,3 +371,32 @@ for (const { name, lesson, task } of CHECKLISTS) {
     }
   });
 }
+
+test('an item has a control only if some position completes it', () => {
+  for (const [pattern, want] of [
+    ['set electionMs 101..150 140..300', true],
+    ['set electionMs 101..130 140..180', false],
+    ['set members 5', true],
+    ['set members 6', false],
+    ['set preVote false', true],
+    ['set loss 0.5', false],
+    ['crash leader', false],
+  ] as const)
+    assert.equal(hasControl({ do: pattern }, 5), want, pattern);
+});
+
+test('the positions on a slider’s way to its goal are no mistakes, but the wrong direction is', async () => {
+  const { lesson, task } = TASKS.find((t) => t.name === '07-timeouts: too-nervous')!;
+  const learner = await SimulatedLearner.open(engine, lesson, task);
+  const moveTo = async (ms: number): Promise<string | undefined> => {
+    await learner.act(`set electionMs ${ms} ${2 * ms}`);
+    await learner.runTo(learner.now + 10e6);
+    return learner.goal.mistake?.kind;
+  };
+
+  assert.equal(await moveTo(800), 'stray');
+  for (const ms of [600, 500, 400, 300, 250, 200]) assert.equal(await moveTo(ms), undefined, `${ms} ms`);
+  assert.equal(learner.goal.completedSubgoals, 0);
+  assert.equal(await moveTo(150), undefined);
+  assert.equal(learner.goal.completedSubgoals, 1);
+});

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Lang } from '../../src/base/lang.ts';
-import { type Block, parseSections } from '../../src/lesson/pages.ts';
+import { type Block, findResumePage, parseSections } from '../../src/lesson/pages.ts';
 import { scenarioToScriptEnd, solutionActions, storyStartMs } from '../../src/lesson/scenarios.ts';
 import { findPathPages, type PathPage, SHORT_PATH } from '../../src/lesson/shortPath.ts';
 import { planSegments, totalDuration } from '../../src/lesson/storyTiming.ts';
@@ -68,6 +68,18 @@ test('the tasks, questions and stories of the path have different IDs, because t
   const blocks = readPath('en').flatMap((p) => p.blocks.filter((b) => b.id !== ''));
   const ids = blocks.map((b) => `${b.kind} ${b.id}`);
   assert.deepEqual(ids, [...new Set(ids)]);
+});
+
+test('a returning learner skips no page that only teaches', () => {
+  const pages = readPath('en').map((p) => p.page);
+  const resumeAfter = (solved: number[]): number =>
+    findResumePage(pages, (p) => (solved.includes(p.anchors[0]!) ? p.required : [])) + 1;
+
+  assert.equal(resumeAfter([]), 1);
+  assert.equal(resumeAfter([5]), 1);
+  assert.equal(resumeAfter([1, 2]), 3);
+  assert.equal(resumeAfter([1, 2, 4, 5, 6, 7]), 8);
+  assert.equal(resumeAfter(pages.map((_, i) => i + 1)), 1);
 });
 
 /** Returns what a learner reads on a page: everything except the hints and the messages about mistakes. */
