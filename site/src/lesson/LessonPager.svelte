@@ -350,7 +350,7 @@
     color: var(--quiet);
     white-space: nowrap;
   }
-  /* Next to the cluster, the text column is narrow, so many markers get a row of their own. */
+  /* Next to the cluster, the text column is narrow, so many markers get a separate row. */
   @media (min-width: 1001px) {
     .crowded {
       flex-basis: 100%;

@@ -298,7 +298,7 @@ export class GoalChecker {
       return;
     }
 
-    // With the keyboard, each position that the task's slider passes is an action of its own.
+    // With the keyboard, each position that the task's slider passes is a separate action.
     if (this.approachesSetting(line)) {
       if (this.mistake?.kind === 'stray' && isSameSetting(this.mistake.line, line)) this.mistake = null;
       return;

@@ -263,7 +263,7 @@ test('a task’s slider follows the cluster after a drag that ends where it bega
   await page.locator('.lesson-stage .tools .menu').getByText('Settings', { exact: true }).click();
   const shortest = page.getByRole('slider', { name: 'Election timeout, min' });
   await shortest.fill('300');
-  await task.getByText('Election timeout: 300–1000 ms').waitFor();
+  await task.getByText('Election timeout: 300–1000 ms', { exact: true }).waitFor();
 });
 
 test('a task’s slider and checkbox work with the keyboard', async () => {
