@@ -13,6 +13,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
+	"github.com/raftlab/raftlab/grader/internal/propertyname"
 	"github.com/raftlab/raftlab/grader/report/internal/wording"
 	"github.com/raftlab/raftlab/grader/sim"
 )
@@ -107,7 +108,7 @@ func (r *Report) writeProperty(f *grader.Failure) {
 		return // the student's code failed no check
 	}
 
-	name := r.localize(wording.PropertyName(f.Property))
+	name := r.localize(propertyname.Of(f.Property))
 	if wording.CitesPaper(f) {
 		name += fmt.Sprintf(r.msg.ofThePaper, f.Section)
 	}

@@ -33,7 +33,7 @@ func TestThePaperIsCitedOnlyWhereItHelps(t *testing.T) {
 		"Exactly Once":     {Kind: check.Safety, Property: "Exactly Once", Section: "§8", Servers: 1},
 		"No Deadlock":      {Kind: check.Fault, Property: "No Deadlock", Section: "§5"},
 	} {
-		if got := wording.Property(&f); got != want {
+		if got := wording.Property(&f).In("en"); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

@@ -169,8 +169,8 @@ func ClassOf(title string, sheets []*Sheet) *Class {
 			if !ok {
 				k = len(c.Mistakes)
 				mistakeIndex[key] = k
-				c.Mistakes = append(c.Mistakes, Mistake{Property: t.Property, Message: t.Message,
-					Explain: t.Hints[:min(2, len(t.Hints))]})
+				c.Mistakes = append(c.Mistakes, Mistake{Property: cmp.Or(t.localProperty, t.Property),
+					Message: t.Message, Explain: t.Hints[:min(2, len(t.Hints))]})
 			}
 			if m := &c.Mistakes[k]; !seen {
 				m.Students = append(m.Students, r)

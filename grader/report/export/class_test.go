@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/raftlab/raftlab/grader"
+	"github.com/raftlab/raftlab/grader/report"
 )
 
 // sampleClass returns the results of 20 students. Every fourth student's code violates Election Safety, s03's violates
@@ -78,6 +79,21 @@ func TestClassReport(t *testing.T) {
 		if !strings.Contains(b.String(), want) {
 			t.Errorf("the summary has no %s:\n%s", want, b.String())
 		}
+	}
+}
+
+func TestChineseClassReportTranslatesTheProperty(t *testing.T) {
+	failure := &grader.Failure{Property: "Election Safety", Section: "§5.2", Servers: 3}
+	test := TestOf(&grader.TestResult{Status: grader.Failed, Max: 6, Failure: failure}, report.Options{Lang: "zh"})
+	if test.Property != "Election Safety, §5.2" {
+		t.Errorf("the name for programs is %q", test.Property)
+	}
+
+	sheets := sampleClass("zh")[:1]
+	sheets[0].Tests[0] = test
+	c := ClassOf("Raft", sheets)
+	if got, want := c.Mistakes[0].Property, "选举安全性（Election Safety），§5.2"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

@@ -132,6 +132,9 @@ type Test struct {
 	Line     int
 	// WrongStep describes the server's mistake that caused the failure. It is empty if the grader can't describe one.
 	WrongStep string
+
+	// localProperty is Property in the sheet's language. Property stays English, because programs read it.
+	localProperty string
 }
 
 // ID returns "part/name", which identifies the test within its lab.
@@ -238,7 +241,9 @@ func TestOf(t *grader.TestResult, o report.Options) Test {
 	}
 
 	x.Kind = f.Kind
-	x.Property = wording.Property(f)
+	property := wording.Property(f)
+	x.Property = property.In("en")
+	x.localProperty = property.In(o.Lang)
 	x.Message = f.Message.In(o.Lang)
 	x.Cause = report.Reason(f)
 	for _, h := range f.Hints {

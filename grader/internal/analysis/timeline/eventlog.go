@@ -8,6 +8,7 @@ import (
 
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/propertyname"
 	"github.com/raftlab/raftlab/grader/internal/protocol/request"
 	"github.com/raftlab/raftlab/grader/sim"
 )
@@ -93,8 +94,8 @@ func (tl *Timeline) Log(v *check.Violation, m *Messages) []TimelineEvent {
 		out = append(out, r.TimelineEvent)
 	}
 	return append(out, TimelineEvent{Time: v.Time, Server: v.Server, Peer: v.Peer, What: i18n.Sprintf(
-		"%s violated",
-		"违反 %s", v.Property), Violation: true})
+		"%v violated",
+		"违反：%v", propertyname.Of(string(v.Property))), Violation: true})
 }
 
 // Since returns the rows of the event log from the given event on, including all messages and saves. To read the log

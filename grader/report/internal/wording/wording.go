@@ -5,6 +5,7 @@ import (
 	"github.com/raftlab/raftlab/grader"
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
+	"github.com/raftlab/raftlab/grader/internal/propertyname"
 )
 
 // CitesPaper reports whether a section of the Raft paper helps with f. It doesn't for a fault such as a panic or a
@@ -15,11 +16,12 @@ func CitesPaper(f *grader.Failure) bool {
 
 // Property returns the name of the violated property, with its section in the Raft paper if that helps. An example is
 // "Election Safety, §5.2".
-func Property(f *grader.Failure) string {
+func Property(f *grader.Failure) i18n.Text {
+	name := propertyname.Of(f.Property)
 	if CitesPaper(f) {
-		return f.Property + ", " + f.Section
+		return i18n.Sprintf("%v, %s", "%v，%s", name, f.Section)
 	}
-	return f.Property
+	return name
 }
 
 // SameWay returns a sentence that says that n tests fail in the same way, and ends with the given list of their names.

@@ -1,13 +1,14 @@
-package wording
+// Package propertyname translates the names of properties, for the event log and for the reports.
+package propertyname
 
 import (
 	"github.com/raftlab/raftlab/grader/check"
 	"github.com/raftlab/raftlab/grader/i18n"
 )
 
-// PropertyName returns the name of a property for a reader. The Chinese name is followed by the English one, which the
+// Of returns the name of a property for a reader. The Chinese name is followed by the English one, which the
 // paper and the stored results use. A property that a lab defines has only the name that the lab gave it.
-func PropertyName(property string) i18n.Text {
+func Of(property string) i18n.Text {
 	if zh, ok := chineseNames[check.Property(property)]; ok {
 		return i18n.New(property, zh+"（"+property+"）")
 	}
