@@ -15,8 +15,13 @@ export const requiredIds = ({ tasks, questions }: Lesson): string[] =>
 
 /** Returns a copy of a lesson that has only the texts in `lang`, and lacks the fields that only tests read. */
 export function stripForBrowser(lesson: Lesson, lang: Lang): Lesson {
-  const droppedKeys = [lang === 'en' ? 'zh' : 'en', 'shows', 'mistakes'];
-  return JSON.parse(JSON.stringify(lesson, (key, value) => (droppedKeys.includes(key) ? undefined : value)));
+  const droppedKeys = [lang === 'en' ? 'zh' : 'en', 'mistakes'];
+  const strip = (key: string, value: unknown): unknown => {
+    // The claims about the network stay, because they tell the stage which messages to label.
+    if (key === 'shows') return { network: (value as Record<string, string>)['network'] };
+    return droppedKeys.includes(key) ? undefined : value;
+  };
+  return JSON.parse(JSON.stringify(lesson, strip));
 }
 
 /** Returns the lesson's scenario with a task's overrides applied. */

@@ -179,7 +179,7 @@ const goal = z
   .strictObject({ steps: z.array(subgoal).min(1), forbids: z.array(actionKind).optional() })
   .refine(({ steps }) => steps[0]?.do || !steps.some((s) => s.do), 'a checklist begins with an action');
 
-const nodeCardKind = z.enum(['start', 'vote', 'session', 'lease', 'members']);
+const nodeCardKind = z.enum(['start', 'vote', 'session', 'lease', 'members', 'answers', 'nextIndex']);
 export type NodeCardKind = z.infer<typeof nodeCardKind>;
 
 const scenario = z.strictObject({
@@ -187,7 +187,7 @@ const scenario = z.strictObject({
   script: z.array(nonEmpty),
   /** The actions that run before the learner gets control, each with a time in ms: "100 timeOut S0". */
   actions: z.array(nonEmpty).optional(),
-  /** A shorthand for `view: 'logs'`. */
+  /** Has no effect, because the cluster view itself shows the logs. Released lessons contain it. */
   logs: z.boolean().optional(),
   /** On a wide screen, the details panel starts open and shows this view. */
   view: z.enum(['logs', 'spacetime', 'events', 'clients']).optional(),
