@@ -3,12 +3,14 @@
   // InteractivePlayer, and adds:
   //
   // - subtitles for stories, which are narrated animations
+  // - a larger picture, with labels on what the current sentence is about (see player/stage.ts)
   // - cards next to the nodes, with details such as "voted for: S0"
   // - the success message of a solved task
   //
   // During a task, it also moves the keyboard focus to the control that the learner needs next.
   import { onMount, untrack } from 'svelte';
   import type { Lang } from '../base/lang.ts';
+  import { provideStage } from '../player/stage.ts';
   import type InteractivePlayer from '../playground/InteractivePlayer.svelte';
   import { playgroundMessages } from '../playground/messages.ts';
   import { GO_BACK_SELECTOR, READ_ON_SELECTOR, selectorForAction, TaskFocus } from './focus.ts';
@@ -36,6 +38,8 @@
   const playgroundText = $derived(playgroundMessages(lang));
   /** The player component, or null until its code is loaded. */
   let View = $state.raw<typeof InteractivePlayer | null>(null);
+  /** The code that chooses the labels. It is loaded together with the player. */
+  let loaded = $state.raw<typeof import('./spotlight.ts') | null>(null);
   let player: InteractivePlayer | undefined = $state();
   let ready = $state(false);
   /** The ID of the task whose success message the learner closed with "Read on", or ''. */
@@ -43,13 +47,36 @@
   /** The index of the node whose menu is open, or -1. */
   let selected = $state(-1);
 
-  /** The tab of the details panel that the lesson asks to open, such as 'logs', or undefined. */
-  const view = $derived(
-    ready ? (lessonState.scenario?.view ?? (lessonState.scenario?.logs ? 'logs' : undefined)) : undefined,
-  );
+  /** The tab of the details panel that the lesson asks to open, such as 'spacetime', or undefined. */
+  const view = $derived(ready ? lessonState.scenario?.view : undefined);
   /** Whether the details panel is open. The "Details" button overrides this value until `view` changes. */
   let details = $derived(view !== undefined && innerWidth >= 1200);
   const narrating = $derived(ready && lessonState.narrating);
+
+  const hasLogs = $derived(ready && lessonState.scenario?.script[0] === 'kind raft');
+  /** The index of the sentence that is being narrated, or -1. */
+  const sentence = $derived(narrating ? (lessonState.story?.current ?? -1) : -1);
+  const spotlight = $derived.by(() => {
+    const { session, story } = lessonState;
+    if (!loaded || !session || !story || sentence < 0) return null;
+    const text = stories[story.name]![sentence]!;
+    const claims = story.sentences[sentence]!.shows?.['network'] ?? '';
+    return new loaded.SentenceSpotlight(session.model, { text, claims, ...story.spanOf(sentence) }, lang);
+  });
+  provideStage({
+    get hasLogs() {
+      return hasLogs;
+    },
+    // The task after a story may ask the learner to compare what happens with the story.
+    get showsWholeRun() {
+      return lessonState.story !== null;
+    },
+    spotlight: (state) => spotlight?.at(state) ?? null,
+    nextIndexes(state) {
+      const { session, scenario } = lessonState;
+      return loaded && session && scenario?.draws?.includes('nextIndex') ? loaded.nextIndexes(session.model, state) : [];
+    },
+  });
 
   // Tell a new session's model how to compute the card next to each node. This must happen before the player draws the
   // session.
@@ -60,9 +87,9 @@
       return;
     }
 
-    const cardKinds = scenario?.draws;
+    const cardKinds = scenario?.draws ?? [];
     const cards = new NodeCards(session.model, (t) => session.settings(t), lang);
-    session.model.card = (node, state, t) => (cardKinds ? cards.card(cardKinds, node, state, t) : []);
+    session.model.card = (node, state, t) => cards.card(cardKinds, node, state, t);
   });
 
   $effect(() => {
@@ -80,9 +107,12 @@
     lessonState.open(name, lesson);
     lessonState.playerControls = { undo: async () => player?.undo(), pauseAt: (t) => player?.pauseAt(t) };
     ready = true;
-    void import('../playground/InteractivePlayer.svelte').then((module) => {
-      View = module.default;
-    });
+    void Promise.all([import('../playground/InteractivePlayer.svelte'), import('./spotlight.ts')]).then(
+      ([playerModule, spotlightModule]) => {
+        loaded = spotlightModule;
+        View = playerModule.default;
+      },
+    );
   });
 
   /** Closes the success message, and scrolls to the text after the task. If no text follows, presses "Next". */
@@ -166,7 +196,7 @@
 
 {#snippet subtitle()}
   {#if lessonState.story}
-    <Subtitle story={lessonState.story} sentences={stories[lessonState.story.name]!} {lang} />
+    <Subtitle story={lessonState.story} sentences={stories[lessonState.story.name]!} {lang} {hasLogs} />
   {/if}
 {/snippet}
 

@@ -1,14 +1,24 @@
 <script lang="ts">
   // Shows the current sentence of a story (a lesson's narrated animation) below the cluster, with one button to pause,
-  // continue or replay it. It replaces the player's caption and timeline.
+  // continue or replay it. It replaces the player's caption and timeline. A wide screen already shows the sentence next
+  // to the cluster, so there it gives way to a key for the log entries.
   import { tick } from 'svelte';
   import type { Lang } from '../base/lang.ts';
+  import { playerMessages } from '../player/messages.ts';
   import { renderRichText } from './mentions.ts';
   import { lessonMessages } from './messages.ts';
+  import { stageMessages } from './stageMessages.ts';
   import { lessonState } from './state.svelte.ts';
   import type { StoryPlayer } from './storyPlayer.svelte.ts';
 
-  let { story, sentences, lang }: { story: StoryPlayer; sentences: string[]; lang: Lang } = $props();
+  interface Props {
+    story: StoryPlayer;
+    sentences: string[];
+    lang: Lang;
+    /** Whether the servers have logs. */
+    hasLogs: boolean;
+  }
+  let { story, sentences, lang, hasLogs }: Props = $props();
 
   const PAUSE_ICON = 'M7 5v10M13 5v10';
   const PLAY_ICON = 'M6.5 4.5v11l9-5.5z';
@@ -39,4 +49,11 @@
     <svg viewBox="0 0 20 20" aria-hidden="true"><path d={control.icon} /></svg>
   </button>
   <p aria-live="polite" aria-atomic="true">{@html renderRichText(sentences[story.current] ?? '')}</p>
+  {#if hasLogs}
+    <ul class="key" aria-hidden="true">
+      <li class="committed">{playerMessages(lang).entryCommitted}</li>
+      <li class="uncommitted">{playerMessages(lang).entryOpen}</li>
+      <li>{stageMessages(lang).termKey}</li>
+    </ul>
+  {/if}
 </div>

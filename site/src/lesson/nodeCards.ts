@@ -8,6 +8,7 @@ import { Kind, type TraceRecord } from '../player/trace.ts';
 import { lessonMessages } from './messages.ts';
 import type { NodeCardKind } from './schema.ts';
 import { ServiceState } from './serviceState.ts';
+import { type StageMessages, stageMessages } from './stageMessages.ts';
 
 /** Returns the cluster's settings by name, at the virtual time t in ns. */
 type Settings = (t: number) => ReadonlyMap<string, string[]>;
@@ -21,17 +22,20 @@ interface ServerDetails {
   start: { command: string; index: number } | null;
   /** The commands that the server applied since it last started. */
   applied: string[];
+  /** The commands that the server accepted in Start. Like its clients, this list outlives a crash. */
+  accepted: { command: string; index: number; answered: boolean }[];
 }
 
 /** The card for applyCh shows this many of the most recent commands. */
 const SHOWN_COMMANDS = 3;
 
 const decode = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
-const newDetails = (snapshot = ''): ServerDetails => ({
+const newDetails = (snapshot = '', accepted: ServerDetails['accepted'] = []): ServerDetails => ({
   service: new ServiceState(),
   snapshot,
   start: null,
   applied: [],
+  accepted,
 });
 
 /** Computes the cards for one run. */
@@ -39,6 +43,9 @@ export class NodeCards {
   private readonly model: Model;
   private readonly settings: Settings;
   private readonly m: ReturnType<typeof lessonMessages>['cards'];
+  private readonly stageText: StageMessages;
+  /** In GFS, the chunk that a client last asked for, and the server that the master named, or '' before its answer. */
+  private chunk = { name: '', server: '' };
   private servers: ServerDetails[] = [];
   /** The number of trace records that were applied to the field `servers`. */
   private recordsRead = 0;
@@ -49,16 +56,21 @@ export class NodeCards {
     this.model = model;
     this.settings = settings;
     this.m = lessonMessages(lang).cards;
+    this.stageText = stageMessages(lang);
   }
 
   /** Returns the lines of a node's card. `state` is the cluster's state at the virtual time t, in ns. */
   card(kinds: readonly NodeCardKind[], node: number, state: ClusterState, t: number): CardLine[] {
     if (node >= this.model.servers) return kinds.includes('lease') ? this.clientLockCard(node, state) : [];
 
+    const isGfs = this.setting('variant', t) === 'gfs';
+    if (kinds.length === 0 && !isGfs) return [];
+
     this.readTo(state.at);
     const server = state.nodes[node]!;
     const details = this.servers[node]!;
-    if (!server.up) return [];
+    if (!server.up) return kinds.includes('answers') ? this.answersCard(details) : [];
+    if (isGfs) return this.chunkCard(node);
 
     const builders: Record<NodeCardKind, () => CardLine[]> = {
       start: () => this.startCard(details),
@@ -66,6 +78,8 @@ export class NodeCards {
       session: () => this.sessionCard(details.service, t),
       lease: () => this.leaseCard(details.service, t),
       members: () => this.membersCard(node, server),
+      answers: () => this.answersCard(details),
+      nextIndex: () => [], // drawn on the logs
     };
     return kinds.flatMap((name) => builders[name]());
   }
@@ -76,6 +90,20 @@ export class NodeCards {
     if (!start) return [channel];
     const value = start.index > 0 ? this.m.index(start.index) : this.m.refused;
     return [{ label: `Start(${start.command})`, value }, channel];
+  }
+
+  /** Returns the last command that the server both accepted and applied. Its service then answers the client. */
+  private answersCard({ accepted }: ServerDetails): CardLine[] {
+    const last = accepted.findLast((a) => a.answered);
+    return last ? [{ label: this.stageText.toldClient, value: this.stageText.ok(last.command) }] : [];
+  }
+
+  private chunkCard(node: number): CardLine[] {
+    const { name, server } = this.chunk;
+    const m = this.stageText;
+    if (server === '') return [];
+    if (node === 0) return [{ label: m.chunk(name), value: m.isOn(server) }];
+    return nodeName(this.model, node) === server ? [{ label: m.stores, value: m.chunk(name) }] : [];
   }
 
   private voteCard({ vote }: NodeState): CardLine[] {
@@ -146,6 +174,7 @@ export class NodeCards {
     // Records can't be undone, so start over if the learner went back in time or the history changed.
     if (count < this.recordsRead || model.rewriteCount !== this.rewriteCount) {
       this.servers = Array.from({ length: model.servers }, () => newDetails());
+      this.chunk = { name: '', server: '' };
       this.recordsRead = model.first;
       this.rewriteCount = model.rewriteCount;
     }
@@ -155,12 +184,13 @@ export class NodeCards {
   }
 
   private applyRecord(r: TraceRecord): void {
+    if (r.kind === Kind.Send) this.trackChunk(r);
     const details = this.servers[r.node];
     if (!details) return;
 
     switch (r.kind) {
       case Kind.Boot:
-        this.servers[r.node] = newDetails(details.snapshot);
+        this.servers[r.node] = newDetails(details.snapshot, details.accepted);
         break;
       case Kind.Save:
         details.snapshot = decode(r.more);
@@ -176,12 +206,22 @@ export class NodeCards {
       case Kind.Apply:
         details.applied.push(formatEntry(r.data));
         details.service.apply(decode(r.data), this.deduplicates(r.t));
+        for (const a of details.accepted)
+          if (a.index === r.index && a.command === formatBytes(r.data, 8)) a.answered = true;
         break;
       case Kind.Request:
-        if (r.name === 'start')
-          details.start = { command: formatBytes(r.data, 8), index: this.findStartIndex(r) };
+        if (r.name !== 'start') break;
+        details.start = { command: formatBytes(r.data, 8), index: this.findStartIndex(r) };
+        details.accepted.push({ ...details.start, answered: false });
         break;
     }
+  }
+
+  /** Follows a client's question "7 1" (request 7, chunk 1) and the master's answer "7 S2". */
+  private trackChunk({ name, node, data }: TraceRecord): void {
+    const argument = (): string => decode(data).split(' ')[1] ?? '';
+    if (name === 'Where' && argument() !== this.chunk.name) this.chunk = { name: argument(), server: '' };
+    if (name === 'Reply' && node === 0) this.chunk.server = argument();
   }
 
   /**

@@ -57,6 +57,11 @@ export class StoryPlayer {
     return this.sentenceEnds.findIndex((t) => this.time <= t);
   }
 
+  /** Returns the virtual times at which a sentence begins and ends. */
+  spanOf(index: number): { from: number; until: number } {
+    return { from: this.sentenceEnds[index - 1] ?? this.startTime, until: this.sentenceEnds[index]! };
+  }
+
   /** The number of sentences that were played to their end. */
   get playedCount(): number {
     return this.sentenceEnds.filter((t) => t <= this.furthestTime).length;

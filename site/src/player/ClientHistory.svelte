@@ -3,11 +3,11 @@
   // each operation from call to return, so that concurrent operations are easy to see. If some operations demonstrate
   // a violation, they are highlighted (CSS class "witness") and the others are dimmed.
   import {
-    formatBytes,
+    resultText,
     formatMilliseconds,
     MAX_OPERATION_LENGTH,
     nodeName,
-    operationText,
+    localOperationText,
   } from './describe.ts';
   import { VIOLATION_MARKER } from './format.ts';
   import type { PlayerMessages } from './messages.ts';
@@ -111,11 +111,11 @@
             {/if}</span
           >
           <span class="what"
-            >{operationText(model, o, MAX_OPERATION_LENGTH)}
+            >{localOperationText(m, model, o, MAX_OPERATION_LENGTH)}
             <b
               >{open
                 ? `… ${m.operationOpen}`
-                : `→ ${formatBytes(o.result!, MAX_OPERATION_LENGTH) || m.emptyValue}`}</b
+                : `→ ${resultText(m, model, o.name, o.result!, MAX_OPERATION_LENGTH) || m.emptyValue}`}</b
             >{failedOperationIds.has(o.id) ? ' ✸' : ''}</span
           >
           <time

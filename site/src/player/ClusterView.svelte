@@ -1,12 +1,9 @@
 <script lang="ts">
   // The player's picture of the cluster at one point in time: the nodes, the messages in flight and the cut links. It
-  // also handles clicks and drags on them. layout.ts computes the geometry.
-  //
-  // The picture looks like an island in water, which explains the CSS names. The nodes are on a "plate" with a darker
-  // "lip" as its edge, and "channels" of water separate the network partitions.
+  // also handles clicks and drags on them. layout.ts computes the geometry, or stageLayout.ts in a lesson.
   import { type Snippet, untrack } from 'svelte';
   import DeferredRender from './DeferredRender.svelte';
-  import { formatBytes, messageText, nodeName, noteText, operationText } from './describe.ts';
+  import { localOperationText, messageText, nodeName, noteText, resultText, serverCaption } from './describe.ts';
   import { groupName, groupNumber } from './groups.ts';
   import {
     COMPACT_HEIGHT,
@@ -16,12 +13,19 @@
     type Point,
     positionPopover,
   } from './layout.ts';
+  import MessageArrow from './MessageArrow.svelte';
   import MessageIcon from './MessageIcon.svelte';
   import type { PlayerMessages } from './messages.ts';
   import { type ClusterState, type InFlightMessage, type Model, type NodeState, timerLeft } from './model.ts';
-  import NodeCard from './NodeCard.svelte';
+  import NetworkView from './NetworkView.svelte';
   import ServerGroup from './ServerGroup.svelte';
   import ServerIcon from './ServerIcon.svelte';
+  import StageLabels from './StageLabels.svelte';
+  import StageLog from './StageLog.svelte';
+  import { getStage } from './stage.ts';
+  import { placeLabels } from './stageLabels.ts';
+  import { computeStageLayout } from './stageLayout.ts';
+  import { layOutLog } from './stageLog.ts';
   import { talliesOf } from './tallies.ts';
   import { Kind, Role } from './trace.ts';
 
@@ -85,22 +89,63 @@
   const servers = $derived(model.servers);
   const cards = $derived(cluster.nodes.map((_, i) => model.card(i, cluster, t)));
 
+  const stage = getStage();
+  const spotlight = $derived(stage?.spotlight(cluster) ?? null);
+  const nextIndexes = $derived(stage?.nextIndexes(cluster) ?? []);
+  /** The height to keep free for the toolbar, in px. A phone has larger buttons, and hides them during a story. */
+  const toolbarHeight = $derived.by(() => {
+    if (inset === 0) return 0;
+    if (width < COMPACT_WIDTH) return spotlight ? 0 : inset + 24;
+    return height < COMPACT_HEIGHT || stage ? inset + 12 : inset;
+  });
+
   // Each ClusterState has a new `cut` array, even if no link changed. The layout depends on this string instead of the
   // array, so that it is not recomputed after every record.
   const cutsKey = $derived(cluster.cut.join(''));
   const layout = $derived.by(() => {
     void cutsKey;
-    return computeLayout(
-      servers,
-      model.clients,
-      untrack(() => cluster.cut),
-      width,
-      height,
-      inset > 0 && (width < COMPACT_WIDTH || height < COMPACT_HEIGHT)
-        ? inset + (width < COMPACT_WIDTH ? 24 : 12)
-        : inset,
-      model.groupSize,
+    const cuts = untrack(() => cluster.cut);
+    return stage
+      ? computeStageLayout(servers, model.clients, cuts, { width, height, inset: toolbarHeight }, stage.hasLogs)
+      : computeLayout(servers, model.clients, cuts, width, height, toolbarHeight, model.groupSize);
+  });
+
+  /** On a stage, the pairs of running servers whose link works in both directions. */
+  const links = $derived.by(() => {
+    const running = stage?.hasLogs ? [...Array(servers).keys()].filter((i) => cluster.nodes[i]!.up) : [];
+    const works = (from: number, to: number): boolean => !cluster.cut[from * model.nodes + to];
+    return running.flatMap((i) =>
+      running.filter((j) => i < j && works(i, j) && works(j, i)).map((j): [number, number] => [i, j]),
     );
+  });
+
+  /** On a stage, the properties of each server's StageLog. */
+  const stageLogs = $derived(
+    cluster.nodes.slice(0, stage ? servers : 0).map((n, i) => {
+      const lit = spotlight?.slots.filter((s) => s.node === i).map((s) => s.index) ?? [];
+      if (follow && n.log[follow.index - n.base - 1]?.term === follow.term) lit.push(follow.index);
+      const nextIndex = nextIndexes.find((s) => s.node === i)?.index;
+      return {
+        row: layOutLog(m, n, Math.max(nextIndex ?? 0, ...lit), layout.logWidth, layout.radius < 25),
+        // Raft doesn't persist the commit index, so a crashed server has none.
+        commit: n.up ? n.commit : 0,
+        radius: layout.radius,
+        above: layout.logsAbove[i]!,
+        lit,
+        nextIndex,
+        note: serverCaption(m, n, noteText(m, model, n)),
+      };
+    }),
+  );
+
+  const placement = $derived.by(() => {
+    if (!stage) return null;
+    const contents = cards.map((card, i) => ({
+      card,
+      log: stageLogs[i]?.row,
+      note: stageLogs[i]?.note ?? clientCaption(i),
+    }));
+    return placeLabels(layout, servers, contents, spotlight);
   });
 
   /**
@@ -135,6 +180,7 @@
   // The recently lost messages, which are drawn as crosses. They are read from the records, because a message that is
   // dropped as it is sent never appears in flight.
   const lostMessages = $derived.by(() => {
+    if (spotlight) return [];
     const list: { p: Point; from: Point; at: number }[] = [];
     for (let at = cluster.at - 1; at >= model.first && list.length < 30; at--) {
       const r = model.record(at)!;
@@ -145,16 +191,6 @@
     }
     return list;
   });
-
-  /**
-   * Returns the points of the polyline that shows a link. The line curves around the servers in between, which would
-   * otherwise seem to be part of the link.
-   */
-  function linkPoints(from: number, to: number): string {
-    const path = messagePath(layout, from, to, servers);
-    const between = Array.from({ length: 17 }, (_, i) => path(i / 16));
-    return [layout.positions[from]!, ...between, layout.positions[to]!].map((p) => `${p.x},${p.y}`).join(' ');
-  }
 
   /** Returns the description of node i for screen readers. */
   function describeNode(i: number, n: NodeState): string {
@@ -180,7 +216,8 @@
     let text = '';
     for (const o of cluster.operations.values()) {
       if (o.client !== client) continue;
-      text = `${operationText(model, o)} ${o.result ? `→ ${formatBytes(o.result) || '∅'}` : '…'}`;
+      const result = o.result ? `→ ${resultText(m, model, o.name, o.result) || '∅'}` : '…';
+      text = `${localOperationText(m, model, o)} ${result}`;
     }
     return text;
   }
@@ -195,7 +232,7 @@
 
   function pointerPosition(e: PointerEvent): Point {
     const box = svg!.getBoundingClientRect();
-    return { x: e.clientX - box.left, y: e.clientY - box.top };
+    return { x: (e.clientX - box.left) / layout.zoom, y: (e.clientY - box.top) / layout.zoom };
   }
 
   const nodeAt = (p: Point): number =>
@@ -255,7 +292,7 @@
     drag = null;
     const p = pointerPosition(e);
     // A movement of less than 25 px counts as a click.
-    if (Math.hypot(p.x - d.start.x, p.y - d.start.y) < 25) {
+    if (Math.hypot(p.x - d.start.x, p.y - d.start.y) * layout.zoom < 25) {
       click?.();
       return;
     }
@@ -301,7 +338,9 @@
     if (!anchor) return null;
     const box = popoverSize?.[0];
     const size = { x: Math.min(box?.inlineSize ?? 200, width), y: box?.blockSize ?? 48 };
-    return positionPopover(layout, anchor, size, model.servers);
+    const { zoom } = layout;
+    const centre = positionPopover(layout, anchor, { x: size.x / zoom, y: size.y / zoom }, model.servers);
+    return { x: centre.x * zoom, y: centre.y * zoom };
   });
 </script>
 
@@ -321,68 +360,25 @@
         bind:this={svg}
         {width}
         {height}
-        viewBox="0 0 {width} {height}"
+        viewBox="0 0 {layout.width} {layout.height}"
         role="group"
         aria-label={m.ring}
         onpointerdown={onPointerDown}
       >
-        <defs>
-          <marker
-            id="{uid}-arrow"
-            viewBox="0 0 8 8"
-            refX="7"
-            refY="4"
-            markerWidth="7"
-            markerHeight="7"
-            orient="auto"
-          >
-            <path d="M0 0L8 4L0 8z" class="arrow-head" />
-          </marker>
-        </defs>
-        {#key layout.bounds}
-          {@const { x, y, width: w, height: h } = layout.bounds}
-          {@const r =
-            layout.groupAreas.length > 0 ? 22 : Math.min(width < COMPACT_WIDTH ? 30 : 44, w / 2, h / 2)}
-          <clipPath id="{uid}-land"><rect {x} {y} width={w} height={h + 6} rx={r} /></clipPath>
-          <rect class="lip" {x} y={y + 6} width={w} height={h} rx={r} />
-          <rect class="plate" {x} {y} width={w} height={h} rx={r} />
-        {/key}
-        {#each layout.groupAreas as area, i (i)}
-          <ServerGroup {m} {area} index={i} shardState={model.run?.shardsBefore(cluster.at)} />
-        {/each}
-        {#if layout.partitionBorders.length > 0}
-          <g clip-path="url(#{uid}-land)" style:--wide="{width < COMPACT_WIDTH ? 12 : 20}px">
-            {#each ['shore', 'channel'] as kind (kind)}
-              {#each layout.partitionBorders as [a, b], i (i)}
-                <line class={kind} x1={a.x} y1={a.y} x2={b.x} y2={b.y} />
-              {/each}
-            {/each}
-            {#each ['pier', 'bridge'] as kind (kind)}
-              {#each layout.crossBorderLinks as [i, j] (`${i}-${j}`)}
-                <polyline class={kind} points={linkPoints(i, j)} />
-              {/each}
-            {/each}
-          </g>
-        {/if}
-        {#each layout.cutLinks as [i, j] (`${i}-${j}`)}
-          {@const middle = messagePath(layout, i, j, servers)(0.5)}
-          <polyline class="gap" points={linkPoints(i, j)} />
-          <path class="cross" d="M{middle.x - 6} {middle.y - 6}l12 12m0 -12l-12 12" />
-        {/each}
-        {#each layout.oneWayLinks as [i, j] (`${i}-${j}`)}
-          {@const path = messagePath(layout, i, j, servers)}
-          <line
-            class="arrow"
-            x1={path(0.2).x}
-            y1={path(0.2).y}
-            x2={path(0.85).x}
-            y2={path(0.85).y}
-            marker-end="url(#{uid}-arrow)"
-          />
+        <NetworkView {layout} {servers} {links}>
+          {#each layout.groupAreas as area, i (i)}
+            <ServerGroup {m} {area} index={i} shardState={model.run?.shardsBefore(cluster.at)} />
+          {/each}
+        </NetworkView>
+        {#each spotlight?.messages ?? [] as { id, from, to, term, lost } (id)}
+          <MessageArrow path={messagePath(layout, from, to, servers)} {term} {lost} />
         {/each}
 
         {#each cluster.nodes as n, i (i)}
           {@const p = layout.positions[i]!}
+          {#snippet stageLog()}
+            <StageLog {m} {...stageLogs[i]!} />
+          {/snippet}
           <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
           <g
             class="node"
@@ -413,6 +409,7 @@
                   capacity={layout.logCells}
                   note={noteText(m, model, n)}
                   {follow}
+                  log={stage && stageLog}
                 />
               </DeferredRender>
             {:else}
@@ -421,16 +418,6 @@
               <text class="say" y="33">{clientCaption(i)}</text>
             {/if}
           </g>
-          {#if cards[i]?.length}
-            <g transform="translate({p.x} {p.y})">
-              <NodeCard
-                lines={cards[i]}
-                edgeDistances={[p.x - layout.bounds.x, layout.bounds.x + layout.bounds.width - p.x]}
-                radius={i < servers ? layout.radius : 21}
-                small={layout.radius < 25}
-              />
-            </g>
-          {/if}
         {/each}
 
         <!-- The messages have their own SVG group, so that adding or removing a message restyles only this group. -->
@@ -443,10 +430,12 @@
           {/each}
           {#each cluster.flights.values() as f (f.id)}
             {@const p = locateMessage(f)}
+            {@const labelled = spotlight?.messages.some((s) => s.id === f.id) ?? false}
             <!-- svelte-ignore a11y_no_noninteractive_tabindex -->
             <g
               class="message"
               class:selected={selectedMessage === f.id}
+              class:aside={spotlight !== null && !labelled}
               transform="translate({p.at.x} {p.at.y})"
               data-message={f.id}
               role="button"
@@ -468,11 +457,15 @@
                 client={f.from >= servers || f.to >= servers}
                 summary={model.run?.summarizeMessage(f.record)}
                 trail={p.trail}
-                edgeDistances={[p.at.x, width - p.at.x]}
+                edgeDistances={[p.at.x, layout.width - p.at.x]}
+                {labelled}
               />
             </g>
           {/each}
         </g>
+        {#if placement}
+          <StageLabels {placement} />
+        {/if}
         {#if drag}
           <line class="slice" x1={drag.start.x} y1={drag.start.y} x2={drag.now.x} y2={drag.now.y} />
         {/if}
@@ -517,55 +510,6 @@
     user-select: none;
     touch-action: pan-y;
   }
-  .lip {
-    fill: var(--lip);
-  }
-  .plate {
-    fill: var(--plate);
-    stroke: var(--lip);
-  }
-  .shore,
-  .channel {
-    stroke: var(--lip);
-    stroke-width: var(--wide);
-    stroke-linecap: round;
-  }
-  /*
-   * A partition border consists of two lines, with .channel on top of .shore. Shifting .channel down reveals a strip
-   * of .shore, which looks like the lower edge of the plate.
-   */
-  .channel {
-    stroke: var(--water);
-    transform: translateY(6px);
-  }
-  .pier {
-    fill: none;
-    stroke: var(--lip);
-    stroke-width: 18px;
-  }
-  .bridge {
-    fill: none;
-    stroke: var(--plate);
-    stroke-width: 14px;
-  }
-  .cross {
-    stroke: var(--ink);
-    stroke-width: 2.5;
-    stroke-linecap: round;
-  }
-  .gap {
-    fill: none;
-    stroke: var(--edge);
-    stroke-width: 2;
-    stroke-dasharray: 3 9;
-  }
-  .arrow {
-    stroke: var(--ink);
-    stroke-width: 2.5;
-  }
-  .arrow-head {
-    fill: var(--ink);
-  }
   .node {
     cursor: pointer;
     outline: none;
@@ -607,6 +551,9 @@
   .message {
     cursor: pointer;
     outline: none;
+  }
+  .aside {
+    opacity: 0.3;
   }
   .hit {
     fill: transparent;

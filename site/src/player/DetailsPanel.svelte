@@ -11,6 +11,7 @@
   import type { ClusterState, Model } from './model.ts';
   import ShardTable from './ShardTable.svelte';
   import SpaceTime from './SpaceTime.svelte';
+  import { getStage } from './stage.ts';
   import type { PanelTab } from './view.ts';
 
   interface Props {
@@ -65,8 +66,11 @@
   let root: HTMLElement;
   /** Whether to show only the client operations that demonstrate the violation. */
   let onlyViolating = $state(false);
+  const stage = getStage();
+  /** The zoom, in steps of 0.1, at which the space-time diagram reaches back to time 0. */
+  const zoomForWholeRun = $derived(Math.ceil(10 * Math.log10(time / 0.8e6)) / 10);
   /** The base-10 logarithm of the space-time diagram's time span in ms. For example, 3 shows one second. */
-  let zoom = $state(2.8);
+  let zoom = $derived(stage?.showsWholeRun ? Math.max(2.8, Math.min(4.5, zoomForWholeRun)) : 2.8);
 
   const greatestTerm = $derived(Math.max(0, ...cluster.nodes.map((n) => n.term)));
   /** The term that the "Follow term" button offers: the selected server's term, or else the highest one. */

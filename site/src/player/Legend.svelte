@@ -1,6 +1,6 @@
 <script lang="ts">
   // The legend at the bottom of the details panel. It explains the symbols that the cluster view currently shows.
-  import { VIOLATION_MARKER } from './format.ts';
+  import { termColourIndex, VIOLATION_MARKER } from './format.ts';
   import { type LegendItem, visibleLegendItems } from './legendItems.ts';
   import type { PlayerMessages } from './messages.ts';
   import type { ClusterState, Model } from './model.ts';
@@ -8,6 +8,8 @@
 
   let { m, model, state: cluster }: { m: PlayerMessages; model: Model; state: ClusterState } = $props();
 
+  /** The symbols have the colour of this term, like most of the servers. */
+  const highestTerm = $derived(Math.max(0, ...cluster.nodes.map((n) => n.term)));
   const hasGroups = $derived(model.groupSize > 0);
   const names: Record<LegendItem, string | undefined> = $derived({
     follower: m.roles[Role.Follower],
@@ -24,7 +26,7 @@
   });
 </script>
 
-<ul class="legend t3" aria-label={m.legend}>
+<ul class="legend t{termColourIndex(highestTerm)}" aria-label={m.legend}>
   {#each visibleLegendItems(model, cluster) as item (item)}
     <li>
       <svg viewBox="-13 -13 26 26" aria-hidden="true">

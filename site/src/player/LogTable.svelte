@@ -50,6 +50,13 @@
     return leaders.sort((a, b) => servers[b]!.term - servers[a]!.term)[0] ?? -1;
   }
 
+  /** Returns a text such as "2 of 3". Only running members count, because only they can form a majority. */
+  function describeSize(partition: number[], leader: number): string {
+    const deciders = leader < 0 ? partition : [leader];
+    const members = Math.max(0, ...deciders.flatMap((i) => model.members(i, servers[i]!))) || model.initialMembers;
+    return m.groupOf(partition.filter((i) => i < members && servers[i]!.up).length, members);
+  }
+
   function movePage(by: number): void {
     const to = (pageEnd ?? highestIndex) + by;
     pageEnd = to >= highestIndex ? null : Math.max(columnCount, to);
@@ -75,7 +82,7 @@
           {@const leader = leaderOf(partition)}
           <tr>
             <td class="group" colspan={indexes.length + 2}>
-              <b>{m.groupOf(partition.length, model.servers)}</b>
+              <b>{describeSize(partition, leader)}</b>
               {leader < 0 ? m.noLeader : m.ledBy(nodeName(model, leader), servers[leader]!.term)}
             </td>
           </tr>

@@ -8,6 +8,9 @@
   import type { PlayerMessages } from './messages.ts';
   import type { InFlightMessage } from './model.ts';
   import { decodeRaftMessage } from './raftMessage.ts';
+  import { getStage } from './stage.ts';
+  import { textWidth } from './stageLayout.ts';
+  import { toyMessageText } from './toyMessage.ts';
   import { MsgKind } from './trace.ts';
 
   interface Props {
@@ -22,27 +25,29 @@
     trail: { x: number; y: number };
     /** The distances to the left and right edges of the view, in px. A label is shifted to stay between them. */
     edgeDistances: [number, number];
+    /** Whether a lesson's stage shows a label for the message. The icon then has no text of its own. */
+    labelled?: boolean;
   }
-  let { m, flight: f, client, summary, trail, edgeDistances }: Props = $props();
+  let { m, flight: f, client, summary, trail, edgeDistances, labelled = false }: Props = $props();
 
+  const onStage = getStage() !== undefined;
   const body = $derived(summary ? null : decodeRaftMessage(f.method, f.body));
   const reply = $derived(f.kind === MsgKind.Reply || f.method.endsWith('Reply'));
   const term = $derived(body?.term ?? summary?.term ?? 0);
+  /** The text in the icon of an entry. Logs show the command on a lesson's stage, so a term there would mislead. */
+  const entryText = $derived(onStage ? '' : (body ?? summary)?.entryTerms?.at(-1) || '');
   const snapshot = $derived(!reply && f.method.endsWith('InstallSnapshot'));
 
   const label = $derived.by(() => {
     if (snapshot) return m.snapshot;
-    if (body || (!client && f.body.length > 12)) return '';
+    if (body) return '';
+    const words = toyMessageText(m, f.method, f.body);
+    if (words) return words.slice(0, 20);
+    if (!client && f.body.length > 12) return '';
 
     // Show the body only if it is short, printable text. A student's servers send binary data.
     const isShortText = f.body.length > 0 && f.body.length <= 24 && f.body.every((byte) => byte >= 32);
-    const text = isShortText ? formatBytes(f.body) : f.method;
-
-    // In the lessons, a message's body starts with a serial number. Remove that number from a reply. If a request
-    // contains only numbers and node names, the body means nothing to the reader, so show the method instead.
-    if (f.method === 'Reply') return text.replace(/^\d+ /, '').slice(0, 14);
-    if (!reply && /^\d+( [SC]?\d*)*$/.test(text)) return f.method.slice(0, 14);
-    return (text.replace(/( #|^0 )C\d+\.\d+$/, '') || f.method).slice(0, 14);
+    return (isShortText ? formatBytes(f.body) : f.method).slice(0, 14);
   });
 
   /**
@@ -66,14 +71,16 @@
 
 <g class="t{termColourIndex(term)} {shape}">
   <path class="trail" d="M0 0L{trail.x} {trail.y}" />
-  {#if shape === 'word'}
-    {@const w = Math.max(26, label.length * 7.4 + 14)}
+  {#if shape === 'word' && labelled}
+    <circle class="full" r="7" />
+  {:else if shape === 'word'}
+    {@const w = Math.max(26, textWidth(label, 12.5) + 14)}
     {@const x = Math.max(0, w / 2 - edgeDistances[0]) - Math.max(0, w / 2 - edgeDistances[1])}
     <rect class="pill" x={x - w / 2} y="-11" width={w} height="22" rx="11" />
     <text {x} y="4.5">{label || '✓'}</text>
   {:else if shape === 'entry'}
     <rect class="open" x="-8.5" y="-10" width="17" height="20" rx="3" />
-    <text y="4.5">{summary?.letter || (body ?? summary)?.entryTerms?.at(-1) || ''}</text>
+    <text y="4.5">{summary?.letter || entryText}</text>
   {:else if shape === 'vote'}
     <circle class="full" r="7" />
   {:else if shape === 'written'}

@@ -2,7 +2,8 @@
   // Draws one server, in the cluster view and on the home page. The shape shows the role: a crown for a leader, a
   // diamond for a candidate, and a circle otherwise. The colour shows the term, and an arc shows the remaining
   // election timeout. Below the shape are the progress towards a majority, the end of the log, and a line of text.
-  import { formatBytes, formatEntry } from './describe.ts';
+  import type { Snippet } from 'svelte';
+  import { formatEntry, serverCaption } from './describe.ts';
   import { termColourIndex } from './format.ts';
   import { logCellSize, MAX_LOG_CELLS } from './layout.ts';
   import type { PlayerMessages } from './messages.ts';
@@ -30,6 +31,8 @@
     note: string;
     /** The log entry that the user chose to highlight, or null. */
     follow: { index: number; term: number } | null;
+    /** Replaces the log and the line of text. A lesson's stage draws them larger. */
+    log?: Snippet | undefined;
   }
   let {
     m,
@@ -42,6 +45,7 @@
     simple = false,
     note,
     follow,
+    log,
   }: Props = $props();
 
   /** A snapshot is as wide as this many entries. */
@@ -83,8 +87,8 @@
     n.base > 0 && SNAPSHOT_CELLS + logTail.length <= capacity ? SNAPSHOT_CELLS : 0,
   );
   const cells = $derived(snapshotCells + logTail.length);
-  /** The contents of the server's key/value store, such as "x = 3". Empty while the server is down. */
-  const value = $derived(n.up && n.note === 'value' ? formatBytes(n.noteData) : '');
+  const caption = $derived(serverCaption(m, n, note));
+  const crashed = $derived(!n.up && n.incarnation > 0 && !simple);
   const logY = $derived(r + 10 + (tallies.length > 0 ? 14 : 0));
 
   /**
@@ -119,13 +123,15 @@
   {:else}
     <circle class="body" {r} />
   {/if}
-  <text class="name" y={n.term > 0 && n.up ? (isLeader ? 8 : 2) : 7} style:font-size="{small ? 15 : 20}px">
+  <text class="name" y={(n.term > 0 && n.up) || crashed ? (isLeader ? 8 : 2) : 7} style:font-size="{small ? 15 : 20}px">
     {name}
   </text>
   {#if n.term > 0 && n.up}
     <text class="term" y={(isLeader ? 8 : 2) + (small ? 12 : 15)} style:font-size="{small ? 10.5 : 13.5}px">
       {m.termShort(n.term)}
     </text>
+  {:else if crashed}
+    <text class="crashed" y={small ? 13 : 17} style:font-size="{small ? 9.5 : r < 30 ? 11.5 : 13}px">{m.crashed}</text>
   {/if}
 </g>
 {#each tallies as tally, k (k)}
@@ -141,35 +147,37 @@
     <path class="majority" d="M{(Math.floor(tally.of / 2) + 0.5) * 11} -7v14" />
   </g>
 {/each}
-<g class="tail" class:faded={!n.up} aria-hidden="true">
-  {#if snapshotCells > 0}
-    {@const width = (snapshotCells - 1) * cell.step + cell.w}
-    <g class="snapshot" transform="translate({((snapshotCells - cells) / 2) * cell.step} {logY})">
-      <title>{m.compacted(n.base)}</title>
-      <rect x={-width / 2} {width} height={cell.h} rx="3" />
-      <text y={small ? 10.5 : 14.5} class:small>{m.snapshot}</text>
-    </g>
+{#if log}
+  {@render log()}
+{:else}
+  <g class="tail" class:faded={!n.up} aria-hidden="true">
+    {#if snapshotCells > 0}
+      {@const width = (snapshotCells - 1) * cell.step + cell.w}
+      <g class="snapshot" transform="translate({((snapshotCells - cells) / 2) * cell.step} {logY})">
+        <title>{m.compacted(n.base)}</title>
+        <rect x={-width / 2} {width} height={cell.h} rx="3" />
+        <text y={small ? 10.5 : 14.5} class:small>{m.snapshot}</text>
+      </g>
+    {/if}
+    {#each logTail as e, k (e.index)}
+      <g
+        class="entry t{termColourIndex(e.term)}"
+        class:open={e.uncommitted}
+        class:followed={e.followed}
+        data-term={e.term}
+        transform="translate({(snapshotCells + k - (cells - 1) / 2) * cell.step} {logY})"
+      >
+        <rect x={-cell.w / 2} width={cell.w} height={cell.h} rx="3" />
+        <text y={small ? 10.5 : 14.5} class:small>{e.name}</text>
+      </g>
+    {/each}
+  </g>
+  {#if caption}
+    <text class="say" y={logY + (cells > 0 ? cell.h + 15 : 12)}>{caption}</text>
   {/if}
-  {#each logTail as e, k (e.index)}
-    <g
-      class="entry t{termColourIndex(e.term)}"
-      class:open={e.uncommitted}
-      class:followed={e.followed}
-      data-term={e.term}
-      transform="translate({(snapshotCells + k - (cells - 1) / 2) * cell.step} {logY})"
-    >
-      <rect x={-cell.w / 2} width={cell.w} height={cell.h} rx="3" />
-      <text y={small ? 10.5 : 14.5} class:small>{e.name}</text>
-    </g>
-  {/each}
-</g>
+{/if}
 {#if n.fault}
   <text class="say fault" y={-r - 6}>✸ {n.fault}</text>
-{/if}
-{#if note || value || n.crashPoint}
-  <text class="say" y={logY + (cells > 0 ? cell.h + 15 : 12)}>
-    {n.crashPoint ? m.waitsToCrash : note || value}
-  </text>
 {/if}
 
 <style>
@@ -226,6 +234,9 @@
   }
   .down text {
     fill: var(--quiet);
+  }
+  .down .crashed {
+    fill: var(--ink);
   }
   .yes {
     fill: var(--t);

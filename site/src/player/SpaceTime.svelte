@@ -2,7 +2,7 @@
   // The "Space-time" tab of the details panel. Time runs to the right, each node is a horizontal line, and each
   // message is a line from its sender to its receiver. The diagram uses a canvas, because there can be thousands of
   // messages. The event list provides the same information for screen readers.
-  import { formatBytes, formatMilliseconds, nodeName, operationText } from './describe.ts';
+  import { formatMilliseconds, localOperationText, nodeName, resultText } from './describe.ts';
   import { messageLetter, termColourIndex, VIOLATION_MARKER } from './format.ts';
   import type { PlayerMessages } from './messages.ts';
   import type { Model } from './model.ts';
@@ -200,7 +200,7 @@
       c.fillStyle = ink;
       c.textAlign = 'start';
       c.fillText(
-        `${operationText(model, o)}${o.result ? ` → ${formatBytes(o.result) || m.emptyValue}` : ''}`,
+        `${localOperationText(m, model, o)}${o.result ? ` → ${resultText(m, model, o.name, o.result) || m.emptyValue}` : ''}`,
         x0 + 4,
         row + 13,
       );

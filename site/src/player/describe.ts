@@ -56,6 +56,45 @@ export function noteText(m: PlayerMessages, model: Naming, n: NodeState): string
   return m.notes[n.note]?.(formatBytes(n.noteData), nodeName(model, 0)) ?? (model.graded ? '' : n.note);
 }
 
+/** Returns a server's line of text: a warning of its crash, its `note`, or its key/value store, such as "x = 3". */
+export function serverCaption(m: PlayerMessages, n: NodeState, note: string): string {
+  if (n.crashPoint) return m.waitsToCrash;
+  return note || (n.up && n.note === 'value' ? formatBytes(n.noteData) : '');
+}
+
+const translateFirstWord = (words: Record<string, string>, text: string): string =>
+  text.replace(/^[a-z]+(?= |$)/, (word) => (Object.hasOwn(words, word) ? words[word]! : word));
+
+/** Translates an operation of the lessons' clients, such as "lock". Commands such as "put x 1" stay as they are. */
+export const translateOperation = (m: PlayerMessages, text: string): string =>
+  translateFirstWord(m.operations, text);
+
+/** Translates an answer of the lessons' servers, such as "granted 3". */
+export const translateResult = (m: PlayerMessages, text: string): string => translateFirstWord(m.results, text);
+
+/** Formats a client's operation in the user's language. The operations of a student's test stay as they are. */
+export function localOperationText(
+  m: PlayerMessages,
+  model: Pick<Model, 'graded'>,
+  o: { name: string; argument: Uint8Array },
+  maxLength = MAX_TEXT_LENGTH,
+): string {
+  const text = operationText(model, o, maxLength);
+  return model.graded ? text : translateOperation(m, text);
+}
+
+/** Formats the result of the operation `name` in the user's language. A stored value stays as it is. */
+export function resultText(
+  m: PlayerMessages,
+  model: Pick<Model, 'graded'>,
+  name: string,
+  result: Uint8Array,
+  maxLength = MAX_TEXT_LENGTH,
+): string {
+  const text = formatBytes(result, maxLength);
+  return model.graded || name === 'get' ? text : translateResult(m, text);
+}
+
 /** Translates a link's settings, such as "delay 80000-250000us loss 0.1", and converts the delays to ms. */
 function linkText(m: PlayerMessages, state: string): string {
   return state
@@ -267,9 +306,11 @@ export function describeRecord(m: PlayerMessages, model: Model, r: TraceRecord, 
     case Kind.Line:
       return say.line(r.name, model.lines[r.name] ?? '');
     case Kind.Invoke:
-      return say.invoke(peer, operationText(model, { name: r.name, argument: r.data }, MAX_OPERATION_LENGTH));
-    case Kind.Return:
-      return say.returned(peer, formatBytes(r.data, MAX_OPERATION_LENGTH));
+      return say.invoke(peer, localOperationText(m, model, { name: r.name, argument: r.data }, MAX_OPERATION_LENGTH));
+    case Kind.Return: {
+      const name = model.history.findLast((o) => o.id === r.id)?.name ?? '';
+      return say.returned(peer, resultText(m, model, name, r.data, MAX_OPERATION_LENGTH));
+    }
     case Kind.Violation: {
       const { what, why } = violationText(m, model, r);
       return `${what}${m.stop} ${why}`.trimEnd();

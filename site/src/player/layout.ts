@@ -23,6 +23,8 @@ export interface Box extends Point {
 export interface Layout {
   width: number;
   height: number;
+  /** The magnification. It is 1 except on a lesson's stage (stageLayout.ts). */
+  zoom: number;
   /** The radius of a server's icon. */
   radius: number;
   /** The rectangle on which the nodes are drawn. */
@@ -33,6 +35,9 @@ export interface Layout {
   positions: Point[];
   /** The number of log entries that fit below a server. */
   logCells: number;
+  /** On a lesson's stage: the width of a log, and for each server whether its log is above it. */
+  logWidth: number;
+  logsAbove: boolean[];
   /** The number of characters that fit below a client. */
   clientTextLength: number;
   /** The line segments that separate nodes that can't communicate. */
@@ -41,7 +46,7 @@ export interface Layout {
   crossBorderLinks: [number, number][];
   /**
    * The cut links to cross out, as [from, to]. No partition border shows these cuts, because the two nodes are still
-   * connected through other servers.
+   * connected through other servers, or in the other direction.
    */
   cutLinks: [number, number][];
   /** Links, as [from, to], that work only in this direction. */
@@ -51,7 +56,7 @@ export interface Layout {
 }
 
 /** A curve. It maps a message's progress, from 0 to 1, to the message's position. */
-type MessagePath = (fraction: number) => Point;
+export type MessagePath = (fraction: number) => Point;
 
 /** A cluster view narrower than this uses smaller icons and margins. */
 export const COMPACT_WIDTH = 480;
@@ -152,28 +157,49 @@ export function computeLayout(
     : [];
   if (grouped)
     positions.unshift(...groupAreas.flatMap((area) => layOutGroupServers(area, radius, groupSize)));
-  else if (!onlyClientsCut(servers, positions.length, cuts))
-    moveClientsToReachableServers(bounds, radius, servers, positions, cuts);
 
   const clientTextLength = grouped
     ? Math.min(22, Math.floor(rows.spacing / CHARACTER_WIDTH))
     : clients > 6
       ? 10
       : 22;
-  const partitions = layOutPartitions(servers, positions, cuts, bounds, grouped);
+  // A server's region includes the log below its icon, unless the view is too low for that.
+  const regionShift = bounds.height > 450 ? 18 : 0;
+  const partitions = grouped
+    ? layOutPartitions(servers, positions, cuts, bounds, regionShift, true)
+    : connectNodes(servers, positions, cuts, bounds, radius, regionShift);
   const logCells = cellsThatFit(positions.slice(0, servers), radius);
   return {
     width,
     height,
+    zoom: 1,
     radius,
     bounds,
     groupAreas,
     positions,
     logCells,
+    logWidth: logCells * logCellSize(radius).step,
+    logsAbove: [],
     clientTextLength,
     ...partitions,
     pathCache: new Map(),
   };
+}
+
+type Network = Pick<Layout, 'partitionBorders' | 'crossBorderLinks' | 'cutLinks' | 'oneWayLinks'>;
+
+/** Lays out the network of a single Raft group. It may move clients in `positions` next to the servers they reach. */
+export function connectNodes(
+  servers: number,
+  positions: Point[],
+  cuts: Uint8Array,
+  bounds: Box,
+  radius: number,
+  regionShift: number,
+): Network {
+  if (!onlyClientsCut(servers, positions.length, cuts))
+    moveClientsToReachableServers(bounds, radius, servers, positions, cuts);
+  return layOutPartitions(servers, positions, cuts, bounds, regionShift, false);
 }
 
 /**
@@ -226,16 +252,20 @@ function moveClientsToReachableServers(
   }
 }
 
-/** Computes the borders, bridges, crossed-out links and one-way arrows that show the state of the network. */
+/**
+ * Computes the borders, bridges and crossed-out links that show the state of the network. `regionShift` moves the
+ * centre of each server's region down.
+ */
 function layOutPartitions(
   servers: number,
   positions: Point[],
   cuts: Uint8Array,
   bounds: Box,
+  regionShift: number,
   grouped: boolean,
-): Pick<Layout, 'partitionBorders' | 'crossBorderLinks' | 'cutLinks' | 'oneWayLinks'> {
+): Network {
   const n = positions.length;
-  const found: ReturnType<typeof layOutPartitions> = {
+  const found: Network = {
     partitionBorders: [],
     crossBorderLinks: [],
     cutLinks: [],
@@ -244,8 +274,9 @@ function layOutPartitions(
   if (!cuts.includes(1)) return found;
 
   const cut = (from: number, to: number): boolean => cuts[from * n + to] === 1;
-  const linked = (i: number, j: number): boolean => !cut(i, j) && !cut(j, i);
-  const partitionOf = new Map(findPartitions(servers, cut).flatMap((g, k) => g.map((i) => [i, k])));
+  // A border means that nothing gets through, so a link that works in one direction still joins its two nodes.
+  const linked = (i: number, j: number): boolean => !cut(i, j) || !cut(j, i);
+  const partitionOf = new Map(findConnectedComponents(servers, linked).flatMap((g, k) => g.map((i) => [i, k])));
   const reachableServers = (c: number): number[] => [...partitionOf.keys()].filter((s) => linked(c, s));
   const onSameSide = (i: number, j: number): boolean => {
     if (i < servers && j < servers) return partitionOf.get(i) === partitionOf.get(j);
@@ -263,12 +294,10 @@ function layOutPartitions(
     crossedOut ? reachableServers(c).length === 0 : reachableServers(c).length < servers;
   const regionOwners = positions.flatMap((_, i) => (grouped || i < servers || needsRegion(i) ? [i] : []));
 
-  // Compute the centre (site) of each region. A server's site is shifted down, so that the region includes the log
-  // below the icon. A view of low height omits the shift.
-  const serverOffsetY = bounds.height > 450 ? 18 : 0;
+  // Compute the centre (site) of each region.
   const sites = regionOwners.map((i) => ({
     x: positions[i]!.x,
-    y: positions[i]!.y + (i < servers ? serverOffsetY : 0),
+    y: positions[i]!.y + (i < servers ? regionShift : 0),
   }));
 
   // Join two adjacent regions if their nodes are on the same side of the partition. Otherwise, add a border.
@@ -302,25 +331,22 @@ function layOutPartitions(
     if (nearest && !alreadyAdded) found.crossBorderLinks.push(nearest);
   }
 
-  // Find the cuts that the borders don't show. Between two partitions, one arrow represents all one-way links.
-  const drawnArrows = new Set<string>();
+  // Find the cuts that the borders don't show.
   for (let i = 0; i < n; i++)
     for (let j = 0; j < n; j++) {
-      if (i === j || (i >= servers && j >= servers)) continue;
-      if (i < servers && j < servers && onSameSide(i, j)) {
-        if (cut(i, j) && (i < j || !cut(j, i))) found.cutLinks.push([i, j]);
-        if (!cut(i, j) && cut(j, i)) found.oneWayLinks.push([i, j]);
-      } else if (i >= servers && cut(i, j) && cut(j, i)) {
+      if (!cut(i, j) || i === j || (i >= servers && j >= servers)) continue;
+      if (!cut(j, i)) {
+        found.cutLinks.push([i, j]);
+        found.oneWayLinks.push([j, i]);
+      } else if (i < j && j < servers && onSameSide(i, j)) {
+        found.cutLinks.push([i, j]);
+      } else if (i >= servers) {
         // Client i is cut off from server j, but may reach other servers of j's partition. Cross the link out in that
         // case, unless a border already runs between the two nodes.
         const reachesPartition = reachableServers(i).some((s) => onSameSide(s, j));
         const sharedBorder =
           regionOwners.includes(i) && findBorder(sites, regionOwners.indexOf(i), j, bounds);
         if (reachesPartition && !sharedBorder && !grouped) found.cutLinks.push([i, j]);
-      } else if (!cut(i, j) && cut(j, i)) {
-        const link = `${partitionOf.get(i) ?? `C${i}`} ${partitionOf.get(j) ?? `C${j}`}`;
-        if (!drawnArrows.has(link)) found.oneWayLinks.push([i, j]);
-        drawnArrows.add(link);
       }
     }
   return found;
@@ -444,7 +470,7 @@ export function positionPopover(l: Layout, anchor: Point, size: Point, servers: 
   const below = SPACE_BELOW[l.radius < 25 ? 'small' : 'large'];
   const nodeBoxes = l.positions.map(({ x, y }, i) =>
     i < servers
-      ? { x, y: y + below / 2 - 4, width: 2 * l.radius + 16, height: 2 * l.radius + below + 8 }
+      ? { x, y: y + (l.logsAbove[i] ? -1 : 1) * (below / 2 - 4), width: 2 * l.radius + 16, height: 2 * l.radius + below + 8 }
       : { x, y: y + 8, width: 96, height: 44 },
   );
   const overlap = (a: number, b: number, size: number): number => Math.max(0, size / 2 - Math.abs(a - b));
@@ -481,6 +507,12 @@ export function messagePath(l: Layout, from: number, to: number, servers: number
   const known = l.pathCache.get(key) ?? findPath(l, from, to, servers);
   l.pathCache.set(key, known);
   return known;
+}
+
+/** Returns the points of an SVG polyline that follows a path between two fractions of its length. */
+export function pathPoints(path: MessagePath, from: number, to: number): string {
+  const points = Array.from({ length: 17 }, (_, i) => path(from + ((to - from) * i) / 16));
+  return points.map((p) => `${p.x},${p.y}`).join(' ');
 }
 
 /** Returns the straightest path that avoids all other servers, or else the path that stays farthest from them. */

@@ -1,0 +1,189 @@
+// Puts a message into words, for the label that it carries during a story. The words come from the message's fields.
+// A refusal doesn't contain its reason, so the reason comes from the request and the state of the server that refused.
+import { nodeName } from '../player/describe.ts';
+import type { PlayerMessages } from '../player/messages.ts';
+import type { ClusterState, InFlightMessage, Model, NodeState } from '../player/model.ts';
+import { decodeRaftMessage, type RaftMessage } from '../player/raftMessage.ts';
+import type { LogSlot } from '../player/stage.ts';
+import { commandText } from '../player/stageLog.ts';
+import { toyMessageText } from '../player/toyMessage.ts';
+import { Kind } from '../player/trace.ts';
+import type { StageMessages } from './stageMessages.ts';
+
+/** The texts in the learner's language. */
+export interface Texts {
+  player: PlayerMessages;
+  stage: StageMessages;
+}
+
+/**
+ * The purpose of a message. AppendEntries has several: 'entries' carries entries, 'probe' asks about an entry that the
+ * receiver lacks, 'commit' tells it of a commit, 'announcement' of a new leader, and 'heartbeat' of nothing new.
+ */
+export type Topic =
+  | 'entries'
+  | 'probe'
+  | 'commit'
+  | 'announcement'
+  | 'heartbeat'
+  | 'stored'
+  | 'mismatch'
+  | 'snapshot'
+  | 'voteRequest'
+  | 'voteReply'
+  | 'other';
+
+export interface MessageLabel {
+  topic: Topic;
+  lines: string[];
+  /** The log positions that the message compares. */
+  compares?: LogSlot[];
+  /** The entries that the message carries or confirms. */
+  carries?: { index: number; term: number }[];
+}
+
+/** A Raft message, and the cluster at the moment of its sending. */
+interface Sending {
+  model: Model;
+  state: ClusterState;
+  flight: InFlightMessage;
+  body: RaftMessage;
+  sender: NodeState;
+  receiver: NodeState;
+}
+
+const lastIndex = (n: NodeState): number => n.base + n.log.length;
+const termAt = (n: NodeState, index: number): number | undefined =>
+  index === n.base ? n.baseTerm : n.log[index - n.base - 1]?.term;
+
+/** Returns the commands from index `first` to `last` in a server's log, such as "b, d". A long list is counted. */
+export function commandsText({ player, stage }: Texts, n: NodeState, first: number, last: number): string {
+  const entries = n.log.slice(Math.max(0, first - n.base - 1), Math.max(0, last - n.base));
+  const commands = entries.map((e) => commandText(player, e.data));
+  const all = stage.list(commands);
+  return commands.length > 1 && all.length > 16 ? stage.entries(commands.length) : all;
+}
+
+/** Returns the label of a message. `state` is the cluster's state just after the message was sent. */
+export function labelMessage(
+  texts: Texts,
+  model: Model,
+  state: ClusterState,
+  flight: InFlightMessage,
+): MessageLabel {
+  const { method } = flight;
+  const body = decodeRaftMessage(method, flight.body);
+  if (!body) {
+    const text = toyMessageText(texts.player, method, flight.body) || method;
+    const lines = [/^(-?\d+|∅)$/.test(text) ? texts.stage.answer(text) : text];
+    return { topic: method === 'Heartbeat' ? 'heartbeat' : 'other', lines };
+  }
+
+  const m = texts.stage;
+  const sending = { model, state, flight, body, sender: state.nodes[flight.from]!, receiver: state.nodes[flight.to]! };
+  switch (method) {
+    case 'AppendEntries':
+      return labelAppendEntries(texts, sending);
+    case 'AppendEntriesReply':
+      return labelAppendEntriesReply(texts, sending);
+    case 'RequestVote':
+    case 'PreVote': {
+      const question = method === 'PreVote' ? m.wouldYouVote : m.voteForMe(body.term);
+      if (body.index === 0) return { topic: 'voteRequest', lines: [question] };
+      const lines = [question, m.myLogEnds(body.index, body.logTerm)];
+      return { topic: 'voteRequest', lines, compares: [{ node: flight.from, index: body.index }] };
+    }
+    case 'RequestVoteReply':
+    case 'PreVoteReply':
+      return labelVoteReply(m, sending);
+    case 'InstallSnapshot':
+      return { topic: 'snapshot', lines: [m.snapshot(body.index)] };
+    case 'InstallSnapshotReply':
+      return { topic: 'stored', lines: [body.reject ? m.myTerm(body.term) : m.snapshotReply] };
+    default:
+      return { topic: 'other', lines: [method] };
+  }
+}
+
+function labelAppendEntries(texts: Texts, { model, state, flight, body, sender, receiver }: Sending): MessageLabel {
+  const m = texts.stage;
+  const { index, logTerm, entryTerms } = body;
+  const compares = [flight.from, flight.to].map((node) => ({ node, index }));
+
+  if (entryTerms.length > 0) {
+    const store = m.store(commandsText(texts, sender, index + 1, index + entryTerms.length));
+    const carries = entryTerms.map((term, i) => ({ index: index + 1 + i, term }));
+    // The entry before the new ones matters only while the leader doesn't know whether the follower has it.
+    const isConfirmed = state.match[flight.from * model.nodes + flight.to]! >= index;
+    if (isConfirmed) return { topic: 'entries', lines: [store], carries };
+    return { topic: 'entries', lines: [store, m.after(index, logTerm)], compares };
+  }
+
+  if (index > receiver.base && termAt(receiver, index) !== logTerm)
+    return { topic: 'probe', lines: [m.doYouHave(index, logTerm)], compares };
+
+  if (receiver.term <= body.term && receiver.lead !== flight.from)
+    return { topic: 'announcement', lines: [m.leads(body.term)] };
+
+  const committed = commandsText(texts, sender, receiver.commit + 1, Math.min(index, body.commit));
+  if (committed) return { topic: 'commit', lines: [m.isCommitted(committed)] };
+  return { topic: 'heartbeat', lines: [m.heartbeat] };
+}
+
+function labelAppendEntriesReply(texts: Texts, sending: Sending): MessageLabel {
+  const m = texts.stage;
+  const { flight, body, sender } = sending;
+  const request = requestOf(sending);
+  const { index } = body;
+
+  if (!body.reject) {
+    const carries = request?.entryTerms.map((term, i) => ({ index: request.index + 1 + i, term })) ?? [];
+    const commands = commandsText(texts, sender, index - carries.length + 1, index);
+    if (!commands) return { topic: 'heartbeat', lines: [m.heartbeatReply] };
+    return { topic: 'stored', lines: [m.stored(commands)], carries };
+  }
+
+  if (request && request.term < body.term) return { topic: 'mismatch', lines: [m.myTerm(body.term)] };
+  const term = termAt(sender, index);
+  return {
+    topic: 'mismatch',
+    lines: [term === undefined ? m.noEntry(index) : m.otherEntry(index, term)],
+    compares: [flight.from, flight.to].map((node) => ({ node, index })),
+  };
+}
+
+/** Labels a vote or its refusal. The reasons are tested in the same order as in raft/election.go. */
+function labelVoteReply(m: StageMessages, sending: Sending): MessageLabel {
+  const { model, flight, body, sender } = sending;
+  const isPreVote = flight.method === 'PreVoteReply';
+  const say = (line: string): MessageLabel => ({ topic: 'voteReply', lines: [line] });
+  if (!body.reject) return say(isPreVote ? m.wouldVote : m.vote);
+
+  const request = requestOf(sending);
+  if (!request || request.term < body.term + (isPreVote ? 1 : 0)) return say(m.myTerm(body.term));
+  // A server that hears a leader refuses without adopting the candidate's term.
+  if (!isPreVote && request.term > body.term) return say(m.haveLeader);
+  if (!isPreVote && sender.vote >= 0 && sender.vote !== flight.to)
+    return say(sender.vote === flight.from ? m.votedForMyself : m.votedFor(nodeName(model, sender.vote)));
+
+  const index = lastIndex(sender);
+  const term = termAt(sender, index)!;
+  const isNewer = term > request.logTerm || (term === request.logTerm && index > request.index);
+  if (!isNewer) return say(m.haveLeader);
+  const compares = [
+    { node: flight.from, index },
+    { node: flight.to, index: Math.max(1, request.index) },
+  ];
+  return { ...say(m.newerLog), compares };
+}
+
+/** Returns the request that a reply answers. Servers reply at once, so it is the last message that the sender got. */
+function requestOf({ model, flight }: Sending): RaftMessage | null {
+  let id: number | undefined;
+  for (let at = flight.record; at >= model.first; at--) {
+    const r = model.record(at)!;
+    if (r.kind === Kind.Receive && r.node === flight.from) id ??= r.id;
+    if (r.kind === Kind.Send && r.id === id) return decodeRaftMessage(r.name, r.data);
+  }
+  return null;
+}

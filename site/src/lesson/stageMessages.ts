@@ -1,0 +1,111 @@
+// The texts that a lesson's stage adds to the player, in English and Chinese: the labels of messages and events, and
+// some cards. `commands` is a list such as "b, d".
+import type { Lang } from '../base/lang.ts';
+
+const en = {
+  list: (items: string[]) => items.join(', '),
+  entries: (count: number) => `${count} entries`,
+
+  heartbeat: 'heartbeat',
+  heartbeatReply: 'I hear you',
+  leads: (term: number) => `I lead term ${term}`,
+  store: (commands: string) => `store ${commands}`,
+  after: (index: number, term: number) => `after index ${index}, term ${term}?`,
+  doYouHave: (index: number, term: number) => `Do you have index ${index}, term ${term}?`,
+  isCommitted: (commands: string) => `committed: ${commands}`,
+  stored: (commands: string) => `ok, I have ${commands}`,
+  noEntry: (index: number) => `no: I have no index ${index}`,
+  otherEntry: (index: number, term: number) => `no: my index ${index} is from term ${term}`,
+  snapshot: (index: number) => `snapshot up to index ${index}`,
+  snapshotReply: 'ok, I have the snapshot',
+  voteForMe: (term: number) => `Vote for me in term ${term}?`,
+  wouldYouVote: 'Would you vote for me?',
+  myLogEnds: (index: number, term: number) => `my log ends at index ${index}, term ${term}`,
+  vote: 'you have my vote',
+  wouldVote: 'yes, I would',
+  myTerm: (term: number) => `no: I’m in term ${term}`,
+  votedFor: (name: string) => `no: I voted for ${name}`,
+  votedForMyself: 'no: I voted for myself',
+  newerLog: 'no: my log is newer',
+  haveLeader: 'no: I have a leader',
+  answer: (value: string) => `answer: ${value}`,
+  lost: 'lost',
+
+  timesOut: 'times out',
+  wins: (term: number) => `wins term ${term}`,
+  stepsDown: 'steps down',
+  writes: (commands: string) => `writes ${commands}`,
+  commits: (commands: string) => `commits ${commands}`,
+  applies: (commands: string) => `applies ${commands}`,
+  discards: (commands: string) => `throws ${commands} away`,
+  compacts: 'saves a snapshot',
+  crashes: 'crashes',
+  restarts: 'restarts',
+  splits: 'the network splits',
+  heals: 'the network heals',
+  linksBreak: (from: string, to: string) => `cut one way: ${from} → ${to}`,
+
+  toldClient: 'told its client',
+  ok: (command: string) => `${command}: ok`,
+  chunk: (chunk: string) => `chunk ${chunk}`,
+  isOn: (name: string) => `is on ${name}`,
+  stores: 'stores',
+
+  termKey: 'T1 = term 1',
+};
+
+export type StageMessages = typeof en;
+
+const zh: StageMessages = {
+  list: (items) => items.join('、'),
+  entries: (count) => `${count} 个条目`,
+
+  heartbeat: '心跳',
+  heartbeatReply: '收到',
+  leads: (term) => `我是任期 ${term} 的领导者`,
+  store: (commands) => `请写入 ${commands}`,
+  after: (index, term) => `前一条是索引 ${index}、任期 ${term} 吗？`,
+  doYouHave: (index, term) => `你有索引 ${index}、任期 ${term} 吗？`,
+  isCommitted: (commands) => `已提交：${commands}`,
+  stored: (commands) => `已写入 ${commands}`,
+  noEntry: (index) => `拒绝：我没有索引 ${index}`,
+  otherEntry: (index, term) => `拒绝：我的索引 ${index} 来自任期 ${term}`,
+  snapshot: (index) => `快照（到索引 ${index}）`,
+  snapshotReply: '已收到快照',
+  voteForMe: (term) => `任期 ${term}，请投我一票`,
+  wouldYouVote: '你会投票给我吗？',
+  myLogEnds: (index, term) => `我的最后一条：索引 ${index}、任期 ${term}`,
+  vote: '投你一票',
+  wouldVote: '我会的',
+  myTerm: (term) => `拒绝：我已在任期 ${term}`,
+  votedFor: (name) => `拒绝：已投给 ${name}`,
+  votedForMyself: '拒绝：已投给自己',
+  newerLog: '拒绝：我的日志较新',
+  haveLeader: '拒绝：我有领导者',
+  answer: (value) => `结果：${value}`,
+  lost: '已丢失',
+
+  timesOut: '超时',
+  wins: (term) => `当选（任期 ${term}）`,
+  stepsDown: '退位',
+  writes: (commands) => `写入 ${commands}`,
+  commits: (commands) => `提交 ${commands}`,
+  applies: (commands) => `应用 ${commands}`,
+  discards: (commands) => `丢弃 ${commands}`,
+  compacts: '保存快照',
+  crashes: '崩溃',
+  restarts: '重启',
+  splits: '网络分区',
+  heals: '网络恢复',
+  linksBreak: (from, to) => `单向断开：${from} → ${to}`,
+
+  toldClient: '已回复客户端',
+  ok: (command) => `${command}：ok`,
+  chunk: (chunk) => `块 ${chunk}`,
+  isOn: (name) => `在 ${name} 上`,
+  stores: '存有',
+
+  termKey: 'T1 = 任期 1',
+};
+
+export const stageMessages = (lang: Lang): StageMessages => (lang === 'zh' ? zh : en);

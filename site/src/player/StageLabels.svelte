@@ -1,0 +1,50 @@
+<script lang="ts">
+  // Draws the cards and labels of a lesson's stage, at the places that stageLabels.ts has chosen.
+  import NodeCard from './NodeCard.svelte';
+  import { LABEL, lineSize, type Placement } from './stageLabels.ts';
+
+  let { placement }: { placement: Placement } = $props();
+
+  const scale = $derived(placement.scale);
+</script>
+
+{#each placement.cards as { lines, box }, i (i)}
+  <NodeCard {lines} {box} {scale} />
+{/each}
+{#each placement.labels as { kind, lines, box }, i (i)}
+  <g class="label about-{kind}" transform="translate({box.x} {box.y}) scale({scale})" aria-hidden="true">
+    <rect width={box.width / scale} height={box.height / scale} rx="9" />
+    {#each lines as line, k (k)}
+      <text
+        x={box.width / scale / 2}
+        y={LABEL.padding + (k + 0.78) * LABEL.lineHeight}
+        font-size={lineSize(kind, k)}
+      >
+        {line}
+      </text>
+    {/each}
+  </g>
+{/each}
+
+<style>
+  .label {
+    pointer-events: none;
+  }
+  rect {
+    fill: var(--ink);
+  }
+  text {
+    fill: var(--on-ink);
+    font-weight: 700;
+    text-anchor: middle;
+  }
+  .about-message text + text {
+    font-weight: 500;
+  }
+  .about-event rect {
+    fill: var(--now);
+  }
+  .about-event text {
+    fill: var(--on-now);
+  }
+</style>

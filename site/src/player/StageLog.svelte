@@ -1,0 +1,138 @@
+<script lang="ts">
+  // Draws a server's log and its line of text on a lesson's stage. An entry shows its command and its term, and has
+  // the term's colour. It is filled once the server knows that it is committed.
+  import { termColourIndex } from './format.ts';
+  import type { PlayerMessages } from './messages.ts';
+  import { logOffsets, stageSizes } from './stageLayout.ts';
+  import { CELL_FONT_SIZE, type LogRow } from './stageLog.ts';
+
+  interface Props {
+    /** The player's texts in the user's language. */
+    m: PlayerMessages;
+    row: LogRow;
+    commit: number;
+    radius: number;
+    /** Whether the log is above the server instead of below it. */
+    above: boolean;
+    /** The indexes to highlight. */
+    lit: number[];
+    /** The leader's nextIndex for this server, if the lesson shows it. */
+    nextIndex: number | undefined;
+    /** The server's line of text, such as "x = 3". May be empty. */
+    note: string;
+  }
+  let { m, row, commit, radius, above, lit, nextIndex, note }: Props = $props();
+
+  const sizes = $derived(stageSizes(radius));
+  const small = $derived(sizes.indexHeight === 0);
+  const height = $derived(sizes.cellHeight);
+  const y = $derived(logOffsets(sizes, above, row.cells.length === 0));
+  const next = $derived(row.cells.find((c) => c.index === nextIndex));
+</script>
+
+<g
+  class="tail"
+  class:small
+  transform="translate(0 {y.log}) scale({row.scale})"
+  style:font-size="{CELL_FONT_SIZE[small ? 'small' : 'large']}px"
+  aria-hidden="true"
+>
+  {#each row.cells as c (`${c.kind} ${c.index}`)}
+    <g
+      class="{c.kind} t{termColourIndex(c.term)}"
+      class:open={c.kind === 'entry' && c.index > commit}
+      data-term={c.term || undefined}
+      transform="translate({c.x + c.width / 2} 0)"
+    >
+      {#if lit.includes(c.index)}
+        <rect class="light" x={-c.width / 2 - 4} y="-4" width={c.width + 8} height={height + 8} rx="8" />
+      {/if}
+      <rect class="box" x={-c.width / 2} width={c.width} {height} rx="5" />
+      <text y={height * (c.kind === 'earlier' ? 0.65 : 0.5)}>{c.text}</text>
+      {#if c.kind === 'entry' || c.kind === 'snapshot'}
+        <text class="detail" y={height * 0.88}>
+          {c.kind === 'entry' ? m.termShort(c.term) : `1–${c.index}`}
+        </text>
+      {/if}
+      {#if !small && (c.kind === 'entry' || c.kind === 'missing')}
+        <text class="index" y={height + 14}>{c.index}</text>
+      {/if}
+    </g>
+  {/each}
+</g>
+{#if nextIndex !== undefined}
+  <!-- The triangle in the middle of the text points at the cell. -->
+  <g class="next-index" class:small transform="translate({next ? (next.x + next.width / 2) * row.scale : 0} {y.note})">
+    {#if next}
+      <path d={above ? 'M-5 -8h10l-5 8z' : 'M-5 -1h10l-5 -8z'} />
+    {/if}
+    <text x={next ? -8 : 30}>nextIndex</text>
+    <text class="value" x={next ? 8 : 34}>{nextIndex}</text>
+  </g>
+{:else if note}
+  <text class="say" class:small y={y.note}>{note}</text>
+{/if}
+
+<style>
+  text {
+    text-anchor: middle;
+    fill: var(--ink);
+    font-weight: 700;
+  }
+  .box {
+    fill: var(--t);
+    stroke: var(--t);
+    stroke-width: 2;
+  }
+  :is(.entry, .snapshot) text {
+    fill: var(--on);
+  }
+  .open .box {
+    fill: color-mix(in srgb, var(--t) 20%, var(--plate));
+  }
+  .open text {
+    fill: var(--ink);
+  }
+  :is(.missing, .earlier) .box {
+    fill: var(--plate);
+    stroke: var(--edge);
+    stroke-width: 1.5;
+  }
+  .missing .box {
+    stroke-dasharray: 4 3;
+  }
+  .light {
+    fill: var(--now);
+  }
+  .detail {
+    font-size: 10.5px;
+    font-weight: 550;
+  }
+  .small .detail {
+    font-size: 9px;
+  }
+  .tail text.index {
+    fill: var(--quiet);
+    font-size: 10.5px;
+    font-weight: 500;
+  }
+  .say {
+    font-size: 15px;
+  }
+  .next-index {
+    fill: var(--ink);
+    font-size: 12px;
+  }
+  .next-index text {
+    text-anchor: end;
+  }
+  .next-index .value {
+    text-anchor: start;
+  }
+  .say.small {
+    font-size: 12.5px;
+  }
+  .next-index.small {
+    font-size: 10px;
+  }
+</style>

@@ -1,0 +1,49 @@
+// A stage is the cluster view of a lesson. It is drawn larger than in the playground, its log entries show their
+// commands, and it can point out what a narrated sentence is about. The lesson provides a Stage as a Svelte context,
+// so the components between the lesson and the cluster view don't need to know about it.
+import { getContext, setContext } from 'svelte';
+import type { ClusterState } from './model.ts';
+
+/** A message that is drawn as an arrow with a label, also after it has arrived. */
+export interface LabelledMessage {
+  id: number;
+  from: number;
+  to: number;
+  /** The sender's term, or 0 if the message has none. */
+  term: number;
+  lost: boolean;
+  /** The label, such as ["store b", "after index 1, term 1?"]. The first line is the main one. */
+  lines: string[];
+}
+
+/** A position in a server's log. The log may have no entry there. */
+export interface LogSlot {
+  node: number;
+  index: number;
+}
+
+/** The parts of the picture that a sentence is about. */
+export interface Spotlight {
+  messages: LabelledMessage[];
+  slots: LogSlot[];
+  /** What happened to a node during the sentence, such as "wins term 2". Node -1 is the cluster as a whole. */
+  events: { node: number; lines: string[] }[];
+}
+
+export interface Stage {
+  /** Whether the servers run Raft, and so need room for their logs. */
+  readonly hasLogs: boolean;
+  /** Whether the space-time diagram zooms out to keep the start of the run in view. */
+  readonly showsWholeRun: boolean;
+  /** Returns null unless a sentence is being narrated. */
+  spotlight(state: ClusterState): Spotlight | null;
+  /** Returns the positions at which to mark the leader's nextIndex for each follower. */
+  nextIndexes(state: ClusterState): LogSlot[];
+}
+
+const KEY = Symbol('stage');
+
+export const provideStage = (stage: Stage): Stage => setContext(KEY, stage);
+
+/** Returns the enclosing lesson's stage, or undefined outside of a lesson. */
+export const getStage = (): Stage | undefined => getContext(KEY);
